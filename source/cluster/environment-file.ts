@@ -1,4 +1,4 @@
-import { SHOWN_OPTION } from '../commands/readable-variables.ts';
+import { hasSpecialWord, mayHoldPassword, peersIn } from './launch-arguments.ts';
 
 /** One `NAME=value`. `firstLine` and `lastLine` are indexes into `lines`. */
 type EnvironmentEntry = {
@@ -67,29 +67,7 @@ export const parseEnvironmentFile = (text: string): EnvironmentFile => {
     entries.push({ name: name.replace(/[ \t]+$/, ''), value, firstLine, lastLine: line });
   }
   const list = entries.findLast(isList);
-  return { lines: text.match(/[^\n]*\n|[^\n]+/g) ?? [], entries, peers: list ? peersOf(list.value) : null };
-};
-
-/** Options of `weave launch` whose argument is the next word. */
-const TAKES_WORD =
-  /^--?(ipalloc-(range|init|default-subnet)|name|nickname|password|port|host|log-level|mtu|conn-limit|trusted-subnets|dns-[a-z-]+|http-addr|status-addr|metrics-addr|db-prefix|bridge-[a-z-]+|datapath|token)$/;
-
-/** Splits a value into words as systemd does for `$PEERS` on a command line (systemd.service(5)). */
-export const wordsOf = (value: string): readonly string[] =>
-  [...value.matchAll(/(?:[^\s"']+|"[^"]*"|'[^']*'|["'])+/g)].map(([word]) =>
-    word.replace(
-      /"([^"]*)"|'([^']*)'/g,
-      (_, double: string | undefined, single: string | undefined) => double ?? single ?? '',
-    ),
-  );
-
-/** Whether this word of PEERS is a peer, and no option of `weave launch` or its argument. */
-export const isPeerAt = (words: readonly string[], at: number): boolean =>
-  !words[at]?.startsWith('-') && !TAKES_WORD.test(words[at - 1] ?? '');
-
-const peersOf = (value: string): readonly string[] => {
-  const words = wordsOf(value);
-  return words.filter((_, at) => isPeerAt(words, at));
+  return { lines: text.match(/[^\n]*\n|[^\n]+/g) ?? [], entries, peers: list ? peersIn(list.value) : null };
 };
 
 /** The peers that a file lists. A missing file lists none; null if it can't be read. */
@@ -100,18 +78,9 @@ export const listIn = (
 
 export const isList = ({ name }: EnvironmentEntry): boolean => name === 'PEERS';
 
-/** All words of PEERS, options included. */
-export const listWords = (text: string): readonly string[] =>
-  wordsOf(parseEnvironmentFile(text).entries.findLast(isList)?.value ?? '');
-
-/** A word that neither a shell nor systemd changes. */
-export const PLAIN_WORD = /^[\w@%+=:,./[\]-]+$/;
-
-const shownOption = new RegExp(SHOWN_OPTION);
-
-/** Whether a list of peers has an option that may carry a password. */
-export const mayHoldPassword = (list: string): boolean =>
-  list.split(/[ \t\r\n"'\\]+/).some((word) => word.startsWith('-') && !shownOption.test(word));
+/** The value of PEERS, options included. */
+export const listValue = (text: string): string =>
+  parseEnvironmentFile(text).entries.findLast(isList)?.value ?? '';
 
 /** Why this program can't edit the file, as in `sets PEERS more than once`; null if it can. */
 export const obstacleIn = (text: string): string | null => {
@@ -121,7 +90,6 @@ export const obstacleIn = (text: string): string | null => {
   // After an open quote, a new line would be part of the value.
   const last = parseEnvironmentFile(`${text.replace(/\n$/, '')}\nLAST=1\n`).entries.at(-1);
   if (lists.length === 0 && last?.name !== 'LAST') return 'ends inside a quotation or after a \\';
-  if (!listWords(text).every((word) => PLAIN_WORD.test(word)))
-    return 'has quotes or special characters in PEERS';
+  if (hasSpecialWord(listValue(text))) return 'has quotes or special characters in PEERS';
   return mayHoldPassword(lists[0]?.value ?? '') ? 'has an option in PEERS that may carry a password' : null;
 };

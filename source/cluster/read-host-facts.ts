@@ -3,7 +3,7 @@ import { MARK_ROWS } from '../commands/limits.ts';
 import { clean } from '../text/clean.ts';
 import { withoutSecrets } from '../text/redaction.ts';
 import { Secret } from '../text/secret.ts';
-import { isPeerAt, obstacleIn, parseEnvironmentFile, wordsOf } from './environment-file.ts';
+import { obstacleIn, parseEnvironmentFile } from './environment-file.ts';
 import type {
   ContainerFacts,
   FileState,
@@ -13,6 +13,7 @@ import type {
   UnitFacts,
   UnitFile,
 } from './host-facts.ts';
+import { asWritten, optionsIn } from './launch-arguments.ts';
 import { type Mark, readMark } from './removed.ts';
 
 /** `began`: the script ran, but its output was cut. */
@@ -126,11 +127,6 @@ const readClock = (fields: Fields): Known<number> => {
   return seconds === null ? unknown('date did not say a time') : known(seconds * 1000 + 500);
 };
 
-const launchOptions = (list: string): string => {
-  const words = wordsOf(list);
-  return words.filter((_, at) => !isPeerAt(words, at)).join(' ');
-};
-
 const readFile = (fields: Fields, path: string): FileState => {
   const forChange = fields.first('file-path');
   const digest = sha256(fields.first('file-digest'));
@@ -146,7 +142,7 @@ const readFile = (fields: Fields, path: string): FileState => {
     settings: Object.fromEntries(
       entries.map(({ name, value }) => [
         clean(name, 300),
-        clean(name === 'PEERS' ? launchOptions(value) : value, 300),
+        name === 'PEERS' ? clean(asWritten(optionsIn(value)), 2_000) : clean(value, 300),
       ]),
     ),
     hidden: Object.fromEntries(

@@ -1,21 +1,18 @@
+import { isList, listValue, obstacleIn, parseEnvironmentFile } from '../cluster/environment-file.ts';
 import {
-  isList,
-  isPeerAt,
-  listWords,
-  obstacleIn,
+  asWritten,
+  type LaunchArgument,
+  launchArguments,
+  optionsIn,
   PLAIN_WORD,
-  parseEnvironmentFile,
-  wordsOf,
-} from '../cluster/environment-file.ts';
+  peersIn,
+} from '../cluster/launch-arguments.ts';
 
 export type ListChange = { readonly add: string } | { readonly remove: string };
 
-/** The words of PEERS after a change. Options of `weave launch`, and their arguments, stay in place. */
-export const changedWords = (words: readonly string[], change: ListChange): readonly string[] => {
-  if ('remove' in change) return words.filter((word, at) => word !== change.remove || !isPeerAt(words, at));
-  return words.some((word, at) => word === change.add && isPeerAt(words, at))
-    ? words
-    : [...words, change.add];
+export const changedList = (list: readonly string[], change: ListChange): readonly string[] => {
+  if ('remove' in change) return list.filter((entry) => entry !== change.remove);
+  return list.includes(change.add) ? list : [...list, change.add];
 };
 
 /** Weave ignores the order. */
@@ -24,15 +21,18 @@ export const sameList = (a: readonly string[], b: readonly string[]): boolean =>
   return ours.size === theirs.size && [...ours].every((one) => theirs.has(one));
 };
 
-const optionsIn = (words: readonly string[]): readonly string[] =>
-  words.filter((_, at) => !isPeerAt(words, at));
+const asPeer = (entry: string): LaunchArgument => ({ option: null, value: entry, written: entry });
 
-/** The file with these words as its PEERS. Every other byte stays. Null if that can't be written. */
-const withWords = (text: string, words: readonly string[]): string | null => {
-  if (obstacleIn(text) !== null || !words.every((word) => PLAIN_WORD.test(word))) return null;
+/** The file with these as its PEERS. Every other byte stays. Null if that can't be written. */
+const withArguments = (text: string, all: readonly LaunchArgument[]): string | null => {
+  if (
+    obstacleIn(text) !== null ||
+    all.some(({ option, value }) => option === null && !PLAIN_WORD.test(value))
+  )
+    return null;
   const { lines, entries } = parseEnvironmentFile(text);
   const entry = entries.findLast(isList);
-  const line = `PEERS="${words.join(' ')}"`;
+  const line = `PEERS="${asWritten(all).replace(/["\\$]/g, '\\$&')}"`;
   const eol = text.includes('\r\n') ? '\r\n' : '\n';
   if (entry === undefined) return `${text}${text === '' || text.endsWith('\n') ? '' : eol}${line}${eol}`;
   const end = /\r?\n$/.exec(lines[entry.lastLine] ?? '')?.[0] ?? '';
@@ -41,13 +41,24 @@ const withWords = (text: string, words: readonly string[]): string | null => {
 
 /** The file after a change of its PEERS; the same file if there is nothing to change. */
 export const withChange = (text: string, change: ListChange): string | null => {
-  const [words, changed] = [listWords(text), changedWords(listWords(text), change)];
-  return words.length === changed.length ? text : withWords(text, changed);
+  const list = listValue(text);
+  if (sameList(peersIn(list), changedList(peersIn(list), change))) return text;
+  const all = launchArguments(list);
+  return withArguments(
+    text,
+    'add' in change
+      ? all.toSpliced(
+          all.findLastIndex(({ option }) => option === null) + 1 || all.length,
+          0,
+          asPeer(change.add),
+        )
+      : all.filter(({ option, value }) => option !== null || value !== change.remove),
+  );
 };
 
 /** The file with these peers. Options of `weave launch` stay. */
 export const withList = (text: string, list: readonly string[]): string | null =>
-  withWords(text, [...optionsIn(listWords(text)), ...list]);
+  withArguments(text, [...optionsIn(listValue(text)), ...list.map(asPeer)]);
 
 /** Name for the options of `weave launch` among the settings. */
 export const LAUNCH_OPTIONS = 'options in PEERS';
@@ -57,7 +68,7 @@ export const settingsIn = (text: string): ReadonlyMap<string, string> =>
   new Map(
     parseEnvironmentFile(text).entries.flatMap((entry) => {
       if (!isList(entry)) return [[entry.name, entry.value] as const];
-      const options = optionsIn(wordsOf(entry.value)).join(' ');
+      const options = asWritten(optionsIn(entry.value));
       return options === '' ? [] : [[LAUNCH_OPTIONS, options] as const];
     }),
   );

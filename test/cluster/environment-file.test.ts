@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { parseEnvironmentFile, wordsOf } from '../../source/cluster/environment-file.ts';
+import { parseEnvironmentFile } from '../../source/cluster/environment-file.ts';
 
 const entries = (text: string) =>
   parseEnvironmentFile(text).entries.map(({ name, value }) => `${name}=${value}`);
@@ -50,10 +50,6 @@ it.each([
   ['PEERS="--no-dns --ipalloc-range 10.2.0.0/16 --mtu=1400 a --nickname x b"\n', 'a b'],
 ])('finds the peers in %j', (text, peers) => {
   expect(parseEnvironmentFile(text).peers?.join(' ')).toBe(peers);
-});
-
-it('splits words as systemd does for $PEERS', () => {
-  expect(wordsOf(` a  'b c'd "e" f"`)).toEqual(['a', 'b cd', 'e', 'f"']);
 });
 
 it('keeps every byte of any text, and never throws', () => {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { obstacleIn, parseEnvironmentFile } from '../../source/cluster/environment-file.ts';
-import { changedWords, sameList, withChange, withList } from '../../source/maintenance/environment-edit.ts';
+import { changedList, sameList, withChange, withList } from '../../source/maintenance/environment-edit.ts';
 
 describe('a change of the list', () => {
   it.each([
@@ -9,12 +9,8 @@ describe('a change of the list', () => {
     [['a', 'b'], { add: 'b' }, ['a', 'b']],
     [['a', 'b', 'c'], { remove: 'b' }, ['a', 'c']],
     [['a'], { remove: 'x' }, ['a']],
-    // An option's argument is no peer, even if it reads like one.
-    [['--host', 'b', 'a', 'b'], { remove: 'b' }, ['--host', 'b', 'a']],
-    [['--host', 'b', 'a'], { add: 'b' }, ['--host', 'b', 'a', 'b']],
-    [['--ipalloc-range=10.2.0.0/16', 'a'], { add: 'c' }, ['--ipalloc-range=10.2.0.0/16', 'a', 'c']],
   ])('of %j by %j', (words, change, wanted) => {
-    expect(changedWords(words, change)).toEqual(wanted);
+    expect(changedList(words, change)).toEqual(wanted);
   });
 
   it.each([
@@ -22,9 +18,19 @@ describe('a change of the list', () => {
     ["PEERS='a b'\r\n# x\r\n", 'PEERS="a b c"\r\n# x\r\n'],
     ['PEERS="a \\\n  b"\nWEAVE_PASSWORD="x\ny"\n', 'PEERS="a b c"\nWEAVE_PASSWORD="x\ny"\n'],
     ["PEERS='a c'\n", "PEERS='a c'\n"],
+    ['PEERS="--host c a"', 'PEERS="--host c a c"'],
+    ['PEERS="a --tlscert /c.pem"', 'PEERS="a c --tlscert /c.pem"'],
+    [
+      String.raw`PEERS="--hostname-match '^a\.(.*)$' --hostname-replacement=x-$1 a"`,
+      String.raw`PEERS="--hostname-match '^a\\.(.*)\$' --hostname-replacement=x-\$1 a c"`,
+    ],
     ['PEERS="a $(x)"\n', null],
   ])('touches no other byte of %j', (text, wanted) => {
     expect(withChange(text, { add: 'c' })).toBe(wanted);
+  });
+
+  it('keeps the value of an option that reads like the removed peer', () => {
+    expect(withChange('PEERS="--host b a b"', { remove: 'b' })).toBe('PEERS="--host b a"');
   });
 
   it('compares lists as sets', () => {

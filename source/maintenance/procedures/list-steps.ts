@@ -1,6 +1,7 @@
 import { isIpv4 } from '../../cluster/cidr.ts';
-import { listWords } from '../../cluster/environment-file.ts';
+import { listValue } from '../../cluster/environment-file.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
+import { peersIn } from '../../cluster/launch-arguments.ts';
 import { editUnchanged } from '../../commands/edit-file.ts';
 import { thenRemoveMarks } from '../../commands/marks.ts';
 import { isWeaveAddress, weaveForget } from '../../commands/weave.ts';
@@ -11,7 +12,7 @@ import { forgotten } from '../checks/links.ts';
 import { markedNames, unmarked } from '../checks/marks.ts';
 import { answers } from '../checks/peers.ts';
 import { reportsOf } from '../checks/reports.ts';
-import { changedWords, type ListChange, withChange } from '../environment-edit.ts';
+import { changedList, type ListChange, withChange } from '../environment-edit.ts';
 import type { Step } from '../step.ts';
 import type { Notes, World } from '../world.ts';
 import { fileEdit } from './file-steps.ts';
@@ -31,11 +32,11 @@ export const listStep = (
     return how === 'add' ? { add: word } : { remove: word };
   };
   const { command, diff } = fileEdit(run, peer, on, (text, world) =>
-    withChange(text, changeIn(world, listWords(text))),
+    withChange(text, changeIn(world, peersIn(listValue(text)))),
   );
   const wanted = (world: World): readonly string[] => {
     const list = listOf(world, on) ?? [];
-    return notes.list ?? changedWords(list, changeIn(world, list));
+    return notes.list ?? changedList(list, changeIn(world, list));
   };
   const away = notes.away ?? [];
   const later = `${on} is away. Correct PEERS there before weave starts again.`;
