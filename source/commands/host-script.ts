@@ -1,3 +1,4 @@
+import { REACH } from './network-script.ts';
 import { SECRET_TEXT, SHOWN_OPTION, SHOWN_VARIABLE } from './readable-variables.ts';
 
 /** First and last line of the script's output. Without both, the output is cut or doesn't come from the script. */
@@ -186,7 +187,7 @@ container() {
   state=$($root $limit docker inspect -f '${CONTAINER_FORMAT}' weave)
   code=$? runs_with=$nl\${state#*"$nl"} state=\${state%%"$nl"*}
   if [ "$code" = 0 ]; then is container "$state"; return; fi
-  if [ "$code" = 124 ]; then no container 'docker did not answer within 4 s'; return; fi
+  case $code in 124 | 137 | 143) no container 'docker did not answer within 4 s'; return ;; esac
   if names=$($root $limit docker ps -a --format '{{.Names}}'); then
     listed=yes
     case "$nl$names$nl" in *"\${nl}weave$nl"*) no container "docker inspect ended with exit code $code" ;; *) is container-absent yes ;; esac
@@ -296,41 +297,7 @@ unit_file() {
   is unit-file-digest "$d"
   whole unit-content "$text"
 }
-knock() {
-  { sh -c 'echo "$$"; exec "$@" 2>&1 >/dev/null' sh $limit curl -q -sv --noproxy '*' --connect-timeout 3 -m 3 "$1"; echo "exit $?"; } | {
-    read -r pid
-    why=unreachable
-    while IFS= read -r line; do
-      case $line in
-        *'Connected to '*) kill "$pid"; echo open; return ;;
-        *'Connection refused'*) why=refused ;;
-        'exit 7') echo "$why" ;;
-        'exit 28') echo timeout ;;
-        'exit 6') echo unknown ;;
-      esac
-    done
-  }
-}
-reach() {
-  case $1 in *:*) url=telnet://[$1]:$2 ;; *) url=telnet://$1:$2 ;; esac
-  if has curl; then
-    said=$(knock "$url")
-    [ -z "$said" ] || { echo "$said"; return; }
-  fi
-  if [ -n "$limit" ] && has bash; then
-    said=$(exec 2>&1; $limit bash -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2")
-    case "$? $said" in
-      '0 '*) echo open ;;
-      '124 '* | '143 '*) echo timeout ;;
-      *'Connection refused'*) echo refused ;;
-      *'not known'* | *'resolution'*) echo unknown ;;
-      *) echo unreachable ;;
-    esac
-  elif has nc && $limit nc -z -w 3 "$1" "$2"; then echo open
-  else echo unknown
-  fi
-}
-ask() {
+${REACH}ask() {
   case $2 in
   *[!0-9.]*)
     if has getent; then

@@ -77,13 +77,10 @@ describe('like real hosts', () => {
 
 it('curl tests the weave port of other hosts', async () => {
   const test = async (to: string) => {
-    const { code, stderr } = await hosts.run(
-      'h1',
-      `curl -q -sv --connect-timeout 3 -m 3 telnet://${to}:6783`,
-    );
+    const { code, stderr } = await hosts.run('h1', `curl -q -sv -m 3 -t HANG=UP telnet://${to}:6783`);
     return [code, /Connected|refused|Timeout|resolve/.exec(stderr)?.[0]];
   };
-  expect(await test('127.77.0.12')).toEqual([28, 'Connected']);
+  expect(await test('127.77.0.12')).toEqual([48, 'Connected']);
   expect(await test('127.77.0.16')).toEqual([7, 'refused']);
   expect(await test('nobody')).toEqual([6, 'resolve']);
   hosts.stage.world.cut(['h1'], ['h2']);

@@ -1,16 +1,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -250,14 +241,6 @@ describe('what can be reached and resolved from there', () => {
     );
   });
 
-  it('hangs up as soon as the port is known to be open', () => {
-    rmSync(at('waited'), { force: true });
-    stubs({ curl: `echo '* Connected to a port 1 (#0)' >&2; sleep 3; : >'${at('waited')}'; exit 28` });
-    expect(inspected('PEERS=a\n', { ask: ['good'] }).reaches.get('good')).toBe('open');
-    expect(existsSync(at('waited'))).toBe(false);
-    rmSync(at('bin/curl'));
-  });
-
   it('leaves ports alone where only names are asked for', () => {
     stubs();
     const it = inspected('PEERS=a\n', { ask: ['good'], ports: false });
@@ -294,6 +277,5 @@ it('is plain sh, and only reads', () => {
   expect(script).not.toMatch(/\[\[ |<<<|<\(|^\s*local /m);
   writeFileSync(at('script'), script);
   expect(spawnSync('sh', ['-n', at('script')]).status).toBe(0);
-  // The one process that it ends is its own curl.
-  expect(script.replace('kill "$pid"', '')).not.toMatch(/\b(rm|mv|cp|mkdir|chmod|kill) /);
+  expect(script).not.toMatch(/\b(rm|mv|cp|mkdir|chmod|kill) /);
 });

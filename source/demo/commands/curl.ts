@@ -4,9 +4,18 @@ import { runningOn } from '../world/weaver.ts';
 import { optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 
 /** `telnet://HOST:PORT`: can this host connect to the weave port of another one? In the words of curl 7.88. */
-const testPort = async ({ world, host }: Machine, { hostname, port }: URL, wait: () => Promise<void>) => {
+const testPort = async (
+  { world, host }: Machine,
+  { hostname, port }: URL,
+  format: string,
+  wait: () => Promise<void>,
+) => {
   const answer = (code: number, ...lines: string[]): Result =>
-    result(code, '', lines.map((line) => `* ${line}\n`).join(''));
+    result(
+      code,
+      format.replaceAll('\\n', '\n').replace('%{time_connect}', code === 48 ? '0.000214' : '0.000000'),
+      lines.map((line) => `* ${line}\n`).join(''),
+    );
   const target = world.resolve(hostname);
   if (target === null && !/^[\d.]+$/.test(hostname)) return answer(6, `Could not resolve host: ${hostname}`);
   const trying = `  Trying ${target?.address ?? hostname}:${port}...`;
@@ -16,8 +25,8 @@ const testPort = async ({ world, host }: Machine, { hostname, port }: URL, wait:
   }
   if (port !== '6783' || runningOn(target) === null)
     return answer(7, trying, `connect to ${target.address} port ${port} failed: Connection refused`);
-  // Real curl then waits for data until the timeout. The console stops it as soon as it is connected.
-  return answer(28, trying, `Connected to ${hostname} (${target.address}) port ${port} (#0)`);
+  // It hangs up at the unknown telnet option.
+  return answer(48, trying, `Connected to ${hostname} (${target.address}) port ${port} (#0)`);
 };
 
 /** GET on one of weave's own ports. */
@@ -40,7 +49,7 @@ export const curl: StandIn = (machine, args) => {
   const url = URL.parse(args.at(-1) ?? '');
   const timeout = Number(optionValue(args, '-m') ?? optionValue(args, '--max-time'));
   const wait = () => machine.sleep(timeout * 1000);
-  if (url?.protocol === 'telnet:') return testPort(machine, url, wait);
+  if (url?.protocol === 'telnet:') return testPort(machine, url, optionValue(args, '-w') ?? '', wait);
   if (url?.hostname !== '127.0.0.1' || !['6782', '6784'].includes(url.port)) return unknownCall('curl', args);
   return getReport(machine, url, optionValue(args, '-w') ?? '', wait);
 };
