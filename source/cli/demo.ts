@@ -3,6 +3,8 @@ import { createInterface } from 'node:readline';
 import { Option } from 'commander';
 import { remoteFaults, serveFaults } from '../demo/remote-faults.ts';
 import { type ScenarioName, scenarioNames } from '../demo/scenario-names.ts';
+import { NoDemoFolder } from '../demo/sandbox/folder.ts';
+import { UsageProblem } from '../disk/problem.ts';
 import type { Faults } from '../ports.ts';
 import { theCluster } from './choose-cluster.ts';
 import { exitCode } from './exit-code.ts';
@@ -56,6 +58,8 @@ const runCluster = async ({ scenario, speed, peers, seed, interval }: Options): 
     ...(peers && { peers }),
     ...(seed !== undefined && { seed }),
     ...(interval && { interval }),
+  }).catch((error: unknown) => {
+    throw error instanceof NoDemoFolder ? new UsageProblem(error.message) : error;
   });
   serveFaults(process, cluster.faults);
   const { configFile: config, cluster: name, peers: members, spares } = cluster;
@@ -84,7 +88,10 @@ const startChild = (): Promise<Child> =>
       errors = `${errors}${data}`.slice(-2000);
     });
     const ended = new Promise<void>((done) => child.once('exit', () => done()));
-    void ended.then(() => reject(new Error(`The demo cluster did not start. ${errors.trim()}`)));
+    child.once('close', (code) => {
+      const said = errors.replace('weave-console: ', '').trim();
+      reject(code === exitCode.usage ? new UsageProblem(said) : new Error(`The demo cluster did not start. ${said}`));
+    });
     if (child.stdout === null) throw new Error('no pipe from the demo');
     createInterface({ input: child.stdout }).once('line', (line) => {
       const { config } = JSON.parse(line) as { config: string };

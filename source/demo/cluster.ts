@@ -1,5 +1,5 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir, userInfo } from 'node:os';
+import { writeFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import type { Millis } from '../cluster/connection-problem.ts';
 import type { Faults } from '../ports.ts';
@@ -10,6 +10,7 @@ import { statusPort } from './http.ts';
 import { newKey } from './keys.ts';
 import { places } from './machine/files.ts';
 import type { Machine } from './machine/machine.ts';
+import { makeDemoFolder, removeDemoFolder } from './sandbox/folder.ts';
 import { loginEnvironment, writePrograms } from './sandbox/sandbox.ts';
 import { openSpool } from './sandbox/spool.ts';
 import type { ScenarioName } from './scenario-names.ts';
@@ -73,9 +74,9 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
     seed = Math.floor(Math.random() * 2 ** 31),
     interval,
   } = options;
-  const folder = mkdtempSync(join(tmpdir(), 'weave-demo-'));
+  const folder = makeDemoFolder();
   const path = process.env.PATH ?? '/usr/bin:/bin';
-  const cleanUps: (() => void | Promise<void>)[] = [() => rmSync(folder, { recursive: true, force: true })];
+  const cleanUps: (() => void | Promise<void>)[] = [() => removeDemoFolder(folder)];
   const cleanUp = async () => {
     for (const one of cleanUps.splice(0).toReversed()) await one();
   };

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, renameSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /** The documented unit of Weave Net. */
@@ -54,10 +54,14 @@ export class HostFiles {
     return existsSync(this.path(place));
   }
 
+  /** Replaces the file, so a read-only one needs no root. The mode holds whatever the umask is. */
   write(place: string, text: string, mode = 0o644): void {
     const path = this.path(place);
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text, { mode });
+    const draft = `${path}.draft`;
+    writeFileSync(draft, text);
+    chmodSync(draft, mode);
+    renameSync(draft, path);
   }
 
   remove(place: string): void {
