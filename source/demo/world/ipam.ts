@@ -1,11 +1,11 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
 import type { PeerName } from '../../cluster/peer-report.ts';
 import { refuseLink } from './links.ts';
+import type { Network } from './network.ts';
 import { addressText } from './range.ts';
+import { reachOf } from './reach.ts';
 import { claim, donate, isEmpty, merge, owned, type Ring, shares, touch, transfer } from './ring.ts';
-import { reachOf } from './topology.ts';
 import { type End, type Link, otherEnd, seedOf, type Waiter, type Weaver } from './weaver.ts';
-import type { World } from './world.ts';
 
 const setRing = (weaver: Weaver, ring: Ring): void => {
   weaver.ring = ring;
@@ -21,7 +21,7 @@ const setRing = (weaver: Weaver, ring: Ring): void => {
 const refusals = new WeakMap<Weaver, Map<Weaver, Millis>>();
 
 /** One end merges the ring of the other. False if there is a conflict. */
-const hear = (world: World, end: End, fresh: boolean): boolean => {
+const hear = (world: Network, end: End, fresh: boolean): boolean => {
   const result = merge(end.owner.ring, end.peer.ring, end.owner.name);
   if ('ring' in result) {
     if (result.ring !== end.owner.ring) setRing(end.owner, result.ring);
@@ -37,7 +37,7 @@ const hear = (world: World, end: End, fresh: boolean): boolean => {
 };
 
 /** A weaver gossips with its neighbours every 30 s. */
-export const gossip = (world: World, weaver: Weaver): void => {
+export const gossip = (world: Network, weaver: Weaver): void => {
   world.after(world.random.between(28_000, 32_000), () => {
     if (!weaver.running) return;
     for (const { link, outbound } of [...weaver.ends]) if (outbound) exchange(world, link, false);
@@ -46,7 +46,7 @@ export const gossip = (world: World, weaver: Weaver): void => {
 };
 
 /** Both ends of a connection send each other their rings. */
-export const exchange = (world: World, { dialer, acceptor }: Link, fresh: boolean): void => {
+export const exchange = (world: Network, { dialer, acceptor }: Link, fresh: boolean): void => {
   const canTalk = () =>
     dialer.up &&
     acceptor.up &&
@@ -67,7 +67,7 @@ export const exchange = (world: World, { dialer, acceptor }: Link, fresh: boolea
 };
 
 /** Sends a changed ring from neighbour to neighbour. A peer with a conflict drops the connection and doesn't forward it. */
-const broadcast = (world: World, from: Weaver, delay = world.random.between(50, 250)): void => {
+const broadcast = (world: Network, from: Weaver, delay = world.random.between(50, 250)): void => {
   world.after(delay, () => {
     if (!from.running || from.hung) return;
     const told = new Set([from]);
@@ -85,7 +85,7 @@ const broadcast = (world: World, from: Weaver, delay = world.random.between(50, 
 };
 
 /** A majority of the targets plus one, without targets known to be the peer itself. */
-const quorumOf = (world: World, weaver: Weaver): number => {
+const quorumOf = (world: Network, weaver: Weaver): number => {
   const others = weaver.direct.filter((peer) => {
     const target = weaver.targets.get(`${world.resolve(peer)?.address ?? peer}:6783`);
     return !(target?.lastError === 'cannot connect to ourself' && target.tryAfter === null);
@@ -94,7 +94,7 @@ const quorumOf = (world: World, weaver: Weaver): number => {
 };
 
 /** `weave prime`: calls `waiter` once there is a ring. The election goes on even if nobody waits any more. */
-export const prime = (world: World, weaver: Weaver, waiter: Waiter = () => {}): void => {
+export const prime = (world: Network, weaver: Weaver, waiter: Waiter = () => {}): void => {
   if (!isEmpty(weaver.ring)) {
     waiter(true);
     return;
@@ -109,7 +109,7 @@ export const prime = (world: World, weaver: Weaver, waiter: Waiter = () => {}): 
 };
 
 /** Makes the first ring as soon as a quorum is reachable. */
-export const tally = (world: World, weaver: Weaver): void => {
+export const tally = (world: Network, weaver: Weaver): void => {
   const { election } = weaver;
   if (election === null || !weaver.running) return;
   for (const other of weaver.known.keys()) election.known.add(other);
@@ -131,7 +131,7 @@ export const tally = (world: World, weaver: Weaver): void => {
 };
 
 /** Starts a container: takes an address from our own share, or asks a neighbour for space. Null if there is none. */
-export const allocate = (world: World, weaver: Weaver): string | null => {
+export const allocate = (world: Network, weaver: Weaver): string | null => {
   if (owned(weaver.ring, weaver.name) === 0 && !askForSpace(world, weaver)) return null;
   for (const { owner, start, size } of shares(weaver.ring)) {
     if (owner !== weaver.name) continue;
@@ -148,7 +148,7 @@ export const allocate = (world: World, weaver: Weaver): string | null => {
 };
 
 /** Asks the neighbour with the most space for half of its largest share. */
-const askForSpace = (world: World, weaver: Weaver): boolean => {
+const askForSpace = (world: Network, weaver: Weaver): boolean => {
   const donors = [...weaver.known.keys()]
     .filter((one) => one.running && !one.hung && world.reaches(weaver.host.id, one.host.id))
     .sort((a, b) => owned(weaver.ring, b.name) - owned(weaver.ring, a.name));
@@ -164,7 +164,7 @@ const askForSpace = (world: World, weaver: Weaver): boolean => {
 };
 
 /** `weave rmpeer`: takes over all addresses of a peer, dead or alive. Returns their number. */
-export const takeOver = (world: World, weaver: Weaver, id: string): number => {
+export const takeOver = (world: Network, weaver: Weaver, id: string): number => {
   const name: PeerName | undefined = [...weaver.ring.nicknames].find(
     ([one, nickname]) => one !== weaver.name && (one === id || nickname === id),
   )?.[0];
@@ -176,7 +176,7 @@ export const takeOver = (world: World, weaver: Weaver, id: string): number => {
 };
 
 /** `weave reset`: gives all our addresses to a connected peer, preferably one with addresses. False if there is none. */
-export const handOver = (world: World, weaver: Weaver): boolean => {
+export const handOver = (world: Network, weaver: Weaver): boolean => {
   const near = [...weaver.ends].filter(({ link }) => link.established).map(({ peer }) => peer);
   const heir = near.find(({ name }) => owned(weaver.ring, name) > 0) ?? near[0];
   if (heir === undefined || !world.reaches(weaver.host.id, heir.host.id)) return false;

@@ -1,56 +1,23 @@
-import { exchange } from './ipam.ts';
-import { alive, check, nextTryLater, nextTryNow, resetAfter } from './mesh.ts';
-import { topologyChanged } from './topology.ts';
-import { type End, type Link, otherEnd, peerText, type Target, type Weaver } from './weaver.ts';
-import type { World } from './world.ts';
+import type { Network } from './network.ts';
+import { alive, type End, otherEnd, peerText, type Target, type Weaver } from './weaver.ts';
 
-/** Opens a TCP connection between two weavers. It is pending until UDP heartbeats work in both directions. */
-export const connect = (
-  world: World,
-  weaver: Weaver,
-  peer: Weaver,
-  address: string,
-  local: string,
-  target: Target,
-): void => {
-  const link = { established: false } as { -readonly [K in keyof Link]: Link[K] };
-  link.dialer = { link, owner: weaver, peer, outbound: true, address, local, up: true };
-  link.acceptor = {
-    ...link.dialer,
-    owner: peer,
-    peer: weaver,
-    outbound: false,
-    address: local,
-    local: address,
-  };
-  target.state = 'connected';
-  const ends = [link.dialer, link.acceptor];
-  const logAll = (text: string) => {
-    for (const end of ends) world.log(end.owner, `->[${end.address}|${peerText(end.peer)}]: ${text}`);
-  };
-  for (const end of ends) {
-    end.owner.ends.add(end);
-    end.owner.known.set(end.peer, null);
-  }
-  logAll('connection ready; using protocol version 2');
-  logAll('connection added (new peer)');
-  topologyChanged(world);
-  world.after(world.random.between(100, 300) + 2 * world.latency, () => {
-    const udp = !weaver.host.udpBlocked && !peer.host.udpBlocked;
-    if (!ends.every(({ up }) => up) || !udp || !world.reaches(weaver.host.id, peer.host.id)) return;
-    link.established = true;
-    logAll('connection fully established');
-    topologyChanged(world);
-  });
-  world.after(world.random.between(60, 100) + world.latency, () => exchange(world, link, true));
-  world.after(60_000 + world.random.between(0, 1500), () => {
-    if (!link.established)
-      for (const end of ends) drop(world, end, `no working forwarders to ${peerText(end.peer)}`);
-  });
+/** connection_maker.go */
+export const initialInterval = 2000;
+const maxInterval = 6 * 60_000;
+const resetAfter = 60_000;
+
+export const nextTryNow = (world: Network, target: Target): void => {
+  target.tryAfter = world.now;
+  target.tryInterval = initialInterval;
+};
+
+export const nextTryLater = (world: Network, target: Target): void => {
+  target.tryAfter = world.now + target.tryInterval / 2 + world.random.below(target.tryInterval);
+  target.tryInterval = Math.min(target.tryInterval * 1.5, maxInterval);
 };
 
 /** One end closes its side of the connection (`connectionTerminated`). */
-export const drop = (world: World, end: End, error: string): void => {
+export const drop = (world: Network, end: End, error: string): void => {
   if (!end.up) return;
   end.up = false;
   const { owner } = end;
@@ -68,22 +35,22 @@ export const drop = (world: World, end: End, error: string): void => {
     if (world.now > (target.tryAfter ?? 0) + resetAfter) nextTryNow(world, target);
     else nextTryLater(world, target);
   }
-  topologyChanged(world);
-  check(world, owner);
+  world.topologyChanged();
+  world.redial(owner);
 };
 
-const dropByReset = (world: World, end: End): void =>
+const dropByReset = (world: Network, end: End): void =>
   drop(world, end, `read tcp ${end.local}->${end.address}: read: connection reset by peer`);
 
 /** One end closes the connection with an error; the other one gets a TCP reset. */
-export const refuseLink = (world: World, by: End, error: string): void => {
+export const refuseLink = (world: Network, by: End, error: string): void => {
   const other = otherEnd(by);
   drop(world, by, error);
   if (world.reaches(by.owner.host.id, other.owner.host.id)) dropByReset(world, other);
 };
 
 /** Weave stopped: reachable neighbours get a TCP reset, the others run into a timeout. */
-export const lose = (world: World, weaver: Weaver): void => {
+export const lose = (world: Network, weaver: Weaver): void => {
   weaver.cancelCheck();
   for (const end of [...weaver.ends]) {
     const other = otherEnd(end);
@@ -91,7 +58,7 @@ export const lose = (world: World, weaver: Weaver): void => {
     if (world.reaches(weaver.host.id, other.owner.host.id))
       world.after(world.random.between(1, 10), () => dropByReset(world, other));
   }
-  topologyChanged(world);
+  world.topologyChanged();
   networkChanged(world);
 };
 
@@ -99,7 +66,7 @@ export const lose = (world: World, weaver: Weaver): void => {
  * Call this when packets are lost or get through again. An end that no longer hears its peer gives up after 34 to 53 s
  * (TCP) or 45 to 60 s (only UDP blocked), as seen on a real cluster.
  */
-export const networkChanged = (world: World): void => {
+export const networkChanged = (world: Network): void => {
   const lost = (end: End): 'tcp' | 'udp' | null => {
     const [mine, theirs] = [end.owner.host, end.peer.host];
     if (!world.reaches(mine.id, theirs.id) || !alive(end.peer)) return 'tcp';
@@ -128,7 +95,7 @@ export const networkChanged = (world: World): void => {
 };
 
 /** A hung weaver continues and finds the connections that its peers closed. */
-export const wake = (world: World, weaver: Weaver): void => {
+export const wake = (world: Network, weaver: Weaver): void => {
   for (const end of [...weaver.ends]) if (!otherEnd(end).up) dropByReset(world, end);
-  check(world, weaver);
+  world.redial(weaver);
 };

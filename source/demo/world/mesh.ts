@@ -1,37 +1,21 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
 import type { Host } from './host.ts';
-import { connect, refuseLink } from './links.ts';
-import { type End, peerText, runningOn, type Target, type Weaver } from './weaver.ts';
-import type { World } from './world.ts';
+import { exchange } from './ipam.ts';
+import { drop, initialInterval, nextTryLater, nextTryNow, refuseLink } from './links.ts';
+import type { Network } from './network.ts';
+import { alive, type End, type Link, peerText, runningOn, type Target, type Weaver } from './weaver.ts';
 
 const port = 6783;
-/** connection_maker.go */
-const initialInterval = 2000;
-const maxInterval = 6 * 60_000;
-export const resetAfter = 60_000;
-
 const ourself = 'cannot connect to ourself';
 
-export const alive = (weaver: Weaver) => weaver.running && !weaver.hung;
-
-export const nextTryNow = (world: World, target: Target): void => {
-  target.tryAfter = world.now;
-  target.tryInterval = initialInterval;
-};
-
-export const nextTryLater = (world: World, target: Target): void => {
-  target.tryAfter = world.now + target.tryInterval / 2 + world.random.below(target.tryInterval);
-  target.tryInterval = Math.min(target.tryInterval * 1.5, maxInterval);
-};
-
 /** `h3` -> `10.0.0.3:6783` */
-const dialAddress = (world: World, peer: string): string => {
+const dialAddress = (world: Network, peer: string): string => {
   const [name, given] = peer.split(':');
   return `${world.resolve(peer)?.address ?? name}:${given ?? port}`;
 };
 
 /** Connects to all targets that are due, and sets a timer for the next ones (`checkStateAndAttemptConnections`). */
-export const check = (world: World, weaver: Weaver): void => {
+export const check = (world: Network, weaver: Weaver): void => {
   weaver.cancelCheck();
   if (!alive(weaver)) return;
   const connectedPeers = new Set([...weaver.ends].map(({ peer }) => peer.name));
@@ -81,7 +65,7 @@ export const check = (world: World, weaver: Weaver): void => {
 };
 
 /** A connection attempt failed (`connectionAborted`). */
-const aborted = (world: World, weaver: Weaver, target: Target, error: string): void => {
+const aborted = (world: Network, weaver: Weaver, target: Target, error: string): void => {
   target.state = 'waiting';
   target.lastError = error;
   if (error === ourself || error.endsWith('peer names collision')) target.tryAfter = null;
@@ -89,7 +73,7 @@ const aborted = (world: World, weaver: Weaver, target: Target, error: string): v
   check(world, weaver);
 };
 
-const dial = (world: World, weaver: Weaver, address: string, target: Target): void => {
+const dial = (world: Network, weaver: Weaver, address: string, target: Target): void => {
   target.state = 'attempting';
   const host = world.resolve(address);
   const later = (delay: Millis, run: () => void): void => {
@@ -116,9 +100,9 @@ const dial = (world: World, weaver: Weaver, address: string, target: Target): vo
   else later(2 * trip, () => handshake(world, weaver, host, address, target));
 };
 
-const ephemeral = (world: World) => 32_768 + world.random.below(28_000);
+const ephemeral = (world: Network) => 32_768 + world.random.below(28_000);
 
-const handshake = (world: World, weaver: Weaver, host: Host, address: string, target: Target) => {
+const handshake = (world: Network, weaver: Weaver, host: Host, address: string, target: Target) => {
   const peer = runningOn(host);
   const local = `${weaver.host.address}:${ephemeral(world)}`;
   const refuse = (error: string): void => {
@@ -161,8 +145,53 @@ const handshake = (world: World, weaver: Weaver, host: Host, address: string, ta
   connect(world, weaver, peer, address, local, target);
 };
 
+/** Opens a TCP connection between two weavers. It is pending until UDP heartbeats work in both directions. */
+const connect = (
+  world: Network,
+  weaver: Weaver,
+  peer: Weaver,
+  address: string,
+  local: string,
+  target: Target,
+): void => {
+  const link = { established: false } as { -readonly [K in keyof Link]: Link[K] };
+  link.dialer = { link, owner: weaver, peer, outbound: true, address, local, up: true };
+  link.acceptor = {
+    ...link.dialer,
+    owner: peer,
+    peer: weaver,
+    outbound: false,
+    address: local,
+    local: address,
+  };
+  target.state = 'connected';
+  const ends = [link.dialer, link.acceptor];
+  const logAll = (text: string) => {
+    for (const end of ends) world.log(end.owner, `->[${end.address}|${peerText(end.peer)}]: ${text}`);
+  };
+  for (const end of ends) {
+    end.owner.ends.add(end);
+    end.owner.known.set(end.peer, null);
+  }
+  logAll('connection ready; using protocol version 2');
+  logAll('connection added (new peer)');
+  world.topologyChanged();
+  world.after(world.random.between(100, 300) + 2 * world.latency, () => {
+    const udp = !weaver.host.udpBlocked && !peer.host.udpBlocked;
+    if (!ends.every(({ up }) => up) || !udp || !world.reaches(weaver.host.id, peer.host.id)) return;
+    link.established = true;
+    logAll('connection fully established');
+    world.topologyChanged();
+  });
+  world.after(world.random.between(60, 100) + world.latency, () => exchange(world, link, true));
+  world.after(60_000 + world.random.between(0, 1500), () => {
+    if (!link.established)
+      for (const end of ends) drop(world, end, `no working forwarders to ${peerText(end.peer)}`);
+  });
+};
+
 /** `weave connect`: adds a target and connects to it at once. */
-export const addTarget = (world: World, weaver: Weaver, peer: string): void => {
+export const addTarget = (world: Network, weaver: Weaver, peer: string): void => {
   weaver.direct = [...new Set([...weaver.direct, peer])];
   const target = weaver.targets.get(dialAddress(world, peer));
   if (target?.state === 'waiting' && target.tryAfter !== null) nextTryNow(world, target);
@@ -170,7 +199,7 @@ export const addTarget = (world: World, weaver: Weaver, peer: string): void => {
 };
 
 /** `weave forget`: needs exactly the text in Targets. Anything else is silently ignored, as by weave. */
-export const removeTarget = (world: World, weaver: Weaver, peer: string): void => {
+export const removeTarget = (world: Network, weaver: Weaver, peer: string): void => {
   weaver.direct = weaver.direct.filter((one) => one !== peer);
   check(world, weaver);
 };

@@ -90,3 +90,5 @@ export const runningOn = (host: Host): Weaver | null =>
   host.up && host.weaver?.running === true ? host.weaver : null;
 
 export const otherEnd = (end: End): End => (end === end.link.dialer ? end.link.acceptor : end.link.dialer);
+
+export const alive = (weaver: Weaver) => weaver.running && !weaver.hung;

@@ -1,54 +1,30 @@
-import type { Millis } from '../../cluster/connection-problem.ts';
-import { goLogTime } from './go-time.ts';
-import { type Host, type HostId, log, nameOf, newBootId, newHost } from './host.ts';
+import { type Host, type HostId, nameOf, newBootId } from './host.ts';
 import { gossip } from './ipam.ts';
 import { lose, networkChanged, wake } from './links.ts';
 import { check } from './mesh.ts';
-import { type Random, seededRandom } from './random.ts';
+import { Network } from './network.ts';
 import { parseRange } from './range.ts';
 import { emptyRing } from './ring.ts';
-import { Timeline } from './timeline.ts';
+import { topologyChanged } from './topology.ts';
 import { type LaunchOptions, runningOn, type Weaver } from './weaver.ts';
 
 /** Called when weave starts, stops, hangs or continues on a host, and when the host goes down or boots. */
 type HostListener = (host: Host) => void;
 
-const pair = (a: HostId, b: HostId) => (a < b ? `${a} ${b}` : `${b} ${a}`);
-
-/**
- * Hosts with Weave Net 2.8.1 in simulated time, which passes only by `advance`. Delays and timeouts are as seen on a real
- * cluster.
- */
-export class World {
-  readonly random: Random;
-  /** Separate from `random`, because reading a report must not change what happens later. */
-  readonly dice: Random;
-  readonly timeline = new Timeline();
-  readonly hosts = new Map<HostId, Host>();
-  /** Wall-clock time at the start. */
-  readonly epoch: number;
-  /** Extra round-trip time between two hosts, in ms. */
-  latency: Millis = 0;
-  readonly #byAddress = new Map<string, Host>();
-  readonly #cut = new Set<string>();
+/** Hosts with Weave Net. Delays and timeouts are as seen on a real cluster. */
+export class World extends Network {
   readonly #listeners = new Set<HostListener>();
 
-  constructor(random: Random, epoch: number) {
-    this.random = random;
-    this.dice = seededRandom(random.below(2 ** 31));
-    this.epoch = epoch;
+  protected packetsChanged(): void {
+    networkChanged(this);
   }
 
-  get now(): Millis {
-    return this.timeline.now;
+  topologyChanged(): void {
+    topologyChanged(this);
   }
 
-  advance(to: Millis): void {
-    this.timeline.advance(to);
-  }
-
-  after(delay: Millis, run: () => void): () => void {
-    return this.timeline.after(delay, run);
+  redial(weaver: Weaver): void {
+    check(this, weaver);
   }
 
   onChange(listener: HostListener): void {
@@ -57,59 +33,6 @@ export class World {
 
   #changed(host: Host): void {
     for (const listener of this.#listeners) listener(host);
-  }
-
-  log(weaver: Weaver, text: string): void {
-    log(weaver.host, this.now, `INFO: ${goLogTime(this.epoch + this.now)} ${text}`);
-  }
-
-  addHost(id: HostId, address: string): Host {
-    const host = newHost(id, address, this.random);
-    this.hosts.set(id, host);
-    this.#byAddress.set(address, host);
-    return host;
-  }
-
-  host(id: HostId): Host {
-    const host = this.hosts.get(id);
-    if (host === undefined) throw new Error(`no host ${id}`);
-    return host;
-  }
-
-  /** Finds a host by address or name, with or without a port. */
-  resolve(peer: string): Host | null {
-    const bare = peer.replace(/:\d+$/, '');
-    return this.#byAddress.get(bare) ?? this.hosts.get(bare) ?? null;
-  }
-
-  /** The running weavers. */
-  weavers(): Weaver[] {
-    return [...this.hosts.values()].flatMap((host) => runningOn(host) ?? []);
-  }
-
-  get isCut(): boolean {
-    return this.#cut.size > 0;
-  }
-
-  /** Whether packets get from one host to the other. */
-  reaches(a: HostId, b: HostId): boolean {
-    return !(this.isCut && this.#cut.has(pair(a, b))) && this.host(a).up && this.host(b).up;
-  }
-
-  /** Silently drops all packets between two groups of hosts. */
-  cut(left: readonly HostId[], right: readonly HostId[]): void {
-    for (const a of left) for (const b of right) if (a !== b) this.#cut.add(pair(a, b));
-    networkChanged(this);
-  }
-
-  heal(): void {
-    this.#cut.clear();
-    networkChanged(this);
-  }
-
-  blockUdp(id: HostId, blocked: boolean): void {
-    this.host(id).udpBlocked = blocked;
-    networkChanged(this);
   }
 
   /** `weave launch`. Uses the ring of the volume, if there is one. */

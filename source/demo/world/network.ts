@@ -1,0 +1,103 @@
+import type { Millis } from '../../cluster/connection-problem.ts';
+import { goLogTime } from './go-time.ts';
+import { type Host, type HostId, log, newHost } from './host.ts';
+import { type Random, seededRandom } from './random.ts';
+import { Timeline } from './timeline.ts';
+import { runningOn, type Weaver } from './weaver.ts';
+
+const pair = (a: HostId, b: HostId) => (a < b ? `${a} ${b}` : `${b} ${a}`);
+
+/** Hosts and the wires between them, in simulated time, which passes only by `advance`. `World` says how weave reacts. */
+export abstract class Network {
+  readonly random: Random;
+  /** Separate from `random`, because reading a report must not change what happens later. */
+  readonly dice: Random;
+  readonly timeline = new Timeline();
+  readonly hosts = new Map<HostId, Host>();
+  /** Wall-clock time at the start. */
+  readonly epoch: number;
+  /** Extra round-trip time between two hosts, in ms. */
+  latency: Millis = 0;
+  readonly #byAddress = new Map<string, Host>();
+  readonly #cut = new Set<string>();
+
+  constructor(random: Random, epoch: number) {
+    this.random = random;
+    this.dice = seededRandom(random.below(2 ** 31));
+    this.epoch = epoch;
+  }
+
+  get now(): Millis {
+    return this.timeline.now;
+  }
+
+  advance(to: Millis): void {
+    this.timeline.advance(to);
+  }
+
+  after(delay: Millis, run: () => void): () => void {
+    return this.timeline.after(delay, run);
+  }
+
+  log(weaver: Weaver, text: string): void {
+    log(weaver.host, this.now, `INFO: ${goLogTime(this.epoch + this.now)} ${text}`);
+  }
+
+  addHost(id: HostId, address: string): Host {
+    const host = newHost(id, address, this.random);
+    this.hosts.set(id, host);
+    this.#byAddress.set(address, host);
+    return host;
+  }
+
+  host(id: HostId): Host {
+    const host = this.hosts.get(id);
+    if (host === undefined) throw new Error(`no host ${id}`);
+    return host;
+  }
+
+  /** Finds a host by address or name, with or without a port. */
+  resolve(peer: string): Host | null {
+    const bare = peer.replace(/:\d+$/, '');
+    return this.#byAddress.get(bare) ?? this.hosts.get(bare) ?? null;
+  }
+
+  /** The running weavers. */
+  weavers(): Weaver[] {
+    return [...this.hosts.values()].flatMap((host) => runningOn(host) ?? []);
+  }
+
+  get isCut(): boolean {
+    return this.#cut.size > 0;
+  }
+
+  /** Whether packets get from one host to the other. */
+  reaches(a: HostId, b: HostId): boolean {
+    return !(this.isCut && this.#cut.has(pair(a, b))) && this.host(a).up && this.host(b).up;
+  }
+
+  /** Silently drops all packets between two groups of hosts. */
+  cut(left: readonly HostId[], right: readonly HostId[]): void {
+    for (const a of left) for (const b of right) if (a !== b) this.#cut.add(pair(a, b));
+    this.packetsChanged();
+  }
+
+  heal(): void {
+    this.#cut.clear();
+    this.packetsChanged();
+  }
+
+  blockUdp(id: HostId, blocked: boolean): void {
+    this.host(id).udpBlocked = blocked;
+    this.packetsChanged();
+  }
+
+  /** Packets are lost, or get through again. */
+  protected abstract packetsChanged(): void;
+
+  /** A connection opened or closed. */
+  abstract topologyChanged(): void;
+
+  /** The weaver may have targets to connect to. */
+  abstract redial(weaver: Weaver): void;
+}
