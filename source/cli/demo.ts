@@ -1,9 +1,12 @@
 import { fork } from 'node:child_process';
+import { accessSync, constants, mkdirSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Option } from 'commander';
 import { remoteFaults, serveFaults } from '../demo/remote-faults.ts';
-import { type ScenarioName, scenarioNames } from '../demo/scenario-names.ts';
 import { NoDemoFolder } from '../demo/sandbox/folder.ts';
+import { type ScenarioName, scenarioNames } from '../demo/scenario-names.ts';
+import { journalFolder } from '../disk/journal.ts';
 import { UsageProblem } from '../disk/problem.ts';
 import type { Faults } from '../ports.ts';
 import { theCluster } from './choose-cluster.ts';
@@ -35,12 +38,24 @@ export const demoCommand = ({ program, start }: CommandLine): void => {
     .action((options: Options) => start<Options>(demo, options));
 };
 
+/** No change runs without its log. A user without a home still gets to practise: the logs then end with the cluster. */
+const canKeepLogs = (): boolean => {
+  try {
+    mkdirSync(journalFolder(), { recursive: true, mode: 0o700 });
+    accessSync(journalFolder(), constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+};
+
 const demo = async (options: Options): Promise<number> => {
   if (options.headless) return runCluster(options);
   const terminal = terminalOf(process, options);
   needTerminal(terminal, 'demo', 'To run only the cluster: weave-console demo --headless');
   const [{ openConsole }, child] = await Promise.all([import('./open-console.tsx'), startChild()]);
   try {
+    if (!canKeepLogs()) process.env.XDG_STATE_HOME = dirname(child.config);
     const cluster = await theCluster({ config: child.config, color: options.color });
     return await openConsole(cluster, terminal, { faults: child.faults, resume: null });
   } finally {
@@ -90,7 +105,11 @@ const startChild = (): Promise<Child> =>
     const ended = new Promise<void>((done) => child.once('exit', () => done()));
     child.once('close', (code) => {
       const said = errors.replace('weave-console: ', '').trim();
-      reject(code === exitCode.usage ? new UsageProblem(said) : new Error(`The demo cluster did not start. ${said}`));
+      reject(
+        code === exitCode.usage
+          ? new UsageProblem(said)
+          : new Error(`The demo cluster did not start. ${said}`),
+      );
     });
     if (child.stdout === null) throw new Error('no pipe from the demo');
     createInterface({ input: child.stdout }).once('line', (line) => {

@@ -19,9 +19,10 @@ const processesWith = (variable: string): string[] =>
     }
   });
 
+/** As a user without a home, whose logs must end with the demo. */
 const openDemo = (...args: readonly string[]) => {
   const { path, remove } = temporaryFolder();
-  const env = { TMPDIR: path, XDG_STATE_HOME: path };
+  const env = { TMPDIR: path, HOME: '/dev/null/home' };
   const screen = openScreen(['demo', ...args], { columns: 100, rows: 30 }, env);
   onTestFinished(() => {
     screen.kill();

@@ -31,9 +31,12 @@ const flawOf = (folder: string): string | null => {
   if (!PLAIN_PATH.test(folder)) return 'has a space or a special character in its path';
   const { bavail, blocks, bsize } = statfsSync(folder);
   // A file system without a limit reports no blocks at all.
-  if (blocks > 0 && bavail * bsize < MEGABYTES_NEEDED * 2 ** 20) return `has less than ${MEGABYTES_NEEDED} MB free`;
+  if (blocks > 0 && bavail * bsize < MEGABYTES_NEEDED * 2 ** 20)
+    return `has less than ${MEGABYTES_NEEDED} MB free`;
   const program = join(folder, 'trial');
-  writeFileSync(program, '#!/bin/sh\nmkfifo "$0.pipe" && ln -s "$0" "$0.link" && rm "$0"*\n', { mode: 0o700 });
+  writeFileSync(program, '#!/bin/sh\nmkfifo "$0.pipe" && ln -s "$0" "$0.link" && rm "$0"*\n', {
+    mode: 0o700,
+  });
   const { error, status } = spawnSync(program);
   if (error) return "doesn't let programs run (noexec)";
   return status === 0 ? null : "can't hold named pipes or links";
