@@ -2,8 +2,8 @@ import type { Faults } from '../ports.ts';
 import type { Machine } from './machine/machine.ts';
 import type { SshServer } from './ssh-server.ts';
 import type { Stage } from './stage.ts';
+import { runningOn } from './world/host.ts';
 import { prime } from './world/ipam.ts';
-import { runningOn } from './world/weaver.ts';
 
 /** What a fault can act on. */
 type Target = { readonly machine: Machine; readonly server: SshServer };

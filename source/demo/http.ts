@@ -1,9 +1,8 @@
 import { createServer } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { PROJECTION } from '../commands/report.ts';
-import type { Host } from './world/host.ts';
+import { type Host, runningOn, type Weaver } from './world/host.ts';
 import { reportOf } from './world/report.ts';
-import { runningOn, type Weaver } from './world/weaver.ts';
 import type { World } from './world/world.ts';
 
 /** Answers only `GET /report` with the template of the console. A test compares it with a recorded answer of a real peer. */

@@ -3,8 +3,8 @@ import { documentedUnit, places } from './machine/files.ts';
 import type { Machine } from './machine/machine.ts';
 import type { ScenarioName } from './scenario-names.ts';
 import type { Stage } from './stage.ts';
+import { runningOn } from './world/host.ts';
 import { allocate, prime, takeOver } from './world/ipam.ts';
-import { runningOn } from './world/weaver.ts';
 
 type Scenario = (stage: Stage) => Promise<void>;
 

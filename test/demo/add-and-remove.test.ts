@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { documentedUnit, places } from '../../source/demo/machine/files.ts';
+import type { Weaver } from '../../source/demo/world/host.ts';
 import { reportOf } from '../../source/demo/world/report.ts';
-import type { Weaver } from '../../source/demo/world/weaver.ts';
 import { openHosts } from './support.ts';
 
 it('adds and removes a peer with the same result as a real cluster', async () => {

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { runningOn } from '../../source/demo/world/weaver.ts';
+import { runningOn } from '../../source/demo/world/host.ts';
 import { listJournals, loadJournal } from '../../source/disk/journal.ts';
 import { readRecord, recordText } from '../../source/lock/record.ts';
 import type { ChangeRequest, Refusal, TypedConsent } from '../../source/session/maintenance/model.ts';

@@ -1,6 +1,6 @@
 import { reportAnswer } from '../http.ts';
 import type { Machine } from '../machine/machine.ts';
-import { runningOn } from '../world/weaver.ts';
+import { runningOn } from '../world/host.ts';
 import { optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 
 /** `telnet://HOST:PORT`: can this host connect to the weave port of another one? In the words of curl 7.88. */

@@ -1,5 +1,5 @@
 import { CONTAINER_FORMAT } from '../../commands/host-script.ts';
-import { runningOn, type Weaver } from '../world/weaver.ts';
+import { runningOn, type Weaver } from '../world/host.ts';
 import { optionValue, result, type StandIn, unknownCall } from './command.ts';
 
 /** `docker inspect -f FORMAT weave`, for the formats of the console. */

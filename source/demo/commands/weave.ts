@@ -1,7 +1,7 @@
 import type { Machine } from '../machine/machine.ts';
+import { peerText, runningOn, type Weaver } from '../world/host.ts';
 import { handOver, prime, takeOver } from '../world/ipam.ts';
 import { addTarget, removeTarget } from '../world/mesh.ts';
-import { peerText, runningOn, type Weaver } from '../world/weaver.ts';
 import { type Result, result, type StandIn, unknownCall } from './command.ts';
 
 const emptyReply = result(52, '', 'curl: (52) Empty reply from server\n');

@@ -1,7 +1,6 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
 import { parseEnvironmentFile } from '../../cluster/environment-file.ts';
-import { type Host, log } from '../world/host.ts';
-import { type LaunchOptions, runningOn } from '../world/weaver.ts';
+import { type Host, type LaunchOptions, log, runningOn } from '../world/host.ts';
 import type { World } from '../world/world.ts';
 import { type HostFiles, places } from './files.ts';
 import { unitValues, unitWords } from './unit-file.ts';

@@ -2,8 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Millis } from '../../cluster/connection-problem.ts';
 import type { PeerName } from '../../cluster/peer-report.ts';
 import type { Random } from './random.ts';
-import type { Ring } from './ring.ts';
-import type { Weaver } from './weaver.ts';
+import type { Ring, Seed } from './ring.ts';
 
 /** The host name: `h1`. */
 export type HostId = string;
@@ -58,3 +57,93 @@ export const log = (host: Host, at: Millis, text: string, from = 'docker'): void
   host.log.push({ at, from, text });
   if (host.log.length > 400) host.log.splice(0, 100);
 };
+
+/** Options of `weave launch`. */
+export type LaunchOptions = {
+  /** As typed: addresses or names. */
+  readonly peers: readonly string[];
+  readonly password: string | null;
+  /** `--ipalloc-range`. */
+  readonly range: string;
+};
+
+/** An address that weave connects to (`connection_maker.go`). */
+export type Target = {
+  state: 'waiting' | 'attempting' | 'connected' | 'suspended';
+  lastError: string | null;
+  /** Time of the next attempt; null for never. */
+  tryAfter: Millis | null;
+  tryInterval: Millis;
+};
+
+/** One end of a TCP connection. Each end notices by itself, and late, that the other one is gone. */
+export type End = {
+  readonly link: Link;
+  readonly owner: Weaver;
+  readonly peer: Weaver;
+  readonly outbound: boolean;
+  /** Remote TCP address. */
+  readonly address: string;
+  /** Local TCP address, for error messages. */
+  readonly local: string;
+  up: boolean;
+};
+
+export type Link = {
+  readonly dialer: End;
+  readonly acceptor: End;
+  /** UDP heartbeats work in both directions. */
+  established: boolean;
+};
+
+/** The election of the first ring, as seen by the peer that runs it. */
+export type Election = {
+  /** Fixed when the election starts. */
+  readonly quorum: number;
+  /** Everybody heard of so far. A restarted peer counts twice, as in weave. */
+  readonly known: Set<Weaver>;
+  forming: boolean;
+};
+
+/** Waits for a ring. Called with false if weave stops first. */
+export type Waiter = (done: boolean) => void;
+
+/** One run of the container `weave`. A restart makes a new one. */
+export type Weaver = {
+  readonly host: Host;
+  readonly name: PeerName;
+  readonly nickname: string;
+  readonly pid: number;
+  readonly options: LaunchOptions;
+  readonly startedAt: Millis;
+  running: boolean;
+  /** SIGSTOP: accepts connections but never answers. */
+  hung: boolean;
+  exitCode: number;
+  /** `Targets` in the report: PEERS, plus `weave connect`, minus `weave forget`. */
+  direct: string[];
+  readonly targets: Map<string, Target>;
+  readonly ends: Set<End>;
+  /** The other peers it knows, and since when each is unreachable. */
+  readonly known: Map<Weaver, Millis | null>;
+  terminations: number;
+  ring: Ring;
+  election: Election | null;
+  readonly waiters: Set<Waiter>;
+  /** Allocated addresses, as numbers. */
+  readonly allocated: number[];
+  /** Cancels the timer of the next connection attempt. */
+  cancelCheck: () => void;
+};
+
+export const seedOf = (weaver: Weaver): Seed => ({ name: weaver.name, nickname: weaver.nickname });
+
+/** `12:e0:96:5c:ff:26(h1)` */
+export const peerText = (weaver: Weaver): string => `${weaver.name}(${weaver.nickname})`;
+
+export const runningOn = (host: Host): Weaver | null =>
+  host.up && host.weaver?.running === true ? host.weaver : null;
+
+export const otherEnd = (end: End): End => (end === end.link.dialer ? end.link.acceptor : end.link.dialer);
+
+export const alive = (weaver: Weaver) => weaver.running && !weaver.hung;

@@ -1,5 +1,5 @@
+import { alive, type End, otherEnd, peerText, type Target, type Weaver } from './host.ts';
 import type { Network } from './network.ts';
-import { alive, type End, otherEnd, peerText, type Target, type Weaver } from './weaver.ts';
 
 /** connection_maker.go */
 export const initialInterval = 2000;

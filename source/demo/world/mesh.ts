@@ -1,9 +1,17 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
-import type { Host } from './host.ts';
+import {
+  alive,
+  type End,
+  type Host,
+  type Link,
+  peerText,
+  runningOn,
+  type Target,
+  type Weaver,
+} from './host.ts';
 import { exchange } from './ipam.ts';
 import { drop, initialInterval, nextTryLater, nextTryNow, refuseLink } from './links.ts';
 import type { Network } from './network.ts';
-import { alive, type End, type Link, peerText, runningOn, type Target, type Weaver } from './weaver.ts';
 
 const port = 6783;
 const ourself = 'cannot connect to ourself';

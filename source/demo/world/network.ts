@@ -1,9 +1,8 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
 import { goLogTime } from './go-time.ts';
-import { type Host, type HostId, log, newHost } from './host.ts';
+import { type Host, type HostId, log, newHost, runningOn, type Weaver } from './host.ts';
 import { type Random, seededRandom } from './random.ts';
 import { Timeline } from './timeline.ts';
-import { runningOn, type Weaver } from './weaver.ts';
 
 const pair = (a: HostId, b: HostId) => (a < b ? `${a} ${b}` : `${b} ${a}`);
 

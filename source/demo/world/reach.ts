@@ -1,4 +1,4 @@
-import type { Weaver } from './weaver.ts';
+import type { Weaver } from './host.ts';
 
 /** Groups of weavers that are connected; both ends must be up. */
 const groupsOf = (weavers: readonly Weaver[]): Map<Weaver, number> => {

@@ -1,7 +1,7 @@
 import { goTime } from './go-time.ts';
+import { peerText, type Weaver } from './host.ts';
 import { addressText } from './range.ts';
 import { shares } from './ring.ts';
-import { peerText, type Weaver } from './weaver.ts';
 import type { World } from './world.ts';
 
 type Connection = {

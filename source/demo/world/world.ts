@@ -1,4 +1,12 @@
-import { type Host, type HostId, nameOf, newBootId } from './host.ts';
+import {
+  type Host,
+  type HostId,
+  type LaunchOptions,
+  nameOf,
+  newBootId,
+  runningOn,
+  type Weaver,
+} from './host.ts';
 import { gossip } from './ipam.ts';
 import { lose, networkChanged, wake } from './links.ts';
 import { check } from './mesh.ts';
@@ -6,7 +14,6 @@ import { Network } from './network.ts';
 import { parseRange } from './range.ts';
 import { emptyRing } from './ring.ts';
 import { topologyChanged } from './topology.ts';
-import { type LaunchOptions, runningOn, type Weaver } from './weaver.ts';
 
 /** Called when weave starts, stops, hangs or continues on a host, and when the host goes down or boots. */
 type HostListener = (host: Host) => void;

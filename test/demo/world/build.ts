@@ -1,8 +1,8 @@
 import { launchOptions } from '../../../source/demo/machine/machine.ts';
+import { runningOn, type Weaver } from '../../../source/demo/world/host.ts';
 import { prime } from '../../../source/demo/world/ipam.ts';
 import { seededRandom } from '../../../source/demo/world/random.ts';
 import { reportOf, type WeaveReport } from '../../../source/demo/world/report.ts';
-import { runningOn, type Weaver } from '../../../source/demo/world/weaver.ts';
 import { World } from '../../../source/demo/world/world.ts';
 
 /** A simulated cluster without files: hosts h1 to hN at 10.77.0.11 and up. */

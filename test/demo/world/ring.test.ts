@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { runningOn } from '../../../source/demo/world/host.ts';
 import { allocate, handOver, takeOver } from '../../../source/demo/world/ipam.ts';
 import { addressText, parseRange } from '../../../source/demo/world/range.ts';
 import {
@@ -11,7 +12,6 @@ import {
   shares,
   transfer,
 } from '../../../source/demo/world/ring.ts';
-import { runningOn } from '../../../source/demo/world/weaver.ts';
 import { Bench, ids } from './build.ts';
 
 const range = parseRange('10.32.0.0/12');
