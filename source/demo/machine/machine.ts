@@ -1,5 +1,6 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
 import { parseEnvironmentFile } from '../../cluster/environment-file.ts';
+import { optionValue, peersIn } from '../../cluster/launch-arguments.ts';
 import { type Host, type LaunchOptions, log, runningOn } from '../world/host.ts';
 import type { World } from '../world/world.ts';
 import { type HostFiles, places } from './files.ts';
@@ -173,16 +174,12 @@ export const launchOptions = (
   args: readonly string[],
   environment: ReadonlyMap<string, string> = new Map(),
 ): LaunchOptions => {
-  const peers: string[] = [];
-  const given = new Map<string, string>();
-  for (let index = 0; index < args.length; index++) {
-    const [key = '', value] = (args[index] as string).split(/=(.*)/s, 2);
-    if (!key.startsWith('-')) peers.push(key);
-    else if (!key.startsWith('--no-')) given.set(key, value ?? args[++index] ?? '');
-  }
+  const list = args.map((word) => `"${word}"`).join(' ');
   return {
-    peers,
-    password: given.get('--password') || environment.get('WEAVE_PASSWORD') || null,
-    range: given.get('--ipalloc-range') ?? '10.32.0.0/12',
+    peers: peersIn(list),
+    name: optionValue(list, 'name'),
+    nickname: optionValue(list, 'nickname'),
+    password: optionValue(list, 'password') || environment.get('WEAVE_PASSWORD') || null,
+    range: optionValue(list, 'ipalloc-range') ?? '10.32.0.0/12',
   };
 };

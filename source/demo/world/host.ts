@@ -62,6 +62,8 @@ export const log = (host: Host, at: Millis, text: string, from = 'docker'): void
 export type LaunchOptions = {
   /** As typed: addresses or names. */
   readonly peers: readonly string[];
+  readonly name: PeerName | null;
+  readonly nickname: string | null;
   readonly password: string | null;
   /** `--ipalloc-range`. */
   readonly range: string;

@@ -36,30 +36,37 @@ const hear = (world: Network, end: End, fresh: boolean): boolean => {
   return false;
 };
 
-/** A weaver gossips with its neighbours every 30 s. */
+const canTalk = (world: Network, end: End): boolean =>
+  end.up &&
+  otherEnd(end).up &&
+  !end.owner.hung &&
+  !end.peer.hung &&
+  world.reaches(end.owner.host.id, end.peer.host.id);
+
+/**
+ * Every 30 s a weaver sends its ring to 2 log2(peers) random neighbours, who don't pass it on (`randomNeighbours`).
+ * Allocations spread only in this way, so from 7 peers on they can take several rounds.
+ */
 export const gossip = (world: Network, weaver: Weaver): void => {
   world.after(world.random.between(28_000, 32_000), () => {
     if (!weaver.running) return;
-    for (const { link, outbound } of [...weaver.ends]) if (outbound) exchange(world, link, false);
+    const count = Math.floor(2 * Math.log2(weaver.known.size + 1));
+    for (const end of world.random.shuffle([...weaver.ends]).slice(0, count))
+      if (canTalk(world, end)) hear(world, otherEnd(end), false);
+    tally(world, weaver);
     gossip(world, weaver);
   });
 };
 
-/** Both ends of a connection send each other their rings. */
-export const exchange = (world: Network, { dialer, acceptor }: Link, fresh: boolean): void => {
-  const canTalk = () =>
-    dialer.up &&
-    acceptor.up &&
-    !dialer.owner.hung &&
-    !acceptor.owner.hung &&
-    world.reaches(dialer.owner.host.id, acceptor.owner.host.id);
-  if (!canTalk()) return;
+/** Both ends of a new connection send each other their rings. */
+export const exchange = (world: Network, { dialer, acceptor }: Link): void => {
+  if (!canTalk(world, dialer)) return;
   if (dialer.owner.options.password !== acceptor.owner.options.password)
     return void refuseLink(world, dialer, 'Unable to decrypt TCP msg');
   // The dialer usually reads first, so it is the one that reports an error.
   const ends = world.random.next() < 0.8 ? [dialer, acceptor] : [acceptor, dialer];
   const before = ends.map(({ owner }) => owner.ring);
-  for (const end of ends) if (canTalk()) hear(world, end, fresh);
+  for (const end of ends) if (canTalk(world, end)) hear(world, end, true);
   ends.forEach(({ owner }, index) => {
     if (owner.ring !== before[index]) broadcast(world, owner);
   });
@@ -141,7 +148,6 @@ export const allocate = (world: Network, weaver: Weaver): string | null => {
     if (address >= start + size) continue;
     weaver.allocated.push(address);
     setRing(weaver, touch(weaver.ring, start));
-    broadcast(world, weaver, world.random.between(100, 4000));
     return addressText(address);
   }
   return null;
@@ -151,13 +157,14 @@ export const allocate = (world: Network, weaver: Weaver): string | null => {
 const askForSpace = (world: Network, weaver: Weaver): boolean => {
   const donors = [...weaver.known.keys()]
     .filter((one) => one.running && !one.hung && world.reaches(weaver.host.id, one.host.id))
-    .sort((a, b) => owned(weaver.ring, b.name) - owned(weaver.ring, a.name));
+    .sort((a, b) => owned(b.ring, b.name) - owned(a.ring, a.name));
   for (const donor of donors) {
     const ring = donate(donor.ring, donor.name, seedOf(weaver));
     if (ring === null) continue;
     setRing(donor, ring);
-    setRing(weaver, ring);
-    broadcast(world, donor);
+    const merged = merge(weaver.ring, ring, weaver.name);
+    if (!('ring' in merged)) continue;
+    setRing(weaver, merged.ring);
     return true;
   }
   return false;

@@ -191,7 +191,7 @@ const connect = (
     logAll('connection fully established');
     world.topologyChanged();
   });
-  world.after(world.random.between(60, 100) + world.latency, () => exchange(world, link, true));
+  world.after(world.random.between(60, 100) + world.latency, () => exchange(world, link));
   world.after(60_000 + world.random.between(0, 1500), () => {
     if (!link.established)
       for (const end of ends) drop(world, end, `no working forwarders to ${peerText(end.peer)}`);

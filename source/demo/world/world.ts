@@ -45,13 +45,13 @@ export class World extends Network {
   /** `weave launch`. Uses the ring of the volume, if there is one. */
   launch(id: HostId, options: LaunchOptions): Weaver {
     const host = this.host(id);
-    const name = host.bridge ?? host.volume?.name ?? nameOf(host);
+    const name = options.name ?? host.bridge ?? host.volume?.name ?? nameOf(host);
     const saved = host.volume?.name === name ? host.volume.ring : null;
     const range = parseRange(options.range);
     const weaver: Weaver = {
       host,
       name,
-      nickname: host.id,
+      nickname: options.nickname ?? host.id,
       pid: 2000 + this.random.below(60_000),
       options,
       startedAt: this.now,

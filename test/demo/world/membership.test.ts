@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { allocate, handOver, takeOver } from '../../../source/demo/world/ipam.ts';
 import { addTarget, removeTarget } from '../../../source/demo/world/mesh.ts';
-import { type Bench, ids, primed } from './build.ts';
+import { Bench, ids, primed } from './build.ts';
 
 /** Each peer runs a container, so each owns addresses. */
 const used = (count: number): Bench => {
@@ -23,7 +23,7 @@ it('gives a peer without addresses half of a neighbour’s share', () => {
   const bench = primed(5);
   const poor = ids(5).find((id) => size(bench, 'h1', id) === 0) as string;
   expect(allocate(bench.world, bench.weaver(poor))).not.toBeNull();
-  bench.pass(10);
+  bench.pass(30);
   for (const id of ids(5)) expect(size(bench, id, poor)).toBe(131072);
   expect(bench.report(poor).IPAM.ActiveIPs).toBe(1);
 });
@@ -109,5 +109,27 @@ describe('targets', () => {
     addTarget(bench.world, bench.weaver('h1'), '10.77.0.13');
     bench.pass(1);
     expect(bench.established('h1')).toBe(2);
+  });
+});
+
+it('spreads an allocation by gossip alone, to 7 of 11 neighbours in a round', () => {
+  const bench = primed(12);
+  const before = bench.ring('h1').join();
+  const told = () => ids(12).filter((id) => id !== 'h1' && bench.ring(id).join() !== before).length;
+  allocate(bench.world, bench.weaver('h1'));
+  while (told() === 0) bench.world.advance(bench.world.timeline.nextAt() ?? 0);
+  expect(bench.world.now).toBeGreaterThan(28_000);
+  expect(told()).toBe(7);
+  bench.pass(120);
+  expect(told()).toBe(11);
+});
+
+it('takes the name and nickname that the launch gives', () => {
+  const bench = new Bench(1);
+  bench.launch('h1', ['--name', '02:00:00:00:00:01', '--nickname=web one', '--no-dns', 'h1']);
+  expect(bench.report('h1').Router).toMatchObject({
+    Name: '02:00:00:00:00:01',
+    NickName: 'web one',
+    Targets: ['h1'],
   });
 });
