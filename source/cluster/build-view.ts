@@ -5,8 +5,9 @@ import { findAll } from './findings.ts';
 import { type HostState, hostNow } from './host-state.ts';
 import { hostsByEntry } from './hosts-by-entry.ts';
 import type { PeerId } from './inventory.ts';
-import { followPendingLinks, groupsOf, type ReportedLinks, reportedLinks } from './links.ts';
+import { followLinked, followPendingLinks, groupsOf, type ReportedLinks, reportedLinks } from './links.ts';
 import { findMembers, isFresh, type RunningChange } from './members.ts';
+import { inOtherClusters } from './other-clusters.ts';
 import { buildPeerDirectory, type PeerDirectory } from './peer-directory.ts';
 import { ipamPhase, type PeerName } from './peer-report.ts';
 import { reportedState, silentState } from './peer-state.ts';
@@ -15,7 +16,7 @@ import { removedPeers } from './removed.ts';
 import { readAddressSpace, ringConflicts, separateClusters } from './ring.ts';
 import { notInConfig } from './rules/lists.ts';
 import { type Cluster, problems } from './rules/rule.ts';
-import { sameRules } from './rules/same.ts';
+import { atBoot, sameRules } from './rules/same.ts';
 import { trustedHosts } from './trusted-hosts.ts';
 
 type Options = {
@@ -35,19 +36,23 @@ export function buildView(
 
   const { hosts: known, duplicates } = trustedHosts(hosts);
   const hostOf = hostsByEntry(known);
-  const removed = removedPeers(known, hostOf);
-  const listed = findMembers(known, hostOf, removed, { before: memory?.members ?? null, change });
-  const members = known.filter(({ peer }) => listed.members.has(peer.address));
-  const outside = known.filter(({ peer }) => !listed.members.has(peer.address));
+  const elsewhere = inOtherClusters(known, hostOf);
+  const ours = known.filter(({ peer }) => !elsewhere.has(peer.address));
+  const removed = removedPeers(ours, hostOf).filter(({ address }) => !elsewhere.has(address));
+  const listed = findMembers(ours, hostOf, removed, { before: memory?.members ?? null, change });
+  const members = ours.filter(({ peer }) => listed.members.has(peer.address));
+  const outside = known.filter((host) => !members.includes(host));
 
   const directory = buildPeerDirectory(members, memory?.directory);
   const reported = linksByPeer(members, directory);
   const stopped = members.filter((host) => silentState(host) === 'stopped').map(({ peer }) => peer.address);
   const groups = groupsOf(directory.ids, reported, new Set(stopped));
-  const faults = [...reported.values()].flatMap((links) => links.faults);
+  const faults = [...reported.values()]
+    .flatMap((links) => links.faults)
+    .filter((fault) => fault.to !== null || !elsewhere.has(hostOf(fault.address) ?? ''));
 
   const space = readAddressSpace(members);
-  const clusters = separateClusters(space.rings, groups);
+  const clusters = separateClusters(space.rings, groups, faults);
   const isSplit = clusters.length > 1 || faults.some(({ fault }) => fault === 'seeded-apart');
   const rings = ringConflicts(clusters, { hosts: members, directory, groups, now }, memory);
 
@@ -58,22 +63,31 @@ export function buildView(
     hostOf,
     changing: target,
   };
-  const results = new Map(sameRules.map((rule) => [rule, rule.check(cluster, directory.ids)]));
+  // Before there is a cluster, weave should start at boot nowhere.
+  const rules = isFresh(ours) ? sameRules.filter((rule) => rule !== atBoot) : sameRules;
+  const results = new Map(rules.map((rule) => [rule, rule.check(cluster, directory.ids)]));
+  const missingInConfig = notInConfig(cluster, directory.ids);
 
   const peers = viewPeers(members, { directory, reported, results, clusters });
   const view: Omit<ClusterView, 'findings'> = {
     cluster: name,
     peers,
-    quorum: { ipam: ipamConsensus(peers, space, isSplit), mesh: meshMajority(peers, groups) },
+    quorum: {
+      ipam: ipamConsensus(peers, space, isSplit),
+      mesh: meshMajority(peers, groups, missingInConfig.count),
+    },
     space,
     removed,
     outside,
+    elsewhere,
     change,
     memory: {
       members: listed.known,
       directory,
       pending: followPendingLinks(members, reported, memory?.pending),
       differences: rings.differences,
+      found: memory?.found ?? new Map(),
+      everLinked: followLinked(reported, memory?.everLinked),
     },
   };
   const findings = findAll({
@@ -84,6 +98,7 @@ export function buildView(
       return { ...peer, ...hostNow(host), host };
     }),
     spares: outside
+      .filter(({ peer }) => !elsewhere.has(peer.address))
       .filter(
         (host) =>
           host.peer.address !== target || (change?.kind === 'add-peer' && hasOwnRing(host, space.rings)),
@@ -98,10 +113,11 @@ export function buildView(
     ),
     conflicts: rings.conflicts,
     clusters,
-    isFresh: isFresh(known),
-    missingInConfig: notInConfig(cluster, directory.ids),
+    isFresh: isFresh(ours),
+    missingInConfig,
   });
-  return { ...view, peers: markReturned(peers, findings), findings };
+  const found = new Map(findings.map(({ title }) => [title, view.memory.found.get(title) ?? now]));
+  return { ...view, peers: markReturned(peers, findings), findings, memory: { ...view.memory, found } };
 }
 
 /** Whether weave there made a cluster of its own: no peer knows an owner of its addresses. */

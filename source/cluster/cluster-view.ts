@@ -4,6 +4,7 @@ import type { HostState } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
 import type { PendingLinks, ReportedLinks } from './links.ts';
 import type { RunningChange } from './members.ts';
+import type { Elsewhere } from './other-clusters.ts';
 import type { PeerDirectory } from './peer-directory.ts';
 import type { IpamPhase, PeerName, RingEntry } from './peer-report.ts';
 import type { Removed } from './removed.ts';
@@ -81,6 +82,7 @@ export type IpamConsensus = {
 
 /** How many peers see each other now. */
 export type MeshMajority = {
+  /** All that PEERS names, in the config here or not. */
   readonly configured: number;
   /** Size of the largest group. */
   readonly connected: number;
@@ -126,6 +128,10 @@ export type Memory = {
   readonly pending: PendingLinks;
   /** When each difference between ring versions was first seen. */
   readonly differences: ReadonlyMap<string, Millis>;
+  /** When each finding was first seen, by its title. */
+  readonly found: ReadonlyMap<string, Millis>;
+  /** Whom each peer was linked with at any time. */
+  readonly everLinked: ReadonlyMap<PeerId, ReadonlySet<PeerId>>;
 };
 
 /** All that is known of a cluster at one moment. Screens, `status` and checks read only this. */
@@ -137,6 +143,7 @@ export type ClusterView = {
   readonly findings: readonly Finding[];
   /** Hosts of the config that are no members. */
   readonly outside: readonly HostState[];
+  readonly elsewhere: Elsewhere;
   readonly change?: RunningChange | null;
   /** Peers that were removed as dead. */
   readonly removed: readonly Removed[];

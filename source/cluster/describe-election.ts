@@ -1,7 +1,7 @@
 import type { ClusterView } from './cluster-view.ts';
 import { withoutRetry } from './connection-problem.ts';
 import { displayName } from './describe.ts';
-import { type Election, waits, wrongQuorum } from './election.ts';
+import { consensusOf, type Election, waits, wrongQuorum } from './election.ts';
 import type { Severity } from './findings.ts';
 import type { PeerId } from './inventory.ts';
 import type { LinkFault } from './links.ts';
@@ -90,7 +90,8 @@ const quorumProblems = (
 ): readonly ElectionLine[] => {
   if (report === null || phase !== 'awaiting-consensus') return [];
   const name = displayName(view, peer);
-  const wrong = wrongQuorum(report, peer, name, view.peers.length);
+  const facts = view.peers.find(({ id }) => id === peer)?.host.lastReading?.facts;
+  const wrong = wrongQuorum(report, peer, name, view.quorum.mesh.configured, consensusOf(facts));
   return [
     ...(wrong === null ? [] : [say(wrong.isSmall ? 'critical' : 'warning', wrong.text)]),
     ...((known ?? 0) > up

@@ -1,6 +1,7 @@
 import { percent } from '../text/percent.ts';
 import type { ClusterView, DriftKind, MeshMajority, PeerView } from './cluster-view.ts';
 import type { Severity } from './findings.ts';
+import { hostNow } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
 import { isFresh } from './members.ts';
 import { memoize } from './memoize.ts';
@@ -140,6 +141,13 @@ export const describeHealth = (view: ClusterView): Described => {
   const open = view.findings.filter(({ severity }) => severity !== 'info');
   const [worst] = open;
   if (worst === undefined) {
+    // Most findings leave out the target of a running change.
+    const target = view.peers.find(({ id, state }) => id === view.change?.target && state !== 'ready');
+    if (target) {
+      const state =
+        hostNow(target.host).unit?.active === 'failed' ? 'failed' : describePeer(target, view).text;
+      return { tone: 'warning', text: `${displayName(view, target.id)}: ${state}` };
+    }
     // The first reading of a host tells why its weave doesn't answer.
     const checking = view.peers.some(
       ({ state, host }) => state === 'unseen' || (state !== 'ready' && host.reading === null),

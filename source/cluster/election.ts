@@ -1,6 +1,8 @@
 import type { ClusterView, PeerView } from './cluster-view.ts';
 import type { Millis } from './connection-problem.ts';
+import type { HostFacts } from './host-facts.ts';
 import type { PeerId } from './inventory.ts';
+import { optionValue } from './launch-arguments.ts';
 import { type LinkFault, reportedLinks } from './links.ts';
 import { memoize } from './memoize.ts';
 import { endpointOf } from './peer-directory.ts';
@@ -131,6 +133,13 @@ export const electionSubject = (
   chosen: PeerId | null,
 ): PeerId | null => chosen ?? electedPeer(view) ?? [...waiting.keys()][0] ?? view.peers[0]?.id ?? null;
 
+/** N of `--ipalloc-init consensus=N`: weave then takes the cluster to have N peers, whatever PEERS lists. */
+export const consensusOf = (facts: HostFacts | null | undefined): number | null => {
+  const launch = /^\s*ExecStart.* launch (.*)/m.exec(facts?.unitFile.content?.reveal() ?? '')?.[1] ?? '';
+  const mode = optionValue(`${launch} ${facts?.file.settings.PEERS ?? ''}`, 'ipalloc-init');
+  return Number(/^consensus=(\d+)$/.exec(mode ?? '')?.[1]) || null;
+};
+
 /** `isSmall`: some peers could make a cluster of their own. */
 type WrongQuorum = {
   readonly isSmall: boolean;
@@ -150,23 +159,28 @@ export const wrongQuorum = (
   own: PeerId,
   name: string,
   count: number,
+  consensus: number | null,
 ): WrongQuorum | null => {
   const listsItself =
     targets.map(endpointOf).includes(endpointOf(own)) || connections.some(({ fault }) => fault === 'ourself');
   const listed = targets.length + (listsItself ? 0 : 1);
   const right = majorityOf(count);
-  const quorum = ipam?.paxos?.elector ? ipam.paxos.quorum : majorityOf(listed);
-  if (quorum === right || (ipam?.entries.length ?? 0) > 0) return null;
+  const quorum = ipam?.paxos?.elector ? ipam.paxos.quorum : majorityOf(consensus ?? listed);
+  const isChosen = consensus !== null && quorum === majorityOf(consensus);
+  if (quorum === right || (isChosen && quorum <= count) || (ipam?.entries.length ?? 0) > 0) return null;
   const isSmall = quorum < right;
   const entries = `${isSmall ? 'only ' : ''}${targets.length} ${targets.length === 1 ? 'entry' : 'entries'}`;
-  const because =
-    listed !== count
+  const because = isChosen
+    ? `it has --ipalloc-init consensus=${consensus}`
+    : listed !== count
       ? `its PEERS has ${entries}`
       : isSmall || quorum !== majorityOf(count + 1)
         ? 'its list of peers was another one when prime began'
         : 'it counted its own address as another peer';
   const remedy =
-    listed === count ? 'Restart weave there, prime again.' : 'Fix PEERS there, restart weave, prime again.';
+    listed === count && !isChosen
+      ? 'Restart weave there, prime again.'
+      : 'Fix PEERS there, restart weave, prime again.';
   const needs = `${name} needs ${quorum} ${quorum === 1 ? 'peer' : 'peers'}, ${right} would be right for ${count}`;
   return { isSmall, quorum, because, remedy, text: `${needs}: ${because}. ${remedy}` };
 };

@@ -2,8 +2,9 @@ import type { ClusterView } from './cluster-view.ts';
 import { withHostNames } from './describe.ts';
 import type { FindingContext } from './finding-context.ts';
 import { addressConflicts, notPrimed, ownersUnreachable, seededApart } from './findings/addresses.ts';
-import { noLinks, udpBlocked } from './findings/links.ts';
+import { noLinks, refusedLinks, udpBlocked } from './findings/links.ts';
 import { nameCollisions, sameMachine } from './findings/names.ts';
+import { otherClusters } from './findings/other-clusters.ts';
 import { addedApart, cannotStart, stalePeers, unknownPeers, unlisted } from './findings/outside.ts';
 import { hung, launchedOtherwise, noCluster, stopped, unseen } from './findings/peers.ts';
 import { configOutdated, differences } from './findings/same.ts';
@@ -37,6 +38,7 @@ const finders: readonly ((context: FindingContext) => readonly Found[])[] = [
   stalePeers,
   addedApart,
   unlisted,
+  otherClusters,
   unknownPeers,
   seededApart,
   addressConflicts,
@@ -50,6 +52,7 @@ const finders: readonly ((context: FindingContext) => readonly Found[])[] = [
   launchedOtherwise,
   notPrimed,
   differences,
+  refusedLinks,
   noLinks,
   udpBlocked,
   cannotStart,
@@ -69,7 +72,7 @@ export const dangerDuringChange = (view: ClusterView): Finding | undefined =>
       finding.severity === 'critical' && DANGERS.includes(finding.id) && !isBeingFixed(view, finding),
   );
 
-const LINKS = ['udp-blocked', 'tcp-refused', 'tcp-timeout', 'tcp-no-route'];
+const LINKS = ['udp-blocked', 'tcp-refused', 'tcp-timeout', 'tcp-no-route', 'link-refused'];
 
 /** Effects of a critical finding about the same peer. */
 const EFFECTS: readonly string[] = [
@@ -95,12 +98,7 @@ const BY_CHANGE: readonly string[] = [
 ];
 
 /** What creating the cluster fixes. */
-const BEFORE_START: readonly string[] = [
-  'tcp-refused',
-  'unit-not-enabled',
-  'list-drift',
-  'password-mismatch',
-];
+const BEFORE_START: readonly string[] = ['tcp-refused', 'unit-failed', 'list-drift', 'password-mismatch'];
 
 const ORDER: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
 

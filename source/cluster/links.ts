@@ -10,6 +10,8 @@ export type LinkFault = {
   readonly from: PeerId;
   /** Null if the other end is no peer of this cluster. */
   readonly to: PeerId | null;
+  /** `IP:PORT` of the other end. */
+  readonly address: string;
   readonly fault: ConnectionFault;
   readonly info: string;
   /** When the peer tries again, by its own clock. */
@@ -57,9 +59,9 @@ export function reportedLinks(from: PeerId, report: PeerReport, directory: PeerD
 
 function readLinks(from: PeerId, report: PeerReport, directory: PeerDirectory): ReportedLinks {
   const faults: LinkFault[] = [];
-  const addFault = (to: PeerId | null, { fault, info, retry }: Connection): void => {
+  const addFault = (to: PeerId | null, { address, fault, info, retry }: Connection): void => {
     const error = retry === null ? info : info.slice(0, info.lastIndexOf(', retry: '));
-    if (fault !== null) faults.push({ from, to, fault, info: error, retry });
+    if (fault !== null) faults.push({ from, to, address, fault, info: error, retry });
   };
   // After a broken link is back, its old failure stays listed for a while: the best state counts.
   const best = new Map<PeerId, Connection>();
@@ -203,3 +205,16 @@ export const followPendingLinks = (
       return [from, new Map([...kept, ...pending])];
     }),
   );
+
+export const followLinked = (
+  reported: ReadonlyMap<PeerId, ReportedLinks>,
+  before: ReadonlyMap<PeerId, ReadonlySet<PeerId>> = new Map(),
+): typeof before => {
+  const linked = new Map(before);
+  for (const [from, { states }] of reported) {
+    const earlier = before.get(from) ?? new Set();
+    const added = [...states.keys()].filter((to) => !earlier.has(to) && states.get(to) === 'established');
+    if (added.length > 0) linked.set(from, new Set([...earlier, ...added]));
+  }
+  return linked;
+};

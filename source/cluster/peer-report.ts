@@ -31,6 +31,10 @@ export type ConnectionFault =
   | 'duplicate'
   | 'ring-conflict'
   | 'unresolvable'
+  | 'limit'
+  | 'not-weave'
+  | 'flavour'
+  | 'too-large'
   | 'other';
 
 /** A row of `weave status connections`. */

@@ -46,21 +46,38 @@ export const addressConflict = ({
   return found.some(({ id }) => id === 'ring-divergence') ? 'possible address conflict' : null;
 };
 
+/** How many peers a group sees that are no members. */
+const strangersSeenBy = (group: readonly string[], peers: readonly PeerView[]): number => {
+  const members = new Set(peers.map(({ name }) => name));
+  const seen = peers.flatMap(({ id, host: { poll } }) =>
+    group.includes(id) && poll?.kind === 'report' ? poll.report.peers : [],
+  );
+  return new Set(seen.map(({ name }) => name).filter((name) => !members.has(name))).size;
+};
+
 /** A peer without a report may see others that don't report either, unless weave is stopped there. */
 export function meshMajority(
   peers: readonly PeerView[],
   cliques: readonly (readonly string[])[],
+  notInConfig: number,
 ): MeshMajority {
-  const connected = cliques[0]?.length ?? 0;
-  const majority = majorityOf(peers.length);
+  const strangers = cliques.map(
+    (group) => notInConfig && Math.min(notInConfig, strangersSeenBy(group, peers)),
+  );
+  const connected = Math.max(0, ...cliques.map((group, at) => group.length + (strangers[at] ?? 0)));
+  const configured = peers.length + notInConfig;
+  const majority = majorityOf(configured);
   const answering = peers.filter(({ reported }) => reported !== null).length;
   const placed = new Set(cliques.flat());
   const open = peers.filter(
     ({ id, reported, state }) => reported === null && state !== 'stopped' && !placed.has(id),
   );
-  const most = Math.max(connected + open.filter(({ seenBy }) => seenBy.length > 0).length, open.length);
+  const most = Math.max(
+    connected + open.filter(({ seenBy }) => seenBy.length > 0).length,
+    open.length + notInConfig - Math.max(0, ...strangers),
+  );
   return {
-    configured: peers.length,
+    configured,
     connected,
     majority,
     cliques,

@@ -1,7 +1,9 @@
 import type { AddressSpace, ClusterView, Memory, RingVersion, Share } from './cluster-view.ts';
 import type { Millis } from './connection-problem.ts';
+import { gossipTime } from './gossip.ts';
 import type { HostState } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
+import type { LinkFault } from './links.ts';
 import { memoize } from './memoize.ts';
 import type { PeerDirectory } from './peer-directory.ts';
 import { type PeerName, type PeerReport, type RingEntry, ringOwners } from './peer-report.ts';
@@ -55,25 +57,39 @@ type Groups = ClusterView['quorum']['mesh']['cliques'];
 const TAKEOVER = 100;
 
 const ownersOf = memoize(({ shares }: RingVersion) => new Set(shares.map(({ name }) => name)));
-const hasTakeover = memoize(({ entries }: RingVersion) => entries.some(({ version }) => version >= TAKEOVER));
+const byToken = memoize(({ entries }: RingVersion) => new Map(entries.map((entry) => [entry.token, entry])));
 
 /**
- * Whether two rings come from different elections: they share no owner, and their peers don't see each other. After a
- * takeover that is no proof, since both sides of a partition may have removed the other.
+ * Whether two rings come from different elections: they share no owner, and their peers don't see each other. Both sides of a
+ * partition may have removed the other, so weave must say so, or they must differ in a range that nobody took over.
  */
-const isApart = (a: RingVersion, b: RingVersion, groups: Groups): boolean =>
-  !b.shares.some(({ name }) => ownersOf(a).has(name)) &&
-  !hasTakeover(a) &&
-  !hasTakeover(b) &&
-  !groups.some(
-    (group) => a.observers.some((id) => group.includes(id)) && b.observers.some((id) => group.includes(id)),
+const isApart = (a: RingVersion, b: RingVersion, groups: Groups, faults: readonly LinkFault[]): boolean => {
+  if (b.shares.some(({ name }) => ownersOf(a).has(name))) return false;
+  const sideOf = ({ observers }: RingVersion) =>
+    groups.filter((group) => observers.some((id) => group.includes(id))).flat();
+  const sides = [sideOf(a), sideOf(b)] as const;
+  if (sides[0].some((id) => sides[1].includes(id))) return false;
+  return (
+    faults.some(
+      ({ fault, from, to }) =>
+        fault === 'seeded-apart' && sides.every((side) => side.some((id) => id === from || id === to)),
+    ) ||
+    [...a.entries, ...b.entries].every(({ version }) => version < TAKEOVER) ||
+    a.entries.some(
+      ({ token, version }) => Math.max(version, byToken(b).get(token)?.version ?? TAKEOVER) < TAKEOVER,
+    )
   );
+};
 
 /** Splits the rings into clusters that can never merge. Normally there is one. */
-export function separateClusters(rings: readonly RingVersion[], groups: Groups): readonly RingVersion[][] {
+export function separateClusters(
+  rings: readonly RingVersion[],
+  groups: Groups,
+  faults: readonly LinkFault[],
+): readonly RingVersion[][] {
   const clusters: RingVersion[][] = [];
   for (const ring of rings) {
-    const own = clusters.find((cluster) => !cluster.some((other) => isApart(ring, other, groups)));
+    const own = clusters.find((cluster) => !cluster.some((other) => isApart(ring, other, groups, faults)));
     if (own) own.push(ring);
     else clusters.push([ring]);
   }
@@ -98,14 +114,13 @@ export type RingConflict = {
   readonly owners: readonly [PeerName, PeerName];
 };
 
-/** Gossip takes up to 30 s, and the longest lag on a real cluster was 16 s. */
-const LAG: Millis = 40_000;
-
 type Comparison = {
   readonly hosts: readonly HostState[];
   readonly directory: PeerDirectory;
   readonly groups: Groups;
   readonly now: Millis;
+  /** How long gossip may take. */
+  readonly lag: Millis;
   readonly isFirstView: boolean;
   /** When this difference was first seen. */
   readonly since: (difference: string) => Millis;
@@ -117,7 +132,7 @@ type Comparison = {
  */
 export function ringConflicts(
   clusters: readonly (readonly RingVersion[])[],
-  given: Omit<Comparison, 'since' | 'isFirstView'>,
+  given: Omit<Comparison, 'since' | 'lag' | 'isFirstView'>,
   memory: Memory | undefined,
 ): { readonly conflicts: readonly RingConflict[]; readonly differences: Memory['differences'] } {
   const differences = new Map<string, Millis>();
@@ -126,7 +141,14 @@ export function ringConflicts(
     differences.set(difference, start);
     return start;
   };
-  const all = { ...given, since, isFirstView: memory === undefined };
+  // Peers gossip whether the config here has them or not.
+  const seen = given.hosts.map(({ lastReport }) => lastReport?.report.peers.length ?? 0);
+  const all = {
+    ...given,
+    lag: gossipTime(Math.max(given.hosts.length, ...seen)),
+    since,
+    isFirstView: memory === undefined,
+  };
   const conflicts = clusters
     .filter(({ length }) => length > 1)
     .flatMap((rings) => {
@@ -155,12 +177,10 @@ function twoOwners(rings: readonly RingVersion[], { directory }: Comparison): re
   return [...found.values()];
 }
 
-const byToken = memoize(({ entries }: RingVersion) => new Map(entries.map((entry) => [entry.token, entry])));
-
 /** Happens if rmpeer was run for a live peer, or if a removed peer runs again. */
 function claimedRanges(
   rings: readonly RingVersion[],
-  { hosts, directory, since, isFirstView, now }: Comparison,
+  { hosts, directory, since, isFirstView, now, lag }: Comparison,
 ): readonly RingConflict[] {
   const claimOn = (
     { token, owner, version }: RingVersion['entries'][number],
@@ -179,7 +199,7 @@ function claimedRanges(
       if (!certain && !(isFirstView && isLikely)) continue;
       const peers = taker === null ? [id] : [id, taker];
       return [
-        { token, kind: 'claimed', certain, lasts: now - start >= LAG, peers, owners: [owner, theirs.owner] },
+        { token, kind: 'claimed', certain, lasts: now - start >= lag, peers, owners: [owner, theirs.owner] },
       ];
     }
     return [];
@@ -197,7 +217,7 @@ function claimedRanges(
 /** Compares only peers that see each other: a partition may last. */
 function stuckRanges(
   rings: readonly RingVersion[],
-  { groups, now, since }: Comparison,
+  { groups, now, since, lag }: Comparison,
 ): readonly RingConflict[] {
   return groups.flatMap((group) => {
     const held = rings.filter(({ observers }) => observers.some((id) => group.includes(id)));
@@ -209,7 +229,7 @@ function stuckRanges(
       [...newest.values()].flatMap(({ token, owner, version }): RingConflict[] => {
         const entry = byToken(ring).get(token);
         if (entry?.owner === owner && entry.version === version) return [];
-        if (now - since(`stuck ${token} ${entry?.owner} ${entry?.version}`) < LAG) return [];
+        if (now - since(`stuck ${token} ${entry?.owner} ${entry?.version}`) < lag) return [];
         const peers = ring.observers.filter((id) => group.includes(id));
         return [
           { token, kind: 'stuck', certain: true, lasts: true, peers, owners: [entry?.owner ?? '', owner] },

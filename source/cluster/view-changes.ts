@@ -1,6 +1,13 @@
 import type { ClusterView, PeerState, PeerView } from './cluster-view.ts';
 import { withoutRetry } from './connection-problem.ts';
-import { describeHealth, describePeer, describeQuorum, displayName, type StyledText } from './describe.ts';
+import {
+  describeHealth,
+  describePeer,
+  describeQuorum,
+  displayName,
+  nameOf,
+  type StyledText,
+} from './describe.ts';
 import { type Finding, isBeingFixed, type Severity } from './findings.ts';
 import type { PeerId } from './inventory.ts';
 import { linkState } from './links.ts';
@@ -26,7 +33,7 @@ export function viewChanges(previous: ClusterView, next: ClusterView): readonly 
     ...clusterChanges(previous, next).map((text) => change(null, text)),
     ...next.peers.flatMap((peer) => {
       const old = before.get(peer.id);
-      const changes = old ? peerChanges(next, before, old, peer) : [];
+      const changes = old ? peerChanges(previous, next, old, peer) : [];
       // What a change does to its own peer is no alarm.
       const isMeant = peer.id === next.change?.target;
       return isMeant ? changes.map((one) => ({ ...one, severity: calm(one.severity) })) : changes;
@@ -52,12 +59,15 @@ function clusterChanges({ quorum: before }: ClusterView, next: ClusterView): rea
   return isProgress || (had && has && had !== has) ? [describeQuorum(next)] : [];
 }
 
-type Peers = ReadonlyMap<PeerId, PeerView>;
-
-function peerChanges(next: ClusterView, before: Peers, old: PeerView, now: PeerView): readonly ViewChange[] {
+function peerChanges(
+  previous: ClusterView,
+  next: ClusterView,
+  old: PeerView,
+  now: PeerView,
+): readonly ViewChange[] {
   const { id, name, version, state, host } = now;
   const texts: StyledText[] = [];
-  const links = linkChanges(next, before, old, now);
+  const links = linkChanges(previous, next, old, now);
   if (old.state !== state && old.state !== 'unseen' && !isByChange(next, old, now)) {
     const described = describePeer(now, next);
     // A link that changes with the state is the reason for it.
@@ -85,20 +95,28 @@ const isByChange = ({ change, peers }: ClusterView, old: PeerView, now: PeerView
   peers.every(({ id }) => id === now.id || id === change.target || linkState(now, id) === 'established');
 
 /** Links that the peer itself reports as lost or back. Without a report nothing is lost. */
-function linkChanges(next: ClusterView, before: Peers, old: PeerView, now: PeerView): StyledText[] {
+function linkChanges({ memory }: ClusterView, next: ClusterView, old: PeerView, now: PeerView): StyledText[] {
   // Peers refuse one with stale data again and again. Its finding is enough.
   if (old.reported === now.reported || now.returned) return [];
   const changed = next.peers.filter(({ id, returned }) => {
     const [was, is] = [linkState(old, id), linkState(now, id)];
     const isMeant = id === next.change?.target;
-    return before.has(id) && !returned && !isMeant && was !== is && was !== 'unknown' && is !== 'unknown';
+    return (
+      !returned &&
+      !isMeant &&
+      was !== is &&
+      was !== 'unknown' &&
+      is !== 'unknown' &&
+      memory.directory.ids.includes(id)
+    );
   });
   const namesOf = (peers: readonly PeerView[]) => names(peers.map(({ id }) => displayName(next, id)));
   const lost = changed.filter(({ id }) => linkState(old, id) === 'established');
   const back = changed.filter(({ id }) => linkState(now, id) === 'established');
+  const again = back.every(({ id }) => memory.everLinked.get(now.id)?.has(id)) ? ' again' : '';
   return [
     ...(lost.length > 0 ? [{ tone: 'warning', text: `lost its link to ${namesOf(lost)}` } as const] : []),
-    ...(back.length > 0 ? [{ tone: 'good', text: `linked to ${namesOf(back)} again` } as const] : []),
+    ...(back.length > 0 ? [{ tone: 'good', text: `linked to ${namesOf(back)}${again}` } as const] : []),
   ];
 }
 
@@ -108,6 +126,7 @@ const kindOf = ({ id }: Finding): string => (id.startsWith('tcp-') ? 'tcp' : id)
 /** In this state of its peer a finding is not over, but hidden by the state. */
 const HIDING_STATE: Readonly<Record<string, PeerState>> = {
   tcp: 'stopped',
+  'unit-failed': 'stopped',
   unseen: 'silent',
   'owner-unreachable': 'silent',
 };
@@ -132,7 +151,7 @@ function findingChanges(previous: ClusterView, next: ClusterView): readonly View
   const news = added.filter(({ severity }) => !isFirst || severity === 'critical');
   const over = isFirst || knowsLess(previous, next) ? [] : ended.filter((finding) => isOver(finding, next));
   return [
-    ...news.flatMap((finding) => newFinding(finding, previous.findings, ended)),
+    ...news.flatMap((finding) => newFinding(finding, previous.findings, ended, next)),
     ...over.map((finding) => findingChange(finding, 'good', 'Solved: ')),
   ];
 }
@@ -151,6 +170,7 @@ function newFinding(
   finding: Finding,
   previous: readonly Finding[],
   ended: readonly Finding[],
+  next: ClusterView,
 ): readonly ViewChange[] {
   const { title, severity, peers } = finding;
   const kind = kindOf(finding);
@@ -158,13 +178,23 @@ function newFinding(
   if (previous.some((other) => other.title === title && other.severity === severity)) return [];
   const affected = previous.filter(isSame).flatMap((other) => other.peers);
   if ((kind === 'tcp' || kind === 'unseen') && isWithin(peers, affected)) return [];
-  const isRest = ended.some(
+  const wider = ended.find(
     (other) => isSame(other) && other.peers.length > peers.length && isWithin(peers, other.peers),
   );
-  return [isRest ? findingChange(finding, 'info', 'Now only: ') : findingChange(finding, severity)];
+  if (wider === undefined) return [findingChange(finding, severity)];
+  const freed = wider.peers.filter((id) => !peers.includes(id));
+  if (!isOver({ ...wider, peers: freed }, next)) return [];
+  const who = names(freed.map((id) => nameOf(next, id)));
+  const [, subject] = /^(.+) differs on /.exec(title) ?? [];
+  const text = subject ? `${subject} is right on ${who} now` : `Solved on ${who}. Still open: ${title}`;
+  return [findingChange({ ...finding, peers: freed, title: text }, subject ? 'good' : 'info')];
 }
 
-function isOver(finding: Finding, { findings, peers }: ClusterView): boolean {
+function isOver(finding: Finding, view: ClusterView): boolean {
+  const { findings, peers, change } = view;
+  // Most findings leave out the target of a running change.
+  const target = peers.find(({ id }) => id === change?.target && finding.peers.includes(id));
+  if (target && !(target.state === 'ready' && isBeingFixed(view, finding))) return false;
   const kind = kindOf(finding);
   const same = findings.filter((other) => kindOf(other) === kind);
   if (finding.peers.length === 0) return same.length === 0;

@@ -2,7 +2,7 @@ import type { StyledText } from '../cluster/describe.ts';
 import { endSentence } from '../text/end-sentence.ts';
 import { commandOf } from './evaluate-step.ts';
 import type { Run } from './run.ts';
-import { stageAt, stagesOf } from './stages.ts';
+import { hostCount, stageAt, stagesOf } from './stages.ts';
 import type { Step } from './step.ts';
 import { hostName, lower } from './titles.ts';
 
@@ -68,7 +68,7 @@ export const effects = (run: Run, steps: readonly Step[]): readonly PanelLine[] 
     const head =
       first.file !== undefined
         ? [inside(`${pathOf(first.file)} on ${hosts}${each}:`), line('')]
-        : same.length > 1
+        : same.length > 1 || hostCount(steps) > 1
           ? [inside(`on ${hosts}:`)]
           : [];
     // The question itself says which file is renamed. A host of which nothing is known yet is named all the same.

@@ -1,5 +1,5 @@
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { fullName } from '../cluster/describe.ts';
+import { fullName, nameOf } from '../cluster/describe.ts';
 import { hostNow } from '../cluster/host-state.ts';
 import type { Inventory, PeerId } from '../cluster/inventory.ts';
 import { type ChangeKind, procedures } from './procedures/index.ts';
@@ -32,6 +32,9 @@ export const whyImpossible = (
   if (!hosts.some(({ address }) => address === target)) return `${target} is not in the config here.`;
   const isMember = view.peers.some(({ id }) => id === target);
   const name = fullName(view, target);
+  const partners = view.elsewhere.get(target)?.map((id) => nameOf(view, id));
+  if (partners)
+    return `${name} is in another cluster, with ${partners.join(' ')}. Take it out of this config.`;
   if (of === 'spare') return isMember ? `${name} is already a peer of ${cluster}.` : null;
   if (!isMember && of === 'member')
     return `${name} is not a peer of ${cluster}. To add it: weave-console add ${target}`;

@@ -85,7 +85,7 @@ it.each<readonly [string, Hosts, Hosts, readonly string[]]>([
     'a link is back',
     broken,
     mesh(4),
-    ['good 10.0.0.1: a: ready, linked to d again', 'good 10.0.0.4: Solved: d has no link to a'],
+    ['good 10.0.0.1: a: ready, linked to d', 'good 10.0.0.4: Solved: d has no link to a'],
   ],
   ['a broken link has another error', broken, mesh(4, { 0: noLink('no-route') }), []],
   [
@@ -106,7 +106,7 @@ it.each<readonly [string, Hosts, Hosts, readonly string[]]>([
     'a finding is about fewer peers',
     disabled(0, 1),
     disabled(1),
-    ["info 10.0.0.2: Now only: Weave doesn't start at boot on b"],
+    ["info 10.0.0.1: Solved on a. Still open: Weave doesn't start at boot on b"],
   ],
   [
     'a finding is about more peers',

@@ -113,6 +113,7 @@ export const worldOf = (given: {
     },
     space: { range: null, rangeSize: null, rings: [] },
     findings: [],
+    elsewhere: new Map(),
     removed: given.removed ?? [],
     outside: Object.entries(given.outside ?? {}).map(([id, look]) => watched(id, look, at)),
     memory: {
@@ -120,6 +121,8 @@ export const worldOf = (given: {
       directory: buildPeerDirectory(peers.map((peer) => peer.host)),
       pending: new Map(),
       differences: new Map(),
+      found: new Map(),
+      everLinked: new Map(),
     },
   };
   return {

@@ -1,5 +1,5 @@
 import { readSeeds } from '../connection-info.ts';
-import { wrongQuorum } from '../election.ts';
+import { consensusOf, wrongQuorum } from '../election.ts';
 import {
   about,
   type FindingContext,
@@ -14,7 +14,6 @@ import {
 import type { Found } from '../findings.ts';
 import type { PeerId } from '../inventory.ts';
 import type { PeerName } from '../peer-report.ts';
-import { majorityOf } from '../quorum.ts';
 import type { RingConflict } from '../ring.ts';
 import { names } from '../rules/rule.ts';
 import { sharingNames } from './names.ts';
@@ -23,6 +22,7 @@ import { sharingNames } from './names.ts';
 export const notPrimed = (context: FindingContext): readonly Found[] => {
   const { view, peers } = context;
   const { phase, quorum, known } = view.quorum.ipam;
+  const { configured, majority } = view.quorum.mesh;
   const electors = peers.filter(({ ipam }) => ipam.phase === 'awaiting-consensus');
   const waiting = electors.map(({ id }) => id);
   const idle = phase === 'idle' ? which(context, ({ report }) => report !== null) : [];
@@ -33,7 +33,7 @@ export const notPrimed = (context: FindingContext): readonly Found[] => {
     ...about(idle, {
       id: 'not-primed',
       title: 'Not primed yet',
-      because: `${idle.length} of ${peers.length} peers are up, and none has addresses.`,
+      because: `${idle.length} of ${configured} peers are up, and none has addresses.`,
       remedy: 'When all peers are up, run weave prime on one of them.',
       // Prime on a peer outside the largest group may wait forever.
       ...fixBy('prime', idle.find((id) => view.quorum.mesh.cliques[0]?.includes(id)) ?? idle[0]),
@@ -48,12 +48,12 @@ export const notPrimed = (context: FindingContext): readonly Found[] => {
       remedy: `Start or reconnect ${absent.length > 0 ? names(absent) : 'the missing peers'}. Prime then ends by itself.`,
       ...(stopped === undefined ? fixBy('prime', waiting[0]) : fixBy('restart-peer', stopped)),
     }),
-    ...electors.flatMap(({ id, report }) => {
-      const wrong = report && wrongQuorum(report, id, id, peers.length);
+    ...electors.flatMap(({ id, report, facts }) => {
+      const wrong = report && wrongQuorum(report, id, id, configured, consensusOf(facts));
       if (!wrong) return [];
       return about([id], {
         id: wrong.isSmall ? 'quorum-too-small' : 'quorum-too-big',
-        title: `Wrong quorum on ${id}: ${wrong.quorum}, not ${majorityOf(peers.length)}`,
+        title: `Wrong quorum on ${id}: ${wrong.quorum}, not ${majority}`,
         because: `Prime counts wrong: ${wrong.because}.${wrong.isSmall ? ' A minority could make a cluster of its own.' : ''}`,
         remedy: wrong.remedy,
         ...fixBy('restart-peer', id),
@@ -207,11 +207,11 @@ const minorityAbout = (context: FindingContext, token: string): readonly PeerId[
   const [most = [], ...others] = [...groups.values()]
     .map((rings) => rings.flatMap(({ observers }) => observers))
     .sort((a, b) => b.length - a.length);
-  return most.length >= majorityOf(context.peers.length) ? inOrder(context, others.flat()) : [];
+  return most.length >= context.view.quorum.mesh.majority ? inOrder(context, others.flat()) : [];
 };
 
 /**
- * Whether the minority only has the new owner of a range sooner than the others: gossip takes up to 30 s. Then the old owner
+ * Whether the minority only has the new owner of a range sooner than the others: gossip takes its time. Then the old owner
  * will be the minority.
  */
 const isSpreading = (context: FindingContext, { lasts, token, peers: [old = ''] }: RingConflict): boolean => {
@@ -253,10 +253,12 @@ const sidesByRefusal = (context: FindingContext): readonly Side[] => {
   const seeds = own.map(({ info }) => readSeeds(info)).find((found) => found !== null) ?? [];
   const others = [...seeds.map(directory.byRef), ...own.map(({ to }) => to)];
   const peers = inOrder(context, others).filter((id) => id !== from);
+  const linked = context.view.quorum.mesh.cliques.find((group) => group.includes(from)) ?? [from];
+  const side = linked.filter((id) => !peers.includes(id));
   const text =
     peers.length > 0 ? names(peers) : seeds.map(({ name, nickname }) => nickname || name).join(' ');
   return [
-    { peers: [from], text: from },
+    { peers: side, text: names(side) },
     { peers, text },
   ];
 };
@@ -266,7 +268,7 @@ export const seededApart = (context: FindingContext): readonly Found[] => {
   const [kept, ...others] = sidesOf(context).toSorted((a, b) => b.peers.length - a.peers.length);
   if (kept === undefined || others.length === 0) return [];
   const lone = others.map(({ text }) => text).join(' ');
-  const hasMajority = kept.peers.length >= majorityOf(context.peers.length);
+  const hasMajority = kept.peers.length >= context.view.quorum.mesh.majority;
   const culprits = others.flatMap(({ peers }) => peers);
   return [
     {

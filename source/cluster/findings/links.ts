@@ -19,7 +19,6 @@ const TCP = ['tcp-refused', 'tcp-timeout', 'tcp-no-route'] as const;
 const ID: Readonly<Partial<Record<ConnectionFault, (typeof TCP)[number]>>> = {
   refused: 'tcp-refused',
   reset: 'tcp-refused',
-  other: 'tcp-refused',
   timeout: 'tcp-timeout',
   'no-route': 'tcp-no-route',
 };
@@ -34,6 +33,21 @@ const REFUSALS: readonly ConnectionFault[] = [
   'version',
   'clock',
 ];
+
+/** Reasons of weave itself that no rule about the hosts explains. */
+const REMEDIES = new Map<ConnectionFault, (link: BrokenLink) => string>([
+  [
+    'limit',
+    ({ from }) => `Raise --conn-limit on ${from} above the number of peers, then restart weave there.`,
+  ],
+  ['not-weave', ({ to }) => `Another program answers on weave's port of ${to}. Find it there: ss -ltnp.`],
+  ['flavour', () => 'These are different builds of weave. Install the same release on both.'],
+  [
+    'too-large',
+    () => 'Check that both run the same release, and that no proxy changes the traffic between them.',
+  ],
+  ['other', ({ from, to }) => `Read the log of weave on ${from} and ${to}: docker logs weave.`],
+]);
 
 /** How many links a title names. */
 const NAMED = 3;
@@ -56,14 +70,50 @@ const missingLinks = (
   return `${pairs.size} links are missing: ${[...pairs].slice(0, NAMED).join(', ')}${more}`;
 };
 
+const sidesOf = (context: FindingContext, links: readonly BrokenLink[]) => {
+  const causes = inOrder(
+    context,
+    links.map((link) => likelyCause(context, link)),
+  );
+  const ends = inOrder(
+    context,
+    links.flatMap(({ from, to }) => [from, to]),
+  );
+  return { causes, others: ends.filter((id) => !causes.includes(id)) };
+};
+
+/** Whether a link has an end in common with one that has any of these faults. */
+const nextTo = ({ brokenLinks }: FindingContext, faults: readonly ConnectionFault[]) => {
+  const ends = new Set(
+    brokenLinks.flatMap(({ fault, from, to }) => (faults.includes(fault) ? [from, to] : [])),
+  );
+  return ({ from, to }: BrokenLink): boolean => ends.has(from) || ends.has(to);
+};
+
+/** A link fails for a reason that is no closed port. */
+export const refusedLinks = (context: FindingContext): readonly Found[] => {
+  const isExplained = nextTo(context, REFUSALS);
+  return [...REMEDIES].flatMap(([fault, remedy]) => {
+    const links = context.brokenLinks.filter(
+      (link) => link.fault === fault && !(fault === 'other' && isExplained(link)),
+    );
+    const [example] = links;
+    if (example === undefined) return [];
+    const { causes, others } = sidesOf(context, links);
+    return about(causes, {
+      id: 'link-refused',
+      title: missingLinks(context.directory.ids, links, causes, others),
+      because: `${linkErrorText(example)}.`,
+      remedy: remedy(example),
+    });
+  });
+};
+
 /** No weave answers at the other end of a link. */
 export const noLinks = (context: FindingContext): readonly Found[] => {
   const { peers, brokenLinks } = context;
-  const refused = new Set(
-    brokenLinks.filter(({ fault }) => REFUSALS.includes(fault)).flatMap(({ from, to }) => [from, to]),
-  );
-  const isNoise = ({ from, to, fault }: BrokenLink): boolean =>
-    (fault === 'reset' || fault === 'other') && (refused.has(from) || refused.has(to));
+  const isExplained = nextTo(context, [...REFUSALS, ...REMEDIES.keys()]);
+  const isNoise = (link: BrokenLink): boolean => link.fault === 'reset' && isExplained(link);
   const isStopped = (id: PeerId): boolean => peers.some((peer) => peer.id === id && peer.state === 'stopped');
   const down = new Set<PeerId>();
   return TCP.flatMap((id) => {
@@ -72,14 +122,7 @@ export const noLinks = (context: FindingContext): readonly Found[] => {
     );
     const [example] = links;
     if (example === undefined) return [];
-    const causes = inOrder(
-      context,
-      links.map((link) => likelyCause(context, link)),
-    );
-    const others = inOrder(
-      context,
-      links.flatMap(({ from, to }) => [from, to]),
-    ).filter((other) => !causes.includes(other));
+    const { causes, others } = sidesOf(context, links);
     // If weave answers us, the fault is between the hosts.
     const isUp = peers.every((peer) => peer.report !== null || !causes.includes(peer.id));
     // Each peer may say it in other words: one finding is enough.

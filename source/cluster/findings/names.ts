@@ -1,3 +1,4 @@
+import { cloneRemedy } from '../clones.ts';
 import { type FindingContext, inOrder, memberOf } from '../finding-context.ts';
 import type { Found } from '../findings.ts';
 import type { PeerId } from '../inventory.ts';
@@ -32,13 +33,6 @@ const collisions = (context: FindingContext): ReadonlyMap<PeerName, readonly Pee
   );
 };
 
-/**
- * Weave must be stopped first: `weave reset` on a running clone gives away the addresses of the original, which has the same
- * peer name. The name comes back from the old bridge and volume, so `--force` has to delete them.
- */
-export const CLONE_REMEDY =
-  'Stop weave on the newer host. Give it a new machine-id, run weave reset --force there, and start it.';
-
 /** Peers whose name another host has, too. */
 export const sharingNames = (context: FindingContext): ReadonlySet<PeerId> =>
   new Set([...collisions(context).values()].flat());
@@ -55,7 +49,7 @@ export const nameCollisions = (context: FindingContext): readonly Found[] =>
       peers,
       title: `Same peer name: ${peers.length > 1 ? names(peers) : `${names(peers)} and another host`}`,
       because: `${isClone ? 'One is a clone: same machine-id.' : 'One is a clone, or has the same --name.'} Weave takes them for one peer (${name}).`,
-      remedy: CLONE_REMEDY,
+      remedy: cloneRemedy(memberOf(context, peers.at(-1))?.facts),
     };
   });
 

@@ -103,16 +103,21 @@ export const differences = (context: FindingContext): readonly Found[] => {
 };
 
 /** Peers that the config of this console doesn't have. */
-export const configOutdated = ({ missingInConfig: { hosts, by } }: FindingContext): readonly Found[] =>
-  hosts.length === 0
-    ? []
-    : [
-        {
-          id: 'list-drift',
-          severity: 'info',
-          peers: [],
-          title: `${names(hosts)} is not in the config here`,
-          because: `It is in ${by === 'files' ? 'PEERS' : 'the peer list of the running peers'}.`,
-          remedy: 'Add it to the config here. If it was removed: remove it from PEERS, too.',
-        },
-      ];
+export const configOutdated = ({ missingInConfig, view }: FindingContext): readonly Found[] => {
+  const hosts = missingInConfig.hosts.filter((id) => !view.elsewhere.has(id));
+  if (hosts.length === 0) return [];
+  const { standing, connected, configured, majority } = view.quorum.mesh;
+  const isShort = standing !== 'held' && missingInConfig.count > 0;
+  const [it, is] = hosts.length === 1 ? ['it', 'is'] : ['them', 'are'];
+  const where = missingInConfig.by === 'files' ? 'PEERS' : 'The peer list of the running peers';
+  return [
+    {
+      id: 'list-drift',
+      severity: isShort ? 'warning' : 'info',
+      peers: [],
+      title: `${names(hosts)} ${is} not in the config here`,
+      because: `${where} names ${it}.${isShort ? ` ${connected} of ${configured} peers are linked, ${majority} needed.` : ''}`,
+      remedy: `Add ${it} to the config here. After a removal: remove ${it} from PEERS, too.`,
+    },
+  ];
+};

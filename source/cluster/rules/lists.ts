@@ -112,7 +112,7 @@ export const targets: Rule = {
 export const notInConfig = (
   cluster: Cluster,
   ids: readonly PeerId[],
-): { readonly hosts: readonly string[]; readonly by: 'files' | 'peers' } => {
+): { readonly hosts: readonly string[]; readonly count: number; readonly by: 'files' | 'peers' } => {
   const files = compareFiles(cluster, ids).expected;
   const running = hostsOf(cluster, ids).map(targetList);
   const expected =
@@ -126,6 +126,10 @@ export const notInConfig = (
   const isComparable = expected.some((entry) => ids.includes(entry));
   return {
     hosts: isComparable ? expected.filter((entry) => !ids.includes(entry)) : [],
+    // An entry that matches no host may be a member under another name.
+    count: isComparable
+      ? Math.max(0, expected.length - ids.filter((id) => id !== cluster.changing).length)
+      : 0,
     by: files === null ? 'peers' : 'files',
   };
 };

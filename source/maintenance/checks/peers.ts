@@ -1,10 +1,10 @@
-import { CLONE_REMEDY } from '../../cluster/findings/names.ts';
+import { cloneRemedy } from '../../cluster/clones.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import type { PeerReport } from '../../cluster/peer-report.ts';
 import { majorityOf } from '../../cluster/quorum.ts';
 import { encryption, ranges, versions } from '../../cluster/rules/same.ts';
 import { type Check, check, mandatoryCheck, pass, warn, worst } from '../check.ts';
-import { away, isDown, present } from './known-hosts.ts';
+import { away, hostIn, isDown, present } from './known-hosts.ts';
 import { byReports, holds, names, notAnswering, type Reported, reportsOf, say } from './reports.ts';
 
 /** One check for each peer, so that a person accepts each absence by itself. */
@@ -43,7 +43,8 @@ export const namesUnique = (ids: readonly PeerId[]): Check =>
       return reports.filter(({ report }) => report[field] === twice);
     };
     const clones = twins('name');
-    if (clones.length > 0) return `${names(clones)} have the same peer name: one is a clone. ${CLONE_REMEDY}`;
+    if (clones[1])
+      return `${names(clones)} have the same peer name: one is a clone. ${cloneRemedy(hostIn(world, clones[1].id).lastFacts)}`;
     const refusing = reports.filter(({ report }) =>
       report.connections.some(({ fault }) => fault === 'name-collision'),
     );

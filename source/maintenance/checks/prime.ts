@@ -1,4 +1,4 @@
-import { wrongQuorum } from '../../cluster/election.ts';
+import { consensusOf, wrongQuorum } from '../../cluster/election.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { ipamPhase, type PeerReport } from '../../cluster/peer-report.ts';
 import { majorityOf } from '../../cluster/quorum.ts';
@@ -48,7 +48,9 @@ export const allIdle = (ids: readonly PeerId[]): Check =>
 
 export const enoughElectors = (ids: readonly PeerId[]): Check =>
   check('electors', 'Enough peers run for a quorum', (world) => {
-    const [there, quorum] = [reportsOf(world, ids).length, majorityOf(ids.length)];
+    const reports = reportsOf(world, ids);
+    const consensus = reports[0] && consensusOf(hostIn(world, reports[0].id).lastFacts);
+    const [there, quorum] = [reports.length, majorityOf(consensus ?? ids.length)];
     return there >= quorum
       ? null
       : `${there} of ${ids.length} peers run, and prime needs ${quorum}. Start the others first.`;
@@ -91,10 +93,20 @@ export const selfRecognised = (ids: PeerId | readonly PeerId[]): Check =>
 export const quorumFits = (id: PeerId, ids: readonly PeerId[]): Check =>
   check('quorum-fits', 'Prime needs more than half of the peers', (world) => {
     if (hostIn(world, id).report === null) return notAnswering(world, id, unknown);
+    const count = Math.max(ids.length, world.view.quorum.mesh.configured);
     const wrong = reportsOf(world, ids)
       .filter((one) => one.id === id || one.report.ipam?.paxos?.elector)
-      .flatMap((one) => wrongQuorum(one.report, one.id, one.id, ids.length) ?? [])
+      .flatMap(
+        (one) =>
+          wrongQuorum(one.report, one.id, one.id, count, consensusOf(hostIn(world, one.id).lastFacts)) ?? [],
+      )
       .toSorted((a, b) => Number(b.isSmall) - Number(a.isSmall))[0];
-    if (wrong === undefined) return null;
+    const chosen = majorityOf(consensusOf(hostIn(world, id).lastFacts) ?? count);
+    if (wrong === undefined)
+      return chosen < majorityOf(count)
+        ? warn(
+            `By --ipalloc-init, prime needs only ${chosen} of ${count} peers. Unlinked peers could make a second cluster.`,
+          )
+        : null;
     return wrong.isSmall ? `${wrong.text} The cluster could split.` : warn(wrong.text);
   });

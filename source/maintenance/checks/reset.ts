@@ -20,8 +20,17 @@ export type Stale = {
 
 const count = (world: World, { others, member }: Stale) => ({
   there: reportsOf(world, others).length,
-  all: others.length + (member ? 1 : 0),
+  all:
+    others.length +
+    (member ? 1 : 0) +
+    Math.max(0, world.view.quorum.mesh.configured - world.view.peers.length),
 });
+
+/** The host may have joined another cluster while this change was paused. */
+export const inNoOtherCluster = ({ id }: Stale): Check =>
+  mandatoryCheck('other-cluster', `${id} is in no other cluster`, ({ view }) =>
+    view.elsewhere.has(id) ? `${id} is in another cluster. Take it out of this config.` : null,
+  );
 
 /** The data of the larger side stays. */
 export const notLargerPart = (stale: Stale): Check =>

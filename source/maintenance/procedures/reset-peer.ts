@@ -13,6 +13,7 @@ import { everyoneAnswers, namesUnique, nothingPending, sameSettings } from '../c
 import { holds } from '../checks/reports.ts';
 import {
   inMinority,
+  inNoOtherCluster,
   nothingOrphaned,
   notLargerPart,
   othersAgree,
@@ -44,7 +45,12 @@ export const resetPeer = (plan: Plan): Unnamed => {
   const member = rest.length < members.length;
   const stale: Stale = { id, others, member };
   const restart = { peer: target, others };
-  const soundOthers = [notLargerPart(stale), othersAgree(stale), othersConnected(stale)];
+  const soundOthers = [
+    inNoOtherCluster(stale),
+    notLargerPart(stale),
+    othersAgree(stale),
+    othersConnected(stale),
+  ];
   const sameOwners = sameRing(all, { byTokens: true });
   return {
     title: `Reset stale peer ${id}`,
@@ -88,7 +94,7 @@ export const resetPeer = (plan: Plan): Unnamed => {
         : [
             disableStep(target, {
               why: 'Otherwise a reboot would bring it back once more.',
-              checks: [lockedThere(id)],
+              checks: [inNoOtherCluster(stale), lockedThere(id)],
             }),
           ]),
       step({

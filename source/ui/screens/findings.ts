@@ -16,12 +16,12 @@ const severities: readonly Severity[] = ['critical', 'warning', 'info'];
 export const worstFirst = (findings: readonly Finding[]): readonly Finding[] =>
   severities.flatMap((severity) => findings.filter((finding) => finding.severity === severity));
 
-/** How long the one peer of a finding has answered as it does now. */
-function duration({ peers }: Finding, { model }: ScreenInput): string {
-  const [only, ...others] = peers;
-  if (only === undefined || others.length > 0) return '';
-  const since = model.view.peers.find(({ id }) => id === only)?.host.since ?? null;
-  return since === null ? '' : age(model.now - since);
+/** How long this console has seen a finding about one peer. A peer is down since it fell silent, before weave notices. */
+function duration({ id, peers, title }: Finding, { model: { view, now } }: ScreenInput): string {
+  const host = view.peers.find((peer) => peer.id === peers[0])?.host;
+  const isDown = id === 'owner-unreachable' && host?.poll?.kind === 'silent';
+  const since = (isDown ? host.since : view.memory.found.get(title)) ?? now;
+  return peers.length === 1 && since < now ? age(now - since) : '';
 }
 
 /** What is wrong, why, what to do, and its key. `target`: the peer that keys are about. `airy`: with blank lines between. */

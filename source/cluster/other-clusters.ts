@@ -1,0 +1,57 @@
+import { bareEntry } from './environment-file.ts';
+import type { HostState } from './host-state.ts';
+import type { HostByEntry } from './hosts-by-entry.ts';
+import type { PeerId } from './inventory.ts';
+
+/** Hosts of the config that belong to another cluster, each with its peers there. */
+export type Elsewhere = ReadonlyMap<PeerId, readonly string[]>;
+
+/** A host and all that its PEERS names. */
+const circleOf = ({ peer, lastReading, lastReport }: HostState, hostOf: HostByEntry): readonly string[] => {
+  const list = lastReading?.facts.file.peers ?? lastReport?.report.targets ?? [];
+  const named = list.map((entry) => hostOf(entry) ?? bareEntry(entry));
+  return [...new Set([peer.address, ...named])]
+    .filter((one) => one !== 'localhost' && one !== '127.0.0.1')
+    .sort();
+};
+
+/** The cluster that the config is about: the PEERS that most of its hosts have and are in. */
+const mainCircle = (
+  circles: readonly (readonly string[])[],
+  ids: ReadonlySet<PeerId>,
+): ReadonlySet<string> => {
+  const weight = (same: typeof circles): number =>
+    2 * same.length + (same[0] ?? []).filter((id) => ids.has(id)).length;
+  const [most] = [...Map.groupBy(circles, String).values()].sort((a, b) => weight(b) - weight(a));
+  return new Set(most?.[0]);
+};
+
+/** A host is in another cluster if its PEERS names only strangers, and its weave knows nothing of the peers here. */
+export const inOtherClusters = (hosts: readonly HostState[], hostOf: HostByEntry): Elsewhere => {
+  const listing = hosts
+    .map((host) => ({ host, circle: circleOf(host, hostOf) }))
+    .filter(({ circle }) => circle.length > 1);
+  const main = mainCircle(
+    listing.map(({ circle }) => circle),
+    new Set(hosts.map(({ peer }) => peer.address)),
+  );
+  const ours = new Set(
+    hosts.flatMap(({ peer, lastReport }) => (main.has(peer.address) && lastReport?.report.name) || []),
+  );
+  return new Map(
+    listing.flatMap(({ host: { peer, lastReport, lastReading }, circle }) => {
+      const partners = circle.filter((id) => id !== peer.address);
+      if (partners.some((id) => main.has(id))) return [];
+      const { name: own, peers = [], ipam } = lastReport?.report ?? {};
+      const met = [
+        ...peers.map(({ name }) => name),
+        ...(ipam?.entries ?? []).map(({ owner }) => owner),
+      ].filter((name) => name !== own);
+      // A peer that is still listed here, and has met nobody, may only have a wrong PEERS.
+      const hasMoved = main.has(peer.address)
+        ? met.length > 0 && ours.size > 1
+        : lastReport !== null || lastReading?.facts.leftovers.volume !== false;
+      return hasMoved && !met.some((name) => ours.has(name)) ? [[peer.address, partners] as const] : [];
+    }),
+  );
+};
