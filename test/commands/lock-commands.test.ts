@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { type Command, commandLine, inputOf, type Outcome } from '../../source/commands/command.ts';
 import { fence, heldBack } from '../../source/commands/lock/fence.ts';
 import { leaseCommand } from '../../source/commands/lock/lease.ts';
+import { leasePlaces } from '../../source/commands/lock/places.ts';
 import { readLockCommand } from '../../source/commands/lock/read.ts';
 import { removeRecord, swapRecord } from '../../source/commands/lock/swap.ts';
 import { Secret } from '../../source/text/secret.ts';
@@ -20,8 +21,16 @@ const inner: Command<'changes'> = {
 };
 
 it.each<[Command, args: string, input: string]>([
-  [leaseCommand('/run/w', { token, leaseTimeout: 9_400 }), 'lock-lease /run/w 10', 'TOKEN\n'],
-  [readLockCommand(folders, token), `lock-look /run/weave-console 'it'\\''s $(reboot)'`, 'TOKEN\n'],
+  [
+    leaseCommand('/run/w', { token, leaseTimeout: 9_400 }),
+    'lock-lease /run/w 10 /run/w/weave-console.lock',
+    'TOKEN\n',
+  ],
+  [
+    readLockCommand(folders, token),
+    `lock-look /run/weave-console 'it'\\''s $(reboot)' /run/lock/weave-console.lock /run/weave-console/weave-console.lock`,
+    'TOKEN\n',
+  ],
   [
     swapRecord(folders, { token, expected: { kind: 'own', prefix }, record, note }),
     `lock-record /run/weave-console 'it'\\''s $(reboot)' own`,
@@ -62,4 +71,17 @@ it.each<[code: number, stdout: string, why: ReturnType<typeof heldBack>]>([
 ])('tells a command that the fence blocked from one that exits with 73: %i %j', (code, stdout, why) => {
   const outcome: Outcome = { kind: 'exited', code, stdout, stderr: '', took: 1 };
   expect(heldBack(outcome)).toBe(why);
+});
+
+it.each([
+  ['/run/lock', '/run/weave-console', '/run/lock/weave-console.lock /run/lock/lock'],
+  [
+    '/var/lock/',
+    '/run/weave-console',
+    '/run/lock/weave-console.lock /var/lock/weave-console.lock /var/lock/lock',
+  ],
+  ['/tmp', '/tmp/weave-console', '/tmp/weave-console.lock /tmp/lock'],
+  ['/srv/mine', '/srv/mine', '/srv/mine/weave-console.lock'],
+])('with runtimeDir %s the lease is in %s, and where other releases look', (runtimeDir, folder, others) => {
+  expect(leasePlaces(runtimeDir)).toEqual({ folder, others: others.split(' ') });
 });

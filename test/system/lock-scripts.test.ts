@@ -72,6 +72,15 @@ const openLink = (programs?: string) => {
   folders = link.ports.folders;
 };
 
+/** Makes a /run/lock that is open to all, as on Debian. Returns the lease of format 1 in it. */
+const formerLease = (runtimeName = 'weave-console') => {
+  const run = join(root, `peer-${made}`, 'run');
+  mkdirSync(join(run, 'lock'), { recursive: true });
+  chmodSync(join(run, 'lock'), 0o1777);
+  folders = { ...folders, runtimeDir: join(run, runtimeName) };
+  return join(run, 'lock/weave-console.lock');
+};
+
 beforeEach(() => openLink());
 afterEach(() => link.cut());
 
@@ -185,6 +194,25 @@ describe.skipIf(!hasFlock).each(shells)('the scripts of the lock, run by %s', (_
     folders = { ...folders, runtimeDir: join(root, 'file') };
     expect((await lease()).lines).toEqual(['weave-console-lease foreign-folder']);
   });
+
+  it.each(['weave-console', 'lock'])(
+    'and a console of format 1 exclude each other, with runtimeDir /run/%s',
+    async (name) => {
+      const former = formerLease(name);
+      const holder = spawn('flock', [former, 'sh', '-c', 'echo theirs >"$0"; echo held; cat', former]);
+      await once(holder.stdout, 'data');
+      expect(await look()).toMatchObject({ lease: { kind: 'busy', token: 'theirs' } });
+      expect((await lease()).lines).toEqual(['weave-console-lease busy theirs']);
+      holder.stdin.end();
+      await once(holder, 'close');
+      const ours = await lease();
+      ours.channel.write('7\n');
+      await ours.said('weave-console-lease beat 7');
+      expect(spawnSync('flock', ['-n', former, 'true']).status).toBe(1);
+      expect(readFileSync(former, 'utf8')).toBe(`${token}\n7\n`);
+      expect(statSync(join(former, '..')).mode & 0o7777).toBe(0o1777);
+    },
+  );
 
   it('takes no lease in a folder where every user could hold it', async () => {
     mkdirSync(folders.runtimeDir, { recursive: true });
@@ -498,6 +526,20 @@ describe.skipIf(!hasFlock || process.getuid?.() !== 0)('another user of the host
     expect(await swap()).toBe('cannot');
     expect(heldBack(await runFenced())).toBe('record');
     expect(existsSync(join(folders.stateDir, '../made'))).toBe(false);
+  });
+
+  it.each([
+    ['a file that it holds', 'exec 9>"$0"; flock 9'],
+    ['a FIFO', 'mkfifo "$0"'],
+    ['a link', 'ln -s "$0.made" "$0"'],
+  ])('blocks nothing by %s in place of the lease of format 1', async (_, text) => {
+    const former = formerLease();
+    const holder = spawn('sh', ['-ec', `${text}; echo done; cat`, former], nobody);
+    await once(holder.stdout, 'data');
+    expect(await look()).toMatchObject({ lease: { kind: 'free' } });
+    expect((await lease()).lines).toEqual(['weave-console-lease held']);
+    expect(existsSync(`${former}.made`)).toBe(false);
+    holder.stdin.end();
   });
 
   it('leads the lock by no link into another folder', async () => {

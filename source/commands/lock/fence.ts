@@ -1,6 +1,7 @@
 import { Secret } from '../../text/secret.ts';
 import { type Command, inputOf, type Outcome } from '../command.ts';
 import { type Claim, FENCE_WORD, FENCED, inputLines, type LockFolders, MINE, OWN, TAKE } from './files.ts';
+import { leasePlaces } from './places.ts';
 
 /**
  * `lock.running` stays flocked from the check until the command ends. A takeover needs the same flock, so nobody can
@@ -40,7 +41,13 @@ export const fence = (
 ): Command<'changes'> => ({
   name: `fenced-${command.name}`,
   script: SCRIPT,
-  args: [folders.runtimeDir, folders.stateDir, command.name, command.script, ...command.args],
+  args: [
+    leasePlaces(folders.runtimeDir).folder,
+    folders.stateDir,
+    command.name,
+    command.script,
+    ...command.args,
+  ],
   input: new Secret(`${inputLines(claim.token, claim.prefix).reveal()}${inputOf(command)}`),
   effect: 'changes',
   timeout: command.timeout + 5_000,

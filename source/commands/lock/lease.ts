@@ -2,11 +2,15 @@ import type { Millis } from '../../cluster/connection-problem.ts';
 import type { Command } from '../command.ts';
 import { quote } from '../quote.ts';
 import { inputLines, LEASE_WORD, OWN } from './files.ts';
+import { IS_LEASE, leasePlaces } from './places.ts';
 
-/** While the lease is held, no other program may start here: it would inherit descriptor 9 and keep the lease after we are gone. */
+/**
+ * Locks our lease on descriptor 9, and those of other releases on the descriptors below. None is written before all are locked.
+ * While they are held, no other program may start here: it would inherit them and keep the lease after we are gone.
+ */
 const SCRIPT = `runtime=$1 lease=$1/lock quiet=$2
 say() { printf '${LEASE_WORD} %s\\n' "$1"; }
-${OWN}if ! command -v flock >/dev/null; then say no-flock; exit 69; fi
+${OWN}${IS_LEASE}if ! command -v flock >/dev/null; then say no-flock; exit 69; fi
 next() { IFS= read -r -t "$quiet" line; }
 next && [ -n "$line" ] || exit 0
 token=$line
@@ -15,19 +19,32 @@ own "$runtime" || { say "$why"; exit 77; }
 close_it "$runtime"
 umask 077
 if ! ( : >>"$lease" ) 2>/dev/null; then say cannot; exit 77; fi
-exec 9>>"$lease"
-flock -n 9 || flock -n 9 || flock -n 9
-case $? in
-  0) ;;
-  1) IFS= read -r first <"$lease"; say "busy $first"; exit 75 ;;
-  *) say cannot; exit 77 ;;
-esac
-if ! printf '%s\\n' "$token" >"$lease"; then say cannot; exit 77; fi
+shift 2
+for file do
+  shift
+  [ -e "\${file%/*}" ] || mkdir -m 755 -- "\${file%/*}" 2>/dev/null
+  [ -e "$file" ] || [ ! -O "\${file%/*}" ] || ( set -C; : >"$file" ) 2>/dev/null
+  is_lease "$file" || continue
+  for known do [ ! "$known" -ef "$file" ] || continue 2; done
+  set -- "$@" "$file"
+done
+fd=9
+for file in "$lease" "$@"; do
+  eval "exec $fd"'>>"$file"'
+  flock -n $fd || flock -n $fd || flock -n $fd
+  case $? in
+    0) fd=$((fd - 1)) ;;
+    1) IFS= read -r first <"$file"; say "busy $first"; exit 75 ;;
+    *) say cannot; exit 77 ;;
+  esac
+done
+for file in "$lease" "$@"; do printf '%s\\n' "$token" >"$file" || { say cannot; exit 77; }; done
 say held
 while next && [ -n "$line" ]; do
   case $line in *[!0-9]*) break ;; esac
   IFS= read -r first <"$lease" && [ "$first" = "$token" ] || break
-  printf '%s\\n' "$line" >&9
+  held=9
+  while [ $held -gt $fd ]; do printf '%s\\n' "$line" >&$held; held=$((held - 1)); done
   say "beat $line"
 done
 say over
@@ -51,12 +68,15 @@ else printf '${LEASE_WORD} no-bash\n'; exit 69; fi
 export const leaseCommand = (
   runtimeDir: string,
   lease: { readonly token: string; readonly leaseTimeout: Millis },
-): Command<'changes'> => ({
-  name: 'lock-lease',
-  script: LAUNCH,
-  args: [runtimeDir, String(Math.max(1, Math.ceil(lease.leaseTimeout / 1000)))],
-  input: inputLines(lease.token),
-  effect: 'changes',
-  timeout: 20_000,
-  privileged: true,
-});
+): Command<'changes'> => {
+  const { folder, others } = leasePlaces(runtimeDir);
+  return {
+    name: 'lock-lease',
+    script: LAUNCH,
+    args: [folder, String(Math.max(1, Math.ceil(lease.leaseTimeout / 1000))), ...others],
+    input: inputLines(lease.token),
+    effect: 'changes',
+    timeout: 20_000,
+    privileged: true,
+  };
+};

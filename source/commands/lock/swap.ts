@@ -1,5 +1,6 @@
 import type { Command } from '../command.ts';
 import { inputLines, type LockFolders, MINE, OWN, RECORD_WORD, SUM, TAKE } from './files.ts';
+import { leasePlaces } from './places.ts';
 
 /** The "compare" of compare-and-swap: no record, our own record, or a record with this checksum. */
 export type Expected =
@@ -76,7 +77,7 @@ export const swapRecord = (
 ): Command<'changes'> => ({
   name: 'lock-record',
   script: SWAP,
-  args: [folders.runtimeDir, folders.stateDir, swap.expected.kind],
+  args: [leasePlaces(folders.runtimeDir).folder, folders.stateDir, swap.expected.kind],
   input: inputLines(swap.token, wordOf(swap.expected), swap.note, swap.record),
   effect: 'changes',
   timeout: 20_000,
