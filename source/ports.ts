@@ -2,7 +2,6 @@ import type { ConnectionProblem, Millis } from './cluster/connection-problem.ts'
 import type { HostPort } from './cluster/inventory.ts';
 import type { Command, Outcome } from './commands/command.ts';
 import type { JournalEntry } from './journal/entry.ts';
-import type { History } from './journal/replay.ts';
 
 /** Time and timers. Nothing reads a clock in any other way. */
 export interface Clock {
@@ -69,12 +68,11 @@ export interface ChangingShell {
   open(command: Command<'changes'>, onLine: (line: string) => void): LiveChannel;
 }
 
-/** The logs of changes on this machine. */
-export interface JournalPort {
-  /** Opens the log of a change to append to it. An entry is on disk when `append` returns; if that fails, it throws. */
-  open(run: string): { readonly append: (entry: JournalEntry) => void; readonly close: () => void };
-  /** Null if this machine has no log of this change. */
-  history(run: string): History | null;
+/** The log of one change on this machine. */
+export interface Journal {
+  /** The entry is on disk when this returns; if that fails, it throws. */
+  append(entry: JournalEntry): void;
+  close(): void;
 }
 
 /** Ways to break and repair the demo's cluster. */

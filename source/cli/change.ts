@@ -4,8 +4,8 @@ import { UsageProblem } from '../disk/problem.ts';
 import { type ChangeKind, changeKinds, procedures } from '../maintenance/procedures/index.ts';
 import { clusterFor, refuseReadOnly, theCluster } from './choose-cluster.ts';
 import { findHost } from './find-host.ts';
-import { type CommandLine, type CommonOptions, clusterOptions, sameCluster } from './options.ts';
-import { watchPrime } from './prime.ts';
+import { type CommandLine, type CommonOptions, clusterOptions, list, sameCluster } from './options.ts';
+import { primeInScript } from './prime.ts';
 import { needTerminal, terminalOf } from './terminal.ts';
 
 /** A change as it was typed. `all`: restart every peer. */
@@ -45,19 +45,26 @@ export const changeCommands = ({ program, start }: CommandLine): void => {
     else if (of !== 'cluster')
       command.argument(verb === 'add-peer' ? '[ADDRESS]' : '[PEER]', 'address or name');
     if (verb === 'restart-peer') command.option('--all', 'every peer, one after the other');
+    if (verb === 'prime')
+      command.option(
+        '--absent <LIST>',
+        'without a terminal: peers that you know to be away, with commas',
+        list,
+      );
     command.action(() =>
       start(change, { ...command.opts<{ reason: string; all?: boolean }>(), verb, hosts: command.args }),
     );
   }
   clusterOptions(program.command('resume'))
     .description('resume an unfinished change')
-    .action((options: CommonOptions) => start(resume, options));
+    .argument('[ADDRESS]', 'not needed: the lock knows the host')
+    .action((_: string | undefined, options: CommonOptions) => start(resume, options));
 };
 
 const change = async (options: Typed & CommonOptions & { readonly reason: string }): Promise<number> => {
   const { verb, hosts, all, reason } = options;
   const terminal = terminalOf(process, options);
-  if (verb === 'prime' && !terminal.interactive) return watchPrime(options, hosts[0] ?? null);
+  if (verb === 'prime' && !terminal.interactive) return primeInScript(options, hosts[0] ?? null);
   const { command } = procedures[verb];
   const plan = sameCluster(['plan', command, ...(all ? ['--all'] : []), ...hosts], options);
   needTerminal(terminal, command, `To print the plan: ${plan}`);

@@ -34,7 +34,7 @@ export const chooseCluster = async (options: CommonOptions): Promise<Choice> => 
         '  weave-console --peers 10.0.0.11,...                   open these peers\n' +
         '  weave-console config add NAME --hosts 10.0.0.11,...   save them as a cluster',
     );
-  const { path, config } = loaded;
+  const { path, config, stored } = loaded;
   const names = Object.keys(config.clusters);
   if (names.length === 0)
     throw new UsageProblem(`${path}: there is no cluster in it yet. To add one: weave-console config add`);
@@ -45,7 +45,8 @@ export const chooseCluster = async (options: CommonOptions): Promise<Choice> => 
     throw new UsageProblem(
       `${path}: there is no cluster ${JSON.stringify(name)}. It has: ${names.join(', ')}.`,
     );
-  return { kind: 'one', cluster: await configuredCluster(path, name, cluster, over) };
+  const spares = stored.clusters[name]?.spares?.map(({ address }) => address);
+  return { kind: 'one', cluster: { ...(await configuredCluster(path, name, cluster, over)), spares } };
 };
 
 /** The one cluster that was asked for, with all its hosts even if only one was named. Throws UsageProblem. */
@@ -72,6 +73,11 @@ const withHost = async (cluster: Cluster, address: string): Promise<Cluster> => 
   return { ...cluster, inventory: { ...inventory, hosts } };
 };
 
+const only = ({ inventory, ...cluster }: Cluster, isKept: (address: string) => boolean): Cluster => ({
+  ...cluster,
+  inventory: { ...inventory, hosts: inventory.hosts.filter(({ address }) => isKept(address)) },
+});
+
 /** The cluster with the hosts that a change needs: also the one to add; for a new cluster, only those that were named. */
 export const clusterFor = async (
   kind: ChangeKind,
@@ -79,7 +85,8 @@ export const clusterFor = async (
   cluster: Cluster,
 ): Promise<Cluster> => {
   const [first] = addresses;
-  if (first === undefined) return cluster;
+  if (first === undefined)
+    return kind === 'bootstrap' ? only(cluster, (address) => !cluster.spares?.includes(address)) : cluster;
   if (kind === 'add-peer') {
     const wider = await withHost(cluster, first);
     // Else a host of the config would count twice: by its address, and by its name.
@@ -89,8 +96,7 @@ export const clusterFor = async (
   if (kind !== 'bootstrap') return cluster;
   let whole = cluster;
   for (const address of addresses) whole = await withHost(whole, address);
-  const hosts = whole.inventory.hosts.filter(({ address }) => addresses.includes(address));
-  return { ...whole, inventory: { ...whole.inventory, hosts } };
+  return only(whole, (address) => addresses.includes(address));
 };
 
 /** Throws UsageProblem if the config or `--read-only` forbids changes. */

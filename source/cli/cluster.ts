@@ -2,16 +2,18 @@ import { resolve } from 'node:path';
 import type { HostState } from '../cluster/host-state.ts';
 import type { Inventory, InventoryPeer } from '../cluster/inventory.ts';
 import { type ListedMembers, listedMembers } from '../cluster/members.ts';
-import { addCluster, addHost } from '../disk/config.ts';
 import { type ClusterConfig, type HostConfig, isAddress } from '../disk/config-schema.ts';
 import { inventoryOf, type Overrides, sshTargets } from '../disk/inventory.ts';
 import { UsageProblem } from '../disk/problem.ts';
+import { addCluster, addHost } from '../disk/save-config.ts';
 import { createSshConfig, type SshWay } from '../disk/ssh-config.ts';
 import type { CommonOptions } from './options.ts';
 
 /** The cluster that a command is about. */
 export type Cluster = {
   readonly inventory: Inventory;
+  /** Hosts that a config of format 1 keeps out of a new cluster. */
+  readonly spares?: readonly string[];
   /** Any other host, reached like the first one. Throws UsageProblem. */
   readonly hostAt: (address: string) => Promise<InventoryPeer>;
   /** Adds a new peer to the config. */

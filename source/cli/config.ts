@@ -3,9 +3,10 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import { addCluster, configPath, loadConfig, parseConfig, replaceConfig } from '../disk/config.ts';
+import { configPath, loadConfig, parseConfig } from '../disk/config.ts';
 import { type ClusterConfig, colors } from '../disk/config-schema.ts';
 import { UsageProblem } from '../disk/problem.ts';
+import { addCluster, replaceConfig } from '../disk/save-config.ts';
 import { clean } from '../text/clean.ts';
 import { exitCode } from './exit-code.ts';
 import { type CommandLine, list, sameCluster, sshOptions } from './options.ts';
@@ -31,6 +32,10 @@ type Added = File & {
   readonly hosts: readonly string[];
   readonly settings: Omit<ClusterConfig, 'hosts'>;
 };
+
+type Lists = { readonly [list in 'hosts' | 'peers' | 'spares']?: readonly string[] };
+
+const formerList = (flags: string): Option => new Option(flags).argParser(list).conflicts('hosts').hideHelp();
 
 export const configCommand = ({ program, start }: CommandLine): void => {
   const group = program.command('config').description('the clusters that this console knows');
@@ -67,11 +72,25 @@ export const configCommand = ({ program, start }: CommandLine): void => {
   sshOptions(add('add'))
     .description('save a cluster in the config file; connects to no host')
     .argument('<NAME>', 'a name for the cluster')
-    .requiredOption('--hosts <LIST>', 'addresses as in PEERS, with commas; also of hosts to add later', list)
+    .option('--hosts <LIST>', 'addresses as in PEERS, with commas; also of hosts to add later', list)
+    .addOption(formerList('--peers <LIST>'))
+    .addOption(formerList('--spares <LIST>'))
     .addOption(new Option('--color <COLOR>', 'the colour of its name on the screen').choices(colors))
     .option('--read-only', 'this console can only look at it')
-    .action((name: string, { config, hosts, ...settings }: File & Omit<Added, 'name' | 'settings'>) =>
-      start(printing(addToConfig), { name, hosts, settings, ...(config && { config }) }),
+    .action(
+      (
+        name: string,
+        { config, peers, spares = [], hosts = peers, ...settings }: File & Lists,
+        command: Command,
+      ) => {
+        if (hosts === undefined) command.error("error: required option '--hosts <LIST>' not specified");
+        start(printing(addToConfig), {
+          name,
+          hosts: [...hosts, ...spares],
+          settings,
+          ...(config && { config }),
+        });
+      },
     );
 };
 

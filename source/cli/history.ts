@@ -2,7 +2,7 @@ import { Option } from 'commander';
 import { journalFolder, listJournals, loadJournal } from '../disk/journal.ts';
 import { UsageProblem } from '../disk/problem.ts';
 import { type Report, reportOf } from '../maintenance/report.ts';
-import { clean } from '../text/clean.ts';
+import { clean, cleanLines } from '../text/clean.ts';
 import { exitCode } from './exit-code.ts';
 import type { CommandLine } from './options.ts';
 import { print } from './terminal.ts';
@@ -32,7 +32,9 @@ const listChanges = (): number => {
   const runs = [...listJournals(folder)].reverse();
   if (runs.length === 0) print('No change was made from this machine yet.');
   for (const run of runs) {
-    const report = reportOf(loadJournal(folder, run)?.entries ?? []);
+    const { entries = [], problems: [problem] = [] } = loadJournal(folder, run) ?? {};
+    const report = reportOf(entries);
+    if (problem !== undefined) process.stderr.write(`weave-console: ${problem}.\n`);
     if (report === null) print(`${run}  can't be read`);
     else {
       const { opened, title, result } = report;
@@ -94,6 +96,12 @@ export const changeMarkdown = (report: Report): readonly string[] => [
     return `| ${timeOf(at)} | ${did} | ${plain(result)} |`;
   }),
   '',
+  ...report.exact.flatMap(({ at, on, command }) => [
+    `${timeOf(at)}, sent to ${plain(on)}:`,
+    '',
+    ...cleanLines(command, 1000, 4000).map((line) => `    ${line}`),
+    '',
+  ]),
   `Log ${code(report.opened.run)} on ${plain(report.opened.host)}, weave-console ${plain(report.opened.version)}.`,
 ];
 
@@ -107,9 +115,12 @@ const showChange = ({ id, markdown, json }: Options & { readonly id: string }): 
   const { entries, problems } = loadJournal(folder, run) ?? { entries: [], problems: [] };
   const report = reportOf(entries);
   if (json) print(...entries.map((entry) => JSON.stringify(entry)));
-  else if (report === null)
+  else if (report !== null) print(...(markdown ? changeMarkdown(report) : changePage(report)));
+  if (problems.length > 0)
+    throw new UsageProblem(
+      `${problems.slice(0, 5).join('.\n')}.\nWhat can't be read is left out. The file was not changed.`,
+    );
+  if (report === null && !json)
     throw new UsageProblem(`The log of ${run} has no beginning. To see what is there: --json`);
-  else print(...(markdown ? changeMarkdown(report) : changePage(report)));
-  for (const problem of problems) process.stderr.write(`${run}: ${problem}\n`);
   return exitCode.done;
 };

@@ -4,6 +4,7 @@ import type { Inventory, PeerId } from '../cluster/inventory.ts';
 import { lockMembers } from '../cluster/members.ts';
 import { wasRead } from '../cluster/peer-state.ts';
 import { me } from '../disk/names.ts';
+import { UsageProblem } from '../disk/problem.ts';
 import type { PeerLock } from '../lock/answers.ts';
 import { type Evidence, loneWords } from '../lock/consent.ts';
 import { goneWithout } from '../lock/record.ts';
@@ -55,6 +56,12 @@ export const readLock = async (
   return lockViewOf(await lockStatus(members, members, readPeer), { who: `${who}@${host}`, session: null });
 };
 
+/** Throws UsageProblem if a later release wrote the lock file. */
+export const refuseNewer = (lock: LockView): LockView => {
+  if (lock.kind === 'broken' && lock.isNewer) throw new UsageProblem(`${lock.why} Nothing was changed.`);
+  return lock;
+};
+
 const evidenceLine = ({ peer, problem, lease, record, recordAge }: Evidence, nameOf: NameOf): string => {
   const files = { none: 'no lock file', broken: 'an unreadable lock file' };
   const age = recordAge === null ? '' : `, ${recordAge}s old`;
@@ -64,7 +71,7 @@ const evidenceLine = ({ peer, problem, lease, record, recordAge }: Evidence, nam
 };
 
 /** Who has the lock, what each peer shows, and what you can do. */
-const lockPage = (view: LockView, nameOf: NameOf, options: CommonOptions): readonly string[] => {
+export const lockPage = (view: LockView, nameOf: NameOf, options: CommonOptions): readonly string[] => {
   if (view.kind === 'free') return [lockLine(view, nameOf)];
   const isUnfinished = view.kind === 'left-behind';
   const record = 'record' in view ? view.record : null;
@@ -99,7 +106,7 @@ const lockPage = (view: LockView, nameOf: NameOf, options: CommonOptions): reado
 const showLock = async (options: CommonOptions): Promise<number> => {
   const { inventory } = await theCluster(options);
   return withPoll(inventory, async (view, read) => {
-    const lock = await readLock(inventory, view, read);
+    const lock = refuseNewer(await readLock(inventory, view, read));
     print(...lockPage(lock, (id) => hostNameOf(view, id), options));
     return lock.kind === 'free' ? exitCode.done : exitCode.locked;
   });
@@ -115,7 +122,7 @@ const unlock = async (options: UnlockOptions): Promise<number> => {
     const areRead = () => (session.snapshot().view.peers.every(wasRead) ? true : null);
     if (!(await until(session, untilStopped(), areRead, false))) return exitCode.unfinished;
     const service = maintenanceServiceOf(connections, session, cluster);
-    const answer = await service.breakLock(await service.lock(), options.id, options.reason);
+    const answer = await service.breakLock(refuseNewer(await service.lock()), options.id, options.reason);
     if (answer.ok) {
       print('Unlocked. What the change did so far stays as it is: check the cluster.');
       return exitCode.done;

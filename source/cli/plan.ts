@@ -1,5 +1,5 @@
 import { Argument } from 'commander';
-import type { ClusterView } from '../cluster/cluster-view.ts';
+import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
 import { nameOf } from '../cluster/describe.ts';
 import type { Inventory, PeerId } from '../cluster/inventory.ts';
 import { hostsFor } from '../cluster/members.ts';
@@ -19,11 +19,22 @@ import { clusterFor, theCluster } from './choose-cluster.ts';
 import { withPoll } from './connect.ts';
 import { exitCode } from './exit-code.ts';
 import { hostNamed } from './find-host.ts';
-import { readLock } from './lock.ts';
+import { readLock, refuseNewer } from './lock.ts';
 import { type CommandLine, type CommonOptions, clusterOptions, sameCluster } from './options.ts';
 import { print } from './terminal.ts';
 
 const names = commandKinds.map((kind) => procedures[kind].command);
+
+/** The changes by their names and former names. */
+export const planWords = new Map(
+  commandKinds.flatMap((kind) => {
+    const { command, formerly = command } = procedures[kind];
+    return [
+      [command, kind],
+      [formerly, kind],
+    ] as const;
+  }),
+);
 
 type Options = CommonOptions & { readonly all?: boolean; readonly commands?: boolean };
 
@@ -44,19 +55,21 @@ export const planCommand = ({ program, start }: CommandLine): void => {
 const plan = async (
   options: Options & { readonly word: string; readonly hosts: readonly string[] },
 ): Promise<number> => {
-  const { word, hosts, all, commands } = options;
-  const verb = commandKinds.find((kind) =>
-    [procedures[kind].command, procedures[kind].formerly].includes(word),
-  );
+  const { word, all, commands } = options;
+  const verb = planWords.get(word);
   if (verb === undefined)
     throw new UsageProblem(`There is no change "${word}". There is: ${names.join(', ')}.`);
   const known = await theCluster(options);
+  const hosts =
+    word === 'align' && options.hosts.length === 0
+      ? await withPoll(known.inventory, mostUsual)
+      : options.hosts;
   const { kind, host } = changeFrom({ verb, hosts, all }, known.inventory);
   const { inventory } = await clusterFor(kind, hosts, known);
   return withPoll(
     inventory,
     async (view, read) => {
-      const lock = await readLock(inventory, view, read);
+      const lock = refuseNewer(await readLock(inventory, view, read));
       const parts = { kind, word: host, read, clock: systemClock };
       const { procedure, world } = await planFrom(inventory, view, parts);
       const isLocked = ['held', 'left-behind', 'broken'].includes(lock.kind);
@@ -81,6 +94,16 @@ const plan = async (
     },
     host,
   );
+};
+
+/** `align` needs no host: right is the peer that differs least from the others. */
+const mostUsual = ({ peers }: ClusterView): readonly PeerId[] => {
+  const distance = ({ host, drift }: PeerView) =>
+    host.reading?.kind === 'facts' ? drift.length : Number.MAX_VALUE;
+  return peers
+    .toSorted((a, b) => distance(a) - distance(b))
+    .slice(0, 1)
+    .map(({ id }) => id);
 };
 
 /** Whether a check keeps the first step from starting now. */

@@ -1,16 +1,20 @@
-import { displayName } from '../cluster/describe.ts';
+import { displayName, nameOf } from '../cluster/describe.ts';
 import { electionLines } from '../cluster/describe-election.ts';
 import { type Election, electedPeer, primeGoesOn, readElection, waits } from '../cluster/election.ts';
 import type { PeerId } from '../cluster/inventory.ts';
 import { systemClock } from '../disk/clock.ts';
+import type { MaintenanceService } from '../session/maintenance/model.ts';
 import type { Session } from '../session/model.ts';
 import { openSession } from '../session/session.ts';
 import { theCluster } from './choose-cluster.ts';
 import { connect } from './connect.ts';
 import { exitCode } from './exit-code.ts';
-import { findHost } from './find-host.ts';
-import type { CommonOptions } from './options.ts';
+import { hostNamed } from './find-host.ts';
+import { lockPage, refuseNewer } from './lock.ts';
+import { maintenanceServiceOf } from './maintenance-service.ts';
+import { type CommonOptions, sameCluster } from './options.ts';
 import { print, untilStopped } from './terminal.ts';
+import { runUnattended } from './unattended.ts';
 import { createIsRead, until } from './watch.ts';
 
 /** Null while prime waits, or nobody knows. */
@@ -22,54 +26,90 @@ const codeFor = (election: Election | null): number | null => {
   return isKnown && !waits(election) ? exitCode.noQuorum : null;
 };
 
-/** Prints lines with their time (UTC), but not those that were there the last time. */
-const createPrinter = (): ((lines: readonly string[]) => void) => {
+type Options = CommonOptions & { readonly reason: string; readonly absent?: readonly string[] };
+
+/** Prints what prime waits for, with the time (UTC), but not the lines that were there the last time. */
+const createPrinter = (session: Session, peer: PeerId): (() => Election | null) => {
   let last = new Set<string>();
   const withoutNextTry = (line: string) => line.replace(/, next try \S+$/, '');
-  return (lines) => {
+  return () => {
+    const { view } = session.snapshot();
+    const election = readElection(view, peer);
+    const lines =
+      election === null
+        ? [`${peer} is not a peer of this cluster`]
+        : electionLines(view, election).map(({ text }) => text);
     const time = new Date(systemClock.wall()).toISOString();
     for (const line of lines) if (!last.has(withoutNextTry(line))) print(`${time} ${line}`);
     last = new Set(lines.map(withoutNextTry));
+    return election;
   };
 };
 
-const follow = async (session: Session, target: PeerId | null): Promise<number> => {
-  const isRead = createIsRead();
-  const stop = untilStopped();
-  const isReady = () => (isRead(session.snapshot().view, session.snapshot().now) ? true : null);
-  if (!(await until(session, stop, isReady, false))) return exitCode.unfinished;
-  const { peers, space } = session.snapshot().view;
-  const peer = target ?? electedPeer({ peers }) ?? space.rings[0]?.observers[0] ?? peers[0]?.id;
-  if (peer === undefined || !peers.some(({ host }) => host.poll?.kind === 'report')) {
-    print('No peer answers.');
-    return exitCode.noAnswer;
-  }
-  const printNew = createPrinter();
-  const decide = (): number | null => {
-    const { view } = session.snapshot();
-    const election = readElection(view, peer);
-    printNew(
-      election === null
-        ? [`${peer} is not a peer of this cluster`]
-        : electionLines(view, election).map(({ text }) => text),
-    );
-    return codeFor(election);
-  };
-  const code = await until(session, stop, decide, exitCode.unfinished);
+const watch = async (session: Session, peer: PeerId, stop: Promise<void>): Promise<number> => {
+  const printNews = createPrinter(session, peer);
+  const code = await until(session, stop, () => codeFor(printNews()), exitCode.unfinished);
   const { view } = session.snapshot();
   if (code === exitCode.unfinished && primeGoesOn(view, peer))
     print(`weave prime keeps waiting on ${displayName(view, peer)}. To watch it: weave-console prime`);
   return code;
 };
 
-/** `prime` without a terminal changes nothing. It prints what weave prime waits for, until addresses are allocated. */
-export const watchPrime = async (options: CommonOptions, host: string | null): Promise<number> => {
-  const { inventory } = await theCluster(options);
-  const target = host === null ? null : (await findHost(host, inventory)).address;
-  const session = openSession((await connect(inventory)).parts);
+const run = async (
+  session: Session,
+  service: MaintenanceService,
+  target: PeerId,
+  options: Options,
+  stop: Promise<void>,
+): Promise<number> => {
+  const { inventory, view } = session.snapshot();
+  const { reason } = options;
+  const absent = (options.absent ?? []).map((word) => hostNamed(word, inventory, view).address);
+  const begun = await service.begin({ kind: 'prime', target, reason });
+  if (!begun.ok) {
+    const page = begun.lock && lockPage(refuseNewer(begun.lock), (id) => nameOf(view, id), options);
+    print(`${begun.why} Nothing was changed.`, ...(page ?? []));
+    return page === null ? exitCode.failed : exitCode.locked;
+  }
+  const change = begun.maintenance;
+  const printNews = createPrinter(session, target);
+  change.subscribe(() => {
+    const { sent, ended } = change.snapshot().run;
+    if (sent.size > 0 || ended?.how === 'finished') printNews();
+  });
+  const naming = (ids: readonly PeerId[]) =>
+    sameCluster(
+      ['prime', target, '--absent', ids.join(','), ...(reason ? ['--reason', reason] : [])],
+      options,
+    );
+  return runUnattended(change, { absent, naming }, stop);
+};
+
+/**
+ * `prime` without a terminal prints what weave prime waits for, until addresses are allocated. With a host it runs weave prime
+ * there first: the command line is the confirmation.
+ */
+export const primeInScript = async (options: Options, host: string | null): Promise<number> => {
+  const cluster = await theCluster(options);
+  const connections = await connect(cluster.inventory);
+  const session = openSession(connections.parts);
   const endPolling = session.pollFast();
   try {
-    return await follow(session, target);
+    const isRead = createIsRead();
+    const stop = untilStopped();
+    const isReady = () => (isRead(session.snapshot().view, session.snapshot().now) ? true : null);
+    if (!(await until(session, stop, isReady, false))) return exitCode.unfinished;
+    const { inventory, view } = session.snapshot();
+    const { peers, space } = view;
+    const target = host === null ? null : hostNamed(host, inventory, view).address;
+    const peer = target ?? electedPeer({ peers }) ?? space.rings[0]?.observers[0] ?? peers[0]?.id;
+    if (peer === undefined || !peers.some((one) => one.host.poll?.kind === 'report')) {
+      print('No peer answers.');
+      return exitCode.noAnswer;
+    }
+    return await (target === null || inventory.readOnly || readElection(view, peer)?.done
+      ? watch(session, peer, stop)
+      : run(session, maintenanceServiceOf(connections, session, cluster), target, options, stop));
   } finally {
     endPolling();
     await session.stop();

@@ -21,22 +21,13 @@ export type Job = {
 const pathOf = (command: Command): string =>
   command.parent?.parent ? `${pathOf(command.parent)} ${command.name()}` : command.name();
 
-/** Reads the arguments. Prints and runs nothing. */
-export const parseArgv = (argv: readonly string[], version: string): Job => {
-  let job: Job | null = null;
-  let path = 'console';
-  let output = '';
-  const write = (text: string): void => {
-    output += text;
-  };
-  const program = clusterOptions(new Command('weave-console'));
-  const start: CommandLine['start'] = (run, input) => {
-    const before = program.opts<CommonOptions>();
-    const color = before.color && (input as Partial<CommonOptions>).color !== false;
-    const all = { ...before, ...input, color };
-    job = { command: path, input: all, run: () => run(all) };
-  };
-  program
+/** All commands and options. `write` gets help and errors. */
+export const createProgram = (
+  version: string,
+  write: (text: string) => void,
+  start: CommandLine['start'],
+): Command => {
+  const program = clusterOptions(new Command('weave-console'))
     .description('See the state of a Weave Net cluster, and change it one confirmed step at a time.')
     .usage('[options] [command | CLUSTER | [USER@]HOST]')
     .version(version, '-V, --version')
@@ -51,10 +42,7 @@ export const parseArgv = (argv: readonly string[], version: string): Job => {
         ].join(' '),
     })
     .showHelpAfterError('(--help lists the commands and options)')
-    .addHelpText('after', exitCodeHelp)
-    .hook('preAction', (_, command) => {
-      path = pathOf(command);
-    });
+    .addHelpText('after', exitCodeHelp);
   // Commands take over the settings above, so they come after them.
   for (const add of [
     statusCommand,
@@ -67,6 +55,26 @@ export const parseArgv = (argv: readonly string[], version: string): Job => {
     demoCommand,
   ])
     add({ program, start });
+  return program;
+};
+
+/** Reads the arguments. Prints and runs nothing. */
+export const parseArgv = (argv: readonly string[], version: string): Job => {
+  let job: Job | null = null;
+  let path = 'console';
+  let output = '';
+  const write = (text: string): void => {
+    output += text;
+  };
+  const start: CommandLine['start'] = (run, input) => {
+    const before = program.opts<CommonOptions>();
+    const color = before.color && (input as Partial<CommonOptions>).color !== false;
+    const all = { ...before, ...input, color };
+    job = { command: path, input: all, run: () => run(all) };
+  };
+  const program: Command = createProgram(version, write, start).hook('preAction', (_, command) => {
+    path = pathOf(command);
+  });
 
   try {
     program.parse([...argv], { from: 'user' });

@@ -17,7 +17,7 @@ export const createIsRead = (): ((view: ClusterView, now: number) => boolean) =>
 
 /** Calls `decide` at each change until it returns something. `stopped`: the result if `stop` comes first. */
 export const until = <T>(
-  session: Session,
+  session: Pick<Session, 'subscribe'>,
   stop: Promise<void>,
   decide: () => T | null,
   stopped: T,

@@ -75,6 +75,13 @@ const peer = z.object({
   seenBy: ids.describe('Peers whose own report knows this one'),
 });
 
+const fix = z
+  .object({
+    kind: z.enum(fixKinds).describe('The procedure that fixes it'),
+    target: z.string().nullable().describe('The peer it is about; null for the whole cluster'),
+  })
+  .optional();
+
 const finding = z.object({
   id: z.string(),
   severity: z.enum(['info', 'warning', 'critical']),
@@ -82,13 +89,8 @@ const finding = z.object({
   title: z.string(),
   because: z.string(),
   remedy: z.string(),
-  fix: z
-    .object({
-      kind: z.enum(fixKinds).describe('The procedure that fixes it'),
-      target: z.string().nullable().describe('The peer it is about; null for the whole cluster'),
-    })
-    .optional()
-    .describe('Only where a procedure of this console fixes it'),
+  fix: fix.describe('Only where a procedure of this console fixes it'),
+  mend: fix.describe('The same as fix, by its former name'),
 });
 
 const lock = z
@@ -144,7 +146,11 @@ export function statusDocument(view: ClusterView, { at, now, lock }: StatusOptio
       mesh: { configured, connected, majority, cliques: cliques.map((clique) => [...clique]) },
     },
     lock,
-    findings: view.findings.map((finding) => ({ ...finding, peers: [...finding.peers] })),
+    findings: view.findings.map((finding) => ({
+      ...finding,
+      peers: [...finding.peers],
+      ...(finding.fix && { mend: finding.fix }),
+    })),
   };
 }
 

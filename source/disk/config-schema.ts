@@ -68,37 +68,66 @@ export type HostConfig = z.infer<typeof host>;
 /** Colours for the name of a cluster. */
 export const colors = ['red', 'green', 'yellow', 'blue', 'magenta', 'cyan', 'white', 'gray'] as const;
 
+const hosts = z.array(host).min(1, 'needs at least one host').max(1000);
+
 const cluster = z.strictObject({
   color: z.enum(colors).optional(),
   readOnly: z.boolean().optional(),
   intervalMs: z.int().min(200).max(3_600_000).optional(),
   quietMs: z.int().min(0).max(5_000).optional(),
   ...settings,
-  hosts: z.array(host).min(1, 'needs at least one host').max(1000),
+  hosts,
 });
 export type ClusterConfig = z.infer<typeof cluster>;
 
+export const hostLists = ['hosts', 'peers', 'spares'] as const;
+
+/** A cluster as any release wrote it. Format 1 has `peers` and `spares` in place of `hosts`. */
+const storedCluster = cluster
+  .extend({
+    hosts: hosts.optional(),
+    peers: hosts.optional(),
+    spares: z.array(host).max(500).optional(),
+    transport: z.literal('ssh2').optional(),
+  })
+  .superRefine((stored, context) => {
+    const wrong = (path: PropertyKey[], message: string) =>
+      context.addIssue({ code: 'custom', path, message });
+    if (!stored.hosts && !stored.peers) wrong(['hosts'], 'is missing');
+    const seen = new Set<string>();
+    for (const list of hostLists) {
+      if (list !== 'hosts' && stored.hosts && stored[list])
+        wrong([list], 'can\'t stand beside "hosts". Move its entries there');
+      else
+        stored[list]?.forEach(({ address }, index) => {
+          if (seen.has(address)) wrong([list, index, 'address'], `${address} is listed twice`);
+          seen.add(address);
+        });
+    }
+  });
+
 /** The config file. Unknown keys are errors, so a typo isn't ignored silently. */
 export const configSchema = z
-  .strictObject({ schema: z.literal(1), clusters: z.record(z.string(), cluster) })
+  .strictObject({ schema: z.literal(1), clusters: z.record(z.string(), storedCluster) })
   .superRefine((config, context) => {
-    for (const [name, { hosts }] of Object.entries(config.clusters)) {
+    for (const name of Object.keys(config.clusters))
       if (!/^\P{C}{1,100}$/u.test(name))
         context.addIssue({
           code: 'custom',
           path: ['clusters', name],
           message: 'a name has 1 to 100 characters, all of which can be printed',
         });
-      const seen = new Set<string>();
-      hosts.forEach((entry, index) => {
-        if (seen.has(entry.address))
-          context.addIssue({
-            code: 'custom',
-            path: ['clusters', name, 'hosts', index, 'address'],
-            message: `${entry.address} is listed twice`,
-          });
-        seen.add(entry.address);
-      });
-    }
   });
-export type ConfigFile = z.infer<typeof configSchema>;
+export type StoredConfig = z.infer<typeof configSchema>;
+export type ConfigFile = { readonly schema: 1; readonly clusters: Readonly<Record<string, ClusterConfig>> };
+
+/** A stored config in today's form. */
+export const migrated = ({ clusters }: StoredConfig): ConfigFile => ({
+  schema: 1,
+  clusters: Object.fromEntries(
+    Object.entries(clusters).map(([name, { peers = [], spares = [], transport: _, ...rest }]) => [
+      name,
+      { ...rest, hosts: rest.hosts ?? [...peers, ...spares] },
+    ]),
+  ),
+});

@@ -1,25 +1,14 @@
-import {
-  closeSync,
-  existsSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, extname, join, resolve } from 'node:path';
 import Conf from 'conf';
 import type { z } from 'zod';
 import { clean } from '../text/clean.ts';
-import { type ClusterConfig, type ConfigFile, configSchema, type HostConfig } from './config-schema.ts';
+import { type ConfigFile, configSchema, hostLists, migrated, type StoredConfig } from './config-schema.ts';
 import { UsageProblem } from './problem.ts';
 import { readSiteUnit } from './site-unit.ts';
 
-type LoadedConfig = { readonly path: string; readonly config: ConfigFile };
+type LoadedConfig = { readonly path: string; readonly config: ConfigFile; readonly stored: StoredConfig };
 
 const field = (path: PropertyKey[]): string =>
   path.reduce<string>(
@@ -68,8 +57,7 @@ const readJson = (text: string): unknown =>
 
 const nextStep = 'Fix the file and try again.';
 
-/** Throws UsageProblem with the file name and each wrong field. */
-export const parseConfig = (text: string, path: string): ConfigFile => {
+const parseStored = (text: string, path: string): StoredConfig => {
   let json: unknown;
   try {
     json = readJson(text);
@@ -77,11 +65,10 @@ export const parseConfig = (text: string, path: string): ConfigFile => {
     const message = clean(error instanceof Error ? error.message : String(error), 200);
     throw new UsageProblem(`${path}: not valid JSON: ${message}.\n${nextStep}`);
   }
-  const former = /"(?:peers|spares)"\s*:\s*\[/.exec(text);
-  if (former !== null)
+  const { schema } = Object(json) as { readonly schema?: unknown };
+  if (typeof schema === 'number' && schema > 1)
     throw new UsageProblem(
-      `${path}:${text.slice(0, former.index).split('\n').length}: "peers" and "spares" are one list now: "hosts".\n` +
-        'Rename "peers" to "hosts", and move the hosts of "spares" into it.',
+      `${path}: schema is ${schema}: a newer weave-console wrote this file, and this one reads 1.\nNothing was changed. Update weave-console.`,
     );
   const read = configSchema.safeParse(json, { error: expectedValue });
   if (read.success) return read.data;
@@ -90,6 +77,9 @@ export const parseConfig = (text: string, path: string): ConfigFile => {
     `${path}: ${lines.length === 1 ? 'a setting is wrong' : 'settings are wrong'}:\n${lines.join('\n')}\n${nextStep}`,
   );
 };
+
+/** Throws UsageProblem with the file name and each wrong field. */
+export const parseConfig = (text: string, path: string): ConfigFile => migrated(parseStored(text, path));
 
 /** Path of this user's config file. Not from `conf`, which creates the folder as soon as it is asked. */
 export const configPath = (
@@ -106,22 +96,24 @@ export const configPath = (
   return join(folder, 'weave-console', ...(platform === 'win32' ? ['Config'] : []), 'config.json');
 };
 
-const openStore = (file: string): Conf<ConfigFile> =>
-  new Conf<ConfigFile>({
+const openStore = (file: string): Conf<StoredConfig> =>
+  new Conf<StoredConfig>({
     projectName: 'weave-console',
     projectSuffix: '',
     configFileMode: 0o600,
     cwd: dirname(file),
     configName: basename(file, extname(file)),
     fileExtension: extname(file).slice(1),
-    deserialize: (text) => parseConfig(text, file),
+    deserialize: (text) => parseStored(text, file),
   });
 
 /** Checks all `unitFile` settings. Throws UsageProblem with the file name and each wrong field. */
-const checkUnits = ({ clusters }: ConfigFile, path: string): void => {
+export const checkUnits = ({ clusters }: StoredConfig, path: string): void => {
   const entries = Object.entries(clusters).flatMap(([name, cluster]) => [
     { where: ['clusters', name], entry: cluster },
-    ...cluster.hosts.map((entry, index) => ({ where: ['clusters', name, 'hosts', index], entry })),
+    ...hostLists.flatMap((list) =>
+      (cluster[list] ?? []).map((entry, index) => ({ where: ['clusters', name, list, index], entry })),
+    ),
   ]);
   const wrong = entries.flatMap(({ where, entry }) => {
     try {
@@ -145,105 +137,13 @@ export const loadConfig = (file?: string): LoadedConfig | null => {
   try {
     readFileSync(path);
     const { store } = openStore(path);
-    const config = configSchema.parse(store);
-    checkUnits(config, path);
-    return { path, config };
+    const stored = configSchema.parse(store);
+    checkUnits(stored, path);
+    return { path, stored, config: migrated(stored) };
   } catch (error) {
     if (error instanceof UsageProblem) throw error;
     throw new UsageProblem(
       `${path}: cannot be read: ${clean(error instanceof Error ? error.message : String(error), 200)}`,
     );
   }
-};
-
-/** A lock file older than this (ms) is stale: its process died. */
-const staleAfter = 5_000;
-
-/** Runs `write` under a lock file, one process at a time. */
-const withLockFile = <T>(file: string, write: () => T): T => {
-  const lock = `${file}.lock`;
-  while (true) {
-    try {
-      mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-      closeSync(openSync(lock, 'wx', 0o600));
-      break;
-    } catch (error) {
-      const { code } = error as NodeJS.ErrnoException;
-      if (code !== 'EEXIST')
-        throw new UsageProblem(`${file} can't be written (${code}). Nothing was changed.`);
-      const since = statSync(lock, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-      if (since > 0 && Date.now() - since > staleAfter) rmSync(lock, { force: true });
-      else Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
-    }
-  }
-  try {
-    return write();
-  } finally {
-    rmSync(lock, { force: true });
-  }
-};
-
-const textOf = (path: string): string | null => (existsSync(path) ? readFileSync(path, 'utf8') : null);
-
-/** Replaces a config file atomically, mode 0600. Returns false and writes nothing if the file no longer equals `before`. */
-export const replaceConfig = (path: string, text: string, before: string | null): boolean => {
-  // Follow a symlink and replace its target, so the link stays.
-  const file = existsSync(path) ? realpathSync(path) : path;
-  return withLockFile(file, () => {
-    if (textOf(file) !== before) return false;
-    const whole = `${file}.${process.pid}.new`;
-    writeFileSync(whole, text, { mode: 0o600 });
-    renameSync(whole, file);
-    return true;
-  });
-};
-
-/** Applies `change` to the config file, again if somebody else wrote to it meanwhile. */
-const changeConfig = (path: string, change: (config: ConfigFile | null) => ConfigFile): ConfigFile => {
-  while (true) {
-    const text = textOf(path);
-    const before = text === null ? null : parseConfig(text, path);
-    const next = change(before);
-    if (JSON.stringify(next) === JSON.stringify(before)) return next;
-    if (replaceConfig(path, `${JSON.stringify(next, null, 2)}\n`, text)) return next;
-  }
-};
-
-/** Adds a host to a cluster of the config file, unless it is there. Throws UsageProblem if the cluster is gone. */
-export const addHost = (path: string, name: string, host: HostConfig): void => {
-  changeConfig(path, (config) => {
-    const cluster = config?.clusters[name];
-    if (cluster === undefined)
-      throw new UsageProblem(`${path}: there is no cluster ${JSON.stringify(name)} any more.`);
-    if (cluster.hosts.some(({ address }) => address === host.address)) return config as ConfigFile;
-    const hosts = [...cluster.hosts, host];
-    return { schema: 1, clusters: { ...config?.clusters, [name]: { ...cluster, hosts } } };
-  });
-};
-
-/**
- * Adds a cluster to `file`, or to the user's own config file; creates the file if necessary. `anyName`: if the name is taken,
- * appends a number. Throws UsageProblem if nothing was written.
- */
-export const addCluster = (
-  name: string,
-  cluster: ClusterConfig,
-  file?: string,
-  anyName = false,
-): { readonly path: string; readonly name: string } => {
-  const path = file === undefined ? configPath() : resolve(file);
-  let free = name;
-  changeConfig(path, (before) => {
-    const taken = before?.clusters ?? {};
-    free = name;
-    if (anyName) for (let next = 2; Object.hasOwn(taken, free); next++) free = `${name}-${next}`;
-    if (Object.hasOwn(taken, free))
-      throw new UsageProblem(
-        `${path}: there is a cluster ${JSON.stringify(name)} already. Nothing was changed. weave-console config edit changes it.`,
-      );
-    const next = parseConfig(JSON.stringify({ schema: 1, clusters: { ...taken, [free]: cluster } }), path);
-    checkUnits(next, path);
-    return next;
-  });
-  return { path, name: free };
 };

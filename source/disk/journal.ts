@@ -64,7 +64,10 @@ export const listJournals = (folder: string): readonly string[] =>
     .sort((a, b) => a.began - b.began || a.run.localeCompare(b.run))
     .map(({ run }) => run);
 
+/** Each of its problems begins with the file. */
 export const loadJournal = (folder: string, run: string): ReadJournal | null => {
   const path = join(folder, `${run}.jsonl`);
-  return isId(run) && existsSync(path) ? readJournal(readFileSync(path, 'utf8')) : null;
+  if (!isId(run) || !existsSync(path)) return null;
+  const { entries, problems } = readJournal(readFileSync(path, 'utf8'));
+  return { entries, problems: problems.map((problem) => `${path}:${problem}`) };
 };

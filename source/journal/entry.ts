@@ -11,7 +11,7 @@ const stamp = { at: z.iso.datetime(), run: z.string() };
 const opened = z.object({
   ...stamp,
   kind: z.literal('opened'),
-  how: z.enum(['new', 'resumed']),
+  how: z.enum(['new', 'resumed', 'taken-over']),
   cluster: text,
   procedure: text,
   /** Null if the change is about the whole cluster. */
@@ -84,7 +84,7 @@ const closed = z.object({
   title: text.optional(),
 });
 
-const journalEntry = z.discriminatedUnion('kind', [
+export const journalEntry = z.discriminatedUnion('kind', [
   opened,
   arrived,
   intent,
@@ -102,21 +102,38 @@ export type Opened = z.infer<typeof opened>;
 
 export type ReadJournal = {
   readonly entries: readonly JournalEntry[];
+  /** `LINE: what is wrong` */
   readonly problems: readonly string[];
 };
 
 export const journalLine = (entry: JournalEntry): string => `${JSON.stringify(entry)}\n`;
 
-/** Parses a journal file. Never throws. A last line without a line end is ignored: a crash cut it. */
+/** Lines of formats 1 and 2 have no `schema`: format 2 only added fields. */
+const newer = z.object({ schema: z.number().gt(2) });
+
+/** The entry of a line, or what is wrong with it. */
+const readLine = (line: string): JournalEntry | string => {
+  let value: unknown;
+  try {
+    value = JSON.parse(line);
+  } catch {
+    return 'this line is cut off, or not JSON';
+  }
+  const { schema } = newer.safeParse(value).data ?? {};
+  if (schema !== undefined) return `it has format ${schema} (field schema), written by a newer weave-console`;
+  const read = journalEntry.safeParse(value);
+  return read.data ?? `the field ${String(read.error?.issues[0]?.path[0] ?? 'kind')} does not fit`;
+};
+
+/** Parses a journal file. Never throws. */
 export const readJournal = (file: string): ReadJournal => {
   const entries: JournalEntry[] = [];
   const problems: string[] = [];
-  for (const [index, line] of file.split('\n').slice(0, -1).entries()) {
-    try {
-      entries.push(journalEntry.parse(JSON.parse(line)));
-    } catch {
-      problems.push(`line ${index + 1} is not a journal entry`);
-    }
+  for (const [index, line] of file.split('\n').entries()) {
+    if (line.trim() === '') continue;
+    const read = readLine(line.trim());
+    if (typeof read === 'string') problems.push(`${index + 1}: ${read}`);
+    else entries.push(read);
   }
   return { entries, problems };
 };

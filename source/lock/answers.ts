@@ -34,6 +34,8 @@ type RecordSeen =
   | {
       readonly kind: 'broken';
       readonly why: string;
+      /** Of a later release: it is never replaced. */
+      readonly isNewer?: true;
       readonly sum: string | null;
       readonly age: number | null;
     };
@@ -133,7 +135,10 @@ const recordSeen = (raw: string | null, fields: ReadonlyMap<string, string>): Re
   const sum = fields.get('sum') || null;
   const age = whole(fields.get('record-age'));
   const read = readRecord(raw);
-  return read.kind === 'absent' ? read : { ...read, sum, age };
+  if (read.kind !== 'broken') return read.kind === 'absent' ? read : { ...read, sum, age };
+  const file = fields.get('file');
+  const why = file === undefined ? read.why : `${clean(file, 200)}: ${read.why}`;
+  return { ...read, why, sum: read.isNewer ? null : sum, age };
 };
 
 /** Parses a line of a lease channel; null for anything else, such as a login banner. */

@@ -36,13 +36,18 @@ export const evidence = (peers: readonly PeerId[], peerLocks: PeerLocks): Eviden
   });
 
 /** A warning if a majority of peers doesn't have this lock file: a single bad peer may have made it up. */
-export const loneWords = (record: Pick<LockRecord, 'id'>, evidence: readonly Evidence[]): string | null => {
+export const loneWords = (record: LockRecord, evidence: readonly Evidence[]): string | null => {
   const seen = evidence.filter((one) => one.record !== null);
-  const on = seen.filter((one) => typeof one.record === 'object' && one.record?.id === record.id);
+  const on = seen.filter(
+    ({ record: its }) =>
+      typeof its === 'object' &&
+      its?.id === record.id &&
+      (record.survivors === null || its.survivors !== null),
+  );
   const without = seen.length - on.length;
   if (without < majorityOf(evidence.length)) return null;
   const peers = on.map(({ peer }) => peer).join(', ');
-  return `Only ${peers} ${on.length === 1 ? 'has' : 'have'} this lock file. ${without} other peers have none.`;
+  return `Only ${peers} ${on.length === 1 ? 'has' : 'have'} this lock file. ${without} other peers don't.`;
 };
 
 /** Consent, or what is still missing. */
@@ -55,7 +60,7 @@ export const shownToTakeOver = (decision: Decision, peerLocks: PeerLocks): Takeo
   if (decision.kind !== 'left-behind' && decision.kind !== 'broken') return null;
   const records = [...peerLocks.values()].flatMap((seen) => (seen.kind === 'seen' ? [seen.record] : []));
   const broken = records.flatMap((one) => (one.kind === 'broken' && one.sum !== null ? [one.sum] : []));
-  if (decision.kind === 'broken') return { locks: [], broken };
+  if (decision.kind === 'broken') return decision.isNewer ? null : { locks: [], broken };
   const epochs = new Map([[decision.record.id, decision.record.epoch]]);
   for (const one of records) {
     if (one.kind !== 'record') continue;

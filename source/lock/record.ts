@@ -2,10 +2,7 @@ import { z } from 'zod';
 import type { PeerId } from '../cluster/inventory.ts';
 import { clean } from '../text/clean.ts';
 
-/**
- * Format of the record. Other formats count as broken, so nobody takes over a live session of another version by mistake.
- * (With format 1 the lease was in another place, so we can't see whether its holder is alive.)
- */
+/** The format that is written. Every earlier one is read, too. */
 const RECORD_SCHEMA = 2;
 
 /** Ids and session names. */
@@ -83,20 +80,30 @@ export const goneWithout = ({ peers, survivors }: LockRecord): readonly PeerId[]
 type ReadRecord =
   | { readonly kind: 'record'; readonly record: LockRecord }
   | { readonly kind: 'absent' }
-  | { readonly kind: 'broken'; readonly why: string };
+  | { readonly kind: 'broken'; readonly why: string; readonly isNewer?: true };
 
 const broken = (why: string): ReadRecord => ({ kind: 'broken', why });
 
 const format = z.object({ schema: z.number() });
-const older = z.object({ who: text(200), version: text(60), procedure: text(100) });
 
-/** A session with format 1 may still be running. */
-const olderWords = (value: unknown): string => {
-  const read = older.safeParse(value);
-  if (!read.success) return 'an older weave-console wrote it';
-  const { who, version, procedure } = read.data;
-  return `${who} began ${procedure} with an older weave-console (${version}). Finish it with that version, or force unlock and then sync the config`;
-};
+const format1 = record
+  .unwrap()
+  .extend({ step: step.unwrap().omit({ sent: true }).nullable() })
+  .transform(({ step: at, ...old }): LockRecord => {
+    if (at === null) return { ...old, step: null };
+    const { notes = {} } = at;
+    return {
+      ...old,
+      // Its sync had no target: it chose a host to copy from.
+      target: old.target ?? notes.reference?.[0] ?? null,
+      step: {
+        ...at,
+        // It did not say whether the command of a step was sent.
+        sent: at.index === 1 && old.epoch === 1 ? 'nothing' : 'this',
+        notes: notes.nickname === undefined ? notes : { ...notes, word: notes.nickname },
+      },
+    };
+  });
 
 /** Parses a record; `raw` is null if there is no file. An empty file is broken, not absent. */
 export const readRecord = (raw: string | null): ReadRecord => {
@@ -110,10 +117,13 @@ export const readRecord = (raw: string | null): ReadRecord => {
   }
   const schema = format.safeParse(value).data?.schema;
   if (schema !== undefined && schema > RECORD_SCHEMA)
-    return broken(`it has format ${schema}, written by a newer weave-console`);
-  if (schema === 1) return broken(olderWords(value));
-  if (schema !== RECORD_SCHEMA) return broken('it is not a record of weave-console');
-  const read = record.safeParse(value);
+    return {
+      kind: 'broken',
+      isNewer: true,
+      why: `it has format ${schema} (field schema), written by a newer weave-console. Use that one to resume or unlock it`,
+    };
+  if (schema !== 1 && schema !== RECORD_SCHEMA) return broken('it is not a record of weave-console');
+  const read = (schema === 1 ? format1 : record).safeParse(value);
   if (read.success) return { kind: 'record', record: read.data };
   const where = clean(read.error.issues[0]?.path.join('.') ?? '', 60);
   return broken(where === '' ? 'it does not fit its format' : `its field ${where} does not fit`);

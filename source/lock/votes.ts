@@ -36,7 +36,8 @@ export type Decision =
   /** `by` is null while another session is just taking it; a retry makes sense then. */
   | { readonly kind: 'held'; readonly by: LockRecord | null; readonly peers: readonly PeerId[] }
   | { readonly kind: 'left-behind'; readonly record: LockRecord; readonly peers: readonly PeerId[] }
-  | { readonly kind: 'broken'; readonly peers: readonly PeerId[] }
+  /** `isNewer`: a later release wrote these records, so nobody here can take them over. */
+  | { readonly kind: 'broken'; readonly peers: readonly PeerId[]; readonly isNewer?: true }
   /** The last holder may not know yet that it lost the lock. Retry in `wait` ms. */
   | { readonly kind: 'too-soon'; readonly wait: Millis; readonly record: LockRecord }
   | {
@@ -127,8 +128,27 @@ const sentOrder: readonly LockStep['sent'][] = ['nothing', 'earlier', 'this'];
 const progress = ({ step }: LockRecord): number =>
   step === null ? 0 : step.index * 3 + sentOrder.indexOf(step.sent);
 
+const newerFirst = (a: LockRecord, b: LockRecord): number => b.epoch - a.epoch || progress(b) - progress(a);
+
 const newest = (records: readonly LockRecord[]): LockRecord | undefined =>
-  records.toSorted((a, b) => b.epoch - a.epoch || progress(b) - progress(a) || b.beat - a.beat)[0];
+  records.toSorted((a, b) => newerFirst(a, b) || b.beat - a.beat)[0];
+
+const workOf = ({ id, procedure, target, step, peers, survivors }: LockRecord): string =>
+  JSON.stringify([id, procedure, target, step, peers, survivors]);
+
+/**
+ * Whether a majority has other work than this record, and none that is newer. Then no command was sent by it: its console died
+ * while it wrote it, or a bad peer made it up.
+ */
+const isOutvoted = (record: LockRecord, peerLocks: PeerLocks, members: readonly PeerId[]): boolean => {
+  const base = record.survivors ?? members;
+  const work = workOf(record);
+  const against = base.filter((peer) => {
+    const at = recordAt(peerLocks, peer);
+    return at !== null && (at === 'absent' || (newerFirst(record, at) <= 0 && workOf(at) !== work));
+  });
+  return against.length >= majorityOf(base.length);
+};
 
 export type Consent = {
   readonly takeover: TakeoverConsent | null;
@@ -160,7 +180,7 @@ const tooSoon = (
   return longest !== undefined && longest.wait > 0 ? { kind: 'too-soon', ...longest } : null;
 };
 
-/** Most important first: a live holder, an unfinished change, a broken record, too few peers. */
+/** Most important first: a live holder, a later release, an unfinished change, a broken record, too few peers. */
 export const decide = (peers: readonly PeerId[], peerLocks: PeerLocks, consent: Consent): Decision => {
   const stand = peers.map(
     (peer) =>
@@ -173,7 +193,15 @@ export const decide = (peers: readonly PeerId[], peerLocks: PeerLocks, consent: 
     const by = newest(stand.flatMap(([, one]) => (one.kind === 'held' && one.by !== null ? [one.by] : [])));
     return { kind: 'held', by: by ?? null, peers: held };
   }
-  const left = newest(stand.flatMap(([, one]) => (one.kind === 'left-behind' ? [one.record] : [])));
+  const newer = peers.filter((peer) => {
+    const seen = peerLocks.get(peer);
+    return seen?.kind === 'seen' && seen.record.kind === 'broken' && seen.record.isNewer;
+  });
+  if (newer.length > 0) return { kind: 'broken', peers: newer, isNewer: true };
+  const records = stand.flatMap(([, one]) => (one.kind === 'left-behind' ? [one.record] : []));
+  const left =
+    records.toSorted(newerFirst).find((one) => !isOutvoted(one, peerLocks, consent.members)) ??
+    newest(records);
   if (left !== undefined) return { kind: 'left-behind', record: left, peers: where('left-behind') };
   const broken = where('broken');
   if (broken.length > 0) return { kind: 'broken', peers: broken };

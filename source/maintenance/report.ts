@@ -1,5 +1,4 @@
 import type { JournalEntry, Opened } from '../journal/entry.ts';
-import { replay } from '../journal/replay.ts';
 import { changeWords, isChangeKind } from './procedures/index.ts';
 import { acceptedWords } from './titles.ts';
 
@@ -25,6 +24,8 @@ export type Report = {
   /** Who started it, and who resumed it. */
   readonly who: readonly string[];
   readonly steps: readonly ReportedStep[];
+  /** The commands as they were sent, if the log has no words for people: format 1. */
+  readonly exact: readonly Extract<JournalEntry, { kind: 'intent' }>[];
   /** Accepted warnings and overridden checks, as sentences. */
   readonly accepted: readonly string[];
   /** Peers that did not answer when a person decided to go on without a majority. */
@@ -102,11 +103,12 @@ const acceptedIn = (entry: JournalEntry): readonly string[] => {
 
 /** Null if the log lacks its first line. */
 export const reportOf = (entries: readonly JournalEntry[]): Report | null => {
-  const history = replay(entries);
-  if (history === null) return null;
-  const { opened, end, lastAt } = history;
+  const sessions = entries.filter((entry) => entry.kind === 'opened');
+  const [opened] = sessions;
+  if (opened === undefined) return null;
+  const last = entries.findLast(({ kind }) => kind === 'opened' || kind === 'closed');
+  const end = last?.kind === 'closed' ? last.how : 'open';
   const { procedure, target } = opened;
-  const sessions = entries.filter((entry): entry is Opened => entry.kind === 'opened');
   const words = isChangeKind(procedure) ? changeWords(procedure, target) : procedure;
   const named = entries.findLast((entry) => entry.kind === 'closed')?.title;
   // The log begins before the host's name is known. The title ends with `h6 (10.0.0.16)`.
@@ -120,9 +122,12 @@ export const reportOf = (entries: readonly JournalEntry[]): Report | null => {
         ? 'stopped before anything was changed'
         : ends[end],
     opened,
-    endedAt: lastAt,
+    endedAt: (entries.at(-1) ?? opened).at,
     who: [...new Set(sessions.map(({ who, host }) => `${who}@${host}`))],
     steps: stepsOf(entries),
+    exact: entries.some((entry) => 'title' in entry)
+      ? []
+      : entries.filter((entry) => entry.kind === 'intent'),
     accepted: [...new Set(entries.flatMap(acceptedIn).map(withName))],
     missing: [...new Set(sessions.flatMap(({ missing = [] }) => missing))],
   };

@@ -74,16 +74,20 @@ export const end = (run: Run, now: Millis, how: NonNullable<Run['ended']>['how']
   next({ ...run, ended: { at: now, how } }, { kind: 'close', how });
 
 /**
- * The notes for the journal and the lock record. `unchanged`: steps that had nothing to do, so that whoever resumes counts
- * the same steps.
+ * The notes for the journal and the lock record. With the steps that had nothing to do or were skipped, so that whoever resumes
+ * sees the same steps.
  */
 export const notesToRecord = ({ procedure, phases, notes }: Run): Notes => {
-  const unchanged = procedure.steps(notes).flatMap(({ id }, index) => {
-    const phase = phases[index];
-    return phase?.phase === 'done' && phase.already ? [id] : [];
-  });
-  // A change that started again may have old ones in its notes.
-  return unchanged.length === 0 && notes.unchanged === undefined ? notes : { ...notes, unchanged };
+  const note = (name: string, is: (phase: StepPhase | undefined) => boolean): Notes => {
+    const ids = procedure.steps(notes).flatMap(({ id }, index) => (is(phases[index]) ? [id] : []));
+    // A change that started again may have old ones in its notes.
+    return ids.length === 0 && notes[name] === undefined ? {} : { [name]: ids };
+  };
+  return {
+    ...notes,
+    ...note('unchanged', (phase) => phase?.phase === 'done' && phase.already),
+    ...note('skipped', (phase) => phase?.phase === 'skipped'),
+  };
 };
 
 /** Starts the step at `run.at`, or ends the run after the last one. */

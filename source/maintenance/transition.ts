@@ -1,10 +1,9 @@
 import type { Millis } from '../cluster/connection-problem.ts';
 import type { CheckRecord } from './check.ts';
 import { evaluateStep, key, skip, startStep } from './evaluate-step.ts';
-import type { LockState, Run, RunEffect, RunEvent, StepPhase } from './run.ts';
+import type { LockState, Run, RunEvent } from './run.ts';
 import {
   arrive,
-  becomeUncertain,
   end,
   freshness,
   log,
@@ -159,102 +158,4 @@ export const transition = (run: Run, event: RunEvent, now: Millis): Next => {
     case 'lock':
       return onLock(run, event.lock, now);
   }
-};
-
-const newRun = (id: string, procedure: Run['procedure'], notes: Run['notes']): Run => ({
-  id,
-  procedure,
-  notes,
-  at: 0,
-  phases: procedure.steps(notes).map(() => ({ phase: 'waiting' })),
-  acknowledged: new Map(),
-  accepted: [],
-  overridden: new Map(),
-  lock: { kind: 'held' },
-  lastNumber: 0,
-  sent: new Set(),
-  doneByHand: new Map(),
-  confirmedGroup: null,
-  skipping: new Map(),
-  pausing: false,
-  world: null,
-  ended: null,
-});
-
-/** What a person accepted in a plan. It counts for the change, too. */
-export type Decided = Pick<Run, 'acknowledged' | 'accepted' | 'overridden'>;
-
-export const openRun = (
-  id: string,
-  procedure: Run['procedure'],
-  notes: Run['notes'],
-  now: Millis,
-  decisions?: Decided,
-): Next => {
-  const [run, effects] = arrive({ ...newRun(id, procedure, notes), ...decisions }, now);
-  const entry = (kind: 'acknowledged' | 'override', name: string, reason: string): RunEffect => {
-    const [step = '', ...check] = name.split('/');
-    return log({ kind, step, check: check.join('/'), reason });
-  };
-  return next(
-    run,
-    ...[...run.acknowledged].map(([name, because]) => entry('acknowledged', name, because)),
-    ...[...run.overridden].map(([name, { reason }]) => entry('override', name, reason)),
-    ...effects,
-  );
-};
-
-/** A plan is checked like a change, but can't send anything. */
-export const openPlan = (procedure: Run['procedure'], now: Millis): Next =>
-  arrive({ ...newRun('plan', procedure, {}), lock: { kind: 'none' } }, now);
-
-/** Where an earlier session left a change, by its journal or the lock record. Steps are named by id. */
-export type Resumed = {
-  readonly step: string;
-  /** Steps before it that were skipped. The others count as done. */
-  readonly skipped?: readonly string[];
-  /** Steps whose command may have run, besides those that are done. */
-  readonly sent?: readonly string[];
-  /** Why nobody knows whether the command of this step ran. */
-  readonly uncertain?: string;
-};
-
-/**
- * Resumes a change at the step where it was left. If the command there may have run, the step is uncertain until its result is
- * seen, and only a person repeats it. Without such a step the change starts again, as if all its commands had run.
- */
-export const resumeRun = (
-  id: string,
-  procedure: Run['procedure'],
-  notes: Run['notes'],
-  from: Resumed | null,
-  now: Millis,
-): Next => {
-  const steps = procedure.steps(notes);
-  const found = steps.findIndex((step) => step.id === from?.step);
-  const at = Math.max(found, 0);
-  const phases = steps.map((one, index): StepPhase => {
-    if (index >= at) return { phase: 'waiting' };
-    return from?.skipped?.includes(one.id)
-      ? { phase: 'skipped', at: now, reason: 'skipped before the resume' }
-      : { phase: 'done', at: now, already: notes.unchanged?.includes(one.id) === true };
-  });
-  const step = steps[at];
-  const uncertain = found >= 0 && step?.action.kind === 'command' ? from?.uncertain : undefined;
-  const sent = steps.flatMap((one, index) => {
-    const isSent =
-      found < 0 ||
-      phases[index]?.phase === 'done' ||
-      from?.sent?.includes(one.id) ||
-      (index === at && uncertain !== undefined);
-    return one.action.kind === 'command' && isSent ? one.id : [];
-  });
-  const run = { ...newRun(id, procedure, notes), at, phases, sent: new Set(sent) };
-  const [resumed, effects] =
-    step === undefined || uncertain === undefined
-      ? arrive(run, now)
-      : becomeUncertain(run, step, now, { why: uncertain });
-  // The steps that have nothing to do are only known once all hosts are read.
-  const hosts = procedure.hosts.map(({ address }) => address);
-  return next(resumed, ...effects, { kind: 'inspect', hosts, renews: true });
 };

@@ -74,5 +74,5 @@ it('takes any host for add, and only the named ones for create', async () => {
   await expect(clusterFor('add-peer', ['$(x)'], cluster)).rejects.toThrow('is not an address');
   const { inventory } = await clusterFor('bootstrap', ['10.0.0.9', '10.0.0.1'], cluster);
   expect(addresses(inventory.hosts)).toEqual(['10.0.0.1', '10.0.0.9']);
-  expect(await clusterFor('bootstrap', [], cluster)).toBe(cluster);
+  expect(await clusterFor('bootstrap', [], cluster)).toEqual(cluster);
 });

@@ -92,7 +92,7 @@ describe('config add', () => {
 
 it('loses nothing when two programs write the config at once', async () => {
   const path = join(folder, 'both.json');
-  const module = new URL('../../source/disk/config.ts', import.meta.url).href;
+  const module = new URL('../../source/disk/save-config.ts', import.meta.url).href;
   const add = (who: string) =>
     promisify(execFile)(process.execPath, [
       '--input-type=module',

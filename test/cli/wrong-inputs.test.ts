@@ -93,7 +93,7 @@ describe('a config with', () => {
       `{"schema": 1, "clusters": {"__proto__": ${JSON.stringify(one)}}}`,
       '"__proto__" can\'t be a name. Use another one.',
     ],
-    ['another schema', '{"schema": 2, "clusters": {}}', 'schema: must be 1'],
+    ['another schema', '{"schema": 0, "clusters": {}}', 'schema: must be 1'],
     ['no clusters', '{"schema": 1}', 'clusters: is missing'],
     [
       'a status address without a port',
@@ -138,10 +138,16 @@ describe('a config with', () => {
 
   it.each([
     [
-      'the two lists of before',
-      '{"schema": 1, "clusters": {\n"prod": {"peers": [{"address": "h1"}], "spares": []}}}',
-      `${folder}/config.json:2: "peers" and "spares" are one list now: "hosts". Rename "peers" to "hosts", and move`,
+      'both peers and hosts',
+      JSON.stringify({ schema: 1, clusters: { a: { ...one, peers: one.hosts } } }),
+      'clusters.a.peers: can\'t stand beside "hosts"',
     ],
+    [
+      'a spare that is a peer',
+      JSON.stringify({ schema: 1, clusters: { a: { peers: one.hosts, spares: one.hosts } } }),
+      'clusters.a.spares[0].address: ',
+    ],
+    ['a later format', '{"schema": 2, "sites": {}}', 'config.json: schema is 2: a newer weave-console wrote'],
     ['no cluster in it', '{"schema": 1, "clusters": {}}', 'To add one: weave-console config add'],
     ['several', JSON.stringify({ schema: 1, clusters: { a: one, b: one } }), 'Add --cluster NAME: a, b.'],
   ])('%s', async (_, text, why) => expect(await refused(text)).toContain(why));

@@ -10,9 +10,10 @@ import {
 import { homedir, tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { addCluster, configPath, loadConfig, parseConfig, replaceConfig } from '../../source/disk/config.ts';
+import { configPath, loadConfig, parseConfig } from '../../source/disk/config.ts';
 import { inventoryOf } from '../../source/disk/inventory.ts';
 import { UsageProblem } from '../../source/disk/problem.ts';
+import { addCluster, replaceConfig } from '../../source/disk/save-config.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'weave-console-config-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -4,10 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { journalPort } from '../../source/cli/maintenance-service.ts';
 import { journalFolder, listJournals, loadJournal, openJournal } from '../../source/disk/journal.ts';
 import { type JournalEntry, journalLine, readJournal } from '../../source/journal/entry.ts';
-import { replay } from '../../source/journal/replay.ts';
 
 const run = '20261123T120000-abc';
 const stamp = { at: '2026-11-23T12:00:00.000Z', run };
@@ -33,16 +31,6 @@ const intent = (step: string, attempt = 1): JournalEntry => ({
   on: '10.0.0.16',
   command: "sh -c 'x'",
 });
-const outcome = (how: 'exited' | 'unsent' | 'lost', attempt = 1): JournalEntry => ({
-  ...stamp,
-  kind: 'outcome',
-  step: 's',
-  attempt,
-  how,
-  code: how === 'exited' ? 0 : null,
-  output: '',
-  why: '',
-});
 const verified: JournalEntry = {
   ...stamp,
   kind: 'verified',
@@ -50,29 +38,23 @@ const verified: JournalEntry = {
   already: false,
   because: ['h1 sees it'],
 };
-const closed = (how: 'finished' | 'paused'): JournalEntry => ({ ...stamp, kind: 'closed', how });
 
-it.each<readonly [string, readonly JournalEntry[], string]>([
-  ['no outcome', [intent('s')], 'uncertain sent, open'],
-  ['a command that was not sent', [intent('s'), outcome('unsent')], 'not-run, open'],
+it.each([
+  ['CR LF, a byte order mark and empty lines', `\uFEFF${journalLine(opened).trim()}\r\n\r\n`, []],
+  ['no line end', journalLine(opened).trim(), []],
+  ['a cut line', `${journalLine(opened)}{"kind":"inte`, ['2: this line is cut off, or not JSON']],
   [
-    'a second command that was not sent',
-    [intent('s'), outcome('exited'), intent('s', 2), outcome('unsent', 2)],
-    'not-run sent, open',
+    'a wrong field',
+    `${journalLine(opened)}${JSON.stringify({ ...verified, already: 1 })}`,
+    ['2: the field already does not fit'],
   ],
-  ['a command without verification', [intent('s'), outcome('exited')], 'ran sent, open'],
-  ['a lost connection', [intent('s'), outcome('lost')], 'uncertain sent, open'],
-  ['a verified step', [intent('s'), outcome('exited'), verified], 'verified sent, open'],
   [
-    'a finished change',
-    [intent('s'), outcome('exited'), verified, closed('finished')],
-    'verified sent, finished',
+    'a later format',
+    `${journalLine(opened)}${JSON.stringify({ ...verified, schema: 3 })}`,
+    ['2: it has format 3 (field schema), written by a newer weave-console'],
   ],
-  ['a resumed change', [closed('paused'), { ...opened, how: 'resumed' }], 'open'],
-])('the journal tells %s', (_, entries, expected) => {
-  const { steps = [], end } = replay([opened, ...entries]) ?? {};
-  const texts = steps.map(({ state, sent }) => `${state}${sent ? ' sent' : ''}`);
-  expect([...texts, end].join(', ')).toBe(expected);
+])('reads a log with %s', (_, text, problems) => {
+  expect(readJournal(text)).toEqual({ entries: [opened], problems });
 });
 
 it('reads all complete lines of a truncated file', () => {
@@ -80,8 +62,8 @@ it('reads all complete lines of a truncated file', () => {
   fc.assert(
     fc.property(fc.nat(text.length), (cut) => {
       const { entries, problems } = readJournal(text.slice(0, cut));
-      expect(entries.length).toBe(text.slice(0, cut).split('\n').length - 1);
-      expect(problems).toEqual([]);
+      expect(entries.length).toBe(text.slice(0, cut + 1).split('\n').length - 1);
+      expect(entries.length + problems.length).toBe(text.slice(0, cut).split('\n').filter(Boolean).length);
     }),
   );
 });
@@ -108,7 +90,7 @@ describe('the journal file', () => {
     journal.close();
     expect(loadJournal(folder, run)).toEqual({
       entries: [opened, intent('s')],
-      problems: ['line 2 is not a journal entry'],
+      problems: [`${journal.path}:2: this line is cut off, or not JSON`],
     });
   });
 
@@ -127,16 +109,6 @@ describe('the journal file', () => {
     const shell = ['-c', 'ulimit -f 1; exec "$0" --input-type=module -e "$1"', process.execPath, script];
     expect(spawnSync('bash', shell, { encoding: 'utf8' }).stdout.trim()).toBe('EFBIG');
     expect(loadJournal(folder, 'full')).toEqual({ entries: [opened, intent('stop')], problems: [] });
-  });
-
-  it('gives no epoch if a line is unreadable', () => {
-    const journal = openJournal(folder, 'broken');
-    journal.append({ ...opened, epoch: 3 });
-    expect(journalPort(folder).history('broken')).toMatchObject({ epoch: 3 });
-    writeFileSync(journal.path, '{"kind":"int\n', { flag: 'a' });
-    journal.append(intent('stop'));
-    journal.close();
-    expect(journalPort(folder).history('broken')).toMatchObject({ epoch: null });
   });
 
   it.each(['../x', '', '.', 'a/b', 'a\0'])('can not have the id %j, which leads out of the folder', (id) => {

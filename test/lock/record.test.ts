@@ -103,17 +103,16 @@ describe('the lock record', () => {
     ['{"schema":1,"id":"ab12', 'it is not JSON'],
     ['null', 'it is not a record of weave-console'],
     ['{"schema":"1"}', 'it is not a record of weave-console'],
-    ['{"schema":3,"id":"x"}', 'it has format 3, written by a newer weave-console'],
-    ['{"schema":1,"id":"x"}', 'an older weave-console wrote it'],
     [
-      '{"schema":1,"who":"anna@laptop","version":"1.4.0","procedure":"prime"}',
-      'anna@laptop began prime with an older weave-console (1.4.0). Finish it with that version, or force unlock and then sync the config',
+      '{"schema":3,"id":"x"}',
+      'it has format 3 (field schema), written by a newer weave-console. Use that one to resume or unlock it',
     ],
+    ['{"schema":1,"id":"x"}', 'its field id does not fit'],
     [recordText(aRecord({ id: "it's; reboot" })), 'its field id does not fit'],
     [recordText(aRecord({ peers: [] })), 'its field peers does not fit'],
     [withNotes({ 'x\u001b[31m': 5 }), 'its field step.notes.x does not fit'],
   ])('is broken: %j', (raw, why) => {
-    expect(readRecord(raw)).toEqual({ kind: 'broken', why });
+    expect(readRecord(raw)).toMatchObject({ kind: 'broken', why });
   });
 
   it('is cleaned, and nothing in it throws', () => {

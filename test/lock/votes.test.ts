@@ -39,6 +39,22 @@ it('gives two consoles that each add a host never both enough votes', () => {
   expect(enough(['p1', 'p2', 'p3'])).toBe(true);
 });
 
+describe('the record from which a change is resumed', () => {
+  const sent = { ...record, step: at('rmpeer', 'this', 3) };
+  it.each([
+    ['a later step', { step: at('forget', 'earlier', 4) }],
+    ['that the command was not sent', { epoch: 2, step: at('rmpeer', 'earlier', 3) }],
+    ['other notes', { beat: 99, step: { ...sent.step, notes: { executor: ['p1'] } } }],
+    ['another target', { epoch: 9, target: 'p2' }],
+  ])('is not that of a single peer that says %s', (_, forged) => {
+    expect(decideOn([left({ ...sent, ...forged }), left(sent), left(sent)])).toMatchObject({ record: sent });
+  });
+
+  it('is the newest one if a majority may have it', () => {
+    expect(decideOn([left(begun), left(sent), gone])).toMatchObject({ record: sent });
+  });
+});
+
 describe('decide', () => {
   it.each([
     ['one peer', [free], 'take'],

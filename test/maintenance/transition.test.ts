@@ -1,19 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Command, Outcome } from '../../source/commands/command.ts';
+import type { LockStep } from '../../source/lock/record.ts';
 import type { Check, Level } from '../../source/maintenance/check.ts';
+import { openPlan, openRun, resumeRun } from '../../source/maintenance/open-run.ts';
 import type { Run, RunEffect, RunEvent } from '../../source/maintenance/run.ts';
 import { needsNoResume } from '../../source/maintenance/run-steps.ts';
 import { stagesOf } from '../../source/maintenance/stages.ts';
 import type { Procedure, Step } from '../../source/maintenance/step.ts';
-import {
-  freshness,
-  openPlan,
-  openRun,
-  type Resumed,
-  resumeRun,
-  transition,
-} from '../../source/maintenance/transition.ts';
+import { freshness, transition } from '../../source/maintenance/transition.ts';
 import { Secret } from '../../source/text/secret.ts';
 import { host, type Inspection, inspectionOf, worldOf } from '../support/world.ts';
 
@@ -128,8 +123,10 @@ const sent = (...steps: Step[]) => {
   d.confirm();
   return d;
 };
-const resume = (steps: readonly Step[], from: Resumed | null, notes = {}) =>
-  drive(resumeRun('r', procedureOf(...steps), notes, from, 0));
+const resume = (steps: readonly Step[], id: string, sent: LockStep['sent'] = 'earlier', notes = {}) =>
+  drive(
+    resumeRun({ id: 'r', who: 'anna', step: { index: 1, of: 1, id, sent, notes } }, procedureOf(...steps), 0),
+  );
 
 describe('a step starts', () => {
   it('only by its own confirmation, once, with the command that was shown', () => {
@@ -578,7 +575,7 @@ describe('a resumed change', () => {
   const steps = [stepOf('a'), stepOf('b'), stepOf('c')];
 
   it('continues at its step, and counts the steps as the other console did', () => {
-    const d = resume(steps, { step: 'c' }, { unchanged: ['a'] });
+    const d = resume(steps, 'c', 'earlier', { unchanged: ['a'] });
     expect(d.run().phases.map(({ phase }) => phase)).toEqual(['done', 'done', 'checking']);
     d.see(todo);
     const stages = stagesOf(d.run(), steps);
@@ -591,21 +588,26 @@ describe('a resumed change', () => {
   });
 
   it('never repeats a command that may have run', () => {
-    const d = resume(steps, { step: 'b', uncertain: 'The console ended.' });
+    const d = resume(steps, 'b', 'this');
     d.see(todo);
     expect([d.phase(), d.ran]).toEqual(['uncertain', []]);
-    const sent = (from: Resumed | null) => [...resume(steps, from).run().sent];
-    expect(sent({ step: 'c', skipped: ['a'] })).toEqual(['b']);
-    expect(sent({ step: 'b', sent: ['c', 'z'] })).toEqual(['a', 'c']);
-    for (const again of [null, { step: 'z', uncertain: 'It is of another version.' }]) {
-      expect(resume(steps, again).run()).toMatchObject({ at: 0, phases: [{ phase: 'checking' }, {}, {}] });
-      expect(sent(again)).toEqual(['a', 'b', 'c']);
-    }
   });
 
-  it('asks for the rest of a group at once: it reads all hosts first, and leaves out what may have run', () => {
-    const group = ['a', 'b', 'c', 'd'].map((id, at) => inGroup(id, { needsReadingOf: [host(`h${at + 1}`)] }));
-    const d = resume(group, { step: 'b', sent: ['d'] });
+  const copying = [stepOf('look', { action: { kind: 'look' } }), stepOf('a', { copies: true }), stepOf('b')];
+  it.each([
+    ['a step was skipped', steps, 'c', 'earlier', { skipped: ['a'] }, 2, ['b']],
+    ['the step is unknown', steps, 'z', 'this', {}, 0, ['a', 'b', 'c']],
+    ['the record says from which host to copy', copying, 'a', 'this', { template: ['h2'] }, 0, ['a']],
+    ['it started again before', copying, 'look', 'earlier', {}, 0, ['a', 'b']],
+  ] as const)('knows where to go on, and what may have run, if %s', (_, all, id, sent, notes, at, ran) => {
+    const d = resume(all, id, sent, notes);
+    expect([d.run().at, d.phase(), [...d.run().sent]]).toEqual([at, 'checking', ran]);
+    expect(d.run().notes).not.toHaveProperty('template');
+  });
+
+  it('asks for the rest of a group at once: it reads all hosts first', () => {
+    const group = ['a', 'b', 'c'].map((id, at) => inGroup(id, { needsReadingOf: [host(`h${at + 1}`)] }));
+    const d = resume(group, 'b');
     const read = (...names: string[]) => names.map((name) => inspectionOf(name, { at: 50 }));
     d.see({ ...todo, 'd-after': 'block' }, 100, read('h2'));
     expect(d.phase()).toBe('checking');
@@ -626,9 +628,7 @@ describe('a pause', () => {
 
   it('leaves nothing to resume as long as nothing was sent or done by hand', () => {
     expect(needsNoResume(checked().run())).toBe(true);
-    expect(needsNoResume(resume([look, stepOf('a')], { step: 'look', uncertain: 'h began it.' }).run())).toBe(
-      true,
-    );
+    expect(needsNoResume(resume([look, stepOf('a')], 'look', 'nothing').run())).toBe(true);
     for (const outcome of [null, lost, fenced('busy'), exited(0)]) {
       const d = checked();
       d.confirm();
@@ -636,7 +636,7 @@ describe('a pause', () => {
       expect(needsNoResume(d.run())).toBe(false);
     }
     expect(needsNoResume(sent(stepOf('a', byHand)).run())).toBe(false);
-    expect(needsNoResume(resume([stepOf('a'), stepOf('b')], { step: 'b' }).run())).toBe(false);
+    expect(needsNoResume(resume([stepOf('a'), stepOf('b')], 'b').run())).toBe(false);
   });
 });
 
@@ -714,15 +714,12 @@ describe('a command that must not run twice', () => {
     }
   });
 
-  it.each([{ uncertain: 'The console ended.' }, { sent: ['a'] }])(
-    'counts as sent after a resume: %j',
-    (from) => {
-      const d = resume([once()], { step: 'a', ...from });
-      d.tell({ kind: 'retry' });
-      d.see(stands);
-      expect(d.phase()).toBe('blocked');
-    },
-  );
+  it('counts as sent after a resume', () => {
+    const d = resume([once()], 'a', 'this');
+    d.tell({ kind: 'retry' });
+    d.see(stands);
+    expect(d.phase()).toBe('blocked');
+  });
 
   it('fails at once if its output says that it did nothing', () => {
     const didNothing = (stdout: string) => (stdout === '0\n' ? 'Nothing was done.' : null);

@@ -1,8 +1,8 @@
-import { journalPort } from '../../source/cli/maintenance-service.ts';
 import type { Inventory, PeerId } from '../../source/cluster/inventory.ts';
 import { systemClock } from '../../source/disk/clock.ts';
 import { loadConfig } from '../../source/disk/config.ts';
 import { inventoryOf } from '../../source/disk/inventory.ts';
+import { openJournal } from '../../source/disk/journal.ts';
 import { newName } from '../../source/disk/names.ts';
 import { LOCK_TIMING, type LockTiming } from '../../source/lock/state.ts';
 import type { ChangingShell, Clock } from '../../source/ports.ts';
@@ -75,7 +75,7 @@ export const openConsole = (parts: ConsoleParts): TestConsole => {
     lockClient: (ports) => createLockClient(ports, systemClock, newName, pace),
     read: (id) => fleet.peer(id).shell,
     change: (id) => parts.onChange?.(id, fleet.changing(id)) ?? fleet.changing(id),
-    journal: journalPort(parts.journal),
+    openJournal: (run) => openJournal(parts.journal, run),
     who: parts.who,
     host: 'desk',
     version: '0.0.0',

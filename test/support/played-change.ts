@@ -1,12 +1,13 @@
 import type { PeerId } from '../../source/cluster/inventory.ts';
 import type { Outcome } from '../../source/commands/command.ts';
 import type { LockRecord } from '../../source/lock/record.ts';
+import { openPlan, openRun } from '../../source/maintenance/open-run.ts';
 import { exactCommands } from '../../source/maintenance/plan.ts';
 import { procedureOf } from '../../source/maintenance/procedures/index.ts';
 import type { Run, RunEffect, RunEvent, StepPhase } from '../../source/maintenance/run.ts';
 import type { Next } from '../../source/maintenance/run-steps.ts';
 import type { Procedure } from '../../source/maintenance/step.ts';
-import { openPlan, openRun, standing, transition } from '../../source/maintenance/transition.ts';
+import { standing, transition } from '../../source/maintenance/transition.ts';
 import type { World } from '../../source/maintenance/world.ts';
 import type {
   ChangeRequest,

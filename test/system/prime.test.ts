@@ -183,9 +183,9 @@ describe('prime without a terminal', () => {
       { limit: patience },
     );
 
-  it('only watches, until it is stopped or addresses are allocated', async () => {
+  it('only watches without a peer or with --read-only, until it is stopped or addresses are allocated', async () => {
     await openSite({ peers: 5, scenario: 'waiting-for-quorum' });
-    const stopped = prime('h1');
+    const stopped = prime('h1', '--read-only');
     await stopped.said(/^\S+Z \S+ is stopped$/m);
     stopped.child.kill('SIGINT');
     expect(await stopped.ended).toMatchObject({ code: 7, stderr: '' });
@@ -200,9 +200,21 @@ describe('prime without a terminal', () => {
     expectNoLock(site);
   });
 
+  it('runs weave prime on the peer, once those who are away are named', async () => {
+    await openSite({ peers: 3, scenario: 'idle' });
+    await site.demo.faults.run('stop h3');
+    const refused = await prime('h1').ended;
+    expect(refused).toMatchObject({ code: 1, stdout: expect.stringContaining(`--absent ${five[2]}`) });
+    expect(site.done).toEqual([]);
+    const ended = await prime('h1', '--absent', 'h3').ended;
+    expect(ended).toMatchObject({ code: 0, stdout: expect.stringMatching(/Z Addresses are allocated/) });
+    expect(site.done).toEqual([`${h1} weave prime`]);
+    expectNoLock(site);
+  });
+
   it('has an exit code for "no prime waits" and one for "nobody answers"', async () => {
     await openSite({ peers: 3, scenario: 'idle' });
-    expect(await prime('h2').ended).toMatchObject({ code: 4, stderr: '' });
+    expect(await prime().ended).toMatchObject({ code: 4, stderr: '' });
     expect(await prime('--peers', '127.77.9.9', '--port', '1').ended).toMatchObject({ code: 5, stderr: '' });
     expect(site.done).toEqual([]);
   });

@@ -92,6 +92,25 @@ it('resumes no change that one peer alone claims to have survived', async () => 
   expect(site.done).toEqual([]);
 });
 
+it('never replaces the lock file of a later release', async () => {
+  const site = await openSite({ peers: 3 });
+  const [place, later] = ['var/lib/weave-console/lock.json', '{"schema":3}'];
+  site.demo.stage.machine('h3').files.write(place, later);
+  const ran = await runCli([
+    'unlock',
+    '--id',
+    site.demo.cluster,
+    '--reason',
+    'x',
+    '--config',
+    site.demo.configFile,
+  ]);
+  expect(ran).toMatchObject({ code: 2, stderr: expect.stringContaining(`${place}: it has format 3`) });
+  const { service } = openConsole();
+  expect(await service.breakLock(await service.lock(), site.demo.cluster, 'x')).toMatchObject({ ok: false });
+  expect(site.demo.stage.machine('h3').files.read(place)).toBe(later);
+});
+
 let laptop: ChildProcess | null = null;
 afterEach(() => laptop?.kill('SIGKILL'));
 

@@ -29,6 +29,8 @@ export type LockView =
   | {
       readonly kind: 'broken' | 'too-few' | 'unknown';
       readonly why: string;
+      /** A later release wrote it, so it can't be unlocked here. */
+      readonly isNewer?: true;
       readonly evidence: readonly Evidence[];
     };
 
@@ -55,6 +57,7 @@ export const lockViewOf = (
       const problem = evidence.find(({ peer }) => peer === decision.peers[0])?.problem;
       return {
         kind: 'broken',
+        isNewer: decision.isNewer,
         why: `${decision.peers.join(', ')}: ${problem ?? 'the lock file is broken'}.`,
         evidence,
       };

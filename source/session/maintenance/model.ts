@@ -2,11 +2,11 @@ import type { Millis } from '../../cluster/connection-problem.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import type { LockRecord } from '../../lock/record.ts';
 import type { TooFew } from '../../lock/votes.ts';
+import type { Decided } from '../../maintenance/open-run.ts';
 import type { ChangeKind } from '../../maintenance/procedures/index.ts';
 import type { Run, RunEvent } from '../../maintenance/run.ts';
 import type { Step } from '../../maintenance/step.ts';
-import type { Decided } from '../../maintenance/transition.ts';
-import type { ChangingShell, Clock, JournalPort, RemoteShell } from '../../ports.ts';
+import type { ChangingShell, Clock, Journal, RemoteShell } from '../../ports.ts';
 import type { LockClient } from '../lock/lock-client.ts';
 import type { LockPorts } from '../lock/perform.ts';
 import type { Session } from '../model.ts';
@@ -94,7 +94,7 @@ export type ServiceParts = {
   readonly change: (id: PeerId) => ChangingShell;
   /** Finds out how to reach a host that isn't in the config. Rejects if that is no address. */
   readonly stranger: (address: string) => Promise<InventoryPeer>;
-  readonly journal: JournalPort;
+  readonly openJournal: (run: string) => Journal;
   /** The user of this machine, and its name. */
   readonly who: string;
   readonly host: string;

@@ -1,6 +1,7 @@
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { hostsFor, lockMembers } from '../../cluster/members.ts';
 import { consentToTakeover, loneWords } from '../../lock/consent.ts';
+import { openRun, resumeRun } from '../../maintenance/open-run.ts';
 import {
   type ChangeKind,
   changeWords,
@@ -8,14 +9,12 @@ import {
   procedureOf,
   procedures,
 } from '../../maintenance/procedures/index.ts';
-import { openRun } from '../../maintenance/transition.ts';
 import { whyImpossible } from '../../maintenance/why-impossible.ts';
 import type { Clock } from '../../ports.ts';
 import type { LockRequest, LockStatus } from '../lock/lock-client.ts';
 import type { Session } from '../model.ts';
 import { type LockView, lockViewOf } from './lock-view.ts';
 import type { MaintenanceService, ServiceParts } from './model.ts';
-import { openResumed } from './resume.ts';
 import { startChange, startPlan } from './start.ts';
 import { type Minority, refuse, takeLock } from './take-lock.ts';
 
@@ -164,13 +163,9 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       if (record === null || takeover === null || record.id !== shown.id || record.epoch !== shown.epoch)
         return refuse(outdated, view);
       const { id, procedure: kind, target, reason } = record;
-      const history = parts.journal.history(id);
-      const lone = history === null ? loneWords(record, status.evidence) : null;
+      const lone = loneWords(record, status.evidence);
       if (lone !== null)
-        return refuse(
-          `${lone} So it can't be resumed from this machine. Resume it where it was started, or force unlock.`,
-          view,
-        );
+        return refuse(`${lone} So it can't be resumed. Force unlock, then start it anew.`, view);
       if (!isChangeKind(kind) || (target === null) !== (procedures[kind].of === 'cluster'))
         return refuse(
           `${record.who} began this with another version, and this one can't resume it. Nothing was changed now. Force unlock, then start it anew.`,
@@ -200,12 +195,14 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       );
       if (!taken.ok) return taken;
       const procedure = procedureOf(kind, hosts, hostOf(target), id);
-      const first = openResumed(record, history, procedure, clock.now());
+      const first = resumeRun(record, procedure, clock.now());
       return { ok: true, maintenance: startChange(parts, taken.lock, procedure, first, 'resumed') };
     },
     breakLock: async (shown, typed, reason, survivors) => {
       const { status, view } = await readLock();
       const { takeover } = status;
+      if (view.kind === 'held')
+        return refuse('A console is still at this change. Nothing was unlocked.', view);
       if (takeover === null) return refuse('There is no unfinished change to unlock.', view);
       const [before, now] = [recordOf(shown), recordOf(view)];
       if (before?.id !== now?.id || before?.epoch !== now?.epoch) return refuse(outdated, view);

@@ -1,8 +1,8 @@
 import { goneWithout } from '../../lock/record.ts';
+import { openPlan } from '../../maintenance/open-run.ts';
 import { isChangeKind } from '../../maintenance/procedures/index.ts';
 import type { Next } from '../../maintenance/run-steps.ts';
 import type { Procedure } from '../../maintenance/step.ts';
-import { openPlan } from '../../maintenance/transition.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import { hostReaderOf } from '../read-host.ts';
 import type { Maintenance, MaintenanceModel, ServiceParts } from './model.ts';
@@ -41,7 +41,7 @@ export const startChange = (
   const { record } = lock.report();
   const { kind, target } = procedure;
   const missing = goneWithout(record);
-  const journal = parts.journal.open(id);
+  const journal = parts.openJournal(id);
   journal.append({
     kind: 'opened',
     at: new Date(clock.wall()).toISOString(),

@@ -87,8 +87,13 @@ export const lockCommands: readonly Command[] = [
     keys: ['x'],
     on: ['lock'],
     help: 'force unlock',
-    label: ({ scene }) =>
-      ['left-behind', 'broken'].includes(scene.lock.view?.kind ?? '') && scene.can.change
+    label: ({
+      scene: {
+        lock: { view },
+        can,
+      },
+    }) =>
+      can.change && (view?.kind === 'left-behind' || (view?.kind === 'broken' && !view.isNewer))
         ? 'force unlock'
         : null,
     decides: true,

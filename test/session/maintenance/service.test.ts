@@ -34,7 +34,7 @@ const open = (lock: () => Decision = never, more: Partial<ServiceParts> = {}) =>
     }),
     read,
     change: () => ({ change: never, open: never }),
-    journal: { open: never, history: () => null },
+    openJournal: never,
     who: 'anna',
     host: 'laptop',
     version: '1',

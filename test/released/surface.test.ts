@@ -1,0 +1,40 @@
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { exitCode } from '../../source/cli/exit-code.ts';
+import { planWords } from '../../source/cli/plan.ts';
+import { createProgram } from '../../source/cli/program.ts';
+import { statusSchema } from '../../source/cluster/status-document.ts';
+import { configSchema } from '../../source/disk/config-schema.ts';
+import { journalEntry } from '../../source/journal/entry.ts';
+import { changeKinds, procedureOf } from '../../source/maintenance/procedures/index.ts';
+import { inventoryPeer } from '../support/inventory-peer.ts';
+import { surfaceOf } from './surface.ts';
+
+const released = 'test/fixtures/released';
+const target = inventoryPeer({ address: 'TARGET' });
+const members = [inventoryPeer({ address: 'PEER' }), target];
+const ignore = () => {};
+
+const today = surfaceOf({
+  program: createProgram('0', ignore, ignore),
+  planWords: [...planWords.keys()],
+  schemas: { config: configSchema, status: statusSchema, log: journalEntry },
+  exitCodes: Object.values(exitCode),
+  steps: changeKinds.flatMap((kind) =>
+    procedureOf(kind, members, target, 'run')
+      .steps({})
+      .map(({ id }) => `${kind} ${id}`),
+  ),
+  sourceFolder: 'source',
+});
+
+const { NEW_RELEASE } = process.env;
+if (NEW_RELEASE) {
+  mkdirSync(`${released}/${NEW_RELEASE}`);
+  writeFileSync(`${released}/${NEW_RELEASE}/surface.txt`, `${today.join('\n')}\n`);
+}
+
+it.each(readdirSync(released))('offers all that release %s offered', (release) => {
+  const then = readFileSync(`${released}/${release}/surface.txt`, 'utf8').trim().split('\n');
+  expect(then.filter((entry) => !today.includes(entry))).toEqual([]);
+});
