@@ -1,6 +1,10 @@
 import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
+import { hostsByEntry } from '../cluster/hosts-by-entry.ts';
 import type { Inventory, InventoryPeer } from '../cluster/inventory.ts';
+import { oldNames } from '../cluster/old-names.ts';
+import type { PeerName } from '../cluster/peer-report.ts';
 import { UsageProblem } from '../disk/problem.ts';
+import { type ChangeKind, isOfName } from '../maintenance/procedures/index.ts';
 import { withPoll } from './connect.ts';
 
 /** What the other peers know of a host that is down. */
@@ -22,6 +26,8 @@ const hostsNamed = (word: string, { hosts }: Inventory, view: ClusterView): read
   );
   const spares = view.outside.filter(({ lastReading }) => lastReading?.facts.hostname === word);
   const ids = [...peers.map(({ id }) => id), ...spares.map(({ peer }) => peer.address)];
+  const listed = hostsByEntry([...view.peers.map(({ host }) => host), ...view.outside])(word);
+  if (listed !== null) ids.push(listed);
   return hosts.filter(({ address, host }) => [address, host].includes(word) || ids.includes(address));
 };
 
@@ -47,11 +53,38 @@ export const hostNamed = (word: string, inventory: Inventory, view: ClusterView)
   return only;
 };
 
-/** The same. Polls the cluster only if this is no address. */
-export const findHost = async (word: string, inventory: Inventory): Promise<InventoryPeer> =>
-  inventory.hosts.find(({ address }) => address === word) ??
-  withPoll(inventory, (view) => hostNamed(word, inventory, view));
+/** The same for the target of a change. `remove-dead` also takes an old peer name, or its nickname if no host has that. */
+export const targetNamed = (
+  kind: ChangeKind,
+  word: string,
+  inventory: Inventory,
+  view: ClusterView,
+): InventoryPeer | PeerName => {
+  const old = oldNames(view).filter(
+    ({ name, nickname, isSure }) =>
+      isOfName(kind, name) && (name === word.toLowerCase() || (isSure && nickname === word)),
+  );
+  const [only, ...more] = hostsNamed(word, inventory, view).length === 0 ? old : [];
+  if (more.length > 0)
+    throw new UsageProblem(
+      `${JSON.stringify(word)} had several peer names: ${old.map(({ name }) => name).join(', ')}. Use one of them.`,
+    );
+  return only?.name ?? hostNamed(word, inventory, view);
+};
+
+export const idOf = (target: InventoryPeer | PeerName): string =>
+  typeof target === 'string' ? target : target.address;
+
+/** Polls the cluster only if this is no address. */
+export const findTarget = async (kind: ChangeKind, word: string, inventory: Inventory): Promise<string> =>
+  inventory.hosts.some(({ address }) => address === word)
+    ? word
+    : withPoll(inventory, (view) => idOf(targetNamed(kind, word, inventory, view)));
 
 /** Whether a host has this name. Polls the cluster. */
 export const isHostName = (word: string, inventory: Inventory): Promise<boolean> =>
   withPoll(inventory, (view) => hostsNamed(word, inventory, view).length > 0);
+
+export const findHost = async (word: string, inventory: Inventory): Promise<InventoryPeer> =>
+  inventory.hosts.find(({ address }) => address === word) ??
+  withPoll(inventory, (view) => hostNamed(word, inventory, view));

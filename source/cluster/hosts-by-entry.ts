@@ -1,6 +1,8 @@
-import { bareEntry } from './environment-file.ts';
+import { isIpv4 } from './cidr.ts';
 import type { HostState } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
+import { optionValue } from './launch-arguments.ts';
+import { memoize } from './memoize.ts';
 
 /** Finds the host that an entry of PEERS means; null if it is none of ours, or could be several. */
 export type HostByEntry = (entry: string) => PeerId | null;
@@ -8,35 +10,114 @@ export type HostByEntry = (entry: string) => PeerId | null;
 /** What Debian's /etc/hosts gives for a host's own name. */
 const LOOPBACK: readonly string[] = ['127.0.0.1', '127.0.1.1', '::1'];
 
-/** Names of a host in the config, in weave and on the host itself, and the address at which weave met itself. */
-const namesOf = ({ peer, lastReport, lastReading }: HostState): readonly string[] => {
-  const { nickname = '', connections = [] } = lastReport?.report ?? {};
-  return [
-    peer.host,
-    nickname,
-    lastReading?.facts.hostname ?? '',
-    ...connections
-      .filter(({ fault, outbound }) => fault === 'ourself' && outbound)
-      .map(({ address }) => address.replace(/:\d+$/, '')),
-  ].filter((name) => name !== '');
+/** `:6790` of `h3:6790`; empty without a port. */
+export const portSuffix = (entry: string): string => /^(?:[^:]+|\[.*\])(:\d+)$/.exec(entry)?.[1] ?? '';
+
+/** Without port and brackets, and as DNS compares it. */
+export const hostPart = (entry: string): string =>
+  entry
+    .slice(0, entry.length - portSuffix(entry).length)
+    .replace(/^\[|[\].]$/g, '')
+    .toLowerCase();
+
+export const isIp = (entry: string): boolean => isIpv4(hostPart(entry)) || hostPart(entry).includes(':');
+
+export const shortName = (name: string): string => (isIp(name) ? name : name.replace(/\..*/, ''));
+
+/** Null where several hosts have the word. */
+type Index = ReadonlyMap<string, PeerId | null>;
+
+const indexOf = (
+  words: readonly (readonly [word: string | undefined, id: PeerId | null | undefined])[],
+): Index => {
+  const found = new Map<string, PeerId | null>();
+  for (const [word, id] of words) {
+    if (!word || !id) continue;
+    const key = hostPart(word);
+    found.set(key, found.has(key) && found.get(key) !== id ? null : id);
+  }
+  return found;
 };
 
-/** Matches by address, then by the names of the hosts, then by the address that an entry resolves to on any of them. */
-export const hostsByEntry = (hosts: readonly HostState[]): HostByEntry => {
-  const ids = new Set(hosts.map(({ peer }) => peer.address));
-  const found = new Map<string, PeerId | null>();
-  const claim = (name: string, id: PeerId): void => {
-    const before = found.get(name);
-    found.set(name, before === undefined || before === id ? id : null);
-  };
-  for (const host of hosts) for (const name of namesOf(host)) claim(name, host.peer.address);
-  const hostOf = (name: string): PeerId | null => (ids.has(name) ? name : (found.get(name) ?? null));
-  const resolved = hosts.flatMap(({ peer, lastReading }) =>
-    Object.entries(lastReading?.facts.file.resolved ?? {}).flatMap(([entry, ip]) => {
-      const id = hostOf(ip) ?? (LOOPBACK.includes(ip) ? peer.address : null);
-      return id === null || found.has(bareEntry(entry)) ? [] : [[bareEntry(entry), id] as const];
-    }),
+const indexBy = (
+  hosts: readonly HostState[],
+  wordsOf: (host: HostState) => readonly (string | undefined)[],
+): Index => indexOf(hosts.flatMap((host) => wordsOf(host).map((word) => [word, host.peer.address] as const)));
+
+const dialled = ({ lastReport }: HostState) =>
+  (lastReport?.report.connections ?? []).filter(({ outbound }) => outbound);
+
+const metItselfAt = (host: HostState): readonly string[] =>
+  dialled(host).flatMap(({ fault, address }) => (fault === 'ourself' ? address : []));
+
+const namesOf = ({ peer, lastReport, lastReading }: HostState): readonly string[] => [
+  peer.address,
+  peer.host,
+  lastReading?.facts.hostname ?? '',
+  lastReport?.report.nickname ?? '',
+];
+
+const portsOf = (host: HostState): readonly string[] => {
+  const { WEAVE_PORT, PEERS } = host.lastReading?.facts.file.settings ?? {};
+  const port = optionValue(PEERS, 'port') ?? WEAVE_PORT;
+  return [...metItselfAt(host).map(portSuffix), ...(port ? [`:${port}`] : [])];
+};
+
+const indexesOf = memoize((hosts: readonly HostState[]) => {
+  const configured = indexBy(hosts, ({ peer }) => [peer.address]);
+  const own = indexBy(hosts, (host) => [host.peer.host, ...metItselfAt(host)]);
+  const byPeerName = indexBy(hosts, ({ lastReport }) => [lastReport?.report.name]);
+  const reached = indexOf(
+    hosts
+      .flatMap(dialled)
+      .map(({ address, peer, fault }) => [
+        address,
+        peer && !fault ? byPeerName.get(hostPart(peer.name)) : null,
+      ]),
   );
-  for (const [name, id] of resolved) claim(name, id);
-  return (entry) => hostOf(entry) ?? hostOf(bareEntry(entry));
+  const byAddress = (word: string) => configured.get(word) ?? own.get(word) ?? reached.get(word);
+  const answers = hosts.flatMap(({ peer, lastReading }) =>
+    Object.entries(lastReading?.facts.file.resolved ?? {}).map(([entry, ip]) => ({
+      entry,
+      ip,
+      on: peer.address,
+    })),
+  );
+  return {
+    ports: new Set(['', ':6783', ...hosts.flatMap(portsOf)]),
+    byAddress,
+    resolved: indexOf(
+      answers.map(({ entry, ip, on }) => [entry, byAddress(ip) ?? (LOOPBACK.includes(ip) ? on : null)]),
+    ),
+    resolvedTo: indexOf(
+      answers.map(({ entry, ip }) => [ip, LOOPBACK.includes(ip) ? null : byAddress(hostPart(entry))]),
+    ),
+    // `db1.other.example` is not our db1 if it resolves to another address.
+    strangers: new Set(answers.flatMap(({ entry, ip }) => (byAddress(ip) ? [] : hostPart(entry)))),
+    names: indexBy(hosts, namesOf),
+    shortNames: indexBy(hosts, (host) => namesOf(host).map(shortName)),
+  };
+});
+
+/** A host is its address: what an entry resolves to counts before what a host calls itself. */
+export const hostsByEntry = (hosts: readonly HostState[]): HostByEntry => {
+  const found = new Map<string, PeerId | null>(hosts.map(({ peer }) => [peer.address, peer.address]));
+  const find: HostByEntry = (entry) => {
+    const { ports, byAddress, resolved, resolvedTo, strangers, names, shortNames } = indexesOf(hosts);
+    if (!ports.has(portSuffix(entry))) return null;
+    const word = hostPart(entry);
+    return (
+      byAddress(word) ??
+      resolved.get(word) ??
+      resolvedTo.get(word) ??
+      names.get(word) ??
+      shortNames.get(word) ??
+      (strangers.has(word) ? null : names.get(shortName(word))) ??
+      null
+    );
+  };
+  return (entry) => {
+    if (!found.has(entry)) found.set(entry, find(entry));
+    return found.get(entry) ?? null;
+  };
 };

@@ -1,7 +1,7 @@
 import type { ClusterView } from './cluster-view.ts';
 import { bareEntry, listIn } from './environment-file.ts';
 import { type HostState, hostNow } from './host-state.ts';
-import { type HostByEntry, hostsByEntry } from './hosts-by-entry.ts';
+import { type HostByEntry, hostsByEntry, isIp } from './hosts-by-entry.ts';
 import type { Inventory, InventoryPeer, PeerId } from './inventory.ts';
 import { isRunning } from './peer-state.ts';
 import { majorityOf } from './quorum.ts';
@@ -28,8 +28,6 @@ const everRan = (host: HostState): boolean => {
 export const isFresh = (hosts: readonly HostState[]): boolean =>
   hosts.filter(({ reading }) => reading?.kind === 'facts').length >= majorityOf(hosts.length) &&
   !hosts.some(everRan);
-
-const isIp = (entry: string): boolean => /^[\d.]+(?::\d+)?$|:.*:/.test(entry);
 
 /** PEERS of a host. If no host has a file with PEERS, the targets of its weave. */
 const listOf = ({ poll, lastReading }: HostState, inFiles: boolean): readonly string[] | null =>

@@ -1,6 +1,9 @@
 import type { HostState } from './host-state.ts';
+import { hostsByEntry } from './hosts-by-entry.ts';
 import type { PeerId } from './inventory.ts';
+import { optionValue } from './launch-arguments.ts';
 import { memoize } from './memoize.ts';
+import { answering, lostOwners } from './owners.ts';
 import type { PeerName, PeerRef, PeerReport } from './peer-report.ts';
 
 /** Weave's own port, unless a target has another one. */
@@ -89,11 +92,9 @@ function likelyOwner(
   const [nameless, ...others] = hosts.filter(({ peer }) => !refs.has(peer.address));
   if (nameless === undefined || others.length > 0 || nameless.lastReading || nameless.lastReport) return null;
   const names = new Set([...refs.values()].map(({ name }) => name));
-  const owners = new Map<PeerName, PeerRef>();
-  for (const report of hosts.map(currentReport))
-    for (const { owner: name, nickname, known } of report?.ipam?.entries ?? [])
-      if (!known && !names.has(name)) owners.set(name, { name, nickname });
-  const [ref, ...more] = owners.values();
+  const [ref, ...more] = lostOwners(answering(hosts))
+    .filter((owner) => !names.has(owner.name))
+    .map(({ name, nickname }) => ({ name, nickname }));
   return ref === undefined || more.length > 0 ? null : { id: nameless.peer.address, ref };
 }
 
@@ -120,6 +121,15 @@ function endpointsOf(hosts: readonly HostState[]): ReadonlyMap<string, PeerId | 
       const holder = endpoints.get(endpoint);
       endpoints.set(endpoint, holder === undefined || holder === peer.address ? peer.address : null);
     }
+  // A host that is down can't say where it listens, and the config may have only a name for it.
+  const down = new Set(hosts.flatMap(({ peer, lastReport }) => (lastReport ? [] : peer.address)));
+  const hostOf = hostsByEntry(hosts);
+  for (const { address, outbound } of down.size === 0
+    ? []
+    : hosts.flatMap((host) => currentReport(host)?.connections ?? [])) {
+    const id = outbound && !endpoints.has(address) ? hostOf(address) : null;
+    if (id !== null && down.has(id)) endpoints.set(address, id);
+  }
   return endpoints;
 }
 
@@ -164,7 +174,8 @@ function namesByPeers(
 
 /** If weave is down but SSH works: the one name that other peers know with this host name. */
 function refByHostname(host: HostState, hosts: readonly HostState[]): PeerRef | null {
-  const hostname = host.reading?.kind === 'facts' ? host.reading.facts.hostname : '';
+  const facts = host.reading?.kind === 'facts' ? host.reading.facts : null;
+  const hostname = optionValue(facts?.file.settings.PEERS, 'nickname') ?? facts?.hostname ?? '';
   if (hostname === '') return null;
   const names = new Set<PeerName>();
   for (const report of hosts.map(currentReport)) {

@@ -25,6 +25,9 @@ export type Mark = {
   readonly begun: boolean;
 };
 
+/** The address in the mark of an old peer name. With its former address, the host that has it now would count as stale. */
+export const NO_HOST = 'no-host.invalid';
+
 /** A peer that was removed as dead. Its host still has the old data, so weave must not run there before a reset. */
 export type Removed = Omit<Mark, 'executor' | 'begun'> & {
   /** Peers that have the mark. */

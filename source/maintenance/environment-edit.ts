@@ -1,17 +1,19 @@
 import { isList, listValue, obstacleIn, parseEnvironmentFile } from '../cluster/environment-file.ts';
 import {
   asWritten,
+  hasSpecialWord,
   type LaunchArgument,
   launchArguments,
   optionsIn,
   PLAIN_WORD,
   peersIn,
 } from '../cluster/launch-arguments.ts';
+import { isOwnOption, isOwnVariable, sharedOptions } from '../cluster/own-settings.ts';
 
-export type ListChange = { readonly add: string } | { readonly remove: string };
+export type ListChange = { readonly add: string } | { readonly remove: readonly string[] };
 
 export const changedList = (list: readonly string[], change: ListChange): readonly string[] => {
-  if ('remove' in change) return list.filter((entry) => entry !== change.remove);
+  if ('remove' in change) return list.filter((entry) => !change.remove.includes(entry));
   return list.includes(change.add) ? list : [...list, change.add];
 };
 
@@ -52,7 +54,7 @@ export const withChange = (text: string, change: ListChange): string | null => {
           0,
           asPeer(change.add),
         )
-      : all.filter(({ option, value }) => option !== null || value !== change.remove),
+      : all.filter(({ option, value }) => option !== null || !change.remove.includes(value)),
   );
 };
 
@@ -60,15 +62,49 @@ export const withChange = (text: string, change: ListChange): string | null => {
 export const withList = (text: string, list: readonly string[]): string | null =>
   withArguments(text, [...optionsIn(listValue(text)), ...list.map(asPeer)]);
 
+/** `all` with `ours` in place of those that `isOwn` picks. If it picks none, they go to the index `otherwise`. */
+const swapped = <T>(
+  all: readonly T[],
+  isOwn: (one: T, at: number) => boolean,
+  ours: readonly T[],
+  otherwise: number,
+): readonly T[] => {
+  const first = all.findIndex(isOwn);
+  return all.filter((one, at) => !isOwn(one, at)).toSpliced(first < 0 ? otherwise : first, 0, ...ours);
+};
+
+const linesOf = (text: string) => {
+  const { lines, entries } = parseEnvironmentFile(text);
+  const own = entries.filter(({ name }) => isOwnVariable(name));
+  return {
+    lines,
+    isOwnLine: (_: string, at: number) =>
+      own.some(({ firstLine, lastLine }) => firstLine <= at && at <= lastLine),
+  };
+};
+
+/** The file `source` for the host whose file is `own`. What belongs to one host alone stays where it is. */
+export const withOwnSettings = (source: string, own: string): string | null => {
+  const [theirs, ours] = [linesOf(source), linesOf(own)];
+  const text = swapped(theirs.lines, theirs.isOwnLine, ours.lines.filter(ours.isOwnLine), theirs.lines.length)
+    .map((line, at, { length }) => (line.endsWith('\n') || at === length - 1 ? line : `${line}\n`))
+    .join('');
+  const [all, kept] = [launchArguments(listValue(text)), optionsIn(listValue(own)).filter(isOwnOption)];
+  if (asWritten(all.filter(isOwnOption)) === asWritten(kept)) return text;
+  // Weaver reads options only before the first peer.
+  return hasSpecialWord(asWritten(kept)) ? null : withArguments(text, swapped(all, isOwnOption, kept, 0));
+};
+
 /** Name for the options of `weave launch` among the settings. */
 export const LAUNCH_OPTIONS = 'options in PEERS';
 
-/** All that a file sets, but for the peers themselves. Has secrets. */
+/** All that a file sets, but for the peers and what belongs to its host alone. Has secrets. */
 export const settingsIn = (text: string): ReadonlyMap<string, string> =>
   new Map(
     parseEnvironmentFile(text).entries.flatMap((entry) => {
+      if (isOwnVariable(entry.name)) return [];
       if (!isList(entry)) return [[entry.name, entry.value] as const];
-      const options = asWritten(optionsIn(entry.value));
+      const options = sharedOptions(entry.value);
       return options === '' ? [] : [[LAUNCH_OPTIONS, options] as const];
     }),
   );

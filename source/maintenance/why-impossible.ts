@@ -2,7 +2,8 @@ import type { ClusterView } from '../cluster/cluster-view.ts';
 import { fullName, nameOf } from '../cluster/describe.ts';
 import { hostNow } from '../cluster/host-state.ts';
 import type { Inventory, PeerId } from '../cluster/inventory.ts';
-import { type ChangeKind, procedures } from './procedures/index.ts';
+import { oldNames } from '../cluster/old-names.ts';
+import { type ChangeKind, isOfName, procedures } from './procedures/index.ts';
 
 type Cluster = { readonly inventory: Inventory; readonly view: ClusterView };
 
@@ -29,6 +30,10 @@ export const whyImpossible = (
   if (of === 'cluster')
     return target === null ? null : `${command} is for all peers of ${cluster}, not for one.`;
   if (target === null) return `${command}: which host?`;
+  if (isOfName(kind, target))
+    return oldNames(view).some(({ name }) => name === target)
+      ? null
+      : `${target} is in use, or owns no addresses.`;
   if (!hosts.some(({ address }) => address === target)) return `${target} is not in the config here.`;
   const isMember = view.peers.some(({ id }) => id === target);
   const name = fullName(view, target);

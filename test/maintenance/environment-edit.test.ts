@@ -7,8 +7,8 @@ describe('a change of the list', () => {
   it.each([
     [['a', 'b'], { add: 'c' }, ['a', 'b', 'c']],
     [['a', 'b'], { add: 'b' }, ['a', 'b']],
-    [['a', 'b', 'c'], { remove: 'b' }, ['a', 'c']],
-    [['a'], { remove: 'x' }, ['a']],
+    [['a', 'b', 'c'], { remove: ['b'] }, ['a', 'c']],
+    [['a'], { remove: ['x'] }, ['a']],
   ])('of %j by %j', (words, change, wanted) => {
     expect(changedList(words, change)).toEqual(wanted);
   });
@@ -30,7 +30,7 @@ describe('a change of the list', () => {
   });
 
   it('keeps the value of an option that reads like the removed peer', () => {
-    expect(withChange('PEERS="--host b a b"', { remove: 'b' })).toBe('PEERS="--host b a"');
+    expect(withChange('PEERS="--host b a b"', { remove: ['b'] })).toBe('PEERS="--host b a"');
   });
 
   it('compares lists as sets', () => {

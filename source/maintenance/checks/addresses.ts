@@ -1,7 +1,9 @@
 import type { PeerId } from '../../cluster/inventory.ts';
+import { oldNames } from '../../cluster/old-names.ts';
+import { lostOwners } from '../../cluster/owners.ts';
 import type { PeerName } from '../../cluster/peer-report.ts';
 import { agreeingGroups } from '../../cluster/ring.ts';
-import { block, type Check, check, type Issue, unknown, warn } from '../check.ts';
+import { block, type Check, check, type Issue, unknown, warn, worst } from '../check.ts';
 import type { Notes, World } from '../world.ts';
 import { away, hostIn, isDown, nameOf, onHost, removedName } from './known-hosts.ts';
 import { fullMesh, noPartition } from './links.ts';
@@ -35,7 +37,7 @@ type RingOptions = {
   readonly byTokens?: boolean;
 };
 
-/** Gossip may be some seconds behind (up to 16 s were seen): such a difference goes away by itself. */
+/** Gossip may be behind: such a difference goes away by itself. */
 export const sameRing = (
   ids: readonly PeerId[],
   { orNone = false, byTokens = false }: RingOptions = {},
@@ -63,19 +65,30 @@ export const sameRing = (
 export const ownersReachable = (ids: readonly PeerId[]): Check =>
   check('owners-in-sight', 'Every owner of addresses is reachable', (world) =>
     byReports(world, ids, (reports) => {
-      const lost = new Map<PeerName, string>();
-      for (const { report } of reports)
-        for (const { size, known, owner, nickname } of entriesOf(report))
-          if (size > 0 && !known) lost.set(owner, nickname || owner);
-      for (const id of away(world)) lost.delete(nameOf(world, id) ?? '');
-      if (lost.size === 0) return null;
+      const old = oldNames(world.view)
+        .filter(({ isSure }) => isSure)
+        .map(({ name }) => name);
+      const absent = away(world).map((id) => nameOf(world, id));
+      const lost = lostOwners(reports).filter(
+        ({ name, size }) => size > 0 && !absent.includes(name) && !old.includes(name),
+      );
       const members = ids.map((id) => nameOf(world, id));
-      const others = [...lost].filter(([name]) => !members.includes(name)).map(([, nickname]) => nickname);
-      const words = (some: readonly string[]) => `${say(some, 'owns', 'own')} addresses and can't be reached`;
+      const others = lost.filter(({ name }) => !members.includes(name));
+      const words = (some: typeof lost) =>
+        `${say(
+          some.map(({ name, nickname }) => nickname || name),
+          'owns',
+          'own',
+        )} addresses and can't be reached`;
       // A member that never answered has no name here: it may be any of them.
-      return others.length <= members.filter((name) => name === null).length
-        ? warn(`${words([...lost.values()])}.`)
-        : `${words(others)}, and is not in the config here. Bring it back, or add it to the config and remove it as dead.`;
+      if (others.length > members.filter((name) => name === null).length)
+        return `${words(others)}, and is not in the config here. Bring it back, or add it to the config and remove it as dead.`;
+      return worst([
+        lost.length === 0 ? null : warn(`${words(lost)}.`),
+        ...old.map((name) =>
+          warn(`An old peer name still owns addresses. To get them back: weave-console remove-dead ${name}.`),
+        ),
+      ]);
     }),
   );
 

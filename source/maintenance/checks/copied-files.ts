@@ -3,7 +3,7 @@ import type { PeerId } from '../../cluster/inventory.ts';
 import { mostCommon } from '../../cluster/quorum.ts';
 import { clean } from '../../text/clean.ts';
 import { type Check, check, unknown, warn, worst } from '../check.ts';
-import { isOwn, LAUNCH_OPTIONS, settingsIn } from '../environment-edit.ts';
+import { isOwn, LAUNCH_OPTIONS, settingsIn, withOwnSettings } from '../environment-edit.ts';
 import type { FileDiff, WrittenFile } from '../file-diff.ts';
 import type { World } from '../world.ts';
 import { whyNotEditable } from './files.ts';
@@ -86,7 +86,12 @@ export const nothingHidden = (from: PeerId, diff: (world: World) => FileDiff | n
 /** Two peers that start with one name break the mesh. */
 export const staysItself = (from: PeerId, id: PeerId, written: (world: World) => WrittenFile | null): Check =>
   check('stays-itself', `${id} keeps its own name and address`, (world) => {
-    const [before, after] = [settingsOf(world, id), settingsIn(written(world)?.text.reveal() ?? '')];
+    const { content, path } = hostIn(world, id).facts?.file ?? {};
+    const text = written(world)?.text.reveal();
+    const kept = withOwnSettings(text ?? '', content?.reveal() ?? '');
+    if (kept === null || (text !== undefined && kept !== text))
+      return `${path} on ${id} can't keep its own name or address. Edit it by hand.`;
+    const [before, after] = [settingsOf(world, id), settingsIn(text ?? '')];
     const own = (a: typeof before, b: typeof before, host: PeerId, other: PeerId): string =>
       [...a]
         .filter(
@@ -132,13 +137,15 @@ export const fileWritten = (id: PeerId, written: (world: World) => WrittenFile |
     }),
   );
 
-/** Byte by byte. */
+/** Byte by byte, but for what belongs to one host. */
 export const sameFiles = (ids: readonly PeerId[]): Check =>
   check('same-files', 'Every host has the same environment file', (world) => {
     const read = readable(world, ids).filter((id) => hostIn(world, id).facts !== null);
-    const digestOf = (id: PeerId) => hostIn(world, id).facts?.file.digest ?? 'none';
-    const usual = mostCommon(read.map(digestOf));
-    const odd = read.filter((id) => digestOf(id) !== usual);
+    const texts = read.map((id) =>
+      withOwnSettings(hostIn(world, id).facts?.file.content?.reveal() ?? '', ''),
+    );
+    const usual = mostCommon(texts);
+    const odd = read.filter((_, at) => texts[at] !== usual);
     return odd.length === 0
       ? null
       : `The environment file on ${names(odd)} differs from the others. Make them the same by hand.`;
@@ -182,7 +189,9 @@ export const nobodyDropped = (ids: readonly PeerId[]): Check =>
   check('strangers', 'PEERS names nobody else', (world) =>
     worst(
       readable(world, ids).map((host) => {
-        const others = (hostIn(world, host).facts?.file.peers ?? []).filter((entry) => !ids.includes(entry));
+        const others = hostsInList(world, hostIn(world, host).facts?.file.peers ?? []).filter(
+          (entry) => !ids.includes(entry),
+        );
         return others.length === 0
           ? null
           : warn(

@@ -1,5 +1,7 @@
 import { isIpv4 } from '../../cluster/cidr.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import { oldNames } from '../../cluster/old-names.ts';
+import { lostOwners } from '../../cluster/owners.ts';
 import type { PeerName, PeerRef } from '../../cluster/peer-report.ts';
 import { isPeerName } from '../../commands/weave.ts';
 import { type Check, mandatoryCheck, unknown, warn } from '../check.ts';
@@ -16,11 +18,9 @@ type DeadName =
 /** Unreachable owners of addresses that are none of these peers. */
 export const unknownOwners = (world: World, others: readonly PeerId[], id: PeerId): readonly PeerRef[] => {
   const members = [...others, id].map((one) => nameOf(world, one));
-  const found = new Map<PeerName, PeerRef>();
-  for (const { report } of reportsOf(world, others))
-    for (const { owner, nickname, known } of entriesOf(report))
-      if (!known && !members.includes(owner)) found.set(owner, { name: owner, nickname });
-  return [...found.values()];
+  return lostOwners(reportsOf(world, others))
+    .filter(({ name }) => !members.includes(name))
+    .map(({ name, nickname }) => ({ name, nickname }));
 };
 
 /** The host may never have answered here. Then its host name decides, or that no other owner is missing. */
@@ -31,7 +31,7 @@ export const deadName = (world: World, id: PeerId, others: readonly PeerId[]): D
       ? { kind: 'none' }
       : { kind: 'known', ref: { name: noted[0], nickname: notedNickname?.[0] ?? '' }, sure: true };
   const { nickname: own, state } = hostIn(world, id);
-  const name = nameOf(world, id);
+  const name = isPeerName(id) ? id : nameOf(world, id);
   if (name !== null) {
     const entries = reportsOf(world, others).flatMap(({ report }) => entriesOf(report));
     const nickname = own || entries.find((entry) => entry.owner === name && entry.nickname)?.nickname || '';
@@ -59,10 +59,10 @@ export const nameToRemove = (world: World, id: PeerId, others: readonly PeerId[]
 export const refWords = ({ name, nickname }: PeerRef): string =>
   nickname === '' ? name : `${name} (${nickname})`;
 
-/** rmpeer takes only a peer name, and a wrong one may be that of a living peer. */
+/** A wrong name may be that of a living peer. So may the right one: rmpeer first looks for a peer with this nickname. */
 export const nameKnown = (id: PeerId, others: readonly PeerId[]): Check =>
   mandatoryCheck('name', `The peer name of ${id} is known`, (world) =>
-    byReports(world, others, () => {
+    byReports(world, others, (reports) => {
       const found = deadName(world, id, others);
       if (found.kind === 'none')
         return warn(`${id} owns no addresses, so rmpeer is not needed. Only PEERS is updated.`);
@@ -74,6 +74,15 @@ export const nameKnown = (id: PeerId, others: readonly PeerId[]): Check =>
       }
       const { ref, sure } = found;
       if (!isPeerName(ref.name)) return `rmpeer can't take the peer name ${JSON.stringify(ref.name)}.`;
+      const namesake = reports
+        .flatMap(({ report }) => [
+          report,
+          ...report.peers,
+          ...entriesOf(report).map(({ owner, nickname }) => ({ name: owner, nickname })),
+        ])
+        .find(({ name, nickname }) => nickname === ref.name && name !== ref.name);
+      if (namesake)
+        return `Peer ${namesake.name} has the nickname ${ref.name}, so rmpeer would hit it instead. Give it another --nickname first.`;
       return sure
         ? null
         : warn(
@@ -81,3 +90,19 @@ export const nameKnown = (id: PeerId, others: readonly PeerId[]): Check =>
           );
     }),
   );
+
+/** A stopped weave would come back with the name that its data has. */
+export const nobodyHas = (name: PeerName, members: readonly PeerId[]): Check =>
+  mandatoryCheck('dead', `No host has the peer name ${name}`, (world) => {
+    if (world.notes.name?.some((noted) => noted !== name))
+      return `This change was begun for another name than ${name}.`;
+    if (!oldNames(world.view).some((old) => old.name === name))
+      return `${name} is in use, or owns no addresses any more. See the findings.`;
+    const stopped = members.find((id) => {
+      const { name: own, facts } = hostIn(world, id);
+      return own === null && facts !== null && facts.leftovers.volume !== false;
+    });
+    return stopped === undefined
+      ? null
+      : unknown(`${name} may be ${stopped}. Start weave there, and check again.`);
+  });

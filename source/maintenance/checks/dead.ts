@@ -1,14 +1,18 @@
 import { type Millis, notDeadBy } from '../../cluster/connection-problem.ts';
+import { isIp } from '../../cluster/hosts-by-entry.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import { oldNames } from '../../cluster/old-names.ts';
+import { whoSees } from '../../cluster/owners.ts';
 import type { PeerName, PeerReport } from '../../cluster/peer-report.ts';
 import { addressConflict } from '../../cluster/quorum.ts';
 import { agreeingGroups } from '../../cluster/ring.ts';
+import { isPeerName } from '../../commands/weave.ts';
 import { type Check, check, type Issue, mandatory, mandatoryCheck, unknown, warn } from '../check.ts';
 import type { World } from '../world.ts';
 import { disagreement, ownsNothing, sameRing } from './addresses.ts';
-import { nameKnown, nameToRemove, refWords, unknownOwners } from './dead-name.ts';
+import { deadName, nameKnown, nameToRemove, nobodyHas, refWords, unknownOwners } from './dead-name.ts';
 import { away, hostIn, nameOf, whyNotRead } from './known-hosts.ts';
-import { noPartition, whoSees } from './links.ts';
+import { noPartition } from './links.ts';
 import { notRemovedBefore } from './marks.ts';
 import { nothingPending } from './peers.ts';
 import {
@@ -45,6 +49,8 @@ const signOfLife = (world: World, id: PeerId): Issue => {
 export const isDead = (id: PeerId): Check =>
   mandatoryCheck('dead', `Nothing shows that weave runs on ${id}`, (world) => {
     const { report, silence, state } = hostIn(world, id);
+    const old = oldNames(world.view).find(({ successor }) => successor === id);
+    if (old) return `Weave on ${id} lives. To remove its old name: weave-console remove-dead ${old.name}.`;
     if (report !== null || (silence !== null && state?.poll?.kind === 'garbled'))
       return `Weave on ${id} answers, so it lives. To remove a live peer: weave-console remove ${id}.`;
     return silence === null ? notAnswering(world, id) : signOfLife(world, id);
@@ -72,8 +78,16 @@ export const notTurnedOn = (id: PeerId): Check =>
 export const unseen = (id: PeerId, others: readonly PeerId[]): Check =>
   mandatoryCheck('unseen', `No other peer sees ${id}`, (world) =>
     byReports(world, others, (reports) => {
-      const name = nameToRemove(world, id, others);
-      if (name === null) return null;
+      const found = deadName(world, id, others);
+      // A peer without addresses is no missing owner, so only this shows that it lives. Links name it only by its IP.
+      const members = others.map((one) => nameOf(world, one));
+      const stranger = reports
+        .flatMap(({ report }) => report.peers)
+        .find(({ name }) => !members.includes(name));
+      if (stranger && !(found.kind === 'known' && (found.sure || isIp(id))))
+        return `The others see ${refWords(stranger)}, which may be ${id}. If so, it lives: fix SSH first.`;
+      if (found.kind !== 'known') return null;
+      const { name } = found.ref;
       const twin = reports.find(({ report }) => report.name === name);
       if (twin) return `${twin.id} itself has the peer name ${name}, so it lives.`;
       const seeing = whoSees(reports, name);
@@ -247,10 +261,10 @@ export const didNothing = (others: readonly PeerId[]): Check =>
       : `rmpeer was sent before, and changed something by ${names(changed)}. It is not sent again.`;
   });
 
-/** All that must be true when rmpeer is sent. `run`: the id of this change. */
+/** All that must be true when rmpeer is sent. `id`: a host, or an old peer name. `run`: the id of this change. */
 export const safeToRemove = (id: PeerId, others: readonly PeerId[], run: string): readonly Check[] => [
   nameKnown(id, others),
-  isDead(id),
+  isPeerName(id) ? nobodyHas(id, others) : isDead(id),
   unseen(id, others),
   ...othersTell(id, others),
   noOtherOwnerMissing(id, others),

@@ -1,6 +1,8 @@
 import { isIpv4, overlaps } from '../../cluster/cidr.ts';
+import { givenName, newMachineId } from '../../cluster/clones.ts';
 import { leftoverNames } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import { ownSettings } from '../../cluster/own-settings.ts';
 import { CLOCK_LIMIT, clockSpread, clocks } from '../../cluster/rules/same.ts';
 import { isWeaveAddress } from '../../commands/weave.ts';
 import { block, type Check, check, type Issue, mandatoryCheck, unknown, warn, worst } from '../check.ts';
@@ -111,17 +113,26 @@ export const nothingLeft = (id: PeerId): Check =>
     ]),
   );
 
-/** Weave makes the peer name from the machine id. */
+/** Weave makes the peer name from the machine id, unless it is given one. */
 const uniqueHost = (hosts: readonly PeerId[], members: readonly PeerId[]): Check =>
   onEach(hosts, 'unique-host', `${subject(hosts)} has a machine id and name of its own`, (world, id) => {
     const others = readable(world, [...members, ...hosts.slice(0, hosts.indexOf(id))]);
-    return onHost(world, id, ({ machineId: own, hostname }) => {
-      if (!own.known) return unknown(`The machine id of ${id} is not known: ${own.because}.`);
+    return onHost(world, id, (facts) => {
+      const { machineId: own, hostname } = facts;
       for (const other of others) {
-        const theirs = hostIn(world, other).lastFacts?.machineId;
-        if (!theirs?.known) return unknown(`The machine id of ${other} is not known.`);
-        if (theirs.value === own.value)
-          return `${id} is a clone of ${other}: same machine id. Run systemd-machine-id-setup on ${id} first.`;
+        const theirs = hostIn(world, other).lastFacts;
+        const same = ownSettings(facts.file).find(
+          (one) =>
+            theirs &&
+            ownSettings(theirs.file).some(({ name, value }) => name === one.name && value === one.value),
+        );
+        if (same)
+          return `${id} has the same ${same.name} as ${other}. Change it in ${facts.file.path} on ${id} first.`;
+        if (givenName(facts) !== null) continue;
+        if (!own.known) return unknown(`The machine id of ${id} is not known: ${own.because}.`);
+        if (!theirs?.machineId.known) return unknown(`The machine id of ${other} is not known.`);
+        if (theirs.machineId.value === own.value)
+          return `${id} is a clone of ${other}: same machine id. Run on ${id} first: ${newMachineId(facts)}`;
       }
       const namesakes = others.filter((other) => {
         const { report, lastFacts } = hostIn(world, other);
@@ -175,11 +186,16 @@ export const resolves = (
     ]);
   });
 
+/** How PEERS calls a host. */
+type EntryIn = (world: World, host: PeerId) => string;
+
 /** All entries on the new hosts, and the new ones on the members. */
-const listResolves = (hosts: readonly PeerId[], members: readonly PeerId[]): Check =>
+const listResolves = (hosts: readonly PeerId[], members: readonly PeerId[], entryIn: EntryIn): Check =>
   resolves((world) => [
-    ...readable(world, hosts).flatMap((on) => [...members, ...hosts].map((entry) => [on, entry] as const)),
-    ...readable(world, members).flatMap((on) => hosts.map((entry) => [on, entry] as const)),
+    ...readable(world, hosts).flatMap((on) =>
+      [...members, ...hosts].map((host) => [on, entryIn(world, host)] as const),
+    ),
+    ...readable(world, members).flatMap((on) => hosts.map((host) => [on, entryIn(world, host)] as const)),
   ]);
 
 export const clocksNear = (ids: readonly PeerId[]): Check =>
@@ -192,7 +208,7 @@ export const clocksNear = (ids: readonly PeerId[]): Check =>
   });
 
 /** Both ways between the new hosts and all others. Where nothing listens yet, a refusal is fine. */
-const portsOpen = (hosts: readonly PeerId[], members: readonly PeerId[]): Check =>
+const portsOpen = (hosts: readonly PeerId[], members: readonly PeerId[], entryIn: EntryIn): Check =>
   check('ports', 'Port 6783 is open between all hosts', (world) => {
     const [fresh, old] = [readable(world, hosts), readable(world, members)];
     const ways = [
@@ -202,7 +218,7 @@ const portsOpen = (hosts: readonly PeerId[], members: readonly PeerId[]): Check 
     return worst(
       ways.map(([on, to]) => {
         if (on === to) return null;
-        const reach = hostIn(world, on).facts?.reaches.get(to) ?? 'unknown';
+        const reach = hostIn(world, on).facts?.reaches.get(entryIn(world, to)) ?? 'unknown';
         if (reach === 'unknown') return unknown(`Whether ${on} reaches port 6783 of ${to} is not known.`);
         if (fresh.includes(to) && reach === 'open')
           return `Something listens on port 6783 of ${to} already.${hostIn(world, to).report === null ? ' Stop it first.' : ''}`;
@@ -263,6 +279,7 @@ export const readyForWeave = (
   hosts: readonly PeerId[],
   range: (world: World) => string | null,
   members: readonly PeerId[] = [],
+  entryIn: EntryIn = (_, host) => host,
 ): readonly Check[] => [
   ...asRoot(...hosts),
   dockerRuns(...hosts),
@@ -270,8 +287,8 @@ export const readyForWeave = (
   noLeftovers(hosts),
   uniqueHost(hosts, members),
   rangeFree(hosts, range),
-  listResolves(hosts, members),
+  listResolves(hosts, members, entryIn),
   clocksNear([...members, ...hosts]),
-  portsOpen(hosts, members),
+  portsOpen(hosts, members, entryIn),
   unitsFit(hosts, members),
 ];

@@ -1,21 +1,10 @@
 import type { PeerId } from '../../cluster/inventory.ts';
 import { connectedGroups } from '../../cluster/links.ts';
-import type { PeerName } from '../../cluster/peer-report.ts';
+import { whoSees } from '../../cluster/owners.ts';
 import { block, type Check, check, mandatoryCheck, unknown, warn } from '../check.ts';
 import { hostIn, present, removedName, whyNotRead } from './known-hosts.ts';
 import { whereOthers } from './peers.ts';
-import {
-  areLinked,
-  byOthers,
-  byReports,
-  entriesOf,
-  isLinked,
-  names,
-  notAnswering,
-  type Reported,
-  reportsOf,
-  say,
-} from './reports.ts';
+import { areLinked, byOthers, byReports, isLinked, names, notAnswering, reportsOf, say } from './reports.ts';
 
 export const noPartition = (ids: readonly PeerId[]): Check =>
   check('no-partition', 'All peers see each other', (world) =>
@@ -39,17 +28,6 @@ export const fullMesh = (ids: readonly PeerId[], level = warn): Check =>
         ? null
         : level(`No direct link: ${names([...new Set(missing)])}. Traffic takes a detour or none.`);
     }),
-  );
-
-/** By gossip, by a link, or as a reachable owner of addresses. */
-export const whoSees = (reports: readonly Reported[], name: PeerName): readonly Reported[] =>
-  reports.filter(
-    ({ report }) =>
-      report.peers.some((peer) => peer.name === name) ||
-      report.connections.some(
-        ({ state, peer }) => peer?.name === name && (state === 'established' || state === 'pending'),
-      ) ||
-      entriesOf(report).some((entry) => entry.owner === name && entry.known),
   );
 
 export const gone = (id: PeerId, others: readonly PeerId[], as = 'gone'): Check =>

@@ -1,4 +1,5 @@
 import type { PeerId } from '../../cluster/inventory.ts';
+import type { Reported } from '../../cluster/owners.ts';
 import type { PeerName, PeerReport, RingEntry } from '../../cluster/peer-report.ts';
 import { names, problems, type Rule, sentences } from '../../cluster/rules/rule.ts';
 import { block, type Check, check, type Issue, unknown } from '../check.ts';
@@ -23,7 +24,7 @@ export const notAnswering = (world: World, id: PeerId, level = block, more = '')
     : level(`Weave on ${id} doesn't answer: ${silence}.${more}`);
 };
 
-export type Reported = { readonly id: PeerId; readonly report: PeerReport };
+export type { Reported };
 
 /** The reports of those that answer now. */
 export const reportsOf = (world: World, ids: readonly PeerId[]): readonly Reported[] =>

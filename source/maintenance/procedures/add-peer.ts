@@ -1,4 +1,6 @@
+import { entryOf, newEntry, possibleEntries } from '../../cluster/entries.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
+import { memoize } from '../../cluster/memoize.ts';
 import { password } from '../../cluster/rules/same.ts';
 import { unitEnableNow, unitName } from '../../commands/unit.ts';
 import { isWeaveAddress, weaveConnect } from '../../commands/weave.ts';
@@ -20,11 +22,23 @@ import { atFirst, finalCheck, idsOf, type Plan, preCheck, reads, step, type Unna
 
 /** *Adding a Peer* of Weave's guide. */
 export const addPeer = (plan: Plan): Unnamed => {
-  const { target, id: run } = plan;
+  const { target, id: run, view } = plan;
   const id = target.address;
   const members = plan.others;
   const ids = idsOf(members);
   const all = [...ids, id];
+  const [listed, possible] = view
+    ? [ids.map((one) => entryOf(view, one)), possibleEntries(view, target)]
+    : [ids, [id]];
+  const ownEntry = memoize((world: World) =>
+    newEntry(
+      world.view,
+      target,
+      hostIn(world, id).facts,
+      ids.flatMap((one) => hostIn(world, one).facts ?? []),
+    ),
+  );
+  const entryIn = (world: World, host: PeerId) => (host === id ? ownEntry(world) : entryOf(world.view, host));
   const configure = { id: 'configure', title: () => `Configure ${id}` };
   const start = { id: 'start', title: () => `Start weave on ${id}` };
   return {
@@ -32,7 +46,7 @@ export const addPeer = (plan: Plan): Unnamed => {
     target: id,
     hosts: [...members, target],
     readHost: reads([...members, target], run, (host, at) => ({
-      ask: atFirst(at) ? (host === id ? all : [id]) : [],
+      ask: atFirst(at) ? (host === id ? [...listed, ...possible] : possible) : [],
       ports: true,
     })),
     steps: (notes) => [
@@ -46,7 +60,7 @@ export const addPeer = (plan: Plan): Unnamed => {
           sameLists(ids),
           holds(password, ids),
           // Without the new host nothing else can be checked.
-          ...readyForWeave([id], runningRange(ids), ids).map((one) =>
+          ...readyForWeave([id], runningRange(ids), ids, entryIn).map((one) =>
             one.id === 'host-reached' ? mandatory(one) : one,
           ),
         ],
@@ -55,7 +69,13 @@ export const addPeer = (plan: Plan): Unnamed => {
           const template = ids.find(
             (one) => !away.includes(one) && hostIn(world, one).facts?.file.state === 'there',
           );
-          return { away, list: newList(world, ids, id), template: template === undefined ? [] : [template] };
+          const entry = ownEntry(world);
+          return {
+            away,
+            list: newList(world, ids, id, entry),
+            ...(entry !== id && { entry: [entry] }),
+            template: template === undefined ? [] : [template],
+          };
         },
       }),
       fileStep(run, target, {
@@ -96,7 +116,7 @@ export const addPeer = (plan: Plan): Unnamed => {
         timeout: 60_000,
       }),
       ...members.map((peer) => listStep(plan, peer, 'add', notes)),
-      ...members.map((peer) => connectStep(peer, id)),
+      ...members.map((peer) => connectStep(peer, notes.entry?.[0] ?? id)),
       finalCheck({
         why: 'The new peer gets addresses when its first container asks for one.',
         needsReadingOf: [id],
@@ -107,10 +127,15 @@ export const addPeer = (plan: Plan): Unnamed => {
 };
 
 /** PEERS with the new peer, in the words of the files. */
-const newList = (world: World, members: readonly PeerId[], id: PeerId): readonly string[] => {
+const newList = (world: World, members: readonly PeerId[], id: PeerId, entry: string): readonly string[] => {
   const list = [...new Set(firstList(world, members) ?? members)];
   const hosts = hostsInList(world, list);
-  return [...list, ...[...members, id].filter((one) => !hosts.includes(one))];
+  return [
+    ...list,
+    ...[...members, id]
+      .filter((one) => !hosts.includes(one))
+      .map((one) => (one === id ? entry : entryOf(world.view, one))),
+  ];
 };
 
 const connectStep = (peer: InventoryPeer, address: PeerId): Step =>

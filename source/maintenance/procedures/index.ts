@@ -1,11 +1,15 @@
+import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { Fix } from '../../cluster/findings.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { memoize } from '../../cluster/memoize.ts';
+import type { PeerName } from '../../cluster/peer-report.ts';
+import { isPeerName } from '../../commands/weave.ts';
 import type { Procedure } from '../step.ts';
 import { addPeer } from './add-peer.ts';
 import { createCluster } from './create-cluster.ts';
 import { primePeer } from './prime-peer.ts';
 import { removeDeadPeer } from './remove-dead-peer.ts';
+import { removeOldName } from './remove-old-name.ts';
 import { removePeer } from './remove-peer.ts';
 import { resetPeer } from './reset-peer.ts';
 import { restartAll } from './restart-all.ts';
@@ -94,19 +98,25 @@ export const isChangeKind = (word: string): word is ChangeKind => Object.hasOwn(
 export const fixCommand = ({ kind, target }: Fix): string =>
   `weave-console ${procedures[kind].command}${target === null ? '' : ` ${target}`}`;
 
+/** Whether the target of a change is an old peer name, and no host. */
+export const isOfName = (kind: string, target: string | null): boolean =>
+  kind === 'reclaim-peer' && isPeerName(target ?? '');
+
 /** `id`: of the run. Throws a RangeError if the target is missing. */
 export const procedureOf = (
   kind: ChangeKind,
   members: readonly InventoryPeer[],
-  target: InventoryPeer | null,
+  target: InventoryPeer | PeerName | null,
   id: string,
+  view?: ClusterView,
 ): Procedure => {
   const entry = procedures[kind];
   const build = (): Unnamed => {
     if (entry.of === 'cluster') return entry.build({ id, members });
-    if (target === null) throw new RangeError(`${kind} is of one host`);
+    if (typeof target === 'string' && isOfName(kind, target)) return removeOldName({ id, members }, target);
+    if (target === null || typeof target === 'string') throw new RangeError(`${kind} is of one host`);
     const others = members.filter(({ address }) => address !== target.address);
-    return entry.build({ id, members, target, others });
+    return entry.build({ id, members, target, others, view });
   };
   const procedure = build();
   // There may be hundreds of steps, and every look at the run asks for them.

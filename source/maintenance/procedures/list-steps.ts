@@ -1,13 +1,15 @@
 import { isIpv4 } from '../../cluster/cidr.ts';
 import { listValue } from '../../cluster/environment-file.ts';
+import { hostPart } from '../../cluster/hosts-by-entry.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { peersIn } from '../../cluster/launch-arguments.ts';
+import { endpointOf } from '../../cluster/peer-directory.ts';
 import { editUnchanged } from '../../commands/edit-file.ts';
 import { thenRemoveMarks } from '../../commands/marks.ts';
 import { isWeaveAddress, weaveForget } from '../../commands/weave.ts';
 import { fileEditable, fileLists, listOf } from '../checks/files.ts';
 import { addressPlain } from '../checks/hosts.ts';
-import { awayNow, hostIn, hostsInList } from '../checks/known-hosts.ts';
+import { awayNow, clusterOf, hostIn, hostsInList } from '../checks/known-hosts.ts';
 import { forgotten } from '../checks/links.ts';
 import { markedNames, unmarked } from '../checks/marks.ts';
 import { answers } from '../checks/peers.ts';
@@ -26,10 +28,10 @@ export const listStep = (
   notes: Notes,
 ): Step => {
   const [on, id] = [peer.address, target.address];
-  /** The file may call the host by a name. */
+  /** The file may call the host by a name, or by several. */
   const changeIn = (world: World, words: readonly string[]): ListChange => {
-    const word = words.find((_, at) => hostsInList(world, words)[at] === id) ?? id;
-    return how === 'add' ? { add: word } : { remove: word };
+    const own = words.filter((word) => hostsInList(world, [word])[0] === id);
+    return how === 'add' ? { add: own[0] ?? notes.entry?.[0] ?? id } : { remove: own };
   };
   const { command, diff } = fileEdit(run, peer, on, (text, world) =>
     withChange(text, changeIn(world, peersIn(listValue(text)))),
@@ -86,16 +88,13 @@ export const targetStrings = (
   others: readonly PeerId[],
 ): readonly string[] => {
   const endpoints = endpointsOf(world, id, others);
-  const { nickname, lastFacts, state } = hostIn(world, id);
-  const words = [
-    id,
-    nickname,
-    lastFacts?.hostname ?? '',
-    state?.peer.host ?? '',
-    ...endpoints.map((endpoint) => endpoint.replace(/:\d+$/, '')),
-  ].filter((word) => word !== '');
-  const known = new Set([...words, ...words.map((word) => `${word}:6783`), ...endpoints]);
-  return reportsOf(world, [on]).flatMap(({ report }) => report.targets.filter((target) => known.has(target)));
+  const isIt = (target: string): boolean => {
+    const host = clusterOf(world).hostOf(target);
+    return host === null
+      ? hostPart(target) === hostIn(world, id).nickname || endpoints.includes(endpointOf(target))
+      : host === id;
+  };
+  return reportsOf(world, [on]).flatMap(({ report }) => report.targets.filter(isIt));
 };
 
 /** How the other peers connect to this one. To be noted while it is there. */

@@ -1,3 +1,4 @@
+import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { type Questions, readHostCommand } from '../../commands/read-host.ts';
 import type { Procedure, Step } from '../step.ts';
@@ -6,6 +7,8 @@ export type ClusterPlan = {
   /** The id of the run. It names the backups of replaced files. */
   readonly id: string;
   readonly members: readonly InventoryPeer[];
+  /** The cluster when the change was opened. It only decides what the hosts are asked. */
+  readonly view?: ClusterView;
 };
 
 export type Plan = ClusterPlan & {

@@ -1,5 +1,6 @@
 import type { Finding } from '../../cluster/findings.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import { isOfName } from '../../maintenance/procedures/index.ts';
 import type { ScreenInput } from '../drawing.ts';
 import { type KeyName, keyLabel } from '../keys.ts';
 import { changeCommands } from './change.ts';
@@ -62,10 +63,10 @@ export function fixOf(
   // The key first opens the page where the files are compared.
   if (fix.kind === 'align')
     return { key: keyLabel(key), does: 'compare the config, then sync it', target: null };
-  // A reset finds its host by itself.
+  // A reset finds its host by itself, and an old name has none.
   return {
     key: keyLabel(key),
     does: `${label}${only}`,
-    target: fix.kind === 'wipe-peer' ? null : fix.target,
+    target: fix.kind === 'wipe-peer' || isOfName(fix.kind, fix.target) ? null : fix.target,
   };
 }

@@ -3,7 +3,7 @@ import { describePeer, displayName, nameOf } from '../../cluster/describe.ts';
 import { needsSync } from '../../cluster/describe-config.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { isWeaveAddress } from '../../commands/weave.ts';
-import { type ChangeKind, procedures } from '../../maintenance/procedures/index.ts';
+import { type ChangeKind, isOfName, procedures } from '../../maintenance/procedures/index.ts';
 import type { ScreenInput } from '../drawing.ts';
 import { showChange } from '../screens.ts';
 import { type Command, go, type KeyContext, type Label, type Ui } from './command.ts';
@@ -115,6 +115,10 @@ const staleHost = ({ findings }: ClusterView, target: PeerId | null): PeerId | n
   return stale.find((id) => id === target) ?? stale[0] ?? null;
 };
 
+/** The old peer name that a finding offers to remove. All peers are alive then, so the key can mean nothing else. */
+const offeredName = ({ findings }: ClusterView): string | null =>
+  findings.find(({ fix }) => fix && isOfName(fix.kind, fix.target))?.fix?.target ?? null;
+
 /** Changes of the cluster. A stopped peer is offered to be started before it is offered to be removed. */
 export const startCommands: readonly Command[] = [
   {
@@ -154,12 +158,15 @@ export const startCommands: readonly Command[] = [
     on: ['grid', 'peer', 'findings'],
     help: 'remove a dead peer',
     label: (context) => {
+      if (offeredName(context.scene.model.view) !== null) return ofCluster('remove old name')(context);
       const label = ofPeer('remove dead', aliveRefusal)(context);
       const peer = context.scene.model.view.peers.find(({ id }) => id === context.target);
       // To start a stopped peer is more likely right. The key works all the same.
       return typeof label === 'string' && peer?.state === 'stopped' ? '' : label;
     },
     ...starts('reclaim-peer'),
+    run: (ui) =>
+      void startChange(ui, 'reclaim-peer', offeredName(ui.session.snapshot().view) ?? ui.drawing().cursor),
   },
   {
     keys: ['d'],

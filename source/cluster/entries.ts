@@ -1,0 +1,60 @@
+import type { ClusterView } from './cluster-view.ts';
+import type { HostFacts } from './host-facts.ts';
+import { hostPart, hostsByEntry, isIp, portSuffix, shortName } from './hosts-by-entry.ts';
+import type { InventoryPeer, PeerId } from './inventory.ts';
+import { memoize } from './memoize.ts';
+import { mostCommon } from './quorum.ts';
+
+const entriesIn = memoize(({ peers, outside }: ClusterView): ReadonlyMap<PeerId | null, string> => {
+  const hostOf = hostsByEntry([...peers.map(({ host }) => host), ...outside]);
+  const entries = new Set(peers.flatMap(({ host }) => host.lastReading?.facts.file.peers ?? []));
+  return new Map([...entries].reverse().map((entry) => [hostOf(entry), entry]));
+});
+
+/** How PEERS calls a host. The config may have another word, which only this machine knows. */
+export const entryOf = (view: ClusterView, id: PeerId): string => entriesIn(view).get(id) ?? id;
+
+/** How PEERS could call a new host. What is most like the other entries comes first. */
+export const possibleEntries = (view: ClusterView, { address, host }: InventoryPeer): readonly string[] => {
+  const listed = entriesIn(view).get(address);
+  if (listed !== undefined) return [listed];
+  const entries = view.peers.map(({ id }) => entryOf(view, id));
+  const domain = mostCommon(entries.map((entry) => !isIp(entry) && hostPart(entry).replace(/^[^.]*/, '')));
+  const hostname = view.outside.find(({ peer }) => peer.address === address)?.lastReading?.facts.hostname;
+  // SSH may use another network than weave does.
+  const isSshAddress =
+    isIp(host) && view.peers.some((peer) => hostPart(entryOf(view, peer.id)) === peer.host.peer.host);
+  const alike =
+    typeof domain === 'string'
+      ? [address, hostname, host].flatMap((name) =>
+          name && !isIp(name) ? shortName(hostPart(name)) + domain : [],
+        )
+      : isSshAddress && !isIp(address)
+        ? [host]
+        : [];
+  const port = portSuffix(address) || (mostCommon(entries.map(portSuffix)) ?? '');
+  const words = [...alike, address, ...(isIp(address) ? [] : [host])];
+  return [...new Set(words.map((word) => (word.includes(':') ? word : word + port)))];
+};
+
+/** The first of them that works on all hosts. A name that the config doesn't give must lead the members to this very host. */
+export const newEntry = (
+  view: ClusterView,
+  target: InventoryPeer,
+  own: HostFacts | null,
+  members: readonly HostFacts[],
+): string => {
+  const possible = possibleEntries(view, target);
+  const given = [target.address, target.host].map(hostPart);
+  const isGiven = (entry: string): boolean => given.includes(hostPart(entry));
+  const leadsThere = (entry: string, { file: { resolved } }: HostFacts): boolean => {
+    const ip = resolved[entry];
+    return (
+      ip !== undefined && (isGiven(ip) || possible.some((other) => isGiven(other) && resolved[other] === ip))
+    );
+  };
+  const works = (entry: string): boolean =>
+    [own, ...members].every((facts) => facts?.resolves.get(entry) !== false) &&
+    (isGiven(entry) || (members.length > 0 && members.every((facts) => leadsThere(entry, facts))));
+  return possible.find(works) ?? target.address;
+};

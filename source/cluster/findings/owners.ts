@@ -1,0 +1,154 @@
+import { about, type FindingContext, fixBy, inOrder, memberOf, which } from '../finding-context.ts';
+import type { Found } from '../findings.ts';
+import type { PeerId } from '../inventory.ts';
+import { type OldName, oldNames } from '../old-names.ts';
+import { answering, type LostOwner, lostOwners } from '../owners.ts';
+import type { Removed } from '../removed.ts';
+import { names } from '../rules/rule.ts';
+import { sharingNames } from './names.ts';
+
+const shareOf = ({ view }: FindingContext, owners: readonly LostOwner[]): string => {
+  const size = owners.reduce((sum, owner) => sum + owner.size, 0);
+  const range = view.space.rangeSize;
+  return range ? `${Math.max(1, Math.round((size / range) * 100))}% of the addresses` : `${size} addresses`;
+};
+
+/** The network is cut between peers that run. */
+const partition = (context: FindingContext, cut: readonly LostOwner[]): readonly Found[] => {
+  const involved = new Set(cut.flatMap((owner) => [context.directory.byRef(owner), ...owner.by]));
+  // Weave mixes up peers with the same name, which looks like a partition.
+  const clones = sharingNames(context);
+  const parts = context.view.quorum.mesh.cliques
+    .filter((part) => part.some((id) => involved.has(id)))
+    .filter((part, index) => index === 0 || !part.every((id) => clones.has(id)));
+  if (clones.size > 0 && parts.length < 2) return [];
+  return about(parts.slice(1).flat(), {
+    id: 'owner-unreachable',
+    title: `SPLIT: ${parts.map(names).join(' | ')}`,
+    because: 'The network between them is down. Each part keeps handing out its own addresses.',
+    remedy: 'Fix the network (6783/tcp, 6783-6784/udp), and wait two minutes. Remove no peer until then.',
+  });
+};
+
+/**
+ * The owner that is most likely dead, so that its removal is offered: SSH finds nobody there, and all other peers see each
+ * other, but not this one. Several lost owners may be a partition, and so may one of two peers.
+ */
+const deadOwner = (
+  { directory, view, peers }: FindingContext,
+  owners: readonly LostOwner[],
+): PeerId | undefined => {
+  const [owner, ...more] = owners;
+  const id = owner && directory.byOwner(owner);
+  const { cliques, standing } = view.quorum.mesh;
+  if (!id || more.length > 0 || cliques.length !== 1 || standing !== 'held') return undefined;
+  const poll = peers.find((peer) => peer.id === id)?.host.poll;
+  // Any other problem is one of the way there, such as a key that doesn't fit.
+  const isNobodyThere =
+    poll?.kind === 'silent' &&
+    poll.why.layer === 'ssh' &&
+    ['timeout', 'unreachable', 'refused'].includes(poll.why.kind);
+  const allAgree = peers.every(({ id, report }) => !report?.ipam?.entries.length || owner.by.includes(id));
+  const othersUp = directory.ids.every((other) => other === id || cliques[0]?.includes(other));
+  return isNobodyThere && allAgree && othersUp ? id : undefined;
+};
+
+const notAgain = ({ run }: Removed): string =>
+  `It is marked as removed. Don't run rmpeer again: see weave-console history show ${run}.`;
+
+const unreachableOwners = (context: FindingContext, owners: readonly LostOwner[]): readonly Found[] => {
+  const { directory, view, peers } = context;
+  const known = inOrder(context, owners.map(directory.byOwner));
+  // `stopped` says this already.
+  if (known.length === owners.length && known.every((id) => memberOf(context, id)?.state === 'stopped'))
+    return [];
+  // An unknown owner may be a member that never answered.
+  const unknown = owners.filter((owner) => directory.byOwner(owner) === null);
+  const silent = which(
+    context,
+    ({ nickname, host }) => unknown.length > 0 && nickname === null && host.lastReading === null,
+  );
+  const called = unknown.map(({ name, nickname }) => nickname || name);
+  const isMatch = silent.length === unknown.length;
+  const who = names([...known, ...(isMatch ? silent : called)]);
+  const [it, is, owns] = owners.length === 1 ? ['it', 'is', 'It owns'] : ['them', 'are', 'They own'];
+  const alias = isMatch && called.length > 0 ? ` Weave calls ${it} ${names(called)}.` : '';
+  const poll = owners.length === 1 ? memberOf(context, known[0])?.host.poll : null;
+  const isOn = poll?.kind === 'silent' && poll.why.kind === 'refused';
+  // rmpeer must not run twice for a name.
+  const marked = view.removed.find((one) => owners.some(({ name }) => name === one.name));
+  const [other] = [...known, ...silent];
+  const isLastOfTwo = peers.length === 2 && owners.length === 1 && other !== undefined;
+  return [
+    {
+      id: 'owner-unreachable',
+      severity: 'warning',
+      peers: [...known, ...silent],
+      title: `${who} ${is} down`,
+      because: `No peer can reach ${it}. ${owns} ${shareOf(context, owners)}.${alias}${isOn ? ` ${who} refuses SSH, so the host is on.` : ''}`,
+      remedy: marked
+        ? notAgain(marked)
+        : isLastOfTwo
+          ? `Check the host itself: it may only be cut off. If it is dead for good: weave-console remove-dead ${other}.`
+          : 'Fix the host or its network. If it is dead for good, remove it.',
+      ...(marked === undefined && fixBy('reclaim-peer', deadOwner(context, owners))),
+    },
+  ];
+};
+
+const oldName = (context: FindingContext, old: OldName): Found => {
+  const { name, nickname, successor } = old;
+  const { removed, quorum } = context.view;
+  const marked = context.changing === name ? undefined : removed.find((one) => one.name === name);
+  const isWhole = quorum.mesh.answering === quorum.mesh.configured && quorum.mesh.cliques.length === 1;
+  const why =
+    successor === null
+      ? 'No peer in PEERS has this name, and none sees it.'
+      : `${successor} has another name now, as after a new installation.`;
+  return {
+    id: 'owner-unreachable',
+    severity: 'warning',
+    peers: [],
+    title:
+      successor === null
+        ? `Former peer ${nickname || name} owns addresses`
+        : `An old name of ${successor} owns addresses`,
+    because: `${name} owns ${shareOf(context, [old])}. ${why}`,
+    remedy: marked
+      ? notAgain(marked)
+      : `If no machine uses this name any more: weave-console remove-dead ${name}.`,
+    // Without a successor it may be a peer outside PEERS that is only cut off.
+    ...(successor !== null && isWhole && !marked && fixBy('reclaim-peer', name)),
+  };
+};
+
+/** Nobody can hand out the addresses of an owner that is cut off or gone. */
+export const ownersUnreachable = (context: FindingContext): readonly Found[] => {
+  const { directory, view } = context;
+  const [main = [], ...parts] = view.quorum.mesh.cliques;
+  const up = new Set([main, ...parts].flat());
+  const old = oldNames(view).filter(({ isSure }) => isSure);
+  const lost = lostOwners(answering(view.peers.map(({ host }) => host))).filter(
+    ({ name }) => !old.some((one) => one.name === name),
+  );
+  const isUp = (owner: LostOwner) => up.has(directory.byRef(owner) ?? '');
+  const [cutOff, dead] = [lost.filter(isUp), lost.filter((owner) => !isUp(owner))];
+  const alone = which(context, ({ ipam }) => ipam.phase === 'owners-unreachable');
+  const isCutOff = parts.length > 0 && !alone.some((id) => main.includes(id));
+  return [
+    ...(cutOff.length > 0 ? partition(context, cutOff) : []),
+    ...(dead.length > 0 ? unreachableOwners(context, dead) : []),
+    ...old.map((one) => oldName(context, one)),
+    ...about(alone, {
+      id: 'all-owners-unreachable',
+      severity: isCutOff ? 'warning' : 'critical',
+      title: `${names(alone)} can't get any addresses`,
+      because: isCutOff
+        ? `It is cut off from ${names(main)} and owns none.`
+        : 'All owners of addresses are gone.',
+      remedy: isCutOff
+        ? 'Fix the network, and wait.'
+        : 'If the old owners are dead for good, remove each: weave-console remove-dead NAME.',
+    }),
+  ];
+};
