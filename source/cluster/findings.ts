@@ -5,9 +5,10 @@ import { addressConflicts, notPrimed, ownersUnreachable, seededApart } from './f
 import { noLinks, refusedLinks, udpBlocked } from './findings/links.ts';
 import { nameCollisions, sameMachine } from './findings/names.ts';
 import { otherClusters } from './findings/other-clusters.ts';
-import { addedApart, cannotStart, stalePeers, unknownPeers, unlisted } from './findings/outside.ts';
+import { addedApart, stalePeers, unknownPeers, unlisted } from './findings/outside.ts';
 import { hung, launchedOtherwise, noCluster, stopped, unseen } from './findings/peers.ts';
 import { configOutdated, differences } from './findings/same.ts';
+import { cannotStart } from './findings/start.ts';
 import type { PeerId } from './inventory.ts';
 
 /** info: good to know. warning: fix it. critical: fix it before any change. */

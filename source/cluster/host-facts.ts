@@ -28,7 +28,14 @@ export type ContainerFacts = {
   readonly restartPolicy: string | null;
 };
 
-/** The environment file of a host. Only `content` has its secrets. */
+/** Why systemd may not see a variable that people see. `not-utf-8` loses the whole file, and names no variable. */
+export type FileFlaw = {
+  readonly kind: 'byte-order-mark' | 'continued-comment' | 'not-utf-8';
+  readonly line: number;
+  readonly variable: string;
+};
+
+/** The environment file of a host, as people mean it. Only `content` has its secrets. */
 export type FileState = {
   readonly path: string;
   readonly state: 'there' | 'missing' | 'unreadable';
@@ -38,7 +45,8 @@ export type FileState = {
   readonly settings: Readonly<Record<string, string>>;
   /** Salted digests of the removed values: only to compare hosts. */
   readonly hidden: Readonly<Record<string, string>>;
-  /** Names in PEERS that don't resolve on this host. */
+  readonly flaws: readonly FileFlaw[];
+  /** Names in PEERS that weave won't find on this host, even if other programs do. */
   readonly unresolved: readonly string[];
   /** Names in PEERS with the address that they resolve to on this host. */
   readonly resolved: Readonly<Record<string, string>>;
@@ -47,6 +55,7 @@ export type FileState = {
   readonly runningPasswordDigest: string | null;
 
   // Read only for a change. Then the file counts as unreadable if its bytes are not known.
+  /** Without a byte order mark that is among the `flaws`. */
   readonly content: Secret | null;
   /** sha256 of the content, for compare-and-swap. It helps to guess a password, so it never gets into logs or arguments. */
   readonly digest: string | null;
@@ -79,6 +88,32 @@ type Leftovers = {
   readonly bridge: boolean | null;
 };
 
+/** What decides whether weave starts. Null means not known. */
+export type StartFacts = {
+  /** `oldestApi`: older clients are refused. */
+  readonly docker: { readonly version: string; readonly oldestApi: string } | 'podman' | null;
+  /** Versions and the port, if the unit sets them by `Environment=`. */
+  readonly unitVariables: Readonly<Record<string, string>>;
+  /** The unit, or a variable other than PEERS, has `--ipalloc-range`. */
+  readonly isRangeGiven: boolean;
+  /** WEAVE_DOCKER_ARGS passes DOCKER_API_VERSION to weave's container. */
+  readonly isApiPassed: boolean;
+
+  // Read only for a change that starts weave; the version of systemd also for a file with flaws.
+  readonly systemd: number | null;
+  /** The path of the weave script, if nothing is there. */
+  readonly missingScript: string | null;
+  /** Without registry and owner, as in `weaveexec:2.8.1`. */
+  readonly images: readonly string[] | null;
+  readonly disk: { readonly folder: string; readonly freeKib: number } | null;
+  /** By systemd, in its order. `isMissing` only for a file that the unit requires. */
+  readonly environmentFiles: readonly {
+    readonly path: string;
+    readonly setsPeers: boolean;
+    readonly isMissing: boolean;
+  }[];
+};
+
 /** All that a host says about itself, as clean text. */
 export type HostFacts = {
   readonly hostname: string;
@@ -99,18 +134,21 @@ export type HostFacts = {
   readonly tools: readonly string[];
   /** Peers that were marked as removed on this host. */
   readonly reclaimed: Known<readonly Mark[]>;
+  /** Destinations of all routes except those of weave. */
+  readonly routes: Known<readonly string[]>;
+  readonly start: StartFacts;
 
   // Read only where weave doesn't run, or for a change.
   readonly leftovers: Leftovers;
-  /** Destinations of all routes except those of weave. */
-  readonly routes: Known<readonly string[]>;
   /** Log lines that say why weave died: an overlapping route, or a name that doesn't resolve. */
   readonly lastWords: readonly string[];
+  /** The last line of a failed unit's log that says more than that it failed. */
+  readonly lastLine: string | null;
 
   // Read only for a change.
   readonly unitFile: UnitFile;
   readonly resolves: ReadonlyMap<string, boolean | null>;
-  /** Whether this host reaches port 6783 of each address. */
+  /** Whether this host reaches the weave port of each address. */
   readonly reaches: ReadonlyMap<string, Reach>;
   /** Names of the containers on the weave network. */
   readonly attached: Known<readonly string[]>;
@@ -140,3 +178,13 @@ export const leftoverNames = (
   ...(volume === value ? ['weave data (weavedb)'] : []),
   ...(bridge === value ? ['a weave bridge'] : []),
 ];
+
+export const hasByteOrderMark = ({ flaws }: Pick<FileState, 'flaws'>): boolean =>
+  flaws.some(({ kind }) => kind === 'byte-order-mark');
+
+export const whyUnitFailed = ({ active, result, mainStatus }: UnitFacts, lastLine: string | null): string => {
+  const state = [active, result !== 'success' && result, mainStatus && `status ${mainStatus}`]
+    .filter(Boolean)
+    .join(', ');
+  return `systemd says: “${state}”.${lastLine === null ? '' : ` Its log ends: “${lastLine}”.`}`;
+};

@@ -1,4 +1,4 @@
-import { SHOWN_OPTION } from '../commands/readable-variables.ts';
+import { SHOWN_OPTION, TAKES_VALUE } from '../commands/readable-variables.ts';
 
 /** What PEERS gives to `weave launch`: one peer, or one option with its value. */
 export type LaunchArgument = {
@@ -8,15 +8,6 @@ export type LaunchArgument = {
   readonly value: string;
   readonly written: string;
 };
-
-/** Options of the `weave` script and of weaver whose value is the next word. The same in 2.8.1 and 2.9.0. */
-const TAKES_VALUE = new Set(
-  `H advertise-address bufsz conn-limit datapath db-prefix dns-domain dns-fallback-timeout dns-listen-address dns-ttl
-  docker-api docker-bridge host host-root hostname-from-label hostname-match hostname-replacement http-addr
-  ipalloc-default-subnet ipalloc-init ipalloc-range iprange log-level metrics-addr min-protocol-version mtu name nickname
-  password peer-discovery-url plugin-mesh-socket plugin-socket port proc-path profile resolv-conf status-addr tlscacert
-  tlscert tlskey token trusted-subnets weave-bridge`.split(/\s+/),
-);
 
 /** A word as systemd splits `$PEERS` on a command line (systemd.service(5)). */
 const WORD = /(?:[^\s"']+|"[^"]*"|'[^']*'|["'])+/g;

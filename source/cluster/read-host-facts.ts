@@ -1,18 +1,23 @@
 import { HOST_BEGIN, HOST_END } from '../commands/host-script.ts';
 import { MARK_ROWS } from '../commands/limits.ts';
+import { BYTE_ORDER_MARK } from '../text/bytes.ts';
 import { clean } from '../text/clean.ts';
 import { withoutSecrets } from '../text/redaction.ts';
 import { Secret } from '../text/secret.ts';
 import { obstacleIn, parseEnvironmentFile } from './environment-file.ts';
 import type {
   ContainerFacts,
+  FileFlaw,
   FileState,
   HostFacts,
   Known,
   Reach,
+  StartFacts,
   UnitFacts,
   UnitFile,
 } from './host-facts.ts';
+import { hasByteOrderMark } from './host-facts.ts';
+import { Fields, known, pair, sha256, unknown, wholeNumber, yesNo } from './host-fields.ts';
 import { asWritten, optionsIn } from './launch-arguments.ts';
 import { type Mark, readMark } from './removed.ts';
 
@@ -20,65 +25,6 @@ import { type Mark, readMark } from './removed.ts';
 type ReadHostFacts =
   | { readonly kind: 'facts'; readonly facts: HostFacts }
   | { readonly kind: 'garbled'; readonly began: boolean; readonly why: string; readonly excerpt: string };
-
-/** Longer files are too slow to compare. */
-const FILE_LINES = 1_000;
-
-const known = <T>(value: T): Known<T> => ({ known: true, value });
-const unknown = (because = 'the host did not say'): Known<never> => ({ known: false, because });
-
-const wholeNumber = (text: string | undefined): number | null =>
-  text !== undefined && /^-?\d{1,15}$/.test(text) ? Number(text) : null;
-const yesNo = (text: string | undefined): boolean | null =>
-  text === 'yes' ? true : text === 'no' ? false : null;
-const sha256 = (text: string | undefined): string | null =>
-  text && /^[0-9a-f]{64}$/.test(text) ? text : null;
-
-/** Splits `KEY REST`. */
-const pair = (line: string): readonly [key: string, rest: string] => {
-  const at = line.indexOf(' ');
-  return at < 0 ? [line, ''] : [line.slice(0, at), line.slice(at + 1)];
-};
-
-/** What the script printed: `= FIELD TEXT`, or `! FIELD REASON` if it is not known. */
-class Fields {
-  readonly #values = new Map<string, string[]>();
-  readonly #reasons = new Map<string, string>();
-
-  constructor(lines: readonly string[]) {
-    for (const line of lines) {
-      const [, sign, name, text] = /^([=!]) ([a-z-]+) ?(.*)$/s.exec(line) ?? [];
-      if (name === undefined || text === undefined) continue;
-      if (sign === '!') this.#reasons.set(name, clean(text, 300));
-      else if (!this.#values.get(name)?.push(text)) this.#values.set(name, [text]);
-    }
-  }
-
-  all(name: string): readonly string[] {
-    return this.#values.get(name) ?? [];
-  }
-
-  first(name: string): string | undefined {
-    return this.#values.get(name)?.[0];
-  }
-
-  why(name: string): string | undefined {
-    return this.#reasons.get(name) || undefined;
-  }
-
-  text(name: string): Known<string> {
-    const value = this.first(name);
-    return value ? known(clean(value, 300)) : unknown(this.why(name));
-  }
-
-  /** A file, printed with a dot behind its last byte. Null if it can't be written back as it is. */
-  content(name: string): Secret | null {
-    const lines = this.all(name);
-    const text = lines.join('\n');
-    const isWhole = text.endsWith('.') && lines.length <= FILE_LINES && !/[\ufffd\0]/.test(text);
-    return isWhole ? new Secret(text.slice(0, -1)) : null;
-  }
-}
 
 const readUnit = (fields: Fields): Known<UnitFacts> => {
   const lines = fields.all('unit');
@@ -127,10 +73,44 @@ const readClock = (fields: Fields): Known<number> => {
   return seconds === null ? unknown('date did not say a time') : known(seconds * 1000 + 500);
 };
 
+const readFlaws = (fields: Fields): readonly FileFlaw[] =>
+  fields.all('file-flaw').flatMap((text) => {
+    const [, kind, line, variable = ''] =
+      /^(byte-order-mark|continued-comment|not-utf-8) (\d{1,5})(?: (\w{1,80}))?$/.exec(text) ?? [];
+    return kind === undefined ? [] : { kind: kind as FileFlaw['kind'], line: Number(line), variable };
+  });
+
+const readStart = (fields: Fields): StartFacts => {
+  const [, version, oldestApi] = /^(\S{1,40}) (\d\.\d{1,3})$/.exec(fields.first('docker') ?? '') ?? [];
+  const [free, folder] = pair(fields.first('disk') ?? '');
+  const freeKib = wholeNumber(free);
+  const cleaned = (name: string) => fields.all(name).map((line) => clean(line, 300));
+  return {
+    docker: fields.first('podman')
+      ? 'podman'
+      : version && oldestApi
+        ? { version: clean(version), oldestApi }
+        : null,
+    unitVariables: Object.fromEntries(cleaned('unit-variable').map(pair)),
+    isRangeGiven: fields.first('range-given') === 'yes',
+    isApiPassed: fields.first('api-passed') === 'yes',
+    systemd: wholeNumber(fields.first('systemd')),
+    missingScript: cleaned('script-missing')[0] ?? null,
+    images: fields.first('images-known') ? cleaned('image') : null,
+    disk: freeKib === null ? null : { folder: clean(folder, 300), freeKib },
+    environmentFiles: cleaned('unit-reads')
+      .map(pair)
+      .map(([kind, path]) => ({ path, setsPeers: kind === 'peers', isMissing: kind === 'missing' })),
+  };
+};
+
 const readFile = (fields: Fields, path: string): FileState => {
   const forChange = fields.first('file-path');
   const digest = sha256(fields.first('file-digest'));
-  const content = digest === null ? null : fields.content('file-content');
+  const flaws = readFlaws(fields);
+  const whole = digest === null ? null : fields.content('file-content');
+  const content =
+    whole && hasByteOrderMark({ flaws }) ? new Secret(whole.reveal().replace(BYTE_ORDER_MARK, '')) : whole;
   const lines = forChange === undefined || content !== null ? fields.all('environment') : [];
   const { peers, entries } = parseEnvironmentFile(lines.map((line) => `${line}\n`).join(''));
   const listed = peers?.map((peer) => clean(peer, 300)) ?? null;
@@ -151,7 +131,7 @@ const readFile = (fields: Fields, path: string): FileState => {
         .map(pair)
         .filter(([name, digest]) => /^\w+$/.test(name) && sha256(digest)),
     ),
-    // The host tries every word of PEERS, arguments of options included.
+    flaws,
     unresolved: fields.all('unresolved').filter((name) => listed?.includes(name)),
     resolved: Object.fromEntries(
       fields
@@ -182,8 +162,7 @@ const readUnitFile = (fields: Fields): UnitFile => ({
 
 /** Reads `ip route list` without the default route and, as `weave launch` does, without weave's own bridge. */
 const readRoutes = (fields: Fields): Known<readonly string[]> => {
-  if (fields.first('routes-known') !== 'yes')
-    return unknown(fields.why('routes') ?? 'they were not asked for');
+  if (fields.first('routes-known') !== 'yes') return unknown(fields.why('routes'));
   return known(
     fields.all('route').flatMap((line) => {
       const words = line.trim().split(/\s+/);
@@ -260,6 +239,8 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
       .all('last-words')
       .slice(0, 4)
       .map((words) => withoutSecrets(clean(words, 300))),
+    lastLine: withoutSecrets(clean(fields.first('last-line') ?? '', 300)) || null,
+    start: readStart(fields),
     unitFile: readUnitFile(fields),
     resolves: byAddress(fields.all('resolves'), yesNo),
     reaches: byAddress(fields.all('reaches'), (value) =>

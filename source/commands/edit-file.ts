@@ -1,4 +1,5 @@
 import type { InventoryPeer } from '../cluster/inventory.ts';
+import { bytesOf } from '../text/bytes.ts';
 import { Secret } from '../text/secret.ts';
 import type { Command } from './command.ts';
 import { RETIRE_SCRIPT, WRITE_SCRIPT, WRITE_UNIT_SCRIPT } from './edit-file-script.ts';
@@ -29,7 +30,7 @@ const edit = (name: string, script: string, args: readonly string[], input: Secr
 
 /** The input of a script that writes a file. */
 const content = (base: FileBase, text: Secret): Secret =>
-  new Secret(`${base}\n${new TextEncoder().encode(text.reveal()).length}\n${text.reveal()}`);
+  new Secret(`${base}\n${bytesOf(text.reveal()).length}\n${text.reveal()}`);
 
 /** Replaces the environment file. `mode` is for a new file. */
 export const writeEnvironmentFile = (

@@ -1,93 +1,10 @@
-import { REACH } from './network-script.ts';
-import { SECRET_TEXT, SHOWN_OPTION, SHOWN_VARIABLE } from './readable-variables.ts';
+import { ENVIRONMENT } from './environment-script.ts';
+import { REACH, RESOLVE } from './network-script.ts';
+import { START } from './start-script.ts';
 
 /** First and last line of the script's output. Without both, the output is cut or doesn't come from the script. */
 export const HOST_BEGIN = 'weave-console-host 1';
 export const HOST_END = 'weave-console-host 1 end';
-
-/**
- * awk program that parses an environment file like systemd (`src/basic/env-file.c`) and removes everything that may be secret:
- * - the text of comments and of lines that can't be parsed,
- * - the values of variables, except those in `SHOWN_VARIABLE`,
- * - the arguments of launch options, except those in `SHOWN_OPTION`.
- *
- * Prints `peers LIST`, then `secret NAME VALUE` for each removed value, then the remaining text as fields. The host itself
- * replaces the secrets by digests. Runs on mawk, gawk and busybox awk.
- */
-const CUT_ENVIRONMENT = String.raw`
-function odd(word) { return word ~ /^-/ && word !~ /${SHOWN_OPTION}/ }
-function listed(list,  at, ch, quoted, plain, n, i, word, hide, out) {
-  for (at = 1; at <= length(list); at++) {
-    ch = substr(list, at, 1)
-    if (ch == "\\") continue
-    if (quoted == "" && (ch == "\"" || ch == "\047")) quoted = ch
-    else if (quoted != "" && ch == quoted) quoted = ""
-    else plain = plain (quoted != "" && ch ~ /[ \t\n\r]/ ? "\001" : ch)
-  }
-  gsub(/[ \t\n\r]+/, " ", plain); gsub(/["\047]/, "", plain)
-  n = split(plain, word, " ")
-  for (i = 1; i <= n; i++) {
-    if (hide) { word[i] = "(removed)"; hide = 0 }
-    else if (odd(word[i]) && sub(/[=:].*/, "=(removed)", word[i]) == 0) {
-      if (word[i] ~ /^-[^-]./) word[i] = substr(word[i], 1, 2) "(removed)"
-      else hide = 1
-    }
-    out = out (i > 1 ? " " : "") word[i]
-  }
-  gsub("\001", " ", out)
-  return out ~ /:\/\/[^ ]*@/ ? "" : out
-}
-function flush(  name) {
-  name = toupper(key); sub(/[ \t]+$/, "", name); sub(/[ \t]+$/, "", value)
-  if (name == "PEERS") { peers = listed(value); raw = "\"" peers "\"" }
-  else if (name !~ /${SHOWN_VARIABLE}/ || tolower(value) ~ /${SECRET_TEXT}/) {
-    if (value != "") raw = "(removed)"
-    gsub(/\n/, "\\n", value)
-    if (name ~ /^[A-Z_][A-Z0-9_]*$/) { if (!(name in secret)) names[++count] = name; secret[name] = value }
-  }
-  shown = shown key "=" raw "\n"
-  key = value = raw = ""
-}
-{ text = text $0 "\n" }
-END {
-  state = "prekey"; size = length(text)
-  for (p = 1; p <= size; p++) {
-    c = substr(text, p, 1); newline = (c == "\n" || c == "\r"); blank = (newline || c == " " || c == "\t")
-    if (state == "prekey") {
-      if (c == "#" || c == ";") { shown = shown c; state = "comment" }
-      else if (newline) shown = shown c
-      else if (!blank) { key = c; state = "key" }
-    } else if (state == "key") {
-      if (newline) { shown = shown "(unparsable line)\n"; key = ""; state = "prekey" }
-      else if (c == "=") { raw = value = ""; state = "prevalue" }
-      else key = key c
-    } else if (state == "comment") {
-      if (newline) { shown = shown c; state = "prekey" }
-    } else if (newline && (state == "prevalue" || state == "value")) { flush(); state = "prekey" }
-    else {
-      raw = raw c
-      if (state == "prevalue") {
-        if (c == "\047") state = "single"; else if (c == "\"") state = "double"
-        else if (c == "\\") state = "escape"; else if (!blank) { value = value c; state = "value" }
-      } else if (state == "value") { if (c == "\\") state = "escape"; else value = value c }
-      else if (state == "escape") { if (!newline) value = value c; state = "value" }
-      else if (state == "single") { if (c == "\047") state = "prevalue"; else value = value c }
-      else if (state == "double") {
-        if (c == "\"") state = "prevalue"; else if (c == "\\") state = "doublescape"; else value = value c
-      } else if (state == "doublescape") {
-        if (c != "\n") value = value (c ~ /["\\$\140]/ ? "" : "\\") c
-        state = "double"
-      }
-    }
-  }
-  if (state == "key") shown = shown "(unparsable line)\n"
-  else if (state != "prekey" && state != "comment") flush()
-  print "peers " peers
-  for (i = 1; i <= count; i++) print "secret " names[i] " " secret[names[i]]
-  sub(/\n+$/, "", shown)
-  n = split(shown, line, "\n")
-  for (i = 1; i <= (n ? n : 1); i++) print "= environment " line[i]
-}`;
 
 /** `docker inspect -f`: state and restart policy, then a line for each argument and variable. One call, because docker starts slowly. */
 export const CONTAINER_FORMAT =
@@ -102,8 +19,9 @@ export const CONTAINER_FORMAT =
  * can't pass for another field. Secrets are replaced by salted digests, which are enough to compare hosts. Without a salt there
  * are none. Some facts are only read if weave doesn't run.
  *
- * A ninth argument also reads what a change needs: both files as they are, leftovers and routes. `attached` adds the containers on
- * the weave network. Then follow triples of ADDRESS HOST PORT: does HOST resolve there, and does PORT accept a TCP connection?
+ * A ninth argument also reads what a change needs: both files as they are, and leftovers. `attached` in it adds the containers on
+ * the weave network, `starts` the images and the disk.
+ * Then follow triples of ADDRESS HOST PORT: does HOST resolve there, and does PORT accept a TCP connection?
  * With `-` as PORT only the name is checked.
  *
  * This runs on every host all the time, and starting a program is the expensive part. So the shell itself cuts text, and each
@@ -111,6 +29,7 @@ export const CONTAINER_FORMAT =
  */
 export const HOST_SCRIPT = `unit=$1 envfile=$2 weave=$3 machine=$4 boot=$5 sudo=$6 kept=$7 salt=$8 deep=$9
 [ $# -lt 9 ] || shift 9
+case $deep in *starts*) starts=yes ;; *) starts= ;; esac
 PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 LC_ALL=C
 export PATH LC_ALL
@@ -169,7 +88,7 @@ line() {
 }
 units() {
   if ! has systemctl; then no unit 'this host has no systemctl'; return; fi
-  show=$($limit systemctl show "$unit" -p LoadState,ActiveState,SubState,UnitFileState,Result,ExecMainStatus,Restart,FragmentPath,DropInPaths,NeedDaemonReload)
+  show=$($limit systemctl show "$unit" -p LoadState,ActiveState,SubState,UnitFileState,Result,ExecMainStatus,Restart,FragmentPath,DropInPaths,NeedDaemonReload,EnvironmentFiles)
   code=$?
   case $show in *LoadState=*) is unit "$show" ;; *) no unit "systemctl show ended with exit code $code"; return ;; esac
   IFS=$nl
@@ -177,17 +96,19 @@ units() {
     case $l in FragmentPath=*) fragment=\${l#*=} ;; DropInPaths=*) dropins=\${l#*=} ;; NeedDaemonReload=*) reload=\${l#*=} ;; esac
   done
   unset IFS
-  if [ -n "$salt" ] && [ -n "$fragment$dropins" ] && text=$($root cat -- $fragment $dropins) && [ -n "$text" ]; then
-    digest "$text"
-    is unit-digest "$d"
-  fi
+  [ -n "$fragment$dropins" ] && text=$($root cat -- $fragment $dropins) && [ -n "$text" ] || return
+  [ -z "$salt" ] || { digest "$text"; is unit-digest "$d"; }
+  IFS=$nl
+  for l in $text; do case $l in [#\\;]*) ;; *) launch_hints "$l" ;; esac; done
+  unset IFS
 }
 container() {
   if ! has docker; then no container 'this host has no docker'; return; fi
   state=$($root $limit docker inspect -f '${CONTAINER_FORMAT}' weave)
   code=$? runs_with=$nl\${state#*"$nl"} state=\${state%%"$nl"*}
-  if [ "$code" = 0 ]; then is container "$state"; return; fi
   case $code in 124 | 137 | 143) no container 'docker did not answer within 4 s'; return ;; esac
+  docker_version &
+  if [ "$code" = 0 ]; then is container "$state"; return; fi
   if names=$($root $limit docker ps -a --format '{{.Names}}'); then
     listed=yes
     case "$nl$names$nl" in *"\${nl}weave$nl"*) no container "docker inspect ended with exit code $code" ;; *) is container-absent yes ;; esac
@@ -196,93 +117,11 @@ container() {
   else no container 'docker does not answer on this host'; fi
 }
 running() { case $state in *'"Running":true'* | *'"Status":"running"'*) ;; *) return 1 ;; esac; }
-running_password() {
-  running || return
-  case $runs_with in *"$nl- --password"* | *"$nl- -password"*) return ;; esac
-  runs=
-  IFS=$nl
-  for l in $runs_with; do case $l in WEAVE_PASSWORD=*) runs=\${l#*=}; break ;; esac; done
-  unset IFS
-  while :; do case $runs in *' ' | *'\t') runs=\${runs%?} ;; *) break ;; esac; done
-  [ -n "$runs" ] || return
-  [ "$runs" = "$value" ] || digest "$runs"
-  is running-password-digest "$d"
-}
-environment() {
-  real=$envfile peers=
-  if [ -n "$deep" ]; then
-    real=$($root readlink -f -- "$envfile")
-    [ -n "$real" ] || real=$envfile
-    is file-path "$real"
-  fi
-  there "$real"
-  case $? in
-  1) no environment missing; [ -z "$deep" ] || ! $root test -w "\${real%/*}/" || is file-writable yes; return ;;
-  2) no environment unreadable; return ;;
-  esac
-  text=$($root test -f "$real" && $root head -c 65537 -- "$real" && printf .)
-  [ -z "$deep" ] || whole_file
-  has awk && [ -n "$text" ] && [ \${#text} -le 65537 ] &&
-    text=$(printf %s "\${text%.}" | awk '${CUT_ENVIRONMENT.replaceAll("'", `'\\''`)}') || { no environment unreadable; return; }
-  IFS=$nl
-  for line in $text; do
-    unset IFS
-    case $line in
-    'peers '*) peers=\${line#* } ;;
-    'secret '*)
-      [ -n "$salt" ] || continue
-      line=\${line#* }
-      name=\${line%% *} value=\${line#* }
-      digest "$value"
-      [ -z "$value" ] || is environment-secret "$name $d"
-      [ "$name" != WEAVE_PASSWORD ] || { is password-digest "$d"; running_password; } ;;
-    *) printf '%s\\n' "$line" ;;
-    esac
-  done
-  unset IFS
-  unresolved "$peers"
-}
-last_words() {
-  said=$({ $root $limit journalctl -u "$unit" -n 40 --no-pager -o cat; $root $limit docker logs --tail 20 weave 2>&1; } |
-    sed -n -e '/overlaps with existing route/p' -e '/ lookup [^ ]*.*: /p' | head -n 4)
-  [ -z "$said" ] || is last-words "$said"
-}
-unresolved() {
-  [ -n "$limit" ] && has getent || return
-  asked=0 option=
-  for entry in $1; do
-    [ -z "$option" ] || { option=; continue; }
-    case $entry in -*=*) continue ;; -*) option=$entry; continue ;; esac
-    case $entry in *[!A-Za-z0-9._:-]* | *:*:*) continue ;; esac
-    name=\${entry%%:*}
-    case $name in '' | *[!0-9.]*) ;; *) continue ;; esac
-    asked=$((asked + 1))
-    [ $asked -le 32 ] || break
-    {
-      told=$($limit getent ahosts "$name")
-      [ $? != 2 ] || is unresolved "$entry"
-      told=\${told%% *}
-      [ -z "$told" ] || is resolved "$entry $told"
-    } &
-  done
-  wait
-}
 marks() {
   there "$kept/reclaimed"
   case $? in 1) is reclaimed-known yes; return ;; 2) no reclaimed "this user may not look into $kept"; return ;; esac
   if text=$($root head -c 65536 -- "$kept/reclaimed"); then is reclaimed-known yes; [ -z "$text" ] || is reclaimed "$text"
   else no reclaimed "$kept/reclaimed may not be read by this user"; fi
-}
-whole() { printf '%s\\n' "$2" | while IFS= read -r l; do printf '= %s %s\\n' "$1" "$l"; done; }
-whole_file() {
-  mode=$($root stat -c %a -- "$real") && is file-mode "$mode"
-  if $root test -w "$real" && $root test -w "\${real%/*}/"; then is file-writable yes; fi
-  digest_of "$real"
-  said=$(printf %s "\${text%.}" | $sum)
-  # Other bytes: it is too long, holds NUL, or was changed a moment ago.
-  [ -n "$d" ] && [ -n "$text" ] && [ "\${said%% *}" = "$d" ] || return
-  is file-digest "$d"
-  whole file-content "$text"
 }
 unit_file() {
   is unit-reload "$reload"
@@ -297,13 +136,11 @@ unit_file() {
   is unit-file-digest "$d"
   whole unit-content "$text"
 }
-${REACH}ask() {
+${ENVIRONMENT}${START}${RESOLVE}${REACH}ask() {
   case $2 in
   *[!0-9.]*)
-    if has getent; then
-      $limit getent ahosts "$2" >/dev/null
-      case $? in 0) is resolves "yes $1" ;; 2) is resolves "no $1" ;; esac
-    fi ;;
+    look_up "$2"
+    case $? in 0) is resolves "yes $1" ;; 2) is resolves "no $1" ;; esac ;;
   *) is resolves "yes $1" ;;
   esac
   [ "$3" = - ] || is reaches "$(reach "$2" "$3") $1"
@@ -327,7 +164,8 @@ still_running() {
 inspect() {
   still_running
   unit_file
-  [ "$deep" != attached ] || on_network
+  [ -z "$starts" ] || { images & disk & environment_files; }
+  case $deep in *attached*) on_network ;; esac
   asked=0
   while [ $# -ge 3 ]; do
     ask "$1" "$2" "$3" &
@@ -350,12 +188,16 @@ probe() {
   line boot-id "$boot"
   units
   container
-  if [ -n "$deep" ] || ! running; then leftovers; routes; fi
-  case $show$state in *ActiveState=failed* | *'"ExitCode":'[1-9]*) [ -n "$deep" ] || last_words ;; esac
+  if [ -n "$deep" ] || ! running; then leftovers; fi
+  routes
   if v=$($root sed -n '/^SCRIPT_VERSION=/{s///p;q;}' "$weave") && [ -n "$v" ]; then is script-version "$v"
   elif there "$weave"; then no script-version "$weave has no SCRIPT_VERSION line, or may not be read"
-  else no script-version "$weave is not there"; fi
+  else no script-version "$weave is not there"; [ -n "$starts" ] && ! has "$weave" && is script-missing "$weave"; fi
+  # Nothing else may print into a long line of a file.
+  wait
   environment
+  [ -z "$flawed$starts" ] || systemd_version
+  case $show$state in *ActiveState=failed* | *'"ExitCode":'[1-9]*) last_words ;; esac
   marks
   for t in flock curl docker systemctl timeout sha256sum awk sudo journalctl; do if has $t; then is tool $t; fi; done
   [ -z "$deep" ] || inspect "$@"

@@ -1,3 +1,39 @@
+import { TAKES_VALUE } from './readable-variables.ts';
+
+/**
+ * Part of `HOST_SCRIPT`. `look_up NAME` sets `told` to the address, and ends with 2 if weave won't find it. Weave has Go's own
+ * resolver: it asks /etc/hosts and DNS, never mDNS or LDAP. musl's getent has no `-s`, and no other sources either.
+ */
+export const RESOLVE = `look_up() {
+  told=$($limit getent -s files ahosts "$1") || told=$($limit getent -s dns ahosts "$1")
+  found=$?
+  case $found in
+  1 | 64) told=$($limit getent ahosts "$1"); found=$? ;;
+  2) told=$($limit getent ahosts "$1") ;;
+  esac
+  told=\${told%% *}
+  return $found
+}
+resolve_list() {
+  [ -n "$limit$deep" ] && has getent || return
+  asked=0 option=
+  for entry in $1; do
+    case \${option#-} in ${[...TAKES_VALUE].join('|')}) option=; continue ;; esac
+    case $entry in -*) option=\${entry#-}; continue ;; *[!A-Za-z0-9._:-]* | *:*:*) continue ;; esac
+    name=\${entry%%:*}
+    case $name in '' | *[!0-9.]*) ;; *) continue ;; esac
+    {
+      look_up "$name"
+      [ $? != 2 ] || is unresolved "$entry"
+      [ -z "$told" ] || is resolved "$entry $told"
+    } &
+    asked=$((asked + 1))
+    [ $((asked % 32)) -ne 0 ] || { wait; [ -n "$deep" ] || break; }
+  done
+  wait
+}
+`;
+
 /**
  * Part of `HOST_SCRIPT`. `reach HOST PORT` prints a `Reach`, by the first of curl, bash and nc that can tell.
  *

@@ -25,6 +25,8 @@ export type Questions = {
    * that were attached by the proxy or by hand.
    */
   readonly attached?: boolean;
+  /** Weave will be started there. */
+  readonly starts?: boolean;
 };
 
 /**
@@ -49,7 +51,7 @@ export const readHostCommand = (peer: InventoryPeer, salt = '', questions?: Ques
       peer.sudo === 'passwordless' ? 'sudo' : 'no-sudo',
       peer.stateDir,
       salt,
-      ...(questions ? [questions.attached ? 'attached' : '-'] : []),
+      ...(questions ? [(['attached', 'starts'] as const).filter((one) => questions[one]).join() || '-'] : []),
       ...ask.flatMap((address) => {
         const [host, port] = hostAndPort(address);
         return [address, host, questions?.ports ? port : '-'];

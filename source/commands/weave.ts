@@ -4,6 +4,7 @@ import type { Command } from './command.ts';
 import { FENCED } from './lock/files.ts';
 import { BEGIN_MARK, marksConflict, marksUnwritten } from './marks-script.ts';
 import { hostPort } from './report.ts';
+import { unitName } from './unit.ts';
 
 /** A host name or an address, with or without a port. The weave script doesn't quote its arguments (`peer=$p`), so allow only these. */
 const ADDRESS = /^(?:[A-Za-z0-9](?:[A-Za-z0-9._-]{0,252}[A-Za-z0-9])?|\[[0-9A-Fa-f:]{2,45}\])(?::\d{1,5})?$/;
@@ -34,12 +35,26 @@ const weave = (
   privileged: true,
 });
 
+/** A unit that failed stays so, and a clean host would look broken. Its ExecStop may still run, and fail. */
+const reset = (peer: InventoryPeer, name: string, words: readonly string[]): Command<'changes'> => ({
+  ...weave(peer, name, words, 120_000),
+  script: `WEAVE_HTTP_ADDR=$2; export WEAVE_HTTP_ADDR; weave=$1 unit=$3; shift 3
+exec </dev/null
+"$weave" "$@" || exit
+for second in 1 2 3 4 5 6 7 8 9 10; do
+  [ "$(systemctl show -p ActiveState -- "$unit" 2>/dev/null)" = ActiveState=deactivating ] || break
+  sleep 1
+done
+systemctl reset-failed -- "$unit" 2>/dev/null
+exit 0`,
+  args: [peer.weave, hostPort(peer.controlAddress), unitName(peer.unit), ...words],
+});
+
 /**
  * Gives the peer's addresses to the others, stops weave, and removes its containers, volume and bridge. Takes 2 to 6 s, and 46 s
  * more if the weaver hangs. Exit 0 doesn't mean that the others got the addresses: weave ignores these errors.
  */
-export const weaveReset = (peer: InventoryPeer): Command<'changes'> =>
-  weave(peer, 'weave-reset', ['reset'], 120_000);
+export const weaveReset = (peer: InventoryPeer): Command<'changes'> => reset(peer, 'weave-reset', ['reset']);
 
 /** Exit code: weave runs on the host, or docker doesn't answer, so nothing was reset. */
 export const weaveRunsThere = 76;
@@ -49,9 +64,9 @@ export const weaveRunsThere = 76;
  * others. Without --force, weave refuses. A running weave would still give away its old addresses, so the script checks that first.
  */
 export const weaveWipe = (peer: InventoryPeer): Command<'changes'> => {
-  const reset = weave(peer, 'weave-wipe', ['reset', '--force'], 120_000);
+  const forced = reset(peer, 'weave-wipe', ['reset', '--force']);
   return {
-    ...reset,
+    ...forced,
     script: `if running=$(docker inspect -f '{{.State.Running}}' weave 2>/dev/null); then :
 elif docker version >/dev/null 2>&1; then running=absent
 else
@@ -62,12 +77,12 @@ if [ "$running" = true ]; then
   echo 'Weave runs on this host: nothing was wiped.' >&2
   exit ${weaveRunsThere}
 fi
-${reset.script}`,
+${forced.script}`,
   };
 };
 
-/** Exit codes of `weave prime` if it didn't start. */
-export const primeUnasked: readonly number[] = [7, 70, 126, 127];
+/** Exit codes of `weave prime` if it didn't start. From 125 on they are docker's. */
+export const primeUnasked: readonly number[] = [7, 70, 125, 126, 127];
 
 /**
  * `weave prime` can block for hours, but nothing may hold the fence for so long. So it runs in the background, and the script waits
@@ -88,6 +103,7 @@ for second in 1 2 3 4 5; do
   code=$?
   cat <&4
   cat <&6 >&2
+  [ "$code" != 125 ] || docker version >/dev/null 2>&1 || echo 'Docker is stopped on this host. Start it first.' >&2
   exit "$code"
 done
 echo 'weave prime waits for more peers; it goes on by itself on this host.'

@@ -8,8 +8,8 @@ const mostBytes = 65_536;
 /** Why this text can't be the unit for weave; null if it can. */
 const wrongWith = (text: string): string | null => {
   if (Buffer.byteLength(text) > mostBytes) return 'is larger than 64 KiB';
-  if (text.includes('\0') || text.includes('\ufffd')) return 'is not text in UTF-8';
-  if (!/^ExecStart=/m.test(text)) return 'has no ExecStart= line: is it a unit?';
+  if (text.includes('\0') || /^(?![ \t]*[#;]).*\ufffd/m.test(text)) return 'is not text in UTF-8';
+  if (!/^[ \t]*ExecStart[ \t]*=/m.test(text)) return 'has no ExecStart= line: is it a unit?';
   // Every user of a host can read its units, and the console shows them.
   if (
     /passw(?:or)?d|passphrase|secret|token|credential|:\/\/[^\s/@]+@/i.test(text.replace(/^\s*[#;].*$/gm, ''))

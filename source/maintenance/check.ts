@@ -74,6 +74,10 @@ export const worst = (issues: readonly Issue[]): CheckResult | null => {
   return { ...first, because: shown.join(' ') };
 };
 
+/** The checks of several hosts as one. */
+export const together = (id: string, title: string, checks: (world: World) => readonly Check[]): Check =>
+  check(id, title, (world) => worst(checks(world).map((one) => one.run(world))));
+
 export const runChecks = (checks: readonly Check[], world: World): readonly CheckRecord[] =>
   checks.map((one) => ({
     check: one.id,

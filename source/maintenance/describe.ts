@@ -29,6 +29,7 @@ export type ChangeAction =
   | 'accept'
   | 'override'
   | 'check'
+  | 'log'
   | 'skip'
   | 'pause'
   | 'ticket'
@@ -221,12 +222,21 @@ const uncertain = (run: Run, step: Step, phase: Extract<StepPhase, { phase: 'unc
   );
 };
 
+/** Only peers have a page with their log. */
+const logAction = ({ world }: Run, { on, hopeless }: Step): readonly PanelAction[] =>
+  hopeless && world?.view.peers.some(({ id }) => id === on) ? [act('log', "show the unit's log", 'log')] : [];
+
 const failed = (run: Run, step: Step, phase: Extract<StepPhase, { phase: 'failed' }>): Panel =>
   panel(
     'bad',
     `failed: ${phase.changed === 'no' ? 'nothing was changed' : 'something may have changed'}${onHost(run, step)}`,
     [line(`✖ ${step.title}`, { tone: 'critical' }), '', inside(endSentence(phase.why))],
-    [act('check', 'check again, then ask', 'check again'), ...skipAction(run, step), pause],
+    [
+      act('check', 'check again, then ask', 'check again'),
+      ...logAction(run, step),
+      ...skipAction(run, step),
+      pause,
+    ],
   );
 
 const hostsIn = (run: Run, text: string): readonly string[] =>

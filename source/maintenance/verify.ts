@@ -25,8 +25,13 @@ import {
 import type { Step } from './step.ts';
 import type { World } from './world.ts';
 
-const lastLine = (text: string): string =>
-  withoutSecrets(clean(text.trimEnd().split('\n').at(-1) ?? '', 300).trim());
+/** Weave 2.9.0 prints its errors on stdout. Docker ends its own with a hint at `--help`. */
+const errorOf = ({ stdout, stderr }: Extract<Outcome, { kind: 'exited' }>): string => {
+  const line = `${stdout}\n${stderr}`
+    .split('\n')
+    .findLast((one) => one.trim() !== '' && !one.includes('docker run --help'));
+  return withoutSecrets(clean(line ?? '', 300).trim());
+};
 
 const fenceWords = (outcome: Outcome, on: string): string => {
   switch (heldBack(outcome)) {
@@ -49,7 +54,7 @@ const whyNothingChanged = (outcome: Outcome, { action, on }: Step): string | nul
   if (outcome.kind !== 'exited') return null;
   if (outcome.code === FENCED) return fenceWords(outcome, on ?? '');
   return action.kind === 'command' && action.unchanged?.includes(outcome.code)
-    ? lastLine(outcome.stderr) || `It refused with exit code ${outcome.code}.`
+    ? errorOf(outcome) || `It refused with exit code ${outcome.code}.`
     : null;
 };
 
@@ -94,7 +99,7 @@ const afterCommand = (before: Run, step: Step, outcome: Outcome, began: Millis, 
 const howItRan = (outcome: Outcome | null, { action }: Step): string => {
   switch (outcome?.kind) {
     case 'exited': {
-      const error = outcome.code === 0 ? '' : lastLine(outcome.stderr);
+      const error = outcome.code === 0 ? '' : errorOf(outcome);
       return `It ended with exit code ${outcome.code}${error && ` (${error})`},`;
     }
     case 'killed':

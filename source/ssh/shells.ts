@@ -3,6 +3,7 @@ import type { ClientChannel } from 'ssh2';
 import { type Command, inputOf } from '../commands/command.ts';
 import { COMMAND_BYTES } from '../commands/limits.ts';
 import type { ChangingShell, LiveChannel, RemoteShell } from '../ports.ts';
+import { bytesOf } from '../text/bytes.ts';
 import type { Exec } from './exec.ts';
 
 /** A command that reads and takes too long is killed. */
@@ -21,7 +22,7 @@ export const createChangingShell = (exec: Exec): ChangingShell => ({
     exec(command, {
       maxBytes,
       onTimeout: 'leave',
-      onStart: (channel) => void channel.end(inputOf(command)),
+      onStart: (channel) => void channel.end(bytesOf(inputOf(command))),
     }),
   open: (command, onLine) => openChannel(exec, command, onLine),
 });

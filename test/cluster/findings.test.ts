@@ -36,8 +36,10 @@ import {
 import {
   containerFacts,
   facts,
+  hostFacts,
   problem,
   silent,
+  startFacts,
   traceWatches,
   unitFacts,
   watch,
@@ -409,6 +411,7 @@ const problems: Readonly<Record<string, ClusterView>> = {
   'unit-failed: weave died': isDown({
     ...unitIs({ active: 'failed', result: 'exit-code', mainStatus: 137 }),
     container: known(containerFacts({ status: 'exited', exitCode: 137 })),
+    lastLine: 'fatal error: out of memory',
   }),
   'unit-failed: the launch failed, another peer is stopped': view(
     withLook(
@@ -451,6 +454,22 @@ const problems: Readonly<Record<string, ClusterView>> = {
   }),
   'range-overlap: a member that is down': isDown({ ...stoppedHost, routes: known(['10.32.0.0/24']) }),
   'range-overlap: a spare': view([...hosts(3), spare({ routes: known(['10.0.0.0/8']) })]),
+  'docker-mismatch: weave still runs': files(
+    {},
+    { start: startFacts({ docker: { version: '28.5.2', oldestApi: '1.24' } }) },
+    {},
+  ),
+  'file-misread: a byte order mark': files(
+    {},
+    {
+      file: {
+        ...hostFacts().file,
+        peers: ['10.0.0.1', '10.0.0.2', '10.0.0.3'],
+        flaws: [{ kind: 'byte-order-mark', line: 1, variable: 'PEERS' }],
+      },
+    },
+    {},
+  ),
   'leftover: a spare': view([...hosts(3), spare(oldData)]),
   'leftover: a member without weave': isDown({ ...bareHost, ...oldData }),
   'weaver-hangs: docker says running': view(withLook(hosts(3), 2, mute)),

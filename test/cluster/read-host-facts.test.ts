@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { readHostFacts } from '../../source/cluster/read-host-facts.ts';
 import { HOST_BEGIN, HOST_END } from '../../source/commands/host-script.ts';
 import { MARK_ROWS } from '../../source/commands/limits.ts';
-import { unasked } from '../support/watches.ts';
+import { noStartFacts, unasked } from '../support/watches.ts';
 
 const output = (...lines: string[]): string => `${[HOST_BEGIN, ...lines, HOST_END].join('\n')}\n`;
 const facts = (...lines: string[]) => {
@@ -44,8 +44,10 @@ describe('a fact', () => {
       scriptVersion: missing,
       tools: [],
       leftovers: { container: null, volume: null, bridge: null },
-      routes: { known: false, because: 'they were not asked for' },
+      routes: { known: false, because: 'the host did not say' },
       lastWords: [],
+      lastLine: null,
+      start: noStartFacts,
       reclaimed: missing,
       ...unasked,
     });

@@ -7,7 +7,7 @@ import { readHostFacts } from '../../source/cluster/read-host-facts.ts';
 import { readHostCommand } from '../../source/commands/read-host.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { stubHost } from '../support/stub-host.ts';
-import { notAsked, unasked } from '../support/watches.ts';
+import { noStartFacts, notAsked, unasked } from '../support/watches.ts';
 
 // test/system/inspect.test.ts tests what only a change reads.
 
@@ -29,7 +29,7 @@ FragmentPath={}/weave.service
 DropInPaths=
 UnitFileState=enabled
 E`,
-  docker: `echo "$*" >>{}/docker.log; echo '${inspected('running')}'`,
+  docker: `echo "$*" >>{}/docker.log; [ $1 = version ] && echo 28.5.2 1.24 || echo '${inspected('running')}'`,
   ...given,
 });
 
@@ -109,7 +109,8 @@ it('reads all facts of a documented host', () => {
       settings: { PEERS: '', WEAVE_MTU: '1400' },
     },
     ...notAsked,
-    routes: { known: false, because: 'they were not asked for' },
+    routes: { known: false, because: 'this host has no ip command' },
+    start: { ...noStartFacts, docker: { version: '28.5.2', oldestApi: '1.24' } },
     tools: ['docker', 'systemctl', 'timeout', 'sha256sum', 'awk'],
     reclaimed: { known: true, value: [] },
   });
@@ -301,7 +302,7 @@ esac`;
 'route list') printf 'default via 10.0.0.1 dev eth0\\n10.32.0.0/24 via 10.0.0.9 dev eth0\\n' ;;
 *'dev weave') exit 1 ;;
 esac`,
-    journalctl: `printf 'Starting Weave...\\nERROR: Default --ipalloc-range 10.32.0.0/12 overlaps with existing route on host.\\nhunter2\\n'`,
+    journalctl: `printf 'hunter2\\nStarting Weave...\\nERROR: Default --ipalloc-range 10.32.0.0/12 overlaps with existing route on host.\\n'`,
   };
 
   it('also reads leftovers, routes and the known reasons in its log', () => {
@@ -318,19 +319,19 @@ esac`,
     expect(read({ stubs: stubs({ ...others, docker: docker(0) }) }).lastWords).toEqual([]);
   });
 
-  it('reads none of that while weave runs', () => {
-    expect(read({ stubs: stubs(others) })).toMatchObject({ ...notAsked, routes: { known: false } });
-    expect(log('docker')).toHaveLength(1);
+  it('reads only the routes while weave runs', () => {
+    expect(read({ stubs: stubs(others) })).toMatchObject({ ...notAsked, routes: { known: true } });
+    expect(log('docker')).toHaveLength(2);
   });
 });
 
 it('looks up names in PEERS, but no addresses, no options, and only 32 of them', () => {
-  const getent = `echo "$2" >>{}/getent.log; case $2 in h2) exit 2 ;; h3) sleep 9 ;; *) exit 0 ;; esac`;
+  const getent = `[ "$2" != files ] || echo "$4" >>{}/getent.log; case $4 in h2) exit 2 ;; h3) exit 124 ;; *) exit 0 ;; esac`;
   const lookUp = (peers: string) =>
     read({ stubs: stubs({ getent }), environment: `PEERS="${peers}"\n` }).file.unresolved;
   expect(
     lookUp(
-      '10.0.0.1 h1.example h2:6783 h3 [fd00::1]:6783 fd00::2 10.0.0.3:6783 --log-level=debug $(h4) --name h5 --password h6',
+      '10.0.0.1 --no-dns h1.example h2:6783 h3 [fd00::1]:6783 fd00::2 10.0.0.3:6783 --log-level=debug $(h4) --name h5 --password h6',
     ),
   ).toEqual(['h2:6783']);
   expect(log('getent')).toEqual(['h1.example', 'h2', 'h3']);

@@ -8,9 +8,11 @@ import { unitDisable, unitPathsArePlain, unitStop, unitText } from '../../source
 import {
   isWeaveAddress,
   peerInSight,
+  primeUnasked,
   rmpeerNotRun,
   weaveConnect,
   weaveForget,
+  weavePrime,
   weaveReset,
   weaveRmpeer,
   weaveRunsThere,
@@ -24,7 +26,7 @@ const NAME = '82:93:65:46:db:ca';
 const line = (command: Command) => commandLine(command, { sudo: false });
 
 it.each<[Command, string]>([
-  [weaveReset(peer), 'weave-reset /usr/local/bin/weave 127.0.0.1:6784 reset'],
+  [weaveReset(peer), 'weave-reset /usr/local/bin/weave 127.0.0.1:6784 weave.service reset'],
   [
     weaveForget(inventoryPeer({ weave: "/opt/we'ave $(reboot)" }), ['host3', '10.0.0.3:6783']),
     `weave-forget '/opt/we'\\''ave $(reboot)' 127.0.0.1:6784 forget host3 10.0.0.3:6783`,
@@ -82,6 +84,7 @@ describe('right before a command runs, its script', () => {
   const run = (command: Command, { status = '', docker = '', code = 0 }) => {
     const ran = join(folder.path, 'ran');
     tool('docker', docker);
+    tool('systemctl', `echo "$*" >'${folder.path}/systemd'; exit 1`);
     tool('weave', `case $1 in status) ${status} ;; *) echo "$*" >'${ran}'; exit ${code} ;; esac`);
     const result = spawnSync('dash', ['-c', line(command)], {
       encoding: 'utf8',
@@ -99,6 +102,21 @@ describe('right before a command runs, its script', () => {
     ['doesn’t reset if docker doesn’t answer', 'exit 1', weaveRunsThere, null],
   ])('%s', (_, docker, code, called) => {
     expect(run(weaveWipe(host()), { docker })).toMatchObject({ code, called });
+  });
+
+  it.each([weaveReset, weaveWipe])('ends a reset with reset-failed, unless the reset fails %#', (reset) => {
+    const asked = join(folder.path, 'systemd');
+    expect([run(reset(host()), { code: 1 }).code, existsSync(asked)]).toEqual([1, false]);
+    expect([run(reset(host()), {}).code, readFileSync(asked, 'utf8')]).toEqual([
+      0,
+      'reset-failed -- weave.service\n',
+    ]);
+  });
+
+  it('says that prime changed nothing because docker is stopped', () => {
+    const { code, stderr } = run(weavePrime(host()), { code: 125, docker: 'exit 1' });
+    expect(stderr).toBe('Docker is stopped on this host. Start it first.\n');
+    expect(primeUnasked).toContain(code);
   });
 
   const marks = () => join(folder.path, 'reclaimed');

@@ -70,7 +70,6 @@ describe('before a peer is stopped', () => {
     ['block own-list !, block whole-list, unknown resolves', file('PEERS="h2 localhost"')],
     ['block whole-list', file(peersLine('h1', 'h2', 'h3', 'h4'))],
     ['block whole-list', file(peersLine(...five, 'h6'))],
-    ['block resolves', h2({ resolves: new Map([[host('h3'), false]]) })],
     ['block unit-reads-list', h2({ unitFile: unitFileOf({ lines: ['EnvironmentFile=/etc/other'] }) })],
     ['block unit-loaded, block under-unit', facts({ unit: unitOf({ load: 'not-found', active: '' }) })],
     ['block under-unit', facts({ unit: unitOf({ active: 'inactive' }) })],
@@ -248,8 +247,11 @@ it('reads little from a host that is worked on', () => {
   const probe = readHostCommand(peer('h2')).args.length;
   const asked = (change: typeof one, step: string) => change.readHost(id, step).args.slice(probe);
   expect([asked(one, 'work'), asked(all, `work:${id}`)]).toEqual([['-'], ['-']]);
-  expect([asked(one, 'preflight')[0], asked(all, 'preflight')]).toEqual(['attached', ['attached']]);
-  expect(asked(one, 'start')).toEqual(['-', ...five.flatMap((name) => [host(name), host(name), '-'])]);
+  expect([asked(one, 'preflight')[0], asked(all, 'preflight')]).toEqual([
+    'attached,starts',
+    ['attached,starts'],
+  ]);
+  expect(asked(one, 'start')).toEqual(['starts']);
 });
 
 describe('as two peers of a real cluster did', () => {

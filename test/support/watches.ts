@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { ConnectionProblem } from '../../source/cluster/connection-problem.ts';
-import type { ContainerFacts, HostFacts, UnitFacts } from '../../source/cluster/host-facts.ts';
+import type { ContainerFacts, HostFacts, StartFacts, UnitFacts } from '../../source/cluster/host-facts.ts';
 import type { HostReading, HostState, PollResult } from '../../source/cluster/host-state.ts';
 import type { PeerReport } from '../../source/cluster/peer-report.ts';
 import { readReport } from '../../source/cluster/read-report.ts';
@@ -102,6 +102,21 @@ export const containerFacts = (over: Partial<ContainerFacts> = {}): ContainerFac
   ...over,
 });
 
+export const startFacts = (over: Partial<StartFacts> = {}): StartFacts => ({
+  docker: { version: '20.10.24', oldestApi: '1.12' },
+  unitVariables: {},
+  isRangeGiven: false,
+  isApiPassed: false,
+  systemd: 252,
+  missingScript: null,
+  images: ['2.8.1', '2.8.2', '2.9.0'].flatMap((tag) => [`weave:${tag}`, `weaveexec:${tag}`]),
+  disk: { folder: '/var/lib/docker', freeKib: 5_000_000 },
+  environmentFiles: [],
+  ...over,
+});
+
+export const noStartFacts = startFacts({ docker: null, systemd: null, images: null, disk: null });
+
 export const unknownFact = { known: false, because: 'no shell' } as const;
 
 /** What only a change asks of a host. */
@@ -112,6 +127,7 @@ export const unasked = {
     peers: null,
     settings: {},
     hidden: {},
+    flaws: [],
     unresolved: [],
     resolved: {},
     passwordDigest: null,
@@ -134,6 +150,7 @@ export const notAsked = {
   leftovers: { container: null, volume: null, bridge: null },
   routes: unknownFact,
   lastWords: [],
+  lastLine: null,
 } as const;
 
 export function hostFacts(over: Partial<HostFacts> = {}): HostFacts {
@@ -149,6 +166,7 @@ export function hostFacts(over: Partial<HostFacts> = {}): HostFacts {
     container: known(containerFacts()),
     scriptVersion: known('2.8.1'),
     tools: [],
+    start: startFacts(),
     ...unasked,
     file: { ...unasked.file, state: 'there' },
     ...notAsked,

@@ -148,6 +148,7 @@ export const fileOf = (lines: readonly string[], given: Partial<FileState> = {})
     peers: parseEnvironmentFile(text).peers,
     settings: Object.fromEntries(settings),
     hidden,
+    flaws: [],
     unresolved: [],
     resolved: {},
     passwordDigest: hidden.WEAVE_PASSWORD ?? null,

@@ -30,7 +30,8 @@ const stubs = (given: Record<string, string> = {}) => {
       inspect) echo '{"Status":"running","ExitCode":0} {"Name":"no"}' ;;
     esac`,
     ip: `case "$*" in *route*) printf '10.77.0.0/24 dev eth0\\ndefault via 10.77.0.1\\nunreachable 10.40.0.0/16\\n' ;; *weave*) exit 0 ;; esac`,
-    getent: 'case "$2" in good|127.*) echo 127.0.0.1 ;; slow) exit 124 ;; *) exit 2 ;; esac',
+    getent:
+      'for name; do :; done; case $name in good|127.*) echo 127.0.0.1 ;; slow) exit 124 ;; *) exit 2 ;; esac',
     systemctl: 'printf "LoadState=loaded\\nActiveState=active\\nUnitFileState=enabled\\nRestart=no\\n"',
     sudo: 'exit 1',
   };
@@ -165,7 +166,6 @@ describe('the reading of a host', () => {
     ['', 'there'],
     ['# ä\n\nPEERS="a \\\n b"\r\nWEAVE_TOKEN="\nhunter2\n"', 'there'],
     ['PEERS=a\n\0\n', 'unreadable'],
-    [Buffer.from([0x41, 0x3d, 0xff, 0x0a]), 'unreadable'],
     ['\n'.repeat(1_100), 'unreadable'],
     [`# ${'x'.repeat(70_000)}\n`, 'unreadable'],
   ])('brings a text byte by byte, and nothing else: %#', (bytes, state) => {

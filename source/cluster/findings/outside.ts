@@ -1,23 +1,18 @@
-import { overlaps } from '../cidr.ts';
 import {
   about,
   type FindingContext,
-  fails,
   fixBy,
   type Member,
-  quote,
   type Spare,
   STARTED_APART,
   which,
 } from '../finding-context.ts';
 import type { Found } from '../findings.ts';
-import { leftoverNames, startsAtBoot } from '../host-facts.ts';
+import { startsAtBoot } from '../host-facts.ts';
 import { runsWeave } from '../members.ts';
 import { endpointOf } from '../peer-directory.ts';
 import { ringOwners } from '../peer-report.ts';
-import { isRunning } from '../peer-state.ts';
 import type { Removed } from '../removed.ts';
-import { lists } from '../rules/lists.ts';
 import { names } from '../rules/rule.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../unknown-peers.ts';
 
@@ -165,72 +160,5 @@ export const unknownPeers = ({
       because: `${found.map(describeUnknownPeer).join(', ')} is linked with the peers here, and not in the config.`,
       remedy: 'Make no other change. Add it to the config, or stop weave there and disable its unit.',
     },
-  ];
-};
-
-/** Weave's default for `--ipalloc-range`. */
-const DEFAULT_RANGE = '10.32.0.0/12';
-
-const overlapOn = ({ facts }: Spare | Member, range: string): string | null => {
-  const error = facts?.lastWords.find((words) => /overlaps with existing route/.test(words));
-  const taken = facts?.routes.known ? facts.routes.value.filter((route) => overlaps(route, range)) : [];
-  if (error !== undefined) return `Weave said last: ${quote(error)}.`;
-  return taken.length === 0 ? null : `The route to ${taken.join(' ')} is inside weave's IP range ${range}.`;
-};
-
-const leftoversOn = ({ facts }: Spare | Member): string | null => {
-  const parts = facts === null ? [] : leftoverNames(facts.leftovers, true);
-  return parts.length === 0
-    ? null
-    : `It still has ${parts.join(', ')}, and with it the old name and addresses.`;
-};
-
-/** What stops weave from starting, or makes it start wrongly. */
-export const cannotStart = (context: FindingContext): readonly Found[] => {
-  const { view, peers, spares, faults } = context;
-  const last = peers.flatMap(({ host }) => host.lastReport?.report.ipam?.range || [])[0];
-  const range = view.space.range ?? last ?? DEFAULT_RANGE;
-  /** One finding for members, and one for spares. */
-  const findings = (
-    problemOn: (host: Spare | Member) => string | null,
-    given: { readonly id: string; readonly title: (who: string) => string; readonly remedy: string },
-  ): readonly Found[] =>
-    [peers, spares].flatMap((hosts) => {
-      const found = hosts.filter((host) => !host.report && !isRunning(host) && problemOn(host) !== null);
-      const [first] = found;
-      return about(found, {
-        ...given,
-        severity: hosts === peers ? 'warning' : 'info',
-        title: given.title(names(found)),
-        because: (first && problemOn(first)) ?? '',
-      });
-    });
-  const refusals = faults.filter(({ fault }) => fault === 'unresolvable');
-  const unresolvable = which(
-    context,
-    ({ id, facts, container }) =>
-      refusals.some(({ from }) => from === id) ||
-      (facts?.file.unresolved.length ?? 0) > 0 ||
-      (container?.status !== 'running' && facts?.lastWords.some((words) => / lookup /.test(words)) === true),
-  );
-  return [
-    ...about(unresolvable, {
-      id: 'list-unresolvable',
-      title: `A name in PEERS doesn't resolve on ${names(unresolvable)}`,
-      because: `${refusals[0] ? `Weave says: ${quote(refusals[0].info)}. ` : ''}Weave dies at its next start there.`,
-      remedy: 'Use addresses in PEERS, or fix name resolution there.',
-      ...(fails(context, lists, unresolvable) && fixBy('align', null)),
-    }),
-    ...findings((host) => overlapOn(host, range), {
-      id: 'range-overlap',
-      title: (who) => `A route on ${who} overlaps the IP range`,
-      remedy: 'Delete the route, or give all peers another --ipalloc-range.',
-    }),
-    // A stopped member keeps its data.
-    ...findings((host) => ('state' in host && host.unit?.load !== 'not-found' ? null : leftoversOn(host)), {
-      id: 'leftover',
-      title: (who) => `${who} has old weave data`,
-      remedy: 'If nobody needs it: weave reset --force there, before weave starts.',
-    }),
   ];
 };

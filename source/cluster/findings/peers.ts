@@ -8,11 +8,11 @@ import {
   fixBy,
   type Member,
   memberOf,
-  quote,
   startable,
   which,
 } from '../finding-context.ts';
 import type { Found } from '../findings.ts';
+import { whyUnitFailed } from '../host-facts.ts';
 import type { PeerId } from '../inventory.ts';
 import { isInstalled, isRunning } from '../peer-state.ts';
 import { names } from '../rules/rule.ts';
@@ -63,7 +63,7 @@ const unitFailed = (peer: Member): boolean => {
 /** Weave failed, was stopped or is not installed. */
 export const stopped = (context: FindingContext): readonly Found[] => {
   const failed = which(context, unitFailed);
-  const { result, mainStatus } = memberOf(context, failed[0])?.unit ?? {};
+  const first = memberOf(context, failed[0]);
   // The first reading of the host tells which of them it is.
   const isDown = ({ state, host, unit }: Member) =>
     state === 'stopped' && host.reading !== null && unit?.active !== 'failed';
@@ -74,7 +74,7 @@ export const stopped = (context: FindingContext): readonly Found[] => {
       id: 'unit-failed',
       severity: 'critical',
       title: `Weave failed on ${names(failed)}`,
-      because: `systemd says: ${quote(`failed, ${result}${mainStatus ? `, status ${mainStatus}` : ''}`)}.`,
+      because: first?.unit ? whyUnitFailed(first.unit, first.facts?.lastLine ?? null) : '',
       remedy: "Read the unit's log there and fix the cause, then start it.",
       ...fixBy('restart-peer', failed[0]),
     }),

@@ -17,7 +17,7 @@ const formats: Readonly<Record<string, (weaver: Weaver, running: boolean) => str
   },
 };
 
-export const docker: StandIn = ({ host }, [verb, ...args]) => {
+export const docker: StandIn = ({ host, files }, [verb, ...args]) => {
   const running = runningOn(host) !== null;
   switch (verb) {
     case 'inspect': {
@@ -44,7 +44,15 @@ export const docker: StandIn = ({ host }, [verb, ...args]) => {
       return result(0, '', lines.map(({ text }) => `${text}\n`).join(''));
     }
     case 'version':
-      return result(0, '20.10.24+dfsg1\n');
+      return result(0, '20.10.24+dfsg1 1.12\n');
+    case '--version':
+      return result(0, 'Docker version 20.10.24+dfsg1, build 297e128\n');
+    case 'info':
+      return result(0, `${files.root}\n`);
+    case 'images': {
+      const [, tag = '2.8.1'] = /^SCRIPT_VERSION="?([\w.]+)/m.exec(files.read('bin/weave') ?? '') ?? [];
+      return result(0, `weaveworks/weaveexec:${tag}\nweaveworks/weave:${tag}\nweaveworks/weavedb:latest\n`);
+    }
     default:
       return unknownCall('docker', [String(verb), ...args]);
   }

@@ -26,8 +26,9 @@ export const ip: StandIn = ({ host }, args) => {
     : result(1, '', `Device "${name}" does not exist.\n`);
 };
 
-/** `getent ahosts NAME` */
-export const getent: StandIn = ({ world }, [, name = '']) => {
+/** `getent [-s SOURCE] ahosts NAME` */
+export const getent: StandIn = ({ world }, args) => {
+  const name = args.at(-1) ?? '';
   const address = world.resolve(name)?.address;
   return address === undefined ? result(2) : result(0, `${address} STREAM ${name}\n`);
 };

@@ -42,6 +42,7 @@ export const systemctl: StandIn = async (machine, args) => {
   const { files } = machine;
   const [verb = ''] = args;
   if (verb === 'daemon-reload') return result(0);
+  if (verb === '--version') return result(0, 'systemd 257 (257.8-1)\n');
   if (verb === 'show') {
     const wanted = (optionValue(args, '-p') ?? '').split(',');
     const lines = Object.entries(properties(machine)).filter(([name]) => wanted.includes(name));
@@ -54,6 +55,9 @@ export const systemctl: StandIn = async (machine, args) => {
       return start(machine);
     case 'stop':
       await machine.stop();
+      return result(0);
+    case 'reset-failed':
+      if (machine.unit.active === 'failed') await machine.stop();
       return result(0);
     case 'enable':
       files.link(places.wants, files.path(places.unit));

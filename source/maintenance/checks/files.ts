@@ -1,12 +1,11 @@
-import { bareEntry, listIn } from '../../cluster/environment-file.ts';
+import { listIn } from '../../cluster/environment-file.ts';
 import type { FileState } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { lists, notInConfig } from '../../cluster/rules/lists.ts';
 import { problems, sentences } from '../../cluster/rules/rule.ts';
-import { type Check, check, type Issue, mandatoryCheck, unknown, warn } from '../check.ts';
+import { type Check, check, type Issue, mandatoryCheck, unknown, warn, worst } from '../check.ts';
 import { sameList } from '../environment-edit.ts';
 import type { World } from '../world.ts';
-import { resolves } from './hosts.ts';
 import {
   away,
   clusterOf,
@@ -73,15 +72,10 @@ export const listsOthers = (id: PeerId, others: readonly PeerId[]): Check =>
     });
   });
 
-export const ownListResolves = (id: PeerId): Check => {
-  const all = resolves((world) => (listOf(world, id) ?? []).map((entry) => [id, bareEntry(entry)]));
-  return check(all.id, all.title, (world) => onHost(world, id, () => all.run(world)));
-};
-
 /** Why a file can't be edited; null if it can. */
 export const whyNotEditable = (id: PeerId, { path, state, obstacle, writable }: FileState): Issue => {
   if (state === 'unreadable')
-    return unknown(`${path} on ${id} can't be read: this account needs sudo, or it is no UTF-8 text.`);
+    return unknown(`${path} on ${id} can't be read: this account needs sudo, or it is no text file.`);
   if (obstacle !== null) return `${path} on ${id} ${obstacle}. Edit it by hand.`;
   return writable ? null : `${path} on ${id} can't be written. Is its folder there, and not read-only?`;
 };
@@ -95,6 +89,17 @@ export const fileEditable = (id: PeerId): Check =>
       ? `${file.path} on ${id} sets no PEERS. Was weave started by hand there?`
       : whyNotEditable(id, file);
   });
+
+/** For the pre-check. Other checks name the hosts that can't be read, or have no PEERS. */
+export const filesEditable = (ids: readonly PeerId[]): Check =>
+  check('files-editable', 'PEERS can be edited on all peers', (world) =>
+    worst(
+      present(world, ids).map((id) => {
+        const file = hostIn(world, id).facts?.file;
+        return file?.peers ? whyNotEditable(id, file) : null;
+      }),
+    ),
+  );
 
 /** The file names these peers, each once. */
 export const fileLists = (id: PeerId, wanted: (world: World) => readonly string[]): Check =>

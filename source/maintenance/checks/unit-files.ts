@@ -1,10 +1,11 @@
-import type { UnitFile } from '../../cluster/host-facts.ts';
+import type { HostFacts, UnitFile } from '../../cluster/host-facts.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { unitParts } from '../../cluster/redaction.ts';
 import { units } from '../../cluster/rules/same.ts';
-import { unitName, unitText } from '../../commands/unit.ts';
+import { environmentFilesIn, meansFile } from '../../cluster/unit-file.ts';
+import { unitName, unitPathsArePlain, unitText } from '../../commands/unit.ts';
 import { clean } from '../../text/clean.ts';
-import { type Check, check, unknown, warn, worst } from '../check.ts';
+import { type Check, check, type Issue, unknown, warn, worst } from '../check.ts';
 import { isOwn } from '../environment-edit.ts';
 import type { FileDiff } from '../file-diff.ts';
 import type { World } from '../world.ts';
@@ -66,30 +67,58 @@ export const unitReplaceable = (from: PeerId, id: PeerId): Check =>
     }),
   );
 
-/** In the demo the path has a root of its own in front. */
-const readsFile = ({ content }: UnitFile, path: string): boolean =>
-  [...(content?.reveal() ?? '').matchAll(/^\s*EnvironmentFile=-?"?(\/[^"\n]+?)"?\s*$/gm)].some(([, named]) =>
-    path.endsWith(named ?? ' '),
-  );
+const readsFile = (text: string, { unit, environmentFile }: InventoryPeer, hostname: string): boolean =>
+  environmentFilesIn(text, unitName(unit), hostname).some((path) => meansFile(path, environmentFile));
+
+const whyNoList = (peer: InventoryPeer, { unitFile, hostname, start }: HostFacts): Issue => {
+  const { address: id, environmentFile } = peer;
+  const unread = `The unit of ${id} doesn't read ${environmentFile}, so weave would start without PEERS. Correct it first.`;
+  // systemd knows the drop-ins, too. But after a reboot the files on disk count.
+  const loaded = start.environmentFiles;
+  if (loaded.length > 0) {
+    const own = loaded.findLastIndex(({ path }) => meansFile(path, environmentFile));
+    if (own < 0) return unitFile.unread ? `${unread} Then run systemctl daemon-reload.` : unread;
+    const missing = loaded.find(({ isMissing }, at) => isMissing && at !== own);
+    if (missing) return `The unit of ${id} needs ${missing.path}, which is not there. Correct it first.`;
+    const later = loaded.slice(own + 1).find(({ setsPeers }) => setsPeers);
+    if (later)
+      return `The unit of ${id} takes PEERS from ${later.path}, not ${environmentFile}. Correct it first.`;
+    if (!unitFile.unread) return null;
+  }
+  if (unitFile.content === null) return unknown(`The unit file on ${id} can't be read.`);
+  if (readsFile(unitFile.content.reveal(), peer, hostname)) return null;
+  return unitFile.dropIns.length > 0
+    ? warn(`The unit of ${id} doesn't name ${environmentFile}. Make sure that a drop-in does.`)
+    : unread;
+};
 
 /** Else weave would start without PEERS. */
-export const unitReadsList = ({ address: id, environmentFile }: InventoryPeer): Check =>
-  check('unit-reads-list', `The unit of ${id} reads its environment file`, (world) =>
-    onHost(world, id, ({ unit, unitFile }) => {
-      if (unit.known && unit.value.load === 'not-found') return null;
-      if (unitFile.content === null) return unknown(`The unit file on ${id} can't be read.`);
-      if (readsFile(unitFile, environmentFile)) return null;
-      return unitFile.dropIns.length > 0
-        ? warn(`The unit of ${id} doesn't name ${environmentFile}. Make sure that a drop-in does.`)
-        : `The unit of ${id} doesn't read ${environmentFile}, so weave would start without PEERS. Correct it first.`;
-    }),
+export const unitReadsList = (peer: InventoryPeer): Check =>
+  check('unit-reads-list', `The unit of ${peer.address} reads its environment file`, (world) =>
+    onHost(world, peer.address, (facts) =>
+      facts.unit.known && facts.unit.value.load === 'not-found' ? null : whyNoList(peer, facts),
+    ),
   );
 
+/** The unit that a host without one gets. */
+export const unitWorks = (host: InventoryPeer): Check =>
+  check('plain-paths', `The unit works on ${host.address}`, (world) => {
+    if (!unitPathsArePlain(host))
+      return `A path in the config of ${host.address} can't stand in a unit file.`;
+    const text = unitText(host);
+    return text.includes(host.environmentFile) ||
+      readsFile(text, host, hostIn(world, host.address).facts?.hostname ?? '')
+      ? null
+      : `${host.siteUnit?.path} doesn't name ${host.environmentFile}: weave would start without PEERS.`;
+  });
+
 /** The unit of `from` reads the file with PEERS on the other host, and doesn't name its own host. */
-export const unitFitsThere = (from: PeerId, { address: to, environmentFile }: InventoryPeer): Check =>
-  check('unit-fits', `The unit file works on ${to}`, (world) =>
+export const unitFitsThere = (from: PeerId, peer: InventoryPeer): Check =>
+  check('unit-fits', `The unit file works on ${peer.address}`, (world) =>
     onHost(world, from, ({ unitFile }) => {
-      if (unitFile.dropIns.length === 0 && !readsFile(unitFile, environmentFile))
+      const { address: to, environmentFile } = peer;
+      const hostname = hostIn(world, to).facts?.hostname ?? '';
+      if (unitFile.dropIns.length === 0 && !readsFile(unitFile.content?.reveal() ?? '', peer, hostname))
         return `The unit of ${from} doesn't read ${environmentFile}, so weave would start without PEERS.`;
       const own = unitParts(unitFile.content?.reveal() ?? '').find(
         ({ text, sets }) => sets !== null && isOwn(text, namesOf(world, from), namesOf(world, to)),

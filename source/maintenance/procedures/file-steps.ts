@@ -1,6 +1,7 @@
+import { hasByteOrderMark } from '../../cluster/host-facts.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { memoize } from '../../cluster/memoize.ts';
-import { environmentParts, unitParts } from '../../cluster/redaction.ts';
+import { environmentParts, type FilePart, unitParts } from '../../cluster/redaction.ts';
 import type { Command } from '../../commands/command.ts';
 import {
   editUnchanged,
@@ -9,8 +10,9 @@ import {
   writeUnit,
 } from '../../commands/edit-file.ts';
 import { unitDisable, unitName, unitPathsArePlain, unitText } from '../../commands/unit.ts';
+import { BYTE_ORDER_MARK } from '../../text/bytes.ts';
 import { Secret } from '../../text/secret.ts';
-import { type Check, check } from '../check.ts';
+import type { Check } from '../check.ts';
 import {
   fileWritten,
   newHostFile,
@@ -22,12 +24,14 @@ import { fileRetired } from '../checks/files.ts';
 import { asRoot } from '../checks/hosts.ts';
 import { hostIn } from '../checks/known-hosts.ts';
 import { unitDisabled, unitLoaded } from '../checks/service.ts';
-import { unitCopied, unitFitsThere, unitReplaceable } from '../checks/unit-files.ts';
+import { unitCopied, unitFitsThere, unitReplaceable, unitWorks } from '../checks/unit-files.ts';
 import { withList } from '../environment-edit.ts';
 import { fileDiff, type WrittenFile } from '../file-diff.ts';
 import type { Step } from '../step.ts';
 import type { World } from '../world.ts';
 import { type Plan, step } from './steps.ts';
+
+const MARK: FilePart = { text: BYTE_ORDER_MARK, shown: '(byte order mark)', sets: null };
 
 /** The new environment file of a host. What is shown and what is written come from the same bytes. */
 export const fileEdit = (
@@ -43,7 +47,10 @@ export const fileEdit = (
     const own = fileOf(world, host.address);
     const text = source === undefined ? null : make(source, world);
     if (text === null || own === undefined || own.state === 'unreadable') return null;
-    const before = environmentParts(own.content?.reveal() ?? '');
+    const before = [
+      ...(hasByteOrderMark(own) ? [MARK] : []),
+      ...environmentParts(own.content?.reveal() ?? ''),
+    ];
     return { text: new Secret(text), diff: fileDiff(before, environmentParts(text)) };
   });
   const command = (world: World): Command<'changes'> | null => {
@@ -100,15 +107,6 @@ export const fileStep = (
     ...given,
   });
 };
-
-const unitWorks = (host: InventoryPeer): Check =>
-  check('plain-paths', `The unit works on ${host.address}`, () => {
-    if (!unitPathsArePlain(host))
-      return `A path in the config of ${host.address} can't stand in a unit file.`;
-    return unitText(host).includes(host.environmentFile)
-      ? null
-      : `${host.siteUnit?.path} doesn't name ${host.environmentFile}: weave would start without PEERS.`;
-  });
 
 /** Gives a host the unit of another one. Without `from`: the standard unit, or the site's own, if it has none. */
 export const unitStep = (

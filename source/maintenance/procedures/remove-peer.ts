@@ -2,12 +2,13 @@ import type { PeerId } from '../../cluster/inventory.ts';
 import { weaveReset } from '../../commands/weave.ts';
 import { handedOver, healthy, sameRing, settled } from '../checks/addresses.ts';
 import { tokensOf } from '../checks/dead.ts';
-import { leftToDo, listWithout, sameLists } from '../checks/files.ts';
+import { filesEditable, leftToDo, listWithout, sameLists } from '../checks/files.ts';
 import { asRoot, nothingLeft } from '../checks/hosts.ts';
 import { awayNow, hostIn, typedName } from '../checks/known-hosts.ts';
 import { gone, hasHeir, noPartition, runsThere } from '../checks/links.ts';
 import { everyoneAnswers, nothingPending, notLast } from '../checks/peers.ts';
 import { containersTold, staysDown, unitDisabled } from '../checks/service.ts';
+import { dockerFits } from '../checks/start.ts';
 import type { Notes, World } from '../world.ts';
 import { disableStep, retireStep } from './file-steps.ts';
 import { forgetSteps, targetNotes } from './list-steps.ts';
@@ -49,7 +50,9 @@ export const removePeer = (plan: Plan): Unnamed => {
           ...everyoneAnswers(ids),
           ...healthy(all),
           sameLists(ids, { leaving: id }),
+          filesEditable(ids),
           ...asRoot(id),
+          dockerFits(id),
           staysDown(id),
           containersTold(id),
         ],

@@ -30,6 +30,7 @@ import {
   unitDisabled,
   unitRuns,
 } from '../checks/service.ts';
+import { dockerFits, willStart, willStillStart } from '../checks/start.ts';
 import type { Step } from '../step.ts';
 import { disableStep, retireStep } from './file-steps.ts';
 import { canJoin, startStep, stopStep } from './restart-steps.ts';
@@ -57,7 +58,7 @@ export const resetPeer = (plan: Plan): Unnamed => {
     target: id,
     hosts,
     readHost: reads(hosts, plan.id, (host, at) => ({
-      ask: host === id && member ? all : [],
+      starts: host === id && member,
       attached: host === id && atFirst(at),
     })),
     steps: (notes) => [
@@ -75,8 +76,14 @@ export const resetPeer = (plan: Plan): Unnamed => {
           underUnit(id),
           lockedThere(id),
           ...(member
-            ? [...canJoin(id, others), namesUnique(all), ...sameSettings(all), holds(password, all)]
-            : [staysDown(id)]),
+            ? [
+                ...canJoin(restart),
+                ...willStart([id]),
+                namesUnique(all),
+                ...sameSettings(all),
+                holds(password, all),
+              ]
+            : [staysDown(id), dockerFits(id)]),
           containersTold(id),
         ],
         takesNotes: (world) => ({
@@ -87,7 +94,13 @@ export const resetPeer = (plan: Plan): Unnamed => {
       }),
       stopStep(restart, {
         why: 'It hands out no more addresses then. The other peers keep running.',
-        before: [...soundOthers, nothingOrphaned(stale), underUnit(id), lockedThere(id)],
+        before: [
+          ...soundOthers,
+          nothingOrphaned(stale),
+          underUnit(id),
+          ...(member ? willStillStart(id) : []),
+          lockedThere(id),
+        ],
       }),
       ...(member
         ? []
@@ -118,7 +131,7 @@ export const resetPeer = (plan: Plan): Unnamed => {
       }),
       member
         ? startStep(restart, {
-            before: [...soundOthers, nothingLeft(id), ...canJoin(id, others)],
+            before: [...soundOthers, nothingLeft(id), ...canJoin(restart)],
             after: [unitRuns(id), joined(id, others), sameOwners, namesUnique(all)],
             command: unitEnableNow,
             title: `Start weave on ${id}: it joins again`,

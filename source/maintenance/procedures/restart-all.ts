@@ -1,12 +1,15 @@
+import { memoize } from '../../cluster/memoize.ts';
 import { password } from '../../cluster/rules/same.ts';
-import { warningsAs } from '../check.ts';
+import { together, warningsAs } from '../check.ts';
 import { ownersReachable, restartNotes, sameRing, settled, shareBack } from '../checks/addresses.ts';
 import { encryptsAsOthers } from '../checks/encryption.ts';
 import { awayNow } from '../checks/known-hosts.ts';
 import { allAnswer, majorityWithout, namesUnique, sameSettings } from '../checks/peers.ts';
 import { holds } from '../checks/reports.ts';
 import { containersTold, startsWithHost, versionStays } from '../checks/service.ts';
-import { type Restart, restartSteps } from './restart-steps.ts';
+import { versionNotes, willStart } from '../checks/start.ts';
+import type { Notes } from '../world.ts';
+import { canComeBack, canStop, type Restart, restartSteps } from './restart-steps.ts';
 import { atFirst, type ClusterPlan, finalCheck, idsOf, preCheck, reads, type Unnamed } from './steps.ts';
 
 /** Restarts every peer, one after the other. No peer stops before the last one is back and all is well. */
@@ -25,7 +28,7 @@ export const restartAll = ({ id: run, members }: ClusterPlan): Unnamed => {
     ownersReachable(all),
     namesUnique(all),
   ].map((one) => warningsAs('block', one));
-  const steps = [
+  const steps = (notes: Notes) => [
     preCheck({
       why: 'All peers must be up and agree. No peer is stopped otherwise.',
       needsReadingOf: all,
@@ -34,17 +37,23 @@ export const restartAll = ({ id: run, members }: ClusterPlan): Unnamed => {
         ...sameSettings(all),
         holds(password, all),
         ...turns.map(({ peer, others }) => encryptsAsOthers(peer.address, others)),
+        together('come-back', 'Every peer can be stopped, and comes back as it is', () =>
+          turns
+            .flatMap((turn) => [...canStop(turn), ...canComeBack(turn)])
+            .filter(({ id }) => !id.startsWith('encrypts:')),
+        ),
+        ...willStart(all),
         ...all.flatMap((id) => [startsWithHost(id), versionStays(id), containersTold(id, { until: true })]),
         ...turns.slice(0, 1).map(({ peer, others }) => majorityWithout(peer.address, others)),
       ],
       takesNotes: (world) =>
         Object.assign(
-          { away: awayNow(world, all) },
+          { away: awayNow(world, all), ...versionNotes(world, all) },
           ...turns.map(({ peer, others }) => restartNotes(world, peer.address, others)),
         ),
     }),
     ...turns.flatMap((turn) =>
-      restartSteps(turn, {
+      restartSteps(turn, notes, {
         optional: `${turn.peer.address} is not restarted; skip its other steps, too`,
         before: allWell,
       }),
@@ -59,9 +68,9 @@ export const restartAll = ({ id: run, members }: ClusterPlan): Unnamed => {
     target: null,
     hosts: members,
     readHost: reads(members, run, (_, at) => ({
-      ask: at === undefined || /^(?:stop|start):/.test(at) ? all : [],
+      starts: !at?.startsWith('work:'),
       attached: atFirst(at),
     })),
-    steps: () => steps,
+    steps: memoize(steps),
   };
 };

@@ -1,3 +1,4 @@
+import { memoize } from '../../cluster/memoize.ts';
 import { password, variables } from '../../cluster/rules/same.ts';
 import { warn } from '../check.ts';
 import { othersOwn, restartNotes, sameRing, shareBack } from '../checks/addresses.ts';
@@ -21,6 +22,8 @@ import {
   unitRuns,
   versionStays,
 } from '../checks/service.ts';
+import { versionNotes, willStart } from '../checks/start.ts';
+import type { Notes } from '../world.ts';
 import { canComeBack, restartSteps } from './restart-steps.ts';
 import { atFirst, finalCheck, idsOf, type Plan, preCheck, reads, type Unnamed } from './steps.ts';
 
@@ -34,12 +37,13 @@ export const restartPeer = (plan: Plan): Unnamed => {
   const connected = whereOthers(others, noPartition(all));
   const linked = whereOthers(others, fullMesh(all));
   const agree = sameRing(all, { orNone: true });
-  const steps = [
+  const steps = (notes: Notes) => [
     preCheck({
       why: `The other peers must do without ${id}, and it must be able to come back.`,
       needsReadingOf: all,
       before: [
         ...canComeBack(restart),
+        ...willStart([id]),
         underUnit(id),
         lockedThere(id),
         ...present,
@@ -59,9 +63,13 @@ export const restartPeer = (plan: Plan): Unnamed => {
         versionStays(id),
         containersTold(id, { until: true }),
       ],
-      takesNotes: (world) => ({ away: awayNow(world, others), ...restartNotes(world, id, others) }),
+      takesNotes: (world) => ({
+        away: awayNow(world, others),
+        ...restartNotes(world, id, others),
+        ...versionNotes(world, [id]),
+      }),
     }),
-    ...restartSteps(restart, { before: [...present, connected, agree] }),
+    ...restartSteps(restart, notes, { before: [...present, connected, agree] }),
     finalCheck({
       needsReadingOf: [id],
       before: [
@@ -84,9 +92,9 @@ export const restartPeer = (plan: Plan): Unnamed => {
     hosts: members,
     readHost: reads(members, plan.id, (host, at) => ({
       // During the work, which may take an hour, only its boot id matters.
-      ask: host === id && at !== 'work' ? all : [],
+      starts: host === id && at !== 'work',
       attached: host === id && atFirst(at),
     })),
-    steps: () => steps,
+    steps: memoize(steps),
   };
 };

@@ -1,9 +1,10 @@
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
+import { dockerUpgradeWarning } from '../../cluster/start-obstacles.ts';
 import { unitName, unitStart, unitStop } from '../../commands/unit.ts';
 import { type Check, warningsAs } from '../check.ts';
 import { othersOwn, ringKept, sameName, sameRing, shareBack } from '../checks/addresses.ts';
 import { encryptsAsOthers } from '../checks/encryption.ts';
-import { listsOthers, ownListResolves, sameLists } from '../checks/files.ts';
+import { listsOthers, sameLists } from '../checks/files.ts';
 import { asRoot } from '../checks/hosts.ts';
 import { joined, outOfSight } from '../checks/links.ts';
 import { notRemoved } from '../checks/marks.ts';
@@ -19,8 +20,10 @@ import {
   unitLoaded,
   unitRuns,
 } from '../checks/service.ts';
+import { startFailed, willStillStart } from '../checks/start.ts';
 import { unitReadsList } from '../checks/unit-files.ts';
 import type { Step } from '../step.ts';
+import type { Notes } from '../world.ts';
 import { step } from './steps.ts';
 
 /** The peer that restarts, and the others. */
@@ -32,11 +35,11 @@ export type Restart = {
 };
 
 /** Weave there will find the other peers, and not form a cluster of its own. */
-export const canJoin = (id: PeerId, others: readonly PeerId[]): readonly Check[] => [
+export const canJoin = ({ peer, peer: { address: id }, others }: Restart): readonly Check[] => [
   unitLoaded(id),
   listsOthers(id, others),
   sameLists([...others, id], { only: id }),
-  ownListResolves(id),
+  unitReadsList(peer),
 ];
 
 /** It will come back as the same peer, with its addresses. */
@@ -44,17 +47,22 @@ export const canComeBack = ({ peer, others }: Restart): readonly Check[] => {
   const id = peer.address;
   return [
     ...asRoot(id),
-    ...canJoin(id, others),
-    unitReadsList(peer),
+    ...canJoin({ peer, others }),
     whereOthers(others, encryptsAsOthers(id, others)),
     ringKept(id, others),
     notRemoved(id),
   ];
 };
 
+export const canStop = ({ peer, others }: Restart): readonly Check[] => [
+  othersOwn(peer.address, others),
+  underUnit(peer.address),
+];
+
 /** Stop, a person's work on the host, start. `before`: what must be true of all peers. */
 export const restartSteps = (
   restart: Restart,
+  notes: Notes,
   { before, ...given }: Pick<Step, 'before'> & Partial<Step>,
 ): readonly Step[] => {
   const { peer, others } = restart;
@@ -66,13 +74,13 @@ export const restartSteps = (
       before: [
         ...before,
         warningsAs('pass', majorityWithout(id, others)),
-        othersOwn(id, others),
-        underUnit(id),
+        ...canStop(restart),
         ...canComeBack(restart),
+        ...willStillStart(id),
         lockedThere(id),
       ],
     }),
-    workStep(restart),
+    workStep(restart, notes),
     startStep(restart, {
       before: [...canComeBack(restart), whereOthers(others, sameRing(others, { orNone: true }))],
       after: [
@@ -105,8 +113,9 @@ export const stopStep = (
   });
 };
 
-const workStep = ({ peer, stepId = (what) => what }: Restart): Step => {
+const workStep = ({ peer, stepId = (what) => what }: Restart, { versions = [] }: Notes): Step => {
   const id = peer.address;
+  const warning = dockerUpgradeWarning(versions);
   return step({
     id: stepId('work'),
     title: `Patch or reboot ${id}`,
@@ -117,7 +126,7 @@ const workStep = ({ peer, stepId = (what) => what }: Restart): Step => {
     before: [downForWork(id)],
     action: {
       kind: 'human',
-      instruction: `Reboot ${id} now, or do other work there. To restart only weave, skip this step.`,
+      instruction: `Reboot ${id} now, or do other work there. To restart only weave, skip this step.${warning === null ? '' : ` ${warning}`}`,
       when: 'the reboot has begun: wait for it',
     },
     after: [rebooted(id)],
@@ -143,7 +152,7 @@ export const startStep = (
     title: `Start weave on ${id}`,
     why: 'It connects to the other peers again.',
     on: id,
-    before: [...before, lockedThere(id)],
+    before: [...before, ...willStillStart(id), lockedThere(id)],
     action: { kind: 'command', command: () => command(peer) },
     after: [
       answers(id),
@@ -151,6 +160,7 @@ export const startStep = (
       ...sameSettings([...others, id], { version: false }),
       ...after,
     ],
+    hopeless: startFailed(id),
     timeout: 120_000,
     stableFor: 5_000,
     undo: `systemctl ${command === unitStart ? 'stop' : 'disable --now'} ${unitName(peer.unit)} on ${id}.`,

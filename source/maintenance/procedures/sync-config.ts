@@ -9,10 +9,11 @@ import { asRoot, hostsReached } from '../checks/hosts.ts';
 import { hostIn } from '../checks/known-hosts.ts';
 import { holds } from '../checks/reports.ts';
 import { canBeEnabled, startsWithHost } from '../checks/service.ts';
+import { copyIsRead } from '../checks/start.ts';
 import type { Step } from '../step.ts';
 import type { Notes } from '../world.ts';
 import { fileStep, unitStep } from './file-steps.ts';
-import { finalCheck, idsOf, type Plan, preCheck, reads, step, type Unnamed } from './steps.ts';
+import { atFirst, finalCheck, idsOf, type Plan, preCheck, reads, step, type Unnamed } from './steps.ts';
 
 /** Copies the environment file and the unit of one host to all others. Nothing is started or stopped. */
 export const syncConfig = (plan: Plan): Unnamed => {
@@ -23,7 +24,7 @@ export const syncConfig = (plan: Plan): Unnamed => {
     title: `Sync config from ${from}`,
     target: from,
     hosts: members,
-    readHost: reads(members, run),
+    readHost: reads(members, run, (_, at) => ({ starts: atFirst(at) })),
     steps: (notes) => [
       preCheck({
         why: `All hosts get the files of ${from}.`,
@@ -32,6 +33,7 @@ export const syncConfig = (plan: Plan): Unnamed => {
           hostsReached([from]),
           ...everyHostReached(idsOf(others)),
           sourceReady(from),
+          copyIsRead(ids, () => from),
           listComplete(from, ids),
           encryptionKept(from, ids),
         ],
@@ -39,6 +41,12 @@ export const syncConfig = (plan: Plan): Unnamed => {
           away: ids.filter((id) => hostIn(world, id).facts === null),
           list: hostIn(world, from).facts?.file.peers ?? [],
         }),
+      }),
+      fileStep(run, plan.target, {
+        from,
+        title: `Remove the byte order mark on ${from}`,
+        why: 'It hides the first variable from systemd. Nothing restarts.',
+        optional: whySkip(plan.target, notes),
       }),
       ...others.map((host) =>
         fileStep(run, host, {

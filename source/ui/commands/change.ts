@@ -7,7 +7,7 @@ import { withNames } from '../../maintenance/titles.ts';
 import type { HumanEvent, Maintenance, MaintenanceModel } from '../../session/maintenance/model.ts';
 import { needsReason } from '../dialogs.ts';
 import { type KeyName, keyLabel } from '../keys.ts';
-import { afterChange, back, home, type Update } from '../screens.ts';
+import { afterChange, back, home, lastPage, show, type Update } from '../screens.ts';
 import { tooSoon } from '../shown-frame.ts';
 import { type Command, type KeyContext, type Label, type Ui, updates } from './command.ts';
 import { withLock } from './lock.ts';
@@ -189,6 +189,12 @@ const accept = ({ change, model }: Now) => {
     change.send({ kind: 'acknowledged', check });
 };
 
+const showLog = ({ ui, step: { on } }: Now) => {
+  if (on === null) return;
+  ui.session.readLog(on);
+  ui.update(show({ screen: 'peer', id: on, scroll: lastPage }));
+};
+
 const checkAgain = ({ change }: Now) => change.send({ kind: 'retry' });
 
 const enterTicket = ({ ask, maintenance }: Ui) =>
@@ -199,6 +205,7 @@ export const changeCommands: readonly Command[] = [
   command('first', '1', 'only the first host, then ask again', ofStep(ifRead((now) => confirm(now, false)))),
   command('accept', 'a', 'accept the warning', ofStep(ifRead(accept))),
   command('override', 'o', 'override the failed check', ofStep(override)),
+  command('log', 'o', 'after a failed start: the log', ofStep(showLog)),
   command('check', 'r', 'check again', ofStep(checkAgain)),
   command('ticket', 'e', 'enter a ticket or reason', enterTicket),
   command('skip', 's', 'skip an optional step', ofStep(skip)),

@@ -1,0 +1,119 @@
+import {
+  about,
+  type FindingContext,
+  fails,
+  fixBy,
+  type Member,
+  quote,
+  type Spare,
+  which,
+} from '../finding-context.ts';
+import type { Found } from '../findings.ts';
+import { hasByteOrderMark, leftoverNames } from '../host-facts.ts';
+import { isRunning } from '../peer-state.ts';
+import { lists } from '../rules/lists.ts';
+import { names } from '../rules/rule.ts';
+import {
+  dockerObstacle,
+  fileObstacle,
+  nameObstacle,
+  type Obstacle,
+  routeObstacle,
+  shared,
+} from '../start-obstacles.ts';
+
+type AnyHost = Member | Spare;
+
+const isOff = (host: AnyHost): boolean => !host.report && !isRunning(host);
+const ifFatal = (obstacle: Obstacle | null): Obstacle | null =>
+  obstacle?.weight === 'fatal' ? obstacle : null;
+
+/** One finding for members, and one for spares. It tells the first obstacle. */
+const findings = (
+  { peers, spares }: FindingContext,
+  id: string,
+  title: (hosts: string) => string,
+  obstacleOn: (host: AnyHost) => Obstacle | null,
+): readonly Found[] =>
+  [peers, spares].flatMap((hosts) => {
+    const all = shared(hosts.map((host) => [host.id, obstacleOn(host)]));
+    const found = hosts.filter((host) => all.some((one) => one.hosts.includes(host.id)));
+    return about(found, {
+      id,
+      severity: hosts === peers ? 'warning' : 'info',
+      title: title(names(found)),
+      because: all[0]?.because ?? '',
+      remedy: all[0]?.remedy || 'Install Docker there.',
+    });
+  });
+
+const overlapOn = (host: AnyHost, range: string | null): Obstacle | null => {
+  const obstacle = host.facts && routeObstacle(host.facts, range);
+  if (!isOff(host)) return ifFatal(obstacle);
+  const error = host.facts?.lastWords.find((words) => /overlaps with existing route/.test(words));
+  // The log also has failures that are long fixed.
+  if (error === undefined || host.facts?.routes.known) return obstacle;
+  return { because: () => `Weave said last: ${quote(error)}.`, remedy: 'Delete the route.', weight: 'fatal' };
+};
+
+/** A stopped member keeps its data. */
+const leftoversOn = (host: AnyHost): Obstacle | null => {
+  const parts = host.facts === null ? [] : leftoverNames(host.facts.leftovers, true);
+  if (parts.length === 0 || !isOff(host) || ('state' in host && host.unit?.load !== 'not-found')) return null;
+  return {
+    because: () => `It still has ${parts.join(', ')}, and with it the old name and addresses.`,
+    remedy: 'If nobody needs it: weave reset --force there, before weave starts.',
+    weight: 'doubt',
+  };
+};
+
+const unresolvable = (context: FindingContext): readonly Found[] => {
+  const refusals = context.faults.filter(({ fault }) => fault === 'unresolvable');
+  const [first] = shared(
+    context.peers.map(({ id, facts }) => [id, nameObstacle(facts?.file.unresolved ?? [])]),
+  );
+  const peers = which(
+    context,
+    ({ id, facts, container }) =>
+      refusals.some(({ from }) => from === id) ||
+      (facts?.file.unresolved.length ?? 0) > 0 ||
+      (container?.status !== 'running' && facts?.lastWords.some((words) => / lookup /.test(words)) === true),
+  );
+  return about(peers, {
+    id: 'list-unresolvable',
+    title: `A name in PEERS doesn't resolve on ${names(peers)}`,
+    because: `${refusals[0] ? `Weave says: ${quote(refusals[0].info)}. ` : ''}${first?.because ?? 'Weave dies at its next start there.'}`,
+    remedy: 'Use addresses in PEERS, or fix name resolution there.',
+    ...(fails(context, lists, peers) && fixBy('align', null)),
+  });
+};
+
+/** What stops weave from starting, or makes it start wrongly. */
+export const cannotStart = (context: FindingContext): readonly Found[] => {
+  const { view, peers } = context;
+  const range =
+    view.space.range ?? peers.flatMap(({ host }) => host.lastReport?.report.ipam?.range || [])[0] ?? null;
+  const marked = which(context, ({ facts }) => facts !== null && hasByteOrderMark(facts.file));
+  return [
+    ...findings(
+      context,
+      'docker-mismatch',
+      (who) => `Weave won't start again on ${who}`,
+      ({ facts }) => facts && ifFatal(dockerObstacle(facts)),
+    ),
+    ...findings(
+      context,
+      'file-misread',
+      (who) => `systemd misreads the config file on ${who}`,
+      ({ facts }) => facts && fileObstacle(facts),
+    ).map((found) => (marked.includes(found.peers[0] ?? '') ? { ...found, ...fixBy('align', null) } : found)),
+    ...unresolvable(context),
+    ...findings(
+      context,
+      'range-overlap',
+      (who) => `A route on ${who} overlaps the IP range`,
+      (host) => overlapOn(host, range),
+    ),
+    ...findings(context, 'leftover', (who) => `${who} has old weave data`, leftoversOn),
+  ];
+};

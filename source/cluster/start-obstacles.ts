@@ -1,0 +1,192 @@
+import { overlaps } from './cidr.ts';
+import type { FileFlaw, HostFacts } from './host-facts.ts';
+import type { PeerId } from './inventory.ts';
+import { optionValue } from './launch-arguments.ts';
+import { names } from './rules/rule.ts';
+
+/** Why weave won't start on a host, or not as its files say. Findings and checks both tell it. */
+export type Obstacle = {
+  readonly because: (hosts: string) => string;
+  readonly remedy: string;
+  /** `doubt`: weave may start all the same. */
+  readonly weight: 'fatal' | 'doubt';
+};
+
+export type SharedObstacle = Omit<Obstacle, 'because'> & {
+  readonly because: string;
+  readonly hosts: readonly PeerId[];
+};
+
+/** Each obstacle once, with all hosts that have it. */
+export const shared = (found: readonly (readonly [PeerId, Obstacle | null])[]): readonly SharedObstacle[] =>
+  [...Map.groupBy(found, ([, obstacle]) => obstacle?.because('')).values()].flatMap((same) => {
+    const [obstacle, hosts] = [same[0]?.[1], same.map(([id]) => id)];
+    return obstacle ? { ...obstacle, hosts, because: obstacle.because(names(hosts)) } : [];
+  });
+
+const fatal = (because: Obstacle['because'], remedy: string): Obstacle => ({
+  because,
+  remedy,
+  weight: 'fatal',
+});
+const doubt: typeof fatal = (because, remedy) => ({ because, remedy, weight: 'doubt' });
+
+const variable = ({ file, start }: HostFacts, name: string): string | null =>
+  file.settings[name] || start.unitVariables[name] || null;
+
+export const DEFAULT_PORT = 6783;
+
+/** The port that the files of a host set for weave. */
+export const portSetOn = (facts: HostFacts): number | null =>
+  Number(optionValue(facts.file.settings.PEERS, 'port') ?? variable(facts, 'WEAVE_PORT')) || null;
+
+/** The tag of the images that the next start uses. */
+export const nextVersion = (facts: HostFacts): string | null =>
+  variable(facts, 'WEAVE_VERSION') ?? (facts.scriptVersion.known ? facts.scriptVersion.value : null);
+
+const isRelease = (version: string | null): version is string =>
+  /^\d+\.\d+\.\d+[\w.+-]*$/.test(version ?? '');
+const isBefore = (a: string, b: string): boolean => a.localeCompare(b, 'en', { numeric: true }) < 0;
+
+/** Before this release weave speaks Docker's API 1.18. Since then 1.24, or what DOCKER_API_VERSION says. */
+const NEWER_API_SINCE = '2.8.3';
+
+export const dockerObstacle = (facts: HostFacts): Obstacle | null => {
+  const { docker, isApiPassed } = facts.start;
+  if (docker === 'podman')
+    return fatal((on) => `The docker command on ${on} is Podman, and weave needs Docker.`, '');
+  if (docker === null)
+    return doubt((on) => `The version of Docker on ${on} is not known.`, 'It may refuse weave.');
+  const { version, oldestApi } = docker;
+  const takes = (api: string) => !isBefore(api, oldestApi);
+  if (takes('1.18')) return null;
+  const weave = nextVersion(facts);
+  if (
+    !isRelease(weave) ||
+    (facts.file.state === 'unreadable' && !isBefore(weave, NEWER_API_SINCE) && !takes('1.24'))
+  )
+    return doubt(
+      (on) => `Whether weave starts with Docker ${version} on ${on} is not known.`,
+      `It must speak API ${oldestApi}.`,
+    );
+  const refuses = (api: string) => (on: string) =>
+    `Weave ${weave} can't start with Docker ${version} on ${on}: client version ${api} is too old.`;
+  if (isBefore(weave, NEWER_API_SINCE))
+    return fatal(refuses('1.18'), `Install weave ${NEWER_API_SINCE} or later first.`);
+  const set = variable(facts, 'DOCKER_API_VERSION') ?? '1.24';
+  // The script's own calls get the variable. Weave's container gets it only by WEAVE_DOCKER_ARGS.
+  const refused = [set, isApiPassed ? set : '1.24'].find((api) => !takes(api));
+  const setting = `DOCKER_API_VERSION=${oldestApi}`;
+  return refused === undefined
+    ? null
+    : fatal(refuses(refused), `Set ${setting} and WEAVE_DOCKER_ARGS="-e ${setting}" in ${facts.file.path}.`);
+};
+
+/** For a person who is about to update packages. */
+export const dockerUpgradeWarning = (versions: readonly string[]): string | null => {
+  const known = versions.filter(isRelease);
+  const old = known.find((version) => isBefore(version, NEWER_API_SINCE));
+  if (old !== undefined) return `Careful with updates: weave ${old} won't start on Docker 25 or later.`;
+  return known.length === 0
+    ? null
+    : 'Careful with updates: on Docker 29 or later weave may need DOCKER_API_VERSION.';
+};
+
+const DEFAULT_RANGE = '10.32.0.0/12';
+
+/** `weave launch` refuses an overlap with its default range, and only warns of one with a given range. */
+export const routeObstacle = (
+  { routes, file, start }: HostFacts,
+  running: string | null,
+): Obstacle | null => {
+  const option = optionValue(file.settings.PEERS, 'ipalloc-range');
+  const range = option ?? running ?? DEFAULT_RANGE;
+  const taken = routes.known ? routes.value.filter((route) => overlaps(route, range)) : [];
+  if (taken.length === 0) return null;
+  const overlap = (on: string) => `The route to ${names(taken)} on ${on} overlaps weave's range ${range}.`;
+  const remedy = 'Delete the route, or give all peers another --ipalloc-range.';
+  return option !== null || start.isRangeGiven || range !== DEFAULT_RANGE || file.state === 'unreadable'
+    ? doubt((on) => `${overlap(on)} Traffic may go the wrong way.`, remedy)
+    : fatal((on) => `${overlap(on)} Weave can't start there.`, remedy);
+};
+
+export const nameObstacle = (unresolved: readonly string[]): Obstacle | null =>
+  unresolved.length === 0
+    ? null
+    : fatal(
+        (on) =>
+          `${names(unresolved.toSorted())} ${unresolved.length === 1 ? "doesn't" : "don't"} resolve on ${on} by /etc/hosts or DNS, so weave can't start there.`,
+        'Use addresses in PEERS, or fix name resolution there.',
+      );
+
+/** Before this version of systemd a comment that ends with a backslash goes on in the next line. */
+const COMMENTS_END_SINCE = 254;
+
+const FLAWS: Readonly<Record<FileFlaw['kind'], readonly [what: string, remedy: string]>> = {
+  'byte-order-mark': ['begins with a byte order mark', 'Sync the config: that removes the mark.'],
+  'continued-comment': [
+    `is a comment that ends with \\, so systemd before ${COMMENTS_END_SINCE} skips the next line`,
+    'Remove the \\ there.',
+  ],
+  'not-utf-8': ['is not UTF-8, so systemd drops the whole file', 'Save it as UTF-8.'],
+};
+
+const lostBy = ({ variable }: FileFlaw): string => variable || 'PEERS';
+const keepsApart = (flaw: FileFlaw): boolean =>
+  ['PEERS', 'WEAVE_PASSWORD', 'WEAVE_PORT'].includes(lostBy(flaw));
+
+export const fileObstacle = ({ file, start: { systemd } }: HostFacts): Obstacle | null => {
+  const flaws = file.flaws.filter(
+    ({ kind }) => kind !== 'continued-comment' || (systemd ?? 0) < COMMENTS_END_SINCE,
+  );
+  const flaw = flaws.find(keepsApart) ?? flaws[0];
+  if (flaw === undefined) return null;
+  const [what, remedy] = FLAWS[flaw.kind];
+  const result = lostBy(flaw) === 'PEERS' ? ', as a cluster of its own' : '';
+  return (keepsApart(flaw) ? fatal : doubt)(
+    (on) =>
+      `Line ${flaw.line} of ${file.path} on ${on} ${what}. Weave would start without ${lostBy(flaw)}${result}.`,
+    remedy,
+  );
+};
+
+/** A host as it will be with a copy of another's environment file. A copy has no byte order mark. */
+export const withFileOf = (own: HostFacts, { file, start }: HostFacts): HostFacts => ({
+  ...own,
+  file: { ...file, flaws: file.flaws.filter(({ kind }) => kind !== 'byte-order-mark') },
+  start: { ...own.start, isApiPassed: start.isApiPassed, isRangeGiven: start.isRangeGiven },
+});
+
+export const scriptObstacle = ({ start: { missingScript } }: HostFacts): Obstacle | null =>
+  missingScript === null
+    ? null
+    : fatal((on) => `${missingScript} is not there on ${on}.`, 'Install weave first.');
+
+export const imageObstacle = (facts: HostFacts): Obstacle | null => {
+  const [{ images }, tag] = [facts.start, nextVersion(facts)];
+  if (!isRelease(tag)) return null;
+  const remedy = 'Run weave setup there first.';
+  if (images === null) return doubt((on) => `Whether the images of weave are on ${on} is not known.`, remedy);
+  const missing = [`weave:${tag}`, `weaveexec:${tag}`].filter((image) => !images.includes(image));
+  if (missing.length === 0) return null;
+  // A stopped weave loses nothing by trying.
+  const runs = facts.container.known && facts.container.value.status === 'running';
+  return (runs ? fatal : doubt)(
+    (on) => `Docker on ${on} has no image ${missing.join(' or ')}. Weave stays down if the pull fails.`,
+    remedy,
+  );
+};
+
+/** Each start makes new containers. They need little, so only a full disk counts. */
+const LEAST_FREE_MIB = 16;
+
+export const diskObstacle = ({ start: { disk } }: HostFacts): Obstacle | null => {
+  if (disk === null)
+    return doubt((on) => `Docker's free disk space on ${on} is not known.`, 'Check it with df.');
+  return disk.freeKib >= LEAST_FREE_MIB * 1024
+    ? null
+    : fatal(
+        (on) => `The disk of ${disk.folder} on ${on} is full: less than ${LEAST_FREE_MIB} MiB are free.`,
+        'Make room for Docker first.',
+      );
+};

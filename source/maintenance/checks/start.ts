@@ -1,0 +1,164 @@
+import { isIpv4 } from '../../cluster/cidr.ts';
+import type { Millis } from '../../cluster/connection-problem.ts';
+import { type HostFacts, whyUnitFailed } from '../../cluster/host-facts.ts';
+import type { PeerId } from '../../cluster/inventory.ts';
+import {
+  diskObstacle,
+  dockerObstacle,
+  fileObstacle,
+  imageObstacle,
+  nameObstacle,
+  nextVersion,
+  type Obstacle,
+  routeObstacle,
+  scriptObstacle,
+  shared,
+  withFileOf,
+} from '../../cluster/start-obstacles.ts';
+import {
+  block,
+  type Check,
+  check,
+  type Issue,
+  mandatory,
+  unknown,
+  warn,
+  warningsAs,
+  worst,
+} from '../check.ts';
+import type { Notes, World } from '../world.ts';
+import { hostIn, notRead, readable } from './known-hosts.ts';
+import { names } from './reports.ts';
+
+/** The host whose environment file the others will get. Null: each keeps its own. */
+export type Template = (world: World) => PeerId | null;
+
+export const issuesOf = (found: readonly (readonly [PeerId, Obstacle | null])[]): readonly Issue[] =>
+  shared(found).map(({ because, remedy, weight }) =>
+    (weight === 'fatal' ? block : warn)(`${because} ${remedy}`.trim()),
+  );
+
+type Question = {
+  readonly id: string;
+  readonly title: string;
+  readonly obstacle: (facts: HostFacts, world: World) => Obstacle | null;
+  /** What the host didn't tell, as a sentence. */
+  readonly untold?: (facts: HostFacts, id: PeerId) => string | null;
+};
+
+const asked = (
+  { id, title, obstacle, untold }: Question,
+  ids: readonly PeerId[],
+  template?: Template,
+): Check =>
+  check(id, title, (world) => {
+    const hosts = (ids.length === 1 ? ids : readable(world, ids)).map((one) => hostIn(world, one));
+    const source = hostIn(world, template?.(world) ?? '').facts;
+    return worst([
+      ...issuesOf(
+        hosts.map(({ id, facts }) => [
+          id,
+          facts && obstacle(source ? withFileOf(facts, source) : facts, world),
+        ]),
+      ),
+      ...hosts.map((host) => {
+        if (host.facts === null) return notRead(host);
+        const open = untold?.(host.facts, host.id);
+        return open ? unknown(open) : null;
+      }),
+    ]);
+  });
+
+const docker: Question = {
+  id: 'docker-fits',
+  title: 'Docker and weave fit together',
+  obstacle: dockerObstacle,
+};
+const script: Question = { id: 'script', title: 'The weave script is there', obstacle: scriptObstacle };
+const images: Question = { id: 'images', title: 'The images of weave are there', obstacle: imageObstacle };
+const disk: Question = { id: 'disk', title: 'Docker has free disk space', obstacle: diskObstacle };
+const file: Question = {
+  id: 'file-read',
+  title: 'systemd reads all of the environment file',
+  obstacle: fileObstacle,
+};
+
+const routes: Question = {
+  id: 'range-free',
+  title: 'No route overlaps the IP range',
+  obstacle: (facts, { view }) =>
+    routeObstacle(
+      facts,
+      view.peers.flatMap(({ host }) => host.lastReport?.report.ipam?.range || [])[0] ?? null,
+    ),
+  untold: ({ routes }, id) => (routes.known ? null : `The routes of ${id} are not known: ${routes.because}.`),
+};
+
+const isName = (entry: string): boolean => !isIpv4(entry.replace(/:\d+$/, '')) && !/:.*:/.test(entry);
+
+const ownNames: Question = {
+  id: 'resolves',
+  title: 'Every entry of PEERS resolves',
+  obstacle: ({ file }) => nameObstacle(file.unresolved),
+  untold: ({ file: { peers, resolved, unresolved } }, id) => {
+    const open = (peers ?? []).filter(
+      (entry) => isName(entry) && !resolved[entry] && !unresolved.includes(entry),
+    );
+    return open.length === 0 ? null : `Whether ${id} resolves ${names(open)} is not known.`;
+  },
+};
+
+/** `weave reset` needs Docker as much as a start does. */
+export const dockerFits = (id: PeerId): Check => asked(docker, [id]);
+
+/** For the pre-check: weave will start on these hosts with the files that they have. Their reading needs `starts`. */
+export const willStart = (ids: readonly PeerId[]): readonly Check[] => [
+  ...[docker, script, images, disk, ownNames].map((question) => asked(question, ids)),
+  warningsAs('block', asked(routes, ids)),
+  mandatory(asked(file, ids)),
+];
+
+/** The same before a stop or start. Doubts were settled in the pre-check. */
+export const willStillStart = (id: PeerId): readonly Check[] =>
+  [
+    ...[docker, script, images, disk, ownNames, routes].map((question) => asked(question, [id])),
+    mandatory(asked(file, [id])),
+  ].map((one) => warningsAs('pass', one));
+
+/** A flaw is told of the host where it must be corrected, and judged by the systemd of those that get the copy. */
+export const copyIsRead = (ids: readonly PeerId[], template: Template): Check =>
+  check(file.id, file.title, (world) => {
+    const { id, facts: source } = hostIn(world, template(world) ?? '');
+    const obstacles = ids.flatMap((one) => {
+      const { facts } = hostIn(world, one);
+      return (facts && source && fileObstacle(withFileOf(facts, source))) ?? [];
+    });
+    return worst(issuesOf([[id, obstacles[0] ?? null]]));
+  });
+
+/** For the pre-check of new hosts. A first start pulls the images. */
+export const willStartWithCopy = (ids: readonly PeerId[], template: Template): readonly Check[] => [
+  asked(docker, ids, template),
+  asked(disk, ids),
+  warningsAs('block', asked(routes, ids, template)),
+  copyIsRead(ids, template),
+];
+
+export const versionNotes = (world: World, ids: readonly PeerId[]): Notes => ({
+  versions: [
+    ...new Set(
+      ids.flatMap((id) => hostIn(world, id).facts ?? []).flatMap((facts) => nextVersion(facts) ?? []),
+    ),
+  ],
+});
+
+/** `systemctl start` waits as long as systemd does. So if the unit has failed after it, there is nothing to wait for. */
+export const startFailed =
+  (id: PeerId) =>
+  (world: World, since: Millis): string | null => {
+    const { unit, facts } = hostIn(world, id);
+    if (unit === null || (world.readings.get(id)?.at ?? 0) < since) return null;
+    return ['failed', 'inactive'].includes(unit.active)
+      ? `Weave did not start on ${id}. ${whyUnitFailed(unit, facts?.lastLine ?? null)}`
+      : null;
+  };

@@ -1,0 +1,134 @@
+import { existsSync, writeFileSync } from 'node:fs';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { readHostFacts } from '../../source/cluster/read-host-facts.ts';
+import { readHostCommand } from '../../source/commands/read-host.ts';
+import { bytesOf } from '../../source/text/bytes.ts';
+import { inventoryPeer } from '../support/inventory-peer.ts';
+import { stubHost } from '../support/stub-host.ts';
+
+/** Each character of `file` and `unit` is one byte. */
+const read = (stubs: Record<string, string>, file = 'PEERS=10.0.0.1\n', unit = '[Service]\n') => {
+  const host = stubHost({ systemctl: systemctl(), ...stubs });
+  onTestFinished(host.remove);
+  const peer = inventoryPeer({ environmentFile: `${host.folder}/env`, weave: '/nowhere/weave' });
+  writeFileSync(peer.environmentFile, file, 'latin1');
+  writeFileSync(`${host.folder}/unit`, unit, 'latin1');
+  const answer = readHostFacts(host.run(readHostCommand(peer, 's', { starts: true })).stdout);
+  if (answer.kind !== 'facts') throw new Error(answer.why);
+  return answer.facts;
+};
+const prints = (...lines: string[]) => `cat <<'E'\n${lines.join('\n')}\nE`;
+const systemctl = (...lines: string[]) =>
+  `[ $1 = show ] || { echo 'systemd 252 (252.39-1)'; exit; }\n${prints('LoadState=loaded', 'FragmentPath={}/unit', ...lines)}`;
+
+it('reads what a start needs', () => {
+  const stubs = {
+    docker:
+      'case $1 in version) echo 29.0.1 1.44 ;; info) echo /srv/docker ;; images) echo a:5/b/weave:2.9.0; echo web:1 ;; esac',
+    df: prints('Filesystem 1024-blocks Used Available Capacity Mounted on', '/dev/sda 900 888 12 99% /srv'),
+    systemctl: systemctl(
+      'EnvironmentFiles={}/env (ignore_errors=no)',
+      'EnvironmentFiles=/no/a (ignore_errors=yes)',
+      'EnvironmentFiles=/no/b (ignore_errors=no)',
+    ),
+  };
+  const file = 'PEERS=\nWEAVE_DOCKER_ARGS="-e DOCKER_API_VERSION"\n';
+  const unit =
+    'Environment="DOCKER_API_VERSION=1.44" A=b\n#Environment=WEAVE_PORT=1\nExecStartPre=w --ipalloc-range 10.2.0.0/16\n';
+  expect(read(stubs, file, unit).start).toEqual({
+    docker: { version: '29.0.1', oldestApi: '1.44' },
+    unitVariables: { DOCKER_API_VERSION: '1.44' },
+    isRangeGiven: true,
+    isApiPassed: true,
+    systemd: 252,
+    missingScript: '/nowhere/weave',
+    images: ['weave:2.9.0'],
+    disk: { folder: '/srv/docker', freeKib: 12 },
+    environmentFiles: [
+      { path: expect.stringMatching(/env$/), setsPeers: true, isMissing: false },
+      { path: '/no/a', setsPeers: false, isMissing: false },
+      { path: '/no/b', setsPeers: false, isMissing: true },
+    ],
+  });
+});
+
+it.each([
+  '[ $1 = --version ] && echo podman version 4.9.3',
+  '[ $# = 1 ] && echo Server: Podman Engine || echo 5.2.0 1.24',
+])('knows Podman: %s', (docker) => {
+  expect(read({ docker }).start.docker).toBe('podman');
+});
+
+it.each([
+  ['/etc/hosts', '[ $2 = files ] || exit 2', []],
+  ['DNS', '[ $2 = dns ] || exit 2', []],
+  ["musl's getent", '[ $1 != -s ] || exit 1', []],
+  ['mDNS alone', '[ $1 != -s ] || exit 2', ['db5']],
+])('looks up a name as weave does: known by %s', (_, getent, unresolved) => {
+  expect(read({ getent: `${getent}; echo 10.0.0.5 STREAM` }, 'PEERS=db5\n').file).toMatchObject({
+    unresolved,
+    resolved: { db5: '10.0.0.5' },
+  });
+});
+
+const MARK = '\xef\xbb\xbf';
+
+describe.each(['/usr/bin/awk', '/usr/bin/busybox'].filter(existsSync))(
+  'the flaws of a file, by %s',
+  (program) => {
+    it.each([
+      ['# all \\\nPEERS=a\n', 'continued-comment 1 PEERS'],
+      ['PEERS=a\n; x \\\n  WEAVE_MTU=1\n', 'continued-comment 2 WEAVE_MTU'],
+      ['# x \\\\\nPEERS=a\n', ''],
+      ['# x \\\r\nPEERS=a\r\n', ''],
+      ['# x \\\n\nPEERS=a\n', ''],
+      ['# x \\\nPEERS=b\nPEERS=a\n', ''],
+      [`${MARK}PEERS=a\r\n`, 'byte-order-mark 1 PEERS'],
+      [`${MARK}# x\nPEERS=a\n`, ''],
+      ['# K\xf6ln\nPEERS=a\nA=\xc3\xb6\xe2\x82\xac\xf0\x9f\x98\x80\n', ''],
+      ['PEERS=a\nSITE=K\xf6ln\n', 'not-utf-8 2 '],
+    ])('%j: %s', (text, flaws) => {
+      const { file } = read({ awk: `exec ${program.replace('busybox', 'busybox awk')} "$@"` }, text);
+      expect([file.peers, file.flaws.map((flaw) => Object.values(flaw).join(' ')).join()]).toEqual([
+        ['a'],
+        flaws,
+      ]);
+    });
+  },
+);
+
+it('keeps every byte of both files', () => {
+  const text = `${MARK}# K\xf6ln \xc3\xb6 \xef\xbf\xbd \xf0\x9f\x92\x80 \xed\xb2\x80 \xe2\x82\nPEERS=a\n\n`;
+  const { file, unitFile } = read({}, text, text);
+  for (const { content } of [file, unitFile])
+    expect(Buffer.from(bytesOf(content?.reveal() ?? '')).toString('latin1')).toBe(text);
+});
+
+it.each([
+  ['client version 1.18 is too old\r', 'client version 1.18 is too old'],
+  [
+    "docker: no space left on device\n\nRun 'docker run --help' for more information",
+    'docker: no space left on device',
+  ],
+  ['The weave container has died. Consult the container logs.', 'FATA: address already in use'],
+  [
+    'weave.service: start-pre operation timed out. Terminating.',
+    'weave.service: start-pre operation timed out. Terminating.',
+  ],
+  ['cannot use hunter2', null],
+  ['', null],
+])('the last line of a failed unit: %j', (said, line) => {
+  const stubs = {
+    systemctl: systemctl('ActiveState=failed'),
+    docker: prints('INFO: weave 2.8.1', 'FATA: address already in use'),
+    journalctl: prints(
+      'an older failure',
+      'Starting weave.service - Weave Network...',
+      said,
+      'weave.service: Control process exited, code=exited, status=1/FAILURE',
+      "weave.service: Failed with result 'exit-code'.",
+      'Failed to start weave.service - Weave Network.',
+    ),
+  };
+  expect(read(stubs, 'WEAVE_PASSWORD=hunter2\n').lastLine).toBe(line);
+});
