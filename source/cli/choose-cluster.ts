@@ -5,7 +5,7 @@ import { UsageProblem } from '../disk/problem.ts';
 import type { ChangeKind } from '../maintenance/procedures/index.ts';
 import { pollHostOnce } from '../session/poll-once.ts';
 import { type Cluster, configuredCluster, namedCluster } from './cluster.ts';
-import { connect } from './connect.ts';
+import { connect, sayWaiting } from './connect.ts';
 import { isHostName } from './find-host.ts';
 import type { CommonOptions } from './options.ts';
 
@@ -54,7 +54,8 @@ export const theCluster = async (options: CommonOptions): Promise<Cluster> => {
   const choice = await chooseCluster(options);
   if (choice.kind === 'several')
     throw new UsageProblem(`Which cluster? Add --cluster NAME: ${choice.names.join(', ')}.`);
-  const { cluster } = choice;
+  if (choice.cluster.late.length > 0) sayWaiting('Still reading ssh_config.');
+  const cluster = { ...choice.cluster, inventory: await choice.cluster.whole(), late: [] };
   const [host] = cluster.inventory.hosts;
   if (cluster.discover === undefined || host === undefined) return cluster;
   const { parts } = await connect(cluster.inventory);

@@ -2,16 +2,17 @@ import { resolve } from 'node:path';
 import type { HostState } from '../cluster/host-state.ts';
 import type { Inventory, InventoryPeer } from '../cluster/inventory.ts';
 import { type ListedMembers, listedMembers } from '../cluster/members.ts';
+import type { SshWay } from '../commands/ssh-settings.ts';
 import { type ClusterConfig, type HostConfig, isAddress } from '../disk/config-schema.ts';
-import { inventoryOf, type Overrides, sshTargets } from '../disk/inventory.ts';
+import type { Overrides } from '../disk/inventory.ts';
 import { UsageProblem } from '../disk/problem.ts';
+import { type InventoryReading, readInventory } from '../disk/read-inventory.ts';
 import { addCluster, addHost } from '../disk/save-config.ts';
-import { createSshConfig, type SshWay } from '../disk/ssh-config.ts';
+import { createSshConfig } from '../disk/ssh-config.ts';
 import type { CommonOptions } from './options.ts';
 
 /** The cluster that a command is about. */
-export type Cluster = {
-  readonly inventory: Inventory;
+export type Cluster = InventoryReading & {
   /** Hosts that a config of format 1 keeps out of a new cluster. */
   readonly spares?: readonly string[];
   /** Any other host, reached like the first one. Throws UsageProblem. */
@@ -27,10 +28,8 @@ export type Cluster = {
 /** Reads each host from ssh_config once. */
 const sshConfig = createSshConfig();
 
-const readInventory = async (name: string, config: ClusterConfig, over: Overrides): Promise<Inventory> => {
-  await sshConfig.learn(sshTargets(config, over));
-  return inventoryOf(name, config, over, sshConfig);
-};
+const wholeInventory = async (name: string, config: ClusterConfig, over: Overrides): Promise<Inventory> =>
+  (await readInventory(name, config, over, sshConfig)).whole();
 
 const likeFirst = ({ hosts }: ClusterConfig, address: string): HostConfig => ({
   ...hosts[0],
@@ -43,7 +42,7 @@ const hostAt = async (config: ClusterConfig, over: Overrides, address: string): 
     throw new UsageProblem(
       `${JSON.stringify(address)} is not an address. Use a host name or an IP address, without port and user.`,
     );
-  const { hosts } = await readInventory('', { ...config, hosts: [likeFirst(config, address)] }, over);
+  const { hosts } = await wholeInventory('', { ...config, hosts: [likeFirst(config, address)] }, over);
   return hosts[0] as InventoryPeer;
 };
 
@@ -54,7 +53,7 @@ export const configuredCluster = async (
   config: ClusterConfig,
   over: Overrides,
 ): Promise<Cluster> => ({
-  inventory: await readInventory(name, config, over),
+  ...(await readInventory(name, config, over, sshConfig)),
   hostAt: (address) => hostAt(config, over, address),
   addHost: (address) => addHost(path, name, likeFirst(config, address)),
 });
@@ -105,7 +104,7 @@ export const namedCluster = async (
   let config: ClusterConfig = { hosts: [...new Set(peers)].map((address) => ({ address })) };
   let saved: { readonly path: string; readonly name: string } | null = null;
   return {
-    inventory: await readInventory(name, config, over),
+    ...(await readInventory(name, config, over, sshConfig)),
     hostAt: (address) => hostAt(config, over, address),
     addHost: (address) => {
       const host = likeFirst(config, address);
@@ -125,7 +124,7 @@ export const namedCluster = async (
         const listed = listedMembers(host);
         if (listed === null) return null;
         config = await listedCluster(first, listed, over);
-        return readInventory(name, config, over);
+        return wholeInventory(name, config, over);
       },
     }),
   };

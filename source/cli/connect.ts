@@ -15,12 +15,22 @@ export type Connections = {
   readonly change: (id: PeerId) => ChangingShell;
 };
 
+/** Tells a person why a command takes long. Scripts are told nothing. */
+export const sayWaiting = (text: string): void => {
+  if (process.stderr.isTTY) process.stderr.write(`${text}\n`);
+};
+
 /** `questions`: asks a person for passwords and host keys. */
 export const connect = async (inventory: Inventory, questions?: Questions): Promise<Connections> => {
   // Loaded late, because `--help` needs no ssh2.
   const { createFleet } = await import('../ssh/fleet.ts');
   const agent = process.env.SSH_AUTH_SOCK;
-  const fleet = createFleet(inventory, { clock: systemClock, agent, questions });
+  const fleet = createFleet(inventory, {
+    clock: systemClock,
+    agent,
+    questions,
+    onSlow: questions ? undefined : ({ text }) => sayWaiting(text),
+  });
   const salt = randomBytes(16).toString('hex');
   return {
     parts: {

@@ -27,7 +27,7 @@ type Word = { readonly word: string; readonly similar: string };
 export const openNamed = async ({ word, similar, ...options }: CommonOptions & Word): Promise<number> => {
   const { clusters = {} } = (options.cluster === undefined && loadConfig(options.config)?.config) || {};
   if (Object.hasOwn(clusters, word)) return openCluster({ ...options, cluster: word });
-  const [, user = options.user, host = word] = /^([^@]+)@(.+)$/.exec(word) ?? [];
+  const [, user = options.user, host = word] = /^(.+)@(.+)$/.exec(word) ?? [];
   const named = { ...options, peers: [host], user };
   if (similar !== '' || !(await isFound(named)))
     throw new UsageProblem(
@@ -43,7 +43,7 @@ export const openNamed = async ({ word, similar, ...options }: CommonOptions & W
 const isFound = async (options: CommonOptions): Promise<boolean> => {
   const choice = await chooseCluster(options);
   const [host] = choice.kind === 'one' ? choice.cluster.inventory.hosts : [];
-  if (host === undefined || host.jump.length > 0 || host.ssh?.proxyCommand !== undefined) return true;
+  if (host === undefined || host.jump.length > 0 || host.ssh?.hasProxyCommand || host.unresolved) return true;
   return lookup(host.host).then(
     () => true,
     () => false,

@@ -82,6 +82,14 @@ export const openConsole = async (
       ? parts
       : { ...parts, pollerOf: discovering(parts.pollerOf, discover, (found) => session.setInventory(found)) },
   );
+  for (const coming of cluster.late)
+    void coming.then((peer) => {
+      const now = session.snapshot().inventory;
+      session.setInventory({
+        ...now,
+        hosts: now.hosts.map((one) => (one.address === peer.address ? peer : one)),
+      });
+    });
   const work = inventory.readOnly
     ? null
     : rememberingService(maintenanceServiceOf(connections, session, cluster));

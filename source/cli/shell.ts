@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import type { InventoryPeer } from '../cluster/inventory.ts';
-import { sshCommand } from '../ssh/ssh-command.ts';
+import { sshCommand } from '../commands/ssh-command.ts';
 
 /** Waits before the screen comes back if ssh could not connect, so that its message can be read. */
 const script = `printf 'To go back to weave-console: exit\\n'

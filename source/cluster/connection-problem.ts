@@ -26,6 +26,10 @@ export type ConnectionProblem = {
   readonly answered?: true;
   /** Something on the way failed, such as a jump host. */
   readonly unasked?: true;
+  /** Nothing has failed: the login waits for this. */
+  readonly waitsFor?: 'ssh_config' | 'host' | 'person';
+  /** What to do, if the usual help for this kind would mislead. */
+  readonly help?: string;
 };
 
 /** Why a host may be alive although SSH fails, as in `could not be asked`; null if it may be dead. */
@@ -57,7 +61,11 @@ export function helpFor(polls: readonly (PollResult | null)[]): string {
   const counts = new Map<string, number>();
   for (const poll of polls) {
     const help =
-      poll?.kind === 'silent' ? HELP[poll.why.kind] : poll?.kind === 'garbled' ? HELP.garbled : null;
+      poll?.kind === 'silent'
+        ? (poll.why.help ?? HELP[poll.why.kind])
+        : poll?.kind === 'garbled'
+          ? HELP.garbled
+          : null;
     if (help) counts.set(help, (counts.get(help) ?? 0) + 1);
   }
   return [...counts]

@@ -1,4 +1,4 @@
-import type { Millis } from './connection-problem.ts';
+import type { ConnectionProblem, Millis } from './connection-problem.ts';
 
 /** Identifies a host: its address as in PEERS. */
 export type PeerId = string;
@@ -12,13 +12,20 @@ export type SiteUnit = { readonly path: string; readonly text: string };
 export type SshOptions = {
   /** The host as given to `ssh`; may be an alias. */
   readonly name?: string;
-  /** The name in known_hosts. */
-  readonly hostKeyAlias?: string;
-  /** Socket of the agent; null: use none. Default: SSH_AUTH_SOCK. */
-  readonly agent?: string | null;
+  /** The files that our own config names. `ssh` finds the others by itself. */
+  readonly given?: Pick<Jump, 'identity' | 'knownHosts'>;
   /** Use only those keys of the agent that the config names. */
   readonly identitiesOnly?: boolean;
-  readonly proxyCommand?: string;
+  readonly hasProxyCommand?: boolean;
+  /** The socket of a connection that the person may have open. */
+  readonly controlPath?: string;
+  /** All algorithms that may be used. */
+  readonly algorithms?: readonly string[];
+  readonly minRsaBits?: number;
+  /** Options for `ssh` in place of settings that the console can't work with. */
+  readonly replaced?: readonly string[];
+  /** This `ssh` puts `(user@host)` before the questions of a host, so they can't pass for its own. */
+  readonly marksQuestions?: boolean;
   readonly connectTimeout?: Millis;
   readonly kerberos?: boolean;
   /** Why only the system's `ssh` can log in there. */
@@ -51,6 +58,8 @@ export type InventoryPeer = {
   readonly identity: readonly string[];
   readonly knownHosts: readonly string[];
   readonly ssh?: SshOptions;
+  /** Set while ssh_config hasn't said how to reach the host. The settings above are guesses then, and nobody connects. */
+  readonly unresolved?: ConnectionProblem;
   readonly sudo: 'never' | 'passwordless' | 'prompt';
   /** Path of the `weave` script on the host. */
   readonly weave: string;
@@ -68,6 +77,10 @@ export type InventoryPeer = {
   /** WEAVE_HTTP_ADDR: the control API. */
   readonly controlAddress: HostPort;
 };
+
+/** Whether ssh_config was read for a host meanwhile. What was known of it is void then. */
+export const isResolvedNow = (before: InventoryPeer, now: InventoryPeer): boolean =>
+  before.unresolved !== undefined && before !== now;
 
 /** A cluster of the config. Members are only the hosts that the files of the peers list. */
 export type Inventory = {

@@ -41,16 +41,17 @@ export type Outcome =
 /** How a command becomes root: not at all, by `sudo -n`, or with a password on standard input. */
 export type SudoMode = boolean | 'password';
 
-const endOfPassword = '.';
+export const endOfPassword = '.';
+
+/** On standard error, in any language: sudo asks for the password, and sudo has let the command start. */
+export const sudoMarks = { asks: 'weave-console:asks:', started: 'weave-console:root:' } as const;
 
 /**
  * sudo reads the password from standard input, but leaves it there if it needs none. The command must not get it as input, so
- * everything up to a line with a dot is dropped first.
+ * everything up to `endOfPassword` is dropped first. Without that line nothing runs. The mark is printed in two
+ * pieces, because sudo repeats a command that it forbids.
  */
-const bySudo = `sudo -k -S -p '' sh -c ${quote(`while IFS= read -r l; do [ "$l" != ${endOfPassword} ] || exec "$@"; done`)} sudo`;
-
-/** Goes before the standard input of a command that runs by sudo with a password. */
-export const sudoInput = (password: Secret): string => `${password.reveal()}\n${endOfPassword}\n`;
+const bySudo = `env LC_ALL=C sudo -k -S -p ${sudoMarks.asks} sh -c ${quote(`printf %s:root: weave-console >&2; while IFS= read -r l; do [ "$l" != ${endOfPassword} ] || exec "$@"; done`)} sudo`;
 
 /** The exact string that is sent: `sh -c SCRIPT NAME ARG...`, by sudo if the command needs root. */
 export const commandLine = (command: Command, { sudo }: { readonly sudo: SudoMode }): string => {

@@ -1,6 +1,8 @@
-/** Whether csh couldn't parse the command line, so that nothing ran. */
-export const refusedByCsh = (stderr: string): boolean =>
-  /^(?:Unmatched ['`"]|\S+: Event not found)/m.test(stderr);
+/** A command line that tells csh from other login shells, in any language: only there `$?shell` is one word. */
+export const cshProbe = { line: 'echo is-csh-$?shell.', answer: /is-csh-[01]\./ } as const;
+
+/** sshd says this, untranslated, instead of running a command. */
+export const hasExpired = (stderr: string): boolean => /^Password change required but no TTY/m.test(stderr);
 
 /** Error messages of hosts on which our script didn't start: what they mean, and what helps. */
 const MEANINGS: readonly (readonly [message: RegExp, meaning: string])[] = [
@@ -9,12 +11,26 @@ const MEANINGS: readonly (readonly [message: RegExp, meaning: string])[] = [
     'sudo there wants a terminal: put "Defaults:USER !requiretty" into sudoers for this account',
   ],
   [
-    /a (?:terminal|password) is required/,
-    'sudo there wants a password: the account needs NOPASSWD in sudoers',
+    /not in the sudoers|not allowed to (?:execute|run)|may not run sudo/,
+    'sudoers there does not let this account run commands as root: allow that, or log in as root',
   ],
-  [/sudo: (?:command )?not found/, 'the host has no sudo: log in as root'],
+  [/sudo'?: (?:(?:command )?not found|No such file)/i, 'the host has no sudo: log in as root'],
+  [
+    /password is expired|password expired/i,
+    'the password of this account has expired: log in with ssh and change it',
+  ],
+  [
+    /account (?:is|temporarily) locked/i,
+    'this account is locked after wrong passwords: wait, or have root run faillock --reset',
+  ],
 ];
 
-/** A clause without a full stop; null if the message is unknown. */
-export const meaningOf = (stderr: string): string | null =>
+/** Why no password would help, as a clause without a full stop; null if the message is unknown. */
+export const obstacleIn = (stderr: string): string | null =>
   MEANINGS.find(([message]) => message.test(stderr))?.[1] ?? null;
+
+/** The same for a command that has no password to give. */
+export const meaningOf = (stderr: string): string | null =>
+  /(?:terminal|password|authentication) is required/.test(stderr)
+    ? 'sudo there wants a password: the account needs NOPASSWD in sudoers'
+    : obstacleIn(stderr);

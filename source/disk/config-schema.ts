@@ -21,11 +21,11 @@ const address = z.string().refine(isAddress, {
     `must be a host name or an IP address, not ${JSON.stringify(input)}: a port goes into "port", a user into "user"`,
 });
 const absolutePath = z.string().regex(/^\/[^\0\n]*$/, 'must be an absolute path');
-const userName = z.string().regex(/^[A-Za-z_][A-Za-z0-9._-]*\$?$/, 'must be a user name');
+/** What `ssh -l` takes, such as `jane@corp.example` or `CORP\jane`. */
+const userName = z.string().regex(/^(?!-|.*\s-|.*\\$)[^\p{C}'`";&<>|(){}]+$/u, 'must be a user name');
 
 /** `[user@]host[:port]`, comma-separated as for `ssh -J`. IPv6 addresses in brackets; `none` for no jump host. */
-const jumpPattern =
-  /^(?:[A-Za-z_][A-Za-z0-9._-]*@)?(?:\[[0-9a-fA-F:.]+\]|[A-Za-z0-9_][A-Za-z0-9._-]*)(?::\d{1,5})?$/;
+const jumpPattern = /^(?:\w[\w.@\\+-]*@)?(?:\[[0-9a-fA-F:.]+\]|[A-Za-z0-9_][A-Za-z0-9._-]*)(?::\d{1,5})?$/;
 export const jump = z
   .string()
   .refine(

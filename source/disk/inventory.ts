@@ -1,5 +1,6 @@
 import { userInfo } from 'node:os';
 import type { HostPort, Inventory, InventoryPeer } from '../cluster/inventory.ts';
+import { hasTokens } from '../commands/ssh-settings.ts';
 import type { ClusterConfig, HostConfig } from './config-schema.ts';
 import { homePath } from './home-path.ts';
 import { readSiteUnit } from './site-unit.ts';
@@ -67,15 +68,35 @@ const resolveHost = (settings: Settings, sshConfig: SshConfig): InventoryPeer =>
   const target = targetOf(settings);
   const way = isComplete(settings) ? null : sshConfig.way(target);
   const { unitFile, ...value } = { ...defaults, user: userInfo().username, ...way, ...settings };
+  const given = {
+    identity: settings.identity?.map(homePath),
+    knownHosts: settings.knownHosts?.map(homePath),
+  };
   return {
     address: value.address,
     host: way?.host ?? target.host,
     port: value.port,
     user: value.user,
-    jump: sshConfig.jumps(target),
+    jump: sshConfig.jumps(target).map((jump) =>
+      jump.ssh === undefined
+        ? jump
+        : {
+            ...jump,
+            identity: (jump.identity ?? [...new Set([...value.identity, ...defaults.identity])]).map(
+              homePath,
+            ),
+            knownHosts: jump.knownHosts?.map(homePath),
+            ssh: { ...jump.ssh, given: { identity: jump.identity ? [] : given.identity } },
+          },
+    ),
     identity: value.identity.map(homePath),
     knownHosts: value.knownHosts.map(homePath),
-    ssh: way?.ssh && (settings.jump === undefined ? way.ssh : { ...way.ssh, proxyCommand: undefined }),
+    ssh: way?.ssh && {
+      ...way.ssh,
+      given,
+      ...(given.identity?.some(hasTokens) && { lacking: 'the path of its key has tokens' }),
+      ...(settings.jump !== undefined && { hasProxyCommand: false }),
+    },
     sudo: value.sudo,
     weave: value.weave,
     unit: value.unit,

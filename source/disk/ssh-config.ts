@@ -1,9 +1,10 @@
 import { execFile } from 'node:child_process';
-import { homedir, userInfo } from 'node:os';
-import type { Jump, SshOptions } from '../cluster/inventory.ts';
+import { userInfo } from 'node:os';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Jump } from '../cluster/inventory.ts';
+import { readSshSettings, type SshWay } from '../commands/ssh-settings.ts';
 import { createQueue } from '../queue.ts';
 import { clean } from '../text/clean.ts';
-import { homePath } from './home-path.ts';
 import { UsageProblem } from './problem.ts';
 
 /** The arguments for `ssh`. */
@@ -14,92 +15,15 @@ export type SshTarget = {
   readonly jump?: string;
 };
 
-/** How `ssh` would connect to a host. */
-export type SshWay = {
-  readonly host: string;
-  readonly port: number;
-  readonly user: string;
-  /** Missing if ssh would only try its default files. */
-  readonly identity?: readonly string[];
-  readonly knownHosts: readonly string[];
-  /** In the format of `ssh -J`. */
-  readonly proxyJump?: string;
-  readonly ssh: SshOptions;
-};
-
-/** Reads the output of `ssh -G NAME`, which leaves tokens and variables as they are (see TOKENS in ssh_config(5)). */
-const parseSshConfig = (output: string, name: string): SshWay => {
-  const settings = new Map<string, string[]>();
-  for (const [, key = '', value = ''] of output.matchAll(/^(\S+) (.+)$/gm))
-    settings.set(key, [...(settings.get(key) ?? []), value]);
-  const all = (key: string): readonly string[] =>
-    (settings.get(key) ?? []).filter((value) => value !== 'none');
-  const one = (key: string): string | undefined => all(key)[0];
-  const isOn = (key: string): boolean => one(key) === 'yes' || one(key) === 'true';
-
-  const { username, uid } = userInfo();
-  const host = (one('hostname') ?? name).replace(/^\[(.*)\]$/, '$1');
-  const port = Number(one('port') ?? 22);
-  const user = one('user') ?? username;
-  const alias = one('hostkeyalias');
-  const tokens: Readonly<Record<string, string>> = {
-    '%': '%',
-    d: homedir(),
-    h: host,
-    i: String(uid),
-    k: alias ?? host,
-    n: name,
-    p: String(port),
-    r: user,
-    u: username,
-  };
-  const expand = (text: string): string =>
-    text.replace(/%(.)/g, (token, letter: string) => tokens[letter] ?? token);
-  const path = (text: string): string =>
-    homePath(expand(text).replace(/\$\{?(\w+)\}?/g, (variable, key: string) => process.env[key] ?? variable));
-
-  const identity = all('identityfile');
-  // Without IdentityFile, ssh lists all its default files, and most of them don't exist.
-  const isDefault = identity.length > 3 && identity.every((file) => /\/\.ssh\/id_\w+$/.test(file));
-  const agent = settings.get('identityagent')?.[0];
-  const proxyCommand = one('proxycommand');
-  const special = { certificatefile: 'a certificate', pkcs11provider: 'a smart card' };
-  const lacking = Object.entries(special).find(([key]) => one(key) !== undefined)?.[1];
-  return {
-    host,
-    port,
-    user,
-    ...(!isDefault && { identity: identity.map(path) }),
-    knownHosts: [...all('userknownhostsfile'), ...all('globalknownhostsfile')]
-      .flatMap((files) => files.split(' '))
-      .map(path),
-    proxyJump: one('proxyjump'),
-    ssh: {
-      name,
-      hostKeyAlias: alias,
-      agent:
-        agent === undefined || agent === 'SSH_AUTH_SOCK' ? undefined : agent === 'none' ? null : path(agent),
-      identitiesOnly: isOn('identitiesonly'),
-      proxyCommand: proxyCommand && expand(proxyCommand),
-      connectTimeout: Number(one('connecttimeout')) * 1000 || undefined,
-      kerberos: isOn('gssapiauthentication'),
-      lacking: lacking && `ssh_config names ${lacking}`,
-      hashKnownHosts: isOn('hashknownhosts'),
-      // With `accept-new` we still ask: these hosts run our commands as root.
-      refusesNewHostKeys: isOn('stricthostkeychecking') ? true : undefined,
-    },
-  };
-};
-
 /** Runs `ssh -G` with these arguments; null if ssh isn't installed. */
 type AskSsh = (args: readonly string[]) => Promise<string | null>;
 
-/** In ms. `Match exec` in ssh_config may run anything. */
-const timeout = 10_000;
+/** `ssh -G` did not end in time. */
+export class SlowSshConfig extends UsageProblem {}
 
-/** `options`: more options for ssh, such as `-F FILE`. */
+/** `options`: more options for ssh, such as `-F FILE`. `timeout` is in ms: `Match exec` in ssh_config may run anything. */
 export const askSsh =
-  (options: readonly string[] = []): AskSsh =>
+  (options: readonly string[] = [], timeout = 30_000): AskSsh =>
   (args) =>
     new Promise((resolve, reject) => {
       execFile('ssh', [...options, '-G', ...args], { timeout }, (error, stdout, stderr) => {
@@ -111,7 +35,7 @@ export const askSsh =
           : clean(lines.join(' ').trim(), 300);
         const host = args.at(-1);
         reject(
-          new UsageProblem(
+          new (error.killed ? SlowSshConfig : UsageProblem)(
             `ssh can't say how it reaches ${host}: ${why}\nNothing was changed. Fix your ssh_config; \`ssh -G ${host}\` shows the same.`,
           ),
         );
@@ -140,8 +64,13 @@ export interface SshConfig {
 
 const keyOf = ({ host, user, port }: SshTarget): string => JSON.stringify([host, user, port]);
 
+/** In ms. An `ssh` that takes longer waits for something, and makes room for the next one. */
+const busyTime = 250;
+
 export const createSshConfig = (ask: AskSsh = askSsh()): SshConfig => {
   const known = new Map<string, SshWay | null>();
+  const asked = new Map<string, Promise<void>>();
+  let defaults: ReturnType<AskSsh> | undefined;
   /** There may be hundreds of hosts. */
   const queue = createQueue(8);
 
@@ -149,20 +78,27 @@ export const createSshConfig = (ask: AskSsh = askSsh()): SshConfig => {
   const jumpsOf = (target: SshTarget): readonly SshTarget[] =>
     parseJumps(target.jump ?? way(target)?.proxyJump ?? 'none');
 
-  const learn = async (targets: readonly SshTarget[]): Promise<void> => {
-    const unknown = new Map(targets.map((target) => [keyOf(target), target]));
-    for (const key of known.keys()) unknown.delete(key);
-    await Promise.all(
-      [...unknown].map(([key, { host, user, port }]) =>
-        queue(async () => {
-          const options = [...(user ? ['-l', user] : []), ...(port ? ['-p', String(port)] : [])];
-          const output = await ask([...options, '--', host]);
-          known.set(key, output === null ? null : parseSshConfig(output, host));
-        }),
-      ),
-    );
-    const next = targets.flatMap(jumpsOf).filter((target) => !known.has(keyOf(target)));
-    if (next.length > 0) await learn(next);
+  const read = async (target: SshTarget): Promise<void> => {
+    const { host, user, port } = target;
+    const options = [...(user ? ['-l', user] : []), ...(port ? ['-p', String(port)] : [])];
+    defaults ??= ask(['-F', '/dev/null', 'any']);
+    const [output, usual] = await Promise.all([ask([...options, '--', host]), defaults]);
+    known.set(keyOf(target), output === null ? null : readSshSettings(host, output, usual ?? ''));
+  };
+
+  const learn = async (targets: readonly SshTarget[], behind: readonly string[] = []): Promise<void> => {
+    const learnOne = async (target: SshTarget): Promise<void> => {
+      const key = keyOf(target);
+      if (behind.includes(key)) return;
+      await queue(() => {
+        if (asked.has(key)) return;
+        asked.set(key, read(target));
+        return Promise.race([asked.get(key), pause(busyTime, undefined, { ref: false })]);
+      });
+      await asked.get(key);
+      await learn(jumpsOf(target), [...behind, key]);
+    };
+    await Promise.all(targets.map(learnOne));
   };
 
   const jumps = (target: SshTarget, behind: readonly string[] = []): readonly Jump[] => {

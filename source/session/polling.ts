@@ -1,6 +1,6 @@
 import type { Millis } from '../cluster/connection-problem.ts';
 import type { HostReading, PollResult } from '../cluster/host-state.ts';
-import type { InventoryPeer, PeerId } from '../cluster/inventory.ts';
+import { type InventoryPeer, isResolvedNow, type PeerId } from '../cluster/inventory.ts';
 import type { Clock } from '../ports.ts';
 import { createQueue, type Queue } from '../queue.ts';
 import type { LogLines } from './model.ts';
@@ -76,13 +76,14 @@ const repeat = <T>(
 
 /** Polls a host at each interval. Reads it less often, and whenever its weave stops or comes back. */
 const watchHost = (
-  id: PeerId,
+  peer: InventoryPeer,
   poller: HostPoller,
   pace: () => Pace,
   queues: { readonly polls: Queue; readonly readings: Queue },
   clock: Clock,
   emit: (event: HostEvent) => void,
 ) => {
+  const id = peer.address;
   let transitions = 0;
   const readings = repeat(
     () => poller.read(),
@@ -116,6 +117,7 @@ const watchHost = (
     clock,
   );
   return {
+    peer,
     poll: polls.now,
     read: readings.now,
     stop: () => {
@@ -176,9 +178,10 @@ export const startPolling = (
     for (const id of ids) watched.get(id)?.poll();
   };
   const setHosts = (wanted: readonly InventoryPeer[]): void => {
-    const ids = new Set(wanted.map(({ address }) => address));
+    const peers = new Map(wanted.map((peer) => [peer.address, peer]));
     for (const [id, host] of watched) {
-      if (ids.has(id)) continue;
+      const peer = peers.get(id);
+      if (peer !== undefined && !isResolvedNow(host.peer, peer)) continue;
       host.stop();
       watched.delete(id);
     }
@@ -187,7 +190,7 @@ export const startPolling = (
       const id = peer.address;
       watched.set(
         id,
-        watchHost(id, pollerOf(peer), () => paceOf(id), { polls, readings }, clock, onEvent),
+        watchHost(peer, pollerOf(peer), () => paceOf(id), { polls, readings }, clock, onEvent),
       );
     }
     pollNow(added.map(({ address }) => address));

@@ -2,7 +2,7 @@ import { buildView } from '../cluster/build-view.ts';
 import type { Millis } from '../cluster/connection-problem.ts';
 import { followPrimeWaits } from '../cluster/election.ts';
 import type { HostState } from '../cluster/host-state.ts';
-import type { Inventory, InventoryPeer, PeerId } from '../cluster/inventory.ts';
+import { type Inventory, type InventoryPeer, isResolvedNow, type PeerId } from '../cluster/inventory.ts';
 import type { RunningChange } from '../cluster/members.ts';
 import { wasRead, wasReadSince } from '../cluster/peer-state.ts';
 import { viewChanges } from '../cluster/view-changes.ts';
@@ -40,7 +40,10 @@ export const openSession = (parts: SessionParts): Session => {
   let hosts = new Map<PeerId, HostState>();
   const updateHosts = (): void => {
     hosts = new Map(
-      inventory.hosts.map((host) => [host.address, hosts.get(host.address) ?? newHostState(host)]),
+      inventory.hosts.map((host) => {
+        const state = hosts.get(host.address);
+        return [host.address, state && !isResolvedNow(state.peer, host) ? state : newHostState(host)];
+      }),
     );
   };
   updateHosts();

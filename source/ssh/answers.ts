@@ -1,15 +1,9 @@
+import type { InventoryPeer } from '../cluster/inventory.ts';
+import { whereOf } from '../commands/ssh-problems.ts';
 import { clean } from '../text/clean.ts';
 import type { Secret } from '../text/secret.ts';
 import type { Passwords } from './passwords.ts';
-import type { Ask } from './questions.ts';
-
-type Parts = {
-  /** `user@host:port` */
-  readonly where: string;
-  /** Null: another host on the way may be the one that asks, so no password is remembered. */
-  readonly passwords: Passwords | null;
-  readonly ask?: Ask;
-};
+import type { Ask, Question } from './questions.ts';
 
 /** `ssh` waits for a touch on a hardware key, and takes no answer. */
 export const isTouch = (question: string): boolean => question.startsWith('Confirm user presence');
@@ -18,33 +12,55 @@ export const isTouch = (question: string): boolean => question.startsWith('Confi
 export const isAboutHardware = (question: string): boolean =>
   isTouch(question) || question.startsWith('Enter PIN');
 
-/**
- * Answers the questions of `ssh` during one login; null if there is no answer. `ssh` never translates them. Only passwords are
- * remembered: a host can word its own question as one for a passphrase, and must not get that without a person.
- */
-export const createAnswers = ({ where, passwords, ask }: Parts) => {
+/** sshd runs PAM without a locale, so it asks in English. */
+export const wantsNewPassword = (question: string): boolean =>
+  /(?:^|\s)\(?(?:current|old|new)\)? (?:\w+ )?password:\s*$/i.test(question);
+
+/** The host key that `ssh` asks about. */
+export const hostKeyIn = (question: string) => {
+  const [, host = '', type, print] =
+    /^The authenticity of host '([^\s']+)[\s\S]*?(\S+) key fingerprint is:? (SHA256:[\w+/]+)/.exec(
+      question,
+    ) ?? [];
+  return print === undefined ? null : { name: clean(host, 120), print: clean(`${type} ${print}`, 120) };
+};
+
+/** Answers the questions of `ssh` during one login; null if there is no answer. `ssh` never translates them. */
+export const createAnswers = (peer: InventoryPeer, passwords: Passwords, ask?: Ask) => {
+  const where = whereOf(peer);
   let last: { readonly question: string; readonly secret: Secret } | null = null;
   return async (question: string): Promise<string | null> => {
-    const [, host = '', type, print] =
-      /^The authenticity of host '(\S+)[\s\S]*?(\S+) key fingerprint is (SHA256:[\w+/]+)/.exec(question) ??
-      [];
-    if (print !== undefined) {
-      const key = { name: clean(host, 120), print: clean(`${type} ${print}`, 120) };
-      return (await ask?.({ kind: 'host-key', where, ...key })) ? 'yes' : null;
-    }
+    const key = hostKeyIn(question);
     const wasWrong = last?.question === question;
     const text = clean(question, 200).replace(/^\(\S+\) |:\s*$/g, '');
     const about = isTouch(question) ? 'Touch your hardware key.' : wasWrong ? 'That was not accepted.' : '';
-    let secret: Secret | null;
-    if (passwords !== null && /password/i.test(question)) {
+    const isPassphrase = question.startsWith('Enter passphrase for ');
+    // A ProxyCommand may log in to another host, which must not get the password of this one.
+    const isOwn =
+      !peer.ssh?.hasProxyCommand ||
+      /^\(?(\S+?)(?:\)|'s) /.exec(question)?.[1] === `${peer.user}@${peer.host}`;
+    let secret: Secret | null | undefined;
+    if (isOwn && !key && !isPassphrase && /passw/i.test(text)) {
       if (last !== null && wasWrong) passwords.refused(where, last.secret);
       secret = await passwords.askFor({ where, text, about }, ask);
     } else {
-      const reply = await ask?.({ kind: 'text', where, text, about, hidden: true, sharable: false });
-      secret = reply?.secret ?? null;
+      if (wasWrong) passwords.forSsh.delete(question);
+      const asked: Question = key
+        ? { kind: 'host-key', where, ...key }
+        : {
+            kind: 'text',
+            where,
+            text: isOwn ? text : clean(question, 200).replace(/:\s*$/, ''),
+            about,
+            hidden: true,
+            sharable: false,
+          };
+      secret = passwords.forSsh.get(question) ?? (await ask?.(asked))?.secret;
+      if (secret && (key || (isPassphrase && peer.ssh?.marksQuestions)))
+        passwords.forSsh.set(question, secret);
     }
-    if (secret === null) return null;
+    if (!secret) return null;
     last = { question, secret };
-    return secret.reveal();
+    return key ? 'yes' : secret.reveal();
   };
 };

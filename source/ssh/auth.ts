@@ -1,11 +1,14 @@
 import type { AnyAuthMethod, Prompt } from 'ssh2';
+import type { ConnectionProblem } from '../cluster/connection-problem.ts';
 import type { InventoryPeer } from '../cluster/inventory.ts';
+import { notAnswered, passwordExpired } from '../commands/ssh-problems.ts';
 import { clean } from '../text/clean.ts';
 import type { Secret } from '../text/secret.ts';
+import { wantsNewPassword } from './answers.ts';
 import type { LoginKeys } from './login-keys.ts';
 import type { Passwords } from './passwords.ts';
 import type { Ask } from './questions.ts';
-import { type SendSigned, SingleKeyAgent } from './signed-login.ts';
+import { agentFor, type SendSigned } from './signed-login.ts';
 
 /** What the server accepts next; null if ssh2 didn't pass it on. */
 type Allowed = readonly string[] | null;
@@ -16,8 +19,7 @@ type Parts = {
   readonly keys: LoginKeys;
   readonly passwords: Passwords;
   readonly ask?: Ask;
-  /** Ends the login: a question was not answered. */
-  readonly cancel: () => void;
+  readonly end: (why: ConnectionProblem, needsPerson: boolean) => void;
   readonly send: SendSigned;
   readonly note: (text: string) => void;
 };
@@ -36,9 +38,11 @@ type Auth = {
 const maxRounds = 3;
 
 export const createAuth = (
-  { user: username, ssh = {} }: Pick<InventoryPeer, 'user' | 'ssh'>,
-  { where, keys, passwords, ask, cancel, send, note }: Parts,
+  peer: InventoryPeer,
+  { where, keys, passwords, ask, end, send, note }: Parts,
 ): Auth => {
+  const username = peer.user;
+  const cancel = () => end(notAnswered(where), ask === undefined);
   let needsPerson = keys.needsPassphrase;
   let takesKerberos = false;
   let wasRight = false;
@@ -75,7 +79,7 @@ export const createAuth = (
       note(`${name} was offered`);
       if (sign === undefined) allowed = yield { type: 'publickey', username, key };
       else {
-        yield { type: 'agent', username, agent: new SingleKeyAgent(key, sign, send) };
+        yield { type: 'agent', username, agent: agentFor(key, sign, send) };
         // ssh2 doesn't pass on what the server answers to an agent's key.
         allowed = null;
       }
@@ -99,9 +103,11 @@ export const createAuth = (
           type,
           username,
           prompt: (_name, instructions, _language, prompts, finish) =>
-            void answer(prompts, again || instructions).then((answers) =>
-              answers === null ? cancel() : finish(answers),
-            ),
+            prompts.some(({ prompt }) => wantsNewPassword(prompt))
+              ? end(passwordExpired(peer), false)
+              : void answer(prompts, again || instructions).then((answers) =>
+                  answers === null ? cancel() : finish(answers),
+                ),
         };
       else {
         const [password] = (await answer([{ prompt: 'Password', echo: false }], again)) ?? [];
@@ -128,9 +134,7 @@ export const createAuth = (
       return (await ways.next(allowed)).value;
     },
     needsPerson: () => needsPerson,
-    lacking: () => {
-      if (keys.needsHardware) return 'its key is on a hardware token';
-      return ssh.lacking ?? (ssh.kerberos && takesKerberos ? 'it wants a Kerberos ticket' : undefined);
-    },
+    lacking: () =>
+      keys.lacking() ?? (peer.ssh?.kerberos && takesKerberos ? 'it wants a Kerberos ticket' : undefined),
   };
 };

@@ -1,40 +1,20 @@
 import type { ConnectionProblem, ConnectionProblemKind, Millis } from '../cluster/connection-problem.ts';
 import type { InventoryPeer } from '../cluster/inventory.ts';
-import type { Queue } from '../queue.ts';
 import {
   cancelledProblem,
   closedProblem,
   notAnswered,
+  stillLoggingIn,
   timeoutProblem,
   waitsForAnswer,
   whereOf,
   withNextTry,
-} from './connection-problems.ts';
-import { type LoginParts, type LoginResult, logIn } from './log-in.ts';
+} from '../commands/ssh-problems.ts';
+import type { Queue } from '../queue.ts';
+import type { Connection, LoginParts, LoginResult } from './connection-types.ts';
+import { logIn } from './log-in.ts';
 import type { Ask, Questions, Reply } from './questions.ts';
 import type { SshClient } from './ssh-client.ts';
-
-/** The SSH connection to one host. It opens when it is needed, and again after it broke. */
-export interface Connection {
-  /** `user@host:port` */
-  readonly where: string;
-  /** The open client. Until the next try is due, the last problem. Never rejects. */
-  open(): Promise<LoginResult>;
-  /** Why the system's `ssh` holds the connection; undefined if it doesn't. */
-  bySystemSsh(): string | undefined;
-  /**
-   * Calls `late` after `timeout`, unless cancelled by the returned function. `isAlive`: the server still answers, so only the
-   * service behind it is late. A server that is silent twice in a row is disconnected.
-   */
-  expectAnswer(client: SshClient, timeout: Millis, late: (isAlive: boolean) => void): () => void;
-  /** Ends the connection at once. What it still had to send is never sent. */
-  drop(client: SshClient, why: ConnectionProblem): void;
-  /** Why this client was disconnected; null if it wasn't. */
-  lostBecause(client: SshClient): ConnectionProblem | null;
-  /** The next `open` tries at once. */
-  retryNow(): void;
-  close(): Promise<void>;
-}
 
 /** The first and the longest wait after failed logins. Refused logins must not look like an attack. */
 const waits: Partial<Record<ConnectionProblemKind, readonly [first: Millis, longest: Millis]>> = {
@@ -51,6 +31,9 @@ export const backoff = (failures: number, kind: ConnectionProblemKind, random: n
 /** How long `close` waits for the server's goodbye. */
 const closeTimeout: Millis = 500;
 
+/** After this time a console goes on without a host that is still logging in. */
+const patience: Millis = 10_000;
+
 type State =
   | { readonly kind: 'idle' }
   | { readonly kind: 'waiting'; readonly until: Millis; readonly why: ConnectionProblem }
@@ -64,6 +47,7 @@ export type ConnectionParts = Omit<LoginParts, 'ask' | 'lacking'> & {
   readonly logins: (way: string) => Queue;
   /** Without it nobody is asked. */
   readonly questions?: Questions;
+  readonly onSlow?: (why: ConnectionProblem) => void;
   /** For tests. */
   readonly logIn?: typeof logIn;
 };
@@ -74,6 +58,8 @@ export const createConnection = (peer: InventoryPeer, parts: ConnectionParts): C
   const lost = new WeakMap<SshClient, ConnectionProblem>();
   let state: State = { kind: 'idle' };
   let failures = 0;
+  /** Then the next try is no slow login: the host stays down or hung until that ends. */
+  let timedOut = false;
   let cancelLogin = () => {};
   /** `cancelled`: the person did not answer, and the login is about to end. `again`: meanwhile somebody wants to be asked again. */
   let asking: 'open' | 'cancelled' | 'again' = 'open';
@@ -96,6 +82,7 @@ export const createConnection = (peer: InventoryPeer, parts: ConnectionParts): C
   };
 
   const settle = (login: LoginResult, wasAsked: boolean): void => {
+    timedOut = login.kind === 'problem' && login.why.kind === 'timeout' && !login.why.waitsFor;
     if (login.kind === 'open') {
       const { client } = login;
       if (isClosed()) {
@@ -111,7 +98,7 @@ export const createConnection = (peer: InventoryPeer, parts: ConnectionParts): C
       client.once('close', () => drop(client, closedProblem(where, 'open')));
     } else if (!isClosed()) {
       const { why } = login;
-      failures += 1;
+      failures = why.waitsFor ? 1 : failures + 1;
       // Nobody is asked the same again by itself. A jump host has waits of its own.
       const isFinal = wasAsked && (why.kind === 'auth' || why.kind === 'host-key');
       const wait = backoff(failures, why.unasked ? 'unreachable' : why.kind, clock.random());
@@ -148,7 +135,7 @@ export const createConnection = (peer: InventoryPeer, parts: ConnectionParts): C
 
   const start = async (): Promise<LoginResult> => {
     // Behind a jump host there may be another host with the same address. All commands may lead through one host.
-    const way = peer.ssh?.proxyCommand === undefined ? where.slice(where.indexOf('@') + 1) : 'ProxyCommand';
+    const way = peer.ssh?.hasProxyCommand ? 'ProxyCommand' : whereOf({ ...peer, user: '' });
     const login = await parts.logins(way)(() => (isClosed() ? cancelled : tryToLogIn()));
     if (login.kind === 'problem' && login.needsPerson && questions !== undefined && !isClosed()) {
       state = { kind: 'asking' };
@@ -163,6 +150,7 @@ export const createConnection = (peer: InventoryPeer, parts: ConnectionParts): C
   return {
     where,
     open: async () => {
+      if (peer.unresolved) return problem(peer.unresolved);
       if (state.kind === 'open') return state;
       if (state.kind === 'opening') return state.login;
       if (state.kind === 'asking') return problem(waitsForAnswer(where));
@@ -172,7 +160,13 @@ export const createConnection = (peer: InventoryPeer, parts: ConnectionParts): C
         if (left === Infinity) return problem(state.why);
         if (left > 0) return problem(withNextTry(state.why, left));
       }
-      const login = start();
+      const login = new Promise<LoginResult>((resolve) => {
+        const cancel = clock.after(patience, () => {
+          parts.onSlow?.(stillLoggingIn(where));
+          if (questions !== undefined && !timedOut) resolve(problem(stillLoggingIn(where)));
+        });
+        void start().then(resolve).finally(cancel);
+      });
       state = { kind: 'opening', login };
       return login;
     },

@@ -1,5 +1,7 @@
-import { connect, type Socket } from 'node:net';
-import ssh2, { type Client } from 'ssh2';
+import { connect } from 'node:net';
+import ssh2 from 'ssh2';
+import type { LoginResult } from './connection-types.ts';
+import { sshClientOf } from './ssh-client.ts';
 
 /** Messages of the control socket of `ssh` (PROTOCOL.mux of OpenSSH). */
 const hello = 1;
@@ -22,9 +24,10 @@ const maxRefused = 10_000;
 
 /** The parts of ssh2's client that its types leave out. */
 type Inside = {
-  readonly _chanMgr: { readonly _count: number };
+  readonly _chanMgr: { readonly _count: number; readonly _channels: Record<number, { close?(): void }> };
   readonly _protocol: {
     start: () => void;
+    disconnect: () => void;
     _parse: (piece: Buffer, from: number, to: number) => number;
     _cipher: { free(): void; allocPacket(length: number): Buffer; encrypt(packet: Buffer): void };
     _onPayload(payload: Buffer): void;
@@ -50,11 +53,11 @@ const probe = Buffer.concat([
  * A client of ssh2 on a connection that `ssh` holds open. `ssh` passes on plain SSH packets, from after the login on. So
  * commands and channels work as on a connection of ssh2's own.
  */
-export const joinConnection = (path: string): Promise<{ readonly client: Client; readonly socket: Socket }> =>
+export const joinConnection = (path: string, why: string): Promise<LoginResult> =>
   new Promise((resolve, reject) => {
-    const socket = connect(path);
+    const socket = connect(path).setTimeout(5_000, () => socket.destroy());
     const client = new ssh2.Client();
-    client.once('error', reject);
+    client.on('error', reject);
     client.once('close', () => reject(new Error('ssh closed its control socket')));
     client.connect({ sock: socket, username: '-', readyTimeout: 0 });
     const inside = client as unknown as Inside;
@@ -70,8 +73,7 @@ export const joinConnection = (path: string): Promise<{ readonly client: Client;
         // A caller that asks again at once has opened its channel by then.
         if (refused > maxRefused) setImmediate(() => inside._chanMgr._count === 0 && socket.destroy());
       } else if (packet.readUInt32BE(0) === proxyStarted) {
-        client.off('error', reject);
-        resolve({ client, socket });
+        resolve({ kind: 'open', client: sshClientOf(client, socket.setTimeout(0), why) });
       } else if (packet.readUInt32BE(0) !== hello) socket.destroy(new Error('ssh refused to share'));
     };
 
@@ -79,6 +81,10 @@ export const joinConnection = (path: string): Promise<{ readonly client: Client;
     protocol.start = () => {
       protocol._onHeader({ versions: { software: 'OpenSSH' } });
       socket.write(Buffer.concat([message(hello, version), message(startProxy, 0)]));
+    };
+    // A goodbye would end the connection for all who share it.
+    protocol.disconnect = () => {
+      for (const channel of Object.values(inside._chanMgr._channels)) channel?.close?.();
     };
     let rest = Buffer.alloc(0);
     protocol._parse = (piece, from, to) => {

@@ -4,22 +4,23 @@ import type { InventoryPeer } from '../cluster/inventory.ts';
 import {
   type Command,
   commandLine,
+  endOfPassword,
   needsSudo,
   type Outcome,
   type SudoMode,
-  sudoInput,
+  sudoMarks,
 } from '../commands/command.ts';
 import { COMMAND_BYTES } from '../commands/limits.ts';
 import { forCsh } from '../commands/quote.ts';
-import { refusedByCsh } from '../commands/refused-shell.ts';
+import { cshProbe, hasExpired } from '../commands/refused-shell.ts';
+import { answeredProblem, passwordExpired, problemOf } from '../commands/ssh-problems.ts';
 import type { Clock } from '../ports.ts';
 import { Secret } from '../text/secret.ts';
-import type { Connection } from './connection.ts';
-import { answeredProblem, problemOf } from './connection-problems.ts';
+import type { Connection } from './connection-types.ts';
 import type { Passwords } from './passwords.ts';
 import type { Questions } from './questions.ts';
 import { type SessionOptions, startSession } from './session.ts';
-import { createSudo, type Sudo } from './sudo.ts';
+import { createSudo } from './sudo.ts';
 
 type ExecOptions = Omit<SessionOptions, 'onSend'> & {
   /** At the time limit of the command: `kill` it, or `leave` it running. `none`: there is no limit. */
@@ -41,30 +42,22 @@ type ExecParts = {
 const sessionRetryEvery = 200;
 const sessionRetryFor = 3_000;
 
-/** What sudo says if it did not run the command for want of the right password. */
-const refusedPassword = /^sudo: .*(?:incorrect password|password is required|no password was provided)/m;
-
-const trySudo: Command<'reads'> = {
-  name: 'sudo',
-  script: '',
-  args: [],
-  effect: 'reads',
-  timeout: 20_000,
-  privileged: false,
-};
+type Limit = Pick<Command, 'name' | 'timeout'>;
 
 /** All commands for one host go through one of these. */
 export const createExec = (
   connection: Connection,
   peer: InventoryPeer,
   { clock, spare, passwords, questions }: ExecParts,
-): Exec & { readonly sudo: Sudo } => {
+): Exec & { readonly retry: () => void } => {
   const { where } = connection;
   const usualSudo = needsSudo(peer);
   let sessions = 0;
   /** The host has opened a session before. So if it refuses one, that is one too many. */
   let hasShell = false;
-  let isCsh = false;
+  let isCsh: boolean | undefined;
+  /** sshd goes on to refuse commands on a connection that began with an expired password. */
+  let dropExpired = () => {};
 
   /** If a connection through a jump host breaks, only the next login tells which of the two hosts is down. */
   const behindJump = (why: ConnectionProblem): ConnectionProblem =>
@@ -72,7 +65,7 @@ export const createExec = (
       ? { ...why, unasked: true }
       : why;
 
-  const run = async (command: Command, line: string, options: ExecOptions): Promise<Outcome> => {
+  const run = async (command: Limit, line: string, options: ExecOptions): Promise<Outcome> => {
     const login = await connection.open();
     if (login.kind === 'problem') return { kind: 'unsent', why: login.why };
     let { client } = login;
@@ -122,6 +115,10 @@ export const createExec = (
       cancelTimeout();
       if (end === 'timeout' && options.onTimeout === 'kill') session.kill();
       const [exit, stdout] = [session.exit(), session.stdout()];
+      if (exit?.kind === 'exited' && exit.code === 1 && stdout === '' && hasExpired(session.stderr())) {
+        dropExpired = () => via.drop(client, passwordExpired(peer));
+        return { kind: 'unsent', why: passwordExpired(peer) };
+      }
       if (exit !== null) return { ...exit, stdout, stderr: session.stderr(), took: clock.now() - began };
       if (end === 'no-session' || end === 'forbidden')
         return unsent('no-shell', `${where} does not let this account run commands; ${name} was not run.`);
@@ -145,6 +142,20 @@ export const createExec = (
     }
   };
 
+  const probe = (name: string, line: string, input = ''): Promise<Outcome> =>
+    run({ name, timeout: 20_000 }, line, {
+      maxBytes: COMMAND_BYTES,
+      onTimeout: 'kill',
+      onStart: (channel) => void channel.end(input),
+    });
+  const sudo = createSudo({ where, passwords, questions, run: (...args) => probe('sudo', ...args) });
+
+  const findCsh = async (): Promise<boolean | undefined> => {
+    const outcome = isCsh === undefined ? await probe('echo', cshProbe.line) : null;
+    if (outcome?.kind === 'exited') isCsh = cshProbe.answer.test(outcome.stdout);
+    return isCsh;
+  };
+
   const send = async (command: Command, options: ExecOptions, sudo: SudoMode): Promise<Outcome> => {
     let line: string;
     try {
@@ -153,25 +164,12 @@ export const createExec = (
       const text = `\`${command.name}\` can't be sent to ${where}: ${(error as Error).message}.`;
       return { kind: 'unsent', why: problemOf('protocol', text) };
     }
-    const outcome = await run(command, isCsh ? forCsh(line) : line, options);
-    // csh runs nothing of a line that it can't read. Only a command that reads is sent again to find that out.
-    if (isCsh || options.onTimeout !== 'kill' || outcome.kind !== 'exited' || !refusedByCsh(outcome.stderr))
-      return outcome;
-    isCsh = true;
-    return send(command, options, sudo);
+    if (isCsh) return run(command, forCsh(line), options);
+    const outcome = await run(command, line, options);
+    // csh runs nothing of a line that it can't read. Only a command that reads is sent again.
+    const mayBeCsh = options.onTimeout === 'kill' && outcome.kind === 'exited' && outcome.code === 1;
+    return mayBeCsh && (await findCsh()) ? send(command, options, sudo) : outcome;
   };
-
-  const sudo = createSudo({
-    where,
-    passwords,
-    questions,
-    run: (line, input) =>
-      run(trySudo, line, {
-        maxBytes: COMMAND_BYTES,
-        onTimeout: 'kill',
-        onStart: (channel) => void channel.end(input),
-      }),
-  });
 
   const exec: Exec = async (command, options) => {
     if (usualSudo !== 'password' || !command.privileged) return send(command, options, usualSudo);
@@ -181,16 +179,31 @@ export const createExec = (
       return command.privileged === 'if-possible'
         ? send(command, options, false)
         : { kind: 'unsent', why: access };
+    await findCsh();
+    let said = '';
+    const hasStarted = () => said.includes(sudoMarks.started);
     const onStart = (channel: ClientChannel) => {
-      channel.write(sudoInput(access));
-      options.onStart(channel);
+      channel.write(`${access.reveal()}\n`);
+      // Until then sudo would take each further line for another password.
+      channel.stderr.on('data', (piece: Buffer) => {
+        if (hasStarted()) return;
+        said = `${said.slice(-4000)}${piece}`;
+        if (hasStarted()) {
+          channel.write(`${endOfPassword}\n`);
+          options.onStart(channel);
+        } else if (said.split(sudoMarks.asks).length > 2) channel.end();
+      });
     };
     const outcome = await send(command, { ...options, onStart }, 'password');
-    if (outcome.kind !== 'exited' || outcome.code !== 1 || !refusedPassword.test(outcome.stderr))
-      return outcome;
-    sudo.refused();
+    if (outcome.kind !== 'exited') return outcome;
+    if (hasStarted()) return { ...outcome, stderr: outcome.stderr.split(sudoMarks.started).at(-1) ?? '' };
+    sudo.refused(access);
     const text = `sudo on ${where} does not take the password any more. Nothing was run.`;
     return { kind: 'unsent', why: problemOf('no-shell', text) };
   };
-  return Object.assign(exec, { sudo });
+  const retry = () => {
+    sudo.retry();
+    dropExpired();
+  };
+  return Object.assign(exec, { retry });
 };

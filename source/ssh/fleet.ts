@@ -1,13 +1,13 @@
 import type { Inventory, InventoryPeer, PeerId } from '../cluster/inventory.ts';
-import type { ChangingShell, Clock, PeerLink } from '../ports.ts';
+import { whereOf } from '../commands/ssh-problems.ts';
+import type { ChangingShell, PeerLink } from '../ports.ts';
 import { createQueue, createQueues } from '../queue.ts';
-import { type Connection, createConnection } from './connection.ts';
-import { whereOf } from './connection-problems.ts';
+import { type ConnectionParts, createConnection } from './connection.ts';
+import type { Connection } from './connection-types.ts';
 import { createExec, type Exec } from './exec.ts';
 import { createHostKeys } from './host-keys.ts';
 import { createKeyring } from './login-keys.ts';
 import { createPasswords } from './passwords.ts';
-import type { Questions } from './questions.ts';
 import { createChangingShell, createShell } from './shells.ts';
 import { createTunnel } from './tunnel.ts';
 
@@ -18,19 +18,16 @@ const loginsAtOnce = 8;
 const readsAtOnce = 4;
 const readsGap = 8;
 
-export type FleetParts = {
-  readonly clock: Clock;
+export type FleetParts = Pick<ConnectionParts, 'clock' | 'questions' | 'onSlow'> & {
   /** The socket of an SSH agent. */
   readonly agent?: string;
-  /** Without it nobody is asked. */
-  readonly questions?: Questions;
 };
 
 /** SSH connections to all hosts. Each opens when it is first used. */
 export interface Fleet {
   /** Throws if the host is not known. */
   peer(id: PeerId): PeerLink;
-  /** Adds the host if it is not known. */
+  /** Adds the host if it is not known, or was unresolved. */
   reach(peer: InventoryPeer): PeerLink;
   /** What may change this host. Only for sessions that may. */
   changing(id: PeerId): ChangingShell;
@@ -39,9 +36,10 @@ export interface Fleet {
   close(): Promise<void>;
 }
 
-export const createFleet = (inventory: Inventory, { clock, agent, questions }: FleetParts): Fleet => {
+export const createFleet = (inventory: Inventory, { clock, agent, questions, onSlow }: FleetParts): Fleet => {
   const parts = {
     clock,
+    onSlow,
     passwords: createPasswords(),
     hostKeys: createHostKeys(),
     keyring: createKeyring(agent),
@@ -69,7 +67,7 @@ export const createFleet = (inventory: Inventory, { clock, agent, questions }: F
     const exec = createExec(connection, peer, { ...parts, questions, spare });
     const read: Exec = (...args) => reading(() => exec(...args));
     return {
-      where: connection.where,
+      where: peer.unresolved ? null : connection.where,
       link: {
         shell: createShell(read),
         tunnel: createTunnel(connection),
@@ -78,7 +76,7 @@ export const createFleet = (inventory: Inventory, { clock, agent, questions }: F
       changing: createChangingShell(exec),
       retryNow: () => {
         connection.retryNow();
-        exec.sudo.retry();
+        exec.retry();
       },
       close: () => Promise.all([connection.close(), spare.close()]),
     };
@@ -94,6 +92,7 @@ export const createFleet = (inventory: Inventory, { clock, agent, questions }: F
   return {
     peer: (id) => known(id).link,
     reach: (peer) => {
+      if (hosts.get(peer.address)?.where === null) hosts.set(peer.address, connectTo(peer));
       // A host that is found under another address keeps its connection.
       const [, same] = first.find(([, { where }]) => where === whereOf(peer)) ?? [];
       const host = hosts.get(peer.address) ?? same ?? connectTo(peer);

@@ -1,11 +1,20 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { appendFileSync, existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
+import {
+  accessSync,
+  appendFileSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  statSync,
+} from 'node:fs';
 import { dirname } from 'node:path';
 import type { ServerHostKeyAlgorithm } from 'ssh2';
 import type { ConnectionProblem } from '../cluster/connection-problem.ts';
 import type { InventoryPeer } from '../cluster/inventory.ts';
-import { quote } from '../commands/quote.ts';
-import { problemOf } from './connection-problems.ts';
+import { sshLine } from '../commands/ssh-command.ts';
+import { changedKeyAdvice, problemOf } from '../commands/ssh-problems.ts';
+import { keyAlgorithms } from '../commands/ssh-settings.ts';
 import {
   hashedName,
   type KnownHost,
@@ -14,7 +23,6 @@ import {
   namesMatch,
   parseKnownHosts,
 } from './known-hosts.ts';
-import { sshCommand } from './ssh-command.ts';
 import { keyTypeOf } from './wire.ts';
 
 /** Why a host key is not accepted. */
@@ -35,22 +43,37 @@ export interface HostKeys {
   accept(host: InventoryPeer, key: Buffer): void;
 }
 
-/** Without `ssh-rsa`, which signs with SHA-1. */
-const algorithms: readonly ServerHostKeyAlgorithm[] = [
-  'ssh-ed25519',
-  'ecdsa-sha2-nistp256',
-  'ecdsa-sha2-nistp384',
-  'ecdsa-sha2-nistp521',
-  'rsa-sha2-512',
-  'rsa-sha2-256',
-];
-
 /** As `ssh-keygen -l` prints it. */
 export const fingerprint = (key: Buffer): string =>
   `SHA256:${createHash('sha256').update(key).digest('base64').replace(/=+$/, '')}`;
 
-const nameOf = ({ host, port, ssh }: InventoryPeer): string =>
-  ssh?.hostKeyAlias?.toLowerCase() ?? lookupName(host, port);
+const nameOf = ({ host, port }: InventoryPeer): string => lookupName(host, port);
+
+const keepsKeys = (path: string): boolean => {
+  try {
+    accessSync(path, constants.W_OK);
+    return path !== '/dev/null';
+  } catch {
+    return !existsSync(path) && keepsKeys(dirname(path));
+  }
+};
+
+export const unknownKeyProblem = (
+  host: InventoryPeer,
+  name: string,
+  print: string,
+  notes: readonly string[] = [],
+): ConnectionProblem => {
+  // Where `ssh` would add it, and where it could be already.
+  const [first = '/dev/null', ...others] = host.knownHosts;
+  const advice = keepsKeys(first)
+    ? `log in once: ${sshLine({ ...host, identity: [] }).replace('ssh', host.ssh?.refusesNewHostKeys ? 'ssh -o StrictHostKeyChecking=ask' : 'ssh')}`
+    : `accept it in the console. ${first} can't keep it: for that, use a file such as ~/.ssh/known_hosts.`;
+  return problemOf(
+    'host-key',
+    `The host key of ${name} is not known: it showed ${print}. There is no line for it in ${[first, ...others.filter(existsSync)].join(', ')}.${notes.length > 0 ? ` (${notes.join('; ')}.)` : ''} Nothing was sent. Compare the fingerprint on the host, then ${advice}`,
+  );
+};
 
 /** Reads known_hosts files again when they change. */
 const createReader = (): ((file: string) => KnownHosts & { readonly problem?: string }) => {
@@ -82,7 +105,7 @@ export const createHostKeys = (): HostKeys => {
       const types = linesFor(nameOf(host), host).flatMap(({ marker, type }) => (marker ? [] : [type]));
       const isKnown = (algorithm: string) =>
         types.includes(algorithm) || (algorithm.startsWith('rsa-') && types.includes('ssh-rsa'));
-      return [...algorithms.filter(isKnown), ...algorithms.filter((one) => !isKnown(one))];
+      return [...keyAlgorithms.filter(isKnown), ...keyAlgorithms.filter((one) => !isKnown(one))];
     },
 
     accept: (host, key) => {
@@ -106,8 +129,7 @@ export const createHostKeys = (): HostKeys => {
       const print = `${keyTypeOf(key) ?? 'key'} ${fingerprint(key)}`;
       const lines = linesFor(name, host);
       // As for ssh: a key that is known for port 22 is good on any port.
-      const forPort22 =
-        host.port === 22 || host.ssh?.hostKeyAlias ? [] : linesFor(lookupName(host.host, 22), host);
+      const forPort22 = host.port === 22 ? [] : linesFor(lookupName(host.host, 22), host);
       const authority = lines.find(({ marker }) => marker === 'cert-authority');
       const lacking = authority && 'its host key is a certificate';
       const problem = (text: string): HostKeyProblem => ({
@@ -116,6 +138,9 @@ export const createHostKeys = (): HostKeys => {
         lacking,
       });
 
+      // The type, the exponent and the lengths take about 22 bytes.
+      if (keyTypeOf(key) === 'ssh-rsa' && (key.length - 20) * 8 < (host.ssh?.minRsaBits ?? 0))
+        return problem(`The host key of ${name} is shorter than RequiredRSASize allows. Nothing was sent.`);
       const same = [...lines, ...forPort22].filter((line) => line.key.equals(key));
       const revoked = same.find(({ marker }) => marker === 'revoked');
       if (revoked)
@@ -124,13 +149,12 @@ export const createHostKeys = (): HostKeys => {
         );
       if (accepted.has(`${name} ${key.toString('base64')}`)) return null;
       const known = lines.filter(({ marker }) => marker === undefined);
-      const [first] = known;
       if (known.some((line) => same.includes(line))) return null;
-      if (first !== undefined) {
+      if (known.length > 0) {
         const others = known.map((line) => `${line.at} has ${line.type} ${fingerprint(line.key)}`);
-        const file = first.at.replace(/:\d+$/, '');
+        const files = known.map(({ at }) => at.replace(/:\d+$/, ''));
         return problem(
-          `The host key of ${name} has changed: it showed ${print}, but ${others.join('; ')}. Nothing was sent. Somebody may be in between, or the host was installed anew. Compare the fingerprint on the host: ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub. If it is the same: ssh-keygen -R '${name}' -f ${file}`,
+          `The host key of ${name} has changed: it showed ${print}, but ${others.join('; ')}. ${changedKeyAdvice(name, files)}`,
         );
       }
       if (same.some(({ marker }) => marker === undefined)) return null;
@@ -147,15 +171,8 @@ export const createHostKeys = (): HostKeys => {
           ? [`${authority.at} names a certificate authority, and only \`ssh\` can check what it signed`]
           : []),
       ];
-      // Where `ssh` would add it, and where it could be already.
-      const files = host.knownHosts.filter((file, index) => index === 0 || existsSync(file)).join(', ');
-      const command = sshCommand({ ...host, identity: [] })
-        .map(quote)
-        .join(' ');
-      const unknown = problem(
-        `The host key of ${name} is not known: it showed ${print}. There is no line for it in ${files || 'any known_hosts file'}.${notes.length > 0 ? ` (${notes.join('; ')}.)` : ''} Nothing was sent. Compare the fingerprint on the host, then log in once: ${command}`,
-      );
-      return host.ssh?.refusesNewHostKeys ? unknown : { ...unknown, question: { name, print } };
+      const question = host.ssh?.refusesNewHostKeys ? null : { name, print };
+      return { why: unknownKeyProblem(host, name, print, notes), question, lacking };
     },
   };
 };

@@ -3,57 +3,26 @@ import type { Duplex } from 'node:stream';
 import ssh2, { type AuthHandlerMiddleware, type CipherAlgorithm } from 'ssh2';
 import type { ConnectionProblem, Millis } from '../cluster/connection-problem.ts';
 import type { InventoryPeer } from '../cluster/inventory.ts';
-import type { Clock } from '../ports.ts';
-import { createAuth } from './auth.ts';
-import type { Connection } from './connection.ts';
 import {
   cancelledProblem,
   closedProblem,
-  notAnswered,
   type Phase,
+  passwordExpired,
   problemOf,
   type SshError,
   sshProblem,
   timeoutProblem,
   whereOf,
-} from './connection-problems.ts';
-import type { HostKeyProblem, HostKeys } from './host-keys.ts';
-import type { createKeyring } from './login-keys.ts';
-import type { Passwords } from './passwords.ts';
+} from '../commands/ssh-problems.ts';
+import { createAuth } from './auth.ts';
+import { type LoginParts, type LoginResult, timeoutsOf } from './connection-types.ts';
+import { joinConnection } from './control-socket.ts';
+import type { HostKeyProblem } from './host-keys.ts';
 import type { Ask } from './questions.ts';
 import { sendSigned } from './signed-login.ts';
-import { type SshClient, sshClientOf } from './ssh-client.ts';
+import { sshClientOf } from './ssh-client.ts';
 import { logInBySystemSsh } from './system-ssh.ts';
-import { commandTransport, jumpTransport, tcpTransport } from './transport.ts';
-
-export type LoginResult =
-  | { readonly kind: 'open'; readonly client: SshClient }
-  | {
-      readonly kind: 'problem';
-      readonly why: ConnectionProblem;
-      /** A person could help, and was not asked. */
-      readonly needsPerson?: boolean;
-      /** What this host wants and only the system's `ssh` can do. */
-      readonly lacking?: string;
-    };
-
-export type LoginParts = {
-  readonly clock: Clock;
-  readonly hostKeys: HostKeys;
-  readonly keyring: ReturnType<typeof createKeyring>;
-  readonly passwords: Passwords;
-  /** The last jump host on the way. */
-  readonly jump?: Connection;
-  /** Without it nobody is asked. */
-  readonly ask?: Ask;
-  /** From an earlier login: why only the system's `ssh` can log in. */
-  readonly lacking?: string;
-};
-
-/** For TCP alone. Two packets in a row may get lost. */
-const connectTimeout: Millis = 4_000;
-/** For DNS, and for the login itself: a busy host needs more time than a dead one deserves. */
-const loginTimeout: Millis = 10_000;
+import { jumpTransport, tcpTransport } from './transport.ts';
 
 /** AES first, which most processors have built in. */
 const ciphers: CipherAlgorithm[] = [
@@ -65,13 +34,19 @@ const ciphers: CipherAlgorithm[] = [
   'chacha20-poly1305@openssh.com',
 ];
 
-/** Makes one attempt to log in: by ssh2, or by the system's `ssh` if ssh2 lacks something. Never rejects. */
-export const logIn = async (
-  peer: InventoryPeer,
-  parts: LoginParts,
-  signal: AbortSignal,
-): Promise<LoginResult> => {
-  if (parts.lacking !== undefined) return logInBySystemSsh(peer, parts.lacking, parts, signal);
+type LogIn = (peer: InventoryPeer, parts: LoginParts, signal: AbortSignal) => Promise<LoginResult>;
+
+/** Makes one attempt to log in. The person's own connection comes last: its sessions are few, and it outlives us. Never rejects. */
+export const logIn: LogIn = async (peer, parts, signal) => {
+  const login = await logInAnew(peer, parts, signal);
+  const path = peer.ssh?.controlPath;
+  if (login.kind === 'open' || path === undefined || login.why.kind === 'timeout') return login;
+  return joinConnection(path, 'it shares your open connection').catch(() => login);
+};
+
+const logInAnew: LogIn = async (peer, parts, signal) => {
+  const known = parts.lacking ?? peer.ssh?.lacking;
+  if (known !== undefined) return logInBySystemSsh(peer, known, parts, signal);
   const first = await logInBySsh2(peer, parts, signal);
   if (first.kind === 'open' || first.lacking === undefined || parts.ask !== undefined) return first;
   const { lacking, ...ours } = first;
@@ -83,22 +58,9 @@ export const logIn = async (
   return kind !== ours.why.kind || theirs.needsHardware ? theirs : ours;
 };
 
-const logInBySsh2 = async (
-  peer: InventoryPeer,
-  parts: LoginParts,
-  signal: AbortSignal,
-): Promise<LoginResult> => {
-  const command = peer.ssh?.proxyCommand;
-  if (parts.jump !== undefined) {
-    const timeout = peer.ssh?.connectTimeout ?? connectTimeout;
-    const found = await jumpTransport(parts.jump, peer, timeout, signal);
-    return 'kind' in found
-      ? { kind: 'problem', why: found }
-      : logInOver(found, 'handshake', peer, parts, signal);
-  }
-  return command === undefined
-    ? logInOver(tcpTransport(peer), 'connect', peer, parts, signal)
-    : logInOver(commandTransport(command), 'handshake', peer, parts, signal);
+const logInBySsh2: LogIn = async (peer, parts, signal) => {
+  const way = parts.jump ? await jumpTransport(parts.jump, peer, signal) : tcpTransport(peer);
+  return 'kind' in way ? { kind: 'problem', why: way } : logInOver(way, peer, parts, signal);
 };
 
 /** ssh2 writes each packet in three pieces. This sends all that is written in one turn of the event loop at once. */
@@ -116,7 +78,6 @@ const joinWrites = (stream: Duplex): Duplex => {
 
 const logInOver = (
   stream: Duplex,
-  firstPhase: Phase,
   peer: InventoryPeer,
   parts: LoginParts,
   signal: AbortSignal,
@@ -125,7 +86,8 @@ const logInOver = (
     const { clock, hostKeys, passwords, ask: person } = parts;
     const where = whereOf(peer);
     const client = new ssh2.Client();
-    let phase = firstPhase;
+    const timeouts = timeoutsOf(peer);
+    let phase: Phase = parts.jump ? 'handshake' : 'connect';
     let isOver = false;
     let isSilent = true;
     let cancelTimer = () => {};
@@ -163,7 +125,7 @@ const logInOver = (
       try {
         return await work;
       } finally {
-        if (!isOver) allow(loginTimeout);
+        if (!isOver) allow(timeouts.login);
       }
     };
 
@@ -175,7 +137,7 @@ const logInOver = (
       passwords,
       ask,
       note,
-      cancel: () => settle({ kind: 'problem', why: notAnswered(where), needsPerson: nobodyAsked }),
+      end: (why, needsPerson) => settle({ kind: 'problem', why, needsPerson }),
       send: (signature, data, failed) => {
         withoutTimeout(signature)
           .then((signed) => sendSigned(client, data, signed))
@@ -199,16 +161,17 @@ const logInOver = (
     };
 
     signal.addEventListener('abort', () => fail(cancelledProblem(where)));
-    const tcpTimeout = peer.ssh?.connectTimeout ?? connectTimeout;
-    allow(firstPhase === 'connect' && isIP(peer.host) !== 0 ? tcpTimeout : loginTimeout);
-    stream.once('lookup', () => allow(tcpTimeout));
+    allow(phase === 'connect' && isIP(peer.host) !== 0 ? timeouts.connect : timeouts.handshake);
+    stream.once('lookup', () => allow(timeouts.connect));
     stream.once('connect', () => {
       phase = 'handshake';
-      allow(loginTimeout);
+      allow(timeouts.handshake);
     });
     client.once('handshake', () => {
       phase = 'login';
+      allow(timeouts.login);
     });
+    client.once('change password', () => settle({ kind: 'problem', why: passwordExpired(peer) }));
     client.once('ready', () => {
       passwords.accepted(where);
       settle({ kind: 'open', client: sshClientOf(client, stream) });
@@ -226,13 +189,22 @@ const logInOver = (
           error.level === 'handshake' ? 'it wants algorithms that the console lacks' : undefined,
         );
     });
+    const forbidden = new RegExp(`^(?!(?:${peer.ssh?.algorithms?.join('|') ?? '.*'})$)`);
+    // The types of ssh2 lack its patterns.
+    const allowed = { remove: [forbidden] } as never;
     client.connect({
       sock: joinWrites(stream),
       username: peer.user,
       readyTimeout: 0,
       keepaliveInterval: 15_000,
       keepaliveCountMax: 3,
-      algorithms: { cipher: ciphers, serverHostKey: hostKeys.algorithms(peer), compress: ['none'] },
+      algorithms: {
+        kex: allowed,
+        hmac: allowed,
+        cipher: ciphers.filter((name) => !forbidden.test(name)),
+        serverHostKey: hostKeys.algorithms(peer),
+        compress: ['none'],
+      },
       hostVerifier: (key: Buffer, permit: (permitted: boolean) => void) => {
         void verify(Buffer.from(key)).then(permit);
       },

@@ -23,11 +23,12 @@ type Parts = {
 export type LoginKeys = {
   readonly offers: AsyncIterable<LoginKey>;
   readonly needsPassphrase: boolean;
-  readonly needsHardware: boolean;
+  /** Why the system's `ssh` may do better with these keys. */
+  readonly lacking: () => string | undefined;
 };
 
-/** `usualAgent`: the socket in SSH_AUTH_SOCK. */
-export const createKeyring = (usualAgent?: string) => {
+/** `agent`: the socket in SSH_AUTH_SOCK. */
+export const createKeyring = (agent?: string) => {
   /** Keys that a passphrase opened, by path. */
   const opened = new Map<string, ParsedKey>();
 
@@ -58,15 +59,20 @@ export const createKeyring = (usualAgent?: string) => {
       note(`${paths.join(', ')} ${paths.length === 1 ? 'was' : 'were'} skipped: ${why}`);
     }
 
-    const agent = ssh.agent === undefined ? usualAgent : ssh.agent;
-    if (!agent)
-      note(agent === null ? 'ssh_config forbids the agent' : 'there is no agent (SSH_AUTH_SOCK is not set)');
+    const isHardware = unusable.some(({ publicKey }) => publicKey && keyTypeOf(publicKey)?.startsWith('sk-'));
+    let lacking = isHardware ? 'its key is on a hardware token' : undefined;
+    const unsigned = (error: Error): never => {
+      // As for a key of `ssh-add -h`. Only `ssh` tells the agent which host it is for.
+      lacking = 'the agent signs only for ssh';
+      throw error;
+    };
+    if (!agent) note('there is no agent (SSH_AUTH_SOCK is not set)');
     const keysOfAgent = async (): Promise<LoginKey[]> => {
       if (!agent) return [];
       try {
         return (await listAgentKeys(agent)).flatMap(({ publicKey, comment }) => {
           const key = publicKeyOf(publicKey);
-          const sign: Sign = (data, hash) => signByAgent(agent, publicKey, data, hash);
+          const sign: Sign = (data, hash) => signByAgent(agent, publicKey, data, hash).catch(unsigned);
           return key === null ? [] : [{ name: `${clean(comment, 80)} of the agent`, key, sign }];
         });
       } catch (error) {
@@ -105,7 +111,7 @@ export const createKeyring = (usualAgent?: string) => {
     return {
       offers: offers(),
       needsPassphrase: unusable.some(({ locked, publicKey }) => locked && publicKey),
-      needsHardware: unusable.some(({ publicKey }) => publicKey && keyTypeOf(publicKey)?.startsWith('sk-')),
+      lacking: () => lacking,
     };
   };
 };

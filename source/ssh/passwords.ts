@@ -13,6 +13,8 @@ export interface Passwords {
   refused(where: string, secret: Secret): void;
   /** Only now other hosts get the password, if the person allowed that. */
   accepted(where: string): void;
+  /** What `ssh` was told about passphrases and host keys, by its question. */
+  readonly forSsh: Map<string, Secret>;
 }
 
 export const createPasswords = (): Passwords => {
@@ -25,6 +27,7 @@ export const createPasswords = (): Passwords => {
   };
   return {
     of,
+    forSsh: new Map(),
     askFor: async (question, ask) => {
       const known = of(question.where);
       if (known !== null) return known;

@@ -49,33 +49,12 @@ export const signWith = (key: ParsedKey, data: Buffer, hash = 'sha512'): Buffer 
 };
 
 /** ssh2 lets only agents sign by themselves, so each such key gets an agent of its own. */
-export class SingleKeyAgent extends ssh2.BaseAgent<ParsedKey> {
-  readonly #key: ParsedKey;
-  readonly #sign: Sign;
-  readonly #send: SendSigned;
-
-  constructor(key: ParsedKey, sign: Sign, send: SendSigned) {
-    super();
-    this.#key = key;
-    this.#sign = sign;
-    this.#send = send;
-  }
-
-  override getIdentities(callback: ssh2.IdentityCallback<ParsedKey>): void {
-    callback(undefined, [this.#key]);
-  }
-
-  override sign(
-    { type }: ParsedKey,
-    data: Buffer,
-    options: ssh2.SigningRequestOptions | ssh2.SignCallback,
-    callback?: ssh2.SignCallback,
-  ): void {
-    const [hash, failed] = typeof options === 'function' ? [undefined, options] : [options.hash, callback];
-    const usual = type.startsWith('rsa-') ? 'sha512' : undefined;
-    this.#send(this.#sign(data, hash ?? usual), data, failed as ssh2.SignCallback);
-  }
-}
+export const agentFor = (key: ParsedKey, sign: Sign, send: SendSigned): ssh2.BaseAgent =>
+  Object.assign(Object.create(ssh2.BaseAgent.prototype), {
+    getIdentities: (done: ssh2.IdentityCallback<ParsedKey>) => done(undefined, [key]),
+    sign: (_: ParsedKey, data: Buffer, { hash }: ssh2.SigningRequestOptions, failed: ssh2.SignCallback) =>
+      send(sign(data, hash ?? (key.type.startsWith('rsa-') ? 'sha512' : undefined)), data, failed),
+  });
 
 /** The parts of ssh2's client that its types leave out. */
 type Inside = {

@@ -1,19 +1,19 @@
 import type { ConnectionProblem } from '../cluster/connection-problem.ts';
 import type { Outcome } from '../commands/command.ts';
-import { meaningOf } from '../commands/refused-shell.ts';
+import { obstacleIn } from '../commands/refused-shell.ts';
+import { problemOf } from '../commands/ssh-problems.ts';
 import { Secret } from '../text/secret.ts';
-import { problemOf } from './connection-problems.ts';
 import type { Passwords } from './passwords.ts';
 import type { Questions } from './questions.ts';
 
 /** A password that sudo accepted, `free` if it wants none, or why commands can't become root. */
 type SudoAccess = Secret | 'free' | ConnectionProblem;
 
-export interface Sudo {
+interface Sudo {
   /** Never waits for a person: while one is asked, that is the problem. */
   access(): Promise<SudoAccess>;
   /** sudo no longer accepts the password. */
-  refused(): void;
+  refused(secret: Secret): void;
   /** Asks again after a question was cancelled. */
   retry(): void;
 }
@@ -33,6 +33,7 @@ const succeeded = (outcome: Outcome): boolean => outcome.kind === 'exited' && ou
 export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo => {
   const problem = (text: string): ConnectionProblem =>
     problemOf('no-shell', `sudo on ${where} ${text} Nothing was run.`);
+  const unusable = (stderr: string) => problem(`can't be used: ${obstacleIn(stderr)}.`);
   const waits = problem('wants a password and waits for your answer.');
   let known: SudoAccess | null = null;
   let finding: Promise<SudoAccess> | null = null;
@@ -45,23 +46,23 @@ export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo =>
         if (secret === null)
           return problem('wants a password, and the question was cancelled. r asks again.');
         // With -k a password that sudo remembers proves nothing.
-        const outcome = await run("sudo -k -S -p '' true", `${secret.reveal()}\n`);
+        const outcome = await run("env LC_ALL=C sudo -k -S -p '' true", `${secret.reveal()}\n`);
         if (succeeded(outcome)) {
           passwords.accepted(where);
           return secret;
         }
         if (outcome.kind !== 'exited') return problem('could not be tried. r tries again.');
+        if (obstacleIn(outcome.stderr)) return unusable(outcome.stderr);
         passwords.refused(where, secret);
       }
       return problem('did not take the password. r asks again.');
     });
 
   const find = async (): Promise<SudoAccess> => {
-    const outcome = await run('sudo -k -n true', '');
+    const outcome = await run('env LC_ALL=C sudo -k -n true', '');
     if (outcome.kind === 'unsent' || outcome.kind === 'lost') return outcome.why;
     if (succeeded(outcome)) known = 'free';
-    else if (/must have a tty|not found/.test(outcome.stderr))
-      known = problem(`can't be used: ${meaningOf(outcome.stderr)}.`);
+    else if (obstacleIn(outcome.stderr)) known = unusable(outcome.stderr);
     else if (questions === undefined) known = problem('wants a password, which only the console asks for.');
     else {
       known = waits;
@@ -80,8 +81,9 @@ export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo =>
       });
       return finding;
     },
-    refused: () => {
-      if (known instanceof Secret) passwords.refused(where, known);
+    refused: (secret) => {
+      if (known !== secret) return;
+      passwords.refused(where, secret);
       known = null;
     },
     retry: () => {

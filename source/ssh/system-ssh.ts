@@ -1,129 +1,124 @@
 import { spawn } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import type { ConnectionProblemKind, Millis } from '../cluster/connection-problem.ts';
+import { existsSync } from 'node:fs';
+import type { ConnectionProblem } from '../cluster/connection-problem.ts';
 import type { InventoryPeer } from '../cluster/inventory.ts';
-import { quote } from '../commands/quote.ts';
-import type { Clock } from '../ports.ts';
+import { masterCommand, sshLine } from '../commands/ssh-command.ts';
+import { lateGreeting, sshFailure } from '../commands/ssh-failure.ts';
+import {
+  cancelledProblem,
+  notAnswered,
+  passwordExpired,
+  problemOf,
+  timeoutProblem,
+  whereOf,
+} from '../commands/ssh-problems.ts';
 import { clean } from '../text/clean.ts';
-import { createAnswers, isAboutHardware, isTouch } from './answers.ts';
-import { listenForQuestions } from './askpass.ts';
-import { answeredProblem, notAnswered, problemOf, whereOf } from './connection-problems.ts';
+import { createAnswers, hostKeyIn, isAboutHardware, isTouch, wantsNewPassword } from './answers.ts';
+import { type LoginParts, type LoginResult, timeoutsOf } from './connection-types.ts';
 import { joinConnection } from './control-socket.ts';
-import type { LoginParts, LoginResult } from './log-in.ts';
-import { sshClientOf } from './ssh-client.ts';
-import { sshCommand, strictSshCommand } from './ssh-command.ts';
+import { unknownKeyProblem } from './host-keys.ts';
+import { listenForQuestions, makeFolder, proxyThrough, removeFolder } from './ssh-pipes.ts';
+import { jumpTransport } from './transport.ts';
 
-/** Kerberos asks another server first. */
-const loginTimeout: Millis = 20_000;
+/** Ends a command and all that it started when standard input closes. So it doesn't outlive a console that is killed. */
+const whileInputIsOpen = 'exec 3<&0; (read -r _ <&3; kill 0) 2>/dev/null & exec "$@" </dev/null';
 
-/** `ssh` has the same exit code for all problems, and never translates its messages. */
-const kinds: readonly (readonly [RegExp, ConnectionProblemKind])[] = [
-  [/host key verification failed|authenticity of host/i, 'host-key'],
-  [/permission denied|too many authentication failures/i, 'auth'],
-];
+type Result = LoginResult & { readonly needsHardware?: boolean };
 
-/** What `ssh` said when it did not log in, or its question that nobody answered. */
-type Failure = { readonly text: string; readonly isQuestion: boolean };
-
-/** Starts an `ssh` that logs in and keeps the connection open in the background. Null: that worked. */
-const startSsh = async (
-  peer: InventoryPeer,
-  folder: string,
-  clock: Clock,
-  signal: AbortSignal,
-  answer: (question: string) => Promise<string | null>,
-): Promise<Failure | null> => {
-  let unanswered: string | null = null;
-  let isOver = false;
-  let kill = () => {};
-  let cancelTimeout = () => {};
-  const startTimeout = () => {
-    cancelTimeout();
-    cancelTimeout = clock.after(loginTimeout, kill);
-  };
-  const { env, stop } = await listenForQuestions(folder, (question, reply) => {
-    cancelTimeout();
-    void answer(question).then((text) => {
-      if (isOver) return;
-      startTimeout();
-      if (text === null) {
-        unanswered = question;
-        kill();
-      } else if (!isTouch(question)) reply(text);
-    });
-  });
-  const problem = await new Promise<string | null>((resolve) => {
-    const [program = 'ssh', ...args] = strictSshCommand(peer);
-    const child = spawn(program, ['-MN', '-S', join(folder, 'ssh'), ...args], {
-      stdio: ['ignore', 'ignore', 'pipe'],
-      // Without a terminal: that is the console's.
-      detached: true,
-      env: { ...process.env, ...env },
-    });
-    let stderr = '';
-    child.stderr.on('data', (piece: Buffer) => {
-      stderr = `${stderr}${piece}`.slice(-4000);
-    });
-    kill = () => {
-      try {
-        // With all processes that it started, such as one that asks.
-        if (child.pid !== undefined) process.kill(-child.pid);
-      } catch {
-        // It has ended.
-      }
-    };
-    startTimeout();
-    signal.addEventListener('abort', kill);
-    child.once('error', (error) => resolve(error.message));
-    child.once('exit', (code) => code === 0 && resolve(null));
-    child.once('close', (code) => resolve(code === null ? `no end within ${loginTimeout / 1000} s` : stderr));
-  });
-  isOver = true;
-  cancelTimeout();
-  stop();
-  if (unanswered !== null) return { text: unanswered, isQuestion: true };
-  return problem === null ? null : { text: problem, isQuestion: false };
+const unanswered = (peer: InventoryPeer, question: string): ConnectionProblem => {
+  const key = hostKeyIn(question);
+  if (key !== null) return unknownKeyProblem(peer, key.name, key.print);
+  const text = clean(question, 200).replace(/[.:\s]*$/, '');
+  return problemOf(
+    'auth',
+    `The system's ssh has a question for ${whereOf(peer)}: ${text}. To try it: ${sshLine(peer)}`,
+  );
 };
 
-/** Logs in by the `ssh` of this machine, for `lacking`. Never rejects. */
+/** Logs in by the `ssh` of this machine, for `lacking`. `isUp`: the host has just taken a connection. Never rejects. */
 export const logInBySystemSsh = async (
   peer: InventoryPeer,
   lacking: string,
-  { clock, passwords, ask }: Pick<LoginParts, 'clock' | 'passwords' | 'ask'>,
+  parts: Pick<LoginParts, 'clock' | 'passwords' | 'ask' | 'jump'>,
   signal: AbortSignal,
-): Promise<LoginResult & { readonly needsHardware?: boolean }> => {
+  isUp = false,
+): Promise<Result> => {
+  const { clock, passwords, ask, jump } = parts;
   const where = whereOf(peer);
-  const fail = ({ text, isQuestion }: Failure) => {
-    const common = { kind: 'problem', lacking, needsPerson: isQuestion && ask === undefined } as const;
-    if (isQuestion && ask !== undefined) return { ...common, why: notAnswered(where) };
-    // The banner before this only says that the key changed.
-    const message = clean(text.replace(/^@@@[\s\S]*(?=The fingerprint for)/, '').trim(), 600);
-    const command = sshCommand(peer).map(quote).join(' ');
-    const what = isQuestion ? 'has a question for' : 'did not log in to';
-    const kind = kinds.find(([known]) => known.test(text))?.[1] ?? (isQuestion ? 'auth' : 'closed');
-    const why = `The system's ssh ${what} ${where}: ${message.replace(/[.:]$/, '')}. To try it: ${command}`;
-    return {
-      ...common,
-      why: answeredProblem(problemOf(kind, why)),
-      needsHardware: isQuestion && isAboutHardware(text),
-    };
+  const channel = jump && (await jumpTransport(jump, peer, signal));
+  if (channel && 'kind' in channel) return { kind: 'problem', why: channel };
+  const timeouts = timeoutsOf(peer);
+  // `ssh` has one limit for TCP and for the greeting. It also runs while a person answers a ProxyCommand.
+  const limit = timeouts[ask ? 'login' : isUp || jump || peer.ssh?.hasProxyCommand ? 'handshake' : 'connect'];
+  const { promise: ended, resolve: end } = Promise.withResolvers<Result>();
+  const fail = (why: ConnectionProblem, more = {}) => end({ kind: 'problem', why, lacking, ...more });
+  const crash = ({ message }: Error) => fail(sshFailure(peer, message));
+  const startTimeout = () =>
+    clock.after(timeouts.login, () => fail(timeoutProblem(where, 'login', timeouts.login / 1000)));
+  const folder = await makeFolder().catch(crash);
+  if (!folder) return ended.finally(() => channel?.destroy());
+
+  let cancelTimeout = startTimeout();
+  const answer = createAnswers(peer, passwords, ask);
+  const { env, stop } = listenForQuestions(folder, async (question) => {
+    cancelTimeout();
+    const isExpired = wantsNewPassword(question);
+    const text = isExpired ? null : await answer(question);
+    cancelTimeout = startTimeout();
+    void ended.then(cancelTimeout);
+    if (text !== null) return isTouch(question) ? null : text;
+    if (isExpired) fail(passwordExpired(peer));
+    else if (ask) fail(notAnswered(where));
+    else fail(unanswered(peer, question), { needsPerson: true, needsHardware: isAboutHardware(question) });
+    return null;
+  });
+  const socket = `${folder}/ssh`;
+  const command = masterCommand(peer, {
+    socket,
+    seconds: limit / 1000,
+    proxy: channel && proxyThrough(folder, channel),
+  });
+  // Detached from the terminal: that is the console's.
+  const child = spawn('/bin/sh', ['-c', whileInputIsOpen, 'sh', ...command], {
+    stdio: ['pipe', 'ignore', 'pipe'],
+    detached: true,
+    env: { ...process.env, ...env },
+  });
+  let stderr = '';
+  child.stderr.on('data', (piece: Buffer) => {
+    stderr = `${stderr}${piece}`.slice(-4000);
+  });
+  child.once('error', crash).once('close', () => fail(sshFailure(peer, stderr)));
+  // Not before `ssh` has ended: it would send an empty password.
+  child.once('exit', stop).once('exit', () => channel?.destroy());
+  // `ssh` makes the socket when it has logged in.
+  const watching = setInterval(() => {
+    if (!existsSync(socket)) return;
+    clearInterval(watching);
+    joinConnection(socket, lacking).then(end, crash);
+  }, 20);
+  const cancel = () => {
+    removeFolder(folder);
+    fail(cancelledProblem(where));
   };
-  const isDirect = peer.jump.length === 0 && peer.ssh?.proxyCommand === undefined;
-  const answer = createAnswers({ where, passwords: isDirect ? passwords : null, ask });
-  // Only its owner may open such a folder.
-  const folder = await mkdtemp(join(tmpdir(), 'weave-console-ssh-')).catch(() => null);
-  if (folder === null) return fail({ text: `no folder could be made in ${tmpdir()}`, isQuestion: false });
-  try {
-    const failure = await startSsh(peer, folder, clock, signal, answer);
-    if (failure !== null) return fail(failure);
-    if (isDirect) passwords.accepted(where);
-    const { client, socket } = await joinConnection(join(folder, 'ssh'));
-    return { kind: 'open', client: sshClientOf(client, socket, lacking) };
-  } catch (error) {
-    return fail({ text: String(error), isQuestion: false });
-  } finally {
-    await rm(folder, { recursive: true, force: true });
+  signal.addEventListener('abort', cancel);
+  if (signal.aborted) cancel();
+
+  const result = await ended;
+  clearInterval(watching);
+  cancelTimeout();
+  removeFolder(folder);
+  if (result.kind === 'open') {
+    stop();
+    passwords.accepted(where);
+    result.client.once('close', () => child.stdin.destroy());
+    return result;
   }
+  child.stdin.destroy();
+  const tried = passwords.of(where);
+  // With NumberOfPasswordPrompts 1 no second question tells that.
+  if (tried && /Permission denied \(.*(?:password|interactive)/.test(stderr)) passwords.refused(where, tried);
+  return limit < timeouts.handshake && lateGreeting.test(stderr)
+    ? logInBySystemSsh(peer, lacking, parts, signal, true)
+    : result;
 };

@@ -1,11 +1,7 @@
-import { spawn } from 'node:child_process';
 import { isIP, Socket } from 'node:net';
-import { Duplex } from 'node:stream';
-import type { ConnectionProblem, Millis } from '../cluster/connection-problem.ts';
+import type { Duplex } from 'node:stream';
+import type { ConnectionProblem } from '../cluster/connection-problem.ts';
 import type { HostPort, InventoryPeer } from '../cluster/inventory.ts';
-import { clean } from '../text/clean.ts';
-import { type ChannelError, openChannel, prohibited } from './channel-socket.ts';
-import type { Connection } from './connection.ts';
 import {
   cancelledProblem,
   closedProblem,
@@ -13,7 +9,10 @@ import {
   problemOf,
   timeoutProblem,
   whereOf,
-} from './connection-problems.ts';
+} from '../commands/ssh-problems.ts';
+import { clean } from '../text/clean.ts';
+import { type ChannelError, openChannel, prohibited } from './channel-socket.ts';
+import { type Connection, timeoutsOf } from './connection-types.ts';
 
 /** A TCP connection that is not open yet. */
 export const tcpTransport = ({ host, port }: HostPort): Duplex => {
@@ -24,23 +23,10 @@ export const tcpTransport = ({ host, port }: HostPort): Duplex => {
   return socket;
 };
 
-/** The input and output of a ProxyCommand. */
-export const commandTransport = (command: string): Duplex => {
-  const child = spawn('sh', ['-c', `exec ${command}`], { stdio: ['pipe', 'pipe', 'ignore'] });
-  // The types of Node lack this pair.
-  const pair: object = { readable: child.stdout, writable: child.stdin };
-  const stream = Duplex.from(pair as Duplex);
-  stream.once('end', () => stream.destroy());
-  stream.once('close', () => child.kill());
-  child.once('error', () => stream.destroy());
-  return stream;
-};
-
 /** A channel to the peer through a jump host. Never rejects. */
 export const jumpTransport = async (
   jump: Connection,
   peer: InventoryPeer,
-  timeout: Millis,
   signal: AbortSignal,
 ): Promise<Duplex | ConnectionProblem> => {
   const where = whereOf(peer);
@@ -53,6 +39,7 @@ export const jumpTransport = async (
       ? refusedProblem(jump.where, peer, reason, message)
       : jumpProblem(jump.lostBecause(client) ?? closedProblem(jump.where, 'open'), where),
   );
+  const timeout = timeoutsOf(peer).connect;
   const seconds = timeout / 1000;
   let cancel = () => {};
   const late = new Promise<ConnectionProblem>((resolve) => {

@@ -2,10 +2,10 @@ import { Agent, type ClientRequestArgs, get, type IncomingMessage } from 'node:h
 import type { Duplex } from 'node:stream';
 import type { ConnectionProblemKind } from '../cluster/connection-problem.ts';
 import { REPORT_BYTES } from '../commands/limits.ts';
+import { problemOf, type SshError, timeoutProblem } from '../commands/ssh-problems.ts';
 import type { Tunnel, TunnelAnswer } from '../ports.ts';
 import { type ChannelError, openChannel, prohibited } from './channel-socket.ts';
-import type { Connection } from './connection.ts';
-import { problemOf, type SshError, timeoutProblem } from './connection-problems.ts';
+import type { Connection } from './connection-types.ts';
 import type { SshClient } from './ssh-client.ts';
 
 type Options = ClientRequestArgs & { readonly client: SshClient };

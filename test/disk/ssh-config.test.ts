@@ -1,14 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { systemClock } from '../../source/disk/clock.ts';
+import { afterAll, describe, expect, it } from 'vitest';
+import { configSchema } from '../../source/disk/config-schema.ts';
 import { inventoryOf, sshTargets } from '../../source/disk/inventory.ts';
-import { askSsh, createSshConfig } from '../../source/disk/ssh-config.ts';
-import { createFleet } from '../../source/ssh/fleet.ts';
-import { hello } from '../support/fleet.ts';
+import { readInventory } from '../../source/disk/read-inventory.ts';
+import { askSsh, createSshConfig, SlowSshConfig } from '../../source/disk/ssh-config.ts';
 import { temporaryFolder } from '../support/keys.ts';
-import { noSshd, type RealSshd, startSshd } from '../support/sshd.ts';
 
 const folder = temporaryFolder();
 afterAll(() => folder.remove());
@@ -30,35 +28,18 @@ describe('ssh_config', () => {
   it.each([
     [
       'an alias',
-      'Host web\n HostName 10.1.1.1\n User anna\n Port 2222\n IdentityFile ~/.ssh/%h_%r\n',
-      { host: '10.1.1.1', user: 'anna', port: 2222, identity: [`${homedir()}/.ssh/10.1.1.1_anna`] },
+      'Host web\n HostName 10.1.1.1\n User anna\n Port 2222\n IdentityFile ~/.ssh/web\n',
+      { host: '10.1.1.1', user: 'anna', port: 2222, identity: [`${homedir()}/.ssh/web`] },
     ],
     [
-      'options',
-      'Host web\n HostKeyAlias x\n IdentityAgent none\n IdentitiesOnly yes\n ConnectTimeout 7\n HashKnownHosts yes\n UserKnownHostsFile /a /b\n StrictHostKeyChecking accept-new\n ProxyCommand nc %h %p\n',
-      {
-        user: me,
-        knownHosts: expect.arrayContaining(['/a', '/b']),
-        ssh: {
-          name: 'web',
-          hostKeyAlias: 'x',
-          agent: null,
-          identitiesOnly: true,
-          connectTimeout: 7000,
-          hashKnownHosts: true,
-          proxyCommand: 'nc web 22',
-        },
-      },
+      'tokens in ProxyJump',
+      'Host web\n User a@corp\n ProxyJump %r@gate-%n\n',
+      { jump: [{ user: 'a@corp', host: 'gate-web' }] },
     ],
     [
       'a strict host key',
       'Host web\n StrictHostKeyChecking yes\n',
       { ssh: { name: 'web', refusesNewHostKeys: true } },
-    ],
-    [
-      'what only ssh can do',
-      'Host web\n CertificateFile ~/cert.pub\n',
-      { ssh: { lacking: 'ssh_config names a certificate' } },
     ],
     [
       'jump hosts, the nearest with one of its own',
@@ -75,6 +56,76 @@ describe('ssh_config', () => {
   ])('says how to reach a host: %s', async (_, text, expected) => {
     expect(await peer(text, 'web')).toMatchObject(expected);
   });
+
+  it.each([
+    ['Debian', 'SendEnv LANG LC_*\nHashKnownHosts yes\nGSSAPIAuthentication yes'],
+    [
+      'a crypto policy',
+      'Ciphers aes256-gcm@openssh.com,aes256-ctr\nKexAlgorithms -diffie-*\nMACs -umac*\nForwardX11Trusted yes',
+    ],
+    [
+      'a laptop',
+      'ForwardAgent yes\nServerAliveInterval 30\nControlMaster auto\nControlPath ~/.ssh/%C\nIdentitiesOnly yes',
+    ],
+  ])('of %s keeps the built-in SSH', async (_, text) => {
+    expect((await peer(text, 'web'))?.ssh).toMatchObject({ lacking: undefined });
+  });
+
+  it.each([
+    'CertificateFile /c',
+    'BindInterface lo',
+    'PasswordAuthentication no',
+    'Ciphers aes128-ctr',
+    'IdentityAgent none',
+    'RekeyLimit 1G',
+  ])("with %s needs the system's ssh", async (line) => {
+    expect((await peer(line, 'web'))?.ssh?.lacking).toBe(
+      `ssh_config sets ${line.split(' ')[0]?.toLowerCase()}`,
+    );
+  });
+
+  it('that is slow for some hosts holds up no other', async () => {
+    const gate = Promise.withResolvers<void>();
+    const ssh = createSshConfig(async (args) => {
+      if (args.at(-1) !== 'quick' && args.includes('--')) await gate.promise;
+      if (args.at(-1) === 'never') throw new SlowSshConfig('no end');
+      return 'user anna';
+    });
+    const hosts = ['slow', 'never', 'quick'].map((address) => ({ address }));
+    const { inventory, late, whole } = await readInventory('test', { hosts }, {}, ssh, 0);
+    expect(inventory.hosts.map(({ unresolved }) => unresolved?.waitsFor)).toEqual([
+      'ssh_config',
+      'ssh_config',
+      undefined,
+    ]);
+    gate.resolve();
+    expect(await Promise.all(late)).toMatchObject([
+      { user: 'anna' },
+      { unresolved: { text: 'no end', unasked: true } },
+    ]);
+    expect((await whole()).hosts.map(({ unresolved }) => unresolved?.text)).toEqual([
+      undefined,
+      'no end',
+      undefined,
+    ]);
+  });
+
+  it('that is too slow for all hosts is refused', async () => {
+    writeFileSync(file, 'Match exec "sleep 2"');
+    const ssh = createSshConfig(askSsh(['-F', file], 100));
+    await expect(readInventory('test', { hosts: [{ address: 'web' }] }, {}, ssh, 60_000)).rejects.toThrow(
+      '(Match exec?)',
+    );
+  });
+
+  it.each(['jane@corp.example', 'CORP\\jane', '4711'])(
+    'and our own config take the user %s',
+    async (user) => {
+      const settings = { user, jump: `${user}@gate` };
+      configSchema.parse({ schema: 1, clusters: { test: { ...settings, hosts: [{ address: 'web' }] } } });
+      expect(await peer('', 'web', settings)).toMatchObject({ user, jump: [{ user, host: 'gate' }] });
+    },
+  );
 
   it('gives way to our own config', async () => {
     const text =
@@ -107,40 +158,5 @@ describe('ssh_config', () => {
       port: 22,
       jump: [],
     });
-  });
-});
-
-describe.skipIf(noSshd !== null)('a host that only ssh_config describes is reached', () => {
-  let gate: RealSshd;
-  let target: RealSshd;
-  beforeAll(async () => {
-    [gate, target] = await Promise.all([startSshd(), startSshd()]);
-  });
-  afterAll(async () => {
-    await Promise.all([gate.stop(), target.stop()]);
-  });
-  const block = (name: string, server: RealSshd, ...more: string[]) =>
-    [
-      `Host ${name}`,
-      'HostName 127.0.0.1',
-      `Port ${server.port}`,
-      `User ${server.user}`,
-      `IdentityFile ${server.clientKey.file}`,
-      `UserKnownHostsFile ${server.knownHosts}`,
-      ...more,
-      '',
-    ].join('\n');
-
-  it.each([
-    ['through two others', () => 'ProxyJump one,two'],
-    ['by a command', () => `ProxyCommand ssh -F ${file} -W %h:%p one`],
-  ])('%s', async (_, way) => {
-    const text = [block('web', target, way()), block('one', gate), block('two', gate)].join('\n');
-    const fleet = createFleet(await inventory(text, 'web'), { clock: systemClock });
-    try {
-      expect(await fleet.peer('web').shell.read(hello)).toMatchObject({ stdout: 'hello' });
-    } finally {
-      await fleet.close();
-    }
   });
 });

@@ -1,21 +1,22 @@
 import { expect, it } from 'vitest';
 import { createAnswers } from '../../source/ssh/answers.ts';
-import { createPasswords, type Passwords } from '../../source/ssh/passwords.ts';
+import { createPasswords } from '../../source/ssh/passwords.ts';
 import type { Question } from '../../source/ssh/questions.ts';
 import { Secret } from '../../source/text/secret.ts';
+import { inventoryPeer } from '../support/inventory-peer.ts';
 
 const where = 'ops@h1:22';
-const login = (typed: string[], passwords: Passwords | null = createPasswords()) => {
+const login = (typed: string[], passwords = createPasswords(), ssh = {}) => {
   const asked: Question[] = [];
-  const answer = createAnswers({
-    where,
+  const answer = createAnswers(
+    inventoryPeer({ user: 'ops', host: 'h1', port: 22, ssh }),
     passwords,
-    ask: async (question) => {
+    async (question) => {
       asked.push(question);
       const text = typed.shift();
       return text === undefined ? null : { secret: new Secret(text), forAll: false };
     },
-  });
+  );
   return { answer, asked };
 };
 
@@ -42,7 +43,7 @@ it.each([
   expect(await login([]).answer(question)).toBeNull();
 });
 
-it('reuses a password until it is refused, and never a passphrase', async () => {
+it('reuses a password until it is refused, and no passphrase if a host could ask for it', async () => {
   const passwords = createPasswords();
   const first = login(['wrong', 'right', 'phrase'], passwords);
   expect(await first.answer('Password: ')).toBe('wrong');
@@ -54,9 +55,9 @@ it('reuses a password until it is refused, and never a passphrase', async () => 
   expect(await second.answer('Enter passphrase for key: ')).toBeNull();
 });
 
-it('reuses no password if a host on the way may be the one that asks', async () => {
-  const { answer, asked } = login(['one', 'two'], null);
+it('gives the password of a host to no other host on the way', async () => {
+  const { answer, asked } = login(['one', 'two'], createPasswords(), { hasProxyCommand: true });
   expect(await answer("ops@jump's password: ")).toBe('one');
   expect(await answer("ops@h1's password: ")).toBe('two');
-  expect(asked).toMatchObject([{ sharable: false }, { sharable: false }]);
+  expect(asked).toMatchObject([{ sharable: false }, { sharable: true }]);
 });

@@ -4,7 +4,7 @@ import {
   type SshError,
   sshProblem,
   timeoutProblem,
-} from '../../source/ssh/connection-problems.ts';
+} from '../../source/commands/ssh-problems.ts';
 
 const error = (given: Partial<SshError>): SshError => Object.assign(new Error('\u001b[31mred'), given);
 const where = 'ops@h1:22';

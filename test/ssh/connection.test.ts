@@ -1,11 +1,11 @@
 import { EventEmitter } from 'node:events';
 import { expect, it } from 'vitest';
 import type { InventoryPeer } from '../../source/cluster/inventory.ts';
+import { problemOf } from '../../source/commands/ssh-problems.ts';
 import { createQueue, createQueues } from '../../source/queue.ts';
 import { backoff, type ConnectionParts, createConnection } from '../../source/ssh/connection.ts';
-import { problemOf } from '../../source/ssh/connection-problems.ts';
+import type { LoginResult } from '../../source/ssh/connection-types.ts';
 import { createHostKeys } from '../../source/ssh/host-keys.ts';
-import type { LoginResult } from '../../source/ssh/log-in.ts';
 import { createKeyring } from '../../source/ssh/login-keys.ts';
 import { createPasswords } from '../../source/ssh/passwords.ts';
 import { createQuestions, type Question } from '../../source/ssh/questions.ts';
@@ -146,7 +146,7 @@ it('limits logins by the way to a host, not by its address', async () => {
     return createQueue(1);
   };
   const jump = { host: '10.0.0.1', port: 22, user: 'ops' };
-  const byCommand = { ssh: { proxyCommand: 'ssh -W %h:%p jump' } };
+  const byCommand = { ssh: { hasProxyCommand: true } };
   const peers = [
     { host: '10.0.0.1' },
     { host: '10.0.0.1', jump: [jump] },
@@ -185,4 +185,17 @@ it('asks again if that is wanted while a cancelled login is still ending', async
   await new Promise(setImmediate);
   await connection.open();
   await expect.poll(() => questions.current()).not.toBeNull();
+});
+
+it('lets a console go on without a slow login, which goes on, too', async () => {
+  const slow = Promise.withResolvers<LoginResult>();
+  const { connection, advance, settle } = connect([slow.promise], {}, { questions: createQuestions() });
+  const opening = connection.open();
+  await advance(10_000);
+  const waiting = { why: { waitsFor: 'host', unasked: true } };
+  expect([await opening, await connection.open()]).toMatchObject([waiting, waiting]);
+  const { login } = fakeClient();
+  slow.resolve(login);
+  await settle();
+  expect(await connection.open()).toEqual(login);
 });

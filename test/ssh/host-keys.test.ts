@@ -1,6 +1,5 @@
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createHostKeys, fingerprint } from '../../source/ssh/host-keys.ts';
@@ -124,7 +123,9 @@ describe('a host key is refused if it', () => {
     const spaced = join(folder.path, 'my hosts');
     expect(advice([file], 2222)).toContain(`once: ssh -p 2222 -o 'UserKnownHostsFile=${file}' ops@h1`);
     expect(advice([spaced], 22)).toContain(`once: ssh -p 22 -o 'UserKnownHostsFile="${spaced}"' ops@h1`);
-    expect(advice([join(homedir(), '.ssh', 'known_hosts')], 22)).toMatch(/: ssh -p 22 ops@h1$/);
+    expect(advice(['/dev/null'], 22)).toMatch(
+      /can't keep it: for that, use a file such as ~\/.ssh\/known_hosts.$/,
+    );
   });
 });
 

@@ -116,7 +116,7 @@ describe('the keys for a login', () => {
     const named = ['guarded of the agent', plain.file];
     expect((await offersOf(identity, agent)).names).toEqual([...named, 'laptop of the agent']);
     expect((await offersOf(identity, agent, { identitiesOnly: true })).names).toEqual(named);
-    expect((await offersOf(identity, agent, { agent: null }, true)).names).toEqual(identity);
+    expect((await offersOf(identity, undefined, {}, true)).names).toEqual(identity);
   });
 
   it.each([
@@ -135,7 +135,9 @@ describe('the keys for a login', () => {
   });
 
   it('tell if one is on a hardware token', async () => {
-    expect((await offersOf([fileOf('token', hardwareKey)])).keys.needsHardware).toBe(true);
+    expect((await offersOf([fileOf('token', hardwareKey)])).keys.lacking()).toBe(
+      'its key is on a hardware token',
+    );
   });
 });
 

@@ -73,3 +73,13 @@ it('does not blame sudo if the host is down', async () => {
   const { read } = connect([], await closedPort());
   expect(await read('one')).toMatchObject({ kind: 'unsent', why: { kind: 'refused' } });
 });
+
+it('sends a password that was changed only once, and then asks. A backslash arrives as it is', async () => {
+  const { asked, read } = connect(['pass word', 'new\\nword\\']);
+  await soon(async () => expect(await read('one')).toMatchObject({ code: 0, stderr: '' }));
+  writeFileSync(join(folder, 'password'), 'new\\nword\\');
+  expect(await read('one\ntwo\n')).toMatchObject({ kind: 'unsent' });
+  await soon(async () => expect(await read('one')).toMatchObject({ code: 0, stdout: 'one' }));
+  expect(asked).toHaveLength(2);
+  expect(readFileSync(join(folder, 'seen'), 'utf8').match(/^refused$/gm)).toHaveLength(1);
+});

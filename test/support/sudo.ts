@@ -3,20 +3,24 @@ import { join } from 'node:path';
 
 /**
  * Takes its arguments and its password as sudo does: the first line of standard input, byte by byte, and none of it where
- * no password is wanted. It keeps what every process could see of it.
+ * no password is wanted. It refuses in German. It keeps what every process could see of it.
  */
 const standIn = (folder: string) => `#!/bin/sh
 printf '%s\\n' "$*" >>'${folder}/seen'
 env >>'${folder}/seen'
 stdin= quiet=
 while :; do
-  case $1 in -k) ;; -S) stdin=yes ;; -n) quiet=yes ;; -p) shift ;; *) break ;; esac
+  case $1 in -k) ;; -S) stdin=yes ;; -n) quiet=yes ;; -p) shift; prompt=$1 ;; *) break ;; esac
   shift
 done
 if [ ! -e '${folder}/free' ]; then
   [ -z "$quiet" ] || { echo 'sudo: a password is required' >&2; exit 1; }
-  IFS= read -r given
-  [ "$given" = "$(cat '${folder}/password')" ] || { echo 'sudo: 1 incorrect password attempt' >&2; exit 1; }
+  while :; do
+    printf %s "$prompt" >&2
+    IFS= read -r given || { echo 'sudo: Fehlversuch bei der Passwort-Eingabe' >&2; exit 1; }
+    [ "$given" != "$(cat '${folder}/password')" ] || break
+    echo refused >>'${folder}/seen'
+  done
 fi
 exec "$@"
 `;

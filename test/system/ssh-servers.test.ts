@@ -112,7 +112,12 @@ const by = (shell: string) => `ForceCommand exec ${shell} "$SSH_ORIGINAL_COMMAND
 describe.skipIf(noSshd !== null)('a change works on a host with', { concurrent: true }, () => {
   it.for([
     ['fish as its login shell', [by('fish -c')], 'status-port', 'fish'],
-    ['csh as its login shell', [by('tcsh -c')], 'status-port', 'tcsh'],
+    [
+      'csh in German as its login shell',
+      [by('env LANG=C.UTF-8 NLSPATH=/usr/share/locale/de/LC_MESSAGES/%N.cat tcsh -c')],
+      'status-port',
+      'tcsh',
+    ],
     [
       'a banner and a noisy .bashrc',
       ['Banner /etc/passwd', by('env SHLVL=0 bash -c')],
@@ -185,6 +190,39 @@ describe.skipIf(noAccounts !== null)(
         });
         await fleet.close();
       });
+    });
+  },
+);
+
+it.skipIf(noAccounts !== null).each([
+  ['a key', ['UsePAM yes'], []],
+  ['questions', twoQuestions, ['Password']],
+  ["the system's ssh", [...twoQuestions, ...onlyForSsh], ['Password']],
+])(
+  'an expired password is named, and not asked for again, at a login by %s',
+  async (_, config, questionsAsked) => {
+    const expired = (folder: string) => {
+      const files = ops()(folder);
+      return {
+        ...files,
+        '/etc/shadow': files['/etc/shadow']?.replace(':19000:', ':0:') ?? '',
+        '/etc/pam.d/sshd': ['auth', 'account', 'password', 'session']
+          .map((part) => `${part} required pam_unix.so\n`)
+          .join(''),
+      };
+    };
+    await onServer(startSshd(config, expired), async (peer) => {
+      const { questions, asked } = person([[/password/i, 'typed-otter']]);
+      const fleet = fleetOf([{ ...peer, user: 'ops' }], { questions });
+      const why = { text: expect.stringMatching(/has expired.*Change it: ssh .*ops@127.0.0.1/) };
+      for (const _ of [1, 2]) {
+        await expect
+          .poll(() => fleet.peer(peer.address).shell.read(hello), { timeout: 20_000 })
+          .toMatchObject({ why });
+        fleet.retryNow();
+      }
+      await fleet.close();
+      expect(asked).toEqual(questionsAsked);
     });
   },
 );

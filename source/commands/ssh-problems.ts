@@ -2,6 +2,8 @@ import type { ConnectionProblem, ConnectionProblemKind } from '../cluster/connec
 import { withoutRetry } from '../cluster/connection-problem.ts';
 import type { InventoryPeer, Jump } from '../cluster/inventory.ts';
 import { clean } from '../text/clean.ts';
+import { quote } from './quote.ts';
+import { sshLine } from './ssh-command.ts';
 
 const accountOf = ({ user, host, port }: Jump): string =>
   `${user}@${host.includes(':') ? `[${host}]` : host}:${port}`;
@@ -32,10 +34,12 @@ export const problemOf = (
 export const answeredProblem = (why: ConnectionProblem): ConnectionProblem => ({ ...why, answered: true });
 
 /** A problem with a jump host, as a problem of the host behind it. Nobody asked that one. */
-export const jumpProblem = ({ kind, text, layer }: ConnectionProblem, where: string): ConnectionProblem => ({
-  kind,
-  text: `${where} was not asked: ${withoutRetry(text)}`,
-  layer,
+export const jumpProblem = (
+  { answered: _, ...why }: ConnectionProblem,
+  where: string,
+): ConnectionProblem => ({
+  ...why,
+  text: `${where} was not asked: ${withoutRetry(why.text)}`,
   unasked: true,
 });
 
@@ -100,11 +104,37 @@ export const sshProblem = (error: SshError, where: string, phase: Phase): Connec
 export const cancelledProblem = (where: string): ConnectionProblem =>
   problemOf('closed', `The login to ${where} was cancelled.`);
 
-export const notAnswered = (where: string): ConnectionProblem =>
-  problemOf('auth', `Not logged in to ${where}: the question was cancelled. r asks again.`);
+export const notAnswered = (where: string): ConnectionProblem => ({
+  ...problemOf('auth', `Not logged in to ${where}: the question was cancelled. r asks again.`),
+  help: 'Press r, and answer the question.',
+});
 
-export const waitsForAnswer = (where: string): ConnectionProblem =>
-  problemOf('auth', `Not logged in to ${where} yet: it waits for your answer.`);
+export const waitsForAnswer = (where: string): ConnectionProblem => ({
+  ...problemOf('auth', `Not logged in to ${where} yet: it waits for your answer.`),
+  waitsFor: 'person',
+  help: 'Answer the question.',
+});
+
+export const stillLoggingIn = (where: string): ConnectionProblem => ({
+  ...problemOf('timeout', `Still logging in to ${where}.`),
+  unasked: true,
+  waitsFor: 'host',
+  help: 'Wait. A slow LDAP or DNS there may be the cause.',
+});
+
+export const passwordExpired = (peer: InventoryPeer): ConnectionProblem => ({
+  ...problemOf(
+    'auth',
+    `The password of ${whereOf(peer)} has expired. Nothing was run. Change it: ${sshLine(peer)}`,
+  ),
+  help: 'Change the password, then press r.',
+});
+
+/** What to do about a host key that has changed. `name` is its entry in these known_hosts files. */
+export const changedKeyAdvice = (name: string, files: readonly string[]): string => {
+  const commands = [...new Set(files)].map((file) => `ssh-keygen -R ${quote(name)} -f ${quote(file)}`);
+  return `Nothing was sent. Somebody may be in between, or the host was installed anew. Compare the fingerprint on the host: ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub. If it is the same: ${commands.join(' && ')}`;
+};
 
 /** The host closed the connection and didn't say why. */
 export const closedProblem = (where: string, phase: Phase): ConnectionProblem => {
@@ -120,7 +150,7 @@ export const closedProblem = (where: string, phase: Phase): ConnectionProblem =>
 export const timeoutProblem = (where: string, phase: Phase, seconds: number): ConnectionProblem => {
   const texts = {
     connect: `${where} did not answer within ${seconds} s. Is the host up, and does a firewall drop the packets?`,
-    handshake: `${where} accepted the connection, then said nothing for ${seconds} s. Its sshd hangs or is overloaded, or the port is not sshd.`,
+    handshake: `${where} accepted the connection, then said nothing for ${seconds} s. Its sshd hangs or is overloaded, or the port is not sshd. ConnectTimeout in ssh_config allows more time.`,
     login: `${where} did not finish the login within ${seconds} s: its sshd hangs or is overloaded.`,
     open: `The SSH connection to ${where} gave no sign of life for ${seconds} s.`,
   };

@@ -1,0 +1,69 @@
+import { execFile } from 'node:child_process';
+import { constants, openSync, rmSync } from 'node:fs';
+import { access, mkdtemp, writeFile } from 'node:fs/promises';
+import { Socket } from 'node:net';
+import { homedir, tmpdir } from 'node:os';
+import { type Duplex, pipeline } from 'node:stream';
+import { promisify } from 'node:util';
+
+const askpass = `#!/bin/sh
+exec <"$0.in"
+printf '%s\\0' "$1" >"$0.out"
+exec head -n 1
+`;
+
+export const removeFolder = (folder: string): void => rmSync(folder, { recursive: true, force: true });
+
+/** A private folder for one login. Its programs may run, and its path is short and plain enough for a socket. */
+export const makeFolder = async (): Promise<string> => {
+  const places = [tmpdir(), process.env.XDG_RUNTIME_DIR ?? '', '/tmp', '/var/tmp', homedir(), '/dev/shm'];
+  for (const place of places.filter((path) => /^[\w/.@-]{1,56}$/.test(path))) {
+    const folder = await mkdtemp(`${place}/weave-console-ssh-`).catch(() => null);
+    if (folder === null) continue;
+    try {
+      await writeFile(`${folder}/ask`, askpass, { mode: 0o700 });
+      await access(`${folder}/ask`, constants.X_OK);
+      await promisify(execFile)('mkfifo', ['ask.in', 'ask.out', 'way.in', 'way.out'], { cwd: folder });
+      return folder;
+    } catch {
+      removeFolder(folder);
+    }
+  }
+  throw new Error(`${tmpdir()} is full, read-only or mounted noexec. Set TMPDIR to another folder`);
+};
+
+/** Opened both to read and to write, a pipe doesn't wait for its other end. */
+const openPipes = (path: string) => {
+  const open = (name: string, readable: boolean) =>
+    new Socket({
+      fd: openSync(name, constants.O_RDWR | constants.O_NONBLOCK),
+      readable,
+      writable: !readable,
+    });
+  const [from, to] = [open(`${path}.out`, true), open(`${path}.in`, false)];
+  return { from, to, stop: () => void [from.destroy(), to.destroy()] };
+};
+
+/** The environment in which `ssh` asks `answer` instead of a terminal. Answers are never on disk or on a command line. */
+export const listenForQuestions = (folder: string, answer: (question: string) => Promise<string | null>) => {
+  const { from, to, stop } = openPipes(`${folder}/ask`);
+  let text = '';
+  from.setEncoding('utf8').on('data', async (piece: string) => {
+    const [question = '', rest] = `${text}${piece}`.split('\0');
+    text = rest ?? question;
+    const reply = rest === undefined ? null : await answer(question);
+    if (reply !== null && to.writable) to.write(`${reply}\n`);
+  });
+  // Before 8.4 `ssh` used such a program only if there was a display.
+  return {
+    env: { SSH_ASKPASS: `${folder}/ask`, SSH_ASKPASS_REQUIRE: 'force', DISPLAY: process.env.DISPLAY ?? ':0' },
+    stop,
+  };
+};
+
+/** A ProxyCommand that leads `ssh` through this channel of a jump host. */
+export const proxyThrough = (folder: string, channel: Duplex): string => {
+  const { from, to, stop } = openPipes(`${folder}/way`);
+  pipeline(from, channel, to, stop);
+  return `sh -c 'cat <"$0.in" & exec cat >"$0.out"' ${folder}/way`;
+};
