@@ -3,7 +3,7 @@ import { names } from '../cluster/rules/rule.ts';
 import { UsageProblem } from '../disk/problem.ts';
 import { type ChangeKind, changeKinds, procedures } from '../maintenance/procedures/index.ts';
 import { clusterFor, refuseReadOnly, theCluster } from './choose-cluster.ts';
-import { findHost } from './find-host.ts';
+import { findTarget } from './find-host.ts';
 import { type CommandLine, type CommonOptions, clusterOptions, list, sameCluster } from './options.ts';
 import { primeInScript } from './prime.ts';
 import { needTerminal, terminalOf } from './terminal.ts';
@@ -75,7 +75,7 @@ const change = async (options: Typed & CommonOptions & { readonly reason: string
   const { kind, host } =
     isWatch || isChoice ? { kind: verb, host: hosts[0] ?? null } : changeFrom(options, cluster.inventory);
   if (!isWatch) refuseReadOnly(cluster);
-  const target = host === null ? null : (await findHost(host, cluster.inventory)).address;
+  const target = host === null ? null : await findTarget(kind, host, cluster.inventory);
   const { openConsole } = await import('./open-console.tsx');
   return openConsole(cluster, terminal, {
     opening: isWatch

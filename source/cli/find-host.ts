@@ -64,7 +64,10 @@ export const targetNamed = (
     ({ name, nickname, isSure }) =>
       isOfName(kind, name) && (name === word.toLowerCase() || (isSure && nickname === word)),
   );
-  const [only, ...more] = hostsNamed(word, inventory, view).length === 0 ? old : [];
+  const [only, ...more] =
+    old.some(({ name, isSure }) => isSure && name === word) || hostsNamed(word, inventory, view).length === 0
+      ? old
+      : [];
   if (more.length > 0)
     throw new UsageProblem(
       `${JSON.stringify(word)} had several peer names: ${old.map(({ name }) => name).join(', ')}. Use one of them.`,
@@ -84,7 +87,3 @@ export const findTarget = async (kind: ChangeKind, word: string, inventory: Inve
 /** Whether a host has this name. Polls the cluster. */
 export const isHostName = (word: string, inventory: Inventory): Promise<boolean> =>
   withPoll(inventory, (view) => hostsNamed(word, inventory, view).length > 0);
-
-export const findHost = async (word: string, inventory: Inventory): Promise<InventoryPeer> =>
-  inventory.hosts.find(({ address }) => address === word) ??
-  withPoll(inventory, (view) => hostNamed(word, inventory, view));

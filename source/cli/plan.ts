@@ -18,7 +18,7 @@ import { changeFrom, commandKinds } from './change.ts';
 import { clusterFor, theCluster } from './choose-cluster.ts';
 import { withPoll } from './connect.ts';
 import { exitCode } from './exit-code.ts';
-import { hostNamed } from './find-host.ts';
+import { idOf, targetNamed } from './find-host.ts';
 import { readLock, refuseNewer } from './lock.ts';
 import { type CommandLine, type CommonOptions, clusterOptions, sameCluster } from './options.ts';
 import { print } from './terminal.ts';
@@ -129,10 +129,10 @@ export const planFrom = async (
   view: ClusterView,
   { kind, word, read, clock }: PlanParts,
 ): Promise<{ readonly procedure: Procedure; readonly world: World }> => {
-  const target = word === null ? null : hostNamed(word, inventory, view);
-  const wrong = whyImpossible(kind, target?.address ?? null, { inventory, view });
+  const target = word === null ? null : targetNamed(kind, word, inventory, view);
+  const wrong = whyImpossible(kind, target && idOf(target), { inventory, view });
   if (wrong !== null) throw new UsageProblem(wrong);
-  const procedure = procedureOf(kind, hostsFor(kind, inventory, view), target, 'plan');
+  const procedure = procedureOf(kind, hostsFor(kind, inventory, view), target, 'plan', view);
   const readOne = hostReaderOf(procedure, read, clock);
   const readings = new Map(
     await Promise.all(procedure.hosts.map(async ({ address }) => [address, await readOne(address)] as const)),

@@ -1,11 +1,12 @@
 import type { ClusterView } from './cluster-view.ts';
 import { withHostNames } from './describe.ts';
 import type { FindingContext } from './finding-context.ts';
-import { addressConflicts, notPrimed, ownersUnreachable, seededApart } from './findings/addresses.ts';
+import { addressConflicts, notPrimed, seededApart } from './findings/addresses.ts';
 import { noLinks, refusedLinks, udpBlocked } from './findings/links.ts';
 import { nameCollisions, sameMachine } from './findings/names.ts';
 import { otherClusters } from './findings/other-clusters.ts';
 import { addedApart, stalePeers, unknownPeers, unlisted } from './findings/outside.ts';
+import { ownersUnreachable } from './findings/owners.ts';
 import { hung, launchedOtherwise, noCluster, stopped, unseen } from './findings/peers.ts';
 import { configOutdated, differences } from './findings/same.ts';
 import { cannotStart } from './findings/start.ts';
@@ -17,7 +18,7 @@ export type Severity = 'info' | 'warning' | 'critical';
 /** The changes that can fix a finding, as `status --json` calls them. */
 export const fixKinds = ['bootstrap', 'prime', 'reclaim-peer', 'restart-peer', 'align', 'wipe-peer'] as const;
 
-/** `target` is null if the change is about the whole cluster. */
+/** `target` is null if the change is about the whole cluster. For `reclaim-peer` it may be an old peer name. */
 export type Fix = { readonly kind: (typeof fixKinds)[number]; readonly target: PeerId | null };
 
 /** A problem for people. Scripts match on the ids, so they never change. */

@@ -17,7 +17,7 @@ const checked = (address: string): string => {
   return address;
 };
 
-/** A peer name has six hex pairs. With a nickname or an address, rmpeer does nothing: `0 IPs taken over`, exit 0. */
+/** A peer name has six hex pairs. rmpeer takes nicknames, too, but several peers may have the same. */
 const PEER_NAME = /^[0-9a-f]{2}(?::[0-9a-f]{2}){5}$/;
 
 const weave = (

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { statusCode } from '../../source/cli/exit-code.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView } from '../../source/cluster/cluster-view.ts';
+import { readConnection } from '../../source/cluster/connection-info.ts';
 import { describeHealth, describeQuorum, describeRow } from '../../source/cluster/describe.ts';
 import { dangerDuringChange } from '../../source/cluster/findings.ts';
 import type { HostFacts } from '../../source/cluster/host-facts.ts';
@@ -86,6 +87,12 @@ const refused = (...errors: readonly (readonly [ConnectionFault, string])[]): Cl
   peers(3, {
     ...group([0, 1]),
     2: { sees: [2], connections: errors.map(([fault, info], to) => failed(to, fault, info)) },
+  });
+/** The other end only sees that the connection breaks. */
+const weaveSays = (info: string): ClusterView =>
+  peers(3, {
+    0: { connections: [live(1), { ...live(2), ...readConnection('failed', info) }] },
+    2: { connections: [live(1), failed(0, 'reset', 'read: connection reset by peer')] },
   });
 /** `lost` don't answer, and no other peer reaches them or their addresses. */
 const lost = (count: number, ids: readonly number[], why = silent()): HostState[] => {
@@ -210,6 +217,25 @@ const adding = (over: Over): ClusterView => {
 
 /** Problems, by the id that they must give. */
 const problems: Readonly<Record<string, ClusterView>> = {
+  'other-cluster: two hosts of the config': view(
+    hosts(
+      5,
+      Object.fromEntries(all(5).map((_, at) => [at, { file: file(at < 3 ? all(3) : all(5).slice(3)) }])),
+      [],
+      {
+        ...group([0, 1, 2], { targets: all(3), ipam: { entries: ring(3) } }),
+        ...group([3, 4], { ipam: { entries: ring(5).slice(3) } }),
+      },
+    ),
+  ),
+  'password-mismatch: one has none': weaveSays(
+    'no password specificed, but peer requested an encrypted connection',
+  ),
+  'link-refused: the limit': weaveSays('Connection limit reached (100)'),
+  'link-refused: another program': weaveSays('remote protocol header not recognised: [72 84 84 80 47]'),
+  'link-refused: another build': weaveSays("Peer name flavour mismatch (ours: 'mac', theirs: 'hash')"),
+  'link-refused: a large message': weaveSays('incoming message exceeds maximum size: 1213486160 > 10485760'),
+  'link-refused: words of a later weave': weaveSays('quota of handshakes used up'),
   ...Object.fromEntries(
     errors.map(([id, fault, info]) => [`${id}: ${fault} instead of a link`, noLink(fault, info)]),
   ),

@@ -1,7 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { obstacleIn, parseEnvironmentFile } from '../../source/cluster/environment-file.ts';
-import { changedList, sameList, withChange, withList } from '../../source/maintenance/environment-edit.ts';
+import {
+  changedList,
+  sameList,
+  withChange,
+  withList,
+  withOwnSettings,
+} from '../../source/maintenance/environment-edit.ts';
 
 describe('a change of the list', () => {
   it.each([
@@ -79,4 +85,15 @@ it.each([
   ['PEERS="a --x=$(y)"\n', 'has quotes or special characters in PEERS'],
 ])('a program does not edit %j', (text, why) => {
   expect(obstacleIn(text)).toBe(why);
+});
+
+it.each([
+  ['WEAVE_PUBLIC_IP=1\nA=1\n', '', 'A=1\n'],
+  ['WEAVE_PUBLIC_IP=1\nA=1\n', 'A=2\nWEAVE_PUBLIC_IP=2', 'WEAVE_PUBLIC_IP=2\nA=1\n'],
+  ['A=1', 'WEAVE_PUBLIC_IP=2\n', 'A=1\nWEAVE_PUBLIC_IP=2\n'],
+  ['PEERS="--no-dns --name x a"', 'PEERS="--nickname=y b"', 'PEERS="--no-dns --nickname=y a"'],
+  ["PEERS='--host 0.0.0.0 a'", '', "PEERS='--host 0.0.0.0 a'"],
+  ['PEERS=a', 'PEERS="--nickname $(hostname)"', null],
+])('copies %j over %j without what belongs to one host', (source, own, wanted) => {
+  expect(withOwnSettings(source, own)).toBe(wanted);
 });

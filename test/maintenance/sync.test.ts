@@ -136,8 +136,8 @@ describe('the file of a host', () => {
     ['warn hidden', { h1: right, h3: sets('WEAVE_PASSWORD=x') }],
     ['warn hidden', { h1: sets('LD_PRELOAD=/x.so') }],
     ['warn mode, warn hidden', { h1: right }],
-    ['block stays-itself', { h1: file(`PEERS="--name=aa ${ids.join(' ')}"`) }],
-    ['block stays-itself', { h3: file('PEERS="--nickname web"') }],
+    ['', { h1: file(`PEERS="--name=aa ${ids.join(' ')}"`) }],
+    ['block stays-itself', { h3: sets('OPTS="--nickname web"') }],
   ])('%s %#', (expected, given) => {
     expect(issues(sync, id, world(given))).toBe(expected);
   });

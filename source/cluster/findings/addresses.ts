@@ -215,5 +215,3 @@ const conflictText = (context: FindingContext, { kind, token, peers, owners }: R
       return `${names(inOrder(context, peers))} ${peers.length === 1 ? 'has' : 'have'} old data about the owner of ${token}.`;
   }
 };
-
-export { ownersUnreachable } from './owners.ts';

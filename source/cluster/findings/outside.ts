@@ -12,7 +12,7 @@ import { startsAtBoot } from '../host-facts.ts';
 import { runsWeave } from '../members.ts';
 import { endpointOf } from '../peer-directory.ts';
 import { ringOwners } from '../peer-report.ts';
-import type { Removed } from '../removed.ts';
+import { NO_HOST, type Removed } from '../removed.ts';
 import { names } from '../rules/rule.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../unknown-peers.ts';
 
@@ -33,8 +33,9 @@ const mayStart = ({ address, nickname }: Removed, host: Member | Spare | undefin
   });
 
 const stalePeer = (context: FindingContext, removed: Removed): readonly Found[] => {
-  const { name, address, nickname, at, run, marked } = removed;
+  const { name, nickname, at, run, marked } = removed;
   const { peers, spares } = context;
+  const address = spares.find(({ report }) => report?.name === name)?.id ?? removed.address;
   const hosts = [...peers, ...spares];
   const isHost = (id: string) => hosts.some((host) => host.id === id);
   const own = peers.find(({ report }) => report?.name === name)?.id;
@@ -46,7 +47,7 @@ const stalePeer = (context: FindingContext, removed: Removed): readonly Found[] 
   const runs = there !== undefined && runsWeave(there.host);
   if (own === undefined && seenBy.length === 0 && !runs) return mayStart(removed, there);
   const where = own ?? address;
-  const who = own ?? (nickname || address);
+  const who = own ?? (address === NO_HOST ? name : nickname || address);
   const finding = {
     id: 'removed-came-back',
     peers: [...new Set([where, ...seenBy])].filter(isHost),
@@ -79,7 +80,12 @@ const stalePeer = (context: FindingContext, removed: Removed): readonly Found[] 
             remedy: `Reset ${where} before any other change.`,
             fix: { kind: 'wipe-peer', target: where },
           }
-        : { remedy: `Make no other change. Reset ${where}: weave-console reset ${where}.` }),
+        : {
+            remedy:
+              where === NO_HOST
+                ? 'Make no other change. Find its machine by weave status peers, and stop weave there.'
+                : `Make no other change. Reset ${where}: weave-console reset ${where}.`,
+          }),
     },
   ];
 };

@@ -89,7 +89,9 @@ export const stopped = (context: FindingContext): readonly Found[] => {
       id: 'tcp-refused',
       title: `Weave is not installed on ${names(bare)}`,
       because: 'There is neither a weave unit nor a container.',
-      remedy: `Take it out of the config here, or add it: weave-console add ${bare[0]}.`,
+      remedy: memberOf(context, bare[0])?.ipam.owned
+        ? `Its old name still owns addresses. If it was reinstalled: weave-console remove-dead ${bare[0]}, then add it.`
+        : `Take it out of the config here, or add it: weave-console add ${bare[0]}.`,
     }),
   ];
 };

@@ -25,7 +25,7 @@ import { asRoot } from '../checks/hosts.ts';
 import { hostIn } from '../checks/known-hosts.ts';
 import { unitDisabled, unitLoaded } from '../checks/service.ts';
 import { unitCopied, unitFitsThere, unitReplaceable, unitWorks } from '../checks/unit-files.ts';
-import { withList } from '../environment-edit.ts';
+import { withList, withOwnSettings } from '../environment-edit.ts';
 import { fileDiff, type WrittenFile } from '../file-diff.ts';
 import type { Step } from '../step.ts';
 import type { World } from '../world.ts';
@@ -79,9 +79,10 @@ export const fileStep = (
   },
 ): Step => {
   const id = host.address;
-  const { written, command, diff } = fileEdit(run, host, from, (text) =>
-    list === null ? text : withList(text, list),
-  );
+  const { written, command, diff } = fileEdit(run, host, from, (source, world) => {
+    const text = list === null ? source : withList(source, list);
+    return text && withOwnSettings(text, hostIn(world, id).facts?.file.content?.reveal() ?? '');
+  });
   const sources = from === null || from === '' || from === id ? [] : [from];
   return step({
     id: `file:${id}`,

@@ -1,5 +1,6 @@
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { hostsFor, lockMembers } from '../../cluster/members.ts';
+import { isPeerName } from '../../commands/weave.ts';
 import { consentToTakeover, loneWords } from '../../lock/consent.ts';
 import { openRun, resumeRun } from '../../maintenance/open-run.ts';
 import {
@@ -44,6 +45,10 @@ const majorityOnly = (kind: ChangeKind, instead: string): string | null =>
     ? null
     : `To ${changeWords(kind, null)}, a majority of the peers must answer. ${instead}`;
 
+/** The target of a change, unless it is an old peer name. */
+const targetHosts = (target: string | null): readonly PeerId[] =>
+  target === null || isPeerName(target) ? [] : [target];
+
 const recordOf = (view: LockView) => ('record' in view ? view.record : null);
 
 export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
@@ -62,12 +67,18 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
     const { inventory, view } = session.snapshot();
     return hostsFor(kind, inventory, view);
   };
+  const procedureFor = (
+    kind: ChangeKind,
+    hosts: readonly InventoryPeer[],
+    target: string | null,
+    id: string,
+  ) => procedureOf(kind, hosts, hostOf(target) ?? target, id, session.snapshot().view);
 
   let ownSession: string | null = null;
   const viewOf = (status: LockStatus) => lockViewOf(status, { who: me, session: ownSession });
   const readLock = async (target: PeerId | null = null) => {
     await untilFilesRead(session, clock);
-    const status = await lockClient.status([...members(), ...(target === null ? [] : [target])], members());
+    const status = await lockClient.status([...members(), ...targetHosts(target)], members());
     return { status, view: viewOf(status) };
   };
   const take = async (request: LockRequest, minority: Minority) => {
@@ -93,7 +104,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       procedure,
       target,
       reason,
-      peers: target === null ? voters : [...voters, target],
+      peers: [...voters, ...targetHosts(target)],
       members: voters,
     };
   };
@@ -101,7 +112,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
   /** Targets that the config doesn't have, and whose change was not started. */
   const strangers = new Set<PeerId>();
   const prepare = async (target: PeerId | null): Promise<void> => {
-    if (target !== null && hostOf(target) === null) {
+    if (target !== null && !isPeerName(target) && hostOf(target) === null) {
       const host = await parts.stranger(target);
       const { inventory } = session.snapshot();
       session.setInventory({ ...inventory, hosts: [...inventory.hosts, host] });
@@ -123,7 +134,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
     plan: ({ kind, target }) => {
       const wrong = whyImpossible(kind, target, session.snapshot());
       if (wrong !== null) return refuse(wrong);
-      const procedure = procedureOf(kind, hostsOf(kind), hostOf(target), 'plan');
+      const procedure = procedureFor(kind, hostsOf(kind), target, 'plan');
       return { ok: true, maintenance: startPlan(parts, procedure) };
     },
     lock: async () => {
@@ -146,7 +157,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       });
       if (!taken.ok) return taken;
       const { id } = taken.lock.report().record;
-      const procedure = procedureOf(kind, hosts, hostOf(target), id);
+      const procedure = procedureFor(kind, hosts, target, id);
       // `decided` may be the whole run of the plan.
       const accepted = decided && {
         acknowledged: decided.acknowledged,
@@ -194,7 +205,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
         },
       );
       if (!taken.ok) return taken;
-      const procedure = procedureOf(kind, hosts, hostOf(target), id);
+      const procedure = procedureFor(kind, hosts, target, id);
       const first = resumeRun(record, procedure, clock.now());
       return { ok: true, maintenance: startChange(parts, taken.lock, procedure, first, 'resumed') };
     },

@@ -1,0 +1,145 @@
+import { describe, expect, it } from 'vitest';
+import { statusCode } from '../../source/cli/exit-code.ts';
+import { describeHealth, describeQuorum } from '../../source/cluster/describe.ts';
+import { gossipTime } from '../../source/cluster/gossip.ts';
+import { viewChanges } from '../../source/cluster/view-changes.ts';
+import { allocate, takeOver } from '../../source/demo/world/ipam.ts';
+import { ids } from '../demo/world/build.ts';
+import { clusterOf, WatchedBench } from '../support/watched-bench.ts';
+import { host, noContainer, unitOf } from '../support/world.ts';
+
+describe('a host in another cluster', () => {
+  it.each([
+    ['with a host of the config', 3, true, 'h4 is in another cluster, with h5'],
+    ['with a stranger', 3, false, 'h4 is in another cluster, with 10.77.0.15'],
+    ['while PEERS here still names it', 4, false, 'h4 is in another cluster, with 10.77.0.15'],
+  ])('is neither reset nor synced: %s', (_, listed, isKnown, title) => {
+    const bench = new WatchedBench(5).create(ids(3), ids(listed).map(host).join(' '));
+    bench.world.cut(ids(3), ['h4', 'h5']);
+    bench.create(['h4', 'h5']).world.heal();
+    bench.pass(600);
+    if (!isKnown) bench.config.delete('h5');
+    expect(bench.view().findings.map((one) => [one.title, one.fix])).toEqual([[title, undefined]]);
+    for (const kind of ['wipe-peer', 'align', 'remove-peer', 'reclaim-peer', 'add-peer'] as const)
+      expect(bench.plan(kind, 'h4')).toMatch(/^h4 .* is in another cluster/);
+    expect(bench.plan('align', 'h1')).not.toMatch(/(on|to) h4/);
+  });
+
+  it('is not a linked peer whose file names strangers', () => {
+    const bench = clusterOf(3);
+    bench.lists.set('h3', '10.9.9.1 10.9.9.2');
+    expect(bench.titles()).toEqual(['PEERS differs on h3']);
+  });
+});
+
+it.each(ids(4))('offers to reset a peer that made a cluster of its own, after %s was removed', (gone) => {
+  const bench = new WatchedBench(5).create(ids(4), ids(5).map(host).join(' '));
+  const rest = ids(4).filter((id) => id !== gone);
+  bench.world.wipe(gone);
+  bench.config.delete(gone);
+  takeOver(bench.world, bench.weaver(rest[0] ?? ''), gone);
+  for (const id of rest) bench.lists.set(id, [...rest, 'h5'].map(host).join(' '));
+  bench.world.cut(rest, ['h5']);
+  bench.create(['h5']).world.heal();
+  bench.pass(600);
+  expect(bench.view().findings[0]).toMatchObject({
+    title: `2 clusters: ${rest.join(' ')} | h5`,
+    fix: { kind: 'wipe-peer', target: host('h5') },
+  });
+});
+
+it.each([
+  ['h1 h2', '', 'quorum ok: 5 of 5 peers linked, 3 needed', 0],
+  ['h1 h2', 'h3 h4 h5', 'quorum not known: 2 of 5 answer', 4],
+  ['h1 h2 h6 h7', 'h3 h4 h5', 'quorum not known: 2 of 5 answer', 4],
+  ['h1 h2 h3', 'h4 h5', 'quorum ok: 3 of 5 peers linked, 3 needed', 3],
+  ['h1 h2 h3', 'h3 h4 h5', 'QUORUM LOST: 2 of 5 peers linked, 3 needed', 4],
+])('counts all of PEERS if the config has %s, and "%s" are stopped', (known, stopped, text, code) => {
+  const bench = clusterOf(5, 2);
+  for (const id of ids(7)) {
+    if (!known.includes(id)) bench.config.delete(id);
+    if (stopped.includes(id)) bench.world.wipe(id);
+  }
+  bench.pass(10);
+  expect([describeQuorum(bench.view()).text, statusCode(bench.view(), 'free')]).toEqual([text, code]);
+});
+
+it('gives gossip more time where a round does not reach everybody', () => {
+  expect([1, 2, 6, 7, 12, 100].map((peers) => gossipTime(peers) / 1000)).toEqual([40, 40, 40, 100, 100, 130]);
+});
+
+it('finds nothing in 12 busy peers for five minutes, with an add in the middle', () => {
+  const bench = clusterOf(12, 1);
+  const list = ids(13).map(host).join(' ');
+  const found = new Set<string>();
+  let longestLag = 0;
+  for (let turn = 0; turn < 100; turn += 1) {
+    bench.change = turn >= 50 && turn < 64 ? { kind: 'add-peer', target: host('h13') } : null;
+    if (turn === 50) bench.start(['h13'], list);
+    if (turn > 50 && turn <= 62) {
+      bench.lists.set(`h${turn - 50}`, list);
+      bench.weaver(`h${turn - 50}`).direct.push(host('h13'));
+    }
+    allocate(bench.world, bench.weaver(`h${1 + (turn % (turn < 64 ? 12 : 13))}`));
+    bench.pass(3);
+    const { findings, memory } = bench.view();
+    for (const { title } of findings) found.add(title);
+    longestLag = Math.max(longestLag, bench.world.now - Math.min(...memory.differences.values()));
+  }
+  expect([...found]).toEqual([]);
+  expect(longestLag).toBeGreaterThan(gossipTime(6));
+});
+
+it('says only that there is no cluster yet, also if a host was reset before', () => {
+  const bench = new WatchedBench(3);
+  bench.facts.set('h2', { unit: unitOf({ active: 'failed', enabled: 'disabled' }) });
+  expect(bench.titles()).toEqual(['There is no cluster yet']);
+  expect(bench.view().peers.flatMap(({ drift }) => drift)).toEqual([]);
+});
+
+describe('over time', () => {
+  const eventsOf = (bench: WatchedBench, happen: () => void): readonly string[] => {
+    const before = bench.view();
+    happen();
+    bench.pass(14);
+    return viewChanges(before, bench.view()).map(({ text }) => text);
+  };
+
+  it('a finding is as old as its cause', () => {
+    const bench = clusterOf(3);
+    eventsOf(bench, () => bench.lists.set('h2', host('h1')));
+    bench.pass(14);
+    expect([...bench.view().memory.found]).toEqual([['PEERS differs on h2', bench.world.now - 14_000]]);
+  });
+
+  it('the host that was corrected is named', () => {
+    const bench = clusterOf(5);
+    bench.lists.set('h2', host('h1')).set('h3', host('h1'));
+    expect(eventsOf(bench, () => bench.lists.set('h2', bench.addresses.join(' ')))).toEqual([
+      'PEERS is right on h2 now',
+    ]);
+  });
+
+  it('only a link that was there is there again', () => {
+    const bench = new WatchedBench(3);
+    const start = (...hosts: string[]) => bench.start(hosts, bench.addresses.join(' '));
+    start('h1', 'h2');
+    expect(eventsOf(bench, () => start('h3'))).toContain('h1: linked to h3');
+    eventsOf(bench, () => bench.world.wipe('h3'));
+    expect(eventsOf(bench, () => start('h3'))).toContain('h1: linked to h3 again');
+  });
+
+  it('a failed peer is neither healthy nor solved while somebody restarts it', () => {
+    const bench = clusterOf(3);
+    bench.world.exit('h3', 1);
+    bench.facts.set('h3', { unit: unitOf({ active: 'failed' }), container: noContainer });
+    bench.pass(10);
+    expect(bench.titles()).toContain('Weave failed on h3');
+    expect(
+      eventsOf(bench, () => {
+        bench.change = { kind: 'restart-peer', target: host('h3') };
+      }),
+    ).toEqual([]);
+    expect(describeHealth(bench.view()).text).toBe('h3: failed');
+  });
+});

@@ -1,0 +1,116 @@
+import { idOf, targetNamed } from '../../source/cli/find-host.ts';
+import { buildView } from '../../source/cluster/build-view.ts';
+import type { ClusterView } from '../../source/cluster/cluster-view.ts';
+import type { HostFacts } from '../../source/cluster/host-facts.ts';
+import type { HostState } from '../../source/cluster/host-state.ts';
+import type { InventoryPeer } from '../../source/cluster/inventory.ts';
+import { asWritten, optionsIn } from '../../source/cluster/launch-arguments.ts';
+import type { RunningChange } from '../../source/cluster/members.ts';
+import { allocate } from '../../source/demo/world/ipam.ts';
+import { planPage } from '../../source/maintenance/plan.ts';
+import { type ChangeKind, procedureOf } from '../../source/maintenance/procedures/index.ts';
+import { whyImpossible } from '../../source/maintenance/why-impossible.ts';
+import { Bench, ids } from '../demo/world/build.ts';
+import { inventoryOf } from './fleet.ts';
+import { down } from './host-mesh.ts';
+import { inventoryPeer } from './inventory-peer.ts';
+import { reportOf, silent, told, watch } from './watches.ts';
+import { fileOf, host, inspectionOf, noFile, notInspected, spareOf } from './world.ts';
+
+/** A simulated cluster as a console sees it, in simulated time. */
+export class WatchedBench extends Bench {
+  /** The value of PEERS on each host. */
+  readonly lists = new Map<string, string>();
+  readonly facts = new Map<string, Partial<HostFacts>>();
+  readonly dns = new Map<string, string>();
+  readonly config = new Map<string, InventoryPeer>(
+    [...this.world.hosts.keys()].map((id) => [id, inventoryPeer({ address: host(id) })]),
+  );
+  change: RunningChange | null = null;
+  #previous: ClusterView | undefined;
+
+  start(hosts: readonly string[], list = hosts.map(host).join(' ')): this {
+    for (const id of hosts) this.lists.set(id, list);
+    this.up(hosts, list.split(' '));
+    return this;
+  }
+
+  /** A cluster in which each peer owns addresses. */
+  create(hosts: readonly string[], list?: string): this {
+    this.start(hosts, list).prime(hosts[0] ?? '');
+    this.pass(5);
+    for (const id of hosts) {
+      allocate(this.world, this.weaver(id));
+      this.pass(100);
+    }
+    return this;
+  }
+
+  /** `asked`: entries of PEERS that a change wants to know about. */
+  #read(id: string, asked: readonly string[] = []) {
+    if (!this.world.host(id).up) return notInspected(id);
+    const list = this.lists.get(id);
+    const file =
+      list === undefined
+        ? noFile
+        : fileOf([`PEERS="${list}"`], { settings: { PEERS: asWritten(optionsIn(list)) } });
+    const resolved = Object.fromEntries(
+      [...this.dns].filter(([name]) => asked.includes(name) || file.peers?.includes(name)),
+    );
+    const hostAt = (entry: string) =>
+      this.world.resolve(this.dns.get(entry) ?? (/^\d/.test(entry) ? entry : ''));
+    return (this.world.host(id).weaver ? inspectionOf : spareOf)(id, {
+      at: this.world.now,
+      file: { ...file, resolved },
+      resolves: new Map(asked.map((entry) => [entry, hostAt(entry) !== null])),
+      reaches: new Map(asked.map((entry) => [entry, hostAt(entry)?.weaver ? 'open' : 'refused'])),
+      ...this.facts.get(id),
+    });
+  }
+
+  view(): ClusterView {
+    const { now } = this.world;
+    const hosts = [...this.config].map(([id, peer]): HostState => {
+      const { up, weaver } = this.world.host(id);
+      const poll = weaver?.running
+        ? told(reportOf(JSON.stringify(this.report(id))), now)
+        : { ...(up ? down : silent()), at: now };
+      const reading = this.#read(id);
+      return watch(peer.address, poll, {
+        peer,
+        reading,
+        lastReading: reading.kind === 'facts' ? reading : null,
+      });
+    });
+    this.#previous = buildView('c', hosts, { now, previous: this.#previous, change: this.change });
+    return this.#previous;
+  }
+
+  titles(): readonly string[] {
+    return this.view().findings.map(({ title }) => title);
+  }
+
+  /** What `weave-console plan` prints. */
+  plan(kind: ChangeKind, word: string): string {
+    const [view, inventory] = [this.view(), inventoryOf(...this.config.values())];
+    const target = targetNamed(kind, word, inventory, view);
+    const wrong = whyImpossible(kind, idOf(target), { inventory, view });
+    if (wrong !== null) return wrong;
+    const procedure = procedureOf(
+      kind,
+      view.peers.map((peer) => peer.host.peer),
+      target,
+      'plan',
+      view,
+    );
+    const readings = [...this.config]
+      .filter(([, peer]) => procedure.hosts.includes(peer))
+      .map(([id, { address }]) => [address, this.#read(id, procedure.readHost(address).args)] as const);
+    return planPage(procedure, { now: this.world.now, view, readings: new Map(readings), notes: {} }).join(
+      '\n',
+    );
+  }
+}
+
+export const clusterOf = (peers: number, spares = 0): WatchedBench =>
+  new WatchedBench(peers + spares).create(ids(peers));
