@@ -106,14 +106,13 @@ it('takes back the addresses of the old name of a reinstalled host, also if a co
   site.demo.stage.world.wipe('h3');
   machine.host.machineId = 'f'.repeat(32);
   site.demo.stage.world.boot('h3');
-  const [anna, ben] = [openConsole('anna'), openConsole('ben')];
+  const [anna, ben] = [openConsole('anna', { pace: quickPace }), openConsole('ben', { pace: quickPace })];
   const titles = () => ben.session.snapshot().view.findings.map(({ title }) => title);
   await expect.poll(titles, { timeout: 60_000 }).toEqual(['An old name of h3 owns addresses']);
   const change = await begin(anna, { ...request, target: name });
   await drive(change, { onReady: (step) => step === `mark:${h2}` && change.send({ kind: 'pause' }) });
-  await change.ended;
   const resumed = await ben.service.resume(await unfinished(ben));
-  if (!resumed.ok) throw new Error(JSON.stringify(resumed));
+  if (!resumed.ok) throw new Error(resumed.why);
   expect((await drive(resumed.maintenance, human)).how).toBe('finished');
   expect(site.done).toEqual([`${h1} weave rmpeer ${name}`]);
   await expect.poll(titles, { timeout: 60_000 }).toEqual([]);
