@@ -73,3 +73,7 @@ export function helpFor(polls: readonly (PollResult | null)[]): string {
     .map(([help]) => help)
     .join(' ');
 }
+
+/** What the login to a host waits for; undefined if it doesn't wait. */
+export const loginWaitsFor = (poll: PollResult | null): ConnectionProblem['waitsFor'] =>
+  poll?.kind === 'silent' ? poll.why.waitsFor : undefined;

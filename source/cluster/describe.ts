@@ -1,5 +1,6 @@
 import { percent } from '../text/percent.ts';
 import type { ClusterView, DriftKind, MeshMajority, PeerView } from './cluster-view.ts';
+import { loginWaitsFor } from './connection-problem.ts';
 import type { Severity } from './findings.ts';
 import { hostNow } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
@@ -57,6 +58,9 @@ export const describePeer = (peer: PeerView, view: Pick<ClusterView, 'quorum'>):
     case 'silent':
       if (peer.host.poll?.kind === 'silent' && peer.host.poll.why.kind === 'auth')
         return { tone: 'warning', text: 'not logged in' };
+      if (loginWaitsFor(peer.host.poll) === 'ssh_config')
+        return { tone: 'plain', text: 'reading ssh_config' };
+      if (loginWaitsFor(peer.host.poll) === 'host') return { tone: 'plain', text: 'logging in' };
       // If weave ran there, other peers would see it.
       return peer.seenBy.length === 0 && view.quorum.mesh.answering > 0
         ? { tone: 'critical', text: 'down' }

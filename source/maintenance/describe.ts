@@ -4,6 +4,7 @@ import { age, limit } from '../text/duration.ts';
 import { endSentence } from '../text/end-sentence.ts';
 import { width } from '../text/width.ts';
 import type { CheckRecord } from './check.ts';
+import { hostIn } from './checks/known-hosts.ts';
 import { effects, inside, line, type PanelLine, pathOf } from './effects.ts';
 import { commandOf, standing } from './evaluate-step.ts';
 import { withPlannedNotes } from './plan.ts';
@@ -292,6 +293,11 @@ const blocked = (
   const leave = leaving(run);
   const blocks = open.filter(({ level }) => level !== 'warn');
   if (blocks.length === 0) return warning(run, open, checks, leave);
+  const asksPerson = run.procedure.hosts.some(({ address }) => {
+    const problem = run.world && hostIn(run.world, address).problem;
+    return problem?.waitsFor === 'person' && blocks.some(({ because }) => because.includes(problem.text));
+  });
+  if (asksPerson) return panel('busy', 'logging in', ['The checks go on after the login.'], [leave]);
   // What is unknown mostly follows from what is wrong.
   const certain = blocks.filter(({ level }) => level === 'block');
   const sentences = new Set((certain.length > 0 ? certain : blocks).map(({ because }) => because));

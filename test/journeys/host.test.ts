@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { chmodSync, copyFileSync, readdirSync, readFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Running, runCli, startCli } from '../support/cli.ts';
@@ -16,6 +16,8 @@ let addresses: readonly string[];
 /** An ssh_config for these hosts, with this key and these known host keys. */
 let configWith: (identity: string, knownHosts: string) => string;
 let identity: string;
+let knownHosts: string;
+let spare: DemoConfig['hosts'][number] | undefined;
 beforeAll(async () => {
   demo = startCli(['demo', '--headless', '--peers', '3'], {}, { limit: 240_000 });
   const { config } = JSON.parse(await demo.said(/\n/)) as { config: string };
@@ -30,12 +32,14 @@ beforeAll(async () => {
     `Host ${name}\n HostName ${host}\n Port ${port}\n`;
   configWith = (key, known) =>
     [
-      ...peers.map((peer) => block(peer.address, peer)),
+      ...cluster.hosts.map((peer) => block(peer.address, peer)),
       ...peers.slice(0, 1).map((peer) => block('web1', peer)),
       `Host *\n User ${cluster.user}\n IdentityFile ${key}\n UserKnownHostsFile ${known}\n`,
     ].join('');
   [identity = ''] = cluster.identity;
-  ({ env } = sshHome(folder.path, configWith(identity, cluster.knownHosts[0] ?? '')));
+  [knownHosts = ''] = cluster.knownHosts;
+  spare = cluster.hosts[3];
+  ({ env } = sshHome(folder.path, configWith(identity, knownHosts)));
 });
 afterAll(async () => {
   demo.child.kill('SIGTERM');
@@ -141,6 +145,37 @@ it('asks for what a login needs, one question at a time, and opens a shell', asy
     expect(screen.raw()).toContain('in 42 a shell');
     screen.type('q');
     expect(await screen.ended).toBe(0);
+  } finally {
+    screen.kill();
+  }
+});
+
+it('shows the grid while ssh_config is slow for one host, and then that host, too', async () => {
+  const [, slow = ''] = addresses;
+  const go = join(folder.path, 'go');
+  const waits = `Match host ${slow} exec "until [ -e ${go} ] || [ ! -e ${folder.path} ]; do sleep 0.1; done"\n`;
+  const home = sshHome(join(folder.path, 'slow'), waits + configWith(identity, knownHosts));
+  const screen = openScreen(['--peers', addresses.join()], { columns: 120, rows: 30 }, home.env);
+  try {
+    await screen.until((text) => /ready +h1 [\s\S]*reading ssh_config +h2 /.test(text));
+    writeFileSync(go, '');
+    await screen.until((text) => /ready/.test(row(text, slow)) && !/ssh_config/.test(text));
+  } finally {
+    screen.kill();
+  }
+});
+
+it('only asks about the unknown host key of a host to add', async () => {
+  const unknown = `Host ${spare?.address}\n UserKnownHostsFile none\n`;
+  const home = sshHome(join(folder.path, 'new'), unknown + configWith(identity, knownHosts));
+  const screen = openScreen(
+    ['add', `${spare?.address}`, '--peers', addresses.join()],
+    { columns: 120, rows: 30 },
+    home.env,
+  );
+  try {
+    await screen.until(/The checks go on after the login[\s\S]*Trust the host key/);
+    expect(screen.raw()).not.toMatch(/not possible now|authorized_keys/);
   } finally {
     screen.kill();
   }

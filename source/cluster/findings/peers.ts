@@ -1,6 +1,6 @@
 import { clean } from '../../text/clean.ts';
 import { endSentence } from '../../text/end-sentence.ts';
-import { helpFor, withoutRetry } from '../connection-problem.ts';
+import { helpFor, loginWaitsFor, withoutRetry } from '../connection-problem.ts';
 import {
   about,
   type FindingContext,
@@ -99,8 +99,11 @@ export const stopped = (context: FindingContext): readonly Found[] => {
 /** SSH doesn't reach a peer, or its answer can't be read. It is down only if no other peer sees it. */
 export const unseen = (context: FindingContext): readonly Found[] => {
   const { view, duplicates, brokenLinks, peers: all } = context;
+  const waiting = which(context, ({ host }) => loginWaitsFor(host.poll) !== undefined);
   const isSilent = ({ id, state }: Member) =>
-    (state === 'silent' || state === 'garbled') && !duplicates.some((group) => group.includes(id));
+    !waiting.includes(id) &&
+    (state === 'silent' || state === 'garbled') &&
+    !duplicates.some((group) => group.includes(id));
   const isDown = ({ state, seenBy }: Member) =>
     seenBy.length === 0 && state === 'silent' && view.quorum.mesh.answering > 0;
   // `noLinks` and `udpBlocked` say why.
@@ -122,6 +125,7 @@ export const unseen = (context: FindingContext): readonly Found[] => {
   return [
     ...finding(down, `${names(down)} ${down.length === 1 ? 'is' : 'are'} down`),
     ...finding(silent, `No answer from ${names(silent)}`),
+    ...finding(waiting, `Still logging in to ${names(waiting)}`),
   ];
 };
 

@@ -54,8 +54,11 @@ export const whyNotNow = ({ can, lock, change }: ScreenInput): string | null => 
 /** Why a change makes no sense while its peer is in this state. */
 type Refusals = Readonly<Record<string, string>>;
 
+const notChecked = 'This peer was not checked yet.';
 const notReady: Refusals = {
-  checking: 'This peer was not checked yet.',
+  checking: notChecked,
+  'reading ssh_config': notChecked,
+  'logging in': notChecked,
   'not installed': 'Weave is not installed there.',
 };
 const noSsh = 'SSH to this peer fails, so nothing can be run there. Fix that first.';
