@@ -1,7 +1,7 @@
 import { Option } from 'commander';
 import { journalFolder, listJournals, loadJournal } from '../disk/journal.ts';
 import { UsageProblem } from '../disk/problem.ts';
-import { type Report, reportOf } from '../maintenance/report.ts';
+import { type Report, reportOf } from '../maintenance/words/report.ts';
 import { clean, cleanLines } from '../text/clean.ts';
 import { exitCode } from './exit-code.ts';
 import type { CommandLine } from './options.ts';

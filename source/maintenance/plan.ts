@@ -1,12 +1,12 @@
 import { commandLine, needsSudo } from '../commands/command.ts';
 import type { CheckRecord } from './check.ts';
-import { effects, hasEffect } from './effects.ts';
 import { checkStep, commandOf } from './evaluate-step.ts';
 import { openPlan } from './open-run.ts';
 import type { Run } from './run.ts';
 import { confirmedStages, hostCount, stagesOf } from './stages.ts';
 import type { Procedure, Step } from './step.ts';
 import { fullTitle, withNames } from './titles.ts';
+import { effects, hasEffect } from './words/effects.ts';
 import type { Notes, World } from './world.ts';
 
 /** The notes that the first step would take now. They decide what the other steps do. */

@@ -1,7 +1,7 @@
 import { Box, Text, useApp, useInput, useIsScreenReaderEnabled, usePaste, useWindowSize } from 'ink';
 import { memo, useCallback, useEffect, useMemo, useState } from 'react';
 import type { InventoryPeer } from '../cluster/inventory.ts';
-import { describeChange } from '../maintenance/describe.ts';
+import { describeChange } from '../maintenance/words/describe.ts';
 import type { Faults } from '../ports.ts';
 import type { MaintenanceService } from '../session/maintenance/model.ts';
 import type { Model, Session } from '../session/model.ts';
@@ -11,9 +11,10 @@ import { type Command, typing, type Ui } from './commands/command.ts';
 import { commandsFor, labelOf } from './commands/index.ts';
 import { startChange } from './commands/start.ts';
 import { draw, screenReaderText } from './draw.ts';
-import { type ScreenInput, stateOf } from './drawing.ts';
+import { stateOf } from './drawing.ts';
 import { keyLabel, keyNames, printable, SingleKey, typedAtOnce } from './keys.ts';
 import { Menu } from './menu.tsx';
+import type { ScreenInput } from './screen-input.ts';
 import { labelsNow, linesAbove, menuItems } from './screens/menu.ts';
 import {
   ask,

@@ -1,8 +1,9 @@
 import { width } from '../text/width.ts';
 import { boxRoom, drawBox } from './box.ts';
 import type { Dialog } from './dialogs.ts';
-import { type Drawing, fullScreen, roomFor, type ScreenInput } from './drawing.ts';
+import { type Drawing, fullScreen, roomFor } from './drawing.ts';
 import { keyBar } from './key-bar.ts';
+import type { ScreenInput } from './screen-input.ts';
 import { addressesScreen } from './screens/addresses.ts';
 import { changeScreen } from './screens/change.ts';
 import { configScreen } from './screens/config.ts';

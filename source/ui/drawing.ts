@@ -1,31 +1,8 @@
-import type { Panel } from '../maintenance/describe.ts';
 import type { MaintenanceModel } from '../session/maintenance/model.ts';
-import type { Model } from '../session/model.ts';
-import type { Dialog } from './dialogs.ts';
 import { header } from './header.ts';
-import type { Reach, UiState } from './screens.ts';
+import type { ScreenInput } from './screen-input.ts';
+import type { Reach } from './screens.ts';
 import { blank, cutLine, type Line, line, plainText } from './spans.ts';
-import type { LockInfo } from './use-maintenance.ts';
-
-/** All that a screen is drawn from. */
-export type ScreenInput = {
-  readonly model: Model;
-  readonly columns: number;
-  /** One line less than the terminal has: a frame as tall as the screen flickers. */
-  readonly height: number;
-  /** Whether this console may change the cluster, has a demo to break, and has a cluster to save. */
-  readonly can: { readonly change: boolean; readonly faults: boolean; readonly save: boolean };
-  /** The change in progress, a plan, or the change that ended last. */
-  readonly change: MaintenanceModel | null;
-  /** What matters about it now. */
-  readonly panel: Panel | null;
-  readonly lock: LockInfo;
-  readonly state: UiState;
-};
-
-/** The question that is asked; null where none is. */
-export const dialogOf = ({ state: { at } }: ScreenInput): Dialog | null =>
-  at.screen === 'dialog' ? at.dialog : null;
 
 /** A drawn screen, and what its keys can reach. */
 export type Drawing = Reach & {

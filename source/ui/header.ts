@@ -2,8 +2,8 @@ import { describeHealth, describeQuorum } from '../cluster/describe.ts';
 import { isOwned, ownerWords } from '../session/maintenance/lock-view.ts';
 import { ago } from '../text/duration.ts';
 import { width } from '../text/width.ts';
-import type { ScreenInput } from './drawing.ts';
 import { badgeTone, type Tone } from './palette.ts';
+import type { ScreenInput } from './screen-input.ts';
 import { cell, cutLine, type Line, lineWidth, span } from './spans.ts';
 import { severityGlyph, severityTone } from './words.ts';
 

@@ -1,7 +1,7 @@
 import type { PeerId } from '../cluster/inventory.ts';
 import { commands, labelOf } from './commands/index.ts';
-import type { ScreenInput } from './drawing.ts';
 import { keyLabel } from './keys.ts';
+import type { ScreenInput } from './screen-input.ts';
 import type { ScreenName } from './screens.ts';
 import { type Line, lineWidth, span } from './spans.ts';
 

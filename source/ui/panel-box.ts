@@ -1,5 +1,4 @@
-import type { Panel } from '../maintenance/describe.ts';
-import type { PanelLine } from '../maintenance/effects.ts';
+import type { Panel, PanelLine } from '../maintenance/words/panel.ts';
 import { width } from '../text/width.ts';
 import { type Box, boxRoom, spread } from './box.ts';
 import { keyOf } from './commands/change.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { changeMarkdown, changePage } from '../../source/cli/history.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
-import { reportOf } from '../../source/maintenance/report.ts';
+import { reportOf } from '../../source/maintenance/words/report.ts';
 
 type Untimed<Entry> = Entry extends unknown ? Omit<Entry, 'at' | 'run'> : never;
 type Line = Untimed<JournalEntry>;

@@ -1,8 +1,9 @@
-import { describeChange } from '../../source/maintenance/describe.ts';
+import { describeChange } from '../../source/maintenance/words/describe.ts';
 import type { Maintenance } from '../../source/session/maintenance/model.ts';
 import type { Model } from '../../source/session/model.ts';
 import { draw } from '../../source/ui/draw.ts';
-import { stateOf as changeState, type ScreenInput } from '../../source/ui/drawing.ts';
+import { stateOf as changeState } from '../../source/ui/drawing.ts';
+import type { ScreenInput } from '../../source/ui/screen-input.ts';
 import { type Screen, start, type UiState } from '../../source/ui/screens.ts';
 import { painter } from '../../source/ui/spans.ts';
 import { type LockInfo, unknownLock } from '../../source/ui/use-maintenance.ts';

@@ -3,8 +3,8 @@ import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { documentedUnit } from '../../source/demo/machine/files.ts';
-import { describeChange } from '../../source/maintenance/describe.ts';
-import { namedFiles } from '../../source/maintenance/effects.ts';
+import { describeChange } from '../../source/maintenance/words/describe.ts';
+import { namedFiles } from '../../source/maintenance/words/effects.ts';
 import type { ChangeRequest } from '../../source/session/maintenance/model.ts';
 import { createQuestions, type Questions } from '../../source/ssh/questions.ts';
 import { Secret } from '../../source/text/secret.ts';

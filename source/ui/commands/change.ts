@@ -1,9 +1,10 @@
-import { type ChangeAction, firstWarning } from '../../maintenance/describe.ts';
 import { standing } from '../../maintenance/evaluate-step.ts';
 import { skippedTogether } from '../../maintenance/run-steps.ts';
 import { titleOf } from '../../maintenance/stages.ts';
 import { type Step, whyOptional } from '../../maintenance/step.ts';
 import { withNames } from '../../maintenance/titles.ts';
+import { firstWarning } from '../../maintenance/words/blocked.ts';
+import type { ChangeAction } from '../../maintenance/words/panel.ts';
 import type { HumanEvent, Maintenance, MaintenanceModel } from '../../session/maintenance/model.ts';
 import { needsReason } from '../dialogs.ts';
 import { type KeyName, keyLabel } from '../keys.ts';

@@ -1,10 +1,11 @@
 import type { PeerId } from '../../cluster/inventory.ts';
-import type { ChangeAction } from '../../maintenance/describe.ts';
 import type { ChangeKind } from '../../maintenance/procedures/index.ts';
+import type { ChangeAction } from '../../maintenance/words/panel.ts';
 import type { Session } from '../../session/model.ts';
 import type { Dialog } from '../dialogs.ts';
-import type { Drawing, ScreenInput } from '../drawing.ts';
+import type { Drawing } from '../drawing.ts';
 import type { KeyName } from '../keys.ts';
+import type { ScreenInput } from '../screen-input.ts';
 import { type Screen, type ScreenName, show, type UiState, type Update } from '../screens.ts';
 import type { ShownFrame } from '../shown-frame.ts';
 import type { MaintenanceControls } from '../use-maintenance.ts';

@@ -1,7 +1,7 @@
 import { needsNoResume } from '../../maintenance/run-steps.ts';
 import { whyWrong } from '../dialogs.ts';
-import { dialogOf } from '../drawing.ts';
 import type { KeyName } from '../keys.ts';
+import { dialogOf } from '../screen-input.ts';
 import {
   back,
   columnsBy,

@@ -1,8 +1,8 @@
 import type { Finding } from '../../cluster/findings.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { isOfName } from '../../maintenance/procedures/index.ts';
-import type { ScreenInput } from '../drawing.ts';
 import { type KeyName, keyLabel } from '../keys.ts';
+import type { ScreenInput } from '../screen-input.ts';
 import { changeCommands } from './change.ts';
 import type { Command, KeyContext, Label } from './command.ts';
 import { generalCommands, typingCommands } from './general.ts';

@@ -4,7 +4,7 @@ import { needsSync } from '../../cluster/describe-config.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { isWeaveAddress } from '../../commands/weave.ts';
 import { type ChangeKind, isOfName, procedures } from '../../maintenance/procedures/index.ts';
-import type { ScreenInput } from '../drawing.ts';
+import type { ScreenInput } from '../screen-input.ts';
 import { showChange } from '../screens.ts';
 import { type Command, go, type KeyContext, type Label, type Ui } from './command.ts';
 

@@ -1,5 +1,6 @@
 import type { ClusterEvent } from '../../session/model.ts';
-import type { Drawing, ScreenInput } from '../drawing.ts';
+import type { Drawing } from '../drawing.ts';
+import type { ScreenInput } from '../screen-input.ts';
 import { type Line, line, span } from '../spans.ts';
 import { plural, severityGlyph, severityTone, timeOfDay } from '../words.ts';
 import { page } from './page.ts';

@@ -1,8 +1,9 @@
 import type { PeerView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, nameOf } from '../../cluster/describe.ts';
 import { drawBox, sideBySide, wideColumns } from '../box.ts';
-import { copied, type Drawing, fullScreen, roomFor, type ScreenInput } from '../drawing.ts';
+import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
+import type { ScreenInput } from '../screen-input.ts';
 import { cursorIndex, windowTop } from '../screens.ts';
 import { blank, type Line, line, span } from '../spans.ts';
 import { plural } from '../words.ts';

@@ -1,8 +1,9 @@
 import { width } from '../../text/width.ts';
 import type { Command } from '../commands/command.ts';
 import { commands } from '../commands/index.ts';
-import type { Drawing, ScreenInput } from '../drawing.ts';
+import type { Drawing } from '../drawing.ts';
 import { keyLabel } from '../keys.ts';
+import type { ScreenInput } from '../screen-input.ts';
 import type { ScreenName } from '../screens.ts';
 import { blank, cell, type Line, line, span } from '../spans.ts';
 import { wrap } from '../wrap.ts';

@@ -1,5 +1,6 @@
 import { displayName } from '../../cluster/describe.ts';
-import type { Drawing, ScreenInput } from '../drawing.ts';
+import type { Drawing } from '../drawing.ts';
+import type { ScreenInput } from '../screen-input.ts';
 import type { Screen } from '../screens.ts';
 import { blank, type Line, line, span } from '../spans.ts';
 import { wrap } from '../wrap.ts';

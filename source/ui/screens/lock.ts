@@ -4,8 +4,9 @@ import type { LockRecord } from '../../lock/record.ts';
 import { holderWords, isOwned, type LockView, workWords } from '../../session/maintenance/lock-view.ts';
 import { ago } from '../../text/duration.ts';
 import { type Box, boxRoom, drawBox, sideBySide, wideColumns } from '../box.ts';
-import { copied, type Drawing, fullScreen, roomFor, type ScreenInput } from '../drawing.ts';
+import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
+import type { ScreenInput } from '../screen-input.ts';
 import { blank, type Line, line, span } from '../spans.ts';
 import { wrap } from '../wrap.ts';
 

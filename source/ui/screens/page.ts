@@ -1,6 +1,7 @@
 import type { PeerId } from '../../cluster/inventory.ts';
-import { copied, type Drawing, fullScreen, roomFor, type ScreenInput } from '../drawing.ts';
+import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
+import type { ScreenInput } from '../screen-input.ts';
 import type { ScreenName } from '../screens.ts';
 import { blank, type Line, line, span } from '../spans.ts';
 

@@ -2,8 +2,8 @@ import type { PeerView } from '../../cluster/cluster-view.ts';
 import { describeRow, type PeerRow } from '../../cluster/describe.ts';
 import { width } from '../../text/width.ts';
 import { wideColumns } from '../box.ts';
-import type { ScreenInput } from '../drawing.ts';
 import { bar } from '../glyphs.ts';
+import type { ScreenInput } from '../screen-input.ts';
 import { cell, type Line, line, span } from '../spans.ts';
 import { severityGlyph, severityTone } from '../words.ts';
 

@@ -1,25 +1,13 @@
-import type { StyledText } from '../cluster/describe.ts';
-import { endSentence } from '../text/end-sentence.ts';
-import { commandOf } from './evaluate-step.ts';
-import type { Run } from './run.ts';
-import { hostCount, stageAt, stagesOf } from './stages.ts';
-import type { Step } from './step.ts';
-import { hostName, lower } from './titles.ts';
+import type { StyledText } from '../../cluster/describe.ts';
+import { endSentence } from '../../text/end-sentence.ts';
+import { commandOf } from '../evaluate-step.ts';
+import type { Run } from '../run.ts';
+import { hostCount, stageAt, stagesOf } from '../stages.ts';
+import type { Step } from '../step.ts';
+import { hostName, lower } from '../titles.ts';
+import type { PanelLine } from './panel.ts';
+import { inside, line } from './panel.ts';
 
-/** One line of a panel. `keep`: a command or a line of a file. It is never wrapped. */
-export type PanelLine = StyledText & {
-  readonly indent?: number;
-  readonly keep?: true;
-  readonly right?: string;
-};
-
-export const line = (text: string, given: Partial<PanelLine> = {}): PanelLine => ({
-  tone: 'plain',
-  text,
-  ...given,
-});
-export const inside = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine =>
-  line(text, { tone, indent: 2 });
 const exact = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine =>
   line(text, { tone, indent: 2, keep: true });
 const diffLine = (text: string): PanelLine =>

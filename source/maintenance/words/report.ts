@@ -1,6 +1,6 @@
-import type { JournalEntry, Opened } from '../journal/entry.ts';
-import { changeWords, isChangeKind } from './procedures/index.ts';
-import { acceptedWords } from './titles.ts';
+import type { JournalEntry, Opened } from '../../journal/entry.ts';
+import { changeWords, isChangeKind } from '../procedures/index.ts';
+import { acceptedWords } from '../titles.ts';
 
 /** One step of a past change. The same work on several hosts is one step. */
 export type ReportedStep = {

@@ -1,0 +1,86 @@
+import type { StyledText } from '../../cluster/describe.ts';
+import type { Run } from '../run.ts';
+import { changedNothing, skippedTogether } from '../run-steps.ts';
+import type { Step } from '../step.ts';
+import { whyOptional } from '../step.ts';
+import { hostName } from '../titles.ts';
+
+/** One line of a panel. `keep`: a command or a line of a file. It is never wrapped. */
+export type PanelLine = StyledText & {
+  readonly indent?: number;
+  readonly keep?: true;
+  readonly right?: string;
+};
+
+export const line = (text: string, given: Partial<PanelLine> = {}): PanelLine => ({
+  tone: 'plain',
+  text,
+  ...given,
+});
+export const inside = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine =>
+  line(text, { tone, indent: 2 });
+
+/** What a person can do with a change. The screen maps it to keys. */
+export type ChangeAction =
+  | 'yes'
+  | 'first'
+  | 'accept'
+  | 'override'
+  | 'check'
+  | 'log'
+  | 'skip'
+  | 'pause'
+  | 'ticket'
+  | 'cancel'
+  | 'copy'
+  | 'close';
+
+export type PanelAction = {
+  readonly action: ChangeAction;
+  /** For the panel. Empty if the key bar is enough. */
+  readonly does: string;
+  /** For the key bar, in at most three words. */
+  readonly label: string;
+};
+
+/** What matters about a change now: a question, a result, or what it waits for. */
+export type Panel = {
+  readonly kind: 'plan' | 'decision' | 'busy' | 'warning' | 'unknown' | 'bad' | 'good';
+  readonly title: string;
+  readonly lines: readonly PanelLine[];
+  readonly actions: readonly PanelAction[];
+  /** For the line under the panel. */
+  readonly below: readonly StyledText[];
+};
+
+export const panel = (
+  kind: Panel['kind'],
+  title: string,
+  lines: readonly (string | PanelLine)[],
+  actions: readonly PanelAction[],
+  below: readonly string[] = [],
+): Panel => ({
+  kind,
+  title,
+  lines: lines.map((one) => (typeof one === 'string' ? line(one) : one)),
+  actions,
+  below: below.map((text) => ({ tone: 'plain', text })),
+});
+
+export const act = (action: ChangeAction, does: string, label = does): PanelAction => ({
+  action,
+  does,
+  label,
+});
+export const pause = act('pause', 'pause, so that anyone can resume', 'pause');
+const stop = act('pause', 'end this change: nothing was changed yet', 'end change');
+export const leaving = (run: Run): PanelAction =>
+  run.lock.kind === 'none' ? cancel : changedNothing(run) ? stop : pause;
+export const cancel = act('cancel', 'cancel');
+
+/** The action to skip a step, if that is possible: `skip h1` where the question is about more hosts than it can skip. */
+export const skipAction = (run: Run, step: Step, many = false): readonly PanelAction[] => {
+  const why = whyOptional(step, run.world);
+  const who = many && skippedTogether(run, step).length === 1 ? ` ${hostName(run, step.on ?? '')}` : '';
+  return why === null ? [] : [act('skip', `skip${who}: ${why}`, 'skip')];
+};

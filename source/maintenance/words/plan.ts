@@ -1,0 +1,67 @@
+import { width } from '../../text/width.ts';
+import { commandOf } from '../evaluate-step.ts';
+import type { Run } from '../run.ts';
+import type { Stage } from '../stages.ts';
+import { confirmedStages, stagesOf } from '../stages.ts';
+import { whyOptional } from '../step.ts';
+import { fullTitle, withNames } from '../titles.ts';
+import { countWarnings } from './blocked.ts';
+import { pathOf } from './effects.ts';
+import type { Panel } from './panel.ts';
+import { act, cancel, line, panel } from './panel.ts';
+
+/** The files or the command of a stage: the first path in full, the others by their file names. */
+const workOf = (run: Run, { steps }: Stage): string => {
+  const [file, ...more] = new Set(
+    steps.flatMap((step) => (step.file === undefined ? [] : pathOf(step.file))),
+  );
+  if (file !== undefined) return [file, ...more.map((path) => path.replace(/^.*\//, ''))].join(', ');
+  const [first] = steps;
+  if (first?.action.kind === 'human') return whyOptional(first, run.world) === null ? '' : 'optional';
+  return (first && run.world && commandOf(first, run.world)?.says) ?? '';
+};
+
+export const planPanel = (run: Run, ticket: string): Panel => {
+  const stages = confirmedStages(stagesOf(run, run.procedure.steps(run.notes)));
+  const titles = stages.map(({ title }) => withNames(run, title));
+  const works = stages.map((stage) => workOf(run, stage));
+  const widest = Math.max(...titles.map(width));
+  // Two columns must fit a terminal of 80.
+  const isBeside = widest + Math.max(...works.map(width)) <= 64;
+  const phase = run.phases[0];
+  const checks = phase?.phase === 'ready' ? phase.checks : [];
+  const passed = checks.filter(({ level }) => level === 'pass').length;
+  const accepted = countWarnings(run, checks);
+  const overridden = checks.filter(({ level }) => level === 'block' || level === 'unknown').length;
+  const facts = [
+    `✔ ${passed} checks passed`,
+    ...(accepted === 0 ? [] : [`${accepted} ${accepted === 1 ? 'warning' : 'warnings'} accepted`]),
+    ...(overridden === 0 ? [] : [`${overridden} overridden`]),
+  ];
+  const confirms = ['No change is needed.', 'You confirm this step.'][stages.length];
+  return panel(
+    'plan',
+    'plan: nothing has changed yet',
+    [
+      line(`${fullTitle(run)}?`, { keep: true }),
+      '',
+      ...titles.map((title, index) => {
+        const number = String(index + 1).padStart(String(stages.length).length);
+        const work = isBeside ? `${' '.repeat(widest - width(title))}   ${works[index]}` : '';
+        return line(`${number}  ${title}${work}`.trimEnd(), { indent: 2, keep: true });
+      }),
+      '',
+      `${facts.join(', ')}. ${confirms ?? `You confirm each of the ${stages.length} steps.`}`,
+      `Ticket or reason: ${ticket || 'none'}`,
+    ],
+    [
+      ...(stages.length === 0
+        ? []
+        : [
+            act('yes', 'start (locks out other changes)', 'start'),
+            act('ticket', 'enter a ticket', 'ticket'),
+          ]),
+      cancel,
+    ],
+  );
+};

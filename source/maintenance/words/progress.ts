@@ -1,0 +1,141 @@
+import type { Millis } from '../../cluster/connection-problem.ts';
+import { age, limit } from '../../text/duration.ts';
+import { endSentence } from '../../text/end-sentence.ts';
+import type { CheckRecord } from '../check.ts';
+import { commandOf } from '../evaluate-step.ts';
+import type { Run, StepPhase } from '../run.ts';
+import type { Stage } from '../stages.ts';
+import { hostCount } from '../stages.ts';
+import type { Step } from '../step.ts';
+import { hostName, lower } from '../titles.ts';
+import type { Panel, PanelAction, PanelLine } from './panel.ts';
+import { act, inside, leaving, line, panel, pause, skipAction } from './panel.ts';
+
+const onHost = (run: Run, { on }: Step): string => (on === null ? '' : ` on ${hostName(run, on)}`);
+
+const checkLines = (checks: readonly CheckRecord[], open: string): readonly PanelLine[] =>
+  [...new Map(checks.map((one) => [one.level === 'pass' ? one.title : one.because, one])).values()].map(
+    ({ level, title, because }) =>
+      level === 'pass'
+        ? inside(`✔ ${title}`, 'good')
+        : inside(`${open} ${because}`, level === 'unknown' ? 'info' : 'plain'),
+  );
+
+export const runningPanel = (
+  run: Run,
+  steps: readonly Step[],
+  step: Step,
+  stage: Stage | undefined,
+  since: Millis | null,
+): Panel => {
+  const group = stage !== undefined && hostCount(stage.steps) > 1 ? stage.steps : [];
+  const indexes = group.map((one) => steps.indexOf(one));
+  const isSkipped = (at: number) => run.phases[at]?.phase === 'skipped';
+  const hosts = group.map(({ on }, index) => {
+    const at = indexes[index] ?? 0;
+    const mark = isSkipped(at) ? '–' : at < run.at ? '✔' : at === run.at ? '◐' : '·';
+    return `${mark} ${on === null ? '' : hostName(run, on)}`;
+  });
+  const done = indexes.filter((index) => index < run.at && !isSkipped(index)).length;
+  const title = group.length > 0 ? `${stage?.title}: ${done} of ${group.length} done` : step.title;
+  const after = group.length > 0 && step.on !== null ? hostName(run, step.on) : 'this step';
+  const took = since === null ? '' : age(since);
+  return panel(
+    'busy',
+    'running',
+    [
+      line(title, { right: took === '0s' ? '' : took }),
+      '',
+      ...(hosts.length > 0 ? [inside(hosts.join('   ')), ''] : []),
+      run.pausing ? `Pauses after ${after}.` : 'No action needed.',
+    ],
+    run.pausing ? [] : [act('pause', `pause after ${after}`)],
+  );
+};
+
+export const verifyingPanel = (
+  run: Run,
+  step: Step,
+  phase: Extract<StepPhase, { phase: 'verifying' }>,
+  now: Millis,
+): Panel => {
+  const isManual = step.action.kind === 'human';
+  const says = run.world === null ? undefined : commandOf(step, run.world)?.says;
+  const facts = [
+    ...checkLines(phase.checks, '◐'),
+    ...(phase.heldSince === null
+      ? []
+      : [
+          inside(
+            `◐ true for ${age(now - phase.heldSince)}, must stay true for ${limit(step.stableFor)}`,
+            'info',
+          ),
+        ]),
+    ...((run.world && step.waitsFor?.(run.world)) ?? []).map((text) => inside(text)),
+  ];
+  const most = step.timeout + step.stableFor;
+  const then = most === Number.POSITIVE_INFINITY ? '' : `, or asks you after ${limit(most)}`;
+  return panel(
+    'busy',
+    'verifying',
+    [
+      line(
+        isManual
+          ? `Waiting until this is done: ${lower(step.title)}.`
+          : says === undefined
+            ? `Checking the result: ${lower(step.title)}.`
+            : `${says} ended${onHost(run, step)}. Checking the result.`,
+        { right: age(now - phase.since) },
+      ),
+      '',
+      ...facts,
+      ...(facts.length > 0 ? [''] : []),
+      run.pausing
+        ? 'Pauses when this is true.'
+        : `${isManual ? 'When that is done, it' : 'No action needed. It'} continues by itself${then}.`,
+    ],
+    [
+      // Nothing was sent for a manual step, so it can still be skipped.
+      ...(isManual ? skipAction(run, step) : []),
+      { ...leaving(run), does: '' },
+    ],
+  );
+};
+
+export const uncertainPanel = (
+  run: Run,
+  step: Step,
+  phase: Extract<StepPhase, { phase: 'uncertain' }>,
+): Panel => {
+  const checks = checkLines(phase.checks, '?');
+  const what = step.on === null ? 'the result' : hostName(run, step.on);
+  return panel(
+    'unknown',
+    'result unknown: it may have run',
+    [
+      `? ${step.title}: ${phase.why}`,
+      '',
+      ...checks,
+      ...(checks.length > 0 ? [''] : []),
+      `Don't run it by hand. This continues as soon as ${what} can be checked.`,
+    ],
+    [act('check', 'check now'), act('pause', 'pause and hand over', 'pause')],
+  );
+};
+
+/** Only peers have a page with their log. */
+const logAction = ({ world }: Run, { on, hopeless }: Step): readonly PanelAction[] =>
+  hopeless && world?.view.peers.some(({ id }) => id === on) ? [act('log', "show the unit's log", 'log')] : [];
+
+export const failedPanel = (run: Run, step: Step, phase: Extract<StepPhase, { phase: 'failed' }>): Panel =>
+  panel(
+    'bad',
+    `failed: ${phase.changed === 'no' ? 'nothing was changed' : 'something may have changed'}${onHost(run, step)}`,
+    [line(`✖ ${step.title}`, { tone: 'critical' }), '', inside(endSentence(phase.why))],
+    [
+      act('check', 'check again, then ask', 'check again'),
+      ...logAction(run, step),
+      ...skipAction(run, step),
+      pause,
+    ],
+  );
