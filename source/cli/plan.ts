@@ -132,10 +132,12 @@ export const planFrom = async (
   const target = word === null ? null : targetNamed(kind, word, inventory, view);
   const wrong = whyImpossible(kind, target && idOf(target), { inventory, view });
   if (wrong !== null) throw new UsageProblem(wrong);
-  const procedure = procedureOf(kind, hostsFor(kind, inventory, view), target, 'plan', view);
+  const procedure = procedureOf(kind, hostsFor(kind, inventory, view), target, 'plan');
   const readOne = hostReaderOf(procedure, read, clock);
   const readings = new Map(
-    await Promise.all(procedure.hosts.map(async ({ address }) => [address, await readOne(address)] as const)),
+    await Promise.all(
+      procedure.hosts.map(async ({ address }) => [address, await readOne(address, undefined, view)] as const),
+    ),
   );
   return { procedure, world: { now: clock.now(), view, readings, notes: {} } };
 };

@@ -7,6 +7,7 @@ import type { PeerId } from './inventory.ts';
 import type { LinkFault } from './links.ts';
 import { endpointOf } from './peer-directory.ts';
 import { isInstalled } from './peer-state.ts';
+import { portOf, udpPorts } from './weave-port.ts';
 
 type ElectionLine = { readonly level: Severity | 'good'; readonly text: string };
 
@@ -19,7 +20,7 @@ export const electionLines = (view: ClusterView, election: Election): readonly E
   const udp = pending.map((id) =>
     say(
       'warning',
-      `UDP is blocked between ${displayName(view, peer)} and ${displayName(view, id)}: prime works, container traffic doesn't. Open 6783-6784/udp.`,
+      `UDP is blocked between ${displayName(view, peer)} and ${displayName(view, id)}: prime works, container traffic doesn't. Open ${udpPorts(portOf(view, id))}.`,
     ),
   );
   if (allocated.agree.length > 0) return [allocation(view, election), ...udp];

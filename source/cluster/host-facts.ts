@@ -48,7 +48,7 @@ export type FileState = {
   readonly flaws: readonly FileFlaw[];
   /** Names in PEERS that weave won't find on this host, even if other programs do. */
   readonly unresolved: readonly string[];
-  /** Names in PEERS with the address that they resolve to on this host. */
+  /** Names in PEERS, and those that a change asks for, with the address that they resolve to on this host. */
   readonly resolved: Readonly<Record<string, string>>;
   /** Salted digest of WEAVE_PASSWORD in the file, and of the one that the running weave was started with. */
   readonly passwordDigest: string | null;

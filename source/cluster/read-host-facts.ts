@@ -133,12 +133,7 @@ const readFile = (fields: Fields, path: string): FileState => {
     ),
     flaws,
     unresolved: fields.all('unresolved').filter((name) => listed?.includes(name)),
-    resolved: Object.fromEntries(
-      fields
-        .all('resolved')
-        .map((line) => pair(clean(line, 600)))
-        .filter(([name]) => listed?.includes(name)),
-    ),
+    resolved: Object.fromEntries(fields.all('resolved').map((line) => pair(clean(line, 600)))),
     passwordDigest: sha256(fields.first('password-digest')),
     runningPasswordDigest: sha256(fields.first('running-password-digest')),
     content,
@@ -181,7 +176,7 @@ const readAttached = (fields: Fields): Known<readonly string[]> => {
     fields
       .all('attached')
       .map((line) => line.trim().split(/\s+/)[0] ?? '')
-      .filter((id) => id !== '' && !id.startsWith('weave:'))
+      .filter((id) => /^[0-9a-f]{12,64}$/.test(id))
       .map((id) => clean(names.get(id) || id, 100)),
   );
 };

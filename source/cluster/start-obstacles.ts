@@ -31,14 +31,9 @@ const fatal = (because: Obstacle['because'], remedy: string): Obstacle => ({
 });
 const doubt: typeof fatal = (because, remedy) => ({ because, remedy, weight: 'doubt' });
 
-const variable = ({ file, start }: HostFacts, name: string): string | null =>
+/** The environment file wins over the unit. */
+export const variable = ({ file, start }: HostFacts, name: string): string | null =>
   file.settings[name] || start.unitVariables[name] || null;
-
-export const DEFAULT_PORT = 6783;
-
-/** The port that the files of a host set for weave. */
-export const portSetOn = (facts: HostFacts): number | null =>
-  Number(optionValue(facts.file.settings.PEERS, 'port') ?? variable(facts, 'WEAVE_PORT')) || null;
 
 /** The tag of the images that the next start uses. */
 export const nextVersion = (facts: HostFacts): string | null =>

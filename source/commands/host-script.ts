@@ -69,7 +69,7 @@ leftovers() {
     case "$nl$names$nl" in *"\${nl}weavedb$nl"*) is left-volume yes ;; *) is left-volume no ;; esac
   fi
   if has ip; then
-    if ip -o link show dev weave >/dev/null; then is left-bridge yes; elif ip -o link show dev lo >/dev/null; then is left-bridge no; fi
+    if ip -o link show dev weave >/dev/null; then is left-bridge yes; elif ip -o link show dev lo >/dev/null; then bridge=no; is left-bridge no; fi
   elif [ -d /sys/class/net/lo ]; then
     if [ -e /sys/class/net/weave ]; then is left-bridge yes; else is left-bridge no; fi
   fi
@@ -140,12 +140,14 @@ ${ENVIRONMENT}${START}${RESOLVE}${REACH}ask() {
   case $2 in
   *[!0-9.]*)
     look_up "$2"
-    case $? in 0) is resolves "yes $1" ;; 2) is resolves "no $1" ;; esac ;;
+    case $? in 0) is resolves "yes $1" ;; 2) is resolves "no $1" ;; esac
+    [ -z "$told" ] || is resolved "$1 $told" ;;
   *) is resolves "yes $1" ;;
   esac
   [ "$3" = - ] || is reaches "$(reach "$2" "$3") $1"
 }
 on_network() {
+  [ "$bridge" != no ] || { is attached-known yes; return; }
   list=$($root $more "$weave" ps)
   code=$?
   if [ "$code" != 0 ]; then no attached "weave ps ended with exit code $code"; return; fi

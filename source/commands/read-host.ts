@@ -3,15 +3,13 @@ import type { Command } from './command.ts';
 import { HOST_SCRIPT } from './host-script.ts';
 import { isWeaveAddress } from './weave.ts';
 
-/** The port on which peers connect to each other, if their entry in PEERS names none. */
-const WEAVE_PORT = '6783';
+export const DEFAULT_PORT = 6783;
 
 /** Splits `h2:6790`, `h2`, `[fd00::1]` or `fd00::1` into host and port. */
-const hostAndPort = (address: string): readonly [host: string, port: string] => {
-  const bracketed = /^\[(.*)\](?::(\d+))?$/.exec(address);
-  if (bracketed) return [bracketed[1] ?? '', bracketed[2] ?? WEAVE_PORT];
-  const named = /^([^:]+):(\d+)$/.exec(address);
-  return named ? [named[1] ?? '', named[2] ?? WEAVE_PORT] : [address, WEAVE_PORT];
+export const hostAndPort = (address: string, usual: number): readonly [host: string, port: number] => {
+  const [, host = address, port = usual] =
+    /^\[(.*)\](?::(\d+))?$/.exec(address) ?? /^([^:]+):(\d+)$/.exec(address) ?? [];
+  return [host, Number(port)];
 };
 
 /** What a change wants to know of a host besides. */
@@ -20,6 +18,8 @@ export type Questions = {
   readonly ask?: readonly string[];
   /** Also whether their weave ports can be reached from there. Weave logs each attempt as a failed handshake. */
   readonly ports?: boolean;
+  /** For an entry that names no port. */
+  readonly portOf?: (entry: string) => number;
   /**
    * The containers on the weave network. `weave ps` starts a short-lived container for that, but only it knows containers
    * that were attached by the proxy or by hand.
@@ -53,8 +53,8 @@ export const readHostCommand = (peer: InventoryPeer, salt = '', questions?: Ques
       salt,
       ...(questions ? [(['attached', 'starts'] as const).filter((one) => questions[one]).join() || '-'] : []),
       ...ask.flatMap((address) => {
-        const [host, port] = hostAndPort(address);
-        return [address, host, questions?.ports ? port : '-'];
+        const [host, port] = hostAndPort(address, questions?.portOf?.(address) ?? DEFAULT_PORT);
+        return [address, host, questions?.ports ? String(port) : '-'];
       }),
     ],
     effect: 'reads',

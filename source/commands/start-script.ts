@@ -3,11 +3,13 @@
  *
  * - `launch_hints` takes what matters for a start from a line that may have secrets, and so stays on the host.
  * - `docker_version`: Docker never had the versions 2 to 9, which Podman has.
- * - `last_words` skips the lines that follow every failure. If their wording changes, one of them is shown.
+ * - `last_words` skips the lines that follow every failure, and prefers weave's to systemd's.
+ *   If their wording changes, one of them is shown.
  */
 export const START = `launch_hints() {
   case $1 in *--ipalloc-range* | *--iprange*) is range-given yes ;; esac
   case $1 in *WEAVE_DOCKER_ARGS*DOCKER_API_VERSION*) is api-passed yes; return ;; esac
+  case $1 in Exec*' --port'[\\ =][0-9]*) v=\${1##*--port?}; is unit-variable "WEAVE_PORT \${v%%[!0-9]*}" ;; esac
   for n in WEAVE_VERSION WEAVE_PORT DOCKER_API_VERSION; do
     case $1 in Environment*"$n"=[0-9]*) v=\${1##*"$n"=}; is unit-variable "$n \${v%%[!0-9.]*}" ;; esac
   done
@@ -58,6 +60,9 @@ last_words() {
     '-- '* | 'Started '* | Stopp* | 'Failed to start '* | *': Failed with result '* | *' process exited, '* | *': Consumed '*) ;;
     *'docker run --help'* | 'Weave is not running'* | 'You must pick another range'*) ;;
     'The weave container has died'*) last=\${logs:-$l}; last=\${last##*"$nl"} ;;
+    *', ignoring'*) ;;
+    *' timed out'*) last=$l ;;
+    *'.service: '*) last=\${last:-$l} ;;
     *[A-Za-z]*) last=$l ;;
     esac
   done

@@ -1,3 +1,4 @@
+import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { Millis } from '../cluster/connection-problem.ts';
 import type { InventoryPeer, PeerId } from '../cluster/inventory.ts';
 import type { Command } from '../commands/command.ts';
@@ -87,7 +88,7 @@ export type Procedure = {
   readonly hosts: readonly InventoryPeer[];
   /** It never leaves anything half done, so after a pause there is nothing to resume. */
   readonly needsNoResume?: true;
-  /** The command that reads a host at this step; without a step, all that any step needs. */
-  readonly readHost: (host: PeerId, step?: string) => Command<'reads'>;
+  /** The command that reads a host at this step; without a step, all that any step needs. The view has names and ports. */
+  readonly readHost: (host: PeerId, step?: string, view?: ClusterView) => Command<'reads'>;
   readonly steps: (notes: Notes) => readonly Step[];
 };

@@ -1,3 +1,4 @@
+import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { ConnectionProblem } from '../cluster/connection-problem.ts';
 import type { HostReading } from '../cluster/host-state.ts';
 import type { InventoryPeer, PeerId } from '../cluster/inventory.ts';
@@ -55,11 +56,11 @@ export const readHost = async (
 /** Reads the hosts of a change. The reading counts from its start: it may not show what happened since. */
 export const hostReaderOf =
   (procedure: Procedure, read: (host: PeerId) => RemoteShell, clock: Clock) =>
-  async (host: PeerId, step?: string): Promise<HostReading> => {
+  async (host: PeerId, step?: string, view?: ClusterView): Promise<HostReading> => {
     const peer = procedure.hosts.find(({ address }) => address === host);
     if (peer === undefined) throw new RangeError(`${host} is not a host of this change`);
     const at = clock.now();
-    return { ...(await readHost(read(host), peer, procedure.readHost(host, step), clock)), at };
+    return { ...(await readHost(read(host), peer, procedure.readHost(host, step, view), clock)), at };
   };
 
 /** Reads the last lines that weave's unit logged. */

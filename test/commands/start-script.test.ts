@@ -115,6 +115,8 @@ it.each([
     'weave.service: start-pre operation timed out. Terminating.',
     'weave.service: start-pre operation timed out. Terminating.',
   ],
+  ['no such host\nweave.service: Failed to read pids.max', 'no such host'],
+  ['weave.service: Failed to read pids.max, ignoring: No data available', null],
   ['cannot use hunter2', null],
   ['', null],
 ])('the last line of a failed unit: %j', (said, line) => {

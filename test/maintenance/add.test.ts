@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { inputOf } from '../../source/commands/command.ts';
+import { planPage } from '../../source/maintenance/plan.ts';
 import { procedureOf } from '../../source/maintenance/procedures/index.ts';
 import { whyOptional } from '../../source/maintenance/step.ts';
 import { checkStep, commandOf } from '../../source/maintenance/transition.ts';
@@ -18,6 +19,7 @@ import {
   withIpam,
   worldAt,
 } from '../support/steps.ts';
+import { startFacts } from '../support/watches.ts';
 import {
   factsOf,
   fileOf,
@@ -30,6 +32,7 @@ import {
   peersLine,
   spareOf,
   stepOf,
+  unitFileOf,
   unitOf,
 } from '../support/world.ts';
 
@@ -67,6 +70,11 @@ describe('before a host is added', () => {
     ['unknown unique-host', facts({ machineId: unknown })],
     ['warn unique-host', facts({ hostname: 'h2' })],
     ['block range-free', spare({ routes: { known: true, value: ['10.40.0.0/16'] } })],
+    ['block docker-fits', spare({ start: startFacts({ docker: { version: '27.3.1', oldestApi: '1.24' } }) })],
+    ['', spare({ start: startFacts({ images: [] }) })],
+    ['block new-file', spare({ file: { ...noFile, writable: false } })],
+    ['block files-editable', { hosts: { h4: { file: { ...factsOf('h4').file, writable: false } } } }],
+    ['block units-work', spare({ unitFile: unitFileOf({ lines: ['[Service]'] }) })],
     ['unknown range-free', spare({ routes: unknown })],
     ['block resolves', spare({ resolves: new Map([[host('h2'), false]]) })],
     ['warn clock', spare({ skew: 120_000 })],
@@ -126,6 +134,30 @@ it('starts neither for an address that weave can not take, nor beside two cluste
   const two = adding({ reports: { h2: withFault('seeded-apart') } });
   expect(issues(add, 'launch', two)).toContain('block same-ring !');
 });
+
+it.each<Record<string, string>>([{ WEAVE_PORT: '6790' }, { WEAVE_PORT: '1', PEERS: '--port 6790' }])(
+  'knocks at the port of each peer, and names all hosts at once: %j',
+  (settings) => {
+    const world = adding(spare({ reaches: new Map(five.map((name) => [host(name), 'timeout'])) }));
+    const lastReading = inspectionOf('h1', {
+      hostname: '',
+      file: fileOf([peersLine(...five)], { settings }),
+    });
+    const peers = world.view.peers.map((one) =>
+      one.id === host('h5') ? one : { ...one, host: { ...one.host, lastReading } },
+    );
+    const view = { ...world.view, peers };
+    const { args } = add.readHost(host('h6'), 'preflight', view);
+    expect(args.filter((word) => /^67\d\d$/.test(word)).join(' ')).toBe('6790 6790 6790 6790 6783 6790');
+    expect(
+      planPage(add, { ...world, view })
+        .join()
+        .replaceAll('10.77.0.1', 'h'),
+    ).toContain(
+      "h6 can't reach port 6790 of h1 h2 h3 h4 (timeout). h6 can't reach port 6783 of h5 (timeout). Open 6790/tcp and 6790-6791/udp.",
+    );
+  },
+);
 
 it('reads from each host only what the step needs', () => {
   const asked = (name: string, step?: string) => add.readHost(host(name), step).args.slice(9);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { FileFlaw, StartFacts } from '../../source/cluster/host-facts.ts';
 import { runChecks } from '../../source/maintenance/check.ts';
+import { commandOf } from '../../source/maintenance/evaluate-step.ts';
 import { planPage } from '../../source/maintenance/plan.ts';
 import type { Procedure } from '../../source/maintenance/step.ts';
 import type { World } from '../../source/maintenance/world.ts';
@@ -130,6 +131,12 @@ it('the plan checks what later steps need', () => {
   const hosts = { h2: docker('28.5.2', '1.24'), h5: file({ writable: false }) };
   expect(issues(changeOf('remove-peer', five, 'h2'), 'preflight', world(hosts))).toBe(
     'block files-editable, block docker-fits',
+  );
+});
+
+it('a reset speaks the API version that the unit has', () => {
+  expect(commandOf(stepOf(reset, 'wipe'), world({ h2: start(api) }))?.script).toMatch(
+    /^export DOCKER_API_VERSION=1.44\n/,
   );
 });
 

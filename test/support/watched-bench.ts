@@ -101,11 +101,13 @@ export class WatchedBench extends Bench {
       view.peers.map((peer) => peer.host.peer),
       target,
       'plan',
-      view,
     );
     const readings = [...this.config]
       .filter(([, peer]) => procedure.hosts.includes(peer))
-      .map(([id, { address }]) => [address, this.#read(id, procedure.readHost(address).args)] as const);
+      .map(
+        ([id, { address }]) =>
+          [address, this.#read(id, procedure.readHost(address, undefined, view).args)] as const,
+      );
     return planPage(procedure, { now: this.world.now, view, readings: new Map(readings), notes: {} }).join(
       '\n',
     );

@@ -139,6 +139,7 @@ const sha256 = (text: string): string => createHash('sha256').update(text).diges
 export const fileOf = (lines: readonly string[], given: Partial<FileState> = {}): FileState => {
   const text = lines.map((line) => `${line}\n`).join('');
   const settings = [...settingsIn(text)].filter(([name]) => name !== LAUNCH_OPTIONS);
+  const options = settingsIn(text).get(LAUNCH_OPTIONS);
   const hidden = Object.fromEntries(
     settings.filter(([name]) => /PASS|TOKEN/.test(name)).map(([name, value]) => [name, sha256(value)]),
   );
@@ -146,7 +147,7 @@ export const fileOf = (lines: readonly string[], given: Partial<FileState> = {})
     path: '/etc/sysconfig/weave',
     state: 'there',
     peers: parseEnvironmentFile(text).peers,
-    settings: Object.fromEntries(settings),
+    settings: { ...Object.fromEntries(settings), ...(options && { PEERS: options }) },
     hidden,
     flaws: [],
     unresolved: [],

@@ -26,7 +26,7 @@ const stub = (name: string, body: string) => {
 const stubs = (given: Record<string, string> = {}) => {
   const usual = {
     docker: `case "$1" in
-      ps) case "$*" in *ID*) printf 'c1id web\\nc2id $(reboot)\\n' ;; *) printf 'web\\nweave\\nweavedb\\n' ;; esac ;;
+      ps) case "$*" in *ID*) printf 'c10123456789 web\\nc20123456789 $(reboot)\\n' ;; *) printf 'web\\nweave\\nweavedb\\n' ;; esac ;;
       inspect) echo '{"Status":"running","ExitCode":0} {"Name":"no"}' ;;
     esac`,
     ip: `case "$*" in *route*) printf '10.77.0.0/24 dev eth0\\ndefault via 10.77.0.1\\nunreachable 10.40.0.0/16\\n' ;; *weave*) exit 0 ;; esac`,
@@ -38,7 +38,7 @@ const stubs = (given: Record<string, string> = {}) => {
   for (const [name, body] of Object.entries({ ...usual, ...given })) stub(name, body);
   writeFileSync(
     at('weave'),
-    '#!/bin/sh\nSCRIPT_VERSION="2.8.1"\n[ "$1" = ps ] && printf "weave:expose 12:e0\\nc1id 12:e1 10.32.0.1/12\\nc9id 12:e2\\n"\n',
+    '#!/bin/sh\nSCRIPT_VERSION="2.8.1"\n[ "$1" = ps ] && printf "WARNING: no swap\\r\\nweave:expose 12:e0\\nc10123456789 12:e1 10.32.0.1/12\\nc90123456789 12:e2\\n"\n',
     { mode: 0o755 },
   );
 };
@@ -72,7 +72,7 @@ describe('the reading of a host', () => {
       scriptVersion: { known: true, value: '2.8.1' },
       leftovers: { container: true, volume: true, bridge: true },
       routes: { known: true, value: ['10.77.0.0/24', '10.40.0.0/16'] },
-      attached: { known: true, value: ['web', 'c9id'] },
+      attached: { known: true, value: ['web', 'c90123456789'] },
       file: {
         path: at('env'),
         state: 'there',

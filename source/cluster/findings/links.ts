@@ -10,6 +10,7 @@ import type { Found } from '../findings.ts';
 import type { PeerId } from '../inventory.ts';
 import type { ConnectionFault } from '../peer-report.ts';
 import { names } from '../rules/rule.ts';
+import { firewallPorts, portOf, udpPorts } from '../weave-port.ts';
 
 /** A healthy link is pending for seconds. Weave replaces a blocked one after 60 s by another pending one. */
 const PENDING = 60_000;
@@ -128,6 +129,7 @@ export const noLinks = (context: FindingContext): readonly Found[] => {
     // Each peer may say it in other words: one finding is enough.
     if (!isUp && causes.every((peer) => down.has(peer))) return [];
     if (!isUp) for (const peer of causes) down.add(peer);
+    const port = portOf(context.view, example.from, example.to);
     const is = causes.length === 1 ? 'is' : 'are';
     return about(causes, {
       id,
@@ -136,8 +138,8 @@ export const noLinks = (context: FindingContext): readonly Found[] => {
         : `${names(causes)} ${is} down`,
       because: `${linkErrorText(example)}.`,
       remedy: isUp
-        ? 'Open 6783/tcp and 6783-6784/udp between these hosts. Links come back by themselves.'
-        : 'Check that the host is up, and that 6783/tcp is open.',
+        ? `Open ${firewallPorts(port)} between these hosts. Links come back by themselves.`
+        : `Check that the host is up, and that ${port}/tcp is open.`,
     });
   });
 };
@@ -162,7 +164,7 @@ export const udpBlocked = (context: FindingContext): readonly Found[] => {
     id: 'udp-blocked',
     title: `UDP is blocked on ${names(causes)}`,
     because: "The links stay pending, so containers there can't reach others.",
-    remedy: 'Open 6783-6784/udp between these hosts (and ESP if encrypted).',
+    remedy: `Open ${udpPorts(portOf(view, ...causes))} between these hosts (and ESP if encrypted).`,
   });
 };
 

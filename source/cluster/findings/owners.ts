@@ -5,6 +5,7 @@ import { type OldName, oldNames } from '../old-names.ts';
 import { answering, type LostOwner, lostOwners } from '../owners.ts';
 import type { Removed } from '../removed.ts';
 import { names } from '../rules/rule.ts';
+import { portOf, udpPorts } from '../weave-port.ts';
 import { sharingNames } from './names.ts';
 
 const shareOf = ({ view }: FindingContext, owners: readonly LostOwner[]): string => {
@@ -22,11 +23,12 @@ const partition = (context: FindingContext, cut: readonly LostOwner[]): readonly
     .filter((part) => part.some((id) => involved.has(id)))
     .filter((part, index) => index === 0 || !part.every((id) => clones.has(id)));
   if (clones.size > 0 && parts.length < 2) return [];
+  const port = portOf(context.view, ...parts.flat());
   return about(parts.slice(1).flat(), {
     id: 'owner-unreachable',
     title: `SPLIT: ${parts.map(names).join(' | ')}`,
     because: 'The network between them is down. Each part keeps handing out its own addresses.',
-    remedy: 'Fix the network (6783/tcp, 6783-6784/udp), and wait two minutes. Remove no peer until then.',
+    remedy: `Fix the network (${port}/tcp, ${udpPorts(port)}), and wait two minutes. Remove no peer until then.`,
   });
 };
 

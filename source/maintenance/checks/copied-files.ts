@@ -3,7 +3,7 @@ import type { PeerId } from '../../cluster/inventory.ts';
 import { mostCommon } from '../../cluster/quorum.ts';
 import { clean } from '../../text/clean.ts';
 import { type Check, check, unknown, warn, worst } from '../check.ts';
-import { isOwn, LAUNCH_OPTIONS, settingsIn, withOwnSettings } from '../environment-edit.ts';
+import { isOwn, settingsIn, withOwnSettings } from '../environment-edit.ts';
 import type { FileDiff, WrittenFile } from '../file-diff.ts';
 import type { World } from '../world.ts';
 import { whyNotEditable } from './files.ts';
@@ -156,17 +156,6 @@ export const fullestFile = (world: World, ids: readonly PeerId[]): PeerId | null
   readable(world, ids)
     .filter((id) => hostIn(world, id).facts?.file.state === 'there')
     .toSorted((a, b) => settingsOf(world, b).size - settingsOf(world, a).size)[0] ?? null;
-
-/** Weave's own default. */
-const DEFAULT_RANGE = '10.32.0.0/12';
-
-/** The IP range that weave will have by this host's file. Null if the file doesn't say. */
-export const rangeIn = (world: World, id: PeerId | null): string | null => {
-  if (id === null) return DEFAULT_RANGE;
-  const options = (settingsOf(world, id).get(LAUNCH_OPTIONS) ?? '').split(' ');
-  const at = options.findLastIndex((word) => /^--?ipalloc-range(?:=|$)/.test(word));
-  return at < 0 ? DEFAULT_RANGE : (options[at]?.split('=')[1] ?? options[at + 1] ?? null);
-};
 
 /** No file sets what the fullest of them doesn't: it replaces all of them. */
 export const filesFit = (ids: readonly PeerId[]): Check =>

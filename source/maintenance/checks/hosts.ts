@@ -1,4 +1,3 @@
-import { isIpv4, overlaps } from '../../cluster/cidr.ts';
 import { givenName, newMachineId } from '../../cluster/clones.ts';
 import { leftoverNames } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
@@ -8,8 +7,10 @@ import { isWeaveAddress } from '../../commands/weave.ts';
 import { block, type Check, check, type Issue, mandatoryCheck, unknown, warn, worst } from '../check.ts';
 import type { World } from '../world.ts';
 import { clusterOf, hostIn, notRead, onHost, readable, whyNotRead } from './known-hosts.ts';
+import { type EntryIn, listResolves, portsOpen } from './network.ts';
 import { holds, names, reportsOf } from './reports.ts';
 import { onUnit } from './service.ts';
+import { type Template, willStartWithCopy } from './start.ts';
 import { unitsFit } from './unit-files.ts';
 
 const subject = (hosts: readonly PeerId[]): string => (hosts.length === 1 ? `${hosts[0]}` : 'Every host');
@@ -144,60 +145,6 @@ const uniqueHost = (hosts: readonly PeerId[], members: readonly PeerId[]): Check
     });
   });
 
-/** Weave doesn't start where a route overlaps the addresses that it hands out. */
-const rangeFree = (hosts: readonly PeerId[], range: (world: World) => string | null): Check =>
-  onEach(hosts, 'range-free', 'No route overlaps the IP range', (world, id) => {
-    const wanted = range(world);
-    if (wanted === null) return unknown('The IP range is not known.');
-    return onHost(world, id, ({ routes }) => {
-      if (!routes.known) return unknown(`The routes of ${id} are not known: ${routes.because}.`);
-      const taken = routes.value.filter((route) => overlaps(route, wanted));
-      return taken.length === 0
-        ? null
-        : `${id} has a route to ${taken.join(' ')}, inside weave's range ${wanted}. Weave can't start there.`;
-    });
-  });
-
-export const runningRange =
-  (members: readonly PeerId[]) =>
-  (world: World): string | null =>
-    reportsOf(world, members).find(({ report }) => report.ipam?.range)?.report.ipam?.range ?? null;
-
-/** Weave doesn't start if a single entry of PEERS doesn't resolve. */
-export const resolves = (
-  entries: (world: World) => readonly (readonly [on: PeerId, entry: string])[],
-): Check =>
-  check('resolves', 'Every entry of PEERS resolves', (world) => {
-    const answers = entries(world).map(
-      ([on, entry]) => [on, entry, hostIn(world, on).facts?.resolves.get(entry) ?? null] as const,
-    );
-    const failing = Map.groupBy(
-      answers.filter(([, , answer]) => answer === false),
-      ([, entry]) => entry,
-    );
-    return worst([
-      ...[...failing].map(
-        ([entry, where]) =>
-          `${entry} doesn't resolve on ${names(where.map(([on]) => on))}, so weave can't start there. Use addresses in PEERS.`,
-      ),
-      ...answers.map(([on, entry, answer]) =>
-        answer !== null || isIpv4(entry) ? null : unknown(`Whether ${entry} resolves on ${on} is not known.`),
-      ),
-    ]);
-  });
-
-/** How PEERS calls a host. */
-type EntryIn = (world: World, host: PeerId) => string;
-
-/** All entries on the new hosts, and the new ones on the members. */
-const listResolves = (hosts: readonly PeerId[], members: readonly PeerId[], entryIn: EntryIn): Check =>
-  resolves((world) => [
-    ...readable(world, hosts).flatMap((on) =>
-      [...members, ...hosts].map((host) => [on, entryIn(world, host)] as const),
-    ),
-    ...readable(world, members).flatMap((on) => hosts.map((host) => [on, entryIn(world, host)] as const)),
-  ]);
-
 export const clocksNear = (ids: readonly PeerId[]): Check =>
   check('clock', clocks.title, (world) => {
     const asked = readable(world, ids);
@@ -205,29 +152,6 @@ export const clocksNear = (ids: readonly PeerId[]): Check =>
     return clockSpread(clusterOf(world), asked) >= CLOCK_LIMIT
       ? `${result.because} Weave refuses links beyond 15 min.`
       : result;
-  });
-
-/** Both ways between the new hosts and all others. Where nothing listens yet, a refusal is fine. */
-const portsOpen = (hosts: readonly PeerId[], members: readonly PeerId[], entryIn: EntryIn): Check =>
-  check('ports', 'Port 6783 is open between all hosts', (world) => {
-    const [fresh, old] = [readable(world, hosts), readable(world, members)];
-    const ways = [
-      ...fresh.flatMap((on) => [...fresh, ...old].map((to) => [on, to] as const)),
-      ...old.flatMap((on) => fresh.map((to) => [on, to] as const)),
-    ];
-    return worst(
-      ways.map(([on, to]) => {
-        if (on === to) return null;
-        const reach = hostIn(world, on).facts?.reaches.get(entryIn(world, to)) ?? 'unknown';
-        if (reach === 'unknown') return unknown(`Whether ${on} reaches port 6783 of ${to} is not known.`);
-        if (fresh.includes(to) && reach === 'open')
-          return `Something listens on port 6783 of ${to} already.${hostIn(world, to).report === null ? ' Stop it first.' : ''}`;
-        const nothingListens = fresh.includes(to) || hostIn(world, to).report === null;
-        return reach === 'open' || (reach === 'refused' && nothingListens)
-          ? null
-          : `${on} can't reach port 6783 of ${to} (${reach}). Open 6783/tcp and 6783-6784/udp.`;
-      }),
-    );
   });
 
 export const nothingRuns = (ids: readonly PeerId[]): Check =>
@@ -277,7 +201,7 @@ export const notAloneByMistake = (ids: readonly PeerId[]): Check =>
 /** All that new hosts need before weave starts there for the first time. `members` run it already. */
 export const readyForWeave = (
   hosts: readonly PeerId[],
-  range: (world: World) => string | null,
+  template: Template,
   members: readonly PeerId[] = [],
   entryIn: EntryIn = (_, host) => host,
 ): readonly Check[] => [
@@ -286,7 +210,7 @@ export const readyForWeave = (
   sameWeave(hosts, members),
   noLeftovers(hosts),
   uniqueHost(hosts, members),
-  rangeFree(hosts, range),
+  ...willStartWithCopy(hosts, template),
   listResolves(hosts, members, entryIn),
   clocksNear([...members, ...hosts]),
   portsOpen(hosts, members, entryIn),

@@ -13,8 +13,10 @@ import {
   routeObstacle,
   scriptObstacle,
   shared,
+  variable,
   withFileOf,
 } from '../../cluster/start-obstacles.ts';
+import type { Command } from '../../commands/command.ts';
 import {
   block,
   type Check,
@@ -143,6 +145,20 @@ export const willStartWithCopy = (ids: readonly PeerId[], template: Template): r
   warningsAs('block', asked(routes, ids, template)),
   copyIsRead(ids, template),
 ];
+
+/** `weave reset` runs outside of the unit, and needs these of its variables. */
+export const withUnitVariables = (
+  world: World,
+  id: PeerId,
+  command: Command<'changes'>,
+): Command<'changes'> => {
+  const { facts } = hostIn(world, id);
+  const lines = ['DOCKER_API_VERSION', 'WEAVE_PORT'].flatMap((name) => {
+    const value = (facts && variable(facts, name)) ?? '';
+    return /^[\d.]+$/.test(value) ? `export ${name}=${value}` : [];
+  });
+  return { ...command, script: [...lines, command.script].join('\n') };
+};
 
 export const versionNotes = (world: World, ids: readonly PeerId[]): Notes => ({
   versions: [

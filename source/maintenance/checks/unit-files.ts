@@ -5,7 +5,7 @@ import { units } from '../../cluster/rules/same.ts';
 import { environmentFilesIn, meansFile } from '../../cluster/unit-file.ts';
 import { unitName, unitPathsArePlain, unitText } from '../../commands/unit.ts';
 import { clean } from '../../text/clean.ts';
-import { type Check, check, type Issue, unknown, warn, worst } from '../check.ts';
+import { type Check, check, type Issue, together, unknown, warn, worst } from '../check.ts';
 import { isOwn } from '../environment-edit.ts';
 import type { FileDiff } from '../file-diff.ts';
 import type { World } from '../world.ts';
@@ -111,6 +111,15 @@ export const unitWorks = (host: InventoryPeer): Check =>
       ? null
       : `${host.siteUnit?.path} doesn't name ${host.environmentFile}: weave would start without PEERS.`;
   });
+
+/** For the pre-check: the unit that each new host has, or gets. */
+export const unitsWork = (hosts: readonly InventoryPeer[]): Check =>
+  together('units-work', 'The weave unit reads the environment file', (world) =>
+    hosts.flatMap((host) => {
+      const load = hostIn(world, host.address).unit?.load;
+      return load === 'loaded' ? unitReadsList(host) : load === 'not-found' ? unitWorks(host) : [];
+    }),
+  );
 
 /** The unit of `from` reads the file with PEERS on the other host, and doesn't name its own host. */
 export const unitFitsThere = (from: PeerId, peer: InventoryPeer): Check =>

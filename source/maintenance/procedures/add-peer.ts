@@ -2,17 +2,21 @@ import { entryOf, newEntry, possibleEntries } from '../../cluster/entries.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { memoize } from '../../cluster/memoize.ts';
 import { password } from '../../cluster/rules/same.ts';
+import { portAfterCopy, portOf } from '../../cluster/weave-port.ts';
 import { unitEnableNow, unitName } from '../../commands/unit.ts';
 import { isWeaveAddress, weaveConnect } from '../../commands/weave.ts';
 import { mandatory } from '../check.ts';
 import { healthy, sameRing, settled } from '../checks/addresses.ts';
-import { firstList, leftToDo, listsOthers, sameLists } from '../checks/files.ts';
-import { addressPlain, hostsReached, readyForWeave, runningRange } from '../checks/hosts.ts';
+import { newHostFile } from '../checks/copied-files.ts';
+import { filesEditable, firstList, leftToDo, listsOthers, sameLists } from '../checks/files.ts';
+import { addressPlain, hostsReached, readyForWeave } from '../checks/hosts.ts';
 import { awayNow, hostIn, hostsInList } from '../checks/known-hosts.ts';
 import { inTargets, joined, noPartition } from '../checks/links.ts';
 import { answers, everyoneAnswers, namesUnique, nothingPending, sameSettings } from '../checks/peers.ts';
 import { holds } from '../checks/reports.ts';
 import { unitLoaded, unitRuns } from '../checks/service.ts';
+import { startFailed, willStillStart } from '../checks/start.ts';
+import { unitsWork } from '../checks/unit-files.ts';
 import type { Step } from '../step.ts';
 import type { World } from '../world.ts';
 import { fileStep, unitStep } from './file-steps.ts';
@@ -22,14 +26,15 @@ import { atFirst, finalCheck, idsOf, type Plan, preCheck, reads, step, type Unna
 
 /** *Adding a Peer* of Weave's guide. */
 export const addPeer = (plan: Plan): Unnamed => {
-  const { target, id: run, view } = plan;
+  const { target, id: run } = plan;
   const id = target.address;
   const members = plan.others;
   const ids = idsOf(members);
   const all = [...ids, id];
-  const [listed, possible] = view
-    ? [ids.map((one) => entryOf(view, one)), possibleEntries(view, target)]
-    : [ids, [id]];
+  const templateIn = (world: World) =>
+    ids.find(
+      (one) => hostIn(world, one).report !== null && hostIn(world, one).facts?.file.state === 'there',
+    ) ?? null;
   const ownEntry = memoize((world: World) =>
     newEntry(
       world.view,
@@ -45,10 +50,16 @@ export const addPeer = (plan: Plan): Unnamed => {
     title: `Add ${id}`,
     target: id,
     hosts: [...members, target],
-    readHost: reads([...members, target], run, (host, at) => ({
-      ask: atFirst(at) ? (host === id ? [...listed, ...possible] : possible) : [],
-      ports: true,
-    })),
+    readHost: reads([...members, target], run, (host, at, view) => {
+      if (!atFirst(at)) return { starts: host === id && at === 'launch' };
+      const ports = new Map(ids.map((one) => [view ? entryOf(view, one) : one, portOf(view, one)]));
+      return {
+        ask: [...(host === id ? ports.keys() : []), ...(view ? possibleEntries(view, target) : [id])],
+        ports: true,
+        portOf: (entry) => ports.get(entry) ?? portAfterCopy(view, [id], ids),
+        starts: host === id,
+      };
+    }),
     steps: (notes) => [
       preCheck({
         why: 'The cluster must be healthy, and the new host clean and reachable.',
@@ -60,21 +71,22 @@ export const addPeer = (plan: Plan): Unnamed => {
           sameLists(ids),
           holds(password, ids),
           // Without the new host nothing else can be checked.
-          ...readyForWeave([id], runningRange(ids), ids, entryIn).map((one) =>
+          ...readyForWeave([id], templateIn, ids, entryIn).map((one) =>
             one.id === 'host-reached' ? mandatory(one) : one,
           ),
+          unitsWork([target]),
+          newHostFile(null, id),
+          filesEditable(ids),
         ],
         takesNotes: (world) => {
           const away = awayNow(world, ids);
-          const template = ids.find(
-            (one) => !away.includes(one) && hostIn(world, one).facts?.file.state === 'there',
-          );
+          const template = templateIn(world);
           const entry = ownEntry(world);
           return {
             away,
             list: newList(world, ids, id, entry),
             ...(entry !== id && { entry: [entry] }),
-            template: template === undefined ? [] : [template],
+            template: template === null ? [] : [template],
           };
         },
       }),
@@ -99,9 +111,11 @@ export const addPeer = (plan: Plan): Unnamed => {
           noPartition(ids),
           listsOthers(id, ids),
           unitLoaded(id),
+          ...willStillStart(id),
         ],
         action: { kind: 'command', command: () => unitEnableNow(target) },
         after: [unitRuns(id), joined(id, ids), ...sameSettings(all), sameRing(all), namesUnique(all)],
+        hopeless: startFailed(id),
         timeout: 90_000,
         stableFor: 5_000,
         undo: `On ${id}: systemctl disable ${unitName(target.unit)}, then weave reset.`,

@@ -1,10 +1,11 @@
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { majorityOf } from '../../cluster/quorum.ts';
 import { units } from '../../cluster/rules/same.ts';
+import { portAfterCopy } from '../../cluster/weave-port.ts';
 import { unitEnableNow, unitName } from '../../commands/unit.ts';
 import { block, check, mandatory, warn, worst } from '../check.ts';
 import { settled } from '../checks/addresses.ts';
-import { filesFit, fullestFile, nobodyDropped, rangeIn, sameFiles } from '../checks/copied-files.ts';
+import { filesFit, fullestFile, nobodyDropped, sameFiles } from '../checks/copied-files.ts';
 import { fileLists, leftToDo } from '../checks/files.ts';
 import {
   addressPlain,
@@ -21,7 +22,8 @@ import { allAnswer, answers, namesUnique, sameSettings } from '../checks/peers.t
 import { allIdle, enoughElectors, noRing, selfRecognised, startedWith, wholeRange } from '../checks/prime.ts';
 import { holds } from '../checks/reports.ts';
 import { unitLoaded, unitRuns } from '../checks/service.ts';
-import { unitReadsList } from '../checks/unit-files.ts';
+import { startFailed, willStillStart } from '../checks/start.ts';
+import { unitReadsList, unitsWork } from '../checks/unit-files.ts';
 import type { Step } from '../step.ts';
 import type { Notes, World } from '../world.ts';
 import { fileStep, unitStep } from './file-steps.ts';
@@ -46,7 +48,15 @@ export const createCluster = ({ id: run, members }: ClusterPlan): Unnamed => {
     target: null,
     hosts: members,
     // Each of N hosts is asked about N others, so only for the pre-check.
-    readHost: reads(members, run, (_, at) => ({ ask: atFirst(at) ? ids : [], ports: true })),
+    readHost: reads(members, run, (_, at, view) => {
+      const port = portAfterCopy(view, ids, []);
+      return {
+        ask: atFirst(at) ? ids : [],
+        ports: true,
+        portOf: () => port,
+        starts: atFirst(at) || at?.startsWith('start:'),
+      };
+    }),
     steps: (notes) => {
       const { away = [], template } = notes;
       const present = ids.filter((id) => !away.includes(id));
@@ -61,7 +71,8 @@ export const createCluster = ({ id: run, members }: ClusterPlan): Unnamed => {
             addressPlain(ids),
             nothingRuns(ids),
             mandatory(noRingData(...ids)),
-            ...readyForWeave(ids, (world) => rangeIn(world, fullestFile(world, ids))),
+            ...readyForWeave(ids, (world) => fullestFile(world, ids)),
+            unitsWork(members),
             filesFit(ids),
             nobodyDropped(ids),
           ],
@@ -148,11 +159,13 @@ const startStep = (host: InventoryPeer, ids: readonly PeerId[], away: readonly P
       sameFiles(ids),
       unitLoaded(id),
       unitReadsList(host),
+      ...willStillStart(id),
       noRingData(id),
       noRing(ids),
     ],
     action: { kind: 'command', command: () => unitEnableNow(host) },
     after: [unitRuns(id), answers(id)],
+    hopeless: startFailed(id),
     timeout: 90_000,
     undo: `On ${id}: systemctl disable --now ${unitName(host.unit)}, then weave reset --force.`,
   });

@@ -1,4 +1,3 @@
-import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { Fix } from '../../cluster/findings.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { memoize } from '../../cluster/memoize.ts';
@@ -108,7 +107,6 @@ export const procedureOf = (
   members: readonly InventoryPeer[],
   target: InventoryPeer | PeerName | null,
   id: string,
-  view?: ClusterView,
 ): Procedure => {
   const entry = procedures[kind];
   const build = (): Unnamed => {
@@ -116,7 +114,7 @@ export const procedureOf = (
     if (typeof target === 'string' && isOfName(kind, target)) return removeOldName({ id, members }, target);
     if (target === null || typeof target === 'string') throw new RangeError(`${kind} is of one host`);
     const others = members.filter(({ address }) => address !== target.address);
-    return entry.build({ id, members, target, others, view });
+    return entry.build({ id, members, target, others });
   };
   const procedure = build();
   // There may be hundreds of steps, and every look at the run asks for them.

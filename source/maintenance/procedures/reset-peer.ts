@@ -30,7 +30,7 @@ import {
   unitDisabled,
   unitRuns,
 } from '../checks/service.ts';
-import { dockerFits, willStart, willStillStart } from '../checks/start.ts';
+import { dockerFits, willStart, willStillStart, withUnitVariables } from '../checks/start.ts';
 import type { Step } from '../step.ts';
 import { disableStep, retireStep } from './file-steps.ts';
 import { canJoin, startStep, stopStep } from './restart-steps.ts';
@@ -123,7 +123,11 @@ export const resetPeer = (plan: Plan): Unnamed => {
           ...(member ? [] : [unitDisabled(id)]),
           lockedThere(id),
         ],
-        action: { kind: 'command', command: () => weaveWipe(target), unchanged: [weaveRunsThere] },
+        action: {
+          kind: 'command',
+          command: (world) => withUnitVariables(world, id, weaveWipe(target)),
+          unchanged: [weaveRunsThere],
+        },
         after: [nothingLeft(id)],
         timeout: 60_000,
         confirm: { kind: 'type', word: notes.word?.[0] ?? id },

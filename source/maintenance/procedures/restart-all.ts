@@ -1,4 +1,3 @@
-import { memoize } from '../../cluster/memoize.ts';
 import { password } from '../../cluster/rules/same.ts';
 import { together, warningsAs } from '../check.ts';
 import { ownersReachable, restartNotes, sameRing, settled, shareBack } from '../checks/addresses.ts';
@@ -71,6 +70,6 @@ export const restartAll = ({ id: run, members }: ClusterPlan): Unnamed => {
       starts: !at?.startsWith('work:'),
       attached: atFirst(at),
     })),
-    steps: memoize(steps),
+    steps,
   };
 };

@@ -1,4 +1,3 @@
-import { memoize } from '../../cluster/memoize.ts';
 import { password, variables } from '../../cluster/rules/same.ts';
 import { warn } from '../check.ts';
 import { othersOwn, restartNotes, sameRing, shareBack } from '../checks/addresses.ts';
@@ -95,6 +94,6 @@ export const restartPeer = (plan: Plan): Unnamed => {
       starts: host === id && at !== 'work',
       attached: host === id && atFirst(at),
     })),
-    steps: memoize(steps),
+    steps,
   };
 };

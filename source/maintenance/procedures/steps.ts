@@ -7,8 +7,6 @@ export type ClusterPlan = {
   /** The id of the run. It names the backups of replaced files. */
   readonly id: string;
   readonly members: readonly InventoryPeer[];
-  /** The cluster when the change was opened. It only decides what the hosts are asked. */
-  readonly view?: ClusterView;
 };
 
 export type Plan = ClusterPlan & {
@@ -49,12 +47,16 @@ export const reads =
   (
     hosts: readonly InventoryPeer[],
     salt: string,
-    questions: (host: PeerId, step: string | undefined) => Questions = () => ({}),
+    questions: (
+      host: PeerId,
+      step: string | undefined,
+      view: ClusterView | undefined,
+    ) => Questions = () => ({}),
   ): Procedure['readHost'] =>
-  (host, at) => {
+  (host, at, view) => {
     const peer = hosts.find(({ address }) => address === host);
     if (peer === undefined) throw new RangeError(`${host} plays no part in this`);
-    return readHostCommand(peer, salt, questions(host, at));
+    return readHostCommand(peer, salt, questions(host, at, view));
   };
 
 /** Whether the reading is for the pre-check, or for a plan of all steps. */

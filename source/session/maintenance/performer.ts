@@ -1,3 +1,4 @@
+import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { Millis } from '../../cluster/connection-problem.ts';
 import type { HostReading } from '../../cluster/host-state.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
@@ -24,7 +25,7 @@ type PerformerParts = {
   readonly clock: Clock;
   readonly reason: string;
   /** Never rejects: a failure is a reading, too. */
-  readonly readHost: (host: PeerId, step?: string) => Promise<HostReading>;
+  readonly readHost: (host: PeerId, step?: string, view?: ClusterView) => Promise<HostReading>;
   /** Null for a plan. */
   readonly changing: {
     readonly lock: HeldLock;
@@ -134,7 +135,7 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
       }
       const own = { again: false };
       reading.set(host, own);
-      void parts.readHost(host, step).then((result) => {
+      void parts.readHost(host, step, session.snapshot().view).then((result) => {
         reading.delete(host);
         readings.set(host, result);
         if (run.ended !== null) return;

@@ -72,7 +72,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
     hosts: readonly InventoryPeer[],
     target: string | null,
     id: string,
-  ) => procedureOf(kind, hosts, hostOf(target) ?? target, id, session.snapshot().view);
+  ) => procedureOf(kind, hosts, hostOf(target) ?? target, id);
 
   let ownSession: string | null = null;
   const viewOf = (status: LockStatus) => lockViewOf(status, { who: me, session: ownSession });

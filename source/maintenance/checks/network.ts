@@ -1,0 +1,81 @@
+import { isIpv4 } from '../../cluster/cidr.ts';
+import type { PeerId } from '../../cluster/inventory.ts';
+import { nameObstacle } from '../../cluster/start-obstacles.ts';
+import { firewallPorts, portAfterCopy, portOf } from '../../cluster/weave-port.ts';
+import { hostAndPort } from '../../commands/read-host.ts';
+import { type Check, check, type Issue, unknown, worst } from '../check.ts';
+import type { World } from '../world.ts';
+import { hostIn, readable } from './known-hosts.ts';
+import { names } from './reports.ts';
+import { issuesOf } from './start.ts';
+
+/** How PEERS calls a host. */
+export type EntryIn = (world: World, host: PeerId) => string;
+
+/** All entries on the new hosts, and the new ones on the members. */
+export const listResolves = (hosts: readonly PeerId[], members: readonly PeerId[], entryIn: EntryIn): Check =>
+  check('resolves', 'Every entry of PEERS resolves', (world) => {
+    const all = [...members, ...hosts];
+    const entries = (on: PeerId, answer: false | null): readonly string[] =>
+      (hosts.includes(on) ? all : hosts)
+        .map((host) => entryIn(world, host))
+        .filter(
+          (entry) => (hostIn(world, on).facts?.resolves.get(entry) ?? (isIpv4(entry) || null)) === answer,
+        );
+    const asked = readable(world, all);
+    const open = Map.groupBy(asked, (on) => names(entries(on, null)));
+    return worst([
+      ...issuesOf(asked.map((on) => [on, nameObstacle(entries(on, false))])),
+      ...[...open].map(([words, on]) =>
+        words === '' ? null : unknown(`Whether ${names(on)} can resolve ${words} is not known.`),
+      ),
+    ]);
+  });
+
+type Way = { readonly on: PeerId; readonly to: PeerId; readonly port: number; readonly reach: string };
+
+const groups = <T>(all: readonly T[], keyOf: (one: T) => string): readonly (readonly T[])[] => [
+  ...Map.groupBy(all, keyOf).values(),
+];
+
+/** Ways that fail alike, so that one sentence is true of all their hosts. */
+const alike = (ways: readonly Way[]): readonly (readonly Way[])[] =>
+  groups(ways, ({ port, reach }) => `${port} ${reach}`).flatMap((same) => {
+    const byTarget = groups(same, ({ to }) => to);
+    const { size } = new Set(same.flatMap(({ on, to }) => [on, to]));
+    if (size > 2 && same.length === size * (size - 1)) return [same];
+    return groups(byTarget, (some) => some.map(({ on }) => on).join()).map((some) => some.flat());
+  });
+
+const issueOf = (world: World, ways: readonly Way[]): Issue => {
+  const [first] = ways;
+  if (first === undefined) return null;
+  const { port, reach } = first;
+  const hostsAt = (end: 'on' | 'to') => names([...new Set(ways.map((way) => way[end]))]);
+  if (reach === 'open')
+    return `Something listens on port ${port} of ${hostsAt('to')} already.${ways.every(({ to }) => hostIn(world, to).report === null) ? ' Stop it first.' : ''}`;
+  const where = `port ${port} of ${ways.some(({ to }) => to === first.on) ? 'each other' : hostsAt('to')}`;
+  return reach === 'unknown'
+    ? unknown(`Whether ${hostsAt('on')} can reach ${where} is not known.`)
+    : `${hostsAt('on')} can't reach ${where} (${reach}).`;
+};
+
+/** Both ways between the new hosts and all others. Where nothing listens yet, a refusal is fine. */
+export const portsOpen = (hosts: readonly PeerId[], members: readonly PeerId[], entryIn: EntryIn): Check =>
+  check('ports', "Weave's port is open between all hosts", (world) => {
+    const [fresh, old] = [readable(world, hosts), readable(world, members)];
+    const newPort = portAfterCopy(world.view, hosts, members);
+    const wrong = [...old, ...fresh].flatMap((to): readonly Way[] => {
+      const [isNew, entry] = [fresh.includes(to), entryIn(world, to)];
+      const [, port] = hostAndPort(entry, isNew ? newPort : portOf(world.view, to));
+      const fine = isNew ? ['refused'] : hostIn(world, to).report === null ? ['open', 'refused'] : ['open'];
+      return (isNew ? [...old, ...fresh] : fresh)
+        .map((on) => ({ on, to, port, reach: hostIn(world, on).facts?.reaches.get(entry) ?? 'unknown' }))
+        .filter(({ on, reach }) => on !== to && !fine.includes(reach));
+    });
+    const closed = wrong.filter(({ reach }) => reach !== 'open' && reach !== 'unknown');
+    return worst([
+      ...alike(wrong).map((ways) => issueOf(world, ways)),
+      ...closed.map(({ port }) => `Open ${firewallPorts(port)}.`),
+    ]);
+  });
