@@ -3,6 +3,7 @@ import { accessSync, constants, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Option } from 'commander';
+import { type Release, releases } from '../demo/releases.ts';
 import { remoteFaults, serveFaults } from '../demo/remote-faults.ts';
 import { NoDemoFolder } from '../demo/sandbox/folder.ts';
 import { type ScenarioName, scenarioNames } from '../demo/scenario-names.ts';
@@ -16,6 +17,7 @@ import { needTerminal, print, terminalOf, untilStopped } from './terminal.ts';
 
 type Options = {
   readonly scenario: ScenarioName;
+  readonly weave: Release;
   readonly peers?: number;
   readonly speed: number;
   readonly seed?: number;
@@ -30,6 +32,9 @@ export const demoCommand = ({ program, start }: CommandLine): void => {
     .description('try the console on a simulated cluster')
     .addOption(
       new Option('--scenario <NAME>', 'what is wrong with it').choices(scenarioNames).default('healthy'),
+    )
+    .addOption(
+      new Option('--weave <RELEASE>', 'which weave the hosts have').choices(releases).default('2.8.1'),
     )
     .option('--peers <N>', 'how many peers', number('N', 1, 500, true))
     .option('--speed <FACTOR>', 'how much faster than real weave', number('FACTOR', 0.1, 100, false), 1)
@@ -64,11 +69,12 @@ const demo = async (options: Options): Promise<number> => {
 };
 
 /** Runs the cluster until it is stopped. Prints a line of JSON when it is up. */
-const runCluster = async ({ scenario, speed, peers, seed, interval }: Options): Promise<number> => {
+const runCluster = async ({ scenario, weave, speed, peers, seed, interval }: Options): Promise<number> => {
   const stopped = untilStopped();
   const { startDemo } = await import('../demo/cluster.ts');
   const cluster = await startDemo({
     scenario,
+    release: weave,
     speed,
     ...(peers && { peers }),
     ...(seed !== undefined && { seed }),

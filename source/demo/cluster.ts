@@ -10,6 +10,7 @@ import { statusPort } from './http.ts';
 import { newKey } from './keys.ts';
 import { places } from './machine/files.ts';
 import type { Machine } from './machine/machine.ts';
+import type { Release } from './releases.ts';
 import { makeDemoFolder, removeDemoFolder } from './sandbox/folder.ts';
 import { loginEnvironment, writePrograms } from './sandbox/sandbox.ts';
 import { openSpool } from './sandbox/spool.ts';
@@ -22,6 +23,8 @@ import { seededRandom } from './world/random.ts';
 
 export type DemoOptions = {
   readonly scenario: ScenarioName;
+  /** Default: 2.8.1. */
+  readonly release?: Release;
   /** SSH user. Default: the current user. */
   readonly user?: string;
   /** Number of peers. Default: 100 for `big`, else 5. */
@@ -70,6 +73,7 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
   const {
     scenario,
     user = userInfo().username,
+    release = '2.8.1',
     speed = 1,
     seed = Math.floor(Math.random() * 2 ** 31),
     interval,
@@ -93,10 +97,14 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
   };
 
   try {
-    writePrograms(join(folder, 'bin'), path);
+    writePrograms(join(folder, 'bin'), path, release);
     const stage = new Stage(seededRandom(seed), Date.now() - 10 * 60_000, folder);
     // All fresh hosts become peers of the new cluster, so there are no spares.
-    stage.populate(options.peers ?? (scenario === 'big' ? 100 : 5), scenario === 'fresh-hosts' ? 0 : 2);
+    stage.populate(
+      options.peers ?? (scenario === 'big' ? 100 : 5),
+      scenario === 'fresh-hosts' ? 0 : 2,
+      release,
+    );
     const machines = [...stage.peers, ...stage.spares];
 
     let tick = () => {};

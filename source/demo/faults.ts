@@ -1,5 +1,6 @@
 import type { Faults } from '../ports.ts';
 import type { Machine } from './machine/machine.ts';
+import { systemOf } from './releases.ts';
 import type { SshServer } from './ssh-server.ts';
 import type { Stage } from './stage.ts';
 import { runningOn } from './world/host.ts';
@@ -105,6 +106,20 @@ const faults: Readonly<Record<string, Fault>> = {
     done: 'weave prime runs on *.',
     possible: isAnswering,
     run: ({ machine: { world, host } }) => host.weaver && prime(world, host.weaver),
+  },
+  'stop-docker': {
+    label: 'Stop Docker on *',
+    done: 'Docker on * was stopped, and weave with it.',
+    possible: (target) => isUp(target) && target.machine.dockerRuns,
+    run: ({ machine }) => machine.stopDocker(),
+  },
+  upgrade: {
+    label: 'Upgrade * to Docker 28',
+    done: "* has Docker 28 now. Weave 2.8.1 can't start on it.",
+    possible: (target) => isUp(target) && target.machine.system !== systemOf['2.9.0'],
+    run: ({ machine }) => {
+      machine.system = systemOf['2.9.0'];
+    },
   },
 };
 

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { Millis } from '../cluster/connection-problem.ts';
 import { documentedUnit, places } from './machine/files.ts';
 import { Machine } from './machine/machine.ts';
+import type { Release } from './releases.ts';
 import { makeHost } from './sandbox/sandbox.ts';
 import type { HostId } from './world/host.ts';
 import type { Random } from './world/random.ts';
@@ -22,14 +23,14 @@ export class Stage {
   }
 
   /** Creates the hosts, peers first. */
-  populate(peers: number, spares: number): void {
+  populate(peers: number, spares: number, release: Release): void {
     for (let number = 1; number <= peers + spares; number++) {
       const at = number + 10;
       const host = this.world.addHost(`h${number}`, `127.77.${Math.floor(at / 250)}.${at % 250}`);
       const [root, programs, requests] = [`hosts/${host.id}`, 'bin', 'requests'].map((name) =>
         join(this.folder, name),
       ) as [string, string, string];
-      const machine = new Machine(this.world, host, makeHost(root, programs, requests));
+      const machine = new Machine(this.world, host, makeHost(root, programs, requests), release);
       machine.writeIds();
       (number <= peers ? this.peers : this.spares).push(machine);
     }

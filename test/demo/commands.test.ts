@@ -1,12 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { CONTAINER_FORMAT } from '../../source/commands/host-script.ts';
 import { projectionPath } from '../../source/commands/report.ts';
 import { documentedUnit, places } from '../../source/demo/machine/files.ts';
 import { openHosts, type TestHosts } from './support.ts';
-
-/** Output of real hosts. */
-const recorded = (name: string) => readFileSync(`test/fixtures/hosts/${name}.out`, 'utf8');
 
 let hosts: TestHosts;
 beforeAll(async () => {
@@ -17,31 +12,12 @@ afterAll(() => hosts.close());
 const out = async (host: string, line: string) => (await hosts.run(host, line)).stdout;
 const state = (host: string) => out(host, 'systemctl show weave.service -p ActiveState,ExecMainStatus');
 
-const notRunning = 'weave container is not running.\n';
-const notPresent = 'weave container is not present. Have you launched it?\n';
-const noReset =
-  'ERROR: weave is not running; unable to remove from cluster.\nRe-launch weave before reset or use --force to override.\n';
-
-// h5: killed, h6: no weave. Exit codes and messages are as seen on real hosts.
-it.each([
-  ['h5', 'weave status peers', 1, '', notRunning],
-  ['h5', 'weave prime', 7, '', notRunning],
-  ['h5', 'weave forget 127.77.0.11', 7, '', notRunning],
-  ['h5', 'weave connect 127.77.0.11', 7, '', notRunning],
-  ['h5', 'weave rmpeer h1', 1, '', notRunning],
-  ['h5', 'weave reset', 1, '', noReset],
-  ['h6', 'weave prime', 7, '', notPresent],
-  ['h6', 'weave reset', 0, '', 'Weave is not running (ignore on Kubernetes).\n'],
-  ['h6', 'weave ps', 0, '', ''],
-  ['h1', 'weave prime', 0, '', ''],
-  ['h1', 'weave forget 127.77.0.99', 0, '', ''],
-  ['h1', 'weave rmpeer nosuchpeer', 0, '0 IPs taken over from nosuchpeer\n', ''],
-  ['h1', 'weave launch', 64, '', 'The demo has no answer to: weave launch\n'],
-  ['h6', "docker inspect -f '{{.State.Running}}' weave", 1, '\n', 'Error: No such object: weave\n'],
-  ['h1', 'getent ahosts no-such-host.invalid', 2, '', ''],
-])('%s: %s', async (host, line, code, stdout, stderr) => {
-  hosts.stage.world.exit('h5', 137);
-  expect(await hosts.run(host, line)).toEqual({ code, stdout, stderr });
+it('refuses a call that the console does not make', async () => {
+  expect(await hosts.run('h1', 'weave launch')).toEqual({
+    code: 64,
+    stdout: '',
+    stderr: 'The demo has no answer to: weave launch\n',
+  });
 });
 
 it('weave prime waits for a quorum, and ends with curl 52 if weave stops', async () => {
@@ -54,25 +30,6 @@ it('weave prime waits for a quorum, and ends with curl 52 if weave stops', async
   for (const host of ['h2', 'h3']) await waiting.run(host, 'systemctl start weave.service');
   expect(await primed).toMatchObject({ code: 0 });
   waiting.close();
-});
-
-describe('like real hosts', () => {
-  it('systemctl show', async () => {
-    const properties =
-      'LoadState,ActiveState,SubState,UnitFileState,Result,ExecMainStatus,Restart,FragmentPath,DropInPaths';
-    const text = await out('h1', `systemctl show weave.service -p ${properties}`);
-    const real = recorded('systemctl-show-running').replace(/^(?:NRestarts|Env|ActiveEnter).*\n/gm, '');
-    expect(text.replaceAll(hosts.stage.machine('h1').files.root, '')).toBe(real);
-  });
-
-  it('ip route and docker inspect', async () => {
-    expect(await out('h6', 'ip route list')).toBe(recorded('ip-route-spare').replaceAll('10.77.', '127.77.'));
-    const parse = (text: string) => JSON.parse(`[${text.split('\n')[0]?.replace('} {', '},{')}]`);
-    const [container, policy] = parse(await out('h1', `docker inspect -f '${CONTAINER_FORMAT}' weave`));
-    const [real, realPolicy] = parse(recorded('docker-inspect-state'));
-    expect(Object.keys(real)).toEqual(expect.arrayContaining(Object.keys(container)));
-    expect(Object.keys(policy)).toEqual(Object.keys(realPolicy));
-  });
 });
 
 it('curl tests the weave port of other hosts', async () => {

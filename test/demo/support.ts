@@ -20,7 +20,7 @@ export const openHosts = async (scenario: ScenarioName, peers = 5): Promise<Test
   const folder = mkdtempSync(join(tmpdir(), 'weave-demo-test-'));
   writeFileSync(join(folder, 'requests'), '');
   const stage = new Stage(seededRandom(7), Date.UTC(2026, 10, 22), folder);
-  stage.populate(peers, 2);
+  stage.populate(peers, 2, '2.8.1');
   await play(scenario, stage);
   return {
     stage,

@@ -3,9 +3,9 @@ import type { Machine } from '../machine/machine.ts';
 import { runningOn } from '../world/host.ts';
 import { optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 
-/** `telnet://HOST:PORT`: can this host connect to the weave port of another one? In the words of curl 7.88. */
+/** `telnet://HOST:PORT`: can this host connect to the weave port of another one? */
 const testPort = async (
-  { world, host }: Machine,
+  { world, host, system }: Machine,
   { hostname, port }: URL,
   format: string,
   wait: () => Promise<void>,
@@ -26,17 +26,22 @@ const testPort = async (
   if (port !== '6783' || runningOn(target) === null)
     return answer(7, trying, `connect to ${target.address} port ${port} failed: Connection refused`);
   // It hangs up at the unknown telnet option.
-  return answer(48, trying, `Connected to ${hostname} (${target.address}) port ${port} (#0)`);
+  return answer(48, trying, system.curlConnected(hostname, target.address, port));
 };
 
 /** GET on one of weave's own ports. */
-const getReport = async ({ world, host }: Machine, url: URL, format: string, wait: () => Promise<void>) => {
+const getReport = async (
+  { world, host, system }: Machine,
+  url: URL,
+  format: string,
+  wait: () => Promise<void>,
+) => {
   const answer = (code: number, status: number, text: string): Result => {
     const end = format.replaceAll('\\n', '\n').replace('%{http_code}', String(status).padStart(3, '0'));
     return code === 0 ? result(0, text + end) : result(code, end, `curl: (${code}) ${text}\n`);
   };
   const weaver = runningOn(host);
-  if (weaver === null) return answer(7, 0, `Failed to connect to ${url.host}: Couldn't connect to server`);
+  if (weaver === null) return answer(7, 0, system.curlRefused(url.hostname, url.port));
   if (weaver.hung) {
     await wait();
     return answer(28, 0, 'Operation timed out with 0 bytes received');

@@ -1,4 +1,5 @@
 import { CONTAINER_FORMAT } from '../../commands/host-script.ts';
+import { dockerIsStopped, isFork } from '../releases.ts';
 import { runningOn, type Weaver } from '../world/host.ts';
 import { optionValue, result, type StandIn, unknownCall } from './command.ts';
 
@@ -17,7 +18,10 @@ const formats: Readonly<Record<string, (weaver: Weaver, running: boolean) => str
   },
 };
 
-export const docker: StandIn = ({ host, files }, [verb, ...args]) => {
+export const docker: StandIn = (machine, [verb, ...args]) => {
+  const { host, files, system } = machine;
+  if (verb === '--version') return result(0, `Docker version ${system.docker}, build 297e128\n`);
+  if (!machine.dockerRuns) return result(1, '', `${dockerIsStopped}\n`);
   const running = runningOn(host) !== null;
   switch (verb) {
     case 'inspect': {
@@ -31,27 +35,28 @@ export const docker: StandIn = ({ host, files }, [verb, ...args]) => {
       const all = args.includes('-a');
       const names = [
         ...(running || (all && host.weaver !== null) ? ['weave'] : []),
-        ...(all && host.volume !== null ? ['weavevolumes-2.8.1', 'weavedb'] : []),
+        ...(all && host.volume !== null ? [`weavevolumes-${machine.scriptVersion}`, 'weavedb'] : []),
       ];
       const id =
         optionValue(args, '--format') === '{{.ID}} {{.Names}}' ? `${host.machineId.slice(0, 12)} ` : '';
       return result(0, names.map((name) => `${id}${name}\n`).join(''));
     }
     case 'logs': {
+      if (host.weaver === null) return result(1, '', 'Error: No such container: weave\n');
+      const { startedAt } = host.weaver;
       const lines = host.log
-        .filter(({ from }) => from === 'docker')
+        .filter(({ at, from }) => from === 'docker' && at >= startedAt)
         .slice(-Number(optionValue(args, '--tail')));
       return result(0, '', lines.map(({ text }) => `${text}\n`).join(''));
     }
     case 'version':
-      return result(0, '20.10.24+dfsg1 1.12\n');
-    case '--version':
-      return result(0, 'Docker version 20.10.24+dfsg1, build 297e128\n');
+      return result(0, `${system.docker} ${system.oldestDockerApi}\n`);
     case 'info':
-      return result(0, `${files.root}\n`);
+      return result(0, `${files.path('var/lib/docker')}\n`);
     case 'images': {
-      const [, tag = '2.8.1'] = /^SCRIPT_VERSION="?([\w.]+)/m.exec(files.read('bin/weave') ?? '') ?? [];
-      return result(0, `weaveworks/weaveexec:${tag}\nweaveworks/weave:${tag}\nweaveworks/weavedb:latest\n`);
+      const tag = machine.scriptVersion;
+      const owner = isFork(tag) ? 'rajchaudhuri' : 'weaveworks';
+      return result(0, `${owner}/weaveexec:${tag}\n${owner}/weave:${tag}\n${owner}/weavedb:latest\n`);
     }
     default:
       return unknownCall('docker', [String(verb), ...args]);

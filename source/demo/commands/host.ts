@@ -3,11 +3,13 @@ import { optionValue, result, type StandIn, unknownCall } from './command.ts';
 export const hostname: StandIn = ({ host }) => result(0, `${host.id}\n`);
 
 /** The journal of weave.service. */
-export const journalctl: StandIn = ({ host, world }, args) => {
-  const lines = host.log.slice(-Number(optionValue(args, '-n'))).map(({ at, from, text }) => {
+export const journalctl: StandIn = ({ host, world, system }, args) => {
+  // A weaver that dies at launch is never attached, so only `docker logs` has its reason.
+  const journal = host.log.filter(({ text }) => !text.startsWith('FATA:'));
+  const lines = journal.slice(-Number(optionValue(args, '-n'))).map(({ at, from, text }) => {
     if (optionValue(args, '-o') === 'cat') return text;
     const time = new Date(world.epoch + at).toISOString().slice(0, 19);
-    return `${time}+0000 ${host.id} ${from}[${from === 'docker' ? (host.weaver?.pid ?? 1) : 1}]: ${text}`;
+    return `${time}${system.utcOffset} ${host.id} ${from}[${from === 'docker' ? (host.weaver?.pid ?? 1) : 1}]: ${text}`;
   });
   return result(0, `${lines.length === 0 ? '-- No entries --' : lines.join('\n')}\n`);
 };

@@ -1,4 +1,5 @@
 import { places } from '../machine/files.ts';
+import { environmentFiles } from '../machine/launch.ts';
 import type { Machine } from '../machine/machine.ts';
 import { optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 
@@ -13,14 +14,17 @@ const fragment = ({ files }: Machine, text: string): string => {
   return files.path(places.unitAsSeen);
 };
 
-/** In the order in which systemctl prints them. */
-const properties = (machine: Machine): Readonly<Record<string, string>> => {
+/** A list is printed as one line for each value. */
+const properties = (machine: Machine): Readonly<Record<string, string | readonly string[]>> => {
   const text = machine.files.read(places.unit);
   const { unit } = machine;
   return {
     Restart: machine.unitValue('Restart') ?? 'no',
     Result: unit.result,
     ExecMainStatus: String(unit.mainStatus),
+    EnvironmentFiles: environmentFiles(machine.files).map(
+      ({ path, optional }) => `${path} (ignore_errors=${optional ? 'yes' : 'no'})`,
+    ),
     LoadState: text === null ? 'not-found' : 'loaded',
     ActiveState: unit.active,
     SubState: unit.sub,
@@ -35,21 +39,38 @@ const properties = (machine: Machine): Readonly<Record<string, string>> => {
 const start = async (machine: Machine): Promise<Result> =>
   (await machine.start())
     ? result(0)
-    : result(1, '', 'Job for weave.service failed because the control process exited with error code.\n');
+    : result(
+        1,
+        '',
+        'Job for weave.service failed because the control process exited with error code.\n' +
+          'See "systemctl status weave.service" and "journalctl -xeu weave.service" for details.\n',
+      );
+
+const noUnit = ({ system }: Machine, verb: string): Result =>
+  verb === 'enable' || verb === 'disable'
+    ? result(1, '', `Failed to ${verb} unit: ${system.noUnitFile}\n`)
+    : result(
+        5,
+        '',
+        `Failed to ${verb} weave.service: Unit weave.service not ${verb === 'start' ? 'found' : 'loaded'}.\n`,
+      );
 
 /** systemctl for weave.service. */
 export const systemctl: StandIn = async (machine, args) => {
-  const { files } = machine;
+  const { files, system, enabled } = machine;
   const [verb = ''] = args;
   if (verb === 'daemon-reload') return result(0);
-  if (verb === '--version') return result(0, 'systemd 257 (257.8-1)\n');
+  if (verb === '--version') return result(0, `systemd ${system.systemd} (${system.systemd}-1)\n`);
   if (verb === 'show') {
     const wanted = (optionValue(args, '-p') ?? '').split(',');
     const lines = Object.entries(properties(machine)).filter(([name]) => wanted.includes(name));
-    return result(0, lines.map(([name, value]) => `${name}=${value}\n`).join(''));
+    return result(
+      0,
+      lines.flatMap(([name, values]) => [values].flat().map((value) => `${name}=${value}\n`)).join(''),
+    );
   }
   if (args.at(-1) !== 'weave.service') return unknownCall('systemctl', args);
-  if (!files.has(places.unit)) return result(5, '', `Failed to ${verb} weave.service: Unit not found.\n`);
+  if (!files.has(places.unit)) return noUnit(machine, verb);
   switch (verb) {
     case 'start':
       return start(machine);
@@ -57,14 +78,17 @@ export const systemctl: StandIn = async (machine, args) => {
       await machine.stop();
       return result(0);
     case 'reset-failed':
-      if (machine.unit.active === 'failed') await machine.stop();
+      machine.resetFailed();
       return result(0);
-    case 'enable':
+    case 'enable': {
       files.link(places.wants, files.path(places.unit));
-      return args.includes('--now') ? start(machine) : result(0);
+      const made = enabled ? '' : `${system.linkMade(`/${places.wants}`, `/${places.unit}`)}\n`;
+      const { code, stderr } = args.includes('--now') ? await start(machine) : result(0);
+      return result(code, '', made + stderr);
+    }
     case 'disable':
       files.remove(places.wants);
-      return result(0);
+      return result(0, '', enabled ? `${system.linkRemoved(`/${places.wants}`)}\n` : '');
     default:
       return unknownCall('systemctl', args);
   }

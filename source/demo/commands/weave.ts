@@ -1,10 +1,12 @@
 import type { Machine } from '../machine/machine.ts';
+import { apiTooOld, dockerIsStopped, isFork } from '../releases.ts';
 import { peerText, runningOn, type Weaver } from '../world/host.ts';
 import { handOver, prime, takeOver } from '../world/ipam.ts';
 import { addTarget, removeTarget } from '../world/mesh.ts';
 import { type Result, result, type StandIn, unknownCall } from './command.ts';
 
 const emptyReply = result(52, '', 'curl: (52) Empty reply from server\n');
+const notRunning = 'Weave is not running (ignore on Kubernetes).\n';
 
 /** Calls `act` as soon as weave answers. If weave doesn't run, the script exits with `code`. */
 const withWeaver = async (
@@ -24,6 +26,12 @@ const withWeaver = async (
   return weaver === null ? emptyReply : act(weaver);
 };
 
+const resetRefused = result(
+  1,
+  '',
+  `unable to connect to docker: ${apiTooOld('1.21')}\n\n${notRunning}unable to list containers: ${apiTooOld('1.18')}\n\n`,
+);
+
 const reset = async (machine: Machine, args: readonly string[]): Promise<Result> => {
   const { world, host } = machine;
   if (runningOn(host) === null) {
@@ -33,12 +41,14 @@ const reset = async (machine: Machine, args: readonly string[]): Promise<Result>
         '',
         'ERROR: weave is not running; unable to remove from cluster.\nRe-launch weave before reset or use --force to override.\n',
       );
+    if (machine.dockerRefusesWeave) return resetRefused;
     await machine.sleep(500);
     world.wipe(host.id);
-    return result(0, '', 'Weave is not running (ignore on Kubernetes).\n');
+    return result(0, '', notRunning);
   }
   // The script ignores the result.
   await withWeaver(machine, 7, (weaver) => result(handOver(world, weaver) ? 0 : 1));
+  if (machine.dockerRefusesWeave) return resetRefused;
   await machine.sleep(900);
   world.exit(host.id, 0);
   await machine.sleep(600);
@@ -46,19 +56,30 @@ const reset = async (machine: Machine, args: readonly string[]): Promise<Result>
   return result(0);
 };
 
-/** The `weave` script of 2.8.1. Exit codes and messages are as seen on a real host. */
-export const weave: StandIn = async (machine, [name, ...args]) => {
+const peerWithLinks = (weaver: Weaver): string =>
+  [
+    `${peerText(weaver)}\n`,
+    ...[...weaver.ends].map(
+      ({ outbound, address, peer, link }) =>
+        `   ${outbound ? '->' : '<-'} ${address.padEnd(21)} ${peerText(peer).padEnd(37)} ${link.established ? 'established' : 'pending'}\n`,
+    ),
+  ].join('');
+
+/** The part of the script that runs in a container of the image weaveexec. */
+const weaveexec: StandIn = async (machine, [name, ...args]) => {
   const { world, host } = machine;
   const [peer = ''] = args;
-  // Each command starts a container.
   await machine.sleep(650);
   switch (name) {
     case 'ps':
-      return result(0, host.bridge === null ? '' : `weave:expose ${host.bridge}\n`);
+      if (host.bridge === null) return result(1, '', 'Link not found\n');
+      return machine.dockerRefusesWeave
+        ? result(1, '', `${apiTooOld('1.18')}\n\n`)
+        : result(0, `weave:expose ${host.bridge}\n`);
     case 'status':
       if (peer !== 'peers') return unknownCall('weave status', args);
       return withWeaver(machine, 1, (weaver) =>
-        result(0, [weaver, ...weaver.known.keys()].map((one) => `${peerText(one)}\n`).join('')),
+        result(0, [weaver, ...weaver.known.keys()].map(peerWithLinks).join('')),
       );
     case 'prime':
       return withWeaver(
@@ -86,4 +107,12 @@ export const weave: StandIn = async (machine, [name, ...args]) => {
     default:
       return unknownCall('weave', [String(name), ...args]);
   }
+};
+
+/** The fork gives the container a terminal, which has one output and ends lines with CR LF. */
+export const weave: StandIn = async (machine, args) => {
+  if (!machine.dockerRuns) return result(125, '', `docker: ${dockerIsStopped}${machine.system.dockerHint}\n`);
+  const answer = await weaveexec(machine, args);
+  if (!isFork(machine.scriptVersion)) return answer;
+  return result(answer.code, (answer.stdout + answer.stderr).replaceAll('\n', '\r\n'));
 };

@@ -1,10 +1,10 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
-import { parseEnvironmentFile } from '../../cluster/environment-file.ts';
-import { optionValue, peersIn } from '../../cluster/launch-arguments.ts';
-import { type Host, type LaunchOptions, log, runningOn } from '../world/host.ts';
+import { apiTooOld, isFork, type Release, type System, systemOf } from '../releases.ts';
+import { type Host, log, runningOn } from '../world/host.ts';
 import type { World } from '../world/world.ts';
 import { type HostFiles, places } from './files.ts';
-import { unitValues, unitWords } from './unit-file.ts';
+import { unitLaunch } from './launch.ts';
+import { unitValues } from './unit-file.ts';
 
 /** The state of weave.service, in the words of systemctl. */
 type UnitState = {
@@ -21,11 +21,16 @@ export class Machine {
   readonly world: World;
   readonly host: Host;
   readonly files: HostFiles;
+  readonly #release: Release;
+  system: System;
+  dockerRuns = true;
   unit = INACTIVE;
   #wasUp = true;
   #wasRunning = false;
 
-  constructor(world: World, host: Host, files: HostFiles) {
+  constructor(world: World, host: Host, files: HostFiles, release: Release) {
+    this.#release = release;
+    this.system = systemOf[release];
     this.world = world;
     this.host = host;
     this.files = files;
@@ -44,6 +49,15 @@ export class Machine {
     return this.files.has(places.wants);
   }
 
+  /** Read from the script, so that replacing it is an upgrade. */
+  get scriptVersion(): string {
+    return /^SCRIPT_VERSION="?([\w.]+)/m.exec(this.files.read('bin/weave') ?? '')?.[1] ?? this.#release;
+  }
+
+  get dockerRefusesWeave(): boolean {
+    return !isFork(this.scriptVersion) && Number.parseInt(this.system.docker, 10) >= 25;
+  }
+
   writeIds(): void {
     this.files.write(places.machineId, `${this.host.machineId}\n`, 0o444);
     this.files.write(places.bootId, `${this.host.bootId}\n`);
@@ -58,32 +72,20 @@ export class Machine {
     log(this.host, this.world.now, text, from);
   }
 
-  /** The variables of EnvironmentFile; null if a required file is missing. */
-  #environment(): ReadonlyMap<string, string> | null {
-    const place = this.unitValue('EnvironmentFile') ?? '-';
-    const text = this.files.read(place.replace(/^-/, ''));
-    if (text === null) return place.startsWith('-') ? new Map() : null;
-    return new Map(parseEnvironmentFile(text).entries.map(({ name, value }) => [name, value]));
-  }
-
   /** Runs the `weave launch` line of the unit. Returns an error message if it fails. */
   async #launch(): Promise<string | null> {
     const { world, host } = this;
-    const variables = this.#environment();
-    const unit = this.files.read(places.unit) ?? '';
-    const words = [...unitValues(unit, 'ExecStartPre'), ...unitValues(unit, 'ExecStart')]
-      .map((line) => unitWords(line, variables ?? new Map()))
-      .find((line) => line.includes('launch'));
-    if (variables === null || words === undefined) return 'Failed to load environment files';
-    const options = launchOptions(words.slice(words.indexOf('launch') + 1), variables);
+    const options = unitLaunch(this.files);
+    if (options === null) return 'Failed to load environment files';
     await this.sleep(700);
     if (!host.up || runningOn(host) !== null) return '';
-    const weaver = world.launch(host.id, options);
+    if (this.dockerRefusesWeave) return `unable to create container: ${apiTooOld('1.18')}`;
+    const weaver = world.launch(host.id, options, this.scriptVersion);
     const unknown = options.peers.find(
       (peer) => world.resolve(peer) === null && !/^[\d.]+(:\d+)?$/.test(peer),
     );
     if (unknown !== undefined) {
-      world.log(weaver, `lookup ${unknown} on 10.255.255.53:53: no such host`);
+      world.log(weaver, `lookup ${unknown} on 10.255.255.53:53: no such host`, 'FATA');
       world.exit(host.id, 1);
       await this.sleep(2000);
       return 'The weave container has died. Consult the container logs for further details.';
@@ -95,13 +97,15 @@ export class Machine {
   /** `systemctl start`. False if it fails. */
   async start(): Promise<boolean> {
     if (this.unit.active === 'active' || this.unit.active === 'activating') return true;
+    // The unit requires Docker, so systemd starts that first.
+    this.dockerRuns = true;
     this.#log('Starting weave.service - Weave Network...');
     this.unit = { ...INACTIVE, active: 'activating', sub: 'start-pre' };
     const failure = await this.#launch();
     if (this.unit.active !== 'activating') return false;
     if (failure !== null) {
       this.#log(failure, 'weave');
-      this.#fail(1);
+      this.#fail('Control', 1);
       return false;
     }
     this.unit = { ...INACTIVE, active: 'active', sub: 'running' };
@@ -109,9 +113,8 @@ export class Machine {
     return true;
   }
 
-  /** `systemctl stop` */
+  /** `systemctl stop`. A failed unit stays failed. */
   async stop(): Promise<void> {
-    if (this.unit.active === 'failed') this.unit = INACTIVE;
     if (this.unit.active !== 'active' && this.unit.active !== 'activating') return;
     this.#log('Stopping weave.service - Weave Network...');
     this.unit = { ...this.unit, active: 'deactivating', sub: 'stop' };
@@ -119,6 +122,15 @@ export class Machine {
     this.world.exit(this.host.id, 0);
     await this.sleep(600);
     this.#succeed();
+  }
+
+  resetFailed(): void {
+    if (this.unit.active === 'failed') this.unit = INACTIVE;
+  }
+
+  async stopDocker(): Promise<void> {
+    await this.stop();
+    this.dockerRuns = false;
   }
 
   /** Goes down, and is up again after 20 s. */
@@ -134,9 +146,14 @@ export class Machine {
     this.#log('weave.service: Deactivated successfully.');
   }
 
-  #fail(code: number): void {
-    this.unit = { active: 'failed', sub: 'failed', result: 'exit-code', mainStatus: code };
-    this.#log(`weave.service: Main process exited, code=exited, status=${code}/n/a`);
+  #fail(process: 'Control' | 'Main', code: number): void {
+    this.unit = {
+      active: 'failed',
+      sub: 'failed',
+      result: 'exit-code',
+      mainStatus: process === 'Main' ? code : 0,
+    };
+    this.#log(`weave.service: ${process} process exited, code=exited, status=${code}/n/a`);
     this.#log("weave.service: Failed with result 'exit-code'.");
   }
 
@@ -155,31 +172,17 @@ export class Machine {
     if (!ended || this.unit.active !== 'active') return;
     const code = host.weaver?.exitCode ?? 0;
     if (code === 0) this.#succeed();
-    else this.#fail(code);
+    else this.#fail('Main', code);
     const restart = this.unitValue('Restart');
     if (restart === 'always' || (restart === 'on-failure' && code !== 0))
       this.world.after(1000, () => void this.start());
   }
 
   #boot(): void {
+    this.dockerRuns = true;
     this.files.remove('run');
     this.files.folder('run');
     this.writeIds();
     if (this.enabled) this.world.after(1500, () => void this.start());
   }
 }
-
-/** Parses the arguments of `weave launch`. */
-export const launchOptions = (
-  args: readonly string[],
-  environment: ReadonlyMap<string, string> = new Map(),
-): LaunchOptions => {
-  const list = args.map((word) => `"${word}"`).join(' ');
-  return {
-    peers: peersIn(list),
-    name: optionValue(list, 'name'),
-    nickname: optionValue(list, 'nickname'),
-    password: optionValue(list, 'password') || environment.get('WEAVE_PASSWORD') || null,
-    range: optionValue(list, 'ipalloc-range') ?? '10.32.0.0/12',
-  };
-};

@@ -2,12 +2,13 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { standIns } from '../commands/index.ts';
 import { HostFiles } from '../machine/files.ts';
+import type { Release } from '../releases.ts';
 import { plainScripts, standInScript } from './scripts.ts';
 
 /** Writes the programs that all hosts share. `path`: PATH of this machine. */
-export const writePrograms = (folder: string, path: string): void => {
+export const writePrograms = (folder: string, path: string, release: Release): void => {
   mkdirSync(folder, { recursive: true });
-  const scripts = Object.keys(standIns).map((name) => [name, standInScript(name)] as const);
+  const scripts = Object.keys(standIns).map((name) => [name, standInScript(name, release)] as const);
   for (const [name, script] of [...scripts, ...plainScripts(path)])
     writeFileSync(join(folder, name), script, { mode: 0o755 });
 };
@@ -15,7 +16,7 @@ export const writePrograms = (folder: string, path: string): void => {
 /** Creates the folder of one host. `requests`: the named pipe to the demo. */
 export const makeHost = (root: string, programs: string, requests: string): HostFiles => {
   const files = new HostFiles(root);
-  for (const folder of ['.world', 'home', 'var/lib', 'run', 'etc/systemd/system', 'etc/sysconfig'])
+  for (const folder of ['.world', 'home', 'var/lib/docker', 'run', 'etc/systemd/system', 'etc/sysconfig'])
     files.folder(folder);
   symlinkSync(programs, join(root, 'bin'));
   symlinkSync(requests, join(root, '.world', 'requests'));

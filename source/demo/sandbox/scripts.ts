@@ -1,14 +1,15 @@
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import type { Release } from '../releases.ts';
 
 /**
  * Replaces a program of the host. It writes its arguments to a file, tells the demo through a named pipe, waits, and runs the
  * answer: a few lines of shell. Each host has its own path to the programs, so `$0` contains the host name.
  * Hosts are read all the time and starting a program is slow, so the pipes to wait at are used again: `N.busy` reserves `N.wake`.
  */
-export const standInScript = (name: string): string => `#!/bin/sh
+export const standInScript = (name: string, release: Release): string => `#!/bin/sh
 # ${name} on a simulated host.
-${name === 'weave' ? 'SCRIPT_VERSION="2.8.1"\n' : ''}h=\${0%/bin/*}
+${name === 'weave' ? `SCRIPT_VERSION="${release}"\n` : ''}h=\${0%/bin/*}
 world=$h/.world n=0
 set -C
 until true >"$world/$n.busy"; do [ -d "$world" ] || exit 127; n=$((n + 1)); done 2>/dev/null

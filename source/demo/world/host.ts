@@ -115,6 +115,7 @@ export type Weaver = {
   readonly host: Host;
   readonly name: PeerName;
   readonly nickname: string;
+  readonly version: string;
   readonly pid: number;
   readonly options: LaunchOptions;
   readonly startedAt: Millis;

@@ -38,8 +38,8 @@ export abstract class Network {
     return this.timeline.after(delay, run);
   }
 
-  log(weaver: Weaver, text: string): void {
-    log(weaver.host, this.now, `INFO: ${goLogTime(this.epoch + this.now)} ${text}`);
+  log(weaver: Weaver, text: string, level: 'INFO' | 'FATA' = 'INFO'): void {
+    log(weaver.host, this.now, `${level}: ${goLogTime(this.epoch + this.now)} ${text}`);
   }
 
   addHost(id: HostId, address: string): Host {

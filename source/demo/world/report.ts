@@ -60,7 +60,7 @@ export const reportOf = (world: World, weaver: Weaver) => {
   const names = new Set(peers.map(({ name }) => name));
   return {
     Ready: true,
-    Version: '2.8.1',
+    Version: weaver.version,
     Router: {
       Name: weaver.name,
       NickName: weaver.nickname,

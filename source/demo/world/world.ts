@@ -43,7 +43,7 @@ export class World extends Network {
   }
 
   /** `weave launch`. Uses the ring of the volume, if there is one. */
-  launch(id: HostId, options: LaunchOptions): Weaver {
+  launch(id: HostId, options: LaunchOptions, version: string): Weaver {
     const host = this.host(id);
     const name = options.name ?? host.bridge ?? host.volume?.name ?? nameOf(host);
     const saved = host.volume?.name === name ? host.volume.ring : null;
@@ -54,6 +54,7 @@ export class World extends Network {
       nickname: options.nickname ?? host.id,
       pid: 2000 + this.random.below(60_000),
       options,
+      version,
       startedAt: this.now,
       running: true,
       hung: false,
@@ -92,7 +93,7 @@ export class World extends Network {
   exit(id: HostId, code: number): void {
     const { weaver } = this.host(id);
     if (!weaver?.running) return;
-    if (code !== 137) this.log(weaver, '=== received SIGINT/SIGTERM ===');
+    if (code === 0) this.log(weaver, '=== received SIGINT/SIGTERM ===');
     this.#end(weaver, code);
     lose(this, weaver);
     this.#changed(weaver.host);

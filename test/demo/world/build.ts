@@ -1,4 +1,4 @@
-import { launchOptions } from '../../../source/demo/machine/machine.ts';
+import { launchOptions } from '../../../source/demo/machine/launch.ts';
 import { runningOn, type Weaver } from '../../../source/demo/world/host.ts';
 import { prime } from '../../../source/demo/world/ipam.ts';
 import { seededRandom } from '../../../source/demo/world/random.ts';
@@ -16,7 +16,7 @@ export class Bench {
   }
 
   launch(id: string, args: readonly string[] = this.addresses): Weaver {
-    return this.world.launch(id, launchOptions(args));
+    return this.world.launch(id, launchOptions(args), '2.8.1');
   }
 
   /** Starts weave on these hosts and waits until they are connected. */

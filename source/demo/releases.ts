@@ -1,0 +1,59 @@
+/** The last release of Weaveworks, and that of the maintained fork. */
+export const releases = ['2.8.1', '2.9.0'] as const;
+
+export type Release = (typeof releases)[number];
+
+export const isFork = (version: string): boolean =>
+  version.localeCompare('2.8.1', 'en', { numeric: true }) > 0;
+
+/** The packages of a host, with the texts in which their versions differ. */
+export type System = {
+  readonly docker: string;
+  readonly oldestDockerApi: string;
+  /** Follows an error of `docker run`. */
+  readonly dockerHint: string;
+  readonly systemd: number;
+  readonly utcOffset: string;
+  readonly noUnitFile: string;
+  linkMade(link: string, to: string): string;
+  linkRemoved(link: string): string;
+  curlConnected(host: string, address: string, port: string): string;
+  curlRefused(host: string, port: string): string;
+};
+
+/** The hosts on which each release was recorded: Debian 12 with curl 7.88, and Debian 14 with curl 8.22. */
+export const systemOf: Readonly<Record<Release, System>> = {
+  '2.8.1': {
+    docker: '20.10.24+dfsg1',
+    oldestDockerApi: '1.12',
+    dockerHint: ".\nSee 'docker run --help'.",
+    systemd: 252,
+    utcOffset: '+0000',
+    noUnitFile: 'Unit file weave.service does not exist.',
+    linkMade: (link, to) => `Created symlink ${link} → ${to}.`,
+    linkRemoved: (link) => `Removed "${link}".`,
+    curlConnected: (host, address, port) => `Connected to ${host} (${address}) port ${port} (#0)`,
+    curlRefused: (host, port) =>
+      `Failed to connect to ${host} port ${port} after 0 ms: Couldn't connect to server`,
+  },
+  '2.9.0': {
+    docker: '28.5.2+dfsg4',
+    oldestDockerApi: '1.24',
+    dockerHint: "\n\nRun 'docker run --help' for more information",
+    systemd: 262,
+    utcOffset: '+00:00',
+    noUnitFile: 'Unit weave.service does not exist',
+    linkMade: (link, to) => `Created symlink '${link}' → '${to}'.`,
+    linkRemoved: (link) => `Removed '${link}'.`,
+    curlConnected: (host, address, port) => `Established connection to ${host} (${address} port ${port})`,
+    curlRefused: (host, port) =>
+      `Failed to connect to ${host}:${port} after 0 ms: Could not connect to server`,
+  },
+};
+
+export const dockerIsStopped =
+  'Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?';
+
+/** What Docker 25 and later answer to weave 2.8.1. */
+export const apiTooOld = (asked: string): string =>
+  `API error (400): client version ${asked} is too old. Minimum supported API version is 1.24, please upgrade your client to a newer version`;

@@ -1,0 +1,38 @@
+import type { Result } from '../../../source/demo/commands/command.ts';
+
+/** What differs from host to host and from run to run. Words, punctuation and line ends stay. */
+const VARYING: readonly (readonly [RegExp, string])[] = [
+  [/\/[^\s=]*\/hosts\/h\d\/bin\//g, '/usr/local/bin/'],
+  [/\/[^\s=]*\/hosts\/h\d/g, ''],
+  [/^= (user|uid|tool|file-mode) .*/gm, '= $1'],
+  [/\/run\/systemd\//g, '/etc/systemd/'],
+  [/ \w+\[\d+\]: .*/g, ' PROGRAM[PID]: TEXT'],
+  [/(lookup \S+ on) .*/g, '$1 SERVER'],
+  // Of a container's state the demo has only what the console reads.
+  [/,"(?:Paused|Restarting|OOMKilled|Dead|Error|StartedAt|FinishedAt)":[^,}]*/g, ''],
+  [/\b(?:[0-9a-f]{2}:){5}[0-9a-f]{2}\b/g, 'NAME'],
+  [/\b[0-9a-f][0-9a-f-]{11,}\b/g, 'ID'],
+  [/\b\d+(?:\.\d+){3}(?::\d+ *)?/g, 'ADDRESS'],
+  [/(?<!exit code \d*|ExitCode":\d*|Status=\d*|^= (?:docker|script-version|systemd) .*)\d+/gm, '0'],
+];
+
+/** `.Router.Name: string` for each value. */
+const fieldsOf = (value: unknown, path = ''): string[] =>
+  typeof value === 'object' && value !== null
+    ? Object.entries(value).flatMap(([key, inner]) =>
+        fieldsOf(inner, Array.isArray(value) ? `${path}[]` : `${path}.${key}`),
+      )
+    : [`${path}: ${value === null ? 'null' : typeof value}`];
+
+/** Sorted and without repeats, because weave's lists and parallel calls have no order. */
+const linesOf = (text: string): string[] => {
+  const flat = text.replace(/^\{".*/gm, (json) => fieldsOf(JSON.parse(json)).join('\n'));
+  const general = VARYING.reduce((rest, [pattern, name]) => rest.replace(pattern, name), flat);
+  return [...new Set(general.split(/(?<=\n)/))].sort();
+};
+
+export const formOf = ({ code, stdout, stderr }: Result) => ({
+  code,
+  stdout: linesOf(stdout),
+  stderr: linesOf(stderr),
+});

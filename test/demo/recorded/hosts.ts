@@ -1,0 +1,44 @@
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import type { InventoryPeer } from '../../../source/cluster/inventory.ts';
+import { type Command, commandLine, inputOf } from '../../../source/commands/command.ts';
+import type { Result } from '../../../source/demo/commands/command.ts';
+import type { Release } from '../../../source/demo/releases.ts';
+
+/** Two hosts, real or simulated, with Docker and the weave script and nothing else. */
+export type Hosts = {
+  readonly release: Release;
+  readonly peers: readonly [InventoryPeer, InventoryPeer];
+  shell(peer: InventoryPeer, line: string): ChildProcessWithoutNullStreams;
+  stopDocker(peer: InventoryPeer): unknown;
+  installOldWeave(peer: InventoryPeer): unknown;
+};
+
+/** By `SITUATION: COMMAND`. */
+export type Answers = Record<string, Result>;
+
+export const recordingFile = (release: Release): string => `test/fixtures/hosts/weave-${release}.json`;
+
+export const recorded = (release: Release): Answers =>
+  JSON.parse(readFileSync(recordingFile(release), 'utf8'));
+
+/** The command's input stays open until `end`. */
+export const send = (hosts: Hosts, peer: InventoryPeer, command: Command) => {
+  const child = hosts.shell(peer, commandLine(command, { sudo: false }));
+  const output = { stdout: '', stderr: '' };
+  for (const stream of ['stdout', 'stderr'] as const)
+    child[stream].setEncoding('utf8').on('data', (text: string) => {
+      output[stream] += text;
+    });
+  const closed = once(child, 'close');
+  child.stdin.on('error', () => {}).write(inputOf(command));
+  return {
+    firstOutput: once(child.stdout, 'data'),
+    end: async (): Promise<Result> => {
+      child.stdin.end();
+      const [code] = await closed;
+      return { code, ...output };
+    },
+  };
+};

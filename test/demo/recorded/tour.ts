@@ -1,0 +1,163 @@
+import { createHash } from 'node:crypto';
+import type { InventoryPeer } from '../../../source/cluster/inventory.ts';
+import type { Command } from '../../../source/commands/command.ts';
+import {
+  retireEnvironmentFile,
+  writeEnvironmentFile,
+  writeUnit,
+} from '../../../source/commands/edit-file.ts';
+import { fence } from '../../../source/commands/lock/fence.ts';
+import { leaseCommand } from '../../../source/commands/lock/lease.ts';
+import { readLockCommand } from '../../../source/commands/lock/read.ts';
+import { removeRecord, swapRecord } from '../../../source/commands/lock/swap.ts';
+import { addMark, removeMarks, thenRemoveMarks } from '../../../source/commands/marks.ts';
+import { readHostCommand, readLogCommand } from '../../../source/commands/read-host.ts';
+import { reportCommand } from '../../../source/commands/report.ts';
+import * as unit from '../../../source/commands/unit.ts';
+import * as weave from '../../../source/commands/weave.ts';
+import { Secret } from '../../../source/text/secret.ts';
+import { type Answers, type Hosts, send } from './hosts.ts';
+
+const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
+const settings = (peers: string): string => `PEERS="${peers}"\nWEAVE_NO_FASTDP=1\nCHECKPOINT_DISABLE=1\n`;
+const report = (peer: InventoryPeer): Command => reportCommand(peer, { full: false, timeout: 5000 });
+
+/** A call whose own output the console's scripts don't pass on. */
+const innerCall = (peer: InventoryPeer, ...words: string[]): Command => ({
+  ...report(peer),
+  name: ['weave', ...words].join(' '),
+  script: 'exec "$@"',
+  args: [peer.weave, ...words],
+});
+
+/** Makes a cluster of two clean hosts, breaks it in the usual ways, and sends every command of the console on the way. */
+export const tour = async (hosts: Hosts): Promise<Answers> => {
+  const [a, b] = hosts.peers;
+  const answers: Answers = {};
+  const ask = async (situation: string, peer: InventoryPeer, ...commands: Command[]) => {
+    for (const command of commands)
+      answers[`${situation}: ${command.name}`] = await send(hosts, peer, command).end();
+  };
+  const inspect = (peer: InventoryPeer, others: string[] = []) =>
+    readHostCommand(peer, 'salt', { ask: others, ports: true, attached: true, starts: true });
+  const everyWeaveCall = (peer: InventoryPeer, other: InventoryPeer) => [
+    innerCall(peer, 'ps'),
+    innerCall(peer, 'status', 'peers'),
+    innerCall(peer, 'rmpeer', 'nobody'),
+    weave.weaveForget(peer, [other.address]),
+    weave.weaveConnect(peer, other.address),
+  ];
+  const [both, typo] = [settings(`${a.address} ${b.address}`), settings('nobody.invalid')];
+  const write = (peer: InventoryPeer, base: string, text: string) =>
+    writeEnvironmentFile(peer, base, base.slice(0, 6), new Secret(text));
+
+  await ask(
+    'clean host',
+    b,
+    inspect(b, [a.address]),
+    report(b),
+    readLogCommand(b, 3),
+    ...everyWeaveCall(b, a),
+  );
+  await ask('clean host', b, weave.weaveReset(b), unit.unitStart(b), unit.unitStop(b), unit.unitEnable(b));
+  for (const peer of [a, b]) {
+    const text = new Secret(unit.unitText(peer));
+    await ask(
+      'new peer',
+      peer,
+      write(peer, 'missing', both),
+      writeUnit(peer, 'missing', 'tour', text),
+      unit.unitEnableNow(peer),
+    );
+  }
+
+  await ask(
+    'running',
+    a,
+    weave.weavePrime(a),
+    ...everyWeaveCall(a, b),
+    readHostCommand(a, 'salt'),
+    inspect(a, [b.address, 'nobody.invalid']),
+  );
+  await ask(
+    'running',
+    b,
+    report(b),
+    readLogCommand(b, 1),
+    weave.weaveWipe(b),
+    unit.unitDisable(b),
+    unit.unitEnable(b),
+  );
+  const [, name = ''] = /"Name":"(.*?)"/.exec(answers['running: report']?.stdout ?? '') ?? [];
+  const mark = { name, address: b.address, nickname: 'b', run: 'tour', executor: a.address };
+  await ask('running', a, addMark(a, mark), weave.weaveRmpeer(a, mark));
+
+  const claim = { token: 'token', prefix: '{' };
+  const fenced = fence(unit.unitStart(a), a, claim);
+  const lease = send(hosts, a, leaseCommand(a.runtimeDir, { ...claim, leaseTimeout: 60_000 }));
+  await lease.firstOutput;
+  await ask(
+    'locked',
+    a,
+    swapRecord(a, { ...claim, expected: { kind: 'absent' }, record: '{}', note: '' }),
+    readLockCommand(a),
+    fenced,
+  );
+  await ask('locked', a, removeRecord(a, { expected: { kind: 'own', ...claim }, note: '' }));
+  answers['locked: lock-lease'] = await lease.end();
+  await ask('not locked', a, readLockCommand(a), fenced);
+
+  await ask('running', b, unit.unitStop(b));
+  await ask(
+    'weave stopped',
+    b,
+    inspect(b),
+    ...everyWeaveCall(b, a),
+    weave.weavePrime(b),
+    weave.weaveReset(b),
+    weave.weaveRmpeer(b, mark),
+  );
+  await ask('name does not resolve', b, write(b, sha256(both), typo), unit.unitStart(b), readHostCommand(b));
+  await ask(
+    'unit failed',
+    b,
+    write(b, sha256(typo), both),
+    unit.unitStop(b),
+    readHostCommand(b),
+    weave.weaveWipe(b),
+  );
+  await ask('peer is gone', a, weave.weaveRmpeer(a, mark), removeMarks(a, [name]));
+
+  await hosts.stopDocker(b);
+  await ask(
+    'docker stopped',
+    b,
+    inspect(b),
+    ...everyWeaveCall(b, a),
+    weave.weavePrime(b),
+    weave.weaveReset(b),
+    weave.weaveWipe(b),
+    unit.unitStart(b),
+  );
+  await ask(
+    'leaving',
+    b,
+    weave.weaveReset(b),
+    readHostCommand(b),
+    thenRemoveMarks(retireEnvironmentFile(b, sha256(both), 'tour'), b, [name]),
+  );
+
+  if (hosts.release === '2.8.1') return answers;
+  await hosts.installOldWeave(a);
+  await ask('2.8.1 installed', a, inspect(a), ...everyWeaveCall(a, b), unit.unitStop(a));
+  await hosts.installOldWeave(b);
+  await ask(
+    '2.8.1 on Docker 28',
+    b,
+    unit.unitStart(b),
+    inspect(b),
+    ...everyWeaveCall(b, a),
+    weave.weaveReset(b),
+  );
+  return answers;
+};
