@@ -5,6 +5,7 @@ import { FENCED } from './lock/files.ts';
 import { BEGIN_MARK, marksConflict, marksUnwritten } from './marks-script.ts';
 import { hostPort } from './report.ts';
 import { unitName } from './unit.ts';
+import { WEAVE_SETTINGS } from './weave-settings.ts';
 
 /** A host name or an address, with or without a port. The weave script doesn't quote its arguments (`peer=$p`), so allow only these. */
 const ADDRESS = /^(?:[A-Za-z0-9](?:[A-Za-z0-9._-]{0,252}[A-Za-z0-9])?|\[[0-9A-Fa-f:]{2,45}\])(?::\d{1,5})?$/;
@@ -20,6 +21,18 @@ const checked = (address: string): string => {
 /** A peer name has six hex pairs. rmpeer takes nicknames, too, but several peers may have the same. */
 const PEER_NAME = /^[0-9a-f]{2}(?::[0-9a-f]{2}){5}$/;
 
+/** The start of each script that calls weave. It takes the arguments of `toPrepare`, and leaves the others. */
+const PREPARE = `${WEAVE_SETTINGS}WEAVE_HTTP_ADDR=$2; export WEAVE_HTTP_ADDR; weave=$1
+[ ! -f "$3" ] || for setting in $(weave_settings <"$3"); do export "$setting"; done
+shift 3
+`;
+
+const toPrepare = (peer: InventoryPeer): readonly string[] => [
+  peer.weave,
+  hostPort(peer.controlAddress),
+  peer.environmentFile,
+];
+
 const weave = (
   peer: InventoryPeer,
   name: string,
@@ -28,8 +41,8 @@ const weave = (
 ): Command<'changes'> => ({
   name,
   says: ['weave', ...words].join(' '),
-  script: 'WEAVE_HTTP_ADDR=$2; export WEAVE_HTTP_ADDR; weave=$1; shift 2; exec "$weave" "$@" </dev/null',
-  args: [peer.weave, hostPort(peer.controlAddress), ...words],
+  script: `${PREPARE}exec "$weave" "$@" </dev/null`,
+  args: [...toPrepare(peer), ...words],
   effect: 'changes',
   timeout,
   privileged: true,
@@ -38,7 +51,7 @@ const weave = (
 /** A unit that failed stays so, and a clean host would look broken. Its ExecStop may still run, and fail. */
 const reset = (peer: InventoryPeer, name: string, words: readonly string[]): Command<'changes'> => ({
   ...weave(peer, name, words, 120_000),
-  script: `WEAVE_HTTP_ADDR=$2; export WEAVE_HTTP_ADDR; weave=$1 unit=$3; shift 3
+  script: `${PREPARE}unit=$1; shift
 exec </dev/null
 "$weave" "$@" || exit
 for second in 1 2 3 4 5 6 7 8 9 10; do
@@ -47,7 +60,7 @@ for second in 1 2 3 4 5 6 7 8 9 10; do
 done
 systemctl reset-failed -- "$unit" 2>/dev/null
 exit 0`,
-  args: [peer.weave, hostPort(peer.controlAddress), unitName(peer.unit), ...words],
+  args: [...toPrepare(peer), unitName(peer.unit), ...words],
 });
 
 /**
@@ -89,8 +102,7 @@ export const primeUnasked: readonly number[] = [7, 70, 125, 126, 127];
  * only 5 s for it. Its output goes to deleted files, so there is nothing to clean up. Its exit code comes from `wait`, not from a
  * file: on a full disk a missing code would look as if it still waited.
  */
-const PRIME = `WEAVE_HTTP_ADDR=$2; export WEAVE_HTTP_ADDR; weave=$1
-folder=$(umask 077; mktemp -d) || exit 70
+const PRIME = `${PREPARE}folder=$(umask 077; mktemp -d) || exit 70
 exec 3>"$folder/out" 4<"$folder/out" 5>"$folder/err" 6<"$folder/err"
 rm -r "$folder"
 ( trap '' HUP
@@ -116,7 +128,7 @@ echo 'weave prime waits for more peers; it goes on by itself on this host.'
 export const weavePrime = (peer: InventoryPeer): Command<'changes'> => ({
   name: 'weave-prime',
   script: PRIME,
-  args: [peer.weave, hostPort(peer.controlAddress)],
+  args: toPrepare(peer),
   effect: 'changes',
   timeout: 60_000,
   privileged: true,
@@ -148,7 +160,7 @@ export const rmpeerNotRun: readonly number[] = [FENCED, marksUnwritten, peerInSi
  * (503), for example if the dead peer owned all addresses, it prints them on stderr and exits with 1.
  * After `BEGIN_MARK`, the script must not exit with a code of `rmpeerNotRun`.
  */
-const RMPEER = `WEAVE_HTTP_ADDR=$2; export WEAVE_HTTP_ADDR; weave=$1 state=$3 name=$4 run=$5 on=$6
+const RMPEER = `${PREPARE}state=$1 name=$2 run=$3 on=$4
 peers=$("$weave" status peers </dev/null 2>&1)
 case $peers in
 *??:??:??:??:??:??'('*) ;;
@@ -184,7 +196,7 @@ export const weaveRmpeer = (
     name: 'weave-rmpeer',
     says: `weave rmpeer ${name}`,
     script: RMPEER,
-    args: [peer.weave, hostPort(peer.controlAddress), peer.stateDir, name, run, checked(peer.address)],
+    args: [...toPrepare(peer), peer.stateDir, name, run, checked(peer.address)],
     effect: 'changes',
     timeout: 90_000,
     privileged: true,

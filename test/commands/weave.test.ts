@@ -26,10 +26,13 @@ const NAME = '82:93:65:46:db:ca';
 const line = (command: Command) => commandLine(command, { sudo: false });
 
 it.each<[Command, string]>([
-  [weaveReset(peer), 'weave-reset /usr/local/bin/weave 127.0.0.1:6784 weave.service reset'],
+  [
+    weaveReset(peer),
+    'weave-reset /usr/local/bin/weave 127.0.0.1:6784 /etc/sysconfig/weave weave.service reset',
+  ],
   [
     weaveForget(inventoryPeer({ weave: "/opt/we'ave $(reboot)" }), ['host3', '10.0.0.3:6783']),
-    `weave-forget '/opt/we'\\''ave $(reboot)' 127.0.0.1:6784 forget host3 10.0.0.3:6783`,
+    `weave-forget '/opt/we'\\''ave $(reboot)' 127.0.0.1:6784 /etc/sysconfig/weave forget host3 10.0.0.3:6783`,
   ],
   [unitStop(inventoryPeer({ unit: 'weave' })), 'unit-stop stop -- weave.service'],
   [

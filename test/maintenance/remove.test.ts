@@ -127,7 +127,7 @@ describe('after its reset', () => {
 
   it('the others forget it, by the very strings that were noted', () => {
     const step = (noted: Notes) => stepOf(remove, `forget:${host('h1')}`, noted);
-    const forget = (noted: Notes) => commandOf(step(noted), removing())?.args.slice(2);
+    const forget = (noted: Notes) => commandOf(step(noted), removing())?.args.slice(3);
     expect(forget({ 'targets:10.77.0.11': ['host3', '10.77.0.13:6783'] })).toEqual([
       'forget',
       'host3',
