@@ -121,6 +121,8 @@ export type HostFacts = {
   readonly root: boolean;
   /** Whether sudo works without a password; null if not tried. */
   readonly sudo: boolean | null;
+  /** What sudo said when it refused. */
+  readonly sudoSaid?: string;
   readonly machineId: Known<string>;
   readonly bootId: Known<string>;
   /** Wall clock of the host at the end of the reading, in ms since 1970. */

@@ -215,6 +215,7 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
     user: clean(fields.first('user') ?? '', 300),
     root: fields.first('uid') === '0',
     sudo: yesNo(fields.first('sudo')),
+    sudoSaid: clean(fields.all('sudo-said').join(' '), 300) || undefined,
     machineId: fields.text('machine-id'),
     bootId: fields.text('boot-id'),
     clock: readClock(fields),

@@ -68,7 +68,7 @@ function peerChanges(
   const { id, name, version, state, host } = now;
   const texts: StyledText[] = [];
   const links = linkChanges(previous, next, old, now);
-  if (old.state !== state && old.state !== 'unseen' && !isByChange(next, old, now)) {
+  if (old.state !== state && ![old.state, state].includes('unseen') && !isByChange(next, old, now)) {
     const described = describePeer(now, next);
     // A link that changes with the state is the reason for it.
     const link = links.length === 1 && links[0]?.tone === described.tone ? links.pop()?.text : undefined;

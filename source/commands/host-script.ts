@@ -184,7 +184,7 @@ probe() {
   is user "\${LOGNAME:-$(id -un || id -u)}"
   is uid "$uid"
   if [ "$sudo" = sudo ] && [ "$uid" != 0 ]; then
-    if $limit sudo -n true; then root='sudo -n'; is sudo yes; else is sudo no; fi
+    if v=$($limit sudo -n true 2>&1); then root='sudo -n'; is sudo yes; else is sudo no; is sudo-said "$v"; fi
   fi
   line machine-id "$machine"
   line boot-id "$boot"

@@ -32,5 +32,5 @@ export const obstacleIn = (stderr: string): string | null =>
 /** The same for a command that has no password to give. */
 export const meaningOf = (stderr: string): string | null =>
   /(?:terminal|password|authentication) is required/.test(stderr)
-    ? 'sudo there wants a password: the account needs NOPASSWD in sudoers'
+    ? 'sudo there wants a password: the account needs NOPASSWD in sudoers, or the config "sudo": "prompt"'
     : obstacleIn(stderr);

@@ -5,9 +5,11 @@ import type { HostFacts } from '../../source/cluster/host-facts.ts';
 import type { InventoryPeer } from '../../source/cluster/inventory.ts';
 import { readHostFacts } from '../../source/cluster/read-host-facts.ts';
 import { readHostCommand } from '../../source/commands/read-host.ts';
+import { asRoot } from '../../source/maintenance/checks/hosts.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { stubHost } from '../support/stub-host.ts';
 import { noStartFacts, notAsked, unasked } from '../support/watches.ts';
+import { inspectionOf, worldOf } from '../support/world.ts';
 
 // test/system/inspect.test.ts tests what only a change reads.
 
@@ -183,6 +185,24 @@ it.each([
   expect(facts).toMatchObject({ user: 'ops', root: false, sudo: works, file: { peers: ['a'] } });
   expect(log('sudo').some((line) => line.startsWith('-n timeout 4 docker inspect '))).toBe(works === true);
   expect(log('sudo').length > 0).toBe(works !== null);
+});
+
+it.each([
+  [
+    'sudo: sorry, you must have a tty to run sudo',
+    'wants a terminal: put "Defaults:ops !requiretty" into sudoers',
+  ],
+  ['sudo: a password is required', 'needs NOPASSWD in sudoers'],
+  ['ops is not in the sudoers file.', 'does not let this account run commands as root'],
+  ["timeout: failed to run command 'sudo': No such file or directory", 'the host has no sudo'],
+  ['sudo: nein', 'sudo refused, and said: sudo: nein'],
+])('says why sudo refuses: %s', (said, advice) => {
+  const id = 'case $1 in -u) echo 1000 ;; *) echo ops ;; esac';
+  const sudo = `[ "$LC_ALL" != C ] || echo "${said}" >&2; exit 1`;
+  const reading = inspectionOf('h1', {
+    facts: read({ stubs: stubs({ id, sudo }), peer: { sudo: 'passwordless' } }),
+  });
+  expect(asRoot(reading.host)[1]?.run(worldOf({ readings: [reading] })).because).toContain(advice);
 });
 
 describe('secrets', () => {

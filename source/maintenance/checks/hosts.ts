@@ -3,6 +3,7 @@ import { leftoverNames } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { ownSettings } from '../../cluster/own-settings.ts';
 import { CLOCK_LIMIT, clockSpread, clocks } from '../../cluster/rules/same.ts';
+import { meaningOf } from '../../commands/refused-shell.ts';
 import { isWeaveAddress } from '../../commands/weave.ts';
 import { block, type Check, check, type Issue, mandatoryCheck, unknown, warn, worst } from '../check.ts';
 import type { World } from '../world.ts';
@@ -45,9 +46,14 @@ export const hostsReached = (hosts: readonly PeerId[]): Check =>
 /** Also the tools by which files are replaced safely. */
 const rootThere = (hosts: readonly PeerId[]): Check =>
   onEach(hosts, 'root', `${subject(hosts)} runs commands as root`, (world, id) =>
-    onHost(world, id, ({ root, sudo, user, tools }) => {
-      if (!root && sudo !== true)
-        return `sudo on ${id} asks ${user || 'this account'} for a password. Allow it without, or log in as root.`;
+    onHost(world, id, ({ root, sudo, sudoSaid = 'nothing', user, tools }) => {
+      if (!root && sudo !== true) {
+        const why =
+          sudo === null
+            ? 'the config says "sudo": "never"'
+            : (meaningOf(sudoSaid) ?? `sudo refused, and said: ${sudoSaid}`);
+        return `${user || 'This account'} can't become root on ${id}: ${why.replace(':USER ', `:${user || 'USER'} `)}.`;
+      }
       const missing = ['flock', 'awk'].filter((tool) => !tools.includes(tool));
       return missing.length === 0 ? null : `${id} has no ${missing.join(' and no ')}. Install it first.`;
     }),
