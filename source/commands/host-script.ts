@@ -1,6 +1,7 @@
 import { ENVIRONMENT } from './environment-script.ts';
 import { REACH, RESOLVE } from './network-script.ts';
 import { START } from './start-script.ts';
+import { WEAVE_SETTINGS } from './weave-settings.ts';
 
 /** First and last line of the script's output. Without both, the output is cut or doesn't come from the script. */
 export const HOST_BEGIN = 'weave-console-host 1';
@@ -146,9 +147,10 @@ ${ENVIRONMENT}${START}${RESOLVE}${REACH}ask() {
   esac
   [ "$3" = - ] || is reaches "$(reach "$2" "$3") $1"
 }
-on_network() {
+${WEAVE_SETTINGS}on_network() {
   [ "$bridge" != no ] || { is attached-known yes; return; }
-  list=$($root $more "$weave" ps)
+  settings=$($root test -f "$envfile" && $root head -c 65536 -- "$envfile" | weave_settings)
+  list=$($root $more env $settings "$weave" ps)
   code=$?
   if [ "$code" != 0 ]; then no attached "weave ps ended with exit code $code"; return; fi
   is attached-known yes

@@ -152,6 +152,13 @@ describe('the reading of a host', () => {
     expect(inspected(null).leftovers).toEqual({ container: false, volume: false, bridge: false });
   });
 
+  it('asks for containers with the images that the unit uses', () => {
+    stubs();
+    writeFileSync(at('weave'), '#!/bin/sh\n[ "$DOCKERHUB_USER" = mirror ]\n', { mode: 0o755 });
+    expect(inspected('DOCKERHUB_USER=mirror\n', { attached: true }).attached.known).toBe(true);
+    expect(inspected('PEERS=a\n', { attached: true }).attached.known).toBe(false);
+  });
+
   it('follows a symlink', () => {
     stubs();
     rmSync(at('env'), { force: true });
