@@ -520,6 +520,9 @@ const problems: Readonly<Record<string, ClusterView>> = {
 
 /** What is normal. */
 const normal: Readonly<Record<string, ClusterView>> = {
+  'a report from just before a peer came back': peers(3, {
+    2: { sees: [0, 2], ipam: { entries: ring(3).map((item, at) => ({ ...item, known: at !== 1 })) } },
+  }),
   'one peer': trace('23-one-peer/c-primed', 7),
   'fifty peers': view(hosts(50)),
   'hosts that can not be read': files(unreadable, unreadable),

@@ -5,6 +5,7 @@ import { gossipTime } from '../../source/cluster/gossip.ts';
 import { viewChanges } from '../../source/cluster/view-changes.ts';
 import { allocate, takeOver } from '../../source/demo/world/ipam.ts';
 import { ids } from '../demo/world/build.ts';
+import { changeOf, issues } from '../support/steps.ts';
 import { clusterOf, WatchedBench } from '../support/watched-bench.ts';
 import { host, noContainer, unitOf } from '../support/world.ts';
 
@@ -23,6 +24,12 @@ describe('a host in another cluster', () => {
     for (const kind of ['wipe-peer', 'align', 'remove-peer', 'reclaim-peer', 'add-peer'] as const)
       expect(bench.plan(kind, 'h4')).toMatch(/^h4 .* is in another cluster/);
     expect(bench.plan('align', 'h1')).not.toMatch(/(on|to) h4/);
+  });
+
+  it.each(['stop', 'disable', 'wipe'])('stops a reset that is resumed at the step %s', (step) => {
+    const bench = clusterOf(3, 2).create(['h4', 'h5']);
+    const world = { now: bench.world.now, view: bench.view(), readings: new Map(), notes: {} };
+    expect(issues(changeOf('wipe-peer', ids(3), 'h4'), step, world)).toContain('block other-cluster !');
   });
 
   it('is not a linked peer whose file names strangers', () => {

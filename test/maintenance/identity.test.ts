@@ -3,7 +3,6 @@ import { allocate } from '../../source/demo/world/ipam.ts';
 import { ids } from '../demo/world/build.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { clusterOf, WatchedBench } from '../support/watched-bench.ts';
-import { unknownFact } from '../support/watches.ts';
 import { factsOf, host } from '../support/world.ts';
 
 const three = ids(3).map(host).join(' ');
@@ -95,11 +94,9 @@ it.each(['--nickname db#', '--nickname=db#', '--name 02:00:00:00:00:0#', '--host
 it('tells a clone how to get a new machine-id, unless it has a name of its own', () => {
   const bench = clusterOf(3, 1);
   const { machineId } = factsOf('h1');
-  bench.facts.set('h4', { machineId, unit: unknownFact });
-  expect(bench.plan('add-peer', 'h4')).toContain('/random/uuid >/etc/machine-id');
   bench.facts.set('h4', { machineId });
   expect(bench.plan('add-peer', 'h4')).toContain(
-    'rm -f /etc/machine-id /var/lib/dbus/machine-id; systemd-machine-id-setup',
+    'rm -f /etc/machine-id /var/lib/dbus/machine-id; tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id',
   );
   bench.lists.set('h4', '--name 02:00:00:00:00:04');
   expect(bench.plan('add-peer', 'h4')).toMatch(PASSES);

@@ -2,7 +2,7 @@ import { about, type FindingContext, fixBy, inOrder, memberOf, which } from '../
 import type { Found } from '../findings.ts';
 import type { PeerId } from '../inventory.ts';
 import { type OldName, oldNames } from '../old-names.ts';
-import { answering, type LostOwner, lostOwners } from '../owners.ts';
+import { answering, type LostOwner, lostOwners, whoSees } from '../owners.ts';
 import type { Removed } from '../removed.ts';
 import { names } from '../rules/rule.ts';
 import { portOf, udpPorts } from '../weave-port.ts';
@@ -22,7 +22,10 @@ const partition = (context: FindingContext, cut: readonly LostOwner[]): readonly
   const parts = context.view.quorum.mesh.cliques
     .filter((part) => part.some((id) => involved.has(id)))
     .filter((part, index) => index === 0 || !part.every((id) => clones.has(id)));
-  if (clones.size > 0 && parts.length < 2) return [];
+  // Weave routes around missing links. So parts that see each other only differ in how fresh their reports are.
+  const sees = (a: PeerId, b: PeerId) => memberOf(context, a)?.reported?.sees.has(b);
+  const [first = [], ...rest] = parts;
+  if (rest.every((part) => part.some((a) => first.some((b) => sees(a, b) && sees(b, a))))) return [];
   const port = portOf(context.view, ...parts.flat());
   return about(parts.slice(1).flat(), {
     id: 'owner-unreachable',
@@ -130,8 +133,12 @@ export const ownersUnreachable = (context: FindingContext): readonly Found[] => 
   const [main = [], ...parts] = view.quorum.mesh.cliques;
   const up = new Set([main, ...parts].flat());
   const old = oldNames(view).filter(({ isSure }) => isSure);
-  const lost = lostOwners(answering(view.peers.map(({ host }) => host))).filter(
-    ({ name }) => !old.some((one) => one.name === name),
+  const reports = answering(view.peers.map(({ host }) => host));
+  // An owner that is no member, and that some peers still see, is not down.
+  const lost = lostOwners(reports).filter(
+    (owner) =>
+      !old.some(({ name }) => name === owner.name) &&
+      (directory.byOwner(owner) !== null || whoSees(reports, owner.name).length === 0),
   );
   const isUp = (owner: LostOwner) => up.has(directory.byRef(owner) ?? '');
   const [cutOff, dead] = [lost.filter(isUp), lost.filter((owner) => !isUp(owner))];

@@ -1,4 +1,4 @@
-import { givenName, newMachineId } from '../../cluster/clones.ts';
+import { givenName, NEW_MACHINE_ID } from '../../cluster/clones.ts';
 import { leftoverNames } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { ownSettings } from '../../cluster/own-settings.ts';
@@ -139,7 +139,7 @@ const uniqueHost = (hosts: readonly PeerId[], members: readonly PeerId[]): Check
         if (!own.known) return unknown(`The machine id of ${id} is not known: ${own.because}.`);
         if (!theirs?.machineId.known) return unknown(`The machine id of ${other} is not known.`);
         if (theirs.machineId.value === own.value)
-          return `${id} is a clone of ${other}: same machine id. Run on ${id} first: ${newMachineId(facts)}`;
+          return `${id} is a clone of ${other}: same machine id. Run on ${id} first: ${NEW_MACHINE_ID}`;
       }
       const namesakes = others.filter((other) => {
         const { report, lastFacts } = hostIn(world, other);
