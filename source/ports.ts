@@ -70,6 +70,8 @@ export interface ChangingShell {
 
 /** The log of one change on this machine. */
 export interface Journal {
+  /** What it had when it was opened. */
+  readonly earlier: readonly JournalEntry[];
   /** The entry is on disk when this returns; if that fails, it throws. */
   append(entry: JournalEntry): void;
   close(): void;

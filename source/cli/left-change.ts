@@ -1,9 +1,10 @@
 import { placeWords } from '../lock/record.ts';
+import { progressOf } from '../maintenance/record/handover.ts';
 import type { Run } from '../maintenance/run.ts';
 import { changedNothing, needsNoResume } from '../maintenance/run-steps.ts';
-import { confirmedStages, hostCount, placeIn, stageAt, stagesOf } from '../maintenance/stages.ts';
+import { hostCount, placeIn, stageAt, stagesOf } from '../maintenance/stages.ts';
 import type { Step } from '../maintenance/step.ts';
-import { fullTitle, withNames } from '../maintenance/titles.ts';
+import { fullTitle, withNames } from '../maintenance/words/titles.ts';
 import type { Maintenance, MaintenanceModel, MaintenanceService } from '../session/maintenance/model.ts';
 import { endSentence } from '../text/end-sentence.ts';
 import { exitCode } from './exit-code.ts';
@@ -87,17 +88,18 @@ export const leftChange = (
   const step = steps[run.at];
   const state = step && stepState(run, step);
   const stages = stagesOf(run, steps);
-  const done = confirmedStages(stages).filter(({ phase }) => phase === 'done');
+  const { done, notDone } = progressOf(run);
   const place = placeWords(placeIn(stages, run.at));
   const stillRuns = (run.world && step?.continues?.(run.world)) ?? null;
 
   const lines = [`${fullTitle(run)}: not finished.`];
   const add = (line: string) => lines.push(withNames(run, line));
-  if (done.length > 0) add(`  done: ${done.map(({ title }) => title).join(', ')}`);
+  if (done.length > 0) add(`  done: ${done.join(', ')}`);
   const stage = stageAt(stages, run.at);
   const title = stage && hostCount(stage.steps) === 1 ? stage.title : step?.title;
   if (state) add(`  ${place}${place && ', '}${title}: ${state.text}`);
   if (stillRuns !== null) add(`  ${stillRuns}`);
+  if (!needsNoResume(run) && notDone.length > 0) add(`  not done: ${notDone.join(', ')}`);
   add(changedNothing(run) ? 'Nothing was changed.' : `The log: weave-console history show ${run.id}`);
   const isLost = run.ended?.how === 'lost-lock';
   if (isLost) add('Somebody else has the lock and may be changing the cluster. Check it first.');

@@ -8,9 +8,17 @@ import { UsageProblem } from '../disk/problem.ts';
 import type { PeerLock } from '../lock/answers.ts';
 import { type Evidence, loneWords } from '../lock/consent.ts';
 import { goneWithout } from '../lock/record.ts';
+import { handoverIn } from '../maintenance/record/handover.ts';
+import { factLine, progressFacts } from '../maintenance/words/record.ts';
 import { lockStatus } from '../session/lock/lock-client.ts';
 import { notInConfig, readPeerLock } from '../session/lock/perform.ts';
-import { type LockView, lockLine, lockViewOf, type NameOf } from '../session/maintenance/lock-view.ts';
+import {
+  byHosts,
+  type LockView,
+  lockLine,
+  lockViewOf,
+  type NameOf,
+} from '../session/maintenance/lock-view.ts';
 import { openSession } from '../session/session.ts';
 import { refuseReadOnly, theCluster } from './choose-cluster.ts';
 import { type Connections, connect, withPoll } from './connect.ts';
@@ -62,12 +70,12 @@ export const refuseNewer = (lock: LockView): LockView => {
   return lock;
 };
 
-const evidenceLine = ({ peer, problem, lease, record, recordAge }: Evidence, nameOf: NameOf): string => {
+const evidenceWords = ({ lease, record, recordAge }: Evidence): string => {
   const files = { none: 'no lock file', broken: 'an unreadable lock file' };
   const age = recordAge === null ? '' : `, ${recordAge}s old`;
   const file = record === null ? 'not known' : typeof record === 'string' ? files[record] : `lock file${age}`;
   const session = lease === null ? 'not known' : lease.kind === 'busy' ? 'active' : 'not active';
-  return `  ${nameOf(peer)}: ${problem ?? `${file}; session ${session}`}`;
+  return `${file}; session ${session}`;
 };
 
 /** Who has the lock, what each peer shows, and what you can do. */
@@ -87,9 +95,18 @@ export const lockPage = (view: LockView, nameOf: NameOf, options: CommonOptions)
       lines.push(`  without a majority: ${without.map(nameOf).join(', ')} did not answer`);
     if (lone) lines.push(`  ${lone}`);
   }
-  lines.push(...view.evidence.map((one) => evidenceLine(one, nameOf)));
+  const problems = view.evidence.flatMap(({ peer, problem }) =>
+    problem === null ? [] : [[nameOf(peer), problem] as const],
+  );
+  lines.push(
+    ...view.evidence.flatMap((one) =>
+      one.problem === null ? `  ${nameOf(one.peer)}: ${evidenceWords(one)}` : [],
+    ),
+    ...byHosts(problems).map((text) => `  ${text}`),
+  );
   if (isUnfinished)
     lines.push(
+      ...progressFacts(handoverIn(view.record)).map(factLine),
       'To resume it:',
       `  ${sameCluster(['resume'], options)}`,
       'To give it up, after you repaired the cluster by hand:',

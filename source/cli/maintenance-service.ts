@@ -13,6 +13,7 @@ export const maintenanceServiceOf = (
   { read, change }: Connections,
   session: Session,
   { hostAt, addHost }: Pick<Cluster, 'hostAt' | 'addHost'>,
+  resume?: string,
 ): MaintenanceService =>
   openMaintenance({
     session,
@@ -24,5 +25,6 @@ export const maintenanceServiceOf = (
     openJournal: (run) => openJournal(journalFolder(), run),
     ...me(),
     version: packageJson.version,
+    resume,
     onAdded: addHost,
   });

@@ -1,6 +1,9 @@
 import type { InventoryPeer } from '../cluster/inventory.ts';
 import { systemClock } from '../disk/clock.ts';
+import { journalFolder, lastJournal } from '../disk/journal.ts';
+import { recordOf } from '../maintenance/record/record.ts';
 import type { Faults } from '../ports.ts';
+import { followLock } from '../session/maintenance/lock-view.ts';
 import { pollHostOnce } from '../session/poll-once.ts';
 import type { HostPoller } from '../session/polling.ts';
 import { openSession } from '../session/session.ts';
@@ -10,6 +13,7 @@ import type { Opening } from '../ui/screens.ts';
 import type { Cluster } from './cluster.ts';
 import { connect } from './connect.ts';
 import { leftChange, rememberingService } from './left-change.ts';
+import { readLock } from './lock.ts';
 import { maintenanceServiceOf } from './maintenance-service.ts';
 import { openShell } from './shell.ts';
 import { print, type Terminal } from './terminal.ts';
@@ -92,7 +96,11 @@ export const openConsole = async (
     });
   const work = inventory.readOnly
     ? null
-    : rememberingService(maintenanceServiceOf(connections, session, cluster));
+    : rememberingService(maintenanceServiceOf(connections, session, cluster, resume ?? undefined));
+  const watchLock = async () => {
+    const now = session.snapshot();
+    return followLock(session, await readLock(now.inventory, now.view, connections.read));
+  };
   const leave = new AbortController();
   let signalled: NodeJS.Signals | null = null;
   let isInShell = false;
@@ -109,6 +117,10 @@ export const openConsole = async (
       session,
       faults: faults ?? null,
       service: work?.service ?? null,
+      readLock: work?.service.lock ?? watchLock,
+      // The logs of a demo are about earlier demos.
+      lastRecord: resume === null ? null : recordOf(lastJournal(journalFolder(), inventory.cluster)),
+      bell: terminal.bell && inventory.bell !== false,
       opening,
       options: terminal,
       save: save ?? null,

@@ -15,6 +15,8 @@ export type CommonOptions = {
   /** False with `--no-color`. */
   readonly color: boolean;
   readonly ascii?: boolean;
+  /** False with `--no-bell`. */
+  readonly bell?: boolean;
   /** ms */
   readonly interval?: number;
 };
@@ -62,6 +64,7 @@ export const displayOptions = (command: Command): Command =>
   command
     .option('--no-color', 'no colour (or set NO_COLOR)')
     .option('--ascii', 'only 7-bit characters')
+    .option('--no-bell', 'no bell when a long step needs you again')
     .option(
       '--interval <SECONDS>',
       'how often to check each peer (default 2)',

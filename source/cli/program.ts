@@ -69,7 +69,7 @@ export const parseArgv = (argv: readonly string[], version: string): Job => {
   const start: CommandLine['start'] = (run, input) => {
     const before = program.opts<CommonOptions>();
     const color = before.color && (input as Partial<CommonOptions>).color !== false;
-    const all = { ...before, ...input, color };
+    const all = { ...before, ...input, color, ...(before.bell === false && { bell: false }) };
     job = { command: path, input: all, run: () => run(all) };
   };
   const program: Command = createProgram(version, write, start).hook('preAction', (_, command) => {

@@ -5,6 +5,7 @@ export type Terminal = {
   readonly interactive: boolean;
   readonly color: boolean;
   readonly ascii: boolean;
+  readonly bell: boolean;
 };
 
 type Surroundings = {
@@ -16,7 +17,7 @@ type Surroundings = {
 /** Decided here once, because libraries decide it differently. */
 export const terminalOf = (
   { env, stdin, stdout }: Surroundings,
-  options: { readonly color: boolean; readonly ascii?: boolean },
+  options: { readonly color: boolean; readonly ascii?: boolean; readonly bell?: boolean },
 ): Terminal => {
   const locale = env.LC_ALL || env.LC_CTYPE || env.LANG || '';
   return {
@@ -24,6 +25,7 @@ export const terminalOf = (
     color: options.color && !env.NO_COLOR && env.TERM !== 'dumb',
     // A container often sets no locale, and its terminal mostly has UTF-8.
     ascii: options.ascii === true || (locale !== '' && !/utf-?8/i.test(locale)),
+    bell: options.bell !== false,
   };
 };
 

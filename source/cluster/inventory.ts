@@ -91,5 +91,7 @@ export type Inventory = {
   readonly interval: Millis;
   /** Time without any key before a key can confirm a step. */
   readonly quiet: Millis;
+  /** False if the config turns the terminal's bell off. */
+  readonly bell?: boolean;
   readonly hosts: readonly InventoryPeer[];
 };

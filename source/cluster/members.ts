@@ -8,7 +8,12 @@ import { majorityOf } from './quorum.ts';
 import type { Removed } from './removed.ts';
 
 /** A change that runs now, on any console. */
-export type RunningChange = { readonly kind: string; readonly target: PeerId | null };
+export type RunningChange = {
+  readonly kind: string;
+  readonly target: PeerId | null;
+  /** Whether its target is a peer, once the change has verified that. */
+  readonly isPeer?: boolean;
+};
 
 /** Whether weave runs on this host, by its report or its container. */
 export const runsWeave = (host: HostState): boolean =>
@@ -103,7 +108,7 @@ export const findMembers = (
   const known = new Set(listed);
   // A change edits one file after the other, so its target stays what it was.
   if (before !== null && change?.target) {
-    if (before.has(change.target)) known.add(change.target);
+    if (change.isPeer ?? before.has(change.target)) known.add(change.target);
     else known.delete(change.target);
   }
   return { members: known, known };

@@ -127,6 +127,7 @@ echo 'weave prime waits for more peers; it goes on by itself on this host.'
  */
 export const weavePrime = (peer: InventoryPeer): Command<'changes'> => ({
   name: 'weave-prime',
+  says: 'weave prime',
   script: PRIME,
   args: toPrepare(peer),
   effect: 'changes',

@@ -75,6 +75,7 @@ const cluster = z.strictObject({
   readOnly: z.boolean().optional(),
   intervalMs: z.int().min(200).max(3_600_000).optional(),
   quietMs: z.int().min(0).max(5_000).optional(),
+  bell: z.boolean().optional(),
   ...settings,
   hosts,
 });

@@ -123,5 +123,6 @@ export const inventoryOf = (
   readOnly: over.readOnly ?? cluster.readOnly ?? false,
   interval: over.interval ?? cluster.intervalMs ?? 2000,
   quiet: cluster.quietMs ?? 500,
+  bell: cluster.bell,
   hosts: cluster.hosts.map((host) => resolveHost(settingsOf(cluster, host, over), ssh)),
 });

@@ -29,12 +29,14 @@ export const openJournal = (folder: string, run: string) => {
   if (!isId(run)) throw new Error(`not the id of a change: ${JSON.stringify(run)}`);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const path = join(folder, `${run}.jsonl`);
-  const isTorn = existsSync(path) && !/(^|\n)$/.test(readFileSync(path, 'utf8'));
+  const before = existsSync(path) ? readFileSync(path, 'utf8') : '';
+  const isTorn = !/(^|\n)$/.test(before);
   const file = openSync(path, 'a', 0o600);
   // After a crash the last line may be incomplete. Don't append to it.
   if (isTorn) writeSync(file, '\n');
   return {
     path,
+    earlier: readJournal(before).entries,
     append: (entry: JournalEntry): void => {
       const { size } = fstatSync(file);
       const line = Buffer.from(journalLine(entry));
@@ -70,4 +72,17 @@ export const loadJournal = (folder: string, run: string): ReadJournal | null => 
   if (!isId(run) || !existsSync(path)) return null;
   const { entries, problems } = readJournal(readFileSync(path, 'utf8'));
   return { entries, problems: problems.map((problem) => `${path}:${problem}`) };
+};
+
+/** The newest log of a cluster. Empty if there is none, or if the logs can't be read. */
+export const lastJournal = (folder: string, cluster: string): readonly JournalEntry[] => {
+  try {
+    for (const run of listJournals(folder).toReversed()) {
+      const entries = loadJournal(folder, run)?.entries ?? [];
+      if (entries.some((entry) => entry.kind === 'opened' && entry.cluster === cluster)) return entries;
+    }
+  } catch {
+    // Watching a cluster needs no logs.
+  }
+  return [];
 };

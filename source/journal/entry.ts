@@ -1,11 +1,38 @@
 import { z } from 'zod';
+import { handover } from './handover.ts';
 
 const step = z.string();
 const text = z.string();
 const because = z.array(z.string());
 
 /** Common fields: wall-clock time, and the change that the line belongs to. */
-const stamp = { at: z.iso.datetime(), run: z.string() };
+const stamp = {
+  at: z.iso.datetime(),
+  run: z.string(),
+  /** Names of hosts by their addresses, as far as no line before has them. */
+  names: z.record(text, text).optional(),
+};
+
+const lines = z.array(text).readonly();
+
+/** What a question showed for these hosts: the changed lines of a file without secrets, a command, or an instruction. */
+const shown = z.object({
+  hosts: lines,
+  file: text.optional(),
+  lines,
+  /** The lines of a new file that the question only counted. */
+  counted: lines.optional(),
+});
+
+/** A question as it was on the screen, and its answer. The first command that it allowed has it. */
+const confirmation = z.object({
+  question: text,
+  shown: z.array(shown).readonly(),
+  typed: text.optional(),
+  /** The question was about more hosts, and was answered for this one. */
+  only: text.optional(),
+});
+export type Confirmation = z.infer<typeof confirmation>;
 
 /** A change was started, resumed or taken over. */
 const opened = z.object({
@@ -26,6 +53,8 @@ const opened = z.object({
   epoch: z.int().optional(),
   /** Peers that were missing when a person continued without a majority. */
   missing: z.array(text).optional(),
+  /** Where the lock said that the change stood. */
+  handover: handover.optional(),
 });
 
 /** On disk before a command is sent. Without an outcome, the command may have run. */
@@ -39,6 +68,8 @@ const intent = z.object({
   says: text.optional(),
   /** The command line as sent. */
   command: text,
+  confirmed: confirmation.optional(),
+  undo: text.optional(),
 });
 
 const outcome = z.object({
@@ -64,16 +95,37 @@ const arrived = z.object({
 });
 
 const verified = z.object({ ...stamp, kind: z.literal('verified'), step, already: z.boolean(), because });
-const notVerified = z.object({ ...stamp, kind: z.literal('not-verified'), step, why: text, because });
-const uncertain = z.object({ ...stamp, kind: z.literal('uncertain'), step, why: text });
+const notVerified = z.object({
+  ...stamp,
+  kind: z.literal('not-verified'),
+  step,
+  why: text,
+  because,
+  changed: z.enum(['no', 'maybe']).optional(),
+});
+const uncertain = z.object({
+  ...stamp,
+  kind: z.literal('uncertain'),
+  step,
+  why: text,
+  title: text.optional(),
+});
 /** A person's answer to a manual step. */
-const said = z.object({ ...stamp, kind: z.literal('said'), step, words: text });
+const said = z.object({
+  ...stamp,
+  kind: z.literal('said'),
+  step,
+  words: text,
+  confirmed: confirmation.optional(),
+});
 const decision = z.object({
   ...stamp,
   kind: z.enum(['acknowledged', 'override', 'skipped']),
   step,
   check: text,
   reason: text,
+  /** What the overridden check said. */
+  problem: text.optional(),
 });
 const lock = z.object({ ...stamp, kind: z.literal('lock'), state: text, why: text });
 const closed = z.object({
@@ -82,6 +134,14 @@ const closed = z.object({
   how: z.enum(['finished', 'paused', 'lost-lock']),
   /** The change and its host. */
   title: text.optional(),
+  /** A pause left nothing half done, so the lock was released. */
+  released: z.boolean().optional(),
+  handover: handover.optional(),
+  /** The command that continues it. */
+  resume: text.optional(),
+  remember: text.optional(),
+  /** How to undo the whole change, if not step by step. */
+  undo: text.optional(),
 });
 
 export const journalEntry = z.discriminatedUnion('kind', [

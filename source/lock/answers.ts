@@ -85,8 +85,8 @@ const reasonFor = (word: string): string => REASONS[word] ?? `it said ${clean(wo
 /** Why a script of the lock gave no answer. */
 export const whyNoAnswer = (outcome: Outcome): string => {
   if (outcome.kind === 'unsent' || outcome.kind === 'lost') return clean(outcome.why.text, 200);
-  const said = meaningOf(outcome.stderr) ?? withoutSecrets(clean(outcome.stderr.trim(), 160));
-  return `no answer from the lock's script${said === '' ? '' : `: ${said}`}`;
+  const said = withoutSecrets(clean(outcome.stderr.trim(), 160));
+  return meaningOf(outcome.stderr) ?? `no answer from the lock's script${said === '' ? '' : `: ${said}`}`;
 };
 
 const whole = (word: string | undefined): number | null =>

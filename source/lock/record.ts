@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { PeerId } from '../cluster/inventory.ts';
+import { handover } from '../journal/handover.ts';
 import { clean } from '../text/clean.ts';
 
 /** The format that is written. Every earlier one is read, too. */
@@ -26,6 +27,8 @@ const step = z
     sent: z.enum(['nothing', 'earlier', 'this']),
     /** Data for whoever resumes the change on another machine, up to `NOTES_LIMIT`. */
     notes: notes.optional(),
+    /** Only for people, so a lock is readable without it. */
+    handover: handover.optional().catch(undefined),
   })
   .readonly();
 

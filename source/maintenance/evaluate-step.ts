@@ -1,5 +1,6 @@
 import type { Millis } from '../cluster/connection-problem.ts';
 import { type Command, sameCommand } from '../commands/command.ts';
+import type { Confirmation } from '../journal/entry.ts';
 import { Secret } from '../text/secret.ts';
 import { type CheckRecord, runChecks } from './check.ts';
 import type { Run, StepPhase } from './run.ts';
@@ -58,12 +59,13 @@ const sameResults = (a: readonly CheckRecord[], b: readonly CheckRecord[]): bool
       one.check === b[index]?.check && one.level === b[index]?.level && one.because === b[index]?.because,
   );
 
-/** Starts the current step with the command that was shown. */
+/** Starts the current step with the command that was shown. Without `confirmed`, the answer for its group covers it. */
 export const startStep = (
   run: Run,
   step: Step,
   now: Millis,
   { command }: Extract<StepPhase, { phase: 'ready' }>,
+  confirmed?: Confirmation,
 ): Next => {
   const { action } = step;
   if (action.kind === 'human')
@@ -72,7 +74,7 @@ export const startStep = (
         { ...run, doneByHand: new Map(run.doneByHand).set(step.id, now) },
         { phase: 'verifying', since: now, outcome: null, checks: [], heldSince: null },
       ),
-      log({ kind: 'said', step: step.id, words: action.when }),
+      log({ kind: 'said', step: step.id, words: action.when, confirmed }),
       readHosts(step),
     );
   if (command === null || step.on === null) return next(run);
@@ -83,6 +85,7 @@ export const startStep = (
     on: step.on,
     attempt,
     command,
+    confirmed,
   });
 };
 

@@ -3,10 +3,10 @@ import type { CheckRecord } from './check.ts';
 import { checkStep, commandOf } from './evaluate-step.ts';
 import { openPlan } from './open-run.ts';
 import type { Run } from './run.ts';
-import { confirmedStages, hostCount, stagesOf } from './stages.ts';
+import { stagesOf } from './stages.ts';
 import type { Procedure, Step } from './step.ts';
-import { fullTitle, withNames } from './titles.ts';
 import { effects, hasEffect } from './words/effects.ts';
+import { fullTitle, withNames } from './words/titles.ts';
 import type { Notes, World } from './world.ts';
 
 /** The notes that the first step would take now. They decide what the other steps do. */
@@ -32,23 +32,6 @@ const commandLines = ({ hosts }: Procedure, step: Step, world: World | null): re
       ? []
       : ['Its standard input has the old and the new content of the file.']),
   ];
-};
-
-/** The command of the current step; for a plan that of each step, on the first host. */
-export const exactCommands = (before: Run): readonly string[] => {
-  const run = before.lock.kind === 'none' ? withPlannedNotes(before) : before;
-  const { procedure, world } = run;
-  const steps = procedure.steps(run.notes);
-  const current = steps[run.at];
-  if (run.lock.kind !== 'none' || world === null)
-    return current === undefined ? [] : commandLines(procedure, current, world);
-  return confirmedStages(stagesOf(run, steps)).flatMap((stage, index) => [
-    `# ${index + 1}  ${withNames(run, stage.title)}${hostCount(stage.steps) > 1 ? ', on the first of them' : ''}`,
-    ...stage.steps
-      .filter(({ on }) => on === stage.steps[0]?.on)
-      .flatMap((step) => commandLines(procedure, step, world)),
-    '',
-  ]);
 };
 
 const checkLines = (checks: readonly CheckRecord[]): readonly string[] => {

@@ -173,3 +173,7 @@ export const changedNothing = (run: Run): boolean =>
 /** Whether a pause leaves nothing half done. Then the lock is released, and there is nothing to resume. */
 export const needsNoResume = (run: Run): boolean =>
   run.procedure.needsNoResume === true || changedNothing(run);
+
+/** Whether it only watches what goes on by itself. Another change may take its place. */
+export const isOnlyWatching = (run: Run): boolean =>
+  run.ended === null && run.procedure.needsNoResume === true && run.phases[run.at]?.phase === 'verifying';

@@ -1,7 +1,7 @@
 import type { Millis } from '../cluster/connection-problem.ts';
 import type { PeerId } from '../cluster/inventory.ts';
 import type { Command, Outcome } from '../commands/command.ts';
-import type { JournalEntry } from '../journal/entry.ts';
+import type { Confirmation, JournalEntry } from '../journal/entry.ts';
 import type { Secret } from '../text/secret.ts';
 import type { CheckRecord } from './check.ts';
 import type { Procedure } from './step.ts';
@@ -120,6 +120,7 @@ export type RunEffect =
       readonly on: PeerId;
       readonly attempt: number;
       readonly command: Command<'changes'>;
+      readonly confirmed?: Confirmation;
     }
   | { readonly kind: 'journal'; readonly entry: RunNote }
   /** Write the step and the notes into the lock record, so that anybody can resume. */

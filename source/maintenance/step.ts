@@ -57,9 +57,11 @@ export type Step = {
   readonly stableFor: Millis;
   readonly confirm: Confirm;
   /** How to undo it by hand. */
-  readonly undo: string;
+  readonly undo: string | ((world: World) => string);
   /** What it waits for, in sentences. */
   readonly waitsFor?: (world: World) => readonly string[];
+  /** What a person must do before its result can come, and the stopped peer whose start helps. Null if it comes by itself. */
+  readonly needsHelp?: (world: World) => { readonly text: string; readonly start?: PeerId } | null;
   /** Why its result can't come true any more. Null if it can. `since`: when the waiting began. */
   readonly hopeless?: (world: World, since: Millis) => string | null;
   /** What continues on the hosts if this console ends now, as a sentence. */

@@ -17,6 +17,7 @@ import {
 } from './run-steps.ts';
 import { whyOptional } from './step.ts';
 import { onOutcome, recheckUncertain, verify } from './verify.ts';
+import { confirmationFor } from './words/question.ts';
 import type { World } from './world.ts';
 
 export { checkStep, commandOf, standing } from './evaluate-step.ts';
@@ -54,7 +55,13 @@ const onConfirmed = (run: Run, event: Extract<RunEvent, { kind: 'confirmed' }>, 
   const old = renewReadings(step, { ...run.world, now }, phase.since, readingFreshness);
   if (old.length > 0) return [run, old];
   const confirmedGroup = event.group === true && step.confirm.kind === 'key' ? phase.shown : null;
-  return startStep({ ...run, confirmedGroup }, step, now, phase);
+  return startStep(
+    { ...run, confirmedGroup },
+    step,
+    now,
+    phase,
+    confirmationFor(run, step, phase, confirmedGroup !== null),
+  );
 };
 
 /** Writes a person's decision to the journal, and checks the step again. */

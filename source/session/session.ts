@@ -184,13 +184,17 @@ export const openSession = (parts: SessionParts): Session => {
       rebuildSoon();
     },
     setChange: (next) => {
-      if (next?.kind === change?.kind && next?.target === change?.target) return;
+      if (next?.kind === change?.kind && next?.target === change?.target && next?.isPeer === undefined)
+        return;
       if (change !== null && next === null) {
         lastChange = { change, endedAt: clock.now() };
         polling.readNow();
       }
       change = next;
-      rebuildSoon();
+      if (next?.isPeer === undefined) return rebuildSoon();
+      // The screen that says "done" counts the peers, too.
+      cancelRebuild?.();
+      rebuild();
     },
     filesRead: () => {
       const since = change === null && lastChange !== null ? lastChange.endedAt : Number.NEGATIVE_INFINITY;

@@ -1,12 +1,16 @@
 import { Box, Text, useApp, useInput, useIsScreenReaderEnabled, usePaste, useWindowSize } from 'ink';
 import { memo, useCallback, useEffect, useMemo, useState } from 'react';
 import type { InventoryPeer } from '../cluster/inventory.ts';
+import type { ChangeRecord } from '../maintenance/record/record.ts';
 import { describeChange } from '../maintenance/words/describe.ts';
 import type { Faults } from '../ports.ts';
+import type { LockView } from '../session/maintenance/lock-view.ts';
 import type { MaintenanceService } from '../session/maintenance/model.ts';
 import type { Model, Session } from '../session/model.ts';
 import type { Questions } from '../ssh/questions.ts';
-import { answerableOf, confirmationOf } from './commands/change.ts';
+import type { Need } from './attention.ts';
+import { needOf } from './attention.ts';
+import { answerableOf, confirmationOf, ticketField } from './commands/change.ts';
 import { type Command, typing, type Ui } from './commands/command.ts';
 import { commandsFor, labelOf } from './commands/index.ts';
 import { startChange } from './commands/start.ts';
@@ -44,6 +48,10 @@ export type AppProps = {
   readonly faults: Faults | null;
   /** Null for a read-only session: then no key changes anything. */
   readonly service: MaintenanceService | null;
+  readonly readLock: () => Promise<LockView>;
+  /** The last change of this cluster from this machine, before this console. */
+  readonly lastRecord: ChangeRecord | null;
+  readonly onNeed: (need: Need) => void;
   /** The grid by default. */
   readonly opening?: Opening;
   /** What of the frames made here is on the terminal. */
@@ -77,7 +85,7 @@ export function App(props: AppProps) {
   const { state, current, set } = useLatest(startWith(opening));
   const { at } = state;
   const under = at.screen === 'dialog' ? state.back.at(-1)?.screen : at.screen;
-  const maintenance = useMaintenance(service, session, under === 'lock');
+  const maintenance = useMaintenance(props, under === 'lock');
   const { suspendTerminal, waitUntilRenderFlush } = useApp();
   const spoken = useIsScreenReaderEnabled();
   const singleKey = useMemo(() => new SingleKey(), []);
@@ -86,9 +94,14 @@ export function App(props: AppProps) {
   const [canSave, setCanSave] = useState(props.save !== null);
 
   const sceneOf = useCallback(
-    (model: Model, { planned, lock, ...info }: MaintenanceState, ui: UiState): ScreenInput => {
+    (model: Model, { planned, lock, earlier, ...info }: MaintenanceState, ui: UiState): ScreenInput => {
       const change = info.change?.snapshot() ?? null;
-      const about = { ticket: planned?.reason ?? '', starting: planned === null ? null : lock.busy };
+      const isTyped = ui.at.screen === 'dialog' && ui.at.dialog.wants === ticketField;
+      const about = {
+        ticket: isTyped ? null : (planned?.reason ?? ''),
+        log: change?.log,
+        starting: planned === null ? null : lock.busy,
+      };
       return {
         model,
         columns,
@@ -97,6 +110,7 @@ export function App(props: AppProps) {
         change,
         panel: change && describeChange(change.run, change.steps, change.now, about),
         lock,
+        earlier,
         state: ui,
       };
     },
@@ -154,6 +168,7 @@ export function App(props: AppProps) {
           lines: spoken ? screenReaderText(scene) : drawn.lines.map(paint),
           confirmationId: under === 'change' && change !== null && !drawn.cut ? answerableOf(change) : null,
           ask: at.screen === 'dialog' ? at.dialog : null,
+          need: needOf(scene),
           menu: items === null ? [] : labelsNow(items, menuItems(at.screen, scene, faults) ?? []),
         };
       },
@@ -161,6 +176,7 @@ export function App(props: AppProps) {
     ),
   );
   shownFrame.drawn(frame);
+  useEffect(() => props.onNeed(frame.need), [props.onNeed, frame.need]);
 
   const change = maintenance.state.change?.snapshot() ?? null;
   useLoginQuestions(questions, at, change !== null && confirmationOf(change) !== null, {

@@ -1,11 +1,13 @@
 import { width } from '../text/width.ts';
 import { boxRoom, drawBox } from './box.ts';
+import { searchField } from './commands/search.ts';
 import type { Dialog } from './dialogs.ts';
 import { type Drawing, fullScreen, roomFor } from './drawing.ts';
 import { keyBar } from './key-bar.ts';
 import type { ScreenInput } from './screen-input.ts';
 import { addressesScreen } from './screens/addresses.ts';
 import { changeScreen } from './screens/change.ts';
+import { commandScreen } from './screens/command.ts';
 import { configScreen } from './screens/config.ts';
 import { eventsScreen } from './screens/events.ts';
 import { findingsScreen } from './screens/findings.ts';
@@ -16,6 +18,7 @@ import { lockScreen } from './screens/lock.ts';
 import { menuScreen } from './screens/menu.ts';
 import { peerScreen } from './screens/peer.ts';
 import { primeScreen } from './screens/prime.ts';
+import { recordScreen } from './screens/record.ts';
 import type { Screen } from './screens.ts';
 import { blank, type Line, line, plainText, span } from './spans.ts';
 import { wrap } from './wrap.ts';
@@ -45,6 +48,10 @@ export function draw(scene: ScreenInput): Drawing {
       return helpScreen(scene, at.scroll);
     case 'change':
       return changeScreen(scene, at);
+    case 'command':
+      return commandScreen(scene, at);
+    case 'record':
+      return recordScreen(scene, at.scroll);
     case 'lock':
       return lockScreen(scene);
     case 'dialog':
@@ -97,6 +104,8 @@ function dialogScreen(scene: ScreenInput, at: Extract<Screen, { screen: 'dialog'
   if (below?.screen === 'change' && scene.panel !== null) return changeScreen(scene, below, question);
   if (below?.screen === 'lock') return lockScreen(scene, question);
   const isLogin = at.dialog.login !== undefined;
+  if (below?.screen === 'command' && at.dialog.wants === searchField)
+    return commandScreen(scene, below, question);
   const title = isLogin ? 'log in' : 'your decision';
   const room = roomFor(scene) - 1;
   const box = drawBox({ title, tone: 'plain', lines: question }, columns).slice(-room);

@@ -1,4 +1,5 @@
 import { describeHealth, describeQuorum } from '../cluster/describe.ts';
+import type { LockView } from '../session/maintenance/lock-view.ts';
 import { isOwned, ownerWords } from '../session/maintenance/lock-view.ts';
 import { ago } from '../text/duration.ts';
 import { width } from '../text/width.ts';
@@ -18,7 +19,15 @@ function lockPart({ lock: { view }, can, change }: ScreenInput): Part {
     if (run.lock.kind !== 'held') return { tone: 'bad', texts: [`LOCK ${run.lock.kind.toUpperCase()}`] };
     return { tone: 'strong', texts: ['CHANGE IN PROGRESS · you hold the lock', 'CHANGE IN PROGRESS'] };
   }
-  if (!can.change) return { tone: 'strong', texts: ['READ-ONLY'] };
+  const part = holderPart(view);
+  if (can.change) return part;
+  const [long, short = long] = part.texts;
+  return part.tone === 'plain'
+    ? { tone: 'strong', texts: ['READ-ONLY'] }
+    : { tone: part.tone, texts: [`READ-ONLY · ${long}`, `READ-ONLY · ${short}`, short] };
+}
+
+function holderPart(view: LockView | null): Part {
   const who = isOwned(view) ? ownerWords(view) : '';
   const by = who === '' ? '' : ` by ${cell(who, Math.min(width(who), 24))}`;
   switch (view?.kind) {

@@ -30,3 +30,13 @@ export function keyBar(scene: ScreenInput, on: ScreenName, target: PeerId | null
   }
   return bar();
 }
+
+/** The keys that the box of a screen offers: those that work now. */
+export const offeredKeys = (scene: ScreenInput, on: ScreenName): readonly Line[] =>
+  commands.flatMap((command) =>
+    command.offer !== undefined &&
+    command.on.includes(on) &&
+    typeof labelOf(command, { scene, on, target: null }) === 'string'
+      ? [[span(command.keys.map(keyLabel).join(' '), 'strong'), span(`  ${command.offer}`)]]
+      : [],
+  );

@@ -53,7 +53,7 @@ export function panelBox(panel: Panel, columns: number, field: readonly Line[] |
         line(indent + (index === 0 ? '' : '  ') + part, tone),
       );
     // What follows a label or a sign stays beside it.
-    const label = /^(?:\w+ {2,}|[✔✖▲?◐·] )/.exec(one.text)?.[0] ?? '';
+    const label = /^(?:\w+(?: \w+){0,2} {2,}|[✔✖▲?◐·] )/.exec(one.text)?.[0] ?? '';
     const hang = ' '.repeat(width(label));
     return wrap(one.text.slice(label.length), room - indent.length - hang.length).map((part, at) =>
       line(indent + (at === 0 ? label : hang) + part, tone),

@@ -2,9 +2,11 @@ import { once } from 'node:events';
 import { render } from 'ink';
 import type { Millis } from '../cluster/connection-problem.ts';
 import { App, type AppProps } from './app.tsx';
+import { callPerson } from './attention.ts';
 import { ShownFrame } from './shown-frame.ts';
 
-type ConsoleProps = Omit<AppProps, 'onQuit' | 'suspend' | 'shownFrame'> & {
+type ConsoleProps = Omit<AppProps, 'onQuit' | 'suspend' | 'shownFrame' | 'onNeed'> & {
+  readonly bell: boolean;
   /** For tests, as are `stdout` and `stdin`. */
   readonly suspend?: () => Promise<void>;
   /** Ends the console without a question. */
@@ -31,11 +33,13 @@ export async function runConsole({
   suspend,
   leave,
   now,
+  bell,
   ...props
 }: ConsoleProps): Promise<void> {
   const spoken = screenReader ?? process.env.INK_SCREEN_READER === 'true';
   const shownFrame = new ShownFrame(now, props.session.snapshot().inventory.quiet);
   const terminal = stdout ?? process.stdout;
+  const onNeed = callPerson((text) => terminal.write(text), now, bell);
   let away = false;
   /** Lets another program have the terminal. */
   const whileAway = <T,>(work: () => Promise<T>): Promise<T> => {
@@ -48,6 +52,7 @@ export async function runConsole({
   const instance = render(
     <App
       {...props}
+      onNeed={onNeed}
       shownFrame={shownFrame}
       suspend={() => whileAway(suspend ?? stopThisJob)}
       shell={(peer) => whileAway(() => props.shell(peer))}
@@ -92,6 +97,7 @@ export async function runConsole({
     process.removeListener('SIGWINCH', redraw);
     leave?.removeEventListener('abort', left);
     clearImmediate(pending);
+    onNeed(null);
     instance.cleanup();
   }
 }

@@ -1,3 +1,5 @@
+import type { ChangeRecord } from '../maintenance/record/record.ts';
+import { withRecord } from '../maintenance/record/record.ts';
 import type { Panel } from '../maintenance/words/panel.ts';
 import type { MaintenanceModel } from '../session/maintenance/model.ts';
 import type { Model } from '../session/model.ts';
@@ -17,6 +19,8 @@ export type ScreenInput = {
   readonly change: MaintenanceModel | null;
   /** What matters about it now. */
   readonly panel: Panel | null;
+  /** Changes before that one, oldest first. */
+  readonly earlier: readonly ChangeRecord[];
   readonly lock: LockInfo;
   readonly state: UiState;
 };
@@ -24,3 +28,10 @@ export type ScreenInput = {
 /** The question that is asked; null where none is. */
 export const dialogOf = ({ state: { at } }: ScreenInput): Dialog | null =>
   at.screen === 'dialog' ? at.dialog : null;
+
+/** All changes that this console knows, oldest first. */
+export const recordsOf = ({
+  earlier,
+  change,
+}: Pick<ScreenInput, 'earlier' | 'change'>): readonly ChangeRecord[] =>
+  withRecord(earlier, change?.log ?? []);

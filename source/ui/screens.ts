@@ -5,7 +5,7 @@ import type { Dialog } from './dialogs.ts';
 
 /** What fills the terminal now. */
 export type Screen = { readonly scroll?: number } & (
-  | { readonly screen: 'grid' | 'addresses' | 'findings' | 'config' | 'events' | 'help' | 'lock' }
+  | { readonly screen: 'grid' | 'addresses' | 'findings' | 'config' | 'events' | 'help' | 'lock' | 'record' }
   /** Menus: all actions, faults for the demo, hosts to add, hosts whose config can be copied. */
   | { readonly screen: 'actions' | 'faults' | 'add' | 'sync' }
   /** The grid while its filter is typed; Esc brings `former` back. */
@@ -16,7 +16,9 @@ export type Screen = { readonly scroll?: number } & (
   /** What `weave prime` waits for on this peer; without `id`, on the peer that waits. */
   | { readonly screen: 'prime'; readonly id?: PeerId | null }
   /** `open`: what is shown below the box. */
-  | { readonly screen: 'change'; readonly open?: 'checks' | 'command' | undefined }
+  | { readonly screen: 'change'; readonly open?: 'checks' | undefined }
+  /** `match`: which of the lines with `search` is the current one. */
+  | { readonly screen: 'command'; readonly search?: string; readonly match?: number }
   /** A question on top of the screen before it; `wrong` says why the last answer was not taken. */
   | { readonly screen: 'dialog'; readonly dialog: Dialog; readonly text: string; readonly wrong?: string }
 );
@@ -60,6 +62,8 @@ export type Reach = {
   readonly page: number;
   readonly maxScroll: number;
   readonly maxLeft: number;
+  /** The lines that a search found. */
+  readonly matches?: readonly number[];
   /** The peer under the cursor. */
   readonly cursor: PeerId | null;
 };

@@ -1,11 +1,13 @@
 import { useCallback, useRef, useSyncExternalStore } from 'react';
 import type { Maintenance } from '../session/maintenance/model.ts';
 import type { Model, Session } from '../session/model.ts';
+import type { Need } from './attention.ts';
 import type { Answerable } from './shown-frame.ts';
 
 /** Painted lines, and what on them can be answered. */
 export type Frame = Answerable & {
   readonly lines: readonly string[];
+  readonly need: Need;
   /** Labels of the menu; none on other screens. */
   readonly menu: readonly string[];
 };
@@ -14,6 +16,7 @@ const sameTexts = (a: readonly string[], b: readonly string[]): boolean =>
   a.length === b.length && a.every((text, index) => text === b[index]);
 const same = (a: Frame, b: Frame): boolean =>
   a.confirmationId === b.confirmationId &&
+  a.need === b.need &&
   a.ask === b.ask &&
   sameTexts(a.lines, b.lines) &&
   sameTexts(a.menu, b.menu);

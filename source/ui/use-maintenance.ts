@@ -1,5 +1,10 @@
 import { useEffect, useMemo } from 'react';
+import type { Millis } from '../cluster/connection-problem.ts';
 import type { PeerId } from '../cluster/inventory.ts';
+import { needsSudo } from '../commands/command.ts';
+import type { ChangeRecord } from '../maintenance/record/record.ts';
+import { withRecord } from '../maintenance/record/record.ts';
+import { isOnlyWatching } from '../maintenance/run-steps.ts';
 import type { LockView } from '../session/maintenance/lock-view.ts';
 import type {
   ChangeRequest,
@@ -36,6 +41,8 @@ export type MaintenanceState = {
   /** What the plan is for; null once it was started. */
   readonly planned: ChangeRequest | null;
   readonly lock: LockInfo;
+  /** Changes before `change`, oldest first. */
+  readonly earlier: readonly ChangeRecord[];
 };
 
 /** What the screens can have done about changes and the lock. */
@@ -53,22 +60,39 @@ export type MaintenanceControls = {
   readonly checkLock: () => Promise<void>;
 };
 
-/** How old the lock may get on the screen, in ms; `busy` while somebody is just taking or releasing it. */
-const checkEvery = { onLockScreen: 5_000, busy: 1_000, taken: 10_000, free: 60_000 };
+/** How old the lock may get on the screen. Each check is a sudo on every peer. `hasNews`: the cluster changed since. */
+const maxLockAge = (view: LockView | null, peers: number, hasNews: boolean): Millis => {
+  // Somebody is just taking or releasing it.
+  if (view?.kind === 'held' && (view.record === null || view.whose === 'this-console')) return 1_000;
+  if (hasNews) return 2_000;
+  if (view?.kind === 'unknown') return 30_000;
+  return Math.min(Math.max(5_000, peers * 1_000), view?.kind === 'free' ? 30_000 : 10_000);
+};
+
+type Sources = {
+  readonly session: Session;
+  readonly service: MaintenanceService | null;
+  readonly readLock: () => Promise<LockView>;
+  readonly lastRecord: ChangeRecord | null;
+};
 
 /** Also checks the lock now and then, so that everybody sees who changes the cluster, and when it is free again. */
 export function useMaintenance(
-  service: MaintenanceService | null,
-  session: Session,
+  { service, session, readLock, lastRecord }: Sources,
   onLockScreen: boolean,
 ): MaintenanceControls {
   const { state, current, set } = useLatest<MaintenanceState>({
     change: null,
     planned: null,
     lock: unknownLock,
+    earlier: lastRecord === null ? [] : [lastRecord],
   });
   const controls = useMemo(() => {
-    const update = (next: Partial<MaintenanceState>): void => set({ ...current(), ...next });
+    const update = (next: Partial<MaintenanceState>): void => {
+      const { earlier, change } = current();
+      const replaced = 'change' in next ? change?.snapshot().log : undefined;
+      set({ ...current(), ...next, earlier: withRecord(earlier, replaced ?? []) });
+    };
     const updateLock = (next: Partial<LockInfo>): void => update({ lock: { ...current().lock, ...next } });
 
     /** `next`: the target of the plan that takes its place. */
@@ -84,6 +108,11 @@ export function useMaintenance(
       cancelPlan: () => cancelPlan(),
       plan: async (request: ChangeRequest) => {
         if (service === null) return 'This console is read-only.';
+        const { change } = current();
+        if (change !== null && isOnlyWatching(change.snapshot().run)) {
+          change.send({ kind: 'pause' });
+          await change.ended;
+        }
         try {
           await service.prepare(request.target);
         } catch (error) {
@@ -120,32 +149,41 @@ export function useMaintenance(
       dropRefusal: () => updateLock({ refused: null }),
       checkLock: async () => {
         const before = current().lock;
-        if (service === null || before.busy !== null) return;
-        const view = await service
-          .lock()
-          .catch((error: unknown): LockView => ({ kind: 'unknown', why: messageOf(error), evidence: [] }));
+        if (before.busy !== null) return;
+        const view = await readLock().catch(
+          (error: unknown): LockView => ({ kind: 'unknown', why: messageOf(error), evidence: [] }),
+        );
         // Whatever happened to the lock meanwhile is newer.
         if (current().lock !== before) return;
         updateLock({ view });
       },
     };
-  }, [service, current, set]);
+  }, [service, readLock, current, set]);
 
   useEffect(() => {
-    if (service === null) return;
     let checked = Number.NEGATIVE_INFINITY;
+    let isChecking = false;
     const check = () => {
-      const { now, view } = session.snapshot();
+      if (isChecking) return;
+      const { now, view, events } = session.snapshot();
       const { lock, change } = current();
-      const isBusy =
-        lock.view?.kind === 'held' && (lock.view.record === null || lock.view.whose === 'this-console');
-      const elsewhere = isBusy ? 'busy' : lock.view?.kind === 'free' ? 'free' : 'taken';
-      if (now - checked < checkEvery[onLockScreen ? 'onLockScreen' : elsewhere]) return;
+      const maxAge = maxLockAge(
+        lock.view,
+        view.peers.length,
+        events.some(({ at }) => at > checked),
+      );
+      if (now - checked < (onLockScreen ? Math.min(maxAge, 5_000) : maxAge)) return;
+      // Who only watches is not asked for a password of sudo before they ask for the lock.
+      const wouldAsk = service === null && view.peers.some(({ host }) => needsSudo(host.peer) === 'password');
+      if (wouldAsk && !onLockScreen && (lock.view === null || lock.view.kind === 'unknown')) return;
       // The hosts are read first. While a change is open here, it watches the lock itself.
       const isReading = view.peers.some(({ host }) => host.reading === null && host.poll?.kind !== 'silent');
       if (!onLockScreen && (isReading || change?.snapshot().run.ended === null)) return;
       checked = now;
-      void controls.checkLock();
+      isChecking = true;
+      void controls.checkLock().then(() => {
+        isChecking = false;
+      });
     };
     check();
     const end = session.subscribe(check);

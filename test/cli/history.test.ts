@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { changeMarkdown, changePage } from '../../source/cli/history.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
-import { reportOf } from '../../source/maintenance/words/report.ts';
+import { recordOf } from '../../source/maintenance/record/record.ts';
+import { changeMarkdown, changePage } from '../../source/maintenance/words/record.ts';
 
 type Untimed<Entry> = Entry extends unknown ? Omit<Entry, 'at' | 'run'> : never;
 type Line = Untimed<JournalEntry>;
@@ -48,9 +48,9 @@ const outcome = (step: string, output: string): Line => ({
 const verified = (step: string, already = false): Line => ({ kind: 'verified', step, already, because: [] });
 
 const pageOf = (entries: readonly JournalEntry[], write = changePage): string => {
-  const report = reportOf(entries);
-  if (report === null) throw new Error('no report');
-  return write(report).join('\n');
+  const record = recordOf(entries);
+  if (record === null) throw new Error('no record');
+  return write(record).join('\n');
 };
 
 it('prints who made a change, when and why, and each step with its result', () => {
@@ -77,20 +77,21 @@ it('prints who made a change, when and why, and each step with its result', () =
   expect(pageOf(done)).toBe(
     [
       'Add h6 (10.0.0.16) in prod: done',
-      '  Who         ops1@bastion',
-      '  When        2026-11-23, 03:02:00 to 03:02:12 UTC',
-      '  Reason      CHG-77',
-      '  Warnings    h6 refuses SSH. Accepted because it is off.',
+      '  Who           ops1@bastion',
+      '  When          2026-11-23, 03:02:00 to 03:02:12 UTC',
+      '  Reason        CHG-77',
+      '  Warnings      h6 refuses SSH. Accepted because it is off.',
       '',
       '03:02:03  Pre-check: done',
       '03:02:11  Connect 2 peers to h6: done',
       '            $ weave connect 10.0.0.16',
+      '            Sent to 10.0.0.11',
     ].join('\n'),
   );
   expect(pageOf(done, changeMarkdown)).toContain(
-    '| 03:02:11 | Connect 2 peers to h6<br>`weave connect 10.0.0.16` | done |\n',
+    '| 03:02:11 | Connect 2 peers to h6<br>`weave connect 10.0.0.16` | done<br>Sent to 10.0.0.11 |\n',
   );
-  expect(reportOf(done.slice(1))).toBeNull();
+  expect(recordOf(done.slice(1))).toBeNull();
 });
 
 it('escapes remote text in Markdown', () => {
@@ -116,7 +117,7 @@ it.each<[string, readonly Line[], RegExp]>([
   [
     'failed',
     [...started, outcome('s', 'no disk'), { kind: 'not-verified', step: 's', why: 'no file', because: [] }],
-    /S: failed: no file\n +\$ x\n +no disk$/,
+    /S: failed: no file\n +\$ x\n +no disk\n/,
   ],
   [
     'skipped one host',

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { placeIn, stagesOf } from '../../source/maintenance/stages.ts';
-import { shortTitle, withNames } from '../../source/maintenance/titles.ts';
 import { describeChange } from '../../source/maintenance/words/describe.ts';
+import { shortTitle, withNames } from '../../source/maintenance/words/titles.ts';
 import { playChange, procedureFor } from '../support/played-change.ts';
 import { addStage, five, member } from '../support/recorded-changes.ts';
 import { changes } from '../support/samples.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { exactCommands, planPage, planScripts } from '../../source/maintenance/plan.ts';
+import { planPage, planScripts } from '../../source/maintenance/plan.ts';
 import type { ChangeKind } from '../../source/maintenance/procedures/index.ts';
 import { playChange, procedureFor } from '../support/played-change.ts';
 import { host } from '../support/world.ts';
@@ -35,19 +35,6 @@ describe('a plan', () => {
       },
     };
     expect(planPage(procedure, alone).join('\n')).toMatch(/^(✖ blocked|\? not known): /m);
-  });
-
-  it('shows the exact command of each step, on its first host', () => {
-    const plan = playChange(procedureFor('add-peer', host('h6')), { plan: true });
-    plan.pass(3);
-    const lines = exactCommands(plan.snapshot().run);
-    expect(lines.filter((line) => line.startsWith('# '))).toEqual([
-      '# 1  Configure h6',
-      '# 2  Start weave on h6',
-      '# 3  Update PEERS on 5 peers, on the first of them',
-      '# 4  Connect 5 peers to h6, on the first of them',
-    ]);
-    expect(lines.join('\n')).toMatch(/unit-enable-now enable --now -- weave.service/);
   });
 
   it('has the scripts of all steps exactly as they are sent', () => {

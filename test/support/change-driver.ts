@@ -41,7 +41,7 @@ export type Driven = {
 };
 
 /** The checklist as text, for the message of a failure. */
-const screenText = ({ run, steps, command, output }: MaintenanceModel): string =>
+const screenText = ({ run, steps, output }: MaintenanceModel): string =>
   [
     `${run.procedure.title}, run ${run.id}, lock ${run.lock.kind}`,
     ...steps.map((step, index) => {
@@ -54,7 +54,6 @@ const screenText = ({ run, steps, command, output }: MaintenanceModel): string =
           .map((one) => `      ${one.level} ${one.check}: ${one.because}`),
       ].join('\n');
     }),
-    ...command.slice(0, 5).map((line) => `  $ ${line.slice(0, 300)}`),
     ...output.slice(-10).map((line) => `  | ${line}`),
     ...[...(run.world?.unlocked ?? [])].map(([peer, why]) => `  not locked ${peer}: ${why}`),
   ].join('\n');

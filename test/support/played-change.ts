@@ -1,14 +1,17 @@
 import type { PeerId } from '../../source/cluster/inventory.ts';
 import type { Outcome } from '../../source/commands/command.ts';
+import type { JournalEntry } from '../../source/journal/entry.ts';
 import type { LockRecord } from '../../source/lock/record.ts';
-import { openPlan, openRun } from '../../source/maintenance/open-run.ts';
-import { exactCommands } from '../../source/maintenance/plan.ts';
+import { openPlan, openRun, resumeRun } from '../../source/maintenance/open-run.ts';
 import { procedureOf } from '../../source/maintenance/procedures/index.ts';
+import { entryFor } from '../../source/maintenance/record/entries.ts';
+import { handoverIn } from '../../source/maintenance/record/handover.ts';
 import type { Run, RunEffect, RunEvent, StepPhase } from '../../source/maintenance/run.ts';
 import type { Next } from '../../source/maintenance/run-steps.ts';
 import type { Procedure } from '../../source/maintenance/step.ts';
 import { standing, transition } from '../../source/maintenance/transition.ts';
 import type { World } from '../../source/maintenance/world.ts';
+import { outcomeEntry } from '../../source/session/maintenance/entries.ts';
 import type {
   ChangeRequest,
   HumanEvent,
@@ -93,14 +96,17 @@ export function playChange(
     plan = false,
     reason = 'CHG-77',
     decided,
+    resumes,
   }: {
+    /** The lock that `ops2` takes over, and the log that their machine has. */
+    readonly resumes?: { readonly lock: LockRecord; readonly log: readonly JournalEntry[] };
     readonly stage?: Stage;
     readonly plan?: boolean;
     readonly reason?: string;
     readonly decided?: Parameters<typeof openRun>[4];
   } = {},
 ): PlayedChange {
-  let now = 100_000;
+  let now = resumes ? 700_000 : 100_000;
   let running: Sent | null = null;
   let model: MaintenanceModel | null = null;
   let over = () => {};
@@ -111,10 +117,27 @@ export function playChange(
     over = resolve;
   });
   let run: Run;
+  const stamp = () => ({ at: new Date(Date.UTC(2026, 10, 23, 3) + now).toISOString(), run: 'fae146' });
+  const session = resumes
+    ? ({ how: 'resumed', who: 'ops2', epoch: 2, handover: handoverIn(resumes.lock) } as const)
+    : ({ how: 'new', who: 'ops1', epoch: 1 } as const);
+  const { cluster, version, id: lock } = record;
+  const about = { cluster, version, lock, reason, procedure: procedure.kind, target: procedure.target };
+  let log: readonly JournalEntry[] = plan
+    ? []
+    : [
+        ...(resumes?.log ?? []),
+        { kind: 'opened', ...stamp(), ...session, ...about, host: 'bastion', members: [] },
+      ];
   const take = ([next, effects]: Next): void => {
     run = next;
     model = null;
     for (const effect of effects) {
+      if (!plan && effect.kind !== 'inspect')
+        log = [
+          ...log,
+          entryFor(effect, run, { log, at: stamp().at, resume: 'weave-console resume --cluster prod' }),
+        ];
       if (effect.kind !== 'run') continue;
       running = effect;
       ran.push(effect.step);
@@ -124,7 +147,7 @@ export function playChange(
   };
   const tell = (event: RunEvent): void => take(transition(run, event, now));
   const opened = plan ? openPlan(procedure, now) : openRun('fae146', procedure, {}, now, decided);
-  run = opened[0];
+  take(resumes ? resumeRun({ ...resumes.lock, id: 'fae146' }, procedure, now) : opened);
   const change: PlayedChange = {
     stage,
     ran,
@@ -135,7 +158,7 @@ export function playChange(
       model ??= {
         run,
         steps,
-        command: exactCommands(run),
+        log,
         output: [],
         reason,
         now,
@@ -161,6 +184,7 @@ export function playChange(
       if (effect === null) throw new Error('no command runs');
       running = null;
       if (outcome === done) playsOf(procedure.kind)(stage)(effect);
+      log = [...log, outcomeEntry(stamp(), effect.step, effect.attempt, outcome)];
       tell({ kind: 'outcome', attempt: effect.attempt, outcome });
     },
     toQuestion: () => {

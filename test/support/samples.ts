@@ -1,6 +1,7 @@
 import type { HostState } from '../../source/cluster/host-state.ts';
 import { editExit } from '../../source/commands/edit-file-script.ts';
 import type { Evidence } from '../../source/lock/consent.ts';
+import { withRecord } from '../../source/maintenance/record/record.ts';
 import type { LockView } from '../../source/session/maintenance/lock-view.ts';
 import type { Screen } from '../../source/ui/screens.ts';
 import { all, bareHost, down, file, hosts, stoppedHost, withLook } from './host-mesh.ts';
@@ -224,13 +225,19 @@ export const changes = {
   done: () => adding().until('end', 'done'),
 } as const satisfies Record<string, () => PlayedChange>;
 
-const during = (name: keyof typeof changes, open?: 'checks' | 'command') => (): Shown => ({
+const during = (name: keyof typeof changes, open?: 'checks') => (): Shown => ({
   model:
     models[
       /typed|verifying|unknown|lost/.test(name) ? 'six' : /warning|priming/.test(name) ? 'priming' : 'healthy'
     ](),
   at: { screen: 'change', open },
   change: changes[name](),
+});
+
+const afterAdd = (at: Screen) => (): Shown => ({
+  model: models.six(),
+  at,
+  earlier: withRecord([], changes.done().snapshot().log),
 });
 
 const onLock = (view: LockView) => (): Shown => ({
@@ -258,13 +265,26 @@ export const screens: Readonly<Record<string, () => Shown>> = {
     },
   }),
   'grid-read-only': () => ({ model: models.healthy(), readOnly: true }),
+  'grid-read-only-locked': () => ({ model: models.healthy(), readOnly: true, lock: { view: locks.held } }),
+  'grid-last-change': afterAdd({ screen: 'grid' }),
+  'events-change': afterAdd({ screen: 'events' }),
+  record: afterAdd({ screen: 'record' }),
   plan: during('plan'),
   'plan-checks': during('plan', 'checks'),
   'plan-blocked': during('blocked'),
   warning: during('warning'),
   priming: during('priming'),
   group: during('group'),
-  'group-command': during('group', 'command'),
+  'group-command': () => ({
+    ...during('group')(),
+    at: { screen: 'command' },
+    back: [start, { screen: 'change' }],
+  }),
+  'plan-command': () => ({
+    ...during('plan')(),
+    at: { screen: 'command' },
+    back: [start, { screen: 'change' }],
+  }),
   typed: during('typed'),
   'typed-field': () => ({
     ...during('typed')(),
@@ -287,6 +307,7 @@ export const screens: Readonly<Record<string, () => Shown>> = {
   'lock-held': onLock(locks.held),
   'lock-unfinished': onLock(locks.left),
   'lock-broken': onLock(locks.broken),
+  'lock-newer': onLock({ kind: 'broken', isNewer: true, why: 'h1: it has format 3.', evidence: [] }),
   'lock-too-few': onLock(locks.tooFew),
   links: () => ({ model: models.partition(), at: { screen: 'links' } }),
   'links-100-peers': () => ({ model: models.hundred(), at: { screen: 'links' } }),

@@ -14,6 +14,7 @@ export type Shown = {
   readonly at?: Screen;
   /** The change or plan that is there. */
   readonly change?: Maintenance;
+  readonly earlier?: ScreenInput['earlier'];
   readonly ticket?: string;
   readonly lock?: Partial<LockInfo>;
   readonly readOnly?: boolean;
@@ -33,7 +34,7 @@ const stateOf = ({ at = start.at, back, filter = '', model, change, notice }: Sh
       : { text: notice, at: model.now, during: changeState(change?.snapshot() ?? null) },
 });
 
-const sceneOf = (shown: Shown, columns: number, rows: number): ScreenInput => {
+export const sceneOf = (shown: Shown, columns: number, rows: number): ScreenInput => {
   const change = shown.change?.snapshot() ?? null;
   return {
     model: shown.model,
@@ -41,10 +42,14 @@ const sceneOf = (shown: Shown, columns: number, rows: number): ScreenInput => {
     height: rows - 1,
     can: { change: !shown.readOnly, faults: false, save: false },
     change,
+    earlier: shown.earlier ?? [],
     panel:
       change === null
         ? null
-        : describeChange(change.run, change.steps, change.now, { ticket: shown.ticket ?? '' }),
+        : describeChange(change.run, change.steps, change.now, {
+            ticket: shown.ticket ?? '',
+            log: change.log,
+          }),
     lock: { ...unknownLock, view: { kind: 'free' }, ...shown.lock },
     state: stateOf(shown),
   };

@@ -80,6 +80,7 @@ export type OpenOptions = {
   readonly rows: number;
   readonly faults?: Faults | null;
   readonly service?: MaintenanceService | null;
+  readonly readLock?: MaintenanceService['lock'];
   readonly questions?: Questions | null;
   readonly screenReader?: boolean;
   readonly opening?: Opening;
@@ -96,6 +97,7 @@ export function openScreen({
   rows,
   faults = null,
   service = null,
+  readLock = service?.lock ?? (async () => ({ kind: 'free' })),
   questions = null,
   screenReader = false,
   opening,
@@ -123,6 +125,9 @@ export function openScreen({
     now: () => time,
     leave: leaving.signal,
     service,
+    readLock,
+    lastRecord: null,
+    bell: true,
     opening,
     options: { ascii: false, color: true },
     save: null,

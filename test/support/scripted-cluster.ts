@@ -86,6 +86,7 @@ export const primeScreenOf = (session: Session, id: PeerId): (() => string) => {
       can: { change: false, faults: false, save: false },
       change: null,
       panel: null,
+      earlier: [],
       lock: unknownLock,
       state: { ...start, at: { screen: 'prime', id } },
     } as const;

@@ -3,8 +3,8 @@ import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { documentedUnit } from '../../source/demo/machine/files.ts';
+import { commandSections } from '../../source/maintenance/words/commands.ts';
 import { describeChange } from '../../source/maintenance/words/describe.ts';
-import { namedFiles } from '../../source/maintenance/words/effects.ts';
 import type { ChangeRequest } from '../../source/session/maintenance/model.ts';
 import { createQuestions, type Questions } from '../../source/ssh/questions.ts';
 import { Secret } from '../../source/text/secret.ts';
@@ -105,8 +105,8 @@ const opened = async (scenario: 'fresh-hosts' | 'returned-peer', questions?: Que
           one instanceof Map ? [...one] : typeof one === 'bigint' ? String(one) : one,
         ),
       );
-      const painted = [describeChange(model.run, model.steps, model.now), namedFiles(model.run, model.steps)];
-      seen.push(JSON.stringify([model.command, painted, model.output, model.steps]));
+      const painted = [describeChange(model.run, model.steps, model.now, model), commandSections(model.run)];
+      seen.push(JSON.stringify([model.log, painted, model.output, model.steps]));
     });
     const driven = await drive(maintenance, { expects: ['*'], ...human });
     expect(driven).toMatchObject({ how: 'finished' });

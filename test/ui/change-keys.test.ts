@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { recordOf } from '../../source/maintenance/record/record.ts';
+import { changeMarkdown } from '../../source/maintenance/words/record.ts';
 import type { LockView } from '../../source/session/maintenance/lock-view.ts';
 import type { MaintenanceService } from '../../source/session/maintenance/model.ts';
 import type { Model } from '../../source/session/model.ts';
@@ -7,7 +9,7 @@ import { type PlayedMaintenance, playMaintenance } from '../support/played-chang
 import { addStage, type Stage } from '../support/recorded-changes.ts';
 import { locks, models, partitioned, unprimed } from '../support/samples.ts';
 import { type Opened, openScreen } from '../support/screen.ts';
-import { host, traced } from '../support/world.ts';
+import { host, traced, tracedAll } from '../support/world.ts';
 
 const esc = '\u001B';
 const paste = (text: string): string => `${esc}[200~${text}${esc}[201~`;
@@ -112,6 +114,18 @@ describe('a plan', () => {
       expect(at.service.change().sent).toHaveLength(4);
       expect(at.service.change().ran).toHaveLength(12);
       expect(at.screen.pressed()).toBe(7);
+      await at.screen.press('c');
+      await at.sees('copied');
+      const record = recordOf(at.service.change().snapshot().log);
+      expect(at.screen.copied).toEqual([record && changeMarkdown(record).join('\n')]);
+      // A plan that is cancelled doesn't take the place of the last change.
+      await at.screen.press('\r');
+      await planning(at);
+      await at.asks('y start');
+      await at.screen.press(esc);
+      await at.sees('last change   Add h6');
+      await at.screen.press('e');
+      await at.sees('Update PEERS on 5 peers: done');
     }));
 
   it('keeps a ticket', () =>
@@ -120,6 +134,7 @@ describe('a plan', () => {
       await at.asks('y start');
       await at.screen.press('e');
       await at.sees('Ticket or reason: _');
+      expect(at.screen.text().match(/Ticket or reason/g)).toHaveLength(1);
       await at.type('CHG-7\r');
       await at.sees('Ticket or reason: CHG-7', 'y start');
       await at.screen.press('y');
@@ -316,6 +331,9 @@ describe('checks that do not pass', () => {
         await at.asks('blocked: nothing was changed', 'o override');
         await screen.press('o');
         await sees('Override this check?', 'Reason: _');
+        const [, problem = ''] = /Override this check\? (.{30})/.exec(screen.text()) ?? [];
+        expect(screen.text().split(problem)).toHaveLength(2);
+        expect(screen.text()).not.toContain('10.77.');
         await screen.press('\r');
         await sees('A reason is needed.');
         await type('seen\r');
@@ -402,4 +420,58 @@ describe('a key for a change', () => {
       { over: { lock: async () => lock } },
     );
   });
+});
+
+it('x shows the command on a page that can be searched, and where nothing is confirmed', () =>
+  withConsole(async (at) => {
+    await toGroup(at);
+    await at.type('xy/');
+    await at.sees('Search: _');
+    await at.type('UMASK\r');
+    await at.sees('"UMASK": 1 of', '▸  umask 077');
+    await at.type('N');
+    await at.sees('no-flock');
+    await at.type('x');
+    await at.sees('Update PEERS on 5 peers?');
+    expect(updated(at)).toBe(0);
+  }));
+
+it('a prime that lacks a peer says so in its plan, and R ends the watching to start one', () =>
+  withConsole(
+    async ({ screen, sees, asks, type, service }) => {
+      await type('PP');
+      await sees('PLAN');
+      await asks('Prime will wait: 2 of 3 needed peers');
+      await type('a');
+      await asks('y start');
+      await type('y');
+      await sees('CHANGE IN PROGRESS');
+      const prime = service.change().until('prime', 'running');
+      Object.assign(prime.stage.reports, tracedAll('02-prime-2of5/b-blocked', 'h1', 'h2'));
+      prime.ends();
+      prime.pass(3);
+      await sees('Start h3 or h4 or h5 (R).');
+      expect(screen.text()).not.toContain('No action needed');
+      await type('R');
+      await sees('PLAN');
+      expect([prime.snapshot().run.ended?.how, service.asked.at(-1)]).toEqual([
+        'paused',
+        `plan restart-peer ${host('h3')}`,
+      ]);
+    },
+    { model: models.unprimed(), stage: unprimed },
+  ));
+
+it('a read-only console sees within 5 s who changes the cluster', async () => {
+  let lock: LockView = { kind: 'free' };
+  const model = models.healthy();
+  const screen = openScreen({ model, columns: 120, rows: 30, readLock: async () => lock });
+  await screen.until((text) => text.includes('READ-ONLY'));
+  lock = locks.held;
+  screen.session.set({ ...model, now: model.now + 5_000 });
+  await screen.until((text) => /READ-ONLY · LOCKED by ops1@bastion.*\n.*add h6: step 3 of 5/.test(text));
+  await screen.press('l');
+  await screen.until((text) => text.includes('━ locked by ops1@bastion'));
+  screen.leave();
+  await screen.ended;
 });

@@ -57,7 +57,7 @@ describe('the cursor', () => {
 it('first closes what is open below a question', () => {
   const opened = {
     ...after(start, show({ screen: 'change' })),
-    at: { screen: 'change', open: 'command' },
+    at: { screen: 'change', open: 'checks' },
   } as const;
   expect(after(opened, back).at).toEqual({ screen: 'change' });
   expect(after(opened, back, back).at).toEqual(start.at);

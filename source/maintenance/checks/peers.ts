@@ -4,17 +4,27 @@ import type { PeerReport } from '../../cluster/peer-report.ts';
 import { majorityOf } from '../../cluster/quorum.ts';
 import { encryption, ranges, versions } from '../../cluster/rules/same.ts';
 import { type Check, check, mandatoryCheck, pass, warn, worst } from '../check.ts';
+import type { World } from '../world.ts';
 import { away, hostIn, isDown, present } from './known-hosts.ts';
 import { byReports, holds, names, notAnswering, type Reported, reportsOf, say } from './reports.ts';
 
 /** One check for each peer, so that a person accepts each absence by itself. */
 export const everyoneAnswers = (
   ids: readonly PeerId[],
-  consequence = 'Its PEERS must be updated before weave starts there again.',
+  consequence:
+    | string
+    | ((world: World) => string) = 'Its PEERS must be updated before weave starts there again.',
 ): readonly Check[] =>
   ids.map((id) =>
     check(`seen:${id}`, `${id} answers`, (world) =>
-      away(world).includes(id) ? null : notAnswering(world, id, warn, ` ${consequence}`),
+      away(world).includes(id)
+        ? null
+        : notAnswering(
+            world,
+            id,
+            warn,
+            ` ${typeof consequence === 'string' ? consequence : consequence(world)}`,
+          ),
     ),
   );
 

@@ -5,6 +5,7 @@ import { majorityOf } from '../../cluster/quorum.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../../cluster/unknown-peers.ts';
 import { type Check, check, mandatoryCheck, unknown, warn } from '../check.ts';
 import { sameList } from '../environment-edit.ts';
+import type { World } from '../world.ts';
 import { rangeWhole, sameRing } from './addresses.ts';
 import { hostIn, hostsInList, nameOf } from './known-hosts.ts';
 import { byReports, entriesOf, names, notAnswering, reportsOf, say } from './reports.ts';
@@ -55,6 +56,15 @@ export const enoughElectors = (ids: readonly PeerId[]): Check =>
       ? null
       : `${there} of ${ids.length} peers run, and prime needs ${quorum}. Start the others first.`;
   });
+
+/** What it means for a prime on `id` that a peer is away. */
+export const withoutAbsent = (world: World, id: PeerId, ids: readonly PeerId[]): string => {
+  const reports = reportsOf(world, ids);
+  const [up, needed] = [reports.length, majorityOf(consensusOf(hostIn(world, id).lastFacts) ?? ids.length)];
+  return up >= needed || reports.some(({ report }) => hasRing(report))
+    ? "Prime doesn't count it. It joins when it is up."
+    : `Prime will wait: ${up} of ${needed} needed peers ${up === 1 ? 'is' : 'are'} up.`;
+};
 
 export const wholeRange = (ids: readonly PeerId[]): Check =>
   check('whole-range', 'Every address has an owner', (world) => byReports(world, ids, rangeWhole));

@@ -104,7 +104,10 @@ export const fileStep = (
     ],
     action: { kind: 'command', command, unchanged: editUnchanged },
     after: [fileWritten(id, written)],
-    undo: `On ${id}, copy ${host.environmentFile}.weave-console-${run} back. If there was no file before, delete the new one.`,
+    undo: (world) =>
+      hostIn(world, id).facts?.file.state === 'missing'
+        ? `On ${id}, delete ${host.environmentFile}.`
+        : `On ${id}, copy ${host.environmentFile}.weave-console-${run} back.`,
     ...given,
   });
 };
@@ -148,7 +151,10 @@ export const unitStep = (
     ],
     action: { kind: 'command', command, unchanged: editUnchanged },
     after: [from === null ? unitLoaded(id) : unitCopied(from, id, diff)],
-    undo: `On ${id}, copy ${unitName(host.unit)}.weave-console-${run} back. If there was no unit before, delete the new one. Then systemctl daemon-reload.`,
+    undo: (world) =>
+      hostIn(world, id).unit?.load === 'not-found'
+        ? `On ${id}, delete /etc/systemd/system/${unitName(host.unit)}, then systemctl daemon-reload.`
+        : `On ${id}, copy ${unitName(host.unit)}.weave-console-${run} back, then systemctl daemon-reload.`,
     ...given,
   });
 };

@@ -3,7 +3,7 @@ import { warningsAs } from '../check.ts';
 import { sameLists } from '../checks/files.ts';
 import { awayNow } from '../checks/known-hosts.ts';
 import { answers, everyoneAnswers, namesUnique, sameSettings } from '../checks/peers.ts';
-import { atMostOneRing, quorumFits, selfRecognised } from '../checks/prime.ts';
+import { atMostOneRing, quorumFits, selfRecognised, withoutAbsent } from '../checks/prime.ts';
 import { holds } from '../checks/reports.ts';
 import { primeStep, ringThere } from './prime-step.ts';
 import { finalCheck, idsOf, type Plan, preCheck, reads, type Unnamed } from './steps.ts';
@@ -25,7 +25,7 @@ export const primePeer = ({ id: run, members, target }: Plan): Unnamed => {
         needsReadingOf: ids,
         before: [
           ...ready,
-          ...everyoneAnswers(others, "Prime doesn't count it. It joins when it is up."),
+          ...everyoneAnswers(others, (world) => withoutAbsent(world, id, ids)),
           sameLists(ids),
           namesUnique(ids),
           ...sameSettings(ids),

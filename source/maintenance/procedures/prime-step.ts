@@ -1,4 +1,4 @@
-import { displayName } from '../../cluster/describe.ts';
+import { describePeer, displayName } from '../../cluster/describe.ts';
 import { electionLines } from '../../cluster/describe-election.ts';
 import { primeGoesOn, readElection } from '../../cluster/election.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
@@ -41,6 +41,33 @@ const whyEnded = (world: World, id: PeerId, since: number): string | null => {
     : null;
 };
 
+const helpFor =
+  (id: PeerId): Step['needsHelp'] =>
+  ({ view }) => {
+    const election = readElection(view, id);
+    if (election === null) return null;
+    const { allocated, missing, quorum, up } = election;
+    const repair = { text: 'Fix what is listed above' };
+    if (election.split || !election.answers || election.phase === 'absent') return repair;
+    if (allocated.agree.length > 0)
+      return [...allocated.agree, ...allocated.differ, ...allocated.without].some((one) =>
+        missing.includes(one),
+      ) && !election.done
+        ? repair
+        : null;
+    const lacking = (quorum ?? 0) - up;
+    if (lacking <= 0) return null;
+    const stopped = view.peers
+      .filter((peer) => describePeer(peer, view).text === 'stopped')
+      .map((peer) => peer.id);
+    if (stopped.length === 0) return repair;
+    const which =
+      lacking === 1
+        ? stopped.join(' or ')
+        : `${lacking < stopped.length ? `${lacking} of ` : ''}${stopped.join(' ')}`;
+    return { text: `Start ${which}`, start: stopped[0] };
+  };
+
 /** Runs `weave prime` on `target` and waits until all of `ids` that answer have the addresses. */
 export const primeStep = (target: InventoryPeer, ids: readonly PeerId[], given: Partial<Step> = {}): Step => {
   const id = target.address;
@@ -59,6 +86,7 @@ export const primeStep = (target: InventoryPeer, ids: readonly PeerId[], given: 
       const election = readElection(view, id);
       return election === null ? [] : electionLines(view, election).map(({ text }) => text);
     },
+    needsHelp: helpFor(id),
     hopeless: (world, since) => whyEnded(world, id, since),
     continues: ({ view }) =>
       primeGoesOn(view, id) ? `weave prime keeps waiting on ${displayName(view, id)}.` : null,

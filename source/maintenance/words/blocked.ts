@@ -2,9 +2,9 @@ import type { CheckRecord } from '../check.ts';
 import { hostIn } from '../checks/known-hosts.ts';
 import type { Run } from '../run.ts';
 import type { Step } from '../step.ts';
-import { fullTitle, hostName, titleOfChange, withNames } from '../titles.ts';
 import type { Panel, PanelAction } from './panel.ts';
 import { act, inside, leaving, line, panel, skipAction } from './panel.ts';
+import { fullTitle, hostName, titleOfChange, withNames } from './titles.ts';
 
 const hostsIn = (run: Run, text: string): readonly string[] =>
   run.procedure.hosts

@@ -1,11 +1,12 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
+import type { JournalEntry } from '../../journal/entry.ts';
 import { endSentence } from '../../text/end-sentence.ts';
 import { standing } from '../evaluate-step.ts';
 import { withPlannedNotes } from '../plan.ts';
+import { recordOf } from '../record/record.ts';
 import type { Run } from '../run.ts';
 import { hostCount, stageAt, stagesOf } from '../stages.ts';
 import type { Step } from '../step.ts';
-import { lower, withNames } from '../titles.ts';
 import { blockedPanel } from './blocked.ts';
 import { endedPanel } from './ended.ts';
 import type { Panel } from './panel.ts';
@@ -13,10 +14,10 @@ import { leaving, line, panel } from './panel.ts';
 import { planPanel } from './plan.ts';
 import { failedPanel, runningPanel, uncertainPanel, verifyingPanel } from './progress.ts';
 import { questionPanel } from './question.ts';
+import { lower, withNames } from './titles.ts';
 
-const panelOf = (before: Run, steps: readonly Step[], now: Millis, ticket: string): Panel => {
+const panelOf = (before: Run, steps: readonly Step[], now: Millis, ticket: string | null): Panel => {
   const run = before.lock.kind === 'none' ? withPlannedNotes(before) : before;
-  if (run.ended !== null) return endedPanel(run, steps, run.ended.how);
   const step = steps[run.at];
   const phase = run.phases[run.at];
   const isPlan = run.lock.kind === 'none';
@@ -65,13 +66,19 @@ const panelOf = (before: Run, steps: readonly Step[], now: Millis, ticket: strin
   }
 };
 
-/** `ticket` and `starting`: of a plan, its ticket and what is in progress to start it. */
+/** `ticket` and `starting`: of a plan, its ticket (null while it is typed) and what is in progress to start it. */
 export const describeChange = (
   run: Run,
   steps: readonly Step[],
   now: Millis,
-  { ticket = '', starting = null }: { ticket?: string; starting?: string | null } = {},
+  {
+    ticket = '',
+    starting = null,
+    log = [],
+  }: { ticket?: string | null; starting?: string | null; log?: readonly JournalEntry[] } = {},
 ): Panel => {
+  const record = run.ended && recordOf(log);
+  if (record !== null) return endedPanel(record);
   const shown = panelOf(run, steps, now, ticket);
   // It can't be confirmed twice.
   const { kind, title, lines, actions, below }: Panel =
@@ -84,6 +91,6 @@ export const describeChange = (
     title: say(title),
     lines: lines.map((one) => (one.keep ? one : { ...one, text: say(one.text) })),
     actions: actions.map((one) => ({ ...one, does: say(one.does), label: say(one.label) })),
-    below: below.map((one) => ({ ...one, text: say(one.text.replaceAll(/\/\S+\/hosts\/\w+(?=\/)/g, '')) })),
+    below: below.map((one) => ({ ...one, text: say(one.text) })),
   };
 };

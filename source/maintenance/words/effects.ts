@@ -1,14 +1,15 @@
 import type { StyledText } from '../../cluster/describe.ts';
+import type { Confirmation } from '../../journal/entry.ts';
 import { endSentence } from '../../text/end-sentence.ts';
 import { commandOf } from '../evaluate-step.ts';
 import type { Run } from '../run.ts';
-import { hostCount, stageAt, stagesOf } from '../stages.ts';
+import { hostCount } from '../stages.ts';
 import type { Step } from '../step.ts';
-import { hostName, lower } from '../titles.ts';
 import type { PanelLine } from './panel.ts';
 import { inside, line } from './panel.ts';
+import { hostName, lower, withNames } from './titles.ts';
 
-const exact = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine =>
+export const exact = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine =>
   line(text, { tone, indent: 2, keep: true });
 const diffLine = (text: string): PanelLine =>
   exact(text, text.startsWith('+') ? 'good' : text.startsWith('-') ? 'warning' : 'plain');
@@ -16,7 +17,7 @@ const diffLine = (text: string): PanelLine =>
 /** Without the folder in which a demo keeps its hosts. */
 export const pathOf = (path: string): string => path.replace(/^.*(?=\/etc\/)/, '');
 
-const hostNames = (run: Run, steps: readonly Step[]): string =>
+export const hostNames = (run: Run, steps: readonly Step[]): string =>
   steps.flatMap(({ on }) => (on === null ? [] : [hostName(run, on)])).join(' ');
 
 const diffOf = (run: Run, step: Step): readonly string[] =>
@@ -40,14 +41,24 @@ const effectOf = (run: Run, step: Step): readonly PanelLine[] => {
 /** Whether it is known what a step does. */
 export const hasEffect = (run: Run, step: Step): boolean => effectOf(run, step).length > 0;
 
+const sameEffects = (run: Run, steps: readonly Step[]): readonly (readonly Step[])[] => [
+  ...Map.groupBy(steps, (step) => JSON.stringify([pathOf(step.file ?? ''), effectOf(run, step)])).values(),
+];
+
+/** The same as `effects`, for the log. */
+export const shownEffects = (run: Run, steps: readonly Step[]): Confirmation['shown'] =>
+  sameEffects(run, steps).flatMap((same) =>
+    same.slice(0, 1).map((step) => ({
+      hosts: same.flatMap(({ on }) => on ?? []),
+      ...(step.file !== undefined && { file: pathOf(step.file) }),
+      lines: effectOf(run, step).map(({ text, keep }) => (keep ? text : withNames(run, text))),
+      ...(isOwnFile(step, diffOf(run, step)) && { counted: diffOf(run, step) }),
+    })),
+  );
+
 /** The effects of several steps. The same effect on several hosts is shown once. */
-export const effects = (run: Run, steps: readonly Step[]): readonly PanelLine[] => {
-  const groups = new Map<string, Step[]>();
-  for (const step of steps) {
-    const key = JSON.stringify([pathOf(step.file ?? ''), effectOf(run, step)]);
-    groups.set(key, [...(groups.get(key) ?? []), step]);
-  }
-  return [...groups.values()].flatMap((same) => {
+export const effects = (run: Run, steps: readonly Step[]): readonly PanelLine[] =>
+  sameEffects(run, steps).flatMap((same) => {
     const [first] = same;
     if (first === undefined) return [];
     const effect = effectOf(run, first);
@@ -63,17 +74,10 @@ export const effects = (run: Run, steps: readonly Step[]): readonly PanelLine[] 
     const isSaid = head.length === 0 || (run.world !== null && commandOf(first, run.world) !== null);
     return effect.length === 0 && isSaid ? [] : [...head, ...effect, line('')];
   });
-};
-
-/** The steps of the current group that are still to do. */
-const remaining = (run: Run, steps: readonly Step[]): readonly Step[] => {
-  const stage = stageAt(stagesOf(run, steps), run.at);
-  return steps.slice(run.at).filter((step) => stage?.steps.includes(step));
-};
 
 /** The files that the question only counts the lines of. */
 export const namedFiles = (run: Run, steps: readonly Step[]): readonly PanelLine[] =>
-  remaining(run, steps).flatMap((step) => {
+  steps.flatMap((step) => {
     const diff = diffOf(run, step);
     return isOwnFile(step, diff)
       ? [line(`${pathOf(step.file ?? '')} on ${hostNames(run, [step])}:`), ...diff.map(diffLine)]

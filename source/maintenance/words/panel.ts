@@ -1,9 +1,9 @@
 import type { StyledText } from '../../cluster/describe.ts';
 import type { Run } from '../run.ts';
-import { changedNothing, skippedTogether } from '../run-steps.ts';
+import { changedNothing, needsNoResume, skippedTogether } from '../run-steps.ts';
 import type { Step } from '../step.ts';
 import { whyOptional } from '../step.ts';
-import { hostName } from '../titles.ts';
+import { hostName } from './titles.ts';
 
 /** One line of a panel. `keep`: a command or a line of a file. It is never wrapped. */
 export type PanelLine = StyledText & {
@@ -28,6 +28,7 @@ export type ChangeAction =
   | 'override'
   | 'check'
   | 'log'
+  | 'start'
   | 'skip'
   | 'pause'
   | 'ticket'
@@ -72,10 +73,11 @@ export const act = (action: ChangeAction, does: string, label = does): PanelActi
   does,
   label,
 });
-export const pause = act('pause', 'pause, so that anyone can resume', 'pause');
+const pause = act('pause', 'pause, so that anyone can resume', 'pause');
 const stop = act('pause', 'end this change: nothing was changed yet', 'end change');
+const stopWatching = act('pause', 'stop watching, and free the lock', 'stop watching');
 export const leaving = (run: Run): PanelAction =>
-  run.lock.kind === 'none' ? cancel : changedNothing(run) ? stop : pause;
+  run.lock.kind === 'none' ? cancel : changedNothing(run) ? stop : needsNoResume(run) ? stopWatching : pause;
 export const cancel = act('cancel', 'cancel');
 
 /** The action to skip a step, if that is possible: `skip h1` where the question is about more hosts than it can skip. */

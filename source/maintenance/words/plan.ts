@@ -4,11 +4,11 @@ import type { Run } from '../run.ts';
 import type { Stage } from '../stages.ts';
 import { confirmedStages, stagesOf } from '../stages.ts';
 import { whyOptional } from '../step.ts';
-import { fullTitle, withNames } from '../titles.ts';
 import { countWarnings } from './blocked.ts';
 import { pathOf } from './effects.ts';
 import type { Panel } from './panel.ts';
 import { act, cancel, line, panel } from './panel.ts';
+import { fullTitle, withNames } from './titles.ts';
 
 /** The files or the command of a stage: the first path in full, the others by their file names. */
 const workOf = (run: Run, { steps }: Stage): string => {
@@ -21,7 +21,7 @@ const workOf = (run: Run, { steps }: Stage): string => {
   return (first && run.world && commandOf(first, run.world)?.says) ?? '';
 };
 
-export const planPanel = (run: Run, ticket: string): Panel => {
+export const planPanel = (run: Run, ticket: string | null): Panel => {
   const stages = confirmedStages(stagesOf(run, run.procedure.steps(run.notes)));
   const titles = stages.map(({ title }) => withNames(run, title));
   const works = stages.map((stage) => workOf(run, stage));
@@ -52,7 +52,7 @@ export const planPanel = (run: Run, ticket: string): Panel => {
       }),
       '',
       `${facts.join(', ')}. ${confirms ?? `You confirm each of the ${stages.length} steps.`}`,
-      `Ticket or reason: ${ticket || 'none'}`,
+      ...(ticket === null ? [] : [`Ticket or reason: ${ticket || 'none'}`]),
     ],
     [
       ...(stages.length === 0

@@ -4,12 +4,13 @@ import { endSentence } from '../../text/end-sentence.ts';
 import type { CheckRecord } from '../check.ts';
 import { commandOf } from '../evaluate-step.ts';
 import type { Run, StepPhase } from '../run.ts';
+import { isOnlyWatching, needsNoResume } from '../run-steps.ts';
 import type { Stage } from '../stages.ts';
 import { hostCount } from '../stages.ts';
 import type { Step } from '../step.ts';
-import { hostName, lower } from '../titles.ts';
 import type { Panel, PanelAction, PanelLine } from './panel.ts';
-import { act, inside, leaving, line, panel, pause, skipAction } from './panel.ts';
+import { act, inside, leaving, line, panel, skipAction } from './panel.ts';
+import { hostName, lower } from './titles.ts';
 
 const onHost = (run: Run, { on }: Step): string => (on === null ? '' : ` on ${hostName(run, on)}`);
 
@@ -53,6 +54,23 @@ export const runningPanel = (
   );
 };
 
+/** A result that is missing for longer may never come. */
+const usualWait: Millis = 45_000;
+
+const outlook = (
+  step: Step,
+  { outcome, heldSince, since }: Extract<StepPhase, { phase: 'verifying' }>,
+  now: Millis,
+): string => {
+  const most = step.timeout + step.stableFor;
+  const then = most === Number.POSITIVE_INFINITY ? '' : `, or asks you after ${limit(most)}`;
+  if (step.action.kind === 'human') return `When that is done, it continues by itself${then}.`;
+  const hasFailed = outcome !== null && (outcome.kind !== 'exited' || outcome.code !== 0);
+  if (heldSince !== null || (!hasFailed && now - since < usualWait))
+    return `No action needed. It continues by itself${then}.`;
+  return `${hasFailed ? 'The command failed: x shows its output.' : 'This takes long: check what is missing above.'} It continues if the result comes${then}.`;
+};
+
 export const verifyingPanel = (
   run: Run,
   step: Step,
@@ -60,7 +78,8 @@ export const verifyingPanel = (
   now: Millis,
 ): Panel => {
   const isManual = step.action.kind === 'human';
-  const says = run.world === null ? undefined : commandOf(step, run.world)?.says;
+  const says =
+    run.world === null || step.continues !== undefined ? undefined : commandOf(step, run.world)?.says;
   const facts = [
     ...checkLines(phase.checks, '◐'),
     ...(phase.heldSince === null
@@ -73,8 +92,8 @@ export const verifyingPanel = (
         ]),
     ...((run.world && step.waitsFor?.(run.world)) ?? []).map((text) => inside(text)),
   ];
-  const most = step.timeout + step.stableFor;
-  const then = most === Number.POSITIVE_INFINITY ? '' : `, or asks you after ${limit(most)}`;
+  const help = (run.world && step.needsHelp?.(run.world)) ?? null;
+  const start = isOnlyWatching(run) ? help?.start : undefined;
   return panel(
     'busy',
     'verifying',
@@ -90,14 +109,20 @@ export const verifyingPanel = (
       '',
       ...facts,
       ...(facts.length > 0 ? [''] : []),
-      run.pausing
-        ? 'Pauses when this is true.'
-        : `${isManual ? 'When that is done, it' : 'No action needed. It'} continues by itself${then}.`,
+      help !== null
+        ? line(
+            `${help.text}${start ? ' (R)' : help.start ? ' by hand, with systemctl' : ''}. Until then it waits.`,
+            { tone: 'warning' },
+          )
+        : run.pausing
+          ? 'Pauses when this is true.'
+          : outlook(step, phase, now),
     ],
     [
       // Nothing was sent for a manual step, so it can still be skipped.
       ...(isManual ? skipAction(run, step) : []),
-      { ...leaving(run), does: '' },
+      ...(start === undefined ? [] : [act('start', `stop watching, and start ${start}`, `start ${start}`)]),
+      { ...leaving(run), ...(help === null && { does: '' }) },
     ],
   );
 };
@@ -117,9 +142,14 @@ export const uncertainPanel = (
       '',
       ...checks,
       ...(checks.length > 0 ? [''] : []),
-      `Don't run it by hand. This continues as soon as ${what} can be checked.`,
+      phase.checks.some(({ level }) => level === 'block')
+        ? "Don't run it by hand. Its result is not there so far: r checks again, then asks you."
+        : `Don't run it by hand. This continues as soon as ${what} can be checked.`,
     ],
-    [act('check', 'check now'), act('pause', 'pause and hand over', 'pause')],
+    [
+      act('check', 'check now'),
+      needsNoResume(run) ? leaving(run) : act('pause', 'pause and hand over', 'pause'),
+    ],
   );
 };
 
@@ -136,6 +166,6 @@ export const failedPanel = (run: Run, step: Step, phase: Extract<StepPhase, { ph
       act('check', 'check again, then ask', 'check again'),
       ...logAction(run, step),
       ...skipAction(run, step),
-      pause,
+      leaving(run),
     ],
   );

@@ -1,26 +1,37 @@
+import type { Confirmation } from '../../journal/entry.ts';
 import type { Run, StepPhase } from '../run.ts';
 import { hostCount, titleOf } from '../stages.ts';
 import type { Step } from '../step.ts';
-import { hostName, lower, shortTitle } from '../titles.ts';
-import { effects } from './effects.ts';
+import { effects, shownEffects } from './effects.ts';
 import type { Panel } from './panel.ts';
 import { act, inside, leaving, panel, skipAction } from './panel.ts';
+import { hostName, lower, shortTitle, withNames } from './titles.ts';
+import { undoOf, undoSentences } from './undo.ts';
 
-export const questionPanel = (
-  run: Run,
-  steps: readonly Step[],
-  step: Step,
-  { shown }: Extract<StepPhase, { phase: 'ready' }>,
-): Panel => {
+type Ready = Extract<StepPhase, { phase: 'ready' }>;
+
+const askedSteps = (steps: readonly Step[], step: Step, { shown }: Ready): readonly Step[] =>
+  step.confirm.kind === 'type' ? [step] : steps.filter(({ id }) => shown.has(id));
+
+/** What a person confirms by an answer to the question. `isForAll`: not only for its first step. */
+export const confirmationFor = (run: Run, step: Step, phase: Ready, isForAll: boolean): Confirmation => {
+  const steps = run.procedure.steps(run.notes);
+  const asked = askedSteps(steps, step, phase);
+  return {
+    question: withNames(run, `${titleOf(asked, steps)}?`),
+    shown: shownEffects(run, isForAll ? asked : [step]),
+    ...(step.confirm.kind === 'type' && { typed: step.confirm.word }),
+    ...(!isForAll && hostCount(asked) > 1 && { only: step.on ?? '' }),
+  };
+};
+
+export const questionPanel = (run: Run, steps: readonly Step[], step: Step, phase: Ready): Panel => {
   const isTyped = step.confirm.kind === 'type';
-  const group = isTyped ? [step] : steps.filter(({ id }) => shown.has(id));
+  const group = askedSteps(steps, step, phase);
   const many = hostCount(group) > 1;
   const host = hostName(run, step.on ?? '');
   const title = titleOf(group, steps);
-  const undo =
-    many && step.file !== undefined
-      ? 'Undo: the old file is kept next to the new one.'
-      : `Undo: ${step.undo}${many && !step.undo.startsWith('Nothing') ? ' The same on the others.' : ''}`;
+  const undo = undoSentences(group.map((one) => ({ on: one.on ?? '', undo: undoOf(one, run.world) })));
   return panel(
     'decision',
     isTyped ? "your decision: can't be undone" : 'your decision',
@@ -33,6 +44,6 @@ export const questionPanel = (
       ...skipAction(run, step, many),
       { ...leaving(run), does: '' },
     ],
-    isTyped ? [] : [undo],
+    isTyped ? [] : [`Undo: ${undo.join(' ')}`],
   );
 };

@@ -5,6 +5,7 @@ import type { Evidence } from '../../lock/consent.ts';
 import { type LockRecord, placeOf, placeWords } from '../../lock/record.ts';
 import { changeWords, isChangeKind } from '../../maintenance/procedures/index.ts';
 import type { LockStatus } from '../lock/lock-client.ts';
+import type { Session } from '../model.ts';
 
 /** Who holds a lock: this console, another console of the same user on this machine, or somebody else. */
 type LockOwner = 'this-console' | 'you' | 'other';
@@ -33,6 +34,12 @@ export type LockView =
       readonly isNewer?: true;
       readonly evidence: readonly Evidence[];
     };
+
+/** `h1 h2: WHAT`: hosts of which the same is said share a line. */
+export const byHosts = (said: readonly (readonly [host: string, what: string])[]): readonly string[] =>
+  [...Map.groupBy(said, ([, what]) => what)].map(
+    ([what, same]) => `${same.map(([host]) => host).join(' ')}: ${what}`,
+  );
 
 /** `who`: `user@host` of this console. `session`: its own lock session; null if it has none. */
 export const lockViewOf = (
@@ -63,7 +70,7 @@ export const lockViewOf = (
       };
     }
     case 'too-few': {
-      const missing = [...decision.missing].map(([peer, why]) => `${peer}: ${why}`).join('; ');
+      const missing = byHosts([...decision.missing]).join('; ');
       return {
         kind: decision.unknown.length > 0 ? 'unknown' : 'too-few',
         why: `${decision.have} of the ${decision.need} peers needed can be locked: ${missing}`,
@@ -71,6 +78,16 @@ export const lockViewOf = (
       };
     }
   }
+};
+
+/** Tells the session which change the lock shows, so that its effects are no findings. */
+export const followLock = (session: Pick<Session, 'setChange'>, view: LockView): LockView => {
+  const record = view.kind === 'held' ? view.record : null;
+  if (record !== null && isChangeKind(record.procedure))
+    session.setChange({ kind: record.procedure, target: record.target });
+  // If too few peers answer, a change may still be running.
+  else if (view.kind === 'free' || view.kind === 'left-behind') session.setChange(null);
+  return view;
 };
 
 const documentStates = {

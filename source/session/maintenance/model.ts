@@ -1,5 +1,6 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
+import type { JournalEntry } from '../../journal/entry.ts';
 import type { LockRecord } from '../../lock/record.ts';
 import type { TooFew } from '../../lock/votes.ts';
 import type { Decided } from '../../maintenance/open-run.ts';
@@ -22,8 +23,8 @@ export type HumanEvent = Extract<
 export type MaintenanceModel = {
   readonly run: Run;
   readonly steps: readonly Step[];
-  /** The command of the current step exactly as it is sent, in lines. Cleaned, never cut. */
-  readonly command: readonly string[];
+  /** Its log on this machine; empty for a plan. */
+  readonly log: readonly JournalEntry[];
   /** Output of this change's commands, newest last. Cleaned. */
   readonly output: readonly string[];
   /** Ticket or reason; may be empty. */
@@ -99,6 +100,8 @@ export type ServiceParts = {
   readonly who: string;
   readonly host: string;
   readonly version: string;
+  /** The command that resumes a change of this cluster, if it needs options. */
+  readonly resume?: string;
   /** Called when a host became a peer. */
   readonly onAdded: (host: PeerId) => void;
 };

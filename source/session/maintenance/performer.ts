@@ -2,15 +2,15 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { Millis } from '../../cluster/connection-problem.ts';
 import type { HostReading } from '../../cluster/host-state.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
-import { commandLine, needsSudo, type Outcome } from '../../commands/command.ts';
+import type { Outcome } from '../../commands/command.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { boundedNotes, type LockStep } from '../../lock/record.ts';
 import type { LockReport } from '../../lock/report.ts';
-import { exactCommands } from '../../maintenance/plan.ts';
+import { entryFor } from '../../maintenance/record/entries.ts';
+import { handoverOf } from '../../maintenance/record/handover.ts';
 import type { RunEffect, RunEvent } from '../../maintenance/run.ts';
 import { changedNothing, type Next, needsNoResume, notesToRecord } from '../../maintenance/run-steps.ts';
 import { placeIn, stagesOf } from '../../maintenance/stages.ts';
-import { fullTitle, shownTitle } from '../../maintenance/titles.ts';
 import { transition } from '../../maintenance/transition.ts';
 import type { World } from '../../maintenance/world.ts';
 import type { ChangingShell, Clock } from '../../ports.ts';
@@ -30,6 +30,9 @@ type PerformerParts = {
   readonly changing: {
     readonly lock: HeldLock;
     readonly shellOf: (host: PeerId) => ChangingShell;
+    /** What the log has so far. */
+    readonly entries: readonly JournalEntry[];
+    readonly resume: string;
     /** The entry is on disk when this returns. Throws if that fails. */
     readonly append: (entry: JournalEntry) => void;
     /** Called before the lock is released, so that a crash in between leaves a change that can be resumed. */
@@ -66,6 +69,7 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
   const { session, clock, changing } = parts;
   let run = firstRun;
   let output: readonly string[] = [];
+  let entries = changing?.entries ?? [];
   let model: MaintenanceModel;
   const listeners = new Set<() => void>();
   let finish = () => {};
@@ -75,12 +79,14 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
 
   const stepsNow = () => run.procedure.steps(run.notes);
   const stamp = () => ({ at: new Date(clock.wall()).toISOString(), run: run.id });
+  const entryOf = (effect: Exclude<RunEffect, { kind: 'inspect' }>) =>
+    entryFor(effect, run, { log: entries, at: stamp().at, resume: changing?.resume ?? '' });
 
   const publish = () => {
     model = {
       run,
       steps: stepsNow(),
-      command: exactCommands(run).flatMap((line) => cleanLines(line, 400, 4000)),
+      log: entries,
       output,
       reason: parts.reason,
       now: clock.now(),
@@ -94,8 +100,10 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
 
   /** Writes to the log. Returns why that failed, or null. */
   const log = (entry: JournalEntry): string | null => {
+    if (changing === null) return null;
+    entries = [...entries, entry];
     try {
-      changing?.append(entry);
+      changing.append(entry);
       return null;
     } catch (error) {
       return `The log could not be written (${messageOf(error)}).`;
@@ -148,12 +156,14 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
     }
   };
 
-  let delayed: { readonly announce: () => Promise<boolean>; readonly cancel: () => void } | null = null;
+  let cancelDelayed: (() => void) | null = null;
+  let announceAgain: (() => Promise<boolean>) | null = null;
 
   /** Writes the current step to the lock records. `sent`: whether its command may have been sent. */
   const announce = async (step: string, sent: LockStep['sent']): Promise<boolean> => {
-    delayed?.cancel();
-    delayed = null;
+    cancelDelayed?.();
+    cancelDelayed = null;
+    announceAgain = () => announce(step, sent);
     if (changing === null) return false;
     return changing.lock.announce({
       index: run.at + 1,
@@ -162,22 +172,20 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
       id: step,
       sent,
       notes: boundedNotes(notesToRecord(run)),
+      handover: handoverOf(run, entries),
     });
   };
 
   /** The same after `announceDelay`, unless something else is announced before. The first step is announced at once. */
   const announceLater = (step: string, sent: LockStep['sent']) => {
-    delayed?.cancel();
-    const now = () => announce(step, sent);
-    delayed = { announce: now, cancel: clock.after(run.at === 0 ? 0 : announceDelay, () => void now()) };
+    cancelDelayed?.();
+    announceAgain = () => announce(step, sent);
+    cancelDelayed = clock.after(run.at === 0 ? 0 : announceDelay, () => void announce(step, sent));
   };
 
-  const send = async ({
-    step,
-    attempt,
-    on,
-    command,
-  }: Extract<RunEffect, { kind: 'run' }>): Promise<Outcome> => {
+  const send = async (effect: Extract<RunEffect, { kind: 'run' }>): Promise<Outcome> => {
+    const { step, on, command } = effect;
+    const intent = entryOf(effect);
     if (changing === null) return unsent('this is only a plan.');
     const { lock, shellOf } = changing;
     const isAnnounced = await announce(step, 'this');
@@ -185,16 +193,7 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
     const before = lock.fenceOf(on);
     if (!before.ok) return unsent(`${before.why}.`);
     if (!isAnnounced) return unsent('the step was not written to a majority of the peers.');
-    const host = run.procedure.hosts.find(({ address }) => address === on);
-    const problem = log({
-      kind: 'intent',
-      ...stamp(),
-      step,
-      attempt,
-      on,
-      says: command.says,
-      command: commandLine(command, { sudo: host !== undefined && needsSudo(host) }),
-    });
+    const problem = log(intent);
     if (problem !== null) return unsent(problem);
     if (!(await lock.prove(on))) return unsent('the lock did not answer on a majority of the peers.');
     const fence = lock.fenceOf(on);
@@ -213,16 +212,13 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
         return;
       case 'record': {
         const { step } = effect;
-        const notes = Object.fromEntries(
-          Object.entries(effect.notes).map(([name, values]) => [name, [...values]]),
-        );
-        logOrPrint({ kind: 'arrived', ...stamp(), step, title: shownTitle(run), notes });
+        logOrPrint(entryOf(effect));
         const before = changedNothing(run) ? 'nothing' : 'earlier';
         announceLater(step, run.sent.has(step) ? 'this' : before);
         return;
       }
       case 'journal':
-        logOrPrint({ ...stamp(), ...effect.entry });
+        logOrPrint(entryOf(effect));
         // What a person did by hand counts as a command.
         if (effect.entry.kind === 'said') void announce(effect.entry.step, 'this');
         return;
@@ -280,10 +276,11 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
         print(cleanLines(`The change is done, but the config was not updated: ${messageOf(error)}`, 10, 400));
       }
     }
-    logOrPrint({ kind: 'closed', ...stamp(), how, title: fullTitle(run) });
+    logOrPrint(entryOf({ kind: 'close', how }));
     const isDone = how === 'finished' || (how === 'paused' && needsNoResume(run));
-    if (isDone || how === 'lost-lock') delayed?.cancel();
-    else await delayed?.announce();
+    if (isDone || how === 'lost-lock') cancelDelayed?.();
+    // Whoever resumes reads the hand-over as it is now.
+    else if (cancelDelayed !== null || run.lock.kind === 'held') await announceAgain?.();
     await changing?.lock.leave(isDone ? 'release' : 'keep');
     stopLock?.();
     parts.onEnded();

@@ -14,7 +14,7 @@ import { whyImpossible } from '../../maintenance/why-impossible.ts';
 import type { Clock } from '../../ports.ts';
 import type { LockRequest, LockStatus } from '../lock/lock-client.ts';
 import type { Session } from '../model.ts';
-import { type LockView, lockViewOf } from './lock-view.ts';
+import { followLock, type LockView, lockViewOf } from './lock-view.ts';
 import type { MaintenanceService, ServiceParts } from './model.ts';
 import { startChange, startPlan } from './start.ts';
 import { type Minority, refuse, takeLock } from './take-lock.ts';
@@ -137,15 +137,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       const procedure = procedureFor(kind, hostsOf(kind), target, 'plan');
       return { ok: true, maintenance: startPlan(parts, procedure) };
     },
-    lock: async () => {
-      const { view } = await readLock();
-      const record = view.kind === 'held' ? view.record : null;
-      if (record !== null && isChangeKind(record.procedure))
-        session.setChange({ kind: record.procedure, target: record.target });
-      // If too few peers answer, a change may still be running.
-      else if (view.kind === 'free' || view.kind === 'left-behind') session.setChange(null);
-      return view;
-    },
+    lock: async () => followLock(session, (await readLock()).view),
     begin: async ({ kind, target, reason }, survivors, decided) => {
       await untilFilesRead(session, clock);
       const wrong = whyImpossible(kind, target, session.snapshot());
@@ -165,7 +157,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
         overridden: decided.overridden,
       };
       const first = openRun(id, procedure, {}, clock.now(), accepted);
-      return { ok: true, maintenance: startChange(parts, taken.lock, procedure, first, 'new') };
+      return { ok: true, maintenance: startChange(parts, taken.lock, procedure, first) };
     },
     resume: async (shown, survivors) => {
       const { status, view } = await readLock(shown.target);
@@ -207,7 +199,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       if (!taken.ok) return taken;
       const procedure = procedureFor(kind, hosts, target, id);
       const first = resumeRun(record, procedure, clock.now());
-      return { ok: true, maintenance: startChange(parts, taken.lock, procedure, first, 'resumed') };
+      return { ok: true, maintenance: startChange(parts, taken.lock, procedure, first, record) };
     },
     breakLock: async (shown, typed, reason, survivors) => {
       const { status, view } = await readLock();

@@ -1,6 +1,10 @@
+import type { Opened } from '../../journal/entry.ts';
+import type { LockRecord } from '../../lock/record.ts';
 import { goneWithout } from '../../lock/record.ts';
 import { openPlan } from '../../maintenance/open-run.ts';
+import type { ChangeKind } from '../../maintenance/procedures/index.ts';
 import { isChangeKind } from '../../maintenance/procedures/index.ts';
+import { handoverIn } from '../../maintenance/record/handover.ts';
 import type { Next } from '../../maintenance/run-steps.ts';
 import type { Procedure } from '../../maintenance/step.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
@@ -27,13 +31,19 @@ const isWatched = ({ run, steps }: MaintenanceModel): boolean =>
   steps[run.at]?.waitsFor !== undefined &&
   ['running', 'verifying', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');
 
-/** Starts a change whose lock is held. */
+const isPeerAfter: Readonly<Record<string, boolean>> = {
+  'add-peer': true,
+  'remove-peer': false,
+  'reclaim-peer': false,
+} satisfies Partial<Record<ChangeKind, boolean>>;
+
+/** Starts a change whose lock is held. `left`: the lock of the change that it resumes. */
 export const startChange = (
   parts: ServiceParts,
   lock: HeldLock,
   procedure: Procedure,
   first: Next,
-  how: 'new' | 'resumed',
+  left?: LockRecord,
 ): Maintenance => {
   const { session, clock, who, host, version } = parts;
   const { id } = first[0];
@@ -42,11 +52,11 @@ export const startChange = (
   const { kind, target } = procedure;
   const missing = goneWithout(record);
   const journal = parts.openJournal(id);
-  journal.append({
+  const opened: Opened = {
     kind: 'opened',
     at: new Date(clock.wall()).toISOString(),
     run: id,
-    how,
+    how: left === undefined ? 'new' : 'resumed',
     cluster: view.cluster,
     procedure: kind,
     target,
@@ -58,7 +68,9 @@ export const startChange = (
     lock: record.id,
     epoch: record.epoch,
     ...(missing.length === 0 ? {} : { missing: [...missing] }),
-  });
+    handover: left && handoverIn(left),
+  };
+  journal.append(opened);
   if (isChangeKind(kind)) session.setChange({ kind, target });
   const endPolling = session.pollAsMembers(procedure.hosts.map(({ address }) => address));
   let endFastPolling: (() => void) | null = null;
@@ -70,8 +82,11 @@ export const startChange = (
     changing: {
       lock,
       shellOf: parts.change,
+      entries: [...journal.earlier, opened],
+      resume: parts.resume ?? 'weave-console resume',
       append: journal.append,
       onFinished: () => {
+        session.setChange({ kind, target, isPeer: isPeerAfter[kind] });
         if (kind === 'add-peer' && target !== null) parts.onAdded(target);
       },
     },

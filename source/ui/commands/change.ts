@@ -2,17 +2,18 @@ import { standing } from '../../maintenance/evaluate-step.ts';
 import { skippedTogether } from '../../maintenance/run-steps.ts';
 import { titleOf } from '../../maintenance/stages.ts';
 import { type Step, whyOptional } from '../../maintenance/step.ts';
-import { withNames } from '../../maintenance/titles.ts';
 import { firstWarning } from '../../maintenance/words/blocked.ts';
 import type { ChangeAction } from '../../maintenance/words/panel.ts';
+import { withNames } from '../../maintenance/words/titles.ts';
 import type { HumanEvent, Maintenance, MaintenanceModel } from '../../session/maintenance/model.ts';
 import { needsReason } from '../dialogs.ts';
 import { type KeyName, keyLabel } from '../keys.ts';
 import { afterChange, back, home, lastPage, show, type Update } from '../screens.ts';
 import { tooSoon } from '../shown-frame.ts';
-import { type Command, type KeyContext, type Label, type Ui, updates } from './command.ts';
+import { type Command, go, type KeyContext, type Label, type Ui, updates } from './command.ts';
 import { withLock } from './lock.ts';
 import { copyShown } from './pages.ts';
+import { startChange } from './start.ts';
 
 const changed = 'The screen changed. Read it again: nothing was done.';
 
@@ -99,7 +100,7 @@ const override = (now: Now) => {
   if (first === undefined) return;
   const { check, because } = first;
   const cluster = model.run.world?.view.cluster ?? '';
-  const question = `Override this check? ${because}`;
+  const question = `Override this check? ${withNames(model.run, because)}`;
   ui.ask({
     about: [question, 'The log keeps your reason.'],
     wants: 'Reason',
@@ -135,13 +136,10 @@ const skip = (now: Now) => {
   });
 };
 
-/** Opens what belongs below the box, or closes it. */
-const toggle =
-  (what: 'checks' | 'command'): Update =>
-  (state) =>
-    state.at.screen === 'change'
-      ? { ...state, at: { screen: 'change', open: state.at.open === what ? undefined : what } }
-      : state;
+const toggleChecks: Update = (state) =>
+  state.at.screen === 'change'
+    ? { ...state, at: { screen: 'change', open: state.at.open ? undefined : 'checks' } }
+    : state;
 
 const cancelPlan = ({ state, maintenance, update }: Ui) => {
   const { at } = state();
@@ -198,8 +196,15 @@ const showLog = ({ ui, step: { on } }: Now) => {
 
 const checkAgain = ({ change }: Now) => change.send({ kind: 'retry' });
 
+const startMissing = ({ ui, step, model: { run, reason } }: Now) => {
+  const stopped = run.world && step.needsHelp?.(run.world)?.start;
+  if (stopped) void startChange(ui, 'restart-peer', stopped, reason);
+};
+
+export const ticketField = 'Ticket or reason';
+
 const enterTicket = ({ ask, maintenance }: Ui) =>
-  ask({ about: [], wants: 'Ticket or reason', onAnswer: maintenance.setTicket });
+  ask({ about: [], wants: ticketField, onAnswer: maintenance.setTicket });
 
 export const changeCommands: readonly Command[] = [
   command('yes', 'y', 'do what the box asks', ofStep(ifRead(yes))),
@@ -207,13 +212,14 @@ export const changeCommands: readonly Command[] = [
   command('accept', 'a', 'accept the warning', ofStep(ifRead(accept))),
   command('override', 'o', 'override the failed check', ofStep(override)),
   command('log', 'o', 'after a failed start: the log', ofStep(showLog)),
+  command('start', 'R', 'start a peer that prime waits for', ofStep(startMissing)),
   command('check', 'r', 'check again', ofStep(checkAgain)),
   command('ticket', 'e', 'enter a ticket or reason', enterTicket),
   command('skip', 's', 'skip an optional step', ofStep(skip)),
   command(
     'pause',
     'p',
-    'pause; anyone can resume it',
+    'pause and hand over; if nothing is half done, end the change',
     ofStep(({ change }) => change.send({ kind: 'pause' })),
   ),
   {
@@ -221,18 +227,18 @@ export const changeCommands: readonly Command[] = [
     on: ['change'],
     help: 'all checks',
     label: whileOpen('checks'),
-    run: updates(toggle('checks')),
+    run: updates(toggleChecks),
   },
   {
     keys: ['x'],
     on: ['change'],
-    help: 'the files that are written, and the exact command',
+    help: 'what will happen, and the exact command',
     label: whileOpen('command'),
-    run: updates(toggle('command')),
+    run: go({ screen: 'command' }),
   },
   command('cancel', 'esc', 'cancel a plan', cancelPlan),
   command('close', 'enter', 'back to the grid, after the end', updates(afterChange)),
-  command('copy', 'c', 'copy what is shown', copyShown),
+  command('copy', 'c', 'copy the record of the change, for a ticket', copyShown),
 ];
 
 /** The key for what can be done about a change, as its box names it. */

@@ -53,6 +53,8 @@ export type Command = {
   readonly help: string;
   /** Without it the key always works, and is not on the bar. */
   readonly label?: (context: KeyContext) => Label;
+  /** What the box of its screen says of it, while it works. */
+  readonly offer?: string;
   readonly run: (ui: Ui) => void;
   /** Several moves at once are followed one by one. */
   readonly moves?: true;
@@ -74,9 +76,10 @@ export const watching: readonly ScreenName[] = [
   'prime',
   'config',
   'events',
+  'record',
   'help',
 ];
-export const reading: readonly ScreenName[] = [...watching, 'change', 'lock'];
+export const reading: readonly ScreenName[] = [...watching, 'change', 'command', 'lock'];
 export const typing: readonly ScreenName[] = ['filter', 'dialog'];
 export const menus: readonly ScreenName[] = ['actions', 'faults', 'add', 'sync'];
 

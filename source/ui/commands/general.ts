@@ -1,4 +1,5 @@
 import { needsNoResume } from '../../maintenance/run-steps.ts';
+import { hostName } from '../../maintenance/words/titles.ts';
 import { whyWrong } from '../dialogs.ts';
 import type { KeyName } from '../keys.ts';
 import { dialogOf } from '../screen-input.ts';
@@ -60,7 +61,7 @@ const quit = (ui: Ui) => {
       ...(running === null
         ? ['Leave with a change in progress?']
         : [
-            `Leave while a command runs on ${running}?`,
+            `Leave while a command runs on ${hostName(run, running)}?`,
             'It goes on there. Whoever resumes checks first what came of it.',
           ]),
       needsNoResume(run)
@@ -88,7 +89,7 @@ export const typingCommands: readonly Command[] = [
     keys: ['enter'],
     on: typing,
     help: 'take what was typed',
-    label: ({ scene }) => (dialogOf(scene)?.yes ? null : 'done'),
+    label: ({ scene, on }) => (dialogOf(scene)?.yes ? null : on === 'filter' ? 'keep' : 'done'),
     decides: true,
     run: answer,
   },
@@ -128,7 +129,7 @@ export const generalCommands: readonly Command[] = [
     help: 'back',
     label: (context) => {
       const { on, scene } = context;
-      if (typing.includes(on)) return 'cancel';
+      if (typing.includes(on)) return on === 'filter' ? 'undo' : 'cancel';
       return on === 'grid' || isOver(context) ? '' : scene.state.back.length > 1 ? 'back' : 'grid';
     },
     run: ({ state, update }) => {
@@ -171,8 +172,8 @@ export const generalCommands: readonly Command[] = [
   move(['up', 'k'], reading, 'up', moveBy(-1)),
   move(['page-down', ' '], reading, 'one page down', pageBy(1)),
   move(['page-up', 'b'], reading, 'one page up', pageBy(-1)),
-  move(['home', 'g'], watching, 'to the top', toTop),
-  move(['end', 'G'], watching, 'to the end', toEnd),
+  move(['home', 'g'], [...watching, 'command'], 'to the top', toTop),
+  move(['end', 'G'], [...watching, 'command'], 'to the end', toEnd),
   move(['left'], ['links'], 'columns to the left', columnsBy(-1)),
   move(['right'], ['links'], 'columns to the right', columnsBy(1)),
 ];

@@ -8,11 +8,13 @@ import type { Command, KeyContext, Label } from './command.ts';
 import { generalCommands, typingCommands } from './general.ts';
 import { lockCommands } from './lock.ts';
 import { gridCommands, pageCommands } from './pages.ts';
+import { searchCommands } from './search.ts';
 import { startCommands, whyNotNow } from './start.ts';
 
 /** Every key, in the order of the key bar. The bar, the help and the list of actions are made of these. */
 export const commands: readonly Command[] = [
   ...changeCommands,
+  ...searchCommands,
   ...gridCommands,
   ...startCommands,
   ...lockCommands,

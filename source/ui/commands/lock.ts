@@ -47,8 +47,7 @@ const goOnWithout = (ui: Ui) => {
   const { refused } = ui.maintenance.current().lock;
   if (refused === null || refused.shortage === null) return;
   const { busy, retry, shortage } = refused;
-  const { seen, whyNot } = shortage;
-  if (whyNot !== null) return ui.say(whyNot);
+  const { seen } = shortage;
   const { cluster } = ui.session.snapshot().view;
   ui.ask({
     about: [
@@ -62,19 +61,28 @@ const goOnWithout = (ui: Ui) => {
   });
 };
 
+const nothingToResume = { no: 'There is no change to resume.' };
+
 export const lockCommands: readonly Command[] = [
   {
     keys: ['u'],
-    on: watching,
-    help: 'see the unfinished change, to resume it',
-    label: ({ scene }) => (scene.lock.view?.kind === 'left-behind' ? '' : null),
+    on: [...watching, 'change'],
+    help: 'show the unfinished change; there u resumes it',
+    label: ({ scene }) =>
+      scene.lock.view?.kind === 'free' || scene.change?.run.ended === null ? nothingToResume : '',
     run: go({ screen: 'lock' }),
   },
   {
     keys: ['u'],
     on: ['lock'],
     help: 'resume the unfinished change',
-    label: ({ scene }) => (scene.lock.view?.kind === 'left-behind' && scene.can.change ? 'resume' : null),
+    offer: 'resume: checks everything first, runs nothing twice',
+    label: ({ scene }) =>
+      !scene.can.change || scene.lock.view === null
+        ? null
+        : scene.lock.view.kind === 'left-behind'
+          ? 'resume'
+          : nothingToResume,
     decides: true,
     run: (ui) => {
       const { view } = ui.maintenance.current().lock;
@@ -87,6 +95,7 @@ export const lockCommands: readonly Command[] = [
     keys: ['x'],
     on: ['lock'],
     help: 'force unlock',
+    offer: 'force unlock: only after you repaired the cluster by hand',
     label: ({
       scene: {
         lock: { view },
@@ -107,7 +116,12 @@ export const lockCommands: readonly Command[] = [
     keys: ['o'],
     on: ['lock'],
     help: 'go on without the missing peers',
-    label: ({ scene }) => (scene.lock.refused?.shortage ? 'go on without them' : null),
+    offer: 'go on without the missing peers: only if they are dead',
+    label: ({ scene }) => {
+      const whyNot = scene.lock.refused?.shortage?.whyNot;
+      if (whyNot === undefined) return null;
+      return whyNot === null ? 'go on without them' : { no: whyNot };
+    },
     decides: true,
     run: goOnWithout,
   },

@@ -1,6 +1,11 @@
 import { displayName } from '../../cluster/describe.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
-import { show, toEnd } from '../screens.ts';
+import { recordOf } from '../../maintenance/record/record.ts';
+import { changeMarkdown } from '../../maintenance/words/record.ts';
+import type { LockView } from '../../session/maintenance/lock-view.ts';
+import { isOwned } from '../../session/maintenance/lock-view.ts';
+import type { MaintenanceModel } from '../../session/maintenance/model.ts';
+import { home, show, showChange, toEnd } from '../screens.ts';
 import { always, type Command, go, reading, type Ui, watching } from './command.ts';
 
 /** The peer that is shown or under the cursor. */
@@ -13,9 +18,26 @@ const startFilter = ({ state, update }: Ui) => {
   update(show({ screen: 'filter', former: state().filter }));
 };
 
-export const copyShown = ({ drawing, copy, say }: Ui) => {
-  const { subject } = drawing();
+export const copyShown = ({ drawing, copy, say, state, maintenance }: Ui) => {
+  const log = state().at.screen === 'change' ? maintenance.current().change?.snapshot().log : undefined;
+  const record = recordOf(log ?? []);
+  const subject = record
+    ? { name: 'the change', text: changeMarkdown(record).join('\n') }
+    : drawing().subject;
   say(subject === null ? 'Nothing to copy here.' : `${subject.name}: ${copy(subject.text)}`);
+};
+
+/** Of the change of another console, only the lock is known here. */
+const isElsewhere = (change: MaintenanceModel | null, lock: LockView | null): boolean =>
+  change?.run.ended !== null && isOwned(lock) && lock.whose !== 'this-console';
+
+const showLastChange = ({ maintenance, update }: Ui) => {
+  const { change, lock } = maintenance.current();
+  if (isElsewhere(change?.snapshot() ?? null, lock.view)) update(show({ screen: 'lock' }));
+  else
+    update(
+      change === null ? show({ screen: 'record' }) : (state, reach) => showChange(home(state, reach), reach),
+    );
 };
 
 /** What can be looked at, from the grid and from page to page. */
@@ -43,11 +65,16 @@ export const pageCommands: readonly Command[] = [
   },
   {
     keys: ['w'],
-    on: [...watching, 'lock'],
+    on: [...watching, 'lock', 'command'],
     help: 'the change in progress, or the last one',
-    label: ({ scene: { change } }) =>
-      change === null ? null : change.run.ended === null ? 'back to change' : 'last change',
-    run: go({ screen: 'change' }),
+    label: ({ scene: { change, earlier, lock }, on }) => {
+      if (isElsewhere(change, lock.view) || on === 'record' || on === 'command') return '';
+      if (change?.run.ended === null) return 'back to change';
+      return change !== null || earlier.length > 0
+        ? 'last change'
+        : { no: 'No change of this cluster was made from this machine yet.' };
+    },
+    run: showLastChange,
   },
   {
     keys: ['m'],
@@ -64,7 +91,12 @@ export const pageCommands: readonly Command[] = [
     run: go({ screen: 'config' }),
   },
   { keys: ['i'], on: watching, help: 'who owns which addresses', run: go({ screen: 'addresses' }) },
-  { keys: ['e'], on: watching, help: 'what changed lately', run: go({ screen: 'events' }) },
+  {
+    keys: ['e'],
+    on: watching,
+    help: 'what happened lately, and the steps of your changes',
+    run: go({ screen: 'events' }),
+  },
   {
     keys: ['l'],
     on: [...watching, 'change'],

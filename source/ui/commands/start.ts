@@ -4,6 +4,7 @@ import { needsSync } from '../../cluster/describe-config.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { isWeaveAddress } from '../../commands/weave.ts';
 import { type ChangeKind, isOfName, procedures } from '../../maintenance/procedures/index.ts';
+import { isOnlyWatching } from '../../maintenance/run-steps.ts';
 import type { ScreenInput } from '../screen-input.ts';
 import { showChange } from '../screens.ts';
 import { type Command, go, type KeyContext, type Label, type Ui } from './command.ts';
@@ -42,7 +43,8 @@ export const askAddress = (ui: Ui) =>
 /** Why no change can be started now; null where one can. */
 export const whyNotNow = ({ can, lock, change }: ScreenInput): string | null => {
   if (!can.change) return 'This console is read-only.';
-  if (change !== null && change.run.ended === null) return 'A change is in progress: w shows it.';
+  if (change?.run.ended === null)
+    return isOnlyWatching(change.run) ? null : 'A change is in progress: w shows it.';
   if (lock.view?.kind === 'held')
     return lock.view.record === null
       ? 'Somebody is just taking or releasing the lock. Press the key again in a moment.'

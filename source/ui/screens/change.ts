@@ -2,9 +2,8 @@ import { dangerDuringChange } from '../../cluster/findings.ts';
 import { placeWords } from '../../lock/record.ts';
 import { withPlannedNotes } from '../../maintenance/plan.ts';
 import { confirmedStages, placeIn, type Stage, stagesOf } from '../../maintenance/stages.ts';
-import { fullTitle, withNames } from '../../maintenance/titles.ts';
-import { namedFiles } from '../../maintenance/words/effects.ts';
 import type { Panel } from '../../maintenance/words/panel.ts';
+import { fullTitle, withNames } from '../../maintenance/words/titles.ts';
 import type { MaintenanceModel } from '../../session/maintenance/model.ts';
 import { boxWidth, drawBox, sideBySide, spread, wideColumns } from '../box.ts';
 import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
@@ -12,10 +11,11 @@ import { keyBar } from '../key-bar.ts';
 import type { Tone } from '../palette.ts';
 import { panelBox } from '../panel-box.ts';
 import type { ScreenInput } from '../screen-input.ts';
+import { dialogOf } from '../screen-input.ts';
 import type { Screen } from '../screens.ts';
 import { blank, type Line, line, span } from '../spans.ts';
 import { plural, severityTone } from '../words.ts';
-import { hardWrap, wrap } from '../wrap.ts';
+import { wrap } from '../wrap.ts';
 
 const signs: Readonly<Record<Stage['phase'], readonly [sign: string, tone: Tone]>> = {
   waiting: ['·', 'plain'],
@@ -79,24 +79,6 @@ function checkLines(model: MaintenanceModel, columns: number): readonly Line[] {
   ];
 }
 
-/** What exactly is written and run. */
-function commandLines({ run, steps, command, output }: MaintenanceModel, columns: number): readonly Line[] {
-  const section = (title: string, texts: readonly string[]): readonly Line[] =>
-    texts.length === 0
-      ? []
-      : [
-          line(` ${title}`, 'strong'),
-          ...texts.flatMap((text) => hardWrap(text, columns - 3)).map((text) => line(`   ${text}`)),
-          blank,
-        ];
-  const files = namedFiles(run, steps).map(({ text }) => text);
-  return [
-    ...section('FILES', files),
-    ...section('OUTPUT', output),
-    ...section('EXACT COMMAND', command),
-  ].slice(0, -1);
-}
-
 /** Under the box: what is dangerous now, the checks that passed, and how to undo the step. */
 function factLines(
   { model: { view }, columns }: ScreenInput,
@@ -131,13 +113,13 @@ export function changeScreen(
     return fullScreen(scene, [blank, line(' Checking the hosts…')], keyBar(scene, 'change'));
   const planning = isPlan(model);
   const room = roomFor(scene) - 1;
-  const box = drawBox(panelBox(panel, columns, field), columns);
-  const opened =
-    at.open === 'checks'
-      ? checkLines(model, columns)
-      : at.open === 'command'
-        ? commandLines(model, columns)
-        : [];
+  const asked = dialogOf(scene)?.about[0] ?? '';
+  // A question that quotes a line of the box takes its place.
+  const lines = panel.lines
+    .filter(({ text, indent }) => !indent || text === '' || !asked.endsWith(`? ${text}`))
+    .filter(({ text }, index, all) => text !== '' || all[index - 1]?.text !== '');
+  const box = drawBox(panelBox({ ...panel, lines }, columns, field), columns);
+  const opened = at.open === 'checks' ? checkLines(model, columns) : [];
 
   // The box stays, and what is below it scrolls.
   const beside = sideBySide(box, planning ? [] : stageColumn(model), columns);
@@ -154,7 +136,7 @@ export function changeScreen(
     cut = field.length + 1 > room;
   } else if (opened.length > 0 && room - box.length < 6) {
     // What was opened takes the place of a box that leaves it no room.
-    fixed = [line(` ${at.open === 'checks' ? 'v' : 'x'}: back to the question`, 'inverse'), blank];
+    fixed = [line(' v: back to the question', 'inverse'), blank];
     scrolling = opened;
     cut = true;
   } else if (box.length > room || (box.length < room && room - box.length < Math.min(6, scrolling.length))) {
@@ -167,7 +149,7 @@ export function changeScreen(
   const maxScroll = Math.max(0, scrolling.length - space);
   const scroll = Math.min(at.scroll ?? 0, maxScroll);
   const shown = scrolling.slice(scroll, scroll + space);
-  const unread = fixed.length === 0 && scroll + space < box.length;
+  const unread = model.run.ended === null && fixed.length === 0 && scroll + space < box.length;
   if (unread || (scroll < maxScroll && space > 0))
     shown[shown.length - 1] = line(
       unread ? ' read to the end to decide (Space)' : ` ${maxScroll - scroll + 1} more lines (Space)`,

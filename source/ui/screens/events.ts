@@ -1,23 +1,48 @@
+import type { ChangeRecord } from '../../maintenance/record/record.ts';
+import { lower } from '../../maintenance/words/titles.ts';
 import type { ClusterEvent } from '../../session/model.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenInput } from '../screen-input.ts';
+import { recordsOf } from '../screen-input.ts';
 import { type Line, line, span } from '../spans.ts';
 import { plural, severityGlyph, severityTone, timeOfDay } from '../words.ts';
 import { page } from './page.ts';
 
+type Happening = Pick<ClusterEvent, 'wall' | 'severity' | 'text'>;
+
 /** One thing that changed: when, and what. */
-export const eventLine = ({ wall, severity, text }: ClusterEvent): Line => [
+export const eventLine = ({ wall, severity, text }: Happening): Line => [
   span(`   ${timeOfDay(wall)}   `),
   span(`${severityGlyph[severity]} `, severityTone[severity]),
   span(text),
 ];
 
+/** Newest first. */
+const eventsOf = ({ title, turns, steps, end, result, endedAt }: ChangeRecord): readonly Happening[] => {
+  const event = (at: string, severity: Happening['severity'], text: string) => ({
+    wall: Date.parse(at),
+    severity,
+    text,
+  });
+  return [
+    ...turns.map(({ at, text }) => event(at, 'info', `${title}: ${lower(text)}`)),
+    ...steps.map((step) => event(step.at, step.fine ? 'good' : 'info', `${step.title}: ${step.result}`)),
+    ...(end === 'open'
+      ? []
+      : [event(endedAt, end === 'finished' ? 'good' : 'warning', `${title}: ${result}`)]),
+  ].reverse();
+};
+
 export function eventsScreen(scene: ScreenInput, scroll?: number): Drawing {
-  const { events } = scene.model;
+  const changes = recordsOf(scene).flatMap(eventsOf);
+  const events = [...scene.model.events, ...changes].sort((a, b) => b.wall - a.wall);
+  const days = Map.groupBy(events, ({ wall }) => new Date(wall).toDateString());
   return page(scene, 'events', {
     title: 'RECENT, newest first',
     lines:
-      events.length === 0 ? [line(' Nothing changed since this console was opened.')] : events.map(eventLine),
+      events.length === 0
+        ? [line(' Nothing changed since this console was opened.')]
+        : [...days].flatMap(([day, some]) => [line(` ${day}`), ...some.map(eventLine)]),
     scroll,
     name: plural(events.length, 'event'),
   });

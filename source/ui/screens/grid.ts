@@ -1,9 +1,12 @@
 import type { PeerView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, nameOf } from '../../cluster/describe.ts';
+import { minute } from '../../maintenance/words/record.ts';
+import { isOwned, lockLine } from '../../session/maintenance/lock-view.ts';
 import { drawBox, sideBySide, wideColumns } from '../box.ts';
 import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
 import type { ScreenInput } from '../screen-input.ts';
+import { recordsOf } from '../screen-input.ts';
 import { cursorIndex, windowTop } from '../screens.ts';
 import { blank, type Line, line, span } from '../spans.ts';
 import { plural } from '../words.ts';
@@ -58,12 +61,23 @@ function recentEvents({ model: { events }, columns }: ScreenInput, room: number)
   return [line(' RECENT', 'strong'), ...(lines.length > 0 ? lines : [none])];
 }
 
-const filterBar = (filter: string): Line => [
-  span(` Filter: ${filter}`),
-  span('_   Enter', 'strong'),
-  span(' keep  '),
-  span('Esc', 'strong'),
-  span(' undo'),
+/** Who changes the cluster from another console; or else the last change from here. */
+function changeLine(scene: ScreenInput): Line {
+  const { view } = scene.lock;
+  if (scene.change?.run.ended === null) return blank;
+  if (isOwned(view)) return line(` ▲ ${lockLine(view, (id) => nameOf(scene.model.view, id))}`, 'warn');
+  const last = recordsOf(scene).at(-1);
+  return last === undefined
+    ? blank
+    : line(
+        ` last change   ${last.title}: ${last.result}, ${minute(last.endedAt)} UTC, ${last.people.at(-1)}`,
+      );
+}
+
+const filterBar = (scene: ScreenInput): Line => [
+  span(` Filter: ${scene.state.filter}`),
+  span('_  ', 'strong'),
+  ...keyBar(scene, 'filter'),
 ];
 
 /** The home screen: is it fine, what to do if not, and every peer. */
@@ -109,8 +123,8 @@ export function gridScreen(scene: ScreenInput): Drawing {
   const below = wide
     ? sideBySide([...rows, blank, ...events], beside, columns)
     : [...rows, blank, ...spares, ...events];
-  const bar = state.at.screen === 'filter' ? filterBar(state.filter) : keyBar(scene, 'grid', at?.id ?? null);
-  return fullScreen(scene, [blank, ...top, ...below], bar, {
+  const bar = state.at.screen === 'filter' ? filterBar(scene) : keyBar(scene, 'grid', at?.id ?? null);
+  return fullScreen(scene, [changeLine(scene), ...top, ...below], bar, {
     page,
     ids,
     cursor: at?.id ?? null,

@@ -22,7 +22,16 @@ const states: readonly (readonly [string, string])[] = [
 ];
 
 /** Screens with keys of their own. */
-const places: readonly ScreenName[] = ['grid', 'peer', 'config', 'prime', 'change', 'lock', 'dialog'];
+const places: readonly ScreenName[] = [
+  'grid',
+  'peer',
+  'config',
+  'prime',
+  'change',
+  'command',
+  'lock',
+  'dialog',
+];
 const titles: Partial<Readonly<Record<ScreenName, string>>> = {
   grid: 'ON THE GRID',
   change: 'IN A CHANGE',

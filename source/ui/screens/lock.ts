@@ -1,13 +1,24 @@
 import { displayName, nameOf } from '../../cluster/describe.ts';
 import { type Evidence, loneWords } from '../../lock/consent.ts';
 import type { LockRecord } from '../../lock/record.ts';
-import { holderWords, isOwned, type LockView, workWords } from '../../session/maintenance/lock-view.ts';
+import { handoverIn } from '../../maintenance/record/handover.ts';
+import type { Fact } from '../../maintenance/words/record.ts';
+import { factLine, progressFacts } from '../../maintenance/words/record.ts';
+import {
+  byHosts,
+  holderWords,
+  isOwned,
+  type LockView,
+  workWords,
+} from '../../session/maintenance/lock-view.ts';
 import { ago } from '../../text/duration.ts';
+import { endSentence } from '../../text/end-sentence.ts';
 import { type Box, boxRoom, drawBox, sideBySide, wideColumns } from '../box.ts';
 import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
-import { keyBar } from '../key-bar.ts';
+import { keyBar, offeredKeys } from '../key-bar.ts';
 import type { ScreenInput } from '../screen-input.ts';
 import { blank, type Line, line, span } from '../spans.ts';
+import { plural } from '../words.ts';
 import { wrap } from '../wrap.ts';
 
 /** When the holder was last active, by the clocks of the peers. */
@@ -16,6 +27,11 @@ function lastActive(evidence: readonly Evidence[]): string {
   return ages.length === 0 ? 'not known' : ago(Math.min(...ages) * 1000);
 }
 
+const stepNow = (record: LockRecord | null): readonly string[] => {
+  const { mayHaveRun = [], notDone = [] } = record?.step?.handover ?? {};
+  return [...mayHaveRun, ...notDone].slice(0, 1);
+};
+
 function boxOf(scene: ScreenInput, view: LockView): Box {
   const room = boxRoom(scene.columns);
   const head = (text: string): readonly Line[] => [
@@ -23,13 +39,12 @@ function boxOf(scene: ScreenInput, view: LockView): Box {
     blank,
   ];
   const inside = (text: string): readonly Line[] => wrap(text, room - 2).map((part) => line(`  ${part}`));
-  const key = (shown: string, text: string): Line => [span(shown, 'strong'), span(`  ${text}`)];
+  const facts = (all: readonly Fact[]): readonly Line[] =>
+    all.flatMap(([name, value]) =>
+      wrap(value, room - 16).map((part, at) => line(`  ${factLine([at === 0 ? name : '', part])}`)),
+    );
   const work = (record: LockRecord | null): readonly Line[] =>
     record === null ? [] : inside(workWords(record, (id) => nameOf(scene.model.view, id)));
-  const goOn =
-    scene.lock.refused?.shortage?.whyNot === null
-      ? [key('o', 'go on without the missing peers: only if they are dead')]
-      : [];
   switch (view.kind) {
     case 'free':
       return { title: 'lock free', tone: 'good', lines: [line('Nobody is changing the cluster.', 'strong')] };
@@ -45,6 +60,7 @@ function boxOf(scene: ScreenInput, view: LockView): Box {
               : "You can look around, but you can't change anything now",
           ),
           ...work(view.record),
+          ...stepNow(view.record).flatMap((title) => inside(`now: ${title}`)),
           ...inside(`active ${lastActive(view.evidence)}`),
           blank,
           line('This screen tells you when the lock is free.'),
@@ -56,6 +72,7 @@ function boxOf(scene: ScreenInput, view: LockView): Box {
       const lone = loneWords(record, evidence);
       const runs = evidence.some(({ running }) => running !== null);
       const { target } = record;
+      const handover = handoverIn(record);
       const unknown = [
         ...evidence.flatMap(({ peer, lease }) => (lease === null ? peer : [])),
         ...(target === null || evidence.some(({ peer }) => peer === target) ? [] : [target]),
@@ -75,14 +92,9 @@ function boxOf(scene: ScreenInput, view: LockView): Box {
                 ? 'no command is running on any peer'
                 : `not known whether a command still runs on ${unknown.join(' ')}`,
           ),
-          ...(scene.can.change
-            ? [
-                blank,
-                key('u', 'resume: checks everything first, runs nothing twice'),
-                key('x', 'force unlock: only after you repaired the cluster by hand'),
-                ...goOn,
-              ]
-            : []),
+          blank,
+          ...facts(progressFacts(handover)),
+          ...facts(handover.accepted.length > 0 ? [['Warnings', handover.accepted.join(' ')]] : []),
         ],
       };
     }
@@ -90,13 +102,7 @@ function boxOf(scene: ScreenInput, view: LockView): Box {
       return {
         title: 'lock unreadable',
         tone: 'bad',
-        lines: [
-          ...head("The lock file can't be read. It counts as locked."),
-          ...inside(view.why),
-          ...(scene.can.change
-            ? [blank, key('x', 'force unlock: asks for a reason and the cluster name')]
-            : []),
-        ],
+        lines: [...head("The lock file can't be read. It counts as locked."), ...inside(view.why)],
       };
     default:
       return {
@@ -104,8 +110,8 @@ function boxOf(scene: ScreenInput, view: LockView): Box {
         tone: 'warn',
         lines: [
           ...head('Too few peers can be locked: no change can start'),
-          ...inside(view.why),
-          ...(goOn.length === 0 ? [] : [blank, ...goOn]),
+          // Why a peer can't be locked stands beside its name.
+          ...inside(view.evidence.length > 0 ? endSentence(view.why.replace(/: .*/, '')) : view.why),
         ],
       };
   }
@@ -114,8 +120,7 @@ function boxOf(scene: ScreenInput, view: LockView): Box {
 /** What the peers show of the lock; those that show the same are in one line. */
 function evidenceLines({ columns, model }: ScreenInput, evidence: readonly Evidence[]): readonly Line[] {
   const files = { none: 'no lock file', broken: 'lock file unreadable' };
-  const shown = new Map<string, string[]>();
-  for (const { peer, record, lease, running, problem } of evidence) {
+  const shown = evidence.map(({ peer, record, lease, running, problem }) => {
     const words = [
       record === null
         ? 'not known'
@@ -126,14 +131,12 @@ function evidenceLines({ columns, model }: ScreenInput, evidence: readonly Evide
       ...(running === null ? [] : [`runs ${running}`]),
       ...(problem === null ? [] : [problem]),
     ].join(', ');
-    shown.set(words, [...(shown.get(words) ?? []), displayName(model.view, peer)]);
-  }
+    return [displayName(model.view, peer), words] as const;
+  });
   const width = columns >= wideColumns ? columns - 98 : columns - 3;
   return [
     line('LOCK ON THE PEERS', 'strong'),
-    ...[...shown].flatMap(([words, names]) =>
-      wrap(`${names.join(' ')}: ${words}`, width).map((text) => line(` ${text}`)),
-    ),
+    ...byHosts(shown).flatMap((words) => wrap(words, width).map((text) => line(` ${text}`))),
   ];
 }
 
@@ -151,11 +154,9 @@ export function lockScreen(scene: ScreenInput, field: readonly Line[] | null = n
       : boxOf(scene, view),
   ];
   const last = boxes.at(-1);
+  const end = field ?? offeredKeys(scene, 'lock');
   const lines = boxes.flatMap((box) =>
-    drawBox(
-      field !== null && box === last ? { ...box, lines: [...box.lines, blank, ...field] } : box,
-      columns,
-    ),
+    drawBox(end.length > 0 && box === last ? { ...box, lines: [...box.lines, blank, ...end] } : box, columns),
   );
   const evidence = view === null || view.kind === 'free' ? [] : evidenceLines(scene, view.evidence);
   const room = roomFor(scene) - 1;
@@ -165,7 +166,13 @@ export function lockScreen(scene: ScreenInput, field: readonly Line[] | null = n
     columns >= wideColumns
       ? sideBySide(shown, evidence, columns)
       : [...shown, blank, ...evidence.map((parts): Line => [span(' '), ...parts])];
-  return fullScreen(scene, [blank, ...body], keyBar(scene, field === null ? 'lock' : 'dialog'), {
+  const maxScroll = field === null ? Math.max(0, body.length - room) : 0;
+  const scroll = Math.min(scene.state.at.scroll ?? 0, maxScroll);
+  const top =
+    scroll < maxScroll ? line(` ${plural(maxScroll - scroll, 'more line')} (Space)`, 'inverse') : blank;
+  return fullScreen(scene, [top, ...body.slice(scroll)], keyBar(scene, field === null ? 'lock' : 'dialog'), {
+    page: room,
+    maxScroll,
     cut: field !== null && field.length + 1 > room,
     subject: { name: 'the lock', text: copied(last?.lines ?? []) },
   });

@@ -133,7 +133,7 @@ export function peerScreen(scene: ScreenInput, { id, scroll }: Extract<Screen, {
       ...section('WEAVE', table(weaveFields(peer, scene))),
       ...section('HOST', table(hostFields(peer.host))),
       ...section(
-        'CONNECTIONS',
+        peer.host.poll?.kind === 'report' ? 'CONNECTIONS' : 'CONNECTIONS in the last report, not now',
         connections.flatMap((one) => connectionLines(one, columns)),
       ),
       ...section('LOG', logLines(scene, id)),

@@ -3,6 +3,7 @@ import { electionLines } from '../../cluster/describe-election.ts';
 import { electionSubject, readElection, waits } from '../../cluster/election.ts';
 import { age } from '../../text/duration.ts';
 import { type Box, boxRoom, drawBox, sideBySide, spread, wideColumns } from '../box.ts';
+import { whyNotNow } from '../commands/start.ts';
 import { copied, type Drawing, fullScreen } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
 import type { ScreenInput } from '../screen-input.ts';
@@ -45,7 +46,7 @@ export function primeScreen(scene: ScreenInput, at: Extract<Screen, { screen: 'p
   const stopped = view.peers.filter((peer) => describePeer(peer, view).text === 'stopped');
   const target = isWaiting ? (stopped[0]?.id ?? null) : id;
   const help: readonly Line[] =
-    scene.can.change && isWaiting && target !== null
+    whyNotNow(scene) === null && isWaiting && target !== null
       ? [
           blank,
           [

@@ -1,7 +1,7 @@
-import { displayName } from '../cluster/describe.ts';
-import type { PeerId } from '../cluster/inventory.ts';
-import type { Run } from './run.ts';
-import { stageAt, stagesOf } from './stages.ts';
+import { displayName } from '../../cluster/describe.ts';
+import type { PeerId } from '../../cluster/inventory.ts';
+import type { Run } from '../run.ts';
+import { stageAt, stagesOf } from '../stages.ts';
 
 /** `update PEERS on h1`: a title inside a sentence. */
 export const lower = (title: string): string => title.charAt(0).toLowerCase() + title.slice(1);
@@ -32,17 +32,26 @@ export const shortTitle = (title: string): string =>
 const staysAddress = (left: string, right: string): boolean =>
   /^[.:]?\d/.test(right) || /\d\.?$|\bweave (?:connect|forget) (?:[\d.:]+ )*$/.test(left);
 
+/** The names of the hosts of a change, by their addresses. */
+export const namesOf = (run: Run): readonly (readonly [PeerId, string])[] =>
+  run.procedure.hosts
+    .map(({ address }) => [address, hostName(run, address)] as const)
+    .filter(([address, name]) => name !== address);
+
 /** A text with names instead of the addresses of hosts. */
-export const withNames = (run: Run, text: string): string =>
-  run.procedure.hosts.reduce((rest, { address }) => {
-    const name = hostName(run, address);
-    return name === address || !rest.includes(address)
-      ? rest
-      : rest
-          .replaceAll(`${name} (${address})`, name)
-          .split(address)
-          .reduce((left, right) => left + (staysAddress(left, right) ? address : name) + right);
-  }, text);
+export const named = (names: ReturnType<typeof namesOf>, text: string): string =>
+  names.reduce(
+    (rest, [address, name]) =>
+      rest.includes(address)
+        ? rest
+            .replaceAll(`${name} (${address})`, () => name)
+            .split(address)
+            .reduce((left, right) => left + (staysAddress(left, right) ? address : name) + right)
+        : rest,
+    text,
+  );
+
+export const withNames = (run: Run, text: string): string => named(namesOf(run), text);
 
 /** `Restart 10.0.0.12`, or `Start 10.0.0.12` if weave was stopped there. */
 export const titleOfChange = (run: Run): string => {

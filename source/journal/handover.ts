@@ -1,0 +1,41 @@
+import { z } from 'zod';
+import { clean } from '../text/clean.ts';
+
+const maxItems = 20;
+const maxLength = 500;
+/** Of a whole list. A lock file is read up to 64 KiB. */
+const maxTotal = 1_500;
+
+const texts = z
+  .array(z.string().transform((raw) => clean(raw, maxLength)))
+  .max(maxItems)
+  .readonly();
+
+/** Where a change stands, in words. The lock carries it to whoever resumes the change without its log. */
+export const handover = z
+  .object({
+    /** Who started it, and who resumed it. */
+    people: texts,
+    done: texts,
+    skipped: texts,
+    mayHaveRun: texts,
+    notDone: texts,
+    /** Accepted warnings and overridden checks. */
+    accepted: texts,
+  })
+  .readonly();
+
+export type Handover = z.infer<typeof handover>;
+
+/** A list that fits into a hand-over, however large the cluster is. */
+export const shortened = (all: readonly string[]): readonly string[] => {
+  let room = maxTotal;
+  const kept = all
+    .slice(0, all.length > maxItems ? maxItems - 1 : maxItems)
+    .map((text) => clean(text, maxLength))
+    .filter(({ length }) => {
+      room -= length;
+      return room >= 0;
+    });
+  return kept.length === all.length ? kept : [...kept, `and ${all.length - kept.length} more`];
+};

@@ -1,0 +1,70 @@
+import { commandLine, needsSudo } from '../../commands/command.ts';
+import type { JournalEntry } from '../../journal/entry.ts';
+import type { Run, RunEffect, RunNote } from '../run.ts';
+import { changedNothing, needsNoResume, stepAt } from '../run-steps.ts';
+import { fullTitle, namesOf, shownTitle } from '../words/titles.ts';
+import { undoOf, undoOfChange } from '../words/undo.ts';
+import { handoverOf } from './handover.ts';
+import { namesIn } from './record.ts';
+
+/** The log so far, the time as ISO, and the command that resumes the change. */
+type Moment = { readonly log: readonly JournalEntry[]; readonly at: string; readonly resume: string };
+
+const endOf = (run: Run, { log, resume }: Moment) => {
+  const { procedure, world, ended } = run;
+  if (ended?.how === 'finished') return { remember: procedure.afterwards, undo: undoOfChange(procedure) };
+  if (ended?.how === 'lost-lock') return { handover: handoverOf(run, log) };
+  const remember = (world && !changedNothing(run) && stepAt(run)?.continues?.(world)) || undefined;
+  return needsNoResume(run)
+    ? { released: true, remember }
+    : { handover: handoverOf(run, log), resume, remember };
+};
+
+const withDetails = (note: RunNote, run: Run): RunNote => {
+  const phase = run.phases[run.at];
+  if (note.kind === 'not-verified' && phase?.phase === 'failed') return { ...note, changed: phase.changed };
+  // A resumed change may begin with this line.
+  if (note.kind === 'uncertain') return { ...note, title: shownTitle(run) };
+  return note.kind === 'override'
+    ? { ...note, problem: run.overridden.get(`${note.step}/${note.check}`)?.because }
+    : note;
+};
+
+/** The line of the log for an effect. `run`: as it is after the transition that had this effect. */
+export const entryFor = (
+  effect: Exclude<RunEffect, { kind: 'inspect' }>,
+  run: Run,
+  moment: Moment,
+): JournalEntry => {
+  const known = new Map(namesIn(moment.log));
+  const names = namesOf(run).filter(([address]) => !known.has(address));
+  const stamp = { at: moment.at, run: run.id, ...(names.length > 0 && { names: Object.fromEntries(names) }) };
+  switch (effect.kind) {
+    case 'record': {
+      const notes = Object.fromEntries(
+        Object.entries(effect.notes).map(([name, values]) => [name, [...values]]),
+      );
+      return { kind: 'arrived', ...stamp, step: effect.step, title: shownTitle(run), notes };
+    }
+    case 'journal':
+      return { ...stamp, ...withDetails(effect.entry, run) };
+    case 'run': {
+      const { step, attempt, on, command, confirmed } = effect;
+      const host = run.procedure.hosts.find(({ address }) => address === on);
+      const current = stepAt(run);
+      return {
+        kind: 'intent',
+        ...stamp,
+        step,
+        attempt,
+        on,
+        says: command.says,
+        command: commandLine(command, { sudo: host !== undefined && needsSudo(host) }),
+        confirmed,
+        undo: current && undoOf(current, run.world),
+      };
+    }
+    case 'close':
+      return { kind: 'closed', ...stamp, how: effect.how, title: fullTitle(run), ...endOf(run, moment) };
+  }
+};

@@ -1,0 +1,109 @@
+import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
+
+/** One step of a change on record. The same work on several hosts is one step. */
+export type RecordedStep = {
+  readonly title: string;
+  readonly result: string;
+  /** It succeeded, or was skipped on purpose. */
+  readonly fine: boolean;
+  /** When it got this result, ISO. */
+  readonly at: string;
+  /** Where its commands were sent. */
+  readonly hosts: readonly string[];
+  readonly confirmed: readonly (Confirmation & { readonly at: string; readonly who: string })[];
+  /** As people type them. */
+  readonly commands: readonly string[];
+  readonly output: readonly string[];
+  /** The checks that showed its result. */
+  readonly verified: readonly string[];
+};
+
+/** An entry, and who was at the console then. */
+type Signed = JournalEntry & { readonly by: string };
+
+const unchanged = 'no change needed';
+
+/** Null if the entry says nothing of a result. */
+const resultOf = (entry: JournalEntry): { readonly text: string; readonly fine: boolean } | null => {
+  switch (entry.kind) {
+    case 'verified':
+      return { text: entry.already ? unchanged : 'done', fine: true };
+    case 'skipped':
+      return { text: `skipped: ${entry.reason}`, fine: true };
+    case 'not-verified':
+      return { text: `failed: ${entry.why}`, fine: false };
+    case 'uncertain':
+      return { text: `result unknown: ${entry.why}`, fine: false };
+    case 'intent':
+      return { text: 'started, result unknown', fine: false };
+    case 'said':
+      return { text: 'started by hand', fine: false };
+    default:
+      return null;
+  }
+};
+
+const stepOf = (title: string, entries: readonly Signed[], say: (text: string) => string): RecordedStep => {
+  const results = entries.flatMap((entry) => {
+    const result = resultOf(entry);
+    return result === null || !('step' in entry) ? [] : [{ ...result, step: entry.step, at: entry.at }];
+  });
+  const latest = new Map(results.map((result) => [result.step, result]));
+  const texts = new Set([...latest.values()].map(({ text }) => text));
+  if (texts.size > 1) texts.delete(unchanged);
+  const isOpen = entries.some((entry) => entry.kind === 'arrived' && !latest.has(entry.step));
+  const sent = entries
+    .filter((entry) => entry.kind === 'intent' || entry.kind === 'outcome')
+    .flatMap((entry, index, all) => {
+      const next = all[index + 1];
+      const isUnsent = next?.kind === 'outcome' && next.attempt === entry.attempt && next.how === 'unsent';
+      return entry.kind === 'intent' && !isUnsent ? entry : [];
+    });
+  return {
+    title,
+    result:
+      say([...texts].map((text) => (isOpen && text === 'done' ? 'partly done' : text)).join('; ')) ||
+      'not started',
+    fine: !isOpen && [...latest.values()].every(({ fine }) => fine),
+    at: (results.at(-1) ?? entries[0])?.at ?? '',
+    hosts: [...new Set(sent.map(({ on }) => say(on)))],
+    confirmed: entries.flatMap((entry) => {
+      if (!('confirmed' in entry) || entry.confirmed === undefined) return [];
+      const { confirmed, at, by } = entry;
+      const shown = confirmed.shown.map((one) => ({ ...one, hosts: one.hosts.map(say) }));
+      return { ...confirmed, shown, only: confirmed.only && say(confirmed.only), at, who: by };
+    }),
+    commands: [...new Set(sent.flatMap(({ says }) => says ?? []))],
+    output: entries.flatMap((entry) =>
+      entry.kind === 'outcome' ? [entry.why, entry.output].filter((text) => text !== '') : [],
+    ),
+    verified: [
+      ...new Set(
+        entries.flatMap((entry) => (entry.kind === 'verified' && !entry.already ? entry.because : [])),
+      ),
+    ].map(say),
+  };
+};
+
+/** `say`: puts the names of hosts into a text. */
+export const stepsIn = (
+  log: readonly JournalEntry[],
+  say: (text: string) => string,
+): readonly RecordedStep[] => {
+  const steps: { readonly title: string; readonly entries: Signed[] }[] = [];
+  let by = '';
+  let current = '';
+  for (const entry of log) {
+    if (entry.kind === 'opened') by = `${entry.who}@${entry.host}`;
+    if ((entry.kind === 'arrived' || entry.kind === 'uncertain') && entry.step !== current) {
+      current = entry.step;
+      const title = say(entry.title ?? entry.step);
+      if (title !== steps.at(-1)?.title) steps.push({ title, entries: [] });
+    }
+    steps.at(-1)?.entries.push({ ...entry, by });
+  }
+  // The plan leaves out what needs no change, too.
+  return steps
+    .map(({ title, entries }) => stepOf(title, entries, say))
+    .filter(({ result, hosts }) => result !== unchanged || hosts.length > 0);
+};

@@ -1,0 +1,112 @@
+import type { Command } from '../../commands/command.ts';
+import { commandLine, needsSudo } from '../../commands/command.ts';
+import { fence } from '../../commands/lock/fence.ts';
+import { clean } from '../../text/clean.ts';
+import { commandOf } from '../evaluate-step.ts';
+import { withPlannedNotes } from '../plan.ts';
+import type { Run } from '../run.ts';
+import { confirmedStages, stagesOf, titleOf } from '../stages.ts';
+import type { Step } from '../step.ts';
+import { effects, exact, hostNames, namedFiles } from './effects.ts';
+import type { PanelLine } from './panel.ts';
+import { inside, line } from './panel.ts';
+import { withNames } from './titles.ts';
+
+/** A part of the page that shows what is sent. */
+export type Section = { readonly title: string; readonly lines: readonly PanelLine[] };
+
+const verbatim = (text: string): readonly PanelLine[] => text.split('\n').map((one) => exact(clean(one)));
+
+/** A script names its arguments in lines such as `file=$1 id=$2`. The others it takes as a list. */
+export const argumentNames = ({ script, args }: Command): readonly (string | undefined)[] => {
+  const names = (script.match(/^\w+=\$\d.*/gm) ?? []).flatMap((text) =>
+    [...text.matchAll(/(\w+)=\$(\d)(?![\w/])/g)]
+      .sort((a, b) => Number(a[2]) - Number(b[2]))
+      .map(([, name]) => name),
+  );
+  return args.map((_, index) => names[index]);
+};
+
+const argumentLines = (command: Command): readonly PanelLine[] =>
+  argumentNames(command).map((name = 'in "$@"', index) =>
+    exact(clean(`  $${index + 1}  ${name}: ${command.args[index]}`)),
+  );
+
+/** The command line of a step, with a word in place of each of its two scripts. */
+const callOf = (run: Run, step: Step) => {
+  const command = run.world && commandOf(step, run.world);
+  const host = run.procedure.hosts.find(({ address }) => address === step.on);
+  if (command === null || host === undefined) return [];
+  // The claim goes by standard input, so it is no part of the line.
+  const fenced = fence({ ...command, script: 'SCRIPT' }, host, { token: '', prefix: '' });
+  const sent = commandLine({ ...fenced, script: 'LOCK_CHECK' }, { sudo: needsSudo(host) });
+  return [{ step, command, sent, lockCheck: fenced.script }];
+};
+
+const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] => {
+  const calls = steps.flatMap((step) => callOf(run, step));
+  return [
+    ...[...Map.groupBy(calls, ({ command }) => command.script)].flatMap(([script, same]) => [
+      ...[...Map.groupBy(same, ({ sent }) => sent).values()].flatMap((alike) =>
+        alike.slice(0, 1).map(({ command, sent }) => ({
+          title: `SENT TO ${hostNames(
+            run,
+            alike.map(({ step }) => step),
+          )}`,
+          lines: [
+            exact(clean(sent)),
+            inside('Arguments of SCRIPT:'),
+            ...argumentLines(command),
+            ...(command.input === undefined
+              ? []
+              : [inside('Its standard input has the checksum of the old file, and any new content.')]),
+          ],
+        })),
+      ),
+      { title: 'SCRIPT', lines: verbatim(script) },
+    ]),
+    ...calls.slice(0, 1).map(({ lockCheck }) => ({
+      title: 'LOCK_CHECK: runs SCRIPT only while you hold the lock',
+      lines: verbatim(lockCheck),
+    })),
+  ];
+};
+
+const summary = (run: Run, steps: readonly Step[], all: readonly Step[]): readonly PanelLine[] => [
+  line(withNames(run, `${titleOf(steps, all)}. ${steps[0]?.why ?? ''}`)),
+  ...effects(run, steps).flatMap((one) =>
+    one.text === '' ? [] : one.keep ? one : { ...one, text: withNames(run, one.text) },
+  ),
+  ...steps
+    .filter((step) => step.action.kind === 'command' && callOf(run, step).length === 0)
+    .map((step) => inside(`The command for ${hostNames(run, [step])} is not known yet.`)),
+];
+
+/** What the current step does, first for people and then as it is sent. For a plan: every step. */
+export const commandSections = (given: Run, output: readonly string[] = []): readonly Section[] => {
+  const run = given.at === 0 ? withPlannedNotes(given) : given;
+  const all = run.procedure.steps(run.notes);
+  const stages = stagesOf(run, all);
+  const groups =
+    run.at === 0
+      ? confirmedStages(stages).map(({ steps }) => steps)
+      : stages
+          .filter(({ last }) => last >= run.at)
+          .slice(0, 1)
+          .map(({ steps }) => steps.filter((step) => all.indexOf(step) >= run.at));
+  const printed = { title: 'OUTPUT SO FAR', lines: output.map((text) => exact(text)) };
+  const hasRun = ['verifying', 'failed', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');
+  return [
+    {
+      title: '',
+      lines:
+        groups.length === 0
+          ? [line('Nothing more is sent.')]
+          : groups.flatMap((steps) => summary(run, steps, all)),
+    },
+    ...(hasRun ? [printed] : []),
+    { title: 'NEW FILES', lines: namedFiles(run, groups.flat()) },
+    ...scriptSections(run, groups.flat()),
+    ...(hasRun ? [] : [printed]),
+  ].filter(({ lines }) => lines.length > 0);
+};

@@ -1,0 +1,47 @@
+import { commandSections } from '../../maintenance/words/commands.ts';
+import type { Drawing } from '../drawing.ts';
+import type { Tone } from '../palette.ts';
+import type { ScreenInput } from '../screen-input.ts';
+import type { Screen } from '../screens.ts';
+import type { Line } from '../spans.ts';
+import { blank, plainText, span } from '../spans.ts';
+import { severityTone } from '../words.ts';
+import { exactWrap, wrap } from '../wrap.ts';
+import { page } from './page.ts';
+
+/** What is sent, on a page that can be searched. `field`: the text to search for, while it is typed. */
+export function commandScreen(
+  scene: ScreenInput,
+  { scroll, search = '', match = 0 }: Extract<Screen, { screen: 'command' }>,
+  field: readonly Line[] | null = null,
+): Drawing {
+  const { change, columns } = scene;
+  const sections = change === null ? [] : commandSections(change.run, change.output);
+  const lines: Line[] = [];
+  const matches: number[] = [];
+  const add = (text: string, parts: readonly string[], indent: number, tone: Tone) => {
+    const isMatch = search !== '' && text.toLowerCase().includes(search.toLowerCase());
+    const mark = isMatch && matches.length === match ? '▸' : ' ';
+    if (isMatch) matches.push(lines.length);
+    for (const part of parts)
+      lines.push([span(mark + ' '.repeat(indent)), span(part, isMatch ? 'inverse' : tone)]);
+  };
+  for (const section of sections) {
+    if (section.title !== '') {
+      lines.push(blank);
+      add(section.title, wrap(section.title, columns - 2), 0, 'strong');
+    }
+    for (const { text, keep, tone, indent = 0 } of section.lines)
+      add(text, (keep ? exactWrap : wrap)(text, columns - indent - 2), indent, severityTone[tone]);
+  }
+  const found =
+    matches.length === 0 ? 'not found' : `${Math.min(match + 1, matches.length)} of ${matches.length}`;
+  const drawn = page(scene, field === null ? 'command' : 'dialog', {
+    title: field?.map(plainText).join(' ') ?? `WHAT WILL HAPPEN${search && `   "${search}": ${found}`}`,
+    lines,
+    scroll,
+    name: 'the command',
+  });
+  const text = sections.flatMap((one) => [one.title, ...one.lines.map((each) => each.text)]).join('\n');
+  return { ...drawn, matches, subject: { name: 'the command', text: text.trim() } };
+}

@@ -1,0 +1,97 @@
+import { expect, it } from 'vitest';
+import { answerableOf } from '../../source/ui/commands/change.ts';
+import { commands, commandsFor, labelOf } from '../../source/ui/commands/index.ts';
+import { draw } from '../../source/ui/draw.ts';
+import { keyLabel } from '../../source/ui/keys.ts';
+import { dialogOf } from '../../source/ui/screen-input.ts';
+import { ShownFrame } from '../../source/ui/shown-frame.ts';
+import { plainText } from '../../source/ui/spans.ts';
+import { sampleSession } from '../support/models.ts';
+import { screens } from '../support/samples.ts';
+import type { Shown } from '../support/scenes.ts';
+import { frame, plain, sceneOf } from '../support/scenes.ts';
+
+/** Presses a key on this screen, and returns what came of it. */
+const press = (shown: Shown, label: string): readonly string[] => {
+  const scene = sceneOf(shown, 200, 60);
+  const drawing = draw(scene);
+  const { at } = scene.state;
+  const context = { scene, on: at.screen, target: drawing.cursor };
+  const key = commands.flatMap(({ keys }) => keys).find((one) => keyLabel(one) === label) ?? label;
+  const [command] = commandsFor([key], context);
+  if (command === undefined) return [];
+  const state = labelOf(command, context);
+  if (typeof state === 'object') return [`refused: ${state?.no}`];
+  const did: string[] = [];
+  const note = (what: string) => () => {
+    did.push(what);
+    return new Promise<never>(() => {});
+  };
+  const change = shown.change ? { ...shown.change, send: note('send') } : null;
+  const planned =
+    scene.change?.run.lock.kind === 'none' ? ({ kind: 'add-peer', target: null, reason: '' } as const) : null;
+  const now = { change, planned, lock: scene.lock, earlier: scene.earlier };
+  const shownFrame = new ShownFrame(() => 0, 0);
+  shownFrame.drawn({ confirmationId: scene.change && answerableOf(scene.change), ask: dialogOf(scene) });
+  shownFrame.written();
+  command.run({
+    session: sampleSession(shown.model),
+    maintenance: {
+      state: now,
+      current: () => now,
+      plan: note('plan'),
+      setTicket: note('ticket'),
+      cancelPlan: note('cancel'),
+      withLock: note('lock'),
+      checkLock: note('check'),
+    },
+    shownFrame,
+    state: () => scene.state,
+    drawing: () => drawing,
+    update: (update) => {
+      const next = update(scene.state, drawing).at;
+      if (next !== at) did.push(`show ${next.screen}`);
+    },
+    say: () => {},
+    ask: note('ask'),
+    copy: () => String(did.push('copy')),
+    save: () => String(did.push('save')),
+    shell: note('shell'),
+    suspend: note('suspend'),
+    quit: note('quit'),
+  });
+  return did;
+};
+
+it.each(Object.entries(screens))('every key that %s offers works, and is in its help', (_, sample) => {
+  const shown = sample();
+  const scene = sceneOf(shown, 200, 60);
+  const { lines } = draw(scene);
+  // The bar and the boxes print a key in bold, and then what it does.
+  const offered = lines
+    .filter((parts) => parts === lines.at(-1) || plainText(parts).includes('┃'))
+    .flat()
+    .filter(({ text, tone }) => tone === 'strong' && /^(?:[^\s_▸]|Enter|Esc|Tab)$/.test(text))
+    .map(({ text }) => text);
+  expect(offered.length).toBeGreaterThan(1);
+  const [help] = plain(
+    frame({ ...shown, at: { screen: 'help' }, back: [scene.state.at] }, 200, 99).join('\n'),
+  ).split('STATES');
+  for (const key of new Set(offered)) {
+    expect(press(shown, key).join(), key).toMatch(/^(?!refused)./);
+    expect(help).toContain(`\n ${key} `);
+  }
+});
+
+it.each([
+  ['w', 'grid', 'refused: No change of this cluster was made from this machine yet.'],
+  ['w', 'grid-last-change', 'show record'],
+  ['w', 'grid-locked', 'show lock'],
+  ['w', 'group-command', 'show change'],
+  ['u', 'grid', 'refused: There is no change to resume.'],
+  ['u', 'grid-unfinished', 'show lock'],
+  ['u', 'lock-unfinished', 'lock'],
+])('%s on %s: %s', (key, name, did) => {
+  const shown = screens[name]?.();
+  expect(shown && press(shown, key)).toEqual([did]);
+});

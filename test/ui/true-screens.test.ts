@@ -1,0 +1,68 @@
+import { expect, it } from 'vitest';
+import { lockPage } from '../../source/cli/lock.ts';
+import { buildView } from '../../source/cluster/build-view.ts';
+import { displayName } from '../../source/cluster/describe.ts';
+import { readLockAnswer } from '../../source/lock/answers.ts';
+import { describeChange } from '../../source/maintenance/words/describe.ts';
+import { lockStatus } from '../../source/session/lock/lock-client.ts';
+import { lockViewOf } from '../../source/session/maintenance/lock-view.ts';
+import { playChange, procedureFor } from '../support/played-change.ts';
+import { five } from '../support/recorded-changes.ts';
+import { changes, models } from '../support/samples.ts';
+import type { Shown } from '../support/scenes.ts';
+import { frame, plain } from '../support/scenes.ts';
+import { host } from '../support/world.ts';
+
+const textOf = (shown: Shown) => plain(frame(shown, 119, 40).join('\n'));
+
+it('says once that sudo refuses on all peers', async () => {
+  const peers = five.map(host);
+  const answer = readLockAnswer({
+    kind: 'exited',
+    code: 1,
+    stdout: '',
+    stderr: 'sudo: a password is required\n',
+    took: 1,
+  });
+  const view = lockViewOf(await lockStatus(peers, peers, () => answer), { who: '', session: null });
+  const model = models.healthy();
+  const printed = lockPage(view, (id) => displayName(model.view, id), { color: false }).join('\n');
+  for (const text of [printed, textOf({ model, at: { screen: 'lock' }, lock: { view } })])
+    expect(text.match(/^.*sudo.*password/gm)).toEqual([expect.stringContaining('h1 h2 h3 h4 h5: ')]);
+});
+
+it.each([
+  [0, 1, 'No action needed.'],
+  [0, 50, 'This takes long'],
+  [1, 1, 'The command failed'],
+])('a result is missing after exit code %i and %i s: %s', (code, seconds, words) => {
+  const change = playChange(procedureFor('add-peer', host('h6'))).until('launch', 'running');
+  change.ends({ kind: 'exited', code, stdout: '', stderr: '', took: 1 });
+  change.pass(seconds);
+  expect(textOf({ model: models.healthy(), change, at: { screen: 'change' } })).toContain(words);
+});
+
+it('offers no R while a new cluster waits for a stopped peer: its lock must stay', () => {
+  const { run, steps, now } = changes.priming().snapshot();
+  const { lines, actions } = describeChange(
+    { ...run, procedure: { ...run.procedure, needsNoResume: undefined } },
+    steps,
+    now,
+  );
+  expect(lines.at(-1)?.text).toBe('Start h3 or h4 or h5 by hand, with systemctl. Until then it waits.');
+  expect(actions.map(({ label }) => label)).toEqual(['pause']);
+});
+
+it.each([undefined, false])(
+  'counts a removed peer until the change has verified that it is gone: %s',
+  (isPeer) => {
+    const { view, now } = models.six();
+    const change = { kind: 'remove-peer', target: host('h3'), isPeer };
+    const after = buildView(
+      'prod',
+      view.peers.map((peer) => peer.host),
+      { now, previous: view, change },
+    );
+    expect(after.peers).toHaveLength(isPeer === false ? 5 : 6);
+  },
+);
