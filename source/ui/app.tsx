@@ -13,6 +13,7 @@ import { needOf } from './attention.ts';
 import { answerableOf, confirmationOf, ticketField } from './commands/change.ts';
 import { type Command, typing, type Ui } from './commands/command.ts';
 import { commandsFor, labelOf } from './commands/index.ts';
+import { giveWay, locksOut } from './commands/lock.ts';
 import { startChange } from './commands/start.ts';
 import { draw, screenReaderText } from './draw.ts';
 import { stateOf } from './drawing.ts';
@@ -193,6 +194,12 @@ export function App(props: AppProps) {
       if (maintenance.current().change === null) set(home(current(), drawing()));
     });
   }, []);
+  const { planned, lock } = maintenance.state;
+  const isLockedOut = planned !== null && at.screen === 'change' && lock.busy === null && locksOut(lock.view);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: only that moment counts.
+  useEffect(() => {
+    if (isLockedOut) giveWay(ui);
+  }, [isLockedOut]);
   const question = stateOf(change);
   // biome-ignore lint/correctness/useExhaustiveDependencies: another question begins at its top.
   useEffect(() => {

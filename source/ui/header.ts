@@ -24,7 +24,7 @@ function lockPart({ lock: { view }, can, change }: ScreenInput): Part {
   const [long, short = long] = part.texts;
   return part.tone === 'plain'
     ? { tone: 'strong', texts: ['READ-ONLY'] }
-    : { tone: part.tone, texts: [`READ-ONLY · ${long}`, `READ-ONLY · ${short}`, short] };
+    : { tone: part.tone, texts: [`READ-ONLY · ${long}`, `READ-ONLY · ${short}`] };
 }
 
 function holderPart(view: LockView | null): Part {

@@ -166,7 +166,7 @@ export function useMaintenance(
     const check = () => {
       if (isChecking) return;
       const { now, view, events } = session.snapshot();
-      const { lock, change } = current();
+      const { lock, change, planned } = current();
       const maxAge = maxLockAge(
         lock.view,
         view.peers.length,
@@ -176,9 +176,9 @@ export function useMaintenance(
       // Who only watches is not asked for a password of sudo before they ask for the lock.
       const wouldAsk = service === null && view.peers.some(({ host }) => needsSudo(host.peer) === 'password');
       if (wouldAsk && !onLockScreen && (lock.view === null || lock.view.kind === 'unknown')) return;
-      // The hosts are read first. While a change is open here, it watches the lock itself.
+      // The hosts are read first. While a change runs here, it watches the lock itself.
       const isReading = view.peers.some(({ host }) => host.reading === null && host.poll?.kind !== 'silent');
-      if (!onLockScreen && (isReading || change?.snapshot().run.ended === null)) return;
+      if (!onLockScreen && planned === null && (isReading || change?.snapshot().run.ended === null)) return;
       checked = now;
       isChecking = true;
       void controls.checkLock().then(() => {

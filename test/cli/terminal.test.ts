@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { terminalOf } from '../../source/cli/terminal.ts';
 
-const usual = { interactive: true, color: true, ascii: false };
+const usual = { interactive: true, color: true, ascii: false, bell: true };
 
 it.each([
   [{ TERM: 'xterm', LANG: 'de_DE.UTF-8' }, {}, {}],
@@ -10,6 +10,7 @@ it.each([
   [{ NO_COLOR: '' }, {}, {}],
   [{}, { color: false }, { color: false }],
   [{ LANG: 'C.UTF-8' }, { ascii: true }, { ascii: true }],
+  [{}, { bell: false }, { bell: false }],
   [{ LANG: 'C' }, {}, { ascii: true }],
   [{ LANG: 'C', LC_ALL: 'en_US.utf8' }, {}, {}],
   [{ TERM: 'dumb' }, {}, { interactive: false, color: false }],

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { quote } from '../../source/cluster/finding-context.ts';
 import { commandLine, needsSudo } from '../../source/commands/command.ts';
 import { retireEnvironmentFile, writeEnvironmentFile, writeUnit } from '../../source/commands/edit-file.ts';
 import { fence } from '../../source/commands/lock/fence.ts';
 import { removeMarks, thenRemoveMarks } from '../../source/commands/marks.ts';
+import { quote } from '../../source/commands/quote.ts';
 import { weaveRmpeer, weaveWipe } from '../../source/commands/weave.ts';
 import { argumentNames, commandSections } from '../../source/maintenance/words/commands.ts';
 import { Secret } from '../../source/text/secret.ts';
@@ -27,7 +27,7 @@ it.each([
       commandSections(run)
         .find(({ title }) => title.startsWith(name))
         ?.lines.map(({ text }) => text) ?? [];
-    const shown = section('SENT TO')[0]?.replace(/LOCK_CHECK|SCRIPT/g, (name) =>
+    const shown = section('COMMAND LINE')[0]?.replace(/LOCK_CHECK|SCRIPT/g, (name) =>
       quote(section(name).join('\n')),
     );
     expect(shown).toBe(
@@ -41,8 +41,8 @@ it.each([
   ['file id mode', writeEnvironmentFile(h1, 'missing', 'r', new Secret(''))],
   ['unit id', writeUnit(h1, 'missing', 'r', new Secret(''))],
   ['file id state -', thenRemoveMarks(retireEnvironmentFile(h1, 'missing', 'r'), h1, [name])],
-  ['weave WEAVE_HTTP_ADDR unit - -', weaveWipe(h1)],
-  ['weave WEAVE_HTTP_ADDR state name run on', weaveRmpeer(h1, { name, run: 'r' })],
+  ['weave WEAVE_HTTP_ADDR settings_file unit - -', weaveWipe(h1)],
+  ['weave WEAVE_HTTP_ADDR settings_file state name run on', weaveRmpeer(h1, { name, run: 'r' })],
   ['state - -', removeMarks(h1, [name, name])],
 ])('names the arguments as their script does: %s', (names, command) => {
   expect(

@@ -88,8 +88,8 @@ it.each([
 it('sums up only what was changed, without the step that was skipped on all hosts at once', () => {
   const change = playChange(procedureFor('remove-peer', host('h3')));
   change.until(`forget:${host('h1')}`, 'ready').send({ kind: 'skip', reason: 'no harm' });
-  const { run, steps, now } = change.until('end', 'done').snapshot();
-  const said = describeChange(run, steps, now).lines.map(({ text }) => text);
+  const { run, steps, now, log } = change.until('end', 'done').snapshot();
+  const said = describeChange(run, steps, now, { log }).lines.map(({ text }) => text);
   expect(said.find((text) => text.startsWith('Changed'))).not.toContain('Disconnect');
   expect(said.find((text) => text.startsWith('Skipped'))).toMatch(/Disconnect 5 peers from h3$/);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type ChangeKind, changeKinds, procedures } from '../../source/maintenance/procedures/index.ts';
 import type { Notes } from '../../source/maintenance/world.ts';
-import { changeOf, five } from '../support/steps.ts';
+import { changeOf, five, worldAt } from '../support/steps.ts';
 import { host } from '../support/world.ts';
 
 /** Words of weave's insides, and of earlier versions. */
@@ -48,7 +48,7 @@ describe.each([...all, ['wipe-peer', 'h6'] as const])('%s %s', (kind, target) =>
     const texts = steps.flatMap(({ title, why, undo, optional, before, after }) => [
       title,
       why,
-      undo,
+      typeof undo === 'string' ? undo : undo(worldAt('01-launched-idle')()),
       typeof optional === 'string' ? optional : '',
       ...[...before, ...after].map((check) => check.title),
     ]);

@@ -646,7 +646,12 @@ describe('a manual step', () => {
     d.see(todo);
     expect(d.confirm()[0]).toEqual({
       kind: 'journal',
-      entry: { kind: 'said', step: 'a', words: 'it boots' },
+      entry: {
+        kind: 'said',
+        step: 'a',
+        words: 'it boots',
+        confirmed: { question: 'a?', shown: [{ hosts: [], lines: ['reboot it.'] }] },
+      },
     });
     d.see(todo);
     expect([d.run().world?.doneByHand, d.ran]).toEqual([new Map([['a', 200]]), []]);

@@ -19,6 +19,7 @@ import type {
   MaintenanceModel,
   MaintenanceService,
 } from '../../source/session/maintenance/model.ts';
+import { down } from './host-mesh.ts';
 import { modelOf } from './models.ts';
 import { addStage, five, playAdd, playRemove, removeStage, type Stage, six } from './recorded-changes.ts';
 import { host, peer, worldOf } from './world.ts';
@@ -55,7 +56,8 @@ const lookAt = (stage: Stage, now: number): World => {
     const found = readings.find((one) => one.host === id);
     if (found?.kind !== 'facts') return host;
     const reading = { kind: 'facts', at: now, facts: found.facts, skew: 0 } as const;
-    return { ...host, reading, lastReading: reading };
+    const poll = stage.reports[id] === 'refused' ? { ...down, at: now } : host.poll;
+    return { ...host, poll, reading, lastReading: reading };
   });
   return { ...seen, view: { ...modelOf(hosts, { now }).view, outside: seen.view.outside ?? [] } };
 };

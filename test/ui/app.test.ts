@@ -41,7 +41,7 @@ describe('the terminal', () => {
     await screen.until((text) => text.includes('10.77.0.15'), 'the grid');
     screen.session.set({
       ...healthy,
-      get view(): never {
+      get inventory(): never {
         throw new Error('the model is broken');
       },
     });

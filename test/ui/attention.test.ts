@@ -14,7 +14,7 @@ it('knows what a person is needed for', () => {
     'wait',
     'wait',
     'decide: Reset weave on h3?',
-    'failed: Update PEERS on h1',
+    'failed: Add h6 to PEERS on h1',
     'done: Add h6: done.',
     null,
   ]);

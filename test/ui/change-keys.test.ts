@@ -475,3 +475,16 @@ it('a read-only console sees within 5 s who changes the cluster', async () => {
   screen.leave();
   await screen.ended;
 });
+
+it.each([
+  ['locked by ops1@bastion', locks.held],
+  ['unfinished change', locks.left],
+  ['lock unreadable', locks.broken],
+])('a plan from the command line gives way to the lock screen: %s', async (title, lock) => {
+  const opening = { on: 'plan', request: { kind: 'add-peer', target: host('h6'), reason: '' } } as const;
+  const service = playMaintenance({ lock: async () => lock });
+  const screen = openScreen({ model: models.healthy(), columns: 80, rows: 24, service, opening });
+  await screen.until((text) => text.includes(`━ ${title}`) && text.includes('your plan was closed'));
+  screen.leave();
+  await screen.ended;
+});

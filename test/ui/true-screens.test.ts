@@ -36,7 +36,7 @@ it.each([
   [0, 50, 'This takes long'],
   [1, 1, 'The command failed'],
 ])('a result is missing after exit code %i and %i s: %s', (code, seconds, words) => {
-  const change = playChange(procedureFor('add-peer', host('h6'))).until('launch', 'running');
+  const change = playChange(procedureFor('remove-peer', host('h3'))).until('reset', 'running');
   change.ends({ kind: 'exited', code, stdout: '', stderr: '', took: 1 });
   change.pass(seconds);
   expect(textOf({ model: models.healthy(), change, at: { screen: 'change' } })).toContain(words);
@@ -66,3 +66,13 @@ it.each([undefined, false])(
     expect(after.peers).toHaveLength(isPeer === false ? 5 : 6);
   },
 );
+
+it('marks the connections of a peer that does not answer as old', () => {
+  const pages = ['h1', 'h4'].map((name) =>
+    textOf({ model: models.dead(), at: { screen: 'peer', id: host(name) } }),
+  );
+  expect(pages.map((text) => /CONNECTIONS.*/.exec(text)?.[0])).toEqual([
+    'CONNECTIONS',
+    'CONNECTIONS in the last report, not now',
+  ]);
+});

@@ -148,7 +148,7 @@ export const recordOf = memoize((log: Log): ChangeRecord | null => {
     exact: log.some((entry) => 'title' in entry) ? [] : log.filter((entry) => entry.kind === 'intent'),
     accepted: acceptedIn(log),
     missing: [...new Set(sessions.flatMap(({ missing = [] }) => missing))],
-    undo: closed?.undo === undefined ? [...undo, ...undoIn(log).map(say)] : [closed.undo],
+    undo: closed?.undo === undefined ? [...undo, ...undoIn(log).map(say)] : [say(closed.undo)],
     handover: closed?.handover,
     resume: closed?.resume,
     remember: closed?.remember && say(closed.remember),

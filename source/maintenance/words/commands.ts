@@ -49,7 +49,7 @@ const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] =>
     ...[...Map.groupBy(calls, ({ command }) => command.script)].flatMap(([script, same]) => [
       ...[...Map.groupBy(same, ({ sent }) => sent).values()].flatMap((alike) =>
         alike.slice(0, 1).map(({ command, sent }) => ({
-          title: `SENT TO ${hostNames(
+          title: `COMMAND LINE ON ${hostNames(
             run,
             alike.map(({ step }) => step),
           )}`,

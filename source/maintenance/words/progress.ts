@@ -143,7 +143,7 @@ export const uncertainPanel = (
       ...checks,
       ...(checks.length > 0 ? [''] : []),
       phase.checks.some(({ level }) => level === 'block')
-        ? "Don't run it by hand. Its result is not there so far: r checks again, then asks you."
+        ? "Don't run it by hand. If its result doesn't come, r checks again and asks you."
         : `Don't run it by hand. This continues as soon as ${what} can be checked.`,
     ],
     [

@@ -27,6 +27,6 @@ export const undoSentences = (
 
 /** How to undo a finished change, where that is not the undoing of each step. */
 export const undoOfChange = ({ kind, target }: Procedure): string | undefined => {
-  if (kind === 'add-peer') return `Remove it again: weave-console remove ${target}`;
+  if (kind === 'add-peer') return `Remove ${target} again: d in the console.`;
   return kind === 'restart-peer' || kind === 'restart-all' ? 'Nothing to undo.' : undefined;
 };

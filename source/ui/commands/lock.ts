@@ -1,5 +1,6 @@
 import { TYPED_LENGTH } from '../../lock/consent.ts';
 import type { LockView } from '../../session/maintenance/lock-view.ts';
+import { isOwned } from '../../session/maintenance/lock-view.ts';
 import { needsReason } from '../dialogs.ts';
 import { home, show, showChange } from '../screens.ts';
 import type { LockWork } from '../use-maintenance.ts';
@@ -18,6 +19,16 @@ export const withLock = (ui: Ui, doing: string, work: LockWork) => {
       ui.say('The lock was removed.');
     }
   });
+};
+
+export const locksOut = (view: LockView | null): boolean =>
+  view?.kind === 'broken' || (isOwned(view) && view.whose !== 'this-console');
+
+/** Closes a plan for the lock screen. Its checks would take half of another change for faults, and advise to repair them. */
+export const giveWay = ({ maintenance, update, say }: Ui) => {
+  maintenance.cancelPlan();
+  update((state, reach) => show({ screen: 'lock' })(home(state, reach), reach));
+  say('The cluster is locked, so your plan was closed. Nothing was changed.');
 };
 
 /** `word`: the start of the lock's id, or the cluster's name where no id can be read. */
