@@ -201,7 +201,7 @@ probe() {
   wait
   environment
   [ -z "$flawed$starts" ] || systemd_version
-  case $show$state in *ActiveState=failed* | *'"ExitCode":'[1-9]*) last_words ;; esac
+  case $show$state in *ActiveState=failed* | *SubState=auto-restart* | *'"ExitCode":'[1-9]*) last_words ;; esac
   marks
   for t in flock curl docker systemctl timeout sha256sum awk sudo journalctl; do if has $t; then is tool $t; fi; done
   [ -z "$deep" ] || inspect "$@"

@@ -1,5 +1,5 @@
 /** They choose the script's image, and how it talks to Docker and the firewall. */
-const NAMES = 'DOCKERHUB_USER|WEAVE_VERSION|DOCKER_API_VERSION|IPTABLES_BACKEND';
+const NAMES = 'DOCKERHUB_USER|WEAVE_VERSION|WEAVE_PORT|DOCKER_API_VERSION|IPTABLES_BACKEND';
 
 /**
  * `weave_settings` turns an environment file on its input into words for `env` or `export`. The unit gives these variables to the

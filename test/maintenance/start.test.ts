@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { FileFlaw, StartFacts } from '../../source/cluster/host-facts.ts';
 import { runChecks } from '../../source/maintenance/check.ts';
-import { commandOf } from '../../source/maintenance/evaluate-step.ts';
 import { planPage } from '../../source/maintenance/plan.ts';
 import type { Procedure } from '../../source/maintenance/step.ts';
 import type { World } from '../../source/maintenance/world.ts';
@@ -134,12 +133,6 @@ it('the plan checks what later steps need', () => {
   );
 });
 
-it('a reset speaks the API version that the unit has', () => {
-  expect(commandOf(stepOf(reset, 'wipe'), world({ h2: start(api) }))?.script).toMatch(
-    /^export DOCKER_API_VERSION=1.44\n/,
-  );
-});
-
 it('warns of a Docker upgrade before the work on the host', () => {
   for (const change of [restart, all])
     expect(planPage(change, world({})).join(' ')).toContain("weave 2.8.1 won't start on Docker 25 or later");
@@ -151,6 +144,7 @@ it('a start fails as soon as systemd gives up, and not before', () => {
     `Weave did not start on ${host('h2')}. systemd says: “failed, timeout”. Its log ends: “pulling”.`,
   );
   expect(result({ unit: unitOf({ active: 'activating' }) })).toBeNull();
+  expect(result({ unit: unitOf({ active: 'activating', sub: 'auto-restart' }) })).toContain('did not start');
   expect(result({ ...failed, at: 5 }, 6)).toBeNull();
 });
 

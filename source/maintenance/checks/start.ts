@@ -13,10 +13,8 @@ import {
   routeObstacle,
   scriptObstacle,
   shared,
-  variable,
   withFileOf,
 } from '../../cluster/start-obstacles.ts';
-import type { Command } from '../../commands/command.ts';
 import {
   block,
   type Check,
@@ -146,20 +144,6 @@ export const willStartWithCopy = (ids: readonly PeerId[], template: Template): r
   copyIsRead(ids, template),
 ];
 
-/** `weave reset` runs outside of the unit, and needs these of its variables. */
-export const withUnitVariables = (
-  world: World,
-  id: PeerId,
-  command: Command<'changes'>,
-): Command<'changes'> => {
-  const { facts } = hostIn(world, id);
-  const lines = ['DOCKER_API_VERSION', 'WEAVE_PORT'].flatMap((name) => {
-    const value = (facts && variable(facts, name)) ?? '';
-    return /^[\d.]+$/.test(value) ? `export ${name}=${value}` : [];
-  });
-  return { ...command, script: [...lines, command.script].join('\n') };
-};
-
 export const versionNotes = (world: World, ids: readonly PeerId[]): Notes => ({
   versions: [
     ...new Set(
@@ -174,7 +158,7 @@ export const startFailed =
   (world: World, since: Millis): string | null => {
     const { unit, facts } = hostIn(world, id);
     if (unit === null || (world.readings.get(id)?.at ?? 0) < since) return null;
-    return ['failed', 'inactive'].includes(unit.active)
+    return ['failed', 'inactive'].includes(unit.active) || unit.sub === 'auto-restart'
       ? `Weave did not start on ${id}. ${whyUnitFailed(unit, facts?.lastLine ?? null)}`
       : null;
   };

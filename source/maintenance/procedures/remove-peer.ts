@@ -8,7 +8,7 @@ import { awayNow, hostIn, typedName } from '../checks/known-hosts.ts';
 import { gone, hasHeir, noPartition, runsThere } from '../checks/links.ts';
 import { everyoneAnswers, nothingPending, notLast } from '../checks/peers.ts';
 import { containersTold, staysDown, unitDisabled } from '../checks/service.ts';
-import { dockerFits, withUnitVariables } from '../checks/start.ts';
+import { dockerFits } from '../checks/start.ts';
 import type { Notes, World } from '../world.ts';
 import { disableStep, retireStep } from './file-steps.ts';
 import { forgetSteps, targetNotes } from './list-steps.ts';
@@ -77,7 +77,7 @@ export const removePeer = (plan: Plan): Unnamed => {
           unitDisabled(id),
           staysDown(id),
         ],
-        action: { kind: 'command', command: (world) => withUnitVariables(world, id, weaveReset(target)) },
+        action: { kind: 'command', command: () => weaveReset(target) },
         after: [handedOver(id, ids), gone(id, ids), nothingLeft(id), unitDisabled(id)],
         timeout: 60_000,
         stableFor: 30_000,

@@ -30,7 +30,7 @@ import {
   unitDisabled,
   unitRuns,
 } from '../checks/service.ts';
-import { dockerFits, willStart, willStillStart, withUnitVariables } from '../checks/start.ts';
+import { dockerFits, willStart, willStillStart } from '../checks/start.ts';
 import type { Step } from '../step.ts';
 import { disableStep, retireStep } from './file-steps.ts';
 import { canJoin, startStep, stopStep } from './restart-steps.ts';
@@ -125,7 +125,7 @@ export const resetPeer = (plan: Plan): Unnamed => {
         ],
         action: {
           kind: 'command',
-          command: (world) => withUnitVariables(world, id, weaveWipe(target)),
+          command: () => weaveWipe(target),
           unchanged: [weaveRunsThere],
         },
         after: [nothingLeft(id)],
