@@ -9,7 +9,8 @@ import { type PlayedMaintenance, playMaintenance } from '../support/played-chang
 import { addStage, type Stage } from '../support/recorded-changes.ts';
 import { locks, models, partitioned, unprimed } from '../support/samples.ts';
 import { type Opened, openScreen } from '../support/screen.ts';
-import { host, traced, tracedAll } from '../support/world.ts';
+import { blindTo } from '../support/steps.ts';
+import { host, inspectionOf, noContainer, traced, tracedAll, unitOf } from '../support/world.ts';
 
 const esc = '\u001B';
 const paste = (text: string): string => `${esc}[200~${text}${esc}[201~`;
@@ -488,3 +489,31 @@ it.each([
   screen.leave();
   await screen.ended;
 });
+
+it('a failed start shows its reason at once, and o its log', () =>
+  withConsole(
+    async ({ screen, service, sees, asks }) => {
+      await screen.press('R');
+      await asks('y start');
+      await screen.press('y');
+      await sees('CHANGE IN PROGRESS');
+      const change = service.change().until('start', 'running');
+      change.ends();
+      change.pass();
+      await sees('Weave did not start on h1.', 'disk-error', 'o log');
+      await screen.press('o');
+      await sees('w back to change');
+      expect(screen.session.asked).toContain(`log ${host('h1')}`);
+    },
+    {
+      stage: () => {
+        const stage = addStage();
+        const failed = { unit: unitOf({ active: 'failed' }), container: noContainer, lastLine: 'disk-error' };
+        stage.readings.set(host('h1'), inspectionOf('h1', failed));
+        for (const name of ['h2', 'h3', 'h4', 'h5'])
+          stage.reports[host(name)] = blindTo('h1')(traced('18-golden-add/0-before', name));
+        stage.reports[host('h1')] = 'refused';
+        return stage;
+      },
+    },
+  ));
