@@ -1,0 +1,59 @@
+import { describe, expect, it } from 'vitest';
+import { readHostFacts } from '../../../source/cluster/read-host-facts.ts';
+import { dockerObstacle, imageObstacle } from '../../../source/cluster/start-obstacles.ts';
+import { primeUnasked, rmpeerNotRun } from '../../../source/commands/weave.ts';
+import { type Release, releases } from '../../../source/demo/releases.ts';
+import { recorded } from './hosts.ts';
+
+const factsOf = (release: Release, title: string) => {
+  const read = readHostFacts(recorded(release)[title]?.stdout ?? '', '/etc/sysconfig/weave');
+  if (read.kind !== 'facts') throw new Error(read.why);
+  return read.facts;
+};
+
+describe.each(releases)('what real hosts with weave %s answered', (release) => {
+  it.each([
+    [
+      'clean host: inspect',
+      { container: { value: { status: 'absent' } }, unit: { value: { load: 'not-found' } } },
+    ],
+    [
+      'running: inspect',
+      {
+        container: { value: { status: 'running' } },
+        attached: { value: [] },
+        scriptVersion: { value: release },
+      },
+    ],
+    [
+      'weave stopped: inspect',
+      { container: { value: { status: 'exited', exitCode: 0 } }, attached: { value: [] } },
+    ],
+    [
+      'name does not resolve: probe',
+      { unit: { value: { active: 'failed' } }, lastLine: expect.stringContaining('lookup nobody.invalid') },
+    ],
+    ['docker stopped: inspect', { container: { known: false }, start: { docker: null, images: null } }],
+  ])('is read: %s', (title, facts) => expect(factsOf(release, title)).toMatchObject(facts));
+
+  it('shows a Docker and images that fit', () => {
+    const facts = factsOf(release, 'running: inspect');
+    expect([dockerObstacle(facts), imageObstacle(facts)]).toEqual([null, null]);
+  });
+
+  it.each([
+    ['weave stopped: weave-prime', primeUnasked],
+    ['docker stopped: weave-prime', primeUnasked],
+    ['running: weave-rmpeer', rmpeerNotRun],
+    ['weave stopped: weave-rmpeer', rmpeerNotRun],
+  ])('says that nothing changed: %s', (title, codes) =>
+    expect(codes).toContain(recorded(release)[title]?.code),
+  );
+});
+
+it('sees that Docker 28 refuses weave 2.8.1, before and after the start', () => {
+  expect(dockerObstacle(factsOf('2.9.0', '2.8.1 installed: inspect'))?.because('h7')).toContain('Docker 28');
+  expect(factsOf('2.9.0', '2.8.1 on Docker 28: inspect').lastLine).toContain(
+    'client version 1.18 is too old',
+  );
+});
