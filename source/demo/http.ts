@@ -30,7 +30,7 @@ const asSocket = (channel: Duplex): Duplex => {
 };
 
 /** Weave's status port, served on channels instead of a real port. */
-export type StatusPort = {
+type StatusPort = {
   /** False if weave doesn't run. */
   accept(open: () => Duplex): boolean;
   close(): void;
