@@ -1,8 +1,8 @@
-import { userInfo } from 'node:os';
 import type { HostPort, Inventory, InventoryPeer } from '../cluster/inventory.ts';
 import { hasTokens } from '../commands/ssh-settings.ts';
 import type { ClusterConfig, HostConfig } from './config-schema.ts';
 import { homePath } from './home-path.ts';
+import { myName } from './names.ts';
 import { readSiteUnit } from './site-unit.ts';
 import { createSshConfig, type SshConfig, type SshTarget } from './ssh-config.ts';
 
@@ -67,7 +67,7 @@ export const sshTargets = (cluster: ClusterConfig, over: Overrides = {}): readon
 const resolveHost = (settings: Settings, sshConfig: SshConfig): InventoryPeer => {
   const target = targetOf(settings);
   const way = isComplete(settings) ? null : sshConfig.way(target);
-  const { unitFile, ...value } = { ...defaults, user: userInfo().username, ...way, ...settings };
+  const { unitFile, ...value } = { ...defaults, user: myName(), ...way, ...settings };
   const given = {
     identity: settings.identity?.map(homePath),
     knownHosts: settings.knownHosts?.map(homePath),

@@ -7,7 +7,16 @@ export const newName = (): string => {
   return `${randomBytes(3).toString('hex')}-${time}-${randomBytes(2).toString('hex')}`;
 };
 
+/** In a container an account may have no name. */
+export const myName = (): string => {
+  try {
+    return userInfo().username;
+  } catch {
+    return process.env.USER || `uid${process.getuid?.()}`;
+  }
+};
+
 export const me = (): { readonly who: string; readonly host: string } => ({
-  who: userInfo().username,
+  who: myName(),
   host: hostname(),
 });

@@ -1,10 +1,10 @@
 import { execFile } from 'node:child_process';
-import { userInfo } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Jump } from '../cluster/inventory.ts';
 import { readSshSettings, type SshWay } from '../commands/ssh-settings.ts';
 import { createQueue } from '../queue.ts';
 import { clean } from '../text/clean.ts';
+import { myName } from './names.ts';
 import { UsageProblem } from './problem.ts';
 
 /** The arguments for `ssh`. */
@@ -110,7 +110,7 @@ export const createSshConfig = (ask: AskSsh = askSsh()): SshConfig => {
       throw new UsageProblem(
         `ssh_config: the way to ${target.host} leads through ${first.host} again and again. Fix its ProxyJump.`,
       );
-    const me = userInfo().username;
+    const me = myName();
     // For a jump host from our own config, our `user` is the default; ssh_config wins.
     const usual = (target.jump && target.user) || me;
     // Only the nearest can have jump hosts of its own: ssh reaches the others through it.

@@ -92,6 +92,7 @@ describe.skipIf(!existsSync('/proc/self/environ'))('leaving', () => {
     onTestFinished(() => next.kill());
     await next.until(/u {2}resume/);
     next.type('u');
-    await walk(next, { upTo: /Patch or reboot/ });
+    // The lock may still name the step before. Its result is then checked again, without a key.
+    await next.until(/Patch or reboot h1\?/);
   });
 });
