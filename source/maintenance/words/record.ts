@@ -62,15 +62,13 @@ const shownLines = ({ shown }: Confirmed): readonly string[] =>
     ...lines,
   ]);
 
-/** Of a step that only checks, the number is enough. */
-const proofOf = ({ hosts, confirmed, verified }: RecordedStep): readonly string[] => [
-  ...(hosts.length > 0 ? [`Sent to ${hosts.join(' ')}`] : []),
-  ...(verified.length === 0
-    ? []
-    : [
-        `Verified: ${hosts.length + confirmed.length > 0 || verified.length < 4 ? verified.join('; ') : `${verified.length} checks`}`,
-      ]),
-];
+const proofOf = ({ hosts, confirmed, verified }: RecordedStep): readonly string[] => {
+  const sent = hosts.length > 0 ? [`Sent to ${hosts.join(' ')}`] : [];
+  if (verified.length === 0) return sent;
+  // A step that only checks also lists what was accepted or overridden.
+  if (hosts.length + confirmed.length === 0) return [`Checks run: ${verified.length}`];
+  return [...sent, `Verified: ${verified.join('; ')}`];
+};
 
 /** A record for a terminal. */
 export const changePage = (record: ChangeRecord): readonly string[] =>
