@@ -6,6 +6,9 @@ const below = (folders: readonly string[]): string[] =>
   folders.map((folder) => `${folder}/**/*.test.{ts,tsx}`);
 
 /** `npm test` runs `fast` and `smoke`. The scripts ask for more workers than cores: most of them wait. */
+// Golden screens show the times of a log in local time.
+process.env.TZ = 'UTC';
+
 export default defineConfig({
   test: {
     // Limits end a hang. They don't judge speed.

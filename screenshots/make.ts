@@ -74,10 +74,12 @@ const sessions: readonly Session[] = [
 ];
 
 const here = fileURLToPath(new URL('.', import.meta.url));
-/** What differs from run to run, by something as long: times, ports, folders and ids. */
+/** What differs from run to run, by something as long: people, times, ports, folders and ids. */
 const mask = (line: string): string =>
   line
     .replace(/\d\d:\d\d\b/g, '03:02')
+    .replace(/(?<=Who {11})\S+ */, (who) => 'anna@laptop'.padEnd(who.length))
+    .replace(/(?<=When {10})\d.* UTC */, (when) => '2026-11-23, 03:02:07 to 03:02:23 UTC'.padEnd(when.length))
     .replace(/ +\d+s ┃/, (age) => '2s ┃'.padStart(age.length))
     .replace(/(127\.77\.\d+\.\d+:)\d{5}\b/g, '$122022')
     .replace(/weave-demo-\w{6}/g, 'weave-demo-000000')
