@@ -44,11 +44,19 @@ const isAccepted = (run: Run, step: Step, { check, because, about }: CheckRecord
     ? run.acknowledged.get(key(step, check)) === because
     : run.accepted.some((one) => one.same(about));
 
+/** An override also holds for the same sentence in later steps. Not in those of checks alone, which nobody would see then. */
+const isOverridden = (run: Run, step: Step, { check, because }: CheckRecord): boolean =>
+  [...run.overridden].some(
+    ([name, override]) =>
+      override.because === because &&
+      (step.action.kind === 'look' ? name === key(step, check) : name.endsWith(`/${check}`)),
+  );
+
 /** The checks that still keep the step from being confirmed. */
 export const standing = (run: Run, step: Step, checks: readonly CheckRecord[]): readonly CheckRecord[] =>
   checks.filter((one) => {
     if (one.level === 'pass') return false;
-    if (!one.mandatory && run.overridden.get(key(step, one.check))?.because === one.because) return false;
+    if (!one.mandatory && isOverridden(run, step, one)) return false;
     return one.level !== 'warn' || !isAccepted(run, step, one);
   });
 

@@ -246,6 +246,19 @@ describe('checks', () => {
     expect(d.phase()).toBe('blocked');
   });
 
+  it.each([
+    ['the same sentence', 'ready', 'block', {}],
+    ['another sentence', 'blocked', 'unknown', {}],
+    ['checks alone', 'blocked', 'block', { action: { kind: 'look' } }],
+  ] as const)('that were overridden leave a later step with %s %s', (_, phase, level, more) => {
+    const first = stepOf('a', { action: { kind: 'look' } });
+    const d = start(first, stepOf('b', { before: first.before, ...more }));
+    d.see({ ...todo, 'b-after': 'block', 'a-before': 'block' });
+    d.tell({ kind: 'overridden', check: 'a-before', reason: 'known', typed: 'prod' });
+    d.see({ 'b-after': 'block', 'a-before': level });
+    expect([d.run().at, d.phase()]).toEqual([1, phase]);
+  });
+
   it('that were overridden in the plan keep the reason in the log of the change', () => {
     const plan = start(stepOf('a'));
     plan.see({ ...todo, 'a-before': 'block' });
