@@ -1,6 +1,7 @@
+import { isIpv4 } from './cidr.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { HostFacts } from './host-facts.ts';
-import { hostPart, hostsByEntry, isIp, portSuffix, shortName } from './hosts-by-entry.ts';
+import { hostPart, hostsByEntry, isIp, isLoopback, portSuffix, shortName } from './hosts-by-entry.ts';
 import type { InventoryPeer, PeerId } from './inventory.ts';
 import { memoize } from './memoize.ts';
 import { mostCommon } from './quorum.ts';
@@ -33,7 +34,7 @@ export const possibleEntries = (view: ClusterView, { address, host }: InventoryP
         ? [host]
         : [];
   const port = portSuffix(address) || (mostCommon(entries.map(portSuffix)) ?? '');
-  const words = [...alike, address, ...(isIp(address) ? [] : [host])];
+  const words = [...alike, address, ...(isIp(address) || isLoopback(host) ? [] : [host])];
   return [...new Set(words.map((word) => (word.includes(':') ? word : word + port)))];
 };
 
@@ -57,4 +58,23 @@ export const newEntry = (
     [own, ...members].every((facts) => facts?.resolves.get(entry) !== false) &&
     (isGiven(entry) || (members.length > 0 && members.every((facts) => leadsThere(entry, facts))));
   return possible.find(works) ?? target.address;
+};
+
+/** Where PEERS has only addresses, a new name is written as the address that all members find for it. */
+export const asListed = (view: ClusterView, entry: string, members: readonly HostFacts[]): string => {
+  const [ip = '', ...others] = new Set(members.map(({ file }) => file.resolved[entry]));
+  const hasOnlyAddresses = [...entriesIn(view).values()].every(isIp);
+  return hasOnlyAddresses && others.length === 0 && isIpv4(ip) && !isLoopback(ip)
+    ? ip + portSuffix(entry)
+    : entry;
+};
+
+/** How the first PEERS of a cluster could call a host: as the config does, or by what its ssh alias stands for. */
+export const firstEntries = (
+  { address, host }: InventoryPeer,
+  all: readonly InventoryPeer[],
+): readonly string[] => {
+  const isForwarded =
+    isLoopback(host) || all.some((other) => other.address !== address && other.host === host);
+  return isIp(address) || isForwarded ? [address] : [...new Set([address, host + portSuffix(address)])];
 };

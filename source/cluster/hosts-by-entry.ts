@@ -22,6 +22,8 @@ export const hostPart = (entry: string): string =>
 
 export const isIp = (entry: string): boolean => isIpv4(hostPart(entry)) || hostPart(entry).includes(':');
 
+export const isLoopback = (entry: string): boolean => ['localhost', ...LOOPBACK].includes(hostPart(entry));
+
 export const shortName = (name: string): string => (isIp(name) ? name : name.replace(/\..*/, ''));
 
 /** Null where several hosts have the word. */

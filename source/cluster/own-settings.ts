@@ -1,27 +1,39 @@
 import type { FileState } from './host-facts.ts';
+import { hostPart, isLoopback } from './hosts-by-entry.ts';
 import { asWritten, type LaunchArgument, optionsIn } from './launch-arguments.ts';
 
 // Settings that name one host. They are no difference between hosts, and are never copied: two peers with one name break the mesh.
 
-export const isOwnVariable = (name: string): boolean => ['WEAVE_PUBLIC_IP', 'WEAVE_EXPOSE_IP'].includes(name);
+type Setting = { readonly name: string; readonly value: string };
 
-export const isOwnOption = ({ option, value }: LaunchArgument): boolean =>
-  ['name', 'nickname', 'host', 'advertise-address'].includes(option ?? '') &&
-  !['0.0.0.0', '::'].includes(value);
+const NAMES = /^(?:WEAVE_(?:PUBLIC|EXPOSE)_IP|--(?:name|nickname|host|advertise-address))$/;
+const LISTENS =
+  /^(?:WEAVE_(?:HTTP|STATUS|METRICS)_ADDR|--(?:(?:http|status|metrics)-addr|dns-listen-address|H))$/;
+const ANY_ADDRESS: readonly string[] = ['0.0.0.0', '::'];
+const DOCKER_BRIDGE = /^172\.\d+\.0\.1$/;
+
+/** Whether weave listens there on an address that other hosts don't have. */
+export const isOwnListener = ({ name, value }: Setting): boolean => {
+  const [, address] = /^(?:tcp:\/\/)?([^/]+:\d+)$/.exec(value) ?? [];
+  if (!LISTENS.test(name) || address === undefined) return false;
+  const host = hostPart(address);
+  return !ANY_ADDRESS.includes(host) && !isLoopback(host) && !DOCKER_BRIDGE.test(host);
+};
+
+export const isOwnSetting = (setting: Setting): boolean =>
+  NAMES.test(setting.name) ? !ANY_ADDRESS.includes(setting.value) : isOwnListener(setting);
+
+const asSetting = ({ option, value }: LaunchArgument): Setting => ({ name: `--${option}`, value });
+
+export const isOwnOption = (option: LaunchArgument): boolean => isOwnSetting(asSetting(option));
 
 /** The options in PEERS that all hosts should have. */
 export const sharedOptions = (list: string): string =>
   asWritten(optionsIn(list).filter((one) => !isOwnOption(one)));
 
 /** The value of a hidden variable is its digest. */
-export const ownSettings = ({
-  settings,
-  hidden,
-}: FileState): readonly { readonly name: string; readonly value: string }[] => [
-  ...optionsIn(settings.PEERS ?? '')
-    .filter(isOwnOption)
-    .map(({ option, value }) => ({ name: `--${option}`, value })),
-  ...Object.entries(settings).flatMap(([name, value]) =>
-    isOwnVariable(name) && value !== '' ? { name, value: hidden[name] ?? value } : [],
-  ),
-];
+export const ownSettings = ({ settings, hidden }: FileState): readonly Setting[] =>
+  [
+    ...optionsIn(settings.PEERS ?? '').map(asSetting),
+    ...Object.entries(settings).map(([name, value]) => ({ name, value: hidden[name] ?? value })),
+  ].filter((one) => one.value !== '' && isOwnSetting(one));

@@ -8,7 +8,7 @@ import {
   PLAIN_WORD,
   peersIn,
 } from '../cluster/launch-arguments.ts';
-import { isOwnOption, isOwnVariable, sharedOptions } from '../cluster/own-settings.ts';
+import { isOwnOption, isOwnSetting, sharedOptions } from '../cluster/own-settings.ts';
 
 export type ListChange = { readonly add: string } | { readonly remove: readonly string[] };
 
@@ -75,7 +75,7 @@ const swapped = <T>(
 
 const linesOf = (text: string) => {
   const { lines, entries } = parseEnvironmentFile(text);
-  const own = entries.filter(({ name }) => isOwnVariable(name));
+  const own = entries.filter(isOwnSetting);
   return {
     lines,
     isOwnLine: (_: string, at: number) =>
@@ -102,7 +102,7 @@ export const LAUNCH_OPTIONS = 'options in PEERS';
 export const settingsIn = (text: string): ReadonlyMap<string, string> =>
   new Map(
     parseEnvironmentFile(text).entries.flatMap((entry) => {
-      if (isOwnVariable(entry.name)) return [];
+      if (isOwnSetting(entry)) return [];
       if (!isList(entry)) return [[entry.name, entry.value] as const];
       const options = sharedOptions(entry.value);
       return options === '' ? [] : [[LAUNCH_OPTIONS, options] as const];

@@ -206,7 +206,8 @@ describe('the environment file of the new peer', () => {
     ['unknown new-file', from([], {}, { file: { ...noFile, state: 'unreadable' } })],
     // What makes a peer itself is never copied, nor lost.
     ['block stays-itself', from(['OPTS="--nickname h1"', peersLine('h1')])],
-    ['block stays-itself', from([`WEAVE_HTTP_ADDR=${host('h1')}:6784`])],
+    ['block stays-itself', from([`DOCKER_HOST=tcp://${host('h1')}:2375`])],
+    ['warn stays-itself', from([], { settings: { WEAVE_HTTP_ADDR: `${host('h1')}:6784` } })],
     ['block stays-itself', from([peersLine('h1')], {}, { file: fileOf([own('$(x)')]) })],
     ['warn hidden', from([`SEEN="${host('h1')} ${host('h6')}"`, peersLine('h1')])],
   ])('%s %#', (expected, world) => {

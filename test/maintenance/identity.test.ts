@@ -3,7 +3,7 @@ import { allocate } from '../../source/demo/world/ipam.ts';
 import { ids } from '../demo/world/build.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { clusterOf, WatchedBench } from '../support/watched-bench.ts';
-import { factsOf, host } from '../support/world.ts';
+import { factsOf, fileOf, host } from '../support/world.ts';
 
 const three = ids(3).map(host).join(' ');
 const PASSES = /^✔ \d+ checks passed/m;
@@ -30,6 +30,7 @@ describe('PEERS goes on as it is written', () => {
     ['ssh aliases', 'short names', alias, short],
     ['addresses', 'short names', host, short],
     ['addresses', 'full names', host, full],
+    ['full names', 'addresses', full, host],
     ['short names', 'full names', short, full],
     ['full names', 'short names', full, short],
   ])('if the config has %s and PEERS has %s', (_, __, inConfig, inList) => {
@@ -73,23 +74,53 @@ describe('PEERS goes on as it is written', () => {
   });
 });
 
-it.each(['--nickname db#', '--nickname=db#', '--name 02:00:00:00:00:0#', '--host 10.77.0.1#'])(
-  '%s is no difference, and is never copied',
-  (option) => {
-    const bench = clusterOf(3, 1);
-    const own = (id: string) => option.replace('#', id.slice(1));
-    for (const id of ids(3)) bench.lists.set(id, `${own(id)} --no-dns ${three}`);
-    expect(bench.titles()).toEqual([]);
-    expect(bench.plan('align', 'h1')).not.toContain('+ PEERS');
-    expect(bench.plan('add-peer', 'h4')).toContain(`+ PEERS="--no-dns ${three} ${host('h4')}"`);
-    bench.lists.set('h4', own('h1'));
-    expect(bench.plan('add-peer', 'h4')).toMatch(/blocked: h4 has the same --\w+ as h1/);
-    bench.lists.set('h2', `${own('h2')} ${three}`);
-    expect(bench.plan('align', 'h1').match(/\+ PEERS.*/g)).toEqual([
-      `+ PEERS="${own('h2')} --no-dns ${three}"`,
-    ]);
-  },
-);
+it.each([
+  '--nickname db#',
+  '--nickname=db#',
+  '--name 02:00:00:00:00:0#',
+  '--host 10.77.0.1#',
+  '--http-addr 10.77.0.1#:6784',
+  '-H tcp://h#:12375',
+])('%s is no difference, and is never copied', (option) => {
+  const bench = clusterOf(3, 1);
+  const own = (id: string) => option.replace('#', id.slice(1));
+  for (const id of ids(3)) bench.lists.set(id, `${own(id)} --no-dns ${three}`);
+  expect(bench.titles()).toEqual([]);
+  expect(bench.plan('align', 'h1')).not.toContain('+ PEERS');
+  expect(bench.plan('add-peer', 'h4')).toContain(`+ PEERS="--no-dns ${three} ${host('h4')}"`);
+  bench.lists.set('h4', own('h1'));
+  expect(bench.plan('add-peer', 'h4')).toMatch(/blocked: h4 has the same --[\w-]+ as h1/);
+  bench.lists.set('h2', `${own('h2')} ${three}`);
+  expect(bench.plan('align', 'h1').match(/\+ PEERS.*/g)).toEqual([
+    `+ PEERS="${own('h2')} --no-dns ${three}"`,
+  ]);
+});
+
+it.each([
+  ['10.77.0.1#:6784', []],
+  ['0.0.0.0:678#', ['settings']],
+  ['127.0.0.1:678#', ['settings']],
+  ['172.17.0.1:678#', ['settings']],
+  [':678#', ['settings']],
+])('WEAVE_HTTP_ADDR=%s differs in %j', (address, drift) => {
+  const bench = clusterOf(3);
+  for (const id of ids(3)) {
+    const settings = { WEAVE_HTTP_ADDR: address.replace('#', id.slice(1)) };
+    bench.facts.set(id, { file: fileOf([`PEERS="${three}"`], { settings }) });
+  }
+  expect(bench.view().peers[2]?.drift).toEqual(drift);
+});
+
+it.each([
+  ['their addresses', host, `+ PEERS="${three}"`],
+  ['forwarded ports', () => host('h1'), "don't resolve"],
+])('creates a cluster of ssh aliases only by what they stand for: %s', (_, sshTo, text) => {
+  const bench = new WatchedBench(3);
+  for (const id of ids(3)) bench.config.set(id, inventoryPeer({ address: `db-${id}`, host: sshTo(id) }));
+  const plan = bench.plan('bootstrap');
+  expect(plan).toContain(text);
+  expect(PASSES.test(plan)).toBe(sshTo === host);
+});
 
 it('tells a clone how to get a new machine-id, unless it has a name of its own', () => {
   const bench = clusterOf(3, 1);

@@ -5,7 +5,7 @@ import type { HostFacts } from '../../source/cluster/host-facts.ts';
 import type { HostState } from '../../source/cluster/host-state.ts';
 import type { InventoryPeer } from '../../source/cluster/inventory.ts';
 import { asWritten, optionsIn } from '../../source/cluster/launch-arguments.ts';
-import type { RunningChange } from '../../source/cluster/members.ts';
+import { hostsFor, type RunningChange } from '../../source/cluster/members.ts';
 import { allocate } from '../../source/demo/world/ipam.ts';
 import { planPage } from '../../source/maintenance/plan.ts';
 import { type ChangeKind, procedureOf } from '../../source/maintenance/procedures/index.ts';
@@ -91,17 +91,12 @@ export class WatchedBench extends Bench {
   }
 
   /** What `weave-console plan` prints. */
-  plan(kind: ChangeKind, word: string): string {
+  plan(kind: ChangeKind, word?: string): string {
     const [view, inventory] = [this.view(), inventoryOf(...this.config.values())];
-    const target = targetNamed(kind, word, inventory, view);
-    const wrong = whyImpossible(kind, idOf(target), { inventory, view });
+    const target = word === undefined ? null : targetNamed(kind, word, inventory, view);
+    const wrong = whyImpossible(kind, target && idOf(target), { inventory, view });
     if (wrong !== null) return wrong;
-    const procedure = procedureOf(
-      kind,
-      view.peers.map((peer) => peer.host.peer),
-      target,
-      'plan',
-    );
+    const procedure = procedureOf(kind, hostsFor(kind, inventory, view), target, 'plan');
     const readings = [...this.config]
       .filter(([, peer]) => procedure.hosts.includes(peer))
       .map(

@@ -2,7 +2,7 @@ import type { Millis } from '../connection-problem.ts';
 import { type FileState, startsAtBoot } from '../host-facts.ts';
 import type { Host } from '../host-state.ts';
 import type { PeerId } from '../inventory.ts';
-import { isOwnVariable, sharedOptions } from '../own-settings.ts';
+import { isOwnSetting, sharedOptions } from '../own-settings.ts';
 import { mostCommon } from '../quorum.ts';
 import { BLANK } from '../redaction.ts';
 import { lists, targets } from './lists.ts';
@@ -120,7 +120,7 @@ export const variables: Rule = ifThere({
     names.delete(PASSWORD);
     const reasons = files.map((): string[] => []);
     for (const name of names) {
-      if (isOwnVariable(name)) continue;
+      if (files.some((file) => isOwnSetting({ name, value: file?.settings[name] ?? '' }))) continue;
       const shown = ({ settings }: FileState): string => {
         const value = name === 'PEERS' ? sharedOptions(settings.PEERS ?? '') : settings[name];
         if (value === undefined || (value === '' && name === 'PEERS')) return 'not set';

@@ -1,5 +1,6 @@
 import type { FileState } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import { isOwnListener, ownSettings } from '../../cluster/own-settings.ts';
 import { mostCommon } from '../../cluster/quorum.ts';
 import { clean } from '../../text/clean.ts';
 import { type Check, check, unknown, warn, worst } from '../check.ts';
@@ -83,6 +84,11 @@ export const nothingHidden = (from: PeerId, diff: (world: World) => FileDiff | n
     return { ...warn(sentences.join(' ')), about: named };
   });
 
+const listenersOf = (world: World, id: PeerId): readonly string[] => {
+  const file = hostIn(world, id).facts?.file;
+  return (file ? ownSettings(file) : []).filter(isOwnListener).map(({ name }) => name);
+};
+
 /** Two peers that start with one name break the mesh. */
 export const staysItself = (from: PeerId, id: PeerId, written: (world: World) => WrittenFile | null): Check =>
   check('stays-itself', `${id} keeps its own name and address`, (world) => {
@@ -103,9 +109,14 @@ export const staysItself = (from: PeerId, id: PeerId, written: (world: World) =>
     const [takes, loses] = [own(after, before, from, id), own(before, after, id, from)];
     if (takes !== '')
       return `The file on ${from} has its own name or address in ${takes}. Edit the file by hand.`;
-    return loses === ''
+    if (loses !== '')
+      return `The file on ${id} has its own name or address in ${loses}. Edit the file by hand.`;
+    const lacks = listenersOf(world, from).filter((name) => !listenersOf(world, id).includes(name));
+    return lacks.length === 0
       ? null
-      : `The file on ${id} has its own name or address in ${loses}. Edit the file by hand.`;
+      : warn(
+          `Not copied: ${lacks.join(', ')}, with the address of ${from}. If ${id} needs its own, set it in ${path} first.`,
+        );
   });
 
 const isOpen = ({ mode }: FileState): boolean => /[4-7]$/.test(mode ?? '');

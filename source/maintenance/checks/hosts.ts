@@ -208,8 +208,8 @@ export const notAloneByMistake = (ids: readonly PeerId[]): Check =>
 export const readyForWeave = (
   hosts: readonly PeerId[],
   template: Template,
-  members: readonly PeerId[] = [],
-  entryIn: EntryIn = (_, host) => host,
+  members: readonly PeerId[],
+  entryIn: EntryIn,
 ): readonly Check[] => [
   ...asRoot(...hosts),
   dockerRuns(...hosts),

@@ -1,4 +1,4 @@
-import { entryOf, newEntry, possibleEntries } from '../../cluster/entries.ts';
+import { asListed, entryOf, newEntry, possibleEntries } from '../../cluster/entries.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { memoize } from '../../cluster/memoize.ts';
 import { password } from '../../cluster/rules/same.ts';
@@ -35,13 +35,9 @@ export const addPeer = (plan: Plan): Unnamed => {
     ids.find(
       (one) => hostIn(world, one).report !== null && hostIn(world, one).facts?.file.state === 'there',
     ) ?? null;
+  const memberFacts = (world: World) => ids.flatMap((one) => hostIn(world, one).facts ?? []);
   const ownEntry = memoize((world: World) =>
-    newEntry(
-      world.view,
-      target,
-      hostIn(world, id).facts,
-      ids.flatMap((one) => hostIn(world, one).facts ?? []),
-    ),
+    newEntry(world.view, target, hostIn(world, id).facts, memberFacts(world)),
   );
   const entryIn = (world: World, host: PeerId) => (host === id ? ownEntry(world) : entryOf(world.view, host));
   const configure = { id: 'configure', title: () => `Configure ${id}` };
@@ -81,7 +77,7 @@ export const addPeer = (plan: Plan): Unnamed => {
         takesNotes: (world) => {
           const away = awayNow(world, ids);
           const template = templateIn(world);
-          const entry = ownEntry(world);
+          const entry = asListed(world.view, ownEntry(world), memberFacts(world));
           return {
             away,
             list: newList(world, ids, id, entry),

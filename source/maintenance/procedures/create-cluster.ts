@@ -1,3 +1,4 @@
+import { firstEntries } from '../../cluster/entries.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { majorityOf } from '../../cluster/quorum.ts';
 import { units } from '../../cluster/rules/same.ts';
@@ -43,6 +44,11 @@ import {
 /** The same files on all hosts, then weave starts everywhere, then one prime when all peers are linked. */
 export const createCluster = ({ id: run, members }: ClusterPlan): Unnamed => {
   const ids = idsOf(members);
+  const possible = new Map(members.map((host) => [host.address, firstEntries(host, members)]));
+  const entryIn = (world: World, id: PeerId): string =>
+    possible
+      .get(id)
+      ?.find((entry) => ids.every((on) => hostIn(world, on).facts?.resolves.get(entry) !== false)) ?? id;
   return {
     title: 'Create cluster',
     target: null,
@@ -51,14 +57,14 @@ export const createCluster = ({ id: run, members }: ClusterPlan): Unnamed => {
     readHost: reads(members, run, (_, at, view) => {
       const port = portAfterCopy(view, ids, []);
       return {
-        ask: atFirst(at) ? ids : [],
+        ask: atFirst(at) ? [...possible.values()].flat() : [],
         ports: true,
         portOf: () => port,
         starts: atFirst(at) || at?.startsWith('start:'),
       };
     }),
     steps: (notes) => {
-      const { away = [], template } = notes;
+      const { away = [], list = ids, template } = notes;
       const present = ids.filter((id) => !away.includes(id));
       // Without a template no host had a file. A host that left the config since can't be read.
       const from = template?.length === 0 ? null : (ids.find((id) => id === template?.[0]) ?? '');
@@ -71,20 +77,24 @@ export const createCluster = ({ id: run, members }: ClusterPlan): Unnamed => {
             addressPlain(ids),
             nothingRuns(ids),
             mandatory(noRingData(...ids)),
-            ...readyForWeave(ids, (world) => fullestFile(world, ids)),
+            ...readyForWeave(ids, (world) => fullestFile(world, ids), [], entryIn),
             unitsWork(members),
             filesFit(ids),
             nobodyDropped(ids),
           ],
           takesNotes: (world) => {
             const fullest = fullestFile(world, ids);
-            return { away: unreadable(world, ids), list: ids, template: fullest === null ? [] : [fullest] };
+            return {
+              away: unreadable(world, ids),
+              list: ids.map((id) => entryIn(world, id)),
+              template: fullest === null ? [] : [fullest],
+            };
           },
         }),
         ...members.map((host) =>
           fileStep(run, host, {
             from,
-            list: ids,
+            list,
             why: 'Every host gets the same PEERS and settings.',
             group: { id: 'files', title: (hosts) => `Write PEERS on ${hosts} hosts` },
             ...maySkip(host.address, ids, away),
