@@ -66,6 +66,20 @@ const sessions: readonly Session[] = [
     go: shows('config-differences', /^(?![\s\S]*unknown)[\s\S]*lock free[\s\S]*CONFIG: 3 peers/, 'A'),
   },
   {
+    size: [100, 25],
+    demo: ['old-weave'],
+    go: async (screen, keep) => {
+      await seen(screen, /quorum ok: 5 of 5.*lock free/);
+      screen.type('U');
+      await screen.until(/Upgrade to which weave/);
+      screen.type('2.9.0');
+      await screen.until(/host: +2\.9\.0/);
+      screen.type('\r');
+      await seen(screen, /checks passed/);
+      keep('upgrade');
+    },
+  },
+  {
     size: [80, 24],
     demo: ['partition'],
     env: { NO_COLOR: '1' },

@@ -15,10 +15,16 @@ export interface Clock {
   random(): number;
 }
 
+/** Resolves when it can take more bytes, or with false if it takes no more. */
+export type Sink = (bytes: Uint8Array) => Promise<boolean>;
+
 /** Runs commands that only read. */
 export interface RemoteShell {
-  /** Never rejects: a failure is an Outcome, too. The output is raw text, cut after `maxBytes` in total. */
-  read(command: Command<'reads'>, options?: { readonly maxBytes?: number }): Promise<Outcome>;
+  /** Never rejects: a failure is an Outcome, too. The output is raw text, cut after `maxBytes` in total. `into` takes it instead. */
+  read(
+    command: Command<'reads'>,
+    options?: { readonly maxBytes?: number; readonly into?: Sink },
+  ): Promise<Outcome>;
 }
 
 /** The result of an HTTP request through the SSH connection of a peer. */
@@ -63,7 +69,15 @@ export interface LiveChannel {
 /** Runs commands that change a peer. A read-only session has no such port. */
 export interface ChangingShell {
   /** Like `RemoteShell.read`. A command that is `lost` may have run: never repeat it automatically. */
-  change(command: Command<'changes'>, options?: { readonly maxBytes?: number }): Promise<Outcome>;
+  change(
+    command: Command<'changes'>,
+    options?: {
+      readonly maxBytes?: number;
+      /** Writes what follows the command's own input. */
+      readonly moreInput?: (write: Sink) => Promise<void>;
+      readonly onOutput?: (text: string) => void;
+    },
+  ): Promise<Outcome>;
   /** Starts a command that keeps running, such as a lease. `onLine` gets its output, raw. */
   open(command: Command<'changes'>, onLine: (line: string) => void): LiveChannel;
 }

@@ -7,6 +7,7 @@ import { findTarget } from './find-host.ts';
 import { type CommandLine, type CommonOptions, clusterOptions, list, sameCluster } from './options.ts';
 import { primeInScript } from './prime.ts';
 import { needTerminal, terminalOf } from './terminal.ts';
+import { upgrade, upgradeOptions } from './upgrade.ts';
 
 /** A change as it was typed. `all`: restart every peer. */
 type Typed = { readonly verb: ChangeKind; readonly hosts: readonly string[]; readonly all?: boolean };
@@ -32,7 +33,7 @@ export const changeFrom = (
 };
 
 /** The changes that have a command of their own. */
-export const commandKinds = changeKinds.filter((kind) => kind !== 'restart-all');
+export const commandKinds = changeKinds.filter((kind) => kind !== 'restart-all' && kind !== 'upgrade-back');
 
 export const changeCommands = ({ program, start }: CommandLine): void => {
   for (const verb of commandKinds) {
@@ -45,6 +46,7 @@ export const changeCommands = ({ program, start }: CommandLine): void => {
     else if (of !== 'cluster')
       command.argument(verb === 'add-peer' ? '[ADDRESS]' : '[PEER]', 'address or name');
     if (verb === 'restart-peer') command.option('--all', 'every peer, one after the other');
+    if (verb === 'upgrade') upgradeOptions(command).argument('[PEER]', 'with --back: only this peer');
     if (verb === 'prime')
       command.option(
         '--absent <LIST>',
@@ -52,7 +54,11 @@ export const changeCommands = ({ program, start }: CommandLine): void => {
         list,
       );
     command.action(() =>
-      start(change, { ...command.opts<{ reason: string; all?: boolean }>(), verb, hosts: command.args }),
+      start(verb === 'upgrade' ? upgrade : change, {
+        ...command.opts<{ reason: string; all?: boolean }>(),
+        verb,
+        hosts: command.args,
+      }),
     );
   }
   clusterOptions(program.command('resume'))

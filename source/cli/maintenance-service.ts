@@ -8,6 +8,7 @@ import { openMaintenance } from '../session/maintenance/service.ts';
 import type { Session } from '../session/model.ts';
 import type { Cluster } from './cluster.ts';
 import type { Connections } from './connect.ts';
+import { findGoal } from './find-goal.ts';
 
 export const maintenanceServiceOf = (
   { read, change }: Connections,
@@ -21,6 +22,7 @@ export const maintenanceServiceOf = (
     lockClient: (ports) => createLockClient(ports, systemClock, newName),
     read,
     change,
+    findGoal: (wish) => findGoal(wish, { ...session.snapshot(), read }),
     stranger: hostAt,
     openJournal: (run) => openJournal(journalFolder(), run),
     ...me(),

@@ -9,6 +9,7 @@ import { checkStep } from '../maintenance/evaluate-step.ts';
 import { plannedNotes, planPage, planScripts } from '../maintenance/plan.ts';
 import { type ChangeKind, procedureOf, procedures } from '../maintenance/procedures/index.ts';
 import type { Procedure } from '../maintenance/step.ts';
+import type { Wish } from '../maintenance/upgrade/goal.ts';
 import { whyImpossible } from '../maintenance/why-impossible.ts';
 import type { World } from '../maintenance/world.ts';
 import type { Clock, RemoteShell } from '../ports.ts';
@@ -18,10 +19,12 @@ import { changeFrom, commandKinds } from './change.ts';
 import { clusterFor, theCluster } from './choose-cluster.ts';
 import { withPoll } from './connect.ts';
 import { exitCode } from './exit-code.ts';
+import { findGoal } from './find-goal.ts';
 import { idOf, targetNamed } from './find-host.ts';
 import { readLock, refuseNewer } from './lock.ts';
 import { type CommandLine, type CommonOptions, clusterOptions, sameCluster } from './options.ts';
 import { print } from './terminal.ts';
+import { upgradeOptions, wishFrom, wishWords } from './upgrade.ts';
 
 const names = commandKinds.map((kind) => procedures[kind].command);
 
@@ -36,13 +39,13 @@ export const planWords = new Map(
   }),
 );
 
-type Options = CommonOptions & { readonly all?: boolean; readonly commands?: boolean };
+type Options = CommonOptions & Wish & { readonly all?: boolean; readonly commands?: boolean };
 
 export const planCommand = ({ program, start }: CommandLine): void => {
   const change = new Argument('<CHANGE>', 'which change');
   // Only for completion: former names are accepted, too.
   change.argChoices = names;
-  clusterOptions(program.command('plan'))
+  upgradeOptions(clusterOptions(program.command('plan')))
     .description('print what a change would do; changes nothing')
     .addArgument(change)
     .argument('[HOST...]', 'address or name')
@@ -59,22 +62,30 @@ const plan = async (
   const verb = planWords.get(word);
   if (verb === undefined)
     throw new UsageProblem(`There is no change "${word}". There is: ${names.join(', ')}.`);
+  const [misplaced] = verb === 'upgrade' ? [] : wishWords(options);
+  if (misplaced !== undefined) throw new UsageProblem(`${misplaced} is only for upgrade.`);
+  const wish = verb === 'upgrade' ? wishFrom(options, options.hosts) : undefined;
   const known = await theCluster(options);
   const hosts =
     word === 'align' && options.hosts.length === 0
       ? await withPoll(known.inventory, mostUsual)
       : options.hosts;
-  const { kind, host } = changeFrom({ verb, hosts, all }, known.inventory);
+  const { kind, host } = wish?.back
+    ? { kind: 'upgrade-back' as const, host: null }
+    : changeFrom({ verb, hosts, all }, known.inventory);
   const { inventory } = await clusterFor(kind, hosts, known);
   return withPoll(
     inventory,
     async (view, read) => {
       const lock = refuseNewer(await readLock(inventory, view, read));
-      const parts = { kind, word: host, read, clock: systemClock };
+      const parts = { kind, word: host, wish, read, clock: systemClock };
       const { procedure, world } = await planFrom(inventory, view, parts);
       const isLocked = ['held', 'left-behind', 'broken'].includes(lock.kind);
       const blocked = isBlocked(procedure, world);
-      const command = sameCluster([procedures[kind].command, ...(all ? ['--all'] : []), ...hosts], options);
+      const command = sameCluster(
+        [procedures[kind].command, ...(all ? ['--all'] : []), ...wishWords(options), ...hosts],
+        options,
+      );
       if (commands) print(...planScripts(procedure, world));
       else
         print(
@@ -119,6 +130,7 @@ type PlanParts = {
   readonly kind: ChangeKind;
   /** The target as it was typed. */
   readonly word: string | null;
+  readonly wish?: Wish;
   readonly read: (host: PeerId) => RemoteShell;
   readonly clock: Clock;
 };
@@ -127,12 +139,13 @@ type PlanParts = {
 export const planFrom = async (
   inventory: Inventory,
   view: ClusterView,
-  { kind, word, read, clock }: PlanParts,
+  { kind, word, wish, read, clock }: PlanParts,
 ): Promise<{ readonly procedure: Procedure; readonly world: World }> => {
   const target = word === null ? null : targetNamed(kind, word, inventory, view);
   const wrong = whyImpossible(kind, target && idOf(target), { inventory, view });
   if (wrong !== null) throw new UsageProblem(wrong);
-  const procedure = procedureOf(kind, hostsFor(kind, inventory, view), target, 'plan');
+  const upgrade = wish && { goal: await findGoal(wish, { inventory, view, read }), known: inventory.hosts };
+  const procedure = procedureOf(kind, hostsFor(kind, inventory, view), target, 'plan', upgrade);
   const readOne = hostReaderOf(procedure, read, clock);
   const readings = new Map(
     await Promise.all(

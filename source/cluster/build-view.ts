@@ -12,6 +12,7 @@ import { buildPeerDirectory, type PeerDirectory } from './peer-directory.ts';
 import { ipamPhase, type PeerName } from './peer-report.ts';
 import { reportedState, silentState } from './peer-state.ts';
 import { ipamConsensus, meshMajority } from './quorum.ts';
+import { upgradeProgress } from './release.ts';
 import { removedPeers } from './removed.ts';
 import { readAddressSpace, ringConflicts, separateClusters } from './ring.ts';
 import { notInConfig } from './rules/lists.ts';
@@ -161,6 +162,9 @@ function viewPeers(
     readonly reported: ReadonlyMap<PeerId, ReportedLinks>;
   },
 ): readonly PeerView[] {
+  const isUpgrading =
+    upgradeProgress(members.map(({ lastReport }) => ({ version: lastReport?.report.version || null }))) !==
+    null;
   const seenBy = new Map(
     directory.ids.map((id) => [
       id,
@@ -209,7 +213,13 @@ function viewPeers(
         owned: share?.size ?? null,
         share: share?.share ?? null,
       },
-      drift: [...new Set(differing.flatMap(([kind, ids]) => (kind && ids.has(id) ? kind : [])))],
+      drift: [
+        ...new Set(
+          differing.flatMap(([kind, ids]) =>
+            kind && ids.has(id) && !(kind === 'version' && isUpgrading) ? kind : [],
+          ),
+        ),
+      ],
       seenBy: seenBy.get(id) ?? [],
     };
   });

@@ -8,6 +8,7 @@ import { isFresh } from './members.ts';
 import { memoize } from './memoize.ts';
 import { isInstalled } from './peer-state.ts';
 import { addressConflict } from './quorum.ts';
+import { upgradeProgress } from './release.ts';
 
 /** A text and its severity. Screens and `status` only lay these out. */
 export type StyledText = { readonly tone: Severity | 'good' | 'plain'; readonly text: string };
@@ -92,7 +93,7 @@ const stoppedByChange = ({ change, peers, quorum }: ClusterView): string | null 
   const [missing, ...more] = peers.filter(({ id }) => !quorum.mesh.cliques[0]?.includes(id));
   return missing !== undefined &&
     more.length === 0 &&
-    (change?.target === missing.id || change?.kind === 'restart-all')
+    (change?.target === missing.id || ['restart-all', 'upgrade', 'upgrade-back'].includes(change?.kind ?? ''))
     ? displayName({ peers }, missing.id)
     : null;
 };
@@ -156,7 +157,9 @@ export const describeHealth = (view: ClusterView): Described => {
     const checking = view.peers.some(
       ({ state, host }) => state === 'unseen' || (state !== 'ready' && host.reading === null),
     );
-    return checking ? { tone: 'plain', text: 'checking' } : { tone: 'good', text: 'healthy' };
+    if (checking) return { tone: 'plain', text: 'checking' };
+    const upgrade = upgradeProgress(view.peers);
+    return { tone: 'good', text: upgrade === null ? 'healthy' : `upgrade: ${upgrade}` };
   }
   const count = `${open.length} ${open.length === 1 ? 'finding' : 'findings'}`;
   return {

@@ -1,5 +1,6 @@
 import type { Secret } from '../text/secret.ts';
 import type { Mark } from './removed.ts';
+import type { UpgradeFacts } from './upgrade-facts.ts';
 
 /** A fact that may not be known, and then why. Unknown never means absent or failed. */
 export type Known<T> =
@@ -156,6 +157,9 @@ export type HostFacts = {
   readonly attached: Known<readonly string[]>;
   /** Whether a command of a change still runs there. */
   readonly running: boolean | null;
+  readonly upgrade?: UpgradeFacts;
+  /** The version of Docker that an update of the packages would install. */
+  readonly dockerUpdate?: string;
 };
 
 const NOT_AT_BOOT: readonly string[] = [

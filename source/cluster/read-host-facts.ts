@@ -20,6 +20,7 @@ import { hasByteOrderMark } from './host-facts.ts';
 import { Fields, known, pair, sha256, unknown, wholeNumber, yesNo } from './host-fields.ts';
 import { asWritten, optionsIn } from './launch-arguments.ts';
 import { type Mark, readMark } from './removed.ts';
+import { readUpgradeFacts } from './upgrade-facts.ts';
 
 /** `began`: the script ran, but its output was cut. */
 type ReadHostFacts =
@@ -243,6 +244,8 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
       REACHES.includes(value) ? (value as Reach) : 'unknown',
     ),
     attached: readAttached(fields),
+    upgrade: readUpgradeFacts(fields),
+    dockerUpdate: /^(?:\d+:)?(\d{1,3}(?:\.\d{1,3}){1,2})/.exec(fields.first('docker-update') ?? '')?.[1],
     running: yesNo(fields.first('running')),
   };
   return { kind: 'facts', facts };

@@ -2,6 +2,7 @@ import { overlaps } from './cidr.ts';
 import type { FileFlaw, HostFacts } from './host-facts.ts';
 import type { PeerId } from './inventory.ts';
 import { optionValue } from './launch-arguments.ts';
+import { isBefore, isVersion, NEWER_API_SINCE } from './release.ts';
 import { names } from './rules/rule.ts';
 
 /** Why weave won't start on a host, or not as its files say. Findings and checks both tell it. */
@@ -24,12 +25,12 @@ export const shared = (found: readonly (readonly [PeerId, Obstacle | null])[]): 
     return obstacle ? { ...obstacle, hosts, because: obstacle.because(names(hosts)) } : [];
   });
 
-const fatal = (because: Obstacle['because'], remedy: string): Obstacle => ({
+export const fatal = (because: Obstacle['because'], remedy: string): Obstacle => ({
   because,
   remedy,
   weight: 'fatal',
 });
-const doubt: typeof fatal = (because, remedy) => ({ because, remedy, weight: 'doubt' });
+export const doubt: typeof fatal = (because, remedy) => ({ because, remedy, weight: 'doubt' });
 
 /** The environment file wins over the unit. */
 export const variable = ({ file, start }: HostFacts, name: string): string | null =>
@@ -38,13 +39,6 @@ export const variable = ({ file, start }: HostFacts, name: string): string | nul
 /** The tag of the images that the next start uses. */
 export const nextVersion = (facts: HostFacts): string | null =>
   variable(facts, 'WEAVE_VERSION') ?? (facts.scriptVersion.known ? facts.scriptVersion.value : null);
-
-const isRelease = (version: string | null): version is string =>
-  /^\d+\.\d+\.\d+[\w.+-]*$/.test(version ?? '');
-const isBefore = (a: string, b: string): boolean => a.localeCompare(b, 'en', { numeric: true }) < 0;
-
-/** Before this release weave speaks Docker's API 1.18. Since then 1.24, or what DOCKER_API_VERSION says. */
-const NEWER_API_SINCE = '2.8.3';
 
 export const dockerObstacle = (facts: HostFacts): Obstacle | null => {
   const { docker, isApiPassed } = facts.start;
@@ -57,7 +51,7 @@ export const dockerObstacle = (facts: HostFacts): Obstacle | null => {
   if (takes('1.18')) return null;
   const weave = nextVersion(facts);
   if (
-    !isRelease(weave) ||
+    !isVersion(weave) ||
     (facts.file.state === 'unreadable' && !isBefore(weave, NEWER_API_SINCE) && !takes('1.24'))
   )
     return doubt(
@@ -77,9 +71,18 @@ export const dockerObstacle = (facts: HostFacts): Obstacle | null => {
     : fatal(refuses(refused), `Set ${setting} and WEAVE_DOCKER_ARGS="-e ${setting}" in ${facts.file.path}.`);
 };
 
+/** What an update of the packages means for weave. Null if none is known. */
+export const dockerUpdateWords = (facts: HostFacts): string | null => {
+  const [version, weave] = [facts.dockerUpdate, nextVersion(facts)];
+  if (version === undefined || !isVersion(weave)) return null;
+  const oldestApi = isBefore(version, '25') ? '1.12' : isBefore(version, '29') ? '1.24' : '1.44';
+  const obstacle = dockerObstacle({ ...facts, start: { ...facts.start, docker: { version, oldestApi } } });
+  return `An update would bring Docker ${version}. Weave ${weave} ${obstacle ? `won't start with it. ${obstacle.remedy}` : 'starts with it.'}`;
+};
+
 /** For a person who is about to update packages. */
 export const dockerUpgradeWarning = (versions: readonly string[]): string | null => {
-  const known = versions.filter(isRelease);
+  const known = versions.filter(isVersion);
   const old = known.find((version) => isBefore(version, NEWER_API_SINCE));
   if (old !== undefined) return `Careful with updates: weave ${old} won't start on Docker 25 or later.`;
   return known.length === 0
@@ -159,7 +162,7 @@ export const scriptObstacle = ({ start: { missingScript } }: HostFacts): Obstacl
 
 export const imageObstacle = (facts: HostFacts): Obstacle | null => {
   const [{ images }, tag] = [facts.start, nextVersion(facts)];
-  if (!isRelease(tag)) return null;
+  if (!isVersion(tag)) return null;
   const remedy = 'Run weave setup there first.';
   if (images === null) return doubt((on) => `Whether the images of weave are on ${on} is not known.`, remedy);
   const missing = [`weave:${tag}`, `weaveexec:${tag}`].filter((image) => !images.includes(image));

@@ -13,11 +13,21 @@ export type Command<Effect extends 'reads' | 'changes' = 'reads' | 'changes'> = 
   readonly args: readonly string[];
   /** Its standard input: values that must not be on the command line, which all users of a host can read. */
   readonly input?: Secret;
+  /** Follows `input`. */
+  readonly feed?: Feed;
+  /** Its last line of output is shown while it runs. */
+  readonly showsOutput?: true;
   readonly effect: Effect;
   readonly timeout: Millis;
   /** Needs root, so it runs by sudo if the user isn't root. `if-possible`: only if the password for sudo is known. */
   readonly privileged: boolean | 'if-possible';
 };
+
+/** Bytes from another host. Its command prints `BYTES_FOLLOW` and their number first, because a login may print a banner. */
+export type Feed = { readonly from: string; readonly command: Command<'reads'> };
+export const BYTES_FOLLOW = 'weave-console-bytes';
+
+export type Progress = { readonly line: string } | { readonly sent: number; readonly total: number };
 
 /** How a remote command ended. `unsent`: it certainly didn't run. `lost`: it may have run, or may still run. */
 export type Outcome =
@@ -62,9 +72,19 @@ export const commandLine = (command: Command, { sudo }: { readonly sudo: SudoMod
 
 export const inputOf = (command: Command): string => command.input?.reveal() ?? '';
 
+/** What a command gets besides its arguments, for people. */
+export const inputWords = ({ input, feed }: Command): readonly string[] =>
+  feed
+    ? [`Its standard input comes from ${feed.from}: ${commandLine(feed.command, { sudo: false })}`]
+    : input
+      ? ['Its standard input has any new content, and the checksum of a file that it edits.']
+      : [];
+
 /** Whether two commands are the same to the last byte, including their input. */
 export const sameCommand = (a: Command, b: Command): boolean => {
-  const [one, other] = [a, b].map(({ name, script, args }) => JSON.stringify([name, script, ...args]));
+  const [one, other] = [a, b].map(({ name, script, feed, args }) =>
+    JSON.stringify([name, script, feed, ...args]),
+  );
   if (one !== other) return false;
   return a.input === undefined || b.input === undefined ? a.input === b.input : a.input.same(b.input);
 };

@@ -21,7 +21,7 @@ export const CONTAINER_FORMAT =
  * are none. Some facts are only read if weave doesn't run.
  *
  * A ninth argument also reads what a change needs: both files as they are, and leftovers. `attached` in it adds the containers on
- * the weave network, `starts` the images and the disk.
+ * the weave network, `starts` the images and the disk. For `upgrade` and `packages` see `upgrade-script.ts`.
  * Then follow triples of ADDRESS HOST PORT: does HOST resolve there, and does PORT accept a TCP connection?
  * With `-` as PORT only the name is checked.
  *
@@ -170,6 +170,8 @@ inspect() {
   unit_file
   [ -z "$starts" ] || { images & disk & environment_files; }
   case $deep in *attached*) on_network ;; esac
+  case $deep in *upgrade*) upgrade_facts ;; esac
+  case $deep in *packages*) docker_update ;; esac
   asked=0
   while [ $# -ge 3 ]; do
     ask "$1" "$2" "$3" &

@@ -1,6 +1,7 @@
 import type { InventoryPeer } from '../cluster/inventory.ts';
 import type { Command } from './command.ts';
 import { HOST_SCRIPT } from './host-script.ts';
+import { DOCKER_UPDATE, UPGRADE_FACTS } from './upgrade-script.ts';
 import { isWeaveAddress } from './weave.ts';
 
 export const DEFAULT_PORT = 6783;
@@ -27,6 +28,9 @@ export type Questions = {
   readonly attached?: boolean;
   /** Weave will be started there. */
   readonly starts?: boolean;
+  readonly upgrade?: boolean;
+  /** Which Docker an update would install. */
+  readonly packages?: boolean;
 };
 
 /**
@@ -41,7 +45,7 @@ export const readHostCommand = (peer: InventoryPeer, salt = '', questions?: Ques
   );
   return {
     name: questions ? 'inspect' : 'probe',
-    script: HOST_SCRIPT,
+    script: `${questions?.upgrade ? UPGRADE_FACTS : ''}${questions?.packages ? DOCKER_UPDATE : ''}${HOST_SCRIPT}`,
     args: [
       peer.unit,
       peer.environmentFile,
@@ -51,7 +55,12 @@ export const readHostCommand = (peer: InventoryPeer, salt = '', questions?: Ques
       peer.sudo === 'passwordless' ? 'sudo' : 'no-sudo',
       peer.stateDir,
       salt,
-      ...(questions ? [(['attached', 'starts'] as const).filter((one) => questions[one]).join() || '-'] : []),
+      ...(questions
+        ? [
+            (['attached', 'starts', 'upgrade', 'packages'] as const).filter((one) => questions[one]).join() ||
+              '-',
+          ]
+        : []),
       ...ask.flatMap((address) => {
         const [host, port] = hostAndPort(address, questions?.portOf?.(address) ?? DEFAULT_PORT);
         return [address, host, questions?.ports ? String(port) : '-'];

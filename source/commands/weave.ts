@@ -22,12 +22,12 @@ const checked = (address: string): string => {
 const PEER_NAME = /^[0-9a-f]{2}(?::[0-9a-f]{2}){5}$/;
 
 /** The start of each script that calls weave. It takes the arguments of `toPrepare`, and leaves the others. */
-const PREPARE = `${WEAVE_SETTINGS}WEAVE_HTTP_ADDR=$2; export WEAVE_HTTP_ADDR; weave=$1 settings_file=$3
+export const PREPARE = `${WEAVE_SETTINGS}WEAVE_HTTP_ADDR=$2; export WEAVE_HTTP_ADDR; weave=$1 settings_file=$3
 [ ! -f "$settings_file" ] || for setting in $(weave_settings <"$settings_file"); do export "$setting"; done
 shift 3
 `;
 
-const toPrepare = (peer: InventoryPeer): readonly string[] => [
+export const toPrepare = (peer: InventoryPeer): readonly string[] => [
   peer.weave,
   hostPort(peer.controlAddress),
   peer.environmentFile,

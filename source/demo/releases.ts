@@ -6,12 +6,18 @@ export type Release = (typeof releases)[number];
 export const isFork = (version: string): boolean =>
   version.localeCompare('2.8.1', 'en', { numeric: true }) > 0;
 
+export const ownerOf = (version: string): string => (isFork(version) ? 'rajchaudhuri' : 'weaveworks');
+
+export const imagesOf = (version: string): readonly string[] =>
+  [`weaveexec:${version}`, `weave:${version}`, 'weavedb:latest'].map((name) => `${ownerOf(version)}/${name}`);
+
 /** The packages of a host, with the texts in which their versions differ. */
 export type System = {
   readonly docker: string;
   readonly oldestDockerApi: string;
   /** Follows an error of `docker run`. */
   readonly dockerHint: string;
+  readonly archiveCut: string;
   readonly systemd: number;
   readonly utcOffset: string;
   readonly noUnitFile: string;
@@ -27,6 +33,7 @@ export const systemOf: Readonly<Record<Release, System>> = {
     docker: '20.10.24+dfsg1',
     oldestDockerApi: '1.12',
     dockerHint: ".\nSee 'docker run --help'.",
+    archiveCut: 'Error processing tar file(exit status 1): unexpected EOF',
     systemd: 252,
     utcOffset: '+0000',
     noUnitFile: 'Unit file weave.service does not exist.',
@@ -40,6 +47,7 @@ export const systemOf: Readonly<Record<Release, System>> = {
     docker: '28.5.2+dfsg4',
     oldestDockerApi: '1.24',
     dockerHint: "\n\nRun 'docker run --help' for more information",
+    archiveCut: 'unexpected EOF',
     systemd: 262,
     utcOffset: '+00:00',
     noUnitFile: 'Unit weave.service does not exist',

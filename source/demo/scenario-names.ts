@@ -10,6 +10,7 @@ export const scenarioNames = [
   'clones',
   'fresh-hosts',
   'returned-peer',
+  'old-weave',
   'slow-links',
   'big',
 ] as const;

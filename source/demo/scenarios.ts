@@ -1,6 +1,7 @@
 import type { Millis } from '../cluster/connection-problem.ts';
 import { documentedUnit, places } from './machine/files.ts';
 import type { Machine } from './machine/machine.ts';
+import { systemOf } from './releases.ts';
 import type { ScenarioName } from './scenario-names.ts';
 import type { Stage } from './stage.ts';
 import { runningOn } from './world/host.ts';
@@ -53,6 +54,10 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
   healthy,
   idle,
   big: healthy,
+  'old-weave': after(({ peers }) => {
+    for (const machine of peers) machine.dockerUpdate = systemOf['2.9.0'].docker;
+    for (const machine of peers.slice(1).slice(-2)) machine.reachesRegistry = false;
+  }),
   'slow-links': async (stage) => {
     stage.world.latency = 40;
     for (const { host } of [...stage.peers, ...stage.spares])

@@ -1,4 +1,4 @@
-import { commandLine, needsSudo } from '../commands/command.ts';
+import { commandLine, inputWords, needsSudo } from '../commands/command.ts';
 import type { CheckRecord } from './check.ts';
 import { checkStep, commandOf } from './evaluate-step.ts';
 import { openPlan } from './open-run.ts';
@@ -28,9 +28,7 @@ const commandLines = ({ hosts }: Procedure, step: Step, world: World | null): re
   const host = hosts.find(({ address }) => address === step.on);
   return [
     ...commandLine(command, { sudo: host !== undefined && needsSudo(host) }).split('\n'),
-    ...(command.input === undefined
-      ? []
-      : ['Its standard input has the old and the new content of the file.']),
+    ...inputWords(command),
   ];
 };
 
@@ -59,6 +57,7 @@ export const planPage = (procedure: Procedure, world: World): readonly string[] 
   const checks = steps.slice(0, 1).flatMap((first) => checkLines(checkStep(first, world)));
   return [
     `${fullTitle(run)}?`,
+    ...(procedure.about ?? []).map((line) => `  ${withNames(run, line)}`),
     '',
     ...checks.map((line) => withNames(run, line)),
     '',

@@ -170,9 +170,24 @@ export const changedNothing = (run: Run): boolean =>
     );
   });
 
+export const isAtRest = (run: Run): boolean => {
+  const step = stepAt(run);
+  return (
+    step?.atRest === 'always' ||
+    (step?.atRest === 'before' && !run.sent.has(step.id) && run.phases[run.at]?.phase !== 'running')
+  );
+};
+
+/** Once its host has been touched, and while no command is on its way. */
+export const canRollBack = (run: Run): boolean => {
+  const step = stepAt(run);
+  if (!step?.rollsBack || run.lock.kind !== 'held' || run.phases[run.at]?.phase === 'running') return false;
+  return step.atRest !== 'before' || run.sent.has(step.id);
+};
+
 /** Whether a pause leaves nothing half done. Then the lock is released, and there is nothing to resume. */
 export const needsNoResume = (run: Run): boolean =>
-  run.procedure.needsNoResume === true || changedNothing(run);
+  run.procedure.needsNoResume === true || run.isGivenUp === true || isAtRest(run) || changedNothing(run);
 
 /** Whether it only watches what goes on by itself. Another change may take its place. */
 export const isOnlyWatching = (run: Run): boolean =>

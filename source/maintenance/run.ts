@@ -1,6 +1,6 @@
 import type { Millis } from '../cluster/connection-problem.ts';
 import type { PeerId } from '../cluster/inventory.ts';
-import type { Command, Outcome } from '../commands/command.ts';
+import type { Command, Outcome, Progress } from '../commands/command.ts';
 import type { Confirmation, JournalEntry } from '../journal/entry.ts';
 import type { Secret } from '../text/secret.ts';
 import type { CheckRecord } from './check.ts';
@@ -24,7 +24,12 @@ export type StepPhase =
       /** What a person sees of this step and of the rest of its group, with secrets, by step id. */
       readonly shown: ReadonlyMap<string, Secret>;
     }
-  | { readonly phase: 'running'; readonly since: Millis; readonly attempt: number }
+  | {
+      readonly phase: 'running';
+      readonly since: Millis;
+      readonly attempt: number;
+      readonly progress?: Progress;
+    }
   /** The command may have run: the connection broke, or nobody could see the result. */
   | {
       readonly phase: 'uncertain';
@@ -87,6 +92,8 @@ export type Run = {
   readonly skipping: ReadonlyMap<string, string>;
   /** Pauses when the running command is verified. */
   readonly pausing: boolean;
+  /** It ends for a rollback, which needs the lock. */
+  readonly isGivenUp?: true;
   readonly world: World | null;
   readonly ended: { readonly at: Millis; readonly how: 'finished' | 'paused' | 'lost-lock' } | null;
 };
@@ -107,6 +114,8 @@ export type RunEvent =
   | { readonly kind: 'retry' }
   | { readonly kind: 'skip'; readonly reason: string }
   | { readonly kind: 'pause' }
+  | { readonly kind: 'give-up' }
+  | { readonly kind: 'progress'; readonly attempt: number; readonly progress: Progress }
   | { readonly kind: 'lock'; readonly lock: LockState };
 
 /** What the performer has to do, in this order. */

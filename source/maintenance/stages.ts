@@ -67,8 +67,8 @@ const withWork = ({ phases, notes, world }: Run, steps: readonly Step[]): Readon
       (isOpen && step.on !== null && !changed.has(step.on) && world !== null && isDone(step, world));
     if (isIdle) return;
     found.add(index);
-    // A new file changes nothing that runs.
-    if (step.on !== null && step.file === undefined) changed.add(step.on);
+    // A new file or image changes nothing that runs.
+    if (step.on !== null && step.file === undefined && step.atRest !== 'always') changed.add(step.on);
   });
   return found;
 };

@@ -14,6 +14,8 @@ export type Action =
       readonly command: (world: World) => Command<'changes'> | null;
       /** Exit codes that mean that nothing was changed. */
       readonly unchanged?: readonly number[];
+      /** After this exit code the step counts as skipped: a later one does its work in another way. */
+      readonly skipsAt?: number;
       /** A sentence if it did nothing by its output, although it ended with exit code 0. */
       readonly didNothing?: (stdout: string) => string | null;
     }
@@ -43,6 +45,10 @@ export type Step = {
   readonly optional?: string | ((world: World) => string | null);
   /** Why nobody is asked for this manual step, by the notes. Null if somebody is. */
   readonly needless?: (notes: Notes) => string | null;
+  /** Nothing is half done here, or not `before` its command. A pause then frees the lock, and a new change does the rest. */
+  readonly atRest?: 'always' | 'before';
+  /** A person may give the change up here, to roll its host back. */
+  readonly rollsBack?: boolean;
   /** Hosts that must be read again before its checks. */
   readonly needsReadingOf: readonly PeerId[];
   readonly before: readonly Check[];
@@ -80,6 +86,8 @@ export const whyOptional = ({ optional }: Step, world: World | null): string | n
 export type Procedure = {
   readonly kind: string;
   readonly title: string;
+  /** What its plan says below the title. */
+  readonly about?: readonly string[];
   /** Another title, for where this step has nothing to do. */
   readonly without?: { readonly step: string; readonly title: string };
   /** What a person must remember when it is done. */

@@ -4,6 +4,7 @@ import { evaluateStep, key, skip, startStep } from './evaluate-step.ts';
 import type { LockState, Run, RunEvent } from './run.ts';
 import {
   arrive,
+  canRollBack,
   end,
   freshness,
   log,
@@ -14,6 +15,7 @@ import {
   renewReadings,
   skippedTogether,
   stepAt,
+  withPhase,
 } from './run-steps.ts';
 import { whyOptional } from './step.ts';
 import { onOutcome, recheckUncertain, verify } from './verify.ts';
@@ -162,6 +164,13 @@ export const transition = (run: Run, event: RunEvent, now: Millis): Next => {
       return run.phases[run.at]?.phase === 'running'
         ? next({ ...run, confirmedGroup: null, pausing: true })
         : end(run, now, 'paused');
+    case 'give-up':
+      return canRollBack(run) ? end({ ...run, isGivenUp: true }, now, 'paused') : next(run);
+    case 'progress': {
+      const phase = run.phases[run.at];
+      const isCurrent = phase?.phase === 'running' && phase.attempt === event.attempt;
+      return next(isCurrent ? withPhase(run, { ...phase, progress: event.progress }) : run);
+    }
     case 'lock':
       return onLock(run, event.lock, now);
   }

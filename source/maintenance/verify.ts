@@ -5,6 +5,7 @@ import { FENCED } from '../commands/lock/files.ts';
 import { clean } from '../text/clean.ts';
 import { withoutSecrets } from '../text/redaction.ts';
 import { allPass, runChecks } from './check.ts';
+import { skip } from './evaluate-step.ts';
 import type { Run, RunEvent, StepPhase } from './run.ts';
 import {
   areRead,
@@ -82,6 +83,10 @@ const afterCommand = (before: Run, step: Step, outcome: Outcome, began: Millis, 
   }
   const run = { ...before, sent: new Set(before.sent).add(step.id) };
   if (outcome.kind === 'lost') return becomeUncertain(run, step, now, { why: outcome.why.text });
+  const skipsAt =
+    step.action.kind === 'command' && run.lock.kind === 'held' ? step.action.skipsAt : undefined;
+  if (outcome.kind === 'exited' && outcome.code === skipsAt && run.world !== null)
+    return skip(run, step, { ...run.world, now }, errorOf(outcome) || 'it failed');
   const isClean = outcome.kind === 'exited' && outcome.code === 0;
   const nothing =
     isClean && step.action.kind === 'command' ? step.action.didNothing?.(outcome.stdout) : undefined;

@@ -8,7 +8,7 @@ export type SessionOptions = {
   /** Called once when the command has started. Writes its standard input. */
   readonly onStart: (channel: ClientChannel) => void;
   /** Takes standard output. Then none of it is kept. */
-  readonly onData?: (bytes: Buffer) => void;
+  readonly takeOutput?: (channel: ClientChannel) => void;
   /** The command is sent now. Before this, nothing was run. */
   readonly onSend: () => void;
 };
@@ -28,7 +28,7 @@ export type Session = {
 export const startSession = (
   client: SshClient,
   line: string,
-  { maxBytes, onStart, onData, onSend }: SessionOptions,
+  { maxBytes, onStart, takeOutput, onSend }: SessionOptions,
 ): Session => {
   let exit: ReturnType<Session['exit']> = null;
   let channel: ClientChannel | null = null;
@@ -67,7 +67,8 @@ export const startSession = (
       opened.on('exit', (code: number | null, signal = 'unknown') => {
         exit = code === null ? { kind: 'killed', signal } : { kind: 'exited', code };
       });
-      opened.on('data', onData ?? keep('stdout'));
+      if (takeOutput) takeOutput(opened);
+      else opened.on('data', keep('stdout'));
       opened.stderr.on('data', keep('stderr'));
       if (isKilled) kill();
       else onStart(opened);

@@ -2,27 +2,60 @@ import { StringDecoder } from 'node:string_decoder';
 import type { ClientChannel } from 'ssh2';
 import { type Command, inputOf } from '../commands/command.ts';
 import { COMMAND_BYTES } from '../commands/limits.ts';
-import type { ChangingShell, LiveChannel, RemoteShell } from '../ports.ts';
+import type { ChangingShell, LiveChannel, RemoteShell, Sink } from '../ports.ts';
 import { bytesOf } from '../text/bytes.ts';
 import type { Exec } from './exec.ts';
 
+/** Reads no faster than the sink takes it, so that an image is never held in memory. */
+const pour = (channel: ClientChannel, into: Sink): void => {
+  channel.on('data', (bytes: Buffer) => {
+    channel.pause();
+    void into(bytes).then((wantsMore) => {
+      if (!wantsMore) channel.removeAllListeners('data').close();
+      channel.resume();
+    });
+  });
+};
+
+const sinkOf = (channel: ClientChannel): Sink => {
+  let isOpen = true;
+  let answer = (_: boolean) => {};
+  channel.once('close', () => {
+    isOpen = false;
+    answer(false);
+  });
+  return (bytes) =>
+    new Promise((resolve) => {
+      answer = resolve;
+      if (isOpen) channel.write(bytes, (error) => resolve(!error));
+      else resolve(false);
+    });
+};
+
 /** A command that reads and takes too long is killed. */
 export const createShell = (exec: Exec): RemoteShell => ({
-  read: (command, { maxBytes = COMMAND_BYTES } = {}) =>
+  read: (command, { maxBytes = COMMAND_BYTES, into } = {}) =>
     exec(command, {
       maxBytes,
       onTimeout: 'kill',
+      ...(into && { takeOutput: (channel) => pour(channel, into) }),
       onStart: (channel) => void channel.end(inputOf(command)),
     }),
 });
 
 /** A change that takes too long goes on: half a change may be worse than a late one. */
 export const createChangingShell = (exec: Exec): ChangingShell => ({
-  change: (command, { maxBytes = COMMAND_BYTES } = {}) =>
+  change: (command, { maxBytes = COMMAND_BYTES, moreInput, onOutput } = {}) =>
     exec(command, {
       maxBytes,
       onTimeout: 'leave',
-      onStart: (channel) => void channel.end(bytesOf(inputOf(command))),
+      onStart: (channel) => {
+        if (onOutput) channel.on('data', (bytes: Buffer) => onOutput(String(bytes)));
+        const input = bytesOf(inputOf(command));
+        if (moreInput === undefined) return void channel.end(input);
+        channel.write(input);
+        void moreInput(sinkOf(channel)).then(() => channel.end());
+      },
     }),
   open: (command, onLine) => openChannel(exec, command, onLine),
 });
@@ -53,15 +86,16 @@ const openChannel = (
       if (early !== '') started.write(early);
       if (!isOpen) started.end();
     },
-    onData: (bytes) => {
-      const [first = '', ...next] = decoder.write(bytes).split('\n');
-      take(first);
-      for (const text of next) {
-        onLine(line);
-        line = '';
-        take(text);
-      }
-    },
+    takeOutput: (started) =>
+      started.on('data', (bytes: Buffer) => {
+        const [first = '', ...next] = decoder.write(bytes).split('\n');
+        take(first);
+        for (const text of next) {
+          onLine(line);
+          line = '';
+          take(text);
+        }
+      }),
   }).then((outcome) => {
     isOpen = false;
     if (line !== '') onLine(line);

@@ -188,8 +188,8 @@ export function App(props: AppProps) {
   // biome-ignore lint/correctness/useExhaustiveDependencies: what the command line asked for is done once.
   useEffect(() => {
     if (opening.on !== 'plan') return;
-    const { kind, target, reason } = opening.request;
-    void startChange(ui, kind, target, reason).then(() => {
+    const { kind, target, reason, wish } = opening.request;
+    void startChange(ui, kind, target, reason, wish).then(() => {
       // Unlike `update`, this keeps the notice that says why.
       if (maintenance.current().change === null) set(home(current(), drawing()));
     });

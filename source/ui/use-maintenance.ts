@@ -106,7 +106,8 @@ export function useMaintenance(
 
     return {
       cancelPlan: () => cancelPlan(),
-      plan: async (request: ChangeRequest) => {
+      plan: async (asked: ChangeRequest) => {
+        let request = asked;
         if (service === null) return 'This console is read-only.';
         const { change } = current();
         if (change !== null && isOnlyWatching(change.snapshot().run)) {
@@ -115,6 +116,7 @@ export function useMaintenance(
         }
         try {
           await service.prepare(request.target);
+          if (asked.wish) request = { ...asked, goal: await service.findGoal(asked.wish) };
         } catch (error) {
           return messageOf(error);
         }

@@ -731,7 +731,7 @@ describe('the state of a peer', () => {
         3: { version: '2.9.0' },
       }),
     );
-    expect(built.peers.map(({ drift }) => drift.join())).toEqual(['', 'boot', 'peers', 'version', '']);
+    expect(built.peers.map(({ drift }) => drift.join())).toEqual(['', 'boot', 'peers', '', '']);
   });
 });
 

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Result } from '../../source/demo/commands/command.ts';
@@ -19,6 +19,7 @@ export type TestHosts = {
 export const openHosts = async (scenario: ScenarioName, peers = 5): Promise<TestHosts> => {
   const folder = mkdtempSync(join(tmpdir(), 'weave-demo-test-'));
   writeFileSync(join(folder, 'requests'), '');
+  mkdirSync(join(folder, 'bin'));
   const stage = new Stage(seededRandom(7), Date.UTC(2026, 10, 22), folder);
   stage.populate(peers, 2, '2.8.1');
   await play(scenario, stage);

@@ -248,8 +248,8 @@ it('reads little from a host that is worked on', () => {
   const asked = (change: typeof one, step: string) => change.readHost(id, step).args.slice(probe);
   expect([asked(one, 'work'), asked(all, `work:${id}`)]).toEqual([['-'], ['-']]);
   expect([asked(one, 'preflight')[0], asked(all, 'preflight')]).toEqual([
-    'attached,starts',
-    ['attached,starts'],
+    'attached,starts,packages',
+    ['attached,starts,packages'],
   ]);
   expect(asked(one, 'start')).toEqual(['starts']);
 });

@@ -8,6 +8,7 @@ import { configSchema } from '../../source/disk/config-schema.ts';
 import { journalEntry } from '../../source/journal/entry.ts';
 import { changeKinds, procedureOf } from '../../source/maintenance/procedures/index.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
+import { anUpgrade } from '../support/steps.ts';
 import { surfaceOf } from './surface.ts';
 
 const released = 'test/fixtures/released';
@@ -21,7 +22,7 @@ const today = surfaceOf({
   schemas: { config: configSchema, status: statusSchema, log: journalEntry },
   exitCodes: Object.values(exitCode),
   steps: changeKinds.flatMap((kind) =>
-    procedureOf(kind, members, target, 'run')
+    procedureOf(kind, members, target, 'run', anUpgrade)
       .steps({})
       .map(({ id }) => `${kind} ${id}`),
   ),

@@ -5,7 +5,7 @@ import type {
   Maintenance,
   MaintenanceService,
 } from '../../source/session/maintenance/model.ts';
-import { openConsole } from './change-console.ts';
+import { openConsole, withGoal } from './change-console.ts';
 import { type Driven, drive } from './change-driver.ts';
 
 /**
@@ -59,7 +59,7 @@ const resume = async (service: MaintenanceService, change: ChangeRequest): Promi
       record !== null
         ? await service.resume(record)
         : shown.kind === 'free'
-          ? await service.begin(change)
+          ? await service.begin(await withGoal(service, change))
           : null;
     if (got?.ok) return got.maintenance;
     if (performance.now() > until)
@@ -90,7 +90,7 @@ const run = async (task: ChildTask): Promise<void> => {
   let maintenance: Maintenance;
   if (task.mode === 'resume') maintenance = await resume(service, task.change);
   else {
-    const begun = await service.begin(task.change);
+    const begun = await service.begin(await withGoal(service, task.change));
     if (!begun.ok) throw new Error(`${begun.why} ${JSON.stringify(begun.lock)}`);
     maintenance = begun.maintenance;
   }

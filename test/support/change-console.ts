@@ -1,3 +1,4 @@
+import { findGoal } from '../../source/cli/find-goal.ts';
 import type { Inventory, PeerId } from '../../source/cluster/inventory.ts';
 import { systemClock } from '../../source/disk/clock.ts';
 import { loadConfig } from '../../source/disk/config.ts';
@@ -8,7 +9,7 @@ import { LOCK_TIMING, type LockTiming } from '../../source/lock/state.ts';
 import type { ChangingShell, Clock } from '../../source/ports.ts';
 import { createHostPoller } from '../../source/session/host-poller.ts';
 import { createLockClient } from '../../source/session/lock/lock-client.ts';
-import type { MaintenanceService } from '../../source/session/maintenance/model.ts';
+import type { ChangeRequest, MaintenanceService } from '../../source/session/maintenance/model.ts';
 import { openMaintenance } from '../../source/session/maintenance/service.ts';
 import type { Session } from '../../source/session/model.ts';
 import { openSession } from '../../source/session/session.ts';
@@ -44,6 +45,15 @@ export type TestConsole = {
   readonly close: () => Promise<void>;
 };
 
+export const withGoal = async (
+  service: MaintenanceService,
+  request: ChangeRequest,
+): Promise<ChangeRequest> => {
+  if (request.wish === undefined) return request;
+  await service.prepare(null);
+  return { ...request, goal: await service.findGoal(request.wish) };
+};
+
 /** The inventory of the one cluster of a config file. */
 export const inventoryAt = (config: string): Inventory => {
   const loaded = loadConfig(config);
@@ -75,6 +85,7 @@ export const openConsole = (parts: ConsoleParts): TestConsole => {
     lockClient: (ports) => createLockClient(ports, systemClock, newName, pace),
     read: (id) => fleet.peer(id).shell,
     change: (id) => parts.onChange?.(id, fleet.changing(id)) ?? fleet.changing(id),
+    findGoal: (wish) => findGoal(wish, { ...session.snapshot(), read: (id) => fleet.peer(id).shell }),
     openJournal: (run) => openJournal(parts.journal, run),
     who: parts.who,
     host: 'desk',

@@ -2,13 +2,10 @@ import { type ChildProcess, fork } from 'node:child_process';
 import {
   existsSync,
   type FSWatcher,
-  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
-  realpathSync,
   rmSync,
-  symlinkSync,
   watch,
   writeFileSync,
 } from 'node:fs';
@@ -156,10 +153,6 @@ export const fileOn = (site: Site, address: string, place: string): string | nul
 /** From now on this host has its own program of that name. */
 export const replaceProgram = ({ files }: Machine, name: string, script: string): void => {
   const bin = join(files.root, 'bin');
-  const programs = realpathSync(bin);
-  rmSync(bin);
-  mkdirSync(bin);
-  for (const one of readdirSync(programs)) symlinkSync(join(programs, one), join(bin, one));
   rmSync(join(bin, name), { force: true });
   writeFileSync(join(bin, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
 };

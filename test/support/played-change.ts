@@ -263,6 +263,7 @@ export function playMaintenance(
       return last;
     },
     prepare: over.prepare ?? (async () => {}),
+    findGoal: () => Promise.reject(new Error('No upgrade is played.')),
     forget: () => {},
     plan: noted('plan', over.plan ?? ((request) => open(request, { plan: true }))),
     lock: over.lock ?? (async () => ({ kind: 'free' })),

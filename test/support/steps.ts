@@ -107,12 +107,22 @@ export const blindTo =
     connections: report.connections.filter(({ peer }) => !nicknames.includes(peer?.nickname ?? '')),
   });
 
+export const anUpgrade = {
+  goal: {
+    release: { version: '2.9.0', digest: 'b'.repeat(64), owner: 'rajchaudhuri' },
+    source: 'download',
+    from: '',
+    down: [],
+  },
+  known: [],
+} as const;
+
 /** A change of these members; `target` may be one of them or not. */
 export const changeOf = (
   kind: ChangeKind,
   members: readonly string[],
   target: string | null = null,
-): Procedure => procedureOf(kind, members.map(peer), target === null ? null : peer(target), 'r1');
+): Procedure => procedureOf(kind, members.map(peer), target === null ? null : peer(target), 'r1', anUpgrade);
 
 /** These issues, and perhaps more; none if there are none here. */
 export const including = (expected: string): unknown =>

@@ -30,6 +30,10 @@ const targets = new Map<ChangeKind, string | null>([
   ['align', '127.77.0.11'],
   ['bootstrap', null],
 ]);
+const wishes = new Map([
+  ['upgrade', { download: '2.9.0' }],
+  ['upgrade-back', { back: true }],
+]);
 const plans = [
   ...targets,
   ...changeKinds
@@ -89,7 +93,7 @@ const steady = (text: string, root: string): string =>
     .replace(/\b[0-9a-f]{64}\b/g, 'DIGEST');
 
 describe('plans', () => {
-  it.each(scenarioNames.filter((name) => name !== 'big' && name !== 'slow-links'))(
+  it.each(scenarioNames.filter((name) => !['big', 'slow-links', 'old-weave'].includes(name)))(
     '%s',
     async (scenario: ScenarioName) => {
       // Its time goes slowly, so that a busy machine sees the links in the same state as a quick one.
@@ -106,7 +110,7 @@ describe('plans', () => {
             ([, target]) => target === null || inventory.hosts.some(({ address }) => address === target),
           )
           .map(async ([kind, target]) => {
-            const how = { kind, word: target, read: shell, clock: parts.clock };
+            const how = { kind, word: target, wish: wishes.get(kind), read: shell, clock: parts.clock };
             // As `create` with their names: the spares stay what they are.
             const five = { ...inventory, hosts: inventory.hosts.slice(0, 5) };
             const given = kind === 'bootstrap' ? five : inventory;

@@ -54,7 +54,7 @@ const { openSite, openConsole } = changeTest();
 const filePlaces = ['etc/sysconfig', 'etc/systemd/system'] as const;
 
 /** Where the programs of all hosts lie. */
-const programsOf = ({ demo }: Site): string => join(demo.rootOf(demo.peers[0]?.address ?? ''), 'bin');
+const programsOf = ({ demo }: Site): string => join(demo.rootOf(demo.peers[0]?.address ?? ''), '../../bin');
 
 /** From now on sudo wants a password on all hosts, and the config says so. */
 const wantPassword = (at: Site): void => {

@@ -8,6 +8,7 @@ import {
 } from '../finding-context.ts';
 import type { Found, Severity } from '../findings.ts';
 import type { ConnectionFault } from '../peer-report.ts';
+import { upgradeProgress } from '../release.ts';
 import { lists, targets } from '../rules/lists.ts';
 import { names, problems, type Rule, sentences } from '../rules/rule.ts';
 import {
@@ -81,6 +82,15 @@ const findingOf = (
   const peers = differing.length > 0 ? differing : inOrder(context, causes);
   const level = example ? 'critical' : typeof severity === 'string' ? severity : severity(context);
   const because = [...sentences(rule, results), ...(example ? [`${linkErrorText(example)}.`] : [])];
+  const upgrade = rule === versions && !example ? upgradeProgress(context.view.peers) : null;
+  if (upgrade !== null)
+    return about(peers, {
+      id,
+      severity: 'info',
+      title: `Upgrade: ${upgrade}`,
+      because: because.join(' '),
+      remedy: 'Go on with weave-console upgrade, or roll back with upgrade --back.',
+    });
   return about(peers, {
     id,
     severity: level,

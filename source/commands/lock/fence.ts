@@ -39,6 +39,8 @@ export const fence = (
   folders: LockFolders,
   claim: Claim,
 ): Command<'changes'> => ({
+  feed: command.feed,
+  showsOutput: command.showsOutput,
   name: `fenced-${command.name}`,
   script: SCRIPT,
   args: [

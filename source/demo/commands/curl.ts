@@ -1,5 +1,8 @@
+import { downloadAddress } from '../../cluster/release.ts';
 import { reportAnswer } from '../http.ts';
 import type { Machine } from '../machine/machine.ts';
+import { releases } from '../releases.ts';
+import { standInScript } from '../sandbox/scripts.ts';
 import { runningOn } from '../world/host.ts';
 import { optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 
@@ -50,11 +53,20 @@ const getReport = async (
   return answer(0, status, body);
 };
 
+const download = ({ system }: Machine, { href, hostname, port }: URL): Result => {
+  if (port !== '') return result(7, '', `curl: (7) ${system.curlRefused(hostname, port)}\n`);
+  const release = releases.find((one) => downloadAddress(one) === href);
+  return release
+    ? result(0, standInScript('weave', release))
+    : result(22, '', 'curl: (22) The requested URL returned error: 404\n');
+};
+
 export const curl: StandIn = (machine, args) => {
   const url = URL.parse(args.at(-1) ?? '');
   const timeout = Number(optionValue(args, '-m') ?? optionValue(args, '--max-time'));
   const wait = () => machine.sleep(timeout * 1000);
   if (url?.protocol === 'telnet:') return testPort(machine, url, optionValue(args, '-w') ?? '', wait);
+  if (url?.protocol === 'https:') return download(machine, url);
   if (url?.hostname !== '127.0.0.1' || !['6782', '6784'].includes(url.port)) return unknownCall('curl', args);
   return getReport(machine, url, optionValue(args, '-w') ?? '', wait);
 };

@@ -1,7 +1,8 @@
 import { CONTAINER_FORMAT } from '../../commands/host-script.ts';
-import { dockerIsStopped, isFork } from '../releases.ts';
+import { dockerIsStopped } from '../releases.ts';
 import { runningOn, type Weaver } from '../world/host.ts';
 import { optionValue, result, type StandIn, unknownCall } from './command.ts';
+import { imageVerbs } from './images.ts';
 
 /** `docker inspect -f FORMAT weave`, for the formats of the console. */
 const formats: Readonly<Record<string, (weaver: Weaver, running: boolean) => string>> = {
@@ -41,6 +42,10 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
         optionValue(args, '--format') === '{{.ID}} {{.Names}}' ? `${host.machineId.slice(0, 12)} ` : '';
       return result(0, names.map((name) => `${id}${name}\n`).join(''));
     }
+    case 'rm':
+      if (running || host.weaver === null) return result(1);
+      host.weaver = null;
+      return result(0, 'weave\n');
     case 'logs': {
       if (host.weaver === null) return result(1, '', 'Error: No such container: weave\n');
       const { startedAt } = host.weaver;
@@ -50,15 +55,11 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
       return result(0, '', lines.map(({ text }) => `${text}\n`).join(''));
     }
     case 'version':
+      if (args.includes('{{.Server.Arch}}')) return result(0, 'amd64\n');
       return result(0, `${system.docker} ${system.oldestDockerApi}\n`);
     case 'info':
       return result(0, `${files.path('var/lib/docker')}\n`);
-    case 'images': {
-      const tag = machine.scriptVersion;
-      const owner = isFork(tag) ? 'rajchaudhuri' : 'weaveworks';
-      return result(0, `${owner}/weaveexec:${tag}\n${owner}/weave:${tag}\n${owner}/weavedb:latest\n`);
-    }
     default:
-      return unknownCall('docker', [String(verb), ...args]);
+      return imageVerbs[String(verb)]?.(machine, args) ?? unknownCall('docker', [String(verb), ...args]);
   }
 };

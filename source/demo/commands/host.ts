@@ -34,3 +34,8 @@ export const getent: StandIn = ({ world }, args) => {
   const address = world.resolve(name)?.address;
   return address === undefined ? result(2) : result(0, `${address} STREAM ${name}\n`);
 };
+
+export const iptables: StandIn = () => result(0, 'iptables v1.8.9 (nf_tables)\n');
+
+export const aptCache: StandIn = ({ system: { docker }, dockerUpdate }) =>
+  result(0, `docker.io:\n  Installed: ${docker}\n  Candidate: ${dockerUpdate ?? docker}\n`);

@@ -1,5 +1,5 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
-import { apiTooOld, isFork, type Release, type System, systemOf } from '../releases.ts';
+import { apiTooOld, imagesOf, isFork, type Release, type System, systemOf } from '../releases.ts';
 import { type Host, log, runningOn } from '../world/host.ts';
 import type { World } from '../world/world.ts';
 import { type HostFiles, places } from './files.ts';
@@ -24,6 +24,10 @@ export class Machine {
   readonly #release: Release;
   system: System;
   dockerRuns = true;
+  reachesRegistry = true;
+  readonly images: Set<string>;
+  /** The Docker that its package lists offer, if that is another one. */
+  dockerUpdate: string | null = null;
   unit = INACTIVE;
   #wasUp = true;
   #wasRunning = false;
@@ -31,6 +35,7 @@ export class Machine {
   constructor(world: World, host: Host, files: HostFiles, release: Release) {
     this.#release = release;
     this.system = systemOf[release];
+    this.images = new Set(imagesOf(release));
     this.world = world;
     this.host = host;
     this.files = files;
@@ -80,6 +85,8 @@ export class Machine {
     await this.sleep(700);
     if (!host.up || runningOn(host) !== null) return '';
     if (this.dockerRefusesWeave) return `unable to create container: ${apiTooOld('1.18')}`;
+    if (host.weaver !== null && isFork(host.weaver.version) !== isFork(this.scriptVersion))
+      return "Found another container named 'weave'. Aborting.";
     const weaver = world.launch(host.id, options, this.scriptVersion);
     const unknown = options.peers.find(
       (peer) => world.resolve(peer) === null && !/^[\d.]+(:\d+)?$/.test(peer),

@@ -1,4 +1,4 @@
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { standIns } from '../commands/index.ts';
 import { HostFiles } from '../machine/files.ts';
@@ -16,9 +16,18 @@ export const writePrograms = (folder: string, path: string, release: Release): v
 /** Creates the folder of one host. `requests`: the named pipe to the demo. */
 export const makeHost = (root: string, programs: string, requests: string): HostFiles => {
   const files = new HostFiles(root);
-  for (const folder of ['.world', 'home', 'var/lib/docker', 'run', 'etc/systemd/system', 'etc/sysconfig'])
+  for (const folder of [
+    '.world',
+    'bin',
+    'home',
+    'var/lib/docker',
+    'run',
+    'etc/systemd/system',
+    'etc/sysconfig',
+  ])
     files.folder(folder);
-  symlinkSync(programs, join(root, 'bin'));
+  // A link for each, so that an upgrade replaces the script of one host.
+  for (const name of readdirSync(programs)) symlinkSync(join(programs, name), join(root, 'bin', name));
   symlinkSync(requests, join(root, '.world', 'requests'));
   return files;
 };

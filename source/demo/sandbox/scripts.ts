@@ -1,6 +1,18 @@
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import type { Release } from '../releases.ts';
+import { ownerOf, type Release } from '../releases.ts';
+
+/** What the demo can't answer from the arguments alone: it depends on the script itself, or on its input. */
+const ownLines = (release: Release): Readonly<Record<string, string>> => ({
+  weave: `SCRIPT_VERSION="${release}"
+DOCKERHUB_USER=\${DOCKERHUB_USER:-${ownerOf(release)}}
+if [ "$1" = setup ]; then
+  for i in weave:$SCRIPT_VERSION weaveexec:$SCRIPT_VERSION weavedb:latest; do docker pull "$DOCKERHUB_USER/$i" || exit; done
+  exit
+fi
+`,
+  docker: '[ "$1" != load ] || set -- load "$(tail -n 1)"\n',
+});
 
 /**
  * Replaces a program of the host. It writes its arguments to a file, tells the demo through a named pipe, waits, and runs the
@@ -9,7 +21,7 @@ import type { Release } from '../releases.ts';
  */
 export const standInScript = (name: string, release: Release): string => `#!/bin/sh
 # ${name} on a simulated host.
-${name === 'weave' ? `SCRIPT_VERSION="${release}"\n` : ''}h=\${0%/bin/*}
+${ownLines(release)[name] ?? ''}h=\${0%/bin/*}
 world=$h/.world n=0
 set -C
 until true >"$world/$n.busy"; do [ -d "$world" ] || exit 127; n=$((n + 1)); done 2>/dev/null

@@ -5,6 +5,7 @@ import type { PeerId } from '../../cluster/inventory.ts';
 import {
   diskObstacle,
   dockerObstacle,
+  dockerUpdateWords,
   fileObstacle,
   imageObstacle,
   nameObstacle,
@@ -144,7 +145,22 @@ export const willStartWithCopy = (ids: readonly PeerId[], template: Template): r
   copyIsRead(ids, template),
 ];
 
+/** Each sentence once, followed by its hosts: the lock record has little room. */
+const updateNotes = (world: World, ids: readonly PeerId[]): Notes => {
+  const hosts = Map.groupBy(ids, (id) => {
+    const { facts } = hostIn(world, id);
+    return facts && dockerUpdateWords(facts);
+  });
+  return Object.fromEntries(
+    [...hosts].flatMap(([words, same], index) => (words ? [[`update:${index}`, [words, ...same]]] : [])),
+  );
+};
+
+export const notedUpdate = (notes: Notes, id: PeerId): string | undefined =>
+  Object.entries(notes).find(([name, values]) => name.startsWith('update:') && values.includes(id))?.[1][0];
+
 export const versionNotes = (world: World, ids: readonly PeerId[]): Notes => ({
+  ...updateNotes(world, ids),
   versions: [
     ...new Set(
       ids.flatMap((id) => hostIn(world, id).facts ?? []).flatMap((facts) => nextVersion(facts) ?? []),

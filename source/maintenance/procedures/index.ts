@@ -15,6 +15,7 @@ import { restartAll } from './restart-all.ts';
 import { restartPeer } from './restart-peer.ts';
 import type { ClusterPlan, Plan, Unnamed } from './steps.ts';
 import { syncConfig } from './sync-config.ts';
+import { upgradeTo } from './upgrade.ts';
 
 type Entry = {
   /** What people type: `weave-console add 10.0.0.16`. */
@@ -84,6 +85,18 @@ const all = {
     rescues: true,
     does: 'reset a peer that came back with old data',
   },
+  upgrade: {
+    command: 'upgrade',
+    of: 'cluster',
+    build: upgradeTo('new'),
+    does: 'upgrade weave, one peer after the other',
+  },
+  'upgrade-back': {
+    command: 'upgrade',
+    of: 'cluster',
+    build: upgradeTo('old'),
+    does: 'roll an upgrade back',
+  },
 } satisfies Readonly<Record<string, Entry>> & Readonly<Record<Fix['kind'], Entry>>;
 
 export type ChangeKind = keyof typeof all;
@@ -92,6 +105,8 @@ export const changeKinds = Object.keys(all) as readonly ChangeKind[];
 
 /** A journal or a lock record may have the name of another version. */
 export const isChangeKind = (word: string): word is ChangeKind => Object.hasOwn(all, word);
+
+export const isUpgrade = (kind: string): boolean => kind === 'upgrade' || kind === 'upgrade-back';
 
 /** `weave-console restart 10.0.0.15` */
 export const fixCommand = ({ kind, target }: Fix): string =>
@@ -107,10 +122,11 @@ export const procedureOf = (
   members: readonly InventoryPeer[],
   target: InventoryPeer | PeerName | null,
   id: string,
+  upgrade?: ClusterPlan['upgrade'],
 ): Procedure => {
   const entry = procedures[kind];
   const build = (): Unnamed => {
-    if (entry.of === 'cluster') return entry.build({ id, members });
+    if (entry.of === 'cluster') return entry.build({ id, members, upgrade });
     if (typeof target === 'string' && isOfName(kind, target)) return removeOldName({ id, members }, target);
     if (target === null || typeof target === 'string') throw new RangeError(`${kind} is of one host`);
     const others = members.filter(({ address }) => address !== target.address);
@@ -125,6 +141,8 @@ export const procedureOf = (
 export const changeWords = (kind: ChangeKind, target: PeerId | null): string => {
   const host = target ?? 'a peer';
   const words: Partial<Readonly<Record<ChangeKind, string>>> = {
+    upgrade: 'upgrade weave',
+    'upgrade-back': 'roll back the upgrade',
     bootstrap: 'create the cluster',
     'restart-all': 'restart all peers',
     align: target === null ? 'sync the config' : `sync the config from ${host}`,

@@ -69,6 +69,7 @@ export const restartAll = ({ id: run, members }: ClusterPlan): Unnamed => {
     readHost: reads(members, run, (_, at) => ({
       starts: !at?.startsWith('work:'),
       attached: atFirst(at),
+      packages: atFirst(at),
     })),
     steps,
   };

@@ -93,6 +93,7 @@ export const restartPeer = (plan: Plan): Unnamed => {
       // During the work, which may take an hour, only its boot id matters.
       starts: host === id && at !== 'work',
       attached: host === id && atFirst(at),
+      packages: host === id && atFirst(at),
     })),
     steps,
   };

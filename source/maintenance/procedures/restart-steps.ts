@@ -20,7 +20,7 @@ import {
   unitLoaded,
   unitRuns,
 } from '../checks/service.ts';
-import { startFailed, willStillStart } from '../checks/start.ts';
+import { notedUpdate, startFailed, willStillStart } from '../checks/start.ts';
 import { unitReadsList } from '../checks/unit-files.ts';
 import type { Step } from '../step.ts';
 import type { Notes } from '../world.ts';
@@ -81,18 +81,24 @@ export const restartSteps = (
       ],
     }),
     workStep(restart, notes),
-    startStep(restart, {
-      before: [...canComeBack(restart), whereOthers(others, sameRing(others, { orNone: true }))],
-      after: [
-        unitRuns(id, { atBoot: false }),
-        sameName(id),
-        // Else its next prime would count it twice.
-        selfRecognised(id),
-        sameRing([...others, id], { orNone: true }),
-        shareBack(id),
-      ],
-    }),
+    comeBackStep(restart),
   ];
+};
+
+export const comeBackStep = (restart: Restart): Step => {
+  const { peer, others } = restart;
+  const id = peer.address;
+  return startStep(restart, {
+    before: [...canComeBack(restart), whereOthers(others, sameRing(others, { orNone: true }))],
+    after: [
+      unitRuns(id, { atBoot: false }),
+      sameName(id),
+      // Else its next prime would count it twice.
+      selfRecognised(id),
+      sameRing([...others, id], { orNone: true }),
+      shareBack(id),
+    ],
+  });
 };
 
 export const stopStep = (
@@ -113,9 +119,9 @@ export const stopStep = (
   });
 };
 
-const workStep = ({ peer, stepId = (what) => what }: Restart, { versions = [] }: Notes): Step => {
+const workStep = ({ peer, stepId = (what) => what }: Restart, noted: Notes): Step => {
   const id = peer.address;
-  const warning = dockerUpgradeWarning(versions);
+  const warning = notedUpdate(noted, id) ?? dockerUpgradeWarning(noted.versions ?? []);
   return step({
     id: stepId('work'),
     title: `Patch or reboot ${id}`,

@@ -2,11 +2,14 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { type Questions, readHostCommand } from '../../commands/read-host.ts';
 import type { Procedure, Step } from '../step.ts';
+import type { Goal } from '../upgrade/goal.ts';
 
 export type ClusterPlan = {
   /** The id of the run. It names the backups of replaced files. */
   readonly id: string;
   readonly members: readonly InventoryPeer[];
+  /** `known`: all hosts of the config. The script may come from one that is no peer. */
+  readonly upgrade?: { readonly goal: Goal; readonly known: readonly InventoryPeer[] };
 };
 
 export type Plan = ClusterPlan & {

@@ -2,7 +2,7 @@ import type { PeerId } from '../../cluster/inventory.ts';
 import { memoize } from '../../cluster/memoize.ts';
 import type { JournalEntry, Opened } from '../../journal/entry.ts';
 import type { Handover } from '../../journal/handover.ts';
-import { changeWords, isChangeKind } from '../procedures/index.ts';
+import { changeWords, isChangeKind, isUpgrade } from '../procedures/index.ts';
 import { acceptedWords, named } from '../words/titles.ts';
 import { undoSentences } from '../words/undo.ts';
 import type { RecordedStep } from './steps.ts';
@@ -14,6 +14,7 @@ const results = {
   finished: 'done',
   paused: 'paused, not finished',
   untouched: 'stopped before anything was changed',
+  resting: 'paused, lock released',
   unwatched: 'stopped watching',
   'lost-lock': 'stopped: the lock was lost',
   open: 'not finished',
@@ -125,7 +126,8 @@ export const recordOf = memoize((log: Log): ChangeRecord | null => {
     closed?.released ??
     (closed?.how === 'paused' && closed.resume === undefined && opened.how === 'new' && !isSent);
   const isUntouched = undoIn(log).length === 0;
-  const end = isReleased ? (isUntouched ? 'untouched' : 'unwatched') : (closed?.how ?? 'open');
+  const left = isUpgrade(opened.procedure) ? 'resting' : 'unwatched';
+  const end = isReleased ? (isUntouched ? 'untouched' : left) : (closed?.how ?? 'open');
   const names = namesIn(log);
   const say = (text: string) => named(names, text);
   const { procedure, target } = opened;

@@ -3,7 +3,7 @@ import { hostIn } from '../checks/known-hosts.ts';
 import type { Run } from '../run.ts';
 import type { Step } from '../step.ts';
 import type { Panel, PanelAction } from './panel.ts';
-import { act, inside, leaving, line, panel, skipAction } from './panel.ts';
+import { act, backAction, inside, leaving, line, panel, skipAction } from './panel.ts';
 import { fullTitle, hostName, titleOfChange, withNames } from './titles.ts';
 
 const hostsIn = (run: Run, text: string): readonly string[] =>
@@ -84,6 +84,7 @@ export const blockedPanel = (
         ? [act('override', 'override (asks for a reason and the cluster name)', 'override')]
         : []),
       ...(isPlan ? [] : skipAction(run, step)),
+      ...backAction(run, step),
       act('check', 'check now'),
       leave,
     ],

@@ -1,5 +1,5 @@
 import type { Command } from '../../commands/command.ts';
-import { commandLine, needsSudo } from '../../commands/command.ts';
+import { commandLine, inputWords, needsSudo } from '../../commands/command.ts';
 import { fence } from '../../commands/lock/fence.ts';
 import { clean } from '../../text/clean.ts';
 import { commandOf } from '../evaluate-step.ts';
@@ -57,9 +57,7 @@ const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] =>
             exact(clean(sent)),
             inside('Arguments of SCRIPT:'),
             ...argumentLines(command),
-            ...(command.input === undefined
-              ? []
-              : [inside('Its standard input has the checksum of the old file, and any new content.')]),
+            ...inputWords(command).map((text) => inside(text)),
           ],
         })),
       ),

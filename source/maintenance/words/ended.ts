@@ -12,6 +12,11 @@ const ends: Readonly<
   finished: ['good', 'done'],
   untouched: ['good', 'stopped', 'The lock was released. There is nothing to resume.'],
   unwatched: ['good', 'stopped', 'The lock was released. There is nothing to resume.'],
+  resting: [
+    'good',
+    'paused',
+    'Other changes can run now. U goes on with the upgrade; upgrade --back rolls it back.',
+  ],
   paused: ['warning', 'paused', 'Nobody can start another change until somebody resumes this one:'],
   'lost-lock': [
     'bad',

@@ -1,6 +1,6 @@
 import type { StyledText } from '../../cluster/describe.ts';
 import type { Run } from '../run.ts';
-import { changedNothing, needsNoResume, skippedTogether } from '../run-steps.ts';
+import { canRollBack, changedNothing, isAtRest, needsNoResume, skippedTogether } from '../run-steps.ts';
 import type { Step } from '../step.ts';
 import { whyOptional } from '../step.ts';
 import { hostName } from './titles.ts';
@@ -29,6 +29,7 @@ export type ChangeAction =
   | 'check'
   | 'log'
   | 'start'
+  | 'back'
   | 'skip'
   | 'pause'
   | 'ticket'
@@ -76,8 +77,14 @@ export const act = (action: ChangeAction, does: string, label = does): PanelActi
 const pause = act('pause', 'pause, so that anyone can resume', 'pause');
 const stop = act('pause', 'end this change: nothing was changed yet', 'end change');
 const stopWatching = act('pause', 'stop watching, and free the lock', 'stop watching');
-export const leaving = (run: Run): PanelAction =>
-  run.lock.kind === 'none' ? cancel : changedNothing(run) ? stop : needsNoResume(run) ? stopWatching : pause;
+const rest = act('pause', 'pause, and free the lock', 'pause');
+export const leaving = (run: Run): PanelAction => {
+  if (run.lock.kind === 'none') return cancel;
+  if (changedNothing(run)) return stop;
+  return isAtRest(run) ? rest : needsNoResume(run) ? stopWatching : pause;
+};
+export const backAction = (run: Run, { on }: Step): readonly PanelAction[] =>
+  canRollBack(run) ? [act('back', `end the upgrade, and plan the rollback of ${on}`, 'roll back')] : [];
 export const cancel = act('cancel', 'cancel');
 
 /** The action to skip a step, if that is possible: `skip h1` where the question is about more hosts than it can skip. */

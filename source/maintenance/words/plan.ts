@@ -18,6 +18,8 @@ const workOf = (run: Run, { steps }: Stage): string => {
   if (file !== undefined) return [file, ...more.map((path) => path.replace(/^.*\//, ''))].join(', ');
   const [first] = steps;
   if (first?.action.kind === 'human') return whyOptional(first, run.world) === null ? '' : 'optional';
+  // Several commands on one host are too long for a line.
+  if (first?.rollsBack !== undefined) return '';
   return (first && run.world && commandOf(first, run.world)?.says) ?? '';
 };
 
@@ -44,6 +46,7 @@ export const planPanel = (run: Run, ticket: string | null): Panel => {
     'plan: nothing has changed yet',
     [
       line(`${fullTitle(run)}?`, { keep: true }),
+      ...(run.procedure.about ?? []).map((text) => line(text)),
       '',
       ...titles.map((title, index) => {
         const number = String(index + 1).padStart(String(stages.length).length);

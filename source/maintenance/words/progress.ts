@@ -9,7 +9,7 @@ import type { Stage } from '../stages.ts';
 import { hostCount } from '../stages.ts';
 import type { Step } from '../step.ts';
 import type { Panel, PanelAction, PanelLine } from './panel.ts';
-import { act, inside, leaving, line, panel, skipAction } from './panel.ts';
+import { act, backAction, inside, leaving, line, panel, skipAction } from './panel.ts';
 import { hostName, lower } from './titles.ts';
 
 const onHost = (run: Run, { on }: Step): string => (on === null ? '' : ` on ${hostName(run, on)}`);
@@ -21,6 +21,17 @@ const checkLines = (checks: readonly CheckRecord[], open: string): readonly Pane
         ? inside(`✔ ${title}`, 'good')
         : inside(`${open} ${because}`, level === 'unknown' ? 'info' : 'plain'),
   );
+
+const BAR = 30;
+
+const progressLines = (phase: StepPhase | undefined): readonly PanelLine[] => {
+  const progress = phase?.phase === 'running' ? phase.progress : undefined;
+  if (progress === undefined) return [];
+  if ('line' in progress) return [inside(progress.line), line('')];
+  const { sent, total } = progress;
+  const bar = '#'.repeat(Math.floor(BAR * Math.min(1, sent / total))).padEnd(BAR, '·');
+  return [inside(`[${bar}] ${(sent / 1e6).toFixed(1)} of ${(total / 1e6).toFixed(1)} MB`), line('')];
+};
 
 export const runningPanel = (
   run: Run,
@@ -48,6 +59,7 @@ export const runningPanel = (
       line(title, { right: took === '0s' ? '' : took }),
       '',
       ...(hosts.length > 0 ? [inside(hosts.join('   ')), ''] : []),
+      ...progressLines(run.phases[run.at]),
       run.pausing ? `Pauses after ${after}.` : 'No action needed.',
     ],
     run.pausing ? [] : [act('pause', `pause after ${after}`)],
@@ -148,6 +160,7 @@ export const uncertainPanel = (
     ],
     [
       act('check', 'check now'),
+      ...backAction(run, step),
       needsNoResume(run) ? leaving(run) : act('pause', 'pause and hand over', 'pause'),
     ],
   );
@@ -164,6 +177,7 @@ export const failedPanel = (run: Run, step: Step, phase: Extract<StepPhase, { ph
     [line(`✖ ${step.title}`, { tone: 'critical' }), '', inside(endSentence(phase.why))],
     [
       act('check', 'check again, then ask', 'check again'),
+      ...backAction(run, step),
       ...logAction(run, step),
       ...skipAction(run, step),
       leaving(run),

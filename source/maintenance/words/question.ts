@@ -4,7 +4,7 @@ import { hostCount, titleOf } from '../stages.ts';
 import type { Step } from '../step.ts';
 import { effects, shownEffects } from './effects.ts';
 import type { Panel } from './panel.ts';
-import { act, inside, leaving, panel, skipAction } from './panel.ts';
+import { act, backAction, inside, leaving, panel, skipAction } from './panel.ts';
 import { hostName, lower, shortTitle, withNames } from './titles.ts';
 import { undoOf, undoSentences } from './undo.ts';
 
@@ -41,6 +41,7 @@ export const questionPanel = (run: Run, steps: readonly Step[], step: Step, phas
         ? act('yes', step.action.when, step.action.when.replace(/:.*$/, ''))
         : act('yes', `${lower(title)}${many ? ', one after the other' : ''}`, shortTitle(title)),
       ...(many ? [act('first', `only ${host}, then ask again`, `only ${host}`)] : []),
+      ...backAction(run, step),
       ...skipAction(run, step, many),
       { ...leaving(run), does: '' },
     ],

@@ -7,6 +7,7 @@ import type { Decided } from '../../maintenance/open-run.ts';
 import type { ChangeKind } from '../../maintenance/procedures/index.ts';
 import type { Run, RunEvent } from '../../maintenance/run.ts';
 import type { Step } from '../../maintenance/step.ts';
+import type { Goal, Wish } from '../../maintenance/upgrade/goal.ts';
 import type { ChangingShell, Clock, Journal, RemoteShell } from '../../ports.ts';
 import type { LockClient } from '../lock/lock-client.ts';
 import type { LockPorts } from '../lock/perform.ts';
@@ -16,7 +17,7 @@ import type { LockView } from './lock-view.ts';
 /** What a person may do with a change. */
 export type HumanEvent = Extract<
   RunEvent,
-  { kind: 'confirmed' | 'acknowledged' | 'overridden' | 'retry' | 'skip' | 'pause' }
+  { kind: 'confirmed' | 'acknowledged' | 'overridden' | 'retry' | 'skip' | 'pause' | 'give-up' }
 >;
 
 /** Everything that the screen of a change reads. Immutable. */
@@ -47,6 +48,9 @@ export type ChangeRequest = {
   readonly target: PeerId | null;
   /** Ticket or reason; may be empty. */
   readonly reason: string;
+  /** For an upgrade: what was asked for, and what `findGoal` made of it. */
+  readonly wish?: Wish;
+  readonly goal?: Goal;
 };
 
 /** Too few peers can be locked. `whyNot`: why a person can't continue without a majority; null if they can. */
@@ -71,6 +75,8 @@ export interface MaintenanceService {
   prepare(target: PeerId | null): Promise<void>;
   /** Stops watching a target that `prepare` added, if its change was not started. */
   forget(target: PeerId): void;
+  /** Finds the script for an upgrade. Rejects if there is none. */
+  findGoal(wish: Wish): Promise<Goal>;
   /** Runs the checks of a change without starting it. Locks and changes nothing. */
   plan(request: ChangeRequest): Started;
   lock(): Promise<LockView>;
@@ -95,6 +101,7 @@ export type ServiceParts = {
   readonly change: (id: PeerId) => ChangingShell;
   /** Finds out how to reach a host that isn't in the config. Rejects if that is no address. */
   readonly stranger: (address: string) => Promise<InventoryPeer>;
+  readonly findGoal: MaintenanceService['findGoal'];
   readonly openJournal: (run: string) => Journal;
   /** The user of this machine, and its name. */
   readonly who: string;

@@ -13,10 +13,11 @@ import { changedNothing, type Next, needsNoResume, notesToRecord } from '../../m
 import { placeIn, stagesOf } from '../../maintenance/stages.ts';
 import { transition } from '../../maintenance/transition.ts';
 import type { World } from '../../maintenance/world.ts';
-import type { ChangingShell, Clock } from '../../ports.ts';
+import type { ChangingShell, Clock, RemoteShell } from '../../ports.ts';
 import { cleanLines } from '../../text/clean.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import type { Session } from '../model.ts';
+import { changeWithProgress } from '../transfer.ts';
 import { outcomeEntry, printed } from './entries.ts';
 import type { Maintenance, MaintenanceModel } from './model.ts';
 
@@ -30,6 +31,7 @@ type PerformerParts = {
   readonly changing: {
     readonly lock: HeldLock;
     readonly shellOf: (host: PeerId) => ChangingShell;
+    readonly read: (host: PeerId) => RemoteShell;
     /** What the log has so far. */
     readonly entries: readonly JournalEntry[];
     readonly resume: string;
@@ -197,7 +199,14 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
     if (problem !== null) return unsent(problem);
     if (!(await lock.prove(on))) return unsent('the lock did not answer on a majority of the peers.');
     const fence = lock.fenceOf(on);
-    return fence.ok ? shellOf(on).change(fence.wrap(command)) : unsent(`${fence.why}.`);
+    if (!fence.ok) return unsent(`${fence.why}.`);
+    let toldAt = Number.NEGATIVE_INFINITY;
+    return changeWithProgress(shellOf(on), fence.wrap(command), changing.read, (progress) => {
+      if ('sent' in progress && progress.sent !== progress.total && clock.now() - toldAt < viewInterval)
+        return;
+      toldAt = clock.now();
+      dispatch({ kind: 'progress', attempt: effect.attempt, progress });
+    });
   };
 
   let polledAt: Millis = Number.NEGATIVE_INFINITY;

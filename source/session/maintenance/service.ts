@@ -7,9 +7,11 @@ import {
   type ChangeKind,
   changeWords,
   isChangeKind,
+  isUpgrade,
   procedureOf,
   procedures,
 } from '../../maintenance/procedures/index.ts';
+import { type Goal, goalIn } from '../../maintenance/upgrade/goal.ts';
 import { whyImpossible } from '../../maintenance/why-impossible.ts';
 import type { Clock } from '../../ports.ts';
 import type { LockRequest, LockStatus } from '../lock/lock-client.ts';
@@ -72,7 +74,15 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
     hosts: readonly InventoryPeer[],
     target: string | null,
     id: string,
-  ) => procedureOf(kind, hosts, hostOf(target) ?? target, id);
+    goal: Goal | undefined,
+  ) =>
+    procedureOf(
+      kind,
+      hosts,
+      hostOf(target) ?? target,
+      id,
+      goal && { goal, known: session.snapshot().inventory.hosts },
+    );
 
   let ownSession: string | null = null;
   const viewOf = (status: LockStatus) => lockViewOf(status, { who: me, session: ownSession });
@@ -123,6 +133,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
 
   return {
     prepare,
+    findGoal: parts.findGoal,
     forget: (target) => {
       const { inventory } = session.snapshot();
       if (strangers.delete(target))
@@ -131,14 +142,14 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
           hosts: inventory.hosts.filter(({ address }) => address !== target),
         });
     },
-    plan: ({ kind, target }) => {
+    plan: ({ kind, target, goal }) => {
       const wrong = whyImpossible(kind, target, session.snapshot());
       if (wrong !== null) return refuse(wrong);
-      const procedure = procedureFor(kind, hostsOf(kind), target, 'plan');
+      const procedure = procedureFor(kind, hostsOf(kind), target, 'plan', goal);
       return { ok: true, maintenance: startPlan(parts, procedure) };
     },
     lock: async () => followLock(session, (await readLock()).view),
-    begin: async ({ kind, target, reason }, survivors, decided) => {
+    begin: async ({ kind, target, reason, goal }, survivors, decided) => {
       await untilFilesRead(session, clock);
       const wrong = whyImpossible(kind, target, session.snapshot());
       if (wrong !== null) return refuse(wrong);
@@ -149,7 +160,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       });
       if (!taken.ok) return taken;
       const { id } = taken.lock.report().record;
-      const procedure = procedureFor(kind, hosts, target, id);
+      const procedure = procedureFor(kind, hosts, target, id, goal);
       // `decided` may be the whole run of the plan.
       const accepted = decided && {
         acknowledged: decided.acknowledged,
@@ -172,6 +183,12 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       if (!isChangeKind(kind) || (target === null) !== (procedures[kind].of === 'cluster'))
         return refuse(
           `${record.who} began this with another version, and this one can't resume it. Nothing was changed now. Force unlock, then start it anew.`,
+          view,
+        );
+      const goal = goalIn(record.step?.notes);
+      if (isUpgrade(kind) && goal === undefined)
+        return refuse(
+          "The lock doesn't name the script of this upgrade. Force unlock, then start it anew: it does only the rest.",
           view,
         );
       // Before weave runs, only the lock record says which hosts the new cluster has.
@@ -197,7 +214,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
         },
       );
       if (!taken.ok) return taken;
-      const procedure = procedureFor(kind, hosts, target, id);
+      const procedure = procedureFor(kind, hosts, target, id, goal);
       const first = resumeRun(record, procedure, clock.now());
       return { ok: true, maintenance: startChange(parts, taken.lock, procedure, first, record) };
     },

@@ -82,6 +82,7 @@ export const startChange = (
     changing: {
       lock,
       shellOf: parts.change,
+      read: parts.read,
       entries: [...journal.earlier, opened],
       resume: parts.resume ?? 'weave-console resume',
       append: journal.append,

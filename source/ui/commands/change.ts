@@ -201,6 +201,12 @@ const startMissing = ({ ui, step, model: { run, reason } }: Now) => {
   if (stopped) void startChange(ui, 'restart-peer', stopped, reason);
 };
 
+const rollBack = ({ ui, change, step: { on }, model: { reason } }: Now) => {
+  change.send({ kind: 'give-up' });
+  if (on === null || !change.snapshot().run.isGivenUp) return ui.say(changed);
+  void change.ended.then(() => startChange(ui, 'upgrade-back', null, reason, { back: true, only: on }));
+};
+
 export const ticketField = 'Ticket or reason';
 
 const enterTicket = ({ ask, maintenance }: Ui) =>
@@ -213,6 +219,7 @@ export const changeCommands: readonly Command[] = [
   command('override', 'o', 'override the failed check', ofStep(override)),
   command('log', 'o', 'after a failed start: the log', ofStep(showLog)),
   command('start', 'R', 'start a peer that prime waits for', ofStep(startMissing)),
+  command('back', 'b', 'in an upgrade: roll this peer back', ofStep(rollBack)),
   command('check', 'r', 'check again', ofStep(checkAgain)),
   command('ticket', 'e', 'enter a ticket or reason', enterTicket),
   command('skip', 's', 'skip an optional step', ofStep(skip)),

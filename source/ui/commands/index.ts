@@ -10,6 +10,7 @@ import { lockCommands } from './lock.ts';
 import { gridCommands, pageCommands } from './pages.ts';
 import { searchCommands } from './search.ts';
 import { startCommands, whyNotNow } from './start.ts';
+import { upgradeCommands } from './upgrade.ts';
 
 /** Every key, in the order of the key bar. The bar, the help and the list of actions are made of these. */
 export const commands: readonly Command[] = [
@@ -17,6 +18,7 @@ export const commands: readonly Command[] = [
   ...searchCommands,
   ...gridCommands,
   ...startCommands,
+  ...upgradeCommands,
   ...lockCommands,
   ...pageCommands,
   ...typingCommands,
@@ -40,7 +42,7 @@ export function commandsFor(keys: readonly KeyName[], context: KeyContext): read
 export const listedCommands = (scene: ScreenInput): readonly Command[] => {
   const target = scene.state.cursor ?? scene.model.view.peers[0]?.id ?? null;
   return (
-    [...gridCommands, ...startCommands, ...pageCommands]
+    [...gridCommands, ...startCommands, ...upgradeCommands, ...pageCommands]
       .filter(
         (command) =>
           command.on.includes('grid') && typeof labelOf(command, { scene, on: 'grid', target }) === 'string',

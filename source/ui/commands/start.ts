@@ -5,6 +5,7 @@ import type { PeerId } from '../../cluster/inventory.ts';
 import { isWeaveAddress } from '../../commands/weave.ts';
 import { type ChangeKind, isOfName, procedures } from '../../maintenance/procedures/index.ts';
 import { isOnlyWatching } from '../../maintenance/run-steps.ts';
+import type { Wish } from '../../maintenance/upgrade/goal.ts';
 import type { ScreenInput } from '../screen-input.ts';
 import { showChange } from '../screens.ts';
 import { type Command, go, type KeyContext, type Label, type Ui } from './command.ts';
@@ -15,12 +16,14 @@ export const startChange = async (
   kind: ChangeKind,
   target: PeerId | null,
   reason = '',
+  wish?: Wish,
 ): Promise<void> => {
   say('Checking the hosts.');
   const why = await maintenance.plan({
     kind,
     target: procedures[kind].of === 'cluster' ? null : target,
     reason,
+    wish,
   });
   if (why === null) update(showChange);
   else say(why);
@@ -97,7 +100,7 @@ const ofPeer =
   };
 
 /** The same for a change of the whole cluster. */
-const ofCluster =
+export const ofCluster =
   (label: string) =>
   ({ scene }: KeyContext): Label => {
     const no = whyNotNow(scene);

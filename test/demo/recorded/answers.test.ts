@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import type { InventoryPeer } from '../../../source/cluster/inventory.ts';
 import { startDemo } from '../../../source/demo/cluster.ts';
-import { type Release, releases } from '../../../source/demo/releases.ts';
+import { imagesOf, type Release, releases } from '../../../source/demo/releases.ts';
 import { loginEnvironment } from '../../../source/demo/sandbox/sandbox.ts';
 import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
@@ -14,6 +14,7 @@ import { tour } from './tour.ts';
 const simulated = async (release: Release): Promise<Hosts> => {
   const demo = await startDemo({ scenario: 'fresh-hosts', peers: 2, release, speed: 100, seed: 7 });
   onTestFinished(demo.stop);
+  for (const { images } of demo.stage.peers) for (const name of imagesOf('2.8.1')) images.add(name);
   const [first, second] = JSON.parse(readFileSync(demo.configFile, 'utf8')).clusters[demo.cluster].hosts;
   const idOf = ({ address }: InventoryPeer) => demo.stage.world.resolve(address)?.id;
   return {

@@ -14,6 +14,7 @@ import { addMark, removeMarks, thenRemoveMarks } from '../../../source/commands/
 import { readHostCommand, readLogCommand } from '../../../source/commands/read-host.ts';
 import { reportCommand } from '../../../source/commands/report.ts';
 import * as unit from '../../../source/commands/unit.ts';
+import * as upgrade from '../../../source/commands/upgrade.ts';
 import * as weave from '../../../source/commands/weave.ts';
 import { Secret } from '../../../source/text/secret.ts';
 import { type Answers, type Hosts, send } from './hosts.ts';
@@ -91,6 +92,27 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
   const [, name = ''] = /"Name":"(.*?)"/.exec(answers['running: report']?.stdout ?? '') ?? [];
   const mark = { name, address: b.address, nickname: 'b', run: 'tour', executor: a.address };
   await ask('running', a, addMark(a, mark), weave.weaveRmpeer(a, mark));
+
+  const scripts = readHostCommand(a, '', { upgrade: true, packages: true });
+  const own = (await send(hosts, a, upgrade.sendScript(a, 'installed')).end()).stdout.replace(/.*\n/, '');
+  const [next, absent] = [`${own}#\n`, upgrade.sendImages(['absent/weave:0'])];
+  const address = 'https://127.0.0.1:1/weave';
+  await ask(
+    'no server',
+    a,
+    upgrade.previewDownload(address),
+    upgrade.placeScript(a, sha256(next), { address }),
+  );
+  await ask('script differs', a, upgrade.placeScript(a, sha256(next), { input: new Secret(own) }));
+  await ask('script is missing', a, upgrade.swapScript(a, 'new', sha256(next)));
+  await ask('upgrade', a, upgrade.placeScript(a, sha256(next), { input: new Secret(next) }));
+  await ask('no registry', a, upgrade.pullImages(a, 'new', sha256(next), '127.0.0.1:1/site'));
+  await ask('copy breaks', a, absent, {
+    ...upgrade.loadImages({ from: b.address, command: absent }),
+    input: new Secret('cut off'),
+  });
+  await ask('upgrade', a, upgrade.swapScript(a, 'new', sha256(next)), scripts);
+  await ask('rollback', a, upgrade.swapScript(a, 'old', sha256(own)));
 
   const claim = { token: 'token', prefix: '{' };
   const fenced = fence(unit.unitStart(a), a, claim);

@@ -95,7 +95,15 @@ const open = ({
       const at = clock.now();
       return new Promise<HostReading>((resolve) => readings.push(() => resolve(facts({}, at))));
     },
-    changing: { lock, shellOf: unexpected, entries: [], resume: '', append: () => {}, onFinished: () => {} },
+    changing: {
+      lock,
+      read: () => expect.unreachable(),
+      shellOf: unexpected,
+      entries: [],
+      resume: '',
+      append: () => {},
+      onFinished: () => {},
+    },
     onEnded: () => {},
   });
   /** Lets time pass, with a new view of the cluster each second. */

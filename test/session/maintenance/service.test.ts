@@ -38,6 +38,7 @@ const open = (lock: () => Decision = never, more: Partial<ServiceParts> = {}) =>
     who: 'anna',
     host: 'laptop',
     version: '1',
+    findGoal: () => expect.unreachable(),
     stranger: never,
     onAdded: never,
     ...more,

@@ -1,0 +1,110 @@
+import { existsSync } from 'node:fs';
+import type { ClusterView } from '../cluster/cluster-view.ts';
+import type { Inventory, InventoryPeer, PeerId } from '../cluster/inventory.ts';
+import { downloadAddress, isVersion } from '../cluster/release.ts';
+import { readHostCommand } from '../commands/read-host.ts';
+import { previewDownload } from '../commands/upgrade.ts';
+import { systemClock } from '../disk/clock.ts';
+import { homePath } from '../disk/home-path.ts';
+import { UsageProblem } from '../disk/problem.ts';
+import { readScript, releaseIn, SCRIPT_BYTES } from '../disk/weave-script.ts';
+import { formerRelease, type Goal, nextRelease, type Wish } from '../maintenance/upgrade/goal.ts';
+import type { RemoteShell } from '../ports.ts';
+import { readHost } from '../session/read-host.ts';
+import { receive } from '../session/transfer.ts';
+import { textOf } from '../text/bytes.ts';
+import { hostNamed } from './find-host.ts';
+
+type Cluster = {
+  readonly inventory: Inventory;
+  readonly view: ClusterView;
+  readonly read: (host: PeerId) => RemoteShell;
+};
+type Source = Omit<Goal, 'down'>;
+
+/** Null if the word is no path, and so means a host. */
+export const fileNamed = (word: string): Source | null =>
+  word.includes('/') || existsSync(word) ? readScript(homePath(word)) : null;
+
+export const versionNamed = (word: string): string => {
+  const version = word.replace(/^v/, '');
+  if (!isVersion(version)) throw new UsageProblem(`--download: "${word}" is no version, such as 2.9.0.`);
+  return version;
+};
+
+export const sourceHost = (word: string, inventory: Inventory, view: ClusterView): InventoryPeer => {
+  try {
+    return hostNamed(word, inventory, view);
+  } catch (error) {
+    throw new UsageProblem(`There is no file "${word}", and ${(error as Error).message}`);
+  }
+};
+
+/** Releases come without a checksum. So one peer reads the script first, and all must then get the same. */
+const fromDownload = async (version: string, { view, read }: Cluster): Promise<Source> => {
+  const address = downloadAddress(version);
+  const peer = view.peers.find(({ host }) => host.reading?.kind === 'facts') ?? view.peers[0];
+  if (peer === undefined) throw new UsageProblem(`${view.cluster} has no peers.`);
+  let bytes = Buffer.alloc(0);
+  const problem = await receive(read(peer.id), previewDownload(address), (more) => {
+    bytes = Buffer.concat([bytes, more]);
+    return bytes.length <= SCRIPT_BYTES;
+  });
+  if (problem !== null)
+    throw new UsageProblem(
+      `${peer.id} can't download ${address}: ${problem} Check the version, or use a file.`,
+    );
+  const release = releaseIn(textOf(bytes), address);
+  if (release.version !== version)
+    throw new UsageProblem(`${address} has weave ${release.version}. Nothing was changed.`);
+  return { release, source: 'download', from: '' };
+};
+
+const fromHosts = async (
+  hosts: readonly InventoryPeer[],
+  { back, from }: Wish,
+  { view, read }: Cluster,
+): Promise<Source> => {
+  const scripts = await Promise.all(
+    hosts.map(async (peer) => {
+      const reading = await readHost(
+        read(peer.address),
+        peer,
+        readHostCommand(peer, '', { upgrade: true }),
+        systemClock,
+      );
+      if (reading.kind === 'none' && hosts.length === 1) throw new UsageProblem(reading.why.text);
+      return (reading.kind === 'facts' && reading.facts.upgrade?.scripts) || {};
+    }),
+  );
+  const release = (back ? formerRelease : nextRelease)(scripts);
+  if (back && !release) throw new UsageProblem('There is no upgrade to roll back: no weave.old was found.');
+  if (from && !release)
+    throw new UsageProblem(`${from} has no script of a weave release at ${hosts[0]?.weave}.`);
+  if (!release || (!back && !from && view.peers.every(({ version }) => version === release.version)))
+    throw new UsageProblem(
+      'No new script waits on the peers. Name one: --from FILE, --from HOST or --download VERSION.',
+    );
+  const holder = scripts.findIndex((own) => Object.values(own).includes(release));
+  return { release, source: 'host', from: hosts[holder]?.address ?? '' };
+};
+
+/** Changes nothing. Throws UsageProblem if there is no such script. */
+export const findGoal = async (wish: Wish, cluster: Cluster): Promise<Goal> => {
+  const { inventory, view } = cluster;
+  const only = wish.only && hostNamed(wish.only, inventory, view).address;
+  const peers = view.peers.filter(({ id }) => id === (only ?? id)).map(({ host }) => host.peer);
+  if (only && peers.length === 0) throw new UsageProblem(`${only} is not a peer of ${view.cluster}.`);
+  const source =
+    wish.download !== undefined
+      ? await fromDownload(versionNamed(wish.download), cluster)
+      : wish.from === undefined
+        ? await fromHosts(peers, wish, cluster)
+        : (fileNamed(wish.from) ??
+          (await fromHosts([sourceHost(wish.from, inventory, view)], wish, cluster)));
+  // The peer that is rolled back may run, and still be of no use.
+  const down = view.peers.filter(
+    ({ id, state }) => state === 'stopped' || (id === only && state !== 'ready'),
+  );
+  return { ...source, only, down: down.map(({ id }) => id) };
+};

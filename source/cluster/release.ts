@@ -1,0 +1,38 @@
+import type { PeerView } from './cluster-view.ts';
+
+/** A weave script. `digest`: its sha256. `owner`: whose images it takes without DOCKERHUB_USER. */
+export type Release = { readonly version: string; readonly digest: string; readonly owner: string };
+
+export const isVersion = (version: string | null): version is string =>
+  /^\d+\.\d+\.\d+[\w.+-]{0,40}$/.test(version ?? '');
+export const byNumbers = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true });
+export const isBefore = (a: string, b: string): boolean => byNumbers(a, b) < 0;
+export const isImageName = (text: string): boolean => /^[A-Za-z0-9][\w.:/-]{0,200}$/.test(text);
+
+/** From the words of a host, a file or a lock record. */
+export const releaseFrom = ([version = '', digest = '', owner = '']: readonly (
+  | string
+  | undefined
+)[]): Release | null =>
+  isVersion(version) && /^[0-9a-f]{64}$/.test(digest) && isImageName(owner)
+    ? { version, digest, owner }
+    : null;
+
+export const FORK_SINCE = '2.8.2';
+/** Before this release weave speaks Docker's API 1.18. Since then 1.24, or what DOCKER_API_VERSION says. */
+export const NEWER_API_SINCE = '2.8.3';
+export const NFT_SINCE = '2.9.0';
+
+export const downloadAddress = (version: string): string =>
+  `https://github.com/${isBefore(version, FORK_SINCE) ? 'weaveworks' : 'rajch'}/weave/releases/download/v${version}/weave`;
+
+/** In what releases differ, without settings. */
+export const traitsOf = ({ version, owner }: Release): string =>
+  `By default: Docker up to ${isBefore(version, NEWER_API_SINCE) ? 24 : 28}, iptables ${isBefore(version, NFT_SINCE) ? 'legacy' : 'nft'}, images of ${owner}`;
+
+/** Two versions are an upgrade under way; null for any other number. */
+export const upgradeProgress = (peers: readonly Pick<PeerView, 'version'>[]): string | null => {
+  const [, newer, ...more] = [...new Set(peers.flatMap(({ version }) => version ?? []))].sort(byNumbers);
+  if (newer === undefined || more.length > 0) return null;
+  return `${peers.filter(({ version }) => version === newer).length} of ${peers.length} peers on ${newer}`;
+};

@@ -1,0 +1,45 @@
+import { type ScriptPlace, scriptPlaces } from '../commands/upgrade-script.ts';
+import { clean } from '../text/clean.ts';
+import { type Fields, pair } from './host-fields.ts';
+import { isImageName, type Release, releaseFrom } from './release.ts';
+
+/** What an upgrade needs to know of a host. Null means not known, or not set. */
+export type UpgradeFacts = {
+  readonly scripts: Readonly<Partial<Record<ScriptPlace, Release>>>;
+  readonly architecture: string | null;
+  /** The architecture of each image of weave, by its full name. */
+  readonly images: ReadonlyMap<string, string> | null;
+  /** DOCKERHUB_USER and IPTABLES_BACKEND of the unit. */
+  readonly owner: string | null;
+  readonly backend: string | null;
+  /** What the host's own iptables uses. */
+  readonly iptables: 'nft' | 'legacy' | null;
+  /** The script that the unit launches, if the config names another. */
+  readonly otherScript: string | null;
+};
+
+export const readUpgradeFacts = (fields: Fields): UpgradeFacts | undefined => {
+  if (fields.first('upgrade') === undefined) return undefined;
+  const text = (name: string) => clean(fields.first(name) ?? '', 200) || null;
+  const settings = new Map(fields.all('setting').map((line) => pair(line.replace('=', ' '))));
+  const setting = (name: string) => [settings.get(name) ?? ''].find(isImageName) ?? null;
+  const images = fields.all('image-for').flatMap((line) => {
+    const [architecture = '', ...names] = line.split(' ');
+    return names.map((name) => [name, clean(architecture, 40)] as const);
+  });
+  const iptables = text('iptables');
+  return {
+    scripts: Object.fromEntries(
+      scriptPlaces.flatMap((place) => {
+        const release = releaseFrom(fields.first(`script-${place}`)?.split(' ') ?? []);
+        return release === null ? [] : [[place, release]];
+      }),
+    ),
+    architecture: text('architecture'),
+    images: fields.first('image-for') === undefined ? null : new Map(images),
+    owner: setting('DOCKERHUB_USER')?.replace(/^docker\.io\//, '') ?? null,
+    backend: setting('IPTABLES_BACKEND'),
+    iptables: iptables === null ? null : iptables.includes('nf_tables') ? 'nft' : 'legacy',
+    otherScript: text('other-script'),
+  };
+};

@@ -1,0 +1,43 @@
+/** The weave script of the unit, and those beside it: `weave.new` before its turn, `weave.old` after it. */
+export const scriptPlaces = ['installed', 'new', 'old'] as const;
+export type ScriptPlace = (typeof scriptPlaces)[number];
+
+export const IMAGE_FORMAT = '{{.Architecture}}{{range .RepoTags}} {{.}}{{end}}';
+
+/** Goes with `HOST_SCRIPT` for an upgrade. The environment file wins over the unit, so its settings come last. */
+export const UPGRADE_FACTS = String.raw`script_at() {
+  $root test -f "$2" || return
+  digest_of "$2"
+  v=$($root sed -n '/^SCRIPT_VERSION=/{s///;s/"//g;p;q;}' "$2")
+  is "script-$1" "$v $d $($root sed -n '/^DOCKERHUB_USER=.*:-/{s///;s/[}"]//g;p;q;}' "$2")"
+}
+upgrade_facts() {
+  is upgrade yes
+  script_at installed "$weave"
+  script_at new "$weave.new"
+  script_at old "$weave.old"
+  is architecture "$($root $limit docker version --format '{{.Server.Arch}}')"
+  is iptables "$($limit iptables -V)"
+  text=$($root cat -- $fragment $dropins)
+  is setting "$(printf '%s\n' "$text" | sed -n 's/^Environment=//p' | tr ' "' '\n\n' | weave_settings)"
+  is setting "$($root test -f "$envfile" && $root head -c 65536 -- "$envfile" | weave_settings)"
+  v=$(printf '%s\n' "$text" | sed -n 's/^ExecStart[a-zA-Z]*=[-+]*\([^ ]*\) launch.*/\1/p' | sed -n '$p')
+  [ ! -e "$v" ] || [ "$v" -ef "$weave" ] || is other-script "$v"
+  list=$($root $limit docker images --format '{{.Repository}}:{{.Tag}}') || return
+  list=$(printf '%s\n' "$list" | grep -E '/weave(exec|db)?:[^<]')
+  [ -z "$list" ] || list=$($root $limit docker image inspect -f '${IMAGE_FORMAT}' $list) || return
+  is image-for "$list"
+}
+`;
+
+/** Goes with `HOST_SCRIPT` for a restart: the Docker that an update would install, by the package lists as they are. */
+export const DOCKER_UPDATE = `docker_update() {
+  if has apt-cache; then
+    v=$($more apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= policy docker-ce docker.io moby-engine |
+      awk '$1 == "Installed:" { now = $2 } $1 == "Candidate:" && now != "(none)" && now != $2 { print $2 }')
+  elif has dnf; then
+    v=$($root $more dnf -C -q list --upgrades docker-ce docker moby-engine | awk '$1 ~ /^(docker|moby)/ { print $2 }')
+  else return; fi
+  [ -z "$v" ] || is docker-update "$v"
+}
+`;

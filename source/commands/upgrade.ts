@@ -1,0 +1,131 @@
+import type { InventoryPeer } from '../cluster/inventory.ts';
+import type { Secret } from '../text/secret.ts';
+import { BYTES_FOLLOW, type Command, type Feed } from './command.ts';
+import type { ScriptPlace } from './upgrade-script.ts';
+import { PREPARE, toPrepare } from './weave.ts';
+
+/** Exit code: it failed, and the host is as it was. */
+export const leftAsItWas = 78;
+
+const IMAGE_SECONDS = 1_800;
+
+const pathAt = ({ weave }: InventoryPeer, place: ScriptPlace): string =>
+  place === 'installed' ? weave : `${weave}.${place}`;
+
+/** A copy whose sender has vanished must end some time, because it keeps others from taking over the lock. */
+const HELPERS = `refuse() { echo "$1" >&2; exit ${leftAsItWas}; }
+is_wanted() { sum=$({ sha256sum || openssl dgst -sha256 -r; } 2>/dev/null <"$1"); [ "\${sum%% *}" = "$sha256" ]; }
+limit=
+! command -v timeout >/dev/null || limit='timeout ${IMAGE_SECONDS}'
+`;
+
+const CURL = 'curl -q -fsSL --proto =https --connect-timeout 10 -m 60 --max-filesize 1000000';
+
+const sending = (
+  name: string,
+  script: string,
+  args: readonly string[],
+  timeout = 90_000,
+): Command<'reads'> => ({
+  name,
+  script,
+  args,
+  timeout,
+  effect: 'reads',
+  privileged: 'if-possible',
+});
+
+/** Stores nothing: it is for the checksum in the plan. */
+export const previewDownload = (address: string): Command<'reads'> =>
+  sending('script-preview', `echo ${BYTES_FOLLOW} 0; exec ${CURL} "$1"`, [address]);
+
+export const sendScript = (peer: InventoryPeer, place: ScriptPlace): Command<'reads'> =>
+  sending('script-send', `echo ${BYTES_FOLLOW} $(wc -c <"$1"); exec cat -- "$1"`, [pathAt(peer, place)]);
+
+/** Images share layers, so only a first pass tells the size. */
+export const sendImages = (images: readonly string[]): Command<'reads'> =>
+  sending(
+    'images-send',
+    `echo ${BYTES_FOLLOW} $(docker save "$@" 2>/dev/null | wc -c); exec docker save "$@"`,
+    images,
+    IMAGE_SECONDS * 1000,
+  );
+
+const PLACE = `file=$1 sha256=$2 address=$3
+${HELPERS}draft=$file.draft
+trap 'rm -f -- "$draft"' EXIT
+rm -f -- "$draft"
+set -C
+if [ -n "$address" ]; then said=$({ ${CURL} "$address" >"$draft"; } 2>&1) || refuse "The download failed: $said"
+else said=$({ $limit cat >"$draft"; } 2>&1) || refuse "$file can't be written: \${said##*: }"; fi
+is_wanted "$draft" || refuse 'The script arrived with another checksum than in the plan, and was not kept.'
+sh -n "$draft" 2>/dev/null || refuse 'The script has a syntax error, and was not kept. It may be cut off.'
+chmod 755 "$draft" && mv -f -- "$draft" "$file" || exit ${leftAsItWas}
+sync "$file" 2>/dev/null || :`;
+
+/** Writes `weave.new`: whole and with this checksum, or not at all. */
+export const placeScript = (
+  peer: InventoryPeer,
+  digest: string,
+  { address = '', ...bytes }: { readonly address?: string; readonly input?: Secret; readonly feed?: Feed },
+): Command<'changes'> => ({
+  name: 'script-place',
+  says: `${address === '' ? 'cat' : `curl ${address}`} >weave.new`,
+  script: PLACE,
+  args: [pathAt(peer, 'new'), digest, address],
+  ...bytes,
+  effect: 'changes',
+  timeout: 90_000,
+  privileged: true,
+});
+
+export const pullImages = (
+  peer: InventoryPeer,
+  place: ScriptPlace,
+  digest: string,
+  owner: string,
+): Command<'changes'> => ({
+  name: 'images-pull',
+  says: `${pathAt({ ...peer, weave: 'weave' }, place)} setup`,
+  script: `${PREPARE}sha256=$1 owner=$2
+${HELPERS}is_wanted "$weave" || refuse "$weave has another checksum than in the plan, and was not run."
+DOCKERHUB_USER=$owner $limit "$weave" setup </dev/null || exit ${leftAsItWas}`,
+  args: [...toPrepare({ ...peer, weave: pathAt(peer, place) }), digest, owner],
+  showsOutput: true,
+  effect: 'changes',
+  timeout: IMAGE_SECONDS * 1000,
+  privileged: true,
+});
+
+/** Docker takes no image from an archive that is cut off. */
+export const loadImages = (feed: Feed): Command<'changes'> => ({
+  name: 'images-load',
+  says: `ssh ${feed.from} docker save | docker load`,
+  script: `${HELPERS}$limit docker load -q || exit ${leftAsItWas}`,
+  args: [],
+  feed,
+  effect: 'changes',
+  timeout: IMAGE_SECONDS * 1000,
+  privileged: true,
+});
+
+/**
+ * By a link and a rename: that needs no room, and there is a whole script at every moment.
+ * `weave launch` removes its stopped container, but aborts at one of another image name. The data is in `weavedb`.
+ */
+export const swapScript = (peer: InventoryPeer, from: 'new' | 'old', digest: string): Command<'changes'> => {
+  const kept = from === 'new' ? 'old' : 'new';
+  return {
+    name: 'script-swap',
+    says: `docker rm weave; ln weave weave.${kept}; mv weave.${from} weave`,
+    script: `weave=$1 next=$2 kept=$3 sha256=$4
+${HELPERS}is_wanted "$weave" || is_wanted "$next" || refuse "$next is gone or has another checksum now. The script was not replaced."
+docker rm weave >/dev/null 2>&1
+! is_wanted "$weave" || exit 0
+rm -f -- "$kept" && ln -- "$weave" "$kept" && mv -f -- "$next" "$weave"`,
+    args: [peer.weave, pathAt(peer, from), pathAt(peer, kept), digest],
+    effect: 'changes',
+    timeout: 30_000,
+    privileged: true,
+  };
+};

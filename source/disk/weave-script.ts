@@ -1,0 +1,50 @@
+import { createHash } from 'node:crypto';
+import { readFileSync, statSync } from 'node:fs';
+import { type Release, releaseFrom } from '../cluster/release.ts';
+import type { Goal } from '../maintenance/upgrade/goal.ts';
+import { bytesOf, textOf } from '../text/bytes.ts';
+import { clean } from '../text/clean.ts';
+import { Secret } from '../text/secret.ts';
+import { UsageProblem } from './problem.ts';
+
+export const SCRIPT_BYTES = 1_000_000;
+
+const noScript = (name: string, why: string) =>
+  new UsageProblem(`${name} is not a weave script: ${why}. Nothing was changed.`);
+
+/** Throws UsageProblem if this is not the script of a release. */
+export const releaseIn = (text: string, name: string): Release => {
+  const [, version] = /^SCRIPT_VERSION="?([^"\n]*)/m.exec(text) ?? [];
+  const [, owner] = /^DOCKERHUB_USER=.*:-([^}"\n]*)/m.exec(text) ?? [];
+  if (!text.startsWith('#!')) throw noScript(name, "line 1 doesn't begin with #!");
+  if (version === undefined) throw noScript(name, 'it has no line SCRIPT_VERSION=');
+  if (owner === undefined || !text.includes('weaveexec')) throw noScript(name, 'it names no images of weave');
+  const release = releaseFrom([version, createHash('sha256').update(bytesOf(text)).digest('hex'), owner]);
+  if (release === null) throw noScript(name, `"${clean(version, 40)}" of ${clean(owner, 40)} is no release`);
+  return release;
+};
+
+const bytesAt = (path: string): Uint8Array | null => {
+  try {
+    const file = statSync(path);
+    return file.isFile() && file.size <= SCRIPT_BYTES ? readFileSync(path) : null;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    throw new UsageProblem(
+      `${path} ${code === 'ENOENT' ? 'is not there' : `can't be read (${code})`}. Nothing was changed.`,
+    );
+  }
+};
+
+/** A script that was saved on Windows gets its own line ends back: no shell would run it. */
+export const readScript = (path: string): Omit<Goal, 'down'> => {
+  const bytes = bytesAt(path);
+  if (bytes === null) throw noScript(path, 'it is no plain file of at most 1 MB');
+  const text = textOf(bytes).replace(/^\ufeff|\r(?=\n)/g, '');
+  return {
+    release: releaseIn(text, path),
+    source: 'file',
+    from: clean(path, 200),
+    text: new Secret(text),
+  };
+};

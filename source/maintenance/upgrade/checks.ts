@@ -1,0 +1,200 @@
+import type { HostFacts } from '../../cluster/host-facts.ts';
+import { known } from '../../cluster/host-fields.ts';
+import type { PeerId } from '../../cluster/inventory.ts';
+import { FORK_SINCE, isBefore, NFT_SINCE, type Release } from '../../cluster/release.ts';
+import { dockerObstacle, doubt, fatal, type Obstacle, variable } from '../../cluster/start-obstacles.ts';
+import type { UpgradeFacts } from '../../cluster/upgrade-facts.ts';
+import { type ScriptPlace, scriptPlaces } from '../../commands/upgrade-script.ts';
+import { type Check, check, mandatory, unknown, warn, worst } from '../check.ts';
+import { hostIn, notRead } from '../checks/known-hosts.ts';
+import { names, notAnswering } from '../checks/reports.ts';
+import { issuesOf } from '../checks/start.ts';
+import type { World } from '../world.ts';
+
+/** The release to reach, and where it waits on each host. */
+export type Target = Release & { readonly place: 'new' | 'old' };
+
+export const factsOf = (world: World, id: PeerId): UpgradeFacts | undefined =>
+  hostIn(world, id).facts?.upgrade;
+
+/** On the way back each host gets its own script again, so their bytes may differ. */
+export const placeOf = (facts: UpgradeFacts | undefined, target: Target): ScriptPlace | undefined =>
+  scriptPlaces.find((place) => {
+    const field = target.place === 'old' ? 'version' : 'digest';
+    return ['installed', target.place].includes(place) && facts?.scripts[place]?.[field] === target[field];
+  });
+
+export const scriptOn = (world: World, id: PeerId, target: Target): Release => {
+  const own = factsOf(world, id);
+  const place = placeOf(own, target);
+  return (place && own?.scripts[place]) ?? target;
+};
+
+export const imagesFor = ({ owner }: UpgradeFacts, release: Release): readonly string[] =>
+  [`weave:${release.version}`, `weaveexec:${release.version}`, 'weavedb:latest'].map(
+    (image) => `${owner ?? release.owner}/${image}`,
+  );
+
+/** Of the images that `user` needs. Nothing runs in weavedb, so its architecture doesn't matter. */
+export const lacking = (
+  holder: UpgradeFacts | undefined,
+  user: UpgradeFacts,
+  release: Release,
+): readonly string[] =>
+  imagesFor(user, release).filter((image) =>
+    image.endsWith('/weavedb:latest')
+      ? !holder?.images?.has(image)
+      : holder?.images?.get(image) !== user.architecture,
+  );
+
+const onEach = (
+  id: string,
+  title: string,
+  ids: readonly PeerId[],
+  obstacle: (own: UpgradeFacts, facts: HostFacts, running: string | undefined) => Obstacle | null,
+): Check =>
+  check(id, title, (world) => {
+    const hosts = ids.map((one) => hostIn(world, one));
+    const isTold = (own?: UpgradeFacts): own is UpgradeFacts => Boolean(own?.images && own.architecture);
+    return worst([
+      ...issuesOf(
+        hosts.map(({ id, facts, report }) => [
+          id,
+          facts && isTold(facts.upgrade)
+            ? obstacle(facts.upgrade, facts, report?.version ?? facts.upgrade.scripts.installed?.version)
+            : null,
+        ]),
+      ),
+      ...hosts.map((host) => {
+        if (host.facts === null) return notRead(host);
+        return isTold(host.facts.upgrade) ? null : unknown(`Docker on ${host.id} doesn't list its images.`);
+      }),
+    ]);
+  });
+
+export const scriptThere = (ids: readonly PeerId[], target: Target): Check =>
+  mandatory(
+    onEach('next-script', `The script of ${target.version} is there`, ids, (own) =>
+      placeOf(own, target)
+        ? null
+        : target.place === 'old'
+          ? fatal(
+              (on) => `No weave.old of ${target.version} is on ${on}.`,
+              'Use upgrade --from with the old script.',
+            )
+          : fatal((on) => `No weave.new with the checksum of the plan is on ${on}.`, ''),
+    ),
+  );
+
+export const scriptInstalled = (id: PeerId, target: Target): Check =>
+  onEach('script-installed', `${id} has the script of ${target.version}`, [id], (own) =>
+    placeOf(own, target) === 'installed' ? null : fatal((on) => `${on} still has another weave script.`, ''),
+  );
+
+export const containerGone = (id: PeerId): Check =>
+  onEach('container-gone', `The stopped container is gone on ${id}`, [id], (_, { container }) =>
+    container.known && container.value.status === 'absent'
+      ? null
+      : fatal((on) => `The container weave is still on ${on}.`, 'Run docker rm weave there to see why.'),
+  );
+
+export const imagesThere = (ids: readonly PeerId[], target: Target): Check =>
+  mandatory(
+    onEach('next-images', `The images of ${target.version} are there`, ids, (own) => {
+      const missing = lacking(own, own, target);
+      return missing.length === 0
+        ? null
+        : fatal((on) => `Docker on ${on} lacks ${missing.join(', ')} for ${own.architecture}.`, '');
+    }),
+  );
+
+export const runsVersion = (id: PeerId, { version }: Release): Check =>
+  check(`runs:${id}`, `${id} runs weave ${version}`, (world) => {
+    const { report } = hostIn(world, id);
+    if (report === null) return notAnswering(world, id);
+    return report.version === version ? null : `${id} runs weave ${report.version}, not ${version}.`;
+  });
+
+/** Docker unpacks an archive before it loads it, so images need their size twice. */
+const ROOM_MIB = 512;
+
+export const roomForImages = (ids: readonly PeerId[], target: Target): Check =>
+  onEach('image-room', 'Docker has room for the images', ids, (own, { start: { disk } }) =>
+    disk === null || disk.freeKib >= ROOM_MIB * 1024 || lacking(own, own, target).length === 0
+      ? null
+      : fatal(
+          (on) => `The disk of ${disk.folder} on ${on} is too full for the images.`,
+          `Free ${ROOM_MIB} MiB there first.`,
+        ),
+  );
+
+/** The hosts as they are, with the other script. */
+export const targetStarts = (ids: readonly PeerId[], { version }: Release): readonly Check[] => [
+  onEach('docker-fits', `Docker and weave ${version} fit together`, ids, (_, facts) =>
+    dockerObstacle({ ...facts, scriptVersion: known(version) }),
+  ),
+  onEach('unit-follows', `The unit will start weave ${version}`, ids, ({ owner, otherScript }, facts) => {
+    const pinned = variable(facts, 'WEAVE_VERSION') ?? version;
+    if (pinned !== version)
+      return fatal(
+        (on) => `WEAVE_VERSION keeps ${on} on ${pinned}, with any script.`,
+        'Remove that setting first.',
+      );
+    if (owner === 'weaveworks' && !isBefore(version, FORK_SINCE))
+      return fatal(
+        (on) => `DOCKERHUB_USER on ${on} is weaveworks, which has no ${version}.`,
+        'Remove that setting first.',
+      );
+    return otherScript === null
+      ? null
+      : fatal(
+          (on) => `The unit on ${on} launches ${otherScript}.`,
+          'Set "weave" in the config to that path.',
+        );
+  }),
+];
+
+/** Asked once, in the plan. */
+export const targetFits = (ids: readonly PeerId[], { version, place }: Target): readonly Check[] => [
+  mandatory(
+    onEach(
+      'version-step',
+      `Weave ${version} may follow what runs`,
+      ids,
+      (_own, _facts, running = version) => {
+        const [from, to] = [Number.parseInt(running, 10), Number.parseInt(version, 10)];
+        if (Math.abs(to - from) > 1)
+          return fatal(
+            (on) =>
+              `Weave ${version} can't link with ${running} on ${on}: only neighboring major versions do.`,
+            `Bring all peers to ${from + Math.sign(to - from)}.x first.`,
+          );
+        return place === 'new' && isBefore(version, running)
+          ? doubt(
+              (on) => `Weave ${version} is older than ${running} on ${on}.`,
+              'Accept only if you want a downgrade.',
+            )
+          : null;
+      },
+    ),
+  ),
+  onEach('iptables', 'Weave will use the iptables of its host', ids, ({ iptables, backend }, { file }) =>
+    isBefore(version, NFT_SINCE) || iptables === null || iptables === (backend ?? 'nft')
+      ? null
+      : doubt(
+          (on) =>
+            `iptables on ${on} is ${iptables}, and weave ${version} would use ${backend ?? 'nft'}. Traffic may be dropped.`,
+          `Set IPTABLES_BACKEND=${iptables} in ${file.path}.`,
+        ),
+  ),
+  check('architectures', 'All hosts have the same architecture', (world) => {
+    const kinds = [...Map.groupBy(ids, (id) => factsOf(world, id)?.architecture)].flatMap(([kind, hosts]) =>
+      kind ? `${kind} on ${names(hosts)}` : [],
+    );
+    return kinds.length < 2
+      ? null
+      : warn(
+          `The architectures differ: ${kinds.join(', ')}. Each needs a host that has the images or can pull them.`,
+        );
+  }),
+];

@@ -1,0 +1,65 @@
+import type { PeerId } from '../cluster/inventory.ts';
+import { BYTES_FOLLOW, type Command, type Feed, type Outcome, type Progress } from '../commands/command.ts';
+import type { ChangingShell, RemoteShell } from '../ports.ts';
+import { clean } from '../text/clean.ts';
+import { endSentence } from '../text/end-sentence.ts';
+import { withoutSecrets } from '../text/redaction.ts';
+
+const HEADER = new RegExp(`${BYTES_FOLLOW} (\\d{1,15})\n`);
+const LONGEST_BANNER = 65_536;
+
+const lastLine = (text: string): string => withoutSecrets(clean(text.trim().split('\n').at(-1) ?? '', 200));
+
+/** Passes on the bytes that a command sends, until `take` says false. Resolves with why the sender failed, or null. */
+export const receive = async (
+  shell: RemoteShell,
+  command: Feed['command'],
+  take: (bytes: Uint8Array, total: number) => Promise<boolean> | boolean,
+): Promise<string | null> => {
+  let head = '';
+  let total: number | null = null;
+  let isWanted = true;
+  const outcome = await shell.read(command, {
+    into: async (bytes) => {
+      let start = 0;
+      if (total === null) {
+        const before = head.length;
+        head += new TextDecoder('latin1').decode(bytes);
+        const found = HEADER.exec(head);
+        if (found === null) return head.length < LONGEST_BANNER;
+        total = Number(found[1]);
+        start = found.index + found[0].length - before;
+      }
+      if (start < bytes.length) isWanted = await take(bytes.subarray(start), total);
+      return isWanted;
+    },
+  });
+  if (!isWanted || (outcome.kind === 'exited' && outcome.code === 0)) return null;
+  return endSentence('why' in outcome ? outcome.why.text : lastLine(outcome.stderr) || 'it was ended');
+};
+
+/** Sends a command, with what another host feeds to it. */
+export const changeWithProgress = async (
+  shell: ChangingShell,
+  command: Command<'changes'>,
+  read: (host: PeerId) => RemoteShell,
+  tell: (progress: Progress) => void,
+): Promise<Outcome> => {
+  const { feed, showsOutput } = command;
+  if (feed === undefined)
+    return shell.change(command, showsOutput && { onOutput: (text) => tell({ line: lastLine(text) }) });
+  let sent = 0;
+  let problem: string | null = null;
+  const outcome = await shell.change(command, {
+    moreInput: async (write) => {
+      problem = await receive(read(feed.from), feed.command, (bytes, total) => {
+        sent += bytes.length;
+        tell({ sent, total });
+        return write(bytes);
+      });
+    },
+  });
+  return problem !== null && outcome.kind === 'exited' && outcome.code !== 0
+    ? { ...outcome, stderr: `${outcome.stderr}The copy from ${feed.from} broke off: ${problem}\n` }
+    : outcome;
+};
