@@ -82,8 +82,8 @@ export const idOf = (target: InventoryPeer | PeerName): string =>
 export const findTarget = async (kind: ChangeKind, word: string, inventory: Inventory): Promise<string> =>
   inventory.hosts.some(({ address }) => address === word)
     ? word
-    : withPoll(inventory, (view) => idOf(targetNamed(kind, word, inventory, view)));
+    : withPoll(inventory, (view) => idOf(targetNamed(kind, word, inventory, view)), word);
 
 /** Whether a host has this name. Polls the cluster. */
 export const isHostName = (word: string, inventory: Inventory): Promise<boolean> =>
-  withPoll(inventory, (view) => hostsNamed(word, inventory, view).length > 0);
+  withPoll(inventory, (view) => hostsNamed(word, inventory, view).length > 0, word);

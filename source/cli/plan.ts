@@ -152,5 +152,10 @@ export const planFrom = async (
       procedure.hosts.map(async ({ address }) => [address, await readOne(address, undefined, view)] as const),
     ),
   );
-  return { procedure, world: { now: clock.now(), view, readings, notes: {} } };
+  // Each host is polled once. The wait for a slow one must not make the reports of the others too old.
+  const now = Math.min(
+    clock.now(),
+    ...[...view.peers.map(({ host }) => host), ...view.outside].flatMap(({ poll }) => poll?.at ?? []),
+  );
+  return { procedure, world: { now, view, readings, notes: {} } };
 };

@@ -2,6 +2,7 @@ import { buildView } from '../cluster/build-view.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { Millis } from '../cluster/connection-problem.ts';
 import type { HostState } from '../cluster/host-state.ts';
+import { hostsByEntry, isIp } from '../cluster/hosts-by-entry.ts';
 import type { Inventory, InventoryPeer } from '../cluster/inventory.ts';
 import type { Clock } from '../ports.ts';
 import type { HostPoller } from './polling.ts';
@@ -19,8 +20,8 @@ export const pollHostOnce = async (host: InventoryPeer, poller: HostPoller): Pro
 const patience: Millis = 1_500;
 
 /**
- * Polls and reads all hosts once, in parallel. Waits for each member until its own timeout, and for `target`: the address of
- * a host, or what SSH connects to.
+ * Polls and reads all hosts once, in parallel. Waits for each member until its own timeout, and for `target`: an address or
+ * a name. A name that no host has told yet may be that of any spare.
  */
 export const pollOnce = async (
   { cluster, hosts }: Inventory,
@@ -35,7 +36,9 @@ export const pollOnce = async (
     const wait = (): void => {
       cancel = clock.after(patience, () => {
         const { peers, outside } = view();
-        const needed = outside.filter(({ peer }) => [peer.address, peer.host].includes(target ?? ''));
+        const found = target === null ? null : hostsByEntry([...states.values()])(target);
+        const isUntold = target !== null && found === null && !isIp(target);
+        const needed = outside.filter(({ peer }) => isUntold || peer.address === found);
         if ([...peers.map(({ host }) => host), ...needed].every(({ reading }) => reading !== null)) resolve();
         else wait();
       });
