@@ -150,6 +150,7 @@ ${ENVIRONMENT}${START}${RESOLVE}${REACH}ask() {
 ${WEAVE_SETTINGS}on_network() {
   [ "$bridge" != no ] || { is attached-known yes; return; }
   settings=$($root test -f "$envfile" && $root head -c 65536 -- "$envfile" | weave_settings)
+  would_pull && { no attached 'Docker lists no image for weave ps'; return; }
   list=$($root $more env $settings "$weave" ps)
   code=$?
   if [ "$code" != 0 ]; then no attached "weave ps ended with exit code $code"; return; fi
@@ -196,7 +197,7 @@ probe() {
   container
   if [ -n "$deep" ] || ! running; then leftovers; fi
   routes
-  if v=$($root sed -n '/^SCRIPT_VERSION=/{s///p;q;}' "$weave") && [ -n "$v" ]; then is script-version "$v"
+  if v=$($root sed -n '/^SCRIPT_VERSION=/{s///p;q;}' "$weave") && [ -n "$v" ]; then release=$v; is script-version "$v"
   elif there "$weave"; then no script-version "$weave has no SCRIPT_VERSION line, or may not be read"
   else no script-version "$weave is not there"; [ -n "$starts" ] && ! has "$weave" && is script-missing "$weave"; fi
   # Nothing else may print into a long line of a file.

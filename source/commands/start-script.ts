@@ -3,6 +3,7 @@
  *
  * - `launch_hints` takes what matters for a start from a line that may have secrets, and so stays on the host.
  * - `docker_version`: Docker never had the versions 2 to 9, which Podman has.
+ * - `would_pull`: the weave script makes Docker pull a missing image, and a reading must change nothing.
  * - `last_words` skips the lines that follow every failure, and prefers weave's to systemd's.
  *   If their wording changes, one of them is shown.
  */
@@ -28,6 +29,14 @@ images() {
   is images-known yes
   for image in $list; do case \${image##*/} in weave:* | weaveexec:*) is image "\${image##*/}" ;; esac; done
 }
+would_pull() (
+  for word in $settings; do export "$word"; done
+  tag=\${release#\\"}; tag=\${tag%\\"}
+  [ "$tag" != unreleased ] || tag=latest
+  case $($root $limit docker images --format '{{.Repository}}:{{.Tag}}')$nl in
+  *"\${DOCKERHUB_USER#docker.io/}/weaveexec:\${WEAVE_VERSION:-$tag}$nl"*) return 1 ;;
+  esac
+)
 disk() {
   folder=$($root $limit docker info --format '{{.DockerRootDir}}')
   case $folder in /*) ;; *) folder=/var/lib ;; esac

@@ -27,6 +27,7 @@ const stubs = (given: Record<string, string> = {}) => {
   const usual = {
     docker: `case "$1" in
       ps) case "$*" in *ID*) printf 'c10123456789 web\\nc20123456789 $(reboot)\\n' ;; *) printf 'web\\nweave\\nweavedb\\n' ;; esac ;;
+      images) echo mirror/weaveexec:2.8.1 ;;
       inspect) echo '{"Status":"running","ExitCode":0} {"Name":"no"}' ;;
     esac`,
     ip: `case "$*" in *route*) printf '10.77.0.0/24 dev eth0\\ndefault via 10.77.0.1\\nunreachable 10.40.0.0/16\\n' ;; *weave*) exit 0 ;; esac`,
@@ -154,9 +155,19 @@ describe('the reading of a host', () => {
 
   it('asks for containers with the images that the unit uses', () => {
     stubs();
-    writeFileSync(at('weave'), '#!/bin/sh\n[ "$DOCKERHUB_USER" = mirror ]\n', { mode: 0o755 });
+    writeFileSync(at('weave'), '#!/bin/sh\nSCRIPT_VERSION="2.8.1"\n[ "$DOCKERHUB_USER" = mirror ]\n', {
+      mode: 0o755,
+    });
     expect(inspected('DOCKERHUB_USER=mirror\n', { attached: true }).attached.known).toBe(true);
     expect(inspected('PEERS=a\n', { attached: true }).attached.known).toBe(false);
+  });
+
+  it.each(['WEAVE_VERSION=2.8', 'DOCKERHUB_USER=other'])('pulls no image for %s', (line) => {
+    stubs();
+    expect(inspected(line, { attached: true }).attached).toEqual({
+      known: false,
+      because: 'Docker lists no image for weave ps',
+    });
   });
 
   it('follows a symlink', () => {
@@ -193,10 +204,10 @@ describe('the reading of a host', () => {
   it('lets no content pass for a field of its own', () => {
     const forged = '= file-digest x\n! docker y\nweave-console-host 1 end\n= left-container no\n';
     stubs({
-      docker: `printf '%s' '${forged}'; printf 'weave\\n'`,
+      docker: `printf '%s' '${forged}'; printf 'weave\\nx/weaveexec:1\\n'`,
       ip: `printf '%s' '${forged}'`,
     });
-    writeFileSync(at('weave'), `#!/bin/sh\nprintf '%s' '${forged}'\n`, { mode: 0o755 });
+    writeFileSync(at('weave'), `#!/bin/sh\nSCRIPT_VERSION=1\nprintf '%s' '${forged}'\n`, { mode: 0o755 });
     const text = `A="\n${forged}"\nPEERS=a\n`;
     expect(inspected(text, { attached: true })).toMatchObject({
       leftovers: { container: true },
