@@ -207,3 +207,10 @@ it('counts the quorum of prime from consensus=N', () => {
     'h1 needs 4 peers, 2 would be right for 3: it has --ipalloc-init consensus=7.',
   );
 });
+
+it('tells each host its own reason why weave will not start', () => {
+  const bench = clusterOf(3);
+  bench.facts.set('h1', { routes: { known: true, value: ['10.0.0.0/8'] } });
+  bench.facts.set('h2', { routes: { known: true, value: ['10.40.0.0/16'] } });
+  expect(bench.view().findings[0]?.because).toMatch(/10.0.0.0\/8 on h1 .* 10.40.0.0\/16 on h2 /);
+});

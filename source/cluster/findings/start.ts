@@ -28,7 +28,9 @@ const isOff = (host: AnyHost): boolean => !host.report && !isRunning(host);
 const ifFatal = (obstacle: Obstacle | null): Obstacle | null =>
   obstacle?.weight === 'fatal' ? obstacle : null;
 
-/** One finding for members, and one for spares. It tells the first obstacle. */
+const MOST_TOLD = 3;
+
+/** One finding for members, and one for spares. */
 const findings = (
   { peers, spares }: FindingContext,
   id: string,
@@ -37,13 +39,14 @@ const findings = (
 ): readonly Found[] =>
   [peers, spares].flatMap((hosts) => {
     const all = shared(hosts.map((host) => [host.id, obstacleOn(host)]));
+    const told = all.slice(0, MOST_TOLD);
     const found = hosts.filter((host) => all.some((one) => one.hosts.includes(host.id)));
     return about(found, {
       id,
       severity: hosts === peers ? 'warning' : 'info',
       title: title(names(found)),
-      because: all[0]?.because ?? '',
-      remedy: all[0]?.remedy || 'Install Docker there.',
+      because: told.map(({ because }) => because).join(' '),
+      remedy: [...new Set(told.map(({ remedy }) => remedy || 'Install Docker there.'))].join(' '),
     });
   });
 
