@@ -24,10 +24,12 @@ const specifiers = (unit: string, hostname: string): Readonly<Record<string, str
   };
 };
 
+type ReadFile = { readonly path: string; readonly optional: boolean };
+
 /** The paths of `EnvironmentFile=`. An empty one clears the list. systemd ignores one in quotes, or outside of [Service]. */
-export const environmentFilesIn = (text: string, unit: string, hostname: string): readonly string[] => {
+export const environmentFilesIn = (text: string, unit: string, hostname: string): readonly ReadFile[] => {
   const meaning = specifiers(unit, hostname);
-  let files: readonly string[] = [];
+  let files: readonly ReadFile[] = [];
   let section = '';
   for (const part of unitParts(text)) {
     section = /^\s*\[(.*)\]\s*$/.exec(part.text)?.[1] ?? section;
@@ -37,9 +39,9 @@ export const environmentFilesIn = (text: string, unit: string, hostname: string)
       .replaceAll('\\\n', ' ')
       .trim();
     const path = value.replace(/^-/, '').replace(/%(.)/g, (both, letter: string) => meaning[letter] ?? both);
-    files = value === '' ? [] : [...files, path];
+    files = value === '' ? [] : [...files, { path, optional: value.startsWith('-') }];
   }
-  return files.filter((path) => path.startsWith('/'));
+  return files.filter(({ path }) => path.startsWith('/'));
 };
 
 /** Whether a path of `EnvironmentFile=` means this file. In the demo the file has a root of its own in front. */

@@ -95,3 +95,8 @@ describe('systemd', () => {
     expect(await state('h7')).toContain('ActiveState=failed');
   });
 });
+
+it('systemctl show expands specifiers in the path of the environment file', async () => {
+  hosts.stage.machine('h4').files.write(places.unit, documentedUnit.replace('sysconfig/weave', '%N.env'));
+  expect(await out('h4', 'systemctl show weave.service -p EnvironmentFiles')).toContain('/etc/weave.env ');
+});

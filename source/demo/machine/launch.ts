@@ -1,5 +1,6 @@
 import { parseEnvironmentFile } from '../../cluster/environment-file.ts';
 import { optionValue, peersIn } from '../../cluster/launch-arguments.ts';
+import { environmentFilesIn } from '../../cluster/unit-file.ts';
 import type { LaunchOptions } from '../world/host.ts';
 import { type HostFiles, places } from './files.ts';
 import { unitValues, unitWords } from './unit-file.ts';
@@ -20,12 +21,11 @@ export const launchOptions = (
 };
 
 /** The files that the unit reads. An empty `EnvironmentFile=` drops those before it. */
-export const environmentFiles = (files: HostFiles) => {
-  const values = unitValues(files.read(places.unit) ?? '', 'EnvironmentFile');
-  return values
-    .slice(values.lastIndexOf('') + 1)
-    .map((value) => ({ path: files.path(value.replace(/^-/, '')), optional: value.startsWith('-') }));
-};
+export const environmentFiles = (files: HostFiles) =>
+  environmentFilesIn(files.read(places.unit) ?? '', 'weave.service', '').map((one) => ({
+    ...one,
+    path: files.path(one.path),
+  }));
 
 /** What the `weave launch` line of the unit asks for; null without such a line or a required file. */
 export const unitLaunch = (files: HostFiles): LaunchOptions | null => {

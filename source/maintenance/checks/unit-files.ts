@@ -68,7 +68,7 @@ export const unitReplaceable = (from: PeerId, id: PeerId): Check =>
   );
 
 const readsFile = (text: string, { unit, environmentFile }: InventoryPeer, hostname: string): boolean =>
-  environmentFilesIn(text, unitName(unit), hostname).some((path) => meansFile(path, environmentFile));
+  environmentFilesIn(text, unitName(unit), hostname).some(({ path }) => meansFile(path, environmentFile));
 
 const whyNoList = (peer: InventoryPeer, { unitFile, hostname, start }: HostFacts): Issue => {
   const { address: id, environmentFile } = peer;
