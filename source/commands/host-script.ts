@@ -7,7 +7,10 @@ import { WEAVE_SETTINGS } from './weave-settings.ts';
 export const HOST_BEGIN = 'weave-console-host 1';
 export const HOST_END = 'weave-console-host 1 end';
 
-/** `docker inspect -f`: state and restart policy, then a line for each argument and variable. One call, because docker starts slowly. */
+/**
+ * `docker inspect -f`: state and restart policy, then a line for each argument and variable. One call, because docker starts slowly.
+ * Without `--type`, a missing container makes Docker wait for the plugin of a stopped weave.
+ */
 export const CONTAINER_FORMAT =
   '{{json .State}} {{json .HostConfig.RestartPolicy}}{{println}}{{range .Args}}{{println "-" .}}{{end}}{{range .Config.Env}}{{println .}}{{end}}';
 
@@ -105,7 +108,7 @@ units() {
 }
 container() {
   if ! has docker; then no container 'this host has no docker'; return; fi
-  state=$($root $limit docker inspect -f '${CONTAINER_FORMAT}' weave)
+  state=$($root $limit docker inspect -f '${CONTAINER_FORMAT}' --type container weave)
   code=$? runs_with=$nl\${state#*"$nl"} state=\${state%%"$nl"*}
   case $code in 124 | 137 | 143) no container 'docker did not answer within 4 s'; return ;; esac
   docker_version &

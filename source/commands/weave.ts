@@ -80,7 +80,7 @@ export const weaveWipe = (peer: InventoryPeer): Command<'changes'> => {
   const forced = reset(peer, 'weave-wipe', ['reset', '--force']);
   return {
     ...forced,
-    script: `if running=$(docker inspect -f '{{.State.Running}}' weave 2>/dev/null); then :
+    script: `if running=$(docker inspect -f '{{.State.Running}}' --type container weave 2>/dev/null); then :
 elif docker version >/dev/null 2>&1; then running=absent
 else
   echo 'Docker does not answer on this host: nothing was wiped.' >&2

@@ -92,11 +92,13 @@ export const scriptInstalled = (id: PeerId, target: Target): Check =>
   );
 
 export const containerGone = (id: PeerId): Check =>
-  onEach('container-gone', `The stopped container is gone on ${id}`, [id], (_, { container }) =>
-    container.known && container.value.status === 'absent'
+  check('container-gone', `The stopped container is gone on ${id}`, (world) => {
+    const { container } = hostIn(world, id);
+    if (container === null) return unknown(`Whether the container weave is still on ${id} is not known.`);
+    return container.status === 'absent'
       ? null
-      : fatal((on) => `The container weave is still on ${on}.`, 'Run docker rm weave there to see why.'),
-  );
+      : `The container weave is still on ${id}. Run docker rm weave there to see why.`;
+  });
 
 export const imagesThere = (ids: readonly PeerId[], target: Target): Check =>
   mandatory(
