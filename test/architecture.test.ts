@@ -8,15 +8,16 @@ const files = (folder: string): string[] =>
     return statSync(path).isDirectory() ? files(path) : /\.tsx?$/.test(name) ? [path] : [];
   });
 
-const pure = ['cluster', 'commands', 'lock', 'journal', 'maintenance', 'text'];
-
-/** The steps of the lowest floor: what is seen and said there knows nothing of locks, and neither knows the procedures. */
+/** The steps of the lowest floor: what is seen knows nothing of locks, and no check knows a finding. */
 const steps: readonly (readonly string[])[] = [
   ['text'],
-  ['cluster', 'commands'],
+  ['cluster'],
+  ['commands'],
   ['lock', 'journal'],
   ['maintenance'],
+  ['findings'],
 ];
+const pure = steps.flat();
 const stepOf = (path: string): number => steps.findIndex((rooms) => rooms.includes(path.split('/')[1] ?? ''));
 
 /** Which floor a file lives on. Adapters and the session are on one floor and may not see each other. */
@@ -70,7 +71,18 @@ describe('the floors', () => {
       return here >= 0 && there > here;
     });
     expect(upward.map(({ path, to }) => `${path} -> ${to}`)).toEqual([]);
-    expect(pure.every((room) => steps.flat().includes(room))).toBe(true);
+  });
+
+  it('has no import circle, not even of types', () => {
+    const imports = Map.groupBy(edges, ({ path }) => path);
+    const visited = new Set<string>();
+    const circlesFrom = (path: string, way: readonly string[]): string[] => {
+      if (way.includes(path)) return [[...way.slice(way.indexOf(path)), path].join(' -> ')];
+      if (visited.has(path)) return [];
+      visited.add(path);
+      return (imports.get(path) ?? []).flatMap(({ to }) => circlesFrom(to, [...way, path]));
+    };
+    expect(sources.flatMap((path) => circlesFrom(path, []))).toEqual([]);
   });
 
   it('keeps the lowest floor free of Node, ssh2, Ink and React', () => {

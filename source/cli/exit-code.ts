@@ -1,5 +1,6 @@
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import type { StatusDocument } from '../cluster/status-document.ts';
+import { findingsOf } from '../findings/index.ts';
+import type { StatusDocument } from '../findings/status-document.ts';
 
 /** docs/reference.md lists them, too. */
 export const exitCode = {
@@ -38,7 +39,7 @@ export const statusCode = (view: ClusterView, lock: StatusDocument['lock']['stat
   const { ipam, mesh } = view.quorum;
   if (ipam.phase === 'awaiting-consensus' || mesh.connected < mesh.majority) return exitCode.noQuorum;
   const isUnfinished = lock === 'left-behind' || lock === 'unreadable';
-  return isUnfinished || view.findings.some(({ severity }) => severity !== 'info')
+  return isUnfinished || findingsOf(view).some(({ severity }) => severity !== 'info')
     ? exitCode.degraded
     : exitCode.done;
 };

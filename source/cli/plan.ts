@@ -5,12 +5,11 @@ import type { Inventory, PeerId } from '../cluster/inventory.ts';
 import { hostsFor } from '../cluster/members.ts';
 import { systemClock } from '../disk/clock.ts';
 import { UsageProblem } from '../disk/problem.ts';
-import { checkStep } from '../maintenance/evaluate-step.ts';
-import { plannedNotes, planPage, planScripts } from '../maintenance/plan.ts';
+import { isBlocked, planPage, planScripts } from '../maintenance/plan.ts';
+import { whyImpossible } from '../maintenance/possible.ts';
 import { type ChangeKind, procedureOf, procedures } from '../maintenance/procedures/index.ts';
 import type { Procedure } from '../maintenance/step.ts';
 import type { Wish } from '../maintenance/upgrade/goal.ts';
-import { whyImpossible } from '../maintenance/why-impossible.ts';
 import type { World } from '../maintenance/world.ts';
 import type { Clock, RemoteShell } from '../ports.ts';
 import { lockLine } from '../session/maintenance/lock-view.ts';
@@ -115,15 +114,6 @@ const mostUsual = ({ peers }: ClusterView): readonly PeerId[] => {
     .toSorted((a, b) => distance(a) - distance(b))
     .slice(0, 1)
     .map(({ id }) => id);
-};
-
-/** Whether a check keeps the first step from starting now. */
-const isBlocked = (procedure: Procedure, world: World): boolean => {
-  const [first] = procedure.steps(plannedNotes(procedure, world));
-  return (
-    first !== undefined &&
-    checkStep(first, world).some(({ level }) => level === 'block' || level === 'unknown')
-  );
 };
 
 type PlanParts = {

@@ -1,11 +1,11 @@
 import { Option } from 'commander';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { describeHealth, describeQuorum, describeRow, nameOf } from '../cluster/describe.ts';
-import type { Finding } from '../cluster/findings.ts';
+import { describeQuorum, describeRow, nameOf } from '../cluster/describe.ts';
 import type { Inventory } from '../cluster/inventory.ts';
-import { statusDocument } from '../cluster/status-document.ts';
 import { systemClock } from '../disk/clock.ts';
-import { fixCommand } from '../maintenance/procedures/index.ts';
+import { type Finding, fixCommand } from '../findings/finding.ts';
+import { describeHealth, findingsOf } from '../findings/index.ts';
+import { statusDocument } from '../findings/status-document.ts';
 import { type LockView, lockDocument, lockLine, remedyNow } from '../session/maintenance/lock-view.ts';
 import type { ClusterEvent } from '../session/model.ts';
 import { openSession } from '../session/session.ts';
@@ -50,7 +50,7 @@ const table = (rows: readonly (readonly string[])[]): readonly string[] => {
 };
 
 const findingLines = (finding: Finding, view: ClusterView, lock: LockView): readonly string[] => {
-  const { severity, title, because, fix } = finding;
+  const { severity, title, because, fix, blocked } = finding;
   const isLocked = ['held', 'left-behind', 'broken'].includes(lock.kind);
   return [
     '',
@@ -58,6 +58,7 @@ const findingLines = (finding: Finding, view: ClusterView, lock: LockView): read
     `  ${because}`,
     `  ${remedyNow(lock, finding, (id) => nameOf(view, id), { see: 'weave-console lock', resume: 'weave-console resume' })}`,
     ...(fix && !isLocked ? [`  fix: ${fixCommand(fix)}`] : []),
+    ...(blocked && !isLocked ? [`  blocked now: ${blocked}`] : []),
   ];
 };
 
@@ -73,7 +74,7 @@ const statusPage = (view: ClusterView, lock: LockView): readonly string[] => [
       return [name, address, state.text, links, share, files.text, peer.version ?? '-'];
     }),
   ]),
-  ...view.findings.flatMap((finding) => findingLines(finding, view, lock)),
+  ...findingsOf(view).flatMap((finding) => findingLines(finding, view, lock)),
 ];
 
 const json = (view: ClusterView, lock: LockView, space?: number): string => {

@@ -1,20 +1,19 @@
-import type { ClusterView, DriftKind, PeerView, RingVersion } from './cluster-view.ts';
+import type { ClusterView, DriftKind, PeerView, RunningChange } from './cluster-view.ts';
 import type { Millis } from './connection-problem.ts';
-import type { FindingContext } from './finding-context.ts';
-import { findAll } from './findings.ts';
 import { type HostState, hostNow } from './host-state.ts';
 import { hostsByEntry } from './hosts-by-entry.ts';
 import type { PeerId } from './inventory.ts';
 import { followLinked, followPendingLinks, groupsOf, type ReportedLinks, reportedLinks } from './links.ts';
-import { findMembers, isFresh, type RunningChange } from './members.ts';
+import { findMembers, isFresh } from './members.ts';
 import { inOtherClusters } from './other-clusters.ts';
+import { answering } from './owners.ts';
 import { buildPeerDirectory, type PeerDirectory } from './peer-directory.ts';
 import { ipamPhase, type PeerName } from './peer-report.ts';
 import { reportedState, silentState } from './peer-state.ts';
 import { ipamConsensus, meshMajority } from './quorum.ts';
 import { upgradeProgress } from './release.ts';
-import { removedPeers } from './removed.ts';
-import { readAddressSpace, ringConflicts, separateClusters } from './ring.ts';
+import { removedPeers, returnedPeers } from './removed.ts';
+import { type RingVersion, readAddressSpace, ringConflicts, separateClusters } from './ring.ts';
 import { notInConfig } from './rules/lists.ts';
 import { type Cluster, problems } from './rules/rule.ts';
 import { atBoot, sameRules } from './rules/same.ts';
@@ -55,7 +54,7 @@ export function buildView(
   const space = readAddressSpace(members);
   const clusters = separateClusters(space.rings, groups, faults);
   const isSplit = clusters.length > 1 || faults.some(({ fault }) => fault === 'seeded-apart');
-  const rings = ringConflicts(clusters, { hosts: members, directory, groups, now }, memory);
+  const rings = ringConflicts(clusters, { hosts: members, directory, groups, now }, memory?.differences);
 
   // A change makes its target differ for a while, so rules know nothing about it.
   const stable = members.filter(({ peer }) => peer.address !== target);
@@ -66,19 +65,34 @@ export function buildView(
   };
   // Before there is a cluster, weave should start at boot nowhere.
   const rules = isFresh(ours) ? sameRules.filter((rule) => rule !== atBoot) : sameRules;
-  const results = new Map(rules.map((rule) => [rule, rule.check(cluster, directory.ids)]));
+  const results = new Map(rules.map((rule) => [rule.id, rule.check(cluster, directory.ids)]));
   const missingInConfig = notInConfig(cluster, directory.ids);
 
   const peers = viewPeers(members, { directory, reported, results, clusters });
-  const view: Omit<ClusterView, 'findings'> = {
+  const reports = answering(members);
+  // A change may start and stop its target, so only its report as a member tells that it is back.
+  const steady = ours.filter(
+    ({ peer }) => peer.address !== target || reports.some(({ id }) => id === target),
+  );
+  return {
     cluster: name,
+    at: now,
+    reports,
     peers,
     quorum: {
       ipam: ipamConsensus(peers, space, isSplit),
       mesh: meshMajority(peers, groups, missingInConfig.count),
     },
     space,
+    clusters,
+    conflicts: rings.conflicts,
+    faults,
+    results,
+    isFresh: isFresh(ours),
+    duplicates,
+    missingInConfig,
     removed,
+    returned: returnedPeers(removed, reports, steady),
     outside,
     elsewhere,
     change,
@@ -87,46 +101,10 @@ export function buildView(
       directory,
       pending: followPendingLinks(members, reported, memory?.pending),
       differences: rings.differences,
-      found: memory?.found ?? new Map(),
       everLinked: followLinked(reported, memory?.everLinked),
     },
   };
-  const findings = findAll({
-    ...cluster,
-    view,
-    peers: peers.map((peer) => {
-      const host = peer.id === target ? { ...peer.host, reading: null } : peer.host;
-      return { ...peer, ...hostNow(host), host };
-    }),
-    spares: outside
-      .filter(({ peer }) => !elsewhere.has(peer.address))
-      .filter(
-        (host) =>
-          host.peer.address !== target || (change?.kind === 'add-peer' && hasOwnRing(host, space.rings)),
-      )
-      .map((host) => ({ ...hostNow(host), host })),
-    results,
-    directory,
-    duplicates,
-    faults,
-    brokenLinks: faults.flatMap(({ to, ...fault }) =>
-      to === null || to === target || fault.from === target ? [] : { to, ...fault },
-    ),
-    conflicts: rings.conflicts,
-    clusters,
-    isFresh: isFresh(ours),
-    missingInConfig,
-  });
-  const found = new Map(findings.map(({ title }) => [title, view.memory.found.get(title) ?? now]));
-  return { ...view, peers: markReturned(peers, findings), findings, memory: { ...view.memory, found } };
 }
-
-/** Whether weave there made a cluster of its own: no peer knows an owner of its addresses. */
-const hasOwnRing = ({ poll }: HostState, rings: readonly RingVersion[]): boolean => {
-  const entries = (poll?.kind === 'report' && poll.report.ipam?.entries) || [];
-  const owners = new Set(rings.flatMap((ring) => ring.entries.map(({ owner }) => owner)));
-  return entries.length > 0 && owners.size > 0 && !entries.some(({ owner }) => owners.has(owner));
-};
 
 const linksByPeer = (
   members: readonly HostState[],
@@ -158,7 +136,8 @@ function viewPeers(
     reported,
     results,
     clusters,
-  }: Pick<FindingContext, 'directory' | 'results' | 'clusters'> & {
+  }: Pick<ClusterView, 'results' | 'clusters'> & {
+    readonly directory: PeerDirectory;
     readonly reported: ReadonlyMap<PeerId, ReportedLinks>;
   },
 ): readonly PeerView[] {
@@ -175,7 +154,7 @@ function viewPeers(
     ['silent', 'stopped'].includes(silentState(host) ?? '') && !seenBy.get(host.peer.address)?.length;
   const down = members.filter(isDown).length;
   const differing = [...results].map(
-    ([{ id }, found]) => [driftKinds[id], new Set(problems(found).map(({ host }) => host))] as const,
+    ([id, found]) => [driftKinds[id], new Set(problems(found).map(({ host }) => host))] as const,
   );
   return members.map((host): PeerView => {
     const id = host.peer.address;
@@ -238,12 +217,3 @@ function ringOf(
     rings.find(({ shares }) => shares.some((owner) => owner.name === name))
   );
 }
-
-const markReturned = (peers: readonly PeerView[], findings: ClusterView['findings']): readonly PeerView[] => {
-  const returned = findings.flatMap(({ id, severity, fix }) =>
-    id === 'removed-came-back' && severity === 'critical' ? fix?.target : [],
-  );
-  return returned.length === 0
-    ? peers
-    : peers.map((peer) => (returned.includes(peer.id) ? { ...peer, returned: true } : peer));
-};

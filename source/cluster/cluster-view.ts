@@ -1,36 +1,24 @@
 import type { Millis } from './connection-problem.ts';
-import type { Finding } from './findings.ts';
 import type { HostState } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
-import type { PendingLinks, ReportedLinks } from './links.ts';
-import type { RunningChange } from './members.ts';
+import type { LinkFault, PendingLinks, ReportedLinks } from './links.ts';
 import type { Elsewhere } from './other-clusters.ts';
+import type { Reported } from './owners.ts';
 import type { PeerDirectory } from './peer-directory.ts';
-import type { IpamPhase, PeerName, RingEntry } from './peer-report.ts';
-import type { Removed } from './removed.ts';
+import type { IpamPhase, PeerName } from './peer-report.ts';
+import type { PeerState } from './peer-state.ts';
+import type { Removed, Returned } from './removed.ts';
+import type { AddressSpace, Differences, RingConflict, RingVersion } from './ring.ts';
+import type { NotInConfig } from './rules/lists.ts';
+import type { Result } from './rules/rule.ts';
 
-/** State of a peer in `status --json`. `describePeer` has the words for people. */
-export type PeerState =
-  /** not polled yet */
-  | 'unseen'
-  /** SSH doesn't work, so the state of weave is unknown */
-  | 'silent'
-  /** SSH works, and weave runs but doesn't answer */
-  | 'hung'
-  /** SSH works, and weave doesn't run */
-  | 'stopped'
-  /** something answers that isn't weave */
-  | 'garbled'
-  /** links are missing, or IPAM isn't ready */
-  | 'degraded'
-  /** not primed */
-  | 'idle'
-  /** waiting for quorum */
-  | 'waiting'
-  | 'ready';
-
-/** State of a link as one of its ends reports it. */
-export type LinkState = 'established' | 'pending' | 'connecting' | 'retrying' | 'failed' | 'none' | 'unknown';
+/** A change that runs now, on any console. */
+export type RunningChange = {
+  readonly kind: string;
+  readonly target: PeerId | null;
+  /** Whether its target is a peer, once the change has verified that. */
+  readonly isPeer?: boolean;
+};
 
 /** What differs from the other peers, as `status --json` calls it. */
 export type DriftKind =
@@ -66,8 +54,6 @@ export type PeerView = {
     readonly share: number | null;
   };
   readonly drift: readonly DriftKind[];
-  /** It was removed, and runs again with its old data. */
-  readonly returned?: true;
   /** Peers whose report has this one in Router.Peers. */
   readonly seenBy: readonly PeerId[];
 };
@@ -94,58 +80,43 @@ export type MeshMajority = {
   readonly standing: 'held' | 'lost' | 'unknown';
 };
 
-/** An owner of addresses. */
-export type Share = {
-  readonly name: PeerName;
-  readonly nickname: string;
-  readonly size: number;
-  /** 0..1 of the range. */
-  readonly share: number;
-  /** False if no peer can reach the owner. */
-  readonly known: boolean;
-};
-
-/** One version of the address allocation (weave's ring), and the peers that hold it. */
-export type RingVersion = {
-  readonly key: string;
-  readonly observers: readonly PeerId[];
-  readonly shares: readonly Share[];
-  readonly entries: readonly Omit<RingEntry, 'known'>[];
-};
-
-export type AddressSpace = {
-  readonly range: string | null;
-  readonly rangeSize: number | null;
-  /** The version that most peers hold comes first. More than one for longer than gossip takes is an alarm. */
-  readonly rings: readonly RingVersion[];
-};
-
 /** What the next view needs from this one, to tell how long something lasts. */
 export type Memory = {
   /** Members by the last readable files; null if there were none. */
   readonly members: ReadonlySet<PeerId> | null;
   readonly directory: PeerDirectory;
   readonly pending: PendingLinks;
-  /** When each difference between ring versions was first seen. */
-  readonly differences: ReadonlyMap<string, Millis>;
-  /** When each finding was first seen, by its title. */
-  readonly found: ReadonlyMap<string, Millis>;
+  readonly differences: Differences;
   /** Whom each peer was linked with at any time. */
   readonly everLinked: ReadonlyMap<PeerId, ReadonlySet<PeerId>>;
 };
 
-/** All that is known of a cluster at one moment. Screens, `status` and checks read only this. */
+/** All that is known of a cluster at one moment. Findings, checks and screens read only this. */
 export type ClusterView = {
   readonly cluster: string;
+  readonly at: Millis;
   readonly peers: readonly PeerView[];
+  /** Of the members that answer. */
+  readonly reports: readonly Reported[];
   readonly quorum: { readonly ipam: IpamConsensus; readonly mesh: MeshMajority };
   readonly space: AddressSpace;
-  readonly findings: readonly Finding[];
+  /** Rings that can never merge are in different clusters. */
+  readonly clusters: readonly (readonly RingVersion[])[];
+  readonly conflicts: readonly RingConflict[];
+  readonly faults: readonly LinkFault[];
+  /** Results of `sameRules` for the members, by the id of the rule. */
+  readonly results: ReadonlyMap<string, readonly Result[]>;
+  /** Weave never ran on any host. */
+  readonly isFresh: boolean;
+  /** Hosts of the config that are one machine. */
+  readonly duplicates: readonly (readonly PeerId[])[];
+  readonly missingInConfig: NotInConfig;
   /** Hosts of the config that are no members. */
   readonly outside: readonly HostState[];
   readonly elsewhere: Elsewhere;
   readonly change?: RunningChange | null;
   /** Peers that were removed as dead. */
   readonly removed: readonly Removed[];
+  readonly returned: readonly Returned[];
   readonly memory: Memory;
 };

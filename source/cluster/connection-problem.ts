@@ -1,5 +1,3 @@
-import type { PollResult } from './host-state.ts';
-
 /** A duration, or a time on a monotonic clock, in milliseconds. */
 export type Millis = number;
 
@@ -42,38 +40,3 @@ export const notDeadBy = ({ kind, answered, unasked }: ConnectionProblem): strin
 
 /** Drops the countdown to the next try, which changes all the time. */
 export const withoutRetry = (text: string): string => text.replace(/ Next try in \d+ s\.$/, '');
-
-const HELP: Readonly<Record<ConnectionProblemKind | 'garbled', string>> = {
-  'host-key': 'Compare its host key with the host itself before you accept it.',
-  auth: 'Check user and identity in the config, and authorized_keys there.',
-  dns: 'Check host in the config, and that the name resolves from here.',
-  refused: 'Check host and port in the config, and that sshd runs there.',
-  timeout: 'Check that the host is up, and the firewalls on the way.',
-  unreachable: 'Check routes and VPN from here, and host in the config.',
-  'no-shell': 'Allow this account a shell there, or to forward the status port (permitopen).',
-  closed: 'Read the log of sshd there.',
-  protocol: 'Check that host and port in the config lead to sshd.',
-  garbled: 'Check what listens on the status port there, and statusAddress in the config.',
-};
-
-/** What to do about failed polls, the most frequent problem first. */
-export function helpFor(polls: readonly (PollResult | null)[]): string {
-  const counts = new Map<string, number>();
-  for (const poll of polls) {
-    const help =
-      poll?.kind === 'silent'
-        ? (poll.why.help ?? HELP[poll.why.kind])
-        : poll?.kind === 'garbled'
-          ? HELP.garbled
-          : null;
-    if (help) counts.set(help, (counts.get(help) ?? 0) + 1);
-  }
-  return [...counts]
-    .sort((a, b) => b[1] - a[1])
-    .map(([help]) => help)
-    .join(' ');
-}
-
-/** What the login to a host waits for; undefined if it doesn't wait. */
-export const loginWaitsFor = (poll: PollResult | null): ConnectionProblem['waitsFor'] =>
-  poll?.kind === 'silent' ? poll.why.waitsFor : undefined;

@@ -3,6 +3,7 @@ import { withHostNames } from './describe.ts';
 import { hostNow } from './host-state.ts';
 import { hostsByEntry } from './hosts-by-entry.ts';
 import type { PeerId } from './inventory.ts';
+import { memoize } from './memoize.ts';
 import { lists } from './rules/lists.ts';
 import { type Result, type Rule, sentences } from './rules/rule.ts';
 import { atBoot, password, sameRules, units, variables } from './rules/same.ts';
@@ -36,7 +37,7 @@ export const needsSync = (view: Peers): boolean =>
   checkPeers(synced, view).some(({ cells }) => cells.some(({ state }) => state !== 'ok'));
 
 /** All peers, those with the fewest differences first. */
-export const syncSources = (view: Peers): readonly SyncSource[] => {
+export const syncSources = memoize((view: Peers): readonly SyncSource[] => {
   const checked = checkPeers(synced, view);
   const differencesOn = (id: PeerId) =>
     checked.flatMap(({ rule, cells }) =>
@@ -49,7 +50,7 @@ export const syncSources = (view: Peers): readonly SyncSource[] => {
   return view.peers
     .map(({ id }) => ({ id, differences: differencesOn(id) }))
     .toSorted((a, b) => a.differences.length - b.differences.length);
-};
+});
 
 export const configTable = (view: Peers): ConfigTable => {
   const checked = checkPeers(sameRules, view);

@@ -1,10 +1,9 @@
 import type { ClusterView } from './cluster-view.ts';
 import { withoutRetry } from './connection-problem.ts';
-import { displayName } from './describe.ts';
+import { displayName, type Severity } from './describe.ts';
 import { consensusOf, type Election, waits, wrongQuorum } from './election.ts';
-import type { Severity } from './findings.ts';
 import type { PeerId } from './inventory.ts';
-import type { LinkFault } from './links.ts';
+import { type LinkFault, partitionOf } from './links.ts';
 import { endpointOf } from './peer-directory.ts';
 import { isInstalled } from './peer-state.ts';
 import { portOf, udpPorts } from './weave-port.ts';
@@ -101,7 +100,11 @@ const quorumProblems = (
   ];
 };
 
-const partition = ({ peers, quorum: { mesh } }: ClusterView, peer: PeerId): readonly ElectionLine[] => {
+const partition = (
+  { peers, reports, quorum: { mesh } }: ClusterView,
+  peer: PeerId,
+): readonly ElectionLine[] => {
+  if (partitionOf(reports).state !== 'split') return [];
   const groups = mesh.cliques.filter((group) => group.length > 1);
   if (groups.length < 2 || !groups.some((group) => group.includes(peer))) return [];
   const names = groups.map((group) => group.map((id) => displayName({ peers }, id)).join(' '));

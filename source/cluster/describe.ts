@@ -1,19 +1,19 @@
 import { percent } from '../text/percent.ts';
 import type { ClusterView, DriftKind, MeshMajority, PeerView } from './cluster-view.ts';
-import { loginWaitsFor } from './connection-problem.ts';
-import type { Severity } from './findings.ts';
-import { hostNow } from './host-state.ts';
+import { loginWaitsFor } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
 import { isFresh } from './members.ts';
 import { memoize } from './memoize.ts';
 import { isInstalled } from './peer-state.ts';
-import { addressConflict } from './quorum.ts';
-import { upgradeProgress } from './release.ts';
+import { hasStaleData } from './removed.ts';
+
+/** info: good to know. warning: fix it. critical: fix it before any change. */
+export type Severity = 'info' | 'warning' | 'critical';
 
 /** A text and its severity. Screens and `status` only lay these out. */
 export type StyledText = { readonly tone: Severity | 'good' | 'plain'; readonly text: string };
 
-type Described = StyledText & { readonly short?: string };
+export type Described = StyledText & { readonly short?: string };
 
 /** Weave uses the host name as nickname. */
 const ownName = ({ nickname, host }: PeerView): string | null =>
@@ -50,9 +50,13 @@ export const fullName = (view: Pick<ClusterView, 'peers' | 'outside'>, id: PeerI
   return name === id || name.includes(id) ? name : `${name} (${id})`;
 };
 
+/** SSH fails. If weave ran there, other peers would see it. */
+export const isOutOfSight = ({ state, seenBy }: PeerView, { reports }: ClusterView): boolean =>
+  state === 'silent' && seenBy.length === 0 && reports.length > 0;
+
 /** The state of a peer in a word or two. */
-export const describePeer = (peer: PeerView, view: Pick<ClusterView, 'quorum'>): StyledText => {
-  if (peer.returned) return { tone: 'critical', text: 'stale data' };
+export const describePeer = (peer: PeerView, view: ClusterView): StyledText => {
+  if (hasStaleData(view, peer.id)) return { tone: 'critical', text: 'stale data' };
   switch (peer.state) {
     case 'unseen':
       return { tone: 'plain', text: 'checking' };
@@ -62,8 +66,7 @@ export const describePeer = (peer: PeerView, view: Pick<ClusterView, 'quorum'>):
       if (loginWaitsFor(peer.host.poll) === 'ssh_config')
         return { tone: 'plain', text: 'reading ssh_config' };
       if (loginWaitsFor(peer.host.poll) === 'host') return { tone: 'plain', text: 'logging in' };
-      // If weave ran there, other peers would see it.
-      return peer.seenBy.length === 0 && view.quorum.mesh.answering > 0
+      return isOutOfSight(peer, view)
         ? { tone: 'critical', text: 'down' }
         : { tone: 'warning', text: 'no SSH' };
     case 'hung':
@@ -101,7 +104,7 @@ const stoppedByChange = ({ change, peers, quorum }: ClusterView): string | null 
 /** Whether there is a quorum. */
 export const describeQuorum = (view: ClusterView): Described => {
   const { ipam, mesh } = view.quorum;
-  const up = view.peers.filter(({ host }) => host.poll?.kind === 'report').length;
+  const up = view.reports.length;
   if (isFresh(view.peers.map(({ host }) => host)))
     return { tone: 'plain', text: 'no cluster yet: weave runs on no host', short: '' };
   if (ipam.phase === 'awaiting-consensus')
@@ -136,37 +139,6 @@ export const describeQuorum = (view: ClusterView): Described => {
     case 'unknown':
       return { tone: 'warning', text: `quorum not known: ${mesh.answering} of ${mesh.configured} answer` };
   }
-};
-
-/** The worst problem of the cluster. */
-export const describeHealth = (view: ClusterView): Described => {
-  const conflict = addressConflict(view);
-  if (view.quorum.ipam.phase === 'split') return { tone: 'critical', text: 'SPLIT: 2 clusters' };
-  if (conflict !== null) return { tone: 'critical', text: conflict };
-  const open = view.findings.filter(({ severity }) => severity !== 'info');
-  const [worst] = open;
-  if (worst === undefined) {
-    // Most findings leave out the target of a running change.
-    const target = view.peers.find(({ id, state }) => id === view.change?.target && state !== 'ready');
-    if (target) {
-      const state =
-        hostNow(target.host).unit?.active === 'failed' ? 'failed' : describePeer(target, view).text;
-      return { tone: 'warning', text: `${displayName(view, target.id)}: ${state}` };
-    }
-    // The first reading of a host tells why its weave doesn't answer.
-    const checking = view.peers.some(
-      ({ state, host }) => state === 'unseen' || (state !== 'ready' && host.reading === null),
-    );
-    if (checking) return { tone: 'plain', text: 'checking' };
-    const upgrade = upgradeProgress(view.peers);
-    return { tone: 'good', text: upgrade === null ? 'healthy' : `upgrade: ${upgrade}` };
-  }
-  const count = `${open.length} ${open.length === 1 ? 'finding' : 'findings'}`;
-  return {
-    tone: worst.severity,
-    text: worst.title.length <= 40 ? worst.title : count,
-    short: worst.title.length <= 18 ? worst.title : count,
-  };
 };
 
 const driftWords: Readonly<Record<DriftKind, string>> = {

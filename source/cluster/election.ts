@@ -4,10 +4,11 @@ import type { HostFacts } from './host-facts.ts';
 import type { PeerId } from './inventory.ts';
 import { optionValue } from './launch-arguments.ts';
 import { type LinkFault, reportedLinks } from './links.ts';
+import { majorityOf } from './majority.ts';
 import { memoize } from './memoize.ts';
+import { agreementOf, type Reported } from './owners.ts';
 import { endpointOf } from './peer-directory.ts';
-import { type IpamPhase, ipamPhase, type PeerReport, ringOwners } from './peer-report.ts';
-import { majorityOf } from './quorum.ts';
+import { type IpamPhase, ipamPhase, type PeerReport } from './peer-report.ts';
 
 /** What `weave prime` on one peer waits for, by its last report. */
 export type Election = {
@@ -94,14 +95,9 @@ export const primeGoesOn = (view: ClusterView, peer: PeerId): boolean => {
 };
 
 const allocatedOn = memoize((view: ClusterView): Allocated => {
-  const answers = view.peers.flatMap(({ id, host: { poll } }) =>
-    poll?.kind === 'report' && poll.report.ipam ? [{ id, owners: ringOwners(poll.report) }] : [],
-  );
-  const groups = Map.groupBy(answers, ({ owners }) => owners);
-  const without = groups.get('') ?? [];
-  groups.delete('');
-  const [agree = [], ...differ] = [...groups.values()].sort((a, b) => b.length - a.length);
-  const ids = (peers: typeof answers) => peers.map(({ id }) => id);
+  const { sides, without } = agreementOf(view.reports.filter(({ report }) => report.ipam));
+  const [agree = [], ...differ] = sides;
+  const ids = (peers: readonly Reported[]) => peers.map(({ id }) => id);
   return { agree: ids(agree), differ: ids(differ.flat()), without: ids(without) };
 });
 

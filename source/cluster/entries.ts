@@ -3,8 +3,8 @@ import type { ClusterView } from './cluster-view.ts';
 import type { HostFacts } from './host-facts.ts';
 import { hostPart, hostsByEntry, isIp, isLoopback, portSuffix, shortName } from './hosts-by-entry.ts';
 import type { InventoryPeer, PeerId } from './inventory.ts';
+import { mostCommon } from './majority.ts';
 import { memoize } from './memoize.ts';
-import { mostCommon } from './quorum.ts';
 
 const entriesIn = memoize(({ peers, outside }: ClusterView): ReadonlyMap<PeerId | null, string> => {
   const hostOf = hostsByEntry([...peers.map(({ host }) => host), ...outside]);

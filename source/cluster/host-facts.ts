@@ -1,11 +1,27 @@
 import type { Secret } from '../text/secret.ts';
-import type { Mark } from './removed.ts';
+import type { Known } from './host-fields.ts';
+import type { PeerId } from './inventory.ts';
+import type { PeerName } from './peer-report.ts';
 import type { UpgradeFacts } from './upgrade-facts.ts';
 
-/** A fact that may not be known, and then why. Unknown never means absent or failed. */
-export type Known<T> =
-  | { readonly known: true; readonly value: T }
-  | { readonly known: false; readonly because: string };
+/**
+ * A line of STATEDIR/reclaimed: this peer was removed as dead. All remaining peers get it before `weave rmpeer` runs, so that
+ * it never runs twice.
+ */
+export type Mark = {
+  readonly name: PeerName;
+  readonly address: PeerId;
+  /** Empty if not known. */
+  readonly nickname: string;
+  /** Ms since 1970 by the clock of the host with the mark; null if not known. */
+  readonly at: number | null;
+  /** The change that wrote it. */
+  readonly run: string;
+  /** The peer that runs rmpeer; null in old marks. */
+  readonly executor: PeerId | null;
+  /** Whether rmpeer may have started. Only the mark on the executor is updated before that. */
+  readonly begun: boolean;
+};
 
 /** `systemctl show` of the weave unit. `load` is `not-found` on a host without the unit. */
 export type UnitFacts = {

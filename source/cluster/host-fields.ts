@@ -1,7 +1,16 @@
 import { textOf } from '../text/bytes.ts';
 import { clean } from '../text/clean.ts';
 import { Secret } from '../text/secret.ts';
-import type { Known } from './host-facts.ts';
+
+/** A fact that may not be known, and then why. Unknown never means absent or failed. */
+export type Known<T> =
+  | { readonly known: true; readonly value: T }
+  | { readonly known: false; readonly because: string };
+
+/** First and last line of the script's output. Without both, the output is cut or doesn't come from the script. */
+export const HOST_BEGIN = 'weave-console-host 1';
+
+export const HOST_END = 'weave-console-host 1 end';
 
 /** Longer files are too slow to compare. */
 const FILE_LINES = 1_000;

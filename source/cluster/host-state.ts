@@ -64,3 +64,7 @@ export const hostNow = ({ peer, poll, reading }: HostState): Host =>
     facts: reading?.kind === 'facts' ? reading.facts : null,
     skew: reading?.kind === 'facts' ? reading.skew : null,
   });
+
+/** What the login to a host waits for; undefined if it doesn't wait. */
+export const loginWaitsFor = (poll: PollResult | null): ConnectionProblem['waitsFor'] =>
+  poll?.kind === 'silent' ? poll.why.waitsFor : undefined;

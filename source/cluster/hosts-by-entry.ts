@@ -4,6 +4,8 @@ import type { PeerId } from './inventory.ts';
 import { optionValue } from './launch-arguments.ts';
 import { memoize } from './memoize.ts';
 
+export const DEFAULT_PORT = 6783;
+
 /** Finds the host that an entry of PEERS means; null if it is none of ours, or could be several. */
 export type HostByEntry = (entry: string) => PeerId | null;
 

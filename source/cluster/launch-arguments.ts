@@ -1,4 +1,4 @@
-import { SHOWN_OPTION, TAKES_VALUE } from '../commands/readable-variables.ts';
+import { SHOWN_OPTION, TAKES_VALUE } from './readable-variables.ts';
 
 /** What PEERS gives to `weave launch`: one peer, or one option with its value. */
 export type LaunchArgument = {

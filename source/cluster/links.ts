@@ -1,9 +1,12 @@
-import type { LinkState } from './cluster-view.ts';
 import type { Millis } from './connection-problem.ts';
 import type { HostState } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
+import type { Reported } from './owners.ts';
 import type { PeerDirectory } from './peer-directory.ts';
-import type { Connection, ConnectionFault, PeerReport } from './peer-report.ts';
+import { type Connection, type ConnectionFault, type PeerReport, sees } from './peer-report.ts';
+
+/** State of a link as one of its ends reports it. */
+export type LinkState = 'established' | 'pending' | 'connecting' | 'retrying' | 'failed' | 'none' | 'unknown';
 
 /** A link that a peer can't make, and why. */
 export type LinkFault = {
@@ -82,12 +85,11 @@ function readLinks(from: PeerId, report: PeerReport, directory: PeerDirectory): 
     addFault(to, row);
   }
   for (const row of elsewhere) addFault(null, row);
-  const sees = new Set([from]);
-  for (const peer of report.peers) {
-    const id = directory.byRef(peer);
-    if (id !== null) sees.add(id);
-  }
-  return { states, sees, faults };
+  return {
+    states,
+    faults,
+    sees: new Set([from, ...report.peers.map(directory.byRef).filter((id) => id !== null)]),
+  };
 }
 
 /**
@@ -104,7 +106,7 @@ function otherEnd(row: Connection, directory: PeerDirectory): PeerId | null {
 }
 
 /** Whether two peers see each other. Both must say so. */
-type Linked = (a: PeerId, b: PeerId) => boolean;
+type Linked<T> = (a: T, b: T) => boolean;
 
 /**
  * Groups of peers that see each other, largest first. This shows who can gossip, not whether containers reach each other.
@@ -115,7 +117,7 @@ export function groupsOf(
   reported: ReadonlyMap<PeerId, ReportedLinks>,
   stopped: ReadonlySet<PeerId>,
 ): readonly (readonly PeerId[])[] {
-  const linked: Linked = (a, b) =>
+  const linked: Linked<PeerId> = (a, b) =>
     reported.get(a)?.sees.has(b) === true && reported.get(b)?.sees.has(a) === true;
   const groups = splitBy(
     ids.filter((id) => reported.has(id)),
@@ -136,20 +138,25 @@ export function groupsOf(
   return inOrder.sort((a, b) => b.length - a.length || place(a) - place(b));
 }
 
-/** The same by reports alone. */
-export const connectedGroups = <T extends { readonly id: PeerId; readonly report: PeerReport }>(
-  peers: readonly T[],
-): readonly (readonly T[])[] => {
-  const byId = new Map(peers.map(({ id, report }) => [id, report]));
-  const sees = (from: PeerId, to: PeerId) =>
-    byId.get(from)?.peers.some(({ name }) => name === byId.get(to)?.name) === true;
-  return splitBy([...byId.keys()], (a, b) => sees(a, b) && sees(b, a))
-    .map((group) => peers.filter(({ id }) => group.has(id)))
+/**
+ * Is it a partition? `settling`: the parts touch. Weave routes around missing links, so they only differ in how fresh their
+ * reports are.
+ */
+export const partitionOf = (
+  reports: readonly Reported[],
+): { readonly state: 'whole' | 'settling' | 'split'; readonly parts: readonly (readonly Reported[])[] } => {
+  const linked: Linked<Reported> = ({ report: a }, { report: b }) => sees(a, b.name) && sees(b, a.name);
+  const parts = splitBy(reports, linked)
+    .map((part) => reports.filter((one) => part.has(one)))
     .sort((a, b) => b.length - a.length);
+  const [first = [], ...rest] = parts;
+  if (rest.length === 0) return { state: 'whole', parts };
+  const touch = rest.every((part) => part.some((a) => first.some((b) => linked(a, b))));
+  return { state: touch ? 'settling' : 'split', parts };
 };
 
-const splitBy = (ids: readonly PeerId[], linked: Linked): Set<PeerId>[] => {
-  const groups: Set<PeerId>[] = [];
+const splitBy = <T>(ids: readonly T[], linked: Linked<T>): Set<T>[] => {
+  const groups: Set<T>[] = [];
   for (let left = ids; left.length > 0; ) {
     const group = largestGroup(left, linked);
     groups.push(group);
@@ -159,14 +166,14 @@ const splitBy = (ids: readonly PeerId[], linked: Linked): Set<PeerId>[] => {
 };
 
 /** Greedy, from the peer with most links. In a real mesh, peers that see a third one nearly always see each other. */
-function largestGroup(left: readonly PeerId[], linked: Linked): Set<PeerId> {
-  let best: readonly PeerId[] = [];
+function largestGroup<T>(left: readonly T[], linked: Linked<T>): Set<T> {
+  let best: readonly T[] = [];
   for (const seed of left) {
     const around = [seed, ...left.filter((other) => other !== seed && linked(seed, other))];
     if (around.length > best.length) best = around;
     if (best.length === left.length) break;
   }
-  const group: PeerId[] = [];
+  const group: T[] = [];
   for (const id of best) if (group.every((member) => linked(member, id))) group.push(id);
   return new Set(group);
 }

@@ -1,23 +1,11 @@
-import type { ClusterView } from './cluster-view.ts';
+import type { ClusterView, RunningChange } from './cluster-view.ts';
 import { bareEntry, listIn } from './environment-file.ts';
 import { type HostState, hostNow } from './host-state.ts';
 import { type HostByEntry, hostsByEntry, isIp } from './hosts-by-entry.ts';
 import type { Inventory, InventoryPeer, PeerId } from './inventory.ts';
-import { isRunning } from './peer-state.ts';
-import { majorityOf } from './quorum.ts';
+import { majorityOf } from './majority.ts';
+import { runsWeave } from './peer-state.ts';
 import type { Removed } from './removed.ts';
-
-/** A change that runs now, on any console. */
-export type RunningChange = {
-  readonly kind: string;
-  readonly target: PeerId | null;
-  /** Whether its target is a peer, once the change has verified that. */
-  readonly isPeer?: boolean;
-};
-
-/** Whether weave runs on this host, by its report or its container. */
-export const runsWeave = (host: HostState): boolean =>
-  host.poll?.kind === 'report' || isRunning(hostNow(host));
 
 /** Whether weave ever ran on this host. */
 const everRan = (host: HostState): boolean => {

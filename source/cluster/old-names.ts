@@ -19,12 +19,7 @@ const mayHave = ({ lastReport, lastReading }: HostState, { name, nickname }: Pee
   return givenName(facts) === name || (facts?.hostname === nickname && facts.leftovers.volume !== false);
 };
 
-export const oldNames = ({
-  peers,
-  outside,
-  elsewhere,
-  quorum,
-}: Omit<ClusterView, 'findings'>): readonly OldName[] => {
+export const oldNames = ({ peers, outside, elsewhere, quorum }: ClusterView): readonly OldName[] => {
   const members = peers.map(({ host }) => host);
   const hosts = [...members, ...outside.filter(({ peer }) => !elsewhere.has(peer.address))];
   const reports = answering(members);

@@ -1,6 +1,7 @@
 import type { HostState } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
-import type { PeerName, PeerRef, PeerReport } from './peer-report.ts';
+import { memoize } from './memoize.ts';
+import { entriesOf, hasRing, type PeerName, type PeerRef, type PeerReport, sees } from './peer-report.ts';
 
 export type Reported = { readonly id: PeerId; readonly report: PeerReport };
 
@@ -13,7 +14,7 @@ export const answering = (hosts: readonly HostState[]): readonly Reported[] =>
 export const whoSees = (reports: readonly Reported[], name: PeerName): readonly Reported[] =>
   reports.filter(
     ({ report }) =>
-      report.peers.some((peer) => peer.name === name) ||
+      sees(report, name) ||
       report.connections.some(
         ({ state, peer }) => peer?.name === name && (state === 'established' || state === 'pending'),
       ) ||
@@ -43,4 +44,30 @@ export const lostOwners = (reports: readonly Reported[]): readonly LostOwner[] =
     }
   }
   return [...lost.values()];
+};
+
+/** Versions are left out: they change with each container. */
+const ownersText = memoize((report: PeerReport): string =>
+  entriesOf(report)
+    .map(({ token, owner }) => `${token} ${owner}`)
+    .sort()
+    .join('\n'),
+);
+
+/** Do all agree on the addresses, or on the range at `token`? `sides`: those that name the same owners, largest first. */
+export const agreementOf = (
+  reports: readonly Reported[],
+  token?: string,
+): { readonly sides: readonly (readonly Reported[])[]; readonly without: readonly Reported[] } => {
+  const sides = Map.groupBy(
+    reports.filter(({ report }) => hasRing(report)),
+    ({ report }) =>
+      token === undefined
+        ? ownersText(report)
+        : entriesOf(report).find((entry) => entry.token === token)?.owner,
+  );
+  return {
+    sides: [...sides.values()].sort((a, b) => b.length - a.length),
+    without: reports.filter(({ report }) => !hasRing(report)),
+  };
 };

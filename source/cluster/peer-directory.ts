@@ -1,13 +1,10 @@
 import type { HostState } from './host-state.ts';
-import { hostsByEntry } from './hosts-by-entry.ts';
+import { DEFAULT_PORT, hostsByEntry } from './hosts-by-entry.ts';
 import type { PeerId } from './inventory.ts';
 import { optionValue } from './launch-arguments.ts';
 import { memoize } from './memoize.ts';
 import { answering, lostOwners } from './owners.ts';
 import type { PeerName, PeerRef, PeerReport } from './peer-report.ts';
-
-/** Weave's own port, unless a target has another one. */
-const WEAVE_PORT = 6783;
 
 /** Which peer has which weave name. A wrong match is worse than none, so any doubt gives null. */
 export type PeerDirectory = {
@@ -102,7 +99,7 @@ function likelyOwner(
 export function endpointOf(address: string): string {
   const colons = address.split(':').length - 1;
   if (colons === 1) return address;
-  return colons === 0 ? `${address}:${WEAVE_PORT}` : `[${address.replace(/^\[|\]$/g, '')}]:${WEAVE_PORT}`;
+  return colons === 0 ? `${address}:${DEFAULT_PORT}` : `[${address.replace(/^\[|\]$/g, '')}]:${DEFAULT_PORT}`;
 }
 
 /** Where a peer connected to itself: its own address. */
@@ -147,7 +144,7 @@ const namedEndpoints = memoize(({ connections, peers }: PeerReport) => {
     .filter(({ outbound, established }) => outbound && established);
   return {
     listening: [...named(true, String), ...gossip.map((link): NamedEndpoint => [link.address, link])],
-    connected: named(false, (address) => address.replace(/:\d+$/, `:${WEAVE_PORT}`)),
+    connected: named(false, (address) => address.replace(/:\d+$/, `:${DEFAULT_PORT}`)),
   };
 });
 

@@ -1,3 +1,4 @@
+import { memoize } from './memoize.ts';
 /** A weave peer name: six hex pairs, or the value of `--name`. */
 export type PeerName = string;
 
@@ -122,9 +123,27 @@ export function ipamPhase({ ipam }: PeerReport): IpamPhase {
   return ipam.paxos.elector ? 'awaiting-consensus' : 'priming';
 }
 
-/** All owners as one text to compare. Versions are left out: they change with each container. */
-export const ringOwners = ({ ipam }: Pick<PeerReport, 'ipam'>): string =>
-  (ipam?.entries ?? [])
-    .map(({ token, owner }) => `${token} ${owner}`)
-    .sort()
-    .join('\n');
+export const entriesOf = (report: PeerReport): readonly RingEntry[] => report.ipam?.entries ?? [];
+
+/** How many addresses a peer owns by this report; without a name, how many anybody owns. */
+export const ownedBy = (report: PeerReport, name?: PeerName): number =>
+  entriesOf(report)
+    .filter(({ owner }) => name === undefined || owner === name)
+    .reduce((sum, { size }) => sum + size, 0);
+
+export const hasRing = (report: PeerReport): boolean => entriesOf(report).length > 0;
+
+// Checks ask these for every pair of peers.
+const seenIn = memoize(({ peers }: PeerReport) => new Set(peers.map(({ name }) => name)));
+const linkedIn = memoize(
+  ({ connections }: PeerReport) =>
+    new Set(connections.map(({ state, peer }) => state === 'established' && peer?.name)),
+);
+
+export const sees = (report: PeerReport, name: PeerName): boolean => seenIn(report).has(name);
+export const isLinked = (report: PeerReport, name: PeerName): boolean => linkedIn(report).has(name);
+export const hasFault = ({ connections }: PeerReport, fault: ConnectionFault): boolean =>
+  connections.some((row) => row.fault === fault);
+
+export const areLinked = (a: PeerReport, b: PeerReport): boolean =>
+  isLinked(a, b.name) && isLinked(b, a.name);

@@ -1,7 +1,27 @@
-import type { PeerState, PeerView } from './cluster-view.ts';
-import type { Millis } from './connection-problem.ts';
+import { endSentence } from '../text/end-sentence.ts';
+import { type ConnectionProblem, type Millis, notDeadBy, withoutRetry } from './connection-problem.ts';
 import { type Host, type HostState, hostNow } from './host-state.ts';
 import type { IpamPhase } from './peer-report.ts';
+
+/** State of a peer in `status --json`. `describePeer` has the words for people. */
+export type PeerState =
+  /** not polled yet */
+  | 'unseen'
+  /** SSH doesn't work, so the state of weave is unknown */
+  | 'silent'
+  /** SSH works, and weave runs but doesn't answer */
+  | 'hung'
+  /** SSH works, and weave doesn't run */
+  | 'stopped'
+  /** something answers that isn't weave */
+  | 'garbled'
+  /** links are missing, or IPAM isn't ready */
+  | 'degraded'
+  /** not primed */
+  | 'idle'
+  /** waiting for quorum */
+  | 'waiting'
+  | 'ready';
 
 /** Whether the container of weave runs, as the host says. */
 export const isRunning = ({ container }: Pick<Host, 'container'>): boolean =>
@@ -10,7 +30,7 @@ export const isRunning = ({ container }: Pick<Host, 'container'>): boolean =>
 /** Whether the host was read since then, or can't be reached. */
 export const wasReadSince =
   (since: Millis) =>
-  ({ host: { poll, reading } }: Pick<PeerView, 'host'>): boolean =>
+  ({ host: { poll, reading } }: { readonly host: HostState }): boolean =>
     (reading !== null && reading.at >= since) || (poll?.kind === 'silent' && poll.why.layer === 'ssh');
 
 export const wasRead = wasReadSince(Number.NEGATIVE_INFINITY);
@@ -48,3 +68,33 @@ function weaveRuns(state: HostState): boolean {
   if (host.unit?.load === 'loaded' && !isOutdated) return host.unit.active === 'active' && !refused;
   return !refused;
 }
+
+/** Whether weave runs on this host, by its report or its container. */
+export const runsWeave = (host: HostState): boolean =>
+  host.poll?.kind === 'report' || isRunning(hostNow(host));
+
+/** `dead` only says that nothing shows life: a host that is cut off looks the same. */
+export type Life =
+  | { readonly state: 'unknown'; readonly why: string }
+  | { readonly state: 'alive' | 'unread' | 'dead' };
+
+/** Is it dead? `problem`: why the host can't be read. `isSeen`: by any other peer. */
+export const lifeOf = (host: Host & { readonly problem: ConnectionProblem | null }, isSeen = false): Life => {
+  const { id, report, problem, facts, unit, container } = host;
+  if (report !== null || isSeen) return { state: 'alive' };
+  if (problem !== null) {
+    const doubt = notDeadBy(problem);
+    return doubt === null
+      ? { state: 'dead' }
+      : {
+          state: 'unknown',
+          why: `${id} ${doubt}, so it may live: ${endSentence(withoutRetry(problem.text))}`,
+        };
+  }
+  if (facts === null) return { state: 'unread' };
+  if (isRunning(host) || ['active', 'activating', 'reloading'].includes(unit?.active ?? ''))
+    return { state: 'alive' };
+  return container && unit
+    ? { state: 'dead' }
+    : { state: 'unknown', why: `Whether weave runs on ${id} is not known.` };
+};

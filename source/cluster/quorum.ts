@@ -1,19 +1,7 @@
-import type { AddressSpace, ClusterView, IpamConsensus, MeshMajority, PeerView } from './cluster-view.ts';
+import type { ClusterView, IpamConsensus, MeshMajority, PeerView } from './cluster-view.ts';
+import { majorityOf } from './majority.ts';
 import { ipamPhase } from './peer-report.ts';
-
-/** More than half, as weave counts it. */
-export function majorityOf(count: number): number {
-  return Math.floor(count / 2) + 1;
-}
-
-/** The value that most have; the first of them if several are as common. Null doesn't count. */
-export function mostCommon<T>(values: readonly (T | null)[]): T | null {
-  const counts = new Map<T, number>();
-  for (const value of values) if (value !== null) counts.set(value, (counts.get(value) ?? 0) + 1);
-  let usual: T | null = null;
-  for (const [value, count] of counts) if (usual === null || count > (counts.get(usual) ?? 0)) usual = value;
-  return usual;
-}
+import { type AddressSpace, isProven } from './ring.ts';
 
 /** If several peers wait for quorum, the one that lacks the fewest peers counts. */
 export function ipamConsensus(
@@ -39,11 +27,14 @@ export function ipamConsensus(
 
 /** Whether two containers may get the same address. */
 export const addressConflict = ({
-  findings,
-}: Pick<ClusterView, 'findings'>): 'ADDRESS CONFLICT' | 'possible address conflict' | null => {
-  const found = findings.filter(({ id }) => id === 'ring-divergence' || id === 'removed-came-back');
-  if (found.some(({ severity }) => severity === 'critical')) return 'ADDRESS CONFLICT';
-  return found.some(({ id }) => id === 'ring-divergence') ? 'possible address conflict' : null;
+  conflicts,
+  faults,
+  returned,
+}: ClusterView): 'ADDRESS CONFLICT' | 'possible address conflict' | null => {
+  const isRefused = faults.some(({ fault }) => fault === 'ring-conflict');
+  if (isRefused || conflicts.some(isProven) || returned.some(({ isStale }) => isStale))
+    return 'ADDRESS CONFLICT';
+  return conflicts.length > 0 ? 'possible address conflict' : null;
 };
 
 /** How many peers a group sees that are no members. */

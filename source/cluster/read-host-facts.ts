@@ -1,25 +1,35 @@
-import { HOST_BEGIN, HOST_END } from '../commands/host-script.ts';
-import { MARK_ROWS } from '../commands/limits.ts';
 import { BYTE_ORDER_MARK } from '../text/bytes.ts';
 import { clean } from '../text/clean.ts';
 import { withoutSecrets } from '../text/redaction.ts';
 import { Secret } from '../text/secret.ts';
 import { obstacleIn, parseEnvironmentFile } from './environment-file.ts';
-import type {
-  ContainerFacts,
-  FileFlaw,
-  FileState,
-  HostFacts,
-  Known,
-  Reach,
-  StartFacts,
-  UnitFacts,
-  UnitFile,
+import {
+  type ContainerFacts,
+  type FileFlaw,
+  type FileState,
+  type HostFacts,
+  hasByteOrderMark,
+  type Mark,
+  type Reach,
+  type StartFacts,
+  type UnitFacts,
+  type UnitFile,
 } from './host-facts.ts';
-import { hasByteOrderMark } from './host-facts.ts';
-import { Fields, known, pair, sha256, unknown, wholeNumber, yesNo } from './host-fields.ts';
+import {
+  Fields,
+  HOST_BEGIN,
+  HOST_END,
+  type Known,
+  known,
+  pair,
+  sha256,
+  unknown,
+  wholeNumber,
+  yesNo,
+} from './host-fields.ts';
 import { asWritten, optionsIn } from './launch-arguments.ts';
-import { type Mark, readMark } from './removed.ts';
+import { MARK_ROWS } from './limits.ts';
+import { readMark } from './removed.ts';
 import { readUpgradeFacts } from './upgrade-facts.ts';
 
 /** `began`: the script ran, but its output was cut. */

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { GOSSIP_ROWS, PEER_ROWS, RING_ROWS } from '../commands/limits.ts';
 import { clean } from '../text/clean.ts';
 import { readConnection } from './connection-info.ts';
+import { GOSSIP_ROWS, PEER_ROWS, RING_ROWS } from './limits.ts';
 import type { IpamReport, KnownPeer, PeerReport } from './peer-report.ts';
 
 /** Go writes `null` for an empty list, and old versions lack some fields. So only a wrong type is an error. */

@@ -1,6 +1,6 @@
-import { SECRET_TEXT, SHOWN_VARIABLE } from '../commands/readable-variables.ts';
 import { parseEnvironmentFile } from './environment-file.ts';
 import { mayHoldPassword } from './launch-arguments.ts';
+import { SECRET_TEXT, SHOWN_VARIABLE } from './readable-variables.ts';
 
 /** Shown in place of a value that may be secret. */
 export const BLANK = '(removed)';

@@ -1,5 +1,3 @@
-import type { PeerView } from './cluster-view.ts';
-
 /** A weave script. `digest`: its sha256. `owner`: whose images it takes without DOCKERHUB_USER. */
 export type Release = { readonly version: string; readonly digest: string; readonly owner: string };
 
@@ -31,7 +29,7 @@ export const traitsOf = ({ version, owner }: Release): string =>
   `By default: Docker up to ${isBefore(version, NEWER_API_SINCE) ? 24 : 28}, iptables ${isBefore(version, NFT_SINCE) ? 'legacy' : 'nft'}, images of ${owner}`;
 
 /** Two versions are an upgrade under way; null for any other number. */
-export const upgradeProgress = (peers: readonly Pick<PeerView, 'version'>[]): string | null => {
+export const upgradeProgress = (peers: readonly { readonly version: string | null }[]): string | null => {
   const [, newer, ...more] = [...new Set(peers.flatMap(({ version }) => version ?? []))].sort(byNumbers);
   if (newer === undefined || more.length > 0) return null;
   return `${peers.filter(({ version }) => version === newer).length} of ${peers.length} peers on ${newer}`;

@@ -1,29 +1,13 @@
 import { clean } from '../text/clean.ts';
 import { listIn } from './environment-file.ts';
+import type { Mark } from './host-facts.ts';
 import type { HostState } from './host-state.ts';
 import type { HostByEntry } from './hosts-by-entry.ts';
 import type { PeerId } from './inventory.ts';
-import type { PeerName } from './peer-report.ts';
-import { majorityOf } from './quorum.ts';
-
-/**
- * A line of STATEDIR/reclaimed: this peer was removed as dead. All remaining peers get it before `weave rmpeer` runs, so that
- * it never runs twice.
- */
-export type Mark = {
-  readonly name: PeerName;
-  readonly address: PeerId;
-  /** Empty if not known. */
-  readonly nickname: string;
-  /** Ms since 1970 by the clock of the host with the mark; null if not known. */
-  readonly at: number | null;
-  /** The change that wrote it. */
-  readonly run: string;
-  /** The peer that runs rmpeer; null in old marks. */
-  readonly executor: PeerId | null;
-  /** Whether rmpeer may have started. Only the mark on the executor is updated before that. */
-  readonly begun: boolean;
-};
+import { majorityOf } from './majority.ts';
+import { agreementOf, answering, type Reported } from './owners.ts';
+import { sees } from './peer-report.ts';
+import { runsWeave } from './peer-state.ts';
 
 /** The address in the mark of an old peer name. With its former address, the host that has it now would count as stale. */
 export const NO_HOST = 'no-host.invalid';
@@ -103,3 +87,42 @@ export const removedPeers = (hosts: readonly HostState[], hostOf: HostByEntry): 
     }
   return [...found.values()].filter(({ address }) => !addedAgain(hosts, address, hostOf));
 };
+
+/** A removed peer that runs again. */
+export type Returned = Removed & {
+  readonly isMember: boolean;
+  readonly seenBy: readonly PeerId[];
+  /** False if it agrees with all others: rmpeer never ran, or the peer was reset since. */
+  readonly isStale: boolean;
+};
+
+/** `reports`: of the members. The address of each result is where the peer runs now. */
+export const returnedPeers = (
+  removed: readonly Removed[],
+  reports: readonly Reported[],
+  hosts: readonly HostState[],
+): readonly Returned[] =>
+  lastMarks(removed).flatMap((mark) => {
+    const isIt = ({ report }: Reported) => report.name === mark.name;
+    const member = reports.find(isIt);
+    const address = (member ?? answering(hosts).find(isIt))?.id ?? mark.address;
+    const seenBy = reports.filter((one) => one !== member && sees(one.report, mark.name)).map(({ id }) => id);
+    const runs = hosts.some((host) => host.peer.address === address && runsWeave(host));
+    if (!runs && seenBy.length === 0) return [];
+    const [most = [], other] = agreementOf(reports).sides;
+    const isMember = member !== undefined;
+    return {
+      ...mark,
+      address,
+      isMember,
+      seenBy,
+      isStale: !isMember || other !== undefined || most.length < 2,
+    };
+  });
+
+export const lastMarks = (removed: readonly Removed[]): readonly Removed[] => [
+  ...new Map(removed.map((mark) => [mark.name, mark])).values(),
+];
+
+export const hasStaleData = ({ returned }: { readonly returned: readonly Returned[] }, id: PeerId): boolean =>
+  returned.some(({ address, isStale }) => isStale && address === id);

@@ -1,13 +1,38 @@
-import type { AddressSpace, ClusterView, Memory, RingVersion, Share } from './cluster-view.ts';
 import type { Millis } from './connection-problem.ts';
 import { gossipTime } from './gossip.ts';
 import type { HostState } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
 import type { LinkFault } from './links.ts';
+import { mostCommon } from './majority.ts';
 import { memoize } from './memoize.ts';
 import type { PeerDirectory } from './peer-directory.ts';
-import { type PeerName, type PeerReport, type RingEntry, ringOwners } from './peer-report.ts';
-import { mostCommon } from './quorum.ts';
+import type { PeerName, PeerReport, RingEntry } from './peer-report.ts';
+
+/** An owner of addresses. */
+export type Share = {
+  readonly name: PeerName;
+  readonly nickname: string;
+  readonly size: number;
+  /** 0..1 of the range. */
+  readonly share: number;
+  /** False if no peer can reach the owner. */
+  readonly known: boolean;
+};
+
+/** One version of the address allocation (weave's ring), and the peers that hold it. */
+export type RingVersion = {
+  readonly key: string;
+  readonly observers: readonly PeerId[];
+  readonly shares: readonly Share[];
+  readonly entries: readonly Omit<RingEntry, 'known'>[];
+};
+
+export type AddressSpace = {
+  readonly range: string | null;
+  readonly rangeSize: number | null;
+  /** The version that most peers hold comes first. More than one for longer than gossip takes is an alarm. */
+  readonly rings: readonly RingVersion[];
+};
 
 /** Weave sorts the entries, so peers that agree have the same text. */
 const ringText = memoize(({ ipam }: PeerReport): string =>
@@ -51,7 +76,7 @@ function sharesOf(entries: readonly RingEntry[], reachable: ReadonlySet<PeerName
   return [...shares.values()];
 }
 
-type Groups = ClusterView['quorum']['mesh']['cliques'];
+type Groups = readonly (readonly PeerId[])[];
 
 /** `weave rmpeer` and `reset` add 100 to the version of an entry, an allocation adds 1. */
 const TAKEOVER = 100;
@@ -114,6 +139,12 @@ export type RingConflict = {
   readonly owners: readonly [PeerName, PeerName];
 };
 
+/** Two peers hand out the same addresses. Old data alone does no harm yet. */
+export const isProven = ({ kind, certain }: RingConflict): boolean => certain && kind !== 'stuck';
+
+/** When each difference between ring versions was first seen. */
+export type Differences = ReadonlyMap<string, Millis>;
+
 type Comparison = {
   readonly hosts: readonly HostState[];
   readonly directory: PeerDirectory;
@@ -133,11 +164,11 @@ type Comparison = {
 export function ringConflicts(
   clusters: readonly (readonly RingVersion[])[],
   given: Omit<Comparison, 'since' | 'lag' | 'isFirstView'>,
-  memory: Memory | undefined,
-): { readonly conflicts: readonly RingConflict[]; readonly differences: Memory['differences'] } {
+  before: Differences | undefined,
+): { readonly conflicts: readonly RingConflict[]; readonly differences: Differences } {
   const differences = new Map<string, Millis>();
   const since = (difference: string): Millis => {
-    const start = memory?.differences.get(difference) ?? given.now;
+    const start = before?.get(difference) ?? given.now;
     differences.set(difference, start);
     return start;
   };
@@ -147,7 +178,7 @@ export function ringConflicts(
     ...given,
     lag: gossipTime(Math.max(given.hosts.length, ...seen)),
     since,
-    isFirstView: memory === undefined,
+    isFirstView: before === undefined,
   };
   const conflicts = clusters
     .filter(({ length }) => length > 1)
@@ -238,12 +269,6 @@ function stuckRanges(
     );
   });
 }
-
-type WithReport = { readonly report: PeerReport };
-
-/** Groups of peers that name the same owner of every address, largest first. */
-export const agreeingGroups = <T extends WithReport>(peers: readonly T[]): readonly (readonly T[])[] =>
-  [...Map.groupBy(peers, ({ report }) => ringOwners(report)).values()].sort((a, b) => b.length - a.length);
 
 /** Whether a peer that disagrees has old data and isn't just seconds behind: it was removed, or knows none of the owners. */
 export const hasStaleRing = (own: PeerReport, other: PeerReport): boolean => {

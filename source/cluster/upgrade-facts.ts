@@ -1,7 +1,11 @@
-import { type ScriptPlace, scriptPlaces } from '../commands/upgrade-script.ts';
 import { clean } from '../text/clean.ts';
 import { type Fields, pair } from './host-fields.ts';
 import { isImageName, type Release, releaseFrom } from './release.ts';
+
+/** The weave script of the unit, and those beside it: `weave.new` before its turn, `weave.old` after it. */
+export const scriptPlaces = ['installed', 'new', 'old'] as const;
+
+export type ScriptPlace = (typeof scriptPlaces)[number];
 
 /** What an upgrade needs to know of a host. Null means not known, or not set. */
 export type UpgradeFacts = {

@@ -1,4 +1,4 @@
-import { SECRET_TEXT, SHOWN_OPTION, SHOWN_VARIABLE } from './readable-variables.ts';
+import { SECRET_TEXT, SHOWN_OPTION, SHOWN_VARIABLE } from '../cluster/readable-variables.ts';
 
 /** A character of more than one byte in UTF-8, for awk. */
 const WIDE_CHARACTER =

@@ -1,11 +1,8 @@
+import { HOST_BEGIN, HOST_END } from '../cluster/host-fields.ts';
 import { ENVIRONMENT } from './environment-script.ts';
 import { REACH, RESOLVE } from './network-script.ts';
 import { START } from './start-script.ts';
 import { WEAVE_SETTINGS } from './weave-settings.ts';
-
-/** First and last line of the script's output. Without both, the output is cut or doesn't come from the script. */
-export const HOST_BEGIN = 'weave-console-host 1';
-export const HOST_END = 'weave-console-host 1 end';
 
 /**
  * `docker inspect -f`: state and restart policy, then a line for each argument and variable. One call, because docker starts slowly.

@@ -1,4 +1,4 @@
-import { TAKES_VALUE } from './readable-variables.ts';
+import { TAKES_VALUE } from '../cluster/readable-variables.ts';
 
 /**
  * Part of `HOST_SCRIPT`. `look_up NAME` sets `told` to the address, and ends with 2 if weave won't find it. Weave has Go's own

@@ -1,10 +1,9 @@
+import { DEFAULT_PORT } from '../cluster/hosts-by-entry.ts';
 import type { InventoryPeer } from '../cluster/inventory.ts';
 import type { Command } from './command.ts';
 import { HOST_SCRIPT } from './host-script.ts';
 import { DOCKER_UPDATE, UPGRADE_FACTS } from './upgrade-script.ts';
 import { isWeaveAddress } from './weave.ts';
-
-export const DEFAULT_PORT = 6783;
 
 /** Splits `h2:6790`, `h2`, `[fd00::1]` or `fd00::1` into host and port. */
 export const hostAndPort = (address: string, usual: number): readonly [host: string, port: number] => {

@@ -1,7 +1,3 @@
-/** The weave script of the unit, and those beside it: `weave.new` before its turn, `weave.old` after it. */
-export const scriptPlaces = ['installed', 'new', 'old'] as const;
-export type ScriptPlace = (typeof scriptPlaces)[number];
-
 export const IMAGE_FORMAT = '{{.Architecture}}{{range .RepoTags}} {{.}}{{end}}';
 
 /** Goes with `HOST_SCRIPT` for an upgrade. The environment file wins over the unit, so its settings come last. */

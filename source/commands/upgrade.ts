@@ -1,7 +1,7 @@
 import type { InventoryPeer } from '../cluster/inventory.ts';
+import type { ScriptPlace } from '../cluster/upgrade-facts.ts';
 import type { Secret } from '../text/secret.ts';
 import { BYTES_FOLLOW, type Command, type Feed } from './command.ts';
-import type { ScriptPlace } from './upgrade-script.ts';
 import { PREPARE, toPrepare } from './weave.ts';
 
 /** Exit code: it failed, and the host is as it was. */

@@ -1,5 +1,5 @@
 import type { PeerId } from '../cluster/inventory.ts';
-import { majorityOf } from '../cluster/quorum.ts';
+import { majorityOf } from '../cluster/majority.ts';
 import type { LeaseSeen } from './answers.ts';
 import type { LockRecord } from './record.ts';
 import type { Decision, PeerLocks, SurvivorsConsent, TakeoverConsent } from './votes.ts';

@@ -1,6 +1,6 @@
 import type { Millis } from '../cluster/connection-problem.ts';
 import type { PeerId } from '../cluster/inventory.ts';
-import { majorityOf } from '../cluster/quorum.ts';
+import { majorityOf } from '../cluster/majority.ts';
 import type { Expected } from '../commands/lock/swap.ts';
 import type { PeerLock } from './answers.ts';
 import { type LockRecord, type LockStep, mayHaveChanged } from './record.ts';

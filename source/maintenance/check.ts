@@ -10,6 +10,8 @@ export type CheckResult = {
   readonly because: string;
   /** The bytes that a warning is about. Who accepts it accepts exactly these, on every host. */
   readonly about?: Secret;
+  /** It is unknown only because nobody has asked the host yet. */
+  readonly unread?: true;
 };
 
 /** A condition before a step, or for its result. */
@@ -19,6 +21,8 @@ export type Check = {
   readonly title: string;
   /** Nobody can override it: what it prevents can't be undone. */
   readonly mandatory?: true;
+  /** Polling doesn't read what it needs, so it has no say in what a finding offers. */
+  readonly onlyInPlan?: true;
   readonly run: (world: World) => CheckResult;
 };
 
@@ -35,6 +39,7 @@ export const pass = (because: string): CheckResult => ({ level: 'pass', because 
 export const warn = (because: string): CheckResult => ({ level: 'warn', because });
 export const block = (because: string): CheckResult => ({ level: 'block', because });
 export const unknown = (because: string): CheckResult => ({ level: 'unknown', because });
+export const unread = (because: string): CheckResult => ({ ...unknown(because), unread: true });
 
 const asResult = (issue: Exclude<Issue, null>): CheckResult =>
   typeof issue === 'string' ? block(issue) : issue;
@@ -46,6 +51,7 @@ export const check = (id: string, title: string, run: (world: World) => Issue): 
 });
 
 export const mandatory = (one: Check): Check => ({ ...one, mandatory: true });
+export const onlyInPlan = (one: Check): Check => ({ ...one, onlyInPlan: true });
 export const mandatoryCheck: typeof check = (...given) => mandatory(check(...given));
 
 /** The same check, with its warnings as another level. */

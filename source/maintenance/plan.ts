@@ -90,3 +90,12 @@ export const planScripts = (procedure: Procedure, world: World): readonly string
       '',
     ]);
 };
+
+/** Whether a check keeps the first step from starting now. */
+export const isBlocked = (procedure: Procedure, world: World): boolean => {
+  const [first] = procedure.steps(plannedNotes(procedure, world));
+  return (
+    first !== undefined &&
+    checkStep(first, world).some(({ level }) => level === 'block' || level === 'unknown')
+  );
+};

@@ -1,9 +1,8 @@
-import type { ClusterView } from '../cluster/cluster-view.ts';
+import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
 import type { Millis } from '../cluster/connection-problem.ts';
+import type { Severity } from '../cluster/describe.ts';
 import type { PrimeWaits } from '../cluster/election.ts';
-import type { Severity } from '../cluster/findings.ts';
 import type { Inventory, PeerId } from '../cluster/inventory.ts';
-import type { RunningChange } from '../cluster/members.ts';
 
 /** Something that changed in the cluster: a state, a link or a finding. */
 export type ClusterEvent = {
@@ -29,6 +28,8 @@ export type Model = {
   readonly events: readonly ClusterEvent[];
   /** Peers on which `weave prime` waits, or waited. */
   readonly elections: PrimeWaits;
+  /** When each finding was first seen, by its title. */
+  readonly found: ReadonlyMap<string, Millis>;
   readonly logs: ReadonlyMap<PeerId, LogLines>;
   /** Updated at least once a second. The age of anything is `now - at`. */
   readonly now: Millis;

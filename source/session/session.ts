@@ -1,11 +1,12 @@
 import { buildView } from '../cluster/build-view.ts';
+import type { RunningChange } from '../cluster/cluster-view.ts';
 import type { Millis } from '../cluster/connection-problem.ts';
 import { followPrimeWaits } from '../cluster/election.ts';
 import type { HostState } from '../cluster/host-state.ts';
 import { type Inventory, type InventoryPeer, isResolvedNow, type PeerId } from '../cluster/inventory.ts';
-import type { RunningChange } from '../cluster/members.ts';
 import { wasRead, wasReadSince } from '../cluster/peer-state.ts';
-import { viewChanges } from '../cluster/view-changes.ts';
+import { viewChanges } from '../findings/events.ts';
+import { followFindings } from '../findings/index.ts';
 import type { Clock } from '../ports.ts';
 import type { ClusterEvent, LogLines, Model, Session } from './model.ts';
 import { type HostPoller, startPolling } from './polling.ts';
@@ -71,6 +72,7 @@ export const openSession = (parts: SessionParts): Session => {
     view: buildView(inventory.cluster, [...hosts.values()], { now: clock.now() }),
     events: [],
     elections: new Map(),
+    found: new Map(),
     logs: new Map(),
     now: clock.now(),
   };
@@ -108,6 +110,7 @@ export const openSession = (parts: SessionParts): Session => {
     isOpening &&= started - openedAt < openingTime && view.peers.some((peer) => peer.host.poll === null);
     publish({
       view,
+      found: followFindings(view, model.found),
       elections: followPrimeWaits(model.elections, before, view, started),
       events: events.length === 0 ? model.events : [...events.reverse(), ...model.events].slice(0, maxEvents),
     });

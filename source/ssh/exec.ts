@@ -1,6 +1,7 @@
 import type { ClientChannel } from 'ssh2';
 import type { ConnectionProblem } from '../cluster/connection-problem.ts';
 import type { InventoryPeer } from '../cluster/inventory.ts';
+import { COMMAND_BYTES } from '../cluster/limits.ts';
 import {
   type Command,
   commandLine,
@@ -10,7 +11,6 @@ import {
   type SudoMode,
   sudoMarks,
 } from '../commands/command.ts';
-import { COMMAND_BYTES } from '../commands/limits.ts';
 import { forCsh } from '../commands/quote.ts';
 import { cshProbe, hasExpired } from '../commands/refused-shell.ts';
 import { answeredProblem, passwordExpired, problemOf } from '../commands/ssh-problems.ts';

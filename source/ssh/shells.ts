@@ -1,7 +1,7 @@
 import { StringDecoder } from 'node:string_decoder';
 import type { ClientChannel } from 'ssh2';
+import { COMMAND_BYTES } from '../cluster/limits.ts';
 import { type Command, inputOf } from '../commands/command.ts';
-import { COMMAND_BYTES } from '../commands/limits.ts';
 import type { ChangingShell, LiveChannel, RemoteShell, Sink } from '../ports.ts';
 import { bytesOf } from '../text/bytes.ts';
 import type { Exec } from './exec.ts';

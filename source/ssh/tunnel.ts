@@ -1,7 +1,7 @@
 import { Agent, type ClientRequestArgs, get, type IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { ConnectionProblemKind } from '../cluster/connection-problem.ts';
-import { REPORT_BYTES } from '../commands/limits.ts';
+import { REPORT_BYTES } from '../cluster/limits.ts';
 import { problemOf, type SshError, timeoutProblem } from '../commands/ssh-problems.ts';
 import type { Tunnel, TunnelAnswer } from '../ports.ts';
 import { type ChannelError, openChannel, prohibited } from './channel-socket.ts';

@@ -1,4 +1,4 @@
-import type { LinkState } from '../cluster/cluster-view.ts';
+import type { LinkState } from '../cluster/links.ts';
 import { width } from '../text/width.ts';
 
 /** One character for one direction of a link. */

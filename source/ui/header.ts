@@ -1,6 +1,6 @@
-import { describeHealth, describeQuorum } from '../cluster/describe.ts';
-import type { LockView } from '../session/maintenance/lock-view.ts';
-import { isOwned, ownerWords } from '../session/maintenance/lock-view.ts';
+import { describeQuorum } from '../cluster/describe.ts';
+import { describeHealth } from '../findings/index.ts';
+import { isOwned, type LockView, ownerWords } from '../session/maintenance/lock-view.ts';
 import { ago } from '../text/duration.ts';
 import { width } from '../text/width.ts';
 import { badgeTone, type Tone } from './palette.ts';

@@ -5,12 +5,12 @@ import { statusCode } from '../../source/cli/exit-code.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView } from '../../source/cluster/cluster-view.ts';
 import { readConnection } from '../../source/cluster/connection-info.ts';
-import { describeHealth, describeQuorum, describeRow } from '../../source/cluster/describe.ts';
-import { dangerDuringChange } from '../../source/cluster/findings.ts';
+import { describeQuorum, describeRow } from '../../source/cluster/describe.ts';
 import type { HostFacts } from '../../source/cluster/host-facts.ts';
 import type { HostState } from '../../source/cluster/host-state.ts';
 import type { ConnectionFault } from '../../source/cluster/peer-report.ts';
-import { fixCommand } from '../../source/maintenance/procedures/index.ts';
+import { fixCommand } from '../../source/findings/finding.ts';
+import { dangerDuringChange, describeHealth, findingsOf } from '../../source/findings/index.ts';
 import {
   all,
   bareHost,
@@ -95,6 +95,12 @@ const weaveSays = (info: string): ClusterView =>
     2: { connections: [live(1), failed(0, 'reset', 'read: connection reset by peer')] },
   });
 /** `lost` don't answer, and no other peer reaches them or their addresses. */
+const withDeadPeer = (poll: HostState['poll']): HostState[] => {
+  const entries = [...ring(2), { ...entry('10.32.2.0', 2, 0, false), owner: 'aa:00:00:00:00:03' }];
+  const left = (other: number) => ({ sees: [0, 1], connections: [live(other)], ipam: { entries } });
+  return [...mesh(3, { 0: left(1), 1: left(0) }).slice(0, 2), watch(address(2), poll)];
+};
+
 const lost = (count: number, ids: readonly number[], why = silent()): HostState[] => {
   const rest = others(-1, count).filter((id) => !ids.includes(id));
   const entries = ring(count).map((item, index) => ({ ...item, known: !ids.includes(index) }));
@@ -314,10 +320,11 @@ const problems: Readonly<Record<string, ClusterView>> = {
     'Received update for IP range I own at 10.32.0.0 v1: incoming message says owner B v2',
   ]),
   'owner-unreachable: a partition': trace('04-partition/b-85s-after'),
-  'owner-unreachable: one dead host': trace('11-rmpeer/a-h5-dead'),
+  'owner-unreachable: one dead host, and two without SSH': trace('11-rmpeer/a-h5-dead'),
+  'owner-unreachable: one dead host': view(withDeadPeer(silent())),
   'owner-unreachable: one of two peers, dead or cut off': view(lost(2, [1])),
   'owner-unreachable: two of five peers, dead or cut off': view(lost(5, [3, 4])),
-  'owner-unreachable: SSH refuses our key': view(lost(3, [2], silent({ kind: 'auth' }))),
+  'owner-unreachable: SSH refuses our key': view(withDeadPeer(silent({ kind: 'auth' }))),
   'owner-unreachable: no peer of the config': peers(2, {
     0: { ipam: { entries: [...ring(2), entry('10.32.9.0', 8, 0, false)] } },
     1: { ipam: { entries: [...ring(2), entry('10.32.9.0', 8, 0, false)] } },
@@ -387,7 +394,9 @@ const problems: Readonly<Record<string, ClusterView>> = {
   }),
   'tcp-refused: weave is stopped': isDown(stoppedHost),
   'tcp-refused: a stopped owner': view(
-    lost(3, [2], down).map((host, id) => (id === 2 ? { ...host, reading: facts(stoppedHost) } : host)),
+    lost(3, [2], down).map((host, id) =>
+      id === 2 ? { ...host, reading: facts({ ...stoppedHost, file: file(all(3)) }) } : host,
+    ),
   ),
   'tcp-refused: weave is not installed': isDown(bareHost),
   'tcp-refused: the host can not be read': view(
@@ -591,12 +600,13 @@ const normal: Readonly<Record<string, ClusterView>> = {
 
 const textOf = (worlds: Readonly<Record<string, ClusterView>>): string =>
   Object.entries(worlds)
-    .flatMap(([title, { findings }]) => [
+    .flatMap(([title, built]) => [
       title,
-      ...findings.flatMap(({ id, severity, title, because, remedy, fix }) => [
+      ...findingsOf(built).flatMap(({ id, severity, title, because, remedy, fix, blocked }) => [
         `  ${severity} ${id}: ${title}`,
         `    ${because}`,
         `    ${remedy}${fix ? ` [${fixCommand(fix)}]` : ''}`,
+        ...(blocked ? [`    blocked: ${blocked}`] : []),
       ]),
     ])
     .join('\n');
@@ -613,18 +623,19 @@ describe('findings', () => {
   it('that are dangerous are told during a change, but not the one that it fixes', () => {
     const apart = adding({ sees: [3], connections: [], ipam: { entries: ring(4).slice(3) } });
     expect(dangerDuringChange(apart)?.title).toBe('d made a cluster of its own');
-    const fix = { kind: 'wipe-peer', target: address(3) } as const;
-    const findings = apart.findings.map((finding) => ({ ...finding, fix }));
-    expect(dangerDuringChange({ ...apart, findings })).toBeDefined();
-    expect(dangerDuringChange({ ...apart, findings, change: fix })).toBeUndefined();
+    const conflict = series((at) => takenTwice(true, [104, 106], at), 0, 45_000);
+    expect(dangerDuringChange(conflict)).toBeDefined();
+    expect(
+      dangerDuringChange({ ...conflict, change: { kind: 'wipe-peer', target: address(3) } }),
+    ).toBeUndefined();
   });
 
   it('are all in the docs, and here', () => {
     const rows = readFileSync('docs/findings.md', 'utf8').split('## All findings')[1] ?? '';
     const ids = rows.split('\n').flatMap((row) => /^\| ([a-z, -]+) \|/.exec(row)?.[1]?.split(', ') ?? []);
-    const shown = Object.entries(problems).map(([title, { findings }]) => {
+    const shown = Object.entries(problems).map(([title, built]) => {
       const id = title.replace(/:.*/, '');
-      expect([title, findings.some((finding) => finding.id === id)]).toEqual([title, true]);
+      expect([title, findingsOf(built).some((finding) => finding.id === id)]).toEqual([title, true]);
       return id;
     });
     expect([...new Set([...shown, 'removed-came-back'])].sort()).toEqual(
@@ -633,8 +644,8 @@ describe('findings', () => {
   });
 
   it('never offer to remove a peer that may only be cut off', () => {
-    const offering = Object.entries(problems).filter(([, { findings }]) =>
-      findings.some(({ fix }) => fix?.kind === 'reclaim-peer'),
+    const offering = Object.entries(problems).filter(([, built]) =>
+      findingsOf(built).some(({ fix }) => fix?.kind === 'reclaim-peer'),
     );
     expect(offering.map(([title]) => title)).toEqual(['owner-unreachable: one dead host']);
   });
@@ -648,15 +659,15 @@ describe('findings', () => {
     const [, , owner] = mesh(3, {}, 1000);
     const [first, second] = removedAlive(2000);
     const during = view([first, second, owner] as HostState[], 2000, view(mesh(3), 1000));
-    expect(during.findings).toEqual([]);
+    expect(findingsOf(during)).toEqual([]);
     const after = view(removedAlive(3000), 3000, during);
-    expect(after.findings.map(({ severity, id }) => `${severity} ${id}`)).toEqual([
+    expect(findingsOf(after).map(({ severity, id }) => `${severity} ${id}`)).toEqual([
       'critical ring-divergence',
     ]);
   });
 
   it('never offer to reset the owner whose newest data did not reach the others', () => {
-    const { findings } = series(lagging, 0, 45_000);
+    const findings = findingsOf(series(lagging, 0, 45_000));
     expect(findings.map(({ fix, peers }) => ({ fix, peers }))).toEqual([
       { fix: { kind: 'restart-peer', target: address(1) }, peers: [address(1), address(2)] },
     ]);
@@ -666,11 +677,11 @@ describe('findings', () => {
     const given = { ipam: { entries: taken(5, 4, 0) } };
     const known = (...ids: number[]) => Object.fromEntries(ids.map((id) => [id, given]));
     const fixes = [known(0), known(0, 1, 2, 3)].map(
-      (over) => series((at) => mesh(5, over, at), 1000, 3000).findings[0]?.fix,
+      (over) => findingsOf(series((at) => mesh(5, over, at), 1000, 3000))[0]?.fix,
     );
     expect(fixes).toEqual([undefined, { kind: 'wipe-peer', target: address(4) }]);
     // Two sides that both removed a peer differ for good.
-    const { findings } = series((at) => takenTwice(true, [104, 106], at), 0, 45_000);
+    const findings = findingsOf(series((at) => takenTwice(true, [104, 106], at), 0, 45_000));
     expect(findings[0]?.fix).toEqual({ kind: 'wipe-peer', target: address(3) });
   });
 
@@ -683,7 +694,7 @@ describe('findings', () => {
       });
       const behind = version(Math.max(0, round - 1));
       built = view(mesh(3, { 0: version(round), 1: behind, 2: behind }, at), at, built);
-      expect(built.findings).toEqual([]);
+      expect(findingsOf(built)).toEqual([]);
     }
   });
 });
@@ -789,7 +800,7 @@ it('builds a view from any reports, with findings about known peers only', () =>
         });
         const built = view(hosts, at, before);
         expect({ ...view(hosts, at, before), memory: null }).toEqual({ ...built, memory: null });
-        for (const { peers } of built.findings) {
+        for (const { peers } of findingsOf(built)) {
           for (const peer of peers) expect(all(4)).toContain(peer);
           expect(new Set(peers).size).toBe(peers.length);
         }

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { buildView } from '../../source/cluster/build-view.ts';
-import type { ClusterView } from '../../source/cluster/cluster-view.ts';
+import type { ClusterView, RunningChange } from '../../source/cluster/cluster-view.ts';
 import { describeQuorum } from '../../source/cluster/describe.ts';
 import type { HostFacts } from '../../source/cluster/host-facts.ts';
 import type { HostState } from '../../source/cluster/host-state.ts';
 import { hostsByEntry } from '../../source/cluster/hosts-by-entry.ts';
-import { listedMembers, type RunningChange } from '../../source/cluster/members.ts';
+import { listedMembers } from '../../source/cluster/members.ts';
+import { findingsOf } from '../../source/findings/index.ts';
 import { all, bareHost, down, file, hosts, known, stoppedHost, withLook } from '../support/host-mesh.ts';
 import { address } from '../support/mesh.ts';
 import { facts, silent, told, traceReports, unitFacts, watch } from '../support/watches.ts';
@@ -87,7 +88,7 @@ it.each<readonly [string, HostState[], readonly string[]]>([
     ['not-primed bootstrap'],
   ],
 ])('the only findings about %s', (_, hosts, expected) => {
-  expect(view(hosts).findings.map(({ id, fix }) => `${id} ${fix?.kind}`)).toEqual(expected);
+  expect(findingsOf(view(hosts)).map(({ id, cure }) => `${id} ${cure?.kind}`)).toEqual(expected);
 });
 
 describe('a running change', () => {
@@ -101,7 +102,7 @@ describe('a running change', () => {
     ['remove-peer', withLists([five, five, without, without, five], { stopped: [1] })],
   ])('%s causes no findings about its target', (kind, hosts) => {
     const about = (change: RunningChange | null) =>
-      view(hosts, before, change).findings.filter(({ peers }) => peers.includes(h2));
+      findingsOf(view(hosts, before, change)).filter(({ peers }) => peers.includes(h2));
     expect(about(null)).not.toEqual([]);
     expect(about(change(kind))).toEqual([]);
   });
@@ -114,7 +115,7 @@ describe('a running change', () => {
 
   it('hides no finding about other peers', () => {
     const hosts = withLists(Array(5).fill(five), { stopped: [1, 4] });
-    const { findings } = view(hosts, before, change('restart-peer'));
+    const findings = findingsOf(view(hosts, before, change('restart-peer')));
     expect(findings.find(({ id }) => id === 'tcp-refused')).toMatchObject({
       peers: [h5],
       fix: { target: h5 },

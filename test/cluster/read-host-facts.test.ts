@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { HOST_BEGIN, HOST_END } from '../../source/cluster/host-fields.ts';
+import { MARK_ROWS } from '../../source/cluster/limits.ts';
 import { readHostFacts } from '../../source/cluster/read-host-facts.ts';
-import { HOST_BEGIN, HOST_END } from '../../source/commands/host-script.ts';
-import { MARK_ROWS } from '../../source/commands/limits.ts';
 import { noStartFacts, unasked } from '../support/watches.ts';
 
 const output = (...lines: string[]): string => `${[HOST_BEGIN, ...lines, HOST_END].join('\n')}\n`;

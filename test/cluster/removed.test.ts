@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { buildView } from '../../source/cluster/build-view.ts';
-import { describeHealth } from '../../source/cluster/describe.ts';
+import type { Mark } from '../../source/cluster/host-facts.ts';
 import type { HostState } from '../../source/cluster/host-state.ts';
 import { hostsByEntry } from '../../source/cluster/hosts-by-entry.ts';
-import { type Mark, removedPeers } from '../../source/cluster/removed.ts';
+import { hasStaleData, removedPeers } from '../../source/cluster/removed.ts';
+import { describeHealth, findingsOf } from '../../source/findings/index.ts';
 import { all, file, hosts, known } from '../support/host-mesh.ts';
 import { address } from '../support/mesh.ts';
 import { blindTo } from '../support/steps.ts';
@@ -94,7 +95,7 @@ describe('removed peers', () => {
 describe('a removed peer that runs again', () => {
   const view = (hosts: readonly HostState[]) => buildView('c', hosts, { now: 1000 });
   const back = (hosts: readonly HostState[]) =>
-    view(hosts).findings.filter(({ id }) => id === 'removed-came-back');
+    findingsOf(view(hosts)).filter(({ id }) => id === 'removed-came-back');
   const markOnFirst = ([first, ...others]: readonly HostState[], given = mark()): HostState[] => [
     marked(first as HostState, [given]),
     ...others,
@@ -104,7 +105,7 @@ describe('a removed peer that runs again', () => {
 
   it('is critical, and the only finding about this peer', () => {
     const built = view(markOnFirst(returned([...four, 'h5'])));
-    expect(built.findings.filter(({ peers }) => peers.includes(h5))).toEqual([
+    expect(findingsOf(built).filter(({ peers }) => peers.includes(h5))).toMatchObject([
       {
         id: 'removed-came-back',
         severity: 'critical',
@@ -112,11 +113,17 @@ describe('a removed peer that runs again', () => {
         title: 'h5 is back with stale data',
         because: 'It was removed on 2026-11-22, and its addresses belong to others now.',
         remedy: 'Reset h5 before any other change.',
-        fix: { kind: 'wipe-peer', target: h5 },
+        cure: { kind: 'wipe-peer', target: h5 },
       },
     ]);
     expect(describeHealth(built).text).toBe('ADDRESS CONFLICT');
-    expect(built.peers.map((peer) => peer.returned === true)).toEqual([false, false, false, false, true]);
+    expect(built.peers.map((peer) => hasStaleData(built, peer.id))).toEqual([
+      false,
+      false,
+      false,
+      false,
+      true,
+    ]);
   });
 
   it('is not called cut off, too, although the others refuse its links', () => {
@@ -125,7 +132,7 @@ describe('a removed peer that runs again', () => {
       if (poll?.kind !== 'report') return host;
       return { ...host, poll: { ...poll, report: blindTo(...(index === 4 ? four : ['h5']))(poll.report) } };
     });
-    const about = view(apart).findings.filter(({ peers }) => peers.includes(h5));
+    const about = findingsOf(view(apart)).filter(({ peers }) => peers.includes(h5));
     expect(about.map(({ id }) => id)).toEqual(['removed-came-back']);
   });
 
@@ -178,13 +185,13 @@ describe('a removed peer that runs again', () => {
 
 it('never offers a second rmpeer for the same name', () => {
   const dead = (hosts: readonly HostState[]) =>
-    buildView('c', hosts, { now: 1000 }).findings.find(({ id }) => id === 'owner-unreachable');
+    findingsOf(buildView('c', hosts, { now: 1000 })).find(({ id }) => id === 'owner-unreachable');
   const [first, ...others] = traceWatches('11-rmpeer/a-h5-dead', ['h1', 'h2', 'h5']) as [
     HostState,
     ...HostState[],
   ];
-  expect(dead([first, ...others])?.fix).toBeDefined();
+  expect(dead([first, ...others])?.cure).toBeDefined();
   const again = dead([marked(first, [mark()]), ...others]);
-  expect(again?.fix).toBeUndefined();
+  expect(again?.cure).toBeUndefined();
   expect(again?.remedy).toContain("Don't run rmpeer again");
 });

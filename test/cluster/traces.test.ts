@@ -3,6 +3,7 @@ import { statusCode } from '../../source/cli/exit-code.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView } from '../../source/cluster/cluster-view.ts';
 import type { HostState } from '../../source/cluster/host-state.ts';
+import { findingsOf } from '../../source/findings/index.ts';
 import { silent, traceFolders, traceWatches, watch } from '../support/watches.ts';
 
 /** The hosts of each recording. Those without a report don't answer. */
@@ -42,7 +43,7 @@ const summary = (view: ClusterView): readonly string[] => {
   return [
     `exit ${statusCode(view, 'free')}, IPAM ${ipam.phase}${election}, groups ${groups}`,
     ...view.peers.map(({ id, state, ipam: { share } }) => `${nameOf(id)} ${state} ${fraction(share)}`),
-    ...view.findings.map(({ severity, id, title }) => `${severity} ${id}: ${title}`),
+    ...findingsOf(view).map(({ severity, id, title }) => `${severity} ${id}: ${title}`),
   ].map((line) => `  ${line}`);
 };
 
@@ -53,7 +54,7 @@ describe('recordings of a real cluster', () => {
   });
 
   it.each(recordings)('$folder: give no new alarm if any peers are silent', ({ hosts }) => {
-    const allowed = new Set([...view(hosts).findings.map(({ id }) => id), 'unseen']);
+    const allowed = new Set([...findingsOf(view(hosts)).map(({ id }) => id), 'unseen']);
     // If only peers answer that nobody primed, the cluster looks not primed.
     if (allowed.has('awaiting-consensus')) allowed.add('not-primed');
     // If nobody tells what a dead peer owns, the links to it are the finding.
@@ -62,7 +63,7 @@ describe('recordings of a real cluster', () => {
       const some = hosts.map((host, index) =>
         answering & (1 << index) ? host : watch(host.peer.address, silent()),
       );
-      expect(view(some).findings.filter(({ id }) => !allowed.has(id))).toEqual([]);
+      expect(findingsOf(view(some)).filter(({ id }) => !allowed.has(id))).toEqual([]);
     }
   });
 });

@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { statusCode } from '../../source/cli/exit-code.ts';
-import { describeHealth, describeQuorum } from '../../source/cluster/describe.ts';
+import { describeQuorum } from '../../source/cluster/describe.ts';
 import { gossipTime } from '../../source/cluster/gossip.ts';
-import { viewChanges } from '../../source/cluster/view-changes.ts';
 import { allocate, takeOver } from '../../source/demo/world/ipam.ts';
+import { viewChanges } from '../../source/findings/events.ts';
+import { describeHealth, findingsOf, followFindings } from '../../source/findings/index.ts';
 import { ids } from '../demo/world/build.ts';
 import { changeOf, issues } from '../support/steps.ts';
 import { clusterOf, WatchedBench } from '../support/watched-bench.ts';
@@ -20,7 +21,7 @@ describe('a host in another cluster', () => {
     bench.create(['h4', 'h5']).world.heal();
     bench.pass(600);
     if (!isKnown) bench.config.delete('h5');
-    expect(bench.view().findings.map((one) => [one.title, one.fix])).toEqual([[title, undefined]]);
+    expect(findingsOf(bench.view()).map((one) => [one.title, one.fix])).toEqual([[title, undefined]]);
     for (const kind of ['wipe-peer', 'align', 'remove-peer', 'reclaim-peer', 'add-peer'] as const)
       expect(bench.plan(kind, 'h4')).toMatch(/^h4 .* is in another cluster/);
     expect(bench.plan('align', 'h1')).not.toMatch(/(on|to) h4/);
@@ -49,7 +50,7 @@ it.each(ids(4))('offers to reset a peer that made a cluster of its own, after %s
   bench.world.cut(rest, ['h5']);
   bench.create(['h5']).world.heal();
   bench.pass(600);
-  expect(bench.view().findings[0]).toMatchObject({
+  expect(findingsOf(bench.view())[0]).toMatchObject({
     title: `2 clusters: ${rest.join(' ')} | h5`,
     fix: { kind: 'wipe-peer', target: host('h5') },
   });
@@ -89,9 +90,9 @@ it('finds nothing in 12 busy peers for five minutes, with an add in the middle',
     }
     allocate(bench.world, bench.weaver(`h${1 + (turn % (turn < 64 ? 12 : 13))}`));
     bench.pass(3);
-    const { findings, memory } = bench.view();
-    for (const { title } of findings) found.add(title);
-    longestLag = Math.max(longestLag, bench.world.now - Math.min(...memory.differences.values()));
+    const view = bench.view();
+    for (const { title } of findingsOf(view)) found.add(title);
+    longestLag = Math.max(longestLag, bench.world.now - Math.min(...view.memory.differences.values()));
   }
   expect([...found]).toEqual([]);
   expect(longestLag).toBeGreaterThan(gossipTime(6));
@@ -115,8 +116,11 @@ describe('over time', () => {
   it('a finding is as old as its cause', () => {
     const bench = clusterOf(3);
     eventsOf(bench, () => bench.lists.set('h2', host('h1')));
+    const found = followFindings(bench.view());
     bench.pass(14);
-    expect([...bench.view().memory.found]).toEqual([['PEERS differs on h2', bench.world.now - 14_000]]);
+    expect([...followFindings(bench.view(), found)]).toEqual([
+      ['PEERS differs on h2', bench.world.now - 14_000],
+    ]);
   });
 
   it('the host that was corrected is named', () => {

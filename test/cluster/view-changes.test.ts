@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { HostState } from '../../source/cluster/host-state.ts';
-import { viewChanges } from '../../source/cluster/view-changes.ts';
+import { viewChanges } from '../../source/findings/events.ts';
+import { findingsOf } from '../../source/findings/index.ts';
 import { bareHost, down } from '../support/host-mesh.ts';
 import { address, failed, live, mesh, type Over, others } from '../support/mesh.ts';
 import { facts, problem, silent, unitFacts, watch } from '../support/watches.ts';
@@ -173,17 +174,22 @@ it('does not call a peer back because a change hides its findings', () => {
 });
 
 it('does not repeat a finding that more or fewer peers report', () => {
-  const about = (...peers: readonly string[]) => {
-    const finding = {
-      id: 'x',
-      severity: 'critical',
-      title: 'c is back',
-      because: '',
-      remedy: '',
-      peers,
-    } as const;
-    return { ...view(mesh(3)), findings: [finding] };
+  const about = (...seenBy: readonly string[]) => {
+    const mark = {
+      name: 'aa:00:00:00:00:09',
+      nickname: 'z',
+      address: '10.0.0.9',
+      at: null,
+      run: 'r',
+      marked: [],
+    };
+    return {
+      ...view(mesh(3)),
+      removed: [mark],
+      returned: [{ ...mark, seenBy, isMember: false, isStale: true }],
+    };
   };
+  expect(findingsOf(about('10.0.0.3'))).toMatchObject([{ peers: ['10.0.0.3'] }]);
   expect(viewChanges(about('10.0.0.3'), about('10.0.0.3', '10.0.0.1'))).toEqual([]);
   expect(viewChanges(about('10.0.0.3', '10.0.0.1'), about('10.0.0.3'))).toEqual([]);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { Mark } from '../../source/cluster/host-facts.ts';
 import type { PeerReport } from '../../source/cluster/peer-report.ts';
-import type { Mark } from '../../source/cluster/removed.ts';
 import { weaveRmpeer } from '../../source/commands/weave.ts';
 import { procedureOf } from '../../source/maintenance/procedures/index.ts';
 import { whyOptional } from '../../source/maintenance/step.ts';

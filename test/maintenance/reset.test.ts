@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { Mark } from '../../source/cluster/host-facts.ts';
 import type { PeerReport } from '../../source/cluster/peer-report.ts';
-import type { Mark } from '../../source/cluster/removed.ts';
 import type { Procedure } from '../../source/maintenance/step.ts';
 import { commandOf } from '../../source/maintenance/transition.ts';
 import type { World } from '../../source/maintenance/world.ts';
@@ -114,10 +114,10 @@ describe('before stale data is reset', () => {
     expect(issues(member, 'preflight', world)).toEqual(including(expected));
   });
 
-  it('a finding or a refused link proves that the data differs for good', () => {
+  it('a conflict or a refused link proves that the data differs for good', () => {
     const world = back({ reports: { h5: lag } });
-    const findings = [{ id: 'ring-divergence', severity: 'critical', peers: [id] }] as never;
-    expect(issues(member, 'preflight', { ...world, view: { ...world.view, findings } })).toBe('');
+    const conflicts = [{ kind: 'claimed', certain: true, peers: [id] }] as never;
+    expect(issues(member, 'preflight', { ...world, view: { ...world.view, conflicts } })).toBe('');
     const refused = (address: string) => (report: PeerReport) => {
       const [row] = report.connections;
       const fault = 'ring-conflict' as const;

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { ConnectionProblem } from '../../source/cluster/connection-problem.ts';
+import { HOST_BEGIN, HOST_END } from '../../source/cluster/host-fields.ts';
 import type { Outcome } from '../../source/commands/command.ts';
-import { HOST_BEGIN, HOST_END } from '../../source/commands/host-script.ts';
 import type { PeerLink, TunnelAnswer } from '../../source/ports.ts';
 import { createHostPoller } from '../../source/session/host-poller.ts';
 import { fakeClock } from '../support/fake-clock.ts';

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { HostReading, PollResult } from '../../source/cluster/host-state.ts';
 import type { InventoryPeer, PeerId } from '../../source/cluster/inventory.ts';
+import { findingsOf } from '../../source/findings/index.ts';
 import { pollOnce } from '../../source/session/poll-once.ts';
 import type { HostPoller } from '../../source/session/polling.ts';
 import { openSession } from '../../source/session/session.ts';
@@ -262,7 +263,7 @@ describe('a spare', () => {
     end();
     state.runs = true;
     await time.advance(32_000);
-    expect(session.snapshot().view.findings.map(({ id }) => id)).toContain('not-in-peers');
+    expect(findingsOf(session.snapshot().view).map(({ id }) => id)).toContain('not-in-peers');
     await session.stop();
   });
 

@@ -50,6 +50,7 @@ export const stoppedHost = {
 
 /** A host without weave's unit and without its container. */
 export const bareHost = {
+  leftovers: { container: false, volume: false, bridge: false },
   container: known(containerFacts({ status: 'absent' })),
   unit: known(unitFacts({ load: 'not-found', active: 'inactive', enabled: '' })),
 };

@@ -2,6 +2,7 @@ import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView } from '../../source/cluster/cluster-view.ts';
 import { followPrimeWaits } from '../../source/cluster/election.ts';
 import type { HostState } from '../../source/cluster/host-state.ts';
+import { followFindings } from '../../source/findings/index.ts';
 import type { Model, Session } from '../../source/session/model.ts';
 import { file } from './host-mesh.ts';
 import { facts, silent, traceReports, traceWatches } from './watches.ts';
@@ -30,6 +31,7 @@ export function modelOf(
     },
     view,
     events: [],
+    found: followFindings(view, previous && followFindings(previous)),
     elections: followPrimeWaits(new Map(), view, view, now),
     logs: new Map(),
     now,

@@ -1,15 +1,16 @@
 import { idOf, targetNamed } from '../../source/cli/find-host.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
-import type { ClusterView } from '../../source/cluster/cluster-view.ts';
+import type { ClusterView, RunningChange } from '../../source/cluster/cluster-view.ts';
 import type { HostFacts } from '../../source/cluster/host-facts.ts';
 import type { HostState } from '../../source/cluster/host-state.ts';
 import type { InventoryPeer } from '../../source/cluster/inventory.ts';
 import { asWritten, optionsIn } from '../../source/cluster/launch-arguments.ts';
-import { hostsFor, type RunningChange } from '../../source/cluster/members.ts';
+import { hostsFor } from '../../source/cluster/members.ts';
 import { allocate } from '../../source/demo/world/ipam.ts';
+import { findingsOf } from '../../source/findings/index.ts';
 import { planPage } from '../../source/maintenance/plan.ts';
+import { whyImpossible } from '../../source/maintenance/possible.ts';
 import { type ChangeKind, procedureOf } from '../../source/maintenance/procedures/index.ts';
-import { whyImpossible } from '../../source/maintenance/why-impossible.ts';
 import { Bench, ids } from '../demo/world/build.ts';
 import { inventoryOf } from './fleet.ts';
 import { down } from './host-mesh.ts';
@@ -87,7 +88,7 @@ export class WatchedBench extends Bench {
   }
 
   titles(): readonly string[] {
-    return this.view().findings.map(({ title }) => title);
+    return findingsOf(this.view()).map(({ title }) => title);
   }
 
   /** What `weave-console plan` prints. */

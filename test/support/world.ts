@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView, PeerView } from '../../source/cluster/cluster-view.ts';
 import { obstacleIn, parseEnvironmentFile } from '../../source/cluster/environment-file.ts';
 import type { FileState, HostFacts, UnitFile } from '../../source/cluster/host-facts.ts';
@@ -105,15 +106,12 @@ export const worldOf = (given: {
     peerView(watched(id, look, at, given.last?.[id])),
   );
   const view: ClusterView = {
-    cluster: 'prod',
+    ...buildView('prod', [], { now }),
     peers,
     quorum: {
       ipam: { phase: 'unknown', quorum: null, known: null },
       mesh: { configured: 0, connected: 0, majority: 0, cliques: [], answering: 0, standing: 'unknown' },
     },
-    space: { range: null, rangeSize: null, rings: [] },
-    findings: [],
-    elsewhere: new Map(),
     removed: given.removed ?? [],
     outside: Object.entries(given.outside ?? {}).map(([id, look]) => watched(id, look, at)),
     memory: {
@@ -121,7 +119,6 @@ export const worldOf = (given: {
       directory: buildPeerDirectory(peers.map((peer) => peer.host)),
       pending: new Map(),
       differences: new Map(),
-      found: new Map(),
       everLinked: new Map(),
     },
   };

@@ -2,13 +2,15 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { theCluster } from '../../source/cli/choose-cluster.ts';
 import { connect } from '../../source/cli/connect.ts';
 import { planFrom } from '../../source/cli/plan.ts';
+import { syncSources } from '../../source/cluster/describe-config.ts';
 import { commandLine } from '../../source/commands/command.ts';
 import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
 import { type ScenarioName, scenarioNames } from '../../source/demo/scenario-names.ts';
 import { UsageProblem } from '../../source/disk/problem.ts';
+import { findingsOf } from '../../source/findings/index.ts';
 import { allPass, runChecks } from '../../source/maintenance/check.ts';
 import { checkStep, commandOf } from '../../source/maintenance/evaluate-step.ts';
-import { plannedNotes } from '../../source/maintenance/plan.ts';
+import { isBlocked, plannedNotes } from '../../source/maintenance/plan.ts';
 import { type ChangeKind, changeKinds, procedures } from '../../source/maintenance/procedures/index.ts';
 import type { Step } from '../../source/maintenance/step.ts';
 import type { World } from '../../source/maintenance/world.ts';
@@ -123,6 +125,18 @@ describe('plans', () => {
             return [title, ...steps, ''].join('\n');
           }),
       );
+      // A finding offers its cure exactly if the plan lets it through.
+      for (const { title, cure, fix } of findingsOf(view)) {
+        if (cure === undefined) continue;
+        const word = cure.kind === 'align' ? (syncSources(view)[0]?.id ?? null) : cure.target;
+        const { procedure, world } = await planFrom(inventory, view, {
+          kind: cure.kind,
+          word,
+          read: shell,
+          clock: parts.clock,
+        });
+        expect.soft(fix, title).toEqual(isBlocked(procedure, { ...world, now: view.at }) ? undefined : cure);
+      }
       await parts.close();
       const root = demo.configFile.replace(/\/config\.json$/, '');
       await expect(steady(lines.join('\n'), root)).toMatchFileSnapshot(`../golden/plans/${scenario}.txt`);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { StatusDocument } from '../../source/cluster/status-document.ts';
 import { startDemo } from '../../source/demo/cluster.ts';
 import { type ScenarioName, scenarioNames } from '../../source/demo/scenario-names.ts';
 import type { Stage } from '../../source/demo/stage.ts';
+import type { StatusDocument } from '../../source/findings/status-document.ts';
 import { replaceProgram } from '../support/change-site.ts';
 import { runCli } from '../support/cli.ts';
 import { byPeer, fixes, found, readStatus } from '../support/status.ts';
@@ -115,7 +115,7 @@ const table: Readonly<Record<Exclude<ScenarioName, 'big' | 'old-weave'>, Expecte
     groups: ['11 12 13', '14 15'],
     states: five('degraded ready'),
     findings: ['critical seeded-apart: 11 12 13 14 15'],
-    fixes: ['wipe-peer 14'],
+    fixes: [],
     named: ['2 clusters: h1 h2 h3 | h4 h5'],
   },
   clones: {

@@ -1,7 +1,7 @@
 import { bareEntry, listIn } from '../environment-file.ts';
 import type { Host } from '../host-state.ts';
 import type { PeerId } from '../inventory.ts';
-import { mostCommon } from '../quorum.ts';
+import { mostCommon } from '../majority.ts';
 import { type Cluster, hostsOf, ok, problem, type Rule, unknown } from './rule.ts';
 
 type List = readonly string[] | null;
@@ -109,10 +109,13 @@ export const targets: Rule = {
 };
 
 /** Peers that the files list, or else the running peers, but the config of this console doesn't have. */
-export const notInConfig = (
-  cluster: Cluster,
-  ids: readonly PeerId[],
-): { readonly hosts: readonly string[]; readonly count: number; readonly by: 'files' | 'peers' } => {
+export type NotInConfig = {
+  readonly hosts: readonly string[];
+  readonly count: number;
+  readonly by: 'files' | 'peers';
+};
+
+export const notInConfig = (cluster: Cluster, ids: readonly PeerId[]): NotInConfig => {
   const files = compareFiles(cluster, ids).expected;
   const running = hostsOf(cluster, ids).map(targetList);
   const expected =

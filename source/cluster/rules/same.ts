@@ -1,12 +1,11 @@
 import type { Millis } from '../connection-problem.ts';
 import { type FileState, startsAtBoot } from '../host-facts.ts';
 import type { Host } from '../host-state.ts';
-import type { PeerId } from '../inventory.ts';
+import { mostCommon } from '../majority.ts';
 import { isOwnSetting, sharedOptions } from '../own-settings.ts';
-import { mostCommon } from '../quorum.ts';
 import { BLANK } from '../redaction.ts';
 import { lists, targets } from './lists.ts';
-import { type Cluster, hostsOf, ok, problem, type Rule, unknown } from './rule.ts';
+import { hostsOf, ok, problem, type Rule, unknown } from './rule.ts';
 
 /** Smaller differences are normal. */
 const CLOCK_TOLERANCE: Millis = 60_000;
@@ -229,8 +228,8 @@ export const clocks: Rule = {
 };
 
 /** The largest difference between two clocks. */
-export const clockSpread = (cluster: Cluster, ids: readonly PeerId[]): Millis => {
-  const skews = hostsOf(cluster, ids).flatMap(({ skew }) => skew ?? []);
+export const clockSpread = (hosts: readonly Host[]): Millis => {
+  const skews = hosts.flatMap(({ skew }) => skew ?? []);
   return skews.length === 0 ? 0 : Math.max(...skews) - Math.min(...skews);
 };
 

@@ -1,23 +1,13 @@
 import type { PeerId } from '../../cluster/inventory.ts';
 import { oldNames } from '../../cluster/old-names.ts';
-import { lostOwners } from '../../cluster/owners.ts';
-import type { PeerName } from '../../cluster/peer-report.ts';
-import { agreeingGroups } from '../../cluster/ring.ts';
+import { agreementOf, lostOwners, type Reported } from '../../cluster/owners.ts';
+import { entriesOf, hasFault, ownedBy, type PeerName } from '../../cluster/peer-report.ts';
 import { block, type Check, check, type Issue, unknown, warn, worst } from '../check.ts';
 import type { Notes, World } from '../world.ts';
 import { away, hostIn, isDown, nameOf, onHost, removedName } from './known-hosts.ts';
 import { fullMesh, noPartition } from './links.ts';
 import { namesUnique, nothingPending, sameSettings } from './peers.ts';
-import {
-  byOthers,
-  byReports,
-  entriesOf,
-  notAnswering,
-  ownedBy,
-  type Reported,
-  reportsOf,
-  say,
-} from './reports.ts';
+import { byOthers, byReports, notAnswering, reportsOf, say } from './reports.ts';
 
 /** What two peers disagree on, without a full stop. */
 export const disagreement = (a: Reported, b: Reported): string => {
@@ -44,17 +34,15 @@ export const sameRing = (
 ): Check =>
   check('same-ring', 'All peers agree on who owns which addresses', (world) =>
     byReports(world, ids, (reports) => {
-      const refusing = reports.filter(({ report }) =>
-        report.connections.some(({ fault }) => fault === 'seeded-apart'),
-      );
+      const refusing = reports.filter(({ report }) => hasFault(report, 'seeded-apart'));
       if (refusing.length > 0 && !byTokens)
         return `${say(refusing, 'meets', 'meet')} a peer of another cluster: there are two. Reset the smaller one first.`;
-      const without = reports.filter(({ report }) => entriesOf(report).length === 0);
-      if (without.length === reports.length)
+      const { sides, without } = agreementOf(reports);
+      if (sides.length === 0)
         return orNone ? null : 'No addresses are allocated yet: weave prime must finish first.';
       if (without.length > 0)
         return `${say(without, "doesn't", "don't")} know who owns which addresses yet. Wait a few seconds.`;
-      const [[one] = [], [other] = []] = agreeingGroups(reports);
+      const [[one] = [], [other] = []] = sides;
       return one === undefined || other === undefined
         ? null
         : `${disagreement(one, other)}. Wait a few seconds; if it stays, see the findings.`;

@@ -1,7 +1,8 @@
 import type { FileState } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import { mostCommon } from '../../cluster/majority.ts';
 import { isOwnListener, ownSettings } from '../../cluster/own-settings.ts';
-import { mostCommon } from '../../cluster/quorum.ts';
+import { names } from '../../cluster/rules/rule.ts';
 import { clean } from '../../text/clean.ts';
 import { type Check, check, unknown, warn, worst } from '../check.ts';
 import { isOwn, settingsIn, withOwnSettings } from '../environment-edit.ts';
@@ -9,7 +10,6 @@ import type { FileDiff, WrittenFile } from '../file-diff.ts';
 import type { World } from '../world.ts';
 import { whyNotEditable } from './files.ts';
 import { hostIn, hostsInList, namesOf, notRead, onHost, readable, whyNotRead } from './known-hosts.ts';
-import { names } from './reports.ts';
 
 export const settingsOf = (world: World, id: PeerId): ReadonlyMap<string, string> =>
   settingsIn(hostIn(world, id).facts?.file.content?.reveal() ?? '');

@@ -2,12 +2,12 @@ import { isIpv4 } from '../../cluster/cidr.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { oldNames } from '../../cluster/old-names.ts';
 import { lostOwners } from '../../cluster/owners.ts';
-import type { PeerName, PeerRef } from '../../cluster/peer-report.ts';
+import { entriesOf, type PeerName, type PeerRef } from '../../cluster/peer-report.ts';
 import { isPeerName } from '../../commands/weave.ts';
 import { type Check, mandatoryCheck, unknown, warn } from '../check.ts';
 import type { World } from '../world.ts';
 import { hostIn, nameOf } from './known-hosts.ts';
-import { byReports, entriesOf, reportsOf } from './reports.ts';
+import { byReports, reportsOf } from './reports.ts';
 
 /** The peer name of the dead host. `none`: it owns no addresses. `sure`: not only the last one that is left over. */
 type DeadName =

@@ -1,49 +1,37 @@
-import { type Millis, notDeadBy } from '../../cluster/connection-problem.ts';
+import type { Millis } from '../../cluster/connection-problem.ts';
 import { isIp } from '../../cluster/hosts-by-entry.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { oldNames } from '../../cluster/old-names.ts';
-import { whoSees } from '../../cluster/owners.ts';
-import type { PeerName, PeerReport } from '../../cluster/peer-report.ts';
+import { agreementOf, whoSees } from '../../cluster/owners.ts';
+import {
+  areLinked,
+  entriesOf,
+  hasFault,
+  isLinked,
+  type PeerName,
+  type PeerReport,
+} from '../../cluster/peer-report.ts';
+import { type Life, lifeOf } from '../../cluster/peer-state.ts';
 import { addressConflict } from '../../cluster/quorum.ts';
-import { agreeingGroups } from '../../cluster/ring.ts';
+import { names } from '../../cluster/rules/rule.ts';
 import { isPeerName } from '../../commands/weave.ts';
-import { type Check, check, type Issue, mandatory, mandatoryCheck, unknown, warn } from '../check.ts';
+import { type Check, check, type Issue, mandatory, mandatoryCheck, unknown, unread, warn } from '../check.ts';
 import type { World } from '../world.ts';
 import { disagreement, ownsNothing, sameRing } from './addresses.ts';
 import { deadName, nameKnown, nameToRemove, nobodyHas, refWords, unknownOwners } from './dead-name.ts';
-import { away, hostIn, nameOf, whyNotRead } from './known-hosts.ts';
+import { away, hostIn, nameOf } from './known-hosts.ts';
 import { noPartition } from './links.ts';
 import { notRemovedBefore } from './marks.ts';
 import { nothingPending } from './peers.ts';
-import {
-  areLinked,
-  byOthers,
-  byReports,
-  entriesOf,
-  isLinked,
-  names,
-  notAnswering,
-  reportsOf,
-  say,
-} from './reports.ts';
+import { byOthers, byReports, notAnswering, reportsOf, say } from './reports.ts';
 
 // `weave rmpeer` of a living peer gives its addresses to a second owner for good, and doesn't refuse it. So nearly all of
 // these checks are mandatory.
 
-/** Null if the host shows no weave that runs, or if nobody is there. */
-const signOfLife = (world: World, id: PeerId): Issue => {
-  const host = hostIn(world, id);
-  if (host.problem !== null) {
-    const sign = notDeadBy(host.problem);
-    return sign === null ? null : unknown(`${id} ${sign}, so it may live: ${whyNotRead(host)}`);
-  }
-  if (host.facts === null) return unknown(`${id} was not checked yet.`);
-  const { unit, container } = host;
-  const runs =
-    ['running', 'paused', 'restarting'].includes(container?.status ?? '') ||
-    ['active', 'activating', 'reloading'].includes(unit?.active ?? '');
-  if (runs) return `Weave still runs on ${id}. To remove a live peer: weave-console remove ${id}.`;
-  return container && unit ? null : unknown(`Whether weave runs on ${id} is not known.`);
+const unlessDead = (id: PeerId, life: Life, ifAlive: string): Issue => {
+  if (life.state === 'unknown') return unknown(life.why);
+  if (life.state === 'unread') return unread(`${id} was not checked yet.`);
+  return life.state === 'alive' ? ifAlive : null;
 };
 
 export const isDead = (id: PeerId): Check =>
@@ -53,7 +41,13 @@ export const isDead = (id: PeerId): Check =>
     if (old) return `Weave on ${id} lives. To remove its old name: weave-console remove-dead ${old.name}.`;
     if (report !== null || (silence !== null && state?.poll?.kind === 'garbled'))
       return `Weave on ${id} answers, so it lives. To remove a live peer: weave-console remove ${id}.`;
-    return silence === null ? notAnswering(world, id) : signOfLife(world, id);
+    return silence === null
+      ? notAnswering(world, id)
+      : unlessDead(
+          id,
+          lifeOf(hostIn(world, id)),
+          `Weave still runs on ${id}. To remove a live peer: weave-console remove ${id}.`,
+        );
   });
 
 /** A host that refuses connections is on, so weave may run there. */
@@ -110,9 +104,11 @@ export const othersTell = (id: PeerId, others: readonly PeerId[]): readonly Chec
         name !== null
           ? whoSees(reports, name)
           : reports.filter(({ report }) => report.peers.some((peer) => !known.includes(peer.name)));
-      const life = signOfLife(world, one);
-      if (seeing.length > 0 || typeof life === 'string')
-        return `${one} lives and doesn't answer: it may still see ${id}. Fix it first.`;
+      const life = unlessDead(
+        one,
+        lifeOf(hostIn(world, one), seeing.length > 0),
+        `${one} lives and doesn't answer: it may still see ${id}. Fix it first.`,
+      );
       return life !== null || away(world).includes(one)
         ? life
         : warn(
@@ -175,7 +171,7 @@ export const executorFit = (id: PeerId, others: readonly PeerId[]): Check =>
     if (report === null) return `${on} must run rmpeer, and no other peer. Wait until it answers.`;
     if (report.name === nameToRemove(world, id, others)) return `${on} has the same peer name as ${id}.`;
     const reports = reportsOf(world, others);
-    const [apart] = agreeingGroups(reports).find((group) => !group.some((one) => one.id === on)) ?? [];
+    const [apart] = agreementOf(reports).sides.find((group) => !group.some((one) => one.id === on)) ?? [];
     if (apart)
       return `${disagreement({ id: on, report }, apart)}. Wait a few seconds; if it stays, see the findings.`;
     return reports.length > 1 && !reports.some((other) => isLinked(report, other.report.name))
@@ -189,9 +185,7 @@ export const sameTokens = (id: PeerId, others: readonly PeerId[]): Check =>
     byReports(world, others, (reports) => {
       const name = nameToRemove(world, id, others);
       if (name === null) return null;
-      const refusing = reports.some(({ report }) =>
-        report.connections.some(({ fault }) => fault === 'ring-conflict'),
-      );
+      const refusing = reports.some(({ report }) => hasFault(report, 'ring-conflict'));
       if (refusing || addressConflict(world.view) !== null)
         return 'Two peers may own the same addresses. Fix that first: see the findings.';
       return new Set(reports.map(({ report }) => tokensOf(report, name).join())).size === 1

@@ -1,5 +1,5 @@
 import type { PeerId } from '../../cluster/inventory.ts';
-import { mostCommon } from '../../cluster/quorum.ts';
+import { mostCommon } from '../../cluster/majority.ts';
 import { type Check, check, unknown, warn } from '../check.ts';
 import { LAUNCH_OPTIONS } from '../environment-edit.ts';
 import type { World } from '../world.ts';

@@ -2,7 +2,7 @@ import { listIn } from '../../cluster/environment-file.ts';
 import type { FileState } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { lists, notInConfig } from '../../cluster/rules/lists.ts';
-import { problems, sentences } from '../../cluster/rules/rule.ts';
+import { names, problems, sentences } from '../../cluster/rules/rule.ts';
 import { type Check, check, type Issue, mandatoryCheck, unknown, warn, worst } from '../check.ts';
 import { sameList } from '../environment-edit.ts';
 import type { World } from '../world.ts';
@@ -16,7 +16,6 @@ import {
   readable,
   whyNotRead,
 } from './known-hosts.ts';
-import { names } from './reports.ts';
 
 /** PEERS in a host's file. Empty if it sets none, null if that is unknown. */
 export const listOf = (world: World, id: PeerId): readonly string[] | null =>

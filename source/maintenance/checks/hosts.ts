@@ -2,14 +2,25 @@ import { givenName, NEW_MACHINE_ID } from '../../cluster/clones.ts';
 import { leftoverNames } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { ownSettings } from '../../cluster/own-settings.ts';
+import { names } from '../../cluster/rules/rule.ts';
 import { CLOCK_LIMIT, clockSpread, clocks } from '../../cluster/rules/same.ts';
 import { meaningOf } from '../../commands/refused-shell.ts';
 import { isWeaveAddress } from '../../commands/weave.ts';
-import { block, type Check, check, type Issue, mandatoryCheck, unknown, warn, worst } from '../check.ts';
+import {
+  block,
+  type Check,
+  check,
+  type Issue,
+  mandatoryCheck,
+  onlyInPlan,
+  unknown,
+  warn,
+  worst,
+} from '../check.ts';
 import type { World } from '../world.ts';
-import { clusterOf, hostIn, notRead, onHost, readable, whyNotRead } from './known-hosts.ts';
+import { hostIn, notRead, onHost, readable, whyNotRead } from './known-hosts.ts';
 import { type EntryIn, listResolves, portsOpen } from './network.ts';
-import { holds, names, reportsOf } from './reports.ts';
+import { holds, reportsOf } from './reports.ts';
 import { onUnit } from './service.ts';
 import { type Template, willStartWithCopy } from './start.ts';
 import { unitsFit } from './unit-files.ts';
@@ -62,7 +73,8 @@ const rootThere = (hosts: readonly PeerId[]): Check =>
 /** Commands can be run as root there. */
 export const asRoot = (...hosts: readonly PeerId[]): readonly Check[] => [
   hostsReached(hosts),
-  rootThere(hosts),
+  // Polling asks for no password of sudo.
+  onlyInPlan(rootThere(hosts)),
 ];
 
 export const dockerRuns = (...hosts: readonly PeerId[]): Check =>
@@ -155,7 +167,7 @@ export const clocksNear = (ids: readonly PeerId[]): Check =>
   check('clock', clocks.title, (world) => {
     const asked = readable(world, ids);
     const result = holds(clocks, asked, { level: warn }).run(world);
-    return clockSpread(clusterOf(world), asked) >= CLOCK_LIMIT
+    return clockSpread(asked.map((id) => hostIn(world, id))) >= CLOCK_LIMIT
       ? `${result.because} Weave refuses links beyond 15 min.`
       : result;
   });

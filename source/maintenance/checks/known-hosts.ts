@@ -14,7 +14,7 @@ import { memoize } from '../../cluster/memoize.ts';
 import type { PeerName } from '../../cluster/peer-report.ts';
 import type { Cluster } from '../../cluster/rules/rule.ts';
 import { endSentence } from '../../text/end-sentence.ts';
-import { type Issue, unknown } from '../check.ts';
+import { type Issue, unknown, unread } from '../check.ts';
 import type { World } from '../world.ts';
 
 /** Checks ignore older reports. */
@@ -100,7 +100,8 @@ export const hostsInList = (world: World, list: readonly string[]): readonly str
 export const whyNotRead = ({ problem }: CheckedHost): string =>
   problem === null ? 'not checked yet.' : endSentence(withoutRetry(problem.text));
 
-export const notRead = (host: CheckedHost): Issue => unknown(`${host.id} can't be read: ${whyNotRead(host)}`);
+export const notRead = (host: CheckedHost): Issue =>
+  (host.problem === null ? unread : unknown)(`${host.id} can't be read: ${whyNotRead(host)}`);
 
 /** By what the host itself says; unknown if it can't be read. */
 export const onHost = (world: World, id: PeerId, run: (facts: HostFacts) => Issue): Issue => {

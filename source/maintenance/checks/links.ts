@@ -1,18 +1,20 @@
 import type { PeerId } from '../../cluster/inventory.ts';
-import { connectedGroups } from '../../cluster/links.ts';
+import { partitionOf } from '../../cluster/links.ts';
 import { whoSees } from '../../cluster/owners.ts';
+import { areLinked, isLinked } from '../../cluster/peer-report.ts';
+import { names } from '../../cluster/rules/rule.ts';
 import { block, type Check, check, mandatoryCheck, unknown, warn } from '../check.ts';
 import { hostIn, present, removedName, whyNotRead } from './known-hosts.ts';
 import { whereOthers } from './peers.ts';
-import { areLinked, byOthers, byReports, isLinked, names, notAnswering, reportsOf, say } from './reports.ts';
+import { byOthers, byReports, notAnswering, reportsOf, say } from './reports.ts';
 
 export const noPartition = (ids: readonly PeerId[]): Check =>
   check('no-partition', 'All peers see each other', (world) =>
     byReports(world, ids, (reports) => {
-      const groups = connectedGroups(reports);
-      return groups.length < 2
+      const { state, parts } = partitionOf(reports);
+      return state === 'whole'
         ? null
-        : `The cluster is partitioned: ${groups.map(names).join(' | ')}. Fix the network between them.`;
+        : `The cluster is partitioned: ${parts.map(names).join(' | ')}. Fix the network between them.`;
     }),
   );
 

@@ -1,11 +1,13 @@
+import type { Mark } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import type { PeerName } from '../../cluster/peer-report.ts';
-import { type Mark, neverBegun } from '../../cluster/removed.ts';
-import { type Check, check, type Issue, mandatoryCheck, unknown } from '../check.ts';
+import { neverBegun } from '../../cluster/removed.ts';
+import { names } from '../../cluster/rules/rule.ts';
+import { type Check, check, type Issue, mandatoryCheck, unknown, unread } from '../check.ts';
 import type { World } from '../world.ts';
 import { nameToRemove } from './dead-name.ts';
 import { hostIn, onHost } from './known-hosts.ts';
-import { names, reportsOf } from './reports.ts';
+import { reportsOf } from './reports.ts';
 
 // Each peer keeps marks of the peers that rmpeer removed. So nobody removes one twice, and all notice if it comes back.
 
@@ -70,9 +72,10 @@ export const notRemovedBefore = (id: PeerId, others: readonly PeerId[], run: str
       return `${names(same.map(({ on }) => on))} already marked ${id} as removed. rmpeer must never run twice: see weave-console history show ${first.mark.run}.`;
     }
     const open = reportsOf(world, others).filter((one) => marksOn(world, one.id) === null);
+    const level = open.some((one) => world.readings.has(one.id)) ? unknown : unread;
     return open.length === 0
       ? null
-      : unknown(`Whether ${id} was removed before is not known on ${names(open)}.`);
+      : level(`Whether ${id} was removed before is not known on ${names(open)}.`);
   });
 
 /**

@@ -1,12 +1,12 @@
 import { isIpv4 } from '../../cluster/cidr.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import { names } from '../../cluster/rules/rule.ts';
 import { nameObstacle } from '../../cluster/start-obstacles.ts';
 import { firewallPorts, portAfterCopy, portOf } from '../../cluster/weave-port.ts';
 import { hostAndPort } from '../../commands/read-host.ts';
 import { type Check, check, type Issue, unknown, worst } from '../check.ts';
 import type { World } from '../world.ts';
 import { hostIn, readable } from './known-hosts.ts';
-import { names } from './reports.ts';
 import { issuesOf } from './start.ts';
 
 /** How PEERS calls a host. */

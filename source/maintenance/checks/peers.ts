@@ -1,12 +1,14 @@
 import { cloneRemedy } from '../../cluster/clones.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
-import type { PeerReport } from '../../cluster/peer-report.ts';
-import { majorityOf } from '../../cluster/quorum.ts';
+import { majorityOf } from '../../cluster/majority.ts';
+import type { Reported } from '../../cluster/owners.ts';
+import { hasFault, type PeerReport } from '../../cluster/peer-report.ts';
+import { names } from '../../cluster/rules/rule.ts';
 import { encryption, ranges, versions } from '../../cluster/rules/same.ts';
 import { type Check, check, mandatoryCheck, pass, warn, worst } from '../check.ts';
 import type { World } from '../world.ts';
 import { away, hostIn, isDown, present } from './known-hosts.ts';
-import { byReports, holds, names, notAnswering, type Reported, reportsOf, say } from './reports.ts';
+import { byReports, holds, notAnswering, reportsOf, say } from './reports.ts';
 
 /** One check for each peer, so that a person accepts each absence by itself. */
 export const everyoneAnswers = (
@@ -55,9 +57,7 @@ export const namesUnique = (ids: readonly PeerId[]): Check =>
     const clones = twins('name');
     if (clones[1])
       return `${names(clones)} have the same peer name: one is a clone. ${cloneRemedy(hostIn(world, clones[1].id).lastFacts)}`;
-    const refusing = reports.filter(({ report }) =>
-      report.connections.some(({ fault }) => fault === 'name-collision'),
-    );
+    const refusing = reports.filter(({ report }) => hasFault(report, 'name-collision'));
     if (refusing.length > 0)
       return `${say(refusing, 'refuses', 'refuse')} a peer whose name is taken: some host is a clone. Fix it first.`;
     const [first, ...more] = twins('nickname');

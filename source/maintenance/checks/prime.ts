@@ -1,16 +1,15 @@
 import { consensusOf, wrongQuorum } from '../../cluster/election.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
-import { ipamPhase, type PeerReport } from '../../cluster/peer-report.ts';
-import { majorityOf } from '../../cluster/quorum.ts';
+import { majorityOf } from '../../cluster/majority.ts';
+import { hasFault, hasRing, ipamPhase } from '../../cluster/peer-report.ts';
+import { names } from '../../cluster/rules/rule.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../../cluster/unknown-peers.ts';
 import { type Check, check, mandatoryCheck, unknown, warn } from '../check.ts';
 import { sameList } from '../environment-edit.ts';
 import type { World } from '../world.ts';
 import { rangeWhole, sameRing } from './addresses.ts';
 import { hostIn, hostsInList, nameOf } from './known-hosts.ts';
-import { byReports, entriesOf, names, notAnswering, reportsOf, say } from './reports.ts';
-
-const hasRing = (report: PeerReport): boolean => entriesOf(report).length > 0;
+import { byReports, notAnswering, reportsOf, say } from './reports.ts';
 
 /** Weave counts the quorum from the list it was started with. A later edit of the file changes nothing. */
 export const startedWith = (ids: readonly PeerId[]): Check =>
@@ -73,9 +72,7 @@ export const wholeRange = (ids: readonly PeerId[]): Check =>
 export const atMostOneRing = (ids: readonly PeerId[]): Check =>
   mandatoryCheck('at-most-one-ring', 'There is one cluster', (world) =>
     byReports(world, ids, (reports) => {
-      const apart = reports.some(({ report }) =>
-        report.connections.some(({ fault }) => fault === 'seeded-apart'),
-      );
+      const apart = reports.some(({ report }) => hasFault(report, 'seeded-apart'));
       // A peer that knows no owners yet is no second cluster.
       const ringed = reports.filter(({ report }) => hasRing(report)).map(({ id }) => id);
       return apart || ringed.length > 0 ? sameRing(apart ? ids : ringed).run(world) : null;
@@ -91,7 +88,7 @@ export const selfRecognised = (ids: PeerId | readonly PeerId[]): Check =>
     const open = reports.filter(
       ({ id, report }) =>
         ipamPhase(report) === 'idle' &&
-        !report.connections.some(({ fault }) => fault === 'ourself') &&
+        !hasFault(report, 'ourself') &&
         hostsInList(world, report.targets).includes(id),
     );
     return open.length === 0

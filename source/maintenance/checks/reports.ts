@@ -1,12 +1,9 @@
 import type { PeerId } from '../../cluster/inventory.ts';
 import type { Reported } from '../../cluster/owners.ts';
-import type { PeerName, PeerReport, RingEntry } from '../../cluster/peer-report.ts';
 import { names, problems, type Rule, sentences } from '../../cluster/rules/rule.ts';
-import { block, type Check, check, type Issue, unknown } from '../check.ts';
+import { block, type Check, check, type Issue, unknown, unread } from '../check.ts';
 import type { World } from '../world.ts';
 import { clusterOf, hostIn, present, readable } from './known-hosts.ts';
-
-export { names };
 
 /** `h1 answers`, `h1 h2 answer`. */
 export const say = (
@@ -20,11 +17,9 @@ export const notAnswering = (world: World, id: PeerId, level = block, more = '')
   const { report, silence } = hostIn(world, id);
   if (report !== null) return null;
   return silence === null
-    ? unknown(`Weave on ${id} was not checked just now.`)
+    ? unread(`Weave on ${id} was not checked just now.`)
     : level(`Weave on ${id} doesn't answer: ${silence}.${more}`);
 };
-
-export type { Reported };
 
 /** The reports of those that answer now. */
 export const reportsOf = (world: World, ids: readonly PeerId[]): readonly Reported[] =>
@@ -54,21 +49,6 @@ export const byOthers = (
     ? unknown(`${say(silent, "doesn't", "don't")} answer now.`)
     : byReports(world, present(world, others), run);
 };
-
-/** Whether this report has an established connection to the peer of that name. */
-export const isLinked = (report: PeerReport, name: PeerName): boolean =>
-  report.connections.some(({ state, peer }) => state === 'established' && peer?.name === name);
-
-export const areLinked = (a: PeerReport, b: PeerReport): boolean =>
-  isLinked(a, b.name) && isLinked(b, a.name);
-
-export const entriesOf = (report: PeerReport): readonly RingEntry[] => report.ipam?.entries ?? [];
-
-/** How many addresses a peer owns by this report; without a name, how many anybody owns. */
-export const ownedBy = (report: PeerReport, name?: PeerName): number =>
-  entriesOf(report)
-    .filter(({ owner }) => name === undefined || owner === name)
-    .reduce((sum, { size }) => sum + size, 0);
 
 /** A rule as a check. Other checks name the hosts that can't be asked; what else is unknown blocks, too. */
 export const holds = (

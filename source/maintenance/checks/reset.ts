@@ -1,6 +1,10 @@
 import type { PeerId } from '../../cluster/inventory.ts';
-import { majorityOf } from '../../cluster/quorum.ts';
-import { agreeingGroups, hasStaleRing } from '../../cluster/ring.ts';
+import { majorityOf } from '../../cluster/majority.ts';
+import { agreementOf, type Reported } from '../../cluster/owners.ts';
+import { entriesOf, ownedBy } from '../../cluster/peer-report.ts';
+import { hasStaleData } from '../../cluster/removed.ts';
+import { hasStaleRing, isProven } from '../../cluster/ring.ts';
+import { names } from '../../cluster/rules/rule.ts';
 import { type Check, check, type Issue, mandatoryCheck, unknown, warn } from '../check.ts';
 import type { World } from '../world.ts';
 import { disagreement, ownedThere, sameRing } from './addresses.ts';
@@ -8,7 +12,7 @@ import { unknownOwners } from './dead-name.ts';
 import { hostIn, nameOf } from './known-hosts.ts';
 import { noPartition } from './links.ts';
 import { markedNames } from './marks.ts';
-import { entriesOf, names, ownedBy, type Reported, reportsOf } from './reports.ts';
+import { reportsOf } from './reports.ts';
 
 /** The peer whose data is reset. `others`: the members that stay as they are. */
 export type Stale = {
@@ -52,7 +56,7 @@ export const othersMajority = (stale: Stale): Check =>
   });
 
 const agreeing = (world: World, others: readonly PeerId[]): readonly (readonly PeerId[])[] =>
-  agreeingGroups(reportsOf(world, others)).map((group) => group.map(({ id }) => id));
+  agreementOf(reportsOf(world, others)).sides.map((group) => group.map(({ id }) => id));
 
 /** Else it would be chance whose data the peer gets. */
 export const othersAgree = (stale: Stale): Check => {
@@ -70,7 +74,7 @@ export const othersAgree = (stale: Stale): Check => {
 /** Those of the others that agree see each other. */
 export const othersConnected = ({ others }: Stale): Check => ({
   ...noPartition(others),
-  run: (world) => noPartition(agreeing(world, others)[0] ?? []).run(world),
+  run: (world) => noPartition(agreeing(world, others)[0] ?? others).run(world),
 });
 
 /** Whether the data differs for good. Gossip alone may be some seconds behind. */
@@ -85,12 +89,9 @@ const differsForGood = (world: World, { id, others }: Stale, own: Reported, thei
     hasStaleRing(own.report, theirs.report) ||
     reportsOf(world, others).some((other) => refuses(own, other) || refuses(other, own)) ||
     others.some((on) => markedNames(world, on, id).includes(own.report.name)) ||
-    world.view.findings.some(
-      (finding) =>
-        ['ring-divergence', 'seeded-apart', 'removed-came-back'].includes(finding.id) &&
-        finding.severity === 'critical' &&
-        finding.peers.includes(id),
-    )
+    hasStaleData(world.view, id) ||
+    world.view.conflicts.some((conflict) => isProven(conflict) && conflict.peers.includes(id)) ||
+    world.view.faults.some(({ fault, from }) => fault === 'ring-conflict' && from === id)
   );
 };
 
@@ -98,7 +99,7 @@ const byOwnReport = (world: World, stale: Stale, own: Reported, theirs: Reported
   const { id, member } = stale;
   if (entriesOf(own.report).length === 0)
     return member ? `${id} has no address data, so there is nothing to reset. See its links instead.` : null;
-  if (agreeingGroups([own, theirs]).length > 1)
+  if (agreementOf([own, theirs]).sides.length > 1)
     return differsForGood(world, stale, own, theirs)
       ? null
       : `${disagreement(own, theirs)}. That may pass: check again in a minute.`;

@@ -2,6 +2,7 @@ import { isIpv4 } from '../../cluster/cidr.ts';
 import type { Millis } from '../../cluster/connection-problem.ts';
 import { type HostFacts, whyUnitFailed } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import { names } from '../../cluster/rules/rule.ts';
 import {
   diskObstacle,
   dockerObstacle,
@@ -29,7 +30,6 @@ import {
 } from '../check.ts';
 import type { Notes, World } from '../world.ts';
 import { hostIn, notRead, readable } from './known-hosts.ts';
-import { names } from './reports.ts';
 
 /** The host whose environment file the others will get. Null: each keeps its own. */
 export type Template = (world: World) => PeerId | null;

@@ -1,10 +1,10 @@
 import { firstEntries } from '../../cluster/entries.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
-import { majorityOf } from '../../cluster/quorum.ts';
+import { majorityOf } from '../../cluster/majority.ts';
 import { units } from '../../cluster/rules/same.ts';
 import { portAfterCopy } from '../../cluster/weave-port.ts';
 import { unitEnableNow, unitName } from '../../commands/unit.ts';
-import { block, check, mandatory, warn, worst } from '../check.ts';
+import { block, check, mandatory, onlyInPlan, warn, worst } from '../check.ts';
 import { settled } from '../checks/addresses.ts';
 import { filesFit, fullestFile, nobodyDropped, sameFiles } from '../checks/copied-files.ts';
 import { fileLists, leftToDo } from '../checks/files.ts';
@@ -79,7 +79,7 @@ export const createCluster = ({ id: run, members }: ClusterPlan): Unnamed => {
             mandatory(noRingData(...ids)),
             ...readyForWeave(ids, (world) => fullestFile(world, ids), [], entryIn),
             unitsWork(members),
-            filesFit(ids),
+            onlyInPlan(filesFit(ids)),
             nobodyDropped(ids),
           ],
           takesNotes: (world) => {

@@ -1,4 +1,3 @@
-import type { Fix } from '../../cluster/findings.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { memoize } from '../../cluster/memoize.ts';
 import type { PeerName } from '../../cluster/peer-report.ts';
@@ -97,7 +96,7 @@ const all = {
     build: upgradeTo('old'),
     does: 'roll an upgrade back',
   },
-} satisfies Readonly<Record<string, Entry>> & Readonly<Record<Fix['kind'], Entry>>;
+} satisfies Readonly<Record<string, Entry>>;
 
 export type ChangeKind = keyof typeof all;
 export const procedures: Readonly<Record<ChangeKind, Entry>> = all;
@@ -107,10 +106,6 @@ export const changeKinds = Object.keys(all) as readonly ChangeKind[];
 export const isChangeKind = (word: string): word is ChangeKind => Object.hasOwn(all, word);
 
 export const isUpgrade = (kind: string): boolean => kind === 'upgrade' || kind === 'upgrade-back';
-
-/** `weave-console restart 10.0.0.15` */
-export const fixCommand = ({ kind, target }: Fix): string =>
-  `weave-console ${procedures[kind].command}${target === null ? '' : ` ${target}`}`;
 
 /** Whether the target of a change is an old peer name, and no host. */
 export const isOfName = (kind: string, target: string | null): boolean =>

@@ -3,7 +3,7 @@ import { password } from '../../cluster/rules/same.ts';
 import { marksUnchanged, removeMarks } from '../../commands/marks.ts';
 import { unitEnableNow } from '../../commands/unit.ts';
 import { isPeerName, weaveRunsThere, weaveWipe } from '../../commands/weave.ts';
-import { mandatory } from '../check.ts';
+import { mandatory, onlyInPlan } from '../check.ts';
 import { ownersReachable, restartNotes, sameRing, settled } from '../checks/addresses.ts';
 import { asRoot, dockerRuns, nothingLeft } from '../checks/hosts.ts';
 import { awayNow, typedName } from '../checks/known-hosts.ts';
@@ -72,7 +72,7 @@ export const resetPeer = (plan: Plan): Unnamed => {
           nothingOrphaned(stale),
           ...everyoneAnswers(others, 'This change leaves it alone.'),
           ...asRoot(id),
-          dockerRuns(id),
+          onlyInPlan(dockerRuns(id)),
           underUnit(id),
           lockedThere(id),
           ...(member

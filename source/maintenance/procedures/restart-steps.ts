@@ -1,7 +1,7 @@
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { dockerUpgradeWarning } from '../../cluster/start-obstacles.ts';
 import { unitName, unitStart, unitStop } from '../../commands/unit.ts';
-import { type Check, warningsAs } from '../check.ts';
+import { type Check, onlyInPlan, warningsAs } from '../check.ts';
 import { othersOwn, ringKept, sameName, sameRing, shareBack } from '../checks/addresses.ts';
 import { encryptsAsOthers } from '../checks/encryption.ts';
 import { listsOthers, sameLists } from '../checks/files.ts';
@@ -48,7 +48,7 @@ export const canComeBack = ({ peer, others }: Restart): readonly Check[] => {
   return [
     ...asRoot(id),
     ...canJoin({ peer, others }),
-    whereOthers(others, encryptsAsOthers(id, others)),
+    whereOthers(others, onlyInPlan(encryptsAsOthers(id, others))),
     ringKept(id, others),
     notRemoved(id),
   ];

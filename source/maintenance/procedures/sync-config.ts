@@ -1,7 +1,7 @@
 import type { InventoryPeer } from '../../cluster/inventory.ts';
 import { sameRules } from '../../cluster/rules/same.ts';
 import { unitEnable, unitName } from '../../commands/unit.ts';
-import { warn } from '../check.ts';
+import { onlyInPlan, warn } from '../check.ts';
 import { everyHostReached, listComplete, sourceReady } from '../checks/copied-files.ts';
 import { encryptionKept } from '../checks/encryption.ts';
 import { leftToDo } from '../checks/files.ts';
@@ -32,10 +32,10 @@ export const syncConfig = (plan: Plan): Unnamed => {
         before: [
           hostsReached([from]),
           ...everyHostReached(idsOf(others)),
-          sourceReady(from),
+          onlyInPlan(sourceReady(from)),
           copyIsRead(ids, () => from),
           listComplete(from, ids),
-          encryptionKept(from, ids),
+          onlyInPlan(encryptionKept(from, ids)),
         ],
         takesNotes: (world) => ({
           away: ids.filter((id) => hostIn(world, id).facts === null),

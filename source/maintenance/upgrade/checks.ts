@@ -2,12 +2,12 @@ import type { HostFacts } from '../../cluster/host-facts.ts';
 import { known } from '../../cluster/host-fields.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { FORK_SINCE, isBefore, NFT_SINCE, type Release } from '../../cluster/release.ts';
+import { names } from '../../cluster/rules/rule.ts';
 import { dockerObstacle, doubt, fatal, type Obstacle, variable } from '../../cluster/start-obstacles.ts';
-import type { UpgradeFacts } from '../../cluster/upgrade-facts.ts';
-import { type ScriptPlace, scriptPlaces } from '../../commands/upgrade-script.ts';
+import { type ScriptPlace, scriptPlaces, type UpgradeFacts } from '../../cluster/upgrade-facts.ts';
 import { type Check, check, mandatory, unknown, warn, worst } from '../check.ts';
 import { hostIn, notRead } from '../checks/known-hosts.ts';
-import { names, notAnswering } from '../checks/reports.ts';
+import { notAnswering } from '../checks/reports.ts';
 import { issuesOf } from '../checks/start.ts';
 import type { World } from '../world.ts';
 

@@ -1,5 +1,5 @@
 import type { PeerId } from '../../cluster/inventory.ts';
-import { majorityOf, mostCommon } from '../../cluster/quorum.ts';
+import { majorityOf, mostCommon } from '../../cluster/majority.ts';
 import { isBefore, type Release, releaseFrom } from '../../cluster/release.ts';
 import type { UpgradeFacts } from '../../cluster/upgrade-facts.ts';
 import type { Secret } from '../../text/secret.ts';

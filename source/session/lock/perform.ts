@@ -1,5 +1,5 @@
 import type { PeerId } from '../../cluster/inventory.ts';
-import { LOCK_BYTES } from '../../commands/limits.ts';
+import { LOCK_BYTES } from '../../cluster/limits.ts';
 import type { LockFolders } from '../../commands/lock/files.ts';
 import { leaseCommand } from '../../commands/lock/lease.ts';
 import { readLockCommand } from '../../commands/lock/read.ts';

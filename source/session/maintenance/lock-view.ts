@@ -1,6 +1,6 @@
-import type { Finding } from '../../cluster/findings.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
-import type { StatusDocument } from '../../cluster/status-document.ts';
+import type { Finding } from '../../findings/finding.ts';
+import type { StatusDocument } from '../../findings/status-document.ts';
 import type { Evidence } from '../../lock/consent.ts';
 import { type LockRecord, placeOf, placeWords } from '../../lock/record.ts';
 import { changeWords, isChangeKind } from '../../maintenance/procedures/index.ts';
@@ -164,7 +164,7 @@ export const lockLine = (view: LockView, nameOf: NameOf): string => {
  */
 export const remedyNow = (
   lock: LockView | null,
-  { peers, remedy, fix }: Finding,
+  { peers, remedy, cure }: Finding,
   nameOf: NameOf,
   how: { readonly see: string; readonly resume: string },
 ): string => {
@@ -172,7 +172,7 @@ export const remedyNow = (
   if (record === null) return remedy;
   const { target, who } = record;
   // Most changes write PEERS on all peers.
-  const isAffected = fix?.kind === 'align' || (target !== null && peers.includes(target));
+  const isAffected = cure?.kind === 'align' || (target !== null && peers.includes(target));
   if (!isAffected) return remedy;
   return lock?.kind === 'held'
     ? `${who} is changing ${target === null ? 'the cluster' : nameOf(target)} now: ${how.see} shows it.`

@@ -3,6 +3,7 @@ import { hostsFor, lockMembers } from '../../cluster/members.ts';
 import { isPeerName } from '../../commands/weave.ts';
 import { consentToTakeover, loneWords } from '../../lock/consent.ts';
 import { openRun, resumeRun } from '../../maintenance/open-run.ts';
+import { whyImpossible } from '../../maintenance/possible.ts';
 import {
   type ChangeKind,
   changeWords,
@@ -12,7 +13,6 @@ import {
   procedures,
 } from '../../maintenance/procedures/index.ts';
 import { type Goal, goalIn } from '../../maintenance/upgrade/goal.ts';
-import { whyImpossible } from '../../maintenance/why-impossible.ts';
 import type { Clock } from '../../ports.ts';
 import type { LockRequest, LockStatus } from '../lock/lock-client.ts';
 import type { Session } from '../model.ts';

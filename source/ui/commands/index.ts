@@ -1,5 +1,5 @@
-import type { Finding } from '../../cluster/findings.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import type { Finding } from '../../findings/finding.ts';
 import { isOfName } from '../../maintenance/procedures/index.ts';
 import { type KeyName, keyLabel } from '../keys.ts';
 import type { ScreenInput } from '../screen-input.ts';

@@ -1,9 +1,9 @@
 import { displayName } from '../../cluster/describe.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import { findingsOf } from '../../findings/index.ts';
 import { recordOf } from '../../maintenance/record/record.ts';
 import { changeMarkdown } from '../../maintenance/words/record.ts';
-import type { LockView } from '../../session/maintenance/lock-view.ts';
-import { isOwned } from '../../session/maintenance/lock-view.ts';
+import { isOwned, type LockView } from '../../session/maintenance/lock-view.ts';
 import type { MaintenanceModel } from '../../session/maintenance/model.ts';
 import { home, show, showChange, toEnd } from '../screens.ts';
 import { always, type Command, go, reading, type Ui, watching } from './command.ts';
@@ -60,7 +60,8 @@ export const pageCommands: readonly Command[] = [
     keys: ['f'],
     on: watching,
     help: 'findings: what is wrong, and what to do',
-    label: ({ scene, on }) => (on !== 'findings' && scene.model.view.findings.length > 0 ? 'findings' : ''),
+    label: ({ scene, on }) =>
+      on !== 'findings' && findingsOf(scene.model.view).length > 0 ? 'findings' : '',
     run: go({ screen: 'findings' }),
   },
   {

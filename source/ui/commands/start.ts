@@ -3,6 +3,7 @@ import { describePeer, displayName, nameOf } from '../../cluster/describe.ts';
 import { needsSync } from '../../cluster/describe-config.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { isWeaveAddress } from '../../commands/weave.ts';
+import { findingsOf } from '../../findings/index.ts';
 import { type ChangeKind, isOfName, procedures } from '../../maintenance/procedures/index.ts';
 import { isOnlyWatching } from '../../maintenance/run-steps.ts';
 import type { Wish } from '../../maintenance/upgrade/goal.ts';
@@ -108,8 +109,7 @@ export const ofCluster =
   };
 
 /** Whether there is no cluster yet. */
-const isNew = ({ scene }: KeyContext): boolean =>
-  scene.model.view.findings.some(({ fix }) => fix?.kind === 'bootstrap');
+const isNew = ({ scene }: KeyContext): boolean => scene.model.view.isFresh;
 
 const starts = (kind: ChangeKind): Pick<Command, 'starts' | 'decides' | 'run'> => ({
   starts: kind,
@@ -118,14 +118,16 @@ const starts = (kind: ChangeKind): Pick<Command, 'starts' | 'decides' | 'run'> =
 });
 
 /** The host whose old data must be reset: the one at hand, if it is such a host. It may be no peer any more. */
-const staleHost = ({ findings }: ClusterView, target: PeerId | null): PeerId | null => {
-  const stale = findings.flatMap(({ fix }) => (fix?.kind === 'wipe-peer' ? (fix.target ?? []) : []));
+const staleHost = (view: ClusterView, target: PeerId | null): PeerId | null => {
+  const stale = findingsOf(view).flatMap(({ cure }) =>
+    cure?.kind === 'wipe-peer' ? (cure.target ?? []) : [],
+  );
   return stale.find((id) => id === target) ?? stale[0] ?? null;
 };
 
 /** The old peer name that a finding offers to remove. All peers are alive then, so the key can mean nothing else. */
-const offeredName = ({ findings }: ClusterView): string | null =>
-  findings.find(({ fix }) => fix && isOfName(fix.kind, fix.target))?.fix?.target ?? null;
+const offeredName = (view: ClusterView): string | null =>
+  findingsOf(view).find(({ fix }) => fix && isOfName(fix.kind, fix.target))?.fix?.target ?? null;
 
 /** Changes of the cluster. A stopped peer is offered to be started before it is offered to be removed. */
 export const startCommands: readonly Command[] = [

@@ -1,5 +1,5 @@
-import type { RingVersion, Share } from '../../cluster/cluster-view.ts';
 import { displayName } from '../../cluster/describe.ts';
+import type { RingVersion, Share } from '../../cluster/ring.ts';
 import { percent } from '../../text/percent.ts';
 import { width } from '../../text/width.ts';
 import type { Drawing } from '../drawing.ts';

@@ -1,4 +1,4 @@
-import { dangerDuringChange } from '../../cluster/findings.ts';
+import { dangerDuringChange } from '../../findings/index.ts';
 import { placeWords } from '../../lock/record.ts';
 import { withPlannedNotes } from '../../maintenance/plan.ts';
 import { confirmedStages, placeIn, type Stage, stagesOf } from '../../maintenance/stages.ts';
@@ -10,8 +10,7 @@ import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
 import type { Tone } from '../palette.ts';
 import { panelBox } from '../panel-box.ts';
-import type { ScreenInput } from '../screen-input.ts';
-import { dialogOf } from '../screen-input.ts';
+import { dialogOf, type ScreenInput } from '../screen-input.ts';
 import type { Screen } from '../screens.ts';
 import { blank, type Line, line, span } from '../spans.ts';
 import { plural, severityTone } from '../words.ts';

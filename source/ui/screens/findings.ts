@@ -1,10 +1,12 @@
 import { displayName, nameOf } from '../../cluster/describe.ts';
-import type { Finding, Severity } from '../../cluster/findings.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import type { Finding } from '../../findings/finding.ts';
+import { findingsOf } from '../../findings/index.ts';
 import { remedyNow } from '../../session/maintenance/lock-view.ts';
 import { age } from '../../text/duration.ts';
 import { type Box, boxRoom, spread } from '../box.ts';
 import { fixOf } from '../commands/index.ts';
+import { whyNotNow } from '../commands/start.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenInput } from '../screen-input.ts';
 import { blank, type Line, line, span } from '../spans.ts';
@@ -12,16 +14,11 @@ import { plural, severityGlyph, severityTone } from '../words.ts';
 import { wrap } from '../wrap.ts';
 import { page } from './page.ts';
 
-const severities: readonly Severity[] = ['critical', 'warning', 'info'];
-
-export const worstFirst = (findings: readonly Finding[]): readonly Finding[] =>
-  severities.flatMap((severity) => findings.filter((finding) => finding.severity === severity));
-
 /** How long this console has seen a finding about one peer. A peer is down since it fell silent, before weave notices. */
-function duration({ id, peers, title }: Finding, { model: { view, now } }: ScreenInput): string {
+function duration({ id, peers, title }: Finding, { model: { view, now, found } }: ScreenInput): string {
   const host = view.peers.find((peer) => peer.id === peers[0])?.host;
   const isDown = id === 'owner-unreachable' && host?.poll?.kind === 'silent';
-  const since = (isDown ? host.since : view.memory.found.get(title)) ?? now;
+  const since = (isDown ? host.since : found.get(title)) ?? now;
   return peers.length === 1 && since < now ? age(now - since) : '';
 }
 
@@ -52,6 +49,9 @@ export function findingLines(
     ...wrap(finding.because, columns - 2).map((text) => line(`  ${text}`)),
     ...between,
     ...wrap(remedy, columns).map((text) => line(text)),
+    ...(finding.blocked && whyNotNow(scene) === null
+      ? wrap(`Blocked now: ${finding.blocked}`, columns).map((text) => line(text))
+      : []),
     ...(fix === null ? [] : [[span(elsewhere), span(fix.key, 'strong'), span(`  ${fix.does}`)]]),
   ];
 }
@@ -66,7 +66,7 @@ const findingCount = (findings: readonly Finding[]): string => {
 
 /** The worst finding, for the box of the grid; null where nobody has to do anything. */
 export function findingBox(scene: ScreenInput, room: number, target: PeerId | null): Box | null {
-  const findings = worstFirst(scene.model.view.findings).filter(({ severity }) => severity !== 'info');
+  const findings = findingsOf(scene.model.view).filter(({ severity }) => severity !== 'info');
   const [worst] = findings;
   if (worst === undefined) return null;
   const columns = boxRoom(scene.columns);
@@ -77,7 +77,7 @@ export function findingBox(scene: ScreenInput, room: number, target: PeerId | nu
 }
 
 export function findingsScreen(scene: ScreenInput, scroll?: number): Drawing {
-  const findings = worstFirst(scene.model.view.findings);
+  const findings = findingsOf(scene.model.view);
   const target =
     findings.map((finding) => fixOf(scene, finding)?.target ?? null).find((id) => id !== null) ?? null;
   const lines = findings.flatMap((finding) => [

@@ -1,12 +1,12 @@
 import type { PeerView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, nameOf } from '../../cluster/describe.ts';
+import { findingsOf } from '../../findings/index.ts';
 import { minute } from '../../maintenance/words/record.ts';
 import { isOwned, lockLine } from '../../session/maintenance/lock-view.ts';
 import { drawBox, sideBySide, wideColumns } from '../box.ts';
 import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
-import type { ScreenInput } from '../screen-input.ts';
-import { recordsOf } from '../screen-input.ts';
+import { recordsOf, type ScreenInput } from '../screen-input.ts';
 import { cursorIndex, windowTop } from '../screens.ts';
 import { blank, type Line, line, span } from '../spans.ts';
 import { plural } from '../words.ts';
@@ -26,7 +26,7 @@ function shownPeers({ model: { view }, state: { filter } }: ScreenInput): readon
     return words.every((word) => text.toLowerCase().includes(word));
   });
   if (peers.length <= few) return peers;
-  const found = new Set(view.findings.flatMap((finding) => finding.peers));
+  const found = new Set(findingsOf(view).flatMap((finding) => finding.peers));
   return [...peers.filter(({ id }) => found.has(id)), ...peers.filter(({ id }) => !found.has(id))];
 }
 
@@ -89,7 +89,7 @@ export function gridScreen(scene: ScreenInput): Drawing {
   const ids = peers.map(({ id }) => id);
   // Until a key is pressed, the cursor is on the peer with the worst problem.
   const home = [
-    ...view.findings.flatMap((finding) => finding.peers),
+    ...findingsOf(view).flatMap((finding) => finding.peers),
     ...peers.flatMap(({ id, state: is }) =>
       ['silent', 'hung', 'stopped', 'garbled'].includes(is) ? id : [],
     ),

@@ -1,6 +1,5 @@
-import type { LinkState } from '../../cluster/cluster-view.ts';
 import { displayName } from '../../cluster/describe.ts';
-import { linkState } from '../../cluster/links.ts';
+import { type LinkState, linkState } from '../../cluster/links.ts';
 import type { Model } from '../../session/model.ts';
 import { width } from '../../text/width.ts';
 import { linkGlyph } from '../glyphs.ts';

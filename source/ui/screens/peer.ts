@@ -1,8 +1,10 @@
 import type { PeerView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, fullName } from '../../cluster/describe.ts';
-import type { HostFacts, Known } from '../../cluster/host-facts.ts';
+import type { HostFacts } from '../../cluster/host-facts.ts';
+import type { Known } from '../../cluster/host-fields.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import type { Connection } from '../../cluster/peer-report.ts';
+import { findingsOf } from '../../findings/index.ts';
 import { ago } from '../../text/duration.ts';
 import { percent } from '../../text/percent.ts';
 import type { Drawing } from '../drawing.ts';
@@ -12,7 +14,7 @@ import type { Screen } from '../screens.ts';
 import { blank, cell, type Line, line, span } from '../spans.ts';
 import { count, severityGlyph, severityTone } from '../words.ts';
 import { hardWrap, wrap } from '../wrap.ts';
-import { findingLines, worstFirst } from './findings.ts';
+import { findingLines } from './findings.ts';
 import { linkTone } from './link-table.ts';
 import { page } from './page.ts';
 
@@ -120,7 +122,7 @@ export function peerScreen(scene: ScreenInput, { id, scroll }: Extract<Screen, {
   const section = (title: string, lines: readonly Line[]): readonly Line[] =>
     lines.length === 0 ? [] : [blank, line(` ${title}`, 'strong'), ...lines];
   const state = describePeer(peer, view);
-  const findings = worstFirst(view.findings.filter(({ peers }) => peers.includes(id)));
+  const findings = findingsOf(view).filter(({ peers }) => peers.includes(id));
   const connections = peer.host.lastReport?.report.connections ?? [];
   return page(scene, 'peer', {
     title: fullName(view, id),

@@ -34,7 +34,7 @@ it('advises to wait for a change, or to resume it, before its effects are repair
   const finding = { id: 'x', severity: 'warning', title: '', because: '', remedy: 'Fix it.' } as const;
   const advice = (more: object, decision: Decision = left) =>
     remedyNow(viewOf(decision), { ...finding, peers: [], ...more }, (id) => id, { see: 'l', resume: 'u' });
-  expect(advice({ fix: { kind: 'align', target: null } })).toMatch(/unfinished. Resume it first/);
+  expect(advice({ cure: { kind: 'align', target: null } })).toMatch(/unfinished. Resume it first/);
   expect(advice({ peers: [record.target] })).toMatch(/unfinished. Resume it first/);
   expect(advice({ peers: [record.target] }, held)).toMatch(/^anna@laptop is changing/);
   expect(advice({ peers: ['10.9.9.9'] })).toBe('Fix it.');

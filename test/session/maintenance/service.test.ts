@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { planFrom } from '../../../source/cli/plan.ts';
-import type { RunningChange } from '../../../source/cluster/members.ts';
+import type { RunningChange } from '../../../source/cluster/cluster-view.ts';
 import type { Decision } from '../../../source/lock/votes.ts';
+import { whyImpossible } from '../../../source/maintenance/possible.ts';
 import type { ChangeKind } from '../../../source/maintenance/procedures/index.ts';
-import { whyImpossible } from '../../../source/maintenance/why-impossible.ts';
 import type { ServiceParts } from '../../../source/session/maintenance/model.ts';
 import { openMaintenance } from '../../../source/session/maintenance/service.ts';
 import { fakeClock } from '../../support/fake-clock.ts';

@@ -1,16 +1,16 @@
+import type { PeerId } from '../cluster/inventory.ts';
+import type { ConnectionFault } from '../cluster/peer-report.ts';
+import { names } from '../cluster/rules/rule.ts';
+import { firewallPorts, portOf, udpPorts } from '../cluster/weave-port.ts';
 import {
   about,
   type BrokenLink,
   type FindingContext,
+  type Found,
   inOrder,
   likelyCause,
   linkErrorText,
-} from '../finding-context.ts';
-import type { Found } from '../findings.ts';
-import type { PeerId } from '../inventory.ts';
-import type { ConnectionFault } from '../peer-report.ts';
-import { names } from '../rules/rule.ts';
-import { firewallPorts, portOf, udpPorts } from '../weave-port.ts';
+} from './finding.ts';
 
 /** A healthy link is pending for seconds. Weave replaces a blocked one after 60 s by another pending one. */
 const PENDING = 60_000;
@@ -129,7 +129,7 @@ export const noLinks = (context: FindingContext): readonly Found[] => {
     // Each peer may say it in other words: one finding is enough.
     if (!isUp && causes.every((peer) => down.has(peer))) return [];
     if (!isUp) for (const peer of causes) down.add(peer);
-    const port = portOf(context.view, example.from, example.to);
+    const port = portOf(context, example.from, example.to);
     const is = causes.length === 1 ? 'is' : 'are';
     return about(causes, {
       id,
@@ -148,9 +148,9 @@ type Pair = readonly [PeerId, PeerId];
 
 /** Peers see each other by TCP, but containers don't reach each other. */
 export const udpBlocked = (context: FindingContext): readonly Found[] => {
-  const { view, peers, brokenLinks } = context;
+  const { peers, brokenLinks } = context;
   const reported = new Map(peers.map((peer) => [peer.id, peer.reported]));
-  const pending = [...view.memory.pending].flatMap(([from, links]) =>
+  const pending = [...context.memory.pending].flatMap(([from, links]) =>
     [...links].flatMap(([to, { since, last }]): Pair[] =>
       last - since >= PENDING && reported.get(from)?.states.get(to) === 'pending' ? [[from, to]] : [],
     ),
@@ -164,7 +164,7 @@ export const udpBlocked = (context: FindingContext): readonly Found[] => {
     id: 'udp-blocked',
     title: `UDP is blocked on ${names(causes)}`,
     because: "The links stay pending, so containers there can't reach others.",
-    remedy: `Open ${udpPorts(portOf(view, ...causes))} between these hosts (and ESP if encrypted).`,
+    remedy: `Open ${udpPorts(portOf(context, ...causes))} between these hosts (and ESP if encrypted).`,
   });
 };
 

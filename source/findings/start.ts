@@ -1,18 +1,7 @@
-import {
-  about,
-  type FindingContext,
-  fails,
-  fixBy,
-  type Member,
-  quote,
-  type Spare,
-  which,
-} from '../finding-context.ts';
-import type { Found } from '../findings.ts';
-import { hasByteOrderMark, leftoverNames } from '../host-facts.ts';
-import { isRunning } from '../peer-state.ts';
-import { lists } from '../rules/lists.ts';
-import { names } from '../rules/rule.ts';
+import { hasByteOrderMark, leftoverNames } from '../cluster/host-facts.ts';
+import { isRunning } from '../cluster/peer-state.ts';
+import { lists } from '../cluster/rules/lists.ts';
+import { names } from '../cluster/rules/rule.ts';
 import {
   dockerObstacle,
   fileObstacle,
@@ -20,7 +9,18 @@ import {
   type Obstacle,
   routeObstacle,
   shared,
-} from '../start-obstacles.ts';
+} from '../cluster/start-obstacles.ts';
+import {
+  about,
+  cureBy,
+  type FindingContext,
+  type Found,
+  fails,
+  type Member,
+  quote,
+  type Spare,
+  which,
+} from './finding.ts';
 
 type AnyHost = Member | Spare;
 
@@ -87,15 +87,15 @@ const unresolvable = (context: FindingContext): readonly Found[] => {
     title: `A name in PEERS doesn't resolve on ${names(peers)}`,
     because: `${refusals[0] ? `Weave says: ${quote(refusals[0].info)}. ` : ''}${first?.because ?? 'Weave dies at its next start there.'}`,
     remedy: 'Use addresses in PEERS, or fix name resolution there.',
-    ...(fails(context, lists, peers) && fixBy('align', null)),
+    cure: fails(context, lists, peers) ? cureBy('align', null) : undefined,
   });
 };
 
 /** What stops weave from starting, or makes it start wrongly. */
 export const cannotStart = (context: FindingContext): readonly Found[] => {
-  const { view, peers } = context;
+  const { peers } = context;
   const range =
-    view.space.range ?? peers.flatMap(({ host }) => host.lastReport?.report.ipam?.range || [])[0] ?? null;
+    context.space.range ?? peers.flatMap(({ host }) => host.lastReport?.report.ipam?.range || [])[0] ?? null;
   const marked = which(context, ({ facts }) => facts !== null && hasByteOrderMark(facts.file));
   return [
     ...findings(
@@ -109,7 +109,9 @@ export const cannotStart = (context: FindingContext): readonly Found[] => {
       'file-misread',
       (who) => `systemd misreads the config file on ${who}`,
       ({ facts }) => facts && fileObstacle(facts),
-    ).map((found) => (marked.includes(found.peers[0] ?? '') ? { ...found, ...fixBy('align', null) } : found)),
+    ).map((found) =>
+      marked.includes(found.peers[0] ?? '') ? { ...found, cure: cureBy('align', null) } : found,
+    ),
     ...unresolvable(context),
     ...findings(
       context,

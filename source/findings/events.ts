@@ -1,17 +1,20 @@
-import type { ClusterView, PeerState, PeerView } from './cluster-view.ts';
-import { withoutRetry } from './connection-problem.ts';
+import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
+import { withoutRetry } from '../cluster/connection-problem.ts';
 import {
-  describeHealth,
   describePeer,
   describeQuorum,
   displayName,
   nameOf,
+  type Severity,
   type StyledText,
-} from './describe.ts';
-import { type Finding, isBeingFixed, type Severity } from './findings.ts';
-import type { PeerId } from './inventory.ts';
-import { linkState } from './links.ts';
-import { names } from './rules/rule.ts';
+} from '../cluster/describe.ts';
+import type { PeerId } from '../cluster/inventory.ts';
+import { linkState } from '../cluster/links.ts';
+import type { PeerState } from '../cluster/peer-state.ts';
+import { hasStaleData } from '../cluster/removed.ts';
+import { names } from '../cluster/rules/rule.ts';
+import type { Finding } from './finding.ts';
+import { describeHealth, findingsOf, isBeingFixed, RANK } from './index.ts';
 
 /** One line in the list of events. */
 type ViewChange = {
@@ -97,12 +100,12 @@ const isByChange = ({ change, peers }: ClusterView, old: PeerView, now: PeerView
 /** Links that the peer itself reports as lost or back. Without a report nothing is lost. */
 function linkChanges({ memory }: ClusterView, next: ClusterView, old: PeerView, now: PeerView): StyledText[] {
   // Peers refuse one with stale data again and again. Its finding is enough.
-  if (old.reported === now.reported || now.returned) return [];
-  const changed = next.peers.filter(({ id, returned }) => {
+  if (old.reported === now.reported || hasStaleData(next, now.id)) return [];
+  const changed = next.peers.filter(({ id }) => {
     const [was, is] = [linkState(old, id), linkState(now, id)];
     const isMeant = id === next.change?.target;
     return (
-      !returned &&
+      !hasStaleData(next, id) &&
       !isMeant &&
       was !== is &&
       was !== 'unknown' &&
@@ -131,8 +134,6 @@ const HIDING_STATE: Readonly<Record<string, PeerState>> = {
   'owner-unreachable': 'silent',
 };
 
-const RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
-
 /** A finding with other words is still the same. */
 const keyOf = ({ id, severity, peers }: Finding): string => `${id} ${severity} ${peers.join(' ')}`;
 
@@ -141,9 +142,9 @@ const isWithin = (peers: readonly PeerId[], all: readonly PeerId[]): boolean =>
 
 /** New findings, findings that hold for fewer peers, and those that are over. */
 function findingChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
-  const [before, now] = [previous, next].map(({ findings }) => new Set(findings.map(keyOf)));
-  const ended = previous.findings.filter((finding) => !now?.has(keyOf(finding)));
-  const added = next.findings.filter(
+  const [before, now] = [previous, next].map((view) => new Set(findingsOf(view).map(keyOf)));
+  const ended = findingsOf(previous).filter((finding) => !now?.has(keyOf(finding)));
+  const added = findingsOf(next).filter(
     (finding) => !before?.has(keyOf(finding)) && !isBeingFixed(next, finding),
   );
   // What the first reading of a host shows is not new.
@@ -151,7 +152,7 @@ function findingChanges(previous: ClusterView, next: ClusterView): readonly View
   const news = added.filter(({ severity }) => !isFirst || severity === 'critical');
   const over = isFirst || knowsLess(previous, next) ? [] : ended.filter((finding) => isOver(finding, next));
   return [
-    ...news.flatMap((finding) => newFinding(finding, previous.findings, ended, next)),
+    ...news.flatMap((finding) => newFinding(finding, findingsOf(previous), ended, next)),
     ...over.map((finding) => findingChange(finding, 'good', 'Solved: ')),
   ];
 }
@@ -191,7 +192,8 @@ function newFinding(
 }
 
 function isOver(finding: Finding, view: ClusterView): boolean {
-  const { findings, peers, change } = view;
+  const { peers, change } = view;
+  const findings = findingsOf(view);
   // Most findings leave out the target of a running change.
   const target = peers.find(({ id }) => id === change?.target && finding.peers.includes(id));
   if (target && !(target.state === 'ready' && isBeingFixed(view, finding))) return false;

@@ -1,16 +1,8 @@
-import {
-  about,
-  type FindingContext,
-  fixBy,
-  inOrder,
-  likelyCause,
-  linkErrorText,
-} from '../finding-context.ts';
-import type { Found, Severity } from '../findings.ts';
-import type { ConnectionFault } from '../peer-report.ts';
-import { upgradeProgress } from '../release.ts';
-import { lists, targets } from '../rules/lists.ts';
-import { names, problems, type Rule, sentences } from '../rules/rule.ts';
+import type { Severity } from '../cluster/describe.ts';
+import type { ConnectionFault } from '../cluster/peer-report.ts';
+import { upgradeProgress } from '../cluster/release.ts';
+import { lists, targets } from '../cluster/rules/lists.ts';
+import { names, problems, type Rule, sentences } from '../cluster/rules/rule.ts';
 import {
   atBoot,
   CLOCK_LIMIT,
@@ -23,7 +15,16 @@ import {
   units,
   variables,
   versions,
-} from '../rules/same.ts';
+} from '../cluster/rules/same.ts';
+import {
+  about,
+  cureBy,
+  type FindingContext,
+  type Found,
+  inOrder,
+  likelyCause,
+  linkErrorText,
+} from './finding.ts';
 
 /** The finding for a rule that fails. */
 type Alarm = {
@@ -32,15 +33,15 @@ type Alarm = {
   readonly severity: Severity | ((context: FindingContext) => Severity);
   /** Weave refuses links with this fault. Then the finding is critical. */
   readonly refused?: ConnectionFault;
-  readonly fix?: 'align' | 'restart-peer';
+  readonly cure?: 'align' | 'restart-peer';
 };
 
 /** An old list in a running peer matters only if the next start doesn't fix it. */
-const targetSeverity = ({ results, view }: FindingContext): Severity => {
-  const files = results.get(lists) ?? [];
+const targetSeverity = ({ results, quorum }: FindingContext): Severity => {
+  const files = results.get(lists.id) ?? [];
   const isKnown = files.some(({ state }) => state !== 'unknown');
   const isSame = isKnown && problems(files).length === 0;
-  return isSame || (!isKnown && view.quorum.ipam.phase === 'ready') ? 'info' : 'warning';
+  return isSame || (!isKnown && quorum.ipam.phase === 'ready') ? 'info' : 'warning';
 };
 
 /** Weave links peers with different default subnets, but not with different ranges. */
@@ -48,7 +49,7 @@ const rangeSeverity = ({ peers }: FindingContext): Severity =>
   new Set(peers.flatMap(({ report }) => report?.ipam?.range || [])).size > 1 ? 'critical' : 'warning';
 
 const clockSeverity = (context: FindingContext): Severity =>
-  clockSpread(context, context.directory.ids) >= CLOCK_LIMIT / 3 ? 'warning' : 'info';
+  clockSpread(context.peers) >= CLOCK_LIMIT / 3 ? 'warning' : 'info';
 
 const alarms: readonly Alarm[] = [
   { rule: versions, id: 'version-skew', severity: 'warning', refused: 'version' },
@@ -58,23 +59,23 @@ const alarms: readonly Alarm[] = [
     id: 'password-mismatch',
     severity: 'critical',
     refused: 'password',
-    fix: 'restart-peer',
+    cure: 'restart-peer',
   },
-  { rule: password, id: 'password-mismatch', severity: 'warning', fix: 'align' },
+  { rule: password, id: 'password-mismatch', severity: 'warning', cure: 'align' },
   { rule: passwordInUse, id: 'password-mismatch', severity: 'warning' },
   { rule: clocks, id: 'clock-skew', severity: clockSeverity, refused: 'clock' },
-  { rule: lists, id: 'list-drift', severity: 'warning', fix: 'align' },
-  { rule: targets, id: 'list-drift', severity: targetSeverity, fix: 'restart-peer' },
-  { rule: variables, id: 'list-drift', severity: 'warning', fix: 'align' },
-  { rule: units, id: 'list-drift', severity: 'info', fix: 'align' },
-  { rule: atBoot, id: 'unit-not-enabled', severity: 'warning', fix: 'align' },
+  { rule: lists, id: 'list-drift', severity: 'warning', cure: 'align' },
+  { rule: targets, id: 'list-drift', severity: targetSeverity, cure: 'restart-peer' },
+  { rule: variables, id: 'list-drift', severity: 'warning', cure: 'align' },
+  { rule: units, id: 'list-drift', severity: 'info', cure: 'align' },
+  { rule: atBoot, id: 'unit-not-enabled', severity: 'warning', cure: 'align' },
 ];
 
 const findingOf = (
   context: FindingContext,
-  { rule, id, severity, refused, fix }: Alarm,
+  { rule, id, severity, refused, cure }: Alarm,
 ): readonly Found[] => {
-  const results = context.results.get(rule) ?? [];
+  const results = context.results.get(rule.id) ?? [];
   const differing = problems(results).map(({ host }) => host);
   const refusals = context.brokenLinks.filter(({ fault }) => fault === refused);
   const [example] = refusals;
@@ -82,7 +83,7 @@ const findingOf = (
   const peers = differing.length > 0 ? differing : inOrder(context, causes);
   const level = example ? 'critical' : typeof severity === 'string' ? severity : severity(context);
   const because = [...sentences(rule, results), ...(example ? [`${linkErrorText(example)}.`] : [])];
-  const upgrade = rule === versions && !example ? upgradeProgress(context.view.peers) : null;
+  const upgrade = rule === versions && !example ? upgradeProgress(context.peers) : null;
   if (upgrade !== null)
     return about(peers, {
       id,
@@ -97,11 +98,11 @@ const findingOf = (
     title: `${rule.headline ?? `${rule.subject} differs`} on ${names(peers)}`,
     because: because.join(' '),
     remedy: rule.action,
-    ...(fix === 'align' && fixBy('align', null)),
-    // With an old list in use, a restart only helps if the file is right and the cluster is whole.
-    ...(fix === 'restart-peer' &&
-      (rule !== targets || level === 'info') &&
-      fixBy('restart-peer', differing[0])),
+    // With an old list in use, a restart only helps if the file is right.
+    cure:
+      cure && (rule !== targets || level === 'info')
+        ? cureBy(cure, cure === 'align' ? null : differing[0])
+        : undefined,
   });
 };
 
@@ -113,10 +114,10 @@ export const differences = (context: FindingContext): readonly Found[] => {
 };
 
 /** Peers that the config of this console doesn't have. */
-export const configOutdated = ({ missingInConfig, view }: FindingContext): readonly Found[] => {
-  const hosts = missingInConfig.hosts.filter((id) => !view.elsewhere.has(id));
+export const configOutdated = ({ missingInConfig, elsewhere, quorum }: FindingContext): readonly Found[] => {
+  const hosts = missingInConfig.hosts.filter((id) => !elsewhere.has(id));
   if (hosts.length === 0) return [];
-  const { standing, connected, configured, majority } = view.quorum.mesh;
+  const { standing, connected, configured, majority } = quorum.mesh;
   const isShort = standing !== 'held' && missingInConfig.count > 0;
   const [it, is] = hosts.length === 1 ? ['it', 'is'] : ['them', 'are'];
   const where = missingInConfig.by === 'files' ? 'PEERS' : 'The peer list of the running peers';

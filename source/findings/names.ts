@@ -1,9 +1,8 @@
-import { cloneRemedy } from '../clones.ts';
-import { type FindingContext, inOrder, memberOf } from '../finding-context.ts';
-import type { Found } from '../findings.ts';
-import type { PeerId } from '../inventory.ts';
-import type { PeerName } from '../peer-report.ts';
-import { names } from '../rules/rule.ts';
+import { cloneRemedy } from '../cluster/clones.ts';
+import type { PeerId } from '../cluster/inventory.ts';
+import type { PeerName } from '../cluster/peer-report.ts';
+import { names } from '../cluster/rules/rule.ts';
+import { type FindingContext, type Found, inOrder, memberOf } from './finding.ts';
 
 /** Names that several hosts have, by their own reports or by a refused link. */
 const collisions = (context: FindingContext): ReadonlyMap<PeerName, readonly PeerId[]> => {

@@ -1,16 +1,15 @@
-import { about, type FindingContext, fixBy, inOrder, memberOf, which } from '../finding-context.ts';
-import type { Found } from '../findings.ts';
-import type { PeerId } from '../inventory.ts';
-import { type OldName, oldNames } from '../old-names.ts';
-import { answering, type LostOwner, lostOwners, whoSees } from '../owners.ts';
-import type { Removed } from '../removed.ts';
-import { names } from '../rules/rule.ts';
-import { portOf, udpPorts } from '../weave-port.ts';
+import { partitionOf } from '../cluster/links.ts';
+import { type OldName, oldNames } from '../cluster/old-names.ts';
+import { type LostOwner, lostOwners, whoSees } from '../cluster/owners.ts';
+import type { Removed } from '../cluster/removed.ts';
+import { names } from '../cluster/rules/rule.ts';
+import { portOf, udpPorts } from '../cluster/weave-port.ts';
+import { about, cureBy, type FindingContext, type Found, inOrder, memberOf, which } from './finding.ts';
 import { sharingNames } from './names.ts';
 
-const shareOf = ({ view }: FindingContext, owners: readonly LostOwner[]): string => {
+const shareOf = ({ space }: FindingContext, owners: readonly LostOwner[]): string => {
   const size = owners.reduce((sum, owner) => sum + owner.size, 0);
-  const range = view.space.rangeSize;
+  const range = space.rangeSize;
   return range ? `${Math.max(1, Math.round((size / range) * 100))}% of the addresses` : `${size} addresses`;
 };
 
@@ -19,14 +18,14 @@ const partition = (context: FindingContext, cut: readonly LostOwner[]): readonly
   const involved = new Set(cut.flatMap((owner) => [context.directory.byRef(owner), ...owner.by]));
   // Weave mixes up peers with the same name, which looks like a partition.
   const clones = sharingNames(context);
-  const parts = context.view.quorum.mesh.cliques
+  const parts = context.quorum.mesh.cliques
     .filter((part) => part.some((id) => involved.has(id)))
     .filter((part, index) => index === 0 || !part.every((id) => clones.has(id)));
-  // Weave routes around missing links. So parts that see each other only differ in how fresh their reports are.
-  const sees = (a: PeerId, b: PeerId) => memberOf(context, a)?.reported?.sees.has(b);
-  const [first = [], ...rest] = parts;
-  if (rest.every((part) => part.some((a) => first.some((b) => sees(a, b) && sees(b, a))))) return [];
-  const port = portOf(context.view, ...parts.flat());
+  if (
+    partitionOf(context.reports.filter(({ id }) => parts.some((part) => part.includes(id)))).state !== 'split'
+  )
+    return [];
+  const port = portOf(context, ...parts.flat());
   return about(parts.slice(1).flat(), {
     id: 'owner-unreachable',
     title: `SPLIT: ${parts.map(names).join(' | ')}`,
@@ -35,34 +34,11 @@ const partition = (context: FindingContext, cut: readonly LostOwner[]): readonly
   });
 };
 
-/**
- * The owner that is most likely dead, so that its removal is offered: SSH finds nobody there, and all other peers see each
- * other, but not this one. Several lost owners may be a partition, and so may one of two peers.
- */
-const deadOwner = (
-  { directory, view, peers }: FindingContext,
-  owners: readonly LostOwner[],
-): PeerId | undefined => {
-  const [owner, ...more] = owners;
-  const id = owner && directory.byOwner(owner);
-  const { cliques, standing } = view.quorum.mesh;
-  if (!id || more.length > 0 || cliques.length !== 1 || standing !== 'held') return undefined;
-  const poll = peers.find((peer) => peer.id === id)?.host.poll;
-  // Any other problem is one of the way there, such as a key that doesn't fit.
-  const isNobodyThere =
-    poll?.kind === 'silent' &&
-    poll.why.layer === 'ssh' &&
-    ['timeout', 'unreachable', 'refused'].includes(poll.why.kind);
-  const allAgree = peers.every(({ id, report }) => !report?.ipam?.entries.length || owner.by.includes(id));
-  const othersUp = directory.ids.every((other) => other === id || cliques[0]?.includes(other));
-  return isNobodyThere && allAgree && othersUp ? id : undefined;
-};
-
 const notAgain = ({ run }: Removed): string =>
   `It is marked as removed. Don't run rmpeer again: see weave-console history show ${run}.`;
 
 const unreachableOwners = (context: FindingContext, owners: readonly LostOwner[]): readonly Found[] => {
-  const { directory, view, peers } = context;
+  const { directory, peers } = context;
   const known = inOrder(context, owners.map(directory.byOwner));
   // `stopped` says this already.
   if (known.length === owners.length && known.every((id) => memberOf(context, id)?.state === 'stopped'))
@@ -81,8 +57,10 @@ const unreachableOwners = (context: FindingContext, owners: readonly LostOwner[]
   const poll = owners.length === 1 ? memberOf(context, known[0])?.host.poll : null;
   const isOn = poll?.kind === 'silent' && poll.why.kind === 'refused';
   // rmpeer must not run twice for a name.
-  const marked = view.removed.find((one) => owners.some(({ name }) => name === one.name));
+  const marked = context.removed.find((one) => owners.some(({ name }) => name === one.name));
   const [other] = [...known, ...silent];
+  const { standing, cliques } = context.quorum.mesh;
+  const isOnlyOne = owners.length === 1 && standing === 'held' && cliques[0]?.length === peers.length - 1;
   const isLastOfTwo = peers.length === 2 && owners.length === 1 && other !== undefined;
   return [
     {
@@ -96,14 +74,15 @@ const unreachableOwners = (context: FindingContext, owners: readonly LostOwner[]
         : isLastOfTwo
           ? `Check the host itself: it may only be cut off. If it is dead for good: weave-console remove-dead ${other}.`
           : 'Fix the host or its network. If it is dead for good, remove it.',
-      ...(marked === undefined && fixBy('reclaim-peer', deadOwner(context, owners))),
+      // Several missing peers may be a partition, and so may one of two.
+      cure: cureBy('reclaim-peer', !marked && isOnlyOne ? known[0] : undefined),
     },
   ];
 };
 
 const oldName = (context: FindingContext, old: OldName): Found => {
   const { name, nickname, successor } = old;
-  const { removed, quorum } = context.view;
+  const { removed, quorum } = context;
   const marked = context.changing === name ? undefined : removed.find((one) => one.name === name);
   const isWhole = quorum.mesh.answering === quorum.mesh.configured && quorum.mesh.cliques.length === 1;
   const why =
@@ -123,17 +102,16 @@ const oldName = (context: FindingContext, old: OldName): Found => {
       ? notAgain(marked)
       : `If no machine uses this name any more: weave-console remove-dead ${name}.`,
     // Without a successor it may be a peer outside PEERS that is only cut off.
-    ...(successor !== null && isWhole && !marked && fixBy('reclaim-peer', name)),
+    cure: successor !== null && isWhole && !marked ? cureBy('reclaim-peer', name) : undefined,
   };
 };
 
 /** Nobody can hand out the addresses of an owner that is cut off or gone. */
 export const ownersUnreachable = (context: FindingContext): readonly Found[] => {
-  const { directory, view } = context;
-  const [main = [], ...parts] = view.quorum.mesh.cliques;
+  const { directory, reports } = context;
+  const [main = [], ...parts] = context.quorum.mesh.cliques;
   const up = new Set([main, ...parts].flat());
-  const old = oldNames(view).filter(({ isSure }) => isSure);
-  const reports = answering(view.peers.map(({ host }) => host));
+  const old = oldNames(context).filter(({ isSure }) => isSure);
   // An owner that is no member, and that some peers still see, is not down.
   const lost = lostOwners(reports).filter(
     (owner) =>

@@ -1,32 +1,32 @@
-import { readSeeds } from '../connection-info.ts';
-import { consensusOf, wrongQuorum } from '../election.ts';
+import { readSeeds } from '../cluster/connection-info.ts';
+import { consensusOf, wrongQuorum } from '../cluster/election.ts';
+import type { PeerId } from '../cluster/inventory.ts';
+import { agreementOf } from '../cluster/owners.ts';
+import { isProven, type RingConflict } from '../cluster/ring.ts';
+import { names } from '../cluster/rules/rule.ts';
 import {
   about,
+  cureBy,
   type FindingContext,
-  fixBy,
+  type Found,
   inOrder,
   memberOf,
   quote,
   STARTED_APART,
-  startable,
   which,
-} from '../finding-context.ts';
-import type { Found } from '../findings.ts';
-import type { PeerId } from '../inventory.ts';
-import type { RingConflict } from '../ring.ts';
-import { names } from '../rules/rule.ts';
+} from './finding.ts';
 
 /** No addresses are allocated: nobody ran prime, or it waits, or it counts wrong. */
 export const notPrimed = (context: FindingContext): readonly Found[] => {
-  const { view, peers } = context;
-  const { phase, quorum, known } = view.quorum.ipam;
-  const { configured, majority } = view.quorum.mesh;
+  const { peers } = context;
+  const { phase, quorum, known } = context.quorum.ipam;
+  const { configured, majority } = context.quorum.mesh;
   const electors = peers.filter(({ ipam }) => ipam.phase === 'awaiting-consensus');
   const waiting = electors.map(({ id }) => id);
   const idle = phase === 'idle' ? which(context, ({ report }) => report !== null) : [];
   const isShort = phase === 'awaiting-consensus' && quorum !== null && known !== null && known < quorum;
   const absent = which(context, ({ id }) => !electors.some(({ reported }) => reported?.sees.has(id)));
-  const stopped = startable(context, absent);
+  const stopped = absent.find((id) => memberOf(context, id)?.state === 'stopped');
   return [
     ...about(idle, {
       id: 'not-primed',
@@ -34,7 +34,7 @@ export const notPrimed = (context: FindingContext): readonly Found[] => {
       because: `${idle.length} of ${configured} peers are up, and none has addresses.`,
       remedy: 'When all peers are up, run weave prime on one of them.',
       // Prime on a peer outside the largest group may wait forever.
-      ...fixBy('prime', idle.find((id) => view.quorum.mesh.cliques[0]?.includes(id)) ?? idle[0]),
+      cure: cureBy('prime', idle.find((id) => context.quorum.mesh.cliques[0]?.includes(id)) ?? idle[0]),
     }),
     ...about(isShort ? waiting : [], {
       id: 'awaiting-consensus',
@@ -44,7 +44,7 @@ export const notPrimed = (context: FindingContext): readonly Found[] => {
           ? `${names(waiting)} can't see ${names(absent)}.`
           : `${names(waiting)} sees all peers, and still counts ${known}.`,
       remedy: `Start or reconnect ${absent.length > 0 ? names(absent) : 'the missing peers'}. Prime then ends by itself.`,
-      ...(stopped === undefined ? fixBy('prime', waiting[0]) : fixBy('restart-peer', stopped)),
+      cure: cureBy('restart-peer', stopped) ?? cureBy('prime', waiting[0]),
     }),
     ...electors.flatMap(({ id, report, facts }) => {
       const wrong = report && wrongQuorum(report, id, id, configured, consensusOf(facts));
@@ -54,7 +54,7 @@ export const notPrimed = (context: FindingContext): readonly Found[] => {
         title: `Wrong quorum on ${id}: ${wrong.quorum}, not ${majority}`,
         because: `Prime counts wrong: ${wrong.because}.${wrong.isSmall ? ' A minority could make a cluster of its own.' : ''}`,
         remedy: wrong.remedy,
-        ...fixBy('restart-peer', id),
+        cure: cureBy('restart-peer', id),
       });
     }),
   ];
@@ -62,14 +62,13 @@ export const notPrimed = (context: FindingContext): readonly Found[] => {
 
 /** Peers that name another owner of a range than a majority does; none if no majority agrees. */
 const minorityAbout = (context: FindingContext, token: string): readonly PeerId[] => {
-  const groups = Map.groupBy(
-    context.view.space.rings,
-    ({ entries }) => entries.find((entry) => entry.token === token)?.owner,
-  );
-  const [most = [], ...others] = [...groups.values()]
-    .map((rings) => rings.flatMap(({ observers }) => observers))
-    .sort((a, b) => b.length - a.length);
-  return most.length >= context.view.quorum.mesh.majority ? inOrder(context, others.flat()) : [];
+  const [most = [], ...others] = agreementOf(context.reports, token).sides;
+  return most.length >= context.quorum.mesh.majority
+    ? inOrder(
+        context,
+        others.flat().map(({ id }) => id),
+      )
+    : [];
 };
 
 /**
@@ -81,7 +80,7 @@ const isSpreading = (context: FindingContext, { lasts, token, peers: [old = ''] 
   return (
     !lasts &&
     !minority.includes(old) &&
-    context.view.quorum.mesh.cliques.some(
+    context.quorum.mesh.cliques.some(
       (group) => group.includes(old) && minority.some((id) => group.includes(id)),
     )
   );
@@ -91,13 +90,13 @@ const isSpreading = (context: FindingContext, { lasts, token, peers: [old = ''] 
 type Side = { readonly peers: readonly PeerId[]; readonly text: string };
 
 const sidesOf = (context: FindingContext): readonly Side[] => {
-  const { view, clusters } = context;
+  const { clusters } = context;
   if (clusters.length < 2) return sidesByRefusal(context);
   const holders = clusters.map((rings) => rings.flatMap(({ observers }) => observers));
   return holders.map((own) => {
     const rivals = holders.flatMap((other) => (other === own ? [] : other));
     // A silent peer belongs to the side that sees it, unless both do.
-    const silent = view.quorum.mesh.cliques
+    const silent = context.quorum.mesh.cliques
       .filter((group) => group.some((id) => own.includes(id)) && !group.some((id) => rivals.includes(id)))
       .flatMap((group) => group.filter((id) => !memberOf(context, id)?.report));
     const peers = inOrder(context, [...own, ...silent]);
@@ -115,7 +114,7 @@ const sidesByRefusal = (context: FindingContext): readonly Side[] => {
   const seeds = own.map(({ info }) => readSeeds(info)).find((found) => found !== null) ?? [];
   const others = [...seeds.map(directory.byRef), ...own.map(({ to }) => to)];
   const peers = inOrder(context, others).filter((id) => id !== from);
-  const linked = context.view.quorum.mesh.cliques.find((group) => group.includes(from)) ?? [from];
+  const linked = context.quorum.mesh.cliques.find((group) => group.includes(from)) ?? [from];
   const side = linked.filter((id) => !peers.includes(id));
   const text =
     peers.length > 0 ? names(peers) : seeds.map(({ name, nickname }) => nickname || name).join(' ');
@@ -130,7 +129,7 @@ export const seededApart = (context: FindingContext): readonly Found[] => {
   const [kept, ...others] = sidesOf(context).toSorted((a, b) => b.peers.length - a.peers.length);
   if (kept === undefined || others.length === 0) return [];
   const lone = others.map(({ text }) => text).join(' ');
-  const hasMajority = kept.peers.length >= context.view.quorum.mesh.majority;
+  const hasMajority = kept.peers.length >= context.quorum.mesh.majority;
   const culprits = others.flatMap(({ peers }) => peers);
   return [
     {
@@ -143,14 +142,14 @@ export const seededApart = (context: FindingContext): readonly Found[] => {
       remedy: hasMajority
         ? `Keep ${kept.text}. Correct PEERS on ${lone}, then reset weave there.`
         : 'Choose the side to keep. On the other one correct PEERS, then reset weave.',
-      ...(hasMajority && fixBy('wipe-peer', others[0]?.peers[0])),
+      cure: hasMajority ? cureBy('wipe-peer', others[0]?.peers[0]) : undefined,
     },
   ];
 };
 
 /** Two peers may hand out the same address. */
 export const addressConflicts = (context: FindingContext): readonly Found[] => {
-  const { conflicts, view, faults } = context;
+  const { conflicts, faults } = context;
   const refusals = faults.filter(({ fault }) => fault === 'ring-conflict');
   const [first] = conflicts;
   const [refusal] = refusals;
@@ -158,7 +157,7 @@ export const addressConflicts = (context: FindingContext): readonly Found[] => {
     ? conflictText(context, first)
     : refusal && `${refusal.from} says: ${quote(refusal.info)}.`;
   if (because === undefined) return [];
-  const isCertain = refusals.length > 0 || conflicts.some(({ certain }) => certain);
+  const isCertain = refusals.length > 0 || conflicts.some(isProven);
   const peers = inOrder(context, [
     ...conflicts.flatMap((conflict) => conflict.peers),
     ...refusals.map(({ from }) => from),
@@ -169,7 +168,7 @@ export const addressConflicts = (context: FindingContext): readonly Found[] => {
     const minority = minorityAbout(context, token);
     if (minority.length > 0) return minority;
     return kind === 'two-owners'
-      ? view.space.rings.flatMap(({ observers }) => observers)
+      ? context.space.rings.flatMap(({ observers }) => observers)
       : owners.slice(0, 1);
   });
   if (refusals.length === 0 && conflicts.every(({ kind }) => kind === 'stuck'))
@@ -182,7 +181,7 @@ export const addressConflicts = (context: FindingContext): readonly Found[] => {
         title: `Old address data: ${names(peers)}`,
         because: `${because} Updates from the other peers don't arrive there.`,
         remedy: `Reset no peer. Restart weave on ${names(peers)}, one after the other: each gets the new data when it connects.`,
-        ...fixBy('restart-peer', peers[0]),
+        cure: cureBy('restart-peer', peers[0]),
       },
     ];
   const mustWait = first !== undefined && isSpreading(context, first);
@@ -199,7 +198,10 @@ export const addressConflicts = (context: FindingContext): readonly Found[] => {
         : mustWait
           ? 'Make no other change. Check again in a minute: the other peers may not know the new owner yet.'
           : 'Make no other change. Reset weave on the smaller side only. Its containers lose the network.',
-      ...(isCertain && first && !mustWait && fixBy('wipe-peer', minorityAbout(context, first.token)[0])),
+      cure:
+        isCertain && first && !mustWait
+          ? cureBy('wipe-peer', minorityAbout(context, first.token)[0])
+          : undefined,
     },
   ];
 };

@@ -1,22 +1,54 @@
-import { clean } from '../../text/clean.ts';
-import { endSentence } from '../../text/end-sentence.ts';
-import { helpFor, loginWaitsFor, withoutRetry } from '../connection-problem.ts';
+import { type ConnectionProblemKind, withoutRetry } from '../cluster/connection-problem.ts';
+import { isOutOfSight } from '../cluster/describe.ts';
+import { whyUnitFailed } from '../cluster/host-facts.ts';
+import { loginWaitsFor, type PollResult } from '../cluster/host-state.ts';
+import type { PeerId } from '../cluster/inventory.ts';
+import { isInstalled, isRunning } from '../cluster/peer-state.ts';
+import { names } from '../cluster/rules/rule.ts';
+import { units } from '../cluster/rules/same.ts';
+import { clean } from '../text/clean.ts';
+import { endSentence } from '../text/end-sentence.ts';
 import {
   about,
+  cureBy,
   type FindingContext,
+  type Found,
   fails,
-  fixBy,
   type Member,
   memberOf,
-  startable,
   which,
-} from '../finding-context.ts';
-import type { Found } from '../findings.ts';
-import { whyUnitFailed } from '../host-facts.ts';
-import type { PeerId } from '../inventory.ts';
-import { isInstalled, isRunning } from '../peer-state.ts';
-import { names } from '../rules/rule.ts';
-import { units } from '../rules/same.ts';
+} from './finding.ts';
+
+const HELP: Readonly<Record<ConnectionProblemKind | 'garbled', string>> = {
+  'host-key': 'Compare its host key with the host itself before you accept it.',
+  auth: 'Check user and identity in the config, and authorized_keys there.',
+  dns: 'Check host in the config, and that the name resolves from here.',
+  refused: 'Check host and port in the config, and that sshd runs there.',
+  timeout: 'Check that the host is up, and the firewalls on the way.',
+  unreachable: 'Check routes and VPN from here, and host in the config.',
+  'no-shell': 'Allow this account a shell there, or to forward the status port (permitopen).',
+  closed: 'Read the log of sshd there.',
+  protocol: 'Check that host and port in the config lead to sshd.',
+  garbled: 'Check what listens on the status port there, and statusAddress in the config.',
+};
+
+/** What to do about failed polls, the most frequent problem first. */
+export function helpFor(polls: readonly (PollResult | null)[]): string {
+  const counts = new Map<string, number>();
+  for (const poll of polls) {
+    const help =
+      poll?.kind === 'silent'
+        ? (poll.why.help ?? HELP[poll.why.kind])
+        : poll?.kind === 'garbled'
+          ? HELP.garbled
+          : null;
+    if (help) counts.set(help, (counts.get(help) ?? 0) + 1);
+  }
+  return [...counts]
+    .sort((a, b) => b[1] - a[1])
+    .map(([help]) => help)
+    .join(' ');
+}
 
 const errorOf = (context: FindingContext, id: PeerId | undefined): string => {
   const poll = memberOf(context, id)?.host.poll;
@@ -35,7 +67,7 @@ export const noCluster = (context: FindingContext): readonly Found[] =>
           title: 'There is no cluster yet',
           because: 'Weave never ran on any of these hosts.',
           remedy: 'Create the cluster.',
-          ...fixBy('bootstrap', null),
+          cure: cureBy('bootstrap', null),
         },
       )
     : [];
@@ -49,7 +81,7 @@ export const hung = (context: FindingContext): readonly Found[] => {
     title: `Weave on ${names(peers)} doesn't respond`,
     because: `SSH works, but weave doesn't: ${errorOf(context, peers[0])}`,
     remedy: 'Check load and memory there, then restart weave.',
-    ...fixBy('restart-peer', peers[0]),
+    cure: cureBy('restart-peer', peers[0]),
   });
 };
 
@@ -76,14 +108,14 @@ export const stopped = (context: FindingContext): readonly Found[] => {
       title: `Weave failed on ${names(failed)}`,
       because: first?.unit ? whyUnitFailed(first.unit, first.facts?.lastLine ?? null) : '',
       remedy: "Read the unit's log there and fix the cause, then start it.",
-      ...fixBy('restart-peer', failed[0]),
+      cure: cureBy('restart-peer', failed[0]),
     }),
     ...about(halted, {
       id: 'tcp-refused',
       title: `Weave is stopped on ${names(halted)}`,
       because: 'SSH works, and nothing answers for weave.',
       remedy: 'Start it, unless somebody stopped it on purpose.',
-      ...fixBy('restart-peer', startable(context, halted)),
+      cure: cureBy('restart-peer', halted[0]),
     }),
     ...about(bare, {
       id: 'tcp-refused',
@@ -98,14 +130,13 @@ export const stopped = (context: FindingContext): readonly Found[] => {
 
 /** SSH doesn't reach a peer, or its answer can't be read. It is down only if no other peer sees it. */
 export const unseen = (context: FindingContext): readonly Found[] => {
-  const { view, duplicates, brokenLinks, peers: all } = context;
+  const { duplicates, brokenLinks, peers: all } = context;
   const waiting = which(context, ({ host }) => loginWaitsFor(host.poll) !== undefined);
   const isSilent = ({ id, state }: Member) =>
     !waiting.includes(id) &&
     (state === 'silent' || state === 'garbled') &&
     !duplicates.some((group) => group.includes(id));
-  const isDown = ({ state, seenBy }: Member) =>
-    seenBy.length === 0 && state === 'silent' && view.quorum.mesh.answering > 0;
+  const isDown = (peer: Member) => isOutOfSight(peer, context);
   // `noLinks` and `udpBlocked` say why.
   const hasBrokenLink = (id: PeerId) =>
     brokenLinks.some(({ to }) => to === id) ||
@@ -155,14 +186,14 @@ export const launchedOtherwise = (context: FindingContext): readonly Found[] => 
       title: `Weave was started by hand on ${names(byHand)}`,
       because: 'Its unit is not active, so a reboot would not bring weave back.',
       remedy: 'At a good moment restart it by its unit.',
-      ...fixBy('restart-peer', which(context, (peer) => isLoaded(peer) && byHand.includes(peer.id))[0]),
+      cure: cureBy('restart-peer', loaded ? byHand[0] : undefined),
     }),
     ...about(restarting, {
       ...restarts,
       title: `Automatic restarts of weave on ${names(restarting)}`,
       remedy: 'Set Restart=no in the unit.',
       // If all units are the same, this is on purpose.
-      ...(fails(context, units, restarting) && fixBy('align', null)),
+      cure: fails(context, units, restarting) ? cureBy('align', null) : undefined,
     }),
     ...about(docker, {
       ...restarts,

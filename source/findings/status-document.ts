@@ -1,8 +1,9 @@
 import { z } from 'zod';
-import type { ClusterView, PeerView } from './cluster-view.ts';
-import type { Millis } from './connection-problem.ts';
-import { fixKinds } from './findings.ts';
-import { hostNow } from './host-state.ts';
+import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
+import type { Millis } from '../cluster/connection-problem.ts';
+import { hostNow } from '../cluster/host-state.ts';
+import { fixKinds } from './finding.ts';
+import { findingsOf } from './index.ts';
 
 const ids = z.array(z.string());
 const count = z.int().nonnegative();
@@ -89,7 +90,8 @@ const finding = z.object({
   title: z.string(),
   because: z.string(),
   remedy: z.string(),
-  fix: fix.describe('Only where a procedure of this console fixes it'),
+  fix: fix.describe('Only where a procedure of this console fixes it, and its checks let it through'),
+  blocked: z.string().optional().describe('Why the procedure that would fix it can not start now'),
   mend: fix.describe('The same as fix, by its former name'),
 });
 
@@ -146,7 +148,7 @@ export function statusDocument(view: ClusterView, { at, now, lock }: StatusOptio
       mesh: { configured, connected, majority, cliques: cliques.map((clique) => [...clique]) },
     },
     lock,
-    findings: view.findings.map((finding) => ({
+    findings: findingsOf(view).map(({ cure: _, ...finding }) => ({
       ...finding,
       peers: [...finding.peers],
       ...(finding.fix && { mend: finding.fix }),

@@ -1,0 +1,134 @@
+import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
+import type { Severity } from '../cluster/describe.ts';
+import { type Host, type HostState, hostNow } from '../cluster/host-state.ts';
+import type { PeerId } from '../cluster/inventory.ts';
+import type { LinkFault } from '../cluster/links.ts';
+import type { PeerDirectory } from '../cluster/peer-directory.ts';
+import type { RingVersion } from '../cluster/ring.ts';
+import type { Rule } from '../cluster/rules/rule.ts';
+import { procedures } from '../maintenance/procedures/index.ts';
+import { clean } from '../text/clean.ts';
+
+/** The changes that can fix a finding, as `status --json` calls them. */
+export const fixKinds = ['bootstrap', 'prime', 'reclaim-peer', 'restart-peer', 'align', 'wipe-peer'] as const;
+
+/** `target` is null if the change is about the whole cluster. For `reclaim-peer` it may be an old peer name. */
+export type Fix = { readonly kind: (typeof fixKinds)[number]; readonly target: PeerId | null };
+
+/** A problem for people. Scripts match on the ids, so they never change. */
+export type Finding = {
+  readonly id: string;
+  readonly severity: Severity;
+  readonly peers: readonly PeerId[];
+  readonly title: string;
+  readonly because: string;
+  readonly remedy: string;
+  /** The change that would help. */
+  readonly cure?: Fix;
+  /** The cure, if its checks let it through. Else `blocked` says why not. */
+  readonly fix?: Fix;
+  readonly blocked?: string;
+};
+
+/** `culprits`: the peers with the cause, if not all of `peers`. */
+export type Found = Omit<Finding, 'fix' | 'blocked'> & { readonly culprits?: readonly PeerId[] };
+
+/** Whether weave there made a cluster of its own: no peer knows an owner of its addresses. */
+const hasOwnRing = ({ poll }: HostState, rings: readonly RingVersion[]): boolean => {
+  const entries = (poll?.kind === 'report' && poll.report.ipam?.entries) || [];
+  const owners = new Set(rings.flatMap((ring) => ring.entries.map(({ owner }) => owner)));
+  return entries.length > 0 && owners.size > 0 && !entries.some(({ owner }) => owners.has(owner));
+};
+
+/** A member of the cluster. */
+export type Member = PeerView & Host;
+/** A host of the config that is no member. */
+export type Spare = Host & { readonly host: HostState };
+/** A link between two members that one of them can't make. */
+export type BrokenLink = LinkFault & { readonly to: PeerId };
+
+/** The view as findings read it: without what a running change does to its target. */
+export type FindingContext = Omit<ClusterView, 'peers'> & {
+  readonly peers: readonly Member[];
+  readonly spares: readonly Spare[];
+  readonly directory: PeerDirectory;
+  readonly changing: PeerId | null;
+  readonly brokenLinks: readonly BrokenLink[];
+};
+
+export const contextOf = (view: ClusterView): FindingContext => {
+  const { change, outside, elsewhere, space, faults } = view;
+  const changing = change?.target ?? null;
+  const isApart = (host: HostState) => change?.kind === 'add-peer' && hasOwnRing(host, space.rings);
+  return {
+    ...view,
+    changing,
+    directory: view.memory.directory,
+    peers: view.peers.map((peer) => {
+      const host = peer.id === changing ? { ...peer.host, reading: null } : peer.host;
+      return { ...peer, ...hostNow(host), host };
+    }),
+    spares: outside
+      .map((host) => ({ ...hostNow(host), host }))
+      .filter(({ id, host }) => !elsewhere.has(id) && (id !== changing || isApart(host))),
+    brokenLinks: faults.flatMap(({ to, ...fault }) =>
+      to === null || to === changing || fault.from === changing ? [] : { to, ...fault },
+    ),
+  };
+};
+
+/** Why there are two clusters. */
+export const STARTED_APART =
+  'Weave was started with a wrong or empty PEERS. Both hand out the same addresses.';
+
+/** A warning about these peers, or nothing without peers. */
+export const about = (
+  peers: readonly (PeerId | { readonly id: PeerId })[],
+  given: Omit<Found, 'peers' | 'severity'> & Partial<Pick<Finding, 'severity'>>,
+): readonly Found[] => {
+  const ids = peers.map((peer) => (typeof peer === 'string' ? peer : peer.id));
+  return ids.length === 0 ? [] : [{ severity: 'warning', ...given, peers: ids }];
+};
+
+/** Whether a rule fails for any of these peers. */
+export const fails = ({ results }: FindingContext, rule: Rule, peers: readonly PeerId[]): boolean =>
+  results.get(rule.id)?.some(({ host, state }) => state === 'problem' && peers.includes(host)) === true;
+
+/** Sorts members as the config does, each once. Null is left out. */
+export const inOrder = (
+  { directory }: Pick<FindingContext, 'directory'>,
+  ids: Iterable<PeerId | null>,
+): readonly PeerId[] => {
+  const all = new Set(ids);
+  return directory.ids.filter((id) => all.has(id));
+};
+
+export const which = ({ peers }: FindingContext, is: (peer: Member) => boolean): readonly PeerId[] =>
+  peers.filter(is).map(({ id }) => id);
+
+export const memberOf = ({ peers }: FindingContext, id: PeerId | null | undefined): Member | undefined =>
+  peers.find((peer) => peer.id === id);
+
+export const quote = (text: string, max = 160): string => `“${clean(text, max)}”`;
+
+/** `h1 says of h3: “connection refused”` */
+export const linkErrorText = ({ from, to, info }: LinkFault): string =>
+  `${from} says of ${to}: ${quote(info)}`;
+
+/** Of two peers without a link, the one that is stopped, or that fewer peers see. */
+export const likelyCause = ({ quorum, peers }: FindingContext, { from, to }: BrokenLink): PeerId => {
+  const rank = (id: PeerId): number => {
+    if (peers.find((peer) => peer.id === id)?.state === 'stopped') return Number.POSITIVE_INFINITY;
+    const group = quorum.mesh.cliques.findIndex((ids) => ids.includes(id));
+    return group < 0 ? peers.length : group;
+  };
+  return rank(from) > rank(to) ? from : to;
+};
+
+/** Null is the whole cluster; without a target there is no cure. */
+export const cureBy = (kind: Fix['kind'], target: PeerId | null | undefined): Fix | undefined =>
+  target === undefined ? undefined : { kind, target };
+
+/** `weave-console restart 10.0.0.15` */
+export const fixCommand = ({ kind, target }: Fix): string =>
+  `weave-console ${procedures[kind].command}${target === null ? '' : ` ${target}`}`;

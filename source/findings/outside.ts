@@ -1,0 +1,162 @@
+import { startsAtBoot } from '../cluster/host-facts.ts';
+import { hostsByEntry } from '../cluster/hosts-by-entry.ts';
+import type { PeerId } from '../cluster/inventory.ts';
+import { endpointOf } from '../cluster/peer-directory.ts';
+import { runsWeave } from '../cluster/peer-state.ts';
+import { lastMarks, NO_HOST, type Removed, type Returned } from '../cluster/removed.ts';
+import { names } from '../cluster/rules/rule.ts';
+import { describeUnknownPeer, findUnknownPeers } from '../cluster/unknown-peers.ts';
+import {
+  about,
+  cureBy,
+  type FindingContext,
+  type Found,
+  type Member,
+  type Spare,
+  STARTED_APART,
+  which,
+} from './finding.ts';
+
+/** A peer that was removed as dead runs again. Its old data makes it use addresses that belong to others now. */
+export const stalePeers = (context: FindingContext): readonly Found[] => {
+  const hosts = new Map([...context.peers, ...context.spares].map((host) => [host.id, host]));
+  return lastMarks(context.removed).flatMap((mark) => {
+    const back = context.returned.find(({ name }) => name === mark.name);
+    return back ? cameBack(back, (id) => hosts.has(id)) : mayStart(mark, hosts.get(mark.address));
+  });
+};
+
+/** Weave of a removed peer is stopped now, and starts at the next boot. */
+const mayStart = ({ address, nickname }: Removed, host: Member | Spare | undefined): readonly Found[] =>
+  about(host?.unit && startsAtBoot(host.unit.enabled) && host.facts?.leftovers.volume ? [address] : [], {
+    id: 'removed-came-back',
+    title: `${nickname || address} can start again with stale data`,
+    because: 'It was removed, but still has its old data, and weave starts at boot there.',
+    remedy: `Reset ${address} before weave starts there.`,
+    cure: cureBy('wipe-peer', address),
+  });
+
+const cameBack = (back: Returned, isHost: (id: PeerId) => boolean): Found => {
+  const { name, nickname, address, at, run, marked, seenBy } = back;
+  const who = back.isMember ? address : address === NO_HOST ? name : nickname || address;
+  const finding = {
+    id: 'removed-came-back',
+    peers: [...new Set([address, ...seenBy])].filter(isHost),
+    culprits: [address],
+  };
+  if (!back.isStale)
+    return {
+      ...finding,
+      severity: 'warning',
+      title: `${who} is marked as removed`,
+      because: `The mark is out of date: ${who} agrees with all other peers (${run}).`,
+      remedy: `Delete the line of ${name} in the file "reclaimed" on ${names(marked)}.`,
+    };
+  const day = at === null ? '' : ` on ${new Date(at).toISOString().slice(0, 10)}`;
+  const byHand =
+    address === NO_HOST
+      ? 'Find its machine by weave status peers, and stop weave there.'
+      : `Reset ${address}: weave-console reset ${address}.`;
+  return {
+    ...finding,
+    severity: 'critical',
+    title: `${who} is back with stale data`,
+    because: `It was removed${day}, and its addresses belong to others now.`,
+    remedy: isHost(address) ? `Reset ${address} before any other change.` : `Make no other change. ${byHand}`,
+    cure: cureBy('wipe-peer', isHost(address) ? address : undefined),
+  };
+};
+
+/** The host that is being added didn't join the others. */
+export const addedApart = ({ spares, changing }: FindingContext): readonly Found[] =>
+  about(
+    spares.filter(({ id }) => id === changing),
+    {
+      id: 'not-in-peers',
+      severity: 'critical',
+      title: `${changing} made a cluster of its own`,
+      because: STARTED_APART,
+      remedy: `Stop weave on ${changing} now. Then correct PEERS there, and delete its data: weave reset --force.`,
+    },
+  );
+
+/** Weave runs on a host that is in no PEERS. */
+export const unlisted = ({ spares, removed, peers, changing }: FindingContext): readonly Found[] => {
+  // `stalePeers` has those that were removed, and `addedApart` the one that is being added.
+  const running = spares.filter(
+    ({ id, host }) => id !== changing && runsWeave(host) && !removed.some(({ address }) => address === id),
+  );
+  const nicknames = running.flatMap(({ host: { lastReport, lastReading } }) => [
+    lastReport?.report.nickname,
+    lastReading?.facts.hostname,
+  ]);
+  const isLinked = peers.some(({ report }) =>
+    report?.peers.some(({ nickname }) => nicknames.includes(nickname)),
+  );
+  const [first] = running;
+  return about(running, {
+    id: 'not-in-peers',
+    severity: 'critical',
+    title: `Weave runs on ${names(running)}, which is no peer`,
+    because: 'No PEERS names it. It can hand out addresses that belong to others.',
+    remedy: isLinked
+      ? `Remove it, so that the others get its addresses: weave-console remove ${first?.id}.`
+      : `Stop weave there and disable its unit. To make it a peer: weave-console add ${first?.id}.`,
+  });
+};
+
+/** Live peers that the config of this console doesn't have. */
+export const unknownPeers = (context: FindingContext): readonly Found[] => {
+  const { directory, removed, outside, peers, missingInConfig } = context;
+  const { hosts: listed, by } = missingInConfig;
+  const hasNameless = peers.some(({ name }) => name === null);
+  const found = findUnknownPeers(
+    peers.flatMap(({ report }) => report ?? []),
+    new Set([...peers.flatMap(({ name }) => name ?? []), ...removed.map(({ name }) => name)]),
+  ).filter(({ name, nickname, address }) => {
+    // Without an address, it may be a member whose name is not known or was another one.
+    const isMember =
+      address === null
+        ? hasNameless || peers.some((peer) => peer.nickname === nickname)
+        : directory.byEndpoint(endpointOf(address)) !== null;
+    const isSpare = outside.some(
+      ({ peer, lastReport, lastReading }) =>
+        peer.address === address ||
+        lastReport?.report.name === name ||
+        lastReading?.facts.hostname === nickname,
+    );
+    // `configOutdated` has those that are in PEERS.
+    return !isMember && !isSpare && !listed.includes(address ?? '') && !listed.includes(nickname);
+  });
+  if (found.length === 0) return [];
+  return [
+    {
+      id: 'not-in-config',
+      severity: by === 'files' && listed.length === 0 && !hasNameless ? 'critical' : 'warning',
+      peers: [],
+      title: `Unknown peer: ${found.map(({ name, nickname }) => nickname || name).join(' ')}`,
+      because: `${found.map(describeUnknownPeer).join(', ')} is linked with the peers here, and not in the config.`,
+      remedy: 'Make no other change. Add it to the config, or stop weave there and disable its unit.',
+    },
+  ];
+};
+
+/** One finding for each other cluster. It has no fix: a reset or a sync would destroy a healthy peer. */
+export const otherClusters = (context: FindingContext): readonly Found[] => {
+  const clusters = Map.groupBy(context.elsewhere, ([id, partners]) => [id, ...partners].sort().join());
+  return [...clusters.values()].map((hosts) => {
+    const ids = hosts.map(([id]) => id);
+    const hostOf = hostsByEntry([...context.peers.map(({ host }) => host), ...context.outside]);
+    const listing = which(context, ({ facts }) =>
+      (facts?.file.peers ?? []).some((entry) => ids.includes(hostOf(entry) ?? '')),
+    );
+    return {
+      id: 'other-cluster',
+      severity: 'warning',
+      peers: ids,
+      title: `${ids[0]} is in another cluster, with ${names(hosts[0]?.[1] ?? [])}`,
+      because: 'Its PEERS names no peer of this cluster. This console changes nothing there.',
+      remedy: `Take ${ids.length === 1 ? 'it' : names(ids)} out of this config${listing.length === 0 ? '' : `, and out of PEERS on ${names(listing)}`}.`,
+    };
+  });
+};

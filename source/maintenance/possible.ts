@@ -1,0 +1,94 @@
+import type { ClusterView } from '../cluster/cluster-view.ts';
+import type { Millis } from '../cluster/connection-problem.ts';
+import { fullName, nameOf } from '../cluster/describe.ts';
+import { syncSources } from '../cluster/describe-config.ts';
+import { type HostReading, type HostState, hostNow, loginWaitsFor } from '../cluster/host-state.ts';
+import type { Inventory, PeerId } from '../cluster/inventory.ts';
+import { hostsFor } from '../cluster/members.ts';
+import { memoize } from '../cluster/memoize.ts';
+import { oldNames } from '../cluster/old-names.ts';
+import { runChecks } from './check.ts';
+import { type ChangeKind, isOfName, procedureOf, procedures } from './procedures/index.ts';
+import type { World } from './world.ts';
+
+type Cluster = { readonly inventory: Pick<Inventory, 'cluster' | 'hosts'>; readonly view: ClusterView };
+
+/** Whether a host that is no peer has nothing of weave, and owns no addresses by any name. */
+const isClean = (id: PeerId, { peers, outside, space }: ClusterView): boolean => {
+  const host = outside.find(({ peer }) => peer.address === id);
+  if (host?.reading?.kind !== 'facts') return false;
+  const names = peers.map(({ name }) => name);
+  return (
+    hostNow(host).container?.status === 'absent' &&
+    host.reading.facts.leftovers.volume === false &&
+    space.rings.length > 0 &&
+    space.rings.every(({ shares }) => shares.every(({ name }) => names.includes(name)))
+  );
+};
+
+/** Why this change isn't possible for this target; null if it is. */
+export const whyImpossible = (
+  kind: ChangeKind,
+  target: PeerId | null,
+  { inventory: { cluster, hosts }, view }: Cluster,
+): string | null => {
+  const { of, command } = procedures[kind];
+  if (of === 'cluster')
+    return target === null ? null : `${command} is for all peers of ${cluster}, not for one.`;
+  if (target === null) return `${command}: which host?`;
+  if (isOfName(kind, target))
+    return oldNames(view).some(({ name }) => name === target)
+      ? null
+      : `${target} is in use, or owns no addresses.`;
+  if (!hosts.some(({ address }) => address === target)) return `${target} is not in the config here.`;
+  const isMember = view.peers.some(({ id }) => id === target);
+  const name = fullName(view, target);
+  const partners = view.elsewhere.get(target)?.map((id) => nameOf(view, id));
+  if (partners)
+    return `${name} is in another cluster, with ${partners.join(' ')}. Take it out of this config.`;
+  if (of === 'spare') return isMember ? `${name} is already a peer of ${cluster}.` : null;
+  if (!isMember && of === 'member')
+    return `${name} is not a peer of ${cluster}. To add it: weave-console add ${target}`;
+  if (!isMember && isClean(target, view))
+    return `${name} is not a peer of ${cluster} and has no weave data. There is nothing to ${kind === 'wipe-peer' ? 'reset' : 'remove'}.`;
+  if ((kind === 'remove-peer' || kind === 'reclaim-peer') && isMember && view.peers.length === 1)
+    return `${name} is the last peer: no other can take over its addresses. Stop and reset it by hand instead.`;
+  return null;
+};
+
+/** A poll and a reading that start together end in any order. */
+const sameMoment: Millis = 1_000;
+
+/** A reading from before weave stopped, started or fell silent tells nothing of now. */
+const readingNow = ({ poll, reading, since }: HostState): HostReading | null => {
+  if (loginWaitsFor(poll) !== undefined) return null;
+  if (poll?.kind === 'silent' && poll.why.layer === 'ssh')
+    return { kind: 'none', at: poll.at, why: poll.why };
+  return reading !== null && reading.at >= (since ?? 0) - sameMoment ? reading : null;
+};
+
+const polledWorld = memoize((view: ClusterView): World => {
+  const readings = [...view.peers.map(({ host }) => host), ...view.outside].flatMap((host) => {
+    const reading = readingNow(host);
+    return reading === null ? [] : [[host.peer.address, reading] as const];
+  });
+  return { now: view.at, view, readings: new Map(readings), notes: {} };
+});
+
+/**
+ * What blocks the pre-check of a change, by what polling knows; null if nothing does. What is unknown is left to the plan,
+ * unless the host was asked and nobody could override it. Without a target, a sync is from its best source.
+ */
+export const whyBlocked = (view: ClusterView, kind: ChangeKind, target: PeerId | null): string | null => {
+  const hosts = [...view.peers.map(({ host }) => host), ...view.outside].map(({ peer }) => peer);
+  const id = target ?? (kind === 'align' ? syncSources(view)[0]?.id : null) ?? null;
+  const impossible = whyImpossible(kind, id, { inventory: { cluster: view.cluster, hosts }, view });
+  if (impossible !== null) return impossible;
+  const host = hosts.find(({ address }) => address === id);
+  const [first] = procedureOf(kind, hostsFor(kind, { hosts }, view), host ?? id, 'plan').steps({});
+  const results = runChecks(first?.before.filter((one) => !one.onlyInPlan) ?? [], polledWorld(view));
+  const refusal = results.find(
+    (one) => one.level === 'block' || (one.level === 'unknown' && one.mandatory && !one.unread),
+  );
+  return refusal?.because ?? null;
+};
