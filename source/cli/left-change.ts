@@ -1,9 +1,9 @@
 import { placeWords } from '../lock/record.ts';
+import type { Step } from '../maintenance/procedures/procedure.ts';
 import { progressOf } from '../maintenance/record/handover.ts';
-import type { Run } from '../maintenance/run.ts';
-import { changedNothing, needsNoResume } from '../maintenance/run-steps.ts';
-import { hostCount, placeIn, stageAt, stagesOf } from '../maintenance/stages.ts';
-import type { Step } from '../maintenance/step.ts';
+import type { Run } from '../maintenance/run/run.ts';
+import { changedNothing, needsNoResume } from '../maintenance/run/run-steps.ts';
+import { hostCount, placeIn, stageAt, stagesOf } from '../maintenance/run/stages.ts';
 import { fullTitle, withNames } from '../maintenance/words/titles.ts';
 import type { Maintenance, MaintenanceModel, MaintenanceService } from '../session/maintenance/model.ts';
 import { endSentence } from '../text/end-sentence.ts';

@@ -1,6 +1,6 @@
 import type { PeerId } from '../cluster/inventory.ts';
-import type { CheckRecord } from '../maintenance/check.ts';
-import { standing } from '../maintenance/evaluate-step.ts';
+import type { CheckRecord } from '../maintenance/checks/check.ts';
+import { standing } from '../maintenance/run/evaluate-step.ts';
 import { withNames } from '../maintenance/words/titles.ts';
 import type { HumanEvent, Maintenance, MaintenanceModel } from '../session/maintenance/model.ts';
 import { exitCode } from './exit-code.ts';

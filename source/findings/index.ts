@@ -12,7 +12,7 @@ import type { PeerId } from '../cluster/inventory.ts';
 import { memoize } from '../cluster/memoize.ts';
 import { addressConflict } from '../cluster/quorum.ts';
 import { upgradeProgress } from '../cluster/release.ts';
-import { whyBlocked } from '../maintenance/possible.ts';
+import { whyBlocked } from '../maintenance/procedures/possible.ts';
 import { addressConflicts, notPrimed, seededApart } from './addresses.ts';
 import { contextOf, type Finding, type FindingContext, type Fix, type Found } from './finding.ts';
 import { noLinks, refusedLinks, udpBlocked } from './links.ts';

@@ -7,7 +7,7 @@ import { readHostFacts } from '../cluster/read-host-facts.ts';
 import type { Command } from '../commands/command.ts';
 import { readLogCommand } from '../commands/read-host.ts';
 import { meaningOf } from '../commands/refused-shell.ts';
-import type { Procedure } from '../maintenance/step.ts';
+import type { Procedure } from '../maintenance/procedures/procedure.ts';
 import type { Clock, RemoteShell } from '../ports.ts';
 import { clean, cleanLines } from '../text/clean.ts';
 import { withoutSecrets } from '../text/redaction.ts';

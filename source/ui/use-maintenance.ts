@@ -2,9 +2,8 @@ import { useEffect, useMemo } from 'react';
 import type { Millis } from '../cluster/connection-problem.ts';
 import type { PeerId } from '../cluster/inventory.ts';
 import { needsSudo } from '../commands/command.ts';
-import type { ChangeRecord } from '../maintenance/record/record.ts';
-import { withRecord } from '../maintenance/record/record.ts';
-import { isOnlyWatching } from '../maintenance/run-steps.ts';
+import { type ChangeRecord, withRecord } from '../maintenance/record/record.ts';
+import { isOnlyWatching } from '../maintenance/run/run-steps.ts';
 import type { LockView } from '../session/maintenance/lock-view.ts';
 import type {
   ChangeRequest,

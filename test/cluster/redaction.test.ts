@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { fileDiff } from '../../source/cluster/file-diff.ts';
 import { environmentParts, type FilePart, unitParts } from '../../source/cluster/redaction.ts';
-import { fileDiff } from '../../source/maintenance/file-diff.ts';
 
 const shownLines = (parts: readonly FilePart[]) => parts.flatMap(({ shown }) => shown.split('\n'));
 

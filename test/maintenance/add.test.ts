@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { inputOf } from '../../source/commands/command.ts';
-import { planPage } from '../../source/maintenance/plan.ts';
 import { procedureOf } from '../../source/maintenance/procedures/index.ts';
-import { whyOptional } from '../../source/maintenance/step.ts';
-import { checkStep, commandOf } from '../../source/maintenance/transition.ts';
+import { whyOptional } from '../../source/maintenance/procedures/procedure.ts';
+import { checkStep, commandOf } from '../../source/maintenance/run/evaluate-step.ts';
+import { planPage } from '../../source/maintenance/words/plan-page.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { playChange, procedureFor } from '../support/played-change.ts';
 import {

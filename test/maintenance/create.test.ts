@@ -1,11 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { unitText } from '../../source/commands/unit.ts';
-import { checkStep } from '../../source/maintenance/evaluate-step.ts';
+import type { Notes } from '../../source/maintenance/checks/check.ts';
 import { procedureOf } from '../../source/maintenance/procedures/index.ts';
-import type { Procedure } from '../../source/maintenance/step.ts';
-import { whyOptional } from '../../source/maintenance/step.ts';
-import { commandOf } from '../../source/maintenance/transition.ts';
-import type { Notes } from '../../source/maintenance/world.ts';
+import { type Procedure, whyOptional } from '../../source/maintenance/procedures/procedure.ts';
+import { checkStep, commandOf } from '../../source/maintenance/run/evaluate-step.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import {
   changeOf,

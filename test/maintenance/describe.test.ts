@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { placeIn, stagesOf } from '../../source/maintenance/stages.ts';
+import { placeIn, stagesOf } from '../../source/maintenance/run/stages.ts';
 import { describeChange } from '../../source/maintenance/words/describe.ts';
 import { shortTitle, withNames } from '../../source/maintenance/words/titles.ts';
 import { playChange, procedureFor } from '../support/played-change.ts';

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { obstacleIn, parseEnvironmentFile } from '../../source/cluster/environment-file.ts';
 import {
   changedList,
   sameList,
   withChange,
   withList,
   withOwnSettings,
-} from '../../source/maintenance/environment-edit.ts';
+} from '../../source/cluster/environment-edit.ts';
+import { obstacleIn, parseEnvironmentFile } from '../../source/cluster/environment-file.ts';
 
 describe('a change of the list', () => {
   it.each([

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { Notes } from '../../source/maintenance/checks/check.ts';
 import { type ChangeKind, changeKinds, procedures } from '../../source/maintenance/procedures/index.ts';
-import type { Notes } from '../../source/maintenance/world.ts';
 import { changeOf, five, worldAt } from '../support/steps.ts';
 import { host } from '../support/world.ts';
 

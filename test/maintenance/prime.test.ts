@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { commandOf } from '../../source/maintenance/transition.ts';
-import type { World } from '../../source/maintenance/world.ts';
+import type { World } from '../../source/maintenance/checks/check.ts';
+import { commandOf } from '../../source/maintenance/run/evaluate-step.ts';
 import {
   changeOf,
   five,

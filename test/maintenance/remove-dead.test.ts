@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import type { Mark } from '../../source/cluster/host-facts.ts';
 import type { PeerReport } from '../../source/cluster/peer-report.ts';
 import { weaveRmpeer } from '../../source/commands/weave.ts';
+import type { Notes, World } from '../../source/maintenance/checks/check.ts';
 import { procedureOf } from '../../source/maintenance/procedures/index.ts';
-import { whyOptional } from '../../source/maintenance/step.ts';
-import { commandOf } from '../../source/maintenance/transition.ts';
-import type { Notes, World } from '../../source/maintenance/world.ts';
+import { whyOptional } from '../../source/maintenance/procedures/procedure.ts';
+import { commandOf } from '../../source/maintenance/run/evaluate-step.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import {
   changeOf,

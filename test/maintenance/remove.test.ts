@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { type CheckRecord, runChecks } from '../../source/maintenance/check.ts';
+import { type CheckRecord, type Notes, runChecks } from '../../source/maintenance/checks/check.ts';
 import { targetStrings } from '../../source/maintenance/procedures/list-steps.ts';
-import { checkStep, commandOf } from '../../source/maintenance/transition.ts';
-import type { Notes } from '../../source/maintenance/world.ts';
+import { checkStep, commandOf } from '../../source/maintenance/run/evaluate-step.ts';
 import { playChange, procedureFor } from '../support/played-change.ts';
 import {
   blindTo,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Mark } from '../../source/cluster/host-facts.ts';
 import type { PeerReport } from '../../source/cluster/peer-report.ts';
-import type { Procedure } from '../../source/maintenance/step.ts';
-import { commandOf } from '../../source/maintenance/transition.ts';
-import type { World } from '../../source/maintenance/world.ts';
+import type { World } from '../../source/maintenance/checks/check.ts';
+import type { Procedure } from '../../source/maintenance/procedures/procedure.ts';
+import { commandOf } from '../../source/maintenance/run/evaluate-step.ts';
 import {
   blindTo,
   changeOf,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { HostState } from '../../source/cluster/host-state.ts';
 import { readHostCommand } from '../../source/commands/read-host.ts';
-import { planPage } from '../../source/maintenance/plan.ts';
-import type { Notes } from '../../source/maintenance/world.ts';
+import type { Notes } from '../../source/maintenance/checks/check.ts';
+import { planPage } from '../../source/maintenance/words/plan-page.ts';
 import { playChange } from '../support/played-change.ts';
 import type { Stage } from '../support/recorded-changes.ts';
 import {

@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { FileFlaw, StartFacts } from '../../source/cluster/host-facts.ts';
-import { runChecks } from '../../source/maintenance/check.ts';
-import { planPage } from '../../source/maintenance/plan.ts';
-import type { Procedure } from '../../source/maintenance/step.ts';
-import type { World } from '../../source/maintenance/world.ts';
+import { runChecks, type World } from '../../source/maintenance/checks/check.ts';
+import type { Procedure } from '../../source/maintenance/procedures/procedure.ts';
+import { planPage } from '../../source/maintenance/words/plan-page.ts';
 import { changeOf, five, including, issues, withIpam, worldAt } from '../support/steps.ts';
 import { containerFacts, known, startFacts } from '../support/watches.ts';
 import { fileOf, type Given, host, peersLine, stepOf, unitFileOf, unitOf } from '../support/world.ts';

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { PeerReport } from '../../source/cluster/peer-report.ts';
 import { commandLine } from '../../source/commands/command.ts';
-import { plannedNotes } from '../../source/maintenance/plan.ts';
-import { isDone, whyOptional } from '../../source/maintenance/step.ts';
-import { checkStep, commandOf } from '../../source/maintenance/transition.ts';
-import type { World } from '../../source/maintenance/world.ts';
+import type { World } from '../../source/maintenance/checks/check.ts';
+import { isDone, whyOptional } from '../../source/maintenance/procedures/procedure.ts';
+import { checkStep, commandOf } from '../../source/maintenance/run/evaluate-step.ts';
+import { plannedNotes } from '../../source/maintenance/words/plan-page.ts';
 import { changeOf, five, including, issues, worldAt } from '../support/steps.ts';
 import {
   factsOf,

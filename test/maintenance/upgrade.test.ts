@@ -3,7 +3,6 @@ import type { StartFacts } from '../../source/cluster/host-facts.ts';
 import { upgradeProgress } from '../../source/cluster/release.ts';
 import type { UpgradeFacts } from '../../source/cluster/upgrade-facts.ts';
 import { imagesOf, ownerOf } from '../../source/demo/releases.ts';
-import { plannedNotes } from '../../source/maintenance/plan.ts';
 import { procedureOf } from '../../source/maintenance/procedures/index.ts';
 import {
   formerRelease,
@@ -12,6 +11,7 @@ import {
   goalNotes,
   nextRelease,
 } from '../../source/maintenance/upgrade/goal.ts';
+import { plannedNotes } from '../../source/maintenance/words/plan-page.ts';
 import { changeOf, five, issues, worldAt } from '../support/steps.ts';
 import { factsOf, host, peer, stepOf } from '../support/world.ts';
 

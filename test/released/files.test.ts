@@ -7,8 +7,8 @@ import { loadConfig, parseConfig } from '../../source/disk/config.ts';
 import { addHost } from '../../source/disk/save-config.ts';
 import { readJournal } from '../../source/journal/entry.ts';
 import { readRecord } from '../../source/lock/record.ts';
-import { resumeRun } from '../../source/maintenance/open-run.ts';
 import { type ChangeKind, procedureOf } from '../../source/maintenance/procedures/index.ts';
+import { resumeRun } from '../../source/maintenance/run/open-run.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { temporaryFolder } from '../support/keys.ts';
 

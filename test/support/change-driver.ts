@@ -1,6 +1,6 @@
-import type { CheckRecord } from '../../source/maintenance/check.ts';
-import { whyOptional } from '../../source/maintenance/step.ts';
-import { standing } from '../../source/maintenance/transition.ts';
+import type { CheckRecord } from '../../source/maintenance/checks/check.ts';
+import { whyOptional } from '../../source/maintenance/procedures/procedure.ts';
+import { standing } from '../../source/maintenance/run/evaluate-step.ts';
 import type { Maintenance, MaintenanceModel } from '../../source/session/maintenance/model.ts';
 
 /** How the human in front of the checklist behaves. */

@@ -1,10 +1,14 @@
 import { expect } from 'vitest';
 import type { PeerReport, RingEntry } from '../../source/cluster/peer-report.ts';
-import { type CheckRecord, runChecks } from '../../source/maintenance/check.ts';
-import { checkStep } from '../../source/maintenance/evaluate-step.ts';
+import {
+  type CheckRecord,
+  type Notes,
+  runChecks,
+  type World,
+} from '../../source/maintenance/checks/check.ts';
 import { type ChangeKind, procedureOf } from '../../source/maintenance/procedures/index.ts';
-import type { Procedure } from '../../source/maintenance/step.ts';
-import type { Notes, World } from '../../source/maintenance/world.ts';
+import type { Procedure } from '../../source/maintenance/procedures/procedure.ts';
+import { checkStep } from '../../source/maintenance/run/evaluate-step.ts';
 import {
   type Given,
   host,

@@ -8,12 +8,11 @@ import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
 import { type ScenarioName, scenarioNames } from '../../source/demo/scenario-names.ts';
 import { UsageProblem } from '../../source/disk/problem.ts';
 import { findingsOf } from '../../source/findings/index.ts';
-import { allPass, runChecks } from '../../source/maintenance/check.ts';
-import { checkStep, commandOf } from '../../source/maintenance/evaluate-step.ts';
-import { isBlocked, plannedNotes } from '../../source/maintenance/plan.ts';
+import { allPass, runChecks, type World } from '../../source/maintenance/checks/check.ts';
 import { type ChangeKind, changeKinds, procedures } from '../../source/maintenance/procedures/index.ts';
-import type { Step } from '../../source/maintenance/step.ts';
-import type { World } from '../../source/maintenance/world.ts';
+import type { Step } from '../../source/maintenance/procedures/procedure.ts';
+import { checkStep, commandOf } from '../../source/maintenance/run/evaluate-step.ts';
+import { isBlocked, plannedNotes } from '../../source/maintenance/words/plan-page.ts';
 import type { RemoteShell } from '../../source/ports.ts';
 import { pollOnce } from '../../source/session/poll-once.ts';
 

@@ -2,8 +2,17 @@ import type { PeerId } from '../../cluster/inventory.ts';
 import { oldNames } from '../../cluster/old-names.ts';
 import { agreementOf, lostOwners, type Reported } from '../../cluster/owners.ts';
 import { entriesOf, hasFault, ownedBy, type PeerName } from '../../cluster/peer-report.ts';
-import { block, type Check, check, type Issue, unknown, warn, worst } from '../check.ts';
-import type { Notes, World } from '../world.ts';
+import {
+  block,
+  type Check,
+  check,
+  type Issue,
+  type Notes,
+  unknown,
+  type World,
+  warn,
+  worst,
+} from './check.ts';
 import { away, hostIn, isDown, nameOf, onHost, removedName } from './known-hosts.ts';
 import { fullMesh, noPartition } from './links.ts';
 import { namesUnique, nothingPending, sameSettings } from './peers.ts';

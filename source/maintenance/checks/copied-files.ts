@@ -1,13 +1,12 @@
+import { isOwn, settingsIn, withOwnSettings } from '../../cluster/environment-edit.ts';
+import type { FileDiff, WrittenFile } from '../../cluster/file-diff.ts';
 import type { FileState } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { mostCommon } from '../../cluster/majority.ts';
 import { isOwnListener, ownSettings } from '../../cluster/own-settings.ts';
 import { names } from '../../cluster/rules/rule.ts';
 import { clean } from '../../text/clean.ts';
-import { type Check, check, unknown, warn, worst } from '../check.ts';
-import { isOwn, settingsIn, withOwnSettings } from '../environment-edit.ts';
-import type { FileDiff, WrittenFile } from '../file-diff.ts';
-import type { World } from '../world.ts';
+import { type Check, check, unknown, type World, warn, worst } from './check.ts';
 import { whyNotEditable } from './files.ts';
 import { hostIn, hostsInList, namesOf, notRead, onHost, readable, whyNotRead } from './known-hosts.ts';
 

@@ -4,8 +4,7 @@ import { oldNames } from '../../cluster/old-names.ts';
 import { lostOwners } from '../../cluster/owners.ts';
 import { entriesOf, type PeerName, type PeerRef } from '../../cluster/peer-report.ts';
 import { isPeerName } from '../../commands/weave.ts';
-import { type Check, mandatoryCheck, unknown, warn } from '../check.ts';
-import type { World } from '../world.ts';
+import { type Check, mandatoryCheck, unknown, type World, warn } from './check.ts';
 import { hostIn, nameOf } from './known-hosts.ts';
 import { byReports, reportsOf } from './reports.ts';
 

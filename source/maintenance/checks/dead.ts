@@ -15,9 +15,18 @@ import { type Life, lifeOf } from '../../cluster/peer-state.ts';
 import { addressConflict } from '../../cluster/quorum.ts';
 import { names } from '../../cluster/rules/rule.ts';
 import { isPeerName } from '../../commands/weave.ts';
-import { type Check, check, type Issue, mandatory, mandatoryCheck, unknown, unread, warn } from '../check.ts';
-import type { World } from '../world.ts';
 import { disagreement, ownsNothing, sameRing } from './addresses.ts';
+import {
+  type Check,
+  check,
+  type Issue,
+  mandatory,
+  mandatoryCheck,
+  unknown,
+  unread,
+  type World,
+  warn,
+} from './check.ts';
 import { deadName, nameKnown, nameToRemove, nobodyHas, refWords, unknownOwners } from './dead-name.ts';
 import { away, hostIn, nameOf } from './known-hosts.ts';
 import { noPartition } from './links.ts';

@@ -1,8 +1,7 @@
+import { LAUNCH_OPTIONS } from '../../cluster/environment-edit.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { mostCommon } from '../../cluster/majority.ts';
-import { type Check, check, unknown, warn } from '../check.ts';
-import { LAUNCH_OPTIONS } from '../environment-edit.ts';
-import type { World } from '../world.ts';
+import { type Check, check, unknown, type World, warn } from './check.ts';
 import { settingsOf } from './copied-files.ts';
 import { hostIn } from './known-hosts.ts';
 import { reportsOf, say } from './reports.ts';

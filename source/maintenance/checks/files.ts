@@ -1,11 +1,10 @@
+import { sameList } from '../../cluster/environment-edit.ts';
 import { listIn } from '../../cluster/environment-file.ts';
 import type { FileState } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { lists, notInConfig } from '../../cluster/rules/lists.ts';
 import { names, problems, sentences } from '../../cluster/rules/rule.ts';
-import { type Check, check, type Issue, mandatoryCheck, unknown, warn, worst } from '../check.ts';
-import { sameList } from '../environment-edit.ts';
-import type { World } from '../world.ts';
+import { type Check, check, type Issue, mandatoryCheck, unknown, type World, warn, worst } from './check.ts';
 import {
   away,
   clusterOf,

@@ -14,10 +14,10 @@ import {
   mandatoryCheck,
   onlyInPlan,
   unknown,
+  type World,
   warn,
   worst,
-} from '../check.ts';
-import type { World } from '../world.ts';
+} from './check.ts';
 import { hostIn, notRead, onHost, readable, whyNotRead } from './known-hosts.ts';
 import { type EntryIn, listResolves, portsOpen } from './network.ts';
 import { holds, reportsOf } from './reports.ts';

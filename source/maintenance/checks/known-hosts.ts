@@ -14,8 +14,7 @@ import { memoize } from '../../cluster/memoize.ts';
 import type { PeerName } from '../../cluster/peer-report.ts';
 import type { Cluster } from '../../cluster/rules/rule.ts';
 import { endSentence } from '../../text/end-sentence.ts';
-import { type Issue, unknown, unread } from '../check.ts';
-import type { World } from '../world.ts';
+import { type Issue, unknown, unread, type World } from './check.ts';
 
 /** Checks ignore older reports. */
 const maxReportAge: Millis = 15_000;

@@ -3,7 +3,7 @@ import { partitionOf } from '../../cluster/links.ts';
 import { whoSees } from '../../cluster/owners.ts';
 import { areLinked, isLinked } from '../../cluster/peer-report.ts';
 import { names } from '../../cluster/rules/rule.ts';
-import { block, type Check, check, mandatoryCheck, unknown, warn } from '../check.ts';
+import { block, type Check, check, mandatoryCheck, unknown, warn } from './check.ts';
 import { hostIn, present, removedName, whyNotRead } from './known-hosts.ts';
 import { whereOthers } from './peers.ts';
 import { byOthers, byReports, notAnswering, reportsOf, say } from './reports.ts';

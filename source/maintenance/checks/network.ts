@@ -4,8 +4,7 @@ import { names } from '../../cluster/rules/rule.ts';
 import { nameObstacle } from '../../cluster/start-obstacles.ts';
 import { firewallPorts, portAfterCopy, portOf } from '../../cluster/weave-port.ts';
 import { hostAndPort } from '../../commands/read-host.ts';
-import { type Check, check, type Issue, unknown, worst } from '../check.ts';
-import type { World } from '../world.ts';
+import { type Check, check, type Issue, unknown, type World, worst } from './check.ts';
 import { hostIn, readable } from './known-hosts.ts';
 import { issuesOf } from './start.ts';
 

@@ -5,8 +5,7 @@ import type { Reported } from '../../cluster/owners.ts';
 import { hasFault, type PeerReport } from '../../cluster/peer-report.ts';
 import { names } from '../../cluster/rules/rule.ts';
 import { encryption, ranges, versions } from '../../cluster/rules/same.ts';
-import { type Check, check, mandatoryCheck, pass, warn, worst } from '../check.ts';
-import type { World } from '../world.ts';
+import { type Check, check, mandatoryCheck, pass, type World, warn, worst } from './check.ts';
 import { away, hostIn, isDown, present } from './known-hosts.ts';
 import { byReports, holds, notAnswering, reportsOf, say } from './reports.ts';
 

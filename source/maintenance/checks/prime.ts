@@ -1,13 +1,12 @@
 import { consensusOf, wrongQuorum } from '../../cluster/election.ts';
+import { sameList } from '../../cluster/environment-edit.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { majorityOf } from '../../cluster/majority.ts';
 import { hasFault, hasRing, ipamPhase } from '../../cluster/peer-report.ts';
 import { names } from '../../cluster/rules/rule.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../../cluster/unknown-peers.ts';
-import { type Check, check, mandatoryCheck, unknown, warn } from '../check.ts';
-import { sameList } from '../environment-edit.ts';
-import type { World } from '../world.ts';
 import { rangeWhole, sameRing } from './addresses.ts';
+import { type Check, check, mandatoryCheck, unknown, type World, warn } from './check.ts';
 import { hostIn, hostsInList, nameOf } from './known-hosts.ts';
 import { byReports, notAnswering, reportsOf, say } from './reports.ts';
 

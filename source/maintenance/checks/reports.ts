@@ -1,8 +1,7 @@
 import type { PeerId } from '../../cluster/inventory.ts';
 import type { Reported } from '../../cluster/owners.ts';
 import { names, problems, type Rule, sentences } from '../../cluster/rules/rule.ts';
-import { block, type Check, check, type Issue, unknown, unread } from '../check.ts';
-import type { World } from '../world.ts';
+import { block, type Check, check, type Issue, unknown, unread, type World } from './check.ts';
 import { clusterOf, hostIn, present, readable } from './known-hosts.ts';
 
 /** `h1 answers`, `h1 h2 answer`. */

@@ -1,7 +1,16 @@
 import { startsAtBoot, type UnitFacts } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
-import { block, type Check, check, type Issue, mandatoryCheck, unknown, warn } from '../check.ts';
-import type { Notes, World } from '../world.ts';
+import {
+  block,
+  type Check,
+  check,
+  type Issue,
+  mandatoryCheck,
+  type Notes,
+  unknown,
+  type World,
+  warn,
+} from './check.ts';
 import { hostIn, isDown, onHost } from './known-hosts.ts';
 
 /** By what systemd says of the unit. */

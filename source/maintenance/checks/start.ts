@@ -23,12 +23,13 @@ import {
   check,
   type Issue,
   mandatory,
+  type Notes,
   unknown,
+  type World,
   warn,
   warningsAs,
   worst,
-} from '../check.ts';
-import type { Notes, World } from '../world.ts';
+} from './check.ts';
 import { hostIn, notRead, readable } from './known-hosts.ts';
 
 /** The host whose environment file the others will get. Null: each keeps its own. */

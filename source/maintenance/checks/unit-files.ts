@@ -1,3 +1,5 @@
+import { isOwn } from '../../cluster/environment-edit.ts';
+import type { FileDiff } from '../../cluster/file-diff.ts';
 import type { HostFacts, UnitFile } from '../../cluster/host-facts.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { unitParts } from '../../cluster/redaction.ts';
@@ -5,10 +7,7 @@ import { units } from '../../cluster/rules/same.ts';
 import { environmentFilesIn, meansFile } from '../../cluster/unit-file.ts';
 import { unitName, unitPathsArePlain, unitText } from '../../commands/unit.ts';
 import { clean } from '../../text/clean.ts';
-import { type Check, check, type Issue, together, unknown, warn, worst } from '../check.ts';
-import { isOwn } from '../environment-edit.ts';
-import type { FileDiff } from '../file-diff.ts';
-import type { World } from '../world.ts';
+import { type Check, check, type Issue, together, unknown, type World, warn, worst } from './check.ts';
 import { clusterOf, hostIn, namesOf, notRead, onHost, readable } from './known-hosts.ts';
 import { onUnit } from './service.ts';
 

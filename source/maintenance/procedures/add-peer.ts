@@ -5,8 +5,8 @@ import { password } from '../../cluster/rules/same.ts';
 import { portAfterCopy, portOf } from '../../cluster/weave-port.ts';
 import { unitEnableNow, unitName } from '../../commands/unit.ts';
 import { isWeaveAddress, weaveConnect } from '../../commands/weave.ts';
-import { mandatory } from '../check.ts';
 import { healthy, sameRing, settled } from '../checks/addresses.ts';
+import { mandatory, type World } from '../checks/check.ts';
 import { newHostFile } from '../checks/copied-files.ts';
 import { filesEditable, firstList, leftToDo, listsOthers, sameLists } from '../checks/files.ts';
 import { addressPlain, hostsReached, readyForWeave } from '../checks/hosts.ts';
@@ -17,11 +17,10 @@ import { holds } from '../checks/reports.ts';
 import { unitLoaded, unitRuns } from '../checks/service.ts';
 import { startFailed, willStillStart } from '../checks/start.ts';
 import { unitsWork } from '../checks/unit-files.ts';
-import type { Step } from '../step.ts';
-import type { World } from '../world.ts';
 import { fileStep, unitStep } from './file-steps.ts';
 import { listStep } from './list-steps.ts';
 import { primeStep } from './prime-step.ts';
+import type { Step } from './procedure.ts';
 import { atFirst, finalCheck, idsOf, type Plan, preCheck, reads, step, type Unnamed } from './steps.ts';
 
 /** *Adding a Peer* of Weave's guide. */

@@ -4,8 +4,8 @@ import { majorityOf } from '../../cluster/majority.ts';
 import { units } from '../../cluster/rules/same.ts';
 import { portAfterCopy } from '../../cluster/weave-port.ts';
 import { unitEnableNow, unitName } from '../../commands/unit.ts';
-import { block, check, mandatory, onlyInPlan, warn, worst } from '../check.ts';
 import { settled } from '../checks/addresses.ts';
+import { block, check, mandatory, type Notes, onlyInPlan, type World, warn, worst } from '../checks/check.ts';
 import { filesFit, fullestFile, nobodyDropped, sameFiles } from '../checks/copied-files.ts';
 import { fileLists, leftToDo } from '../checks/files.ts';
 import {
@@ -25,10 +25,9 @@ import { holds } from '../checks/reports.ts';
 import { unitLoaded, unitRuns } from '../checks/service.ts';
 import { startFailed, willStillStart } from '../checks/start.ts';
 import { unitReadsList, unitsWork } from '../checks/unit-files.ts';
-import type { Step } from '../step.ts';
-import type { Notes, World } from '../world.ts';
 import { fileStep, unitStep } from './file-steps.ts';
 import { primeStep } from './prime-step.ts';
+import type { Step } from './procedure.ts';
 import {
   atFirst,
   type ClusterPlan,

@@ -1,3 +1,5 @@
+import { withList, withOwnSettings } from '../../cluster/environment-edit.ts';
+import { fileDiff, type WrittenFile } from '../../cluster/file-diff.ts';
 import { hasByteOrderMark } from '../../cluster/host-facts.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { memoize } from '../../cluster/memoize.ts';
@@ -12,7 +14,7 @@ import {
 import { unitDisable, unitName, unitPathsArePlain, unitText } from '../../commands/unit.ts';
 import { BYTE_ORDER_MARK } from '../../text/bytes.ts';
 import { Secret } from '../../text/secret.ts';
-import type { Check } from '../check.ts';
+import type { Check, World } from '../checks/check.ts';
 import {
   fileWritten,
   newHostFile,
@@ -25,10 +27,7 @@ import { asRoot } from '../checks/hosts.ts';
 import { hostIn } from '../checks/known-hosts.ts';
 import { unitDisabled, unitLoaded } from '../checks/service.ts';
 import { unitCopied, unitFitsThere, unitReplaceable, unitWorks } from '../checks/unit-files.ts';
-import { withList, withOwnSettings } from '../environment-edit.ts';
-import { fileDiff, type WrittenFile } from '../file-diff.ts';
-import type { Step } from '../step.ts';
-import type { World } from '../world.ts';
+import type { Step } from './procedure.ts';
 import { type Plan, step } from './steps.ts';
 
 const MARK: FilePart = { text: BYTE_ORDER_MARK, shown: '(byte order mark)', sets: null };

@@ -1,4 +1,5 @@
 import { isIpv4 } from '../../cluster/cidr.ts';
+import { changedList, type ListChange, withChange } from '../../cluster/environment-edit.ts';
 import { listValue } from '../../cluster/environment-file.ts';
 import { hostPart } from '../../cluster/hosts-by-entry.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
@@ -7,6 +8,7 @@ import { endpointOf } from '../../cluster/peer-directory.ts';
 import { editUnchanged } from '../../commands/edit-file.ts';
 import { thenRemoveMarks } from '../../commands/marks.ts';
 import { isWeaveAddress, weaveForget } from '../../commands/weave.ts';
+import type { Notes, World } from '../checks/check.ts';
 import { fileEditable, fileLists, listOf } from '../checks/files.ts';
 import { addressPlain } from '../checks/hosts.ts';
 import { awayNow, clusterOf, hostIn, hostsInList } from '../checks/known-hosts.ts';
@@ -14,10 +16,8 @@ import { forgotten } from '../checks/links.ts';
 import { markedNames, unmarked } from '../checks/marks.ts';
 import { answers } from '../checks/peers.ts';
 import { reportsOf } from '../checks/reports.ts';
-import { changedList, type ListChange, withChange } from '../environment-edit.ts';
-import type { Step } from '../step.ts';
-import type { Notes, World } from '../world.ts';
 import { fileEdit } from './file-steps.ts';
+import type { Step } from './procedure.ts';
 import { type Plan, step } from './steps.ts';
 
 /** Adds the target to PEERS on one member, or removes it. An added peer also loses its mark as a removed one. */

@@ -1,5 +1,5 @@
 import { password } from '../../cluster/rules/same.ts';
-import { warningsAs } from '../check.ts';
+import { warningsAs } from '../checks/check.ts';
 import { sameLists } from '../checks/files.ts';
 import { awayNow } from '../checks/known-hosts.ts';
 import { answers, everyoneAnswers, namesUnique, sameSettings } from '../checks/peers.ts';

@@ -5,13 +5,12 @@ import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { entriesOf, ipamPhase } from '../../cluster/peer-report.ts';
 import { names } from '../../cluster/rules/rule.ts';
 import { primeUnasked, weavePrime } from '../../commands/weave.ts';
-import { type Check, check, unknown } from '../check.ts';
 import { sameRing } from '../checks/addresses.ts';
+import { type Check, check, unknown, type World } from '../checks/check.ts';
 import { hostIn } from '../checks/known-hosts.ts';
 import { answers } from '../checks/peers.ts';
 import { reportsOf } from '../checks/reports.ts';
-import type { Step } from '../step.ts';
-import type { World } from '../world.ts';
+import type { Step } from './procedure.ts';
 import { step } from './steps.ts';
 
 export const ringThere = (ids: readonly PeerId[]): Check =>

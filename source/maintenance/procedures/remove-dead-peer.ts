@@ -1,5 +1,6 @@
 import type { PeerId } from '../../cluster/inventory.ts';
 import { settled } from '../checks/addresses.ts';
+import type { Notes } from '../checks/check.ts';
 import {
   isDead,
   notBack,
@@ -14,10 +15,9 @@ import { leftToDo, listWithout, sameLists } from '../checks/files.ts';
 import { fullMesh } from '../checks/links.ts';
 import { namesUnique, notLast, sameSettings } from '../checks/peers.ts';
 import { lockedThere, unitDisabled } from '../checks/service.ts';
-import type { Step } from '../step.ts';
-import type { Notes } from '../world.ts';
 import { disableStep } from './file-steps.ts';
 import { forgetSteps, targetNotes } from './list-steps.ts';
+import type { Step } from './procedure.ts';
 import { markStep, removalNotes, rmpeerStep } from './rmpeer-steps.ts';
 import { finalCheck, idsOf, type Plan, preCheck, reads, step, type Unnamed } from './steps.ts';
 

@@ -1,6 +1,7 @@
 import type { PeerId } from '../../cluster/inventory.ts';
 import { weaveReset } from '../../commands/weave.ts';
 import { handedOver, healthy, sameRing, settled } from '../checks/addresses.ts';
+import type { Notes, World } from '../checks/check.ts';
 import { tokensOf } from '../checks/dead.ts';
 import { filesEditable, leftToDo, listWithout, sameLists } from '../checks/files.ts';
 import { asRoot, nothingLeft } from '../checks/hosts.ts';
@@ -9,7 +10,6 @@ import { gone, hasHeir, noPartition, runsThere } from '../checks/links.ts';
 import { everyoneAnswers, nothingPending, notLast } from '../checks/peers.ts';
 import { containersTold, staysDown, unitDisabled } from '../checks/service.ts';
 import { dockerFits } from '../checks/start.ts';
-import type { Notes, World } from '../world.ts';
 import { disableStep, retireStep } from './file-steps.ts';
 import { forgetSteps, targetNotes } from './list-steps.ts';
 import { finalCheck, idsOf, type Plan, preCheck, reads, step, type Unnamed } from './steps.ts';

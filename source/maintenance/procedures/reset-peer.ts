@@ -3,8 +3,8 @@ import { password } from '../../cluster/rules/same.ts';
 import { marksUnchanged, removeMarks } from '../../commands/marks.ts';
 import { unitEnableNow } from '../../commands/unit.ts';
 import { isPeerName, weaveRunsThere, weaveWipe } from '../../commands/weave.ts';
-import { mandatory, onlyInPlan } from '../check.ts';
 import { ownersReachable, restartNotes, sameRing, settled } from '../checks/addresses.ts';
+import { mandatory, onlyInPlan } from '../checks/check.ts';
 import { asRoot, dockerRuns, nothingLeft } from '../checks/hosts.ts';
 import { awayNow, typedName } from '../checks/known-hosts.ts';
 import { fullMesh, joined, noPartition, outOfSight } from '../checks/links.ts';
@@ -31,8 +31,8 @@ import {
   unitRuns,
 } from '../checks/service.ts';
 import { dockerFits, willStart, willStillStart } from '../checks/start.ts';
-import type { Step } from '../step.ts';
 import { disableStep, retireStep } from './file-steps.ts';
+import type { Step } from './procedure.ts';
 import { canJoin, startStep, stopStep } from './restart-steps.ts';
 import { atFirst, finalCheck, idsOf, type Plan, preCheck, reads, step, type Unnamed } from './steps.ts';
 

@@ -1,13 +1,12 @@
 import { password } from '../../cluster/rules/same.ts';
-import { together, warningsAs } from '../check.ts';
 import { ownersReachable, restartNotes, sameRing, settled, shareBack } from '../checks/addresses.ts';
+import { type Notes, together, warningsAs } from '../checks/check.ts';
 import { encryptsAsOthers } from '../checks/encryption.ts';
 import { awayNow } from '../checks/known-hosts.ts';
 import { allAnswer, majorityWithout, namesUnique, sameSettings } from '../checks/peers.ts';
 import { holds } from '../checks/reports.ts';
 import { containersTold, startsWithHost, versionStays } from '../checks/service.ts';
 import { versionNotes, willStart } from '../checks/start.ts';
-import type { Notes } from '../world.ts';
 import { canComeBack, canStop, type Restart, restartSteps } from './restart-steps.ts';
 import { atFirst, type ClusterPlan, finalCheck, idsOf, preCheck, reads, type Unnamed } from './steps.ts';
 

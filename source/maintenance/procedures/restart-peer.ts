@@ -1,6 +1,6 @@
 import { password, variables } from '../../cluster/rules/same.ts';
-import { warn } from '../check.ts';
 import { othersOwn, restartNotes, sameRing, shareBack } from '../checks/addresses.ts';
+import { type Notes, warn } from '../checks/check.ts';
 import { clocksNear } from '../checks/hosts.ts';
 import { awayNow } from '../checks/known-hosts.ts';
 import { fullMesh, joined, noPartition } from '../checks/links.ts';
@@ -22,7 +22,6 @@ import {
   versionStays,
 } from '../checks/service.ts';
 import { versionNotes, willStart } from '../checks/start.ts';
-import type { Notes } from '../world.ts';
 import { canComeBack, restartSteps } from './restart-steps.ts';
 import { atFirst, finalCheck, idsOf, type Plan, preCheck, reads, type Unnamed } from './steps.ts';
 

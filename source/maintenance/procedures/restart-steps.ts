@@ -1,8 +1,8 @@
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { dockerUpgradeWarning } from '../../cluster/start-obstacles.ts';
 import { unitName, unitStart, unitStop } from '../../commands/unit.ts';
-import { type Check, onlyInPlan, warningsAs } from '../check.ts';
 import { othersOwn, ringKept, sameName, sameRing, shareBack } from '../checks/addresses.ts';
+import { type Check, type Notes, onlyInPlan, warningsAs } from '../checks/check.ts';
 import { encryptsAsOthers } from '../checks/encryption.ts';
 import { listsOthers, sameLists } from '../checks/files.ts';
 import { asRoot } from '../checks/hosts.ts';
@@ -22,8 +22,7 @@ import {
 } from '../checks/service.ts';
 import { notedUpdate, startFailed, willStillStart } from '../checks/start.ts';
 import { unitReadsList } from '../checks/unit-files.ts';
-import type { Step } from '../step.ts';
-import type { Notes } from '../world.ts';
+import type { Step } from './procedure.ts';
 import { step } from './steps.ts';
 
 /** The peer that restarts, and the others. */

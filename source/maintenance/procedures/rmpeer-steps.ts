@@ -2,6 +2,7 @@ import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { NO_HOST } from '../../cluster/removed.ts';
 import { addMark, marksUnchanged } from '../../commands/marks.ts';
 import { isPeerName, isWeaveAddress, rmpeerNotRun, weaveRmpeer } from '../../commands/weave.ts';
+import type { Notes, World } from '../checks/check.ts';
 import {
   chosenExecutor,
   confirmedLately,
@@ -19,8 +20,7 @@ import { asRoot } from '../checks/hosts.ts';
 import { awayNow, hostIn, typedName } from '../checks/known-hosts.ts';
 import { earlierEnded, marked } from '../checks/marks.ts';
 import { unitDisabled } from '../checks/service.ts';
-import type { Step } from '../step.ts';
-import type { Notes, World } from '../world.ts';
+import type { Step } from './procedure.ts';
 import { idsOf, step } from './steps.ts';
 
 /** `id`: the dead host, or an old peer name that no host has. */

@@ -1,7 +1,7 @@
 import type { InventoryPeer } from '../../cluster/inventory.ts';
 import { sameRules } from '../../cluster/rules/same.ts';
 import { unitEnable, unitName } from '../../commands/unit.ts';
-import { onlyInPlan, warn } from '../check.ts';
+import { type Notes, onlyInPlan, warn } from '../checks/check.ts';
 import { everyHostReached, listComplete, sourceReady } from '../checks/copied-files.ts';
 import { encryptionKept } from '../checks/encryption.ts';
 import { leftToDo } from '../checks/files.ts';
@@ -10,9 +10,8 @@ import { hostIn } from '../checks/known-hosts.ts';
 import { holds } from '../checks/reports.ts';
 import { canBeEnabled, startsWithHost } from '../checks/service.ts';
 import { copyIsRead } from '../checks/start.ts';
-import type { Step } from '../step.ts';
-import type { Notes } from '../world.ts';
 import { fileStep, unitStep } from './file-steps.ts';
+import type { Step } from './procedure.ts';
 import { atFirst, finalCheck, idsOf, type Plan, preCheck, reads, step, type Unnamed } from './steps.ts';
 
 /** Copies the environment file and the unit of one host to all others. Nothing is started or stopped. */

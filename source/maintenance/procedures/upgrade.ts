@@ -2,13 +2,21 @@ import type { PeerId } from '../../cluster/inventory.ts';
 import { byNumbers, downloadAddress, traitsOf } from '../../cluster/release.ts';
 import { password } from '../../cluster/rules/same.ts';
 import { leftAsItWas, swapScript } from '../../commands/upgrade.ts';
-import { allPass, type Check, check, mandatory, runChecks, together, warningsAs } from '../check.ts';
 import { restartNotes, sameRing, settled, shareBack } from '../checks/addresses.ts';
+import {
+  allPass,
+  type Check,
+  check,
+  mandatory,
+  runChecks,
+  together,
+  type World,
+  warningsAs,
+} from '../checks/check.ts';
 import { allAnswer, majorityWithout, namesUnique, sameSettings } from '../checks/peers.ts';
 import { holds } from '../checks/reports.ts';
 import { containersTold, lockedThere, stoppedThere } from '../checks/service.ts';
 import { willStart } from '../checks/start.ts';
-import type { Step } from '../step.ts';
 import {
   containerGone,
   imagesThere,
@@ -23,7 +31,7 @@ import {
 } from '../upgrade/checks.ts';
 import { goalNotes } from '../upgrade/goal.ts';
 import { supplySteps } from '../upgrade/supply-steps.ts';
-import type { World } from '../world.ts';
+import type { Step } from './procedure.ts';
 import { canComeBack, canStop, comeBackStep, type Restart, stopStep } from './restart-steps.ts';
 import {
   atFirst,

@@ -1,7 +1,7 @@
 import { commandLine, needsSudo } from '../../commands/command.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
-import type { Run, RunEffect, RunNote } from '../run.ts';
-import { changedNothing, needsNoResume, stepAt } from '../run-steps.ts';
+import type { Run, RunEffect, RunNote } from '../run/run.ts';
+import { changedNothing, needsNoResume, stepAt } from '../run/run-steps.ts';
 import { fullTitle, namesOf, shownTitle } from '../words/titles.ts';
 import { undoOf, undoOfChange } from '../words/undo.ts';
 import { handoverOf } from './handover.ts';

@@ -1,11 +1,9 @@
 import type { JournalEntry } from '../../journal/entry.ts';
-import type { Handover } from '../../journal/handover.ts';
-import { shortened } from '../../journal/handover.ts';
-import type { LockRecord } from '../../lock/record.ts';
-import { mayHaveChanged, placeOf } from '../../lock/record.ts';
-import type { Run, StepPhase } from '../run.ts';
-import { hostCount, stagesOf, titleOf } from '../stages.ts';
-import type { Step } from '../step.ts';
+import { type Handover, shortened } from '../../journal/handover.ts';
+import { type LockRecord, mayHaveChanged, placeOf } from '../../lock/record.ts';
+import type { Step } from '../procedures/procedure.ts';
+import type { Run, StepPhase } from '../run/run.ts';
+import { hostCount, stagesOf, titleOf } from '../run/stages.ts';
 import { hostNames } from '../words/effects.ts';
 import { named, namesOf } from '../words/titles.ts';
 import { acceptedIn, peopleIn } from './record.ts';

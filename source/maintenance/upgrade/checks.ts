@@ -5,11 +5,10 @@ import { FORK_SINCE, isBefore, NFT_SINCE, type Release } from '../../cluster/rel
 import { names } from '../../cluster/rules/rule.ts';
 import { dockerObstacle, doubt, fatal, type Obstacle, variable } from '../../cluster/start-obstacles.ts';
 import { type ScriptPlace, scriptPlaces, type UpgradeFacts } from '../../cluster/upgrade-facts.ts';
-import { type Check, check, mandatory, unknown, warn, worst } from '../check.ts';
+import { type Check, check, mandatory, unknown, type World, warn, worst } from '../checks/check.ts';
 import { hostIn, notRead } from '../checks/known-hosts.ts';
 import { notAnswering } from '../checks/reports.ts';
 import { issuesOf } from '../checks/start.ts';
-import type { World } from '../world.ts';
 
 /** The release to reach, and where it waits on each host. */
 export type Target = Release & { readonly place: 'new' | 'old' };

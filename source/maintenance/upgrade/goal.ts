@@ -3,7 +3,7 @@ import { majorityOf, mostCommon } from '../../cluster/majority.ts';
 import { isBefore, type Release, releaseFrom } from '../../cluster/release.ts';
 import type { UpgradeFacts } from '../../cluster/upgrade-facts.ts';
 import type { Secret } from '../../text/secret.ts';
-import type { Notes } from '../world.ts';
+import type { Notes } from '../checks/check.ts';
 
 /** What a person asks for. Without anything, an upgrade goes on with the script that the peers have. */
 export type Wish = {

@@ -8,12 +8,11 @@ import {
   sendImages,
   sendScript,
 } from '../../commands/upgrade.ts';
-import { mandatoryCheck } from '../check.ts';
+import { mandatoryCheck, type World } from '../checks/check.ts';
 import { hostIn } from '../checks/known-hosts.ts';
 import { lockedThere } from '../checks/service.ts';
+import type { Step } from '../procedures/procedure.ts';
 import { idsOf, step } from '../procedures/steps.ts';
-import type { Step } from '../step.ts';
-import type { World } from '../world.ts';
 import {
   factsOf,
   imagesFor,

@@ -1,9 +1,18 @@
-import type { CheckRecord } from '../check.ts';
+import type { CheckRecord } from '../checks/check.ts';
 import { hostIn } from '../checks/known-hosts.ts';
-import type { Run } from '../run.ts';
-import type { Step } from '../step.ts';
-import type { Panel, PanelAction } from './panel.ts';
-import { act, backAction, inside, leaving, line, panel, skipAction } from './panel.ts';
+import type { Step } from '../procedures/procedure.ts';
+import type { Run } from '../run/run.ts';
+import {
+  act,
+  backAction,
+  inside,
+  leaving,
+  line,
+  type Panel,
+  type PanelAction,
+  panel,
+  skipAction,
+} from './panel.ts';
 import { fullTitle, hostName, titleOfChange, withNames } from './titles.ts';
 
 const hostsIn = (run: Run, text: string): readonly string[] =>

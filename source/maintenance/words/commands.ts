@@ -1,15 +1,13 @@
-import type { Command } from '../../commands/command.ts';
-import { commandLine, inputWords, needsSudo } from '../../commands/command.ts';
+import { type Command, commandLine, inputWords, needsSudo } from '../../commands/command.ts';
 import { fence } from '../../commands/lock/fence.ts';
 import { clean } from '../../text/clean.ts';
-import { commandOf } from '../evaluate-step.ts';
-import { withPlannedNotes } from '../plan.ts';
-import type { Run } from '../run.ts';
-import { confirmedStages, stagesOf, titleOf } from '../stages.ts';
-import type { Step } from '../step.ts';
+import type { Step } from '../procedures/procedure.ts';
+import { commandOf } from '../run/evaluate-step.ts';
+import type { Run } from '../run/run.ts';
+import { confirmedStages, stagesOf, titleOf } from '../run/stages.ts';
 import { effects, exact, hostNames, namedFiles } from './effects.ts';
-import type { PanelLine } from './panel.ts';
-import { inside, line } from './panel.ts';
+import { inside, line, type PanelLine } from './panel.ts';
+import { withPlannedNotes } from './plan-page.ts';
 import { withNames } from './titles.ts';
 
 /** A part of the page that shows what is sent. */

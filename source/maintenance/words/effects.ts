@@ -1,12 +1,11 @@
 import type { StyledText } from '../../cluster/describe.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { endSentence } from '../../text/end-sentence.ts';
-import { commandOf } from '../evaluate-step.ts';
-import type { Run } from '../run.ts';
-import { hostCount } from '../stages.ts';
-import type { Step } from '../step.ts';
-import type { PanelLine } from './panel.ts';
-import { inside, line } from './panel.ts';
+import type { Step } from '../procedures/procedure.ts';
+import { commandOf } from '../run/evaluate-step.ts';
+import type { Run } from '../run/run.ts';
+import { hostCount } from '../run/stages.ts';
+import { inside, line, type PanelLine } from './panel.ts';
 import { hostName, lower, withNames } from './titles.ts';
 
 export const exact = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine =>

@@ -1,8 +1,7 @@
 import type { StyledText } from '../../cluster/describe.ts';
-import type { Run } from '../run.ts';
-import { canRollBack, changedNothing, isAtRest, needsNoResume, skippedTogether } from '../run-steps.ts';
-import type { Step } from '../step.ts';
-import { whyOptional } from '../step.ts';
+import { type Step, whyOptional } from '../procedures/procedure.ts';
+import type { Run } from '../run/run.ts';
+import { canRollBack, changedNothing, isAtRest, needsNoResume, skippedTogether } from '../run/run-steps.ts';
 import { hostName } from './titles.ts';
 
 /** One line of a panel. `keep`: a command or a line of a file. It is never wrapped. */

@@ -1,13 +1,11 @@
 import { width } from '../../text/width.ts';
-import { commandOf } from '../evaluate-step.ts';
-import type { Run } from '../run.ts';
-import type { Stage } from '../stages.ts';
-import { confirmedStages, stagesOf } from '../stages.ts';
-import { whyOptional } from '../step.ts';
+import { whyOptional } from '../procedures/procedure.ts';
+import { commandOf } from '../run/evaluate-step.ts';
+import type { Run } from '../run/run.ts';
+import { confirmedStages, type Stage, stagesOf } from '../run/stages.ts';
 import { countWarnings } from './blocked.ts';
 import { pathOf } from './effects.ts';
-import type { Panel } from './panel.ts';
-import { act, cancel, line, panel } from './panel.ts';
+import { act, cancel, line, type Panel, panel } from './panel.ts';
 import { fullTitle, withNames } from './titles.ts';
 
 /** The files or the command of a stage: the first path in full, the others by their file names. */

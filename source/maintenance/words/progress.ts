@@ -1,15 +1,24 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
 import { age, limit } from '../../text/duration.ts';
 import { endSentence } from '../../text/end-sentence.ts';
-import type { CheckRecord } from '../check.ts';
-import { commandOf } from '../evaluate-step.ts';
-import type { Run, StepPhase } from '../run.ts';
-import { isOnlyWatching, needsNoResume } from '../run-steps.ts';
-import type { Stage } from '../stages.ts';
-import { hostCount } from '../stages.ts';
-import type { Step } from '../step.ts';
-import type { Panel, PanelAction, PanelLine } from './panel.ts';
-import { act, backAction, inside, leaving, line, panel, skipAction } from './panel.ts';
+import type { CheckRecord } from '../checks/check.ts';
+import type { Step } from '../procedures/procedure.ts';
+import { commandOf } from '../run/evaluate-step.ts';
+import type { Run, StepPhase } from '../run/run.ts';
+import { isOnlyWatching, needsNoResume } from '../run/run-steps.ts';
+import { hostCount, type Stage } from '../run/stages.ts';
+import {
+  act,
+  backAction,
+  inside,
+  leaving,
+  line,
+  type Panel,
+  type PanelAction,
+  type PanelLine,
+  panel,
+  skipAction,
+} from './panel.ts';
 import { hostName, lower } from './titles.ts';
 
 const onHost = (run: Run, { on }: Step): string => (on === null ? '' : ` on ${hostName(run, on)}`);

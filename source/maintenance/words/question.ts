@@ -1,10 +1,9 @@
 import type { Confirmation } from '../../journal/entry.ts';
-import type { Run, StepPhase } from '../run.ts';
-import { hostCount, titleOf } from '../stages.ts';
-import type { Step } from '../step.ts';
+import type { Step } from '../procedures/procedure.ts';
+import type { Run, StepPhase } from '../run/run.ts';
+import { hostCount, titleOf } from '../run/stages.ts';
 import { effects, shownEffects } from './effects.ts';
-import type { Panel } from './panel.ts';
-import { act, backAction, inside, leaving, panel, skipAction } from './panel.ts';
+import { act, backAction, inside, leaving, type Panel, panel, skipAction } from './panel.ts';
 import { hostName, lower, shortTitle, withNames } from './titles.ts';
 import { undoOf, undoSentences } from './undo.ts';
 

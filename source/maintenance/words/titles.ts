@@ -1,7 +1,7 @@
 import { displayName } from '../../cluster/describe.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
-import type { Run } from '../run.ts';
-import { stageAt, stagesOf } from '../stages.ts';
+import type { Run } from '../run/run.ts';
+import { stageAt, stagesOf } from '../run/stages.ts';
 
 /** `update PEERS on h1`: a title inside a sentence. */
 export const lower = (title: string): string => title.charAt(0).toLowerCase() + title.slice(1);

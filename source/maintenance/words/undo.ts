@@ -1,6 +1,6 @@
 import type { PeerId } from '../../cluster/inventory.ts';
-import type { Procedure, Step } from '../step.ts';
-import type { World } from '../world.ts';
+import type { World } from '../checks/check.ts';
+import type { Procedure, Step } from '../procedures/procedure.ts';
 
 /** Without the folder in which a demo keeps its hosts. */
 export const undoOf = ({ undo }: Step, world: World | null): string =>

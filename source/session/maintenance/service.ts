@@ -2,8 +2,6 @@ import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { hostsFor, lockMembers } from '../../cluster/members.ts';
 import { isPeerName } from '../../commands/weave.ts';
 import { consentToTakeover, loneWords } from '../../lock/consent.ts';
-import { openRun, resumeRun } from '../../maintenance/open-run.ts';
-import { whyImpossible } from '../../maintenance/possible.ts';
 import {
   type ChangeKind,
   changeWords,
@@ -12,6 +10,8 @@ import {
   procedureOf,
   procedures,
 } from '../../maintenance/procedures/index.ts';
+import { whyImpossible } from '../../maintenance/procedures/possible.ts';
+import { openRun, resumeRun } from '../../maintenance/run/open-run.ts';
 import { type Goal, goalIn } from '../../maintenance/upgrade/goal.ts';
 import type { Clock } from '../../ports.ts';
 import type { LockRequest, LockStatus } from '../lock/lock-client.ts';

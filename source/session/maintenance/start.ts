@@ -1,12 +1,10 @@
 import type { Opened } from '../../journal/entry.ts';
-import type { LockRecord } from '../../lock/record.ts';
-import { goneWithout } from '../../lock/record.ts';
-import { openPlan } from '../../maintenance/open-run.ts';
-import type { ChangeKind } from '../../maintenance/procedures/index.ts';
-import { isChangeKind } from '../../maintenance/procedures/index.ts';
+import { goneWithout, type LockRecord } from '../../lock/record.ts';
+import { type ChangeKind, isChangeKind } from '../../maintenance/procedures/index.ts';
+import type { Procedure } from '../../maintenance/procedures/procedure.ts';
 import { handoverIn } from '../../maintenance/record/handover.ts';
-import type { Next } from '../../maintenance/run-steps.ts';
-import type { Procedure } from '../../maintenance/step.ts';
+import { openPlan } from '../../maintenance/run/open-run.ts';
+import type { Next } from '../../maintenance/run/run-steps.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import { hostReaderOf } from '../read-host.ts';
 import type { Maintenance, MaintenanceModel, ServiceParts } from './model.ts';

@@ -1,7 +1,7 @@
-import { standing } from '../../maintenance/evaluate-step.ts';
-import { skippedTogether } from '../../maintenance/run-steps.ts';
-import { titleOf } from '../../maintenance/stages.ts';
-import { type Step, whyOptional } from '../../maintenance/step.ts';
+import { type Step, whyOptional } from '../../maintenance/procedures/procedure.ts';
+import { standing } from '../../maintenance/run/evaluate-step.ts';
+import { skippedTogether } from '../../maintenance/run/run-steps.ts';
+import { titleOf } from '../../maintenance/run/stages.ts';
 import { firstWarning } from '../../maintenance/words/blocked.ts';
 import type { ChangeAction } from '../../maintenance/words/panel.ts';
 import { withNames } from '../../maintenance/words/titles.ts';

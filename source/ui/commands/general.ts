@@ -1,4 +1,4 @@
-import { needsNoResume } from '../../maintenance/run-steps.ts';
+import { needsNoResume } from '../../maintenance/run/run-steps.ts';
 import { hostName } from '../../maintenance/words/titles.ts';
 import { whyWrong } from '../dialogs.ts';
 import type { KeyName } from '../keys.ts';

@@ -5,7 +5,7 @@ import type { PeerId } from '../../cluster/inventory.ts';
 import { isWeaveAddress } from '../../commands/weave.ts';
 import { findingsOf } from '../../findings/index.ts';
 import { type ChangeKind, isOfName, procedures } from '../../maintenance/procedures/index.ts';
-import { isOnlyWatching } from '../../maintenance/run-steps.ts';
+import { isOnlyWatching } from '../../maintenance/run/run-steps.ts';
 import type { Wish } from '../../maintenance/upgrade/goal.ts';
 import type { ScreenInput } from '../screen-input.ts';
 import { showChange } from '../screens.ts';

@@ -1,8 +1,8 @@
 import { dangerDuringChange } from '../../findings/index.ts';
 import { placeWords } from '../../lock/record.ts';
-import { withPlannedNotes } from '../../maintenance/plan.ts';
-import { confirmedStages, placeIn, type Stage, stagesOf } from '../../maintenance/stages.ts';
+import { confirmedStages, placeIn, type Stage, stagesOf } from '../../maintenance/run/stages.ts';
 import type { Panel } from '../../maintenance/words/panel.ts';
+import { withPlannedNotes } from '../../maintenance/words/plan-page.ts';
 import { fullTitle, withNames } from '../../maintenance/words/titles.ts';
 import type { MaintenanceModel } from '../../session/maintenance/model.ts';
 import { boxWidth, drawBox, sideBySide, spread, wideColumns } from '../box.ts';

@@ -1,10 +1,11 @@
-import type { Millis } from '../cluster/connection-problem.ts';
-import type { Outcome } from '../commands/command.ts';
-import { heldBack } from '../commands/lock/fence.ts';
-import { FENCED } from '../commands/lock/files.ts';
-import { clean } from '../text/clean.ts';
-import { withoutSecrets } from '../text/redaction.ts';
-import { allPass, runChecks } from './check.ts';
+import type { Millis } from '../../cluster/connection-problem.ts';
+import type { Outcome } from '../../commands/command.ts';
+import { heldBack } from '../../commands/lock/fence.ts';
+import { FENCED } from '../../commands/lock/files.ts';
+import { clean } from '../../text/clean.ts';
+import { withoutSecrets } from '../../text/redaction.ts';
+import { allPass, runChecks, type World } from '../checks/check.ts';
+import type { Step } from '../procedures/procedure.ts';
 import { skip } from './evaluate-step.ts';
 import type { Run, RunEvent, StepPhase } from './run.ts';
 import {
@@ -23,8 +24,6 @@ import {
   verified,
   withPhase,
 } from './run-steps.ts';
-import type { Step } from './step.ts';
-import type { World } from './world.ts';
 
 /** Weave 2.9.0 prints its errors on stdout. Docker ends its own with a hint at `--help`. */
 const errorOf = ({ stdout, stderr }: Extract<Outcome, { kind: 'exited' }>): string => {

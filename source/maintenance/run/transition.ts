@@ -1,5 +1,7 @@
-import type { Millis } from '../cluster/connection-problem.ts';
-import type { CheckRecord } from './check.ts';
+import type { Millis } from '../../cluster/connection-problem.ts';
+import type { CheckRecord, World } from '../checks/check.ts';
+import { whyOptional } from '../procedures/procedure.ts';
+import { confirmationFor } from '../words/question.ts';
 import { evaluateStep, key, skip, startStep } from './evaluate-step.ts';
 import type { LockState, Run, RunEvent } from './run.ts';
 import {
@@ -17,13 +19,7 @@ import {
   stepAt,
   withPhase,
 } from './run-steps.ts';
-import { whyOptional } from './step.ts';
 import { onOutcome, recheckUncertain, verify } from './verify.ts';
-import { confirmationFor } from './words/question.ts';
-import type { World } from './world.ts';
-
-export { checkStep, commandOf, standing } from './evaluate-step.ts';
-export { freshness, readingFreshness } from './run-steps.ts';
 
 const onWorld = (before: Run, given: World, now: Millis): Next => {
   if (before.world !== null && given.now < before.world.now) return next(before);

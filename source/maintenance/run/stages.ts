@@ -1,8 +1,8 @@
-import type { PeerId } from '../cluster/inventory.ts';
-import type { Place } from '../lock/record.ts';
-import { age } from '../text/duration.ts';
+import type { PeerId } from '../../cluster/inventory.ts';
+import type { Place } from '../../lock/record.ts';
+import { age } from '../../text/duration.ts';
+import { isDone, type Step } from '../procedures/procedure.ts';
 import type { Run, StepPhase } from './run.ts';
-import { isDone, type Step } from './step.ts';
 
 /** Steps that people see as one: the same work on several hosts, or a single step. */
 export type Stage = {

@@ -1,11 +1,10 @@
-import type { Millis } from '../cluster/connection-problem.ts';
-import type { PeerId } from '../cluster/inventory.ts';
-import type { Command, Outcome, Progress } from '../commands/command.ts';
-import type { Confirmation, JournalEntry } from '../journal/entry.ts';
-import type { Secret } from '../text/secret.ts';
-import type { CheckRecord } from './check.ts';
-import type { Procedure } from './step.ts';
-import type { Notes, World } from './world.ts';
+import type { Millis } from '../../cluster/connection-problem.ts';
+import type { PeerId } from '../../cluster/inventory.ts';
+import type { Command, Outcome, Progress } from '../../commands/command.ts';
+import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
+import type { Secret } from '../../text/secret.ts';
+import type { CheckRecord, Notes, World } from '../checks/check.ts';
+import type { Procedure } from '../procedures/procedure.ts';
 
 export type StepPhase =
   | { readonly phase: 'waiting' }

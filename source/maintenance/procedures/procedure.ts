@@ -1,10 +1,9 @@
-import type { ClusterView } from '../cluster/cluster-view.ts';
-import type { Millis } from '../cluster/connection-problem.ts';
-import type { InventoryPeer, PeerId } from '../cluster/inventory.ts';
-import type { Command } from '../commands/command.ts';
-import { allPass, type Check, runChecks } from './check.ts';
-import type { FileDiff } from './file-diff.ts';
-import type { Notes, World } from './world.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import type { Millis } from '../../cluster/connection-problem.ts';
+import type { FileDiff } from '../../cluster/file-diff.ts';
+import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
+import type { Command } from '../../commands/command.ts';
+import { allPass, type Check, type Notes, runChecks, type World } from '../checks/check.ts';
 
 /** One command on one host, a person's work, or only checks. */
 export type Action =

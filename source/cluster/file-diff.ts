@@ -1,7 +1,7 @@
-import { BLANK, type FilePart } from '../cluster/redaction.ts';
 import { clean } from '../text/clean.ts';
 import { lineDiff } from '../text/line-diff.ts';
 import { Secret } from '../text/secret.ts';
+import { BLANK, type FilePart } from './redaction.ts';
 
 /** How a file changes, made from the very bytes that are written. */
 export type FileDiff = {

@@ -1,4 +1,4 @@
-import { isList, listValue, obstacleIn, parseEnvironmentFile } from '../cluster/environment-file.ts';
+import { isList, listValue, obstacleIn, parseEnvironmentFile } from './environment-file.ts';
 import {
   asWritten,
   hasSpecialWord,
@@ -7,8 +7,8 @@ import {
   optionsIn,
   PLAIN_WORD,
   peersIn,
-} from '../cluster/launch-arguments.ts';
-import { isOwnOption, isOwnSetting, sharedOptions } from '../cluster/own-settings.ts';
+} from './launch-arguments.ts';
+import { isOwnOption, isOwnSetting, sharedOptions } from './own-settings.ts';
 
 export type ListChange = { readonly add: string } | { readonly remove: readonly string[] };
 

@@ -1,9 +1,8 @@
-import type { Millis } from '../cluster/connection-problem.ts';
-import type { PeerId } from '../cluster/inventory.ts';
-import type { CheckRecord } from './check.ts';
+import type { Millis } from '../../cluster/connection-problem.ts';
+import type { PeerId } from '../../cluster/inventory.ts';
+import type { CheckRecord, Notes, World } from '../checks/check.ts';
+import { type Step, whyOptional } from '../procedures/procedure.ts';
 import type { Run, RunEffect, RunNote, StepPhase } from './run.ts';
-import { type Step, whyOptional } from './step.ts';
-import type { Notes, World } from './world.ts';
 
 /** The next state of a run, and what has to be done. */
 export type Next = readonly [Run, readonly RunEffect[]];

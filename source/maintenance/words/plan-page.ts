@@ -1,13 +1,12 @@
-import { commandLine, inputWords, needsSudo } from '../commands/command.ts';
-import type { CheckRecord } from './check.ts';
-import { checkStep, commandOf } from './evaluate-step.ts';
-import { openPlan } from './open-run.ts';
-import type { Run } from './run.ts';
-import { stagesOf } from './stages.ts';
-import type { Procedure, Step } from './step.ts';
-import { effects, hasEffect } from './words/effects.ts';
-import { fullTitle, withNames } from './words/titles.ts';
-import type { Notes, World } from './world.ts';
+import { commandLine, inputWords, needsSudo } from '../../commands/command.ts';
+import type { CheckRecord, Notes, World } from '../checks/check.ts';
+import type { Procedure, Step } from '../procedures/procedure.ts';
+import { checkStep, commandOf } from '../run/evaluate-step.ts';
+import { openPlan } from '../run/open-run.ts';
+import type { Run } from '../run/run.ts';
+import { stagesOf } from '../run/stages.ts';
+import { effects, hasEffect } from './effects.ts';
+import { fullTitle, withNames } from './titles.ts';
 
 /** The notes that the first step would take now. They decide what the other steps do. */
 export const plannedNotes = (procedure: Procedure, world: World | null): Notes =>

@@ -1,5 +1,5 @@
-import type { Millis } from '../cluster/connection-problem.ts';
-import type { LockRecord } from '../lock/record.ts';
+import type { Millis } from '../../cluster/connection-problem.ts';
+import type { LockRecord } from '../../lock/record.ts';
 import type { Run, RunEffect, StepPhase } from './run.ts';
 import { arrive, becomeUncertain, log, type Next, next } from './run-steps.ts';
 

@@ -1,15 +1,14 @@
-import type { ClusterView } from '../cluster/cluster-view.ts';
-import type { Millis } from '../cluster/connection-problem.ts';
-import { fullName, nameOf } from '../cluster/describe.ts';
-import { syncSources } from '../cluster/describe-config.ts';
-import { type HostReading, type HostState, hostNow, loginWaitsFor } from '../cluster/host-state.ts';
-import type { Inventory, PeerId } from '../cluster/inventory.ts';
-import { hostsFor } from '../cluster/members.ts';
-import { memoize } from '../cluster/memoize.ts';
-import { oldNames } from '../cluster/old-names.ts';
-import { runChecks } from './check.ts';
-import { type ChangeKind, isOfName, procedureOf, procedures } from './procedures/index.ts';
-import type { World } from './world.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import type { Millis } from '../../cluster/connection-problem.ts';
+import { fullName, nameOf } from '../../cluster/describe.ts';
+import { syncSources } from '../../cluster/describe-config.ts';
+import { type HostReading, type HostState, hostNow, loginWaitsFor } from '../../cluster/host-state.ts';
+import type { Inventory, PeerId } from '../../cluster/inventory.ts';
+import { hostsFor } from '../../cluster/members.ts';
+import { memoize } from '../../cluster/memoize.ts';
+import { oldNames } from '../../cluster/old-names.ts';
+import { runChecks, type World } from '../checks/check.ts';
+import { type ChangeKind, isOfName, procedureOf, procedures } from './index.ts';
 
 type Cluster = { readonly inventory: Pick<Inventory, 'cluster' | 'hosts'>; readonly view: ClusterView };
 

@@ -1,8 +1,9 @@
-import type { Millis } from '../cluster/connection-problem.ts';
-import { type Command, sameCommand } from '../commands/command.ts';
-import type { Confirmation } from '../journal/entry.ts';
-import { Secret } from '../text/secret.ts';
-import { type CheckRecord, runChecks } from './check.ts';
+import type { Millis } from '../../cluster/connection-problem.ts';
+import { type Command, sameCommand } from '../../commands/command.ts';
+import type { Confirmation } from '../../journal/entry.ts';
+import { Secret } from '../../text/secret.ts';
+import { type CheckRecord, runChecks, type World } from '../checks/check.ts';
+import { isDone, type Step } from '../procedures/procedure.ts';
 import type { Run, StepPhase } from './run.ts';
 import {
   areRead,
@@ -19,8 +20,6 @@ import {
   verified,
   withPhase,
 } from './run-steps.ts';
-import { isDone, type Step } from './step.ts';
-import type { World } from './world.ts';
 
 /** Names an accepted or overridden check. */
 export const key = (step: Step, check: string): string => `${step.id}/${check}`;
