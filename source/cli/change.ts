@@ -1,7 +1,7 @@
 import type { Inventory } from '../cluster/inventory.ts';
-import { names } from '../cluster/rules/rule.ts';
 import { UsageProblem } from '../disk/problem.ts';
 import { type ChangeKind, changeKinds, procedures } from '../maintenance/procedures/index.ts';
+import { names } from '../text/words.ts';
 import { clusterFor, refuseReadOnly, theCluster } from './choose-cluster.ts';
 import { findTarget } from './find-host.ts';
 import { type CommandLine, type CommonOptions, clusterOptions, list, sameCluster } from './options.ts';

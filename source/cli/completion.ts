@@ -1,8 +1,7 @@
 import { Argument, type Command } from 'commander';
 import { loadConfig } from '../disk/config.ts';
-import { exitCode } from './exit-code.ts';
 import type { CommandLine } from './options.ts';
-import { print } from './terminal.ts';
+import { doneWith } from './terminal.ts';
 
 /** Each asks this program what may follow. The shell completes file names. */
 export const scripts = {
@@ -24,29 +23,15 @@ complete -c weave-console -l identity -r -F`,
 } as const;
 
 export const completionCommand = ({ program, start }: CommandLine): void => {
-  const printing = (lines: () => readonly string[]) => () => {
-    print(...lines());
-    return exitCode.done;
-  };
   program
     .command('completion')
     .description('print the completion script for your shell')
     .addArgument(new Argument('<SHELL>', 'which shell').choices(Object.keys(scripts)))
-    .action((shell: keyof typeof scripts) =>
-      start(
-        printing(() => [scripts[shell]]),
-        { shell },
-      ),
-    );
+    .action((shell: keyof typeof scripts) => start(() => doneWith(scripts[shell]), { shell }));
   program
     .command('complete', { hidden: true })
     .argument('[WORDS...]')
-    .action((words: string[]) =>
-      start(
-        printing(() => complete(program, words, clusterNames)),
-        { words },
-      ),
-    );
+    .action((words: string[]) => start(() => doneWith(...complete(program, words, clusterNames)), { words }));
 };
 
 /** Only names that no shell takes for more than a name. */

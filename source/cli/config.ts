@@ -8,9 +8,8 @@ import { type ClusterConfig, colors } from '../disk/config-schema.ts';
 import { UsageProblem } from '../disk/problem.ts';
 import { addCluster, replaceConfig } from '../disk/save-config.ts';
 import { clean } from '../text/clean.ts';
-import { exitCode } from './exit-code.ts';
 import { type CommandLine, list, sameCluster, sshOptions } from './options.ts';
-import { needTerminal, print, terminalOf } from './terminal.ts';
+import { doneWith, needTerminal, terminalOf } from './terminal.ts';
 
 const example = `{
   "schema": 1,
@@ -40,34 +39,20 @@ const formerList = (flags: string): Option => new Option(flags).argParser(list).
 export const configCommand = ({ program, start }: CommandLine): void => {
   const group = program.command('config').description('the clusters that this console knows');
   const add = (name: string): Command => group.command(name).option('--config <FILE>', 'another config file');
-  const printing =
-    <Input extends File>(run: (input: Input) => readonly string[]) =>
-    (input: Input): number => {
-      print(...run(input));
-      return exitCode.done;
-    };
   add('list')
     .description('each cluster and its hosts')
-    .action((file: File) => start(printing(listClusters), file));
+    .action((file: File) => start((input) => doneWith(...listClusters(input)), file));
   add('path')
     .description('where the config file is')
-    .action((file: File) =>
-      start(
-        printing(({ config }) => [loadConfig(config)?.path ?? configPath()]),
-        file,
-      ),
-    );
+    .action((file: File) => start(({ config }) => doneWith(loadConfig(config)?.path ?? configPath()), file));
   add('edit')
     .description('open the config file in your editor, and save it only if it is valid')
     .action((file: File) =>
-      start(
-        printing(({ config }) => {
-          const terminal = terminalOf(process, { color: true });
-          needTerminal(terminal, 'config edit', 'To add a cluster: weave-console config add');
-          return [editConfig(config, process.env.VISUAL || process.env.EDITOR || 'vi')];
-        }),
-        file,
-      ),
+      start(({ config }) => {
+        const terminal = terminalOf(process, { color: true });
+        needTerminal(terminal, 'config edit', 'To add a cluster: weave-console config add');
+        return doneWith(editConfig(config, process.env.VISUAL || process.env.EDITOR || 'vi'));
+      }, file),
     );
   sshOptions(add('add'))
     .description('save a cluster in the config file; connects to no host')
@@ -84,7 +69,7 @@ export const configCommand = ({ program, start }: CommandLine): void => {
         command: Command,
       ) => {
         if (hosts === undefined) command.error("error: required option '--hosts <LIST>' not specified");
-        start(printing(addToConfig), {
+        start((input) => doneWith(...addToConfig(input)), {
           name,
           hosts: [...hosts, ...spares],
           settings,

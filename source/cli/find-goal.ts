@@ -5,7 +5,7 @@ import { downloadAddress, isVersion } from '../cluster/release.ts';
 import { readHostCommand } from '../commands/read-host.ts';
 import { previewDownload } from '../commands/upgrade.ts';
 import { systemClock } from '../disk/clock.ts';
-import { homePath } from '../disk/home-path.ts';
+import { homePath } from '../disk/names.ts';
 import { UsageProblem } from '../disk/problem.ts';
 import { readScript, releaseIn, SCRIPT_BYTES } from '../disk/weave-script.ts';
 import { formerRelease, type Goal, nextRelease, type Wish } from '../maintenance/upgrade/goal.ts';

@@ -1,4 +1,4 @@
-import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
+import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
 import { hostsByEntry } from '../cluster/hosts-by-entry.ts';
 import type { Inventory, InventoryPeer } from '../cluster/inventory.ts';
 import { oldNames } from '../cluster/old-names.ts';
@@ -26,7 +26,7 @@ const hostsNamed = (word: string, { hosts }: Inventory, view: ClusterView): read
   );
   const spares = view.outside.filter(({ lastReading }) => lastReading?.facts.hostname === word);
   const ids = [...peers.map(({ id }) => id), ...spares.map(({ peer }) => peer.address)];
-  const listed = hostsByEntry([...view.peers.map(({ host }) => host), ...view.outside])(word);
+  const listed = hostsByEntry(allHosts(view))(word);
   if (listed !== null) ids.push(listed);
   return hosts.filter(({ address, host }) => [address, host].includes(word) || ids.includes(address));
 };

@@ -6,7 +6,7 @@ import { changedNothing, needsNoResume } from '../maintenance/run/run-steps.ts';
 import { hostCount, placeIn, stageAt, stagesOf } from '../maintenance/run/stages.ts';
 import { fullTitle, withNames } from '../maintenance/words/titles.ts';
 import type { Maintenance, MaintenanceModel, MaintenanceService } from '../session/maintenance/model.ts';
-import { endSentence } from '../text/end-sentence.ts';
+import { endSentence } from '../text/words.ts';
 import { exitCode } from './exit-code.ts';
 
 /** What a console leaves behind when it ends. */

@@ -1,4 +1,5 @@
 import { UsageProblem } from '../disk/problem.ts';
+import { exitCode } from './exit-code.ts';
 
 export type Terminal = {
   /** Input and output are a terminal that can move its cursor. */
@@ -47,3 +48,9 @@ export const untilStopped = (): Promise<void> =>
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => resolve());
     process.stdout.on('error', () => resolve());
   });
+
+/** For a command whose whole work is to print. */
+export const doneWith = (...lines: readonly string[]): number => {
+  print(...lines);
+  return exitCode.done;
+};

@@ -1,4 +1,4 @@
-import type { ClusterView, DriftKind, PeerView, RunningChange } from './cluster-view.ts';
+import type { ClusterView, PeerView, RunningChange } from './cluster-view.ts';
 import type { Millis } from './connection-problem.ts';
 import { type HostState, hostNow } from './host-state.ts';
 import { hostsByEntry } from './hosts-by-entry.ts';
@@ -16,7 +16,7 @@ import { removedPeers, returnedPeers } from './removed.ts';
 import { type RingVersion, readAddressSpace, ringConflicts, separateClusters } from './ring.ts';
 import { notInConfig } from './rules/lists.ts';
 import { type Cluster, problems } from './rules/rule.ts';
-import { atBoot, sameRules } from './rules/same.ts';
+import { atBoot, drifts, sameRules } from './rules/same.ts';
 import { trustedHosts } from './trusted-hosts.ts';
 
 type Options = {
@@ -44,14 +44,15 @@ export function buildView(
   const outside = known.filter((host) => !members.includes(host));
 
   const directory = buildPeerDirectory(members, memory?.directory);
-  const reported = linksByPeer(members, directory);
+  const reports = answering(members);
+  const reported = new Map(reports.map(({ id, report }) => [id, reportedLinks(id, report, directory)]));
   const stopped = members.filter((host) => silentState(host) === 'stopped').map(({ peer }) => peer.address);
   const groups = groupsOf(directory.ids, reported, new Set(stopped));
   const faults = [...reported.values()]
     .flatMap((links) => links.faults)
     .filter((fault) => fault.to !== null || !elsewhere.has(hostOf(fault.address) ?? ''));
 
-  const space = readAddressSpace(members);
+  const space = readAddressSpace(reports);
   const clusters = separateClusters(space.rings, groups, faults);
   const isSplit = clusters.length > 1 || faults.some(({ fault }) => fault === 'seeded-apart');
   const rings = ringConflicts(clusters, { hosts: members, directory, groups, now }, memory?.differences);
@@ -69,7 +70,6 @@ export function buildView(
   const missingInConfig = notInConfig(cluster, directory.ids);
 
   const peers = viewPeers(members, { directory, reported, results, clusters });
-  const reports = answering(members);
   // A change may start and stop its target, so only its report as a member tells that it is back.
   const steady = ours.filter(
     ({ peer }) => peer.address !== target || reports.some(({ id }) => id === target),
@@ -80,7 +80,7 @@ export function buildView(
     reports,
     peers,
     quorum: {
-      ipam: ipamConsensus(peers, space, isSplit),
+      ipam: ipamConsensus(reports, space, isSplit),
       mesh: meshMajority(peers, groups, missingInConfig.count),
     },
     space,
@@ -106,29 +106,6 @@ export function buildView(
   };
 }
 
-const linksByPeer = (
-  members: readonly HostState[],
-  directory: PeerDirectory,
-): ReadonlyMap<PeerId, ReportedLinks> =>
-  new Map(
-    members.flatMap(({ peer: { address }, poll }) =>
-      poll?.kind === 'report' ? [[address, reportedLinks(address, poll.report, directory)] as const] : [],
-    ),
-  );
-
-/** What a rule is about, as `status --json` calls it. */
-const driftKinds: Readonly<Record<string, DriftKind>> = {
-  lists: 'peers',
-  variables: 'settings',
-  unit: 'unit',
-  boot: 'boot',
-  version: 'version',
-  range: 'range',
-  encryption: 'encryption',
-  targets: 'targets',
-  clock: 'clock',
-};
-
 function viewPeers(
   members: readonly HostState[],
   {
@@ -153,9 +130,9 @@ function viewPeers(
   const isDown = (host: HostState): boolean =>
     ['silent', 'stopped'].includes(silentState(host) ?? '') && !seenBy.get(host.peer.address)?.length;
   const down = members.filter(isDown).length;
-  const differing = [...results].map(
-    ([id, found]) => [driftKinds[id], new Set(problems(found).map(({ host }) => host))] as const,
-  );
+  const differing = drifts
+    .filter(({ kind }) => kind !== 'version' || !isUpgrading)
+    .map(({ rule, kind }) => ({ kind, found: problems(results.get(rule.id) ?? []) }));
   return members.map((host): PeerView => {
     const id = host.peer.address;
     const report = host.poll?.kind === 'report' ? host.poll.report : null;
@@ -192,13 +169,7 @@ function viewPeers(
         owned: share?.size ?? null,
         share: share?.share ?? null,
       },
-      drift: [
-        ...new Set(
-          differing.flatMap(([kind, ids]) =>
-            kind && ids.has(id) && !(kind === 'version' && isUpgrading) ? kind : [],
-          ),
-        ),
-      ],
+      drift: differing.filter(({ found }) => found.some((one) => one.host === id)).map(({ kind }) => kind),
       seenBy: seenBy.get(id) ?? [],
     };
   });

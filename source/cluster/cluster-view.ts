@@ -2,6 +2,7 @@ import type { Millis } from './connection-problem.ts';
 import type { HostState } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
 import type { LinkFault, PendingLinks, ReportedLinks } from './links.ts';
+import { memoize } from './memoize.ts';
 import type { Elsewhere } from './other-clusters.ts';
 import type { Reported } from './owners.ts';
 import type { PeerDirectory } from './peer-directory.ts';
@@ -11,6 +12,7 @@ import type { Removed, Returned } from './removed.ts';
 import type { AddressSpace, Differences, RingConflict, RingVersion } from './ring.ts';
 import type { NotInConfig } from './rules/lists.ts';
 import type { Result } from './rules/rule.ts';
+import type { DriftKind } from './rules/same.ts';
 
 /** A change that runs now, on any console. */
 export type RunningChange = {
@@ -19,18 +21,6 @@ export type RunningChange = {
   /** Whether its target is a peer, once the change has verified that. */
   readonly isPeer?: boolean;
 };
-
-/** What differs from the other peers, as `status --json` calls it. */
-export type DriftKind =
-  | 'peers'
-  | 'settings'
-  | 'unit'
-  | 'boot'
-  | 'version'
-  | 'range'
-  | 'encryption'
-  | 'targets'
-  | 'clock';
 
 /** A member of the cluster. */
 export type PeerView = {
@@ -81,7 +71,7 @@ export type MeshMajority = {
 };
 
 /** What the next view needs from this one, to tell how long something lasts. */
-export type Memory = {
+type Memory = {
   /** Members by the last readable files; null if there were none. */
   readonly members: ReadonlySet<PeerId> | null;
   readonly directory: PeerDirectory;
@@ -120,3 +110,10 @@ export type ClusterView = {
   readonly returned: readonly Returned[];
   readonly memory: Memory;
 };
+
+export const allHosts = memoize(
+  ({ peers, outside }: Pick<ClusterView, 'peers' | 'outside'>): readonly HostState[] => [
+    ...peers.map(({ host }) => host),
+    ...outside,
+  ],
+);

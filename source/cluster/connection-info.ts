@@ -1,39 +1,4 @@
-import type { Connection, ConnectionFault, ConnectionState, PeerRef } from './peer-report.ts';
-
-const STATES: readonly string[] = [
-  'established',
-  'pending',
-  'connecting',
-  'retrying',
-  'failed',
-  'waiting',
-] satisfies ConnectionState[];
-
-/** Error texts of weave 2.8.1 and its mesh. The first match counts. */
-const FAULTS: readonly (readonly [ConnectionFault, RegExp])[] = [
-  ['ourself', /cannot connect to ourself/],
-  ['seeded-apart', /IP allocation was seeded by different peers/],
-  ['range-mismatch', /Incompatible IP allocation (?:ranges|subnets)/],
-  ['ring-conflict', /Received update for IP range I own|Inconsistent entries for/],
-  ['name-collision', /peer names collision/],
-  ['password', /but peer requested an (?:un)?encrypted connection|Unable to decrypt|message authentication/],
-  ['version', /version range \[?.*incompatible|incompatible with ours/],
-  ['clock', /host clock skew/],
-  ['duplicate', /Multiple connections to /],
-  ['no-forwarders', /no working forwarders to /],
-  ['limit', /Connection limit reached/],
-  ['not-weave', /remote protocol header not recognised|Bad encryption flag/],
-  ['flavour', /Peer name flavour mismatch/],
-  ['too-large', /message exceeds maximum size/],
-  ['refused', /connection refused/],
-  [
-    'no-route',
-    /no route to host|network is unreachable|host is down|operation not permitted|connect: permission denied/,
-  ],
-  ['timeout', /i\/o timeout|timed out|deadline exceeded/],
-  ['reset', /connection reset by peer|broken pipe|\bEOF\b/],
-  ['unresolvable', /no such host|server misbehaving|lookup \S+/],
-];
+import { type Connection, FAULTS, type PeerRef, STATES } from './peer-report.ts';
 
 /** The peer in `encrypted fastdp NAME(NICKNAME)`, `sleeve NAME(NICKNAME)` and the like. */
 const LIVE = /^(?:(?:un)?encrypted\s+)?\S+\s+([^\s(]+)\((.*)\)$/;
@@ -48,7 +13,7 @@ const peerIn = (found: RegExpExecArray | null | undefined): PeerRef | null =>
 
 /** Reads the state and Info of a connection. */
 export function readConnection(state: string, info: string): Omit<Connection, 'address' | 'outbound'> {
-  const known = STATES.includes(state) ? (state as ConnectionState) : 'unknown';
+  const known = STATES.find((one) => one === state) ?? 'unknown';
   if (state === 'established' || state === 'pending')
     return { state: known, info, peer: peerIn(LIVE.exec(info)), fault: null, retry: null };
   const at = info.lastIndexOf(RETRY);

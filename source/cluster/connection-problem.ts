@@ -2,16 +2,18 @@
 export type Millis = number;
 
 /** `status --json` uses these words. */
-export type ConnectionProblemKind =
-  | 'refused'
-  | 'timeout'
-  | 'unreachable'
-  | 'dns'
-  | 'host-key'
-  | 'auth'
-  | 'no-shell'
-  | 'closed'
-  | 'protocol';
+export const problemKinds = [
+  'refused',
+  'timeout',
+  'unreachable',
+  'dns',
+  'host-key',
+  'auth',
+  'no-shell',
+  'closed',
+  'protocol',
+] as const;
+export type ConnectionProblemKind = (typeof problemKinds)[number];
 
 /** Why a host or its weave gave no answer. */
 export type ConnectionProblem = {

@@ -1,11 +1,12 @@
-import { percent } from '../text/percent.ts';
-import type { ClusterView, DriftKind, MeshMajority, PeerView } from './cluster-view.ts';
+import { percent } from '../text/words.ts';
+import type { ClusterView, MeshMajority, PeerView } from './cluster-view.ts';
 import { loginWaitsFor } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
 import { isFresh } from './members.ts';
 import { memoize } from './memoize.ts';
 import { isInstalled } from './peer-state.ts';
 import { hasStaleData } from './removed.ts';
+import { drifts } from './rules/same.ts';
 
 /** info: good to know. warning: fix it. critical: fix it before any change. */
 export type Severity = 'info' | 'warning' | 'critical';
@@ -141,21 +142,12 @@ export const describeQuorum = (view: ClusterView): Described => {
   }
 };
 
-const driftWords: Readonly<Record<DriftKind, string>> = {
-  peers: 'PEERS',
-  settings: 'settings',
-  unit: 'unit',
-  boot: 'start at boot',
-  version: 'version',
-  range: 'IP range',
-  encryption: 'password',
-  targets: 'peer list in use',
-  clock: 'clock',
-};
-
 const describeFiles = ({ drift, host: { reading } }: PeerView): StyledText => {
   if (drift.length > 0)
-    return { tone: 'warning', text: `differs: ${drift.map((kind) => driftWords[kind]).join(', ')}` };
+    return {
+      tone: 'warning',
+      text: `differs: ${drift.map((kind) => drifts.find((one) => one.kind === kind)?.word).join(', ')}`,
+    };
   if (reading?.kind === 'none' && reading.why.kind === 'no-shell') return { tone: 'info', text: 'no shell' };
   return reading?.kind === 'facts' ? { tone: 'plain', text: 'same' } : { tone: 'info', text: 'not known' };
 };

@@ -1,3 +1,4 @@
+import { plural } from '../text/words.ts';
 import type { ClusterView, PeerView } from './cluster-view.ts';
 import type { Millis } from './connection-problem.ts';
 import type { HostFacts } from './host-facts.ts';
@@ -177,6 +178,6 @@ export const wrongQuorum = (
     listed === count && !isChosen
       ? 'Restart weave there, prime again.'
       : 'Fix PEERS there, restart weave, prime again.';
-  const needs = `${name} needs ${quorum} ${quorum === 1 ? 'peer' : 'peers'}, ${right} would be right for ${count}`;
+  const needs = `${name} needs ${plural(quorum, 'peer')}, ${right} would be right for ${count}`;
   return { isSmall, quorum, because, remedy, text: `${needs}: ${because}. ${remedy}` };
 };

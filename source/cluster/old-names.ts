@@ -1,7 +1,7 @@
-import { givenName } from './clones.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { HostState } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
+import { givenName } from './own-settings.ts';
 import { answering, type LostOwner, lostOwners, whoSees } from './owners.ts';
 import type { PeerRef } from './peer-report.ts';
 

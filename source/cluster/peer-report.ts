@@ -1,42 +1,41 @@
 import { memoize } from './memoize.ts';
+
+/** As in `connection_maker.go` of weave's mesh. */
+export const STATES = ['established', 'pending', 'connecting', 'retrying', 'failed', 'waiting'] as const;
+type ConnectionState = (typeof STATES)[number] | 'unknown';
+
+/** Error texts of weave 2.8.1 and its mesh. The first match counts. */
+export const FAULTS = [
+  ['ourself', /cannot connect to ourself/],
+  ['seeded-apart', /IP allocation was seeded by different peers/],
+  ['range-mismatch', /Incompatible IP allocation (?:ranges|subnets)/],
+  ['ring-conflict', /Received update for IP range I own|Inconsistent entries for/],
+  ['name-collision', /peer names collision/],
+  ['password', /but peer requested an (?:un)?encrypted connection|Unable to decrypt|message authentication/],
+  ['version', /version range \[?.*incompatible|incompatible with ours/],
+  ['clock', /host clock skew/],
+  ['duplicate', /Multiple connections to /],
+  ['no-forwarders', /no working forwarders to /],
+  ['limit', /Connection limit reached/],
+  ['not-weave', /remote protocol header not recognised|Bad encryption flag/],
+  ['flavour', /Peer name flavour mismatch/],
+  ['too-large', /message exceeds maximum size/],
+  ['refused', /connection refused/],
+  [
+    'no-route',
+    /no route to host|network is unreachable|host is down|operation not permitted|connect: permission denied/,
+  ],
+  ['timeout', /i\/o timeout|timed out|deadline exceeded/],
+  ['reset', /connection reset by peer|broken pipe|\bEOF\b/],
+  ['unresolvable', /no such host|server misbehaving|lookup \S+/],
+] as const;
+export type ConnectionFault = (typeof FAULTS)[number][0] | 'other';
+
 /** A weave peer name: six hex pairs, or the value of `--name`. */
 export type PeerName = string;
 
 /** How reports refer to a peer. */
 export type PeerRef = { readonly name: PeerName; readonly nickname: string };
-
-/** The states in `connection_maker.go` of weave's mesh; `unknown` for any other word. */
-export type ConnectionState =
-  | 'established'
-  | 'pending'
-  | 'connecting'
-  | 'retrying'
-  | 'failed'
-  | 'waiting'
-  | 'unknown';
-
-/** Why there is no connection. `connection-info.ts` has the texts of weave. */
-export type ConnectionFault =
-  | 'ourself'
-  | 'refused'
-  | 'timeout'
-  | 'no-route'
-  | 'reset'
-  | 'seeded-apart'
-  | 'range-mismatch'
-  | 'name-collision'
-  | 'password'
-  | 'version'
-  | 'clock'
-  | 'no-forwarders'
-  | 'duplicate'
-  | 'ring-conflict'
-  | 'unresolvable'
-  | 'limit'
-  | 'not-weave'
-  | 'flavour'
-  | 'too-large'
-  | 'other';
 
 /** A row of `weave status connections`. */
 export type Connection = {
@@ -103,14 +102,16 @@ export type PeerReport = {
   readonly ipam: IpamReport | null;
 };
 
-export type IpamPhase =
-  | 'absent'
-  | 'idle'
-  | 'priming'
-  | 'awaiting-consensus'
-  | 'ready'
-  | 'waiting-for-space'
-  | 'owners-unreachable';
+export const ipamPhases = [
+  'absent',
+  'idle',
+  'priming',
+  'awaiting-consensus',
+  'ready',
+  'waiting-for-space',
+  'owners-unreachable',
+] as const;
+export type IpamPhase = (typeof ipamPhases)[number];
 
 /** Decides in the same order as `weave status ipam`. */
 export function ipamPhase({ ipam }: PeerReport): IpamPhase {

@@ -1,27 +1,29 @@
-import { endSentence } from '../text/end-sentence.ts';
+import { endSentence } from '../text/words.ts';
 import { type ConnectionProblem, type Millis, notDeadBy, withoutRetry } from './connection-problem.ts';
 import { type Host, type HostState, hostNow } from './host-state.ts';
 import type { IpamPhase } from './peer-report.ts';
 
 /** State of a peer in `status --json`. `describePeer` has the words for people. */
-export type PeerState =
+export const peerStates = [
   /** not polled yet */
-  | 'unseen'
+  'unseen',
   /** SSH doesn't work, so the state of weave is unknown */
-  | 'silent'
+  'silent',
   /** SSH works, and weave runs but doesn't answer */
-  | 'hung'
+  'hung',
   /** SSH works, and weave doesn't run */
-  | 'stopped'
+  'stopped',
   /** something answers that isn't weave */
-  | 'garbled'
+  'garbled',
   /** links are missing, or IPAM isn't ready */
-  | 'degraded'
+  'degraded',
   /** not primed */
-  | 'idle'
+  'idle',
   /** waiting for quorum */
-  | 'waiting'
-  | 'ready';
+  'waiting',
+  'ready',
+] as const;
+export type PeerState = (typeof peerStates)[number];
 
 /** Whether the container of weave runs, as the host says. */
 export const isRunning = ({ container }: Pick<Host, 'container'>): boolean =>

@@ -1,17 +1,16 @@
 import type { ClusterView, IpamConsensus, MeshMajority, PeerView } from './cluster-view.ts';
 import { majorityOf } from './majority.ts';
+import type { Reported } from './owners.ts';
 import { ipamPhase } from './peer-report.ts';
 import { type AddressSpace, isProven } from './ring.ts';
 
 /** If several peers wait for quorum, the one that lacks the fewest peers counts. */
 export function ipamConsensus(
-  peers: readonly PeerView[],
+  all: readonly Reported[],
   space: AddressSpace,
   isSplit: boolean,
 ): IpamConsensus {
-  const reports = peers.flatMap(({ host: { poll } }) =>
-    poll?.kind === 'report' && poll.report.ipam ? poll.report : [],
-  );
+  const reports = all.flatMap(({ report }) => (report.ipam ? report : []));
   const phases = reports.map(ipamPhase);
   const [nearest] = reports
     .filter((_, index) => phases[index] === 'awaiting-consensus')

@@ -1,7 +1,6 @@
 import { BYTE_ORDER_MARK } from '../text/bytes.ts';
 import { clean } from '../text/clean.ts';
-import { withoutSecrets } from '../text/redaction.ts';
-import { Secret } from '../text/secret.ts';
+import { Secret, withoutSecrets } from '../text/secret.ts';
 import { obstacleIn, parseEnvironmentFile } from './environment-file.ts';
 import {
   type ContainerFacts,

@@ -5,6 +5,7 @@ import type { PeerId } from './inventory.ts';
 import type { LinkFault } from './links.ts';
 import { mostCommon } from './majority.ts';
 import { memoize } from './memoize.ts';
+import type { Reported } from './owners.ts';
 import type { PeerDirectory } from './peer-directory.ts';
 import type { PeerName, PeerReport, RingEntry } from './peer-report.ts';
 
@@ -42,11 +43,9 @@ const ringText = memoize(({ ipam }: PeerReport): string =>
 );
 
 /** Collects the versions of the ring that the peers report. */
-export function readAddressSpace(hosts: readonly HostState[]): AddressSpace {
-  const reports = hosts.flatMap(({ peer: { address: id }, poll }) =>
-    poll?.kind === 'report' && poll.report.ipam
-      ? [{ id, ipam: poll.report.ipam, text: ringText(poll.report) }]
-      : [],
+export function readAddressSpace(all: readonly Reported[]): AddressSpace {
+  const reports = all.flatMap(({ id, report }) =>
+    report.ipam ? { id, ipam: report.ipam, text: ringText(report) } : [],
   );
   const range = mostCommon(reports.map(({ ipam }) => ipam.range || null));
   const holders = Map.groupBy(reports, ({ text }) => text);

@@ -1,9 +1,9 @@
+import { names } from '../text/words.ts';
 import { overlaps } from './cidr.ts';
 import type { FileFlaw, HostFacts } from './host-facts.ts';
 import type { PeerId } from './inventory.ts';
 import { optionValue } from './launch-arguments.ts';
 import { isBefore, isVersion, NEWER_API_SINCE } from './release.ts';
-import { names } from './rules/rule.ts';
 
 /** Why weave won't start on a host, or not as its files say. Findings and checks both tell it. */
 export type Obstacle = {
@@ -13,7 +13,7 @@ export type Obstacle = {
   readonly weight: 'fatal' | 'doubt';
 };
 
-export type SharedObstacle = Omit<Obstacle, 'because'> & {
+type SharedObstacle = Omit<Obstacle, 'because'> & {
   readonly because: string;
   readonly hosts: readonly PeerId[];
 };

@@ -1,8 +1,7 @@
 import { HOST_BEGIN, HOST_END } from '../cluster/host-fields.ts';
-import { ENVIRONMENT } from './environment-script.ts';
+import { ENVIRONMENT, WEAVE_SETTINGS } from './environment-script.ts';
 import { REACH, RESOLVE } from './network-script.ts';
 import { START } from './start-script.ts';
-import { WEAVE_SETTINGS } from './weave-settings.ts';
 
 /**
  * `docker inspect -f`: state and restart policy, then a line for each argument and variable. One call, because docker starts slowly.

@@ -1,11 +1,11 @@
 import type { Millis } from '../cluster/connection-problem.ts';
 import type { InventoryPeer } from '../cluster/inventory.ts';
 import type { Command } from './command.ts';
+import { WEAVE_SETTINGS } from './environment-script.ts';
 import { FENCED } from './lock/files.ts';
 import { BEGIN_MARK, marksConflict, marksUnwritten } from './marks-script.ts';
 import { hostPort } from './report.ts';
 import { unitName } from './unit.ts';
-import { WEAVE_SETTINGS } from './weave-settings.ts';
 
 /** A host name or an address, with or without a port. The weave script doesn't quote its arguments (`peer=$p`), so allow only these. */
 const ADDRESS = /^(?:[A-Za-z0-9](?:[A-Za-z0-9._-]{0,252}[A-Za-z0-9])?|\[[0-9A-Fa-f:]{2,45}\])(?::\d{1,5})?$/;

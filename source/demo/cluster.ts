@@ -7,7 +7,6 @@ import { standIns } from './commands/index.ts';
 import { drive } from './drive.ts';
 import { faultsOf } from './faults.ts';
 import { statusPort } from './http.ts';
-import { newKey } from './keys.ts';
 import { places } from './machine/files.ts';
 import type { Machine } from './machine/machine.ts';
 import type { Release } from './releases.ts';
@@ -17,7 +16,7 @@ import { openSpool } from './sandbox/spool.ts';
 import type { ScenarioName } from './scenario-names.ts';
 import { play } from './scenarios.ts';
 import { shell } from './shell.ts';
-import { type SshServer, sshServer } from './ssh-server.ts';
+import { newKey, type SshServer, sshServer } from './ssh-server.ts';
 import { Stage } from './stage.ts';
 import { seededRandom } from './world/random.ts';
 

@@ -1,8 +1,7 @@
 import type { HostPort, Inventory, InventoryPeer } from '../cluster/inventory.ts';
 import { hasTokens } from '../commands/ssh-settings.ts';
 import type { ClusterConfig, HostConfig } from './config-schema.ts';
-import { homePath } from './home-path.ts';
-import { myName } from './names.ts';
+import { homePath, myName } from './names.ts';
 import { readSiteUnit } from './site-unit.ts';
 import { createSshConfig, type SshConfig, type SshTarget } from './ssh-config.ts';
 

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { hostname, userInfo } from 'node:os';
+import { homedir, hostname, userInfo } from 'node:os';
+import { join } from 'node:path';
 
 /** A unique id: random, time, random. People type the first six characters to force an unlock. */
 export const newName = (): string => {
@@ -20,3 +21,7 @@ export const me = (): { readonly who: string; readonly host: string } => ({
   who: myName(),
   host: hostname(),
 });
+
+/** Expands a leading `~`. */
+export const homePath = (path: string): string =>
+  path === '~' || path.startsWith('~/') ? join(homedir(), path.slice(1)) : path;

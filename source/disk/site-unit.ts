@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import type { SiteUnit } from '../cluster/inventory.ts';
 import { clean } from '../text/clean.ts';
-import { homePath } from './home-path.ts';
+import { homePath } from './names.ts';
 
 const mostBytes = 65_536;
 

@@ -3,7 +3,7 @@ import { consensusOf, wrongQuorum } from '../cluster/election.ts';
 import type { PeerId } from '../cluster/inventory.ts';
 import { agreementOf } from '../cluster/owners.ts';
 import { isProven, type RingConflict } from '../cluster/ring.ts';
-import { names } from '../cluster/rules/rule.ts';
+import { names } from '../text/words.ts';
 import {
   about,
   cureBy,
@@ -125,30 +125,28 @@ const sidesByRefusal = (context: FindingContext): readonly Side[] => {
 };
 
 /** A peer was started with a wrong PEERS and made a cluster of its own. */
-export const seededApart = (context: FindingContext): readonly Found[] => {
+export const seededApart = (context: FindingContext): Found | [] => {
   const [kept, ...others] = sidesOf(context).toSorted((a, b) => b.peers.length - a.peers.length);
   if (kept === undefined || others.length === 0) return [];
   const lone = others.map(({ text }) => text).join(' ');
   const hasMajority = kept.peers.length >= context.quorum.mesh.majority;
   const culprits = others.flatMap(({ peers }) => peers);
-  return [
-    {
-      id: 'seeded-apart',
-      severity: 'critical',
-      peers: [...kept.peers, ...culprits],
-      culprits,
-      title: `2 clusters: ${kept.text} | ${lone}`,
-      because: STARTED_APART,
-      remedy: hasMajority
-        ? `Keep ${kept.text}. Correct PEERS on ${lone}, then reset weave there.`
-        : 'Choose the side to keep. On the other one correct PEERS, then reset weave.',
-      cure: hasMajority ? cureBy('wipe-peer', others[0]?.peers[0]) : undefined,
-    },
-  ];
+  return {
+    id: 'seeded-apart',
+    severity: 'critical',
+    peers: [...kept.peers, ...culprits],
+    culprits,
+    title: `2 clusters: ${kept.text} | ${lone}`,
+    because: STARTED_APART,
+    remedy: hasMajority
+      ? `Keep ${kept.text}. Correct PEERS on ${lone}, then reset weave there.`
+      : 'Choose the side to keep. On the other one correct PEERS, then reset weave.',
+    cure: hasMajority ? cureBy('wipe-peer', others[0]?.peers[0]) : undefined,
+  };
 };
 
 /** Two peers may hand out the same address. */
-export const addressConflicts = (context: FindingContext): readonly Found[] => {
+export const addressConflicts = (context: FindingContext): Found | [] => {
   const { conflicts, faults } = context;
   const refusals = faults.filter(({ fault }) => fault === 'ring-conflict');
   const [first] = conflicts;
@@ -172,38 +170,34 @@ export const addressConflicts = (context: FindingContext): readonly Found[] => {
       : owners.slice(0, 1);
   });
   if (refusals.length === 0 && conflicts.every(({ kind }) => kind === 'stuck'))
-    return [
-      {
-        id: 'ring-divergence',
-        severity: 'warning',
-        peers,
-        culprits: peers,
-        title: `Old address data: ${names(peers)}`,
-        because: `${because} Updates from the other peers don't arrive there.`,
-        remedy: `Reset no peer. Restart weave on ${names(peers)}, one after the other: each gets the new data when it connects.`,
-        cure: cureBy('restart-peer', peers[0]),
-      },
-    ];
-  const mustWait = first !== undefined && isSpreading(context, first);
-  return [
-    {
+    return {
       id: 'ring-divergence',
-      severity: isCertain ? 'critical' : 'warning',
+      severity: 'warning',
       peers,
-      culprits: conflicts.length === 0 ? peers : wrong,
-      title: `${isCertain ? 'Address conflict' : 'Possible address conflict'}: ${names(peers)}`,
-      because: `${because} Two containers can get the same address.`,
-      remedy: !isCertain
-        ? 'Check again in a minute: a running change looks the same. Make no other change until this is gone.'
-        : mustWait
-          ? 'Make no other change. Check again in a minute: the other peers may not know the new owner yet.'
-          : 'Make no other change. Reset weave on the smaller side only. Its containers lose the network.',
-      cure:
-        isCertain && first && !mustWait
-          ? cureBy('wipe-peer', minorityAbout(context, first.token)[0])
-          : undefined,
-    },
-  ];
+      culprits: peers,
+      title: `Old address data: ${names(peers)}`,
+      because: `${because} Updates from the other peers don't arrive there.`,
+      remedy: `Reset no peer. Restart weave on ${names(peers)}, one after the other: each gets the new data when it connects.`,
+      cure: cureBy('restart-peer', peers[0]),
+    };
+  const mustWait = first !== undefined && isSpreading(context, first);
+  return {
+    id: 'ring-divergence',
+    severity: isCertain ? 'critical' : 'warning',
+    peers,
+    culprits: conflicts.length === 0 ? peers : wrong,
+    title: `${isCertain ? 'Address conflict' : 'Possible address conflict'}: ${names(peers)}`,
+    because: `${because} Two containers can get the same address.`,
+    remedy: !isCertain
+      ? 'Check again in a minute: a running change looks the same. Make no other change until this is gone.'
+      : mustWait
+        ? 'Make no other change. Check again in a minute: the other peers may not know the new owner yet.'
+        : 'Make no other change. Reset weave on the smaller side only. Its containers lose the network.',
+    cure:
+      isCertain && first && !mustWait
+        ? cureBy('wipe-peer', minorityAbout(context, first.token)[0])
+        : undefined,
+  };
 };
 
 const conflictText = (context: FindingContext, { kind, token, peers, owners }: RingConflict): string => {

@@ -1,4 +1,4 @@
-import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
+import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
 import { withoutRetry } from '../cluster/connection-problem.ts';
 import {
   describePeer,
@@ -12,7 +12,7 @@ import type { PeerId } from '../cluster/inventory.ts';
 import { linkState } from '../cluster/links.ts';
 import type { PeerState } from '../cluster/peer-state.ts';
 import { hasStaleData } from '../cluster/removed.ts';
-import { names } from '../cluster/rules/rule.ts';
+import { names } from '../text/words.ts';
 import type { Finding } from './finding.ts';
 import { describeHealth, findingsOf, isBeingFixed, RANK } from './index.ts';
 
@@ -228,7 +228,6 @@ function answerLevel({ host: { poll } }: PeerView): 0 | 1 | 2 {
 }
 
 function isFirstReading(previous: ClusterView, next: ClusterView): boolean {
-  const hosts = ({ peers, outside }: ClusterView) => [...peers.map(({ host }) => host), ...outside];
-  const read = new Set(hosts(next).flatMap(({ peer, reading }) => (reading ? peer.address : [])));
-  return hosts(previous).some(({ peer, reading }) => reading === null && read.has(peer.address));
+  const read = new Set(allHosts(next).flatMap(({ peer, reading }) => (reading ? peer.address : [])));
+  return allHosts(previous).some(({ peer, reading }) => reading === null && read.has(peer.address));
 }

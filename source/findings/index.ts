@@ -13,6 +13,7 @@ import { memoize } from '../cluster/memoize.ts';
 import { addressConflict } from '../cluster/quorum.ts';
 import { upgradeProgress } from '../cluster/release.ts';
 import { whyBlocked } from '../maintenance/procedures/possible.ts';
+import { plural } from '../text/words.ts';
 import { addressConflicts, notPrimed, seededApart } from './addresses.ts';
 import { contextOf, type Finding, type FindingContext, type Fix, type Found } from './finding.ts';
 import { noLinks, refusedLinks, udpBlocked } from './links.ts';
@@ -24,7 +25,7 @@ import { configOutdated, differences } from './same.ts';
 import { cannotStart } from './start.ts';
 
 /** Causes come before their effects. */
-const finders: readonly ((context: FindingContext) => readonly Found[])[] = [
+const finders: readonly ((context: FindingContext) => Found | readonly Found[])[] = [
   stalePeers,
   addedApart,
   unlisted,
@@ -155,7 +156,7 @@ export const describeHealth = (view: ClusterView): Described => {
     const upgrade = upgradeProgress(view.peers);
     return { tone: 'good', text: upgrade === null ? 'healthy' : `upgrade: ${upgrade}` };
   }
-  const count = `${open.length} ${open.length === 1 ? 'finding' : 'findings'}`;
+  const count = plural(open.length, 'finding');
   return {
     tone: worst.severity,
     text: worst.title.length <= 40 ? worst.title : count,

@@ -1,7 +1,7 @@
 import type { PeerId } from '../cluster/inventory.ts';
 import type { ConnectionFault } from '../cluster/peer-report.ts';
-import { names } from '../cluster/rules/rule.ts';
 import { firewallPorts, portOf, udpPorts } from '../cluster/weave-port.ts';
+import { names, say } from '../text/words.ts';
 import {
   about,
   type BrokenLink,
@@ -66,7 +66,7 @@ const missingLinks = (
     links.map(({ from, to }) => [from, to].sort((a, b) => placeOf(a) - placeOf(b)).join(' to ')),
   );
   if (causes.length === 1 || pairs.size === causes.length * others.length)
-    return `${names(causes)} ${causes.length === 1 ? 'has' : 'have'} no link to ${names(others)}`;
+    return `${say(causes, 'has', 'have')} no link to ${names(others)}`;
   const more = pairs.size > NAMED ? ` and ${pairs.size - NAMED} more` : '';
   return `${pairs.size} links are missing: ${[...pairs].slice(0, NAMED).join(', ')}${more}`;
 };

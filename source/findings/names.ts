@@ -1,7 +1,7 @@
-import { cloneRemedy } from '../cluster/clones.ts';
 import type { PeerId } from '../cluster/inventory.ts';
+import { cloneRemedy } from '../cluster/own-settings.ts';
 import type { PeerName } from '../cluster/peer-report.ts';
-import { names } from '../cluster/rules/rule.ts';
+import { names } from '../text/words.ts';
 import { type FindingContext, type Found, inOrder, memberOf } from './finding.ts';
 
 /** Names that several hosts have, by their own reports or by a refused link. */

@@ -1,11 +1,12 @@
+import { allHosts } from '../cluster/cluster-view.ts';
 import { startsAtBoot } from '../cluster/host-facts.ts';
 import { hostsByEntry } from '../cluster/hosts-by-entry.ts';
 import type { PeerId } from '../cluster/inventory.ts';
+import { describeUnknownPeer, findUnknownPeers } from '../cluster/owners.ts';
 import { endpointOf } from '../cluster/peer-directory.ts';
 import { runsWeave } from '../cluster/peer-state.ts';
 import { lastMarks, NO_HOST, type Removed, type Returned } from '../cluster/removed.ts';
-import { names } from '../cluster/rules/rule.ts';
-import { describeUnknownPeer, findUnknownPeers } from '../cluster/unknown-peers.ts';
+import { names } from '../text/words.ts';
 import {
   about,
   cureBy,
@@ -106,7 +107,7 @@ export const unlisted = ({ spares, removed, peers, changing }: FindingContext): 
 };
 
 /** Live peers that the config of this console doesn't have. */
-export const unknownPeers = (context: FindingContext): readonly Found[] => {
+export const unknownPeers = (context: FindingContext): Found | [] => {
   const { directory, removed, outside, peers, missingInConfig } = context;
   const { hosts: listed, by } = missingInConfig;
   const hasNameless = peers.some(({ name }) => name === null);
@@ -129,16 +130,14 @@ export const unknownPeers = (context: FindingContext): readonly Found[] => {
     return !isMember && !isSpare && !listed.includes(address ?? '') && !listed.includes(nickname);
   });
   if (found.length === 0) return [];
-  return [
-    {
-      id: 'not-in-config',
-      severity: by === 'files' && listed.length === 0 && !hasNameless ? 'critical' : 'warning',
-      peers: [],
-      title: `Unknown peer: ${found.map(({ name, nickname }) => nickname || name).join(' ')}`,
-      because: `${found.map(describeUnknownPeer).join(', ')} is linked with the peers here, and not in the config.`,
-      remedy: 'Make no other change. Add it to the config, or stop weave there and disable its unit.',
-    },
-  ];
+  return {
+    id: 'not-in-config',
+    severity: by === 'files' && listed.length === 0 && !hasNameless ? 'critical' : 'warning',
+    peers: [],
+    title: `Unknown peer: ${found.map(({ name, nickname }) => nickname || name).join(' ')}`,
+    because: `${found.map(describeUnknownPeer).join(', ')} is linked with the peers here, and not in the config.`,
+    remedy: 'Make no other change. Add it to the config, or stop weave there and disable its unit.',
+  };
 };
 
 /** One finding for each other cluster. It has no fix: a reset or a sync would destroy a healthy peer. */
@@ -146,7 +145,7 @@ export const otherClusters = (context: FindingContext): readonly Found[] => {
   const clusters = Map.groupBy(context.elsewhere, ([id, partners]) => [id, ...partners].sort().join());
   return [...clusters.values()].map((hosts) => {
     const ids = hosts.map(([id]) => id);
-    const hostOf = hostsByEntry([...context.peers.map(({ host }) => host), ...context.outside]);
+    const hostOf = hostsByEntry(allHosts(context));
     const listing = which(context, ({ facts }) =>
       (facts?.file.peers ?? []).some((entry) => ids.includes(hostOf(entry) ?? '')),
     );

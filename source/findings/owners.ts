@@ -2,8 +2,8 @@ import { partitionOf } from '../cluster/links.ts';
 import { type OldName, oldNames } from '../cluster/old-names.ts';
 import { type LostOwner, lostOwners, whoSees } from '../cluster/owners.ts';
 import type { Removed } from '../cluster/removed.ts';
-import { names } from '../cluster/rules/rule.ts';
 import { portOf, udpPorts } from '../cluster/weave-port.ts';
+import { names } from '../text/words.ts';
 import { about, cureBy, type FindingContext, type Found, inOrder, memberOf, which } from './finding.ts';
 import { sharingNames } from './names.ts';
 

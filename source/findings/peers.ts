@@ -4,10 +4,9 @@ import { whyUnitFailed } from '../cluster/host-facts.ts';
 import { loginWaitsFor, type PollResult } from '../cluster/host-state.ts';
 import type { PeerId } from '../cluster/inventory.ts';
 import { isInstalled, isRunning } from '../cluster/peer-state.ts';
-import { names } from '../cluster/rules/rule.ts';
 import { units } from '../cluster/rules/same.ts';
 import { clean } from '../text/clean.ts';
-import { endSentence } from '../text/end-sentence.ts';
+import { endSentence, names, say } from '../text/words.ts';
 import {
   about,
   cureBy,
@@ -59,18 +58,13 @@ const errorOf = (context: FindingContext, id: PeerId | undefined): string => {
 
 /** The cluster is still to be created. */
 export const noCluster = (context: FindingContext): readonly Found[] =>
-  context.isFresh
-    ? about(
-        which(context, ({ facts }) => facts !== null),
-        {
-          id: 'not-primed',
-          title: 'There is no cluster yet',
-          because: 'Weave never ran on any of these hosts.',
-          remedy: 'Create the cluster.',
-          cure: cureBy('bootstrap', null),
-        },
-      )
-    : [];
+  about(context.isFresh ? which(context, ({ facts }) => facts !== null) : [], {
+    id: 'not-primed',
+    title: 'There is no cluster yet',
+    because: 'Weave never ran on any of these hosts.',
+    remedy: 'Create the cluster.',
+    cure: cureBy('bootstrap', null),
+  });
 
 /** Weave runs, but doesn't answer. */
 export const hung = (context: FindingContext): readonly Found[] => {
@@ -154,7 +148,7 @@ export const unseen = (context: FindingContext): readonly Found[] => {
   const down = which(context, (peer) => isSilent(peer) && isDown(peer) && !hasBrokenLink(peer.id));
   const silent = which(context, (peer) => isSilent(peer) && !isDown(peer));
   return [
-    ...finding(down, `${names(down)} ${down.length === 1 ? 'is' : 'are'} down`),
+    ...finding(down, `${say(down, 'is', 'are')} down`),
     ...finding(silent, `No answer from ${names(silent)}`),
     ...finding(waiting, `Still logging in to ${names(waiting)}`),
   ];

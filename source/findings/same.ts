@@ -2,7 +2,7 @@ import type { Severity } from '../cluster/describe.ts';
 import type { ConnectionFault } from '../cluster/peer-report.ts';
 import { upgradeProgress } from '../cluster/release.ts';
 import { lists, targets } from '../cluster/rules/lists.ts';
-import { names, problems, type Rule, sentences } from '../cluster/rules/rule.ts';
+import { problems, type Rule, sentences } from '../cluster/rules/rule.ts';
 import {
   atBoot,
   CLOCK_LIMIT,
@@ -16,6 +16,7 @@ import {
   variables,
   versions,
 } from '../cluster/rules/same.ts';
+import { names } from '../text/words.ts';
 import {
   about,
   cureBy,
@@ -114,21 +115,19 @@ export const differences = (context: FindingContext): readonly Found[] => {
 };
 
 /** Peers that the config of this console doesn't have. */
-export const configOutdated = ({ missingInConfig, elsewhere, quorum }: FindingContext): readonly Found[] => {
+export const configOutdated = ({ missingInConfig, elsewhere, quorum }: FindingContext): Found | [] => {
   const hosts = missingInConfig.hosts.filter((id) => !elsewhere.has(id));
   if (hosts.length === 0) return [];
   const { standing, connected, configured, majority } = quorum.mesh;
   const isShort = standing !== 'held' && missingInConfig.count > 0;
   const [it, is] = hosts.length === 1 ? ['it', 'is'] : ['them', 'are'];
   const where = missingInConfig.by === 'files' ? 'PEERS' : 'The peer list of the running peers';
-  return [
-    {
-      id: 'list-drift',
-      severity: isShort ? 'warning' : 'info',
-      peers: [],
-      title: `${names(hosts)} ${is} not in the config here`,
-      because: `${where} names ${it}.${isShort ? ` ${connected} of ${configured} peers are linked, ${majority} needed.` : ''}`,
-      remedy: `Add ${it} to the config here. After a removal: remove ${it} from PEERS, too.`,
-    },
-  ];
+  return {
+    id: 'list-drift',
+    severity: isShort ? 'warning' : 'info',
+    peers: [],
+    title: `${names(hosts)} ${is} not in the config here`,
+    because: `${where} names ${it}.${isShort ? ` ${connected} of ${configured} peers are linked, ${majority} needed.` : ''}`,
+    remedy: `Add ${it} to the config here. After a removal: remove ${it} from PEERS, too.`,
+  };
 };

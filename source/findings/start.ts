@@ -1,7 +1,6 @@
 import { hasByteOrderMark, leftoverNames } from '../cluster/host-facts.ts';
 import { isRunning } from '../cluster/peer-state.ts';
 import { lists } from '../cluster/rules/lists.ts';
-import { names } from '../cluster/rules/rule.ts';
 import {
   dockerObstacle,
   fileObstacle,
@@ -10,6 +9,7 @@ import {
   routeObstacle,
   shared,
 } from '../cluster/start-obstacles.ts';
+import { names } from '../text/words.ts';
 import {
   about,
   cureBy,

@@ -1,7 +1,10 @@
 import { z } from 'zod';
 import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
-import type { Millis } from '../cluster/connection-problem.ts';
+import { type Millis, problemKinds } from '../cluster/connection-problem.ts';
 import { hostNow } from '../cluster/host-state.ts';
+import { ipamPhases } from '../cluster/peer-report.ts';
+import { peerStates } from '../cluster/peer-state.ts';
+import { drifts } from '../cluster/rules/same.ts';
 import { fixKinds } from './finding.ts';
 import { findingsOf } from './index.ts';
 
@@ -10,17 +13,7 @@ const count = z.int().nonnegative();
 
 const trouble = z
   .object({
-    kind: z.enum([
-      'refused',
-      'timeout',
-      'unreachable',
-      'dns',
-      'host-key',
-      'auth',
-      'no-shell',
-      'closed',
-      'protocol',
-    ]),
+    kind: z.enum(problemKinds),
     text: z.string(),
     layer: z.enum(['ssh', 'weave']).describe('Whether SSH itself failed, or weave did not answer behind it'),
   })
@@ -30,9 +23,7 @@ const peer = z.object({
   address: z.string().describe('As it stands in PEERS'),
   nickname: z.string().nullable(),
   name: z.string().nullable().describe('The weave peer name'),
-  state: z
-    .enum(['unseen', 'silent', 'hung', 'stopped', 'garbled', 'degraded', 'idle', 'waiting', 'ready'])
-    .describe('How the peer stands, in one word'),
+  state: z.enum(peerStates).describe('How the peer stands, in one word'),
   hostname: z.string().nullable(),
   reach: z.enum(['report', 'silent', 'garbled']),
   facts: z
@@ -51,16 +42,7 @@ const peer = z.object({
   container: z.string().nullable().describe("docker's word, or absent; null where it is not known"),
   links: z.object({ established: count, expected: count }),
   ipam: z.object({
-    phase: z.enum([
-      'absent',
-      'idle',
-      'priming',
-      'awaiting-consensus',
-      'ready',
-      'waiting-for-space',
-      'owners-unreachable',
-      'unknown',
-    ]),
+    phase: z.enum([...ipamPhases, 'unknown']),
     quorum: count.nullable(),
     known: count.nullable(),
     owned: z
@@ -70,9 +52,7 @@ const peer = z.object({
       .describe('Addresses, by the ring that most peers hold, or by its own where rings were seeded apart'),
     share: z.number().min(0).max(1).nullable(),
   }),
-  drift: z.array(
-    z.enum(['peers', 'settings', 'unit', 'boot', 'version', 'range', 'encryption', 'targets', 'clock']),
-  ),
+  drift: z.array(z.enum(drifts.map(({ kind }) => kind))),
   seenBy: ids.describe('Peers whose own report knows this one'),
 });
 

@@ -3,7 +3,7 @@ import type { Outcome } from '../commands/command.ts';
 import { LEASE_WORD, LOCK_WORD, RECORD_WORD } from '../commands/lock/files.ts';
 import { meaningOf } from '../commands/refused-shell.ts';
 import { clean } from '../text/clean.ts';
-import { withoutSecrets } from '../text/redaction.ts';
+import { withoutSecrets } from '../text/secret.ts';
 import { type LockRecord, readRecord } from './record.ts';
 
 /**

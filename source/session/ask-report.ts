@@ -5,7 +5,7 @@ import { REPORT_BYTES } from '../cluster/limits.ts';
 import { ACCEPT_JSON, FULL_PATH, hostPort, projectionPath, reportCommand } from '../commands/report.ts';
 import type { PeerLink } from '../ports.ts';
 import { clean } from '../text/clean.ts';
-import { withoutSecrets } from '../text/redaction.ts';
+import { withoutSecrets } from '../text/secret.ts';
 
 /** `full`: the whole report, otherwise the projection. */
 type Request = { readonly full: boolean; readonly timeout: Millis };

@@ -1,10 +1,9 @@
 import type { Millis } from '../cluster/connection-problem.ts';
-import type { HostReading, PollResult } from '../cluster/host-state.ts';
+import { answerKind, type HostEvent, type HostReading, type PollResult } from '../cluster/host-state.ts';
 import { type InventoryPeer, isResolvedNow, type PeerId } from '../cluster/inventory.ts';
 import type { Clock } from '../ports.ts';
 import { createQueue, type Queue } from '../queue.ts';
 import type { LogLines } from './model.ts';
-import { answerKind, type HostEvent } from './update-host.ts';
 
 /** Asks one host. Never rejects: a failure is an answer, too. */
 export interface HostPoller {

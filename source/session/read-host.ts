@@ -10,7 +10,7 @@ import { meaningOf } from '../commands/refused-shell.ts';
 import type { Procedure } from '../maintenance/procedures/procedure.ts';
 import type { Clock, RemoteShell } from '../ports.ts';
 import { clean, cleanLines } from '../text/clean.ts';
-import { withoutSecrets } from '../text/redaction.ts';
+import { withoutSecrets } from '../text/secret.ts';
 import type { LogLines } from './model.ts';
 
 /**

@@ -2,7 +2,7 @@ import { buildView } from '../cluster/build-view.ts';
 import type { RunningChange } from '../cluster/cluster-view.ts';
 import type { Millis } from '../cluster/connection-problem.ts';
 import { followPrimeWaits } from '../cluster/election.ts';
-import type { HostState } from '../cluster/host-state.ts';
+import { type HostEvent, type HostState, newHostState, updateHost } from '../cluster/host-state.ts';
 import { type Inventory, type InventoryPeer, isResolvedNow, type PeerId } from '../cluster/inventory.ts';
 import { wasRead, wasReadSince } from '../cluster/peer-state.ts';
 import { viewChanges } from '../findings/events.ts';
@@ -10,7 +10,6 @@ import { followFindings } from '../findings/index.ts';
 import type { Clock } from '../ports.ts';
 import type { ClusterEvent, LogLines, Model, Session } from './model.ts';
 import { type HostPoller, startPolling } from './polling.ts';
-import { type HostEvent, newHostState, updateHost } from './update-host.ts';
 
 export type SessionParts = {
   readonly inventory: Inventory;

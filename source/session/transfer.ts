@@ -2,8 +2,8 @@ import type { PeerId } from '../cluster/inventory.ts';
 import { BYTES_FOLLOW, type Command, type Feed, type Outcome, type Progress } from '../commands/command.ts';
 import type { ChangingShell, RemoteShell } from '../ports.ts';
 import { clean } from '../text/clean.ts';
-import { endSentence } from '../text/end-sentence.ts';
-import { withoutSecrets } from '../text/redaction.ts';
+import { withoutSecrets } from '../text/secret.ts';
+import { endSentence } from '../text/words.ts';
 
 const HEADER = new RegExp(`${BYTES_FOLLOW} (\\d{1,15})\n`);
 const LONGEST_BANNER = 65_536;

@@ -3,12 +3,13 @@ import { existsSync } from 'node:fs';
 import type { ConnectionProblem } from '../cluster/connection-problem.ts';
 import type { InventoryPeer } from '../cluster/inventory.ts';
 import { masterCommand, sshLine } from '../commands/ssh-command.ts';
-import { lateGreeting, sshFailure } from '../commands/ssh-failure.ts';
 import {
   cancelledProblem,
+  lateGreeting,
   notAnswered,
   passwordExpired,
   problemOf,
+  sshFailure,
   timeoutProblem,
   whereOf,
 } from '../commands/ssh-problems.ts';

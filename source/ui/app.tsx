@@ -8,8 +8,8 @@ import type { LockView } from '../session/maintenance/lock-view.ts';
 import type { MaintenanceService } from '../session/maintenance/model.ts';
 import type { Model, Session } from '../session/model.ts';
 import type { Questions } from '../ssh/questions.ts';
-import type { Need } from './attention.ts';
-import { needOf } from './attention.ts';
+import { messageOf } from '../text/words.ts';
+import { type Need, needOf } from './attention.ts';
 import { answerableOf, confirmationOf, ticketField } from './commands/change.ts';
 import { type Command, typing, type Ui } from './commands/command.ts';
 import { commandsFor, labelOf } from './commands/index.ts';
@@ -39,7 +39,6 @@ import { type Frame, useFrame } from './use-frame.ts';
 import { useLatest } from './use-latest.ts';
 import { useLoginQuestions } from './use-login-questions.ts';
 import { type MaintenanceState, useMaintenance } from './use-maintenance.ts';
-import { messageOf } from './words.ts';
 
 export type AppProps = {
   readonly session: Session;

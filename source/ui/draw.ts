@@ -20,8 +20,7 @@ import { peerScreen } from './screens/peer.ts';
 import { primeScreen } from './screens/prime.ts';
 import { recordScreen } from './screens/record.ts';
 import type { Screen } from './screens.ts';
-import { blank, type Line, line, plainText, span } from './spans.ts';
-import { wrap } from './wrap.ts';
+import { blank, type Line, line, plainText, span, wrap } from './spans.ts';
 
 /** The screen of the moment. */
 export function draw(scene: ScreenInput): Drawing {

@@ -1,8 +1,8 @@
 import { describeQuorum } from '../cluster/describe.ts';
 import { describeHealth } from '../findings/index.ts';
 import { isOwned, type LockView, ownerWords } from '../session/maintenance/lock-view.ts';
-import { ago } from '../text/duration.ts';
 import { width } from '../text/width.ts';
+import { ago } from '../text/words.ts';
 import { badgeTone, type Tone } from './palette.ts';
 import type { ScreenInput } from './screen-input.ts';
 import { cell, cutLine, type Line, lineWidth, span } from './spans.ts';

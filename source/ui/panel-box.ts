@@ -3,9 +3,8 @@ import { width } from '../text/width.ts';
 import { type Box, boxRoom, spread } from './box.ts';
 import { keyOf } from './commands/change.ts';
 import type { Tone } from './palette.ts';
-import { blank, type Line, line, lineWidth, span } from './spans.ts';
+import { blank, exactWrap, type Line, line, lineWidth, span, wrap } from './spans.ts';
 import { severityTone } from './words.ts';
-import { exactWrap, wrap } from './wrap.ts';
 
 const boxTone: Readonly<Record<Panel['kind'], Tone>> = {
   plan: 'plain',

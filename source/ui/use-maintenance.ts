@@ -13,8 +13,8 @@ import type {
   TypedConsent,
 } from '../session/maintenance/model.ts';
 import type { Session } from '../session/model.ts';
+import { messageOf } from '../text/words.ts';
 import { useLatest } from './use-latest.ts';
-import { messageOf } from './words.ts';
 
 /** What needs the lock. `consent`: a person's word to go on without a majority. */
 export type LockWork = (

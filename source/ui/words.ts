@@ -1,19 +1,11 @@
 import type { StyledText } from '../cluster/describe.ts';
 import type { Tone } from './palette.ts';
 
-/** `262,144` */
-export const count = (value: number): string => value.toLocaleString('en-US');
-
-export const plural = (n: number, one: string, many = `${one}s`): string =>
-  `${count(n)} ${n === 1 ? one : many}`;
-
 /** HH:MM of a wall clock, in local time. */
 export function timeOfDay(wall: number): string {
   const date = new Date(wall);
   return [date.getHours(), date.getMinutes()].map((part) => String(part).padStart(2, '0')).join(':');
 }
-
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 export const severityTone: Readonly<Record<StyledText['tone'], Tone>> = {
   critical: 'bad',

@@ -5,14 +5,13 @@ import type { LockRecord } from '../../source/lock/record.ts';
 import type { World } from '../../source/maintenance/checks/check.ts';
 import { procedureOf } from '../../source/maintenance/procedures/index.ts';
 import type { Procedure } from '../../source/maintenance/procedures/procedure.ts';
-import { entryFor } from '../../source/maintenance/record/entries.ts';
+import { entryFor, outcomeEntry } from '../../source/maintenance/record/entries.ts';
 import { handoverIn } from '../../source/maintenance/record/handover.ts';
 import { standing } from '../../source/maintenance/run/evaluate-step.ts';
 import { openPlan, openRun, resumeRun } from '../../source/maintenance/run/open-run.ts';
 import type { Run, RunEffect, RunEvent, StepPhase } from '../../source/maintenance/run/run.ts';
 import type { Next } from '../../source/maintenance/run/run-steps.ts';
 import { transition } from '../../source/maintenance/run/transition.ts';
-import { outcomeEntry } from '../../source/session/maintenance/entries.ts';
 import type {
   ChangeRequest,
   HumanEvent,

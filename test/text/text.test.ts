@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { endSentence } from '../../source/text/end-sentence.ts';
-import { withoutSecrets } from '../../source/text/redaction.ts';
+import { withoutSecrets } from '../../source/text/secret.ts';
 import { truncate, width } from '../../source/text/width.ts';
+import { endSentence } from '../../source/text/words.ts';
 
 it.each([
   ['It broke', 'It broke.'],

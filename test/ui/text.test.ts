@@ -1,8 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { age, limit } from '../../source/text/duration.ts';
-import { percent } from '../../source/text/percent.ts';
 import { width } from '../../source/text/width.ts';
+import { age, limit, percent } from '../../source/text/words.ts';
 import { asciiFor, bar, linkGlyph, toAscii } from '../../source/ui/glyphs.ts';
 import { cell, cutLine, lineWidth, painter, plainText, span } from '../../source/ui/spans.ts';
 

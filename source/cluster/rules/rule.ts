@@ -1,3 +1,4 @@
+import { names } from '../../text/words.ts';
 import { type Host, hostFrom } from '../host-state.ts';
 import type { HostByEntry } from '../hosts-by-entry.ts';
 import type { PeerId } from '../inventory.ts';
@@ -51,17 +52,6 @@ export const problems = (results: readonly Result[]): readonly Result[] =>
 
 export const hostsOf = ({ hosts }: Cluster, ids: readonly PeerId[]): readonly Host[] =>
   ids.map((id) => hosts.get(id) ?? hostFrom({ id, report: null, facts: null, skew: null }));
-
-/** How many hosts a sentence names. */
-const NAMED = 8;
-
-/** `h1 h2 h3`, or `h1 h2 and 9 more`. */
-export const names = (hosts: readonly (PeerId | { readonly id: PeerId })[]): string => {
-  const ids = hosts.map((one) => (typeof one === 'string' ? one : one.id));
-  return ids.length <= NAMED
-    ? ids.join(' ')
-    : `${ids.slice(0, NAMED - 1).join(' ')} and ${ids.length - NAMED + 1} more`;
-};
 
 /** One sentence for each problem, as in `PEERS on h1 h2: lacks h6.` */
 export const sentences = (

@@ -247,3 +247,17 @@ export const sameRules: readonly Rule[] = [
   clocks,
   targets,
 ];
+
+/** What makes a peer differ: `kind` in `status --json`, `word` in the CONFIG column. */
+export const drifts = [
+  { rule: lists, kind: 'peers', word: 'PEERS' },
+  { rule: variables, kind: 'settings', word: 'settings' },
+  { rule: units, kind: 'unit', word: 'unit' },
+  { rule: atBoot, kind: 'boot', word: 'start at boot' },
+  { rule: versions, kind: 'version', word: 'version' },
+  { rule: ranges, kind: 'range', word: 'IP range' },
+  { rule: encryption, kind: 'encryption', word: 'password' },
+  { rule: targets, kind: 'targets', word: 'peer list in use' },
+  { rule: clocks, kind: 'clock', word: 'clock' },
+] as const;
+export type DriftKind = (typeof drifts)[number]['kind'];

@@ -3,9 +3,19 @@ import type { PeerName } from '../../cluster/peer-report.ts';
 import { type End, type Link, otherEnd, seedOf, type Waiter, type Weaver } from './host.ts';
 import { refuseLink } from './links.ts';
 import type { Network } from './network.ts';
-import { addressText } from './range.ts';
 import { reachOf } from './reach.ts';
-import { claim, donate, isEmpty, merge, owned, type Ring, shares, touch, transfer } from './ring.ts';
+import {
+  addressText,
+  claim,
+  donate,
+  isEmpty,
+  merge,
+  owned,
+  type Ring,
+  shares,
+  touch,
+  transfer,
+} from './ring.ts';
 
 const setRing = (weaver: Weaver, ring: Ring): void => {
   weaver.ring = ring;

@@ -1,8 +1,7 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
-import { goLogTime } from './go-time.ts';
 import { type Host, type HostId, log, newHost, runningOn, type Weaver } from './host.ts';
 import { type Random, seededRandom } from './random.ts';
-import { Timeline } from './timeline.ts';
+import { goLogTime, Timeline } from './timeline.ts';
 
 const pair = (a: HostId, b: HostId) => (a < b ? `${a} ${b}` : `${b} ${a}`);
 

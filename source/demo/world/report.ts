@@ -1,7 +1,6 @@
-import { goTime } from './go-time.ts';
 import { peerText, type Weaver } from './host.ts';
-import { addressText } from './range.ts';
-import { shares } from './ring.ts';
+import { addressText, shares } from './ring.ts';
+import { goTime } from './timeline.ts';
 import type { World } from './world.ts';
 
 type Connection = {

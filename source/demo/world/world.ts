@@ -11,8 +11,7 @@ import { gossip } from './ipam.ts';
 import { lose, networkChanged, wake } from './links.ts';
 import { check } from './mesh.ts';
 import { Network } from './network.ts';
-import { parseRange } from './range.ts';
-import { emptyRing } from './ring.ts';
+import { emptyRing, parseRange } from './ring.ts';
 import { topologyChanged } from './topology.ts';
 
 /** Called when weave starts, stops, hangs or continues on a host, and when the host goes down or boots. */

@@ -2,6 +2,7 @@ import type { PeerId } from '../../cluster/inventory.ts';
 import { oldNames } from '../../cluster/old-names.ts';
 import { agreementOf, lostOwners, type Reported } from '../../cluster/owners.ts';
 import { entriesOf, hasFault, ownedBy, type PeerName } from '../../cluster/peer-report.ts';
+import { say } from '../../text/words.ts';
 import {
   block,
   type Check,
@@ -16,7 +17,7 @@ import {
 import { away, hostIn, isDown, nameOf, onHost, removedName } from './known-hosts.ts';
 import { fullMesh, noPartition } from './links.ts';
 import { namesUnique, nothingPending, sameSettings } from './peers.ts';
-import { byOthers, byReports, notAnswering, reportsOf, say } from './reports.ts';
+import { byOthers, byReports, notAnswering, reportsOf } from './reports.ts';
 
 /** What two peers disagree on, without a full stop. */
 export const disagreement = (a: Reported, b: Reported): string => {
@@ -71,12 +72,9 @@ export const ownersReachable = (ids: readonly PeerId[]): Check =>
       );
       const members = ids.map((id) => nameOf(world, id));
       const others = lost.filter(({ name }) => !members.includes(name));
+      const called = (some: typeof lost) => some.map(({ name, nickname }) => nickname || name);
       const words = (some: typeof lost) =>
-        `${say(
-          some.map(({ name, nickname }) => nickname || name),
-          'owns',
-          'own',
-        )} addresses and can't be reached`;
+        `${say(called(some), 'owns', 'own')} addresses and can't be reached`;
       // A member that never answered has no name here: it may be any of them.
       if (others.length > members.filter((name) => name === null).length)
         return `${words(others)}, and is not in the config here. Bring it back, or add it to the config and remove it as dead.`;

@@ -23,7 +23,7 @@ export type World = {
 /** A `warn` must be accepted by a person. `unknown`: it could not be checked, so it blocks, too. */
 export type Level = 'pass' | 'warn' | 'block' | 'unknown';
 
-export type CheckResult = {
+type CheckResult = {
   readonly level: Level;
   /** One sentence that names the hosts. */
   readonly because: string;

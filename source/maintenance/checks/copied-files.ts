@@ -4,26 +4,14 @@ import type { FileState } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { mostCommon } from '../../cluster/majority.ts';
 import { isOwnListener, ownSettings } from '../../cluster/own-settings.ts';
-import { names } from '../../cluster/rules/rule.ts';
 import { clean } from '../../text/clean.ts';
+import { names } from '../../text/words.ts';
 import { type Check, check, unknown, type World, warn, worst } from './check.ts';
 import { whyNotEditable } from './files.ts';
-import { hostIn, hostsInList, namesOf, notRead, onHost, readable, whyNotRead } from './known-hosts.ts';
+import { hostIn, hostsInList, namesOf, notRead, onHost, readable } from './known-hosts.ts';
 
 export const settingsOf = (world: World, id: PeerId): ReadonlyMap<string, string> =>
   settingsIn(hostIn(world, id).facts?.file.content?.reveal() ?? '');
-
-/** One check for each host, so that a person accepts each that can't be read. Weave need not run there. */
-export const everyHostReached = (ids: readonly PeerId[]): readonly Check[] =>
-  ids.map((id) =>
-    check(`reached:${id}`, `${id} can be reached`, (world) => {
-      const host = hostIn(world, id);
-      if (host.facts !== null) return null;
-      return host.problem === null
-        ? unknown(`${id} was not checked yet.`)
-        : warn(`${id} can't be reached: ${whyNotRead(host)} Its files stay as they are.`);
-    }),
-  );
 
 export const sourceReady = (from: PeerId): Check =>
   check('reference', `${from} has the files to copy`, (world) =>

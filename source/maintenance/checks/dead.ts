@@ -13,8 +13,8 @@ import {
 } from '../../cluster/peer-report.ts';
 import { type Life, lifeOf } from '../../cluster/peer-state.ts';
 import { addressConflict } from '../../cluster/quorum.ts';
-import { names } from '../../cluster/rules/rule.ts';
 import { isPeerName } from '../../commands/weave.ts';
+import { names, say } from '../../text/words.ts';
 import { disagreement, ownsNothing, sameRing } from './addresses.ts';
 import {
   type Check,
@@ -32,7 +32,7 @@ import { away, hostIn, nameOf } from './known-hosts.ts';
 import { noPartition } from './links.ts';
 import { notRemovedBefore } from './marks.ts';
 import { nothingPending } from './peers.ts';
-import { byOthers, byReports, notAnswering, reportsOf, say } from './reports.ts';
+import { byOthers, byReports, notAnswering, reportsOf } from './reports.ts';
 
 // `weave rmpeer` of a living peer gives its addresses to a second owner for good, and doesn't refuse it. So nearly all of
 // these checks are mandatory.
@@ -127,7 +127,7 @@ export const othersTell = (id: PeerId, others: readonly PeerId[]): readonly Chec
   );
 
 /** Another missing owner may be cut off together with the dead peer, and live. */
-export const noOtherOwnerMissing = (id: PeerId, others: readonly PeerId[]): Check =>
+const noOtherOwnerMissing = (id: PeerId, others: readonly PeerId[]): Check =>
   mandatoryCheck('strangers', 'No other owner of addresses is missing', (world) => {
     const dead = nameToRemove(world, id, others);
     const missing = unknownOwners(world, others, id).filter(({ name }) => name !== dead);
@@ -172,7 +172,7 @@ export const chosenExecutor = (world: World, others: readonly PeerId[]): PeerId 
 };
 
 /** rmpeer never runs on another peer instead. */
-export const executorFit = (id: PeerId, others: readonly PeerId[]): Check =>
+const executorFit = (id: PeerId, others: readonly PeerId[]): Check =>
   mandatoryCheck('executor', 'One remaining peer can run rmpeer', (world) => {
     const on = chosenExecutor(world, others);
     if (on === null) return unknown('No remaining peer answers and is linked with another one.');
@@ -189,7 +189,7 @@ export const executorFit = (id: PeerId, others: readonly PeerId[]): Check =>
   });
 
 /** Versions, too: a dead peer gives nothing away, so none of them may differ. */
-export const sameTokens = (id: PeerId, others: readonly PeerId[]): Check =>
+const sameTokens = (id: PeerId, others: readonly PeerId[]): Check =>
   mandatoryCheck('tokens', `All agree on the addresses of ${id}`, (world) =>
     byReports(world, others, (reports) => {
       const name = nameToRemove(world, id, others);

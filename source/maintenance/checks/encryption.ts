@@ -1,10 +1,11 @@
 import { LAUNCH_OPTIONS } from '../../cluster/environment-edit.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { mostCommon } from '../../cluster/majority.ts';
+import { say } from '../../text/words.ts';
 import { type Check, check, unknown, type World, warn } from './check.ts';
 import { settingsOf } from './copied-files.ts';
 import { hostIn } from './known-hosts.ts';
-import { reportsOf, say } from './reports.ts';
+import { reportsOf } from './reports.ts';
 
 /** A password in the unit itself, not one that it takes from the environment file. */
 const UNIT_PASSWORD = /--?password(?:=|\s+)(?!["']?\$)|WEAVE_PASSWORD=/;

@@ -3,7 +3,8 @@ import { listIn } from '../../cluster/environment-file.ts';
 import type { FileState } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { lists, notInConfig } from '../../cluster/rules/lists.ts';
-import { names, problems, sentences } from '../../cluster/rules/rule.ts';
+import { problems, sentences } from '../../cluster/rules/rule.ts';
+import { names } from '../../text/words.ts';
 import { type Check, check, type Issue, mandatoryCheck, unknown, type World, warn, worst } from './check.ts';
 import {
   away,

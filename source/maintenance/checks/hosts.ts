@@ -1,11 +1,10 @@
-import { givenName, NEW_MACHINE_ID } from '../../cluster/clones.ts';
 import { leftoverNames } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
-import { ownSettings } from '../../cluster/own-settings.ts';
-import { names } from '../../cluster/rules/rule.ts';
+import { givenName, NEW_MACHINE_ID, ownSettings } from '../../cluster/own-settings.ts';
 import { CLOCK_LIMIT, clockSpread, clocks } from '../../cluster/rules/same.ts';
 import { meaningOf } from '../../commands/refused-shell.ts';
 import { isWeaveAddress } from '../../commands/weave.ts';
+import { names } from '../../text/words.ts';
 import {
   block,
   type Check,
@@ -14,6 +13,7 @@ import {
   mandatoryCheck,
   onlyInPlan,
   unknown,
+  unread,
   type World,
   warn,
   worst,
@@ -41,17 +41,23 @@ const onEach = (
       : worst(asked.map((host) => run(world, host)));
   });
 
+const notReached = (world: World, id: PeerId, level = block, more = ''): Issue => {
+  const host = hostIn(world, id);
+  if (host.facts !== null) return null;
+  return host.problem === null
+    ? unread(`${id} was not checked yet.`)
+    : level(`${id} can't be reached: ${whyNotRead(host)}${more}`);
+};
+
 export const hostsReached = (hosts: readonly PeerId[]): Check =>
   check('host-reached', `${subject(hosts)} can be reached`, (world) =>
-    worst(
-      hosts.map((id) => {
-        const host = hostIn(world, id);
-        if (host.facts !== null) return null;
-        return host.problem === null
-          ? unknown(`${id} was not checked yet.`)
-          : `${id} can't be reached: ${whyNotRead(host)}`;
-      }),
-    ),
+    worst(hosts.map((id) => notReached(world, id))),
+  );
+
+/** For each host by itself, so that a person accepts each that can't be read. Weave need not run there. */
+export const reachedOrLeft = (id: PeerId): Check =>
+  check(`reached:${id}`, `${id} can be reached`, (world) =>
+    notReached(world, id, warn, ' Its files stay as they are.'),
   );
 
 /** Also the tools by which files are replaced safely. */

@@ -13,14 +13,14 @@ import type { PeerId } from '../../cluster/inventory.ts';
 import { memoize } from '../../cluster/memoize.ts';
 import type { PeerName } from '../../cluster/peer-report.ts';
 import type { Cluster } from '../../cluster/rules/rule.ts';
-import { endSentence } from '../../text/end-sentence.ts';
+import { endSentence } from '../../text/words.ts';
 import { type Issue, unknown, unread, type World } from './check.ts';
 
 /** Checks ignore older reports. */
 const maxReportAge: Millis = 15_000;
 
 /** A host as checks see it: what its weave and the host itself said for this change. */
-export type CheckedHost = Host & {
+type CheckedHost = Host & {
   /** Why weave doesn't answer. Null if it does, or if nobody asked just now. */
   readonly silence: string | null;
   /** Why the host can't be read. Null if it was read, or not yet. */

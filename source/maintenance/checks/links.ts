@@ -2,11 +2,11 @@ import type { PeerId } from '../../cluster/inventory.ts';
 import { partitionOf } from '../../cluster/links.ts';
 import { whoSees } from '../../cluster/owners.ts';
 import { areLinked, isLinked } from '../../cluster/peer-report.ts';
-import { names } from '../../cluster/rules/rule.ts';
+import { names, say } from '../../text/words.ts';
 import { block, type Check, check, mandatoryCheck, unknown, warn } from './check.ts';
 import { hostIn, present, removedName, whyNotRead } from './known-hosts.ts';
 import { whereOthers } from './peers.ts';
-import { byOthers, byReports, notAnswering, reportsOf, say } from './reports.ts';
+import { byOthers, byReports, notAnswering, reportsOf } from './reports.ts';
 
 export const noPartition = (ids: readonly PeerId[]): Check =>
   check('no-partition', 'All peers see each other', (world) =>

@@ -2,7 +2,7 @@ import type { Mark } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import type { PeerName } from '../../cluster/peer-report.ts';
 import { neverBegun } from '../../cluster/removed.ts';
-import { names } from '../../cluster/rules/rule.ts';
+import { names } from '../../text/words.ts';
 import { type Check, check, type Issue, mandatoryCheck, unknown, unread, type World } from './check.ts';
 import { nameToRemove } from './dead-name.ts';
 import { hostIn, onHost } from './known-hosts.ts';

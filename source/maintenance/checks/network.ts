@@ -1,9 +1,9 @@
 import { isIpv4 } from '../../cluster/cidr.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
-import { names } from '../../cluster/rules/rule.ts';
 import { nameObstacle } from '../../cluster/start-obstacles.ts';
 import { firewallPorts, portAfterCopy, portOf } from '../../cluster/weave-port.ts';
 import { hostAndPort } from '../../commands/read-host.ts';
+import { names } from '../../text/words.ts';
 import { type Check, check, type Issue, unknown, type World, worst } from './check.ts';
 import { hostIn, readable } from './known-hosts.ts';
 import { issuesOf } from './start.ts';

@@ -1,13 +1,13 @@
-import { cloneRemedy } from '../../cluster/clones.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { majorityOf } from '../../cluster/majority.ts';
+import { cloneRemedy } from '../../cluster/own-settings.ts';
 import type { Reported } from '../../cluster/owners.ts';
 import { hasFault, type PeerReport } from '../../cluster/peer-report.ts';
-import { names } from '../../cluster/rules/rule.ts';
 import { encryption, ranges, versions } from '../../cluster/rules/same.ts';
+import { names, say } from '../../text/words.ts';
 import { type Check, check, mandatoryCheck, pass, type World, warn, worst } from './check.ts';
 import { away, hostIn, isDown, present } from './known-hosts.ts';
-import { byReports, holds, notAnswering, reportsOf, say } from './reports.ts';
+import { byReports, holds, notAnswering, reportsOf } from './reports.ts';
 
 /** One check for each peer, so that a person accepts each absence by itself. */
 export const everyoneAnswers = (

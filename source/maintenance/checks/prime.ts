@@ -2,13 +2,13 @@ import { consensusOf, wrongQuorum } from '../../cluster/election.ts';
 import { sameList } from '../../cluster/environment-edit.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { majorityOf } from '../../cluster/majority.ts';
+import { describeUnknownPeer, findUnknownPeers } from '../../cluster/owners.ts';
 import { hasFault, hasRing, ipamPhase } from '../../cluster/peer-report.ts';
-import { names } from '../../cluster/rules/rule.ts';
-import { describeUnknownPeer, findUnknownPeers } from '../../cluster/unknown-peers.ts';
+import { names, say } from '../../text/words.ts';
 import { rangeWhole, sameRing } from './addresses.ts';
 import { type Check, check, mandatoryCheck, unknown, type World, warn } from './check.ts';
 import { hostIn, hostsInList, nameOf } from './known-hosts.ts';
-import { byReports, notAnswering, reportsOf, say } from './reports.ts';
+import { byReports, notAnswering, reportsOf } from './reports.ts';
 
 /** Weave counts the quorum from the list it was started with. A later edit of the file changes nothing. */
 export const startedWith = (ids: readonly PeerId[]): Check =>

@@ -1,15 +1,9 @@
 import type { PeerId } from '../../cluster/inventory.ts';
 import type { Reported } from '../../cluster/owners.ts';
-import { names, problems, type Rule, sentences } from '../../cluster/rules/rule.ts';
+import { problems, type Rule, sentences } from '../../cluster/rules/rule.ts';
+import { names, say } from '../../text/words.ts';
 import { block, type Check, check, type Issue, unknown, unread, type World } from './check.ts';
 import { clusterOf, hostIn, present, readable } from './known-hosts.ts';
-
-/** `h1 answers`, `h1 h2 answer`. */
-export const say = (
-  hosts: readonly (PeerId | { readonly id: PeerId })[],
-  one: string,
-  many: string,
-): string => `${names(hosts)} ${hosts.length === 1 ? one : many}`;
 
 /** Null if weave answers there; else what `level` makes of that. Unknown if nobody asked just now. */
 export const notAnswering = (world: World, id: PeerId, level = block, more = ''): Issue => {

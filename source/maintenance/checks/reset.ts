@@ -4,7 +4,7 @@ import { agreementOf, type Reported } from '../../cluster/owners.ts';
 import { entriesOf, ownedBy } from '../../cluster/peer-report.ts';
 import { hasStaleData } from '../../cluster/removed.ts';
 import { hasStaleRing, isProven } from '../../cluster/ring.ts';
-import { names } from '../../cluster/rules/rule.ts';
+import { names } from '../../text/words.ts';
 import { disagreement, ownedThere, sameRing } from './addresses.ts';
 import { type Check, check, type Issue, mandatoryCheck, unknown, type World, warn } from './check.ts';
 import { unknownOwners } from './dead-name.ts';

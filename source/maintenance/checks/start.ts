@@ -2,7 +2,6 @@ import { isIpv4 } from '../../cluster/cidr.ts';
 import type { Millis } from '../../cluster/connection-problem.ts';
 import { type HostFacts, whyUnitFailed } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
-import { names } from '../../cluster/rules/rule.ts';
 import {
   diskObstacle,
   dockerObstacle,
@@ -17,6 +16,7 @@ import {
   shared,
   withFileOf,
 } from '../../cluster/start-obstacles.ts';
+import { names } from '../../text/words.ts';
 import {
   block,
   type Check,

@@ -19,7 +19,7 @@ import { startFailed, willStillStart } from '../checks/start.ts';
 import { unitsWork } from '../checks/unit-files.ts';
 import { fileStep, unitStep } from './file-steps.ts';
 import { listStep } from './list-steps.ts';
-import { primeStep } from './prime-step.ts';
+import { primeStep } from './prime-peer.ts';
 import type { Step } from './procedure.ts';
 import { atFirst, finalCheck, idsOf, type Plan, preCheck, reads, step, type Unnamed } from './steps.ts';
 

@@ -5,7 +5,7 @@ import { units } from '../../cluster/rules/same.ts';
 import { portAfterCopy } from '../../cluster/weave-port.ts';
 import { unitEnableNow, unitName } from '../../commands/unit.ts';
 import { settled } from '../checks/addresses.ts';
-import { block, check, mandatory, type Notes, onlyInPlan, type World, warn, worst } from '../checks/check.ts';
+import { block, mandatory, type Notes, onlyInPlan, together, type World, warn } from '../checks/check.ts';
 import { filesFit, fullestFile, nobodyDropped, sameFiles } from '../checks/copied-files.ts';
 import { fileLists, leftToDo } from '../checks/files.ts';
 import {
@@ -26,7 +26,7 @@ import { unitLoaded, unitRuns } from '../checks/service.ts';
 import { startFailed, willStillStart } from '../checks/start.ts';
 import { unitReadsList, unitsWork } from '../checks/unit-files.ts';
 import { fileStep, unitStep } from './file-steps.ts';
-import { primeStep } from './prime-step.ts';
+import { primeStep } from './prime-peer.ts';
 import type { Step } from './procedure.ts';
 import {
   atFirst,
@@ -189,12 +189,8 @@ const linkedStep = (ids: readonly PeerId[], present: readonly PeerId[]): Step =>
     needsReadingOf: present,
     before: [
       hostsReached(present),
-      check('all-run', 'Weave runs on every host and starts at boot', (world) =>
-        worst(
-          readable(world, ids)
-            .map((id) => unitRuns(id).run(world))
-            .filter(({ level }) => level !== 'pass'),
-        ),
+      together('all-run', 'Weave runs on every host and starts at boot', (world) =>
+        readable(world, ids).map((id) => unitRuns(id)),
       ),
       // Another check names the hosts that can't be reached. If that is overridden, the rest goes on.
       { ...allAnswer(ids), run: (world) => allAnswer(readable(world, ids)).run(world) },

@@ -1,4 +1,4 @@
-import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
 import type { Millis } from '../../cluster/connection-problem.ts';
 import { fullName, nameOf } from '../../cluster/describe.ts';
 import { syncSources } from '../../cluster/describe-config.ts';
@@ -67,7 +67,7 @@ const readingNow = ({ poll, reading, since }: HostState): HostReading | null => 
 };
 
 const polledWorld = memoize((view: ClusterView): World => {
-  const readings = [...view.peers.map(({ host }) => host), ...view.outside].flatMap((host) => {
+  const readings = allHosts(view).flatMap((host) => {
     const reading = readingNow(host);
     return reading === null ? [] : [[host.peer.address, reading] as const];
   });
@@ -79,7 +79,7 @@ const polledWorld = memoize((view: ClusterView): World => {
  * unless the host was asked and nobody could override it. Without a target, a sync is from its best source.
  */
 export const whyBlocked = (view: ClusterView, kind: ChangeKind, target: PeerId | null): string | null => {
-  const hosts = [...view.peers.map(({ host }) => host), ...view.outside].map(({ peer }) => peer);
+  const hosts = allHosts(view).map(({ peer }) => peer);
   const id = target ?? (kind === 'align' ? syncSources(view)[0]?.id : null) ?? null;
   const impossible = whyImpossible(kind, id, { inventory: { cluster: view.cluster, hosts }, view });
   if (impossible !== null) return impossible;

@@ -1,12 +1,101 @@
+import { describePeer, displayName } from '../../cluster/describe.ts';
+import { electionLines } from '../../cluster/describe-election.ts';
+import { primeGoesOn, readElection } from '../../cluster/election.ts';
+import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
+import { entriesOf, ipamPhase } from '../../cluster/peer-report.ts';
 import { password } from '../../cluster/rules/same.ts';
-import { warningsAs } from '../checks/check.ts';
+import { primeUnasked, weavePrime } from '../../commands/weave.ts';
+import { names } from '../../text/words.ts';
+import { sameRing } from '../checks/addresses.ts';
+import { type Check, check, unknown, type World, warningsAs } from '../checks/check.ts';
 import { sameLists } from '../checks/files.ts';
-import { awayNow } from '../checks/known-hosts.ts';
+import { awayNow, hostIn } from '../checks/known-hosts.ts';
 import { answers, everyoneAnswers, namesUnique, sameSettings } from '../checks/peers.ts';
 import { atMostOneRing, quorumFits, selfRecognised, withoutAbsent } from '../checks/prime.ts';
-import { holds } from '../checks/reports.ts';
-import { primeStep, ringThere } from './prime-step.ts';
-import { finalCheck, idsOf, type Plan, preCheck, reads, type Unnamed } from './steps.ts';
+import { holds, reportsOf } from '../checks/reports.ts';
+import type { Step } from './procedure.ts';
+import { finalCheck, idsOf, type Plan, preCheck, reads, step, type Unnamed } from './steps.ts';
+
+const ringThere = (ids: readonly PeerId[]): Check =>
+  check('ring-there', 'Addresses are allocated, and all reachable peers agree', (world) => {
+    const open = ids.filter((id) => {
+      const { report, silence } = hostIn(world, id);
+      return report === null && silence === null;
+    });
+    if (open.length > 0) return unknown(`Still checking ${names(open)}.`);
+    const reports = reportsOf(world, ids);
+    return reports.length > 0 && reports.every(({ report }) => entriesOf(report).length === 0)
+      ? 'Addresses are not allocated yet.'
+      : sameRing(ids).run(world);
+  });
+
+/** A report shows the end of a prime only if it is this much newer than its start. */
+const startTime = 20_000;
+
+/** Prime ends when weave on its host is stopped or restarted. */
+const whyEnded = (world: World, id: PeerId, since: number): string | null => {
+  const poll = hostIn(world, id).state?.poll;
+  if (!poll || poll.at < since + startTime) return null;
+  const name = displayName(world.view, id);
+  if (poll.kind === 'report' && ipamPhase(poll.report) === 'idle')
+    return `weave prime no longer waits on ${name}: weave was restarted there. Prime again.`;
+  return world.view.peers.find((peer) => peer.id === id)?.state === 'stopped'
+    ? `Weave on ${name} is stopped: prime ended with it. Start it, then prime again.`
+    : null;
+};
+
+const helpFor =
+  (id: PeerId): Step['needsHelp'] =>
+  ({ view }) => {
+    const election = readElection(view, id);
+    if (election === null) return null;
+    const { allocated, missing, quorum, up } = election;
+    const repair = { text: 'Fix what is listed above' };
+    if (election.split || !election.answers || election.phase === 'absent') return repair;
+    if (allocated.agree.length > 0)
+      return [...allocated.agree, ...allocated.differ, ...allocated.without].some((one) =>
+        missing.includes(one),
+      ) && !election.done
+        ? repair
+        : null;
+    const lacking = (quorum ?? 0) - up;
+    if (lacking <= 0) return null;
+    const stopped = view.peers
+      .filter((peer) => describePeer(peer, view).text === 'stopped')
+      .map((peer) => peer.id);
+    if (stopped.length === 0) return repair;
+    const which =
+      lacking === 1
+        ? stopped.join(' or ')
+        : `${lacking < stopped.length ? `${lacking} of ` : ''}${stopped.join(' ')}`;
+    return { text: `Start ${which}`, start: stopped[0] };
+  };
+
+/** Runs `weave prime` on `target` and waits until all of `ids` that answer have the addresses. */
+export const primeStep = (target: InventoryPeer, ids: readonly PeerId[], given: Partial<Step> = {}): Step => {
+  const id = target.address;
+  return step({
+    id: 'prime',
+    title: `Prime ${id}`,
+    why: 'Allocates the addresses, once. It waits until more than half of the peers are up.',
+    on: id,
+    needsReadingOf: [],
+    before: [answers(id)],
+    action: { kind: 'command', command: () => weavePrime(target), unchanged: primeUnasked },
+    after: [answers(id), ringThere(ids)],
+    timeout: Number.POSITIVE_INFINITY,
+    undo: 'Nothing to undo. Priming again does no harm.',
+    waitsFor: ({ view }) => {
+      const election = readElection(view, id);
+      return election === null ? [] : electionLines(view, election).map(({ text }) => text);
+    },
+    needsHelp: helpFor(id),
+    hopeless: (world, since) => whyEnded(world, id, since),
+    continues: ({ view }) =>
+      primeGoesOn(view, id) ? `weave prime keeps waiting on ${displayName(view, id)}.` : null,
+    ...given,
+  });
+};
 
 /** Runs `weave prime` on a peer, and waits until all peers that answer have the same addresses. */
 export const primePeer = ({ id: run, members, target }: Plan): Unnamed => {

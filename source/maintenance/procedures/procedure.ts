@@ -6,7 +6,7 @@ import type { Command } from '../../commands/command.ts';
 import { allPass, type Check, type Notes, runChecks, type World } from '../checks/check.ts';
 
 /** One command on one host, a person's work, or only checks. */
-export type Action =
+type Action =
   | {
       readonly kind: 'command';
       /** As it would be sent now. Null if too little is known to make it. */

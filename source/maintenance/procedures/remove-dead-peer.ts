@@ -1,4 +1,5 @@
 import type { PeerId } from '../../cluster/inventory.ts';
+import type { PeerName } from '../../cluster/peer-report.ts';
 import { settled } from '../checks/addresses.ts';
 import type { Notes } from '../checks/check.ts';
 import {
@@ -11,6 +12,7 @@ import {
   takenOver,
   unseen,
 } from '../checks/dead.ts';
+import { nobodyHas } from '../checks/dead-name.ts';
 import { leftToDo, listWithout, sameLists } from '../checks/files.ts';
 import { fullMesh } from '../checks/links.ts';
 import { namesUnique, notLast, sameSettings } from '../checks/peers.ts';
@@ -19,7 +21,16 @@ import { disableStep } from './file-steps.ts';
 import { forgetSteps, targetNotes } from './list-steps.ts';
 import type { Step } from './procedure.ts';
 import { markStep, removalNotes, rmpeerStep } from './rmpeer-steps.ts';
-import { finalCheck, idsOf, type Plan, preCheck, reads, step, type Unnamed } from './steps.ts';
+import {
+  type ClusterPlan,
+  finalCheck,
+  idsOf,
+  type Plan,
+  preCheck,
+  reads,
+  step,
+  type Unnamed,
+} from './steps.ts';
 
 /** One of the other peers runs `weave rmpeer`, once, and gets the addresses of the dead peer. */
 export const removeDeadPeer = (plan: Plan): Unnamed => {
@@ -104,3 +115,41 @@ const evidenceStep = (id: PeerId, ids: readonly PeerId[], notes: Notes): Step =>
     },
     undo: 'Nothing to undo.',
   });
+
+/** Takes back the addresses of a peer name that no host has any more. PEERS, links and units stay as they are. */
+export const removeOldName = ({ id: run, members }: ClusterPlan, name: PeerName): Unnamed => {
+  const ids = idsOf(members);
+  const removal = { run, id: name, others: members };
+  return {
+    title: `Remove old name ${name}`,
+    target: name,
+    hosts: members,
+    readHost: reads(members, run),
+    steps: (notes) => [
+      preCheck({
+        why: 'No peer may have or see this name, and all must agree on its addresses.',
+        needsReadingOf: ids,
+        before: [...safeToRemove(name, ids, run), fullMesh(ids), namesUnique(ids), sameLists(ids)],
+        takesNotes: (world) => removalNotes(world, ids, name),
+      }),
+      step({
+        id: 'evidence',
+        title: `Confirm that ${name} is gone`,
+        why: 'A machine that is only cut off looks the same from here. If weave lives there, two peers hand out the same addresses.',
+        on: null,
+        needsReadingOf: ids,
+        before: [nobodyHas(name, ids), unseen(name, ids), ...othersTell(name, ids)],
+        confirm: { kind: 'type', word: name },
+        action: {
+          kind: 'human',
+          instruction: `Check that the former ${notes.nickname?.[0] ?? 'peer'} was deleted or reinstalled. Neither its weave nor its containers may ever run again.`,
+          when: 'it is gone for good',
+        },
+        undo: 'Nothing to undo.',
+      }),
+      ...members.map((peer) => markStep(removal, peer, notes)),
+      rmpeerStep(removal, notes),
+      finalCheck({ before: [takenOver(name, ids), unseen(name, ids), ...settled(ids)] }),
+    ],
+  };
+};

@@ -24,7 +24,7 @@ import type { Step } from './procedure.ts';
 import { idsOf, step } from './steps.ts';
 
 /** `id`: the dead host, or an old peer name that no host has. */
-export type Removal = {
+type Removal = {
   readonly run: string;
   readonly id: PeerId;
   readonly others: readonly InventoryPeer[];

@@ -2,10 +2,10 @@ import type { InventoryPeer } from '../../cluster/inventory.ts';
 import { sameRules } from '../../cluster/rules/same.ts';
 import { unitEnable, unitName } from '../../commands/unit.ts';
 import { type Notes, onlyInPlan, warn } from '../checks/check.ts';
-import { everyHostReached, listComplete, sourceReady } from '../checks/copied-files.ts';
+import { listComplete, sourceReady } from '../checks/copied-files.ts';
 import { encryptionKept } from '../checks/encryption.ts';
 import { leftToDo } from '../checks/files.ts';
-import { asRoot, hostsReached } from '../checks/hosts.ts';
+import { asRoot, hostsReached, reachedOrLeft } from '../checks/hosts.ts';
 import { hostIn } from '../checks/known-hosts.ts';
 import { holds } from '../checks/reports.ts';
 import { canBeEnabled, startsWithHost } from '../checks/service.ts';
@@ -30,7 +30,7 @@ export const syncConfig = (plan: Plan): Unnamed => {
         needsReadingOf: ids,
         before: [
           hostsReached([from]),
-          ...everyHostReached(idsOf(others)),
+          ...idsOf(others).map(reachedOrLeft),
           onlyInPlan(sourceReady(from)),
           copyIsRead(ids, () => from),
           listComplete(from, ids),

@@ -1,6 +1,6 @@
 import type { PeerId } from '../../cluster/inventory.ts';
 import type { Place } from '../../lock/record.ts';
-import { age } from '../../text/duration.ts';
+import { age } from '../../text/words.ts';
 import { isDone, type Step } from '../procedures/procedure.ts';
 import type { Run, StepPhase } from './run.ts';
 

@@ -3,7 +3,7 @@ import type { Outcome } from '../../commands/command.ts';
 import { heldBack } from '../../commands/lock/fence.ts';
 import { FENCED } from '../../commands/lock/files.ts';
 import { clean } from '../../text/clean.ts';
-import { withoutSecrets } from '../../text/redaction.ts';
+import { withoutSecrets } from '../../text/secret.ts';
 import { allPass, runChecks, type World } from '../checks/check.ts';
 import type { Step } from '../procedures/procedure.ts';
 import { skip } from './evaluate-step.ts';

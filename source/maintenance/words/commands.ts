@@ -11,7 +11,7 @@ import { withPlannedNotes } from './plan-page.ts';
 import { withNames } from './titles.ts';
 
 /** A part of the page that shows what is sent. */
-export type Section = { readonly title: string; readonly lines: readonly PanelLine[] };
+type Section = { readonly title: string; readonly lines: readonly PanelLine[] };
 
 const verbatim = (text: string): readonly PanelLine[] => text.split('\n').map((one) => exact(clean(one)));
 

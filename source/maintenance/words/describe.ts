@@ -1,6 +1,6 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
-import { endSentence } from '../../text/end-sentence.ts';
+import { endSentence } from '../../text/words.ts';
 import type { Step } from '../procedures/procedure.ts';
 import { recordOf } from '../record/record.ts';
 import { standing } from '../run/evaluate-step.ts';

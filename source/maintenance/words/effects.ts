@@ -1,6 +1,6 @@
 import type { StyledText } from '../../cluster/describe.ts';
 import type { Confirmation } from '../../journal/entry.ts';
-import { endSentence } from '../../text/end-sentence.ts';
+import { endSentence } from '../../text/words.ts';
 import type { Step } from '../procedures/procedure.ts';
 import { commandOf } from '../run/evaluate-step.ts';
 import type { Run } from '../run/run.ts';

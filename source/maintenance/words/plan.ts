@@ -1,4 +1,5 @@
 import { width } from '../../text/width.ts';
+import { plural } from '../../text/words.ts';
 import { whyOptional } from '../procedures/procedure.ts';
 import { commandOf } from '../run/evaluate-step.ts';
 import type { Run } from '../run/run.ts';
@@ -35,7 +36,7 @@ export const planPanel = (run: Run, ticket: string | null): Panel => {
   const overridden = checks.filter(({ level }) => level === 'block' || level === 'unknown').length;
   const facts = [
     `✔ ${passed} checks passed`,
-    ...(accepted === 0 ? [] : [`${accepted} ${accepted === 1 ? 'warning' : 'warnings'} accepted`]),
+    ...(accepted === 0 ? [] : [`${plural(accepted, 'warning')} accepted`]),
     ...(overridden === 0 ? [] : [`${overridden} overridden`]),
   ];
   const confirms = ['No change is needed.', 'You confirm this step.'][stages.length];

@@ -1,6 +1,5 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
-import { age, limit } from '../../text/duration.ts';
-import { endSentence } from '../../text/end-sentence.ts';
+import { age, endSentence, limit } from '../../text/words.ts';
 import type { CheckRecord } from '../checks/check.ts';
 import type { Step } from '../procedures/procedure.ts';
 import { commandOf } from '../run/evaluate-step.ts';

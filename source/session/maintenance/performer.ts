@@ -7,7 +7,7 @@ import type { JournalEntry } from '../../journal/entry.ts';
 import { boundedNotes, type LockStep } from '../../lock/record.ts';
 import type { LockReport } from '../../lock/report.ts';
 import type { World } from '../../maintenance/checks/check.ts';
-import { entryFor } from '../../maintenance/record/entries.ts';
+import { entryFor, outcomeEntry, printed } from '../../maintenance/record/entries.ts';
 import { handoverOf } from '../../maintenance/record/handover.ts';
 import type { RunEffect, RunEvent } from '../../maintenance/run/run.ts';
 import { changedNothing, type Next, needsNoResume, notesToRecord } from '../../maintenance/run/run-steps.ts';
@@ -15,10 +15,10 @@ import { placeIn, stagesOf } from '../../maintenance/run/stages.ts';
 import { transition } from '../../maintenance/run/transition.ts';
 import type { ChangingShell, Clock, RemoteShell } from '../../ports.ts';
 import { cleanLines } from '../../text/clean.ts';
+import { messageOf } from '../../text/words.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import type { Session } from '../model.ts';
 import { changeWithProgress } from '../transfer.ts';
-import { outcomeEntry, printed } from './entries.ts';
 import type { Maintenance, MaintenanceModel } from './model.ts';
 
 type PerformerParts = {
@@ -55,8 +55,6 @@ const announceDelay: Millis = 1_000;
 const maxOutput = 200;
 
 const unsent = (text: string): Outcome => ({ kind: 'unsent', why: { kind: 'closed', layer: 'ssh', text } });
-
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 const lostWords = ({ result }: LockReport): string =>
   result?.kind === 'lost' && result.to !== null

@@ -1,13 +1,11 @@
 import { displayName } from '../../cluster/describe.ts';
 import type { RingVersion, Share } from '../../cluster/ring.ts';
-import { percent } from '../../text/percent.ts';
 import { width } from '../../text/width.ts';
+import { count, percent } from '../../text/words.ts';
 import type { Drawing } from '../drawing.ts';
 import { bar } from '../glyphs.ts';
 import type { ScreenInput } from '../screen-input.ts';
-import { blank, cell, type Line, line, span } from '../spans.ts';
-import { count } from '../words.ts';
-import { wrap } from '../wrap.ts';
+import { blank, cell, type Line, line, span, wrap } from '../spans.ts';
 import { page } from './page.ts';
 
 const ownerName = ({ nickname, name }: Share): string => nickname || name;

@@ -5,6 +5,7 @@ import type { Panel } from '../../maintenance/words/panel.ts';
 import { withPlannedNotes } from '../../maintenance/words/plan-page.ts';
 import { fullTitle, withNames } from '../../maintenance/words/titles.ts';
 import type { MaintenanceModel } from '../../session/maintenance/model.ts';
+import { plural } from '../../text/words.ts';
 import { boxWidth, drawBox, sideBySide, spread, wideColumns } from '../box.ts';
 import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
@@ -12,9 +13,8 @@ import type { Tone } from '../palette.ts';
 import { panelBox } from '../panel-box.ts';
 import { dialogOf, type ScreenInput } from '../screen-input.ts';
 import type { Screen } from '../screens.ts';
-import { blank, type Line, line, span } from '../spans.ts';
-import { plural, severityTone } from '../words.ts';
-import { wrap } from '../wrap.ts';
+import { blank, type Line, line, span, wrap } from '../spans.ts';
+import { severityTone } from '../words.ts';
 
 const signs: Readonly<Record<Stage['phase'], readonly [sign: string, tone: Tone]>> = {
   waiting: ['·', 'plain'],

@@ -3,10 +3,8 @@ import type { Drawing } from '../drawing.ts';
 import type { Tone } from '../palette.ts';
 import type { ScreenInput } from '../screen-input.ts';
 import type { Screen } from '../screens.ts';
-import type { Line } from '../spans.ts';
-import { blank, plainText, span } from '../spans.ts';
+import { blank, exactWrap, type Line, plainText, span, wrap } from '../spans.ts';
 import { severityTone } from '../words.ts';
-import { exactWrap, wrap } from '../wrap.ts';
 import { page } from './page.ts';
 
 /** What is sent, on a page that can be searched. `field`: the text to search for, while it is typed. */

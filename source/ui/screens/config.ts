@@ -2,12 +2,11 @@ import { displayName } from '../../cluster/describe.ts';
 import { type ConfigTable, configTable } from '../../cluster/describe-config.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { width } from '../../text/width.ts';
+import { plural } from '../../text/words.ts';
 import type { Drawing } from '../drawing.ts';
 import type { Tone } from '../palette.ts';
 import type { ScreenInput } from '../screen-input.ts';
-import { blank, cell, type Line, line, type Span, span } from '../spans.ts';
-import { plural } from '../words.ts';
-import { wrap } from '../wrap.ts';
+import { blank, cell, type Line, line, type Span, span, wrap } from '../spans.ts';
 import { page } from './page.ts';
 
 const signs = { ok: '✔', problem: '▲', unknown: '?' } as const;

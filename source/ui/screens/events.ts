@@ -1,11 +1,11 @@
 import type { ChangeRecord } from '../../maintenance/record/record.ts';
 import { lower } from '../../maintenance/words/titles.ts';
 import type { ClusterEvent } from '../../session/model.ts';
+import { plural } from '../../text/words.ts';
 import type { Drawing } from '../drawing.ts';
-import type { ScreenInput } from '../screen-input.ts';
-import { recordsOf } from '../screen-input.ts';
+import { recordsOf, type ScreenInput } from '../screen-input.ts';
 import { type Line, line, span } from '../spans.ts';
-import { plural, severityGlyph, severityTone, timeOfDay } from '../words.ts';
+import { severityGlyph, severityTone, timeOfDay } from '../words.ts';
 import { page } from './page.ts';
 
 type Happening = Pick<ClusterEvent, 'wall' | 'severity' | 'text'>;

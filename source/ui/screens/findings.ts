@@ -3,15 +3,14 @@ import type { PeerId } from '../../cluster/inventory.ts';
 import type { Finding } from '../../findings/finding.ts';
 import { findingsOf } from '../../findings/index.ts';
 import { remedyNow } from '../../session/maintenance/lock-view.ts';
-import { age } from '../../text/duration.ts';
+import { age, plural } from '../../text/words.ts';
 import { type Box, boxRoom, spread } from '../box.ts';
 import { fixOf } from '../commands/index.ts';
 import { whyNotNow } from '../commands/start.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenInput } from '../screen-input.ts';
-import { blank, type Line, line, span } from '../spans.ts';
-import { plural, severityGlyph, severityTone } from '../words.ts';
-import { wrap } from '../wrap.ts';
+import { blank, type Line, line, span, wrap } from '../spans.ts';
+import { severityGlyph, severityTone } from '../words.ts';
 import { page } from './page.ts';
 
 /** How long this console has seen a finding about one peer. A peer is down since it fell silent, before weave notices. */

@@ -5,8 +5,7 @@ import type { Drawing } from '../drawing.ts';
 import { keyLabel } from '../keys.ts';
 import type { ScreenInput } from '../screen-input.ts';
 import type { ScreenName } from '../screens.ts';
-import { blank, cell, type Line, line, span } from '../spans.ts';
-import { wrap } from '../wrap.ts';
+import { blank, cell, type Line, line, span, wrap } from '../spans.ts';
 import { page } from './page.ts';
 
 const states: readonly (readonly [string, string])[] = [

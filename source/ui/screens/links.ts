@@ -2,8 +2,7 @@ import { displayName } from '../../cluster/describe.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenInput } from '../screen-input.ts';
 import type { Screen } from '../screens.ts';
-import { blank, type Line, line, span } from '../spans.ts';
-import { wrap } from '../wrap.ts';
+import { blank, type Line, line, span, wrap } from '../spans.ts';
 import { linkLegend, linkTable, linkTableFits } from './link-table.ts';
 import { page } from './page.ts';
 

@@ -2,8 +2,7 @@ import { displayName, nameOf } from '../../cluster/describe.ts';
 import { type Evidence, loneWords } from '../../lock/consent.ts';
 import type { LockRecord } from '../../lock/record.ts';
 import { handoverIn } from '../../maintenance/record/handover.ts';
-import type { Fact } from '../../maintenance/words/record.ts';
-import { factLine, progressFacts } from '../../maintenance/words/record.ts';
+import { type Fact, factLine, progressFacts } from '../../maintenance/words/record.ts';
 import {
   byHosts,
   holderWords,
@@ -11,15 +10,12 @@ import {
   type LockView,
   workWords,
 } from '../../session/maintenance/lock-view.ts';
-import { ago } from '../../text/duration.ts';
-import { endSentence } from '../../text/end-sentence.ts';
+import { ago, endSentence, plural } from '../../text/words.ts';
 import { type Box, boxRoom, drawBox, sideBySide, wideColumns } from '../box.ts';
 import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
 import { keyBar, offeredKeys } from '../key-bar.ts';
 import type { ScreenInput } from '../screen-input.ts';
-import { blank, type Line, line, span } from '../spans.ts';
-import { plural } from '../words.ts';
-import { wrap } from '../wrap.ts';
+import { blank, type Line, line, span, wrap } from '../spans.ts';
 
 /** When the holder was last active, by the clocks of the peers. */
 function lastActive(evidence: readonly Evidence[]): string {

@@ -2,6 +2,7 @@ import { nameOf } from '../../cluster/describe.ts';
 import { syncSources } from '../../cluster/describe-config.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import type { Faults } from '../../ports.ts';
+import { messageOf } from '../../text/words.ts';
 import type { Ui } from '../commands/command.ts';
 import { listedCommands } from '../commands/index.ts';
 import { askAddress, startChange } from '../commands/start.ts';
@@ -11,7 +12,6 @@ import { type KeyName, keyLabel } from '../keys.ts';
 import type { ScreenInput } from '../screen-input.ts';
 import { back, type ScreenName } from '../screens.ts';
 import { blank, line, span } from '../spans.ts';
-import { messageOf } from '../words.ts';
 
 type MenuItem = {
   readonly label: string;

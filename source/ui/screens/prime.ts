@@ -1,16 +1,15 @@
 import { describePeer, displayName } from '../../cluster/describe.ts';
 import { electionLines } from '../../cluster/describe-election.ts';
 import { electionSubject, readElection, waits } from '../../cluster/election.ts';
-import { age } from '../../text/duration.ts';
+import { age } from '../../text/words.ts';
 import { type Box, boxRoom, drawBox, sideBySide, spread, wideColumns } from '../box.ts';
 import { whyNotNow } from '../commands/start.ts';
 import { copied, type Drawing, fullScreen } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
 import type { ScreenInput } from '../screen-input.ts';
 import type { Screen } from '../screens.ts';
-import { blank, cell, type Line, line, span } from '../spans.ts';
+import { blank, cell, type Line, line, span, wrap } from '../spans.ts';
 import { severityGlyph, severityTone } from '../words.ts';
-import { wrap } from '../wrap.ts';
 
 /** `up h1 h2`, `stopped h3 h4`: the peers by their state. */
 function stateLines({ model: { view } }: ScreenInput): readonly Line[] {

@@ -1,9 +1,7 @@
 import { changeMarkdown, changePage } from '../../maintenance/words/record.ts';
 import type { Drawing } from '../drawing.ts';
-import type { ScreenInput } from '../screen-input.ts';
-import { recordsOf } from '../screen-input.ts';
-import { line } from '../spans.ts';
-import { wrap } from '../wrap.ts';
+import { recordsOf, type ScreenInput } from '../screen-input.ts';
+import { line, wrap } from '../spans.ts';
 import { page } from './page.ts';
 
 /** The last change, as `history show` prints it. */

@@ -2,12 +2,13 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { runningOn } from '../../../source/demo/world/host.ts';
 import { allocate, handOver, takeOver } from '../../../source/demo/world/ipam.ts';
-import { addressText, parseRange } from '../../../source/demo/world/range.ts';
 import {
+  addressText,
   claim,
   donate,
   emptyRing,
   merge,
+  parseRange,
   type Ring,
   shares,
   transfer,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Outcome } from '../../../source/commands/command.ts';
-import { outcomeEntry, printed } from '../../../source/session/maintenance/entries.ts';
+import { outcomeEntry, printed } from '../../../source/maintenance/record/entries.ts';
 
 const odd = 'x\u001b[31m\u202ey';
 const why = { kind: 'closed', layer: 'ssh', text: odd } as const;
