@@ -50,6 +50,8 @@ it.each(ids(4))('offers to reset a peer that made a cluster of its own, after %s
   bench.world.cut(rest, ['h5']);
   bench.create(['h5']).world.heal();
   bench.pass(600);
+  expect(findingsOf(bench.view())[0]?.blocked).toContain('PEERS on h5 names no other peer');
+  bench.lists.set('h5', [...rest, 'h5'].map(host).join(' '));
   expect(findingsOf(bench.view())[0]).toMatchObject({
     title: `2 clusters: ${rest.join(' ')} | h5`,
     fix: { kind: 'wipe-peer', target: host('h5') },

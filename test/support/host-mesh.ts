@@ -27,7 +27,12 @@ export function hosts(
     all(count).map((_, index) => [index, { encryption, ...reports[index] }]),
   );
   return mesh(count, running).map((peer, index) => {
-    const given = { hostname: nickname(index), file: file(all(count)), ...over[index] };
+    const given = {
+      hostname: nickname(index),
+      machineId: known(`m${index + 1}`),
+      file: file(all(count)),
+      ...over[index],
+    };
     const result = facts(given, 1000, skews[index] ?? 0);
     return { ...peer, reading: result, lastReading: result.kind === 'facts' ? result : null };
   });
