@@ -16,6 +16,7 @@ const steps: readonly (readonly string[])[] = [
   ['lock', 'journal'],
   ['maintenance'],
   ['findings'],
+  ['snapshot'],
 ];
 const pure = steps.flat();
 const stepOf = (path: string): number => steps.findIndex((rooms) => rooms.includes(path.split('/')[1] ?? ''));

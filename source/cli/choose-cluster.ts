@@ -21,6 +21,16 @@ const overridesOf = ({ user, port, jump, identity, interval, readOnly }: CommonO
     ),
   );
 
+/** The options for a word that names a cluster of the config, or a host as for ssh. */
+export const optionsNaming = (word: string | undefined, options: CommonOptions): CommonOptions => {
+  if (word === undefined) return options;
+  if (options.peers !== undefined) throw new UsageProblem(`Name either ${word} or --peers, not both.`);
+  const { clusters = {} } = (options.cluster === undefined && loadConfig(options.config)?.config) || {};
+  if (Object.hasOwn(clusters, word)) return { ...options, cluster: word };
+  const [, user = options.user, host = word] = /^(.+)@(.+)$/.exec(word) ?? [];
+  return { ...options, peers: [host], user };
+};
+
 /** Finds the cluster by `--peers`, `--config` and `--cluster`. Throws UsageProblem. */
 export const chooseCluster = async (options: CommonOptions): Promise<Choice> => {
   const over = overridesOf(options);

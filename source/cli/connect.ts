@@ -36,7 +36,7 @@ export const connect = async (inventory: Inventory, questions?: Questions): Prom
     parts: {
       inventory,
       clock: systemClock,
-      pollerOf: (peer) => createHostPoller(fleet.reach(peer), peer, systemClock, salt),
+      pollerOf: (peer, raw) => createHostPoller(fleet.reach(peer), peer, systemClock, salt, raw),
       retryNow: fleet.retryNow,
       close: fleet.close,
     },
@@ -47,13 +47,13 @@ export const connect = async (inventory: Inventory, questions?: Questions): Prom
 
 /** Polls every host once, and closes the connections after `work`. `target`: a host that must be waited for. */
 export const withPoll = async <T>(
-  inventory: Inventory,
+  hosts: Inventory | Connections,
   work: (view: ClusterView, read: Connections['read']) => T | Promise<T>,
   target: string | null = null,
 ): Promise<T> => {
-  const { parts, read } = await connect(inventory);
+  const { parts, read } = 'parts' in hosts ? hosts : await connect(hosts);
   try {
-    return await work(await pollOnce(inventory, parts.pollerOf, parts.clock, target), read);
+    return await work(await pollOnce(parts.inventory, parts.pollerOf, parts.clock, target), read);
   } finally {
     await parts.close();
   }

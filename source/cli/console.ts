@@ -1,7 +1,6 @@
 import { lookup } from 'node:dns/promises';
-import { loadConfig } from '../disk/config.ts';
 import { UsageProblem } from '../disk/problem.ts';
-import { chooseCluster } from './choose-cluster.ts';
+import { chooseCluster, optionsNaming } from './choose-cluster.ts';
 import { exitCode } from './exit-code.ts';
 import { type CommonOptions, sameCluster } from './options.ts';
 import { needTerminal, terminalOf } from './terminal.ts';
@@ -25,10 +24,8 @@ type Word = { readonly word: string; readonly similar: string };
 
 /** `weave-console prod` opens a cluster of the config, `weave-console ops@web1` the cluster of a host, named as for ssh. */
 export const openNamed = async ({ word, similar, ...options }: CommonOptions & Word): Promise<number> => {
-  const { clusters = {} } = (options.cluster === undefined && loadConfig(options.config)?.config) || {};
-  if (Object.hasOwn(clusters, word)) return openCluster({ ...options, cluster: word });
-  const [, user = options.user, host = word] = /^(.+)@(.+)$/.exec(word) ?? [];
-  const named = { ...options, peers: [host], user };
+  const named = optionsNaming(word, options);
+  if (named.peers === undefined) return openCluster(named);
   if (similar !== '' || !(await isFound(named)))
     throw new UsageProblem(
       `${JSON.stringify(word)} is neither a command nor a host that can be found. ` +

@@ -11,7 +11,7 @@ import { createQuestions } from '../ssh/questions.ts';
 import { runConsole } from '../ui/run.tsx';
 import type { Opening } from '../ui/screens.ts';
 import type { Cluster } from './cluster.ts';
-import { connect } from './connect.ts';
+import { type Connections, connect } from './connect.ts';
 import { leftChange, rememberingService } from './left-change.ts';
 import { readLock } from './lock.ts';
 import { maintenanceServiceOf } from './maintenance-service.ts';
@@ -20,6 +20,8 @@ import { print, type Terminal } from './terminal.ts';
 
 type ConsoleOptions = {
   readonly faults?: Faults;
+  /** SSH by default. */
+  readonly connections?: Connections;
   /** The grid by default. */
   readonly opening?: Opening;
   /** The command that resumes an unfinished change; null if the cluster ends with the console. */
@@ -75,11 +77,11 @@ const copy = (text: string): string => {
 export const openConsole = async (
   cluster: Cluster,
   terminal: Terminal,
-  { faults, opening, resume }: ConsoleOptions,
+  { faults, opening, resume, connections: given }: ConsoleOptions,
 ): Promise<number> => {
   const { inventory, discover, save } = cluster;
   const questions = createQuestions();
-  const connections = await connect(inventory, questions);
+  const connections = given ?? (await connect(inventory, questions));
   const { parts } = connections;
   const session = openSession(
     discover === undefined
@@ -126,6 +128,7 @@ export const openConsole = async (
       save: save ?? null,
       questions,
       shell: async (peer) => {
+        if (inventory.copy) return `A ${inventory.copy.kind} has no shell.`;
         isInShell = true;
         return openShell(peer).finally(() => {
           isInShell = false;

@@ -9,6 +9,7 @@ import { historyCommand } from './history.ts';
 import { lockCommands } from './lock.ts';
 import { type CommandLine, type CommonOptions, clusterOptions } from './options.ts';
 import { planCommand } from './plan.ts';
+import { snapshotCommands } from './snapshot.ts';
 import { statusCommand } from './status.ts';
 
 /** What a command line asks for. `command` and `input` are for tests. */
@@ -50,6 +51,7 @@ export const createProgram = (
     planCommand,
     lockCommands,
     historyCommand,
+    snapshotCommands,
     configCommand,
     completionCommand,
     demoCommand,

@@ -3,18 +3,21 @@ import type { ClusterView } from '../cluster/cluster-view.ts';
 import { describeQuorum, describeRow, nameOf } from '../cluster/describe.ts';
 import type { Inventory } from '../cluster/inventory.ts';
 import { systemClock } from '../disk/clock.ts';
+import { loadSnapshot } from '../disk/snapshot-file.ts';
 import { type Finding, fixCommand } from '../findings/finding.ts';
 import { describeHealth, findingsOf } from '../findings/index.ts';
 import { statusDocument } from '../findings/status-document.ts';
+import type { Clock } from '../ports.ts';
 import { type LockView, lockDocument, lockLine, remedyNow } from '../session/maintenance/lock-view.ts';
 import type { ClusterEvent } from '../session/model.ts';
 import { openSession } from '../session/session.ts';
 import { width } from '../text/width.ts';
 import { theCluster } from './choose-cluster.ts';
-import { connect, withPoll } from './connect.ts';
+import { type Connections, connect, withPoll } from './connect.ts';
 import { exitCode, statusCode } from './exit-code.ts';
 import { readLock } from './lock.ts';
 import { type CommandLine, type CommonOptions, clusterOptions } from './options.ts';
+import { replay } from './replay.ts';
 import { print, untilStopped } from './terminal.ts';
 import { createIsRead } from './watch.ts';
 
@@ -22,6 +25,7 @@ type Options = CommonOptions & {
   readonly once?: boolean;
   readonly watch?: boolean;
   readonly json?: boolean;
+  readonly snapshot?: string;
 };
 
 export const statusCommand = ({ program, start }: CommandLine): void => {
@@ -31,14 +35,22 @@ export const statusCommand = ({ program, start }: CommandLine): void => {
     .option('--watch', 'go on, and print what changes')
     .addOption(new Option('--json', 'as JSON (schema/status.schema.json)').conflicts('plain'))
     .option('--plain', 'as text (default)')
+    .addOption(
+      new Option('--snapshot <FILE>', 'of a snapshot; needs no host').conflicts([
+        'watch',
+        'peers',
+        'cluster',
+      ]),
+    )
     .action((options: Options) => start(status, options));
 };
 
 const status = async (options: Options): Promise<number> => {
   const { once = false, json = false } = options;
+  if (options.snapshot !== undefined) return printStatus(replay(loadSnapshot(options.snapshot)), json);
   const { inventory } = await theCluster(options);
   const isWatch = options.watch ?? (!once && !json && process.stdout.isTTY === true);
-  return isWatch ? watchStatus(inventory, json) : printStatus(inventory, json);
+  return isWatch ? watchStatus(inventory, json) : printStatus(await connect(inventory), json);
 };
 
 /** Columns as wide as their widest cell. */
@@ -77,16 +89,18 @@ const statusPage = (view: ClusterView, lock: LockView): readonly string[] => [
   ...findingsOf(view).flatMap((finding) => findingLines(finding, view, lock)),
 ];
 
-const json = (view: ClusterView, lock: LockView, space?: number): string => {
-  const at = new Date(systemClock.wall()).toISOString();
-  const document = statusDocument(view, { at, now: systemClock.now(), lock: lockDocument(lock) });
+const json = (view: ClusterView, lock: LockView, clock: Clock, space?: number): string => {
+  const at = new Date(clock.wall()).toISOString();
+  const document = statusDocument(view, { at, now: clock.now(), lock: lockDocument(lock) });
   return JSON.stringify(document, null, space);
 };
 
-const printStatus = (inventory: Inventory, asJson: boolean): Promise<number> =>
-  withPoll(inventory, async (view, read) => {
+const printStatus = (connections: Connections, asJson: boolean): Promise<number> =>
+  withPoll(connections, async (view, read) => {
+    const { inventory, clock } = connections.parts;
+    if (inventory.copy && !asJson) print(`Snapshot of ${inventory.copy.takenAt}`);
     const lock = await readLock(inventory, view, read);
-    print(...(asJson ? [json(view, lock, 2)] : statusPage(view, lock)));
+    print(...(asJson ? [json(view, lock, clock, 2)] : statusPage(view, lock)));
     return statusCode(view, lockDocument(lock).state);
   });
 
@@ -120,7 +134,7 @@ const watchStatus = async (inventory: Inventory, asJson: boolean): Promise<numbe
       });
     }
     if (lock === null || (asJson && printedAt !== null && now - printedAt < inventory.interval)) return;
-    if (asJson) print(json(view, lock));
+    if (asJson) print(json(view, lock, systemClock));
     else if (printedAt === null) print(...statusPage(view, lock));
     else {
       const fresh = events.filter(({ at }) => at > lastEvent);

@@ -1,3 +1,4 @@
+import { createInterface } from 'node:readline/promises';
 import { UsageProblem } from '../disk/problem.ts';
 import { exitCode } from './exit-code.ts';
 
@@ -53,4 +54,12 @@ export const untilStopped = (): Promise<void> =>
 export const doneWith = (...lines: readonly string[]): number => {
   print(...lines);
   return exitCode.done;
+};
+
+/** Asks in the terminal. Ctrl-C and Ctrl-D mean no. */
+export const agrees = async (question: string): Promise<boolean> => {
+  const lines = createInterface({ input: process.stdin, output: process.stdout });
+  const answer = await lines.question(`${question} [y/N] `).catch(() => '');
+  lines.close();
+  return /^y(es)?$/i.test(answer.trim());
 };

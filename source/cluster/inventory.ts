@@ -93,5 +93,7 @@ export type Inventory = {
   readonly quiet: Millis;
   /** False if the config turns the terminal's bell off. */
   readonly bell?: boolean;
+  /** Set if these are not the real hosts. */
+  readonly copy?: { readonly kind: 'snapshot'; readonly takenAt: string };
   readonly hosts: readonly InventoryPeer[];
 };

@@ -96,6 +96,12 @@ export function readReport(bytes: string): ReadReport {
   return { kind: 'report', report: peerReport(data) };
 }
 
+/** A readable report without the fields that `readReport` ignores, such as the names of containers. */
+export const usedPartOf = (bytes: string): string =>
+  JSON.stringify(weaveReport.parse(JSON.parse(bytes.replace(UID, '"UID":"$1"'))), (key, value) =>
+    key.startsWith('Pending') ? value?.map(() => ({})) : value,
+  );
+
 const garbled = (why: string): ReadReport => ({ kind: 'garbled', why });
 
 function wrongType(error: z.ZodError): string {

@@ -15,12 +15,16 @@ const reuseTime: Millis = 30_000;
 /** The result of a poll, or why nobody answered. */
 type Asked = Extract<PollResult, { kind: 'report' | 'garbled' }> | Exclude<Answer, { kind: 'answer' }>;
 
+/** Takes the last answers of a host, as it sent them. */
+export type RawAnswers = { report: string; facts: string };
+
 /** `salt` is the same for all hosts of a session: secrets are compared by their salted digests. */
 export const createHostPoller = (
   link: PeerLink,
   peer: InventoryPeer,
   clock: Clock,
   salt = '',
+  raw?: RawAnswers,
 ): HostPoller => {
   /** This weave doesn't understand the projection. */
   let needsFull = false;
@@ -39,6 +43,7 @@ export const createHostPoller = (
       needsFull = read?.kind === 'report';
     }
     if (answer.kind !== 'answer') return answer;
+    if (raw) raw.report = answer.body;
     const { via, problem } = answer;
     const at = clock.now();
     if (read?.kind === 'report') return { kind: 'report', at, took: at - started, via, report: read.report };
@@ -75,7 +80,7 @@ export const createHostPoller = (
       const bySystemSsh = link.bySystemSsh?.();
       return bySystemSsh === undefined ? result : { ...result, bySystemSsh };
     },
-    read: () => readHost(link.shell, peer, readHostCommand(peer, salt), clock),
+    read: () => readHost(link.shell, peer, readHostCommand(peer, salt), clock, raw),
     log: (lines) => readHostLog(link.shell, peer, clock, lines),
   };
 };

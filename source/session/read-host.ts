@@ -22,6 +22,7 @@ export const readHost = async (
   peer: InventoryPeer,
   command: Command<'reads'>,
   clock: Clock,
+  raw?: { facts: string },
 ): Promise<HostReading> => {
   const outcome = await shell.read(command, { maxBytes: HOST_BYTES });
   const ended = clock.wall();
@@ -38,6 +39,7 @@ export const readHost = async (
     case 'killed':
       return problem('closed', `the command that reads the host was killed by ${clean(outcome.signal, 40)}.`);
     case 'exited': {
+      if (raw) raw.facts = outcome.stdout;
       const read = readHostFacts(outcome.stdout, peer.environmentFile);
       if (read.kind === 'facts') {
         const { clock: remote } = read.facts;

@@ -8,12 +8,13 @@ import { wasRead, wasReadSince } from '../cluster/peer-state.ts';
 import { viewChanges } from '../findings/events.ts';
 import { followFindings } from '../findings/index.ts';
 import type { Clock } from '../ports.ts';
+import type { RawAnswers } from './host-poller.ts';
 import type { ClusterEvent, LogLines, Model, Session } from './model.ts';
 import { type HostPoller, startPolling } from './polling.ts';
 
 export type SessionParts = {
   readonly inventory: Inventory;
-  readonly pollerOf: (peer: InventoryPeer) => HostPoller;
+  readonly pollerOf: (peer: InventoryPeer, raw?: RawAnswers) => HostPoller;
   readonly clock: Clock;
   /** Lets these hosts connect at once, although the last attempt failed a moment ago. */
   readonly retryNow: (ids?: readonly PeerId[]) => void;

@@ -49,6 +49,7 @@ function holderPart(view: LockView | null): Part {
 
 /** How old the oldest answer is. It stands out when one interval was missed and the next answer is late, too. */
 function updated({ model: { view, now, inventory } }: ScreenInput) {
+  if (inventory.copy?.kind === 'snapshot') return span(inventory.copy.takenAt, 'strong');
   const polls = view.peers.flatMap(({ host }) => (host.poll === null ? [] : [host.poll.at]));
   if (polls.length < view.peers.length)
     return span(`checked ${polls.length} of ${view.peers.length}`, 'info');
@@ -78,7 +79,11 @@ export function header(scene: ScreenInput): Line {
     scene.change?.run.ended === null
       ? [lockPart(scene), quorumPart]
       : [healthPart, ...(isSame ? [] : [quorumPart]), lockPart(scene)];
-  const name = span(` ${cell(view.cluster, Math.min(width(view.cluster), 24))} `, badgeTone(inventory.color));
+  const copy = inventory.copy ? ` ${inventory.copy.kind.toUpperCase()}` : '';
+  const name = span(
+    `${copy} ${cell(view.cluster, Math.min(width(view.cluster), 24))} `,
+    badgeTone(inventory.color),
+  );
   const age = updated(scene);
   const room = scene.columns - lineWidth([name, age]) - 3;
   const shorter = parts.map(() => 0);

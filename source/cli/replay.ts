@@ -1,0 +1,44 @@
+import { systemClock } from '../disk/clock.ts';
+import { inventoryOf } from '../disk/inventory.ts';
+import { lockIn, pollIn, readingIn } from '../snapshot/answers.ts';
+import { type Snapshot, takenAt } from '../snapshot/format.ts';
+import type { Connections } from './connect.ts';
+
+export const refuseChange = (): never => {
+  throw new RangeError('a snapshot is read-only');
+};
+
+/** Hosts that answer from a snapshot, while time stands still. There is no SSH behind them. */
+export const replay = (snapshot: Snapshot): Connections => {
+  const hostOf = (id: string) => {
+    const host = snapshot.hosts.find(({ address }) => address === id);
+    if (host === undefined) throw new RangeError(`${id} is not in the snapshot`);
+    return host;
+  };
+  const hosts = snapshot.hosts.map(({ address, settings }) => ({
+    address,
+    ...Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)),
+  }));
+  return {
+    parts: {
+      inventory: {
+        ...inventoryOf(snapshot.cluster, { hosts, readOnly: true, color: 'cyan' }),
+        copy: { kind: 'snapshot', takenAt: takenAt(snapshot) },
+      },
+      clock: { ...systemClock, now: () => 0, wall: () => Date.parse(snapshot.at) },
+      pollerOf: ({ address }) => {
+        const [poll, reading] = [pollIn(hostOf(address)), readingIn(hostOf(address))];
+        return {
+          poll: async () => poll,
+          read: async () => reading,
+          log: async () => ({ kind: 'failed', at: 0, why: 'A snapshot has no logs.' }),
+        };
+      },
+      retryNow: () => {},
+      close: async () => {},
+    },
+    // Besides its polls, a read-only console reads only the lock.
+    read: (id) => ({ read: async () => lockIn(hostOf(id)) }),
+    change: refuseChange,
+  };
+};

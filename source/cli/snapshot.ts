@@ -1,0 +1,87 @@
+import { existsSync } from 'node:fs';
+import packageJson from '../../package.json' with { type: 'json' };
+import { quote } from '../commands/quote.ts';
+import { UsageProblem } from '../disk/problem.ts';
+import { loadSnapshot, saveSnapshot } from '../disk/snapshot-file.ts';
+import { recordHost } from '../session/record-host.ts';
+import { anonymous } from '../snapshot/anonymous.ts';
+import { SNAPSHOT_FORMAT, SNAPSHOT_SCHEMA, type Snapshot } from '../snapshot/format.ts';
+import { safeToShare } from '../snapshot/secrets.ts';
+import { optionsNaming, theCluster } from './choose-cluster.ts';
+import { connect } from './connect.ts';
+import { exitCode } from './exit-code.ts';
+import { type CommandLine, type CommonOptions, clusterOptions, displayOptions } from './options.ts';
+import { refuseChange, replay } from './replay.ts';
+import { agrees, needTerminal, print, terminalOf } from './terminal.ts';
+
+type Options = CommonOptions & { readonly output: string; readonly anonymous?: boolean };
+
+export const snapshotCommands = ({ program, start }: CommandLine): void => {
+  clusterOptions(program.command('snapshot'))
+    .description('save the state of the cluster, without secrets')
+    .argument('[HOST]', 'any peer, or a cluster of the config file')
+    .requiredOption('-o, --output <FILE>', 'a new file')
+    .option('--anonymous', 'replace names and addresses')
+    .action((host: string | undefined, options: Options) => start(save, { ...options, host }));
+  displayOptions(program.command('open'))
+    .description('look at a snapshot; needs no host')
+    .argument('<FILE>', 'a snapshot')
+    .action((file: string, options: CommonOptions) => start(open, { ...options, file }));
+};
+
+export const takeSnapshot = async (options: CommonOptions): Promise<Snapshot> => {
+  const { inventory } = await theCluster(options);
+  const { parts, read } = await connect(inventory);
+  try {
+    return safeToShare({
+      format: SNAPSHOT_FORMAT,
+      schema: SNAPSHOT_SCHEMA,
+      version: packageJson.version,
+      at: new Date(parts.clock.wall()).toISOString(),
+      cluster: inventory.cluster,
+      hosts: await Promise.all(inventory.hosts.map((peer) => recordHost(peer, parts.pollerOf, read))),
+    });
+  } finally {
+    await parts.close();
+  }
+};
+
+const contents = ({ cluster, hosts }: Snapshot, isAnonymous: boolean): readonly string[] => [
+  `${cluster}: ${hosts.filter(({ facts, report }) => 'lines' in facts || 'json' in report).length} of ${hosts.length} hosts answered. The snapshot has:`,
+  "  weave's reports: peers, links, address range and shares",
+  '  PEERS, settings without secrets, unit states, versions and the lock',
+  isAnonymous
+    ? '  other names and addresses in place of those of hosts, peers and people'
+    : '  names, addresses, routes, users, paths and errors (--anonymous hides these)',
+  'It has no passwords, no keys and no digests of them.',
+];
+
+const save = async (options: Options & { readonly host: string | undefined }): Promise<number> => {
+  const { output, host, anonymous: isAnonymous = false } = options;
+  if (existsSync(output)) throw new UsageProblem(`${output} exists already. Name a new file.`);
+  const taken = await takeSnapshot(optionsNaming(host, options));
+  print(...contents(taken, isAnonymous));
+  if (terminalOf(process, options).interactive && !(await agrees(`Write ${output}?`))) {
+    print('Nothing was written.');
+    return exitCode.unfinished;
+  }
+  saveSnapshot(output, isAnonymous ? anonymous(taken) : taken);
+  print(`Saved. To look at it: weave-console open ${quote(output)}`);
+  return exitCode.done;
+};
+
+const open = async ({ file, ...options }: CommonOptions & { readonly file: string }): Promise<number> => {
+  const connections = replay(loadSnapshot(file));
+  const terminal = terminalOf(process, options);
+  needTerminal(terminal, 'open', `To print the state: weave-console status --snapshot ${quote(file)}`);
+  const { inventory } = connections.parts;
+  const { openConsole } = await import('./open-console.tsx');
+  const cluster = {
+    inventory,
+    late: [],
+    whole: async () => inventory,
+    hostAt: refuseChange,
+    addHost: refuseChange,
+  };
+  return openConsole(cluster, terminal, { connections, resume: null });
+};

@@ -1,0 +1,151 @@
+import { isIpv4, overlaps } from '../cluster/cidr.ts';
+import type { ConnectionProblem } from '../cluster/connection-problem.ts';
+import { launchArguments } from '../cluster/launch-arguments.ts';
+import { BLANK } from '../cluster/redaction.ts';
+import { readRecord, recordText } from '../lock/record.ts';
+import { numbering } from '../text/numbering.ts';
+import { pollIn, rewriteFacts } from './answers.ts';
+import type { Snapshot, SnapshotHost } from './format.ts';
+
+/** Facts that name nobody. A fact that this file doesn't know is left out. */
+const NAMELESS = new Set(
+  `uid sudo machine-id unit-digest range-given api-passed unit-variable docker podman container container-absent
+  left-container left-volume left-bridge routes-known script-version file-flaw environment-secret password-digest
+  running-password-digest systemd reclaimed-known tool clock-ms clock-s`.split(/\s+/),
+);
+const PEER_NAME = /(?:[0-9a-f]{2}:){5}[0-9a-f]{2}/;
+const IS_PEER_NAME = new RegExp(`^${PEER_NAME.source}$`);
+/** In the Info of a connection: a peer name, its nickname, an address that starts no range, a name that was looked up. */
+const NAMED_IN_INFO = new RegExp(
+  String.raw`${PEER_NAME.source}|(?<=:[0-9a-f]{2}\()[^)]*|\b\d+(?:\.\d+){3}\b(?!/)|\[[^\]\s]+\](?=:\d)|(?<=lookup )[^\s:]+`,
+  'g',
+);
+
+type Alias = (word: string) => string;
+
+/** Names are replaced label by label, so that `web1` still fits `web1.example.com`. Ports stay. */
+const createAlias = (): Alias => {
+  const [address, peerName, label] = [numbering(), numbering(), numbering()];
+  const bytes = (number: number) => [number >> 8, number & 255];
+  const alias: Alias = (word) => {
+    if (['', '-', BLANK, 'localhost', '0.0.0.0', '127.0.0.1', '127.0.1.1'].includes(word)) return word;
+    const [, host, port] = /^([^:]+|\[.*\])(:\d+)$/.exec(word) ?? [];
+    if (host !== undefined) return `${alias(host)}${port}`;
+    if (/^\[.*\]$/.test(word)) return `[${alias(word.slice(1, -1))}]`;
+    if (isIpv4(word)) return [198, 18, ...bytes(address(word))].join('.');
+    if (IS_PEER_NAME.test(word))
+      return [2, 0, 0, 0, ...bytes(peerName(word))]
+        .map((byte) => byte.toString(16).padStart(2, '0'))
+        .join(':');
+    if (/^[0-9a-f]*:[0-9a-f:]+$/i.test(word)) return `2001:db8::${address(word)}`;
+    return word.replace(/[^.@]+/g, (part) => `n${label(part.toLowerCase())}`);
+  };
+  return alias;
+};
+
+const reportBy = (alias: Alias, json: string): string =>
+  JSON.stringify(JSON.parse(json), (key, value) => {
+    if (key === 'Targets') return value?.map(alias);
+    if (typeof value !== 'string') return value;
+    if (key === 'Info') return value.replace(NAMED_IN_INFO, alias);
+    return ['Version', 'State', 'Range', 'DefaultSubnet', 'Token'].includes(key) ? value : alias(value);
+  });
+
+const assignmentBy = (alias: Alias, line: string): string | null => {
+  const [, name, , value = ''] = /^((?:export )?\w+)\s*=\s*(["']?)(.*?)\2\s*$/.exec(line) ?? [];
+  if (name === undefined) return null;
+  const unlessPlain = (word: string) =>
+    /^(?:\d+(?:\.\d+){0,2}|true|false)$/.test(word) ? word : alias(word);
+  if (name !== 'PEERS') return `${name}="${unlessPlain(value)}"`;
+  const words = launchArguments(value).map(({ option, value: word, written }) => {
+    if (option === null) return alias(word);
+    if (word === '' || /^ipalloc-(?:range|default-subnet)$/.test(option)) return written;
+    return `--${option}=${unlessPlain(word)}`;
+  });
+  return `PEERS="${words.join(' ')}"`;
+};
+
+const factBy =
+  (alias: Alias, ranges: readonly string[]) =>
+  (field: string, text: string, isKnown: boolean): string | null => {
+    if (!isKnown) return text.replace(/\S*\/\S*/g, 'a file');
+    const words = text.split(/\s+/);
+    switch (field) {
+      case 'hostname':
+      case 'user':
+      case 'boot-id':
+      case 'resolved':
+      case 'unresolved':
+        return words.map(alias).join(' ');
+      case 'reclaimed':
+        return words
+          .map((word, at) => (at > 2 && /^(?:\d+|marked|begun)$/.test(word) ? word : alias(word)))
+          .join(' ');
+      case 'environment':
+        return assignmentBy(alias, text) ?? '#';
+      case 'unit':
+        return text.includes('/') ? null : text;
+      case 'route':
+        if (words.includes('weave')) return null;
+        return (
+          words
+            .slice(0, 2)
+            .find((word) => word.includes('/') && ranges.some((range) => overlaps(word, range))) ?? null
+        );
+      default:
+        return NAMELESS.has(field) ? text : null;
+    }
+  };
+
+const recordBy = (alias: Alias, raw: string | null): string | null => {
+  const read = readRecord(raw);
+  if (read.kind !== 'record') return raw;
+  const { who, user, target, peers, survivors, step } = read.record;
+  return recordText({
+    ...read.record,
+    cluster: 'anonymous',
+    who: alias(who),
+    user: alias(user),
+    target: target && alias(target),
+    reason: BLANK,
+    peers: peers.map(alias),
+    survivors: survivors?.map(alias) ?? null,
+    step: step && { index: step.index, of: step.of, place: step.place, sent: step.sent, id: alias(step.id) },
+  });
+};
+
+/** Replaces names and addresses, the same by the same, and drops free text. Weave's own range stays: the shares need it. */
+export const anonymous = (snapshot: Snapshot): Snapshot => {
+  const alias = createAlias();
+  const polls = snapshot.hosts.map(pollIn);
+  const ranges = polls.flatMap((poll) => (poll.kind === 'report' && poll.report.ipam?.range) || []);
+  // Numbered first, so that hosts keep their order.
+  const renamed = snapshot.hosts.map((host) => ({ ...host, address: alias(host.address) }));
+  const hosts = renamed.map(({ address, report, facts, lock }): SnapshotHost => {
+    const bare = ({ help: _, ...why }: ConnectionProblem) => ({
+      problem: { ...why, text: `${address}: no answer from ${why.layer} (${why.kind}).` },
+    });
+    return {
+      address,
+      settings: {},
+      report:
+        'problem' in report
+          ? bare(report.problem)
+          : 'json' in report
+            ? { ...report, json: reportBy(alias, report.json) }
+            : { ...report, garbled: 'the answer is not a report' },
+      facts:
+        'problem' in facts
+          ? bare(facts.problem)
+          : { ...facts, lines: rewriteFacts(facts.lines, factBy(alias, ranges)) },
+      lock:
+        'problem' in lock
+          ? bare(lock.problem)
+          : {
+              lines: lock.lines.filter((line) => !line.startsWith('file ')),
+              record: recordBy(alias, lock.record),
+            },
+    };
+  });
+  return { ...snapshot, cluster: 'anonymous', hosts };
+};

@@ -1,0 +1,70 @@
+import { HOST_BEGIN, HOST_END } from '../cluster/host-fields.ts';
+import type { HostReading, PollResult } from '../cluster/host-state.ts';
+import { readHostFacts } from '../cluster/read-host-facts.ts';
+import { readReport } from '../cluster/read-report.ts';
+import type { Outcome } from '../commands/command.ts';
+import { LOCK_WORD } from '../commands/lock/files.ts';
+import { whyNoAnswer } from '../lock/answers.ts';
+import type { SnapshotHost } from './format.ts';
+
+const [LOCK_BEGIN, LOCK_END, RECORD_FOLLOWS] = [`${LOCK_WORD} 1`, `${LOCK_WORD} end`, 'record follows'];
+
+/** Drops what a login prints around the output of a script. */
+const between = (stdout: string, first: string, last: string): readonly string[] => {
+  const [begin, end] = [stdout.indexOf(`${first}\n`), stdout.lastIndexOf(`\n${last}`)];
+  return begin < 0 || end < begin ? [] : stdout.slice(begin, end).split('\n').slice(1);
+};
+
+export const storedReport = (poll: PollResult, json: string): SnapshotHost['report'] => {
+  if (poll.kind === 'silent') return { problem: poll.why };
+  const { via } = poll;
+  return poll.kind === 'garbled' ? { via, garbled: poll.why } : { via, took: Math.round(poll.took), json };
+};
+
+export const pollIn = ({ report }: SnapshotHost): PollResult => {
+  if ('problem' in report) return { kind: 'silent', at: 0, why: report.problem };
+  if ('garbled' in report) return { kind: 'garbled', at: 0, via: report.via, why: report.garbled };
+  const { json, ...how } = report;
+  return { at: 0, ...how, ...readReport(json) };
+};
+
+export const storedFacts = (reading: HostReading, stdout: string): SnapshotHost['facts'] =>
+  reading.kind === 'none'
+    ? { problem: reading.why }
+    : { skew: reading.skew, lines: between(stdout, HOST_BEGIN, HOST_END) };
+
+export const readingIn = ({ facts, settings }: SnapshotHost): HostReading => {
+  if ('problem' in facts) return { kind: 'none', at: 0, why: facts.problem };
+  const read = readHostFacts([HOST_BEGIN, ...facts.lines, HOST_END].join('\n'), settings.environmentFile);
+  return read.kind === 'facts'
+    ? { ...read, at: 0, skew: facts.skew }
+    : { kind: 'none', at: 0, why: { kind: 'protocol', layer: 'ssh', text: read.why } };
+};
+
+export const storedLock = (outcome: Outcome): SnapshotHost['lock'] => {
+  if ('why' in outcome) return { problem: outcome.why };
+  const lines = between(outcome.stdout, LOCK_BEGIN, LOCK_END);
+  if (lines.length === 0) return { problem: { kind: 'no-shell', layer: 'ssh', text: whyNoAnswer(outcome) } };
+  const at = lines.indexOf(RECORD_FOLLOWS);
+  return at < 0
+    ? { lines, record: null }
+    : { lines: lines.slice(0, at), record: lines.slice(at + 1).join('\n') };
+};
+
+export const lockIn = ({ lock }: SnapshotHost): Outcome => {
+  if ('problem' in lock) return { kind: 'unsent', why: lock.problem };
+  const record = lock.record === null ? [] : [RECORD_FOLLOWS, lock.record];
+  const stdout = [LOCK_BEGIN, ...lock.lines, ...record, LOCK_END, ''].join('\n');
+  return { kind: 'exited', code: 0, stdout, stderr: '', took: 0 };
+};
+
+/** Rewrites each `= FIELD TEXT` and `! FIELD REASON` of the host script; null drops the line. */
+export const rewriteFacts = (
+  lines: readonly string[],
+  rewrite: (field: string, text: string, isKnown: boolean) => string | null,
+): readonly string[] =>
+  lines.flatMap((line) => {
+    const [, sign, field, text = ''] = /^([=!]) ([a-z-]+) ?(.*)$/s.exec(line) ?? [];
+    const next = field === undefined ? null : rewrite(field, text, sign === '=');
+    return next === null ? [] : `${sign} ${field} ${next}`;
+  });

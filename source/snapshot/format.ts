@@ -1,0 +1,86 @@
+import { z } from 'zod';
+import { problemKinds } from '../cluster/connection-problem.ts';
+import { LOCK_BYTES, PEER_ROWS, REPORT_BYTES } from '../cluster/limits.ts';
+import { clean } from '../text/clean.ts';
+
+export const SNAPSHOT_FORMAT = 'weave-console-snapshot';
+/** Rises only if an earlier release would misread a file. New fields are optional. */
+export const SNAPSHOT_SCHEMA = 1;
+const MOST_LINES = 10_000;
+
+const text = (most: number) => z.string().transform((raw) => clean(raw, most));
+/** Advice on the screen names these, and people paste advice into a shell. */
+const plain = z.string().regex(/^[\w/:][\w./:@+-]{0,299}$/);
+const setting = plain.optional().catch(undefined);
+
+/** Counts before it parses: an error for each of a million rows takes seconds. */
+const list = <Item extends z.ZodType>(item: Item, most: number) =>
+  z.custom<unknown>((value) => Array.isArray(value) && value.length <= most).pipe(z.array(item));
+const lines = z.custom<readonly string[]>(
+  (value) =>
+    Array.isArray(value) && value.length <= MOST_LINES && value.every((line) => typeof line === 'string'),
+);
+
+const noAnswer = z.object({
+  problem: z.object({
+    kind: z.enum(problemKinds),
+    layer: z.enum(['ssh', 'weave']),
+    text: text(2000),
+    help: text(1000).optional(),
+    answered: z.literal(true).optional(),
+    unasked: z.literal(true).optional(),
+  }),
+});
+const via = z.enum(['status-port', 'curl', 'weave-report']);
+
+const host = z.object({
+  address: plain,
+  /** From the config. Only shown. */
+  settings: z.object({ user: setting, unit: setting, weave: setting, environmentFile: setting }),
+  /** Weave's answer to GET /report. */
+  report: z.union([
+    z.object({ via, took: z.number(), json: z.string().max(REPORT_BYTES) }),
+    z.object({ via, garbled: text(500) }),
+    noAnswer,
+  ]),
+  /** What the host script printed between its first and last line. */
+  facts: z.union([z.object({ skew: z.number().nullable(), lines }), noAnswer]),
+  /** What the script that reads the lock printed, and the lock file. */
+  lock: z.union([z.object({ lines, record: z.string().max(LOCK_BYTES).nullable() }), noAnswer]),
+});
+
+const heading = z.object({ format: z.literal(SNAPSHOT_FORMAT), schema: z.int().min(1) });
+
+const snapshot = heading.extend({
+  /** Of the weave-console that wrote it. */
+  version: text(60),
+  at: z.iso.datetime(),
+  cluster: text(200),
+  hosts: list(host, PEER_ROWS).refine(
+    (all) => all.length > 0 && new Set(all.map(({ address }) => address)).size === all.length,
+  ),
+});
+
+/** What the hosts of a cluster answered at one moment. Answers are raw text: only their usual readers make them safe. */
+export type Snapshot = z.infer<typeof snapshot>;
+export type SnapshotHost = z.infer<typeof host>;
+
+export const snapshotText = (taken: Snapshot): string => `${JSON.stringify(taken, null, 1)}\n`;
+
+export const parseSnapshot = (raw: string): Snapshot | { readonly why: string } => {
+  const foreign = { why: 'it is not a snapshot of weave-console' };
+  if (!raw.includes(SNAPSHOT_FORMAT)) return foreign;
+  let value: unknown;
+  try {
+    value = JSON.parse(raw);
+  } catch {
+    return { why: 'it is damaged or cut off. Copy it again' };
+  }
+  const schema = heading.safeParse(value).data?.schema;
+  if (schema === undefined) return foreign;
+  if (schema > SNAPSHOT_SCHEMA) return { why: `it has format ${schema}. Open it with a newer weave-console` };
+  const { data, error } = snapshot.safeParse(value);
+  return data ?? { why: `it is damaged: the field ${error?.issues[0]?.path.join('.')} does not fit` };
+};
+
+export const takenAt = ({ at }: Snapshot): string => `${at.slice(0, 16).replace('T', ' ')} UTC`;

@@ -1,0 +1,54 @@
+import { usedPartOf } from '../cluster/read-report.ts';
+import { readRecord, recordText } from '../lock/record.ts';
+import { numbering } from '../text/numbering.ts';
+import { withoutSecrets } from '../text/secret.ts';
+import { rewriteFacts } from './answers.ts';
+import type { Snapshot, SnapshotHost } from './format.ts';
+
+const DIGEST = /\b[0-9a-f]{64}\b/g;
+
+/** Notes are only for a resume, and may have digests of files. An unreadable file may have anything. */
+const safeRecord = (raw: string | null): string | null => {
+  const read = readRecord(raw);
+  if (read.kind === 'absent') return null;
+  if (read.kind === 'broken') return read.isNewer ? JSON.stringify(JSON.parse(raw ?? ''), ['schema']) : '{}';
+  return JSON.stringify(JSON.parse(recordText(read.record)), (key, value) =>
+    key === 'notes'
+      ? undefined
+      : typeof value === 'string'
+        ? withoutSecrets(value).replace(DIGEST, '(removed)')
+        : value,
+  );
+};
+
+/**
+ * Hosts keep their secrets, and send digests. Here each digest becomes a serial number: hosts can still be compared, but
+ * no guess of a password can be tested.
+ */
+export const safeToShare = (snapshot: Snapshot): Snapshot => {
+  const numberOf = numbering();
+  const serial = (text: string) => String(numberOf(text)).padStart(text.length, '0');
+  const safeFact = (field: string, text: string): string => {
+    // machine-id(5) calls it confidential.
+    if (field === 'machine-id') return text.replace(/^[0-9a-f]{32}$/, serial);
+    if (field === 'container') return text.replace(/"(Error|Output)":"(?:[^"\\]|\\.)*"/g, '"$1":""');
+    // The host has cut the file already, and more would cut PEERS short.
+    return (field === 'environment' ? text : withoutSecrets(text)).replace(DIGEST, serial);
+  };
+  const safeHost = ({ report, facts, lock, ...host }: SnapshotHost): SnapshotHost => ({
+    ...host,
+    report: 'json' in report ? { ...report, json: usedPartOf(report.json) } : report,
+    facts:
+      'lines' in facts
+        ? { ...facts, lines: rewriteFacts(facts.lines, safeFact) }
+        : { problem: { ...facts.problem, text: withoutSecrets(facts.problem.text) } },
+    lock:
+      'lines' in lock
+        ? {
+            lines: lock.lines.map((line) => line.replace(/(?<=^sum ).+/, serial)),
+            record: safeRecord(lock.record),
+          }
+        : { problem: { ...lock.problem, text: withoutSecrets(lock.problem.text) } },
+  });
+  return { ...snapshot, hosts: snapshot.hosts.map(safeHost) };
+};

@@ -1,0 +1,91 @@
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
+import { places } from '../../source/demo/machine/files.ts';
+import { recordText } from '../../source/lock/record.ts';
+import { runCli } from '../support/cli.ts';
+import { aRecord } from '../support/lock-record.ts';
+import { openScreen } from '../support/pty.ts';
+
+const size = { columns: 120, rows: 30 };
+let demo: DemoCluster;
+let commands = 0;
+const file = (name: string) => join(demo.configFile, '..', name);
+const snapshot = (name: string) => ['snapshot', '--config', demo.configFile, '-o', file(name)];
+
+beforeAll(async () => {
+  demo = await startDemo({ scenario: 'dead-peer', peers: 4, seed: 7, onCommand: () => commands++ });
+  const record = aRecord({
+    peers: demo.stage.addresses,
+    target: '127.77.0.14',
+    reason: 'new password=reason-otter',
+    step: {
+      index: 1,
+      of: 3,
+      id: 'file:127.77.0.11',
+      sent: 'this',
+      notes: { file: ['ab'.repeat(32), 'note-ibis'] },
+    },
+  });
+  for (const { files, host } of demo.stage.peers) {
+    const secrets = `# comment-gecko\nWEAVE_PASSWORD=${host.id === 'h3' ? 'zebra' : 'horse'}-battery\nPROXY=http://a:walrus@b/\n`;
+    files.write(
+      places.environmentFile,
+      files.read(places.environmentFile)?.replace('"', '"--token badger ') + secrets,
+    );
+    files.write(places.unit, `${files.read(places.unit)}[Service]\nEnvironment=KEY=heron\n`);
+    files.folder(places.stateDir, 0o700);
+    files.write(`${places.stateDir}/lock.json`, recordText(record), 0o600);
+  }
+  expect(await runCli(snapshot('plain.json'))).toMatchObject({ code: 0, stderr: '' });
+});
+afterAll(() => demo.stop());
+
+it('tells the same as the cluster did', async () => {
+  const live = await runCli(['status', '--config', demo.configFile]);
+  const stored = await runCli(['status', '--snapshot', file('plain.json')]);
+  const timeless = (text: string) =>
+    text.replace(/^Snapshot of .*\n|\d+ ?s\b| Next try in \d+ s\.|reason-otter|\(removed\)/g, '');
+  expect(live.stdout).toMatch(/anna@laptop[\s\S]*WEAVE_PASSWORD differs on h3/);
+  expect([stored.code, timeless(stored.stdout)]).toEqual([live.code, timeless(live.stdout)]);
+});
+
+it('has no password, and no digest by which to guess one', () => {
+  const text = readFileSync(file('plain.json'), 'utf8');
+  expect(text).not.toMatch(/battery|gecko|walrus|badger|heron|otter|ibis|PRIVATE KEY/);
+  expect(text.match(/[0-9a-f]{32,}|(?<="sum )[^"]+/g)?.filter((digest) => !/^0+\d\d$/.test(digest))).toEqual(
+    [],
+  );
+  expect(new Set(text.match(/= password-digest \d+/g)).size).toBe(2);
+  expect(statSync(file('plain.json')).mode & 0o777).toBe(0o600);
+});
+
+it('says what it will write, and waits for a yes', async ({ onTestFinished }) => {
+  const screen = openScreen([...snapshot('other.json'), '--anonymous'], size);
+  onTestFinished(async () => void (await screen.kill()));
+  await screen.until(/5 of 6 hosts answered[\s\S]*\[y\/N\]/);
+  expect(existsSync(file('other.json'))).toBe(false);
+  screen.type('y\r');
+  await screen.until(/Saved/);
+  expect(readFileSync(file('other.json'), 'utf8')).not.toMatch(
+    /127\.77|\bh\d\b|anna|laptop|prod|demo|\/hosts/,
+  );
+});
+
+it('replaces no file', async () => {
+  expect(await runCli(snapshot('plain.json'))).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('exists'),
+  });
+});
+
+it('opens read-only, and asks no host', async ({ onTestFinished }) => {
+  const before = commands;
+  const screen = openScreen(['open', file('plain.json')], size);
+  onTestFinished(async () => void (await screen.kill()));
+  await screen.until(/^ SNAPSHOT demo-dead-peer .*READ-ONLY · UNFINISHED.* UTC[\s\S]*h4/);
+  screen.type('s');
+  await screen.until(/A snapshot has no shell/);
+  expect(commands).toBe(before);
+});
