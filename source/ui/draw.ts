@@ -9,7 +9,7 @@ import { addressesScreen } from './screens/addresses.ts';
 import { changeScreen } from './screens/change.ts';
 import { commandScreen } from './screens/command.ts';
 import { configScreen } from './screens/config.ts';
-import { eventsScreen } from './screens/events.ts';
+import { eventsScreen, recordScreen } from './screens/events.ts';
 import { findingsScreen } from './screens/findings.ts';
 import { gridScreen } from './screens/grid.ts';
 import { helpScreen } from './screens/help.ts';
@@ -18,9 +18,8 @@ import { lockScreen } from './screens/lock.ts';
 import { menuScreen } from './screens/menu.ts';
 import { peerScreen } from './screens/peer.ts';
 import { primeScreen } from './screens/prime.ts';
-import { recordScreen } from './screens/record.ts';
 import type { Screen } from './screens.ts';
-import { blank, type Line, line, plainText, span, wrap } from './spans.ts';
+import { blank, type Line, line, paragraph, plainText, span, wrap } from './spans.ts';
 
 /** The screen of the moment. */
 export function draw(scene: ScreenInput): Drawing {
@@ -34,23 +33,23 @@ export function draw(scene: ScreenInput): Drawing {
     case 'links':
       return linksScreen(scene, at);
     case 'addresses':
-      return addressesScreen(scene, at.scroll);
+      return addressesScreen(scene);
     case 'findings':
-      return findingsScreen(scene, at.scroll);
+      return findingsScreen(scene);
     case 'prime':
       return primeScreen(scene, at);
     case 'config':
-      return configScreen(scene, at.scroll);
+      return configScreen(scene);
     case 'events':
-      return eventsScreen(scene, at.scroll);
+      return eventsScreen(scene);
     case 'help':
-      return helpScreen(scene, at.scroll);
+      return helpScreen(scene);
     case 'change':
       return changeScreen(scene, at);
     case 'command':
       return commandScreen(scene, at);
     case 'record':
-      return recordScreen(scene, at.scroll);
+      return recordScreen(scene);
     case 'lock':
       return lockScreen(scene);
     case 'dialog':
@@ -71,7 +70,7 @@ function questionLines(
       wrap(words, room).map((part) => line(part, index === 0 ? 'strong' : 'plain')),
     ),
     ...(about.length > 0 ? [blank] : []),
-    ...(wrong === undefined ? [] : wrap(wrong, room).map((part) => line(part, 'bad'))),
+    ...(wrong === undefined ? [] : paragraph(wrong, room, 'bad')),
   ];
   if (yes) {
     const answers = wrap(wants, room - 3).map((part, index) => [
@@ -91,7 +90,7 @@ function questionLines(
     span('_', 'strong'),
   ];
   return own
-    ? [...top, ...wrap(`${wants}:`, room).map((part) => line(part, 'strong')), field]
+    ? [...top, ...paragraph(`${wants}:`, room, 'strong'), field]
     : [...top, [span(`${wants}: `, 'strong'), ...field]];
 }
 

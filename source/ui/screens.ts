@@ -74,7 +74,8 @@ export type Update = (state: UiState, reach: Reach) => UiState;
 /** A scroll position that means the last page, whatever that is. */
 export const lastPage = Number.MAX_SAFE_INTEGER;
 
-const clamp = (value: number, low: number, high: number): number => Math.max(low, Math.min(value, high));
+export const clamp = (value: number, low: number, high: number): number =>
+  Math.max(low, Math.min(value, high));
 
 /** The row of the cursor: that of its peer, or the first when that peer isn't shown. */
 export const cursorIndex = (cursor: PeerId | null, ids: readonly PeerId[]): number =>

@@ -80,3 +80,8 @@ export const exactWrap = (text: string, columns: number): readonly string[] =>
 /** Text in lines of exactly `columns` but the last, spaces and all: for log lines, whose spaces mean something. */
 export const hardWrap = (text: string, columns: number): readonly string[] =>
   wrapAnsi(text, Math.max(1, columns), { hard: true, wordWrap: false, trim: false }).split('\n');
+
+export const paragraph = (text: string, columns: number, tone?: Tone): readonly Line[] =>
+  wrap(text, columns).map((part) => line(part, tone));
+
+export const indented = (parts: Line): Line => [span(' '), ...parts];

@@ -26,7 +26,7 @@ const shareLines = (shares: readonly Share[], columns: number): readonly Line[] 
 };
 
 /** Who owns the addresses, and who disagrees about that. */
-export function addressesScreen(scene: ScreenInput, scroll?: number): Drawing {
+export function addressesScreen(scene: ScreenInput): Drawing {
   const { model, columns } = scene;
   const { range, rangeSize, rings } = model.view.space;
   const holders = (ring: RingVersion): string =>
@@ -41,7 +41,6 @@ export function addressesScreen(scene: ScreenInput, scroll?: number): Drawing {
       rings.length === 0
         ? [line(' No addresses are allocated yet: run weave prime first.')]
         : rings.flatMap((ring) => [...heading(ring), blank, ...shareLines(ring.shares, columns), blank]),
-    scroll,
     name: 'the addresses',
   });
 }

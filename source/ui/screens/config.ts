@@ -42,7 +42,7 @@ function tableLines(
 }
 
 /** What should be the same on all peers, and where it isn't. */
-export function configScreen(scene: ScreenInput, scroll?: number): Drawing {
+export function configScreen(scene: ScreenInput): Drawing {
   const table = configTable(scene.model.view);
   const ids = scene.model.view.peers.map(({ id }) => id);
   const isOdd = (id: PeerId): boolean =>
@@ -58,7 +58,6 @@ export function configScreen(scene: ScreenInput, scroll?: number): Drawing {
         ? `CONFIG: ${isUnread ? 'no difference found' : 'the same on all peers'}`
         : `CONFIG: ${plural(odd.length, 'peer differs', 'peers differ')}`,
     lines: [...tableLines(scene, table, [...odd, ...ids.filter((id) => !odd.includes(id))]), ...words],
-    scroll,
     name: 'the config differences',
   });
 }

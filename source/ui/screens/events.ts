@@ -1,10 +1,11 @@
 import type { ChangeRecord } from '../../maintenance/record/record.ts';
+import { changeMarkdown, changePage } from '../../maintenance/words/record.ts';
 import { lower } from '../../maintenance/words/titles.ts';
 import type { ClusterEvent } from '../../session/model.ts';
 import { plural } from '../../text/words.ts';
 import type { Drawing } from '../drawing.ts';
 import { recordsOf, type ScreenInput } from '../screen-input.ts';
-import { type Line, line, span } from '../spans.ts';
+import { type Line, line, span, wrap } from '../spans.ts';
 import { severityGlyph, severityTone, timeOfDay } from '../words.ts';
 import { page } from './page.ts';
 
@@ -33,7 +34,7 @@ const eventsOf = ({ title, turns, steps, end, result, endedAt }: ChangeRecord): 
   ].reverse();
 };
 
-export function eventsScreen(scene: ScreenInput, scroll?: number): Drawing {
+export function eventsScreen(scene: ScreenInput): Drawing {
   const changes = recordsOf(scene).flatMap(eventsOf);
   const events = [...scene.model.events, ...changes].sort((a, b) => b.wall - a.wall);
   const days = Map.groupBy(events, ({ wall }) => new Date(wall).toDateString());
@@ -43,7 +44,20 @@ export function eventsScreen(scene: ScreenInput, scroll?: number): Drawing {
       events.length === 0
         ? [line(' Nothing changed since this console was opened.')]
         : [...days].flatMap(([day, some]) => [line(` ${day}`), ...some.map(eventLine)]),
-    scroll,
     name: plural(events.length, 'event'),
   });
+}
+
+/** The last change, as `history show` prints it. */
+export function recordScreen(scene: ScreenInput): Drawing {
+  const record = recordsOf(scene).at(-1);
+  const lines = (record === undefined ? [] : changePage(record)).flatMap((text) => {
+    const indent = ' '.repeat(1 + text.length - text.trimStart().length);
+    return wrap(text, scene.columns - indent.length).map((part) => line(indent + part));
+  });
+  const drawn = page(scene, 'record', { title: 'LAST CHANGE', lines, name: 'the change' });
+  return {
+    ...drawn,
+    subject: record ? { name: 'the change', text: changeMarkdown(record).join('\n') } : null,
+  };
 }

@@ -9,7 +9,7 @@ import { fixOf } from '../commands/index.ts';
 import { whyNotNow } from '../commands/start.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenInput } from '../screen-input.ts';
-import { blank, type Line, line, span, wrap } from '../spans.ts';
+import { blank, indented, type Line, line, paragraph, span, wrap } from '../spans.ts';
 import { severityGlyph, severityTone } from '../words.ts';
 import { page } from './page.ts';
 
@@ -47,9 +47,9 @@ export function findingLines(
     ...between,
     ...wrap(finding.because, columns - 2).map((text) => line(`  ${text}`)),
     ...between,
-    ...wrap(remedy, columns).map((text) => line(text)),
+    ...paragraph(remedy, columns),
     ...(finding.blocked && whyNotNow(scene) === null
-      ? wrap(`Blocked now: ${finding.blocked}`, columns).map((text) => line(text))
+      ? paragraph(`Blocked now: ${finding.blocked}`, columns)
       : []),
     ...(fix === null ? [] : [[span(elsewhere), span(fix.key, 'strong'), span(`  ${fix.does}`)]]),
   ];
@@ -75,18 +75,17 @@ export function findingBox(scene: ScreenInput, room: number, target: PeerId | nu
   return { title, tone: severityTone[worst.severity], lines };
 }
 
-export function findingsScreen(scene: ScreenInput, scroll?: number): Drawing {
+export function findingsScreen(scene: ScreenInput): Drawing {
   const findings = findingsOf(scene.model.view);
   const target =
     findings.map((finding) => fixOf(scene, finding)?.target ?? null).find((id) => id !== null) ?? null;
   const lines = findings.flatMap((finding) => [
-    ...findingLines(scene, finding, scene.columns - 2, target).map((parts): Line => [span(' '), ...parts]),
+    ...findingLines(scene, finding, scene.columns - 2, target).map(indented),
     blank,
   ]);
   return page(scene, 'findings', {
     title: findingCount(findings),
     lines: findings.length === 0 ? [line(' Nothing is wrong.')] : lines,
-    scroll,
     name: plural(findings.length, 'finding'),
     target,
   });

@@ -12,7 +12,7 @@ import { cursorIndex, windowTop } from '../screens.ts';
 import { blank, type Line, line, span } from '../spans.ts';
 import { eventLine } from './events.ts';
 import { findingBox } from './findings.ts';
-import { linkLegend, linkTable } from './link-table.ts';
+import { linkLegend, linkTable } from './links.ts';
 import { peerTable } from './peer-table.ts';
 
 /** Up to so many peers, the grid shows their links beside it, and keeps their order. */

@@ -38,7 +38,7 @@ const titles: Partial<Readonly<Record<ScreenName, string>>> = {
 };
 
 /** The keys of the screen before this one, what the states mean, and then what other screens have besides. */
-export function helpScreen(scene: ScreenInput, scroll?: number): Drawing {
+export function helpScreen(scene: ScreenInput): Drawing {
   const from = scene.state.back.at(-1)?.screen ?? 'grid';
   const table = (rows: readonly (readonly [string, string])[]): readonly Line[] => {
     const label = Math.max(...rows.map(([key]) => width(key)));
@@ -73,7 +73,6 @@ export function helpScreen(scene: ScreenInput, scroll?: number): Drawing {
       blank,
       ...places.flatMap(section),
     ],
-    scroll,
     name: 'the help',
   });
 }

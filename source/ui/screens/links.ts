@@ -1,10 +1,72 @@
 import { displayName } from '../../cluster/describe.ts';
+import { type LinkState, linkState } from '../../cluster/links.ts';
+import type { Model } from '../../session/model.ts';
+import { width } from '../../text/width.ts';
 import type { Drawing } from '../drawing.ts';
+import { linkGlyph } from '../glyphs.ts';
+import type { Tone } from '../palette.ts';
 import type { ScreenInput } from '../screen-input.ts';
 import type { Screen } from '../screens.ts';
-import { blank, type Line, line, span, wrap } from '../spans.ts';
-import { linkLegend, linkTable, linkTableFits } from './link-table.ts';
+import { blank, cell, indented, type Line, line, span, wrap } from '../spans.ts';
 import { page } from './page.ts';
+
+export const linkTone: Readonly<Record<LinkState, Tone>> = {
+  established: 'good',
+  pending: 'warn',
+  connecting: 'warn',
+  retrying: 'bad',
+  failed: 'bad',
+  none: 'bad',
+  unknown: 'info',
+};
+
+export const linkLegend: Line = [
+  span('● linked', 'good'),
+  span('  ◐ starting', 'warn'),
+  span('  ✖ no link', 'bad'),
+  span('  ? unknown', 'info'),
+];
+
+/** Whether names fit above the cells of the table. */
+const hasShortNames = ({ view }: Model): boolean =>
+  view.peers.every(({ id }) => width(displayName(view, id)) <= 2);
+
+/** Columns of the first cell of a row: a name, with a number before it where names are long. */
+const labelWidth = (model: Model): number =>
+  hasShortNames(model)
+    ? 7
+    : Math.max(0, ...model.view.peers.map(({ id }) => width(displayName(model.view, id)))) + 5;
+
+/** How many peers fit beside each other. */
+export const linkTableFits = (model: Model, columns: number): number =>
+  Math.max(1, Math.floor((columns - labelWidth(model)) / 3));
+
+/**
+ * What each peer says of its link to each other one, from column `from` on. Names that don't fit above the cells are numbers
+ * there.
+ */
+export function linkTable(model: Model, columns: number, from = 0, title = ''): readonly Line[] {
+  const { view } = model;
+  const short = hasShortNames(model);
+  const first = labelWidth(model);
+  const heads = view.peers.map(({ id }, index) => (short ? displayName(view, id) : String(index + 1)));
+  const rows = view.peers.map(({ id }, index) =>
+    short ? displayName(view, id) : `${String(index + 1).padStart(2)} ${displayName(view, id)}`,
+  );
+  const shown = view.peers.map((_, index) => index).slice(from, from + linkTableFits(model, columns));
+  return [
+    line(`${cell(title, first)}${shown.map((index) => cell(heads[index] ?? '', 3)).join('')}`, 'strong'),
+    ...view.peers.map(
+      (peer, row): Line => [
+        span(cell(rows[row] ?? '', first)),
+        ...shown.map((column) => {
+          const state = linkState(peer, view.peers[column]?.id ?? '');
+          return column === row ? span('─  ') : span(`${linkGlyph[state]}  `, linkTone[state]);
+        }),
+      ],
+    ),
+  ];
+}
 
 /** The groups of peers that are linked; one line where all are. */
 function groupLines({ model: { view }, columns }: ScreenInput): readonly Line[] {
@@ -29,11 +91,10 @@ export function linksScreen(scene: ScreenInput, at: Extract<Screen, { screen: 'l
   const fits = linkTableFits(model, columns - 1);
   const maxLeft = Math.max(0, all - fits);
   const left = Math.min(at.left ?? 0, maxLeft);
-  const table = linkTable(model, columns - 1, left).map((parts): Line => [span(' '), ...parts]);
+  const table = linkTable(model, columns - 1, left).map(indented);
   const drawn = page(scene, 'links', {
     title: maxLeft === 0 ? 'LINKS' : `LINKS   columns ${left + 1}-${left + fits} of ${all} (Left, Right)`,
     lines: [...table, blank, [span(' '), ...linkLegend], blank, ...groupLines(scene)],
-    scroll: at.scroll,
     name: 'the links',
   });
   return { ...drawn, maxLeft };

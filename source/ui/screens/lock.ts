@@ -15,7 +15,7 @@ import { type Box, boxRoom, drawBox, sideBySide, wideColumns } from '../box.ts';
 import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
 import { keyBar, offeredKeys } from '../key-bar.ts';
 import type { ScreenInput } from '../screen-input.ts';
-import { blank, type Line, line, span, wrap } from '../spans.ts';
+import { blank, indented, type Line, line, paragraph, wrap } from '../spans.ts';
 
 /** When the holder was last active, by the clocks of the peers. */
 function lastActive(evidence: readonly Evidence[]): string {
@@ -30,10 +30,7 @@ const stepNow = (record: LockRecord | null): readonly string[] => {
 
 function boxOf(scene: ScreenInput, view: LockView): Box {
   const room = boxRoom(scene.columns);
-  const head = (text: string): readonly Line[] => [
-    ...wrap(text, room).map((part) => line(part, 'strong')),
-    blank,
-  ];
+  const head = (text: string): readonly Line[] => [...paragraph(text, room, 'strong'), blank];
   const inside = (text: string): readonly Line[] => wrap(text, room - 2).map((part) => line(`  ${part}`));
   const facts = (all: readonly Fact[]): readonly Line[] =>
     all.flatMap(([name, value]) =>
@@ -140,7 +137,7 @@ function evidenceLines({ columns, model }: ScreenInput, evidence: readonly Evide
 export function lockScreen(scene: ScreenInput, field: readonly Line[] | null = null): Drawing {
   const { columns } = scene;
   const { busy, refused, view } = scene.lock;
-  const text = (words: string): readonly Line[] => wrap(words, boxRoom(columns)).map((part) => line(part));
+  const text = (words: string): readonly Line[] => paragraph(words, boxRoom(columns));
   const boxes: readonly Box[] = [
     ...(refused === null
       ? []
@@ -161,7 +158,7 @@ export function lockScreen(scene: ScreenInput, field: readonly Line[] | null = n
   const body =
     columns >= wideColumns
       ? sideBySide(shown, evidence, columns)
-      : [...shown, blank, ...evidence.map((parts): Line => [span(' '), ...parts])];
+      : [...shown, blank, ...evidence.map(indented)];
   const maxScroll = field === null ? Math.max(0, body.length - room) : 0;
   const scroll = Math.min(scene.state.at.scroll ?? 0, maxScroll);
   const top =

@@ -12,7 +12,8 @@ export function page(
   content: {
     readonly title: string;
     readonly lines: readonly Line[];
-    readonly scroll: number | undefined;
+    /** By default that of the screen of the moment. */
+    readonly scroll?: number;
     /** What `c` says that it copied. */
     readonly name: string;
     /** The peer that keys are about. */
@@ -22,7 +23,7 @@ export function page(
   const { title, lines, name, target = null } = content;
   const room = Math.max(1, roomFor(scene) - 2);
   const maxScroll = Math.max(0, lines.length - room);
-  const scroll = Math.min(content.scroll ?? 0, maxScroll);
+  const scroll = Math.min(content.scroll ?? scene.state.at.scroll ?? 0, maxScroll);
   const shown = lines.slice(scroll, scroll + room);
   const where = maxScroll === 0 ? '' : `   lines ${scroll + 1}-${scroll + shown.length} of ${lines.length}`;
   return fullScreen(

@@ -4,10 +4,9 @@ import { width } from '../../text/width.ts';
 import { wideColumns } from '../box.ts';
 import { bar } from '../glyphs.ts';
 import type { ScreenInput } from '../screen-input.ts';
+import { clamp } from '../screens.ts';
 import { cell, type Line, line, span } from '../spans.ts';
 import { severityGlyph, severityTone } from '../words.ts';
-
-const clamp = (value: number, low: number, high: number): number => Math.max(low, Math.min(value, high));
 
 /** The title of the table, where there is room for one, and a way to draw each row of it. */
 export function peerTable(scene: ScreenInput): {

@@ -10,10 +10,10 @@ import type { Drawing } from '../drawing.ts';
 import type { Tone } from '../palette.ts';
 import type { ScreenInput } from '../screen-input.ts';
 import type { Screen } from '../screens.ts';
-import { blank, cell, hardWrap, type Line, line, span, wrap } from '../spans.ts';
+import { blank, cell, hardWrap, indented, type Line, line, span, wrap } from '../spans.ts';
 import { severityGlyph, severityTone } from '../words.ts';
 import { findingLines } from './findings.ts';
-import { linkTone } from './link-table.ts';
+import { linkTone } from './links.ts';
 import { page } from './page.ts';
 
 type Field = readonly [label: string, text: string, tone?: Tone];
@@ -128,7 +128,7 @@ export function peerScreen(scene: ScreenInput, { id, scroll }: Extract<Screen, {
       ...table([['state', `${severityGlyph[state.tone]} ${state.text}`, severityTone[state.tone]]]),
       ...findings.flatMap((finding) => [
         blank,
-        ...findingLines(scene, finding, columns - 2, id).map((parts): Line => [span(' '), ...parts]),
+        ...findingLines(scene, finding, columns - 2, id).map(indented),
       ]),
       ...section('WEAVE', table(weaveFields(peer, scene))),
       ...section('HOST', table(hostFields(peer.host))),

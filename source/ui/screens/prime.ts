@@ -8,7 +8,7 @@ import { copied, type Drawing, fullScreen } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
 import type { ScreenInput } from '../screen-input.ts';
 import type { Screen } from '../screens.ts';
-import { blank, cell, type Line, line, span, wrap } from '../spans.ts';
+import { blank, cell, indented, type Line, line, span, wrap } from '../spans.ts';
 import { severityGlyph, severityTone } from '../words.ts';
 
 /** `up h1 h2`, `stopped h3 h4`: the peers by their state. */
@@ -79,7 +79,7 @@ export function primeScreen(scene: ScreenInput, at: Extract<Screen, { screen: 'p
   const body =
     columns >= wideColumns
       ? sideBySide(drawn, details, columns)
-      : [...drawn, blank, ...details.map((parts): Line => [span(' '), ...parts])];
+      : [...drawn, blank, ...details.map(indented)];
   return fullScreen(scene, [blank, ...body], keyBar(scene, 'prime', target), {
     cursor: target,
     subject: { name: 'prime', text: copied([...box.lines, ...details]) },
