@@ -8,6 +8,7 @@ import { remoteFaults, serveFaults } from '../demo/remote-faults.ts';
 import { NoDemoFolder } from '../demo/sandbox/folder.ts';
 import { type ScenarioName, scenarioNames } from '../demo/scenario-names.ts';
 import { journalFolder } from '../disk/journal.ts';
+import { myName } from '../disk/names.ts';
 import { UsageProblem } from '../disk/problem.ts';
 import type { Faults } from '../ports.ts';
 import { theCluster } from './choose-cluster.ts';
@@ -75,6 +76,7 @@ const runCluster = async ({ scenario, weave, speed, peers, seed, interval }: Opt
   const cluster = await startDemo({
     scenario,
     release: weave,
+    user: myName(),
     speed,
     ...(peers && { peers }),
     ...(seed !== undefined && { seed }),

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import type { Millis } from '../cluster/connection-problem.ts';
-import { myName } from '../disk/names.ts';
 import type { Faults } from '../ports.ts';
 import { standIns } from './commands/index.ts';
 import { drive } from './drive.ts';
@@ -71,7 +71,7 @@ const loopbackOf = ({ host }: Machine): string => (process.platform === 'linux' 
 export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
   const {
     scenario,
-    user = myName(),
+    user = userInfo().username,
     release = '2.8.1',
     speed = 1,
     seed = Math.floor(Math.random() * 2 ** 31),
