@@ -132,9 +132,9 @@ export const electionSubject = (
 
 /** N of `--ipalloc-init consensus=N`: weave then takes the cluster to have N peers, whatever PEERS lists. */
 export const consensusOf = (facts: HostFacts | null | undefined): number | null => {
-  const launch = /^\s*ExecStart.* launch (.*)/m.exec(facts?.unitFile.content?.reveal() ?? '')?.[1] ?? '';
-  const mode = optionValue(`${launch} ${facts?.file.settings.PEERS ?? ''}`, 'ipalloc-init');
-  return Number(/^consensus=(\d+)$/.exec(mode ?? '')?.[1]) || null;
+  const mode = optionValue(facts?.file.settings.PEERS, 'ipalloc-init');
+  const count = mode === null ? facts?.start.unitVariables.consensus : /^consensus=(\d+)$/.exec(mode)?.[1];
+  return Number(count) || null;
 };
 
 /** `isSmall`: some peers could make a cluster of their own. */

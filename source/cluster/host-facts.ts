@@ -109,7 +109,7 @@ type Leftovers = {
 export type StartFacts = {
   /** `oldestApi`: older clients are refused. */
   readonly docker: { readonly version: string; readonly oldestApi: string } | 'podman' | null;
-  /** Versions and the port, if the unit sets them by `Environment=`. */
+  /** Versions, the port and `consensus`, if the unit sets them. */
   readonly unitVariables: Readonly<Record<string, string>>;
   /** The unit, or a variable other than PEERS, has `--ipalloc-range`. */
   readonly isRangeGiven: boolean;

@@ -11,6 +11,7 @@ export const START = `launch_hints() {
   case $1 in *--ipalloc-range* | *--iprange*) is range-given yes ;; esac
   case $1 in *WEAVE_DOCKER_ARGS*DOCKER_API_VERSION*) is api-passed yes; return ;; esac
   case $1 in Exec*' --port'[\\ =][0-9]*) v=\${1##*--port?}; is unit-variable "WEAVE_PORT \${v%%[!0-9]*}" ;; esac
+  case $1 in *-ipalloc-init*consensus=[0-9]*) v=\${1##*consensus=}; is unit-variable "consensus \${v%%[!0-9]*}" ;; esac
   for n in WEAVE_VERSION WEAVE_PORT DOCKER_API_VERSION; do
     case $1 in Environment*"$n"=[0-9]*) v=\${1##*"$n"=}; is unit-variable "$n \${v%%[!0-9.]*}" ;; esac
   done

@@ -1,13 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { statusCode } from '../../source/cli/exit-code.ts';
+import { buildView } from '../../source/cluster/build-view.ts';
 import { describeQuorum } from '../../source/cluster/describe.ts';
 import { gossipTime } from '../../source/cluster/gossip.ts';
 import { allocate, takeOver } from '../../source/demo/world/ipam.ts';
 import { viewChanges } from '../../source/findings/events.ts';
 import { describeHealth, findingsOf, followFindings } from '../../source/findings/index.ts';
 import { ids } from '../demo/world/build.ts';
+import { hosts } from '../support/host-mesh.ts';
 import { changeOf, issues } from '../support/steps.ts';
 import { clusterOf, WatchedBench } from '../support/watched-bench.ts';
+import { startFacts } from '../support/watches.ts';
 import { host, noContainer, unitOf } from '../support/world.ts';
 
 describe('a host in another cluster', () => {
@@ -155,4 +158,26 @@ describe('over time', () => {
     ).toEqual([]);
     expect(describeHealth(bench.view()).text).toBe('h3: failed');
   });
+});
+
+it('takes the quorum for right that the unit chose by consensus=N', () => {
+  const ipam = { entries: [], paxos: { elector: true, known: 1, quorum: 3 } };
+  const foundWith = (unitVariables: Record<string, string>) =>
+    findingsOf(
+      buildView('c', hosts(3, { 0: { start: startFacts({ unitVariables }) } }, [], { 0: { ipam } }), {
+        now: 1000,
+      }),
+    ).map(({ id }) => id);
+  expect(foundWith({})).toContain('quorum-too-big');
+  expect(foundWith({ consensus: '5' })).not.toContain('quorum-too-big');
+});
+
+it('offers no start that a check blocks, and says why', () => {
+  const bench = clusterOf(3);
+  const docker = { version: '28.0.1', oldestApi: '1.24' };
+  const offer = () => findingsOf(bench.view()).find(({ id }) => id === 'launched-by-hand');
+  bench.facts.set('h3', { unit: unitOf({ active: 'inactive' }), start: startFacts({ docker }) });
+  expect(offer()?.fix).toBeUndefined();
+  expect(offer()?.blocked).toContain("can't start with Docker 28.0.1 on h3");
+  expect(bench.plan('restart-peer', 'h3')).toContain(`blocked: ${offer()?.blocked}`);
 });

@@ -34,10 +34,10 @@ it('reads what a start needs', () => {
   };
   const file = 'PEERS=\nWEAVE_DOCKER_ARGS="-e DOCKER_API_VERSION"\n';
   const unit =
-    'Environment="DOCKER_API_VERSION=1.44" A=b\n#Environment=WEAVE_PORT=1\nExecStartPre=w --ipalloc-range 10.2.0.0/16\n';
+    'Environment="DOCKER_API_VERSION=1.44" A=b\n#Environment=WEAVE_PORT=1\nExecStartPre=w --ipalloc-init consensus=5 --ipalloc-range 10.2.0.0/16\n';
   expect(read(stubs, file, unit).start).toEqual({
     docker: { version: '29.0.1', oldestApi: '1.44' },
-    unitVariables: { DOCKER_API_VERSION: '1.44' },
+    unitVariables: { DOCKER_API_VERSION: '1.44', consensus: '5' },
     isRangeGiven: true,
     isApiPassed: true,
     systemd: 252,
