@@ -75,7 +75,7 @@ describe('before a peer is stopped', () => {
     ['block under-unit', facts({ unit: unitOf({ active: 'inactive' }) })],
     ['block under-unit', facts({ unit: unitOf({ active: 'activating' }) })],
     ['warn enabled:h2', facts({ unit: unitOf({ enabled: 'enabled-runtime' }) })],
-    ['warn version:h2', facts({ scriptVersion: known('2.8.2') })],
+    ['warn version:h2', facts({ scriptVersion: known('2.8.0') })],
     ['warn containers:h2', h2({ attached: known(['web', 'db']) })],
     ['block clock', h2({ skew: 1_000_000 })],
     ['block ring-kept', h2({ leftovers: lostData })],

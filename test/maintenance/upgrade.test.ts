@@ -135,3 +135,12 @@ it.each([
     ),
   });
 });
+
+it('a restart is blocked where the script was replaced by one with other image names', () => {
+  const world = cluster({ hosts: { h3: { scriptVersion: { known: true, value: '2.9.0' } } } });
+  expect(issues(changeOf('restart-peer', five, 'h3'), 'preflight', world)).toContain('block version:h3');
+});
+
+it('finds no fault with a PEERS that names the stopped peers', () => {
+  expect(issues(upgrade({ down: ['h4', 'h5'].map(host) }), 'preflight', withH3())).toBe('');
+});

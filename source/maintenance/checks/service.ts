@@ -1,5 +1,7 @@
 import { startsAtBoot, type UnitFacts } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import { FORK_SINCE, isBefore } from '../../cluster/release.ts';
+import { variable } from '../../cluster/start-obstacles.ts';
 import {
   block,
   type Check,
@@ -169,7 +171,11 @@ export const versionStays = (id: PeerId): Check =>
   check(`version:${id}`, `${id} comes back with the same version`, (world) => {
     const { report, facts } = hostIn(world, id);
     const installed = facts?.scriptVersion;
-    return report === null || !installed?.known || report.version === installed.value
-      ? null
+    if (!report || !facts || !installed?.known || report.version === installed.value) return null;
+    const isRenamed =
+      isBefore(report.version, FORK_SINCE) !== isBefore(installed.value, FORK_SINCE) &&
+      !variable(facts, 'DOCKERHUB_USER');
+    return isRenamed
+      ? `${id} runs weave ${report.version}, and its script of ${installed.value} would abort at the old container. Use weave-console upgrade --from ${id}.`
       : warn(`${id} runs weave ${report.version} and comes back with ${installed.value}.`);
   });

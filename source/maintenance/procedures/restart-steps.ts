@@ -29,24 +29,26 @@ import { step } from './steps.ts';
 export type Restart = {
   readonly peer: InventoryPeer;
   readonly others: readonly PeerId[];
+  /** Further peers, which are down: PEERS names them, and they can't be asked. */
+  readonly absent?: readonly PeerId[];
   /** For several restarts in one change: `stop:ADDRESS` instead of `stop`. */
   readonly stepId?: (what: 'stop' | 'work' | 'start') => string;
 };
 
 /** Weave there will find the other peers, and not form a cluster of its own. */
-export const canJoin = ({ peer, peer: { address: id }, others }: Restart): readonly Check[] => [
+export const canJoin = ({ peer, peer: { address: id }, others, absent = [] }: Restart): readonly Check[] => [
   unitLoaded(id),
-  listsOthers(id, others),
-  sameLists([...others, id], { only: id }),
+  listsOthers(id, [...others, ...absent]),
+  sameLists([...others, ...absent, id], { only: id }),
   unitReadsList(peer),
 ];
 
 /** It will come back as the same peer, with its addresses. */
-export const canComeBack = ({ peer, others }: Restart): readonly Check[] => {
+export const canComeBack = ({ peer, others, absent }: Restart): readonly Check[] => {
   const id = peer.address;
   return [
     ...asRoot(id),
-    ...canJoin({ peer, others }),
+    ...canJoin({ peer, others, absent }),
     whereOthers(others, onlyInPlan(encryptsAsOthers(id, others))),
     ringKept(id, others),
     notRemoved(id),

@@ -1,4 +1,4 @@
-import type { PeerId } from '../../cluster/inventory.ts';
+import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { byNumbers, downloadAddress, traitsOf } from '../../cluster/release.ts';
 import { password } from '../../cluster/rules/same.ts';
 import { leftAsItWas, swapScript } from '../../commands/upgrade.ts';
@@ -154,14 +154,18 @@ export const upgradeTo =
     const [all, changed] = [idsOf(members), idsOf(peers)];
     const upAfter = (turns: number) =>
       all.filter((id) => !isDown(id) || changed.slice(0, turns).includes(id));
-    const turns = peers.map(
-      (peer, index): Turn => ({
+    const turnOf = (peer: InventoryPeer, turnsBefore: number): Turn => {
+      const up = upAfter(turnsBefore);
+      const rest = all.filter((id) => id !== peer.address);
+      return {
         peer,
-        others: upAfter(index).filter((id) => id !== peer.address),
+        others: rest.filter((id) => up.includes(id)),
+        absent: rest.filter((id) => !up.includes(id)),
         isDown: isDown(peer.address),
         stepId: (what) => `${what}:${peer.address}`,
-      }),
-    );
+      };
+    };
+    const turns = peers.map(turnOf);
     const source = known.filter(({ address }) => goal.source === 'host' && address === goal.from);
     const hosts = [...source, ...members.filter(({ address }) => !idsOf(source).includes(address))];
     const steps = [
@@ -176,7 +180,7 @@ export const upgradeTo =
           together('come-back', 'Every peer can be stopped, and comes back as it is', () =>
             turns.flatMap((turn) => [
               ...(turn.isDown ? [] : canStop(turn)),
-              ...canComeBack({ ...turn, others: turn.others.filter((id) => !isDown(id)) }),
+              ...canComeBack(turnOf(turn.peer, 0)),
             ]),
           ),
           ...willStartWith(changed, target),
