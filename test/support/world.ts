@@ -8,6 +8,7 @@ import { obstacleIn, parseEnvironmentFile } from '../../source/cluster/environme
 import type { FileState, HostFacts, UnitFile } from '../../source/cluster/host-facts.ts';
 import type { HostReading, HostState, PollResult } from '../../source/cluster/host-state.ts';
 import type { InventoryPeer, PeerId } from '../../source/cluster/inventory.ts';
+import { answering } from '../../source/cluster/owners.ts';
 import { buildPeerDirectory } from '../../source/cluster/peer-directory.ts';
 import type { PeerReport } from '../../source/cluster/peer-report.ts';
 import { readReport } from '../../source/cluster/read-report.ts';
@@ -108,6 +109,7 @@ export const worldOf = (given: {
   const view: ClusterView = {
     ...buildView('prod', [], { now }),
     peers,
+    reports: answering(peers.map((peer) => peer.host)),
     quorum: {
       ipam: { phase: 'unknown', quorum: null, known: null },
       mesh: { configured: 0, connected: 0, majority: 0, cliques: [], answering: 0, standing: 'unknown' },

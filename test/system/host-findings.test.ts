@@ -52,7 +52,7 @@ describe('what only the hosts can tell', () => {
       '--plain',
     );
     expect(stdout).toContain('\nno cluster yet: weave runs on no host\n');
-    expect(stdout).toContain('  fix: weave-console create\n');
+    expect(stdout).toContain('  blocked now: h1 still has a weave bridge.');
     expect(stdout).toMatch(/^h1 +127\.77\.0\.11 +not installed /m);
     expect(stdout).toMatch(/^warning: h1 has old weave data$/m);
     expect(stdout).toContain('It still has a weave bridge, and with it the old name and addresses.');

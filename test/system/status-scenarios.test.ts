@@ -34,8 +34,9 @@ const ready = phase('ready');
 const missed = ['11 12 13 14'];
 
 /** What facts about Weave Net imply for each scenario of the demo with five peers. */
-const table: Readonly<Record<Exclude<ScenarioName, 'big' | 'old-weave'>, Expected>> = {
+const table: Readonly<Record<Exclude<ScenarioName, 'big'>, Expected>> = {
   healthy: { code: 0, ipam: ready, connected: 5, groups: all, states: five('ready ready'), findings: [] },
+  'old-weave': { code: 0, ipam: ready, connected: 5, groups: all, states: five('ready ready'), findings: [] },
   'slow-links': {
     code: 0,
     ipam: ready,
