@@ -92,6 +92,10 @@ const fromHosts = async (
 /** Changes nothing. Throws UsageProblem if there is no such script. */
 export const findGoal = async (wish: Wish, cluster: Cluster): Promise<Goal> => {
   const { inventory, view } = cluster;
+  if (inventory.copy && wish.from !== undefined && fileNamed(wish.from))
+    throw new UsageProblem(
+      'In a rehearsal this script would run on this machine. Name its version: the download is simulated.',
+    );
   const only = wish.only && hostNamed(wish.only, inventory, view).address;
   const peers = view.peers.filter(({ id }) => id === (only ?? id)).map(({ host }) => host.peer);
   if (only && peers.length === 0) throw new UsageProblem(`${only} is not a peer of ${view.cluster}.`);

@@ -16,10 +16,12 @@ import { leftChange, rememberingService } from './left-change.ts';
 import { readLock } from './lock.ts';
 import { maintenanceServiceOf } from './maintenance-service.ts';
 import { openShell } from './shell.ts';
-import { print, type Terminal } from './terminal.ts';
+import { print, signals, type Terminal } from './terminal.ts';
 
 type ConsoleOptions = {
   readonly faults?: Faults;
+  /** Runs at the end, also after a signal, instead of printing what is unfinished. */
+  readonly onLeave?: () => Promise<void>;
   /** SSH by default. */
   readonly connections?: Connections;
   /** The grid by default. */
@@ -27,8 +29,6 @@ type ConsoleOptions = {
   /** The command that resumes an unfinished change; null if the cluster ends with the console. */
   readonly resume: string | null;
 };
-
-const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** Ends by this signal as if nobody had handled it, so that the parent process sees that. */
 const endBySignal = (signal: NodeJS.Signals): Promise<never> => {
@@ -77,7 +77,7 @@ const copy = (text: string): string => {
 export const openConsole = async (
   cluster: Cluster,
   terminal: Terminal,
-  { faults, opening, resume, connections: given }: ConsoleOptions,
+  { faults, opening, resume, onLeave, connections: given }: ConsoleOptions,
 ): Promise<number> => {
   const { inventory, discover, save } = cluster;
   const questions = createQuestions();
@@ -134,14 +134,16 @@ export const openConsole = async (
           isInShell = false;
         });
       },
-      copy,
+      // In a ticket it must not pass for the real change.
+      copy: (text) => copy(inventory.copy?.kind === 'rehearsal' ? `# REHEARSAL\n${text}` : text),
       now: systemClock.now,
       leave: leave.signal,
     });
   } finally {
     // Even if a screen failed, the change is where it is.
     const left = work === null ? null : leftChange(work.left(), resume);
-    print(...(left?.lines ?? []));
+    if (onLeave) await onLeave();
+    else print(...(left?.lines ?? []));
     code = left?.code ?? 0;
     if (signalled !== null) await endBySignal(signalled);
     for (const signal of signals) process.removeListener(signal, onSignal);

@@ -1,10 +1,11 @@
-import { Argument } from 'commander';
+import { Argument, Option } from 'commander';
 import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
 import { nameOf } from '../cluster/describe.ts';
 import type { Inventory, PeerId } from '../cluster/inventory.ts';
 import { hostsFor } from '../cluster/members.ts';
 import { systemClock } from '../disk/clock.ts';
 import { UsageProblem } from '../disk/problem.ts';
+import { loadSnapshot } from '../disk/snapshot-file.ts';
 import type { World } from '../maintenance/checks/check.ts';
 import { type ChangeKind, procedureOf, procedures } from '../maintenance/procedures/index.ts';
 import { whyImpossible } from '../maintenance/procedures/possible.ts';
@@ -17,6 +18,7 @@ import { hostReaderOf } from '../session/read-host.ts';
 import { changeFrom, commandKinds } from './change.ts';
 import { clusterFor, theCluster } from './choose-cluster.ts';
 import { withPoll } from './connect.ts';
+import { differencesSince } from './differences.ts';
 import { exitCode } from './exit-code.ts';
 import { findGoal } from './find-goal.ts';
 import { idOf, targetNamed } from './find-host.ts';
@@ -38,7 +40,8 @@ export const planWords = new Map(
   }),
 );
 
-type Options = CommonOptions & Wish & { readonly all?: boolean; readonly commands?: boolean };
+type Options = CommonOptions &
+  Wish & { readonly all?: boolean; readonly commands?: boolean; readonly since?: string };
 
 export const planCommand = ({ program, start }: CommandLine): void => {
   const change = new Argument('<CHANGE>', 'which change');
@@ -50,6 +53,7 @@ export const planCommand = ({ program, start }: CommandLine): void => {
     .argument('[HOST...]', 'address or name')
     .option('--all', 'with restart: every peer')
     .option('--commands', 'the scripts exactly as they are sent')
+    .addOption(new Option('--since <FILE>', 'also what differs from this snapshot').conflicts('commands'))
     .addHelpText('after', '\nExit code 3: a check blocks the change now. 6: the cluster is locked.')
     .action((word: string, hosts: string[], options: Options) => start(plan, { ...options, word, hosts }));
 };
@@ -64,6 +68,7 @@ const plan = async (
   const [misplaced] = verb === 'upgrade' ? [] : wishWords(options);
   if (misplaced !== undefined) throw new UsageProblem(`${misplaced} is only for upgrade.`);
   const wish = verb === 'upgrade' ? wishFrom(options, options.hosts) : undefined;
+  const since = options.since === undefined ? null : loadSnapshot(options.since);
   const known = await theCluster(options);
   const hosts =
     word === 'align' && options.hosts.length === 0
@@ -76,6 +81,7 @@ const plan = async (
   return withPoll(
     inventory,
     async (view, read) => {
+      if (since) print(...(await differencesSince(since, view)), '');
       const lock = refuseNewer(await readLock(inventory, view, read));
       const parts = { kind, word: host, wish, read, clock: systemClock };
       const { procedure, world } = await planFrom(inventory, view, parts);

@@ -9,6 +9,7 @@ import { historyCommand } from './history.ts';
 import { lockCommands } from './lock.ts';
 import { type CommandLine, type CommonOptions, clusterOptions } from './options.ts';
 import { planCommand } from './plan.ts';
+import { rehearseCommand } from './rehearse.ts';
 import { snapshotCommands } from './snapshot.ts';
 import { statusCommand } from './status.ts';
 
@@ -49,6 +50,7 @@ export const createProgram = (
     statusCommand,
     changeCommands,
     planCommand,
+    rehearseCommand,
     lockCommands,
     historyCommand,
     snapshotCommands,

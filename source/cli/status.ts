@@ -98,7 +98,7 @@ const json = (view: ClusterView, lock: LockView, clock: Clock, space?: number): 
 const printStatus = (connections: Connections, asJson: boolean): Promise<number> =>
   withPoll(connections, async (view, read) => {
     const { inventory, clock } = connections.parts;
-    if (inventory.copy && !asJson) print(`Snapshot of ${inventory.copy.takenAt}`);
+    if (inventory.copy?.kind === 'snapshot' && !asJson) print(`Snapshot of ${inventory.copy.takenAt}`);
     const lock = await readLock(inventory, view, read);
     print(...(asJson ? [json(view, lock, clock, 2)] : statusPage(view, lock)));
     return statusCode(view, lockDocument(lock).state);

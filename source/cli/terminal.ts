@@ -40,13 +40,15 @@ export const print = (...lines: readonly string[]): void => {
   for (const line of lines) process.stdout.write(`${line}\n`);
 };
 
+export const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
 /**
  * Resolves at SIGINT, SIGTERM or SIGHUP, or if nobody reads the output any more. Goes on listening: Ctrl-C often comes twice,
  * from the terminal and from npm, and must not cut the cleanup short.
  */
 export const untilStopped = (): Promise<void> =>
   new Promise((resolve) => {
-    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => resolve());
+    for (const signal of signals) process.on(signal, () => resolve());
     process.stdout.on('error', () => resolve());
   });
 

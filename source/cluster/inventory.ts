@@ -94,6 +94,6 @@ export type Inventory = {
   /** False if the config turns the terminal's bell off. */
   readonly bell?: boolean;
   /** Set if these are not the real hosts. */
-  readonly copy?: { readonly kind: 'snapshot'; readonly takenAt: string };
+  readonly copy?: { readonly kind: 'snapshot'; readonly takenAt: string } | { readonly kind: 'rehearsal' };
   readonly hosts: readonly InventoryPeer[];
 };

@@ -3,7 +3,9 @@ import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import type { Millis } from '../cluster/connection-problem.ts';
 import type { Faults } from '../ports.ts';
+import type { Blueprint } from '../snapshot/blueprint.ts';
 import { standIns } from './commands/index.ts';
+import { addCopies, playCopies } from './copy.ts';
 import { drive } from './drive.ts';
 import { faultsOf } from './faults.ts';
 import { statusPort } from './http.ts';
@@ -17,11 +19,11 @@ import type { ScenarioName } from './scenario-names.ts';
 import { play } from './scenarios.ts';
 import { shell } from './shell.ts';
 import { newKey, type SshServer, sshServer } from './ssh-server.ts';
-import { Stage } from './stage.ts';
+import { ownAddress, Stage } from './stage.ts';
 import { seededRandom } from './world/random.ts';
 
 export type DemoOptions = {
-  readonly scenario: ScenarioName;
+  readonly scenario: ScenarioName | Blueprint;
   /** Default: 2.8.1. */
   readonly release?: Release;
   /** SSH user. Default: the current user. */
@@ -65,7 +67,8 @@ export type DemoCluster = {
 };
 
 /** Linux answers on all of 127.0.0.0/8, so each host has its own address. Elsewhere only the ports differ. */
-const loopbackOf = ({ host }: Machine): string => (process.platform === 'linux' ? host.address : '127.0.0.1');
+const loopbackOf = ({ host }: Machine): string =>
+  process.platform === 'linux' ? ownAddress(host.id) : '127.0.0.1';
 
 /** Starts a simulated cluster behind real SSH servers on loopback. All its files are in one temporary folder. */
 export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
@@ -98,12 +101,15 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
   try {
     writePrograms(join(folder, 'bin'), path, release);
     const stage = new Stage(seededRandom(seed), Date.now() - 10 * 60_000, folder);
+    const isCopy = typeof scenario !== 'string';
+    const copies = addCopies(stage, isCopy ? scenario : [], path);
     // All fresh hosts become peers of the new cluster, so there are no spares.
-    stage.populate(
-      options.peers ?? (scenario === 'big' ? 100 : 5),
-      scenario === 'fresh-hosts' ? 0 : 2,
-      release,
-    );
+    if (!isCopy)
+      stage.populate(
+        options.peers ?? (scenario === 'big' ? 100 : 5),
+        scenario === 'fresh-hosts' ? 0 : 2,
+        release,
+      );
     const machines = [...stage.peers, ...stage.spares];
 
     let tick = () => {};
@@ -160,12 +166,12 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
       });
     }
 
-    await play(scenario, stage);
+    await (isCopy ? playCopies(stage, copies) : play(scenario, stage));
     const ports = new Map<Machine, number>();
     for (const [machine, server] of servers) {
       ports.set(machine, await server.listen());
       // A host that is down needs a port, too, for when it boots.
-      if (!machine.host.up) await server.down();
+      if (!machine.host.up || copies.get(machine)?.hasSsh === false) await server.down();
     }
 
     const identity = join(folder, 'id_ed25519');
@@ -182,7 +188,7 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
       identity,
     });
     const entry = (machine: Machine) => ({
-      address: machine.host.address,
+      address: copies.get(machine)?.address ?? machine.host.address,
       host: loopbackOf(machine),
       port: ports.get(machine),
       weave: machine.files.path('bin/weave'),
@@ -192,7 +198,7 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
       machineIdFile: machine.files.path(places.machineId),
       bootIdFile: machine.files.path(places.bootId),
     });
-    const cluster = `demo-${scenario}`;
+    const cluster = `demo-${isCopy ? 'copy' : scenario}`;
     const settings = {
       user,
       identity: [identity],

@@ -136,10 +136,11 @@ export const faultsOf = (
   tick: () => void,
 ): Faults => {
   const [left, right] = sides;
+  const named = (ids: readonly string[]) => span(ids.map((id) => world.host(id).name));
   const network = [
     {
       id: 'cut',
-      label: `Cut the network: ${span(left)} | ${span(right)}`,
+      label: `Cut the network: ${named(left)} | ${named(right)}`,
       possible: () => !world.isCut && left.length > 0,
       run: async () => {
         world.cut(left, right);
@@ -160,7 +161,7 @@ export const faultsOf = (
   const some = peers.length <= 8 ? peers : [...peers.slice(0, 3), ...peers.slice(-3)];
   const onHosts = [...some, ...spares].flatMap((machine) => {
     const target: Target = { machine, server: servers.get(machine) as SshServer };
-    const text = (words: string) => words.replace('*', machine.host.id);
+    const text = (words: string) => words.replace('*', machine.host.name);
     return Object.entries(faults).map(([verb, fault]) => ({
       id: `${verb} ${machine.host.id}`,
       label: text(fault.label),

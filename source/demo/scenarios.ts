@@ -10,7 +10,7 @@ import { allocate, prime, takeOver } from './world/ipam.ts';
 type Scenario = (stage: Stage) => Promise<void>;
 
 /** Simulated time when the demo starts. Long enough for all retries and timeouts. */
-const startTime: Millis = 10 * 60_000;
+export const startTime: Millis = 10 * 60_000;
 
 const primeOn = ({ world }: Stage, machine: Machine | undefined): void => {
   const weaver = machine && runningOn(machine.host);

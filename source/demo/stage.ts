@@ -8,6 +8,12 @@ import type { HostId } from './world/host.ts';
 import type { Random } from './world/random.ts';
 import { World } from './world/world.ts';
 
+/** The loopback address of `hN`. It is also its address in the simulation, unless it copies a real host. */
+export const ownAddress = (id: HostId): string => {
+  const at = Number(id.slice(1)) + 10;
+  return `127.77.${Math.floor(at / 250)}.${at % 250}`;
+};
+
 /** The hosts of a demo, and what scenarios need to set them up. */
 export class Stage {
   readonly world: World;
@@ -24,16 +30,18 @@ export class Stage {
 
   /** Creates the hosts, peers first. */
   populate(peers: number, spares: number, release: Release): void {
-    for (let number = 1; number <= peers + spares; number++) {
-      const at = number + 10;
-      const host = this.world.addHost(`h${number}`, `127.77.${Math.floor(at / 250)}.${at % 250}`);
-      const [root, programs, requests] = [`hosts/${host.id}`, 'bin', 'requests'].map((name) =>
-        join(this.folder, name),
-      ) as [string, string, string];
-      const machine = new Machine(this.world, host, makeHost(root, programs, requests), release);
-      machine.writeIds();
-      (number <= peers ? this.peers : this.spares).push(machine);
-    }
+    for (let at = 0; at < peers + spares; at++) this.add(at < peers ? this.peers : this.spares, release);
+  }
+
+  add(group: Machine[], release: Release, address?: string, names?: readonly string[]): Machine {
+    const id = `h${this.world.hosts.size + 1}`;
+    const host = this.world.addHost(id, address ?? ownAddress(id), names);
+    const inFolder = (name: string) => join(this.folder, name);
+    const files = makeHost(inFolder(`hosts/${id}`), inFolder('bin'), inFolder('requests'));
+    const machine = new Machine(this.world, host, files, release);
+    machine.writeIds();
+    group.push(machine);
+    return machine;
   }
 
   machine(id: HostId): Machine {

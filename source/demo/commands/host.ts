@@ -1,6 +1,6 @@
 import { optionValue, result, type StandIn, unknownCall } from './command.ts';
 
-export const hostname: StandIn = ({ host }) => result(0, `${host.id}\n`);
+export const hostname: StandIn = ({ host }) => result(0, `${host.name}\n`);
 
 /** The journal of weave.service. */
 export const journalctl: StandIn = ({ host, world, system }, args) => {
@@ -9,7 +9,7 @@ export const journalctl: StandIn = ({ host, world, system }, args) => {
   const lines = journal.slice(-Number(optionValue(args, '-n'))).map(({ at, from, text }) => {
     if (optionValue(args, '-o') === 'cat') return text;
     const time = new Date(world.epoch + at).toISOString().slice(0, 19);
-    return `${time}${system.utcOffset} ${host.id} ${from}[${from === 'docker' ? (host.weaver?.pid ?? 1) : 1}]: ${text}`;
+    return `${time}${system.utcOffset} ${host.name} ${from}[${from === 'docker' ? (host.weaver?.pid ?? 1) : 1}]: ${text}`;
   });
   return result(0, `${lines.length === 0 ? '-- No entries --' : lines.join('\n')}\n`);
 };

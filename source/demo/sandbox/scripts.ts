@@ -1,5 +1,6 @@
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { quote } from '../../commands/quote.ts';
 import { ownerOf, type Release } from '../releases.ts';
 
 /** What the demo can't answer from the arguments alone: it depends on the script itself, or on its input. */
@@ -50,8 +51,8 @@ open(my $f, '>&=' . $ARGV[-1]) or exit 66;
 exit(flock($f, $mode | LOCK_NB) ? 0 : 1);
 `;
 
-const isInstalled = (name: string, path: string): boolean =>
-  path.split(delimiter).some((folder) => {
+const folderOf = (name: string, path: string): string | undefined =>
+  path.split(delimiter).find((folder) => {
     try {
       accessSync(join(folder, name), constants.X_OK);
       return true;
@@ -62,4 +63,13 @@ const isInstalled = (name: string, path: string): boolean =>
 
 /** Programs that don't depend on the simulation. */
 export const plainScripts = (path: string): ReadonlyMap<string, string> =>
-  new Map([['sudo', sudoScript], ...(isInstalled('flock', path) ? [] : [['flock', flockScript] as const])]);
+  new Map([['sudo', sudoScript], ...(folderOf('flock', path) ? [] : [['flock', flockScript] as const])]);
+
+/** If curl gives no answer, the test of a port tries bash and nc. The real ones would connect to the host that was copied. */
+export const offlineScripts = (path: string): ReadonlyMap<string, string> => {
+  const bash = quote(join(folderOf('bash', path) ?? '/bin', 'bash'));
+  return new Map([
+    ['nc', '#!/bin/sh\nexit 1\n'],
+    ['bash', `#!/bin/sh\ncase $2 in */dev/tcp/*) exit 1 ;; esac\nexec ${bash} "$@"\n`],
+  ]);
+};

@@ -4,7 +4,7 @@ import type { PeerName } from '../../cluster/peer-report.ts';
 import type { Random } from './random.ts';
 import type { Ring, Seed } from './ring.ts';
 
-/** The host name: `h1`. */
+/** `h1`: names the folder of a host, and usually the host. */
 export type HostId = string;
 
 /** The volume container `weavedb`, which survives a restart of weave. */
@@ -15,6 +15,7 @@ type LogLine = { readonly at: Millis; readonly from: string; readonly text: stri
 /** A simulated host. Its files are real and belong to `Machine`. */
 export type Host = {
   readonly id: HostId;
+  readonly name: string;
   readonly address: string;
   machineId: string;
   bootId: string;
@@ -33,8 +34,9 @@ export type Host = {
 export const newBootId = (random: Random): string =>
   `${random.hex(8)}-${random.hex(4)}-4${random.hex(3)}-a${random.hex(3)}-${random.hex(12)}`;
 
-export const newHost = (id: HostId, address: string, random: Random): Host => ({
+export const newHost = (id: HostId, address: string, random: Random, name = id): Host => ({
   id,
+  name,
   address,
   machineId: random.hex(32),
   bootId: newBootId(random),

@@ -41,10 +41,10 @@ export abstract class Network {
     log(weaver.host, this.now, `${level}: ${goLogTime(this.epoch + this.now)} ${text}`);
   }
 
-  addHost(id: HostId, address: string): Host {
-    const host = newHost(id, address, this.random);
+  addHost(id: HostId, address: string, names: readonly string[] = [id]): Host {
+    const host = newHost(id, address, this.random, names[0]);
     this.hosts.set(id, host);
-    this.#byAddress.set(address, host);
+    for (const word of [address, ...names]) this.#byAddress.set(word, host);
     return host;
   }
 
@@ -57,7 +57,7 @@ export abstract class Network {
   /** Finds a host by address or name, with or without a port. */
   resolve(peer: string): Host | null {
     const bare = peer.replace(/:\d+$/, '');
-    return this.#byAddress.get(bare) ?? this.hosts.get(bare) ?? null;
+    return this.#byAddress.get(bare) ?? null;
   }
 
   /** The running weavers. */

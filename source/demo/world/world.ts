@@ -50,7 +50,7 @@ export class World extends Network {
     const weaver: Weaver = {
       host,
       name,
-      nickname: options.nickname ?? host.id,
+      nickname: options.nickname ?? host.name,
       pid: 2000 + this.random.below(60_000),
       options,
       version,

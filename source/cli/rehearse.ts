@@ -1,0 +1,105 @@
+import { existsSync, mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { quote } from '../commands/quote.ts';
+import { isAddress } from '../disk/config-schema.ts';
+import { journalFolder, listJournals, loadJournal } from '../disk/journal.ts';
+import { UsageProblem } from '../disk/problem.ts';
+import { loadSnapshot, saveSnapshot } from '../disk/snapshot-file.ts';
+import { rehearsalLines } from '../maintenance/words/rehearsal.ts';
+import type { Snapshot } from '../snapshot/format.ts';
+import { optionsNaming } from './choose-cluster.ts';
+import { withPoll } from './connect.ts';
+import { differences } from './differences.ts';
+import { exitCode } from './exit-code.ts';
+import { readLock } from './lock.ts';
+import { type CommandLine, type CommonOptions, clusterOptions, list, number } from './options.ts';
+import type { CopyOptions } from './rehearsal-cluster.ts';
+import { replay } from './replay.ts';
+import { takeSnapshot } from './snapshot.ts';
+import { agrees, needTerminal, print, signals, terminalOf } from './terminal.ts';
+
+type Options = CommonOptions & CopyOptions;
+
+export const rehearseCommand = ({ program, start }: CommandLine): void => {
+  clusterOptions(program.command('rehearse'))
+    .description('try changes on a simulated copy of your cluster')
+    .argument('[FROM]', 'a snapshot file, any peer, or a cluster of the config file')
+    .option('--spare <LIST>', 'addresses of new hosts to add, with commas', list)
+    .option('--speed <FACTOR>', 'how much faster than real weave', number('FACTOR', 0.1, 100, false), 1)
+    .action((from: string | undefined, options: Options) => start(rehearse, { ...options, from }));
+};
+
+/** A mistyped file name must not become a host to connect to. */
+const isFileName = (word: string): boolean => existsSync(word) || /\/|\.(json|snapshot)$/.test(word);
+
+const refuseUnfit = ({ hosts }: Snapshot, spares: readonly string[]): void => {
+  const wrong = [...hosts.map(({ address }) => address), ...spares].find((address) => !isAddress(address));
+  if (wrong !== undefined)
+    throw new UsageProblem(`${JSON.stringify(wrong)} is not a host name or an IP address.`);
+  const problems = hosts.flatMap(({ facts }) => ('problem' in facts ? facts.problem.text : []));
+  if (problems.length === hosts.length)
+    throw new UsageProblem(`No host could be read, so there is nothing to copy. ${problems[0]}`);
+};
+
+const keep = (snapshot: Snapshot): string => {
+  const file = join(mkdtempSync(join(tmpdir(), 'weave-snapshot-')), 'rehearsed.json');
+  saveSnapshot(file, snapshot);
+  return file;
+};
+
+const summary = (logs: string, file: string): readonly string[] => [
+  'The rehearsal is over. No real host was changed.',
+  ...listJournals(logs).flatMap((run) => rehearsalLines(loadJournal(logs, run)?.entries ?? [])),
+  'To see what differs on the real cluster by now:',
+  `  weave-console plan CHANGE HOST --since ${quote(file)}`,
+];
+
+const rehearse = async ({
+  from,
+  ...options
+}: Options & { readonly from: string | undefined }): Promise<number> => {
+  const given = from !== undefined && isFileName(from) ? { file: from, snapshot: loadSnapshot(from) } : null;
+  const terminal = terminalOf(process, options);
+  needTerminal(terminal, 'rehearse', 'To print what a change would do: weave-console plan');
+  const snapshot = given?.snapshot ?? (await takeSnapshot(optionsNaming(from, options)));
+  refuseUnfit(snapshot, options.spare ?? []);
+  const file = given?.file ?? keep(snapshot);
+  const stored = replay(snapshot);
+  const real = await withPoll(stored, (view) => view);
+  const lock = await readLock(stored.parts.inventory, real, stored.read);
+
+  print(`Building a copy of ${real.cluster}.`);
+  const [{ startRehearsal }, { openConsole }] = await Promise.all([
+    import('./rehearsal-cluster.ts'),
+    import('./open-console.tsx'),
+  ]);
+  // An exit removes the copy; a signal that nobody handles would leave it.
+  const giveUp = () => process.exit(exitCode.unfinished);
+  for (const signal of signals) process.on(signal, giveUp);
+  const { demo, cluster, connect } = await startRehearsal(real, options);
+  try {
+    const unlike = [
+      ...(await withPoll(await connect(), (copy) => differences(real, copy))),
+      ...(['held', 'left-behind', 'broken'].includes(lock.kind) ? ['  its lock is free'] : []),
+    ];
+    if (unlike.length > 0) {
+      print('The copy differs from the real cluster:', ...unlike);
+      if (!(await agrees('Rehearse anyway?'))) return exitCode.unfinished;
+    }
+    // These logs name real hosts, so `history` must never find them.
+    process.env.XDG_STATE_HOME = dirname(demo.configFile);
+    for (const signal of signals) process.off(signal, giveUp);
+    return await openConsole(cluster, terminal, {
+      connections: await connect(),
+      faults: demo.faults,
+      resume: null,
+      onLeave: () => {
+        print(...summary(journalFolder(), file));
+        return demo.stop();
+      },
+    });
+  } finally {
+    await demo.stop();
+  }
+};

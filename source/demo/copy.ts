@@ -1,0 +1,85 @@
+import type { Blueprint, HostBlueprint } from '../snapshot/blueprint.ts';
+import { documentedUnit, places } from './machine/files.ts';
+import type { Machine } from './machine/machine.ts';
+import { isFork, type Release } from './releases.ts';
+import { offlineScripts, standInScript } from './sandbox/scripts.ts';
+import { startTime } from './scenarios.ts';
+import type { Stage } from './stage.ts';
+import { nameOf } from './world/host.ts';
+import { prime } from './world/ipam.ts';
+import { parseRange, type Ring } from './world/ring.ts';
+
+export type Copies = ReadonlyMap<Machine, HostBlueprint>;
+
+const nearestRelease = (version: string): Release => (isFork(version) ? '2.9.0' : '2.8.1');
+
+const unitText = ({ variant, restart, range }: NonNullable<HostBlueprint['unit']>): string =>
+  documentedUnit
+    .replace('Weave Network', variant === 1 ? '$&' : `$& (variant ${variant})`)
+    .replace('$PEERS', range === null ? '$&' : `--ipalloc-range ${range} $&`)
+    .replace('[Install]', restart === 'no' ? '$&' : `Restart=${restart}\n$&`);
+
+const addCopy = (stage: Stage, plan: HostBlueprint, path: string): Machine => {
+  const { unit, environmentFile, docker, marks } = plan;
+  const release = nearestRelease(plan.scriptVersion);
+  const machine = stage.add(plan.isPeer ? stage.peers : stage.spares, release, plan.ip, plan.names);
+  const { files, host } = machine;
+  host.machineId = plan.machineId;
+  machine.writeIds();
+  if (docker)
+    machine.system = { ...machine.system, docker: docker.version, oldestDockerApi: docker.oldestApi };
+  files.write('bin/weave', standInScript('weave', release), 0o755);
+  for (const [name, script] of offlineScripts(path)) files.write(`bin/${name}`, script, 0o755);
+  if (environmentFile !== null) files.write(places.environmentFile, environmentFile, 0o600);
+  if (unit) files.write(places.unit, unitText(unit));
+  if (unit?.isEnabled) files.link(places.wants, files.path(places.unit));
+  files.folder(places.stateDir, 0o700);
+  if (marks !== '') files.write(`${places.stateDir}/reclaimed`, marks, 0o600);
+  return machine;
+};
+
+/** Creates the hosts with their files. `path`: PATH of this machine. */
+export const addCopies = (stage: Stage, blueprint: Blueprint, path: string): Copies =>
+  new Map(blueprint.map((plan) => [addCopy(stage, plan, path), plan]));
+
+const ringOf = ({ ring, range, isSeededApart }: NonNullable<HostBlueprint['weave']>): Ring => {
+  const nicknames = new Map(ring.map(({ owner, nickname }) => [owner, nickname]));
+  return {
+    range: parseRange(range),
+    // Reports don't name the seeds. It only matters whether they differ.
+    seeds: isSeededApart ? [...nicknames].sort().map(([name, nickname]) => ({ name, nickname })) : [],
+    tokens: ring
+      .map(({ token, owner, version }) => ({ start: parseRange(`${token}/32`).start, owner, version }))
+      .sort((a, b) => a.start - b.start),
+    nicknames,
+  };
+};
+
+/** Starts weave as it ran, and then breaks what was broken. */
+export const playCopies = async (stage: Stage, copies: Copies): Promise<void> => {
+  const { world } = stage;
+  const ids = new Map([...copies].map(([{ host }, { address }]) => [address, host.id]));
+  for (const [machine, { weave, state, unit, cutFrom, isUdpBlocked }] of copies) {
+    const { host } = machine;
+    world.cut(
+      [host.id],
+      cutFrom.flatMap((address) => ids.get(address) ?? []),
+    );
+    host.udpBlocked = isUdpBlocked;
+    if (weave !== null) {
+      host.volume = { name: weave.name ?? nameOf(host), ring: ringOf(weave) };
+      world.launch(host.id, weave, nearestRelease(weave.version));
+      if (state === 'stopped' || state === 'failed') world.exit(host.id, state === 'failed' ? 1 : 0);
+      else if (unit?.isActive) machine.unit = { ...machine.unit, active: 'active', sub: 'running' };
+    }
+    if (state === 'failed')
+      machine.unit = { active: 'failed', sub: 'failed', result: 'exit-code', mainStatus: 1 };
+    if (state === 'off') world.powerOff(host.id);
+  }
+  await stage.pass(startTime / 2);
+  for (const [{ host }, { state, weave }] of copies) {
+    if (weave?.isPriming && host.weaver) prime(world, host.weaver);
+    world.hang(host.id, state === 'hung');
+  }
+  await stage.pass(startTime / 2);
+};

@@ -1,0 +1,152 @@
+import { spawnSync } from 'node:child_process';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { withPoll } from '../../source/cli/connect.ts';
+import { differences } from '../../source/cli/differences.ts';
+import { findGoal } from '../../source/cli/find-goal.ts';
+import { startRehearsal } from '../../source/cli/rehearsal-cluster.ts';
+import { replay } from '../../source/cli/replay.ts';
+import { takeSnapshot } from '../../source/cli/snapshot.ts';
+import { startDemo } from '../../source/demo/cluster.ts';
+import { places } from '../../source/demo/machine/files.ts';
+import { findingsOf } from '../../source/findings/index.ts';
+import type { Snapshot } from '../../source/snapshot/format.ts';
+import { walk } from '../support/change-journey.ts';
+import { runCli } from '../support/cli.ts';
+import { temporaryFolder } from '../support/keys.ts';
+import { openScreen } from '../support/pty.ts';
+import { deadPeerFile, deadPeerText, snapshotOf } from '../support/snapshots.ts';
+
+const copyOf = async (snapshot: Snapshot) => {
+  const real = await withPoll(replay(snapshot), (view) => view);
+  const copy = await startRehearsal(real, { speed: 1 });
+  onTestFinished(copy.demo.stop);
+  return {
+    ...copy,
+    real,
+    unlike: async () => withPoll(await copy.connect(), (view) => differences(real, view)),
+  };
+};
+
+it.each([
+  'drift',
+  'partition',
+  'stopped-peer',
+  'seeded-apart',
+  'returned-peer',
+  'waiting-for-quorum',
+] as const)('copies a cluster: %s', async (scenario) => {
+  const demo = await startDemo({ scenario, peers: 4, seed: 7 });
+  const snapshot = await takeSnapshot({ config: demo.configFile, color: false }).finally(demo.stop);
+  const unlike = await (await copyOf(snapshot)).unlike();
+  // The links to a peer with stale data come and go.
+  expect(
+    unlike.filter((line) => scenario !== 'returned-peer' || !/: (links|state (ready|degraded))/.test(line)),
+  ).toEqual([]);
+});
+
+it('copies names in PEERS, a range of its own, and which password differs', async () => {
+  let host = 0;
+  const more = () => {
+    const digest = (++host === 2 ? 'a' : 'b').repeat(64);
+    const lines = [
+      'environment WEAVE_PASSWORD=(removed)',
+      `environment-secret WEAVE_PASSWORD ${digest}`,
+      `password-digest ${digest}`,
+      `running-password-digest ${'b'.repeat(64)}`,
+      'range-given yes',
+      ...[1, 2, 3, 4, 5].map((n) => `resolved h${n}.example 10.78.0.1${n}`),
+    ];
+    return lines.map((line) => `"= ${line}",`).join('');
+  };
+  const text = deadPeerText
+    .replace(/(?<=PEERS=.*|"address": "|Targets[^\]]*)10\.78\.0\.1(\d)/g, 'h$1.example')
+    .replace(/10\.(32|40|44)\.0\.0/g, '11.$1.0.0')
+    .replaceAll('Encryption\\":false', 'Encryption\\":true')
+    .replace(/(?="= tool flock)/g, more);
+  const { real, unlike } = await copyOf(snapshotOf(text));
+  expect(
+    findingsOf(real)
+      .map(({ title }) => title)
+      .join(),
+  ).toMatch(/WEAVE_PASSWORD.* h2/);
+  expect(await unlike()).toEqual([]);
+});
+
+it('copies how SSH failed, and tells what it could not copy', async () => {
+  const text = deadPeerText.replaceAll('"kind": "refused"', '"kind": "timeout"').replace('2.9.0', '2.8.9');
+  const { connect, real } = await copyOf(snapshotOf(text));
+  const view = await withPoll(await connect(), (seen) => seen);
+  expect(view.peers[3]?.host.poll).toMatchObject({ why: { kind: 'timeout' } });
+  expect(differences(real, view)).toContain('  10.78.0.11: weave 2.9.0 (was 2.8.9)');
+});
+
+it('takes no path, command or address to connect to from a snapshot', async () => {
+  const text = deadPeerText
+    .replace('hostname h1', 'hostname ../../planted')
+    .replace('/usr/local/bin/weave', '/planted')
+    .replace('script-version ', '$&$(planted)')
+    .replace('PEERS=\\"', '$&$(planted) --nickname=`planted` ')
+    .replace('Restart=no', 'Restart=;planted')
+    .replace('WEAVE_NO_FASTDP=1', 'BASH_ENV=/planted');
+  const { demo, cluster, real } = await copyOf(snapshotOf(text));
+  const { inventory } = cluster;
+  const { files } = demo.stage.machine('h1');
+  expect(readdirSync(join(files.root, '..'))).toEqual(['h1', 'h2', 'h3', 'h4', 'h5']);
+  expect(
+    JSON.stringify([
+      inventory,
+      [places.environmentFile, places.unit, 'bin/weave'].map((one) => files.read(one)),
+    ]),
+  ).not.toContain('planted');
+  expect(files.read(places.environmentFile)).toMatch(/^COPY_OF_BASH_ENV=value-\d+$/m);
+  expect(inventory.hosts.filter(({ host }) => !host.startsWith('127.'))).toEqual([]);
+  await expect(cluster.hostAt('127.77.0.99')).rejects.toThrow('--spare 127.77.0.99');
+  const { read } = replay(snapshotOf(text));
+  await expect(findGoal({ from: files.path('bin/weave') }, { inventory, view: real, read })).rejects.toThrow(
+    'would run on this machine',
+  );
+  const [{ address, port } = { address: '', port: 0 }] = demo.peers;
+  const connects = (bash: string) =>
+    spawnSync(bash, ['-c', `exec 3<>/dev/tcp/${address}/${port}`]).status === 0;
+  expect([connects('bash'), connects(files.path('bin/bash'))]).toEqual([true, false]);
+});
+
+it('plans with what differs since a snapshot', async () => {
+  const { demo } = await copyOf(snapshotOf(deadPeerText));
+  demo.stage.world.exit('h5', 0);
+  const { stdout } = await runCli([
+    'plan',
+    'restart',
+    'h5',
+    '--config',
+    demo.configFile,
+    '--since',
+    deadPeerFile,
+  ]);
+  expect(stdout).toMatch(
+    /^Since the snapshot of 2026[\s\S]*10.78.0.15: state stopped \(was ready\)[\s\S]*new finding: /,
+  );
+});
+
+it('rehearses on a real cluster, tells how far it got, and leaves nothing behind', async () => {
+  const { path, remove } = temporaryFolder();
+  const screen = openScreen(
+    ['rehearse', deadPeerFile, '--speed', '10'],
+    { columns: 140, rows: 44 },
+    { XDG_STATE_HOME: path, TMPDIR: path },
+  );
+  onTestFinished(() => {
+    screen.kill();
+    remove();
+  });
+  await screen.until(/^ REHEARSAL lab [\s\S]*▸ ✖ down +h4 +10.78.0.14[\s\S]*D remove dead/, 60_000);
+  screen.type('D');
+  await walk(screen, { warning: /only missing peer|refuses SSH/, upTo: /^Reclaim/ });
+  await screen.until(/^ REHEARSAL lab [\s\S]*weave rmpeer 5a:ad:67:9d:75:62/);
+  screen.kill('SIGTERM');
+  await screen.until(/h4.*not finished. It took .* and 2 confirmations[\s\S]*No step failed[\s\S]*--since/);
+  expect(await screen.ended).toBe(143);
+  expect(readdirSync(path).filter((name) => name.includes('weave'))).toEqual([]);
+});
