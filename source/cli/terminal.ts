@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { UsageProblem } from '../disk/problem.ts';
 import { exitCode } from './exit-code.ts';
 
@@ -63,5 +64,7 @@ export const agrees = async (question: string): Promise<boolean> => {
   const lines = createInterface({ input: process.stdin, output: process.stdout });
   const answer = await lines.question(`${question} [y/N] `).catch(() => '');
   lines.close();
+  // Node stops reading a moment later. A screen that opens before that gets no keys.
+  await nextTurn();
   return /^y(es)?$/i.test(answer.trim());
 };

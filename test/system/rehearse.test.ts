@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { readdirSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { withPoll } from '../../source/cli/connect.ts';
@@ -132,8 +132,10 @@ it('plans with what differs since a snapshot', async () => {
 
 it('rehearses on a real cluster, tells how far it got, and leaves nothing behind', async () => {
   const { path, remove } = temporaryFolder();
+  const file = join(path, 'lab.json');
+  writeFileSync(file, deadPeerText.replaceAll('2.9.0', '2.8.9'));
   const screen = openScreen(
-    ['rehearse', deadPeerFile, '--speed', '10'],
+    ['rehearse', file, '--speed', '10'],
     { columns: 140, rows: 44 },
     { XDG_STATE_HOME: path, TMPDIR: path },
   );
@@ -141,6 +143,8 @@ it('rehearses on a real cluster, tells how far it got, and leaves nothing behind
     screen.kill();
     remove();
   });
+  await screen.until(/weave 2.9.0 \(was 2.8.9\)[\s\S]*Rehearse anyway/);
+  screen.type('y\r');
   await screen.until(/^ REHEARSAL lab [\s\S]*▸ ✖ down +h4 +10.78.0.14[\s\S]*D remove dead/, 60_000);
   screen.type('D');
   await walk(screen, { warning: /only missing peer|refuses SSH/, upTo: /^Reclaim/ });
