@@ -1,5 +1,5 @@
 import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { getSystemErrorMessage } from 'node:util';
+import { getSystemErrorMap } from 'node:util';
 import { parseSnapshot, type Snapshot, snapshotText } from '../snapshot/format.ts';
 import { UsageProblem } from './problem.ts';
 
@@ -8,7 +8,7 @@ const tooLarge = `a snapshot has at most ${MOST_BYTES / 1e6} MB`;
 
 const reasonOf = (error: unknown): string => {
   const { errno, message } = error as NodeJS.ErrnoException;
-  return errno === undefined ? message : getSystemErrorMessage(errno);
+  return getSystemErrorMap().get(errno ?? 0)?.[1] ?? message;
 };
 
 /** Throws UsageProblem. */
