@@ -66,10 +66,10 @@ const sessions: readonly Session[] = [
     go: shows('config-differences', /^(?![\s\S]*unknown)[\s\S]*lock free[\s\S]*CONFIG: 3 peers/, 'A'),
   },
   {
-    size: [100, 25],
+    size: [80, 24],
     demo: ['old-weave'],
     go: async (screen, keep) => {
-      await seen(screen, /quorum ok: 5 of 5.*lock free/);
+      await seen(screen, /quorum ok: 5 of 5/);
       screen.type('U');
       await screen.until(/Upgrade to which weave/);
       screen.type('2.9.0');

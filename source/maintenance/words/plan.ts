@@ -22,13 +22,29 @@ const workOf = (run: Run, { steps }: Stage): string => {
   return (first && run.world && commandOf(first, run.world)?.says) ?? '';
 };
 
+const isTurn = ({ steps: [first] }: Stage): boolean =>
+  first?.rollsBack !== undefined && first.action.kind === 'command';
+
+/** The turns at the end of an upgrade share a row, so that its plan fits 24 lines. */
+const rowsOf = (run: Run, stages: readonly Stage[]) => {
+  const from = stages.findLastIndex((stage) => !isTurn(stage)) + 1;
+  const later = stages.slice(from + 1).map(({ steps }) => steps[0]?.on);
+  return stages.slice(0, from + 1).map((stage, index) => {
+    const isShared = index === from && later.length > 0;
+    return {
+      number: `${index + 1}${isShared ? `-${stages.length}` : ''}`,
+      title: withNames(run, `${stage.title}${isShared ? `, then ${later.join(' ')}` : ''}`),
+      work: workOf(run, stage),
+    };
+  });
+};
+
 export const planPanel = (run: Run, ticket: string | null): Panel => {
   const stages = confirmedStages(stagesOf(run, run.procedure.steps(run.notes)));
-  const titles = stages.map(({ title }) => withNames(run, title));
-  const works = stages.map((stage) => workOf(run, stage));
-  const widest = Math.max(...titles.map(width));
+  const rows = rowsOf(run, stages);
+  const widest = Math.max(...rows.map(({ title }) => width(title)));
   // Two columns must fit a terminal of 80.
-  const isBeside = widest + Math.max(...works.map(width)) <= 64;
+  const isBeside = widest + Math.max(...rows.map(({ work }) => width(work))) <= 64;
   const phase = run.phases[0];
   const checks = phase?.phase === 'ready' ? phase.checks : [];
   const passed = checks.filter(({ level }) => level === 'pass').length;
@@ -47,9 +63,9 @@ export const planPanel = (run: Run, ticket: string | null): Panel => {
       line(`${fullTitle(run)}?`, { keep: true }),
       ...(run.procedure.about ?? []).map((text) => line(text)),
       '',
-      ...titles.map((title, index) => {
-        const number = String(index + 1).padStart(String(stages.length).length);
-        const work = isBeside ? `${' '.repeat(widest - width(title))}   ${works[index]}` : '';
+      ...rows.map(({ title, ...row }) => {
+        const number = row.number.padStart(rows.at(-1)?.number.length ?? 0);
+        const work = isBeside ? `${' '.repeat(widest - width(title))}   ${row.work}` : '';
         return line(`${number}  ${title}${work}`.trimEnd(), { indent: 2, keep: true });
       }),
       '',
