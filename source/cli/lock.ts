@@ -1,4 +1,5 @@
 import type { ClusterView } from '../cluster/cluster-view.ts';
+import { notDeadBy } from '../cluster/connection-problem.ts';
 import { nameOf as hostNameOf } from '../cluster/describe.ts';
 import type { Inventory, PeerId } from '../cluster/inventory.ts';
 import { lockMembers } from '../cluster/members.ts';
@@ -56,7 +57,8 @@ export const readLock = async (
     const peer = inventory.hosts.find(({ address }) => address === id);
     const reading = view.peers.find((one) => one.id === id)?.host.reading;
     if (peer === undefined) return notInConfig;
-    if (reading?.kind === 'none') return { kind: 'unreachable', why: reading.why.text };
+    if (reading?.kind === 'none')
+      return { kind: notDeadBy(reading.why) === null ? 'unreachable' : 'unknown', why: reading.why.text };
     return readPeerLock({ read: read(id), folders: peer });
   };
   const members = lockMembers(view);
@@ -112,9 +114,10 @@ export const lockPage = (view: LockView, nameOf: NameOf, options: CommonOptions)
       'To give it up, after you repaired the cluster by hand:',
       `  ${sameCluster(['unlock', '--id', record?.id.slice(0, 6) ?? 'SIX'], options)} --reason TEXT`,
     );
-  if (view.kind === 'too-few')
+  if (view.kind === 'too-few' || view.kind === 'unknown')
+    lines.push('Too few peers can be locked, so no change can start. Fix that first.');
+  if (view.kind === 'too-few' && problems.length < view.evidence.length)
     lines.push(
-      'Too few peers can be locked, so no change can start. Fix that first.',
       'If the missing peers are dead for good: weave-console remove-dead PEER, then o on the lock screen.',
     );
   return lines;

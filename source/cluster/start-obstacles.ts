@@ -61,7 +61,7 @@ export const dockerObstacle = (facts: HostFacts): Obstacle | null => {
   const refuses = (api: string) => (on: string) =>
     `Weave ${weave} can't start with Docker ${version} on ${on}: client version ${api} is too old.`;
   if (isBefore(weave, NEWER_API_SINCE))
-    return fatal(refuses('1.18'), `Install weave ${NEWER_API_SINCE} or later first.`);
+    return fatal(refuses('1.18'), `Install weave ${NEWER_API_SINCE} or later first: weave-console upgrade.`);
   const set = variable(facts, 'DOCKER_API_VERSION') ?? '1.24';
   // The script's own calls get the variable. Weave's container gets it only by WEAVE_DOCKER_ARGS.
   const refused = [set, isApiPassed ? set : '1.24'].find((api) => !takes(api));

@@ -108,13 +108,14 @@ export const unlisted = ({ spares, removed, peers, changing }: FindingContext): 
 
 /** Live peers that the config of this console doesn't have. */
 export const unknownPeers = (context: FindingContext): Found | [] => {
-  const { directory, removed, outside, peers, missingInConfig } = context;
+  const { directory, removed, outside, peers, missingInConfig, change } = context;
   const { hosts: listed, by } = missingInConfig;
   const hasNameless = peers.some(({ name }) => name === null);
   const found = findUnknownPeers(
     peers.flatMap(({ report }) => report ?? []),
     new Set([...peers.flatMap(({ name }) => name ?? []), ...removed.map(({ name }) => name)]),
   ).filter(({ name, nickname, address }) => {
+    if (change?.kind === 'add-peer' && [address, nickname].includes(change.target)) return false;
     // Without an address, it may be a member whose name is not known or was another one.
     const isMember =
       address === null

@@ -71,7 +71,12 @@ export function header(scene: ScreenInput): Line {
   const short = quorum.short ?? quorum.text;
   const quorumPart: Part = {
     tone: severityTone[quorum.tone],
-    texts: [quorum.text, short, short.replace(/(?:, \d+)? needed$/, '')],
+    texts: [
+      quorum.text,
+      short,
+      short.replace(/(?:, \d+)? needed$/, ''),
+      ...(quorum.tone === 'good' ? [''] : []),
+    ],
   };
   // During a change its own effects are no news.
   const isSame = quorum.text.toLowerCase() === health.text.toLowerCase();
@@ -92,7 +97,7 @@ export function header(scene: ScreenInput): Line {
       .map(({ tone, texts }, at) => span(texts[Math.min(shorter[at] ?? 0, texts.length - 1)] ?? '', tone))
       .filter(({ text }) => text !== '')
       .flatMap((part, at) => [span(at === 0 ? ' ' : '   '), part]);
-  for (let round = 1; round <= 2; round += 1)
+  for (let round = 1; round <= 3; round += 1)
     for (let at = parts.length - 1; at >= 0 && lineWidth(left()) > room; at -= 1) shorter[at] = round;
   const shown = cutLine([name, ...left()], scene.columns - lineWidth([age]) - 2);
   const fill = ' '.repeat(Math.max(1, scene.columns - 1 - lineWidth([...shown, age])));

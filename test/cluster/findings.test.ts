@@ -630,6 +630,13 @@ describe('findings', () => {
     ).toBeUndefined();
   });
 
+  it('leave out an unknown peer only while somebody adds that one', () => {
+    const whileAdding = (target: string) =>
+      findingsOf({ ...view(withUnknown(three)), change: { kind: 'add-peer', target } }).map(({ id }) => id);
+    expect(whileAdding(address(3))).toEqual([]);
+    expect(whileAdding(address(4))).toEqual(['not-in-config']);
+  });
+
   it('are all in the docs, and here', () => {
     const rows = readFileSync('docs/findings.md', 'utf8').split('## All findings')[1] ?? '';
     const ids = rows.split('\n').flatMap((row) => /^\| ([a-z, -]+) \|/.exec(row)?.[1]?.split(', ') ?? []);

@@ -76,3 +76,24 @@ it('marks the connections of a peer that does not answer as old', () => {
     'CONNECTIONS in the last report, not now',
   ]);
 });
+
+it.each(['auth', 'timeout'] as const)('advises no removal if all peers fail by %s', async (kind) => {
+  const peers = five.map(host);
+  const status = await lockStatus(peers, peers, (id) => {
+    const text = kind === 'auth' ? `ops@${id}:22 did not let us log in.` : 'No answer.';
+    return readLockAnswer({ kind: 'unsent', why: { kind, layer: 'ssh', text } });
+  });
+  expect(lockPage(lockViewOf(status, { who: '', session: null }), (id) => id, { color: false })).toEqual([
+    'lock not known',
+    expect.stringContaining(peers.join(' ')),
+    'Too few peers can be locked, so no change can start. Fix that first.',
+  ]);
+});
+
+it('names what ran on the host before a command that was not sent', () => {
+  const change = playChange(procedureFor('remove-peer', host('h3'))).until('reset', 'running');
+  change.ends({ kind: 'unsent', why: { kind: 'closed', layer: 'ssh', text: 'The connection broke.' } });
+  expect(textOf({ model: models.healthy(), change, at: { screen: 'change' } })).toMatch(
+    /this command changed nothing on h3[\s\S]*Before it: .* h3/,
+  );
+});

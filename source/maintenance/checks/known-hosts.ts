@@ -47,6 +47,10 @@ const silences: Readonly<Record<ConnectionProblemKind, string>> = {
   protocol: 'bad reply',
 };
 
+/** A refused SSH connection doesn't mean that weave is stopped. */
+const silenceOf = ({ kind, layer }: ConnectionProblem): string =>
+  `${kind === 'refused' && layer === 'ssh' ? 'SSH ' : ''}${silences[kind]}`;
+
 const checkedHost = (
   world: World,
   id: PeerId,
@@ -58,8 +62,7 @@ const checkedHost = (
   const poll = state?.poll && world.now - state.poll.at <= maxReportAge ? state.poll : null;
   return {
     ...hostFrom({ id, report: poll?.kind === 'report' ? poll.report : null, facts, skew }),
-    silence:
-      poll?.kind === 'silent' ? silences[poll.why.kind] : poll?.kind === 'garbled' ? 'bad reply' : null,
+    silence: poll?.kind === 'silent' ? silenceOf(poll.why) : poll?.kind === 'garbled' ? 'bad reply' : null,
     problem: reading?.kind === 'none' ? reading.why : null,
     lastFacts: facts ?? state?.lastReading?.facts ?? null,
     name: state?.lastReport?.report.name || (byOthers?.name ?? null),

@@ -178,11 +178,22 @@ export const uncertainPanel = (
 const logAction = ({ world }: Run, { on, hopeless }: Step): readonly PanelAction[] =>
   hopeless && world?.view.peers.some(({ id }) => id === on) ? [act('log', "show the unit's log", 'log')] : [];
 
-export const failedPanel = (run: Run, step: Step, phase: Extract<StepPhase, { phase: 'failed' }>): Panel =>
-  panel(
+export const failedPanel = (run: Run, step: Step, phase: Extract<StepPhase, { phase: 'failed' }>): Panel => {
+  const earlier = run.procedure
+    .steps(run.notes)
+    .findLast(({ id, on }, at) => at < run.at && on === step.on && run.sent.has(id));
+  const nothing = earlier ? 'this command changed nothing' : 'nothing was changed';
+  return panel(
     'bad',
-    `failed: ${phase.changed === 'no' ? 'nothing was changed' : 'something may have changed'}${onHost(run, step)}`,
-    [line(`✖ ${step.title}`, { tone: 'critical' }), '', inside(endSentence(phase.why))],
+    `failed: ${phase.changed === 'no' ? nothing : 'something may have changed'}${onHost(run, step)}`,
+    [
+      line(`✖ ${step.title}`, { tone: 'critical' }),
+      '',
+      inside(endSentence(phase.why)),
+      ...(earlier && phase.changed === 'no'
+        ? [inside(`Before it: ${earlier.title}. That is not undone.`)]
+        : []),
+    ],
     [
       act('check', 'check again, then ask', 'check again'),
       ...backAction(run, step),
@@ -191,3 +202,4 @@ export const failedPanel = (run: Run, step: Step, phase: Extract<StepPhase, { ph
       leaving(run),
     ],
   );
+};

@@ -35,11 +35,15 @@ export type LockView =
       readonly evidence: readonly Evidence[];
     };
 
+const withoutAddress = (what: string): string =>
+  what.replace(/^(\S+)@\S+ did not let us log in/, 'login as $1 refused');
+
 /** `h1 h2: WHAT`: hosts of which the same is said share a line. */
 export const byHosts = (said: readonly (readonly [host: string, what: string])[]): readonly string[] =>
-  [...Map.groupBy(said, ([, what]) => what)].map(
-    ([what, same]) => `${same.map(([host]) => host).join(' ')}: ${what}`,
-  );
+  [...Map.groupBy(said, ([, what]) => withoutAddress(what))].map(([common, same]) => {
+    const [first, ...others] = new Set(same.map(([, what]) => what));
+    return `${same.map(([host]) => host).join(' ')}: ${others.length === 0 ? first : common}`;
+  });
 
 /** `who`: `user@host` of this console. `session`: its own lock session; null if it has none. */
 export const lockViewOf = (
@@ -164,15 +168,19 @@ export const lockLine = (view: LockView, nameOf: NameOf): string => {
  */
 export const remedyNow = (
   lock: LockView | null,
-  { peers, remedy, cure }: Finding,
+  { id, peers, because, remedy, cure }: Finding,
   nameOf: NameOf,
   how: { readonly see: string; readonly resume: string },
 ): string => {
   const record = lock?.kind === 'left-behind' || lock?.kind === 'held' ? lock.record : null;
   if (record === null) return remedy;
-  const { target, who } = record;
+  const { target, who, step } = record;
+  const isAboutItsHost =
+    target === null
+      ? cure?.kind === 'restart-peer' && peers.some((peer) => step?.id.endsWith(`:${peer}`))
+      : (id === 'not-in-config' ? because.split(/[ (),]/) : peers).includes(target);
   // Most changes write PEERS on all peers.
-  const isAffected = cure?.kind === 'align' || (target !== null && peers.includes(target));
+  const isAffected = cure?.kind === 'align' || isAboutItsHost;
   if (!isAffected) return remedy;
   return lock?.kind === 'held'
     ? `${who} is changing ${target === null ? 'the cluster' : nameOf(target)} now: ${how.see} shows it.`

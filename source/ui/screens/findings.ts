@@ -34,7 +34,7 @@ export function findingLines(
   const fix = fixOf(scene, finding);
   const remedy = remedyNow(scene.lock.view, finding, (id) => nameOf(scene.model.view, id), {
     see: 'l',
-    resume: 'u',
+    resume: scene.can.change ? 'u' : 'weave-console resume',
   });
   const elsewhere =
     fix === null || fix.target === null || fix.target === target

@@ -37,5 +37,12 @@ it('advises to wait for a change, or to resume it, before its effects are repair
   expect(advice({ cure: { kind: 'align', target: null } })).toMatch(/unfinished. Resume it first/);
   expect(advice({ peers: [record.target] })).toMatch(/unfinished. Resume it first/);
   expect(advice({ peers: [record.target] }, held)).toMatch(/^anna@laptop is changing/);
+  expect(advice({ id: 'not-in-config', because: `h6 (a, ${record.target})` })).toMatch(/Resume it first/);
+  expect(advice({ id: 'not-in-config', because: `h7 (a, ${record.target}1)` })).toBe('Fix it.');
+  const step = { index: 2, of: 9, id: 'swap:h1', sent: 'this' } as const;
+  const upgrade: Decision = { ...left, record: { ...record, target: null, step } };
+  const stopped = (target: string) => ({ peers: [target], cure: { kind: 'restart-peer', target } });
+  expect(advice(stopped('h1'), upgrade)).toMatch(/Resume it first/);
+  expect(advice(stopped('h2'), upgrade)).toBe('Fix it.');
   expect(advice({ peers: ['10.9.9.9'] })).toBe('Fix it.');
 });
