@@ -4,7 +4,14 @@ import { type ChangeKind, changeKinds, procedures } from '../maintenance/procedu
 import { names } from '../text/words.ts';
 import { clusterFor, refuseReadOnly, theCluster } from './choose-cluster.ts';
 import { findTarget } from './find-host.ts';
-import { type CommandLine, type CommonOptions, clusterOptions, list, sameCluster } from './options.ts';
+import {
+  type CommandLine,
+  type CommonOptions,
+  clusterOptions,
+  list,
+  resumeCommand,
+  sameCluster,
+} from './options.ts';
 import { primeInScript } from './prime.ts';
 import { needTerminal, terminalOf } from './terminal.ts';
 import { upgrade, upgradeOptions } from './upgrade.ts';
@@ -89,7 +96,7 @@ const change = async (options: Typed & CommonOptions & { readonly reason: string
       : isChoice
         ? { on: 'config' }
         : { on: 'plan', request: { kind, target, reason } },
-    resume: sameCluster(['resume'], options),
+    resume: resumeCommand(options),
   });
 };
 
@@ -101,6 +108,6 @@ const resume = async (options: CommonOptions): Promise<number> => {
   const { openConsole } = await import('./open-console.tsx');
   return openConsole(cluster, terminal, {
     opening: { on: 'lock' },
-    resume: sameCluster(['resume'], options),
+    resume: resumeCommand(options),
   });
 };

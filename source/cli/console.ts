@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises';
 import { UsageProblem } from '../disk/problem.ts';
 import { chooseCluster, optionsNaming } from './choose-cluster.ts';
 import { exitCode } from './exit-code.ts';
-import { type CommonOptions, sameCluster } from './options.ts';
+import { type CommonOptions, resumeCommand, sameCluster } from './options.ts';
 import { needTerminal, terminalOf } from './terminal.ts';
 
 /** `weave-console` without a command. */
@@ -16,7 +16,7 @@ export const openCluster = async (options: CommonOptions): Promise<number> => {
     return cluster === null ? exitCode.unfinished : openCluster({ ...options, cluster });
   }
   const { openConsole } = await import('./open-console.tsx');
-  return openConsole(choice.cluster, terminal, { resume: sameCluster(['resume'], options) });
+  return openConsole(choice.cluster, terminal, { resume: resumeCommand(options) });
 };
 
 /** A word that is no command, and the commands that are like it. */

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError } from 'commander';
 import { quote } from '../commands/quote.ts';
 import { jump } from '../disk/config-schema.ts';
@@ -108,3 +109,7 @@ export const sameCluster = (
     .map(quote)
     .join(' ');
 };
+
+/** It is handed to a colleague, who works in another folder. */
+export const resumeCommand = ({ config, ...options }: CommonOptions): string =>
+  sameCluster(['resume'], { ...options, config: config && resolve(config) });

@@ -5,7 +5,7 @@ import { refuseReadOnly, theCluster } from './choose-cluster.ts';
 import { withPoll } from './connect.ts';
 import { fileNamed, sourceHost, versionNamed } from './find-goal.ts';
 import { findTarget } from './find-host.ts';
-import { type CommonOptions, sameCluster } from './options.ts';
+import { type CommonOptions, resumeCommand, sameCluster } from './options.ts';
 import { needTerminal, terminalOf } from './terminal.ts';
 
 export const upgradeOptions = (command: Command): Command =>
@@ -59,6 +59,6 @@ export const upgrade = async (
   const { openConsole } = await import('./open-console.tsx');
   return openConsole(cluster, terminal, {
     opening: { on: 'plan', request: { kind, target: null, reason, wish } },
-    resume: sameCluster(['resume'], options),
+    resume: resumeCommand(options),
   });
 };

@@ -235,6 +235,8 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
           print(printed(outcome));
           logOrPrint(outcomeEntry(stamp(), step, attempt, outcome));
           dispatch({ kind: 'outcome', attempt, outcome });
+          // It certainly did not run, so whoever resumes need not doubt that.
+          if (run.ended === null && !run.sent.has(step)) announceLater(step, 'earlier');
         });
         return;
       case 'close':

@@ -192,3 +192,11 @@ it('sends no command unless the lock is proven right before it', async () => {
     why: 'It was not sent: the lock did not answer on a majority of the peers.',
   });
 });
+
+it('takes back that a command may have run, once it knows that it was not sent', async () => {
+  const { pass, confirm, announced } = open({ steps: [stop], proven: false });
+  await pass(1_000);
+  confirm();
+  await pass(3_000);
+  expect(announced.map(({ sent }) => sent)).toEqual(['nothing', 'this', 'earlier']);
+});
