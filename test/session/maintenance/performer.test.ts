@@ -185,7 +185,7 @@ it('sends no command unless the lock is proven right before it', async () => {
   await pass(1_000);
   confirm();
   await pass(1_000);
-  expect(announced.at(-1)).toMatchObject({ id: 'stop', sent: 'this', place: { index: 1, of: 1 } });
+  expect(announced[1]).toMatchObject({ id: 'stop', sent: 'this', place: { index: 1, of: 1 } });
   expect(maintenance.snapshot().run.phases[0]).toMatchObject({
     phase: 'failed',
     changed: 'no',
