@@ -8,7 +8,7 @@ import { systemClock } from '../disk/clock.ts';
 import { homePath } from '../disk/names.ts';
 import { UsageProblem } from '../disk/problem.ts';
 import { readScript, releaseIn, SCRIPT_BYTES } from '../disk/weave-script.ts';
-import { formerRelease, type Goal, nextRelease, type Wish } from '../maintenance/upgrade/goal.ts';
+import { formerRelease, type Goal, nextRelease, type Wish } from '../maintenance/procedures/upgrade-goal.ts';
 import type { RemoteShell } from '../ports.ts';
 import { readHost } from '../session/read-host.ts';
 import { receive } from '../session/transfer.ts';

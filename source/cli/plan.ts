@@ -1,5 +1,5 @@
 import { Argument, Option } from 'commander';
-import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
+import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
 import { nameOf } from '../cluster/describe.ts';
 import type { Inventory, PeerId } from '../cluster/inventory.ts';
 import { hostsFor } from '../cluster/members.ts';
@@ -10,10 +10,10 @@ import type { World } from '../maintenance/checks/check.ts';
 import { type ChangeKind, procedureOf, procedures } from '../maintenance/procedures/index.ts';
 import { whyImpossible } from '../maintenance/procedures/possible.ts';
 import type { Procedure } from '../maintenance/procedures/procedure.ts';
-import type { Wish } from '../maintenance/upgrade/goal.ts';
+import type { Wish } from '../maintenance/procedures/upgrade-goal.ts';
 import { isBlocked, planPage, planScripts } from '../maintenance/words/plan-page.ts';
 import type { Clock, RemoteShell } from '../ports.ts';
-import { lockLine } from '../session/maintenance/lock-view.ts';
+import { isLocked, lockLine } from '../session/maintenance/lock-view.ts';
 import { hostReaderOf } from '../session/read-host.ts';
 import { changeFrom, commandKinds } from './change.ts';
 import { clusterFor, theCluster } from './choose-cluster.ts';
@@ -85,7 +85,6 @@ const plan = async (
       const lock = refuseNewer(await readLock(inventory, view, read));
       const parts = { kind, word: host, wish, read, clock: systemClock };
       const { procedure, world } = await planFrom(inventory, view, parts);
-      const isLocked = ['held', 'left-behind', 'broken'].includes(lock.kind);
       const blocked = isBlocked(procedure, world);
       const command = sameCluster(
         [procedures[kind].command, ...(all ? ['--all'] : []), ...wishWords(options), ...hosts],
@@ -96,7 +95,7 @@ const plan = async (
         print(
           ...planPage(procedure, world),
           '',
-          ...(isLocked
+          ...(isLocked(lock)
             ? [
                 "Nothing was changed. This can't start now (see weave-console lock):",
                 `  ${lockLine(lock, (id) => nameOf(view, id))}`,
@@ -105,7 +104,7 @@ const plan = async (
               ? ["Nothing was changed. This can't start now: see above. Then:", `  ${command}`]
               : ['Nothing was changed. You confirm each step when you run it:', `  ${command}`]),
         );
-      if (isLocked) return exitCode.locked;
+      if (isLocked(lock)) return exitCode.locked;
       return blocked ? exitCode.degraded : exitCode.done;
     },
     host,
@@ -149,9 +148,6 @@ export const planFrom = async (
     ),
   );
   // Each host is polled once. The wait for a slow one must not make the reports of the others too old.
-  const now = Math.min(
-    clock.now(),
-    ...[...view.peers.map(({ host }) => host), ...view.outside].flatMap(({ poll }) => poll?.at ?? []),
-  );
+  const now = Math.min(clock.now(), ...allHosts(view).flatMap(({ poll }) => poll?.at ?? []));
   return { procedure, world: { now, view, readings, notes: {} } };
 };

@@ -1,4 +1,4 @@
-import type { ClusterView } from '../cluster/cluster-view.ts';
+import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
 import type { ConnectionProblem } from '../cluster/connection-problem.ts';
 import type { Inventory, PeerId } from '../cluster/inventory.ts';
 import { startDemo } from '../demo/cluster.ts';
@@ -12,7 +12,7 @@ import { type Connections, connect } from './connect.ts';
 
 /** On loopback SSH can only be refused. But the checks for a dead peer ask how it fails, so it fails as the real one did. */
 const failingLike = (real: ClusterView, { parts, read, change }: Connections): Connections => {
-  const hosts = [...real.peers.map(({ host }) => host), ...real.outside];
+  const hosts = allHosts(real);
   const retold = <Result extends { readonly kind: string; readonly why?: ConnectionProblem | string }>(
     id: PeerId,
     result: Result,

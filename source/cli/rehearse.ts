@@ -7,6 +7,7 @@ import { journalFolder, listJournals, loadJournal } from '../disk/journal.ts';
 import { UsageProblem } from '../disk/problem.ts';
 import { loadSnapshot, saveSnapshot } from '../disk/snapshot-file.ts';
 import { rehearsalLines } from '../maintenance/words/rehearsal.ts';
+import { isLocked } from '../session/maintenance/lock-view.ts';
 import type { Snapshot } from '../snapshot/format.ts';
 import { optionsNaming } from './choose-cluster.ts';
 import { withPoll } from './connect.ts';
@@ -81,7 +82,7 @@ const rehearse = async ({
   try {
     const unlike = [
       ...(await withPoll(await connect(), (copy) => differences(real, copy))),
-      ...(['held', 'left-behind', 'broken'].includes(lock.kind) ? ['  its lock is free'] : []),
+      ...(isLocked(lock) ? ['  its lock is free'] : []),
     ];
     if (unlike.length > 0) {
       print('The copy differs from the real cluster:', ...unlike);

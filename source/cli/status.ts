@@ -8,7 +8,13 @@ import { type Finding, fixCommand } from '../findings/finding.ts';
 import { describeHealth, findingsOf } from '../findings/index.ts';
 import { statusDocument } from '../findings/status-document.ts';
 import type { Clock } from '../ports.ts';
-import { type LockView, lockDocument, lockLine, remedyNow } from '../session/maintenance/lock-view.ts';
+import {
+  isLocked,
+  type LockView,
+  lockDocument,
+  lockLine,
+  remedyNow,
+} from '../session/maintenance/lock-view.ts';
 import type { ClusterEvent } from '../session/model.ts';
 import { openSession } from '../session/session.ts';
 import { width } from '../text/width.ts';
@@ -63,14 +69,13 @@ const table = (rows: readonly (readonly string[])[]): readonly string[] => {
 
 const findingLines = (finding: Finding, view: ClusterView, lock: LockView): readonly string[] => {
   const { severity, title, because, fix, blocked } = finding;
-  const isLocked = ['held', 'left-behind', 'broken'].includes(lock.kind);
   return [
     '',
     `${severity === 'info' ? 'note' : severity}: ${title}`,
     `  ${because}`,
     `  ${remedyNow(lock, finding, (id) => nameOf(view, id), { see: 'weave-console lock', resume: 'weave-console resume' })}`,
-    ...(fix && !isLocked ? [`  fix: ${fixCommand(fix)}`] : []),
-    ...(blocked && !isLocked ? [`  blocked now: ${blocked}`] : []),
+    ...(fix && !isLocked(lock) ? [`  fix: ${fixCommand(fix)}`] : []),
+    ...(blocked && !isLocked(lock) ? [`  blocked now: ${blocked}`] : []),
   ];
 };
 

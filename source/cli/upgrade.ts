@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import { UsageProblem } from '../disk/problem.ts';
-import type { Wish } from '../maintenance/upgrade/goal.ts';
+import type { Wish } from '../maintenance/procedures/upgrade-goal.ts';
 import { refuseReadOnly, theCluster } from './choose-cluster.ts';
 import { withPoll } from './connect.ts';
 import { fileNamed, sourceHost, versionNamed } from './find-goal.ts';

@@ -2,6 +2,8 @@ import { textOf } from '../text/bytes.ts';
 import { clean } from '../text/clean.ts';
 import { Secret } from '../text/secret.ts';
 
+export const FIELD_LINE = /^([=!]) ([a-z-]+) ?(.*)$/s;
+
 /** A fact that may not be known, and then why. Unknown never means absent or failed. */
 export type Known<T> =
   | { readonly known: true; readonly value: T }
@@ -40,7 +42,7 @@ export class Fields {
 
   constructor(lines: readonly string[]) {
     for (const line of lines) {
-      const [, sign, name, text] = /^([=!]) ([a-z-]+) ?(.*)$/s.exec(line) ?? [];
+      const [, sign, name, text] = FIELD_LINE.exec(line) ?? [];
       if (name === undefined || text === undefined) continue;
       if (sign === '!') this.#reasons.set(name, clean(text, 300));
       else if (!this.#values.get(name)?.push(text)) this.#values.set(name, [text]);

@@ -5,6 +5,10 @@ export type PeerId = string;
 
 export type HostPort = { readonly host: string; readonly port: number };
 
+/** `127.0.0.1:6784`, `[::1]:6784`. */
+export const hostPort = (to: HostPort): string =>
+  to.host.includes(':') ? `[${to.host}]:${to.port}` : `${to.host}:${to.port}`;
+
 /** A unit file that the config sets instead of the documented one. */
 export type SiteUnit = { readonly path: string; readonly text: string };
 

@@ -1,3 +1,4 @@
+import { URL_ACCOUNT } from '../text/secret.ts';
 import { parseEnvironmentFile } from './environment-file.ts';
 import { mayHoldPassword } from './launch-arguments.ts';
 import { SECRET_TEXT, SHOWN_VARIABLE } from './readable-variables.ts';
@@ -56,7 +57,6 @@ export const environmentParts = (text: string): readonly FilePart[] => {
   return parts;
 };
 
-const ACCOUNT = /:\/\/[^\s/@]+@/g;
 /** Text before a secret, such as `WEAVE_PASSWORD=`, `--password ` or `Authorization: `. */
 const BEFORE_SECRET =
   /(?:--[\w-]*(?:pass|pw|secret|token|key|cred|auth|private)[\w-]*\s+|[\w-]*(?:pass|pw|secret|token|key|cred|auth|private)[\w-]*["']?(?:=|:\s*))(?=\S)/gi;
@@ -90,7 +90,7 @@ const withoutNamedSecrets = (line: string): string => {
     out += line.slice(done, from) + BLANK;
     done = end;
   }
-  return (out + line.slice(done)).replace(ACCOUNT, `://${BLANK}@`);
+  return (out + line.slice(done)).replace(URL_ACCOUNT, `://${BLANK}@`);
 };
 
 const isComment = (line: string): boolean => /^\s*[#;]/.test(line);

@@ -1,3 +1,5 @@
+import { sha256 } from './host-fields.ts';
+
 /** A weave script. `digest`: its sha256. `owner`: whose images it takes without DOCKERHUB_USER. */
 export type Release = { readonly version: string; readonly digest: string; readonly owner: string };
 
@@ -12,9 +14,7 @@ export const releaseFrom = ([version = '', digest = '', owner = '']: readonly (
   | string
   | undefined
 )[]): Release | null =>
-  isVersion(version) && /^[0-9a-f]{64}$/.test(digest) && isImageName(owner)
-    ? { version, digest, owner }
-    : null;
+  isVersion(version) && sha256(digest) && isImageName(owner) ? { version, digest, owner } : null;
 
 export const FORK_SINCE = '2.8.2';
 /** Before this release weave speaks Docker's API 1.18. Since then 1.24, or what DOCKER_API_VERSION says. */

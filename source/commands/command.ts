@@ -48,6 +48,9 @@ export type Outcome =
   | { readonly kind: 'unsent'; readonly why: ConnectionProblem }
   | { readonly kind: 'lost'; readonly why: ConnectionProblem; readonly stdout: string };
 
+export const succeeded = (outcome: Outcome): outcome is Outcome & { kind: 'exited'; code: 0 } =>
+  outcome.kind === 'exited' && outcome.code === 0;
+
 /** How a command becomes root: not at all, by `sudo -n`, or with a password on standard input. */
 export type SudoMode = boolean | 'password';
 

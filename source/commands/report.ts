@@ -1,5 +1,5 @@
 import type { Millis } from '../cluster/connection-problem.ts';
-import type { HostPort, InventoryPeer } from '../cluster/inventory.ts';
+import { hostPort, type InventoryPeer } from '../cluster/inventory.ts';
 import { type Command, needsSudo } from './command.ts';
 
 /**
@@ -29,10 +29,6 @@ export const FULL_PATH = '/report';
 
 /** The projection. With an Accept header, weave would ignore the format. */
 export const projectionPath = `/report?format=${encodeURIComponent(PROJECTION)}`;
-
-/** `127.0.0.1:6784`, `[::1]:6784`. */
-export const hostPort = (to: HostPort): string =>
-  to.host.includes(':') ? `[${to.host}]:${to.port}` : `${to.host}:${to.port}`;
 
 /**
  * Gets the report by a command on the host: by curl from weave's ports, or without curl by `weave report`, which starts a

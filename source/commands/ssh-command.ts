@@ -1,11 +1,9 @@
-import type { InventoryPeer, Jump } from '../cluster/inventory.ts';
+import { hostPort, type InventoryPeer, type Jump } from '../cluster/inventory.ts';
 import { quote } from './quote.ts';
 import { hasTokens } from './ssh-settings.ts';
 
-const jumpOf = ({ user, host, port, ssh }: Jump): string => {
-  const name = ssh?.name ?? host;
-  return `${user}@${name.includes(':') ? `[${name}]` : name}:${port}`;
-};
+const jumpOf = ({ user, host, port, ssh }: Jump): string =>
+  `${user}@${hostPort({ host: ssh?.name ?? host, port })}`;
 
 const asOptions = (options: readonly string[]): readonly string[] => options.flatMap((one) => ['-o', one]);
 const pathOption = (path: string): string => (/\s/.test(path) ? `"${path}"` : path);

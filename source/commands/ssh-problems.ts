@@ -3,13 +3,12 @@ import {
   type ConnectionProblemKind,
   withoutRetry,
 } from '../cluster/connection-problem.ts';
-import type { InventoryPeer, Jump } from '../cluster/inventory.ts';
+import { hostPort, type InventoryPeer, type Jump } from '../cluster/inventory.ts';
 import { clean } from '../text/clean.ts';
 import { quote } from './quote.ts';
 import { sshLine } from './ssh-command.ts';
 
-const accountOf = ({ user, host, port }: Jump): string =>
-  `${user}@${host.includes(':') ? `[${host}]` : host}:${port}`;
+const accountOf = (to: Jump): string => `${to.user}@${hostPort(to)}`;
 
 /** `user@host:port`, and the jump host before it. Texts name a host like this, and its password is remembered by it. */
 export const whereOf = (peer: Jump & Pick<InventoryPeer, 'jump'>): string => {
@@ -211,5 +210,5 @@ export const sshFailure = (peer: InventoryPeer, stderr: string): ConnectionProbl
     };
   const why = problemOf(kind, `The system's ssh did not log in to ${where}: ${said}`);
   if (isAnswer === undefined) return { ...why, unasked: true, help: 'Try that ssh command with -v.' };
-  return isAnswer ? { ...why, answered: true } : why;
+  return isAnswer ? answeredProblem(why) : why;
 };

@@ -1,4 +1,4 @@
-export const IMAGE_FORMAT = '{{.Architecture}}{{range .RepoTags}} {{.}}{{end}}';
+const IMAGE_FORMAT = '{{.Architecture}}{{range .RepoTags}} {{.}}{{end}}';
 
 /** Goes with `HOST_SCRIPT` for an upgrade. The environment file wins over the unit, so its settings come last. */
 export const UPGRADE_FACTS = String.raw`script_at() {

@@ -1,10 +1,9 @@
 import type { Millis } from '../cluster/connection-problem.ts';
-import type { InventoryPeer } from '../cluster/inventory.ts';
+import { hostPort, type InventoryPeer } from '../cluster/inventory.ts';
 import type { Command } from './command.ts';
 import { WEAVE_SETTINGS } from './environment-script.ts';
 import { FENCED } from './lock/files.ts';
 import { BEGIN_MARK, marksConflict, marksUnwritten } from './marks-script.ts';
-import { hostPort } from './report.ts';
 import { unitName } from './unit.ts';
 
 /** A host name or an address, with or without a port. The weave script doesn't quote its arguments (`peer=$p`), so allow only these. */

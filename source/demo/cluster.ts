@@ -43,7 +43,7 @@ export type DemoOptions = {
 };
 
 /** How to log in to a host. */
-type DemoHost = {
+export type DemoHost = {
   readonly address: string;
   readonly port: number;
   readonly user: string;

@@ -4,6 +4,7 @@ import { basename, dirname, extname, join, resolve } from 'node:path';
 import Conf from 'conf';
 import type { z } from 'zod';
 import { clean } from '../text/clean.ts';
+import { messageOf } from '../text/words.ts';
 import { type ConfigFile, configSchema, hostLists, migrated, type StoredConfig } from './config-schema.ts';
 import { UsageProblem } from './problem.ts';
 import { readSiteUnit } from './site-unit.ts';
@@ -62,7 +63,7 @@ const parseStored = (text: string, path: string): StoredConfig => {
   try {
     json = readJson(text);
   } catch (error) {
-    const message = clean(error instanceof Error ? error.message : String(error), 200);
+    const message = clean(messageOf(error), 200);
     throw new UsageProblem(`${path}: not valid JSON: ${message}.\n${nextStep}`);
   }
   const { schema } = Object(json) as { readonly schema?: unknown };
@@ -142,8 +143,6 @@ export const loadConfig = (file?: string): LoadedConfig | null => {
     return { path, stored, config: migrated(stored) };
   } catch (error) {
     if (error instanceof UsageProblem) throw error;
-    throw new UsageProblem(
-      `${path}: cannot be read: ${clean(error instanceof Error ? error.message : String(error), 200)}`,
-    );
+    throw new UsageProblem(`${path}: cannot be read: ${clean(messageOf(error), 200)}`);
   }
 };

@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import type { SiteUnit } from '../cluster/inventory.ts';
 import { clean } from '../text/clean.ts';
+import { messageOf } from '../text/words.ts';
 import { homePath } from './names.ts';
 
 const mostBytes = 65_536;
@@ -31,9 +32,7 @@ export const readSiteUnit = (given: string): SiteUnit => {
     text = readFileSync(path, 'utf8');
   } catch (error) {
     if (error instanceof RangeError) throw error;
-    throw new RangeError(
-      `cannot be read: ${clean(error instanceof Error ? error.message : String(error), 200)}`,
-    );
+    throw new RangeError(`cannot be read: ${clean(messageOf(error), 200)}`);
   }
   const wrong = wrongWith(text);
   if (wrong !== null) throw new RangeError(`${shown} ${wrong}`);

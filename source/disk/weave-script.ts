@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { type Release, releaseFrom } from '../cluster/release.ts';
-import type { Goal } from '../maintenance/upgrade/goal.ts';
+import type { Goal } from '../maintenance/procedures/upgrade-goal.ts';
 import { bytesOf, textOf } from '../text/bytes.ts';
 import { clean } from '../text/clean.ts';
 import { Secret } from '../text/secret.ts';

@@ -109,7 +109,7 @@ export const which = ({ peers }: FindingContext, is: (peer: Member) => boolean):
 export const memberOf = ({ peers }: FindingContext, id: PeerId | null | undefined): Member | undefined =>
   peers.find((peer) => peer.id === id);
 
-export const quote = (text: string, max = 160): string => `“${clean(text, max)}”`;
+export const quote = (text: string): string => `“${clean(text, 160)}”`;
 
 /** `h1 says of h3: “connection refused”` */
 export const linkErrorText = ({ from, to, info }: LinkFault): string =>

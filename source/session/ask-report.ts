@@ -1,8 +1,8 @@
 import type { ConnectionProblem, Millis } from '../cluster/connection-problem.ts';
 import type { Via } from '../cluster/host-state.ts';
-import type { InventoryPeer } from '../cluster/inventory.ts';
+import { hostPort, type InventoryPeer } from '../cluster/inventory.ts';
 import { REPORT_BYTES } from '../cluster/limits.ts';
-import { ACCEPT_JSON, FULL_PATH, hostPort, projectionPath, reportCommand } from '../commands/report.ts';
+import { ACCEPT_JSON, FULL_PATH, projectionPath, reportCommand } from '../commands/report.ts';
 import type { PeerLink } from '../ports.ts';
 import { clean } from '../text/clean.ts';
 import { withoutSecrets } from '../text/secret.ts';

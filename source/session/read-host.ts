@@ -4,7 +4,7 @@ import type { HostReading } from '../cluster/host-state.ts';
 import type { InventoryPeer, PeerId } from '../cluster/inventory.ts';
 import { HOST_BYTES, LOG_BYTES } from '../cluster/limits.ts';
 import { readHostFacts } from '../cluster/read-host-facts.ts';
-import type { Command } from '../commands/command.ts';
+import { type Command, succeeded } from '../commands/command.ts';
 import { readLogCommand } from '../commands/read-host.ts';
 import { meaningOf } from '../commands/refused-shell.ts';
 import type { Procedure } from '../maintenance/procedures/procedure.ts';
@@ -74,7 +74,7 @@ export const readHostLog = async (
 ): Promise<Exclude<LogLines, { kind: 'asking' }>> => {
   const outcome = await shell.read(readLogCommand(peer, lines), { maxBytes: LOG_BYTES });
   const at = clock.now();
-  if (outcome.kind === 'exited' && outcome.code === 0)
+  if (succeeded(outcome))
     return { kind: 'there', at, lines: cleanLines(outcome.stdout, lines, 500).map(withoutSecrets) };
   const why =
     outcome.kind === 'exited'

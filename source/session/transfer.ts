@@ -1,5 +1,12 @@
 import type { PeerId } from '../cluster/inventory.ts';
-import { BYTES_FOLLOW, type Command, type Feed, type Outcome, type Progress } from '../commands/command.ts';
+import {
+  BYTES_FOLLOW,
+  type Command,
+  type Feed,
+  type Outcome,
+  type Progress,
+  succeeded,
+} from '../commands/command.ts';
 import type { ChangingShell, RemoteShell } from '../ports.ts';
 import { clean } from '../text/clean.ts';
 import { withoutSecrets } from '../text/secret.ts';
@@ -34,7 +41,7 @@ export const receive = async (
       return isWanted;
     },
   });
-  if (!isWanted || (outcome.kind === 'exited' && outcome.code === 0)) return null;
+  if (!isWanted || succeeded(outcome)) return null;
   return endSentence('why' in outcome ? outcome.why.text : lastLine(outcome.stderr) || 'it was ended');
 };
 

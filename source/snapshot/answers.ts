@@ -1,4 +1,4 @@
-import { HOST_BEGIN, HOST_END } from '../cluster/host-fields.ts';
+import { FIELD_LINE, HOST_BEGIN, HOST_END } from '../cluster/host-fields.ts';
 import type { HostReading, PollResult } from '../cluster/host-state.ts';
 import { readHostFacts } from '../cluster/read-host-facts.ts';
 import { readReport } from '../cluster/read-report.ts';
@@ -64,7 +64,7 @@ export const rewriteFacts = (
   rewrite: (field: string, text: string, isKnown: boolean) => string | null,
 ): readonly string[] =>
   lines.flatMap((line) => {
-    const [, sign, field, text = ''] = /^([=!]) ([a-z-]+) ?(.*)$/s.exec(line) ?? [];
+    const [, sign, field, text = ''] = FIELD_LINE.exec(line) ?? [];
     const next = field === undefined ? null : rewrite(field, text, sign === '=');
     return next === null ? [] : `${sign} ${field} ${next}`;
   });

@@ -1,5 +1,5 @@
 import { isIpv4 } from '../cluster/cidr.ts';
-import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
+import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
 import { type FileState, type Mark, startsAtBoot } from '../cluster/host-facts.ts';
 import { type Host, hostNow } from '../cluster/host-state.ts';
 import { optionsIn } from '../cluster/launch-arguments.ts';
@@ -106,7 +106,7 @@ export const blueprintOf = (view: ClusterView, spares: readonly string[]): Bluep
   const numberOf = numbering();
   const serial = (value: string) => `value-${numberOf(value)}`;
   const variantOf = numbering();
-  const hosts = [...view.peers.map(({ host }) => host), ...view.outside].map(hostNow);
+  const hosts = allHosts(view).map(hostNow);
   const usual = view.peers
     .toSorted((a, b) => a.drift.length - b.drift.length)
     .map(({ host }) => hostNow(host))

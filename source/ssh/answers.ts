@@ -2,7 +2,7 @@ import type { InventoryPeer } from '../cluster/inventory.ts';
 import { whereOf } from '../commands/ssh-problems.ts';
 import { clean } from '../text/clean.ts';
 import type { Secret } from '../text/secret.ts';
-import type { Passwords } from './passwords.ts';
+import { notAccepted, type Passwords } from './passwords.ts';
 import type { Ask, Question } from './questions.ts';
 
 /** `ssh` waits for a touch on a hardware key, and takes no answer. */
@@ -33,7 +33,7 @@ export const createAnswers = (peer: InventoryPeer, passwords: Passwords, ask?: A
     const key = hostKeyIn(question);
     const wasWrong = last?.question === question;
     const text = clean(question, 200).replace(/^\(\S+\) |:\s*$/g, '');
-    const about = isTouch(question) ? 'Touch your hardware key.' : wasWrong ? 'That was not accepted.' : '';
+    const about = isTouch(question) ? 'Touch your hardware key.' : wasWrong ? notAccepted : '';
     const isPassphrase = question.startsWith('Enter passphrase for ');
     // A ProxyCommand may log in to another host, which must not get the password of this one.
     const isOwn =

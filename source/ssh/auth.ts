@@ -6,7 +6,7 @@ import { clean } from '../text/clean.ts';
 import type { Secret } from '../text/secret.ts';
 import { wantsNewPassword } from './answers.ts';
 import type { LoginKeys } from './login-keys.ts';
-import type { Passwords } from './passwords.ts';
+import { maxRounds, notAccepted, type Passwords } from './passwords.ts';
 import type { Ask } from './questions.ts';
 import { agentFor, type SendSigned } from './signed-login.ts';
 
@@ -33,9 +33,6 @@ type Auth = {
   /** What this host wants and only the system's `ssh` can do. */
   lacking(): string | undefined;
 };
-
-/** As NumberOfPasswordPrompts of ssh. */
-const maxRounds = 3;
 
 export const createAuth = (
   peer: InventoryPeer,
@@ -97,7 +94,7 @@ export const createAuth = (
         note(`it accepts ${type}, which only the console asks for`);
         return false;
       }
-      const again = round > 1 ? 'That was not accepted.' : '';
+      const again = round > 1 ? notAccepted : '';
       if (type === 'keyboard-interactive')
         allowed = yield {
           type,

@@ -1,6 +1,10 @@
 import type { Secret } from '../text/secret.ts';
 import type { Ask, Question, Reply } from './questions.ts';
 
+/** As NumberOfPasswordPrompts of ssh. */
+export const maxRounds = 3;
+export const notAccepted = 'That was not accepted.';
+
 /** What to ask if no password is known. */
 type PasswordQuestion = Pick<Extract<Question, { kind: 'text' }>, 'where' | 'text' | 'about'>;
 

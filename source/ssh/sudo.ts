@@ -1,9 +1,9 @@
 import type { ConnectionProblem } from '../cluster/connection-problem.ts';
-import type { Outcome } from '../commands/command.ts';
+import { type Outcome, succeeded } from '../commands/command.ts';
 import { obstacleIn } from '../commands/refused-shell.ts';
 import { problemOf } from '../commands/ssh-problems.ts';
 import { Secret } from '../text/secret.ts';
-import type { Passwords } from './passwords.ts';
+import { maxRounds, notAccepted, type Passwords } from './passwords.ts';
 import type { Questions } from './questions.ts';
 
 /** A password that sudo accepted, `free` if it wants none, or why commands can't become root. */
@@ -27,9 +27,6 @@ type Parts = {
   readonly questions?: Questions;
 };
 
-const maxRounds = 3;
-const succeeded = (outcome: Outcome): boolean => outcome.kind === 'exited' && outcome.code === 0;
-
 export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo => {
   const problem = (text: string): ConnectionProblem =>
     problemOf('no-shell', `sudo on ${where} ${text} Nothing was run.`);
@@ -41,7 +38,7 @@ export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo =>
   const askPerson = ({ turn }: Questions): Promise<SudoAccess> =>
     turn(async (ask) => {
       for (let round = 1; round <= maxRounds; round++) {
-        const about = round === 1 ? '' : 'That was not accepted.';
+        const about = round === 1 ? '' : notAccepted;
         const secret = await passwords.askFor({ where, text: 'Password for sudo', about }, ask);
         if (secret === null)
           return problem('wants a password, and the question was cancelled. r asks again.');

@@ -1,7 +1,7 @@
 import { isIP, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { ConnectionProblem } from '../cluster/connection-problem.ts';
-import type { HostPort, InventoryPeer } from '../cluster/inventory.ts';
+import { type HostPort, hostPort, type InventoryPeer } from '../cluster/inventory.ts';
 import {
   cancelledProblem,
   closedProblem,
@@ -70,18 +70,13 @@ const triedToConnect =
   /: (?:connection refused|(?:connection|operation) timed out|no route to host|host is (?:unreachable|down))$/i;
 
 /** The jump host opens no channel to the peer. */
-const refusedProblem = (
-  jump: string,
-  { host, port }: HostPort,
-  reason: number,
-  message: string,
-): ConnectionProblem => {
-  const to = `${host.includes(':') ? `[${host}]` : host}:${port}`;
+const refusedProblem = (jump: string, peer: HostPort, reason: number, message: string): ConnectionProblem => {
+  const to = hostPort(peer);
   if (reason === prohibited) {
     const text = `${jump} does not let this account on to ${to} (AllowTcpForwarding, or permitopen of its key).`;
     return { ...problemOf('unreachable', text), unasked: true };
   }
   const text = `${jump} finds no way on to ${to} (${clean(message, 120)}). Is the host up, and does sshd run there?`;
-  const wasAsked = isIP(host) !== 0 || triedToConnect.test(message);
+  const wasAsked = isIP(peer.host) !== 0 || triedToConnect.test(message);
   return { ...problemOf('unreachable', text), ...(!wasAsked && { unasked: true }) };
 };

@@ -1,6 +1,7 @@
 import { Agent, type ClientRequestArgs, get, type IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { ConnectionProblemKind } from '../cluster/connection-problem.ts';
+import { hostPort } from '../cluster/inventory.ts';
 import { REPORT_BYTES } from '../cluster/limits.ts';
 import { problemOf, type SshError, timeoutProblem } from '../commands/ssh-problems.ts';
 import type { Tunnel, TunnelAnswer } from '../ports.ts';
@@ -38,7 +39,7 @@ export const createTunnel = (connection: Connection): Tunnel => {
     ...[to, { path, headers = {}, timeout, maxBytes = REPORT_BYTES }]: Parameters<Tunnel['get']>
   ): Promise<TunnelAnswer | 'stale'> =>
     new Promise((resolve) => {
-      const name = `${to.host.includes(':') ? `[${to.host}]` : to.host}:${to.port} on ${where}`;
+      const name = `${hostPort(to)} on ${where}`;
       const settle = (answer: TunnelAnswer | 'stale') => {
         cancel();
         resolve(answer);

@@ -1,4 +1,4 @@
-import { truncate } from './width.ts';
+import { isPlainAscii, truncate } from './width.ts';
 
 /**
  * A terminal sequence: CSI; OSC, DCS, SOS, PM and APC with terminator; two-byte ESC. A body stops at the next ESC or C1
@@ -19,7 +19,6 @@ const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Cs}\p{Co}\p{Cn}\p{Default_Ignorable_Code_Po
 const SPACES = /\p{Zs}/gu;
 const PILED_MARK = /(?<=\p{M}{4})\p{M}/gu;
 const LEADING_MARK = /^\p{M}/u;
-const PLAIN = /^[\x20-\x7e]*$/;
 
 /** Replaces unprintable characters. */
 const SIGN = '\ufffd';
@@ -52,7 +51,7 @@ export function cleanLines(raw: string, maxLines: number, maxColumns: number): s
 }
 
 function printable(raw: string): string {
-  if (PLAIN.test(raw)) return raw;
+  if (isPlainAscii(raw)) return raw;
   const text = raw
     .replace(SEQUENCE, '')
     .replace(BREAKS, (run, at: number, whole: string) =>

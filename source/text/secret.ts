@@ -30,7 +30,7 @@ export class Secret {
   }
 }
 
-const ACCOUNT = /:\/\/[^\s/@]+@/g;
+export const URL_ACCOUNT = /:\/\/[^\s/@]+@/g;
 const NAMED =
   /((?:passw(?:or)?d|passphrase|secret|credential)[\w-]*["']?\s*[=:]\s*|--?(?:[\w-]*passw(?:or)?d|passphrase|[\w-]*secret|token)(?:\s+|=)).*$/i;
 
@@ -39,4 +39,4 @@ const NAMED =
  * URL. Our commands print no secrets, but a modified weave script may.
  */
 export const withoutSecrets = (line: string): string =>
-  line.replace(ACCOUNT, '://(removed)@').replace(NAMED, '$1(removed)');
+  line.replace(URL_ACCOUNT, '://(removed)@').replace(NAMED, '$1(removed)');

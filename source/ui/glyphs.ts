@@ -1,5 +1,5 @@
 import type { LinkState } from '../cluster/links.ts';
-import { width } from '../text/width.ts';
+import { isPlainAscii, width } from '../text/width.ts';
 
 /** One character for one direction of a link. */
 export const linkGlyph: Readonly<Record<LinkState, string>> = {
@@ -24,7 +24,7 @@ const graphemes = new Intl.Segmenter(undefined, { granularity: 'grapheme' });
 
 /** `text` in 7-bit characters and in as many columns as before; what has no stand-in becomes `?`. */
 export function toAscii(text: string): string {
-  if (/^[\x20-\x7e]*$/.test(text)) return text;
+  if (isPlainAscii(text)) return text;
   return Array.from(graphemes.segment(text), ({ segment }) =>
     /^[\x20-\x7e]$/.test(segment) ? segment : (asciiFor.get(segment) ?? '?'.repeat(width(segment))),
   ).join('');

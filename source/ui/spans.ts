@@ -1,4 +1,4 @@
-import { truncate, width } from '../text/width.ts';
+import { isPlainAscii, truncate, width } from '../text/width.ts';
 import { toAscii } from './glyphs.ts';
 import { type Tone, tint } from './palette.ts';
 
@@ -19,7 +19,7 @@ const measured = new Map<string, number>();
 const mostMeasured = 4000;
 
 function columnsOf(text: string): number {
-  if (/^[\x20-\x7e]*$/.test(text)) return text.length;
+  if (isPlainAscii(text)) return text.length;
   const known = measured.get(text);
   if (known !== undefined) return known;
   if (measured.size >= mostMeasured) measured.clear();

@@ -1,12 +1,11 @@
-import { execFile, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
+import { installed } from '../support/installed.ts';
 
-const hasSsh = await new Promise<boolean>((resolve) =>
-  execFile('ssh', ['-V'], (error) => resolve(error === null)),
-);
+const hasSsh = installed('ssh');
 if (!hasSsh) console.log('No ssh client here: the tests of the demo cluster with the real ssh are skipped.');
 
 let demo: DemoCluster;

@@ -10,7 +10,7 @@ import {
   goalIn,
   goalNotes,
   nextRelease,
-} from '../../source/maintenance/upgrade/goal.ts';
+} from '../../source/maintenance/procedures/upgrade-goal.ts';
 import { plannedNotes } from '../../source/maintenance/words/plan-page.ts';
 import { changeOf, five, issues, worldAt } from '../support/steps.ts';
 import { factsOf, host, peer, stepOf } from '../support/world.ts';

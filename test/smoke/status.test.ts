@@ -4,9 +4,9 @@ import { promisify } from 'node:util';
 import ssh2 from 'ssh2';
 import { describe, expect, it } from 'vitest';
 import packageJson from '../../package.json' with { type: 'json' };
+import type { DemoHost } from '../../source/demo/cluster.ts';
 import { runCli, startCli } from '../support/cli.ts';
 import { built } from '../support/programs.ts';
-import type { Login } from '../support/ssh-client.ts';
 import { found, readStatus } from '../support/status.ts';
 
 /** A node of this machine that is too old for the program, or null. */
@@ -20,7 +20,7 @@ const oldNode = (() => {
 })();
 
 /** A client that leaves between the opening of its session and its command. */
-const leaveHalfway = ({ address, port, user, identity }: Login): Promise<void> =>
+const leaveHalfway = ({ address, port, user, identity }: DemoHost): Promise<void> =>
   new Promise((resolve, reject) => {
     const client = new ssh2.Client();
     const inner = client as unknown as { _protocol: { exec: unknown }; _sock: { destroy(): void } };
@@ -56,8 +56,8 @@ describe('the program as it ships', () => {
   it('is a cluster and looks at it, and outlives a client that leaves halfway', async () => {
     const demo = startCli(['demo', '--headless', '--peers', '3']);
     try {
-      const { config, peers } = JSON.parse(await demo.said(/\n/)) as { config: string; peers: Login[] };
-      await leaveHalfway(peers[0] as Login);
+      const { config, peers } = JSON.parse(await demo.said(/\n/)) as { config: string; peers: DemoHost[] };
+      await leaveHalfway(peers[0] as DemoHost);
       const { code, stdout, stderr } = await runCli(['status', '--json', '--config', config]);
       expect({ code, stderr, findings: found(readStatus(stdout)) }).toEqual({
         code: 0,

@@ -7,8 +7,8 @@ import { runCli } from './cli.ts';
 import { readStatus } from './status.ts';
 
 /** The environment file of the demo with this list in it, byte for byte. */
-export const environmentOf = (addresses: readonly string[], extra = ''): string =>
-  `PEERS="${addresses.join(' ')}"\nWEAVE_NO_FASTDP=1\nCHECKPOINT_DISABLE=1\n${extra}`;
+export const environmentOf = (addresses: readonly string[]): string =>
+  `PEERS="${addresses.join(' ')}"\nWEAVE_NO_FASTDP=1\nCHECKPOINT_DISABLE=1\n`;
 
 const rangeSize = 2 ** 20;
 
@@ -63,15 +63,9 @@ const expectCluster = async (
 };
 
 /** The one state in which adding `target` to `before` must end, whatever happened on the way. */
-export const expectAdded = async (
-  site: Site,
-  before: readonly string[],
-  target: string,
-  extra = '',
-): Promise<void> => {
+export const expectAdded = async (site: Site, before: readonly string[], target: string): Promise<void> => {
   const members = [...before, target];
-  for (const host of members)
-    expect(fileOn(site, host, 'etc/sysconfig/weave')).toBe(environmentOf(members, extra));
+  for (const host of members) expect(fileOn(site, host, 'etc/sysconfig/weave')).toBe(environmentOf(members));
   // What was there before is kept beside it, once.
   for (const host of before) expect(folderOn(site, host, 'etc/sysconfig')).toHaveLength(2);
   expect(folderOn(site, target, 'etc/sysconfig')).toEqual(['weave']);
@@ -155,10 +149,10 @@ export const expectRemoved = async (site: Site, before: readonly string[], targe
   await expectCluster(site, members);
 };
 
-/** The one state in which a bootstrap of these hosts must end. `extra`: what their file says besides the list. */
-export const expectCreated = async (site: Site, members: readonly string[], extra = ''): Promise<void> => {
+/** The one state in which a bootstrap of these hosts must end. */
+export const expectCreated = async (site: Site, members: readonly string[]): Promise<void> => {
   for (const host of members) {
-    expect(fileOn(site, host, 'etc/sysconfig/weave')).toBe(`PEERS="${members.join(' ')}"\n${extra}`);
+    expect(fileOn(site, host, 'etc/sysconfig/weave')).toBe(`PEERS="${members.join(' ')}"\n`);
     expect(fileOn(site, host, 'etc/systemd/system/weave.service')).toContain('launch --no-restart $PEERS');
   }
   for (const { direct } of site.demo.stage.world.weavers()) expect(direct).toEqual(members);

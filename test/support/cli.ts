@@ -27,16 +27,13 @@ const plainEnv = (extra: Readonly<Record<string, string>>): Record<string, strin
 /** Ends a program that hangs: a test must not wait for ever. */
 const usualLimit = 50_000;
 
-/** What to start instead of the built program, and after how many ms it hangs. */
-export type Program = { readonly file?: string; readonly limit?: number };
-
 /** Starts `weave-console ARGS`, its standard input closed and its outputs pipes. */
 export const startCli = (
   args: readonly string[],
   env: Readonly<Record<string, string>> = {},
-  { file = built('cli'), limit = usualLimit }: Program = {},
+  { limit = usualLimit } = {},
 ): Running => {
-  const child = spawn(process.execPath, [file, ...args], {
+  const child = spawn(process.execPath, [built('cli'), ...args], {
     cwd: tmpdir(),
     env: plainEnv(env),
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -75,8 +72,5 @@ export const startCli = (
 };
 
 /** Runs `weave-console ARGS` to its end. */
-export const runCli = (
-  args: readonly string[],
-  env: Readonly<Record<string, string>> = {},
-  program: Program = {},
-): Promise<Ran> => startCli(args, env, program).ended;
+export const runCli = (args: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<Ran> =>
+  startCli(args, env).ended;

@@ -81,7 +81,7 @@ export type PlayedChange = Maintenance & {
 const playsOf = (kind: string): ((stage: Stage) => (effect: Sent) => void) =>
   kind === 'add-peer' ? playAdd : kind === 'remove-peer' ? playRemove : () => () => {};
 
-export const stageOf = (kind: string): Stage => (kind === 'remove-peer' ? removeStage() : addStage());
+const stageOf = (kind: string): Stage => (kind === 'remove-peer' ? removeStage() : addStage());
 
 export const procedureFor = (kind: ChangeRequest['kind'], target: PeerId | null): Procedure =>
   procedureOf(

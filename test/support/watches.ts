@@ -53,10 +53,10 @@ export const silent = (why: Partial<ConnectionProblem> = {}, at = 1000): PollRes
   why: problem(why),
 });
 
-export const told = (report: PeerReport, at = 1000, took = 5): Extract<PollResult, { kind: 'report' }> => ({
+export const told = (report: PeerReport, at = 1000): Extract<PollResult, { kind: 'report' }> => ({
   kind: 'report',
   at,
-  took,
+  took: 5,
   via: 'status-port',
   report,
 });

@@ -1,8 +1,9 @@
-import { execFile, execFileSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { startCli } from '../support/cli.ts';
+import { installed } from '../support/installed.ts';
 import { temporaryFolder } from '../support/keys.ts';
 
 type Host = {
@@ -19,14 +20,7 @@ type Announcement = {
   readonly pid: number;
 };
 
-const hasSsh = (() => {
-  try {
-    execFileSync('ssh', ['-V'], { stdio: 'ignore' });
-    return true;
-  } catch {
-    return false;
-  }
-})();
+const hasSsh = installed('ssh');
 
 /** The name of a host by the ssh of this machine, logged in as the announcement says. */
 const nameOf = ({ address, port, user, identity }: Host): Promise<string> =>

@@ -33,11 +33,12 @@ const onWeave = (
       : unknown(`Whether weave runs on ${id} is not known.`),
   );
 
+export const unmaskFirst = (id: PeerId): string =>
+  `The unit of ${id} is masked. Run systemctl unmask there first.`;
+
 const whyNotLoaded = (id: PeerId, { load }: UnitFacts): string | null => {
   if (load === 'loaded') return null;
-  return load === 'masked'
-    ? `The unit of ${id} is masked. Run systemctl unmask there first.`
-    : `${id} has no weave unit (${load}).`;
+  return load === 'masked' ? unmaskFirst(id) : `${id} has no weave unit (${load}).`;
 };
 
 export const unitLoaded = (id: PeerId): Check =>

@@ -9,7 +9,7 @@ import { unitName, unitPathsArePlain, unitText } from '../../commands/unit.ts';
 import { clean } from '../../text/clean.ts';
 import { type Check, check, type Issue, together, unknown, type World, warn, worst } from './check.ts';
 import { clusterOf, hostIn, namesOf, notRead, onHost, readable } from './known-hosts.ts';
-import { onUnit } from './service.ts';
+import { onUnit, unmaskFirst } from './service.ts';
 
 /** New hosts may have units already. They can stay if they are like those of the others. */
 export const unitsFit = (hosts: readonly PeerId[], members: readonly PeerId[]): Check =>
@@ -24,8 +24,7 @@ export const unitsFit = (hosts: readonly PeerId[], members: readonly PeerId[]): 
       fresh.map((id) =>
         onUnit(world, id, ({ load, enabled, restart }) => {
           if (load === 'not-found') return null;
-          if (load === 'masked' || enabled === 'masked')
-            return `The unit of ${id} is masked. Run systemctl unmask there first.`;
+          if (load === 'masked' || enabled === 'masked') return unmaskFirst(id);
           if (members.length === 0 && restart !== 'no' && restart !== '')
             return `The unit of ${id} has Restart=${restart}. Set Restart=no first (systemctl edit).`;
           const { facts, state } = hostIn(world, id);
@@ -52,8 +51,7 @@ export const unitReplaceable = (from: PeerId, id: PeerId): Check =>
   check('unit-replaceable', `The unit file on ${id} can be replaced`, (world) =>
     onUnit(world, id, ({ load, enabled }) => {
       const { facts, state } = hostIn(world, id);
-      if (load === 'masked' || enabled.startsWith('masked'))
-        return `The unit of ${id} is masked. Run systemctl unmask there first.`;
+      if (load === 'masked' || enabled.startsWith('masked')) return unmaskFirst(id);
       if (load === 'not-found' || facts === null) return null;
       const { unitFile } = facts;
       if (unitFile.content === null) return unknown(`The unit file on ${id} can't be read.`);

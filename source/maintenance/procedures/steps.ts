@@ -1,8 +1,8 @@
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { type Questions, readHostCommand } from '../../commands/read-host.ts';
-import type { Goal } from '../upgrade/goal.ts';
 import type { Procedure, Step } from './procedure.ts';
+import type { Goal } from './upgrade-goal.ts';
 
 export type ClusterPlan = {
   /** The id of the run. It names the backups of replaced files. */

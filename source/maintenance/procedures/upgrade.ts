@@ -28,9 +28,7 @@ import {
   type Target,
   targetFits,
   targetStarts,
-} from '../upgrade/checks.ts';
-import { goalNotes } from '../upgrade/goal.ts';
-import { supplySteps } from '../upgrade/supply-steps.ts';
+} from '../checks/upgrade.ts';
 import type { Step } from './procedure.ts';
 import { canComeBack, canStop, comeBackStep, type Restart, stopStep } from './restart-steps.ts';
 import {
@@ -43,6 +41,8 @@ import {
   step,
   type Unnamed,
 } from './steps.ts';
+import { supplySteps } from './supply-steps.ts';
+import { goalNotes } from './upgrade-goal.ts';
 
 /** `isDown`: it is out of service anyway, so nothing is lost by its stop. */
 type Turn = Restart & { readonly isDown: boolean };

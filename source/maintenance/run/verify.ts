@@ -1,5 +1,5 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
-import type { Outcome } from '../../commands/command.ts';
+import { type Outcome, succeeded } from '../../commands/command.ts';
 import { heldBack } from '../../commands/lock/fence.ts';
 import { FENCED } from '../../commands/lock/files.ts';
 import { clean } from '../../text/clean.ts';
@@ -86,7 +86,7 @@ const afterCommand = (before: Run, step: Step, outcome: Outcome, began: Millis, 
     step.action.kind === 'command' && run.lock.kind === 'held' ? step.action.skipsAt : undefined;
   if (outcome.kind === 'exited' && outcome.code === skipsAt && run.world !== null)
     return skip(run, step, { ...run.world, now }, errorOf(outcome) || 'it failed');
-  const isClean = outcome.kind === 'exited' && outcome.code === 0;
+  const isClean = succeeded(outcome);
   const nothing =
     isClean && step.action.kind === 'command' ? step.action.didNothing?.(outcome.stdout) : undefined;
   if (nothing) return failed(run, step, now, { why: nothing, changed: 'maybe' });
@@ -117,11 +117,7 @@ const howItRan = (outcome: Outcome | null, { action }: Step): string => {
 const errorTimeout = 20_000;
 
 const timeoutOf = ({ timeout }: Step, outcome: Outcome | null): Millis =>
-  outcome === null ||
-  (outcome.kind === 'exited' && outcome.code === 0) ||
-  timeout !== Number.POSITIVE_INFINITY
-    ? timeout
-    : errorTimeout;
+  outcome === null || succeeded(outcome) || timeout !== Number.POSITIVE_INFINITY ? timeout : errorTimeout;
 
 /** Waits for the result of a step. While the lock is suspended the run doesn't go on. */
 export const verify = (

@@ -1,4 +1,5 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
+import { succeeded } from '../../commands/command.ts';
 import { age, endSentence, limit } from '../../text/words.ts';
 import type { CheckRecord } from '../checks/check.ts';
 import type { Step } from '../procedures/procedure.ts';
@@ -85,7 +86,7 @@ const outlook = (
   const most = step.timeout + step.stableFor;
   const then = most === Number.POSITIVE_INFINITY ? '' : `, or asks you after ${limit(most)}`;
   if (step.action.kind === 'human') return `When that is done, it continues by itself${then}.`;
-  const hasFailed = outcome !== null && (outcome.kind !== 'exited' || outcome.code !== 0);
+  const hasFailed = outcome !== null && !succeeded(outcome);
   if (heldSince !== null || (!hasFailed && now - since < usualWait))
     return `No action needed. It continues by itself${then}.`;
   return `${hasFailed ? 'The command failed: x shows its output.' : 'This takes long: check what is missing above.'} It continues if the result comes${then}.`;

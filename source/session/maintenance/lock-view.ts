@@ -35,6 +35,8 @@ export type LockView =
       readonly evidence: readonly Evidence[];
     };
 
+export const isLocked = (lock: LockView): boolean => ['held', 'left-behind', 'broken'].includes(lock.kind);
+
 const withoutAddress = (what: string): string =>
   what.replace(/^(\S+)@\S+ did not let us log in/, 'login as $1 refused');
 

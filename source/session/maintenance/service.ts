@@ -11,8 +11,8 @@ import {
   procedures,
 } from '../../maintenance/procedures/index.ts';
 import { whyImpossible } from '../../maintenance/procedures/possible.ts';
+import { type Goal, goalIn } from '../../maintenance/procedures/upgrade-goal.ts';
 import { openRun, resumeRun } from '../../maintenance/run/open-run.ts';
-import { type Goal, goalIn } from '../../maintenance/upgrade/goal.ts';
 import type { Clock } from '../../ports.ts';
 import type { LockRequest, LockStatus } from '../lock/lock-client.ts';
 import type { Session } from '../model.ts';

@@ -38,7 +38,7 @@ const labelWidth = (model: Model): number =>
     : Math.max(0, ...model.view.peers.map(({ id }) => width(displayName(model.view, id)))) + 5;
 
 /** How many peers fit beside each other. */
-export const linkTableFits = (model: Model, columns: number): number =>
+const linkTableFits = (model: Model, columns: number): number =>
   Math.max(1, Math.floor((columns - labelWidth(model)) / 3));
 
 /**

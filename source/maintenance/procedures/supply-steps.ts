@@ -11,8 +11,6 @@ import {
 import { mandatoryCheck, type World } from '../checks/check.ts';
 import { hostIn } from '../checks/known-hosts.ts';
 import { lockedThere } from '../checks/service.ts';
-import type { Step } from '../procedures/procedure.ts';
-import { idsOf, step } from '../procedures/steps.ts';
 import {
   factsOf,
   imagesFor,
@@ -23,8 +21,10 @@ import {
   scriptOn,
   scriptThere,
   type Target,
-} from './checks.ts';
-import type { Goal } from './goal.ts';
+} from '../checks/upgrade.ts';
+import type { Step } from './procedure.ts';
+import { idsOf, step } from './steps.ts';
+import type { Goal } from './upgrade-goal.ts';
 
 /** `donors`: hosts that may have the script or the images. */
 type Supply = { readonly goal: Goal; readonly target: Target; readonly donors: readonly InventoryPeer[] };

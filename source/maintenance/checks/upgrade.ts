@@ -5,10 +5,10 @@ import { FORK_SINCE, isBefore, NFT_SINCE, type Release } from '../../cluster/rel
 import { dockerObstacle, doubt, fatal, type Obstacle, variable } from '../../cluster/start-obstacles.ts';
 import { type ScriptPlace, scriptPlaces, type UpgradeFacts } from '../../cluster/upgrade-facts.ts';
 import { names } from '../../text/words.ts';
-import { type Check, check, mandatory, unknown, type World, warn, worst } from '../checks/check.ts';
-import { hostIn, notRead } from '../checks/known-hosts.ts';
-import { notAnswering } from '../checks/reports.ts';
-import { issuesOf } from '../checks/start.ts';
+import { type Check, check, mandatory, unknown, type World, warn, worst } from './check.ts';
+import { hostIn, notRead } from './known-hosts.ts';
+import { notAnswering } from './reports.ts';
+import { issuesOf } from './start.ts';
 
 /** The release to reach, and where it waits on each host. */
 export type Target = Release & { readonly place: 'new' | 'old' };
