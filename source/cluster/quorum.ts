@@ -36,13 +36,16 @@ export const addressConflict = ({
   return conflicts.length > 0 ? 'possible address conflict' : null;
 };
 
-/** How many peers a group sees that are no members. */
+/** How many peers that are no members have a link to a group. Weave still lists a lost peer for some seconds. */
 const strangersSeenBy = (group: readonly string[], peers: readonly PeerView[]): number => {
   const members = new Set(peers.map(({ name }) => name));
   const seen = peers.flatMap(({ id, host: { poll } }) =>
-    group.includes(id) && poll?.kind === 'report' ? poll.report.peers : [],
+    group.includes(id) && poll?.kind === 'report' ? poll.report.connections : [],
   );
-  return new Set(seen.map(({ name }) => name).filter((name) => !members.has(name))).size;
+  const linked = seen.flatMap(({ state, peer }) =>
+    state === 'established' && peer !== null ? peer.name : [],
+  );
+  return new Set(linked.filter((name) => !members.has(name))).size;
 };
 
 /** A peer without a report may see others that don't report either, unless weave is stopped there. */

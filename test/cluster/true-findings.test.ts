@@ -77,6 +77,17 @@ it.each([
   expect([describeQuorum(bench.view()).text, statusCode(bench.view(), 'free')]).toEqual([text, code]);
 });
 
+it('counts no peer as linked that weave only still lists', () => {
+  const bench = clusterOf(5);
+  for (const id of ['h3', 'h4', 'h5']) {
+    bench.config.delete(id);
+    bench.world.wipe(id);
+  }
+  bench.pass(1);
+  expect(bench.weaver('h1').known.size).toBe(4);
+  expect(bench.view().quorum.mesh.connected).toBe(2);
+});
+
 it('gives gossip more time where a round does not reach everybody', () => {
   expect([1, 2, 6, 7, 12, 100].map((peers) => gossipTime(peers) / 1000)).toEqual([40, 40, 40, 100, 100, 130]);
 });
