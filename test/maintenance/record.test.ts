@@ -165,3 +165,17 @@ describe.each(['34ef388', '15eb60d'])('a log of %s', (release) => {
       );
   });
 });
+
+it('counts a step as no change if its command was sent and then skipped, as a pull without a registry is', () => {
+  const change = adding().until('end', 'done');
+  const log = change
+    .snapshot()
+    .log.map((entry) =>
+      entry.kind === 'verified' && entry.step.startsWith('connect:')
+        ? { ...entry, kind: 'skipped' as const, check: '', reason: 'it failed' }
+        : entry,
+    );
+  const shown = shownOf({ ...change, snapshot: () => ({ ...change.snapshot(), log }) });
+  expect(shown).toMatch(/Changed +Configure h6, Start weave on h6, Update PEERS on 5 peers +┃/);
+  expect(shown).toMatch(/Skipped +Connect 5 peers to h6/);
+});

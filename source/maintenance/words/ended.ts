@@ -29,15 +29,13 @@ const ends: Readonly<
 const doneFacts = ({ steps, undo }: ChangeRecord): readonly Fact[] => {
   const titles = (some: readonly RecordedStep[]) => some.map(({ title }) => title).join(', ');
   const skipped = steps.filter(({ result }) => result.includes('skipped: '));
+  const changed = steps.filter(({ hosts, confirmed, result }) =>
+    result.split('; ').includes('done')
+      ? hosts.length + confirmed.length > 0
+      : hosts.length > 0 && !result.startsWith('skipped: '),
+  );
   return [
-    [
-      'Changed',
-      titles(
-        steps.filter(
-          ({ hosts, confirmed, result }) => hosts.length > 0 || (confirmed.length > 0 && result === 'done'),
-        ),
-      ) || 'nothing',
-    ],
+    ['Changed', titles(changed) || 'nothing'],
     [
       'Skipped',
       skipped
