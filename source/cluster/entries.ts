@@ -25,7 +25,7 @@ export const possibleEntries = (view: ClusterView, { address, host }: InventoryP
   // SSH may use another network than weave does.
   const isSshAddress =
     isIp(host) && view.peers.some((peer) => hostPart(entryOf(view, peer.id)) === peer.host.peer.host);
-  const alike =
+  const inListStyle =
     typeof domain === 'string'
       ? [address, hostname, host].flatMap((name) =>
           name && !isIp(name) ? shortName(hostPart(name)) + domain : [],
@@ -34,7 +34,7 @@ export const possibleEntries = (view: ClusterView, { address, host }: InventoryP
         ? [host]
         : [];
   const port = portSuffix(address) || (mostCommon(entries.map(portSuffix)) ?? '');
-  const words = [...alike, address, ...(isIp(address) || isLoopback(host) ? [] : [host])];
+  const words = [...inListStyle, address, ...(isIp(address) || isLoopback(host) ? [] : [host])];
   return [...new Set(words.map((word) => (word.includes(':') ? word : word + port)))];
 };
 

@@ -37,8 +37,8 @@ const groups = <T>(all: readonly T[], keyOf: (one: T) => string): readonly (read
   ...Map.groupBy(all, keyOf).values(),
 ];
 
-/** Ways that fail alike, so that one sentence is true of all their hosts. */
-const alike = (ways: readonly Way[]): readonly (readonly Way[])[] =>
+/** Ways that fail for the same reason, so that one sentence is true of all their hosts. */
+const byFailure = (ways: readonly Way[]): readonly (readonly Way[])[] =>
   groups(ways, ({ port, reach }) => `${port} ${reach}`).flatMap((same) => {
     const byTarget = groups(same, ({ to }) => to);
     const { size } = new Set(same.flatMap(({ on, to }) => [on, to]));
@@ -74,7 +74,7 @@ export const portsOpen = (hosts: readonly PeerId[], members: readonly PeerId[], 
     });
     const closed = wrong.filter(({ reach }) => reach !== 'open' && reach !== 'unknown');
     return worst([
-      ...alike(wrong).map((ways) => issueOf(world, ways)),
+      ...byFailure(wrong).map((ways) => issueOf(world, ways)),
       ...closed.map(({ port }) => `Open ${firewallPorts(port)}.`),
     ]);
   });

@@ -17,10 +17,10 @@ export const undoSentences = (
   const final = done.findLast(({ undo }) => undo.startsWith('Not possible'));
   if (final !== undefined) return [final.undo];
   const work = done.filter(({ undo }) => !undo.startsWith('Nothing'));
-  const alike = Map.groupBy(work.length > 0 ? work : done, ({ on, undo }) =>
+  const bySentence = Map.groupBy(work.length > 0 ? work : done, ({ on, undo }) =>
     undo.replace(/(?<=\b[Oo]n )\S*\w/g, (word) => (word === on ? '\0' : word)),
   );
-  return [...alike]
+  return [...bySentence]
     .map(([sentence, same]) => sentence.split('\0').join([...new Set(same.map(({ on }) => on))].join(' ')))
     .reverse();
 };
