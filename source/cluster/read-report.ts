@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { clean } from '../text/clean.ts';
 import { readConnection } from './connection-info.ts';
 import { GOSSIP_ROWS, PEER_ROWS, RING_ROWS } from './limits.ts';

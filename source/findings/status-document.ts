@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
 import { type Millis, problemKinds } from '../cluster/connection-problem.ts';
 import { hostNow } from '../cluster/host-state.ts';

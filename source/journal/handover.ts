@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { clean } from '../text/clean.ts';
 
 const maxItems = 20;

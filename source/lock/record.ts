@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import type { PeerId } from '../cluster/inventory.ts';
 import { handover } from '../journal/handover.ts';
 import { clean } from '../text/clean.ts';

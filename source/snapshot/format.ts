@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { problemKinds } from '../cluster/connection-problem.ts';
 import { LOCK_BYTES, PEER_ROWS, REPORT_BYTES } from '../cluster/limits.ts';
 import { clean } from '../text/clean.ts';
