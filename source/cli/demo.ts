@@ -1,7 +1,8 @@
-import { fork } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { accessSync, constants, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
+import { isSea } from 'node:sea';
 import { Option } from 'commander';
 import { type Release, releases } from '../demo/releases.ts';
 import { remoteFaults, serveFaults } from '../demo/remote-faults.ts';
@@ -100,8 +101,8 @@ type Child = { readonly config: string; readonly faults: Faults; readonly stop: 
 /** Starts this command with `--headless`. Its own process takes no time from the console. */
 const startChild = (): Promise<Child> =>
   new Promise((resolve, reject) => {
-    const [, file = '', ...args] = process.argv;
-    const child = fork(file, [...args, '--headless'], {
+    const args = isSea() ? process.argv.slice(2) : [...process.execArgv, ...process.argv.slice(1)];
+    const child = spawn(process.execPath, [...args, '--headless'], {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       // Ctrl-C reaches only the console, which then ends the demo.
       detached: true,

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import packageJson from '../../package.json' with { type: 'json' };
 import type { DemoHost } from '../../source/demo/cluster.ts';
 import { runCli, startCli } from '../support/cli.ts';
-import { built } from '../support/programs.ts';
+import { built, sharedCache } from '../support/programs.ts';
 import { found, readStatus } from '../support/status.ts';
 
 /** A node of this machine that is too old for the program, or null. */
@@ -45,7 +45,7 @@ describe('the program as it ships', () => {
 
   it.skipIf(oldNode === null)('says in one line that a node is too old', () => {
     const { path = '', version = '' } = oldNode ?? {};
-    const run = promisify(execFile)(path, [built('cli'), 'status']);
+    const run = promisify(execFile)(path, [built('cli'), 'status'], { env: sharedCache() });
     return expect(run).rejects.toMatchObject({
       code: 2,
       stdout: '',

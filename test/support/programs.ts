@@ -17,5 +17,8 @@ export const programsLieIn = (folder: string): void => {
 export const built = (name: 'cli' | keyof typeof testPrograms): string => {
   const folder = process.env[variable];
   if (folder === undefined) throw new Error('The programs are not built: see vitest.config.ts.');
-  return join(folder, `${name}.js`);
+  return join(folder, name === 'cli' ? 'dist' : '', `${name}.js`);
 };
+
+/** All tests share the compiled code, and leave none in the user's home. */
+export const sharedCache = () => ({ XDG_CACHE_HOME: process.env[variable] ?? '' });

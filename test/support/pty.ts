@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import { spawn } from '@lydell/node-pty';
 import xterm from '@xterm/headless';
-import { built } from './programs.ts';
+import { built, sharedCache } from './programs.ts';
 
 /** The program in a real pseudo-terminal, seen through a real terminal emulator. */
 export type Screen = {
@@ -25,7 +25,7 @@ export type Screen = {
 /** Environment of a person's terminal: no CI variable, UTF-8, 256 colours. */
 const personEnv = (extra: Record<string, string>): Record<string, string> => {
   const { PATH = '', HOME = '' } = process.env;
-  return { PATH, HOME, TERM: 'xterm-256color', LANG: 'C.UTF-8', ...extra };
+  return { PATH, HOME, TERM: 'xterm-256color', LANG: 'C.UTF-8', ...sharedCache(), ...extra };
 };
 
 /** Starts `weave-console ARGS` at the given size. */

@@ -1,2 +1,0 @@
-/** Stands in for react-devtools-core, which no released program needs. */
-export default {};

@@ -1,0 +1,48 @@
+import { isBuiltin } from 'node:module';
+import { join } from 'node:path';
+import type { Plugin } from 'esbuild';
+
+export const standIn = (file: string): string => join(import.meta.dirname, 'stand-ins', file);
+
+/** Each stand-in says why it is there. It alone gets the module that it stands in for. */
+const replaced: readonly (readonly [path: RegExp, importer: string, by: string])[] = [
+  [/^string-width$/, '', 'string-width.ts'],
+  [/^\.\/output\.js$/, '/ink/', 'ink-output.ts'],
+  [/yoga-wasm-base64-esm\.js$/, '/yoga-layout/', 'yoga-wasm.js'],
+  [/^react-devtools-core$/, '/ink/', 'unused.cjs'],
+  // Schemas and migrations: zod checks the config.
+  [/^(ajv|semver)/, '/conf/', 'unused.cjs'],
+  [/^\.\/http-agents\.js$/, '/ssh2/', 'unused.cjs'],
+  [/^cpu-features$|\.node$/, '/ssh2/', 'absent.cjs'],
+];
+
+export const standIns: Plugin = {
+  name: 'stand-ins',
+  setup: (build) => {
+    for (const [filter, from, by] of replaced)
+      build.onResolve({ filter }, ({ importer }) =>
+        importer.includes(from) && importer !== standIn(by) ? { path: standIn(by) } : undefined,
+      );
+  },
+};
+
+/** An `import` of a Node module reads all its getters, and some of these load much. This reads only what is used. */
+export const builtinsByRequire: Plugin = {
+  name: 'builtins',
+  setup: (build) => {
+    build.onResolve({ filter: /^[a-z]/ }, ({ path, kind }) =>
+      isBuiltin(path) && kind !== 'require-call'
+        ? { path: path.replace('node:', ''), namespace: 'builtin' }
+        : undefined,
+    );
+    build.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => {
+      const names = Object.keys(process.getBuiltinModule(`node:${path}`) ?? {});
+      const exports = names.map(
+        (name) => `const _${name} = /* @__PURE__ */ read('${name}'); export { _${name} as ${name} };`,
+      );
+      return {
+        contents: `const all = require('node:${path}'); const read = (name) => all[name]; export default all; ${exports.join('')}`,
+      };
+    });
+  },
+};

@@ -1,0 +1,16 @@
+import loadYoga from '../../node_modules/yoga-layout/dist/binaries/yoga-wasm-base64-esm.js';
+
+const [, base64] = /base64,([\w+/=]+)/.exec(String(loadYoga));
+
+/** Yoga would `fetch` its code from a data URL, which loads Node's whole HTTP client. */
+export default () =>
+  loadYoga({
+    instantiateWasm: (imports, done) => {
+      const instance = new WebAssembly.Instance(
+        new WebAssembly.Module(Buffer.from(base64, 'base64')),
+        imports,
+      );
+      done(instance);
+      return instance.exports;
+    },
+  });
