@@ -16,9 +16,9 @@ export const traceFolders: readonly string[] = [
   ),
 ].sort();
 
-/** The bytes of one trace. */
+/** The bytes of one trace. The second recorded cluster is moved into the network of the first. */
 export function traceBytes(path: string): string {
-  return readFileSync(join(traces, path), 'utf8');
+  return readFileSync(join(traces, path), 'utf8').replaceAll('10.78.', '10.77.');
 }
 
 export function reportOf(bytes: string): PeerReport {

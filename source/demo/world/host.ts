@@ -91,6 +91,8 @@ export type End = {
   /** Local TCP address, for error messages. */
   readonly local: string;
   up: boolean;
+  /** Set while it doesn't hear the other end. */
+  cancelTimeout?: (() => void) | null;
 };
 
 export type Link = {

@@ -163,15 +163,16 @@ export const allocate = (world: Network, weaver: Weaver): string | null => {
   return null;
 };
 
-/** Asks the neighbour with the most space for half of its largest share. */
+/** Asks the neighbour with the most space for some of it. */
 const askForSpace = (world: Network, weaver: Weaver): boolean => {
   const donors = [...weaver.known.keys()]
     .filter((one) => one.running && !one.hung && world.reaches(weaver.host.id, one.host.id))
     .sort((a, b) => owned(b.ring, b.name) - owned(a.ring, a.name));
   for (const donor of donors) {
-    const ring = donate(donor.ring, donor.name, seedOf(weaver));
+    const ring = donate(donor.ring, donor.name, seedOf(weaver), donor.allocated);
     if (ring === null) continue;
     setRing(donor, ring);
+    broadcast(world, donor, 60);
     const merged = merge(weaver.ring, ring, weaver.name);
     if (!('ring' in merged)) continue;
     setRing(weaver, merged.ring);
@@ -180,6 +181,13 @@ const askForSpace = (world: Network, weaver: Weaver): boolean => {
   return false;
 };
 
+/** The new owner frees the addresses that were in use, which is one more version of their tokens. */
+const freed = (ring: Ring, heir: PeerName, before: Ring, from: PeerName): Ring =>
+  before.tokens
+    .filter(({ owner, version }) => owner === from && version > 0)
+    .filter(({ start }) => ring.tokens.some((now) => now.start === start && now.owner === heir))
+    .reduce((next, { start }) => touch(next, start), ring);
+
 /** `weave rmpeer`: takes over all addresses of a peer, dead or alive. Returns their number. */
 export const takeOver = (world: Network, weaver: Weaver, id: string): number => {
   const name: PeerName | undefined = [...weaver.ring.nicknames].find(
@@ -187,29 +195,23 @@ export const takeOver = (world: Network, weaver: Weaver, id: string): number => 
   )?.[0];
   const count = name === undefined ? 0 : owned(weaver.ring, name);
   if (name === undefined || count === 0) return 0;
-  setRing(weaver, transfer(weaver.ring, name, seedOf(weaver)));
+  setRing(weaver, freed(transfer(weaver.ring, name, seedOf(weaver)), weaver.name, weaver.ring, name));
   broadcast(world, weaver);
   return count;
 };
 
-/** `weave reset`: gives all our addresses to a connected peer, preferably one with addresses. False if there is none. */
+/** `weave reset`: gives all our addresses to the first connected owner, or any connected peer. False if there is none. */
 export const handOver = (world: Network, weaver: Weaver): boolean => {
   const near = [...weaver.ends].filter(({ link }) => link.established).map(({ peer }) => peer);
-  const heir = near.find(({ name }) => owned(weaver.ring, name) > 0) ?? near[0];
+  const { ring } = weaver;
+  const heir = ring.tokens.flatMap(({ owner }) => near.filter(({ name }) => name === owner))[0] ?? near[0];
   if (heir === undefined || !world.reaches(weaver.host.id, heir.host.id)) return false;
-  const starts = weaver.ring.tokens.filter(({ owner }) => owner === weaver.name).map(({ start }) => start);
   setRing(weaver, transfer(weaver.ring, weaver.name, seedOf(heir)));
   broadcast(world, weaver, 60);
   // The heir then updates the versions once more. The others learn this with the next gossip.
   world.after(300, () => {
     if (!heir.running) return;
-    const gained = heir.ring.tokens.filter(
-      ({ start, owner }) => starts.includes(start) && owner === heir.name,
-    );
-    setRing(
-      heir,
-      gained.reduce((ring, { start }) => touch(ring, start), heir.ring),
-    );
+    setRing(heir, freed(heir.ring, heir.name, ring, weaver.name));
     broadcast(world, heir, world.random.between(100, 12_000));
   });
   return true;

@@ -75,6 +75,8 @@ export const networkChanged = (world: Network): void => {
   for (const end of [...world.hosts.values()].flatMap(({ weaver }) => [...(weaver?.ends ?? [])])) {
     const why = lost(end);
     if (why === null) {
+      end.cancelTimeout?.();
+      end.cancelTimeout = null;
       // The peer gave up while we couldn't hear it. Now its kernel answers with a reset.
       const other = otherEnd(end);
       if (!other.up && other.owner.running)
@@ -85,7 +87,8 @@ export const networkChanged = (world: Network): void => {
     }
     const timeout =
       why === 'tcp' ? world.random.between(34_000, 53_000) : world.random.between(45_000, 60_000);
-    world.after(timeout, () => {
+    end.cancelTimeout ??= world.after(timeout, () => {
+      end.cancelTimeout = null;
       const still = lost(end);
       if (still === null || !alive(end.owner)) return;
       if (still === 'tcp') drop(world, end, `read tcp ${end.local}->${end.address}: i/o timeout`);

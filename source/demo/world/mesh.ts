@@ -189,6 +189,8 @@ const connect = (
     if (!ends.every(({ up }) => up) || !udp || !world.reaches(weaver.host.id, peer.host.id)) return;
     link.established = true;
     logAll('connection fully established');
+    // The acceptor stops retrying a peer that has called.
+    if (peer.targets.get(`${weaver.host.address}:${port}`)?.state === 'waiting') check(world, peer);
     world.topologyChanged();
   });
   world.after(world.random.between(60, 100) + world.latency, () => exchange(world, link));

@@ -63,11 +63,11 @@ export const shares = (ring: Ring): readonly (Token & { readonly size: number })
 export const owned = (ring: Ring, name: PeerName): number =>
   shares(ring).reduce((sum, { owner, size }) => (owner === name ? sum + size : sum), 0);
 
-/** Gives all that `from` owns to `to`. Weave adds 101 to the versions. */
+/** Gives all that `from` owns to `to`. Weave adds 100 to the versions. */
 export const transfer = (ring: Ring, from: PeerName, to: Seed): Ring => ({
   ...ring,
   tokens: ring.tokens.map((token) =>
-    token.owner === from ? { ...token, owner: to.name, version: token.version + 101 } : token,
+    token.owner === from ? { ...token, owner: to.name, version: token.version + 100 } : token,
   ),
   nicknames: new Map([...ring.nicknames, [to.name, to.nickname]]),
 });
@@ -80,19 +80,33 @@ export const touch = (ring: Ring, start: number): Ring => ({
   ),
 });
 
-/** Gives the upper half of the donor's largest share to `to`; null if it has too little. */
-export const donate = (ring: Ring, donor: PeerName, to: Seed): Ring | null => {
-  const [largest] = shares(ring)
-    .filter(({ owner, size }) => owner === donor && size >= 4)
-    .sort((a, b) => b.size - a.size);
-  if (largest === undefined) return null;
-  const given = { start: largest.start + largest.size / 2, owner: to.name, version: 0 };
-  const { tokens, nicknames } = touch(ring, largest.start);
-  return {
-    ...ring,
-    tokens: [...tokens, given].sort((a, b) => a.start - b.start),
-    nicknames: new Map([...nicknames, [to.name, to.nickname]]),
-  };
+/** The largest CIDR block between two addresses. */
+const largestBlock = (from: number, end: number, size = 2 ** 32): { start: number; size: number } => {
+  const start = Math.ceil(from / size) * size;
+  return start + size <= end || size <= 1 ? { start, size } : largestBlock(from, end, size / 2);
+};
+
+/** Gives away the donor's largest free block, but at most half of its free space; null if it has too little. */
+export const donate = (ring: Ring, donor: PeerName, to: Seed, used: readonly number[] = []): Ring | null => {
+  const [block] = shares(ring)
+    .filter(({ owner }) => owner === donor)
+    .map((share) => {
+      const end = share.start + share.size;
+      const free = Math.max(share.start, ...used.filter((one) => one < end).map((one) => one + 1));
+      return { ...largestBlock(free, end), share, isUsed: free > share.start };
+    })
+    .sort((a, b) => b.size - a.size || b.start - a.start);
+  if (block === undefined || block.size < 2) return null;
+  const { size: had, ...old } = block.share;
+  const end = block.start + block.size;
+  const start = block.size > (owned(ring, donor) - used.length) / 2 ? end - block.size / 2 : block.start;
+  const tokens = [
+    ...ring.tokens.filter((token) => token.start !== old.start),
+    ...(start > old.start ? [{ ...old, version: old.version + (block.isUsed ? 2 : 1) }] : []),
+    { start, owner: to.name, version: start > old.start ? 0 : old.version + 1 },
+    ...(end < old.start + had ? [{ start: end, owner: donor, version: 0 }] : []),
+  ].sort((a, b) => a.start - b.start);
+  return { ...ring, tokens, nicknames: new Map([...ring.nicknames, [to.name, to.nickname]]) };
 };
 
 const seedList = (seeds: readonly Seed[]) =>

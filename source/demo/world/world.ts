@@ -66,7 +66,7 @@ export class World extends Network {
       ring: saved?.range.cidr === range.cidr ? saved : emptyRing(range),
       election: null,
       waiters: new Set(),
-      allocated: [],
+      allocated: saved?.range.cidr === range.cidr ? (host.weaver?.allocated ?? []) : [],
       cancelCheck: () => {},
     };
     host.weaver = weaver;
@@ -113,8 +113,8 @@ export class World extends Network {
     const weaver = runningOn(this.host(id));
     if (weaver === null || weaver.hung === hung) return;
     weaver.hung = hung;
-    if (hung) networkChanged(this);
-    else wake(this, weaver);
+    if (!hung) wake(this, weaver);
+    networkChanged(this);
     this.#changed(weaver.host);
   }
 

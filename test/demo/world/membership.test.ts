@@ -29,7 +29,7 @@ it('gives a peer without addresses half of a neighbour’s share', () => {
 });
 
 describe('reset', () => {
-  it('gives all addresses to one peer and adds 102 to their versions', () => {
+  it('gives all addresses to one peer and adds 101 to their versions', () => {
     const bench = used(5);
     const [before] = entries(bench, 'h1', 'h5');
     const had = size(bench, 'h1', 'h5');
@@ -43,7 +43,7 @@ describe('reset', () => {
     const [heir = '', ...more] = ids(4).filter((id) => size(bench, 'h1', id) !== others.get(id));
     expect(more).toEqual([]);
     expect(size(bench, 'h1', heir)).toBe((others.get(heir) ?? 0) + had);
-    expect(entries(bench, 'h1', heir).map(({ Version }) => Version)).toContain((before?.Version ?? 0) + 102);
+    expect(entries(bench, 'h1', heir).map(({ Version }) => Version)).toContain((before?.Version ?? 0) + 101);
   });
 
   it('gives nothing away behind a network split, without an error', () => {

@@ -48,7 +48,7 @@ describe('a ring', () => {
     [
       'only the owner changes its addresses',
       merge(base, taken, 'b'),
-      { conflict: 'Received update for IP range I own at 10.40.0.0 v0: incoming message says owner a v101' },
+      { conflict: 'Received update for IP range I own at 10.40.0.0 v0: incoming message says owner a v100' },
     ],
     [
       'one version can’t have two owners',
