@@ -87,7 +87,7 @@ export const leftChange = (
   const { run, steps } = model;
   const step = steps[run.at];
   const state = step && stepState(run, step);
-  const stages = stagesOf(run, steps);
+  const stages = stagesOf(run);
   const { done, notDone } = progressOf(run);
   const place = placeWords(placeIn(stages, run.at));
   const stillRuns = (run.world && step?.continues?.(run.world)) ?? null;
@@ -95,7 +95,7 @@ export const leftChange = (
   const lines = [`${fullTitle(run)}: not finished.`];
   const add = (line: string) => lines.push(withNames(run, line));
   if (done.length > 0) add(`  done: ${done.join(', ')}`);
-  const stage = stageAt(stages, run.at);
+  const stage = stageAt(run);
   const title = stage && hostCount(stage.steps) === 1 ? stage.title : step?.title;
   if (state) add(`  ${place}${place && ', '}${title}: ${state.text}`);
   if (stillRuns !== null) add(`  ${stillRuns}`);

@@ -11,7 +11,7 @@ import { type ChangeKind, procedureOf, procedures } from '../maintenance/procedu
 import { whyImpossible } from '../maintenance/procedures/possible.ts';
 import type { Procedure } from '../maintenance/procedures/procedure.ts';
 import type { Wish } from '../maintenance/procedures/upgrade-goal.ts';
-import { isBlocked, planPage, planScripts } from '../maintenance/words/plan-page.ts';
+import { isBlocked, planPage, planScripts } from '../maintenance/words/plan.ts';
 import type { Clock, RemoteShell } from '../ports.ts';
 import { isLocked, lockLine } from '../session/maintenance/lock-view.ts';
 import { hostReaderOf } from '../session/read-host.ts';

@@ -6,7 +6,7 @@ import { isAddress } from '../disk/config-schema.ts';
 import { journalFolder, listJournals, loadJournal } from '../disk/journal.ts';
 import { UsageProblem } from '../disk/problem.ts';
 import { loadSnapshot, saveSnapshot } from '../disk/snapshot-file.ts';
-import { rehearsalLines } from '../maintenance/words/rehearsal.ts';
+import { rehearsalLines } from '../maintenance/words/record.ts';
 import { isLocked } from '../session/maintenance/lock-view.ts';
 import type { Snapshot } from '../snapshot/format.ts';
 import { optionsNaming } from './choose-cluster.ts';

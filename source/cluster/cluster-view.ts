@@ -117,3 +117,7 @@ export const allHosts = memoize(
     ...outside,
   ],
 );
+
+/** The IP range of the peers, even if none answers now. */
+export const lastRange = ({ peers }: ClusterView): string | null =>
+  peers.flatMap(({ host }) => host.lastReport?.report.ipam?.range || [])[0] ?? null;

@@ -89,6 +89,10 @@ export const describePeer = (peer: PeerView, view: ClusterView): StyledText => {
   }
 };
 
+/** Peers that only need a start. */
+export const stoppedPeers = (view: ClusterView): readonly PeerId[] =>
+  view.peers.filter((peer) => describePeer(peer, view).text === 'stopped').map(({ id }) => id);
+
 const meshText = ({ connected, configured, majority }: MeshMajority, linked: string): string =>
   `${connected} of ${configured}${linked}, ${majority} needed`;
 

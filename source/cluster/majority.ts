@@ -3,11 +3,16 @@ export function majorityOf(count: number): number {
   return Math.floor(count / 2) + 1;
 }
 
+export type Group<T> = readonly [T, ...T[]];
+
+/** Those with the same key, in the order in which the keys come first. */
+export const groupsBy = <T>(all: Iterable<T>, keyOf: (one: T) => unknown): Group<T>[] =>
+  [...Map.groupBy(all, keyOf).values()] as [T, ...T[]][];
+
+const largestFirst = (a: readonly unknown[], b: readonly unknown[]): number => b.length - a.length;
+
 /** The value that most have; the first of them if several are as common. Null doesn't count. */
 export function mostCommon<T>(values: readonly (T | null)[]): T | null {
-  const counts = new Map<T, number>();
-  for (const value of values) if (value !== null) counts.set(value, (counts.get(value) ?? 0) + 1);
-  let usual: T | null = null;
-  for (const [value, count] of counts) if (usual === null || count > (counts.get(usual) ?? 0)) usual = value;
-  return usual;
+  const known = values.filter((value) => value !== null);
+  return groupsBy(known, (value) => value).sort(largestFirst)[0]?.[0] ?? null;
 }

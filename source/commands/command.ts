@@ -84,12 +84,9 @@ export const inputWords = ({ input, feed }: Command): readonly string[] =>
       : [];
 
 /** Whether two commands are the same to the last byte, including their input. */
-export const sameCommand = (a: Command, b: Command): boolean => {
-  const [one, other] = [a, b].map(({ name, script, feed, args }) =>
-    JSON.stringify([name, script, feed, ...args]),
-  );
-  if (one !== other) return false;
-  return a.input === undefined || b.input === undefined ? a.input === b.input : a.input.same(b.input);
+export const sameCommand = (a: Command | null, b: Command | null): boolean => {
+  const whole = (one: Command | null) => [one?.name, one?.script, one?.feed, one?.args, one?.input?.reveal()];
+  return JSON.stringify(whole(a)) === JSON.stringify(whole(b));
 };
 
 /** How this account runs commands that need root. */

@@ -1,3 +1,4 @@
+import { lastRange } from '../cluster/cluster-view.ts';
 import { hasByteOrderMark, leftoverNames } from '../cluster/host-facts.ts';
 import { isRunning } from '../cluster/peer-state.ts';
 import { lists } from '../cluster/rules/lists.ts';
@@ -93,9 +94,7 @@ const unresolvable = (context: FindingContext): readonly Found[] => {
 
 /** What stops weave from starting, or makes it start wrongly. */
 export const cannotStart = (context: FindingContext): readonly Found[] => {
-  const { peers } = context;
-  const range =
-    context.space.range ?? peers.flatMap(({ host }) => host.lastReport?.report.ipam?.range || [])[0] ?? null;
+  const range = context.space.range ?? lastRange(context);
   const marked = which(context, ({ facts }) => facts !== null && hasByteOrderMark(facts.file));
   return [
     ...findings(

@@ -91,7 +91,7 @@ const arrived = z.object({
   step,
   /** The title on the screen. Steps of one kind share a title. */
   title: text.optional(),
-  notes: z.record(z.string(), z.array(z.string())),
+  notes: z.record(text, lines),
 });
 
 const verified = z.object({ ...stamp, kind: z.literal('verified'), step, already: z.boolean(), because });

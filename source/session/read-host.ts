@@ -7,7 +7,7 @@ import { readHostFacts } from '../cluster/read-host-facts.ts';
 import { type Command, succeeded } from '../commands/command.ts';
 import { readLogCommand } from '../commands/read-host.ts';
 import { meaningOf } from '../commands/refused-shell.ts';
-import type { Procedure } from '../maintenance/procedures/procedure.ts';
+import { hostAmong, type Procedure } from '../maintenance/procedures/procedure.ts';
 import type { Clock, RemoteShell } from '../ports.ts';
 import { clean, cleanLines } from '../text/clean.ts';
 import { withoutSecrets } from '../text/secret.ts';
@@ -59,8 +59,7 @@ export const readHost = async (
 export const hostReaderOf =
   (procedure: Procedure, read: (host: PeerId) => RemoteShell, clock: Clock) =>
   async (host: PeerId, step?: string, view?: ClusterView): Promise<HostReading> => {
-    const peer = procedure.hosts.find(({ address }) => address === host);
-    if (peer === undefined) throw new RangeError(`${host} is not a host of this change`);
+    const peer = hostAmong(procedure.hosts, host);
     const at = clock.now();
     return { ...(await readHost(read(host), peer, procedure.readHost(host, step, view), clock)), at };
   };

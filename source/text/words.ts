@@ -4,6 +4,11 @@ export const endSentence = (text: string): string => {
   return /[?!]$/.test(bare) ? bare : `${bare}.`;
 };
 
+/** `update PEERS on h1`: a title inside a sentence. */
+export const lower = (title: string): string => title.charAt(0).toLowerCase() + title.slice(1);
+
+export const upper = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
 /** 0..1 as percent, at most four characters. Only exactly 0 gives 0%, only exactly 1 gives 100%. */
 export const percent = (share: number): string => {
   const figure = share * 100;

@@ -3,7 +3,7 @@ import { inputOf } from '../../source/commands/command.ts';
 import { procedureOf } from '../../source/maintenance/procedures/index.ts';
 import { whyOptional } from '../../source/maintenance/procedures/procedure.ts';
 import { checkStep, commandOf } from '../../source/maintenance/run/evaluate-step.ts';
-import { planPage } from '../../source/maintenance/words/plan-page.ts';
+import { planPage } from '../../source/maintenance/words/plan.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { playChange, procedureFor } from '../support/played-change.ts';
 import {

@@ -43,7 +43,7 @@ it('shows each change of a group, not only that of the first host', () => {
 
 it('counts the steps that a person confirms, and no host by itself', () => {
   const { run, steps } = changes.group().snapshot();
-  const stages = stagesOf(run, steps);
+  const stages = stagesOf(run);
   const places = steps.map((_, at) => placeIn(stages, at)).map(({ index, of }) => `${index}/${of}`);
   expect([...new Set(places)]).toEqual(['0/4', '1/4', '2/4', '3/4', '4/4', '5/4']);
 });

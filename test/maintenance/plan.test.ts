@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ChangeKind } from '../../source/maintenance/procedures/index.ts';
-import { planPage, planScripts } from '../../source/maintenance/words/plan-page.ts';
+import { planPage, planScripts } from '../../source/maintenance/words/plan.ts';
 import { playChange, procedureFor } from '../support/played-change.ts';
 import { host } from '../support/world.ts';
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { HostState } from '../../source/cluster/host-state.ts';
 import { readHostCommand } from '../../source/commands/read-host.ts';
 import type { Notes } from '../../source/maintenance/checks/check.ts';
-import { planPage } from '../../source/maintenance/words/plan-page.ts';
+import { planPage } from '../../source/maintenance/words/plan.ts';
 import { playChange } from '../support/played-change.ts';
 import type { Stage } from '../support/recorded-changes.ts';
 import {

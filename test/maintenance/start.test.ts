@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { FileFlaw, StartFacts } from '../../source/cluster/host-facts.ts';
 import { runChecks, type World } from '../../source/maintenance/checks/check.ts';
 import type { Procedure } from '../../source/maintenance/procedures/procedure.ts';
-import { planPage } from '../../source/maintenance/words/plan-page.ts';
+import { planPage } from '../../source/maintenance/words/plan.ts';
 import { changeOf, five, including, issues, withIpam, worldAt } from '../support/steps.ts';
 import { containerFacts, known, startFacts } from '../support/watches.ts';
 import { fileOf, type Given, host, peersLine, stepOf, unitFileOf, unitOf } from '../support/world.ts';

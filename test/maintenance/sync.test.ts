@@ -4,7 +4,7 @@ import { commandLine } from '../../source/commands/command.ts';
 import type { World } from '../../source/maintenance/checks/check.ts';
 import { isDone, whyOptional } from '../../source/maintenance/procedures/procedure.ts';
 import { checkStep, commandOf } from '../../source/maintenance/run/evaluate-step.ts';
-import { plannedNotes } from '../../source/maintenance/words/plan-page.ts';
+import { plannedNotes } from '../../source/maintenance/run/open-run.ts';
 import { changeOf, five, including, issues, worldAt } from '../support/steps.ts';
 import {
   factsOf,

@@ -115,7 +115,7 @@ const drive = (first: readonly [Run, readonly RunEffect[]]) => {
     },
   };
 };
-const start = (...steps: Step[]) => drive(openRun('r', procedureOf(...steps), {}, 0));
+const start = (...steps: Step[]) => drive(openRun('r', procedureOf(...steps), 0));
 /** The command of the first step was sent. */
 const sent = (...steps: Step[]) => {
   const d = start(...steps);
@@ -208,7 +208,7 @@ describe('a step starts', () => {
   it('not if its result is there already', () => {
     const d = start(stepOf('a'), stepOf('b'));
     d.see();
-    expect(d.run().phases[0]).toEqual({ phase: 'done', at: 100, already: true });
+    expect(d.run().phases[0]).toEqual({ phase: 'done', already: true });
     expect([d.effects(), d.ran]).toEqual([['journal', 'record', 'inspect'], []]);
   });
 
@@ -263,7 +263,7 @@ describe('checks', () => {
     const plan = start(stepOf('a'));
     plan.see({ ...todo, 'a-before': 'block' });
     plan.tell({ kind: 'overridden', check: 'a-before', reason: 'CHG-99', typed: 'prod' });
-    const [, effects] = openRun('r', procedureOf(stepOf('a')), {}, 0, plan.run());
+    const [, effects] = openRun('r', procedureOf(stepOf('a')), 0, plan.run());
     const entry = { kind: 'override', step: 'a', check: 'a-before', reason: 'CHG-99' };
     expect(effects[0]).toEqual({ kind: 'journal', entry });
   });
@@ -591,7 +591,7 @@ describe('a resumed change', () => {
     const d = resume(steps, 'c', 'earlier', { unchanged: ['a'] });
     expect(d.run().phases.map(({ phase }) => phase)).toEqual(['done', 'done', 'checking']);
     d.see(todo);
-    const stages = stagesOf(d.run(), steps);
+    const stages = stagesOf(d.run());
     expect(stages.map(({ title, phase }) => `${title} ${phase}`)).toEqual(['b done', 'c ready']);
     const here = start(...steps);
     for (let seen = 0; seen < 2; seen += 1) here.see({ 'b-after': 'block' });
@@ -806,7 +806,7 @@ describe('whatever happens in whatever order', () => {
     fc.assert(
       fc.property(fc.array(event, { maxLength: 60 }), (events) => {
         const steps = [inGroup('a'), inGroup('b', { optional: 'may' }), stepOf('c', { stableFor: 1_000 })];
-        let [run] = openRun('r', procedureOf(...steps), {}, 0);
+        let [run] = openRun('r', procedureOf(...steps), 0);
         const used = new Set<number>();
         events.forEach((make, index) => {
           const now = 700 * (index + 1);

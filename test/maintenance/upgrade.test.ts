@@ -11,7 +11,7 @@ import {
   goalNotes,
   nextRelease,
 } from '../../source/maintenance/procedures/upgrade-goal.ts';
-import { plannedNotes } from '../../source/maintenance/words/plan-page.ts';
+import { plannedNotes } from '../../source/maintenance/run/open-run.ts';
 import { changeOf, five, issues, worldAt } from '../support/steps.ts';
 import { factsOf, host, peer, stepOf } from '../support/world.ts';
 

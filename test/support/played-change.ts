@@ -5,10 +5,10 @@ import type { LockRecord } from '../../source/lock/record.ts';
 import type { World } from '../../source/maintenance/checks/check.ts';
 import { procedureOf } from '../../source/maintenance/procedures/index.ts';
 import type { Procedure } from '../../source/maintenance/procedures/procedure.ts';
-import { entryFor, outcomeEntry } from '../../source/maintenance/record/entries.ts';
+import { entryFor, loggedOutcome } from '../../source/maintenance/record/entries.ts';
 import { handoverIn } from '../../source/maintenance/record/handover.ts';
 import { standing } from '../../source/maintenance/run/evaluate-step.ts';
-import { openPlan, openRun, resumeRun } from '../../source/maintenance/run/open-run.ts';
+import { type Decided, openPlan, openRun, resumeRun } from '../../source/maintenance/run/open-run.ts';
 import type { Run, RunEffect, RunEvent, StepPhase } from '../../source/maintenance/run/run.ts';
 import type { Next } from '../../source/maintenance/run/run-steps.ts';
 import { transition } from '../../source/maintenance/run/transition.ts';
@@ -105,7 +105,7 @@ export function playChange(
     readonly stage?: Stage;
     readonly plan?: boolean;
     readonly reason?: string;
-    readonly decided?: Parameters<typeof openRun>[4];
+    readonly decided?: Decided;
   } = {},
 ): PlayedChange {
   let now = resumes ? 700_000 : 100_000;
@@ -148,7 +148,7 @@ export function playChange(
     for (const listener of listeners) listener();
   };
   const tell = (event: RunEvent): void => take(transition(run, event, now));
-  const opened = plan ? openPlan(procedure, now) : openRun('fae146', procedure, {}, now, decided);
+  const opened = plan ? openPlan(procedure, now) : openRun('fae146', procedure, now, decided);
   take(resumes ? resumeRun({ ...resumes.lock, id: 'fae146' }, procedure, now) : opened);
   const change: PlayedChange = {
     stage,
@@ -186,7 +186,16 @@ export function playChange(
       if (effect === null) throw new Error('no command runs');
       running = null;
       if (outcome === done) playsOf(procedure.kind)(stage)(effect);
-      log = [...log, outcomeEntry(stamp(), effect.step, effect.attempt, outcome)];
+      log = [
+        ...log,
+        {
+          kind: 'outcome',
+          ...stamp(),
+          step: effect.step,
+          attempt: effect.attempt,
+          ...loggedOutcome(outcome),
+        },
+      ];
       tell({ kind: 'outcome', attempt: effect.attempt, outcome });
     },
     toQuestion: () => {
@@ -237,10 +246,7 @@ export function playMaintenance(
 ): PlayedMaintenance {
   const asked: string[] = [];
   let last: PlayedChange | null = null;
-  const open = (
-    request: ChangeRequest,
-    more: { plan?: boolean; decided?: Parameters<typeof openRun>[4] },
-  ) => {
+  const open = (request: ChangeRequest, more: { plan?: boolean; decided?: Decided }) => {
     last = playChange(procedureFor(request.kind, request.target), {
       reason: request.reason,
       ...(stage && { stage: stage(request.kind) }),

@@ -10,7 +10,7 @@ import { allocate } from '../../source/demo/world/ipam.ts';
 import { findingsOf } from '../../source/findings/index.ts';
 import { type ChangeKind, procedureOf } from '../../source/maintenance/procedures/index.ts';
 import { whyImpossible } from '../../source/maintenance/procedures/possible.ts';
-import { planPage } from '../../source/maintenance/words/plan-page.ts';
+import { planPage } from '../../source/maintenance/words/plan.ts';
 import { Bench, ids } from '../demo/world/build.ts';
 import { inventoryOf } from './fleet.ts';
 import { down } from './host-mesh.ts';

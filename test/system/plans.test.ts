@@ -12,7 +12,8 @@ import { allPass, runChecks, type World } from '../../source/maintenance/checks/
 import { type ChangeKind, changeKinds, procedures } from '../../source/maintenance/procedures/index.ts';
 import type { Step } from '../../source/maintenance/procedures/procedure.ts';
 import { checkStep, commandOf } from '../../source/maintenance/run/evaluate-step.ts';
-import { isBlocked, plannedNotes } from '../../source/maintenance/words/plan-page.ts';
+import { plannedNotes } from '../../source/maintenance/run/open-run.ts';
+import { isBlocked } from '../../source/maintenance/words/plan.ts';
 import type { RemoteShell } from '../../source/ports.ts';
 import { pollOnce } from '../../source/session/poll-once.ts';
 

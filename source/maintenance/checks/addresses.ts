@@ -14,10 +14,10 @@ import {
   warn,
   worst,
 } from './check.ts';
-import { away, hostIn, isDown, nameOf, onHost, removedName } from './known-hosts.ts';
+import { away, hostCheck, hostIn, isDown, nameOf, removedName } from './known-hosts.ts';
 import { fullMesh, noPartition } from './links.ts';
 import { namesUnique, nothingPending, sameSettings } from './peers.ts';
-import { byOthers, byReports, notAnswering, reportsOf } from './reports.ts';
+import { byOthers, byReports, notAnswering, reportsCheck, reportsOf } from './reports.ts';
 
 /** What two peers disagree on, without a full stop. */
 export const disagreement = (a: Reported, b: Reported): string => {
@@ -42,50 +42,45 @@ export const sameRing = (
   ids: readonly PeerId[],
   { orNone = false, byTokens = false }: RingOptions = {},
 ): Check =>
-  check('same-ring', 'All peers agree on who owns which addresses', (world) =>
-    byReports(world, ids, (reports) => {
-      const refusing = reports.filter(({ report }) => hasFault(report, 'seeded-apart'));
-      if (refusing.length > 0 && !byTokens)
-        return `${say(refusing, 'meets', 'meet')} a peer of another cluster: there are two. Reset the smaller one first.`;
-      const { sides, without } = agreementOf(reports);
-      if (sides.length === 0)
-        return orNone ? null : 'No addresses are allocated yet: weave prime must finish first.';
-      if (without.length > 0)
-        return `${say(without, "doesn't", "don't")} know who owns which addresses yet. Wait a few seconds.`;
-      const [[one] = [], [other] = []] = sides;
-      return one === undefined || other === undefined
-        ? null
-        : `${disagreement(one, other)}. Wait a few seconds; if it stays, see the findings.`;
-    }),
-  );
+  reportsCheck(ids, 'same-ring', 'All peers agree on who owns which addresses', (reports) => {
+    const refusing = reports.filter(({ report }) => hasFault(report, 'seeded-apart'));
+    if (refusing.length > 0 && !byTokens)
+      return `${say(refusing, 'meets', 'meet')} a peer of another cluster: there are two. Reset the smaller one first.`;
+    const { sides, without } = agreementOf(reports);
+    if (sides.length === 0)
+      return orNone ? null : 'No addresses are allocated yet: weave prime must finish first.';
+    if (without.length > 0)
+      return `${say(without, "doesn't", "don't")} know who owns which addresses yet. Wait a few seconds.`;
+    const [[one] = [], [other] = []] = sides;
+    return one === undefined || other === undefined
+      ? null
+      : `${disagreement(one, other)}. Wait a few seconds; if it stays, see the findings.`;
+  });
 
 /** Ignores the peers that were accepted as absent. */
 export const ownersReachable = (ids: readonly PeerId[]): Check =>
-  check('owners-in-sight', 'Every owner of addresses is reachable', (world) =>
-    byReports(world, ids, (reports) => {
-      const old = oldNames(world.view)
-        .filter(({ isSure }) => isSure)
-        .map(({ name }) => name);
-      const absent = away(world).map((id) => nameOf(world, id));
-      const lost = lostOwners(reports).filter(
-        ({ name, size }) => size > 0 && !absent.includes(name) && !old.includes(name),
-      );
-      const members = ids.map((id) => nameOf(world, id));
-      const others = lost.filter(({ name }) => !members.includes(name));
-      const called = (some: typeof lost) => some.map(({ name, nickname }) => nickname || name);
-      const words = (some: typeof lost) =>
-        `${say(called(some), 'owns', 'own')} addresses and can't be reached`;
-      // A member that never answered has no name here: it may be any of them.
-      if (others.length > members.filter((name) => name === null).length)
-        return `${words(others)}, and is not in the config here. Bring it back, or add it to the config and remove it as dead.`;
-      return worst([
-        lost.length === 0 ? null : warn(`${words(lost)}.`),
-        ...old.map((name) =>
-          warn(`An old peer name still owns addresses. To get them back: weave-console remove-dead ${name}.`),
-        ),
-      ]);
-    }),
-  );
+  reportsCheck(ids, 'owners-in-sight', 'Every owner of addresses is reachable', (reports, world) => {
+    const old = oldNames(world.view)
+      .filter(({ isSure }) => isSure)
+      .map(({ name }) => name);
+    const absent = away(world).map((id) => nameOf(world, id));
+    const lost = lostOwners(reports).filter(
+      ({ name, size }) => size > 0 && !absent.includes(name) && !old.includes(name),
+    );
+    const members = ids.map((id) => nameOf(world, id));
+    const others = lost.filter(({ name }) => !members.includes(name));
+    const called = (some: typeof lost) => some.map(({ name, nickname }) => nickname || name);
+    const words = (some: typeof lost) => `${say(called(some), 'owns', 'own')} addresses and can't be reached`;
+    // A member that never answered has no name here: it may be any of them.
+    if (others.length > members.filter((name) => name === null).length)
+      return `${words(others)}, and is not in the config here. Bring it back, or add it to the config and remove it as dead.`;
+    return worst([
+      lost.length === 0 ? null : warn(`${words(lost)}.`),
+      ...old.map((name) =>
+        warn(`An old peer name still owns addresses. To get them back: weave-console remove-dead ${name}.`),
+      ),
+    ]);
+  });
 
 /** Else no container could get an address while this peer is down. If it doesn't answer, the others know what it owns. */
 export const othersOwn = (id: PeerId, others: readonly PeerId[]): Check =>
@@ -129,18 +124,16 @@ export const restartNotes = (world: World, id: PeerId, others: readonly PeerId[]
 
 /** A peer that lost its data doesn't know which of its addresses are in use. */
 export const ringKept = (id: PeerId, others: readonly PeerId[]): Check =>
-  check('ring-kept', `${id} keeps its weave data`, (world) =>
-    onHost(world, id, ({ leftovers: { volume } }) => {
-      if (volume) return null;
-      if (volume === null) return unknown(`Whether ${id} has its weave data (weavedb) is not known.`);
-      const owned = ownedThere(world, id, others);
-      if (owned === null)
-        return unknown(`${id} has no weave data (weavedb). Whether it owns addresses is not known.`);
-      return owned === 0
-        ? null
-        : `${id} owns ${owned} addresses and has lost its data (weavedb): it would hand out used ones again.`;
-    }),
-  );
+  hostCheck(id, 'ring-kept', `${id} keeps its weave data`, ({ leftovers: { volume } }, world) => {
+    if (volume) return null;
+    if (volume === null) return unknown(`Whether ${id} has its weave data (weavedb) is not known.`);
+    const owned = ownedThere(world, id, others);
+    if (owned === null)
+      return unknown(`${id} has no weave data (weavedb). Whether it owns addresses is not known.`);
+    return owned === 0
+      ? null
+      : `${id} owns ${owned} addresses and has lost its data (weavedb): it would hand out used ones again.`;
+  });
 
 /** With another name it would not own its addresses. */
 export const sameName = (id: PeerId): Check =>

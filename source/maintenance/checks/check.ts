@@ -73,6 +73,12 @@ export const mandatory = (one: Check): Check => ({ ...one, mandatory: true });
 export const onlyInPlan = (one: Check): Check => ({ ...one, onlyInPlan: true });
 export const mandatoryCheck: typeof check = (...given) => mandatory(check(...given));
 
+/** Makes checks of one kind of fact. `read` has the answer for where that fact is not known. */
+export const checkBy =
+  <Whom, Fact>(read: (world: World, whom: Whom, run: (fact: Fact) => Issue) => Issue) =>
+  (whom: Whom, id: string, title: string, run: (fact: Fact, world: World) => Issue): Check =>
+    check(id, title, (world) => read(world, whom, (fact) => run(fact, world)));
+
 /** The same check, with its warnings as another level. */
 export const warningsAs = (level: 'pass' | 'block', one: Check): Check => ({
   ...one,

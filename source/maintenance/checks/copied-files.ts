@@ -8,39 +8,35 @@ import { clean } from '../../text/clean.ts';
 import { names } from '../../text/words.ts';
 import { type Check, check, unknown, type World, warn, worst } from './check.ts';
 import { whyNotEditable } from './files.ts';
-import { hostIn, hostsInList, namesOf, notRead, onHost, readable } from './known-hosts.ts';
+import { hostCheck, hostIn, hostsInList, namesOf, notRead, onHost, readable } from './known-hosts.ts';
 
 export const settingsOf = (world: World, id: PeerId): ReadonlyMap<string, string> =>
   settingsIn(hostIn(world, id).facts?.file.content?.reveal() ?? '');
 
 export const sourceReady = (from: PeerId): Check =>
-  check('reference', `${from} has the files to copy`, (world) =>
-    onHost(world, from, ({ file, unitFile }) => {
-      if (file.state === 'unreadable') return unknown(`${file.path} on ${from} can't be read.`);
-      if (file.state === 'missing') return `${from} has no ${file.path}. Choose another host.`;
-      if (file.obstacle !== null) return `${file.path} on ${from} ${file.obstacle}. Correct it there first.`;
-      return unitFile.content === null
-        ? `${from} has no weave unit that can be read. Choose another host.`
-        : null;
-    }),
-  );
+  hostCheck(from, 'reference', `${from} has the files to copy`, ({ file, unitFile }) => {
+    if (file.state === 'unreadable') return unknown(`${file.path} on ${from} can't be read.`);
+    if (file.state === 'missing') return `${from} has no ${file.path}. Choose another host.`;
+    if (file.obstacle !== null) return `${file.path} on ${from} ${file.obstacle}. Correct it there first.`;
+    return unitFile.content === null
+      ? `${from} has no weave unit that can be read. Choose another host.`
+      : null;
+  });
 
 /** All hosts get this list. It must lack no peer, and must not bring back a removed one. */
 export const listComplete = (from: PeerId, members: readonly PeerId[]): Check =>
-  check('strangers', `PEERS on ${from} names all peers, and nobody else`, (world) =>
-    onHost(world, from, ({ file }) => {
-      const listed = hostsInList(world, file.peers ?? []);
-      const lacks = members.filter((id) => !listed.includes(id));
-      const extra = listed.filter((host) => !members.includes(host));
-      const wrong = [
-        ...(lacks.length === 0 ? [] : [`lacks ${names(lacks)}`]),
-        ...(extra.length === 0 ? [] : [`names ${names(extra)}, which is no peer`]),
-      ];
-      return wrong.length === 0
-        ? null
-        : `PEERS on ${from} ${wrong.join(' and ')}. Choose another host, or correct it there first.`;
-    }),
-  );
+  hostCheck(from, 'strangers', `PEERS on ${from} names all peers, and nobody else`, ({ file }, world) => {
+    const listed = hostsInList(world, file.peers ?? []);
+    const lacks = members.filter((id) => !listed.includes(id));
+    const extra = listed.filter((host) => !members.includes(host));
+    const wrong = [
+      ...(lacks.length === 0 ? [] : [`lacks ${names(lacks)}`]),
+      ...(extra.length === 0 ? [] : [`names ${names(extra)}, which is no peer`]),
+    ];
+    return wrong.length === 0
+      ? null
+      : `PEERS on ${from} ${wrong.join(' and ')}. Choose another host, or correct it there first.`;
+  });
 
 /** `from`: whose file is copied. Null: nobody's. Empty: unknown. */
 export const newHostFile = (from: PeerId | null, id: PeerId): Check =>
@@ -127,13 +123,11 @@ export const secretStaysSecret = (
   });
 
 export const fileWritten = (id: PeerId, written: (world: World) => WrittenFile | null): Check =>
-  check('same-settings', `The file on ${id} is as it was shown`, (world) =>
-    onHost(world, id, ({ file }) => {
-      const left = written(world)?.diff.lines.length;
-      if (left === undefined) return unknown(`What ${file.path} on ${id} should be is not known.`);
-      return left === 0 ? null : `${file.path} on ${id} is not what it should be.`;
-    }),
-  );
+  hostCheck(id, 'same-settings', `The file on ${id} is as it was shown`, ({ file }, world) => {
+    const left = written(world)?.diff.lines.length;
+    if (left === undefined) return unknown(`What ${file.path} on ${id} should be is not known.`);
+    return left === 0 ? null : `${file.path} on ${id} is not what it should be.`;
+  });
 
 /** Byte by byte, but for what belongs to one host. */
 export const sameFiles = (ids: readonly PeerId[]): Check =>

@@ -17,9 +17,7 @@ type DeadName =
 /** Unreachable owners of addresses that are none of these peers. */
 export const unknownOwners = (world: World, others: readonly PeerId[], id: PeerId): readonly PeerRef[] => {
   const members = [...others, id].map((one) => nameOf(world, one));
-  return lostOwners(reportsOf(world, others))
-    .filter(({ name }) => !members.includes(name))
-    .map(({ name, nickname }) => ({ name, nickname }));
+  return lostOwners(reportsOf(world, others)).filter(({ name }) => !members.includes(name));
 };
 
 /** The host may never have answered here. Then its host name decides, or that no other owner is missing. */

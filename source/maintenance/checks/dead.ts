@@ -43,20 +43,16 @@ const unlessDead = (id: PeerId, life: Life, ifAlive: string): Issue => {
   return life.state === 'alive' ? ifAlive : null;
 };
 
-export const isDead = (id: PeerId): Check =>
+const isDead = (id: PeerId): Check =>
   mandatoryCheck('dead', `Nothing shows that weave runs on ${id}`, (world) => {
     const { report, silence, state } = hostIn(world, id);
     const old = oldNames(world.view).find(({ successor }) => successor === id);
     if (old) return `Weave on ${id} lives. To remove its old name: weave-console remove-dead ${old.name}.`;
+    const advice = `To remove a live peer: weave-console remove ${id}.`;
     if (report !== null || (silence !== null && state?.poll?.kind === 'garbled'))
-      return `Weave on ${id} answers, so it lives. To remove a live peer: weave-console remove ${id}.`;
-    return silence === null
-      ? notAnswering(world, id)
-      : unlessDead(
-          id,
-          lifeOf(hostIn(world, id)),
-          `Weave still runs on ${id}. To remove a live peer: weave-console remove ${id}.`,
-        );
+      return `Weave on ${id} answers, so it lives. ${advice}`;
+    if (silence === null) return notAnswering(world, id);
+    return unlessDead(id, lifeOf(hostIn(world, id)), `Weave still runs on ${id}. ${advice}`);
   });
 
 /** A host that refuses connections is on, so weave may run there. */
@@ -101,7 +97,7 @@ export const unseen = (id: PeerId, others: readonly PeerId[]): Check =>
   );
 
 /** One check for each other peer. One that doesn't answer must be as dead as the one that is removed. */
-export const othersTell = (id: PeerId, others: readonly PeerId[]): readonly Check[] =>
+const othersTell = (id: PeerId, others: readonly PeerId[]): readonly Check[] =>
   others.map((one) =>
     mandatoryCheck(`told:${one}`, `${one} answers`, (world) => {
       if (hostIn(world, one).silence === null) return notAnswering(world, one);
@@ -264,12 +260,16 @@ export const didNothing = (others: readonly PeerId[]): Check =>
       : `rmpeer was sent before, and changed something by ${names(changed)}. It is not sent again.`;
   });
 
-/** All that must be true when rmpeer is sent. `id`: a host, or an old peer name. `run`: the id of this change. */
-export const safeToRemove = (id: PeerId, others: readonly PeerId[], run: string): readonly Check[] => [
-  nameKnown(id, others),
+export const noSignOfLife = (id: PeerId, others: readonly PeerId[]): readonly Check[] => [
   isPeerName(id) ? nobodyHas(id, others) : isDead(id),
   unseen(id, others),
   ...othersTell(id, others),
+];
+
+/** All that must be true when rmpeer is sent. `id`: a host, or an old peer name. `run`: the id of this change. */
+export const safeToRemove = (id: PeerId, others: readonly PeerId[], run: string): readonly Check[] => [
+  nameKnown(id, others),
+  ...noSignOfLife(id, others),
   noOtherOwnerMissing(id, others),
   mandatory(noPartition(others)),
   mandatory(sameRing(others)),

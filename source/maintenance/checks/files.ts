@@ -9,6 +9,7 @@ import { type Check, check, type Issue, mandatoryCheck, unknown, type World, war
 import {
   away,
   clusterOf,
+  hostCheck,
   hostIn,
   hostsInList,
   onHost,
@@ -21,15 +22,14 @@ import {
 export const listOf = (world: World, id: PeerId): readonly string[] | null =>
   listIn(hostIn(world, id).lastFacts?.file);
 
-/** The first PEERS that any present host has. */
-export const firstList = (world: World, ids: readonly PeerId[]): readonly string[] | undefined =>
-  present(world, ids).flatMap((id) => {
-    const list = listOf(world, id);
-    return list?.length ? [list] : [];
-  })[0];
+/** The first PEERS that any present host has; else the hosts themselves. */
+export const firstList = (world: World, ids: readonly PeerId[]): readonly string[] =>
+  present(world, ids)
+    .map((id) => listOf(world, id))
+    .find((list) => list?.length) ?? ids;
 
 export const listWithout = (world: World, ids: readonly PeerId[], removed: PeerId): readonly string[] => {
-  const list = firstList(world, ids) ?? ids;
+  const list = firstList(world, ids);
   return list.filter((_, at) => hostsInList(world, list)[at] !== removed);
 };
 
@@ -102,26 +102,22 @@ export const filesEditable = (ids: readonly PeerId[]): Check =>
 
 /** The file names these peers, each once. */
 export const fileLists = (id: PeerId, wanted: (world: World) => readonly string[]): Check =>
-  check(`listed:${id}`, `PEERS on ${id} is as it should be`, (world) =>
-    onHost(world, id, ({ file: { peers } }) => {
-      const list = wanted(world);
-      return peers !== null &&
-        new Set(peers).size === peers.length &&
-        sameList(hostsInList(world, peers), hostsInList(world, list))
-        ? null
-        : `PEERS on ${id} is ${peers?.join(' ') || 'not set'}. It should be ${list.join(' ')}.`;
-    }),
-  );
+  hostCheck(id, `listed:${id}`, `PEERS on ${id} is as it should be`, ({ file: { peers } }, world) => {
+    const list = wanted(world);
+    return peers !== null &&
+      new Set(peers).size === peers.length &&
+      sameList(hostsInList(world, peers), hostsInList(world, list))
+      ? null
+      : `PEERS on ${id} is ${peers?.join(' ') || 'not set'}. It should be ${list.join(' ')}.`;
+  });
 
 export const fileRetired = (id: PeerId): Check =>
-  check('file-retired', `${id} has no PEERS any more`, (world) =>
-    onHost(world, id, ({ file: { path, state } }) => {
-      if (state === 'missing') return null;
-      return state === 'unreadable'
-        ? unknown(`${path} on ${id} can't be read.`)
-        : `${path} on ${id} is still there.`;
-    }),
-  );
+  hostCheck(id, 'file-retired', `${id} has no PEERS any more`, ({ file: { path, state } }) => {
+    if (state === 'missing') return null;
+    return state === 'unreadable'
+      ? unknown(`${path} on ${id} can't be read.`)
+      : `${path} on ${id} is still there.`;
+  });
 
 /** The files of absent peers have to be corrected by hand. */
 export const leftToDo = (): Check =>

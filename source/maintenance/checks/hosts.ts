@@ -1,6 +1,7 @@
 import { leftoverNames } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { givenName, NEW_MACHINE_ID, ownSettings } from '../../cluster/own-settings.ts';
+import { hasRing } from '../../cluster/peer-report.ts';
 import { CLOCK_LIMIT, clockSpread, clocks } from '../../cluster/rules/same.ts';
 import { meaningOf } from '../../commands/refused-shell.ts';
 import { isWeaveAddress } from '../../commands/weave.ts';
@@ -182,11 +183,9 @@ export const nothingRuns = (ids: readonly PeerId[]): Check =>
   onEach(ids, 'nothing-runs', 'Weave runs on no host yet', (world, id) => {
     const { report } = hostIn(world, id);
     if (report !== null)
-      return block(
-        report.ipam?.entries.length
-          ? `Weave on ${id} belongs to a cluster already.`
-          : `Weave runs on ${id} already. Stop and reset it first.`,
-      );
+      return hasRing(report)
+        ? `Weave on ${id} belongs to a cluster already.`
+        : `Weave runs on ${id} already. Stop and reset it first.`;
     return onHost(world, id, ({ unit, container }) => {
       if (!container.known) return unknown(`Whether weave runs on ${id} is not known: ${container.because}.`);
       const isActive = unit.known && ['active', 'activating'].includes(unit.value.active);

@@ -14,13 +14,13 @@ import { memoize } from '../../cluster/memoize.ts';
 import type { PeerName } from '../../cluster/peer-report.ts';
 import type { Cluster } from '../../cluster/rules/rule.ts';
 import { endSentence } from '../../text/words.ts';
-import { type Issue, unknown, unread, type World } from './check.ts';
+import { checkBy, type Issue, unknown, unread, type World } from './check.ts';
 
 /** Checks ignore older reports. */
 const maxReportAge: Millis = 15_000;
 
 /** A host as checks see it: what its weave and the host itself said for this change. */
-type CheckedHost = Host & {
+export type CheckedHost = Host & {
   /** Why weave doesn't answer. Null if it does, or if nobody asked just now. */
   readonly silence: string | null;
   /** Why the host can't be read. Null if it was read, or not yet. */
@@ -110,6 +110,8 @@ export const onHost = (world: World, id: PeerId, run: (facts: HostFacts) => Issu
   const host = hostIn(world, id);
   return host.facts === null ? notRead(host) : run(host.facts);
 };
+
+export const hostCheck = checkBy(onHost);
 
 /** Whether neither the unit nor the container runs there, by what the host itself says. Null if that is unknown. */
 export const isDown = (world: World, id: PeerId): boolean | null => {

@@ -6,17 +6,15 @@ import { names, say } from '../../text/words.ts';
 import { block, type Check, check, mandatoryCheck, unknown, warn } from './check.ts';
 import { hostIn, present, removedName, whyNotRead } from './known-hosts.ts';
 import { whereOthers } from './peers.ts';
-import { byOthers, byReports, notAnswering, reportsOf } from './reports.ts';
+import { byOthers, byReports, notAnswering, reportsCheck, reportsOf } from './reports.ts';
 
 export const noPartition = (ids: readonly PeerId[]): Check =>
-  check('no-partition', 'All peers see each other', (world) =>
-    byReports(world, ids, (reports) => {
-      const { state, parts } = partitionOf(reports);
-      return state === 'whole'
-        ? null
-        : `The cluster is partitioned: ${parts.map(names).join(' | ')}. Fix the network between them.`;
-    }),
-  );
+  reportsCheck(ids, 'no-partition', 'All peers see each other', (reports) => {
+    const { state, parts } = partitionOf(reports);
+    return state === 'whole'
+      ? null
+      : `The cluster is partitioned: ${parts.map(names).join(' | ')}. Fix the network between them.`;
+  });
 
 export const fullMesh = (ids: readonly PeerId[], level = warn): Check =>
   check('full-mesh', 'Every pair of peers is linked', (world) =>

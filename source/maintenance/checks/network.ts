@@ -1,5 +1,6 @@
 import { isIpv4 } from '../../cluster/cidr.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import { groupsBy } from '../../cluster/majority.ts';
 import { nameObstacle } from '../../cluster/start-obstacles.ts';
 import { firewallPorts, portAfterCopy, portOf } from '../../cluster/weave-port.ts';
 import { hostAndPort } from '../../commands/read-host.ts';
@@ -33,17 +34,13 @@ export const listResolves = (hosts: readonly PeerId[], members: readonly PeerId[
 
 type Way = { readonly on: PeerId; readonly to: PeerId; readonly port: number; readonly reach: string };
 
-const groups = <T>(all: readonly T[], keyOf: (one: T) => string): readonly (readonly T[])[] => [
-  ...Map.groupBy(all, keyOf).values(),
-];
-
 /** Ways that fail for the same reason, so that one sentence is true of all their hosts. */
 const byFailure = (ways: readonly Way[]): readonly (readonly Way[])[] =>
-  groups(ways, ({ port, reach }) => `${port} ${reach}`).flatMap((same) => {
-    const byTarget = groups(same, ({ to }) => to);
+  groupsBy(ways, ({ port, reach }) => `${port} ${reach}`).flatMap<readonly Way[]>((same) => {
+    const byTarget = groupsBy(same, ({ to }) => to);
     const { size } = new Set(same.flatMap(({ on, to }) => [on, to]));
     if (size > 2 && same.length === size * (size - 1)) return [same];
-    return groups(byTarget, (some) => some.map(({ on }) => on).join()).map((some) => some.flat());
+    return groupsBy(byTarget, (some) => some.map(({ on }) => on).join()).map((some) => some.flat());
   });
 
 const issueOf = (world: World, ways: readonly Way[]): Issue => {

@@ -7,25 +7,16 @@ import { encryption, ranges, versions } from '../../cluster/rules/same.ts';
 import { names, say } from '../../text/words.ts';
 import { type Check, check, mandatoryCheck, pass, type World, warn, worst } from './check.ts';
 import { away, hostIn, isDown, present } from './known-hosts.ts';
-import { byReports, holds, notAnswering, reportsOf } from './reports.ts';
+import { holds, notAnswering, reportsCheck, reportsOf } from './reports.ts';
 
 /** One check for each peer, so that a person accepts each absence by itself. */
 export const everyoneAnswers = (
   ids: readonly PeerId[],
-  consequence:
-    | string
-    | ((world: World) => string) = 'Its PEERS must be updated before weave starts there again.',
+  consequence = (_: World) => 'Its PEERS must be updated before weave starts there again.',
 ): readonly Check[] =>
   ids.map((id) =>
     check(`seen:${id}`, `${id} answers`, (world) =>
-      away(world).includes(id)
-        ? null
-        : notAnswering(
-            world,
-            id,
-            warn,
-            ` ${typeof consequence === 'string' ? consequence : consequence(world)}`,
-          ),
+      away(world).includes(id) ? null : notAnswering(world, id, warn, ` ${consequence(world)}`),
     ),
   );
 
@@ -68,17 +59,15 @@ export const namesUnique = (ids: readonly PeerId[]): Check =>
 const waitsForQuorum = ({ ipam }: PeerReport): boolean => ipam?.paxos != null && ipam.entries.length === 0;
 
 export const nothingPending = (ids: readonly PeerId[]): Check =>
-  check('nothing-pending', 'Nobody waits for a quorum or for addresses', (world) =>
-    byReports(world, ids, (reports) => {
-      const voting = reports.filter(({ report }) => waitsForQuorum(report));
-      if (voting.length > 0)
-        return `Prime on ${names(voting)} waits for a quorum. Start the missing peers first.`;
-      const waiting = reports.filter(
-        ({ report: { ipam } }) => (ipam?.pendingAllocates ?? 0) + (ipam?.pendingClaims ?? 0) > 0,
-      );
-      return waiting.length === 0 ? null : warn(`Containers on ${names(waiting)} wait for an address.`);
-    }),
-  );
+  reportsCheck(ids, 'nothing-pending', 'Nobody waits for a quorum or for addresses', (reports) => {
+    const voting = reports.filter(({ report }) => waitsForQuorum(report));
+    if (voting.length > 0)
+      return `Prime on ${names(voting)} waits for a quorum. Start the missing peers first.`;
+    const waiting = reports.filter(
+      ({ report: { ipam } }) => (ipam?.pendingAllocates ?? 0) + (ipam?.pendingClaims ?? 0) > 0,
+    );
+    return waiting.length === 0 ? null : warn(`Containers on ${names(waiting)} wait for an address.`);
+  });
 
 /** The same for a restart. It may end a prime, unless the peer is down: then prime may wait just for it. */
 export const nothingCutShort = (id: PeerId, ids: readonly PeerId[]): Check => {

@@ -8,7 +8,7 @@ import { names, say } from '../../text/words.ts';
 import { rangeWhole, sameRing } from './addresses.ts';
 import { type Check, check, mandatoryCheck, unknown, type World, warn } from './check.ts';
 import { hostIn, hostsInList, nameOf } from './known-hosts.ts';
-import { byReports, notAnswering, reportsOf } from './reports.ts';
+import { byReports, notAnswering, reportsCheck, reportsOf } from './reports.ts';
 
 /** Weave counts the quorum from the list it was started with. A later edit of the file changes nothing. */
 export const startedWith = (ids: readonly PeerId[]): Check =>
@@ -38,17 +38,17 @@ export const noRing = (ids: readonly PeerId[]): Check =>
   });
 
 export const allIdle = (ids: readonly PeerId[]): Check =>
-  check('all-idle', 'Nobody was primed yet', (world) =>
-    byReports(world, ids, (reports) => {
-      const busy = reports.filter(({ report }) => ipamPhase(report) !== 'idle');
-      return busy.length === 0 ? null : `${say(busy, 'was', 'were')} primed already.`;
-    }),
-  );
+  reportsCheck(ids, 'all-idle', 'Nobody was primed yet', (reports) => {
+    const busy = reports.filter(({ report }) => ipamPhase(report) !== 'idle');
+    return busy.length === 0 ? null : `${say(busy, 'was', 'were')} primed already.`;
+  });
+
+const consensusOn = (world: World, id: PeerId): number | null => consensusOf(hostIn(world, id).lastFacts);
 
 export const enoughElectors = (ids: readonly PeerId[]): Check =>
   check('electors', 'Enough peers run for a quorum', (world) => {
     const reports = reportsOf(world, ids);
-    const consensus = reports[0] && consensusOf(hostIn(world, reports[0].id).lastFacts);
+    const consensus = reports[0] && consensusOn(world, reports[0].id);
     const [there, quorum] = [reports.length, majorityOf(consensus ?? ids.length)];
     return there >= quorum
       ? null
@@ -58,14 +58,14 @@ export const enoughElectors = (ids: readonly PeerId[]): Check =>
 /** What it means for a prime on `id` that a peer is away. */
 export const withoutAbsent = (world: World, id: PeerId, ids: readonly PeerId[]): string => {
   const reports = reportsOf(world, ids);
-  const [up, needed] = [reports.length, majorityOf(consensusOf(hostIn(world, id).lastFacts) ?? ids.length)];
+  const [up, needed] = [reports.length, majorityOf(consensusOn(world, id) ?? ids.length)];
   return up >= needed || reports.some(({ report }) => hasRing(report))
     ? "Prime doesn't count it. It joins when it is up."
     : `Prime will wait: ${up} of ${needed} needed peers ${up === 1 ? 'is' : 'are'} up.`;
 };
 
 export const wholeRange = (ids: readonly PeerId[]): Check =>
-  check('whole-range', 'Every address has an owner', (world) => byReports(world, ids, rangeWhole));
+  reportsCheck(ids, 'whole-range', 'Every address has an owner', rangeWhole);
 
 /** With one cluster prime only joins it. With two it would hide the damage. */
 export const atMostOneRing = (ids: readonly PeerId[]): Check =>
@@ -79,9 +79,8 @@ export const atMostOneRing = (ids: readonly PeerId[]): Check =>
   );
 
 /** Until a peer recognises its own address, it counts itself twice and asks for too big a quorum. */
-export const selfRecognised = (ids: PeerId | readonly PeerId[]): Check =>
+export const selfRecognised = (asked: readonly PeerId[]): Check =>
   check('self-recognised', 'Every peer knows its own address', (world) => {
-    const asked = typeof ids === 'string' ? [ids] : ids;
     const reports = reportsOf(world, asked);
     if (reports.length === 0) return notAnswering(world, asked[0] ?? '', unknown);
     const open = reports.filter(
@@ -102,12 +101,9 @@ export const quorumFits = (id: PeerId, ids: readonly PeerId[]): Check =>
     const count = Math.max(ids.length, world.view.quorum.mesh.configured);
     const wrong = reportsOf(world, ids)
       .filter((one) => one.id === id || one.report.ipam?.paxos?.elector)
-      .flatMap(
-        (one) =>
-          wrongQuorum(one.report, one.id, one.id, count, consensusOf(hostIn(world, one.id).lastFacts)) ?? [],
-      )
+      .flatMap((one) => wrongQuorum(one.report, one.id, one.id, count, consensusOn(world, one.id)) ?? [])
       .toSorted((a, b) => Number(b.isSmall) - Number(a.isSmall))[0];
-    const chosen = majorityOf(consensusOf(hostIn(world, id).lastFacts) ?? count);
+    const chosen = majorityOf(consensusOn(world, id) ?? count);
     if (wrong === undefined)
       return chosen < majorityOf(count)
         ? warn(

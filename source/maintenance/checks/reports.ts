@@ -2,7 +2,7 @@ import type { PeerId } from '../../cluster/inventory.ts';
 import type { Reported } from '../../cluster/owners.ts';
 import { problems, type Rule, sentences } from '../../cluster/rules/rule.ts';
 import { names, say } from '../../text/words.ts';
-import { block, type Check, check, type Issue, unknown, unread, type World } from './check.ts';
+import { block, type Check, check, checkBy, type Issue, unknown, unread, type World } from './check.ts';
 import { clusterOf, hostIn, present, readable } from './known-hosts.ts';
 
 /** Null if weave answers there; else what `level` makes of that. Unknown if nobody asked just now. */
@@ -30,6 +30,8 @@ export const byReports = (
   const reports = reportsOf(world, ids);
   return reports.length === 0 ? unknown('No peer answers.') : run(reports);
 };
+
+export const reportsCheck = checkBy(byReports);
 
 /** By all that are present; unknown if one of them doesn't answer. */
 export const byOthers = (

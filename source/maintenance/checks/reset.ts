@@ -21,13 +21,10 @@ export type Stale = {
   readonly member: boolean;
 };
 
-const count = (world: World, { others, member }: Stale) => ({
-  there: reportsOf(world, others).length,
-  all:
-    others.length +
-    (member ? 1 : 0) +
-    Math.max(0, world.view.quorum.mesh.configured - world.view.peers.length),
-});
+const count = (world: World, { others, member }: Stale) => {
+  const notInConfig = world.view.missingInConfig.count;
+  return { there: reportsOf(world, others).length, all: others.length + (member ? 1 : 0) + notInConfig };
+};
 
 /** The host may have joined another cluster while this change was paused. */
 export const inNoOtherCluster = ({ id }: Stale): Check =>

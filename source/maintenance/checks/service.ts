@@ -6,6 +6,7 @@ import {
   block,
   type Check,
   check,
+  checkBy,
   type Issue,
   mandatoryCheck,
   type Notes,
@@ -21,17 +22,16 @@ export const onUnit = (world: World, id: PeerId, run: (unit: UnitFacts) => Issue
     unit.known ? run(unit.value) : unknown(`The unit of ${id} is not known: ${unit.because}.`),
   );
 
-/** By the unit and the container together. */
-const onWeave = (
-  world: World,
-  id: PeerId,
-  run: (active: string, container: string, enabled: string) => Issue,
-): Issue =>
-  onHost(world, id, ({ unit, container }) =>
-    unit.known && container.known
-      ? run(unit.value.active || 'inactive', container.value.status, unit.value.enabled || 'not enabled')
-      : unknown(`Whether weave runs on ${id} is not known.`),
-  );
+export const unitCheck = checkBy(onUnit);
+
+/** By the states of the unit and the container together. */
+const weaveCheck = checkBy<PeerId, Record<'active' | 'container' | 'enabled', string>>((world, id, run) =>
+  onHost(world, id, ({ unit, container }) => {
+    if (!unit.known || !container.known) return unknown(`Whether weave runs on ${id} is not known.`);
+    const [active, enabled] = [unit.value.active || 'inactive', unit.value.enabled || 'not enabled'];
+    return run({ active, enabled, container: container.value.status });
+  }),
+);
 
 export const unmaskFirst = (id: PeerId): string =>
   `The unit of ${id} is masked. Run systemctl unmask there first.`;
@@ -42,60 +42,47 @@ const whyNotLoaded = (id: PeerId, { load }: UnitFacts): string | null => {
 };
 
 export const unitLoaded = (id: PeerId): Check =>
-  check('unit-loaded', `${id} has a weave unit`, (world) =>
-    onUnit(world, id, (unit) => whyNotLoaded(id, unit)),
-  );
+  unitCheck(id, 'unit-loaded', `${id} has a weave unit`, (unit) => whyNotLoaded(id, unit));
 
 export const canBeEnabled = (id: PeerId): Check =>
-  check('can-be-enabled', `The unit of ${id} can be enabled`, (world) =>
-    onUnit(world, id, (unit) =>
-      unit.enabled === 'static'
-        ? `The unit of ${id} has no [Install] section, so it can't be enabled.`
-        : whyNotLoaded(id, unit),
-    ),
+  unitCheck(id, 'can-be-enabled', `The unit of ${id} can be enabled`, (unit) =>
+    unit.enabled === 'static'
+      ? `The unit of ${id} has no [Install] section, so it can't be enabled.`
+      : whyNotLoaded(id, unit),
   );
 
 /** `atBoot`: also after a reboot. */
 export const unitRuns = (id: PeerId, { atBoot = true } = {}): Check =>
-  check('unit-runs', `Weave runs on ${id}${atBoot ? ' and starts at boot' : ''}`, (world) =>
-    onWeave(world, id, (active, container, enabled) =>
-      active === 'active' && container === 'running' && (!atBoot || startsAtBoot(enabled))
-        ? null
-        : `On ${id} the unit is ${active} and ${enabled}, the container ${container}. See its log.`,
-    ),
-  );
+  weaveCheck(id, 'unit-runs', `Weave runs on ${id}${atBoot ? ' and starts at boot' : ''}`, (state) => {
+    const { active, container, enabled } = state;
+    return active === 'active' && container === 'running' && (!atBoot || startsAtBoot(enabled))
+      ? null
+      : `On ${id} the unit is ${active} and ${enabled}, the container ${container}. See its log.`;
+  });
 
 export const stoppedThere = (id: PeerId): Check =>
-  check('stopped', `Weave is stopped on ${id}`, (world) =>
-    onWeave(world, id, (active, container) =>
-      isDown(world, id)
-        ? null
-        : `Weave on ${id} is not stopped: the unit is ${active}, the container ${container}.`,
-    ),
+  weaveCheck(id, 'stopped', `Weave is stopped on ${id}`, ({ active, container }, world) =>
+    isDown(world, id)
+      ? null
+      : `Weave on ${id} is not stopped: the unit is ${active}, the container ${container}.`,
   );
 
 /** `systemctl stop` would not stop a weave that was started by hand. */
 export const underUnit = (id: PeerId): Check =>
-  check('under-unit', `The unit runs weave on ${id}`, (world) =>
-    onWeave(world, id, (active, container) => {
-      if (isDown(world, id) || active === 'active') return null;
-      return container === 'running' && (active === 'inactive' || active === 'failed')
-        ? `Weave on ${id} was started by hand. Run weave stop there first.`
-        : `The unit of ${id} is ${active}, the container ${container}. Wait until that ends.`;
-    }),
-  );
+  weaveCheck(id, 'under-unit', `The unit runs weave on ${id}`, ({ active, container }, world) => {
+    if (isDown(world, id) || active === 'active') return null;
+    return container === 'running' && (active === 'inactive' || active === 'failed')
+      ? `Weave on ${id} was started by hand. Run weave stop there first.`
+      : `The unit of ${id} is ${active}, the container ${container}. Wait until that ends.`;
+  });
 
 /** `enabling`: for the result of a step that enables it. */
 export const startsWithHost = (id: PeerId, { enabling = false } = {}): Check =>
-  check(enabling ? 'unit-enabled' : `enabled:${id}`, `Weave starts at boot on ${id}`, (world) =>
-    onUnit(world, id, ({ enabled, load }) =>
-      startsAtBoot(enabled) || (!enabling && load !== 'loaded')
-        ? null
-        : (enabling ? block : warn)(
-            `Weave doesn't start at boot on ${id}: its unit is ${enabled || 'not enabled'}.`,
-          ),
-    ),
-  );
+  unitCheck(id, enabling ? 'unit-enabled' : `enabled:${id}`, `Weave starts at boot on ${id}`, (unit) => {
+    if (startsAtBoot(unit.enabled) || (!enabling && unit.load !== 'loaded')) return null;
+    const level = enabling ? block : warn;
+    return level(`Weave doesn't start at boot on ${id}: its unit is ${unit.enabled || 'not enabled'}.`);
+  });
 
 /** `orAway`: passes for a host that SSH can't reach, because a person vouched for it. */
 export const unitDisabled = (id: PeerId, { orAway = false } = {}): Check =>
@@ -110,15 +97,13 @@ export const unitDisabled = (id: PeerId, { orAway = false } = {}): Check =>
 
 /** systemd would start weave again right after its reset. */
 export const staysDown = (id: PeerId): Check =>
-  check('restart-policy', `Nothing restarts weave on ${id}`, (world) =>
-    onUnit(world, id, ({ restart, load }) => {
-      if (load === 'not-found')
-        return warn(`Weave on ${id} was started by hand. Make sure that nothing starts it again.`);
-      return restart === 'no' || restart === ''
-        ? null
-        : `The unit of ${id} has Restart=${restart}: it would start weave again. Set Restart=no first (systemctl edit).`;
-    }),
-  );
+  unitCheck(id, 'restart-policy', `Nothing restarts weave on ${id}`, ({ restart, load }) => {
+    if (load === 'not-found')
+      return warn(`Weave on ${id} was started by hand. Make sure that nothing starts it again.`);
+    return restart === 'no' || restart === ''
+      ? null
+      : `The unit of ${id} has Restart=${restart}: it would start weave again. Set Restart=no first (systemctl edit).`;
+  });
 
 /** Without our lock on that very host its fence refuses the command. A reboot ends the lock there. */
 export const lockedThere = (id: PeerId): Check =>

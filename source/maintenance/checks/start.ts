@@ -1,6 +1,7 @@
-import { isIpv4 } from '../../cluster/cidr.ts';
+import { lastRange } from '../../cluster/cluster-view.ts';
 import type { Millis } from '../../cluster/connection-problem.ts';
 import { type HostFacts, whyUnitFailed } from '../../cluster/host-facts.ts';
+import { isIp } from '../../cluster/hosts-by-entry.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import {
   diskObstacle,
@@ -30,7 +31,7 @@ import {
   warningsAs,
   worst,
 } from './check.ts';
-import { hostIn, notRead, readable } from './known-hosts.ts';
+import { type CheckedHost, hostIn, notRead, readable } from './known-hosts.ts';
 
 /** The host whose environment file the others will get. Null: each keeps its own. */
 export type Template = (world: World) => PeerId | null;
@@ -39,6 +40,21 @@ export const issuesOf = (found: readonly (readonly [PeerId, Obstacle | null])[])
   shared(found).map(({ because, remedy, weight }) =>
     (weight === 'fatal' ? block : warn)(`${because} ${remedy}`.trim()),
   );
+
+/** The obstacles on these hosts, each told once, and what is not known of them. */
+export const obstaclesOn = (
+  hosts: readonly CheckedHost[],
+  obstacle: (facts: HostFacts, host: CheckedHost) => Obstacle | null,
+  untold?: Question['untold'],
+): Issue =>
+  worst([
+    ...issuesOf(hosts.map((host) => [host.id, host.facts && obstacle(host.facts, host)])),
+    ...hosts.map((host) => {
+      if (host.facts === null) return notRead(host);
+      const open = untold?.(host.facts, host.id);
+      return open ? unknown(open) : null;
+    }),
+  ]);
 
 type Question = {
   readonly id: string;
@@ -56,19 +72,7 @@ const asked = (
   check(id, title, (world) => {
     const hosts = (ids.length === 1 ? ids : readable(world, ids)).map((one) => hostIn(world, one));
     const source = hostIn(world, template?.(world) ?? '').facts;
-    return worst([
-      ...issuesOf(
-        hosts.map(({ id, facts }) => [
-          id,
-          facts && obstacle(source ? withFileOf(facts, source) : facts, world),
-        ]),
-      ),
-      ...hosts.map((host) => {
-        if (host.facts === null) return notRead(host);
-        const open = untold?.(host.facts, host.id);
-        return open ? unknown(open) : null;
-      }),
-    ]);
+    return obstaclesOn(hosts, (facts) => obstacle(source ? withFileOf(facts, source) : facts, world), untold);
   });
 
 const docker: Question = {
@@ -88,15 +92,9 @@ const file: Question = {
 const routes: Question = {
   id: 'range-free',
   title: 'No route overlaps the IP range',
-  obstacle: (facts, { view }) =>
-    routeObstacle(
-      facts,
-      view.peers.flatMap(({ host }) => host.lastReport?.report.ipam?.range || [])[0] ?? null,
-    ),
+  obstacle: (facts, { view }) => routeObstacle(facts, lastRange(view)),
   untold: ({ routes }, id) => (routes.known ? null : `The routes of ${id} are not known: ${routes.because}.`),
 };
-
-const isName = (entry: string): boolean => !isIpv4(entry.replace(/:\d+$/, '')) && !/:.*:/.test(entry);
 
 const ownNames: Question = {
   id: 'resolves',
@@ -104,7 +102,7 @@ const ownNames: Question = {
   obstacle: ({ file }) => nameObstacle(file.unresolved),
   untold: ({ file: { peers, resolved, unresolved } }, id) => {
     const open = (peers ?? []).filter(
-      (entry) => isName(entry) && !resolved[entry] && !unresolved.includes(entry),
+      (entry) => !isIp(entry) && !resolved[entry] && !unresolved.includes(entry),
     );
     return open.length === 0 ? null : `Whether ${id} resolves ${names(open)} is not known.`;
   },
@@ -113,19 +111,18 @@ const ownNames: Question = {
 /** `weave reset` needs Docker as much as a start does. */
 export const dockerFits = (id: PeerId): Check => asked(docker, [id]);
 
-/** For the pre-check: weave will start on these hosts with the files that they have. Their reading needs `starts`. */
-export const willStart = (ids: readonly PeerId[]): readonly Check[] => [
-  ...[docker, script, images, disk, ownNames].map((question) => asked(question, ids)),
-  warningsAs('block', asked(routes, ids)),
+const startChecks = (ids: readonly PeerId[]): readonly Check[] => [
+  ...[docker, script, images, disk, ownNames, routes].map((question) => asked(question, ids)),
   mandatory(asked(file, ids)),
 ];
 
+/** For the pre-check: weave will start on these hosts with the files that they have. Their reading needs `starts`. */
+export const willStart = (ids: readonly PeerId[]): readonly Check[] =>
+  startChecks(ids).map((one) => (one.id === routes.id ? warningsAs('block', one) : one));
+
 /** The same before a stop or start. Doubts were settled in the pre-check. */
 export const willStillStart = (id: PeerId): readonly Check[] =>
-  [
-    ...[docker, script, images, disk, ownNames, routes].map((question) => asked(question, [id])),
-    mandatory(asked(file, [id])),
-  ].map((one) => warningsAs('pass', one));
+  startChecks([id]).map((one) => warningsAs('pass', one));
 
 /** A flaw is told of the host where it must be corrected, and judged by the systemd of those that get the copy. */
 export const copyIsRead = (ids: readonly PeerId[], template: Template): Check =>
@@ -160,14 +157,12 @@ const updateNotes = (world: World, ids: readonly PeerId[]): Notes => {
 export const notedUpdate = (notes: Notes, id: PeerId): string | undefined =>
   Object.entries(notes).find(([name, values]) => name.startsWith('update:') && values.includes(id))?.[1][0];
 
-export const versionNotes = (world: World, ids: readonly PeerId[]): Notes => ({
-  ...updateNotes(world, ids),
-  versions: [
-    ...new Set(
-      ids.flatMap((id) => hostIn(world, id).facts ?? []).flatMap((facts) => nextVersion(facts) ?? []),
-    ),
-  ],
-});
+export const versionNotes = (world: World, ids: readonly PeerId[]): Notes => {
+  const versions = ids
+    .flatMap((id) => hostIn(world, id).facts ?? [])
+    .flatMap((facts) => nextVersion(facts) ?? []);
+  return { ...updateNotes(world, ids), versions: [...new Set(versions)] };
+};
 
 /** `systemctl start` waits as long as systemd does. So if the unit has failed after it, there is nothing to wait for. */
 export const startFailed =

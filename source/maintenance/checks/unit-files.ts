@@ -8,8 +8,8 @@ import { environmentFilesIn, meansFile } from '../../cluster/unit-file.ts';
 import { unitName, unitPathsArePlain, unitText } from '../../commands/unit.ts';
 import { clean } from '../../text/clean.ts';
 import { type Check, check, type Issue, together, unknown, type World, warn, worst } from './check.ts';
-import { clusterOf, hostIn, namesOf, notRead, onHost, readable } from './known-hosts.ts';
-import { onUnit, unmaskFirst } from './service.ts';
+import { clusterOf, hostCheck, hostIn, namesOf, notRead, onHost, readable } from './known-hosts.ts';
+import { onUnit, unitCheck, unmaskFirst } from './service.ts';
 
 /** New hosts may have units already. They can stay if they are like those of the others. */
 export const unitsFit = (hosts: readonly PeerId[], members: readonly PeerId[]): Check =>
@@ -48,21 +48,19 @@ const dropInsOf = (id: PeerId, { dropIns }: UnitFile): string =>
 
 /** Only a unit in /etc/systemd/system is replaced, and drop-ins are left alone. */
 export const unitReplaceable = (from: PeerId, id: PeerId): Check =>
-  check('unit-replaceable', `The unit file on ${id} can be replaced`, (world) =>
-    onUnit(world, id, ({ load, enabled }) => {
-      const { facts, state } = hostIn(world, id);
-      if (load === 'masked' || enabled.startsWith('masked')) return unmaskFirst(id);
-      if (load === 'not-found' || facts === null) return null;
-      const { unitFile } = facts;
-      if (unitFile.content === null) return unknown(`The unit file on ${id} can't be read.`);
-      if (!unitFile.path.endsWith(`/etc/systemd/system/${unitName(state?.peer.unit ?? 'weave')}`))
-        return `The unit file on ${id} is ${unitFile.path}, not in /etc/systemd/system. Replace it by hand.`;
-      const theirs = hostIn(world, from).facts;
-      return theirs === null || dropInsOf(id, unitFile) === dropInsOf(from, theirs.unitFile)
-        ? null
-        : `The units on ${id} and ${from} have different drop-ins. Make these the same by hand.`;
-    }),
-  );
+  unitCheck(id, 'unit-replaceable', `The unit file on ${id} can be replaced`, ({ load, enabled }, world) => {
+    const { facts, state } = hostIn(world, id);
+    if (load === 'masked' || enabled.startsWith('masked')) return unmaskFirst(id);
+    if (load === 'not-found' || facts === null) return null;
+    const { unitFile } = facts;
+    if (unitFile.content === null) return unknown(`The unit file on ${id} can't be read.`);
+    if (!unitFile.path.endsWith(`/etc/systemd/system/${unitName(state?.peer.unit ?? 'weave')}`))
+      return `The unit file on ${id} is ${unitFile.path}, not in /etc/systemd/system. Replace it by hand.`;
+    const theirs = hostIn(world, from).facts;
+    return theirs === null || dropInsOf(id, unitFile) === dropInsOf(from, theirs.unitFile)
+      ? null
+      : `The units on ${id} and ${from} have different drop-ins. Make these the same by hand.`;
+  });
 
 const readsFile = (text: string, { unit, environmentFile }: InventoryPeer, hostname: string): boolean =>
   environmentFilesIn(text, unitName(unit), hostname).some(({ path }) => meansFile(path, environmentFile));
@@ -91,10 +89,11 @@ const whyNoList = (peer: InventoryPeer, { unitFile, hostname, start }: HostFacts
 
 /** Else weave would start without PEERS. */
 export const unitReadsList = (peer: InventoryPeer): Check =>
-  check('unit-reads-list', `The unit of ${peer.address} reads its environment file`, (world) =>
-    onHost(world, peer.address, (facts) =>
-      facts.unit.known && facts.unit.value.load === 'not-found' ? null : whyNoList(peer, facts),
-    ),
+  hostCheck(
+    peer.address,
+    'unit-reads-list',
+    `The unit of ${peer.address} reads its environment file`,
+    (facts) => (facts.unit.known && facts.unit.value.load === 'not-found' ? null : whyNoList(peer, facts)),
   );
 
 /** The unit that a host without one gets. */
@@ -120,32 +119,28 @@ export const unitsWork = (hosts: readonly InventoryPeer[]): Check =>
 
 /** The unit of `from` reads the file with PEERS on the other host, and doesn't name its own host. */
 export const unitFitsThere = (from: PeerId, peer: InventoryPeer): Check =>
-  check('unit-fits', `The unit file works on ${peer.address}`, (world) =>
-    onHost(world, from, ({ unitFile }) => {
-      const { address: to, environmentFile } = peer;
-      const hostname = hostIn(world, to).facts?.hostname ?? '';
-      if (unitFile.dropIns.length === 0 && !readsFile(unitFile.content?.reveal() ?? '', peer, hostname))
-        return `The unit of ${from} doesn't read ${environmentFile}, so weave would start without PEERS.`;
-      const own = unitParts(unitFile.content?.reveal() ?? '').find(
-        ({ text, sets }) => sets !== null && isOwn(text, namesOf(world, from), namesOf(world, to)),
-      );
-      return own === undefined
-        ? null
-        : `The unit of ${from} names its own host: ${clean(own.shown.trim(), 160)}. Write the unit on ${to} by hand.`;
-    }),
-  );
+  hostCheck(from, 'unit-fits', `The unit file works on ${peer.address}`, ({ unitFile }, world) => {
+    const { address: to, environmentFile } = peer;
+    const hostname = hostIn(world, to).facts?.hostname ?? '';
+    if (unitFile.dropIns.length === 0 && !readsFile(unitFile.content?.reveal() ?? '', peer, hostname))
+      return `The unit of ${from} doesn't read ${environmentFile}, so weave would start without PEERS.`;
+    const own = unitParts(unitFile.content?.reveal() ?? '').find(
+      ({ text, sets }) => sets !== null && isOwn(text, namesOf(world, from), namesOf(world, to)),
+    );
+    return own === undefined
+      ? null
+      : `The unit of ${from} names its own host: ${clean(own.shown.trim(), 160)}. Write the unit on ${to} by hand.`;
+  });
 
 /** The copied unit is in place, its drop-ins are the same, and systemd has read it. */
 export const unitCopied = (from: PeerId, id: PeerId, diff: (world: World) => FileDiff | null): Check =>
-  check('unit-alike', `The unit file on ${id} is that of ${from}`, (world) =>
-    onHost(world, from, (theirs) =>
-      onHost(world, id, ({ unit, unitFile }) => {
-        if (!unit.known || unit.value.load !== 'loaded') return `${id} has no weave unit.`;
-        const left = diff(world)?.lines.length;
-        if (left === undefined) return unknown(`The unit file on ${id} can't be compared.`);
-        if (left > 0 || dropInsOf(id, unitFile) !== dropInsOf(from, theirs.unitFile))
-          return `The unit file on ${id} is not that of ${from}.`;
-        return unitFile.unread === false ? null : `systemd on ${id} has not read the new unit file yet.`;
-      }),
-    ),
+  hostCheck(from, 'unit-alike', `The unit file on ${id} is that of ${from}`, (theirs, world) =>
+    onHost(world, id, ({ unit, unitFile }) => {
+      if (!unit.known || unit.value.load !== 'loaded') return `${id} has no weave unit.`;
+      const left = diff(world)?.lines.length;
+      if (left === undefined) return unknown(`The unit file on ${id} can't be compared.`);
+      if (left > 0 || dropInsOf(id, unitFile) !== dropInsOf(from, theirs.unitFile))
+        return `The unit file on ${id} is not that of ${from}.`;
+      return unitFile.unread === false ? null : `systemd on ${id} has not read the new unit file yet.`;
+    }),
   );

@@ -5,10 +5,10 @@ import { FORK_SINCE, isBefore, NFT_SINCE, type Release } from '../../cluster/rel
 import { dockerObstacle, doubt, fatal, type Obstacle, variable } from '../../cluster/start-obstacles.ts';
 import { type ScriptPlace, scriptPlaces, type UpgradeFacts } from '../../cluster/upgrade-facts.ts';
 import { names } from '../../text/words.ts';
-import { type Check, check, mandatory, unknown, type World, warn, worst } from './check.ts';
-import { hostIn, notRead } from './known-hosts.ts';
+import { type Check, check, mandatory, unknown, type World, warn } from './check.ts';
+import { hostIn } from './known-hosts.ts';
 import { notAnswering } from './reports.ts';
-import { issuesOf } from './start.ts';
+import { obstaclesOn } from './start.ts';
 
 /** The release to reach, and where it waits on each host. */
 export type Target = Release & { readonly place: 'new' | 'old' };
@@ -46,44 +46,34 @@ export const lacking = (
       : holder?.images?.get(image) !== user.architecture,
   );
 
+const isTold = (own?: UpgradeFacts): own is UpgradeFacts => Boolean(own?.images && own.architecture);
+
 const onEach = (
   id: string,
   title: string,
   ids: readonly PeerId[],
   obstacle: (own: UpgradeFacts, facts: HostFacts, running: string | undefined) => Obstacle | null,
 ): Check =>
-  check(id, title, (world) => {
-    const hosts = ids.map((one) => hostIn(world, one));
-    const isTold = (own?: UpgradeFacts): own is UpgradeFacts => Boolean(own?.images && own.architecture);
-    return worst([
-      ...issuesOf(
-        hosts.map(({ id, facts, report }) => [
-          id,
-          facts && isTold(facts.upgrade)
-            ? obstacle(facts.upgrade, facts, report?.version ?? facts.upgrade.scripts.installed?.version)
-            : null,
-        ]),
-      ),
-      ...hosts.map((host) => {
-        if (host.facts === null) return notRead(host);
-        return isTold(host.facts.upgrade) ? null : unknown(`Docker on ${host.id} doesn't list its images.`);
-      }),
-    ]);
-  });
-
-export const scriptThere = (ids: readonly PeerId[], target: Target): Check =>
-  mandatory(
-    onEach('next-script', `The script of ${target.version} is there`, ids, (own) =>
-      placeOf(own, target)
-        ? null
-        : target.place === 'old'
-          ? fatal(
-              (on) => `No weave.old of ${target.version} is on ${on}.`,
-              'Use upgrade --from with the old script.',
-            )
-          : fatal((on) => `No weave.new with the checksum of the plan is on ${on}.`, ''),
+  check(id, title, (world) =>
+    obstaclesOn(
+      ids.map((one) => hostIn(world, one)),
+      (facts, { report }) =>
+        isTold(facts.upgrade)
+          ? obstacle(facts.upgrade, facts, report?.version ?? facts.upgrade.scripts.installed?.version)
+          : null,
+      ({ upgrade }, on) => (isTold(upgrade) ? null : `Docker on ${on} doesn't list its images.`),
     ),
   );
+
+export const scriptThere = (ids: readonly PeerId[], target: Target): Check => {
+  const { version, place } = target;
+  const missing =
+    place === 'old'
+      ? fatal((on) => `No weave.old of ${version} is on ${on}.`, 'Use upgrade --from with the old script.')
+      : fatal((on) => `No weave.new with the checksum of the plan is on ${on}.`, '');
+  const title = `The script of ${version} is there`;
+  return mandatory(onEach('next-script', title, ids, (own) => (placeOf(own, target) ? null : missing)));
+};
 
 export const scriptInstalled = (id: PeerId, target: Target): Check =>
   onEach('script-installed', `${id} has the script of ${target.version}`, [id], (own) =>
@@ -135,17 +125,12 @@ export const targetStarts = (ids: readonly PeerId[], { version }: Release): read
     dockerObstacle({ ...facts, scriptVersion: known(version) }),
   ),
   onEach('unit-follows', `The unit will start weave ${version}`, ids, ({ owner, otherScript }, facts) => {
+    const unset = 'Remove that setting first.';
     const pinned = variable(facts, 'WEAVE_VERSION') ?? version;
     if (pinned !== version)
-      return fatal(
-        (on) => `WEAVE_VERSION keeps ${on} on ${pinned}, with any script.`,
-        'Remove that setting first.',
-      );
+      return fatal((on) => `WEAVE_VERSION keeps ${on} on ${pinned}, with any script.`, unset);
     if (owner === 'weaveworks' && !isBefore(version, FORK_SINCE))
-      return fatal(
-        (on) => `DOCKERHUB_USER on ${on} is weaveworks, which has no ${version}.`,
-        'Remove that setting first.',
-      );
+      return fatal((on) => `DOCKERHUB_USER on ${on} is weaveworks, which has no ${version}.`, unset);
     return otherScript === null
       ? null
       : fatal(
@@ -158,26 +143,20 @@ export const targetStarts = (ids: readonly PeerId[], { version }: Release): read
 /** Asked once, in the plan. */
 export const targetFits = (ids: readonly PeerId[], { version, place }: Target): readonly Check[] => [
   mandatory(
-    onEach(
-      'version-step',
-      `Weave ${version} may follow what runs`,
-      ids,
-      (_own, _facts, running = version) => {
-        const [from, to] = [Number.parseInt(running, 10), Number.parseInt(version, 10)];
-        if (Math.abs(to - from) > 1)
-          return fatal(
-            (on) =>
-              `Weave ${version} can't link with ${running} on ${on}: only neighboring major versions do.`,
-            `Bring all peers to ${from + Math.sign(to - from)}.x first.`,
-          );
-        return place === 'new' && isBefore(version, running)
-          ? doubt(
-              (on) => `Weave ${version} is older than ${running} on ${on}.`,
-              'Accept only if you want a downgrade.',
-            )
-          : null;
-      },
-    ),
+    onEach('version-step', `Weave ${version} may follow what runs`, ids, (_, __, running = version) => {
+      const [from, to] = [Number.parseInt(running, 10), Number.parseInt(version, 10)];
+      if (Math.abs(to - from) > 1)
+        return fatal(
+          (on) => `Weave ${version} can't link with ${running} on ${on}: only neighboring major versions do.`,
+          `Bring all peers to ${from + Math.sign(to - from)}.x first.`,
+        );
+      return place === 'new' && isBefore(version, running)
+        ? doubt(
+            (on) => `Weave ${version} is older than ${running} on ${on}.`,
+            'Accept only if you want a downgrade.',
+          )
+        : null;
+    }),
   ),
   onEach('iptables', 'Weave will use the iptables of its host', ids, ({ iptables, backend }, { file }) =>
     isBefore(version, NFT_SINCE) || iptables === null || iptables === (backend ?? 'nft')

@@ -1,33 +1,39 @@
 import { asListed, entryOf, newEntry, possibleEntries } from '../../cluster/entries.ts';
-import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
+import type { PeerId } from '../../cluster/inventory.ts';
 import { memoize } from '../../cluster/memoize.ts';
 import { password } from '../../cluster/rules/same.ts';
 import { portAfterCopy, portOf } from '../../cluster/weave-port.ts';
-import { unitEnableNow, unitName } from '../../commands/unit.ts';
-import { isWeaveAddress, weaveConnect } from '../../commands/weave.ts';
+import { unitName } from '../../commands/unit.ts';
 import { healthy, sameRing, settled } from '../checks/addresses.ts';
 import { mandatory, type World } from '../checks/check.ts';
 import { newHostFile } from '../checks/copied-files.ts';
 import { filesEditable, firstList, leftToDo, listsOthers, sameLists } from '../checks/files.ts';
 import { addressPlain, hostsReached, readyForWeave } from '../checks/hosts.ts';
 import { awayNow, hostIn, hostsInList } from '../checks/known-hosts.ts';
-import { inTargets, joined, noPartition } from '../checks/links.ts';
-import { answers, everyoneAnswers, namesUnique, nothingPending, sameSettings } from '../checks/peers.ts';
+import { joined, noPartition } from '../checks/links.ts';
+import { everyoneAnswers, namesUnique, nothingPending, sameSettings } from '../checks/peers.ts';
 import { holds } from '../checks/reports.ts';
 import { unitLoaded, unitRuns } from '../checks/service.ts';
-import { startFailed, willStillStart } from '../checks/start.ts';
+import { willStillStart } from '../checks/start.ts';
 import { unitsWork } from '../checks/unit-files.ts';
 import { fileStep, unitStep } from './file-steps.ts';
-import { listStep } from './list-steps.ts';
+import { connectStep, listStep } from './list-steps.ts';
 import { primeStep } from './prime-peer.ts';
-import type { Step } from './procedure.ts';
-import { atFirst, finalCheck, idsOf, type Plan, preCheck, reads, step, type Unnamed } from './steps.ts';
+import { atFirst, finalCheck, idsOf, type Plan, preCheck, type Recipe, step } from './procedure.ts';
+import { starting } from './restart-steps.ts';
+
+/** PEERS with the new peer, in the words of the files. */
+const newList = (world: World, members: readonly PeerId[], id: PeerId, entry: string): readonly string[] => {
+  const list = [...new Set(firstList(world, members))];
+  const hosts = hostsInList(world, list);
+  const missing = [...members, id].filter((one) => !hosts.includes(one));
+  return [...list, ...missing.map((one) => (one === id ? entry : entryOf(world.view, one)))];
+};
 
 /** *Adding a Peer* of Weave's guide. */
-export const addPeer = (plan: Plan): Unnamed => {
-  const { target, id: run } = plan;
+export const addPeer = (plan: Plan): Recipe => {
+  const { target, id: run, others: members } = plan;
   const id = target.address;
-  const members = plan.others;
   const ids = idsOf(members);
   const all = [...ids, id];
   const templateIn = (world: World) =>
@@ -43,9 +49,7 @@ export const addPeer = (plan: Plan): Unnamed => {
   const start = { id: 'start', title: () => `Start weave on ${id}` };
   return {
     title: `Add ${id}`,
-    target: id,
-    hosts: [...members, target],
-    readHost: reads([...members, target], run, (host, at, view) => {
+    asks: (host, at, view) => {
       if (!atFirst(at)) return { starts: host === id && at === 'launch' };
       const ports = new Map(ids.map((one) => [view ? entryOf(view, one) : one, portOf(view, one)]));
       return {
@@ -54,7 +58,7 @@ export const addPeer = (plan: Plan): Unnamed => {
         portOf: (entry) => ports.get(entry) ?? portAfterCopy(view, [id], ids),
         starts: host === id,
       };
-    }),
+    },
     steps: (notes) => [
       preCheck({
         why: 'The cluster must be healthy, and the new host clean and reachable.',
@@ -94,11 +98,10 @@ export const addPeer = (plan: Plan): Unnamed => {
       }),
       unitStep(run, target, { id: 'unit', group: configure }),
       step({
+        ...starting(target),
         id: 'launch',
-        title: `Start weave on ${id}`,
         why: 'It joins the cluster. The other peers are not touched.',
         group: start,
-        on: id,
         before: [
           hostsReached([id]),
           mandatory(sameRing(ids)),
@@ -108,10 +111,7 @@ export const addPeer = (plan: Plan): Unnamed => {
           unitLoaded(id),
           ...willStillStart(id),
         ],
-        action: { kind: 'command', command: () => unitEnableNow(target) },
         after: [unitRuns(id), joined(id, ids), ...sameSettings(all), sameRing(all), namesUnique(all)],
-        hopeless: startFailed(id),
-        timeout: 90_000,
         stableFor: 5_000,
         undo: `On ${id}: systemctl disable ${unitName(target.unit)}, then weave reset.`,
       }),
@@ -134,33 +134,3 @@ export const addPeer = (plan: Plan): Unnamed => {
     ],
   };
 };
-
-/** PEERS with the new peer, in the words of the files. */
-const newList = (world: World, members: readonly PeerId[], id: PeerId, entry: string): readonly string[] => {
-  const list = [...new Set(firstList(world, members) ?? members)];
-  const hosts = hostsInList(world, list);
-  return [
-    ...list,
-    ...[...members, id]
-      .filter((one) => !hosts.includes(one))
-      .map((one) => (one === id ? entry : entryOf(world.view, one))),
-  ];
-};
-
-const connectStep = (peer: InventoryPeer, address: PeerId): Step =>
-  step({
-    id: `connect:${peer.address}`,
-    title: `Connect ${peer.address} to ${address}`,
-    why: `${address} is linked already. With this, a broken link comes back faster.`,
-    on: peer.address,
-    group: { id: 'connect', title: (hosts) => `Connect ${hosts} peers to ${address}` },
-    optional: 'harmless, the next restart does the same',
-    needsReadingOf: [],
-    before: [answers(peer.address)],
-    action: {
-      kind: 'command',
-      command: () => (isWeaveAddress(address) ? weaveConnect(peer, address) : null),
-    },
-    after: [inTargets(peer.address, address)],
-    undo: `weave forget ${address} on ${peer.address}.`,
-  });

@@ -3,7 +3,7 @@ import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { majorityOf } from '../../cluster/majority.ts';
 import { units } from '../../cluster/rules/same.ts';
 import { portAfterCopy } from '../../cluster/weave-port.ts';
-import { unitEnableNow, unitName } from '../../commands/unit.ts';
+import { unitName } from '../../commands/unit.ts';
 import { settled } from '../checks/addresses.ts';
 import { block, mandatory, type Notes, onlyInPlan, together, type World, warn } from '../checks/check.ts';
 import { filesFit, fullestFile, nobodyDropped, sameFiles } from '../checks/copied-files.ts';
@@ -23,11 +23,10 @@ import { allAnswer, answers, namesUnique, sameSettings } from '../checks/peers.t
 import { allIdle, enoughElectors, noRing, selfRecognised, startedWith, wholeRange } from '../checks/prime.ts';
 import { holds } from '../checks/reports.ts';
 import { unitLoaded, unitRuns } from '../checks/service.ts';
-import { startFailed, willStillStart } from '../checks/start.ts';
+import { willStillStart } from '../checks/start.ts';
 import { unitReadsList, unitsWork } from '../checks/unit-files.ts';
 import { fileStep, unitStep } from './file-steps.ts';
 import { primeStep } from './prime-peer.ts';
-import type { Step } from './procedure.ts';
 import {
   atFirst,
   type ClusterPlan,
@@ -35,13 +34,14 @@ import {
   idsOf,
   lookStep,
   preCheck,
-  reads,
+  type Recipe,
+  type Step,
   step,
-  type Unnamed,
-} from './steps.ts';
+} from './procedure.ts';
+import { starting } from './restart-steps.ts';
 
 /** The same files on all hosts, then weave starts everywhere, then one prime when all peers are linked. */
-export const createCluster = ({ id: run, members }: ClusterPlan): Unnamed => {
+export const createCluster = ({ id: run, members }: ClusterPlan): Recipe => {
   const ids = idsOf(members);
   const possible = new Map(members.map((host) => [host.address, firstEntries(host, members)]));
   const entryIn = (world: World, id: PeerId): string =>
@@ -50,10 +50,8 @@ export const createCluster = ({ id: run, members }: ClusterPlan): Unnamed => {
       ?.find((entry) => ids.every((on) => hostIn(world, on).facts?.resolves.get(entry) !== false)) ?? id;
   return {
     title: 'Create cluster',
-    target: null,
-    hosts: members,
     // Each of N hosts is asked about N others, so only for the pre-check.
-    readHost: reads(members, run, (_, at, view) => {
+    asks: (_, at, view) => {
       const port = portAfterCopy(view, ids, []);
       return {
         ask: atFirst(at) ? [...possible.values()].flat() : [],
@@ -61,7 +59,7 @@ export const createCluster = ({ id: run, members }: ClusterPlan): Unnamed => {
         portOf: () => port,
         starts: atFirst(at) || at?.startsWith('start:'),
       };
-    }),
+    },
     steps: (notes) => {
       const { away = [], list = ids, template } = notes;
       const present = ids.filter((id) => !away.includes(id));
@@ -155,10 +153,9 @@ const maySkip = (
 const startStep = (host: InventoryPeer, ids: readonly PeerId[], away: readonly PeerId[]): Step => {
   const id = host.address;
   return step({
+    ...starting(host),
     id: `start:${id}`,
-    title: `Start weave on ${id}`,
     why: 'It connects to the others. Nobody has addresses before the prime.',
-    on: id,
     group: { id: 'starts', title: (hosts) => `Start weave on ${hosts} hosts` },
     ...maySkip(id, ids, away),
     before: [
@@ -172,10 +169,7 @@ const startStep = (host: InventoryPeer, ids: readonly PeerId[], away: readonly P
       noRingData(id),
       noRing(ids),
     ],
-    action: { kind: 'command', command: () => unitEnableNow(host) },
     after: [unitRuns(id), answers(id)],
-    hopeless: startFailed(id),
-    timeout: 90_000,
     undo: `On ${id}: systemctl disable --now ${unitName(host.unit)}, then weave reset --force.`,
   });
 };

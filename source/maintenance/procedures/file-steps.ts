@@ -14,7 +14,7 @@ import {
 import { unitDisable, unitName, unitPathsArePlain, unitText } from '../../commands/unit.ts';
 import { BYTE_ORDER_MARK } from '../../text/bytes.ts';
 import { Secret } from '../../text/secret.ts';
-import type { Check, World } from '../checks/check.ts';
+import type { World } from '../checks/check.ts';
 import {
   fileWritten,
   newHostFile,
@@ -27,8 +27,7 @@ import { asRoot } from '../checks/hosts.ts';
 import { hostIn } from '../checks/known-hosts.ts';
 import { unitDisabled, unitLoaded } from '../checks/service.ts';
 import { unitCopied, unitFitsThere, unitReplaceable, unitWorks } from '../checks/unit-files.ts';
-import type { Step } from './procedure.ts';
-import { type Plan, step } from './steps.ts';
+import { type Plan, type Step, step } from './procedure.ts';
 
 const MARK: FilePart = { text: BYTE_ORDER_MARK, shown: '(byte order mark)', sets: null };
 
@@ -62,20 +61,18 @@ export const fileEdit = (
   return { written, command, diff: (world: World) => written(world)?.diff ?? null };
 };
 
+type FileStep = Partial<Step> & {
+  /** Null: nobody's, so the file gets the list alone. Empty: unknown, so nothing is written. */
+  readonly from: PeerId | null;
+  /** Replaces its PEERS. */
+  readonly list?: readonly PeerId[] | null;
+};
+
 /** Gives a host the environment file of another one. */
 export const fileStep = (
   run: string,
   host: InventoryPeer,
-  {
-    from,
-    list = null,
-    ...given
-  }: Partial<Step> & {
-    /** Null: nobody's, so the file gets the list alone. Empty: unknown, so nothing is written. */
-    readonly from: PeerId | null;
-    /** Replaces its PEERS. */
-    readonly list?: readonly PeerId[] | null;
-  },
+  { from, list = null, ...given }: FileStep,
 ): Step => {
   const id = host.address;
   const { written, command, diff } = fileEdit(run, host, from, (source, world) => {
@@ -158,21 +155,17 @@ export const unitStep = (
   });
 };
 
-/** `orAway`: done for a host that SSH can't reach, because a person vouched for it. `checks`: more checks before it. */
+/** `orAway`: done for a host that SSH can't reach, because a person vouched for it. */
 export const disableStep = (
   target: InventoryPeer,
-  {
-    checks = [],
-    orAway = false,
-    ...given
-  }: Pick<Step, 'why'> & Partial<Step> & { readonly checks?: readonly Check[]; readonly orAway?: boolean },
+  { before = [], orAway, ...given }: Pick<Step, 'why'> & Partial<Step> & { readonly orAway?: boolean },
 ): Step => {
   const id = target.address;
   return step({
     id: 'disable',
     title: `Disable weave at boot on ${id}`,
     on: id,
-    before: [...asRoot(id), ...checks],
+    before: [...asRoot(id), ...before],
     action: { kind: 'command', command: () => unitDisable(target) },
     after: [unitDisabled(id, { orAway })],
     undo: `systemctl enable ${unitName(target.unit)} on ${id}.`,

@@ -1,17 +1,16 @@
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { memoize } from '../../cluster/memoize.ts';
 import type { PeerName } from '../../cluster/peer-report.ts';
+import { readHostCommand } from '../../commands/read-host.ts';
 import { isPeerName } from '../../commands/weave.ts';
 import { addPeer } from './add-peer.ts';
 import { createCluster } from './create-cluster.ts';
 import { primePeer } from './prime-peer.ts';
-import type { Procedure } from './procedure.ts';
+import { type ClusterPlan, hostAmong, type Plan, type Procedure, type Recipe } from './procedure.ts';
 import { removeDeadPeer, removeOldName } from './remove-dead-peer.ts';
 import { removePeer } from './remove-peer.ts';
 import { resetPeer } from './reset-peer.ts';
-import { restartAll } from './restart-all.ts';
-import { restartPeer } from './restart-peer.ts';
-import type { ClusterPlan, Plan, Unnamed } from './steps.ts';
+import { restartAll, restartPeer } from './restart.ts';
 import { syncConfig } from './sync-config.ts';
 import { upgradeTo } from './upgrade.ts';
 
@@ -25,9 +24,9 @@ type Entry = {
   /** It can run without a majority, because it repairs a peer that is dead, stopped or back with old data. */
   readonly rescues?: true;
 } & (
-  | { readonly of: 'cluster'; readonly build: (plan: ClusterPlan) => Unnamed }
+  | { readonly of: 'cluster'; readonly build: (plan: ClusterPlan) => Recipe }
   /** The target: a host that is no peer yet, a peer, or any host of the config. */
-  | { readonly of: 'spare' | 'member' | 'host'; readonly build: (plan: Plan) => Unnamed }
+  | { readonly of: 'spare' | 'member' | 'host'; readonly build: (plan: Plan) => Recipe }
 );
 
 /** All procedures. Journals, lock records and findings use these names. */
@@ -119,16 +118,20 @@ export const procedureOf = (
   upgrade?: ClusterPlan['upgrade'],
 ): Procedure => {
   const entry = procedures[kind];
-  const build = (): Unnamed => {
+  const build = (): Recipe => {
     if (entry.of === 'cluster') return entry.build({ id, members, upgrade });
-    if (typeof target === 'string' && isOfName(kind, target)) return removeOldName({ id, members }, target);
+    if (typeof target === 'string' && isOfName(kind, target))
+      return { target, ...removeOldName({ id, members }, target) };
     if (target === null || typeof target === 'string') throw new RangeError(`${kind} is of one host`);
     const others = members.filter(({ address }) => address !== target.address);
-    return entry.build({ id, members, target, others });
+    const hosts = entry.of === 'member' ? members : [...others, target];
+    return { target: target.address, hosts, ...entry.build({ id, members, target, others }) };
   };
-  const procedure = build();
+  const { hosts = members, asks, steps, ...recipe } = build();
+  const readHost: Procedure['readHost'] = (host, at, view) =>
+    readHostCommand(hostAmong(hosts, host), id, asks?.(host, at, view) ?? {});
   // There may be hundreds of steps, and every look at the run asks for them.
-  return { ...procedure, kind, steps: memoize(procedure.steps) };
+  return { target: null, ...recipe, kind, hosts, readHost, steps: memoize(steps) };
 };
 
 /** `add 10.0.0.16`, `restart all peers` */

@@ -7,18 +7,17 @@ import { peersIn } from '../../cluster/launch-arguments.ts';
 import { endpointOf } from '../../cluster/peer-directory.ts';
 import { editUnchanged } from '../../commands/edit-file.ts';
 import { thenRemoveMarks } from '../../commands/marks.ts';
-import { isWeaveAddress, weaveForget } from '../../commands/weave.ts';
+import { isWeaveAddress, weaveConnect, weaveForget } from '../../commands/weave.ts';
 import type { Notes, World } from '../checks/check.ts';
 import { fileEditable, fileLists, listOf } from '../checks/files.ts';
 import { addressPlain } from '../checks/hosts.ts';
 import { awayNow, clusterOf, hostIn, hostsInList } from '../checks/known-hosts.ts';
-import { forgotten } from '../checks/links.ts';
+import { forgotten, inTargets } from '../checks/links.ts';
 import { markedNames, unmarked } from '../checks/marks.ts';
 import { answers } from '../checks/peers.ts';
 import { reportsOf } from '../checks/reports.ts';
 import { fileEdit } from './file-steps.ts';
-import type { Step } from './procedure.ts';
-import { type Plan, step } from './steps.ts';
+import { onEachPeer, type Plan, type Step, step } from './procedure.ts';
 
 /** Adds the target to PEERS on one member, or removes it. An added peer also loses its mark as a removed one. */
 export const listStep = (
@@ -103,17 +102,29 @@ export const targetNotes = (world: World, id: PeerId, others: readonly PeerId[])
   ...Object.fromEntries(others.map((on) => [`targets:${on}`, targetStrings(world, on, id, others)])),
 });
 
+export const connectStep = (peer: InventoryPeer, address: PeerId): Step =>
+  step({
+    ...onEachPeer('connect', peer.address, (who) => `Connect ${who} to ${address}`),
+    why: `${address} is linked already. With this, a broken link comes back faster.`,
+    optional: 'harmless, the next restart does the same',
+    needsReadingOf: [],
+    before: [answers(peer.address)],
+    action: {
+      kind: 'command',
+      command: () => (isWeaveAddress(address) ? weaveConnect(peer, address) : null),
+    },
+    after: [inTargets(peer.address, address)],
+    undo: `weave forget ${address} on ${peer.address}.`,
+  });
+
 const forgetStep = (peer: InventoryPeer, id: PeerId, notes: Notes): Step => {
   const on = peer.address;
   const noted = notes[`targets:${on}`] ?? [];
   // For a peer that was away then: the address, as PEERS has it.
   const strings = noted.length === 0 ? [id] : noted;
   return step({
-    id: `forget:${on}`,
-    title: `Disconnect ${on} from ${id}`,
+    ...onEachPeer('forget', on, (who) => `Disconnect ${who} from ${id}`),
     why: `Weave stops trying to connect to ${id}. Other links stay.`,
-    on,
-    group: { id: 'forget', title: (hosts) => `Disconnect ${hosts} peers from ${id}` },
     optional: `harmless, weave keeps looking for ${id} until its next restart`,
     needsReadingOf: [],
     before: [answers(on), addressPlain(strings)],
@@ -127,7 +138,7 @@ const forgetStep = (peer: InventoryPeer, id: PeerId, notes: Notes): Step => {
 };
 
 /** First the files, then the links: after a restart weave connects again to what PEERS names. */
-export const forgetSteps = (plan: Plan, others: readonly InventoryPeer[], notes: Notes): readonly Step[] => [
-  ...others.map((peer) => listStep(plan, peer, 'remove', notes)),
-  ...others.map((peer) => forgetStep(peer, plan.target.address, notes)),
+export const forgetSteps = (plan: Plan, notes: Notes): readonly Step[] => [
+  ...plan.others.map((peer) => listStep(plan, peer, 'remove', notes)),
+  ...plan.others.map((peer) => forgetStep(peer, plan.target.address, notes)),
 ];

@@ -1,4 +1,4 @@
-import { describePeer, displayName } from '../../cluster/describe.ts';
+import { displayName, stoppedPeers } from '../../cluster/describe.ts';
 import { electionLines } from '../../cluster/describe-election.ts';
 import { primeGoesOn, readElection } from '../../cluster/election.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
@@ -13,8 +13,7 @@ import { awayNow, hostIn } from '../checks/known-hosts.ts';
 import { answers, everyoneAnswers, namesUnique, sameSettings } from '../checks/peers.ts';
 import { atMostOneRing, quorumFits, selfRecognised, withoutAbsent } from '../checks/prime.ts';
 import { holds, reportsOf } from '../checks/reports.ts';
-import type { Step } from './procedure.ts';
-import { finalCheck, idsOf, type Plan, preCheck, reads, step, type Unnamed } from './steps.ts';
+import { finalCheck, idsOf, type Plan, preCheck, type Recipe, type Step, step } from './procedure.ts';
 
 const ringThere = (ids: readonly PeerId[]): Check =>
   check('ring-there', 'Addresses are allocated, and all reachable peers agree', (world) => {
@@ -52,17 +51,11 @@ const helpFor =
     const { allocated, missing, quorum, up } = election;
     const repair = { text: 'Fix what is listed above' };
     if (election.split || !election.answers || election.phase === 'absent') return repair;
-    if (allocated.agree.length > 0)
-      return [...allocated.agree, ...allocated.differ, ...allocated.without].some((one) =>
-        missing.includes(one),
-      ) && !election.done
-        ? repair
-        : null;
+    const isCutOff = Object.values(allocated).some((ids) => ids.some((one) => missing.includes(one)));
+    if (allocated.agree.length > 0) return isCutOff && !election.done ? repair : null;
     const lacking = (quorum ?? 0) - up;
     if (lacking <= 0) return null;
-    const stopped = view.peers
-      .filter((peer) => describePeer(peer, view).text === 'stopped')
-      .map((peer) => peer.id);
+    const stopped = stoppedPeers(view);
     if (stopped.length === 0) return repair;
     const which =
       lacking === 1
@@ -98,35 +91,31 @@ export const primeStep = (target: InventoryPeer, ids: readonly PeerId[], given: 
 };
 
 /** Runs `weave prime` on a peer, and waits until all peers that answer have the same addresses. */
-export const primePeer = ({ id: run, members, target }: Plan): Unnamed => {
+export const primePeer = ({ members, target, others }: Plan): Recipe => {
   const [id, ids] = [target.address, idsOf(members)];
-  const others = ids.filter((one) => one !== id);
   const ready = [answers(id), atMostOneRing(ids)];
   return {
     title: `Prime ${id}`,
-    target: id,
-    hosts: members,
     needsNoResume: true,
-    readHost: reads(members, run),
     steps: () => [
       preCheck({
         why: 'Changes nothing. Addresses are allocated once: peers with a wrong PEERS list would form a second cluster.',
         needsReadingOf: ids,
         before: [
           ...ready,
-          ...everyoneAnswers(others, (world) => withoutAbsent(world, id, ids)),
+          ...everyoneAnswers(idsOf(others), (world) => withoutAbsent(world, id, ids)),
           sameLists(ids),
           namesUnique(ids),
           ...sameSettings(ids),
           holds(password, ids),
-          selfRecognised(id),
+          selfRecognised([id]),
           quorumFits(id, ids),
         ],
         takesNotes: (world) => ({ away: awayNow(world, ids) }),
       }),
       // Weave may have been restarted since, with another list.
       primeStep(target, ids, {
-        before: [...ready, selfRecognised(id), warningsAs('pass', quorumFits(id, ids))],
+        before: [...ready, selfRecognised([id]), warningsAs('pass', quorumFits(id, ids))],
       }),
       finalCheck({
         why: 'Changes nothing. A peer may own no addresses until its first container starts.',

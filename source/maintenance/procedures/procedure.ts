@@ -3,7 +3,9 @@ import type { Millis } from '../../cluster/connection-problem.ts';
 import type { FileDiff } from '../../cluster/file-diff.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import type { Command } from '../../commands/command.ts';
+import type { Questions } from '../../commands/read-host.ts';
 import { allPass, type Check, type Notes, runChecks, type World } from '../checks/check.ts';
+import type { Goal } from './upgrade-goal.ts';
 
 /** One command on one host, a person's work, or only checks. */
 type Action =
@@ -23,7 +25,7 @@ type Action =
   | { readonly kind: 'human'; readonly instruction: string; readonly when: string };
 
 /** What can't be undone is confirmed by a typed word. */
-export type Confirm = { readonly kind: 'key' } | { readonly kind: 'type'; readonly word: string };
+type Confirm = { readonly kind: 'key' } | { readonly kind: 'type'; readonly word: string };
 
 export type Step = {
   readonly id: string;
@@ -101,3 +103,69 @@ export type Procedure = {
   readonly readHost: (host: PeerId, step?: string, view?: ClusterView) => Command<'reads'>;
   readonly steps: (notes: Notes) => readonly Step[];
 };
+
+/** What `procedureOf` makes a procedure of. By default its target and hosts are those of the plan. */
+export type Recipe = Pick<Procedure, 'title' | 'steps'> &
+  Partial<Omit<Procedure, 'kind' | 'readHost'>> & {
+    /** What it asks a host besides the usual. */
+    readonly asks?: (...at: Parameters<Procedure['readHost']>) => Questions;
+  };
+
+export type ClusterPlan = {
+  /** The id of the run. It names the backups of replaced files. */
+  readonly id: string;
+  readonly members: readonly InventoryPeer[];
+  /** `known`: all hosts of the config. The script may come from one that is no peer. */
+  readonly upgrade?: { readonly goal: Goal; readonly known: readonly InventoryPeer[] };
+};
+
+export type Plan = ClusterPlan & {
+  /** A member or not. */
+  readonly target: InventoryPeer;
+  /** The members without the target. */
+  readonly others: readonly InventoryPeer[];
+};
+
+export const idsOf = (hosts: readonly InventoryPeer[]): readonly PeerId[] =>
+  hosts.map(({ address }) => address);
+
+/** Throws RangeError for any other host. */
+export const hostAmong = (hosts: readonly InventoryPeer[], id: PeerId): InventoryPeer => {
+  const host = hosts.find(({ address }) => address === id);
+  if (host === undefined) throw new RangeError(`${id} is not a host of this change`);
+  return host;
+};
+
+/** A step with the usual defaults. */
+export const step = (
+  given: Pick<Step, 'id' | 'title' | 'why' | 'on' | 'action' | 'undo'> & Partial<Step>,
+): Step => ({
+  needsReadingOf: given.on === null ? [] : [given.on],
+  before: [],
+  after: [],
+  timeout: 20_000,
+  stableFor: 0,
+  confirm: { kind: 'key' },
+  ...given,
+});
+
+/** A step that only checks. */
+export const lookStep = (given: Pick<Step, 'id' | 'title' | 'why' | 'before'> & Partial<Step>): Step =>
+  step({ on: null, action: { kind: 'look' }, undo: 'Nothing to undo.', ...given });
+
+/** One step of the same work on several peers. `title` gets the peer, or their number. */
+export const onEachPeer = (name: string, on: PeerId, title: (who: string) => string) => ({
+  id: `${name}:${on}`,
+  title: title(on),
+  group: { id: name, title: (hosts: number) => title(`${hosts} peers`) },
+  on,
+});
+
+export const preCheck = (given: Pick<Step, 'why' | 'before'> & Partial<Step>): Step =>
+  lookStep({ id: 'preflight', title: 'Pre-check', ...given });
+
+export const finalCheck = (given: Pick<Step, 'before'> & Partial<Step>): Step =>
+  lookStep({ id: 'summary', title: 'Final check', why: 'Nothing is changed.', ...given });
+
+/** Whether the reading is for the pre-check, or for a plan of all steps. */
+export const atFirst = (step: string | undefined): boolean => step === undefined || step === 'preflight';

@@ -1,50 +1,44 @@
 import type { PeerId } from '../../cluster/inventory.ts';
 import type { PeerName } from '../../cluster/peer-report.ts';
+import { isPeerName } from '../../commands/weave.ts';
 import { settled } from '../checks/addresses.ts';
 import type { Notes } from '../checks/check.ts';
 import {
-  isDead,
+  noSignOfLife,
   notBack,
   notRefused,
-  othersTell,
   refusesSsh,
   safeToRemove,
   takenOver,
   unseen,
 } from '../checks/dead.ts';
-import { nobodyHas } from '../checks/dead-name.ts';
 import { leftToDo, listWithout, sameLists } from '../checks/files.ts';
 import { fullMesh } from '../checks/links.ts';
 import { namesUnique, notLast, sameSettings } from '../checks/peers.ts';
 import { lockedThere, unitDisabled } from '../checks/service.ts';
 import { disableStep } from './file-steps.ts';
 import { forgetSteps, targetNotes } from './list-steps.ts';
-import type { Step } from './procedure.ts';
-import { markStep, removalNotes, rmpeerStep } from './rmpeer-steps.ts';
 import {
   type ClusterPlan,
   finalCheck,
   idsOf,
+  lookStep,
   type Plan,
   preCheck,
-  reads,
-  step,
-  type Unnamed,
-} from './steps.ts';
+  type Recipe,
+  type Step,
+} from './procedure.ts';
+import { markStep, removalNotes, rmpeerStep } from './rmpeer-steps.ts';
 
 /** One of the other peers runs `weave rmpeer`, once, and gets the addresses of the dead peer. */
-export const removeDeadPeer = (plan: Plan): Unnamed => {
-  const { target } = plan;
+export const removeDeadPeer = (plan: Plan): Recipe => {
+  const { target, others } = plan;
   const id = target.address;
-  const others = plan.others;
   const ids = idsOf(others);
   const removal = { run: plan.id, id, others };
   return {
     title: `Remove dead peer ${id}`,
     afterwards: `Reset ${id} before weave ever starts there again: it still has its old data.`,
-    target: id,
-    hosts: [...others, target],
-    readHost: reads([...others, target], plan.id),
     steps: (notes) => [
       preCheck({
         why: `Nobody may see ${id} any more, and all other peers must agree on its addresses.`,
@@ -73,13 +67,13 @@ export const removeDeadPeer = (plan: Plan): Unnamed => {
       }),
       ...others.map((peer) => markStep(removal, peer, notes)),
       rmpeerStep(removal, notes),
-      ...forgetSteps(plan, others, notes),
+      ...forgetSteps(plan, notes),
       disableStep(target, {
         id: 'disable-again',
         title: `Disable weave at boot on ${id}: it is back`,
         why: `${id} came back during this change, and still has its old data.`,
         optional: 'only if the host will be deleted or reinstalled',
-        checks: [lockedThere(id)],
+        before: [lockedThere(id)],
         orAway: true,
       }),
       finalCheck({
@@ -99,32 +93,32 @@ export const removeDeadPeer = (plan: Plan): Unnamed => {
 };
 
 /** Only a person can tell a dead host from one that is cut off. */
-const evidenceStep = (id: PeerId, ids: readonly PeerId[], notes: Notes): Step =>
-  step({
+const evidenceStep = (id: PeerId, ids: readonly PeerId[], notes: Notes): Step => {
+  const isName = isPeerName(id);
+  const instruction = isName
+    ? `Check that the former ${notes.nickname?.[0] ?? 'peer'} was deleted or reinstalled. Neither its weave nor its containers may ever run again.`
+    : `Check ${[id, ...(notes.away ?? [])].join(' and ')} by console or power, not by network. Weave must be stopped, stay stopped, and be reset before it ever starts again.`;
+  return lookStep({
     id: 'evidence',
-    title: `Confirm that ${id} is dead`,
-    why: 'A host that is only cut off looks the same from here. If weave lives there, two peers hand out the same addresses.',
-    on: null,
-    needsReadingOf: [id, ...ids],
-    before: [isDead(id), unseen(id, ids), ...othersTell(id, ids)],
-    confirm: { kind: 'type', word: notes.word?.[0] ?? id },
+    title: `Confirm that ${id} is ${isName ? 'gone' : 'dead'}`,
+    why: `A ${isName ? 'machine' : 'host'} that is only cut off looks the same from here. If weave lives there, two peers hand out the same addresses.`,
+    needsReadingOf: isName ? ids : [id, ...ids],
+    before: noSignOfLife(id, ids),
+    confirm: { kind: 'type', word: isName ? id : (notes.word?.[0] ?? id) },
     action: {
       kind: 'human',
-      instruction: `Check ${[id, ...(notes.away ?? [])].join(' and ')} by console or power, not by network. Weave must be stopped, stay stopped, and be reset before it ever starts again.`,
-      when: 'weave there is stopped for good',
+      instruction,
+      when: `${isName ? 'it is gone' : 'weave there is stopped'} for good`,
     },
-    undo: 'Nothing to undo.',
   });
+};
 
 /** Takes back the addresses of a peer name that no host has any more. PEERS, links and units stay as they are. */
-export const removeOldName = ({ id: run, members }: ClusterPlan, name: PeerName): Unnamed => {
+export const removeOldName = ({ id: run, members }: ClusterPlan, name: PeerName): Recipe => {
   const ids = idsOf(members);
   const removal = { run, id: name, others: members };
   return {
     title: `Remove old name ${name}`,
-    target: name,
-    hosts: members,
-    readHost: reads(members, run),
     steps: (notes) => [
       preCheck({
         why: 'No peer may have or see this name, and all must agree on its addresses.',
@@ -132,21 +126,7 @@ export const removeOldName = ({ id: run, members }: ClusterPlan, name: PeerName)
         before: [...safeToRemove(name, ids, run), fullMesh(ids), namesUnique(ids), sameLists(ids)],
         takesNotes: (world) => removalNotes(world, ids, name),
       }),
-      step({
-        id: 'evidence',
-        title: `Confirm that ${name} is gone`,
-        why: 'A machine that is only cut off looks the same from here. If weave lives there, two peers hand out the same addresses.',
-        on: null,
-        needsReadingOf: ids,
-        before: [nobodyHas(name, ids), unseen(name, ids), ...othersTell(name, ids)],
-        confirm: { kind: 'type', word: name },
-        action: {
-          kind: 'human',
-          instruction: `Check that the former ${notes.nickname?.[0] ?? 'peer'} was deleted or reinstalled. Neither its weave nor its containers may ever run again.`,
-          when: 'it is gone for good',
-        },
-        undo: 'Nothing to undo.',
-      }),
+      evidenceStep(name, ids, notes),
       ...members.map((peer) => markStep(removal, peer, notes)),
       rmpeerStep(removal, notes),
       finalCheck({ before: [takenOver(name, ids), unseen(name, ids), ...settled(ids)] }),

@@ -12,7 +12,7 @@ import { containersTold, staysDown, unitDisabled } from '../checks/service.ts';
 import { dockerFits } from '../checks/start.ts';
 import { disableStep, retireStep } from './file-steps.ts';
 import { forgetSteps, targetNotes } from './list-steps.ts';
-import { finalCheck, idsOf, type Plan, preCheck, reads, step, type Unnamed } from './steps.ts';
+import { finalCheck, idsOf, type Plan, preCheck, type Recipe, step } from './procedure.ts';
 
 const notesOf = (world: World, ids: readonly PeerId[], id: PeerId): Notes => {
   const { report, facts } = hostIn(world, id);
@@ -28,17 +28,14 @@ const notesOf = (world: World, ids: readonly PeerId[], id: PeerId): Notes => {
 };
 
 /** *Removing a Peer* of Weave's guide, verified by what the other peers say. */
-export const removePeer = (plan: Plan): Unnamed => {
+export const removePeer = (plan: Plan): Recipe => {
   const { target } = plan;
   const id = target.address;
-  const others = plan.others;
-  const ids = idsOf(others);
+  const ids = idsOf(plan.others);
   const all = [...ids, id];
   return {
     title: `Remove ${id}`,
-    target: id,
-    hosts: [...others, target],
-    readHost: reads([...others, target], plan.id, (host) => ({ attached: host === id })),
+    asks: (host) => ({ attached: host === id }),
     steps: (notes) => [
       preCheck({
         why: `The other peers must be able to take over the addresses of ${id}.`,
@@ -60,7 +57,7 @@ export const removePeer = (plan: Plan): Unnamed => {
       }),
       disableStep(target, {
         why: 'Otherwise a reboot would bring it back as a cluster of its own. Weave keeps running for now.',
-        checks: [staysDown(id)],
+        before: [staysDown(id)],
       }),
       step({
         id: 'reset',
@@ -84,7 +81,7 @@ export const removePeer = (plan: Plan): Unnamed => {
         confirm: { kind: 'type', word: notes.word?.[0] ?? id },
         undo: 'Not possible. To have the peer back, add it again.',
       }),
-      ...forgetSteps(plan, others, notes),
+      ...forgetSteps(plan, notes),
       retireStep(plan),
       finalCheck({ before: [handedOver(id, ids), gone(id, ids), ...settled(ids), leftToDo()] }),
     ],

@@ -1,7 +1,7 @@
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { password } from '../../cluster/rules/same.ts';
 import { marksUnchanged, removeMarks } from '../../commands/marks.ts';
-import { unitEnableNow } from '../../commands/unit.ts';
+import { unitName } from '../../commands/unit.ts';
 import { isPeerName, weaveRunsThere, weaveWipe } from '../../commands/weave.ts';
 import { ownersReachable, restartNotes, sameRing, settled } from '../checks/addresses.ts';
 import { mandatory, onlyInPlan } from '../checks/check.ts';
@@ -32,16 +32,24 @@ import {
 } from '../checks/service.ts';
 import { dockerFits, willStart, willStillStart } from '../checks/start.ts';
 import { disableStep, retireStep } from './file-steps.ts';
-import type { Step } from './procedure.ts';
-import { canJoin, startStep, stopStep } from './restart-steps.ts';
-import { atFirst, finalCheck, idsOf, type Plan, preCheck, reads, step, type Unnamed } from './steps.ts';
+import {
+  atFirst,
+  finalCheck,
+  idsOf,
+  onEachPeer,
+  type Plan,
+  preCheck,
+  type Recipe,
+  type Step,
+  step,
+} from './procedure.ts';
+import { canJoin, starting, startStep, stopStep } from './restart-steps.ts';
 
 /** Deletes the stale data of a peer. A member joins anew; a removed host that came back stays out. */
-export const resetPeer = (plan: Plan): Unnamed => {
-  const { members, target } = plan;
+export const resetPeer = (plan: Plan): Recipe => {
+  const { members, target, others: rest } = plan;
   const id = target.address;
-  const rest = plan.others;
-  const [others, hosts] = [idsOf(rest), [...rest, target]];
+  const others = idsOf(rest);
   const all = [...others, id];
   const member = rest.length < members.length;
   const stale: Stale = { id, others, member };
@@ -55,12 +63,10 @@ export const resetPeer = (plan: Plan): Unnamed => {
   const sameOwners = sameRing(all, { byTokens: true });
   return {
     title: `Reset stale peer ${id}`,
-    target: id,
-    hosts,
-    readHost: reads(hosts, plan.id, (host, at) => ({
+    asks: (host, at) => ({
       starts: host === id && member,
       attached: host === id && atFirst(at),
-    })),
+    }),
     steps: (notes) => [
       preCheck({
         why: `The other peers must agree, and ${id} must differ from them.`,
@@ -70,7 +76,7 @@ export const resetPeer = (plan: Plan): Unnamed => {
           othersMajority(stale),
           inMinority(stale),
           nothingOrphaned(stale),
-          ...everyoneAnswers(others, 'This change leaves it alone.'),
+          ...everyoneAnswers(others, () => 'This change leaves it alone.'),
           ...asRoot(id),
           onlyInPlan(dockerRuns(id)),
           underUnit(id),
@@ -107,7 +113,7 @@ export const resetPeer = (plan: Plan): Unnamed => {
         : [
             disableStep(target, {
               why: 'Otherwise a reboot would bring it back once more.',
-              checks: [inNoOtherCluster(stale), lockedThere(id)],
+              before: [inNoOtherCluster(stale), lockedThere(id)],
             }),
           ]),
       step({
@@ -137,7 +143,8 @@ export const resetPeer = (plan: Plan): Unnamed => {
         ? startStep(restart, {
             before: [...soundOthers, nothingLeft(id), ...canJoin(restart)],
             after: [unitRuns(id), joined(id, others), sameOwners, namesUnique(all)],
-            command: unitEnableNow,
+            action: starting(target).action,
+            undo: `systemctl disable --now ${unitName(target.unit)} on ${id}.`,
             title: `Start weave on ${id}: it joins again`,
             why: `${id} is still in PEERS, so it becomes a peer again, with new data. To keep it out, remove it afterwards.`,
           })
@@ -164,11 +171,8 @@ export const resetPeer = (plan: Plan): Unnamed => {
 const unmarkStep = (peer: InventoryPeer, id: PeerId): Step => {
   const on = peer.address;
   return step({
-    id: `unmark:${on}`,
-    title: `Unmark ${id} as removed on ${on}`,
+    ...onEachPeer('unmark', on, (who) => `Unmark ${id} as removed on ${who}`),
     why: 'Its stale data is gone, so nobody needs a warning any more.',
-    on,
-    group: { id: 'unmarks', title: (hosts) => `Unmark ${id} as removed on ${hosts} peers` },
     optional: `a peer with the mark keeps warning of ${id}`,
     before: [...asRoot(on), lockedThere(on)],
     action: {

@@ -1,14 +1,21 @@
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { dockerUpgradeWarning } from '../../cluster/start-obstacles.ts';
-import { unitName, unitStart, unitStop } from '../../commands/unit.ts';
-import { othersOwn, ringKept, sameName, sameRing, shareBack } from '../checks/addresses.ts';
+import { unitEnableNow, unitName, unitStart, unitStop } from '../../commands/unit.ts';
+import { othersOwn, ringKept, sameName, sameRing, settled, shareBack } from '../checks/addresses.ts';
 import { type Check, type Notes, onlyInPlan, warningsAs } from '../checks/check.ts';
 import { encryptsAsOthers } from '../checks/encryption.ts';
 import { listsOthers, sameLists } from '../checks/files.ts';
 import { asRoot } from '../checks/hosts.ts';
 import { joined, outOfSight } from '../checks/links.ts';
 import { notRemoved } from '../checks/marks.ts';
-import { answers, majorityWithout, sameSettings, whereOthers } from '../checks/peers.ts';
+import {
+  allAnswer,
+  answers,
+  majorityWithout,
+  namesUnique,
+  sameSettings,
+  whereOthers,
+} from '../checks/peers.ts';
 import { selfRecognised } from '../checks/prime.ts';
 import {
   bootNotes,
@@ -22,8 +29,7 @@ import {
 } from '../checks/service.ts';
 import { notedUpdate, startFailed, willStillStart } from '../checks/start.ts';
 import { unitReadsList } from '../checks/unit-files.ts';
-import type { Step } from './procedure.ts';
-import { step } from './steps.ts';
+import { type Step, step } from './procedure.ts';
 
 /** The peer that restarts, and the others. */
 export type Restart = {
@@ -31,8 +37,21 @@ export type Restart = {
   readonly others: readonly PeerId[];
   /** Further peers, which are down: PEERS names them, and they can't be asked. */
   readonly absent?: readonly PeerId[];
-  /** For several restarts in one change: `stop:ADDRESS` instead of `stop`. */
-  readonly stepId?: (what: 'stop' | 'work' | 'start') => string;
+  /** One of several restarts in a change: its steps are `stop:ADDRESS` instead of `stop`. */
+  readonly isTurn?: true;
+};
+
+const stepId = (what: string, { peer, isTurn }: Restart): string =>
+  isTurn ? `${what}:${peer.address}` : what;
+
+/** Between the turns of several peers nothing may be wrong, and nobody can accept a warning. */
+export const allWell = (ids: readonly PeerId[], ...more: readonly Check[]): readonly Check[] => {
+  const checks = [
+    allAnswer(ids, { strictly: true }),
+    ...settled(ids, sameRing(ids, { orNone: true })),
+    ...more,
+  ];
+  return ids.length === 0 ? [] : [...checks, namesUnique(ids)].map((one) => warningsAs('block', one));
 };
 
 /** Weave there will find the other peers, and not form a cluster of its own. */
@@ -95,20 +114,18 @@ export const comeBackStep = (restart: Restart): Step => {
       unitRuns(id, { atBoot: false }),
       sameName(id),
       // Else its next prime would count it twice.
-      selfRecognised(id),
+      selfRecognised([id]),
       sameRing([...others, id], { orNone: true }),
       shareBack(id),
     ],
   });
 };
 
-export const stopStep = (
-  { peer, others, stepId = (what) => what }: Restart,
-  given: Pick<Step, 'before'> & Partial<Step>,
-): Step => {
+export const stopStep = (restart: Restart, given: Pick<Step, 'before'> & Partial<Step>): Step => {
+  const { peer, others } = restart;
   const id = peer.address;
   return step({
-    id: stepId('stop'),
+    id: stepId('stop', restart),
     title: `Stop weave on ${id}`,
     why: 'It keeps its addresses and its data. Its containers lose the weave network until it is back.',
     on: id,
@@ -120,11 +137,11 @@ export const stopStep = (
   });
 };
 
-const workStep = ({ peer, stepId = (what) => what }: Restart, noted: Notes): Step => {
-  const id = peer.address;
+const workStep = (restart: Restart, noted: Notes): Step => {
+  const id = restart.peer.address;
   const warning = notedUpdate(noted, id) ?? dockerUpgradeWarning(noted.versions ?? []);
   return step({
-    id: stepId('work'),
+    id: stepId('work', restart),
     title: `Patch or reboot ${id}`,
     why: 'Weave is stopped there. The other peers keep running.',
     on: id,
@@ -142,35 +159,36 @@ const workStep = ({ peer, stepId = (what) => what }: Restart, noted: Notes): Ste
   });
 };
 
+/** What all steps that start weave have in common. */
+export const starting = (peer: InventoryPeer, command = unitEnableNow) => ({
+  title: `Start weave on ${peer.address}`,
+  on: peer.address,
+  action: { kind: 'command', command: () => command(peer) } as const,
+  hopeless: startFailed(peer.address),
+  timeout: 90_000,
+});
+
 /** After a reboot systemd may have started weave already. */
 export const startStep = (
-  { peer, others, stepId = (what) => what }: Restart,
-  {
-    before,
-    after,
-    command = unitStart,
-    ...given
-  }: Pick<Step, 'before' | 'after'> &
-    Partial<Pick<Step, 'title' | 'why'>> & { readonly command?: typeof unitStart },
+  restart: Restart,
+  { before, after, ...given }: Pick<Step, 'before' | 'after'> & Partial<Step>,
 ): Step => {
+  const { peer, others } = restart;
   const id = peer.address;
   return step({
-    id: stepId('start'),
-    title: `Start weave on ${id}`,
+    ...starting(peer, unitStart),
+    id: stepId('start', restart),
     why: 'It connects to the other peers again.',
-    on: id,
     before: [...before, ...willStillStart(id), lockedThere(id)],
-    action: { kind: 'command', command: () => command(peer) },
     after: [
       answers(id),
       whereOthers(others, joined(id, others)),
       ...sameSettings([...others, id], { version: false }),
       ...after,
     ],
-    hopeless: startFailed(id),
     timeout: 120_000,
     stableFor: 5_000,
-    undo: `systemctl ${command === unitStart ? 'stop' : 'disable --now'} ${unitName(peer.unit)} on ${id}.`,
+    undo: `systemctl stop ${unitName(peer.unit)} on ${id}.`,
     ...given,
   });
 };

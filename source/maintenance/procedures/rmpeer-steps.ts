@@ -20,8 +20,7 @@ import { asRoot } from '../checks/hosts.ts';
 import { awayNow, hostIn, typedName } from '../checks/known-hosts.ts';
 import { earlierEnded, marked } from '../checks/marks.ts';
 import { unitDisabled } from '../checks/service.ts';
-import type { Step } from './procedure.ts';
-import { idsOf, step } from './steps.ts';
+import { idsOf, onEachPeer, type Step, step } from './procedure.ts';
 
 /** `id`: the dead host, or an old peer name that no host has. */
 type Removal = {
@@ -52,11 +51,8 @@ export const markStep = ({ run, id }: Removal, peer: InventoryPeer, notes: Notes
   const hasDied = (world: World) =>
     hostIn(world, on).problem !== null && on !== notes.executor?.[0] && !away.includes(on);
   return step({
-    id: `mark:${on}`,
-    title: `Mark ${id} as removed on ${on}`,
+    ...onEachPeer('mark', on, (who) => `Mark ${id} as removed on ${who}`),
     why: 'So that nobody removes it twice, and all see it if it comes back.',
-    on,
-    group: { id: 'marks', title: (hosts) => `Mark ${id} as removed on ${hosts} peers` },
     optional: away.includes(on)
       ? `${on} is away`
       : (world) => (hasDied(world) ? `only if weave on ${on} is dead, too: check its console` : null),
@@ -65,11 +61,7 @@ export const markStep = ({ run, id }: Removal, peer: InventoryPeer, notes: Notes
     action: {
       kind: 'command',
       command: (world) => {
-        const [[name], [executor], [nickname = '']] = [
-          world.notes.name ?? [],
-          world.notes.executor ?? [],
-          world.notes.nickname ?? [],
-        ];
+        const { name: [name] = [], executor: [executor] = [], nickname: [nickname = ''] = [] } = world.notes;
         return name === undefined || !isPeerName(name) || executor === undefined || !isWeaveAddress(executor)
           ? null
           : addMark(peer, { name, address: isPeerName(id) ? NO_HOST : id, nickname, run, executor });

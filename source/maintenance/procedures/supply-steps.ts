@@ -22,8 +22,7 @@ import {
   scriptThere,
   type Target,
 } from '../checks/upgrade.ts';
-import type { Step } from './procedure.ts';
-import { idsOf, step } from './steps.ts';
+import { idsOf, onEachPeer, type Step, step } from './procedure.ts';
 import type { Goal } from './upgrade-goal.ts';
 
 /** `donors`: hosts that may have the script or the images. */
@@ -39,13 +38,7 @@ const liveFirst = (world: World, hosts: readonly InventoryPeer[]): readonly Inve
 };
 
 const common = (id: string, title: string, { address }: InventoryPeer) =>
-  ({
-    id: `${id}:${address}`,
-    title: `${title} ${address}`,
-    group: { id, title: (hosts: number) => `${title} ${hosts} peers` },
-    on: address,
-    atRest: 'always',
-  }) as const;
+  ({ ...onEachPeer(id, address, (who) => `${title} ${who}`), atRest: 'always' }) as const;
 
 const placeStep = (peer: InventoryPeer, { goal, target, donors }: Supply): Step => {
   const command = (world: World) => {

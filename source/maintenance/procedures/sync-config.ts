@@ -11,19 +11,26 @@ import { holds } from '../checks/reports.ts';
 import { canBeEnabled, startsWithHost } from '../checks/service.ts';
 import { copyIsRead } from '../checks/start.ts';
 import { fileStep, unitStep } from './file-steps.ts';
-import type { Step } from './procedure.ts';
-import { atFirst, finalCheck, idsOf, type Plan, preCheck, reads, step, type Unnamed } from './steps.ts';
+import {
+  atFirst,
+  finalCheck,
+  idsOf,
+  onEachPeer,
+  type Plan,
+  preCheck,
+  type Recipe,
+  type Step,
+  step,
+} from './procedure.ts';
 
 /** Copies the environment file and the unit of one host to all others. Nothing is started or stopped. */
-export const syncConfig = (plan: Plan): Unnamed => {
+export const syncConfig = (plan: Plan): Recipe => {
   const { id: run, members } = plan;
   const from = plan.target.address;
   const [ids, others] = [idsOf(members), plan.others];
   return {
     title: `Sync config from ${from}`,
-    target: from,
-    hosts: members,
-    readHost: reads(members, run, (_, at) => ({ starts: atFirst(at) })),
+    asks: (_, at) => ({ starts: atFirst(at) }),
     steps: (notes) => [
       preCheck({
         why: `All hosts get the files of ${from}.`,
@@ -80,11 +87,8 @@ const whySkip = ({ address: id }: InventoryPeer, notes: Notes): string =>
 const enableStep = (host: InventoryPeer, notes: Notes): Step => {
   const id = host.address;
   return step({
-    id: `enable:${id}`,
-    title: `Enable weave at boot on ${id}`,
+    ...onEachPeer('enable', id, (who) => `Enable weave at boot on ${who}`),
     why: 'Else weave stays down after a reboot. Nothing starts now.',
-    on: id,
-    group: { id: 'enables', title: (hosts) => `Enable weave at boot on ${hosts} peers` },
     optional: whySkip(host, notes),
     before: [...asRoot(id), canBeEnabled(id)],
     action: { kind: 'command', command: () => unitEnable(host) },

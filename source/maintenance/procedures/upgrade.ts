@@ -2,7 +2,7 @@ import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { byNumbers, downloadAddress, traitsOf } from '../../cluster/release.ts';
 import { password } from '../../cluster/rules/same.ts';
 import { leftAsItWas, swapScript } from '../../commands/upgrade.ts';
-import { restartNotes, sameRing, settled, shareBack } from '../checks/addresses.ts';
+import { restartNotes, shareBack } from '../checks/addresses.ts';
 import {
   allPass,
   type Check,
@@ -13,7 +13,7 @@ import {
   type World,
   warningsAs,
 } from '../checks/check.ts';
-import { allAnswer, majorityWithout, namesUnique, sameSettings } from '../checks/peers.ts';
+import { majorityWithout, sameSettings } from '../checks/peers.ts';
 import { holds } from '../checks/reports.ts';
 import { containersTold, lockedThere, stoppedThere } from '../checks/service.ts';
 import { willStart } from '../checks/start.ts';
@@ -29,32 +29,22 @@ import {
   targetFits,
   targetStarts,
 } from '../checks/upgrade.ts';
-import type { Step } from './procedure.ts';
-import { canComeBack, canStop, comeBackStep, type Restart, stopStep } from './restart-steps.ts';
 import {
   atFirst,
   type ClusterPlan,
   finalCheck,
   idsOf,
   preCheck,
-  reads,
+  type Recipe,
+  type Step,
   step,
-  type Unnamed,
-} from './steps.ts';
+} from './procedure.ts';
+import { allWell, canComeBack, canStop, comeBackStep, type Restart, stopStep } from './restart-steps.ts';
 import { supplySteps } from './supply-steps.ts';
 import { goalNotes } from './upgrade-goal.ts';
 
 /** `isDown`: it is out of service anyway, so nothing is lost by its stop. */
 type Turn = Restart & { readonly isDown: boolean };
-
-const allWell = (ids: readonly PeerId[]): readonly Check[] =>
-  ids.length === 0
-    ? []
-    : [
-        allAnswer(ids, { strictly: true }),
-        ...settled(ids, sameRing(ids, { orNone: true })),
-        namesUnique(ids),
-      ].map((one) => warningsAs('block', one));
 
 const arrived = (id: PeerId, target: Target): readonly Check[] => [
   scriptInstalled(id, target),
@@ -142,7 +132,7 @@ const trialStep = (id: PeerId, { version }: Target): Step =>
 /** Brings every peer to the script that waits at `place`, one after the other. */
 export const upgradeTo =
   (place: Target['place']) =>
-  ({ id: run, members, upgrade }: ClusterPlan): Unnamed => {
+  ({ members, upgrade }: ClusterPlan): Recipe => {
     if (upgrade === undefined) throw new RangeError('an upgrade needs a goal');
     const { goal, known } = upgrade;
     const target = { ...goal.release, place };
@@ -162,7 +152,7 @@ export const upgradeTo =
         others: rest.filter((id) => up.includes(id)),
         absent: rest.filter((id) => !up.includes(id)),
         isDown: isDown(peer.address),
-        stepId: (what) => `${what}:${peer.address}`,
+        isTurn: true,
       };
     };
     const turns = peers.map(turnOf);
@@ -216,11 +206,11 @@ export const upgradeTo =
       about: [...(place === 'old' ? [] : [`From: ${origin}`, `sha256: ${target.digest}`]), traitsOf(target)],
       target: goal.only ?? null,
       hosts,
-      readHost: reads(hosts, run, (host, at) => ({
+      asks: (host, at) => ({
         starts: true,
         upgrade: true,
         attached: atFirst(at) && changed.includes(host),
-      })),
+      }),
       steps: () => steps,
     };
   };

@@ -42,12 +42,8 @@ export const entryFor = (
   const names = namesOf(run).filter(([address]) => !known.has(address));
   const stamp = { at: moment.at, run: run.id, ...(names.length > 0 && { names: Object.fromEntries(names) }) };
   switch (effect.kind) {
-    case 'record': {
-      const notes = Object.fromEntries(
-        Object.entries(effect.notes).map(([name, values]) => [name, [...values]]),
-      );
-      return { kind: 'arrived', ...stamp, step: effect.step, title: shownTitle(run), notes };
-    }
+    case 'record':
+      return { kind: 'arrived', ...stamp, step: effect.step, title: shownTitle(run), notes: effect.notes };
     case 'journal':
       return { ...stamp, ...withDetails(effect.entry, run) };
     case 'run': {
@@ -86,18 +82,8 @@ const problemOf = (outcome: Outcome): string => {
   return outcome.kind === 'killed' ? `signal ${clean(outcome.signal, 40)}` : clean(outcome.why.text, 1000);
 };
 
-type Stamp = { readonly at: string; readonly run: string };
-
-export const outcomeEntry = (
-  stamp: Stamp,
-  step: string,
-  attempt: number,
-  outcome: Outcome,
-): JournalEntry => ({
-  kind: 'outcome',
-  ...stamp,
-  step,
-  attempt,
+/** What the log keeps of an outcome. */
+export const loggedOutcome = (outcome: Outcome) => ({
   how: outcome.kind,
   code: outcome.kind === 'exited' ? outcome.code : null,
   output: printed(outcome).join('\n'),

@@ -3,6 +3,7 @@ import { type Handover, shortened } from '../../journal/handover.ts';
 import { type LockRecord, mayHaveChanged, placeOf } from '../../lock/record.ts';
 import type { Step } from '../procedures/procedure.ts';
 import type { Run, StepPhase } from '../run/run.ts';
+import { stepsOf } from '../run/run-steps.ts';
 import { hostCount, stagesOf, titleOf } from '../run/stages.ts';
 import { hostNames } from '../words/effects.ts';
 import { named, namesOf } from '../words/titles.ts';
@@ -19,9 +20,9 @@ const stateOf = (run: Run, step: Step, phase: StepPhase | undefined): keyof Prog
 
 /** The steps of a change by their state. Of a step for several hosts, each part names its hosts. */
 export const progressOf = (run: Run): Progress => {
-  const all = run.procedure.steps(run.notes);
+  const all = stepsOf(run);
   const phases = new Map(all.map((step, index) => [step, run.phases[index]]));
-  const stages = stagesOf(run, all);
+  const stages = stagesOf(run);
   const names = namesOf(run);
   const titles = (state: keyof Progress) =>
     shortened(
@@ -30,7 +31,7 @@ export const progressOf = (run: Run): Progress => {
           const part = steps.filter((step) => stateOf(run, step, phases.get(step)) === state);
           if (part.length === steps.length) return title;
           return hostCount(part) > 1
-            ? `${titleOf(part, all)} (${hostNames(run, part)})`
+            ? `${titleOf(run, part)} (${hostNames(run, part)})`
             : part.map((step) => step.title);
         })
         .map((title) => named(names, title)),

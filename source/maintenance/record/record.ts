@@ -2,11 +2,11 @@ import type { PeerId } from '../../cluster/inventory.ts';
 import { memoize } from '../../cluster/memoize.ts';
 import type { JournalEntry, Opened } from '../../journal/entry.ts';
 import type { Handover } from '../../journal/handover.ts';
+import { upper } from '../../text/words.ts';
 import { changeWords, isChangeKind, isUpgrade } from '../procedures/index.ts';
 import { acceptedWords, named } from '../words/titles.ts';
 import { undoSentences } from '../words/undo.ts';
-import type { RecordedStep } from './steps.ts';
-import { stepsIn } from './steps.ts';
+import { type RecordedStep, stepsIn } from './steps.ts';
 
 type Log = readonly JournalEntry[];
 
@@ -136,9 +136,7 @@ export const recordOf = memoize((log: Log): ChangeRecord | null => {
   const undo =
     doneElsewhere.length > 0 ? ['Read the log of the earlier steps first: they may not allow it.'] : [];
   return {
-    title:
-      log.findLast((entry) => entry.kind === 'closed')?.title ??
-      `${words.charAt(0).toUpperCase()}${words.slice(1)}`,
+    title: log.findLast((entry) => entry.kind === 'closed')?.title ?? upper(words),
     end,
     result: results[end],
     opened,

@@ -4,7 +4,7 @@ import type { Confirmation } from '../../journal/entry.ts';
 import { Secret } from '../../text/secret.ts';
 import { type CheckRecord, runChecks, type World } from '../checks/check.ts';
 import { isDone, type Step } from '../procedures/procedure.ts';
-import type { Run, StepPhase } from './run.ts';
+import type { PhaseOf, Run } from './run.ts';
 import {
   areRead,
   complete,
@@ -71,7 +71,7 @@ export const startStep = (
   run: Run,
   step: Step,
   now: Millis,
-  { command }: Extract<StepPhase, { phase: 'ready' }>,
+  { command }: PhaseOf<'ready'>,
   confirmed?: Confirmation,
 ): Next => {
   const { action } = step;
@@ -131,29 +131,18 @@ const isConfirmed = (
   checks.every((one) => one.level === 'pass' || (one.about !== undefined && isAccepted(run, step, one)));
 
 export const skip = (run: Run, step: Step, world: World, reason: string): Next =>
-  complete(
-    run,
-    step,
-    world,
-    { phase: 'skipped', at: world.now, reason },
-    { kind: 'skipped', step: step.id, check: '', reason },
-  );
+  complete(run, step, world, { phase: 'skipped' }, { kind: 'skipped', step: step.id, check: '', reason });
 
 /** Checks a step that has not started: nothing to do, blocked, or ready. */
 export const evaluateStep = (
   run: Run,
   step: Step,
   world: World,
-  phase: Extract<StepPhase, { phase: 'checking' | 'blocked' | 'ready' }>,
+  phase: PhaseOf<'checking' | 'blocked' | 'ready'>,
   now: Millis,
 ): Next => {
   const { since } = phase;
-  const wanted = renewReadings(
-    step,
-    world,
-    since,
-    phase.phase === 'ready' ? readEvery.ready : readEvery.blocked,
-  );
+  const wanted = renewReadings(step, world, since, readEvery[phase.phase]);
   if (!areRead(step, world, since) || unreadOfGroup(run, step).length > 0) return [run, wanted];
   const checks = checkStep(step, world, run.sent.has(step.id));
   const blocked: Next = [
@@ -177,9 +166,7 @@ export const evaluateStep = (
   const sameAsBefore =
     phase.phase === 'ready' &&
     sameResults(phase.checks, checks) &&
-    (phase.command === null || command === null
-      ? phase.command === command
-      : sameCommand(phase.command, command)) &&
+    sameCommand(phase.command, command) &&
     sameShown(phase.shown, shown);
   if (sameAsBefore) return [run, wanted];
   const confirmationId = run.lastNumber + 1;

@@ -1,5 +1,7 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
 import type { LockRecord } from '../../lock/record.ts';
+import type { Notes, World } from '../checks/check.ts';
+import type { Procedure } from '../procedures/procedure.ts';
 import type { Run, RunEffect, StepPhase } from './run.ts';
 import { arrive, becomeUncertain, log, type Next, next } from './run-steps.ts';
 
@@ -26,14 +28,11 @@ const newRun = (id: string, procedure: Run['procedure'], notes: Run['notes']): R
 /** What a person accepted in a plan. It counts for the change, too. */
 export type Decided = Pick<Run, 'acknowledged' | 'accepted' | 'overridden'>;
 
-export const openRun = (
-  id: string,
-  procedure: Run['procedure'],
-  notes: Run['notes'],
-  now: Millis,
-  decisions?: Decided,
-): Next => {
-  const [run, effects] = arrive({ ...newRun(id, procedure, notes), ...decisions }, now);
+export const openRun = (id: string, procedure: Run['procedure'], now: Millis, decided?: Decided): Next => {
+  const fresh = newRun(id, procedure, {});
+  // `decided` may be the whole run of the plan.
+  const { acknowledged, accepted, overridden } = decided ?? fresh;
+  const [run, effects] = arrive({ ...fresh, acknowledged, accepted, overridden }, now);
   const entry = (kind: 'acknowledged' | 'override', name: string, reason: string): RunEffect => {
     const [step = '', ...check] = name.split('/');
     return log({ kind, step, check: check.join('/'), reason });
@@ -50,6 +49,17 @@ export const openRun = (
 export const openPlan = (procedure: Run['procedure'], now: Millis): Next =>
   arrive({ ...newRun('plan', procedure, {}), lock: { kind: 'none' } }, now);
 
+/** The notes that the first step would take now. They decide what the other steps do. */
+export const plannedNotes = (procedure: Procedure, world: World | null): Notes =>
+  world === null ? {} : { ...procedure.steps(world.notes)[0]?.takesNotes?.(world), ...world.notes };
+
+/** Before the first check is done, the steps are those of the plan. */
+export const withPlannedNotes = (run: Run): Run => {
+  if (run.at > 0) return run;
+  const notes = plannedNotes(run.procedure, run.world);
+  return { ...run, notes, world: run.world && { ...run.world, notes } };
+};
+
 /**
  * Resumes a change at the step of its lock record. If the command there may have run, the step is uncertain until its result is
  * seen, and only a person repeats it. If the step is unknown, the change starts again.
@@ -59,7 +69,7 @@ export const resumeRun = (
   procedure: Run['procedure'],
   now: Millis,
 ): Next => {
-  if (left === null) return openRun(id, procedure, {}, now);
+  if (left === null) return openRun(id, procedure, now);
   const { notes: recorded = {} } = left;
   const steps = procedure.steps(recorded);
   const found = steps.findIndex((step) => step.id === left.id);
@@ -70,8 +80,8 @@ export const resumeRun = (
   const phases = steps.map((one, index): StepPhase => {
     if (index >= at) return { phase: 'waiting' };
     return notes.skipped?.includes(one.id)
-      ? { phase: 'skipped', at: now, reason: 'skipped before the resume' }
-      : { phase: 'done', at: now, already: notes.unchanged?.includes(one.id) === true };
+      ? { phase: 'skipped' }
+      : { phase: 'done', already: notes.unchanged?.includes(one.id) === true };
   });
   const commandsBefore = (end: number) =>
     steps.filter(

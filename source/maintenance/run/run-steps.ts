@@ -14,7 +14,13 @@ export const freshness: Millis = 10_000;
 export const readingFreshness: Millis = 60_000;
 
 /** How old readings get before they are renewed, in ms. */
-export const readEvery = { verifying: 5_000, uncertain: 5_000, blocked: 10_000, ready: 30_000 } as const;
+export const readEvery = {
+  verifying: 5_000,
+  uncertain: 5_000,
+  checking: 10_000,
+  blocked: 10_000,
+  ready: 30_000,
+};
 
 export const next = (run: Run, ...effects: readonly RunEffect[]): Next => [run, effects];
 export const readHosts = ({ needsReadingOf: hosts }: Step): RunEffect => ({ kind: 'inspect', hosts });
@@ -25,7 +31,9 @@ export const withPhase = (run: Run, phase: StepPhase): Run => ({
   phases: run.phases.map((before, index) => (index === run.at ? phase : before)),
 });
 
-export const stepAt = (run: Run): Step | undefined => run.procedure.steps(run.notes)[run.at];
+export const stepsOf = ({ procedure, notes }: Run): readonly Step[] => procedure.steps(notes);
+
+export const stepAt = (run: Run): Step | undefined => stepsOf(run)[run.at];
 
 /** Whether all hosts of this step were read since then. A failed reading counts. */
 export const areRead = (step: Step, { readings }: World, since: Millis): boolean =>
@@ -33,17 +41,14 @@ export const areRead = (step: Step, { readings }: World, since: Millis): boolean
 
 /** The steps that can be confirmed together with this one: the rest of its group whose command was never sent. */
 export const restOfGroup = (run: Run, step: Step): readonly Step[] =>
-  run.procedure
-    .steps(run.notes)
+  stepsOf(run)
     .slice(run.at + 1)
     .filter((one) => one.group !== undefined && one.group.id === step.group?.id && !run.sent.has(one.id));
 
 /** What a skip leaves out: all hosts of the question, if each of them may be skipped; otherwise this step. */
 export const skippedTogether = (run: Run, step: Step): readonly Step[] => {
   const phase = run.phases[run.at];
-  const asked = run.procedure
-    .steps(run.notes)
-    .filter(({ id }) => phase?.phase === 'ready' && phase.shown.has(id));
+  const asked = stepsOf(run).filter(({ id }) => phase?.phase === 'ready' && phase.shown.has(id));
   return asked.length > 0 && asked.every((one) => whyOptional(one, run.world) !== null) ? asked : [step];
 };
 
@@ -119,15 +124,14 @@ export const verified = (
 ): Next => {
   const phase = run.phases[run.at];
   const took =
-    phase?.phase === 'verifying' && phase.began !== undefined ? { took: world.now - phase.began } : {};
-  const because = checks.map((one) => one.because);
-  return complete(
-    run,
-    step,
-    world,
-    { phase: 'done', at: world.now, already, ...took },
-    { kind: 'verified', step: step.id, already, because },
-  );
+    phase?.phase === 'verifying' && phase.began !== undefined ? world.now - phase.began : undefined;
+  const entry: RunNote = {
+    kind: 'verified',
+    step: step.id,
+    already,
+    because: checks.map((one) => one.because),
+  };
+  return complete(run, step, world, { phase: 'done', already, took }, entry);
 };
 
 type Trouble = { readonly why: string; readonly checks?: readonly CheckRecord[] };
@@ -162,7 +166,7 @@ const notStarted: readonly StepPhase['phase'][] = ['waiting', 'checking', 'block
 /** Whether no command was sent, and no manual step done, in this session or before. */
 export const changedNothing = (run: Run): boolean =>
   run.sent.size === 0 &&
-  run.procedure.steps(run.notes).every(({ action }, index) => {
+  stepsOf(run).every(({ action }, index) => {
     const phase = run.phases[index] ?? { phase: 'waiting' };
     return (
       action.kind === 'look' || notStarted.includes(phase.phase) || (phase.phase === 'done' && phase.already)

@@ -6,23 +6,27 @@ import type { Secret } from '../../text/secret.ts';
 import type { CheckRecord, Notes, World } from '../checks/check.ts';
 import type { Procedure } from '../procedures/procedure.ts';
 
+/** Since when a step is in its phase, and what its checks said last. */
+type Checked<Name> = {
+  readonly phase: Name;
+  readonly since: Millis;
+  readonly checks: readonly CheckRecord[];
+};
+
 export type StepPhase =
   | { readonly phase: 'waiting' }
   /** Its hosts are being read. */
   | { readonly phase: 'checking'; readonly since: Millis }
   /** A check blocks, is unknown, or warns and was not accepted. */
-  | { readonly phase: 'blocked'; readonly since: Millis; readonly checks: readonly CheckRecord[] }
-  | {
-      readonly phase: 'ready';
-      readonly since: Millis;
-      readonly checks: readonly CheckRecord[];
+  | Checked<'blocked'>
+  | (Checked<'ready'> & {
       /** Only this number confirms it. Whatever changes on the screen gets a new one. */
       readonly confirmationId: number;
       /** What was shown, and will be sent. Null if nothing is sent. */
       readonly command: Command<'changes'> | null;
       /** What a person sees of this step and of the rest of its group, with secrets, by step id. */
       readonly shown: ReadonlyMap<string, Secret>;
-    }
+    })
   | {
       readonly phase: 'running';
       readonly since: Millis;
@@ -30,32 +34,20 @@ export type StepPhase =
       readonly progress?: Progress;
     }
   /** The command may have run: the connection broke, or nobody could see the result. */
-  | {
-      readonly phase: 'uncertain';
-      readonly since: Millis;
-      readonly why: string;
-      readonly checks: readonly CheckRecord[];
-    }
-  | {
-      readonly phase: 'verifying';
-      readonly since: Millis;
+  | (Checked<'uncertain'> & { readonly why: string })
+  | (Checked<'verifying'> & {
       readonly outcome: Outcome | null;
       /** When its command was sent, if that was in this session. */
       readonly began?: Millis;
-      readonly checks: readonly CheckRecord[];
       /** Since when the result is there. Null if it is not. */
       readonly heldSince: Millis | null;
-    }
-  | {
-      readonly phase: 'failed';
-      readonly since: Millis;
-      readonly why: string;
-      readonly checks: readonly CheckRecord[];
-      readonly changed: 'no' | 'maybe';
-    }
+    })
+  | (Checked<'failed'> & { readonly why: string; readonly changed: 'no' | 'maybe' })
   /** `already`: nothing had to run. `took`: from the command to its verified result. */
-  | { readonly phase: 'done'; readonly at: Millis; readonly already: boolean; readonly took?: Millis }
-  | { readonly phase: 'skipped'; readonly at: Millis; readonly reason: string };
+  | { readonly phase: 'done'; readonly already: boolean; readonly took?: Millis }
+  | { readonly phase: 'skipped' };
+
+export type PhaseOf<Name extends StepPhase['phase']> = Extract<StepPhase, { phase: Name }>;
 
 /** The lock, as this run sees it. `none`: only a plan, so nothing can be sent. `lost` is final. */
 export type LockState =
@@ -117,6 +109,8 @@ export type RunEvent =
   | { readonly kind: 'progress'; readonly attempt: number; readonly progress: Progress }
   | { readonly kind: 'lock'; readonly lock: LockState };
 
+export type EventOf<Kind extends RunEvent['kind']> = Extract<RunEvent, { kind: Kind }>;
+
 /** What the performer has to do, in this order. */
 export type RunEffect =
   /** Read these hosts. `renews`: a reading in progress is enough. */
@@ -134,17 +128,9 @@ export type RunEffect =
   /** Write the step and the notes into the lock record, so that anybody can resume. */
   | { readonly kind: 'record'; readonly step: string; readonly notes: Notes }
   | { readonly kind: 'close'; readonly how: 'finished' | 'paused' | 'lost-lock' };
-
-type NoteKind =
-  | 'verified'
-  | 'not-verified'
-  | 'uncertain'
-  | 'said'
-  | 'acknowledged'
-  | 'override'
-  | 'skipped'
-  | 'lock';
-type Unstamped<Entry> = Entry extends { readonly kind: NoteKind } ? Omit<Entry, 'at' | 'run'> : never;
+type Unstamped<Entry> = Entry extends unknown ? Omit<Entry, 'at' | 'run'> : never;
 
 /** An entry of the journal, besides commands and their outcomes. */
-export type RunNote = Unstamped<JournalEntry>;
+export type RunNote = Unstamped<
+  Exclude<JournalEntry, { kind: 'opened' | 'arrived' | 'intent' | 'outcome' | 'closed' }>
+>;

@@ -3,6 +3,7 @@ import type { Place } from '../../lock/record.ts';
 import { age } from '../../text/words.ts';
 import { isDone, type Step } from '../procedures/procedure.ts';
 import type { Run, StepPhase } from './run.ts';
+import { stepsOf } from './run-steps.ts';
 
 /** Steps that people see as one: the same work on several hosts, or a single step. */
 export type Stage = {
@@ -32,11 +33,11 @@ const mostUrgent: readonly StepPhase['phase'][] = [
 
 export const hostCount = (steps: readonly Step[]): number => new Set(steps.map(({ on }) => on)).size;
 
-/** One title for several steps of a group. `all`: every step of the change. */
-export const titleOf = (steps: readonly Step[], all: readonly Step[]): string => {
+/** One title for several steps of a group. */
+export const titleOf = (run: Run, steps: readonly Step[]): string => {
   const [first] = steps;
   if (first?.group === undefined) return first?.title ?? '';
-  const group = all.filter((one) => one.group?.id === first.group?.id);
+  const group = stepsOf(run).filter((one) => one.group?.id === first.group?.id);
   const isOneOfMany = hostCount(steps) === 1 && hostCount(group) > 1;
   return group.length === 1 || isOneOfMany ? first.title : first.group.title(hostCount(steps));
 };
@@ -52,43 +53,40 @@ const noteOf = (steps: readonly Step[], phases: readonly StepPhase[]): string =>
 };
 
 /**
- * Indexes of the steps that had something to do, or will have. If an earlier step changes its host, nobody can tell yet, so
+ * The steps that had something to do, or will have. If an earlier step changes its host, nobody can tell yet, so
  * the step counts.
  */
-const withWork = ({ phases, notes, world }: Run, steps: readonly Step[]): ReadonlySet<number> => {
+const withWork = ({ procedure, phases, notes, world }: Run): readonly Step[] => {
   const changed = new Set<PeerId>();
-  const found = new Set<number>();
-  steps.forEach((step, index) => {
+  return procedure.steps(notes).filter((step, index) => {
     const phase = phases[index] ?? { phase: 'waiting' };
     const isOpen = phase.phase === 'waiting' || phase.phase === 'checking';
     const isIdle =
       (phase.phase === 'done' && phase.already) ||
       ((isOpen || phase.phase === 'skipped') && step.needless?.(notes) != null) ||
       (isOpen && step.on !== null && !changed.has(step.on) && world !== null && isDone(step, world));
-    if (isIdle) return;
-    found.add(index);
+    if (isIdle) return false;
     // A new file or image changes nothing that runs.
     if (step.on !== null && step.file === undefined && step.atRest !== 'always') changed.add(step.on);
+    return true;
   });
-  return found;
 };
 
 /** The steps as people see them. The pre-check is left out, and so are steps that have nothing to do. */
-export const stagesOf = (run: Run, all: readonly Step[]): readonly Stage[] => {
-  const shown = withWork(run, all);
-  const groups: number[][] = [];
-  all.forEach((step, index) => {
-    if (!shown.has(index) || (index === 0 && step.action.kind === 'look')) return;
+export const stagesOf = (run: Run): readonly Stage[] => {
+  const all = stepsOf(run);
+  const groups: Step[][] = [];
+  for (const step of withWork(run)) {
+    if (step === all[0] && step.action.kind === 'look') continue;
     const group = groups.at(-1);
-    if (group !== undefined && step.group !== undefined && all[group[0] ?? 0]?.group?.id === step.group.id)
-      group.push(index);
-    else groups.push([index]);
-  });
-  return groups.map((indexes) => {
-    const steps = indexes.flatMap((index) => all[index] ?? []);
-    const phases = indexes.map((index): StepPhase => run.phases[index] ?? { phase: 'waiting' });
+    if (step.group !== undefined && group?.[0]?.group?.id === step.group.id) group.push(step);
+    else groups.push([step]);
+  }
+  return groups.map((steps) => {
+    const indexes = steps.map((step) => all.indexOf(step));
+    const phases = indexes.flatMap((index) => run.phases[index] ?? []);
     return {
-      title: titleOf(steps, all),
+      title: titleOf(run, steps),
       steps,
       first: indexes[0] ?? 0,
       last: indexes.at(-1) ?? 0,
@@ -102,9 +100,9 @@ export const stagesOf = (run: Run, all: readonly Step[]): readonly Stage[] => {
 export const confirmedStages = (stages: readonly Stage[]): readonly Stage[] =>
   stages.filter(({ note }) => note !== 'automatic');
 
-/** The stage of a step. */
-export const stageAt = (stages: readonly Stage[], at: number): Stage | undefined =>
-  stages.find(({ first, last }) => first <= at && at <= last);
+/** The stage of the current step. */
+export const stageAt = (run: Run): Stage | undefined =>
+  stagesOf(run).find(({ first, last }) => first <= run.at && run.at <= last);
 
 /** Where a change is, as people count it. */
 export const placeIn = (stages: readonly Stage[], at: number): Place => {

@@ -1,9 +1,9 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
-import type { CheckRecord, World } from '../checks/check.ts';
-import { whyOptional } from '../procedures/procedure.ts';
+import type { World } from '../checks/check.ts';
+import { type Step, whyOptional } from '../procedures/procedure.ts';
 import { confirmationFor } from '../words/question.ts';
 import { evaluateStep, key, skip, startStep } from './evaluate-step.ts';
-import type { LockState, Run, RunEvent } from './run.ts';
+import type { EventOf, LockState, Run, RunEvent, RunNote } from './run.ts';
 import {
   arrive,
   canRollBack,
@@ -21,14 +21,12 @@ import {
 } from './run-steps.ts';
 import { onOutcome, recheckUncertain, verify } from './verify.ts';
 
-const onWorld = (before: Run, given: World, now: Millis): Next => {
+const onWorld = (before: Run, step: Step, given: World, now: Millis): Next => {
   if (before.world !== null && given.now < before.world.now) return next(before);
   const gap = before.world === null ? 0 : given.now - before.world.now;
   const world = { ...given, notes: before.notes, doneByHand: before.doneByHand };
   const run = { ...before, world };
-  const step = stepAt(run);
   const phase = run.phases[run.at];
-  if (step === undefined) return next(run);
   switch (phase?.phase) {
     case 'checking':
     case 'blocked':
@@ -43,54 +41,39 @@ const onWorld = (before: Run, given: World, now: Millis): Next => {
   }
 };
 
-const onConfirmed = (run: Run, event: Extract<RunEvent, { kind: 'confirmed' }>, now: Millis): Next => {
-  const step = stepAt(run);
+const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Millis): Next => {
   const phase = run.phases[run.at];
-  if (step === undefined || phase?.phase !== 'ready' || phase.confirmationId !== event.confirmationId)
-    return next(run);
+  if (phase?.phase !== 'ready' || phase.confirmationId !== event.confirmationId) return next(run);
   if (run.lock.kind !== 'held' || run.world === null || now - run.world.now > freshness) return next(run);
   if (step.confirm.kind === 'type' && event.typed !== step.confirm.word) return next(run);
   const old = renewReadings(step, { ...run.world, now }, phase.since, readingFreshness);
   if (old.length > 0) return [run, old];
   const confirmedGroup = event.group === true && step.confirm.kind === 'key' ? phase.shown : null;
-  return startStep(
-    { ...run, confirmedGroup },
-    step,
-    now,
-    phase,
-    confirmationFor(run, step, phase, confirmedGroup !== null),
-  );
+  const confirmed = confirmationFor(run, step, phase, confirmedGroup !== null);
+  return startStep({ ...run, confirmedGroup }, step, now, phase, confirmed);
 };
 
-/** Writes a person's decision to the journal, and checks the step again. */
-const decide = (
-  run: Run,
-  kind: 'acknowledged' | 'override',
-  check: string,
-  reason: string,
-  now: Millis,
-): Next => {
-  const [after, effects] = run.world === null ? next(run) : onWorld(run, run.world, now);
-  return next(after, log({ kind, step: stepAt(run)?.id ?? '', check, reason }), ...effects);
+/** Writes to the journal what has changed, and checks the step again. */
+const recheck = (run: Run, step: Step, entry: RunNote, now: Millis): Next => {
+  const [after, effects] = run.world === null ? next(run) : onWorld(run, step, run.world, now);
+  return next(after, log(entry), ...effects);
 };
 
-const onAcknowledged = (run: Run, check: string, now: Millis): Next => {
-  const step = stepAt(run);
+const onAcknowledged = (run: Run, step: Step, check: string, now: Millis): Next => {
   const phase = run.phases[run.at];
-  const checks: readonly CheckRecord[] =
-    phase?.phase === 'blocked' || phase?.phase === 'ready' ? phase.checks : [];
+  const checks = phase?.phase === 'blocked' || phase?.phase === 'ready' ? phase.checks : [];
   const warning = checks.find((one) => one.check === check && one.level === 'warn');
-  if (step === undefined || warning === undefined || run.world === null) return next(run);
+  if (warning === undefined || run.world === null) return next(run);
   const { because: reason, about } = warning;
   const acknowledged = new Map(run.acknowledged).set(key(step, check), reason);
   const accepted = about === undefined ? run.accepted : [...run.accepted, about];
-  return decide({ ...run, acknowledged, accepted }, 'acknowledged', check, reason, now);
+  const decided = { ...run, acknowledged, accepted };
+  return recheck(decided, step, { kind: 'acknowledged', step: step.id, check, reason }, now);
 };
 
-const onOverridden = (run: Run, event: Extract<RunEvent, { kind: 'overridden' }>, now: Millis): Next => {
-  const step = stepAt(run);
+const onOverridden = (run: Run, step: Step, event: EventOf<'overridden'>, now: Millis): Next => {
   const phase = run.phases[run.at];
-  if (step === undefined || phase?.phase !== 'blocked' || run.world === null) return next(run);
+  if (phase?.phase !== 'blocked' || run.world === null) return next(run);
   const { check } = event;
   const found = phase.checks.find((one) => one.check === check);
   const reason = event.reason.trim();
@@ -98,14 +81,13 @@ const onOverridden = (run: Run, event: Extract<RunEvent, { kind: 'overridden' }>
     return next(run);
   if (reason === '' || event.typed !== run.world.view.cluster) return next(run);
   const overridden = new Map(run.overridden).set(key(step, check), { because: found.because, reason });
-  return decide({ ...run, overridden }, 'override', check, reason, now);
+  return recheck({ ...run, overridden }, step, { kind: 'override', step: step.id, check, reason }, now);
 };
 
-const onSkip = (run: Run, given: string, now: Millis): Next => {
-  const step = stepAt(run);
+const onSkip = (run: Run, step: Step, given: string, now: Millis): Next => {
   const phase = run.phases[run.at]?.phase;
   const reason = given.trim();
-  if (step === undefined || reason === '' || run.world === null || run.lock.kind !== 'held') return next(run);
+  if (reason === '' || run.world === null || run.lock.kind !== 'held') return next(run);
   if (whyOptional(step, run.world) === null) return next(run);
   // A manual step may be skipped while it is waited for: nothing was sent.
   if (phase === 'running' || (phase === 'verifying' && step.action.kind !== 'human')) return next(run);
@@ -113,26 +95,22 @@ const onSkip = (run: Run, given: string, now: Millis): Next => {
   return skip({ ...run, confirmedGroup: null, skipping }, step, { ...run.world, now }, reason);
 };
 
-const onRetry = (run: Run, now: Millis): Next => {
-  const step = stepAt(run);
+const onRetry = (run: Run, step: Step, now: Millis): Next => {
   const phase = run.phases[run.at]?.phase;
-  if (step === undefined || phase === 'running') return next(run);
+  if (phase === 'running') return next(run);
   if (phase !== 'failed' && phase !== 'uncertain') return next(run, readHosts(step));
   return run.lock.kind === 'held' ? arrive({ ...run, confirmedGroup: null }, now) : next(run);
 };
 
-const onLock = (run: Run, lock: LockState, now: Millis): Next => {
+const onLock = (run: Run, step: Step, lock: LockState, now: Millis): Next => {
   if (lock.kind === run.lock.kind || run.lock.kind === 'lost') return next(run);
   const locked = { ...run, lock, confirmedGroup: lock.kind === 'held' ? run.confirmedGroup : null };
+  const entry: RunNote = { kind: 'lock', state: lock.kind, why: 'why' in lock ? lock.why : '' };
   // A running command is not killed. The run ends with its outcome.
-  const endsNow = lock.kind === 'lost' && run.phases[run.at]?.phase !== 'running';
-  const [after, effects] = endsNow
-    ? end(locked, now, 'lost-lock')
-    : locked.world === null
-      ? next(locked)
-      : onWorld(locked, locked.world, now);
-  const why = 'why' in lock ? lock.why : '';
-  return next(after, log({ kind: 'lock', state: lock.kind, why }), ...effects);
+  if (lock.kind !== 'lost' || run.phases[run.at]?.phase === 'running')
+    return recheck(locked, step, entry, now);
+  const [ended, effects] = end(locked, now, 'lost-lock');
+  return next(ended, log(entry), ...effects);
 };
 
 /**
@@ -140,22 +118,23 @@ const onLock = (run: Run, lock: LockState, now: Millis): Next => {
  * readings and the lock held. An event that doesn't fit changes nothing.
  */
 export const transition = (run: Run, event: RunEvent, now: Millis): Next => {
-  if (run.ended !== null) return next(run);
+  const step = stepAt(run);
+  if (run.ended !== null || step === undefined) return next(run);
   switch (event.kind) {
     case 'world':
-      return onWorld(run, event.world, now);
+      return onWorld(run, step, event.world, now);
     case 'confirmed':
-      return onConfirmed(run, event, now);
+      return onConfirmed(run, step, event, now);
     case 'outcome':
-      return onOutcome(run, event, now);
+      return onOutcome(run, step, event, now);
     case 'acknowledged':
-      return onAcknowledged(run, event.check, now);
+      return onAcknowledged(run, step, event.check, now);
     case 'overridden':
-      return onOverridden(run, event, now);
+      return onOverridden(run, step, event, now);
     case 'skip':
-      return onSkip(run, event.reason, now);
+      return onSkip(run, step, event.reason, now);
     case 'retry':
-      return onRetry(run, now);
+      return onRetry(run, step, now);
     case 'pause':
       return run.phases[run.at]?.phase === 'running'
         ? next({ ...run, confirmedGroup: null, pausing: true })
@@ -168,6 +147,6 @@ export const transition = (run: Run, event: RunEvent, now: Millis): Next => {
       return next(isCurrent ? withPhase(run, { ...phase, progress: event.progress }) : run);
     }
     case 'lock':
-      return onLock(run, event.lock, now);
+      return onLock(run, step, event.lock, now);
   }
 };

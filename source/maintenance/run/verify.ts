@@ -7,7 +7,7 @@ import { withoutSecrets } from '../../text/secret.ts';
 import { allPass, runChecks, type World } from '../checks/check.ts';
 import type { Step } from '../procedures/procedure.ts';
 import { skip } from './evaluate-step.ts';
-import type { Run, RunEvent, StepPhase } from './run.ts';
+import type { EventOf, PhaseOf, Run } from './run.ts';
 import {
   areRead,
   becomeUncertain,
@@ -20,7 +20,6 @@ import {
   readEvery,
   readHosts,
   renewReadings,
-  stepAt,
   verified,
   withPhase,
 } from './run-steps.ts';
@@ -33,20 +32,14 @@ const errorOf = ({ stdout, stderr }: Extract<Outcome, { kind: 'exited' }>): stri
   return withoutSecrets(clean(line ?? '', 300).trim());
 };
 
-const fenceWords = (outcome: Outcome, on: string): string => {
-  switch (heldBack(outcome)) {
-    case 'record':
-      return `The lock on ${on} is not ours any more, so the command did not run there.`;
-    case 'lease':
-      return `The lock on ${on} had ended when the command came, so it did not run there.`;
-    case 'busy':
-      return `A command that was sent before still runs on ${on}, so this one did not run there. Wait for it to end, then try again.`;
-    case 'no-flock':
-      return `${on} has no flock (util-linux), by which the lock is kept, so the command did not run there.`;
-    default:
-      return `The lock on ${on} could not be confirmed (no reason given), so the command did not run there.`;
-  }
-};
+const fenceWords = (outcome: Outcome, on: string): string =>
+  ({
+    record: `The lock on ${on} is not ours any more, so the command did not run there.`,
+    lease: `The lock on ${on} had ended when the command came, so it did not run there.`,
+    busy: `A command that was sent before still runs on ${on}, so this one did not run there. Wait for it to end, then try again.`,
+    'no-flock': `${on} has no flock (util-linux), by which the lock is kept, so the command did not run there.`,
+    other: `The lock on ${on} could not be confirmed (no reason given), so the command did not run there.`,
+  })[heldBack(outcome) ?? 'other'];
 
 /** Why the command certainly changed nothing. Null if it ran, or may have. */
 const whyNothingChanged = (outcome: Outcome, { action, on }: Step): string | null => {
@@ -59,10 +52,9 @@ const whyNothingChanged = (outcome: Outcome, { action, on }: Step): string | nul
 };
 
 /** Handles the outcome of the running attempt, and of no other. */
-export const onOutcome = (run: Run, event: Extract<RunEvent, { kind: 'outcome' }>, now: Millis): Next => {
-  const step = stepAt(run);
+export const onOutcome = (run: Run, step: Step, event: EventOf<'outcome'>, now: Millis): Next => {
   const phase = run.phases[run.at];
-  if (step === undefined || phase?.phase !== 'running' || phase.attempt !== event.attempt) return next(run);
+  if (phase?.phase !== 'running' || phase.attempt !== event.attempt) return next(run);
   const [after, effects] = afterCommand(run, step, event.outcome, phase.since, now);
   if (after.lock.kind !== 'lost') return [after, effects];
   const [ended, last] = end(after, now, 'lost-lock');
@@ -124,7 +116,7 @@ export const verify = (
   run: Run,
   step: Step,
   world: World,
-  phase: Extract<StepPhase, { phase: 'verifying' }>,
+  phase: PhaseOf<'verifying'>,
   /** The time since the world before this one. */
   gap: Millis,
 ): Next => {
@@ -151,25 +143,15 @@ export const verify = (
   const missing = isRead ? checks.filter(({ level }) => level !== 'pass') : [];
   const how = howItRan(phase.outcome, step);
   const what = missing.map(({ because }) => because).join(' ') || 'its hosts could not be read.';
-  return missing.every(({ level }) => level === 'unknown')
-    ? becomeUncertain(run, step, now, {
-        why: `${how} and its result could not be checked in time: ${what}`,
-        checks,
-      })
-    : failed(run, step, now, {
-        why: `${how} and its result is still missing: ${what}`,
-        checks,
-        changed: 'maybe',
-      });
+  const isUnknown = missing.every(({ level }) => level === 'unknown');
+  const why = `${how} and its result ${isUnknown ? 'could not be checked in time' : 'is still missing'}: ${what}`;
+  return isUnknown
+    ? becomeUncertain(run, step, now, { why, checks })
+    : failed(run, step, now, { why, checks, changed: 'maybe' });
 };
 
 /** An uncertain step is done if its result is seen. It is never repeated from here. */
-export const recheckUncertain = (
-  run: Run,
-  step: Step,
-  world: World,
-  phase: Extract<StepPhase, { phase: 'uncertain' }>,
-): Next => {
+export const recheckUncertain = (run: Run, step: Step, world: World, phase: PhaseOf<'uncertain'>): Next => {
   const wanted = renewReadings(step, world, phase.since, readEvery.uncertain);
   if (!areRead(step, world, phase.since)) return [run, wanted];
   const checks = runChecks(step.after, world);

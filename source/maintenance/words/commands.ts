@@ -1,13 +1,15 @@
+import { groupsBy } from '../../cluster/majority.ts';
 import { type Command, commandLine, inputWords, needsSudo } from '../../commands/command.ts';
 import { fence } from '../../commands/lock/fence.ts';
 import { clean } from '../../text/clean.ts';
 import type { Step } from '../procedures/procedure.ts';
 import { commandOf } from '../run/evaluate-step.ts';
+import { withPlannedNotes } from '../run/open-run.ts';
 import type { Run } from '../run/run.ts';
+import { stepsOf } from '../run/run-steps.ts';
 import { confirmedStages, stagesOf, titleOf } from '../run/stages.ts';
 import { effects, exact, hostNames, namedFiles } from './effects.ts';
-import { inside, line, type PanelLine } from './panel.ts';
-import { withPlannedNotes } from './plan-page.ts';
+import { inside, line, namedLines, type PanelLine } from './panel.ts';
 import { withNames } from './titles.ts';
 
 /** A part of the page that shows what is sent. */
@@ -38,28 +40,22 @@ const callOf = (run: Run, step: Step) => {
   // The claim goes by standard input, so it is no part of the line.
   const fenced = fence({ ...command, script: 'SCRIPT' }, host, { token: '', prefix: '' });
   const sent = commandLine({ ...fenced, script: 'LOCK_CHECK' }, { sudo: needsSudo(host) });
-  return [{ step, command, sent, lockCheck: fenced.script }];
+  return [{ on: step.on, command, sent, lockCheck: fenced.script }];
 };
 
 const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] => {
   const calls = steps.flatMap((step) => callOf(run, step));
   return [
-    ...[...Map.groupBy(calls, ({ command }) => command.script)].flatMap(([script, same]) => [
-      ...[...Map.groupBy(same, ({ sent }) => sent).values()].flatMap((alike) =>
-        alike.slice(0, 1).map(({ command, sent }) => ({
-          title: `COMMAND LINE ON ${hostNames(
-            run,
-            alike.map(({ step }) => step),
-          )}`,
-          lines: [
-            exact(clean(sent)),
-            inside('Arguments of SCRIPT:'),
-            ...argumentLines(command),
-            ...inputWords(command).map((text) => inside(text)),
-          ],
-        })),
-      ),
-      { title: 'SCRIPT', lines: verbatim(script) },
+    ...groupsBy(calls, ({ command }) => command.script).flatMap((same) => [
+      ...groupsBy(same, ({ sent }) => sent).map((alike) => {
+        const [{ command, sent }] = alike;
+        const input = inputWords(command).map((text) => inside(text));
+        return {
+          title: `COMMAND LINE ON ${hostNames(run, alike)}`,
+          lines: [exact(clean(sent)), inside('Arguments of SCRIPT:'), ...argumentLines(command), ...input],
+        };
+      }),
+      { title: 'SCRIPT', lines: verbatim(same[0].command.script) },
     ]),
     ...calls.slice(0, 1).map(({ lockCheck }) => ({
       title: 'LOCK_CHECK: runs SCRIPT only while you hold the lock',
@@ -68,11 +64,9 @@ const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] =>
   ];
 };
 
-const summary = (run: Run, steps: readonly Step[], all: readonly Step[]): readonly PanelLine[] => [
-  line(withNames(run, `${titleOf(steps, all)}. ${steps[0]?.why ?? ''}`)),
-  ...effects(run, steps).flatMap((one) =>
-    one.text === '' ? [] : one.keep ? one : { ...one, text: withNames(run, one.text) },
-  ),
+const summary = (run: Run, steps: readonly Step[]): readonly PanelLine[] => [
+  line(withNames(run, `${titleOf(run, steps)}. ${steps[0]?.why ?? ''}`)),
+  ...namedLines(run, effects(run, steps)).filter(({ text }) => text !== ''),
   ...steps
     .filter((step) => step.action.kind === 'command' && callOf(run, step).length === 0)
     .map((step) => inside(`The command for ${hostNames(run, [step])} is not known yet.`)),
@@ -80,9 +74,9 @@ const summary = (run: Run, steps: readonly Step[], all: readonly Step[]): readon
 
 /** What the current step does, first for people and then as it is sent. For a plan: every step. */
 export const commandSections = (given: Run, output: readonly string[] = []): readonly Section[] => {
-  const run = given.at === 0 ? withPlannedNotes(given) : given;
-  const all = run.procedure.steps(run.notes);
-  const stages = stagesOf(run, all);
+  const run = withPlannedNotes(given);
+  const all = stepsOf(run);
+  const stages = stagesOf(run);
   const groups =
     run.at === 0
       ? confirmedStages(stages).map(({ steps }) => steps)
@@ -92,14 +86,9 @@ export const commandSections = (given: Run, output: readonly string[] = []): rea
           .map(({ steps }) => steps.filter((step) => all.indexOf(step) >= run.at));
   const printed = { title: 'OUTPUT SO FAR', lines: output.map((text) => exact(text)) };
   const hasRun = ['verifying', 'failed', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');
+  const summaries = groups.flatMap((steps) => summary(run, steps));
   return [
-    {
-      title: '',
-      lines:
-        groups.length === 0
-          ? [line('Nothing more is sent.')]
-          : groups.flatMap((steps) => summary(run, steps, all)),
-    },
+    { title: '', lines: groups.length === 0 ? [line('Nothing more is sent.')] : summaries },
     ...(hasRun ? [printed] : []),
     { title: 'NEW FILES', lines: namedFiles(run, groups.flat()) },
     ...scriptSections(run, groups.flat()),

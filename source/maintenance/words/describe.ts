@@ -1,19 +1,19 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
-import { endSentence } from '../../text/words.ts';
+import { endSentence, lower } from '../../text/words.ts';
 import type { Step } from '../procedures/procedure.ts';
 import { recordOf } from '../record/record.ts';
 import { standing } from '../run/evaluate-step.ts';
+import { withPlannedNotes } from '../run/open-run.ts';
 import type { Run } from '../run/run.ts';
-import { hostCount, stageAt, stagesOf } from '../run/stages.ts';
+import { hostCount, stageAt } from '../run/stages.ts';
 import { blockedPanel } from './blocked.ts';
 import { endedPanel } from './ended.ts';
-import { leaving, line, type Panel, panel } from './panel.ts';
+import { leaving, line, namedLines, type Panel, panel } from './panel.ts';
 import { planPanel } from './plan.ts';
-import { withPlannedNotes } from './plan-page.ts';
 import { failedPanel, runningPanel, uncertainPanel, verifyingPanel } from './progress.ts';
 import { questionPanel } from './question.ts';
-import { lower, withNames } from './titles.ts';
+import { withNames } from './titles.ts';
 
 const panelOf = (before: Run, steps: readonly Step[], now: Millis, ticket: string | null): Panel => {
   const run = before.lock.kind === 'none' ? withPlannedNotes(before) : before;
@@ -22,20 +22,17 @@ const panelOf = (before: Run, steps: readonly Step[], now: Millis, ticket: strin
   const isPlan = run.lock.kind === 'none';
   const leave = leaving(run);
   if (step === undefined || phase === undefined) return panel('busy', 'checking', ['Finishing.'], [leave]);
-  if (run.lock.kind === 'suspended')
-    return panel(
-      'warning',
-      'lock not confirmed',
-      [
-        `The lock is not confirmed: ${endSentence(run.lock.why)} ${phase.phase === 'running' ? 'The command that was sent may still run.' : 'Nothing runs until it is.'}`,
-      ],
-      [leave],
-    );
-  const stage = stageAt(stagesOf(run, steps), run.at);
+  if (run.lock.kind === 'suspended') {
+    const meanwhile =
+      phase.phase === 'running' ? 'The command that was sent may still run.' : 'Nothing runs until it is.';
+    const text = `The lock is not confirmed: ${endSentence(run.lock.why)} ${meanwhile}`;
+    return panel('warning', 'lock not confirmed', [text], [leave]);
+  }
+  const stage = stageAt(run);
   const checking = (): Panel => {
     // While a group is confirmed, the picture stays the same from host to host.
     if (run.confirmedGroup !== null && stage && run.at > stage.first && hostCount(stage.steps) > 1)
-      return runningPanel(run, steps, step, stage, null);
+      return runningPanel(run, step, stage, null);
     const text = isPlan
       ? 'Checking whether this is possible. Nothing is changed.'
       : run.at === 0
@@ -45,16 +42,16 @@ const panelOf = (before: Run, steps: readonly Step[], now: Millis, ticket: strin
   };
   switch (phase.phase) {
     case 'ready':
-      return isPlan ? planPanel(run, ticket) : questionPanel(run, steps, step, phase);
+      return isPlan ? planPanel(run, ticket) : questionPanel(run, step, phase);
     case 'blocked': {
       const open = standing(run, step, phase.checks);
       return open.length === 0 ? checking() : blockedPanel(run, step, phase.checks, open);
     }
     case 'running':
-      return runningPanel(run, steps, step, stage, now - phase.since);
+      return runningPanel(run, step, stage, now - phase.since);
     case 'verifying':
       return run.confirmedGroup !== null && phase.checks.length === 0
-        ? runningPanel(run, steps, step, stage, now - phase.since)
+        ? runningPanel(run, step, stage, now - phase.since)
         : verifyingPanel(run, step, phase, now);
     case 'uncertain':
       return uncertainPanel(run, step, phase);
@@ -66,16 +63,10 @@ const panelOf = (before: Run, steps: readonly Step[], now: Millis, ticket: strin
 };
 
 /** `ticket` and `starting`: of a plan, its ticket (null while it is typed) and what is in progress to start it. */
-export const describeChange = (
-  run: Run,
-  steps: readonly Step[],
-  now: Millis,
-  {
-    ticket = '',
-    starting = null,
-    log = [],
-  }: { ticket?: string | null; starting?: string | null; log?: readonly JournalEntry[] } = {},
-): Panel => {
+type About = { ticket?: string | null; starting?: string | null; log?: readonly JournalEntry[] };
+
+export const describeChange = (run: Run, steps: readonly Step[], now: Millis, about: About = {}): Panel => {
+  const { ticket = '', starting = null, log = [] } = about;
   const record = run.ended && recordOf(log);
   if (record !== null) return endedPanel(record);
   const shown = panelOf(run, steps, now, ticket);
@@ -88,8 +79,8 @@ export const describeChange = (
   return {
     kind,
     title: say(title),
-    lines: lines.map((one) => (one.keep ? one : { ...one, text: say(one.text) })),
+    lines: namedLines(run, lines),
     actions: actions.map((one) => ({ ...one, does: say(one.does), label: say(one.label) })),
-    below: below.map((one) => ({ ...one, text: say(one.text) })),
+    below: below.map(say),
   };
 };

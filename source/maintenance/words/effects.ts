@@ -1,12 +1,13 @@
 import type { StyledText } from '../../cluster/describe.ts';
+import { type Group, groupsBy } from '../../cluster/majority.ts';
 import type { Confirmation } from '../../journal/entry.ts';
-import { endSentence } from '../../text/words.ts';
+import { endSentence, lower } from '../../text/words.ts';
 import type { Step } from '../procedures/procedure.ts';
 import { commandOf } from '../run/evaluate-step.ts';
 import type { Run } from '../run/run.ts';
 import { hostCount } from '../run/stages.ts';
-import { inside, line, type PanelLine } from './panel.ts';
-import { hostName, lower, withNames } from './titles.ts';
+import { inside, line, namedLines, type PanelLine } from './panel.ts';
+import { hostName } from './titles.ts';
 
 export const exact = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine =>
   line(text, { tone, indent: 2, keep: true });
@@ -16,7 +17,7 @@ const diffLine = (text: string): PanelLine =>
 /** Without the folder in which a demo keeps its hosts. */
 export const pathOf = (path: string): string => path.replace(/^.*(?=\/etc\/)/, '');
 
-export const hostNames = (run: Run, steps: readonly Step[]): string =>
+export const hostNames = (run: Run, steps: readonly Pick<Step, 'on'>[]): string =>
   steps.flatMap(({ on }) => (on === null ? [] : [hostName(run, on)])).join(' ');
 
 const diffOf = (run: Run, step: Step): readonly string[] =>
@@ -40,26 +41,22 @@ const effectOf = (run: Run, step: Step): readonly PanelLine[] => {
 /** Whether it is known what a step does. */
 export const hasEffect = (run: Run, step: Step): boolean => effectOf(run, step).length > 0;
 
-const sameEffects = (run: Run, steps: readonly Step[]): readonly (readonly Step[])[] => [
-  ...Map.groupBy(steps, (step) => JSON.stringify([pathOf(step.file ?? ''), effectOf(run, step)])).values(),
-];
+const sameEffects = (run: Run, steps: readonly Step[]): readonly Group<Step>[] =>
+  groupsBy(steps, (step) => JSON.stringify([pathOf(step.file ?? ''), effectOf(run, step)]));
 
 /** The same as `effects`, for the log. */
 export const shownEffects = (run: Run, steps: readonly Step[]): Confirmation['shown'] =>
-  sameEffects(run, steps).flatMap((same) =>
-    same.slice(0, 1).map((step) => ({
-      hosts: same.flatMap(({ on }) => on ?? []),
-      ...(step.file !== undefined && { file: pathOf(step.file) }),
-      lines: effectOf(run, step).map(({ text, keep }) => (keep ? text : withNames(run, text))),
-      ...(isOwnFile(step, diffOf(run, step)) && { counted: diffOf(run, step) }),
-    })),
-  );
+  sameEffects(run, steps).map(([step, ...same]) => ({
+    hosts: [step, ...same].flatMap(({ on }) => on ?? []),
+    ...(step.file !== undefined && { file: pathOf(step.file) }),
+    lines: namedLines(run, effectOf(run, step)).map(({ text }) => text),
+    ...(isOwnFile(step, diffOf(run, step)) && { counted: diffOf(run, step) }),
+  }));
 
 /** The effects of several steps. The same effect on several hosts is shown once. */
 export const effects = (run: Run, steps: readonly Step[]): readonly PanelLine[] =>
   sameEffects(run, steps).flatMap((same) => {
     const [first] = same;
-    if (first === undefined) return [];
     const effect = effectOf(run, first);
     const hosts = hostNames(run, same);
     const each = same.length > 1 ? ', the same change on each' : '';

@@ -2,7 +2,7 @@ import type { StyledText } from '../../cluster/describe.ts';
 import { type Step, whyOptional } from '../procedures/procedure.ts';
 import type { Run } from '../run/run.ts';
 import { canRollBack, changedNothing, isAtRest, needsNoResume, skippedTogether } from '../run/run-steps.ts';
-import { hostName } from './titles.ts';
+import { hostName, withNames } from './titles.ts';
 
 /** One line of a panel. `keep`: a command or a line of a file. It is never wrapped. */
 export type PanelLine = StyledText & {
@@ -18,6 +18,10 @@ export const line = (text: string, given: Partial<PanelLine> = {}): PanelLine =>
 });
 export const inside = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine =>
   line(text, { tone, indent: 2 });
+
+/** With names instead of addresses, but not in commands and files. */
+export const namedLines = (run: Run, lines: readonly PanelLine[]): readonly PanelLine[] =>
+  lines.map((one) => (one.keep ? one : { ...one, text: withNames(run, one.text) }));
 
 /** What a person can do with a change. The screen maps it to keys. */
 export type ChangeAction =
@@ -51,7 +55,7 @@ export type Panel = {
   readonly lines: readonly PanelLine[];
   readonly actions: readonly PanelAction[];
   /** For the line under the panel. */
-  readonly below: readonly StyledText[];
+  readonly below: readonly string[];
 };
 
 export const panel = (
@@ -65,7 +69,7 @@ export const panel = (
   title,
   lines: lines.map((one) => (typeof one === 'string' ? line(one) : one)),
   actions,
-  below: below.map((text) => ({ tone: 'plain', text })),
+  below,
 });
 
 export const act = (action: ChangeAction, does: string, label = does): PanelAction => ({
@@ -73,14 +77,12 @@ export const act = (action: ChangeAction, does: string, label = does): PanelActi
   does,
   label,
 });
-const pause = act('pause', 'pause, so that anyone can resume', 'pause');
-const stop = act('pause', 'end this change: nothing was changed yet', 'end change');
-const stopWatching = act('pause', 'stop watching, and free the lock', 'stop watching');
-const rest = act('pause', 'pause, and free the lock', 'pause');
 export const leaving = (run: Run): PanelAction => {
   if (run.lock.kind === 'none') return cancel;
-  if (changedNothing(run)) return stop;
-  return isAtRest(run) ? rest : needsNoResume(run) ? stopWatching : pause;
+  if (changedNothing(run)) return act('pause', 'end this change: nothing was changed yet', 'end change');
+  if (isAtRest(run)) return act('pause', 'pause, and free the lock', 'pause');
+  if (needsNoResume(run)) return act('pause', 'stop watching, and free the lock', 'stop watching');
+  return act('pause', 'pause, so that anyone can resume', 'pause');
 };
 export const backAction = (run: Run, { on }: Step): readonly PanelAction[] =>
   canRollBack(run) ? [act('back', `end the upgrade, and plan the rollback of ${on}`, 'roll back')] : [];

@@ -1,11 +1,14 @@
+import { commandLine, inputWords, needsSudo } from '../../commands/command.ts';
 import { width } from '../../text/width.ts';
 import { plural } from '../../text/words.ts';
-import { whyOptional } from '../procedures/procedure.ts';
+import { type CheckRecord, runChecks, type World } from '../checks/check.ts';
+import { type Procedure, type Step, whyOptional } from '../procedures/procedure.ts';
 import { commandOf } from '../run/evaluate-step.ts';
+import { openPlan, plannedNotes, withPlannedNotes } from '../run/open-run.ts';
 import type { Run } from '../run/run.ts';
 import { confirmedStages, type Stage, stagesOf } from '../run/stages.ts';
 import { countWarnings } from './blocked.ts';
-import { pathOf } from './effects.ts';
+import { effects, hasEffect, pathOf } from './effects.ts';
 import { act, cancel, line, type Panel, panel } from './panel.ts';
 import { fullTitle, withNames } from './titles.ts';
 
@@ -40,7 +43,7 @@ const rowsOf = (run: Run, stages: readonly Stage[]) => {
 };
 
 export const planPanel = (run: Run, ticket: string | null): Panel => {
-  const stages = confirmedStages(stagesOf(run, run.procedure.steps(run.notes)));
+  const stages = confirmedStages(stagesOf(run));
   const rows = rowsOf(run, stages);
   const widest = Math.max(...rows.map(({ title }) => width(title)));
   // Two columns must fit a terminal of 80.
@@ -72,14 +75,89 @@ export const planPanel = (run: Run, ticket: string | null): Panel => {
       `${facts.join(', ')}. ${confirms ?? `You confirm each of the ${stages.length} steps.`}`,
       ...(ticket === null ? [] : [`Ticket or reason: ${ticket || 'none'}`]),
     ],
-    [
-      ...(stages.length === 0
-        ? []
-        : [
-            act('yes', 'start (locks out other changes)', 'start'),
-            act('ticket', 'enter a ticket', 'ticket'),
-          ]),
-      cancel,
-    ],
+    stages.length === 0
+      ? [cancel]
+      : [
+          act('yes', 'start (locks out other changes)', 'start'),
+          act('ticket', 'enter a ticket', 'ticket'),
+          cancel,
+        ],
   );
 };
+
+/** The exact command of a step, as its host would run it. */
+const commandLines = ({ hosts }: Procedure, step: Step, world: World): readonly string[] => {
+  const { action } = step;
+  if (action.kind === 'look') return ['Nothing runs: this step only checks.'];
+  if (action.kind === 'human') return [`By hand: ${action.instruction}`];
+  const command = action.command(world);
+  if (command === null) return [`Not known yet: it depends on what ${step.on} says then.`];
+  const host = hosts.find(({ address }) => address === step.on);
+  return [
+    ...commandLine(command, { sudo: host !== undefined && needsSudo(host) }).split('\n'),
+    ...inputWords(command),
+  ];
+};
+
+const checkLines = (checks: readonly CheckRecord[]): readonly string[] => {
+  const sentences = (level: CheckRecord['level'], sign: string): readonly string[] =>
+    [...new Set(checks.filter((one) => one.level === level).map(({ because }) => because))].map(
+      (because) => `${sign} ${because}`,
+    );
+  const passed = checks.filter(({ level }) => level === 'pass').length;
+  return [
+    ...sentences('block', '✖ blocked:'),
+    ...sentences('unknown', '? not known:'),
+    ...sentences('warn', '▲ warning:'),
+    `✔ ${passed === checks.length ? '' : `${passed} of `}${checks.length} checks passed`,
+  ];
+};
+
+/** The first step is checked without its own notes: nobody has accepted them yet. */
+const firstChecks = (procedure: Procedure, world: World): readonly CheckRecord[] =>
+  runChecks(procedure.steps({})[0]?.before ?? [], world);
+
+/** A plan for people: what blocks it now, and what each step does. */
+export const planPage = (procedure: Procedure, world: World): readonly string[] => {
+  const run = withPlannedNotes({ ...openPlan(procedure, world.now)[0], world });
+  const steps = procedure.steps(run.notes);
+  const stages = stagesOf(run);
+  const shown = stages.flatMap((stage) => stage.steps);
+  const skipped = steps.filter((step) => step.on !== null && !shown.includes(step)).length;
+  return [
+    `${fullTitle(run)}?`,
+    ...(procedure.about ?? []).map((line) => `  ${withNames(run, line)}`),
+    '',
+    ...checkLines(firstChecks(procedure, world)).map((line) => withNames(run, line)),
+    '',
+    ...stages.flatMap(({ title, note, steps: own }, index) => [
+      `${index + 1}  ${withNames(run, title)}${note && ` (${note})`}`,
+      ...effects(
+        run,
+        own.filter((step) => hasEffect(run, step)),
+      )
+        .filter(({ text }) => text !== '')
+        .map(({ text, keep }) => `     ${keep ? `  ${text}` : withNames(run, text)}`.trimEnd()),
+      ...own.flatMap(({ confirm }) =>
+        confirm.kind === 'type' ? [`     You type ${confirm.word} to confirm.`] : [],
+      ),
+    ]),
+    ...(skipped === 0 ? [] : ['', `No change needed for ${plural(skipped, 'more step')}.`]),
+  ];
+};
+
+/** The scripts of all steps, exactly as they would be sent now. */
+export const planScripts = (procedure: Procedure, world: World): readonly string[] => {
+  const notes = plannedNotes(procedure, world);
+  return procedure
+    .steps(notes)
+    .flatMap((step, index, { length }) => [
+      `# ${index + 1}/${length} ${step.title}${step.on === null ? '' : ` [on ${step.on}]`}`,
+      ...commandLines(procedure, step, { ...world, notes }),
+      '',
+    ]);
+};
+
+/** Whether a check keeps the first step from starting now. */
+export const isBlocked = (procedure: Procedure, world: World): boolean =>
+  firstChecks(procedure, world).some(({ level }) => level === 'block' || level === 'unknown');

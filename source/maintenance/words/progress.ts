@@ -1,11 +1,11 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
 import { succeeded } from '../../commands/command.ts';
-import { age, endSentence, limit } from '../../text/words.ts';
+import { age, endSentence, limit, lower } from '../../text/words.ts';
 import type { CheckRecord } from '../checks/check.ts';
 import type { Step } from '../procedures/procedure.ts';
 import { commandOf } from '../run/evaluate-step.ts';
-import type { Run, StepPhase } from '../run/run.ts';
-import { isOnlyWatching, needsNoResume } from '../run/run-steps.ts';
+import type { PhaseOf, Run, StepPhase } from '../run/run.ts';
+import { isOnlyWatching, needsNoResume, stepsOf } from '../run/run-steps.ts';
 import { hostCount, type Stage } from '../run/stages.ts';
 import {
   act,
@@ -19,7 +19,7 @@ import {
   panel,
   skipAction,
 } from './panel.ts';
-import { hostName, lower } from './titles.ts';
+import { hostName } from './titles.ts';
 
 const onHost = (run: Run, { on }: Step): string => (on === null ? '' : ` on ${hostName(run, on)}`);
 
@@ -42,15 +42,9 @@ const progressLines = (phase: StepPhase | undefined): readonly PanelLine[] => {
   return [inside(`[${bar}] ${(sent / 1e6).toFixed(1)} of ${(total / 1e6).toFixed(1)} MB`), line('')];
 };
 
-export const runningPanel = (
-  run: Run,
-  steps: readonly Step[],
-  step: Step,
-  stage: Stage | undefined,
-  since: Millis | null,
-): Panel => {
+export const runningPanel = (run: Run, step: Step, stage: Stage | undefined, since: Millis | null): Panel => {
   const group = stage !== undefined && hostCount(stage.steps) > 1 ? stage.steps : [];
-  const indexes = group.map((one) => steps.indexOf(one));
+  const indexes = group.map((one) => stepsOf(run).indexOf(one));
   const isSkipped = (at: number) => run.phases[at]?.phase === 'skipped';
   const hosts = group.map(({ on }, index) => {
     const at = indexes[index] ?? 0;
@@ -78,11 +72,7 @@ export const runningPanel = (
 /** A result that is missing for longer may never come. */
 const usualWait: Millis = 45_000;
 
-const outlook = (
-  step: Step,
-  { outcome, heldSince, since }: Extract<StepPhase, { phase: 'verifying' }>,
-  now: Millis,
-): string => {
+const outlook = (step: Step, { outcome, heldSince, since }: PhaseOf<'verifying'>, now: Millis): string => {
   const most = step.timeout + step.stableFor;
   const then = most === Number.POSITIVE_INFINITY ? '' : `, or asks you after ${limit(most)}`;
   if (step.action.kind === 'human') return `When that is done, it continues by itself${then}.`;
@@ -92,52 +82,31 @@ const outlook = (
   return `${hasFailed ? 'The command failed: x shows its output.' : 'This takes long: check what is missing above.'} It continues if the result comes${then}.`;
 };
 
-export const verifyingPanel = (
-  run: Run,
-  step: Step,
-  phase: Extract<StepPhase, { phase: 'verifying' }>,
-  now: Millis,
-): Panel => {
+export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>, now: Millis): Panel => {
   const isManual = step.action.kind === 'human';
   const says =
     run.world === null || step.continues !== undefined ? undefined : commandOf(step, run.world)?.says;
+  const held = phase.heldSince === null ? null : age(now - phase.heldSince);
   const facts = [
     ...checkLines(phase.checks, '◐'),
-    ...(phase.heldSince === null
-      ? []
-      : [
-          inside(
-            `◐ true for ${age(now - phase.heldSince)}, must stay true for ${limit(step.stableFor)}`,
-            'info',
-          ),
-        ]),
+    ...(held ? [inside(`◐ true for ${held}, must stay true for ${limit(step.stableFor)}`, 'info')] : []),
     ...((run.world && step.waitsFor?.(run.world)) ?? []).map((text) => inside(text)),
   ];
   const help = (run.world && step.needsHelp?.(run.world)) ?? null;
   const start = isOnlyWatching(run) ? help?.start : undefined;
+  const doing = isManual ? 'Waiting until this is done' : 'Checking the result';
+  const head = says ? `${says} ended${onHost(run, step)}. ${doing}.` : `${doing}: ${lower(step.title)}.`;
+  const how = start ? ' (R)' : help?.start ? ' by hand, with systemctl' : '';
+  const next = run.pausing ? 'Pauses when this is true.' : outlook(step, phase, now);
   return panel(
     'busy',
     'verifying',
     [
-      line(
-        isManual
-          ? `Waiting until this is done: ${lower(step.title)}.`
-          : says === undefined
-            ? `Checking the result: ${lower(step.title)}.`
-            : `${says} ended${onHost(run, step)}. Checking the result.`,
-        { right: age(now - phase.since) },
-      ),
+      line(head, { right: age(now - phase.since) }),
       '',
       ...facts,
       ...(facts.length > 0 ? [''] : []),
-      help !== null
-        ? line(
-            `${help.text}${start ? ' (R)' : help.start ? ' by hand, with systemctl' : ''}. Until then it waits.`,
-            { tone: 'warning' },
-          )
-        : run.pausing
-          ? 'Pauses when this is true.'
-          : outlook(step, phase, now),
+      help === null ? next : line(`${help.text}${how}. Until then it waits.`, { tone: 'warning' }),
     ],
     [
       // Nothing was sent for a manual step, so it can still be skipped.
@@ -148,11 +117,7 @@ export const verifyingPanel = (
   );
 };
 
-export const uncertainPanel = (
-  run: Run,
-  step: Step,
-  phase: Extract<StepPhase, { phase: 'uncertain' }>,
-): Panel => {
+export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>): Panel => {
   const checks = checkLines(phase.checks, '?');
   const what = step.on === null ? 'the result' : hostName(run, step.on);
   return panel(
@@ -179,10 +144,10 @@ export const uncertainPanel = (
 const logAction = ({ world }: Run, { on, hopeless }: Step): readonly PanelAction[] =>
   hopeless && world?.view.peers.some(({ id }) => id === on) ? [act('log', "show the unit's log", 'log')] : [];
 
-export const failedPanel = (run: Run, step: Step, phase: Extract<StepPhase, { phase: 'failed' }>): Panel => {
-  const earlier = run.procedure
-    .steps(run.notes)
-    .findLast(({ id, on }, at) => at < run.at && on === step.on && run.sent.has(id));
+export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): Panel => {
+  const earlier = stepsOf(run).findLast(
+    ({ id, on }, at) => at < run.at && on === step.on && run.sent.has(id),
+  );
   const nothing = earlier ? 'this command changed nothing' : 'nothing was changed';
   return panel(
     'bad',

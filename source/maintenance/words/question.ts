@@ -1,35 +1,36 @@
 import type { Confirmation } from '../../journal/entry.ts';
+import { lower } from '../../text/words.ts';
 import type { Step } from '../procedures/procedure.ts';
-import type { Run, StepPhase } from '../run/run.ts';
+import type { PhaseOf, Run } from '../run/run.ts';
+import { stepsOf } from '../run/run-steps.ts';
 import { hostCount, titleOf } from '../run/stages.ts';
 import { effects, shownEffects } from './effects.ts';
 import { act, backAction, inside, leaving, type Panel, panel, skipAction } from './panel.ts';
-import { hostName, lower, shortTitle, withNames } from './titles.ts';
+import { hostName, shortTitle, withNames } from './titles.ts';
 import { undoOf, undoSentences } from './undo.ts';
 
-type Ready = Extract<StepPhase, { phase: 'ready' }>;
+type Ready = PhaseOf<'ready'>;
 
-const askedSteps = (steps: readonly Step[], step: Step, { shown }: Ready): readonly Step[] =>
-  step.confirm.kind === 'type' ? [step] : steps.filter(({ id }) => shown.has(id));
+const askedSteps = (run: Run, step: Step, { shown }: Ready): readonly Step[] =>
+  step.confirm.kind === 'type' ? [step] : stepsOf(run).filter(({ id }) => shown.has(id));
 
 /** What a person confirms by an answer to the question. `isForAll`: not only for its first step. */
 export const confirmationFor = (run: Run, step: Step, phase: Ready, isForAll: boolean): Confirmation => {
-  const steps = run.procedure.steps(run.notes);
-  const asked = askedSteps(steps, step, phase);
+  const asked = askedSteps(run, step, phase);
   return {
-    question: withNames(run, `${titleOf(asked, steps)}?`),
+    question: withNames(run, `${titleOf(run, asked)}?`),
     shown: shownEffects(run, isForAll ? asked : [step]),
     ...(step.confirm.kind === 'type' && { typed: step.confirm.word }),
     ...(!isForAll && hostCount(asked) > 1 && { only: step.on ?? '' }),
   };
 };
 
-export const questionPanel = (run: Run, steps: readonly Step[], step: Step, phase: Ready): Panel => {
+export const questionPanel = (run: Run, step: Step, phase: Ready): Panel => {
   const isTyped = step.confirm.kind === 'type';
-  const group = askedSteps(steps, step, phase);
+  const group = askedSteps(run, step, phase);
   const many = hostCount(group) > 1;
   const host = hostName(run, step.on ?? '');
-  const title = titleOf(group, steps);
+  const title = titleOf(run, group);
   const undo = undoSentences(group.map((one) => ({ on: one.on ?? '', undo: undoOf(one, run.world) })));
   return panel(
     'decision',

@@ -1,6 +1,8 @@
+import type { JournalEntry } from '../../journal/entry.ts';
 import type { Handover } from '../../journal/handover.ts';
 import { clean, cleanLines } from '../../text/clean.ts';
-import type { ChangeRecord } from '../record/record.ts';
+import { age, plural } from '../../text/words.ts';
+import { type ChangeRecord, recordOf } from '../record/record.ts';
 import type { RecordedStep } from '../record/steps.ts';
 
 export type Fact = readonly [name: string, value: string];
@@ -137,3 +139,19 @@ export const changeMarkdown = (record: ChangeRecord): readonly string[] => [
   ),
   `Log ${code(record.opened.run)} on ${plain(record.opened.host)}, weave-console ${plain(record.opened.version)}.`,
 ];
+
+/** How a rehearsed change went, by its log. */
+export const rehearsalLines = (log: readonly JournalEntry[]): readonly string[] => {
+  const record = recordOf(log);
+  if (record === null) return [];
+  const { title, result, opened, endedAt, accepted } = record;
+  const took = age(Date.parse(endedAt) - Date.parse(opened.at));
+  const count = log.filter((entry) => 'confirmed' in entry && entry.confirmed).length;
+  const failures = log.flatMap((entry) =>
+    entry.kind === 'not-verified' || entry.kind === 'uncertain' ? `Went wrong: ${entry.why}` : [],
+  );
+  return [
+    `${title}: ${result}. It took ${took} and ${plural(count, 'confirmation')}.`,
+    ...[...accepted, ...(failures.length > 0 ? failures : ['No step failed.'])].map((line) => `  ${line}`),
+  ];
+};

@@ -1,10 +1,9 @@
 import { displayName } from '../../cluster/describe.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import { lower } from '../../text/words.ts';
 import type { Run } from '../run/run.ts';
+import { stepAt } from '../run/run-steps.ts';
 import { stageAt, stagesOf } from '../run/stages.ts';
-
-/** `update PEERS on h1`: a title inside a sentence. */
-export const lower = (title: string): string => title.charAt(0).toLowerCase() + title.slice(1);
 
 /** How people call a host of this change. A spare goes by its host name. */
 export const hostName = ({ world, procedure, notes }: Run, id: PeerId): string => {
@@ -55,9 +54,9 @@ export const withNames = (run: Run, text: string): string => named(namesOf(run),
 
 /** `Restart 10.0.0.12`, or `Start 10.0.0.12` if weave was stopped there. */
 export const titleOfChange = (run: Run): string => {
-  const { title, without, steps } = run.procedure;
+  const { title, without } = run.procedure;
   if (without === undefined || run.world === null) return title;
-  const shown = stagesOf(run, steps(run.notes)).flatMap((stage) => stage.steps);
+  const shown = stagesOf(run).flatMap((stage) => stage.steps);
   return shown.some(({ id }) => id === without.step) ? title : without.title;
 };
 
@@ -70,8 +69,4 @@ export const fullTitle = (run: Run): string => {
 };
 
 /** The title of the current step, or of its group. */
-export const shownTitle = (run: Run): string => {
-  const steps = run.procedure.steps(run.notes);
-  const stage = stageAt(stagesOf(run, steps), run.at);
-  return withNames(run, stage?.title ?? steps[run.at]?.title ?? '');
-};
+export const shownTitle = (run: Run): string => withNames(run, (stageAt(run) ?? stepAt(run))?.title ?? '');

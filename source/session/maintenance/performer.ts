@@ -7,10 +7,16 @@ import type { JournalEntry } from '../../journal/entry.ts';
 import { boundedNotes, type LockStep } from '../../lock/record.ts';
 import type { LockReport } from '../../lock/report.ts';
 import type { World } from '../../maintenance/checks/check.ts';
-import { entryFor, outcomeEntry, printed } from '../../maintenance/record/entries.ts';
+import { entryFor, loggedOutcome, printed } from '../../maintenance/record/entries.ts';
 import { handoverOf } from '../../maintenance/record/handover.ts';
 import type { RunEffect, RunEvent } from '../../maintenance/run/run.ts';
-import { changedNothing, type Next, needsNoResume, notesToRecord } from '../../maintenance/run/run-steps.ts';
+import {
+  changedNothing,
+  type Next,
+  needsNoResume,
+  notesToRecord,
+  stepsOf,
+} from '../../maintenance/run/run-steps.ts';
 import { placeIn, stagesOf } from '../../maintenance/run/stages.ts';
 import { transition } from '../../maintenance/run/transition.ts';
 import type { ChangingShell, Clock, RemoteShell } from '../../ports.ts';
@@ -77,7 +83,7 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
     finish = resolve;
   });
 
-  const stepsNow = () => run.procedure.steps(run.notes);
+  const stepsNow = () => stepsOf(run);
   const stamp = () => ({ at: new Date(clock.wall()).toISOString(), run: run.id });
   const entryOf = (effect: Exclude<RunEffect, { kind: 'inspect' }>) =>
     entryFor(effect, run, { log: entries, at: stamp().at, resume: changing?.resume ?? '' });
@@ -168,7 +174,7 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
     return changing.lock.announce({
       index: run.at + 1,
       of: run.phases.length,
-      place: placeIn(stagesOf(run, stepsNow()), run.at),
+      place: placeIn(stagesOf(run), run.at),
       id: step,
       sent,
       notes: boundedNotes(notesToRecord(run)),
@@ -233,7 +239,7 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
         void send(effect).then((outcome) => {
           const { step, attempt } = effect;
           print(printed(outcome));
-          logOrPrint(outcomeEntry(stamp(), step, attempt, outcome));
+          logOrPrint({ kind: 'outcome', ...stamp(), step, attempt, ...loggedOutcome(outcome) });
           dispatch({ kind: 'outcome', attempt, outcome });
           // It certainly did not run, so whoever resumes need not doubt that.
           if (run.ended === null && !run.sent.has(step)) announceLater(step, 'earlier');

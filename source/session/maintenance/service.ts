@@ -161,13 +161,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       if (!taken.ok) return taken;
       const { id } = taken.lock.report().record;
       const procedure = procedureFor(kind, hosts, target, id, goal);
-      // `decided` may be the whole run of the plan.
-      const accepted = decided && {
-        acknowledged: decided.acknowledged,
-        accepted: decided.accepted,
-        overridden: decided.overridden,
-      };
-      const first = openRun(id, procedure, {}, clock.now(), accepted);
+      const first = openRun(id, procedure, clock.now(), decided);
       return { ok: true, maintenance: startChange(parts, taken.lock, procedure, first) };
     },
     resume: async (shown, survivors) => {

@@ -121,12 +121,12 @@ const override = (now: Now) => {
 };
 
 const skip = (now: Now) => {
-  const { run, steps } = now.model;
+  const { run } = now.model;
   const skipped = skippedTogether(run, now.step);
   const why = withNames(run, whyOptional(now.step, run.world) ?? '');
   now.ui.ask({
     about: [
-      `Skip this step: ${withNames(run, titleOf(skipped, steps))}?`,
+      `Skip this step: ${withNames(run, titleOf(run, skipped))}?`,
       `${why.charAt(0).toUpperCase()}${why.slice(1)}.`,
     ],
     wants: 'skip it',

@@ -1,8 +1,8 @@
 import { dangerDuringChange } from '../../findings/index.ts';
 import { placeWords } from '../../lock/record.ts';
+import { withPlannedNotes } from '../../maintenance/run/open-run.ts';
 import { confirmedStages, placeIn, type Stage, stagesOf } from '../../maintenance/run/stages.ts';
 import type { Panel } from '../../maintenance/words/panel.ts';
-import { withPlannedNotes } from '../../maintenance/words/plan-page.ts';
 import { fullTitle, withNames } from '../../maintenance/words/titles.ts';
 import type { MaintenanceModel } from '../../session/maintenance/model.ts';
 import { plural } from '../../text/words.ts';
@@ -13,8 +13,7 @@ import type { Tone } from '../palette.ts';
 import { panelBox } from '../panel-box.ts';
 import { dialogOf, type ScreenInput } from '../screen-input.ts';
 import type { Screen } from '../screens.ts';
-import { blank, type Line, line, span, wrap } from '../spans.ts';
-import { severityTone } from '../words.ts';
+import { blank, indented, type Line, line, paragraph, span, wrap } from '../spans.ts';
 
 const signs: Readonly<Record<Stage['phase'], readonly [sign: string, tone: Tone]>> = {
   waiting: ['·', 'plain'],
@@ -31,30 +30,25 @@ const signs: Readonly<Record<Stage['phase'], readonly [sign: string, tone: Tone]
 
 const isPlan = ({ run }: MaintenanceModel): boolean => run.lock.kind === 'none';
 
-/** Before the first check is done, the steps are those of the plan. */
-const planned = (model: MaintenanceModel): MaintenanceModel =>
-  model.run.at === 0 ? { ...model, run: withPlannedNotes(model.run) } : model;
-
 /** The steps in a column of their own. */
-function stageColumn(given: MaintenanceModel): readonly Line[] {
-  const model = planned(given);
-  const stages = stagesOf(model.run, model.steps);
+function stageColumn({ run: given, reason }: MaintenanceModel): readonly Line[] {
+  const run = withPlannedNotes(given);
   return [
-    spread([span(fullTitle(model.run), 'strong')], model.reason, 42),
-    ...stages.map(({ phase, title, note }, index): Line => {
+    spread([span(fullTitle(run), 'strong')], reason, 42),
+    ...stagesOf(run).map(({ phase, title, note }, index): Line => {
       const [sign, tone] = signs[phase];
-      return spread([span(`${sign} `, tone), span(`${index + 1} ${withNames(model.run, title)}`)], note, 42);
+      return spread([span(`${sign} `, tone), span(`${index + 1} ${withNames(run, title)}`)], note, 42);
     }),
   ];
 }
 
 /** The same in one line, where there is no room for a column. */
-function stageLine(given: MaintenanceModel): Line {
-  const model = planned(given);
-  const stages = stagesOf(model.run, model.steps);
-  const where = model.run.ended?.how === 'finished' ? '' : placeWords(placeIn(stages, model.run.at));
+function stageLine(model: MaintenanceModel): Line {
+  const run = withPlannedNotes(model.run);
+  const stages = stagesOf(run);
+  const where = run.ended?.how === 'finished' ? '' : placeWords(placeIn(stages, run.at));
   return [
-    span(` ${fullTitle(model.run)}`, 'strong'),
+    span(` ${fullTitle(run)}`, 'strong'),
     span(`${where && '   '}${where}   `),
     ...confirmedStages(stages).map(({ phase }) => span(`${signs[phase][0]} `, signs[phase][1])),
   ];
@@ -95,9 +89,7 @@ function factLines(
           line(` ${text}`, 'bad'),
         )),
     ...(passed > 0 ? [line(` ✔ ${plural(passed, 'check')} passed just now (v)`, 'good')] : []),
-    ...panel.below.flatMap(({ tone, text }) =>
-      wrap(text, boxWidth(columns)).map((part) => line(` ${part}`, severityTone[tone])),
-    ),
+    ...panel.below.flatMap((text) => paragraph(text, boxWidth(columns)).map(indented)),
   ];
 }
 

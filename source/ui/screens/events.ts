@@ -1,8 +1,7 @@
 import type { ChangeRecord } from '../../maintenance/record/record.ts';
 import { changeMarkdown, changePage } from '../../maintenance/words/record.ts';
-import { lower } from '../../maintenance/words/titles.ts';
 import type { ClusterEvent } from '../../session/model.ts';
-import { plural } from '../../text/words.ts';
+import { lower, plural } from '../../text/words.ts';
 import type { Drawing } from '../drawing.ts';
 import { recordsOf, type ScreenInput } from '../screen-input.ts';
 import { type Line, line, span, wrap } from '../spans.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Outcome } from '../../../source/commands/command.ts';
-import { outcomeEntry, printed } from '../../../source/maintenance/record/entries.ts';
+import { loggedOutcome, printed } from '../../../source/maintenance/record/entries.ts';
 
 const odd = 'x\u001b[31m\u202ey';
 const why = { kind: 'closed', layer: 'ssh', text: odd } as const;
@@ -12,6 +12,6 @@ it.each<[Outcome, string[], string]>([
   [{ kind: 'unsent', why }, [], 'x\ufffdy'],
 ])('cleans what a command printed, for the screen and the log: %j', (outcome, lines, problem) => {
   expect(printed(outcome)).toEqual(lines);
-  const entry = outcomeEntry({ at: '', run: 'r1' }, 'launch', 1, outcome);
+  const entry = loggedOutcome(outcome);
   expect(entry).toMatchObject({ output: lines.join('\n'), why: problem });
 });

@@ -4,8 +4,12 @@ import type { PeerId } from '../../../source/cluster/inventory.ts';
 import { unitStop } from '../../../source/commands/unit.ts';
 import type { LockStep } from '../../../source/lock/record.ts';
 import { block } from '../../../source/maintenance/checks/check.ts';
-import type { Procedure, Step } from '../../../source/maintenance/procedures/procedure.ts';
-import { lookStep, step } from '../../../source/maintenance/procedures/steps.ts';
+import {
+  lookStep,
+  type Procedure,
+  type Step,
+  step,
+} from '../../../source/maintenance/procedures/procedure.ts';
 import { openRun } from '../../../source/maintenance/run/open-run.ts';
 import type { HeldLock } from '../../../source/session/lock/held-lock.ts';
 import { performRun } from '../../../source/session/maintenance/performer.ts';
@@ -87,7 +91,7 @@ const open = ({
       return { kind: 'left' };
     },
   };
-  const maintenance = performRun(openRun('r1', procedure, {}, clock.now()), {
+  const maintenance = performRun(openRun('r1', procedure, clock.now()), {
     session,
     clock,
     reason: '',

@@ -1,6 +1,7 @@
 import { password, variables } from '../../cluster/rules/same.ts';
-import { othersOwn, restartNotes, sameRing, shareBack } from '../checks/addresses.ts';
-import { type Notes, warn } from '../checks/check.ts';
+import { othersOwn, ownersReachable, restartNotes, sameRing, shareBack } from '../checks/addresses.ts';
+import { type Notes, together, warn } from '../checks/check.ts';
+import { encryptsAsOthers } from '../checks/encryption.ts';
 import { clocksNear } from '../checks/hosts.ts';
 import { awayNow } from '../checks/known-hosts.ts';
 import { fullMesh, joined, noPartition } from '../checks/links.ts';
@@ -22,16 +23,24 @@ import {
   versionStays,
 } from '../checks/service.ts';
 import { versionNotes, willStart } from '../checks/start.ts';
-import { canComeBack, restartSteps } from './restart-steps.ts';
-import { atFirst, finalCheck, idsOf, type Plan, preCheck, reads, type Unnamed } from './steps.ts';
+import {
+  atFirst,
+  type ClusterPlan,
+  finalCheck,
+  idsOf,
+  type Plan,
+  preCheck,
+  type Recipe,
+} from './procedure.ts';
+import { allWell, canComeBack, canStop, type Restart, restartSteps } from './restart-steps.ts';
 
 /** Also starts a stopped peer. */
-export const restartPeer = (plan: Plan): Unnamed => {
+export const restartPeer = (plan: Plan): Recipe => {
   const { members, target } = plan;
   const id = target.address;
   const [all, others] = [idsOf(members), idsOf(plan.others)];
   const restart = { peer: target, others };
-  const present = everyoneAnswers(others, 'This change leaves it alone.');
+  const present = everyoneAnswers(others, () => 'This change leaves it alone.');
   const connected = whereOthers(others, noPartition(all));
   const linked = whereOthers(others, fullMesh(all));
   const agree = sameRing(all, { orNone: true });
@@ -86,14 +95,65 @@ export const restartPeer = (plan: Plan): Unnamed => {
   return {
     title: `Restart ${id}`,
     without: { step: 'stop', title: `Start ${id}` },
-    target: id,
-    hosts: members,
-    readHost: reads(members, plan.id, (host, at) => ({
+    asks: (host, at) => ({
       // During the work, which may take an hour, only its boot id matters.
       starts: host === id && at !== 'work',
       attached: host === id && atFirst(at),
       packages: host === id && atFirst(at),
-    })),
+    }),
+    steps,
+  };
+};
+
+/** Restarts every peer, one after the other. No peer stops before the last one is back and all is well. */
+export const restartAll = ({ members }: ClusterPlan): Recipe => {
+  const all = idsOf(members);
+  const turns = members.map(
+    (peer): Restart => ({ peer, others: all.filter((id) => id !== peer.address), isTurn: true }),
+  );
+  const well = allWell(all, ownersReachable(all));
+  const steps = (notes: Notes) => [
+    preCheck({
+      why: 'All peers must be up and agree. No peer is stopped otherwise.',
+      needsReadingOf: all,
+      before: [
+        ...well,
+        ...sameSettings(all),
+        holds(password, all),
+        ...turns.map(({ peer, others }) => encryptsAsOthers(peer.address, others)),
+        together('come-back', 'Every peer can be stopped, and comes back as it is', () =>
+          turns
+            .flatMap((turn) => [...canStop(turn), ...canComeBack(turn)])
+            .filter(({ id }) => !id.startsWith('encrypts:')),
+        ),
+        ...willStart(all),
+        ...all.flatMap((id) => [startsWithHost(id), versionStays(id), containersTold(id, { until: true })]),
+        ...turns.slice(0, 1).map(({ peer, others }) => majorityWithout(peer.address, others)),
+      ],
+      takesNotes: (world) =>
+        Object.assign(
+          { away: awayNow(world, all), ...versionNotes(world, all) },
+          ...turns.map(({ peer, others }) => restartNotes(world, peer.address, others)),
+        ),
+    }),
+    ...turns.flatMap((turn) =>
+      restartSteps(turn, notes, {
+        optional: `${turn.peer.address} is not restarted; skip its other steps, too`,
+        before: well,
+      }),
+    ),
+    finalCheck({
+      needsReadingOf: all,
+      before: [...well, ...sameSettings(all), ...all.map((id) => shareBack(id, { exactly: true }))],
+    }),
+  ];
+  return {
+    title: 'Restart all peers',
+    asks: (_, at) => ({
+      starts: !at?.startsWith('work:'),
+      attached: atFirst(at),
+      packages: atFirst(at),
+    }),
     steps,
   };
 };
