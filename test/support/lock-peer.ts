@@ -1,3 +1,4 @@
+import { type Command, inputOf } from '../../source/commands/command.ts';
 import { LEASE_WORD, LOCK_WORD, RECORD_WORD } from '../../source/commands/lock/files.ts';
 import type { Expected } from '../../source/commands/lock/swap.ts';
 
@@ -11,6 +12,28 @@ export class LockPeer {
   record: string | null = null;
   running: string | null = null;
   log: string[] = [];
+
+  answer(command: Command, now: number): string {
+    const { name, args } = command;
+    const lines = inputOf(command).split('\n');
+    const expected = (kind = '', value = ''): Expected => {
+      if (kind === 'own') return { kind, prefix: value };
+      return kind === 'exact' ? { kind, sum: value } : { kind: 'absent' };
+    };
+    switch (name) {
+      case 'lock-look':
+        return this.look(now, lines[0]);
+      case 'lock-record': {
+        const [, , kind] = args;
+        const [token = '', value, note = '', record = ''] = lines;
+        return this.swap({ token, expected: expected(kind, value), record, note });
+      }
+      case 'lock-release':
+        return this.remove(expected(args[1], lines[0]), lines[1] ?? '');
+      default:
+        throw new Error(`nobody expected the command ${name}`);
+    }
+  }
 
   look(now: number, ours = ''): string {
     const lines = [`${LOCK_WORD} 1`, `clock T+${Math.floor(now / 1000)}`];

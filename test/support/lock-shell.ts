@@ -1,5 +1,4 @@
 import { type Command, inputOf, type Outcome } from '../../source/commands/command.ts';
-import type { Expected } from '../../source/commands/lock/swap.ts';
 import type { Clock, LiveChannel } from '../../source/ports.ts';
 import type { LockPeerPorts } from '../../source/session/lock/perform.ts';
 import { LockPeer } from './lock-peer.ts';
@@ -42,34 +41,13 @@ export class LockShell {
     if (!this.up) return { kind: 'unsent', why: CUT };
     this.ran.push(command.name);
     this.onRun(command.name);
-    return { kind: 'exited', code: 0, stdout: this.answer(command), stderr: '', took: 1 };
-  }
-
-  private answer(command: Command): string {
-    const { name, args } = command;
-    const lines = inputOf(command).split('\n');
-    const expected = (kind = '', value = ''): Expected => {
-      if (kind === 'own') return { kind, prefix: value };
-      return kind === 'exact' ? { kind, sum: value } : { kind: 'absent' };
+    return {
+      kind: 'exited',
+      code: 0,
+      stdout: this.peer.answer(command, this.clock.now()),
+      stderr: '',
+      took: 1,
     };
-    switch (name) {
-      case 'lock-look':
-        return this.peer.look(this.clock.now(), lines[0]);
-      case 'lock-record': {
-        const [, , kind] = args;
-        const [token = '', value, note = '', record = ''] = lines;
-        return this.peer.swap({
-          token,
-          expected: expected(kind, value),
-          record,
-          note,
-        });
-      }
-      case 'lock-release':
-        return this.peer.remove(expected(args[1], lines[0]), lines[1] ?? '');
-      default:
-        throw new Error(`nobody expected the command ${name}`);
-    }
   }
 
   private lease(command: Command, onLine: (line: string) => void): LiveChannel {

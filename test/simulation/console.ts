@@ -1,0 +1,60 @@
+import type { Random } from '../../source/demo/world/random.ts';
+import type { World } from '../../source/demo/world/world.ts';
+import { createHostPoller } from '../../source/session/host-poller.ts';
+import { createLockClient } from '../../source/session/lock/lock-client.ts';
+import { openMaintenance } from '../../source/session/maintenance/service.ts';
+import { openSession } from '../../source/session/session.ts';
+import { inventoryPeer } from '../support/inventory-peer.ts';
+import type { Route } from './world/connection.ts';
+import type { Host } from './world/host.ts';
+import { Process } from './world/process.ts';
+import { Ssh, type Tap } from './world/ssh.ts';
+
+export type Console = ReturnType<typeof openConsole>;
+
+const notSimulated = () => Promise.reject(new Error('This is not simulated.'));
+
+/** The product's session, lock client and maintenance service on simulated ports. */
+export const openConsole = (
+  who: string,
+  world: World,
+  random: Random,
+  routes: readonly Route[],
+  tapOf: (host: Host) => Tap,
+) => {
+  const clock = new Process(world, random);
+  const links = new Map(
+    routes.map((route) => [route.host.address, new Ssh(route, clock, tapOf(route.host))]),
+  );
+  const ssh = (address: string) => links.get(address) as Ssh;
+  const hosts = [...links.keys()].map((address) => inventoryPeer({ address }));
+  // Slow polling costs less, and gives the checks older facts.
+  const interval = random.next() < 0.1 ? 2_000 : 10_000;
+  const session = openSession({
+    inventory: { cluster: 'night', color: null, readOnly: false, interval, quiet: 0, hosts },
+    clock,
+    pollerOf: (peer) =>
+      createHostPoller({ shell: ssh(peer.address), tunnel: ssh(peer.address) }, peer, clock, 'salt'),
+    retryNow: () => {},
+    close: async () => {},
+  });
+  const service = openMaintenance({
+    session,
+    clock,
+    lockClient: (ports) => createLockClient(ports, clock, () => random.hex(10)),
+    read: ssh,
+    change: ssh,
+    stranger: notSimulated,
+    findGoal: notSimulated,
+    openJournal: () => ({ earlier: [], append: () => {}, close: () => {} }),
+    who,
+    host: 'desk',
+    version: '0.0.0',
+    onAdded: () => {},
+  });
+  const kill = () => {
+    clock.isAlive = false;
+    for (const { connection } of routes) connection?.close();
+  };
+  return { who, process: clock, session, service, kill };
+};

@@ -1,0 +1,111 @@
+import { runChecks } from '../../source/maintenance/checks/check.ts';
+import { whyOptional } from '../../source/maintenance/procedures/procedure.ts';
+import type { Maintenance } from '../../source/session/maintenance/model.ts';
+import type { Turn } from './invariants/commands.ts';
+import type { History } from './invariants/history.ts';
+import type { Log } from './log.ts';
+import type { Process } from './world/process.ts';
+
+type Parts = {
+  readonly turn: Turn;
+  readonly process: Process;
+  readonly history: History;
+  readonly log: Log;
+  /** How long the person looks at a step that doesn't move. */
+  readonly patience: number;
+  readonly reboot: (address: string) => void;
+};
+
+/**
+ * A careless person at a change: accepts every warning, calls any peer dead, retries, skips what is stuck, and presses `y` out of
+ * turn. They never override a check. Resolves with what stood in the way, or null if the change is finished.
+ */
+export const drive = async (
+  change: Maintenance,
+  { turn, process, history, log, patience, reboot }: Parts,
+): Promise<string | null> => {
+  const accepted = new Set<string>();
+  const retried = new Set<string>();
+  let [place, since, obstacle] = ['', 0, 'It was paused.'];
+  const screen = () => {
+    const { run, steps } = change.snapshot();
+    return { run, steps, step: steps[run.at], phase: run.phases[run.at] };
+  };
+
+  const watch = () => {
+    const { run, step, phase } = screen();
+    const now = run.ended?.how ?? `${step?.id} ${phase?.phase}`;
+    if (now === place) return;
+    [place, since] = [now, process.now()];
+    log.say(`${turn.who} sees ${place}${phase && 'why' in phase ? `: ${phase.why}` : ''}`);
+    if (run.ended?.how === 'finished') history.finished(turn.change);
+    if (phase?.phase !== 'running' || !step || !run.world) return;
+    turn.objections = runChecks(step.before, run.world).flatMap(({ level, because }) =>
+      level === 'pass' || (level === 'warn' && accepted.has(because)) ? [] : because,
+    );
+  };
+
+  const act = () => {
+    const { run, steps, step, phase } = screen();
+    if (!step || !phase || run.ended) return;
+    const typed = step.confirm.kind === 'type' ? step.confirm.word : undefined;
+    const skip = () => change.send({ kind: 'skip', reason: 'not tonight' });
+    const waited = process.now() - since;
+
+    if (phase.phase === 'ready') {
+      if (step.action.kind === 'human' && step.on !== null) {
+        if (process.random() < 0.8) return skip();
+        reboot(step.on);
+      }
+      if (['reset', 'evidence'].includes(step.id)) history.removed.add(turn.change.target ?? '');
+      const group = process.random() < 0.8;
+      turn.permits = steps
+        .filter(
+          (one) => one.action.kind === 'command' && (one === step || (group && phase.shown.has(one.id))),
+        )
+        .map(({ id, on }) => ({ on, command: id === step.id ? phase.command : null }));
+      return change.send({ kind: 'confirmed', confirmationId: phase.confirmationId, typed, group });
+    }
+    if (process.random() < 0.1) change.send({ kind: 'confirmed', confirmationId: run.lastNumber, typed });
+
+    const open = 'checks' in phase ? phase.checks.filter(({ level }) => level !== 'pass') : [];
+    for (const { check, level, because } of phase.phase === 'blocked' ? open : []) {
+      if (level !== 'warn' || run.acknowledged.get(`${step.id}/${check}`) === because) continue;
+      accepted.add(because);
+      log.say(`${turn.who} accepts: ${because}`);
+      change.send({ kind: 'acknowledged', check });
+    }
+    if (screen().phase?.phase !== phase.phase || screen().run.at !== run.at) return;
+    if (
+      ['failed', 'uncertain'].includes(phase.phase) &&
+      waited > 2_000 &&
+      !retried.has(place) &&
+      run.lock.kind === 'held'
+    ) {
+      retried.add(place);
+      log.count('people', 'retried');
+      return change.send({ kind: 'retry' });
+    }
+    const isUnderWay = ['checking', 'running', 'verifying'].includes(phase.phase) || run.lock.kind !== 'held';
+    if (!isUnderWay && waited > 3_000 && whyOptional(step, run.world) !== null) {
+      log.count('people', 'skipped');
+      return skip();
+    }
+    if (waited < patience + (isUnderWay ? step.stableFor + 15_000 : 0)) return;
+    obstacle = `${place}: ${open.map(({ check, because }) => `[${check}] ${because}`).join(' ')}`;
+    change.send({ kind: 'pause' });
+  };
+
+  change.subscribe(watch);
+  watch();
+  while (screen().run.ended === null) {
+    await process.sleep(100 + 400 * process.random());
+    act();
+  }
+  await change.ended;
+  log.count(
+    place === 'finished' ? 'changes finished' : 'changes left',
+    place === 'finished' ? turn.change.kind : place,
+  );
+  return place === 'finished' ? null : obstacle;
+};

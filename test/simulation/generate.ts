@@ -1,0 +1,108 @@
+import { seededRandom } from '../../source/demo/world/random.ts';
+import { lies, parseSchedule, type Schedule } from './schedule.ts';
+
+/** When the first console opens, in seconds. Weave has noticed by then what broke at 0. */
+const EVENING = 70;
+
+/** Most faults are tied to a command: at a random time they would nearly always hit a console that only waits. */
+export const generate = (seed: number): Schedule => {
+  const random = seededRandom(seed);
+  const pick = <T>(...items: readonly T[]): T => items[random.below(items.length)] as T;
+  const some = (chance: number, ...lines: string[]) => (random.next() < chance ? lines : []);
+  const peers = pick(3, 3, 3, 3, 4, 4, 4, 5);
+  const spare = `h${peers + 1}`;
+  const shuffled = () => random.shuffle(Array.from({ length: peers }, (_, at) => `h${at + 1}`));
+  const [target, other] = shuffled();
+  const peer = () => `h${1 + random.below(peers)}`;
+  const time = () => `${pick(0, 1, 3, 7, 9, 12, 20, 40, 90)}s`;
+  const soon = () => `${EVENING + pick(0, 0, 0.02, 0.3, 1, 3, 8, 15)}s`;
+  const colleague = () => pick('ben', 'cleo');
+
+  const plots = {
+    add: { before: [], commands: ['unit-enable-now', 'write-environment'] },
+    remove: { before: [], commands: ['weave-reset', 'write-environment'] },
+    'remove-dead': {
+      before: pick(
+        [`0s die ${target}`],
+        [`0s die ${target}`],
+        [`0s kill ${target} 900s`],
+        [`0s reboot ${target} ${EVENING + random.below(30)}s`],
+        [`0s split ${target} 120s`, `0s cut anna ${target} 120s`],
+      ),
+      commands: ['weave-rmpeer'],
+    },
+    sync: { before: [`0s drift ${target}`], commands: ['write-environment', 'write-unit'] },
+    restart: { before: some(0.2, `0s kill ${target} 900s`), commands: ['unit-stop', 'unit-start'] },
+  };
+  const kind = pick('add', 'add', 'remove', 'remove-dead', 'remove-dead', 'sync', 'sync', 'restart');
+  const work = (who: string) => `${kind} ${who} ${kind === 'add' ? spare : target}`;
+  const otherWork = (who: string) =>
+    pick(
+      ...[`add ${who} ${spare}`, `sync ${who} ${peer()}`, work(who)].flatMap((line) => [line, line]),
+      ...['remove', 'remove-dead', 'restart'].map((verb) => `${verb} ${who} ${peer()}`),
+      pick(`reset ${who} ${target}`, `restart-all ${who}`),
+    );
+
+  const atCommand = () =>
+    `${pick('sent', 'ran')}:${pick(
+      `${pick(...plots[kind].commands)}#1`,
+      `${pick(...plots[kind].commands)}#1`,
+      `change#${1 + random.below(4)}`,
+      `change#${1 + random.below(8)}`,
+      pick(`lock-record#${1 + random.below(25)}`, `lock-${pick('lease', 'release')}#${1 + random.below(4)}`),
+    )}`;
+  const half = () => shuffled().slice(0, peers >> 1);
+  const consoleFault = () =>
+    pick(
+      'crash sender',
+      pick('crash sender', 'pause sender'),
+      `${pick('suspend', 'freeze')} sender ${time()}`,
+      `${pick('cut', 'mute')} sender ${pick('all', half().join())} ${time()}`,
+    );
+  const hostFault = (host: string) =>
+    pick(
+      `${pick('reboot', 'kill')} ${host} ${pick(12, 25, 90)}s`,
+      `${pick('reboot', 'kill')} ${host} ${pick(12, 25, 90)}s`,
+      `${pick('slow', 'stall', 'stall', 'hang')} ${host} ${time()}`,
+      `split ${pick(host, half().join())} ${time()}`,
+      `${pick(...lies)} ${host} ${time()}`,
+    );
+  const takeOver = (when: string, who = colleague()) =>
+    pick(
+      [`${when} resume ${who}`],
+      [`${when} resume ben`, `${when} resume cleo`],
+      [`${when} unlock ${who}`, `${when} ${work(who)}`],
+      [`${when} ${otherWork(who)}`],
+    );
+
+  const incidents: readonly ((when: string) => readonly string[])[] = [
+    (when) => [`${when} ${pick('cut', 'cut', 'mute')} sender receiver ${pick('0s', time())}`],
+    (when) => [`${when} ${hostFault(pick('receiver', peer()))}`],
+    () => [`${pick('0s', soon())} ${pick(hostFault(peer()), hostFault(peer()), `allocate ${peer()}`)}`],
+    (when) => [`${when} ${consoleFault()}`, ...takeOver(`${when}+${pick(1, 9, 11, 15)}s`)],
+    (when) => [`${when} ${hostFault('receiver')}`, `${when} ${consoleFault()}`, ...takeOver(`${when}+11s`)],
+    () => [`${soon()} ${otherWork(colleague())}`],
+    // A colleague starts as soon as the lock is free, perhaps with an old view.
+    () => [...some(0.5, `${soon()} watch ben 15s`), `ran:lock-release#1+0.1s ${otherWork('ben')}`],
+    // Each of two consoles reaches only its own side.
+    (when) => {
+      const [hosts, from, lasts] = [shuffled(), pick(`${EVENING - 1}s`, when), pick('20s', '40s')];
+      const [left, right] = [hosts.slice(0, peers >> 1), hosts.slice(peers >> 1)];
+      return [
+        ...some(0.5, `${from} split ${left} ${lasts}`),
+        `${from} ${pick('cut', 'mute')} anna ${left} ${lasts}`,
+        `${from} cut ben ${right} ${lasts}`,
+        `${from} ${otherWork('ben')}`,
+      ];
+    },
+  ];
+  const lines = [
+    `seed ${seed} peers ${peers}`,
+    ...plots[kind].before,
+    ...some(0.15, pick(`0s reboot ${other} ${pick(80, 900)}s`, `0s kill ${other} 900s`)),
+    `${EVENING}s ${work('anna')}`,
+    ...Array.from({ length: pick(1, 1, 2, 2, 3) }, () => pick(...incidents)(atCommand())).flat(),
+    ...some(kind === 'remove-dead' ? 0.2 : 0, `300s reset cleo ${target}`),
+  ];
+  return parseSchedule(lines.join(';'));
+};

@@ -1,0 +1,55 @@
+import { hostFaults } from './faults.ts';
+import type { Person } from './person.ts';
+import { changes, type Event, lies, type Verb } from './schedule.ts';
+import type { Cluster } from './world/cluster.ts';
+import type { Host } from './world/host.ts';
+
+const isIn = <T extends object>(table: T, verb: Verb): verb is Verb & keyof T => verb in table;
+
+/** The faults that keep the truth from a console. */
+export const blinding: readonly Verb[] = ['cut', 'mute', 'slow', 'hang', 'suspend', 'freeze', ...lies];
+
+/** Lets one event of a schedule happen. */
+export const happen = (
+  { verb, lasts }: Event,
+  person: Person | undefined,
+  hosts: readonly Host[],
+  cluster: Cluster,
+): void => {
+  const routes = person?.routes.filter(({ host }) => hosts.includes(host)) ?? [];
+  switch (verb) {
+    case 'resume':
+    case 'unlock':
+    case 'pause':
+    case 'watch':
+      person?.[verb](lasts);
+      break;
+    case 'crash':
+      person?.quit();
+      break;
+    case 'suspend':
+    case 'freeze':
+      person?.console?.process[verb](lasts);
+      break;
+    case 'cut':
+      for (const route of routes) route.cut(lasts);
+      break;
+    case 'mute':
+      for (const route of routes) route.mute.shut(lasts);
+      break;
+    case 'split': {
+      const { world } = cluster;
+      const side = hosts.map(({ id }) => id);
+      world.cut(
+        side,
+        [...world.hosts.keys()].filter((id) => !side.includes(id)),
+      );
+      world.after(lasts, () => world.heal());
+      break;
+    }
+    default:
+      if (isIn(changes, verb)) person?.begin(changes[verb], hosts[0]?.address ?? null);
+      else if (isIn(hostFaults, verb)) for (const host of hosts) hostFaults[verb](host, lasts);
+      else for (const host of hosts) host.lie(verb, lasts);
+  }
+};

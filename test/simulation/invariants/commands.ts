@@ -1,0 +1,73 @@
+import { type Command, inputOf } from '../../../source/commands/command.ts';
+import type { Result } from '../../../source/demo/commands/command.ts';
+import type { Log } from '../log.ts';
+import { type Host, unwrap } from '../world/host.ts';
+import { type Change, type History, lockFileOn, named } from './history.ts';
+
+/** A person's yes to one command on one host. `command`: null for the later hosts of a group. */
+export type Permit = { readonly on: string | null; readonly command: Command | null };
+
+/** One console's turn at a change. */
+export type Turn = {
+  readonly who: string;
+  readonly change: Change;
+  permits: readonly Permit[];
+  /** The checks of the running step that had neither passed nor been accepted when it started. */
+  objections: readonly string[];
+};
+
+/** A peer may have dropped a lease unnoticed, but none keeps it longer after a heartbeat. */
+const LEASE = 10_000;
+
+/** Judges each changing command when it is sent, when it starts on its host, and when it has run. */
+export const commandJudge = (hosts: readonly Host[], history: History, log: Log) => {
+  /** Where rmpeer ran, by peer name. */
+  const reclaimed = new Map<string, Host>();
+
+  return (turn: Turn, host: Host, command: Command) => {
+    const { who, change } = turn;
+    const { name, args, input } = unwrap(command);
+    const what = `${who}'s ${name} on ${host.id}`;
+    const isShown = (shown: Command) =>
+      shown.name === name && `${shown.args}` === `${args}` && inputOf(shown) === input;
+
+    const permit = turn.permits.find(
+      ({ on, command }) => on === host.address && (!command || isShown(command)),
+    );
+    turn.permits = turn.permits.filter((one) => one !== permit);
+    if (!permit) log.violate('confirmed', `${what} was sent without a confirmation of its own.`);
+    if (turn.objections.length > 0)
+      log.violate('checked', `${what} was sent despite: ${turn.objections.join(' ')}`);
+
+    const isOwn = (one: Host) => lockFileOn(one)?.id === change.id && lockFileOn(one)?.who === `${who}@desk`;
+    const { now } = host.machine.world;
+    const locked = hosts.filter(
+      (one) =>
+        isOwn(one) && lockFileOn(one)?.step?.sent === 'this' && now - (one.lock.file?.at ?? now) <= LEASE,
+    );
+    if (!history.isMajority(locked))
+      log.violate('locked', `${what} was sent with the lock on ${named(locked)} only.`);
+    const session = lockFileOn(locked[0] ?? host)?.session;
+
+    return {
+      started: () => {
+        if (lockFileOn(host)?.session !== session || !host.lock.lease?.token.endsWith(`:${session}`))
+          log.violate('locked', `${what} started when ${who} had no lock there.`);
+        const other = [...history.inFlight.values()].find(({ id }) => id !== change.id);
+        if (other)
+          log.violate('one-change', `${what} started while ${other.kind} ${other.id} was in flight.`);
+        history.started(change);
+      },
+      ran: ({ stdout, code }: Result) => {
+        // A host that joins anew has its old name, and may die again.
+        if (name === 'unit-enable-now' && code === 0) reclaimed.delete(host.weaver?.name ?? '');
+        const [, peer] = /taken over from (\S+)/.exec(stdout) ?? [];
+        if (peer === undefined) return;
+        const first = reclaimed.get(peer);
+        if (first) log.violate('rmpeer-once', `rmpeer ${peer} ran on ${first.id}, then on ${host.id}.`);
+        reclaimed.set(peer, host);
+        log.count('commands', 'rmpeer');
+      },
+    };
+  };
+};

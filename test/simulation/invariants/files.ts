@@ -1,0 +1,37 @@
+import { places } from '../../../source/demo/machine/files.ts';
+import type { Log } from '../log.ts';
+import type { Host } from '../world/host.ts';
+import { type History, lockFileOn, named } from './history.ts';
+
+const fileOn = ({ machine }: Host) => machine.files.read(places.environmentFile);
+const listIn = (text: string | null | undefined) => /^PEERS="(.*)"$/m.exec(text ?? '')?.[1]?.split(' ');
+
+/** PEERS never loses a peer that wasn't removed. A new file must name all peers. */
+export const peersKept = (hosts: readonly Host[], { members, removed }: History, log: Log) => {
+  const files = new Map(hosts.map((host) => [host, fileOn(host)]));
+  return (): void => {
+    for (const host of hosts) {
+      const [before, now] = [files.get(host), fileOn(host)];
+      if (now === before) continue;
+      files.set(host, now);
+      if (now === null && removed.has(host.address)) continue;
+      const lost = (listIn(before) ?? [...members]).filter(
+        (one) => !removed.has(one) && !listIn(now)?.includes(one),
+      );
+      if (lost.length > 0)
+        log.violate('peers-kept', `PEERS on ${host.id} lacks ${lost.join(' ')}, which nobody removed.`);
+    }
+  };
+};
+
+/** Whichever majority the next console reaches, it finds the change that is in flight. */
+export const onRecord = (hosts: readonly Host[], history: History, log: Log) => (): void => {
+  for (const { id, kind } of history.inFlight.values()) {
+    const files = hosts.filter((host) => lockFileOn(host)?.id === id);
+
+    const telling = files.filter((host) => (lockFileOn(host)?.step?.sent ?? 'nothing') !== 'nothing');
+    if (files.some((host) => lockFileOn(host)?.procedure === 'break-lock')) history.unlocked(id);
+    else if (!history.isMajority(telling))
+      log.violate('resumable', `${kind} ${id} is half done, and on record on ${named(telling)} only.`);
+  }
+};

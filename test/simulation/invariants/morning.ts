@@ -1,0 +1,35 @@
+import type { Person, Site } from '../person.ts';
+import type { Change } from './history.ts';
+import { FIRST_LOOK, troublesOf } from './owners.ts';
+
+/** Why a check should stop this change until somebody has repaired the cluster. Null if nothing should. */
+const needsRepair = ({ kind, target }: Change, { hosts, history }: Site): string | null => {
+  const others = hosts.filter(({ address }) => address !== target);
+  const host = hosts.find(({ address }) => address === target);
+  if (others.some(({ address }) => history.halfway.has(address)))
+    return 'another change was unlocked halfway';
+  if (others.some(({ address, weaver }) => history.members.has(address) && !weaver)) return 'a peer is down';
+  if (others.some(({ address, weaver }) => history.removed.has(address) && weaver))
+    return 'a dead peer is back';
+  if (kind === 'reclaim-peer') return host?.weaver ? 'a dead peer is back' : null;
+  if (kind === 'remove-peer' && troublesOf(hosts).length > 0) return 'the addresses were not handed over';
+  return null;
+};
+
+/** The faults are over. A new console must show what is wrong, resume what was left, and finish it on a sound cluster. */
+export const morning = async (dora: Person, site: Site, untilDone: () => Promise<void>): Promise<void> => {
+  const { hosts, history, log } = site;
+  if (troublesOf(hosts).length > 0) dora.watch(FIRST_LOOK + 1_500);
+  await untilDone();
+  const [left] = history.inFlight.values();
+  if (!left || log.violation) return;
+  const repair = needsRepair(left, site);
+  if (repair === null) dora.patience = 60_000;
+  dora.resume();
+  await untilDone();
+  if (dora.turn?.change.id !== left.id)
+    log.violate('resumable', `${left.kind} can't be resumed. ${dora.obstacle}`);
+  else if (dora.obstacle === null) log.count('resumed in the morning', 'finished');
+  else if (repair !== null) log.count('resumed in the morning', `blocked as ${repair}`);
+  else log.violate('resumable', `${left.kind} can't be finished. ${dora.obstacle}`);
+};

@@ -1,0 +1,82 @@
+import { addressText, type Ring } from '../../../source/demo/world/ring.ts';
+import { findingsOf } from '../../../source/findings/index.ts';
+import type { Console } from '../console.ts';
+import type { Log } from '../log.ts';
+import type { Cluster } from '../world/cluster.ts';
+import type { Host } from '../world/host.ts';
+import { named } from './history.ts';
+
+/** Weave takes up to 53 s to notice a dead link, and a console polls hosts that are no peers every 30 s. */
+const NOTICED_WITHIN = 60_000;
+/** A console may show nothing for so long: it has just opened, or reads a host that has just booted. */
+export const FIRST_LOOK = 1_500;
+
+const TWO_OWNERS = ['ring-divergence', 'removed-came-back', 'seeded-apart', 'not-in-peers'];
+const NO_OWNER = ['owner-unreachable', 'all-owners-unreachable', 'ring-divergence'];
+
+const claims = ({ machine }: Host, address: number): boolean => {
+  const { volume } = machine.host;
+  return (
+    volume !== null && volume.ring.tokens.findLast(({ start }) => start <= address)?.owner === volume.name
+  );
+};
+
+/** The ranges that not exactly one running weave takes for its own. */
+export const troublesOf = (hosts: readonly Host[]) =>
+  [...new Set(hosts.flatMap(({ weaver }) => weaver?.ring.tokens.map(({ start }) => start) ?? []))].flatMap(
+    (start) => {
+      const onDisk = hosts.filter((host) => claims(host, start));
+      const owners = onDisk.filter(({ weaver }) => weaver);
+      const text = `${addressText(start)} is owned by ${named(owners)}`;
+      return owners.length === 1
+        ? []
+        : { text, isShared: owners.length > 1, onDisk: onDisk.map((one) => one.address) };
+    },
+  );
+
+/**
+ * Every address has exactly one owner, or a finding says so on each console that can know.
+ * `blindUntil`: when the last fault ends that keeps the truth from consoles.
+ */
+export const oneOwner = ({ hosts, world }: Cluster, log: Log) => {
+  let rings: readonly (Ring | undefined)[] = [];
+  let troubles: readonly (ReturnType<typeof troublesOf>[number] & { readonly since: number })[] = [];
+  const looks = new WeakMap<Console, { readonly view: object; readonly rightAt: number }>();
+
+  const judge = (console: Console): void => {
+    const { view } = console.session.snapshot();
+    const last = looks.get(console);
+    if (last?.view === view) return;
+    const findings = findingsOf(view).filter(({ severity }) => severity !== 'info');
+    const untold = troubles.find(({ isShared, onDisk, since }) => {
+      // The screen of a change tells of its target.
+      if (world.now - since < NOTICED_WITHIN || onDisk.includes(view.change?.target ?? '')) return false;
+      if (!last) log.count('findings demanded', isShared ? 'two owners' : 'no owner');
+      return !findings.some(({ id, peers }) =>
+        isShared
+          ? TWO_OWNERS.includes(id)
+          : NO_OWNER.includes(id) || peers.some((peer) => onDisk.includes(peer)),
+      );
+    });
+    const rightAt = untold && last ? last.rightAt : world.now;
+    looks.set(console, { view, rightAt });
+    if (untold && world.now - rightAt > FIRST_LOOK)
+      log.violate(
+        'one-owner',
+        `${untold.text}. ${console.who} sees: ${findings.map(({ title }) => title).join('; ') || 'no finding'}.`,
+      );
+  };
+
+  return (people: readonly { readonly console: Console | null }[], blindUntil: number): void => {
+    const { now } = world;
+    if (hosts.some(({ weaver }, at) => weaver?.ring !== rings[at])) {
+      rings = hosts.map(({ weaver }) => weaver?.ring);
+      troubles = troublesOf(hosts).map((one) => ({
+        ...one,
+        since: troubles.find(({ text }) => text === one.text)?.since ?? now,
+      }));
+    }
+    if (troubles.length === 0 || now < blindUntil + NOTICED_WITHIN) return;
+    for (const { console } of people) if (console) judge(console);
+  };
+};

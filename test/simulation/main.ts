@@ -1,0 +1,67 @@
+import { availableParallelism } from 'node:os';
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { plants } from './plants.ts';
+import { withPlayers } from './players.ts';
+import { parseSchedule, type Schedule, scheduleLines } from './schedule.ts';
+import { type Night, type Player, search } from './search.ts';
+
+const whole = (least: number, most: number) => (text: string) => {
+  if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
+  throw new InvalidArgumentError(`Give a whole number from ${least} to ${most}.`);
+};
+
+const scheduleIn = (text: string): Schedule => {
+  try {
+    return parseSchedule(text);
+  } catch (error) {
+    throw new InvalidArgumentError(`${(error as Error).message}.`);
+  }
+};
+
+const { runs, seed, workers, plant, schedule } = new Command('npm run simulate --')
+  .description('Plays random nights of changes and faults in simulated time. See docs/simulation.md.')
+  .option('--runs <count>', 'how many schedules', whole(1, 10_000_000), 1_000)
+  .option('--seed <number>', 'the seed of the first schedule; the others follow it', whole(0, 2 ** 32 - 1), 1)
+  .option('--workers <count>', 'how many threads', whole(1, 64), Math.min(8, availableParallelism()))
+  .addOption(new Option('--plant <name>', 'plant a fault in the product').choices(Object.keys(plants)))
+  .addOption(
+    new Option('--schedule <text>', 'play this one, and print what happens')
+      .argParser(scheduleIn)
+      .conflicts(['runs', 'seed']),
+  )
+  .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
+  .parse()
+  .opts<{ runs: number; seed: number; workers: number; plant?: keyof typeof plants; schedule?: Schedule }>();
+
+const verdict = ({ violation }: Night): string =>
+  violation ? `VIOLATION of ${violation.invariant}: ${violation.text}` : 'No violation.';
+
+const countLines = (counts: Night['counts']): readonly string[] =>
+  [...Map.groupBy(Object.keys(counts).sort(), (key) => key.split(': ')[0])].map(
+    ([group, keys]) => `${group}: ${keys.map((key) => `${counts[key]} ${key.split(': ')[1]}`).join(', ')}`,
+  );
+
+const simulate = async (players: readonly Player[]): Promise<readonly [code: number, ...lines: string[]]> => {
+  if (schedule) {
+    const night = await (players[0] as Player)(schedule);
+    return [night.violation ? 1 : 0, ...night.lines, verdict(night)];
+  }
+  const { counts, failure } = await search(seed, runs, players);
+  if (!failure) return [0, ...countLines(counts), `No violation in ${runs} schedules from seed ${seed}.`];
+  const lines = scheduleLines(failure.schedule);
+  return [
+    1,
+    verdict(failure.night),
+    ...lines.map((line) => `  ${line}`),
+    'To repeat it:',
+    `  npm run simulate -- ${plant ? `--plant ${plant} ` : ''}--schedule '${lines.join('; ')}'`,
+  ];
+};
+
+const [code, ...lines] = await withPlayers(
+  schedule ? 1 : Math.min(workers, runs),
+  plant && plants[plant],
+  simulate,
+);
+console.log(lines.join('\n'));
+process.exitCode = code;

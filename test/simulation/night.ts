@@ -1,0 +1,119 @@
+import { setImmediate } from 'node:timers/promises';
+import { FENCED } from '../../source/commands/lock/files.ts';
+import { seededRandom } from '../../source/demo/world/random.ts';
+import { blinding, happen } from './happen.ts';
+import { commandJudge } from './invariants/commands.ts';
+import { onRecord, peersKept } from './invariants/files.ts';
+import { History } from './invariants/history.ts';
+import { morning } from './invariants/morning.ts';
+import { oneOwner } from './invariants/owners.ts';
+import { Log } from './log.ts';
+import { Person } from './person.ts';
+import { people as names, type Schedule } from './schedule.ts';
+import { startCluster } from './world/cluster.ts';
+import { type Host, isChange, unwrap } from './world/host.ts';
+import type { Tap } from './world/ssh.ts';
+
+/** No console needs longer once the faults are over. */
+const LONGEST_WORK = 1_800_000;
+/** From the last fault to the morning: weave has linked again by then. */
+const REST = 300_000;
+
+/** Called from a promise, `nextTick` waits until no other promise can go on. */
+const settled = () => new Promise((resolve) => process.nextTick(resolve));
+
+/** Plays one schedule, and judges the world after every timer and every packet. */
+export const playNight = async ({ seed, peers, events }: Schedule): Promise<Log> => {
+  const cluster = await startCluster(seed, peers);
+  const { world, hosts } = cluster;
+  const dusk = world.now;
+  const log = new Log(() => world.now - dusk);
+  const history = new History(hosts);
+  const judgeCommand = commandJudge(hosts, history, log);
+  const invariants = [peersKept(hosts, history, log), onRecord(hosts, history, log), oneOwner(cluster, log)];
+  let [calmAt, blindUntil, isMorning] = [dusk, 0, false];
+
+  const fire = (trigger: string, sender?: Person, receiver?: Host): void => {
+    for (const event of isMorning ? [] : events) {
+      if (event.trigger !== trigger) continue;
+      calmAt = Math.max(calmAt, world.now + event.delay + event.lasts);
+      world.after(event.delay, () => {
+        log.say(`* ${event.text}`);
+        log.count('events', event.verb);
+        if (blinding.includes(event.verb)) blindUntil = Math.max(blindUntil, world.now + event.lasts);
+        const isMeant = (host: Host) =>
+          event.hosts.some(
+            (word) => word === 'all' || host.id === (word === 'receiver' ? receiver?.id : word),
+          );
+        happen(
+          event,
+          people.find(({ name }) => name === event.who) ?? sender,
+          hosts.filter(isMeant),
+          cluster,
+        );
+      });
+    }
+  };
+
+  const times = new Map<string, number>();
+  const tap =
+    (person: Person, host: Host): Tap =>
+    (command) => {
+      const { name } = unwrap(command);
+      const reach = (moment: 'sent' | 'ran') => {
+        for (const word of isChange(command) ? [name, 'change'] : [name]) {
+          const trigger = `${moment}:${word}`;
+          times.set(trigger, (times.get(trigger) ?? 0) + 1);
+          fire(`${trigger}#${times.get(trigger)}`, person, host);
+        }
+      };
+      reach('sent');
+      if (!isChange(command)) return { started: () => {}, ran: () => reach('ran'), answered: () => {} };
+      if (person.turn === null) throw new Error(`${person.name} sent ${name} outside of a change.`);
+      log.say(`${person.name} sends ${name} to ${host.id}`);
+      const judge = judgeCommand(person.turn, host, command);
+      let hasRun = false;
+      return {
+        started: judge.started,
+        ran: (ended) => {
+          hasRun = true;
+          log.say(`${host.id} ends ${person.name}'s ${name} with exit code ${ended.code}`);
+          log.count('commands', ended.code === FENCED ? 'stopped by the fence' : 'run');
+          judge.ran(ended);
+          reach('ran');
+        },
+        answered: ({ kind }) =>
+          kind === 'lost' && log.count('commands', `lost ${hasRun ? 'after' : 'before'} their end`),
+      };
+    };
+  const site = { ...cluster, history, log, tap };
+  const people = [...names, 'dora'].map(
+    (name, at) => new Person(name, site, seededRandom(seed + (at + 1) * 2 ** 28)),
+  );
+
+  const runUntilCalm = async (rest = 0): Promise<void> => {
+    await settled();
+    while (log.violation === null && (world.now < calmAt + rest || people.some(({ console }) => console))) {
+      world.advance(world.timeline.nextAt() ?? calmAt + rest);
+      await settled();
+      for (const holds of invariants) holds(people, blindUntil);
+      if (world.now > calmAt + LONGEST_WORK) log.violate('resumable', 'A console never comes to an end.');
+    }
+  };
+
+  const onError = (error: unknown) =>
+    log.violate('no-exception', error instanceof Error ? `${error.stack}` : `${error}`);
+  process.on('unhandledRejection', onError);
+  try {
+    fire('start');
+    await runUntilCalm(REST);
+    isMorning = true;
+    await morning(people.at(-1) as Person, site, runUntilCalm);
+  } catch (error) {
+    onError(error);
+  }
+  // Node reports rejections only between two turns of its loop.
+  await setImmediate();
+  process.off('unhandledRejection', onError);
+  return log;
+};

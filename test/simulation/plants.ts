@@ -1,0 +1,52 @@
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { Plugin } from 'esbuild';
+
+export type Plant = { readonly file: string; readonly right: string; readonly wrong: string };
+
+/** Faults that the search must find. Each replaces one piece of the product's source in the bundle. */
+export const plants = {
+  'half-lock': {
+    file: 'source/lock/votes.ts',
+    right: "import { majorityOf } from '../cluster/majority.ts';",
+    wrong: 'const majorityOf = (count: number) => Math.ceil(count / 2);',
+  },
+  'no-fence': {
+    file: 'source/session/maintenance/performer.ts',
+    right: 'fence.wrap(command)',
+    wrong: 'command',
+  },
+  'repeated-step': {
+    file: 'source/session/maintenance/performer.ts',
+    right: 'void send(effect)',
+    wrong: `void send(effect).then((first) =>
+      first.kind === 'lost' ? new Promise((go) => clock.after(1000, go)).then(() => send(effect)) : first)`,
+  },
+  // The marks of an earlier removal are overlooked, so the next one may choose another host.
+  'rmpeer-twice': {
+    file: 'source/maintenance/checks/marks.ts',
+    right: 'mark.run !== run &&',
+    wrong: 'false &&',
+  },
+  'short-list': {
+    file: 'source/maintenance/procedures/add-peer.ts',
+    right: 'newList(world, ids, id, entry)',
+    wrong: 'newList(world, ids, id, entry).filter((one) => !awayNow(world, ids).includes(one))',
+  },
+} satisfies Record<string, Plant>;
+
+export const planting = ({ file, right, wrong }: Plant): Plugin => {
+  const path = resolve(import.meta.dirname, '../..', file);
+  const parts = readFileSync(path, 'utf8').split(right);
+  if (parts.length !== 2)
+    throw new Error(
+      `${file} has "${right}" ${parts.length - 1} times, not once. Update test/simulation/plants.ts.`,
+    );
+  return {
+    name: 'plant',
+    setup: (build) =>
+      build.onLoad({ filter: /\.ts$/ }, (loaded) =>
+        loaded.path === path ? { contents: parts.join(wrong), loader: 'ts' } : null,
+      ),
+  };
+};

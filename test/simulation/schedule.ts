@@ -1,0 +1,92 @@
+export const people = ['anna', 'ben', 'cleo'] as const;
+
+export const changes = {
+  add: 'add-peer',
+  remove: 'remove-peer',
+  'remove-dead': 'reclaim-peer',
+  sync: 'align',
+  restart: 'restart-peer',
+  'restart-all': 'restart-all',
+  reset: 'wipe-peer',
+} as const;
+
+export const lies = ['lie-stale', 'lie-garbage', 'lie-done', 'lie-peers', 'lie-unlocked'] as const;
+export type Lie = (typeof lies)[number];
+
+/** The verbs by what follows them. docs/simulation.md says what they do. */
+const forms = {
+  'WHO HOSTS': ['add', 'remove', 'remove-dead', 'sync', 'restart', 'reset'],
+  WHO: ['restart-all', 'resume', 'unlock', 'pause', 'crash'],
+  'WHO TIME': ['watch', 'suspend', 'freeze'],
+  'WHO HOSTS TIME': ['cut', 'mute'],
+  'HOSTS TIME': ['split', 'slow', 'stall', 'reboot', 'kill', 'hang', ...lies],
+  HOSTS: ['die', 'drift', 'allocate'],
+} as const;
+
+export type Verb = (typeof forms)[keyof typeof forms][number];
+export const verbs: readonly Verb[] = Object.values(forms).flat();
+
+export type Event = {
+  readonly text: string;
+  /** `start`, or a command: `sent:weave-rmpeer#1`, `ran:change#3`. */
+  readonly trigger: string;
+  readonly delay: number;
+  readonly verb: Verb;
+  /** A person, or the `sender` of the trigger. */
+  readonly who: string;
+  /** Hosts, `all`, or the `receiver` of the trigger. */
+  readonly hosts: readonly string[];
+  readonly lasts: number;
+};
+
+/** One night. `seed` decides what the events don't: names, latencies and the timers of weave. */
+export type Schedule = { readonly seed: number; readonly peers: number; readonly events: readonly Event[] };
+
+const TIME = String.raw`\d{1,4}(?:\.\d{1,3})?s`;
+const WHEN = new RegExp(`^(?:((?:sent|ran):[a-z-]+#\\d+)(?:\\+|$))?(${TIME})?$`);
+const millis = (time = '0s'): number => Math.round(Number.parseFloat(time) * 1000);
+
+const parseEvent = (text: string, peers: number): Event => {
+  const wrong = (why: string) => new RangeError(`"${text}": ${why}`);
+  const [when = '', word, ...rest] = text.split(/\s+/);
+  const [isTime, trigger = 'start', delay] = WHEN.exec(when) ?? [];
+  if (!isTime) throw wrong('an event begins with a time, such as 12s or sent:change#2+5s');
+  const verb = verbs.find((one) => one === word);
+  const form = Object.entries(forms).find(([, all]) => all.some((one) => one === verb))?.[0];
+  if (verb === undefined || form === undefined) throw wrong(`the verbs are ${verbs.join(', ')}`);
+  const [sender, receiver] = trigger === 'start' ? ['', ''] : ['|sender', '|receiver'];
+  const host = `h[1-${peers + 1}]`;
+  const pattern = form
+    .replace('WHO', `(?<who>${people.join('|')}${sender})`)
+    .replace('HOSTS', `(?<hosts>${host}(?:,${host})*|all${receiver})`)
+    .replace('TIME', `(?<lasts>${TIME})`);
+  const found = new RegExp(`^${pattern}$`).exec(rest.join(' '))?.groups;
+  if (!found) throw wrong(`${verb} takes ${form}. There are ${people.join(', ')} and h1 to h${peers + 1}`);
+  const { who = '', hosts, lasts } = found;
+  return {
+    text,
+    trigger,
+    delay: millis(delay),
+    verb,
+    who,
+    hosts: hosts?.split(',') ?? [],
+    lasts: millis(lasts),
+  };
+};
+
+/** Throws a RangeError that names the wrong part. */
+export const parseSchedule = (text: string): Schedule => {
+  const [head = '', ...events] = text.split(/[;\n]/).flatMap((part) => part.trim() || []);
+  const [, seed, peers] = /^seed (\d{1,10}) peers ([2-8])$/.exec(head) ?? [];
+  if (!seed) throw new RangeError(`"${head}": a schedule begins like "seed 7 peers 3", with 2 to 8 peers`);
+  return {
+    seed: Number(seed),
+    peers: Number(peers),
+    events: events.map((one) => parseEvent(one, Number(peers))),
+  };
+};
+
+export const scheduleLines = ({ seed, peers, events }: Schedule): readonly string[] => [
+  `seed ${seed} peers ${peers}`,
+  ...events.map(({ text }) => text),
+];

@@ -1,0 +1,93 @@
+import { editExit } from '../../../source/commands/edit-file-script.ts';
+import { marksConflict } from '../../../source/commands/marks-script.ts';
+import { peerInSight, weaveRunsThere } from '../../../source/commands/weave.ts';
+import { type Result, result } from '../../../source/demo/commands/command.ts';
+import { places } from '../../../source/demo/machine/files.ts';
+import type { Machine } from '../../../source/demo/machine/machine.ts';
+import { runningOn } from '../../../source/demo/world/host.ts';
+import { call, linesOf, sha256 } from './programs.ts';
+
+type Script = (machine: Machine, args: readonly string[], input: string) => Promise<Result> | Result;
+
+/** Without content in the input, the file goes. */
+const swapFile = ({ files }: Machine, path: string, input: string): Result => {
+  const [base, size, ...content] = input.split('\n');
+  const old = files.read(path);
+  if (base !== (old === null ? 'missing' : sha256(old))) return result(editExit.changed);
+  if (size) files.write(path, content.join('\n'));
+  else files.remove(path);
+  return result(0);
+};
+
+const MARKS = `${places.stateDir}/reclaimed`;
+/** The columns of a mark. */
+const [NAME, RUN, EXECUTOR, STATE] = [0, 4, 5, 6];
+
+const marksOn = ({ files }: Machine) => linesOf(files.read(MARKS)).map((line) => line.split(' '));
+
+const putMarks = ({ files }: Machine, marks: readonly (readonly unknown[])[]): Result => {
+  files.write(MARKS, marks.map((mark) => `${mark.join(' ')}\n`).join(''));
+  return result(0);
+};
+
+const findMark = (machine: Machine, name = '', run = '', on = '') => {
+  const all = marksOn(machine);
+  const named = all.filter((mark) => mark[NAME] === name);
+  const conflicts = named.some((mark) =>
+    mark[RUN] === run ? mark[EXECUTOR] !== on : mark[STATE] !== 'marked',
+  );
+  return { all, conflicts, own: named.find((mark) => mark[RUN] === run) };
+};
+
+const unmark = (machine: Machine, [_state, ...names]: readonly string[]) =>
+  putMarks(
+    machine,
+    marksOn(machine).filter((mark) => !names.includes(mark[NAME] ?? '')),
+  );
+
+const systemctl: Script = (machine, args) => call(machine, 'systemctl', ...args);
+const weave: Script = (machine, args) => call(machine, 'weave', ...args.slice(3));
+
+const reset = async (machine: Machine, args: readonly string[]) => {
+  const ended = await call(machine, 'weave', ...args.slice(4));
+  if (ended.code === 0) machine.resetFailed();
+  return ended;
+};
+
+/** What the scripts of `source/commands` do to a host, by the name of their command. */
+export const changeScripts: Readonly<Record<string, Script>> = {
+  'write-environment': (machine, [path = '', _id, _mode, ...marks], input) => {
+    const ended = swapFile(machine, path, input);
+    return ended.code === 0 && marks.length > 0 ? unmark(machine, marks) : ended;
+  },
+  'retire-environment': (machine, [path = ''], input) => swapFile(machine, path, input),
+  'write-unit': (machine, _, input) => swapFile(machine, places.unit, input),
+  'unit-enable': systemctl,
+  'unit-enable-now': systemctl,
+  'unit-disable': systemctl,
+  'unit-start': systemctl,
+  'unit-stop': systemctl,
+  'weave-connect': weave,
+  'weave-forget': weave,
+  'weave-prime': (machine) =>
+    Promise.race([call(machine, 'weave', 'prime'), machine.sleep(5_000).then(() => result(0))]),
+  'weave-reset': reset,
+  'weave-wipe': (machine, args) => (runningOn(machine.host) ? result(weaveRunsThere) : reset(machine, args)),
+  'unmark-reclaimed': unmark,
+  'mark-reclaimed': (machine, [_state, name, address, nickname, run, on]) => {
+    const { all, conflicts, own } = findMark(machine, name, run, on);
+    if (conflicts) return result(marksConflict);
+    const seconds = Math.floor((machine.world.epoch + machine.world.now) / 1000);
+    return putMarks(machine, own ? all : [...all, [name, address, nickname, seconds, run, on, 'marked']]);
+  },
+  'weave-rmpeer': async (machine, args) => {
+    const [name = '', run, on] = args.slice(4);
+    const seen = await call(machine, 'weave', 'status', 'peers');
+    if (seen.code !== 0 || `\n${seen.stdout}`.includes(`\n${name}(`)) return result(peerInSight);
+    const { all, conflicts, own } = findMark(machine, name, run, on);
+    if (conflicts || !own) return result(marksConflict);
+    own[STATE] = 'begun';
+    putMarks(machine, all);
+    return call(machine, 'weave', 'rmpeer', name);
+  },
+};

@@ -1,0 +1,91 @@
+import { HOST_BEGIN, HOST_END } from '../../../source/cluster/host-fields.ts';
+import { CONTAINER_FORMAT } from '../../../source/commands/host-script.ts';
+import { places } from '../../../source/demo/machine/files.ts';
+import type { Machine } from '../../../source/demo/machine/machine.ts';
+import { runningOn } from '../../../source/demo/world/host.ts';
+import { call, sha256 } from './programs.ts';
+
+const is = (field: string, text: string): string =>
+  `= ${field} ${text.trimEnd().replaceAll('\n', `\n= ${field} `)}\n`;
+const flag = (field: string, isSo: boolean): string => is(field, isSo ? 'yes' : 'no');
+
+const unitState = (
+  { unit, enabled }: Machine,
+  isLoaded: boolean,
+): string => `LoadState=${isLoaded ? 'loaded' : 'not-found'}
+UnitFileState=${!isLoaded ? '' : enabled ? 'enabled' : 'disabled'}
+ActiveState=${unit.active}
+SubState=${unit.sub}
+Result=${unit.result}
+ExecMainStatus=${unit.mainStatus}
+Restart=no`;
+
+const reach = ({ world, host }: Machine, address: string): string => {
+  const to = world.resolve(address);
+  if (to === null || !world.reaches(host.id, to.id)) return 'timeout';
+  return runningOn(to) ? 'open' : 'refused';
+};
+
+/** What only a change asks. */
+const inspect = (machine: Machine, path: string, [deep = '', ...asked]: readonly string[]): string => {
+  const { files, system, scriptVersion } = machine;
+  const [file, unit] = [files.read(path), files.read(places.unit)];
+  let out = is('file-path', path) + flag('file-writable', true) + flag('unit-reload', false);
+  if (file !== null)
+    out += is('file-mode', '644') + is('file-digest', sha256(file)) + is('file-content', `${file}.`);
+  if (unit !== null)
+    out +=
+      is('unit-path', files.path(places.unit)) +
+      is('unit-file-digest', sha256(unit)) +
+      is('unit-content', `${unit}.`);
+  if (deep.includes('starts')) {
+    out += is('systemd', `${system.systemd}`) + is('disk', '9000000 /var/lib/docker');
+    out += flag('images-known', true) + is('image', `weave:${scriptVersion}\nweaveexec:${scriptVersion}`);
+    if (unit !== null) out += is('unit-reads', `${file === null ? 'other' : 'peers'} ${path}`);
+  }
+  if (deep.includes('attached')) out += flag('attached-known', true);
+  for (let at = 0; at < asked.length; at += 3) {
+    const [entry, address = '', port] = asked.slice(at);
+    out += is('resolves', `yes ${entry}`);
+    if (port !== '-') out += is('reaches', `${reach(machine, address)} ${entry}`);
+  }
+  return out;
+};
+
+/** Prints what `HOST_SCRIPT` does, for root and a file without secrets or host names. `isBusy`: a fenced command runs. */
+export const hostScript = async (
+  machine: Machine,
+  args: readonly string[],
+  isBusy: boolean,
+): Promise<string> => {
+  const { host, files, world, system } = machine;
+  const [, path = '', , , , , stateDir, salt, ...questions] = args;
+  const [file, unit, marks] = [
+    files.read(path),
+    files.read(places.unit),
+    files.read(`${stateDir}/reclaimed`),
+  ];
+  const [container] = (await call(machine, 'docker', 'inspect', '-f', CONTAINER_FORMAT)).stdout.split('\n');
+  const isDeep = questions.length > 0;
+  return [
+    `${HOST_BEGIN}\n`,
+    is('hostname', host.name) + is('user', 'root') + is('uid', '0'),
+    is('machine-id', host.machineId) + is('boot-id', host.bootId),
+    is('unit', unitState(machine, unit !== null)),
+    unit === null ? '' : is('unit-digest', sha256(`${salt} ${unit.trimEnd()}`)),
+    container ? is('container', container) : flag('container-absent', true),
+    is('docker', `${system.docker} ${system.oldestDockerApi}`) + is('script-version', machine.scriptVersion),
+    isDeep || !runningOn(host)
+      ? flag('left-container', !!host.weaver) +
+        flag('left-volume', !!host.volume) +
+        flag('left-bridge', !!host.bridge)
+      : '',
+    flag('routes-known', true) + is('route', (await call(machine, 'ip', 'route', 'list')).stdout),
+    file === null ? '! environment missing\n' : is('environment', file),
+    flag('reclaimed-known', true) + (marks ? is('reclaimed', marks) : ''),
+    is('tool', 'flock\ncurl\ndocker\nsystemctl\ntimeout\nsha256sum\nawk\nsudo\njournalctl'),
+    isDeep ? flag('running', isBusy) + inspect(machine, path, questions) : '',
+    is('clock-ms', `${Math.round(world.epoch + world.now)}`),
+    `${HOST_END}\n`,
+  ].join('');
+};

@@ -1,0 +1,118 @@
+import { type Command, inputOf } from '../../../source/commands/command.ts';
+import { FENCE_WORD, FENCED } from '../../../source/commands/lock/files.ts';
+import { type Result, result } from '../../../source/demo/commands/command.ts';
+import { places } from '../../../source/demo/machine/files.ts';
+import type { Machine } from '../../../source/demo/machine/machine.ts';
+import { runningOn } from '../../../source/demo/world/host.ts';
+import { reportOf } from '../../../source/demo/world/report.ts';
+import { LockPeer } from '../../support/lock-peer.ts';
+import type { Lie } from '../schedule.ts';
+import { changeScripts } from './change-scripts.ts';
+import { Gate } from './gate.ts';
+import { hostScript } from './host-script.ts';
+import { sha256 } from './programs.ts';
+
+/** A command without its fence. `claim`: what the fence compares, if it has one. */
+export const unwrap = (command: Command) => {
+  const { name, args } = command;
+  if (!name.startsWith('fenced-')) return { name, args, input: inputOf(command), claim: null };
+  const [token = '', prefix = '', ...input] = inputOf(command).split('\n');
+  return { name: args[2] ?? '', args: args.slice(4), input: input.join('\n'), claim: { token, prefix } };
+};
+
+/** Whether it changes the cluster, and not just the lock. */
+export const isChange = ({ effect, name }: Command): boolean =>
+  effect === 'changes' && !name.startsWith('lock-');
+
+/** A host as SSH finds it: it runs the console's commands. */
+export class Host {
+  readonly machine: Machine;
+  readonly id: string;
+  readonly address: string;
+  readonly lock = new LockPeer();
+  /** Commands that write wait here before they start, as behind a slow sudo. */
+  readonly stall: Gate;
+  slowUntil = 0;
+  #lie = { kind: '', until: 0, told: new Map<string, string>() };
+
+  constructor(machine: Machine) {
+    this.machine = machine;
+    this.id = machine.host.id;
+    this.address = machine.host.address;
+    this.stall = new Gate(machine.world.timeline);
+    machine.world.onChange(() => machine.host.up || this.lock.reboot());
+  }
+
+  get weaver() {
+    return runningOn(this.machine.host);
+  }
+
+  lie(kind: Lie, lasts: number): void {
+    this.#lie = { kind, until: this.machine.world.now + lasts, told: new Map() };
+    this.report();
+  }
+
+  #lies(kind: Lie): boolean {
+    return this.#lie.kind === kind && this.machine.world.now < this.#lie.until;
+  }
+
+  #tell(question: string, truth: string): string {
+    if (this.#lies('lie-garbage')) return truth.slice(0, truth.length >> 1);
+    if (this.#lies('lie-peers')) {
+      const alone = (text: string) => text.replaceAll(/PEERS="[^"]*"/g, `PEERS="${this.address}"`);
+      const file = this.machine.files.read(places.environmentFile) ?? '';
+      return alone(truth).replace(sha256(file), sha256(alone(file)));
+    }
+    if (!this.#lies('lie-stale')) return truth;
+    const told = this.#lie.told.get(question) ?? truth;
+    this.#lie.told.set(question, told);
+    return told;
+  }
+
+  /** Null if weave doesn't run. */
+  report(): string | null {
+    return this.weaver && this.#tell('report', JSON.stringify(reportOf(this.machine.world, this.weaver)));
+  }
+
+  /** `onStart`: a command that changes the cluster is past its fence. */
+  async run(command: Command, onStart: () => void): Promise<Result> {
+    const { machine, lock } = this;
+    const { name, args } = command;
+    const { now } = machine.world;
+    if (isChange(command)) return this.#lies('lie-done') ? result(0) : this.#change(command, onStart);
+    switch (name) {
+      case 'probe':
+      case 'inspect':
+        return result(0, this.#tell(args.join(), await hostScript(machine, args, lock.running !== null)));
+      case 'report':
+        return this.weaver
+          ? result(0, `${this.report()}\n200 ${args[3]}\n`)
+          : result(7, `\n000 ${args[4]}\n`);
+      case 'lock-look':
+        return result(
+          0,
+          this.#tell(name, (this.#lies('lie-unlocked') ? new LockPeer() : lock).answer(command, now)),
+        );
+      default:
+        return result(0, lock.answer(command, now));
+    }
+  }
+
+  async #change(command: Command, onStart: () => void): Promise<Result> {
+    const { machine, lock } = this;
+    const { name, args, input, claim } = unwrap(command);
+    const script = changeScripts[name];
+    if (script === undefined) throw new Error(`The simulation has no model of the command ${name}.`);
+    if (claim !== null) {
+      for (let tries = 0; lock.running !== null && tries < 30; tries += 1) await machine.sleep(100);
+      const refusal = lock.running === null ? lock.passes(claim.token, claim.prefix) : 'busy';
+      if (refusal !== null) return result(FENCED, `${FENCE_WORD} ${refusal}\n`);
+      lock.running = name;
+    }
+    onStart();
+    await machine.sleep(30);
+    const ended = await script(machine, args, input);
+    if (claim !== null) lock.running = null;
+    return ended;
+  }
+}

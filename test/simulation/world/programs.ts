@@ -1,0 +1,12 @@
+import { hash } from 'node:crypto';
+import { type Result, unknownCall } from '../../../source/demo/commands/command.ts';
+import { standIns } from '../../../source/demo/commands/index.ts';
+import type { Machine } from '../../../source/demo/machine/machine.ts';
+
+/** Runs `weave`, `systemctl` or `docker` of the practice cluster. */
+export const call = (machine: Machine, name: string, ...args: readonly string[]): Promise<Result> | Result =>
+  standIns[name]?.(machine, args) ?? unknownCall(name, args);
+
+export const sha256 = (text: string): string => hash('sha256', text);
+
+export const linesOf = (text: string | null): string[] => (text ?? '').split('\n').filter(Boolean);

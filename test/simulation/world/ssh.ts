@@ -1,0 +1,142 @@
+import type { ConnectionProblem } from '../../../source/cluster/connection-problem.ts';
+import { type Command, inputOf, type Outcome } from '../../../source/commands/command.ts';
+import { LEASE_WORD } from '../../../source/commands/lock/files.ts';
+import { type Result, result } from '../../../source/demo/commands/command.ts';
+import type { ChangingShell, LiveChannel, RemoteShell, Tunnel, TunnelAnswer } from '../../../source/ports.ts';
+import { Connection, type Route } from './connection.ts';
+import type { Process } from './process.ts';
+
+/** Is told of each command that writes, when it is sent. The result is told what becomes of it. */
+export type Tap = (command: Command) => {
+  started(): void;
+  ran(ended: Result): void;
+  answered(outcome: Outcome): void;
+};
+
+const problem = (
+  kind: ConnectionProblem['kind'],
+  layer: ConnectionProblem['layer'] = 'ssh',
+): ConnectionProblem => ({
+  kind,
+  layer,
+  text: `${layer}: ${kind}.`,
+});
+
+const LOGIN_FAILS_AFTER = 1_000;
+
+/** Stands in for `source/ssh` between one console and one host. */
+export class Ssh implements RemoteShell, ChangingShell, Tunnel {
+  readonly #route: Route;
+  readonly #process: Process;
+  readonly #tap: Tap;
+  #silences = 0;
+
+  constructor(route: Route, process: Process, tap: Tap) {
+    this.#route = route;
+    this.#process = process;
+    this.#tap = tap;
+  }
+
+  /** Resolves with the answer, or with why none came. */
+  #request(
+    timeout: number | null,
+    send: (connection: Connection, answer: (ended: Result) => void) => void,
+  ): Promise<Outcome> {
+    const [route, process] = [this.#route, this.#process];
+    if (!process.isAlive) return new Promise(() => {});
+    if (!route.connection?.isOpen) route.connection = route.works ? new Connection(route, process) : null;
+    const { connection } = route;
+    if (connection === null)
+      return process.sleep(LOGIN_FAILS_AFTER).then(() => ({ kind: 'unsent', why: problem('unreachable') }));
+    const began = process.now();
+    return new Promise((resolve) => {
+      const end = (outcome: Outcome) => {
+        cancel?.();
+        connection.onConsoleEnd.delete(lose);
+        resolve(outcome);
+      };
+      const lose = (why = problem('closed')) => end({ kind: 'lost', why, stdout: '' });
+      const cancel =
+        timeout === null
+          ? null
+          : process.after(timeout, () => lose({ ...problem('timeout'), answered: true }));
+      connection.onConsoleEnd.add(lose);
+      send(connection, ({ code, stdout, stderr }) =>
+        connection.toConsole(() =>
+          end({ kind: 'exited', code, stdout, stderr, took: process.now() - began }),
+        ),
+      );
+    });
+  }
+
+  async get(_: unknown, { timeout }: { readonly timeout: number }): Promise<TunnelAnswer> {
+    const route = this.#route;
+    const { host } = route;
+    const outcome = await this.#request(timeout, (connection, answer) =>
+      connection.toHost(() => host.weaver?.hung || answer(result(0, host.report() ?? ''))),
+    );
+    if (!('why' in outcome)) {
+      this.#silences = 0;
+      return outcome.stdout === ''
+        ? { kind: 'closed-port', prohibited: false, why: problem('refused', 'weave') }
+        : { kind: 'answered', status: 200, body: outcome.stdout };
+    }
+    if (outcome.why.kind !== 'timeout') return { kind: 'failed', why: outcome.why };
+    if (!route.works && ++this.#silences >= 2) route.connection?.close();
+    return { kind: 'failed', why: problem('timeout', route.works ? 'weave' : 'ssh') };
+  }
+
+  read(command: Command): Promise<Outcome> {
+    return this.#request(command.timeout, (connection, answer) =>
+      connection.toHost(() => this.#route.host.run(command, () => {}).then(answer)),
+    );
+  }
+
+  async change(command: Command): Promise<Outcome> {
+    const { host } = this.#route;
+    let tap: ReturnType<Tap> | undefined;
+    const outcome = await this.#request(command.timeout, (connection, answer) => {
+      const run = async () => {
+        const ended = await host.run(command, () => tap?.started());
+        answer(ended);
+        tap?.ran(ended);
+      };
+      connection.toHost(() => host.stall.pass(() => connection.hasHost && run()));
+      tap = this.#tap(command);
+    });
+    tap?.answered(outcome);
+    return outcome;
+  }
+
+  /** The lease: the only command that keeps running. */
+  open(command: Command, onLine: (line: string) => void): LiveChannel {
+    const { lock, machine } = this.#route.host;
+    const { world } = machine;
+    const channel = { write: (_: string) => {}, end: () => {} };
+    const ended = this.#request(null, (connection, answer) => {
+      let cancel = () => {};
+      const say = (line: string) => connection.toConsole(() => onLine(line));
+      const end = () => {
+        cancel();
+        if (lock.lease?.channel === channel) say(`${LEASE_WORD} over`);
+        lock.free(channel);
+        answer(result(0));
+      };
+      const reply = (line: string | null) => {
+        if (line !== null) say(line);
+        if (lock.lease?.channel !== channel) return end();
+        cancel();
+        cancel = world.after(Number(command.args[1]) * 1000, end);
+      };
+      channel.write = (beat) => connection.toHost(() => reply(lock.beat(channel, Number(beat), world.now)));
+      channel.end = () => connection.toHost(end);
+      const tap = this.#tap(command);
+      connection.toHost(() => {
+        connection.onHostEnd.add(end);
+        reply(lock.open(inputOf(command).trimEnd(), channel, world.now));
+        tap.ran(result(0));
+      });
+    });
+    return { ...channel, ended };
+  }
+}
