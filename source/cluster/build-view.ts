@@ -1,6 +1,6 @@
 import type { ClusterView, PeerView, RunningChange } from './cluster-view.ts';
 import type { Millis } from './connection-problem.ts';
-import { type HostState, hostNow } from './host-state.ts';
+import { currentReport, type HostState } from './host-state.ts';
 import { hostsByEntry } from './hosts-by-entry.ts';
 import type { PeerId } from './inventory.ts';
 import { followLinked, followPendingLinks, groupsOf, type ReportedLinks, reportedLinks } from './links.ts';
@@ -8,14 +8,14 @@ import { findMembers, isFresh } from './members.ts';
 import { inOtherClusters } from './other-clusters.ts';
 import { answering } from './owners.ts';
 import { buildPeerDirectory, type PeerDirectory } from './peer-directory.ts';
-import { ipamPhase, type PeerName } from './peer-report.ts';
+import { type PeerName, voteOf } from './peer-report.ts';
 import { reportedState, silentState } from './peer-state.ts';
 import { ipamConsensus, meshMajority } from './quorum.ts';
 import { upgradeProgress } from './release.ts';
 import { removedPeers, returnedPeers } from './removed.ts';
 import { type RingVersion, readAddressSpace, ringConflicts, separateClusters } from './ring.ts';
 import { notInConfig } from './rules/lists.ts';
-import { type Cluster, problems } from './rules/rule.ts';
+import { clusterNow, problems } from './rules/rule.ts';
 import { atBoot, drifts, sameRules } from './rules/same.ts';
 import { trustedHosts } from './trusted-hosts.ts';
 
@@ -59,17 +59,13 @@ export function buildView(
 
   // A change makes its target differ for a while, so rules know nothing about it.
   const stable = members.filter(({ peer }) => peer.address !== target);
-  const cluster: Cluster = {
-    hosts: new Map(stable.map((host) => [host.peer.address, hostNow(host)])),
-    hostOf,
-    changing: target,
-  };
+  const cluster = clusterNow(stable, hostOf, target);
   // Before there is a cluster, weave should start at boot nowhere.
   const rules = isFresh(ours) ? sameRules.filter((rule) => rule !== atBoot) : sameRules;
   const results = new Map(rules.map((rule) => [rule.id, rule.check(cluster, directory.ids)]));
   const missingInConfig = notInConfig(cluster, directory.ids);
 
-  const peers = viewPeers(members, { directory, reported, results, clusters });
+  const peers = viewPeers(members, directory, reported, { results, clusters });
   // A change may start and stop its target, so only its report as a member tells that it is back.
   const steady = ours.filter(
     ({ peer }) => peer.address !== target || reports.some(({ id }) => id === target),
@@ -80,7 +76,7 @@ export function buildView(
     reports,
     peers,
     quorum: {
-      ipam: ipamConsensus(reports, space, isSplit),
+      ipam: ipamConsensus(peers, space, isSplit),
       mesh: meshMajority(peers, groups, missingInConfig.count),
     },
     space,
@@ -108,37 +104,23 @@ export function buildView(
 
 function viewPeers(
   members: readonly HostState[],
-  {
-    directory,
-    reported,
-    results,
-    clusters,
-  }: Pick<ClusterView, 'results' | 'clusters'> & {
-    readonly directory: PeerDirectory;
-    readonly reported: ReadonlyMap<PeerId, ReportedLinks>;
-  },
+  directory: PeerDirectory,
+  reported: ReadonlyMap<PeerId, ReportedLinks>,
+  { results, clusters }: Pick<ClusterView, 'results' | 'clusters'>,
 ): readonly PeerView[] {
-  const isUpgrading =
-    upgradeProgress(members.map(({ lastReport }) => ({ version: lastReport?.report.version || null }))) !==
-    null;
-  const seenBy = new Map(
-    directory.ids.map((id) => [
-      id,
-      directory.ids.filter((other) => other !== id && reported.get(other)?.sees.has(id)),
-    ]),
-  );
+  const isUpgrading = upgradeProgress(members.flatMap(({ lastReport }) => lastReport?.report ?? [])) !== null;
+  const seenBy = (id: PeerId) =>
+    directory.ids.filter((other) => other !== id && reported.get(other)?.sees.has(id));
   const isDown = (host: HostState): boolean =>
-    ['silent', 'stopped'].includes(silentState(host) ?? '') && !seenBy.get(host.peer.address)?.length;
+    ['silent', 'stopped'].includes(silentState(host) ?? '') && seenBy(host.peer.address).length === 0;
   const down = members.filter(isDown).length;
   const differing = drifts
     .filter(({ kind }) => kind !== 'version' || !isUpgrading)
     .map(({ rule, kind }) => ({ kind, found: problems(results.get(rule.id) ?? []) }));
   return members.map((host): PeerView => {
     const id = host.peer.address;
-    const report = host.poll?.kind === 'report' ? host.poll.report : null;
+    const report = currentReport(host);
     const links = reported.get(id) ?? null;
-    const phase = report && ipamPhase(report);
-    const paxos = phase === 'awaiting-consensus' ? report?.ipam?.paxos : null;
     const linkStates = links
       ? [...links.states.values()]
       : directory.ids.map((other) => reported.get(other)?.states.get(id));
@@ -153,24 +135,15 @@ function viewPeers(
       id,
       host,
       // A peer that is down is degraded itself, not the others that miss their link to it.
-      state:
-        report && phase
-          ? reportedState(report.ready, phase, established >= expected - down)
-          : (silentState(host) ?? 'unseen'),
+      state: report ? reportedState(report, established >= expected - down) : (silentState(host) ?? 'unseen'),
       nickname: likely?.nickname || null,
       name: ref?.name ?? null,
       version: (report ?? host.lastReport?.report)?.version || null,
       links: { established, expected },
       reported: links,
-      ipam: {
-        phase: phase ?? 'unknown',
-        quorum: paxos?.quorum ?? null,
-        known: paxos?.known ?? null,
-        owned: share?.size ?? null,
-        share: share?.share ?? null,
-      },
+      ipam: { ...voteOf(report), owned: share?.size ?? null, share: share?.share ?? null },
       drift: differing.filter(({ found }) => found.some((one) => one.host === id)).map(({ kind }) => kind),
-      seenBy: seenBy.get(id) ?? [],
+      seenBy: seenBy(id),
     };
   });
 }

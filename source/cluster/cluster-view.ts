@@ -6,7 +6,7 @@ import { memoize } from './memoize.ts';
 import type { Elsewhere } from './other-clusters.ts';
 import type { Reported } from './owners.ts';
 import type { PeerDirectory } from './peer-directory.ts';
-import type { IpamPhase, PeerName } from './peer-report.ts';
+import type { PeerName, Vote } from './peer-report.ts';
 import type { PeerState } from './peer-state.ts';
 import type { Removed, Returned } from './removed.ts';
 import type { AddressSpace, Differences, RingConflict, RingVersion } from './ring.ts';
@@ -34,10 +34,7 @@ export type PeerView = {
   readonly links: { readonly established: number; readonly expected: number };
   /** What it says about the other peers; null if it gives no report. */
   readonly reported: ReportedLinks | null;
-  readonly ipam: {
-    readonly phase: IpamPhase | 'unknown';
-    readonly quorum: number | null;
-    readonly known: number | null;
+  readonly ipam: Vote & {
     /** Addresses that it owns; null if not known. */
     readonly owned: number | null;
     /** 0..1 of the range; null if not known, or if no addresses are allocated. */
@@ -49,11 +46,8 @@ export type PeerView = {
 };
 
 /** The election that allocates the first addresses. Weave needs its quorum only once. */
-export type IpamConsensus = {
+export type IpamConsensus = Omit<Vote, 'phase'> & {
   readonly phase: 'ready' | 'idle' | 'awaiting-consensus' | 'priming' | 'split' | 'unknown';
-  /** As reported by a peer in an election; else null. */
-  readonly quorum: number | null;
-  readonly known: number | null;
 };
 
 /** How many peers see each other now. */

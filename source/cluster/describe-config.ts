@@ -1,11 +1,9 @@
 import type { ClusterView } from './cluster-view.ts';
 import { withHostNames } from './describe.ts';
-import { hostNow } from './host-state.ts';
-import { hostsByEntry } from './hosts-by-entry.ts';
 import type { PeerId } from './inventory.ts';
 import { memoize } from './memoize.ts';
 import { lists } from './rules/lists.ts';
-import { type Result, type Rule, sentences } from './rules/rule.ts';
+import { clusterNow, type Result, type Rule, sentences } from './rules/rule.ts';
 import { atBoot, password, sameRules, units, variables } from './rules/same.ts';
 
 type Peers = Pick<ClusterView, 'peers' | 'outside'>;
@@ -17,11 +15,7 @@ export type ConfigTable = {
 };
 
 const checkPeers = (rules: readonly Rule[], { peers }: Peers) => {
-  const cluster = {
-    hosts: new Map(peers.map(({ id, host }) => [id, hostNow(host)])),
-    hostOf: hostsByEntry(peers.map(({ host }) => host)),
-    changing: null,
-  };
+  const cluster = clusterNow(peers.map(({ host }) => host));
   const ids = peers.map(({ id }) => id);
   return rules.map((rule) => ({ rule, cells: rule.check(cluster, ids) }));
 };
@@ -34,7 +28,7 @@ const synced = [lists, password, variables, units, atBoot];
 
 /** Whether a sync may have something to do. */
 export const needsSync = (view: Peers): boolean =>
-  checkPeers(synced, view).some(({ cells }) => cells.some(({ state }) => state !== 'ok'));
+  syncSources(view).some((one) => one.differences.length > 0);
 
 /** All peers, those with the fewest differences first. */
 export const syncSources = memoize((view: Peers): readonly SyncSource[] => {

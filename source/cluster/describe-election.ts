@@ -1,10 +1,11 @@
+import { plural } from '../text/words.ts';
+import { endpointOf } from './address.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { withoutRetry } from './connection-problem.ts';
 import { displayName, type Severity } from './describe.ts';
 import { consensusOf, type Election, waits, wrongQuorum } from './election.ts';
 import type { PeerId } from './inventory.ts';
 import { type LinkFault, partitionOf } from './links.ts';
-import { endpointOf } from './peer-directory.ts';
 import { isInstalled } from './peer-state.ts';
 import { portOf, udpPorts } from './weave-port.ts';
 
@@ -33,16 +34,14 @@ export const electionLines = (view: ClusterView, election: Election): readonly E
   ];
 };
 
+export const endedByStop = (name: string): string =>
+  `Weave on ${name} is stopped: prime ended with it. Start it, then prime again.`;
+
 const summary = (view: ClusterView, election: Election): ElectionLine => {
   const { peer, phase, answers, stopped } = election;
   const name = displayName(view, peer);
-  if (stopped)
-    return say(
-      'critical',
-      waits({ phase, stopped: false })
-        ? `Weave on ${name} is stopped: prime ended with it. Start it, then prime again.`
-        : `Weave on ${name} is stopped. Start it, then prime.`,
-    );
+  if (stopped && waits({ phase, stopped: false })) return say('critical', endedByStop(name));
+  if (stopped) return say('critical', `Weave on ${name} is stopped. Start it, then prime.`);
   if (phase === 'unknown') return say('warning', `${name} hasn't answered yet`);
   if (phase === 'absent')
     return say('warning', `Weave on ${name} allocates no addresses: it runs without IPAM`);
@@ -55,14 +54,12 @@ const phaseLine = (name: string, { phase, quorum, up }: Election): ElectionLine 
   if (phase === 'priming') return say('info', `weave prime waits on another peer, not on ${name}`);
   const more = (quorum ?? 0) - up;
   return more > 0
-    ? say('warning', `${more} more ${more === 1 ? 'peer' : 'peers'} needed: ${up} of ${quorum} are up`)
+    ? say('warning', `${plural(more, 'more peer')} needed: ${up} of ${quorum} are up`)
     : say('info', `Enough peers are up, ${quorum} needed: addresses are being allocated`);
 };
 
-const allocation = (
-  view: ClusterView,
-  { peer, allocated, answers, stopped, done }: Election,
-): ElectionLine => {
+const allocation = (view: ClusterView, election: Election): ElectionLine => {
+  const { peer, allocated, answers, stopped, done } = election;
   const { agree, differ, without } = allocated;
   const names = (ids: readonly PeerId[]) => ids.map((id) => displayName(view, id)).join(' ');
   if (!done) {
@@ -84,10 +81,8 @@ const allocation = (
   );
 };
 
-const quorumProblems = (
-  view: ClusterView,
-  { peer, report, phase, known, quorum, up }: Election,
-): readonly ElectionLine[] => {
+const quorumProblems = (view: ClusterView, election: Election): readonly ElectionLine[] => {
+  const { peer, report, phase, known, quorum, up } = election;
   if (report === null || phase !== 'awaiting-consensus') return [];
   const name = displayName(view, peer);
   const facts = view.peers.find(({ id }) => id === peer)?.host.lastReading?.facts;
@@ -100,12 +95,9 @@ const quorumProblems = (
   ];
 };
 
-const partition = (
-  { peers, reports, quorum: { mesh } }: ClusterView,
-  peer: PeerId,
-): readonly ElectionLine[] => {
+const partition = ({ peers, reports, quorum }: ClusterView, peer: PeerId): readonly ElectionLine[] => {
   if (partitionOf(reports).state !== 'split') return [];
-  const groups = mesh.cliques.filter((group) => group.length > 1);
+  const groups = quorum.mesh.cliques.filter((group) => group.length > 1);
   if (groups.length < 2 || !groups.some((group) => group.includes(peer))) return [];
   const names = groups.map((group) => group.map((id) => displayName({ peers }, id)).join(' '));
   return [say('warning', `The cluster is partitioned: ${names.join(' | ')}. Fix the network between them.`)];

@@ -1,10 +1,10 @@
 import { percent } from '../text/words.ts';
-import type { ClusterView, MeshMajority, PeerView } from './cluster-view.ts';
+import type { ClusterView, PeerView } from './cluster-view.ts';
 import { loginWaitsFor } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
 import { isFresh } from './members.ts';
 import { memoize } from './memoize.ts';
-import { isInstalled } from './peer-state.ts';
+import { isInstalled, type PeerState } from './peer-state.ts';
 import { hasStaleData } from './removed.ts';
 import { drifts } from './rules/same.ts';
 
@@ -21,12 +21,12 @@ const ownName = ({ nickname, host }: PeerView): string | null =>
   nickname || host.lastReading?.facts.hostname || null;
 
 const namesIn = memoize((peers: readonly PeerView[]) => {
-  const holders = new Map<string | null, number>();
-  for (const peer of peers) holders.set(ownName(peer), (holders.get(ownName(peer)) ?? 0) + 1);
+  const holders = Map.groupBy(peers, ownName);
   return new Map(
     peers.map((peer) => {
       const name = ownName(peer) ?? peer.id;
-      return [peer.id, holders.get(name) === 1 || name === peer.id ? name : `${name} (${peer.id})`] as const;
+      const isClear = holders.get(name)?.length === 1 || name === peer.id;
+      return [peer.id, isClear ? name : `${name} (${peer.id})`] as const;
     }),
   );
 });
@@ -55,46 +55,33 @@ export const fullName = (view: Pick<ClusterView, 'peers' | 'outside'>, id: PeerI
 export const isOutOfSight = ({ state, seenBy }: PeerView, { reports }: ClusterView): boolean =>
   state === 'silent' && seenBy.length === 0 && reports.length > 0;
 
+const stateWords: Readonly<Record<PeerState, StyledText>> = {
+  unseen: { tone: 'plain', text: 'checking' },
+  silent: { tone: 'warning', text: 'no SSH' },
+  hung: { tone: 'critical', text: 'not responding' },
+  stopped: { tone: 'critical', text: 'stopped' },
+  garbled: { tone: 'critical', text: 'bad reply' },
+  degraded: { tone: 'warning', text: 'degraded' },
+  idle: { tone: 'plain', text: 'not primed' },
+  waiting: { tone: 'warning', text: 'waiting for quorum' },
+  ready: { tone: 'good', text: 'ready' },
+};
+
 /** The state of a peer in a word or two. */
 export const describePeer = (peer: PeerView, view: ClusterView): StyledText => {
   if (hasStaleData(view, peer.id)) return { tone: 'critical', text: 'stale data' };
-  switch (peer.state) {
-    case 'unseen':
-      return { tone: 'plain', text: 'checking' };
-    case 'silent':
-      if (peer.host.poll?.kind === 'silent' && peer.host.poll.why.kind === 'auth')
-        return { tone: 'warning', text: 'not logged in' };
-      if (loginWaitsFor(peer.host.poll) === 'ssh_config')
-        return { tone: 'plain', text: 'reading ssh_config' };
-      if (loginWaitsFor(peer.host.poll) === 'host') return { tone: 'plain', text: 'logging in' };
-      return isOutOfSight(peer, view)
-        ? { tone: 'critical', text: 'down' }
-        : { tone: 'warning', text: 'no SSH' };
-    case 'hung':
-      return { tone: 'critical', text: 'not responding' };
-    case 'stopped':
-      return isInstalled(peer.host) === false
-        ? { tone: 'plain', text: 'not installed' }
-        : { tone: 'critical', text: 'stopped' };
-    case 'garbled':
-      return { tone: 'critical', text: 'bad reply' };
-    case 'degraded':
-      return { tone: 'warning', text: 'degraded' };
-    case 'idle':
-      return { tone: 'plain', text: 'not primed' };
-    case 'waiting':
-      return { tone: 'warning', text: 'waiting for quorum' };
-    case 'ready':
-      return { tone: 'good', text: 'ready' };
-  }
+  const { poll } = peer.host;
+  if (poll?.kind === 'silent' && poll.why.kind === 'auth') return { tone: 'warning', text: 'not logged in' };
+  if (loginWaitsFor(poll) === 'ssh_config') return { tone: 'plain', text: 'reading ssh_config' };
+  if (loginWaitsFor(poll) === 'host') return { tone: 'plain', text: 'logging in' };
+  if (isOutOfSight(peer, view)) return { tone: 'critical', text: 'down' };
+  const isBare = peer.state === 'stopped' && isInstalled(peer.host) === false;
+  return isBare ? { tone: 'plain', text: 'not installed' } : stateWords[peer.state];
 };
 
 /** Peers that only need a start. */
 export const stoppedPeers = (view: ClusterView): readonly PeerId[] =>
   view.peers.filter((peer) => describePeer(peer, view).text === 'stopped').map(({ id }) => id);
-
-const meshText = ({ connected, configured, majority }: MeshMajority, linked: string): string =>
-  `${connected} of ${configured}${linked}, ${majority} needed`;
 
 /** The peer that a running change has stopped; null if other peers are missing, too. */
 const stoppedByChange = ({ change, peers, quorum }: ClusterView): string | null => {
@@ -120,38 +107,24 @@ export const describeQuorum = (view: ClusterView): Described => {
     };
   if (ipam.phase === 'idle' || ipam.phase === 'priming')
     return { tone: 'plain', text: `not primed: ${up} of ${mesh.configured} peers up` };
-  switch (mesh.standing) {
-    case 'held':
-      return {
-        tone: mesh.connected < mesh.configured ? 'warning' : 'good',
-        text: `quorum ok: ${meshText(mesh, ' peers linked')}`,
-        short: `quorum ok: ${meshText(mesh, '')}`,
-      };
-    case 'lost': {
-      const stopped = stoppedByChange(view);
-      if (stopped !== null)
-        return {
-          tone: 'warning',
-          text: `${mesh.connected} of ${mesh.configured} peers linked: a change stopped ${stopped}`,
-          short: `${mesh.connected} of ${mesh.configured}: a change stopped ${stopped}`,
-        };
-      return {
-        tone: 'critical',
-        text: `QUORUM LOST: ${meshText(mesh, ' peers linked')}`,
-        short: `QUORUM LOST: ${meshText(mesh, '')}`,
-      };
-    }
-    case 'unknown':
-      return { tone: 'warning', text: `quorum not known: ${mesh.answering} of ${mesh.configured} answer` };
-  }
+  const { standing, connected, configured, majority } = mesh;
+  if (standing === 'unknown')
+    return { tone: 'warning', text: `quorum not known: ${mesh.answering} of ${configured} answer` };
+  const linked = (tone: StyledText['tone'], before: string, after = `, ${majority} needed`): Described => ({
+    tone,
+    text: `${before}${connected} of ${configured} peers linked${after}`,
+    short: `${before}${connected} of ${configured}${after}`,
+  });
+  if (standing === 'held') return linked(connected < configured ? 'warning' : 'good', 'quorum ok: ');
+  const stopped = stoppedByChange(view);
+  return stopped === null
+    ? linked('critical', 'QUORUM LOST: ')
+    : linked('warning', '', `: a change stopped ${stopped}`);
 };
 
 const describeFiles = ({ drift, host: { reading } }: PeerView): StyledText => {
-  if (drift.length > 0)
-    return {
-      tone: 'warning',
-      text: `differs: ${drift.map((kind) => drifts.find((one) => one.kind === kind)?.word).join(', ')}`,
-    };
+  const words = drifts.filter(({ kind }) => drift.includes(kind)).map(({ word }) => word);
+  if (words.length > 0) return { tone: 'warning', text: `differs: ${words.join(', ')}` };
   if (reading?.kind === 'none' && reading.why.kind === 'no-shell') return { tone: 'info', text: 'no shell' };
   return reading?.kind === 'facts' ? { tone: 'plain', text: 'same' } : { tone: 'info', text: 'not known' };
 };

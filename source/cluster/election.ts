@@ -1,4 +1,5 @@
 import { plural } from '../text/words.ts';
+import { endpointOf } from './address.ts';
 import type { ClusterView, PeerView } from './cluster-view.ts';
 import type { Millis } from './connection-problem.ts';
 import type { HostFacts } from './host-facts.ts';
@@ -8,22 +9,16 @@ import { type LinkFault, reportedLinks } from './links.ts';
 import { majorityOf } from './majority.ts';
 import { memoize } from './memoize.ts';
 import { agreementOf, type Reported } from './owners.ts';
-import { endpointOf } from './peer-directory.ts';
-import { type IpamPhase, ipamPhase, type PeerReport } from './peer-report.ts';
+import { type PeerReport, type Vote, voteOf } from './peer-report.ts';
 
 /** What `weave prime` on one peer waits for, by its last report. */
-export type Election = {
+export type Election = Vote & {
   readonly peer: PeerId;
-  readonly phase: IpamPhase | 'unknown';
   readonly report: PeerReport | null;
   /** False if the report is old. */
   readonly answers: boolean;
   /** Weave doesn't run there. That ended its prime. */
   readonly stopped: boolean;
-  /** Peers that it needs; null if it doesn't wait. */
-  readonly quorum: number | null;
-  /** Peers that it counts. A restarted peer counts twice. */
-  readonly known: number | null;
   /** Peers that are really up. */
   readonly up: number;
   readonly missing: readonly PeerId[];
@@ -64,20 +59,16 @@ export const readElection = (view: ClusterView, peer: PeerId): Election | null =
   const answers = poll?.kind === 'report';
   const report = answers ? poll.report : (lastReport?.report ?? null);
   const links = report && reportedLinks(peer, report, view.memory.directory);
-  const phase = report === null ? 'unknown' : ipamPhase(report);
-  const paxos = phase === 'awaiting-consensus' ? report?.ipam?.paxos : null;
   const others = view.peers.map(({ id }) => id).filter((id) => id !== peer);
   const allocated = allocatedOn(view);
   const split = view.quorum.ipam.phase === 'split';
   const allAgree = allocated.differ.length + allocated.without.length === 0;
   return {
+    ...voteOf(report),
     peer,
-    phase,
     report,
     answers,
     stopped: own.state === 'stopped',
-    quorum: paxos?.quorum ?? null,
-    known: paxos?.known ?? null,
     up: Math.max(1, report?.peers.length ?? 1),
     missing: others.filter((id) => !links?.sees.has(id)),
     faults: links?.faults ?? [],

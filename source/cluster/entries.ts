@@ -1,7 +1,7 @@
-import { isIpv4 } from './cidr.ts';
+import { hostPart, isIp, isIpv4, isLoopback, portSuffix, shortName } from './address.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { HostFacts } from './host-facts.ts';
-import { hostPart, hostsByEntry, isIp, isLoopback, portSuffix, shortName } from './hosts-by-entry.ts';
+import { hostsByEntry } from './hosts-by-entry.ts';
 import type { InventoryPeer, PeerId } from './inventory.ts';
 import { mostCommon } from './majority.ts';
 import { memoize } from './memoize.ts';

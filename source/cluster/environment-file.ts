@@ -18,9 +18,6 @@ type EnvironmentFile = {
   readonly peers: readonly string[] | null;
 };
 
-/** An entry of PEERS without the default port. */
-export const bareEntry = (entry: string): string => entry.replace(/:6783$/, '');
-
 /** Quoted text. A quote that is never closed ends with the file. */
 const QUOTED = String.raw`'[^']*(?:'|$)|"(?:\\[\s\S]|[^"\\])*(?:"|\\?$)`;
 

@@ -2,33 +2,30 @@ import { clean } from '../text/clean.ts';
 import { Secret } from '../text/secret.ts';
 import { BLANK, type FilePart } from './redaction.ts';
 
-/** Line diff with the prefixes `- `, `+ ` and two spaces. Quadratic: only for files of some hundred lines. */
-const lineDiff = (before: readonly string[], after: readonly string[]): readonly string[] => {
+type Change = { readonly sign: '- ' | '+ ' | '  '; readonly part: FilePart | undefined };
+
+/** Quadratic: only for files of some hundred lines. */
+const changesOf = (before: readonly FilePart[], after: readonly FilePart[]): readonly Change[] => {
+  const isSame = (at: number, to: number): boolean => before[at]?.text === after[to]?.text;
   const width = after.length + 1;
   /** Length of the longest common subsequence of `before` from `at` and `after` from `to`. */
   const common = new Uint32Array((before.length + 1) * width);
   const rest = (at: number, to: number): number => common[at * width + to] ?? 0;
   for (let at = before.length - 1; at >= 0; at -= 1)
     for (let to = after.length - 1; to >= 0; to -= 1)
-      common[at * width + to] =
-        before[at] === after[to] ? rest(at + 1, to + 1) + 1 : Math.max(rest(at + 1, to), rest(at, to + 1));
-  const lines: string[] = [];
+      common[at * width + to] = isSame(at, to)
+        ? rest(at + 1, to + 1) + 1
+        : Math.max(rest(at + 1, to), rest(at, to + 1));
+  const changes: Change[] = [];
   let [at, to] = [0, 0];
   while (at < before.length || to < after.length) {
-    const stays = at < before.length && to < after.length && before[at] === after[to];
-    if (stays) {
-      lines.push(`  ${before[at]}`);
-      at += 1;
-      to += 1;
-    } else if (at < before.length && (to >= after.length || rest(at + 1, to) >= rest(at, to + 1))) {
-      lines.push(`- ${before[at]}`);
-      at += 1;
-    } else {
-      lines.push(`+ ${after[to]}`);
-      to += 1;
-    }
+    const isRemoved = to === after.length || (at < before.length && rest(at + 1, to) >= rest(at, to + 1));
+    const sign = isSame(at, to) ? '  ' : isRemoved ? '- ' : '+ ';
+    changes.push({ sign, part: sign === '+ ' ? after[to] : before[at] });
+    if (sign !== '+ ') at += 1;
+    if (sign !== '- ') to += 1;
   }
-  return lines;
+  return changes;
 };
 
 /** How a file changes, made from the very bytes that are written. */
@@ -66,11 +63,7 @@ const runsOther = ({ text, sets }: FilePart): boolean =>
   sets !== null && (LOADER.test(text) || (/^Exec/.test(sets) && !USUAL_PROGRAM.test(text)));
 
 export const fileDiff = (before: readonly FilePart[], after: readonly FilePart[]): FileDiff => {
-  const parts = new Map([...before, ...after].map((part) => [part.text, part]));
-  const changes = lineDiff(
-    before.map(({ text }) => text),
-    after.map(({ text }) => text),
-  ).map((line) => ({ sign: line.slice(0, 2), part: parts.get(line.slice(2)) }));
+  const changes = changesOf(before, after);
   const removed = new Set(changes.flatMap(({ sign, part }) => (sign === '- ' && part ? [part.shown] : [])));
   const added = changes.flatMap(({ sign, part }) => (sign === '+ ' && part?.sets != null ? [part] : []));
   const hidden = added.filter((part) => !isWhole(part));

@@ -178,18 +178,11 @@ export type HostFacts = {
   readonly dockerUpdate?: string;
 };
 
-const NOT_AT_BOOT: readonly string[] = [
-  'disabled',
-  'masked',
-  'masked-runtime',
-  'enabled-runtime',
-  'linked',
-  'linked-runtime',
-];
+const NOT_AT_BOOT = /^(?:disabled|enabled-runtime|(?:masked|linked)(?:-runtime)?)$/;
 
 /** Whether a unit with this `UnitFileState` starts at boot; null for states that don't tell, such as `static`. */
 export const startsAtBoot = (enabled: string): boolean | null =>
-  enabled === 'enabled' ? true : NOT_AT_BOOT.includes(enabled) ? false : null;
+  enabled === 'enabled' ? true : NOT_AT_BOOT.test(enabled) ? false : null;
 
 /** Names the leftovers with this value. */
 export const leftoverNames = (

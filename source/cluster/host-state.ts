@@ -56,6 +56,10 @@ export const hostFrom = (given: Omit<Host, 'unit' | 'container'>): Host => ({
   container: given.facts?.container.known ? given.facts.container.value : null,
 });
 
+/** The report of the last poll; null if that gave none. */
+export const currentReport = ({ poll }: HostState): PeerReport | null =>
+  poll?.kind === 'report' ? poll.report : null;
+
 /** The host by its last poll and reading. */
 export const hostNow = ({ peer, poll, reading }: HostState): Host =>
   hostFrom({

@@ -1,32 +1,11 @@
-import { isIpv4 } from './cidr.ts';
+import { hostPart, LOOPBACK, portSuffix, shortName } from './address.ts';
 import type { HostState } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
 import { optionValue } from './launch-arguments.ts';
 import { memoize } from './memoize.ts';
 
-export const DEFAULT_PORT = 6783;
-
 /** Finds the host that an entry of PEERS means; null if it is none of ours, or could be several. */
 export type HostByEntry = (entry: string) => PeerId | null;
-
-/** What Debian's /etc/hosts gives for a host's own name. */
-const LOOPBACK: readonly string[] = ['127.0.0.1', '127.0.1.1', '::1'];
-
-/** `:6790` of `h3:6790`; empty without a port. */
-export const portSuffix = (entry: string): string => /^(?:[^:]+|\[.*\])(:\d+)$/.exec(entry)?.[1] ?? '';
-
-/** Without port and brackets, and as DNS compares it. */
-export const hostPart = (entry: string): string =>
-  entry
-    .slice(0, entry.length - portSuffix(entry).length)
-    .replace(/^\[|[\].]$/g, '')
-    .toLowerCase();
-
-export const isIp = (entry: string): boolean => isIpv4(hostPart(entry)) || hostPart(entry).includes(':');
-
-export const isLoopback = (entry: string): boolean => ['localhost', ...LOOPBACK].includes(hostPart(entry));
-
-export const shortName = (name: string): string => (isIp(name) ? name : name.replace(/\..*/, ''));
 
 /** Null where several hosts have the word. */
 type Index = ReadonlyMap<string, PeerId | null>;
@@ -51,7 +30,8 @@ const indexBy = (
 const dialled = ({ lastReport }: HostState) =>
   (lastReport?.report.connections ?? []).filter(({ outbound }) => outbound);
 
-const metItselfAt = (host: HostState): readonly string[] =>
+/** Where a peer connected to itself: its own address. */
+export const metItselfAt = (host: HostState): readonly string[] =>
   dialled(host).flatMap(({ fault, address }) => (fault === 'ourself' ? address : []));
 
 const namesOf = ({ peer, lastReport, lastReading }: HostState): readonly string[] => [
@@ -74,30 +54,27 @@ const indexesOf = memoize((hosts: readonly HostState[]) => {
   const reached = indexOf(
     hosts
       .flatMap(dialled)
-      .map(({ address, peer, fault }) => [
-        address,
-        peer && !fault ? byPeerName.get(hostPart(peer.name)) : null,
-      ]),
+      .flatMap(({ address, peer, fault }) =>
+        peer && !fault ? [[address, byPeerName.get(hostPart(peer.name))] as const] : [],
+      ),
   );
   const byAddress = (word: string) => configured.get(word) ?? own.get(word) ?? reached.get(word);
   const answers = hosts.flatMap(({ peer, lastReading }) =>
-    Object.entries(lastReading?.facts.file.resolved ?? {}).map(([entry, ip]) => ({
-      entry,
-      ip,
-      on: peer.address,
-    })),
+    Object.entries(lastReading?.facts.file.resolved ?? {}).map(
+      ([entry, ip]) => [entry, ip, peer.address] as const,
+    ),
   );
   return {
     ports: new Set(['', ':6783', ...hosts.flatMap(portsOf)]),
     byAddress,
     resolved: indexOf(
-      answers.map(({ entry, ip, on }) => [entry, byAddress(ip) ?? (LOOPBACK.includes(ip) ? on : null)]),
+      answers.map(([entry, ip, on]) => [entry, byAddress(ip) ?? (LOOPBACK.includes(ip) ? on : null)]),
     ),
     resolvedTo: indexOf(
-      answers.map(({ entry, ip }) => [ip, LOOPBACK.includes(ip) ? null : byAddress(hostPart(entry))]),
+      answers.map(([entry, ip]) => [ip, LOOPBACK.includes(ip) ? null : byAddress(hostPart(entry))]),
     ),
     // `db1.other.example` is not our db1 if it resolves to another address.
-    strangers: new Set(answers.flatMap(({ entry, ip }) => (byAddress(ip) ? [] : hostPart(entry)))),
+    strangers: new Set(answers.flatMap(([entry, ip]) => (byAddress(ip) ? [] : hostPart(entry)))),
     names: indexBy(hosts, namesOf),
     shortNames: indexBy(hosts, (host) => namesOf(host).map(shortName)),
   };

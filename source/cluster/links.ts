@@ -1,6 +1,8 @@
 import type { Millis } from './connection-problem.ts';
 import type { HostState } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
+import { largestFirst } from './majority.ts';
+import { memoize } from './memoize.ts';
 import type { Reported } from './owners.ts';
 import type { PeerDirectory } from './peer-directory.ts';
 import { type Connection, type ConnectionFault, type PeerReport, sees } from './peer-report.ts';
@@ -46,19 +48,16 @@ const RANK: Readonly<Record<Connection['state'], number>> = {
   unknown: 1,
 };
 
-const cache = new WeakMap<
-  PeerReport,
-  { readonly from: PeerId; readonly directory: PeerDirectory; readonly links: ReportedLinks }
->();
-
 /** Most reports are the same as in the last view, so the result is cached. */
-export function reportedLinks(from: PeerId, report: PeerReport, directory: PeerDirectory): ReportedLinks {
-  const cached = cache.get(report);
-  if (cached?.from === from && cached.directory === directory) return cached.links;
-  const links = readLinks(from, report, directory);
-  cache.set(report, { from, directory, links });
-  return links;
-}
+export const reportedLinks = (from: PeerId, report: PeerReport, directory: PeerDirectory): ReportedLinks =>
+  readersOf(directory).get(from)?.(report) ?? readLinks(from, report, directory);
+
+const readersOf = memoize(
+  (directory: PeerDirectory) =>
+    new Map(
+      directory.ids.map((id) => [id, memoize((report: PeerReport) => readLinks(id, report, directory))]),
+    ),
+);
 
 function readLinks(from: PeerId, report: PeerReport, directory: PeerDirectory): ReportedLinks {
   const faults: LinkFault[] = [];
@@ -119,10 +118,7 @@ export function groupsOf(
 ): readonly (readonly PeerId[])[] {
   const linked: Linked<PeerId> = (a, b) =>
     reported.get(a)?.sees.has(b) === true && reported.get(b)?.sees.has(a) === true;
-  const groups = splitBy(
-    ids.filter((id) => reported.has(id)),
-    linked,
-  );
+  const groups = splitBy([...reported.keys()], linked);
   const reporting = groups.map((group) => [...group]);
   for (const id of ids) {
     if (reported.has(id) || stopped.has(id)) continue;
@@ -148,7 +144,7 @@ export const partitionOf = (
   const linked: Linked<Reported> = ({ report: a }, { report: b }) => sees(a, b.name) && sees(b, a.name);
   const parts = splitBy(reports, linked)
     .map((part) => reports.filter((one) => part.has(one)))
-    .sort((a, b) => b.length - a.length);
+    .sort(largestFirst);
   const [first = [], ...rest] = parts;
   if (rest.length === 0) return { state: 'whole', parts };
   const touch = rest.every((part) => part.some((a) => first.some((b) => linked(a, b))));
@@ -204,12 +200,10 @@ export const followPendingLinks = (
       const kept = [...earlier].filter(
         ([to, { last }]) => states.get(to) !== 'established' && poll.at - last <= GAP,
       );
-      const pending = [...states].flatMap(([to, state]) =>
-        state === 'pending'
-          ? [[to, { since: earlier.get(to)?.since ?? poll.at, last: poll.at }] as const]
-          : [],
-      );
-      return [from, new Map([...kept, ...pending])];
+      const times = new Map(kept);
+      for (const [to, state] of states)
+        if (state === 'pending') times.set(to, { since: earlier.get(to)?.since ?? poll.at, last: poll.at });
+      return [from, times];
     }),
   );
 

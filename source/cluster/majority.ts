@@ -9,7 +9,7 @@ export type Group<T> = readonly [T, ...T[]];
 export const groupsBy = <T>(all: Iterable<T>, keyOf: (one: T) => unknown): Group<T>[] =>
   [...Map.groupBy(all, keyOf).values()] as [T, ...T[]][];
 
-const largestFirst = (a: readonly unknown[], b: readonly unknown[]): number => b.length - a.length;
+export const largestFirst = (a: readonly unknown[], b: readonly unknown[]): number => b.length - a.length;
 
 /** The value that most have; the first of them if several are as common. Null doesn't count. */
 export function mostCommon<T>(values: readonly (T | null)[]): T | null {

@@ -1,10 +1,12 @@
+import { bareEntry, hostPart, isIp } from './address.ts';
 import type { ClusterView, RunningChange } from './cluster-view.ts';
-import { bareEntry, listIn } from './environment-file.ts';
-import { type HostState, hostNow } from './host-state.ts';
-import { type HostByEntry, hostsByEntry, isIp } from './hosts-by-entry.ts';
+import { listIn } from './environment-file.ts';
+import { currentReport, type HostState, hostNow } from './host-state.ts';
+import { type HostByEntry, hostsByEntry } from './hosts-by-entry.ts';
 import type { Inventory, InventoryPeer, PeerId } from './inventory.ts';
 import { majorityOf } from './majority.ts';
 import { runsWeave } from './peer-state.ts';
+import { byNumbers } from './release.ts';
 import type { Removed } from './removed.ts';
 
 /** Whether weave ever ran on this host. */
@@ -23,9 +25,8 @@ export const isFresh = (hosts: readonly HostState[]): boolean =>
   !hosts.some(everRan);
 
 /** PEERS of a host. If no host has a file with PEERS, the targets of its weave. */
-const listOf = ({ poll, lastReading }: HostState, inFiles: boolean): readonly string[] | null =>
-  (inFiles ? listIn(lastReading?.facts.file) : null) ??
-  (poll?.kind === 'report' ? poll.report.targets : null);
+const listOf = (host: HostState, inFiles: boolean): readonly string[] | null =>
+  (inFiles ? listIn(host.lastReading?.facts.file) : null) ?? currentReport(host)?.targets ?? null;
 
 /**
  * Hosts whose files nobody could read yet, but which are linked with a member. They count while only a minority tells its
@@ -39,12 +40,8 @@ const linkedHosts = (
   const unread = new Set(hosts.flatMap(({ peer, lastReading }) => (lastReading ? [] : peer.address)));
   if (unread.size === 0) return [];
   return hosts
-    .flatMap(({ peer, poll }) =>
-      members.has(peer.address) && poll?.kind === 'report' ? poll.report.connections : [],
-    )
-    .flatMap(({ state, address }) =>
-      state === 'established' ? (hostOf(address.replace(/:\d+$/, '')) ?? []) : [],
-    )
+    .flatMap((host) => (members.has(host.peer.address) && currentReport(host)?.connections) || [])
+    .flatMap(({ state, address }) => (state === 'established' ? (hostOf(hostPart(address)) ?? []) : []))
     .filter((id) => unread.has(id));
 };
 
@@ -124,17 +121,15 @@ export type ListedMembers = { readonly members: readonly string[]; readonly itse
 
 /** Reads the members from PEERS of a host, or else from the targets of its weave; null without both. */
 export const listedMembers = (host: HostState): ListedMembers | null => {
-  const sorted = (entries: readonly string[]) =>
-    entries.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
   const id = host.peer.address;
   const targets = host.lastReport?.report.targets ?? [];
   const list = host.lastReading?.facts.file.peers?.length ? host.lastReading.facts.file.peers : targets;
-  const members = sorted([...new Set(list.map((entry) => entry.replace(/:\d+$/, '')))]);
+  const members = [...new Set(list.map((entry) => entry.replace(/:\d+$/, '')))].sort(byNumbers);
   if (members.length === 0) return null;
   const hostOf = hostsByEntry([host]);
   const itself = members.find((entry) => hostOf(entry) === id) ?? null;
   // A running weave meets itself if it is in its own list. Otherwise the list is without its own address, which weave allows.
   return itself === null && host.lastReport !== null
-    ? { members: sorted([...members, id]), itself: id }
+    ? { members: [...members, id].sort(byNumbers), itself: id }
     : { members, itself };
 };

@@ -2,7 +2,7 @@ import type { ClusterView } from './cluster-view.ts';
 import type { HostState } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
 import { givenName } from './own-settings.ts';
-import { answering, type LostOwner, lostOwners, whoSees } from './owners.ts';
+import { type LostOwner, lostOwners, whoSees } from './owners.ts';
 import type { PeerRef } from './peer-report.ts';
 
 /** A peer name that owns addresses, and that no known host has any more. */
@@ -19,10 +19,9 @@ const mayHave = ({ lastReport, lastReading }: HostState, { name, nickname }: Pee
   return givenName(facts) === name || (facts?.hostname === nickname && facts.leftovers.volume !== false);
 };
 
-export const oldNames = ({ peers, outside, elsewhere, quorum }: ClusterView): readonly OldName[] => {
+export const oldNames = ({ peers, outside, elsewhere, quorum, reports }: ClusterView): readonly OldName[] => {
   const members = peers.map(({ host }) => host);
   const hosts = [...members, ...outside.filter(({ peer }) => !elsewhere.has(peer.address))];
-  const reports = answering(members);
   const allAreNamed = peers.length === quorum.mesh.configured && peers.every(({ name }) => name !== null);
   return lostOwners(reports)
     .filter(

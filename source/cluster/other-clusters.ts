@@ -1,13 +1,16 @@
-import { bareEntry } from './environment-file.ts';
+import { bareEntry } from './address.ts';
 import type { HostState } from './host-state.ts';
 import type { HostByEntry } from './hosts-by-entry.ts';
 import type { PeerId } from './inventory.ts';
+import { type Group, groupsBy } from './majority.ts';
 
 /** Hosts of the config that belong to another cluster, each with its peers there. */
 export type Elsewhere = ReadonlyMap<PeerId, readonly string[]>;
 
 /** A host and all that its PEERS names. */
-const circleOf = ({ peer, lastReading, lastReport }: HostState, hostOf: HostByEntry): readonly string[] => {
+type Circle = readonly string[];
+
+const circleOf = ({ peer, lastReading, lastReport }: HostState, hostOf: HostByEntry): Circle => {
   const list = lastReading?.facts.file.peers ?? lastReport?.report.targets ?? [];
   const named = list.map((entry) => hostOf(entry) ?? bareEntry(entry));
   return [...new Set([peer.address, ...named])]
@@ -16,14 +19,10 @@ const circleOf = ({ peer, lastReading, lastReport }: HostState, hostOf: HostByEn
 };
 
 /** The cluster that the config is about: the PEERS that most of its hosts have and are in. */
-const mainCircle = (
-  circles: readonly (readonly string[])[],
-  ids: ReadonlySet<PeerId>,
-): ReadonlySet<string> => {
-  const weight = (same: typeof circles): number =>
-    2 * same.length + (same[0] ?? []).filter((id) => ids.has(id)).length;
-  const [most] = [...Map.groupBy(circles, String).values()].sort((a, b) => weight(b) - weight(a));
-  return new Set(most?.[0]);
+const mainCircle = (circles: readonly Circle[], ids: ReadonlySet<PeerId>): ReadonlySet<string> => {
+  const weight = (same: Group<Circle>): number =>
+    2 * same.length + same[0].filter((id) => ids.has(id)).length;
+  return new Set(groupsBy(circles, String).sort((a, b) => weight(b) - weight(a))[0]?.[0]);
 };
 
 /** A host is in another cluster if its PEERS names only strangers, and its weave knows nothing of the peers here. */

@@ -1,5 +1,5 @@
+import { hostPart, isLoopback } from './address.ts';
 import type { FileState, HostFacts } from './host-facts.ts';
-import { hostPart, isLoopback } from './hosts-by-entry.ts';
 import { asWritten, type LaunchArgument, optionsIn, optionValue } from './launch-arguments.ts';
 
 // Settings that name one host. They are no difference between hosts, and are never copied: two peers with one name break the mesh.

@@ -1,7 +1,17 @@
+import { hostPart } from './address.ts';
 import type { HostState } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
+import { groupsBy, largestFirst } from './majority.ts';
 import { memoize } from './memoize.ts';
-import { entriesOf, hasRing, type PeerName, type PeerRef, type PeerReport, sees } from './peer-report.ts';
+import {
+  entriesOf,
+  hasRing,
+  ownedBy,
+  type PeerName,
+  type PeerRef,
+  type PeerReport,
+  sees,
+} from './peer-report.ts';
 
 export type Reported = { readonly id: PeerId; readonly report: PeerReport };
 
@@ -59,17 +69,13 @@ export const agreementOf = (
   reports: readonly Reported[],
   token?: string,
 ): { readonly sides: readonly (readonly Reported[])[]; readonly without: readonly Reported[] } => {
-  const sides = Map.groupBy(
-    reports.filter(({ report }) => hasRing(report)),
-    ({ report }) =>
-      token === undefined
-        ? ownersText(report)
-        : entriesOf(report).find((entry) => entry.token === token)?.owner,
-  );
-  return {
-    sides: [...sides.values()].sort((a, b) => b.length - a.length),
-    without: reports.filter(({ report }) => !hasRing(report)),
-  };
+  const said = ({ report }: Reported) =>
+    token === undefined
+      ? ownersText(report)
+      : entriesOf(report).find((entry) => entry.token === token)?.owner;
+  const ringed = reports.filter(({ report }) => hasRing(report));
+  const without = reports.filter(({ report }) => !hasRing(report));
+  return { sides: groupsBy(ringed, said).sort(largestFirst), without };
 };
 
 /** A live peer that nobody here knows. */
@@ -90,18 +96,14 @@ export function findUnknownPeers(
     const before = found.get(name) ?? { name, nickname: '', address: null, share: 0 };
     found.set(name, { ...before, nickname: nickname || before.nickname, ...more });
   };
-  for (const { connections, ipam } of reports) {
-    for (const { peer, fault, address } of connections)
+  for (const report of reports) {
+    for (const { peer, fault, address } of report.connections)
       if (peer && fault === null && !known.has(peer.name) && !found.get(peer.name)?.address)
-        add(peer, { address: address.replace(/:\d+$/, '').replace(/^\[|\]$/g, '') });
-    const entries = (ipam?.entries ?? []).filter((entry) => entry.known && !known.has(entry.owner));
-    for (const { owner: name, nickname } of entries) {
-      const size = entries.reduce((sum, entry) => sum + (entry.owner === name ? entry.size : 0), 0);
-      if (size > 0)
-        add(
-          { name, nickname },
-          { share: Math.max(size / (ipam?.rangeSize || size), found.get(name)?.share ?? 0) },
-        );
+        add(peer, { address: hostPart(address) });
+    for (const { owner: name, nickname, known: isReached } of entriesOf(report)) {
+      const size = isReached && !known.has(name) ? ownedBy(report, name) : 0;
+      const share = size / (report.ipam?.rangeSize || size);
+      if (size > 0) add({ name, nickname }, { share: Math.max(share, found.get(name)?.share ?? 0) });
     }
   }
   return [...found.values()];

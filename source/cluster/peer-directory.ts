@@ -1,5 +1,6 @@
-import type { HostState } from './host-state.ts';
-import { DEFAULT_PORT, hostsByEntry } from './hosts-by-entry.ts';
+import { DEFAULT_PORT, endpointOf } from './address.ts';
+import { currentReport, type HostState, hostNow } from './host-state.ts';
+import { hostsByEntry, metItselfAt } from './hosts-by-entry.ts';
 import type { PeerId } from './inventory.ts';
 import { optionValue } from './launch-arguments.ts';
 import { memoize } from './memoize.ts';
@@ -24,10 +25,6 @@ export type PeerDirectory = {
   /** Two directories with the same key are the same. */
   readonly key: string;
 };
-
-/** The report of the last poll; null if that gave none. */
-const currentReport = ({ poll }: HostState): PeerReport | null =>
-  poll?.kind === 'report' ? poll.report : null;
 
 /** Returns `previous` if nothing changed, so that cached results stay valid. */
 export function buildPeerDirectory(hosts: readonly HostState[], previous?: PeerDirectory): PeerDirectory {
@@ -95,35 +92,19 @@ function likelyOwner(
   return ref === undefined || more.length > 0 ? null : { id: nameless.peer.address, ref };
 }
 
-/** An address in PEERS with the port that weave connects to. */
-export function endpointOf(address: string): string {
-  const colons = address.split(':').length - 1;
-  if (colons === 1) return address;
-  return colons === 0 ? `${address}:${DEFAULT_PORT}` : `[${address.replace(/^\[|\]$/g, '')}]:${DEFAULT_PORT}`;
-}
-
-/** Where a peer connected to itself: its own address. */
-const selfEndpoints = memoize(({ connections }: PeerReport) =>
-  connections.filter(({ fault, outbound }) => fault === 'ourself' && outbound).map(({ address }) => address),
-);
-
 /** `IP:PORT` of each peer; null if two peers have it. */
 function endpointsOf(hosts: readonly HostState[]): ReadonlyMap<string, PeerId | null> {
   const endpoints = new Map<string, PeerId | null>();
-  for (const { peer, lastReport } of hosts)
-    for (const endpoint of [
-      endpointOf(peer.address),
-      ...(lastReport ? selfEndpoints(lastReport.report) : []),
-    ]) {
-      const holder = endpoints.get(endpoint);
-      endpoints.set(endpoint, holder === undefined || holder === peer.address ? peer.address : null);
-    }
+  for (const host of hosts) {
+    const id = host.peer.address;
+    for (const endpoint of [endpointOf(id), ...metItselfAt(host)])
+      endpoints.set(endpoint, !endpoints.has(endpoint) || endpoints.get(endpoint) === id ? id : null);
+  }
   // A host that is down can't say where it listens, and the config may have only a name for it.
   const down = new Set(hosts.flatMap(({ peer, lastReport }) => (lastReport ? [] : peer.address)));
+  if (down.size === 0) return endpoints;
   const hostOf = hostsByEntry(hosts);
-  for (const { address, outbound } of down.size === 0
-    ? []
-    : hosts.flatMap((host) => currentReport(host)?.connections ?? [])) {
+  for (const { address, outbound } of hosts.flatMap((host) => currentReport(host)?.connections ?? [])) {
     const id = outbound && !endpoints.has(address) ? hostOf(address) : null;
     if (id !== null && down.has(id)) endpoints.set(address, id);
   }
@@ -171,7 +152,7 @@ function namesByPeers(
 
 /** If weave is down but SSH works: the one name that other peers know with this host name. */
 function refByHostname(host: HostState, hosts: readonly HostState[]): PeerRef | null {
-  const facts = host.reading?.kind === 'facts' ? host.reading.facts : null;
+  const { facts } = hostNow(host);
   const hostname = optionValue(facts?.file.settings.PEERS, 'nickname') ?? facts?.hostname ?? '';
   if (hostname === '') return null;
   const names = new Set<PeerName>();

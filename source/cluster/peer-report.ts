@@ -111,7 +111,7 @@ export const ipamPhases = [
   'waiting-for-space',
   'owners-unreachable',
 ] as const;
-export type IpamPhase = (typeof ipamPhases)[number];
+type IpamPhase = (typeof ipamPhases)[number];
 
 /** Decides in the same order as `weave status ipam`. */
 export function ipamPhase({ ipam }: PeerReport): IpamPhase {
@@ -123,6 +123,19 @@ export function ipamPhase({ ipam }: PeerReport): IpamPhase {
   if (!ipam.paxos) return 'idle';
   return ipam.paxos.elector ? 'awaiting-consensus' : 'priming';
 }
+
+/** The phase of a peer. While it waits for a quorum: how many peers it needs, and counts. A restarted one counts twice. */
+export type Vote = {
+  readonly phase: IpamPhase | 'unknown';
+  readonly quorum: number | null;
+  readonly known: number | null;
+};
+
+export const voteOf = (report: PeerReport | null): Vote => {
+  const phase = report === null ? 'unknown' : ipamPhase(report);
+  const paxos = phase === 'awaiting-consensus' ? report?.ipam?.paxos : null;
+  return { phase, quorum: paxos?.quorum ?? null, known: paxos?.known ?? null };
+};
 
 export const entriesOf = (report: PeerReport): readonly RingEntry[] => report.ipam?.entries ?? [];
 
@@ -136,9 +149,9 @@ export const hasRing = (report: PeerReport): boolean => entriesOf(report).length
 
 // Checks ask these for every pair of peers.
 const seenIn = memoize(({ peers }: PeerReport) => new Set(peers.map(({ name }) => name)));
-const linkedIn = memoize(
+export const linkedIn = memoize(
   ({ connections }: PeerReport) =>
-    new Set(connections.map(({ state, peer }) => state === 'established' && peer?.name)),
+    new Set(connections.flatMap(({ state, peer }) => (state === 'established' && peer ? peer.name : []))),
 );
 
 export const sees = (report: PeerReport, name: PeerName): boolean => seenIn(report).has(name);

@@ -1,7 +1,7 @@
 import { endSentence } from '../text/words.ts';
 import { type ConnectionProblem, type Millis, notDeadBy, withoutRetry } from './connection-problem.ts';
 import { type Host, type HostState, hostNow } from './host-state.ts';
-import type { IpamPhase } from './peer-report.ts';
+import { ipamPhase, type PeerReport } from './peer-report.ts';
 
 /** State of a peer in `status --json`. `describePeer` has the words for people. */
 export const peerStates = [
@@ -54,10 +54,11 @@ export function silentState(host: HostState): PeerState | null {
   return weaveRuns(host) ? 'hung' : 'stopped';
 }
 
-export function reportedState(ready: boolean, phase: IpamPhase, isLinked: boolean): PeerState {
+export function reportedState(report: PeerReport, isLinked: boolean): PeerState {
+  const phase = ipamPhase(report);
   if (phase === 'idle') return 'idle';
   if (phase === 'awaiting-consensus' || phase === 'priming') return 'waiting';
-  return ready && phase === 'ready' && isLinked ? 'ready' : 'degraded';
+  return report.ready && phase === 'ready' && isLinked ? 'ready' : 'degraded';
 }
 
 /** Whether weave runs although it doesn't answer. If its port refuses, a reading from before that doesn't count. */
@@ -86,12 +87,8 @@ export const lifeOf = (host: Host & { readonly problem: ConnectionProblem | null
   if (report !== null || isSeen) return { state: 'alive' };
   if (problem !== null) {
     const doubt = notDeadBy(problem);
-    return doubt === null
-      ? { state: 'dead' }
-      : {
-          state: 'unknown',
-          why: `${id} ${doubt}, so it may live: ${endSentence(withoutRetry(problem.text))}`,
-        };
+    const why = `${id} ${doubt}, so it may live: ${endSentence(withoutRetry(problem.text))}`;
+    return doubt === null ? { state: 'dead' } : { state: 'unknown', why };
   }
   if (facts === null) return { state: 'unread' };
   if (isRunning(host) || ['active', 'activating', 'reloading'].includes(unit?.active ?? ''))

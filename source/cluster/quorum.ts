@@ -1,35 +1,27 @@
 import type { ClusterView, IpamConsensus, MeshMajority, PeerView } from './cluster-view.ts';
+import { electedPeer } from './election.ts';
+import { currentReport } from './host-state.ts';
 import { majorityOf } from './majority.ts';
-import type { Reported } from './owners.ts';
-import { ipamPhase } from './peer-report.ts';
+import { linkedIn } from './peer-report.ts';
 import { type AddressSpace, isProven } from './ring.ts';
 
 /** If several peers wait for quorum, the one that lacks the fewest peers counts. */
 export function ipamConsensus(
-  all: readonly Reported[],
+  peers: readonly PeerView[],
   space: AddressSpace,
   isSplit: boolean,
 ): IpamConsensus {
-  const reports = all.flatMap(({ report }) => (report.ipam ? report : []));
-  const phases = reports.map(ipamPhase);
-  const [nearest] = reports
-    .filter((_, index) => phases[index] === 'awaiting-consensus')
-    .flatMap(({ ipam }) => ipam?.paxos ?? [])
-    .sort((a, b) => a.quorum - a.known - (b.quorum - b.known));
   const only = (phase: IpamConsensus['phase']): IpamConsensus => ({ phase, quorum: null, known: null });
-  if (reports.length === 0) return only('unknown');
+  if (peers.every(({ ipam }) => ipam.phase === 'unknown' || ipam.phase === 'absent')) return only('unknown');
   if (isSplit) return only('split');
   if (space.rings.length > 0) return only('ready');
-  if (nearest) return { phase: 'awaiting-consensus', quorum: nearest.quorum, known: nearest.known };
-  return only(phases.includes('priming') ? 'priming' : 'idle');
+  const elected = electedPeer({ peers });
+  const { phase, quorum = null, known = null } = peers.find(({ id }) => id === elected)?.ipam ?? {};
+  return phase === 'awaiting-consensus' || phase === 'priming' ? { phase, quorum, known } : only('idle');
 }
 
 /** Whether two containers may get the same address. */
-export const addressConflict = ({
-  conflicts,
-  faults,
-  returned,
-}: ClusterView): 'ADDRESS CONFLICT' | 'possible address conflict' | null => {
+export const addressConflict = ({ conflicts, faults, returned }: ClusterView): string | null => {
   const isRefused = faults.some(({ fault }) => fault === 'ring-conflict');
   if (isRefused || conflicts.some(isProven) || returned.some(({ isStale }) => isStale))
     return 'ADDRESS CONFLICT';
@@ -39,13 +31,9 @@ export const addressConflict = ({
 /** How many peers that are no members have a link to a group. Weave still lists a lost peer for some seconds. */
 const strangersSeenBy = (group: readonly string[], peers: readonly PeerView[]): number => {
   const members = new Set(peers.map(({ name }) => name));
-  const seen = peers.flatMap(({ id, host: { poll } }) =>
-    group.includes(id) && poll?.kind === 'report' ? poll.report.connections : [],
-  );
-  const linked = seen.flatMap(({ state, peer }) =>
-    state === 'established' && peer !== null ? peer.name : [],
-  );
-  return new Set(linked.filter((name) => !members.has(name))).size;
+  const reports = peers.flatMap(({ id, host }) => (group.includes(id) && currentReport(host)) || []);
+  return new Set(reports.flatMap((report) => [...linkedIn(report)]).filter((name) => !members.has(name)))
+    .size;
 };
 
 /** A peer without a report may see others that don't report either, unless weave is stopped there. */
@@ -69,12 +57,6 @@ export function meshMajority(
     connected + open.filter(({ seenBy }) => seenBy.length > 0).length,
     open.length + notInConfig - Math.max(0, ...strangers),
   );
-  return {
-    configured,
-    connected,
-    majority,
-    cliques,
-    answering,
-    standing: connected >= majority ? 'held' : most < majority ? 'lost' : 'unknown',
-  };
+  const standing = connected >= majority ? 'held' : most < majority ? 'lost' : 'unknown';
+  return { configured, connected, majority, cliques, answering, standing };
 }

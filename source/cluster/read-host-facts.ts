@@ -1,5 +1,6 @@
 import { BYTE_ORDER_MARK } from '../text/bytes.ts';
 import { clean } from '../text/clean.ts';
+import { jsonIn } from '../text/json.ts';
 import { Secret, withoutSecrets } from '../text/secret.ts';
 import { obstacleIn, parseEnvironmentFile } from './environment-file.ts';
 import {
@@ -39,9 +40,7 @@ type ReadHostFacts =
 const readUnit = (fields: Fields): Known<UnitFacts> => {
   const lines = fields.all('unit');
   if (lines.length === 0) return unknown(fields.why('unit'));
-  const properties = new Map(
-    lines.map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]),
-  );
+  const properties = new Map(lines.map((line) => pair(line.replace('=', ' '))));
   const word = (name: string) => clean(properties.get(name) ?? '', 300);
   return known({
     load: word('LoadState'),
@@ -62,17 +61,15 @@ const readContainer = (fields: Fields): Known<ContainerFacts> => {
     return fields.first('container-absent') === 'yes'
       ? known({ status: 'absent', exitCode: null, restartPolicy: null })
       : unknown(fields.why('container'));
-  try {
-    const [state, policy] = JSON.parse(`[${line.replace(/\} (\{|null)/, '},$1')}]`);
-    if (typeof state?.Status !== 'string') return unknown('docker inspect did not say a status');
-    return known({
-      status: clean(state.Status, 40),
-      exitCode: typeof state.ExitCode === 'number' ? state.ExitCode : null,
-      restartPolicy: typeof policy?.Name === 'string' ? clean(policy.Name, 40) : null,
-    });
-  } catch {
-    return unknown('docker inspect did not print JSON');
-  }
+  const json = jsonIn(`[${line.replace(/\} (\{|null)/, '},$1')}]`);
+  if (!Array.isArray(json)) return unknown('docker inspect did not print JSON');
+  const [state, policy] = json;
+  if (typeof state?.Status !== 'string') return unknown('docker inspect did not say a status');
+  return known({
+    status: clean(state.Status, 40),
+    exitCode: typeof state.ExitCode === 'number' ? state.ExitCode : null,
+    restartPolicy: typeof policy?.Name === 'string' ? clean(policy.Name, 40) : null,
+  });
 };
 
 /** A reading in whole seconds is half a second late on average. */
@@ -92,15 +89,12 @@ const readFlaws = (fields: Fields): readonly FileFlaw[] =>
 
 const readStart = (fields: Fields): StartFacts => {
   const [, version, oldestApi] = /^(\S{1,40}) (\d\.\d{1,3})$/.exec(fields.first('docker') ?? '') ?? [];
+  const docker = version && oldestApi ? { version: clean(version), oldestApi } : null;
   const [free, folder] = pair(fields.first('disk') ?? '');
   const freeKib = wholeNumber(free);
   const cleaned = (name: string) => fields.all(name).map((line) => clean(line, 300));
   return {
-    docker: fields.first('podman')
-      ? 'podman'
-      : version && oldestApi
-        ? { version: clean(version), oldestApi }
-        : null,
+    docker: fields.first('podman') ? 'podman' : docker,
     unitVariables: Object.fromEntries(cleaned('unit-variable').map(pair)),
     isRangeGiven: fields.first('range-given') === 'yes',
     isApiPassed: fields.first('api-passed') === 'yes',
@@ -203,7 +197,7 @@ const readMarks = (fields: Fields): Known<readonly Mark[]> => {
     : unknown('the file of reclaimed peers there has a line that can not be read');
 };
 
-const REACHES: readonly string[] = ['open', 'refused', 'unreachable', 'timeout', 'unknown'] satisfies Reach[];
+const REACHES: readonly Reach[] = ['open', 'refused', 'unreachable', 'timeout'];
 
 /** Reads `VALUE ADDRESS` lines. */
 const byAddress = <T>(lines: readonly string[], read: (value: string) => T): ReadonlyMap<string, T> =>
@@ -249,9 +243,7 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
     start: readStart(fields),
     unitFile: readUnitFile(fields),
     resolves: byAddress(fields.all('resolves'), yesNo),
-    reaches: byAddress(fields.all('reaches'), (value) =>
-      REACHES.includes(value) ? (value as Reach) : 'unknown',
-    ),
+    reaches: byAddress(fields.all('reaches'), (value) => REACHES.find((one) => one === value) ?? 'unknown'),
     attached: readAttached(fields),
     upgrade: readUpgradeFacts(fields),
     dockerUpdate: /^(?:\d+:)?(\d{1,3}(?:\.\d{1,3}){1,2})/.exec(fields.first('docker-update') ?? '')?.[1],

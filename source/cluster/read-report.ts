@@ -1,8 +1,16 @@
 import * as z from 'zod';
 import { clean } from '../text/clean.ts';
-import { readConnection } from './connection-info.ts';
+import { fieldPath, jsonIn } from '../text/json.ts';
 import { GOSSIP_ROWS, PEER_ROWS, RING_ROWS } from './limits.ts';
-import type { IpamReport, KnownPeer, PeerReport } from './peer-report.ts';
+import {
+  type Connection,
+  FAULTS,
+  type IpamReport,
+  type KnownPeer,
+  type PeerRef,
+  type PeerReport,
+  STATES,
+} from './peer-report.ts';
 
 /** Go writes `null` for an empty list, and old versions lack some fields. So only a wrong type is an error. */
 const text = z.string().nullish();
@@ -67,8 +75,6 @@ const weaveReport = z.object({
   IPAM: ipam.nullish(),
 });
 
-type RawReport = z.infer<typeof weaveReport>;
-
 type ReadReport =
   | { readonly kind: 'report'; readonly report: PeerReport }
   | { readonly kind: 'garbled'; readonly why: string };
@@ -83,14 +89,11 @@ const UID = /"UID"\s*:\s*(\d+)(?=\s*[,}])/g;
 
 /** Reads the answer to GET /report. Never throws. */
 export function readReport(bytes: string): ReadReport {
-  let json: unknown;
-  try {
-    json = JSON.parse(bytes.replace(UID, '"UID":"$1"'));
-  } catch {
+  const json = jsonIn(bytes.replace(UID, '"UID":"$1"'));
+  if (json === undefined)
     return garbled(bytes.trim() === '' ? 'the answer is empty' : 'the answer is not JSON, or was cut short');
-  }
   const { success, data, error } = weaveReport.safeParse(json);
-  if (!success) return garbled(wrongType(error));
+  if (!success) return garbled(error.issues.slice(0, 1).map(wrongType).join());
   if (!data.Router && !data.IPAM && typeof data.Version !== 'string')
     return garbled('JSON, but without Version, Router and IPAM');
   return { kind: 'report', report: peerReport(data) };
@@ -104,14 +107,8 @@ export const usedPartOf = (bytes: string): string =>
 
 const garbled = (why: string): ReadReport => ({ kind: 'garbled', why });
 
-function wrongType(error: z.ZodError): string {
-  const issue = error.issues[0];
-  if (!issue) return 'the answer is not a report';
-  const path = issue.path.map((key, index) =>
-    typeof key === 'number' ? `[${key}]` : `${index ? '.' : ''}${String(key)}`,
-  );
-  return clean(`${path.join('') || 'the answer'}: ${issue.message}`, ERROR);
-}
+const wrongType = ({ path, message }: z.core.$ZodIssue): string =>
+  clean(`${fieldPath(path) || 'the answer'}: ${message}`, ERROR);
 
 const name = (raw: string | null | undefined): string => (raw ? clean(raw, NAME) : '');
 
@@ -119,9 +116,35 @@ const name = (raw: string | null | undefined): string => (raw ? clean(raw, NAME)
 const whole = (value: number | null | undefined): number =>
   Number.isSafeInteger(value) ? Math.max(0, value ?? 0) : 0;
 
-type Router = NonNullable<RawReport['Router']>;
+/** The peer in `encrypted fastdp NAME(NICKNAME)`, `sleeve NAME(NICKNAME)` and the like. */
+const LIVE = /^(?:(?:un)?encrypted\s+)?\S+\s+([^\s(]+)\((.*)\)$/;
 
-const peerReport = ({ Ready, Version, Router, IPAM }: RawReport): PeerReport => ({
+/** The peer in `no working forwarders to NAME(NICKNAME)` and in `remote "NAME(NICKNAME)" peer names collision`. */
+const NAMED = /(?:no working forwarders to |remote ")([^\s("]+)\((.*)\)(?:$|" peer names collision)/;
+
+const RETRY = ', retry: ';
+
+const peerIn = (found: RegExpExecArray | null | undefined): PeerRef | null =>
+  found ? { name: found[1] ?? '', nickname: found[2] ?? '' } : null;
+
+/** Reads the state and Info of a connection. */
+export function readConnection(state: string, info: string): Omit<Connection, 'address' | 'outbound'> {
+  const known = STATES.find((one) => one === state) ?? 'unknown';
+  if (state === 'established' || state === 'pending')
+    return { state: known, info, peer: peerIn(LIVE.exec(info)), fault: null, retry: null };
+  const at = info.lastIndexOf(RETRY);
+  const error = at < 0 ? info : info.slice(0, at);
+  return {
+    state: known,
+    info,
+    peer: peerIn(NAMED.exec(error)),
+    fault: error === '' ? null : (FAULTS.find(([, pattern]) => pattern.test(error))?.[0] ?? 'other'),
+    // Without the monotonic clock that Go prints behind the time.
+    retry: at < 0 ? null : info.slice(at + RETRY.length).replace(/ m=[+-][\d.]+$/, ''),
+  };
+}
+
+const peerReport = ({ Ready, Version, Router, IPAM }: z.infer<typeof weaveReport>): PeerReport => ({
   ready: Ready ?? false,
   version: name(Version),
   name: name(Router?.Name),
@@ -137,12 +160,7 @@ const peerReport = ({ Ready, Version, Router, IPAM }: RawReport): PeerReport => 
   ipam: IPAM ? ipamReport(IPAM) : null,
 });
 
-const knownPeer = ({
-  Name,
-  NickName,
-  UID,
-  Connections,
-}: NonNullable<Router['Peers']>[number]): KnownPeer => ({
+const knownPeer = ({ Name, NickName, UID, Connections }: z.infer<typeof peer>): KnownPeer => ({
   name: name(Name),
   nickname: name(NickName),
   uid: UID == null ? null : name(String(UID)),
@@ -158,7 +176,7 @@ const knownPeer = ({
         })),
 });
 
-const ipamReport = (raw: NonNullable<RawReport['IPAM']>): IpamReport => ({
+const ipamReport = (raw: z.infer<typeof ipam>): IpamReport => ({
   paxos: raw.Paxos
     ? {
         elector: raw.Paxos.Elector ?? false,

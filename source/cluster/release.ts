@@ -10,10 +10,7 @@ export const isBefore = (a: string, b: string): boolean => byNumbers(a, b) < 0;
 export const isImageName = (text: string): boolean => /^[A-Za-z0-9][\w.:/-]{0,200}$/.test(text);
 
 /** From the words of a host, a file or a lock record. */
-export const releaseFrom = ([version = '', digest = '', owner = '']: readonly (
-  | string
-  | undefined
-)[]): Release | null =>
+export const releaseFrom = ([version = '', digest = '', owner = '']: readonly string[]): Release | null =>
   isVersion(version) && sha256(digest) && isImageName(owner) ? { version, digest, owner } : null;
 
 export const FORK_SINCE = '2.8.2';
@@ -30,7 +27,7 @@ export const traitsOf = ({ version, owner }: Release): string =>
 
 /** Two versions are an upgrade under way; null for any other number. */
 export const upgradeProgress = (peers: readonly { readonly version: string | null }[]): string | null => {
-  const [, newer, ...more] = [...new Set(peers.flatMap(({ version }) => version ?? []))].sort(byNumbers);
+  const [, newer, ...more] = [...new Set(peers.flatMap(({ version }) => version || []))].sort(byNumbers);
   if (newer === undefined || more.length > 0) return null;
   return `${peers.filter(({ version }) => version === newer).length} of ${peers.length} peers on ${newer}`;
 };

@@ -18,14 +18,14 @@ export type Removed = Omit<Mark, 'executor' | 'begun'> & {
   readonly marked: readonly PeerId[];
 };
 
+const MARK =
+  /^((?:[0-9a-f]{2}:){5}[0-9a-f]{2}) (\S+) ([\w.-]+) (\d{1,12}) ([\w-]+)(?: (\S+) (marked|begun))?$/;
+
 /** Reads `NAME ADDRESS NICKNAME SECONDS RUN [EXECUTOR marked|begun]`; null for anything else. */
 export const readMark = (line: string): Mark | null => {
-  const [name, address, nickname, seconds, run, ...more] = line.trim().split(/\s+/);
-  const [executor, state = 'begun'] = more;
-  if (name === undefined || address === undefined || nickname === undefined) return null;
-  if (seconds === undefined || run === undefined || (more.length !== 0 && more.length !== 2)) return null;
-  if (!/^[0-9a-f]{2}(:[0-9a-f]{2}){5}$/.test(name) || !/^\d{1,12}$/.test(seconds)) return null;
-  if (!/^[\w.-]+$/.test(nickname) || !/^[\w-]+$/.test(run) || !/^(marked|begun)$/.test(state)) return null;
+  const [, name, address = '', nickname = '', seconds, run = '', executor, state = 'begun'] =
+    MARK.exec(line.trim().replace(/\s+/g, ' ')) ?? [];
+  if (name === undefined) return null;
   return {
     name,
     address: clean(address, 300),
@@ -111,13 +111,8 @@ export const returnedPeers = (
     if (!runs && seenBy.length === 0) return [];
     const [most = [], other] = agreementOf(reports).sides;
     const isMember = member !== undefined;
-    return {
-      ...mark,
-      address,
-      isMember,
-      seenBy,
-      isStale: !isMember || other !== undefined || most.length < 2,
-    };
+    const isStale = !isMember || other !== undefined || most.length < 2;
+    return { ...mark, address, isMember, seenBy, isStale };
   });
 
 export const lastMarks = (removed: readonly Removed[]): readonly Removed[] => [

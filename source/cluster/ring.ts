@@ -3,16 +3,14 @@ import { gossipTime } from './gossip.ts';
 import type { HostState } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
 import type { LinkFault } from './links.ts';
-import { mostCommon } from './majority.ts';
+import { groupsBy, mostCommon } from './majority.ts';
 import { memoize } from './memoize.ts';
 import type { Reported } from './owners.ts';
 import type { PeerDirectory } from './peer-directory.ts';
-import type { PeerName, PeerReport, RingEntry } from './peer-report.ts';
+import type { PeerName, PeerRef, PeerReport, RingEntry } from './peer-report.ts';
 
 /** An owner of addresses. */
-export type Share = {
-  readonly name: PeerName;
-  readonly nickname: string;
+export type Share = PeerRef & {
   readonly size: number;
   /** 0..1 of the range. */
   readonly share: number;
@@ -22,10 +20,9 @@ export type Share = {
 
 /** One version of the address allocation (weave's ring), and the peers that hold it. */
 export type RingVersion = {
-  readonly key: string;
   readonly observers: readonly PeerId[];
   readonly shares: readonly Share[];
-  readonly entries: readonly Omit<RingEntry, 'known'>[];
+  readonly entries: readonly RingEntry[];
 };
 
 export type AddressSpace = {
@@ -48,18 +45,17 @@ export function readAddressSpace(all: readonly Reported[]): AddressSpace {
     report.ipam ? { id, ipam: report.ipam, text: ringText(report) } : [],
   );
   const range = mostCommon(reports.map(({ ipam }) => ipam.range || null));
-  const holders = Map.groupBy(reports, ({ text }) => text);
-  holders.delete('');
+  const holders = groupsBy(reports, ({ text }) => text).filter(([{ text }]) => text !== '');
   const age = ({ entries }: RingVersion): number => entries.reduce((sum, { version }) => sum + version, 0);
   return {
     range,
     rangeSize: reports.find(({ ipam }) => ipam.range === range)?.ipam.rangeSize ?? null,
-    rings: [...holders]
-      .map(([key, held]): RingVersion => {
-        const entries = held[0]?.ipam.entries ?? [];
+    rings: holders
+      .map((held): RingVersion => {
+        const { entries } = held[0].ipam;
         const all = held.flatMap(({ ipam }) => ipam.entries);
         const reachable = new Set(all.filter(({ known }) => known).map(({ owner }) => owner));
-        return { key, observers: held.map(({ id }) => id), entries, shares: sharesOf(entries, reachable) };
+        return { observers: held.map(({ id }) => id), entries, shares: sharesOf(entries, reachable) };
       })
       .sort((a, b) => b.observers.length - a.observers.length || age(b) - age(a)),
   };
@@ -173,12 +169,8 @@ export function ringConflicts(
   };
   // Peers gossip whether the config here has them or not.
   const seen = given.hosts.map(({ lastReport }) => lastReport?.report.peers.length ?? 0);
-  const all = {
-    ...given,
-    lag: gossipTime(Math.max(given.hosts.length, ...seen)),
-    since,
-    isFirstView: before === undefined,
-  };
+  const lag = gossipTime(Math.max(given.hosts.length, ...seen));
+  const all = { ...given, lag, since, isFirstView: before === undefined };
   const conflicts = clusters
     .filter(({ length }) => length > 1)
     .flatMap((rings) => {
@@ -190,7 +182,7 @@ export function ringConflicts(
 }
 
 /** Happens if both sides of a partition ran rmpeer for the same dead peer. */
-function twoOwners(rings: readonly RingVersion[], { directory }: Comparison): readonly RingConflict[] {
+function twoOwners(rings: readonly RingVersion[], { directory }: Comparison): RingConflict[] {
   const first = new Map<string, { readonly ring: RingVersion; readonly owner: PeerName }>();
   const found = new Map<string, RingConflict>();
   for (const ring of rings)
@@ -211,12 +203,8 @@ function twoOwners(rings: readonly RingVersion[], { directory }: Comparison): re
 function claimedRanges(
   rings: readonly RingVersion[],
   { hosts, directory, since, isFirstView, now, lag }: Comparison,
-): readonly RingConflict[] {
-  const claimOn = (
-    { token, owner, version }: RingVersion['entries'][number],
-    id: PeerId,
-    pollStart: Millis,
-  ): readonly RingConflict[] => {
+): RingConflict[] {
+  const claimOn = ({ token, owner, version }: RingEntry, id: PeerId, pollStart: Millis): RingConflict[] => {
     for (const other of rings) {
       const theirs = byToken(other).get(token);
       if (theirs === undefined || theirs.owner === owner || theirs.version <= version) continue;
@@ -245,14 +233,11 @@ function claimedRanges(
 }
 
 /** Compares only peers that see each other: a partition may last. */
-function stuckRanges(
-  rings: readonly RingVersion[],
-  { groups, now, since, lag }: Comparison,
-): readonly RingConflict[] {
+function stuckRanges(rings: readonly RingVersion[], { groups, now, since, lag }: Comparison): RingConflict[] {
   return groups.flatMap((group) => {
     const held = rings.filter(({ observers }) => observers.some((id) => group.includes(id)));
     if (held.length < 2) return [];
-    const newest = new Map<string, RingVersion['entries'][number]>();
+    const newest = new Map<string, RingEntry>();
     for (const entry of held.flatMap(({ entries }) => entries))
       if (entry.version > (newest.get(entry.token)?.version ?? -1)) newest.set(entry.token, entry);
     return held.flatMap((ring) =>

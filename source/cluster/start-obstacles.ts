@@ -1,8 +1,9 @@
 import { names } from '../text/words.ts';
-import { overlaps } from './cidr.ts';
+import { overlaps } from './address.ts';
 import type { FileFlaw, HostFacts } from './host-facts.ts';
 import type { PeerId } from './inventory.ts';
 import { optionValue } from './launch-arguments.ts';
+import { groupsBy } from './majority.ts';
 import { isBefore, isVersion, NEWER_API_SINCE } from './release.ts';
 
 /** Why weave won't start on a host, or not as its files say. Findings and checks both tell it. */
@@ -20,17 +21,15 @@ type SharedObstacle = Omit<Obstacle, 'because'> & {
 
 /** Each obstacle once, with all hosts that have it. */
 export const shared = (found: readonly (readonly [PeerId, Obstacle | null])[]): readonly SharedObstacle[] =>
-  [...Map.groupBy(found, ([, obstacle]) => obstacle?.because('')).values()].flatMap((same) => {
-    const [obstacle, hosts] = [same[0]?.[1], same.map(([id]) => id)];
+  groupsBy(found, ([, obstacle]) => obstacle?.because('')).flatMap((same) => {
+    const [obstacle, hosts] = [same[0][1], same.map(([id]) => id)];
     return obstacle ? { ...obstacle, hosts, because: obstacle.because(names(hosts)) } : [];
   });
 
-export const fatal = (because: Obstacle['because'], remedy: string): Obstacle => ({
-  because,
-  remedy,
-  weight: 'fatal',
-});
-export const doubt: typeof fatal = (because, remedy) => ({ because, remedy, weight: 'doubt' });
+type Weighed = (because: Obstacle['because'], remedy: string) => Obstacle;
+
+export const fatal: Weighed = (because, remedy) => ({ because, remedy, weight: 'fatal' });
+export const doubt: Weighed = (because, remedy) => ({ because, remedy, weight: 'doubt' });
 
 /** The environment file wins over the unit. */
 export const variable = ({ file, start }: HostFacts, name: string): string | null =>

@@ -5,23 +5,8 @@ const specifiers = (unit: string, hostname: string): Readonly<Record<string, str
   const N = unit.replace(/\.\w+$/, '');
   const [p = '', i = ''] = N.split('@');
   const [j = '', l = ''] = [p.split('-').at(-1), hostname.split('.')[0]];
-  return {
-    n: unit,
-    N,
-    p,
-    P: p,
-    i,
-    I: i,
-    j,
-    J: j,
-    H: hostname,
-    l,
-    E: '/etc',
-    S: '/var/lib',
-    t: '/run',
-    h: '/root',
-    '%': '%',
-  };
+  const folders = { E: '/etc', S: '/var/lib', t: '/run', h: '/root' };
+  return { ...folders, n: unit, N, p, P: p, i, I: i, j, J: j, H: hostname, l, '%': '%' };
 };
 
 type ReadFile = { readonly path: string; readonly optional: boolean };

@@ -1,5 +1,5 @@
+import { DEFAULT_PORT } from './address.ts';
 import type { ClusterView } from './cluster-view.ts';
-import { DEFAULT_PORT } from './hosts-by-entry.ts';
 import type { PeerId } from './inventory.ts';
 import { optionValue } from './launch-arguments.ts';
 import { variable } from './start-obstacles.ts';

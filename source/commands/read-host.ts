@@ -1,16 +1,9 @@
-import { DEFAULT_PORT } from '../cluster/hosts-by-entry.ts';
+import { hostAndPort } from '../cluster/address.ts';
 import type { InventoryPeer } from '../cluster/inventory.ts';
 import type { Command } from './command.ts';
 import { HOST_SCRIPT } from './host-script.ts';
 import { DOCKER_UPDATE, UPGRADE_FACTS } from './upgrade-script.ts';
 import { isWeaveAddress } from './weave.ts';
-
-/** Splits `h2:6790`, `h2`, `[fd00::1]` or `fd00::1` into host and port. */
-export const hostAndPort = (address: string, usual: number): readonly [host: string, port: number] => {
-  const [, host = address, port = usual] =
-    /^\[(.*)\](?::(\d+))?$/.exec(address) ?? /^([^:]+):(\d+)$/.exec(address) ?? [];
-  return [host, Number(port)];
-};
 
 /** What a change wants to know of a host besides. */
 export type Questions = {
@@ -61,7 +54,7 @@ export const readHostCommand = (peer: InventoryPeer, salt = '', questions?: Ques
           ]
         : []),
       ...ask.flatMap((address) => {
-        const [host, port] = hostAndPort(address, questions?.portOf?.(address) ?? DEFAULT_PORT);
+        const { host, port } = hostAndPort(address, questions?.portOf?.(address));
         return [address, host, questions?.ports ? String(port) : '-'];
       }),
     ],

@@ -4,6 +4,7 @@ import { basename, dirname, extname, join, resolve } from 'node:path';
 import Conf from 'conf';
 import type { z } from 'zod';
 import { clean } from '../text/clean.ts';
+import { fieldPath } from '../text/json.ts';
 import { messageOf } from '../text/words.ts';
 import { type ConfigFile, configSchema, hostLists, migrated, type StoredConfig } from './config-schema.ts';
 import { UsageProblem } from './problem.ts';
@@ -11,18 +12,11 @@ import { readSiteUnit } from './site-unit.ts';
 
 type LoadedConfig = { readonly path: string; readonly config: ConfigFile; readonly stored: StoredConfig };
 
-const field = (path: PropertyKey[]): string =>
-  path.reduce<string>(
-    (text, part) =>
-      typeof part === 'number' ? `${text}[${part}]` : text ? `${text}.${String(part)}` : String(part),
-    '',
-  );
-
 const problems = (issues: readonly z.core.$ZodIssue[]): string[] =>
   issues.map((issue) => {
     const where = issue.code === 'unrecognized_keys' ? [...issue.path, issue.keys[0] ?? ''] : issue.path;
     const what = issue.code === 'unrecognized_keys' ? 'is not a setting this version knows' : issue.message;
-    return `  ${clean(field(where), 120) || '(the whole file)'}: ${clean(what, 200)}`;
+    return `  ${clean(fieldPath(where), 120) || '(the whole file)'}: ${clean(what, 200)}`;
   });
 
 const kinds: Readonly<Record<string, string>> = {
@@ -121,7 +115,7 @@ export const checkUnits = ({ clusters }: StoredConfig, path: string): void => {
       if (entry.unitFile !== undefined) readSiteUnit(entry.unitFile);
       return [];
     } catch (error) {
-      return [`  ${clean(field([...where, 'unitFile']), 120)}: ${(error as Error).message}`];
+      return [`  ${clean(fieldPath([...where, 'unitFile']), 120)}: ${(error as Error).message}`];
     }
   });
   if (wrong.length > 0)

@@ -1,4 +1,5 @@
-import type { HostPort, Inventory, InventoryPeer } from '../cluster/inventory.ts';
+import { hostAndPort } from '../cluster/address.ts';
+import type { Inventory, InventoryPeer } from '../cluster/inventory.ts';
 import { hasTokens } from '../commands/ssh-settings.ts';
 import type { ClusterConfig, HostConfig } from './config-schema.ts';
 import { homePath, myName } from './names.ts';
@@ -13,11 +14,6 @@ export type Overrides = {
   readonly identity?: readonly string[];
   readonly interval?: number;
   readonly readOnly?: boolean;
-};
-
-const parseHostPort = (text: string): HostPort => {
-  const colon = text.lastIndexOf(':');
-  return { host: text.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(text.slice(colon + 1)) };
 };
 
 const defaults = {
@@ -105,8 +101,8 @@ const resolveHost = (settings: Settings, sshConfig: SshConfig): InventoryPeer =>
     runtimeDir: value.runtimeDir,
     machineIdFile: value.machineIdFile,
     bootIdFile: value.bootIdFile,
-    statusAddress: parseHostPort(value.statusAddress),
-    controlAddress: parseHostPort(value.controlAddress),
+    statusAddress: hostAndPort(value.statusAddress),
+    controlAddress: hostAndPort(value.controlAddress),
   };
 };
 

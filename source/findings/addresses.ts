@@ -1,7 +1,7 @@
-import { readSeeds } from '../cluster/connection-info.ts';
 import { consensusOf, wrongQuorum } from '../cluster/election.ts';
 import type { PeerId } from '../cluster/inventory.ts';
 import { agreementOf } from '../cluster/owners.ts';
+import type { PeerRef } from '../cluster/peer-report.ts';
 import { isProven, type RingConflict } from '../cluster/ring.ts';
 import { names } from '../text/words.ts';
 import {
@@ -63,12 +63,8 @@ export const notPrimed = (context: FindingContext): readonly Found[] => {
 /** Peers that name another owner of a range than a majority does; none if no majority agrees. */
 const minorityAbout = (context: FindingContext, token: string): readonly PeerId[] => {
   const [most = [], ...others] = agreementOf(context.reports, token).sides;
-  return most.length >= context.quorum.mesh.majority
-    ? inOrder(
-        context,
-        others.flat().map(({ id }) => id),
-      )
-    : [];
+  const minority = others.flat().map(({ id }) => id);
+  return most.length >= context.quorum.mesh.majority ? inOrder(context, minority) : [];
 };
 
 /**
@@ -77,13 +73,8 @@ const minorityAbout = (context: FindingContext, token: string): readonly PeerId[
  */
 const isSpreading = (context: FindingContext, { lasts, token, peers: [old = ''] }: RingConflict): boolean => {
   const minority = minorityAbout(context, token);
-  return (
-    !lasts &&
-    !minority.includes(old) &&
-    context.quorum.mesh.cliques.some(
-      (group) => group.includes(old) && minority.some((id) => group.includes(id)),
-    )
-  );
+  const linked = context.quorum.mesh.cliques.find((group) => group.includes(old)) ?? [];
+  return !lasts && !minority.includes(old) && minority.some((id) => linked.includes(id));
 };
 
 /** One of two clusters. `text` names it. */
@@ -103,6 +94,16 @@ const sidesOf = (context: FindingContext): readonly Side[] => {
     return { peers, text: names(peers) };
   });
 };
+
+/** Reads the seeds of the other cluster from `IP allocation was seeded by different peers (received: [...], ours: [...])`. */
+export function readSeeds(info: string): readonly PeerRef[] | null {
+  const list = /\(received: \[([^\]]*)\], ours: /.exec(info)?.[1];
+  if (list === undefined) return null;
+  return [...list.matchAll(/([^\s()]+)\(([^()]*)\)/g)].map(([, name = '', nickname = '']) => ({
+    name,
+    nickname,
+  }));
+}
 
 /** If only one side reports: weave names the other side when it refuses a link. */
 const sidesByRefusal = (context: FindingContext): readonly Side[] => {
@@ -174,7 +175,6 @@ export const addressConflicts = (context: FindingContext): Found | [] => {
       id: 'ring-divergence',
       severity: 'warning',
       peers,
-      culprits: peers,
       title: `Old address data: ${names(peers)}`,
       because: `${because} Updates from the other peers don't arrive there.`,
       remedy: `Reset no peer. Restart weave on ${names(peers)}, one after the other: each gets the new data when it connects.`,

@@ -31,22 +31,12 @@ const change = (peer: PeerId | null, { tone, text }: StyledText): ViewChange => 
 
 /** What changed since the previous view: the cluster, then its peers, then the findings. */
 export function viewChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
-  const before = new Map(previous.peers.map((peer) => [peer.id, peer]));
   return [
     ...clusterChanges(previous, next).map((text) => change(null, text)),
-    ...next.peers.flatMap((peer) => {
-      const old = before.get(peer.id);
-      const changes = old ? peerChanges(previous, next, old, peer) : [];
-      // What a change does to its own peer is no alarm.
-      const isMeant = peer.id === next.change?.target;
-      return isMeant ? changes.map((one) => ({ ...one, severity: calm(one.severity) })) : changes;
-    }),
+    ...next.peers.flatMap((peer) => peerChanges(previous, next, peer)),
     ...findingChanges(previous, next),
   ];
 }
-
-const calm = (severity: ViewChange['severity']): ViewChange['severity'] =>
-  severity === 'good' ? severity : 'info';
 
 function clusterChanges({ quorum: before }: ClusterView, next: ClusterView): readonly StyledText[] {
   const now = next.quorum;
@@ -62,13 +52,10 @@ function clusterChanges({ quorum: before }: ClusterView, next: ClusterView): rea
   return isProgress || (had && has && had !== has) ? [describeQuorum(next)] : [];
 }
 
-function peerChanges(
-  previous: ClusterView,
-  next: ClusterView,
-  old: PeerView,
-  now: PeerView,
-): readonly ViewChange[] {
+function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): readonly ViewChange[] {
   const { id, name, version, state, host } = now;
+  const old = previous.peers.find((peer) => peer.id === id);
+  if (old === undefined) return [];
   const texts: StyledText[] = [];
   const links = linkChanges(previous, next, old, now);
   if (old.state !== state && ![old.state, state].includes('unseen') && !isByChange(next, old, now)) {
@@ -77,17 +64,19 @@ function peerChanges(
     const link = links.length === 1 && links[0]?.tone === described.tone ? links.pop()?.text : undefined;
     const error = host.poll?.kind === 'silent' ? withoutRetry(host.poll.why.text) : undefined;
     const reason = state === 'silent' ? error : link;
-    texts.push({
-      ...described,
-      text: [described.text, ...(reason === undefined ? [] : [reason])].join(', '),
-    });
+    texts.push(reason === undefined ? described : { ...described, text: `${described.text}, ${reason}` });
   }
   if (old.name !== null && name !== null && old.name !== name)
     texts.push({ tone: 'warning', text: `peer name is ${name}, was ${old.name}` });
   if (old.version !== null && version !== null && old.version !== version)
     texts.push({ tone: 'plain', text: `weave is ${version}, was ${old.version}` });
+  // What a change does to its own peer is no alarm.
+  const isMeant = id === next.change?.target;
   return [...texts, ...links].map(({ tone, text }) =>
-    change(id, { tone, text: `${displayName(next, id)}: ${text}` }),
+    change(id, {
+      tone: isMeant && tone !== 'good' ? 'info' : tone,
+      text: `${displayName(next, id)}: ${text}`,
+    }),
   );
 }
 
@@ -103,15 +92,8 @@ function linkChanges({ memory }: ClusterView, next: ClusterView, old: PeerView, 
   if (old.reported === now.reported || hasStaleData(next, now.id)) return [];
   const changed = next.peers.filter(({ id }) => {
     const [was, is] = [linkState(old, id), linkState(now, id)];
-    const isMeant = id === next.change?.target;
-    return (
-      !hasStaleData(next, id) &&
-      !isMeant &&
-      was !== is &&
-      was !== 'unknown' &&
-      is !== 'unknown' &&
-      memory.directory.ids.includes(id)
-    );
+    if (was === is || was === 'unknown' || is === 'unknown') return false;
+    return id !== next.change?.target && !hasStaleData(next, id) && memory.directory.ids.includes(id);
   });
   const namesOf = (peers: readonly PeerView[]) => names(peers.map(({ id }) => displayName(next, id)));
   const lost = changed.filter(({ id }) => linkState(old, id) === 'established');
@@ -153,19 +135,12 @@ function findingChanges(previous: ClusterView, next: ClusterView): readonly View
   const over = isFirst || knowsLess(previous, next) ? [] : ended.filter((finding) => isOver(finding, next));
   return [
     ...news.flatMap((finding) => newFinding(finding, findingsOf(previous), ended, next)),
-    ...over.map((finding) => findingChange(finding, 'good', 'Solved: ')),
+    ...over.map(({ peers, title }) => findingChange(peers, 'good', `Solved: ${title}`)),
   ];
 }
 
-const findingChange = (
-  { peers, title }: Finding,
-  severity: ViewChange['severity'],
-  start = '',
-): ViewChange => ({
-  peer: peers.length === 1 ? (peers[0] ?? null) : null,
-  severity,
-  text: `${start}${title}`,
-});
+const findingChange = (peers: readonly PeerId[], tone: StyledText['tone'], text: string): ViewChange =>
+  change(peers.length === 1 ? (peers[0] ?? null) : null, { tone, text });
 
 function newFinding(
   finding: Finding,
@@ -182,13 +157,13 @@ function newFinding(
   const wider = ended.find(
     (other) => isSame(other) && other.peers.length > peers.length && isWithin(peers, other.peers),
   );
-  if (wider === undefined) return [findingChange(finding, severity)];
+  if (wider === undefined) return [findingChange(peers, severity, title)];
   const freed = wider.peers.filter((id) => !peers.includes(id));
   if (!isOver({ ...wider, peers: freed }, next)) return [];
   const who = names(freed.map((id) => nameOf(next, id)));
   const [, subject] = /^(.+) differs on /.exec(title) ?? [];
   const text = subject ? `${subject} is right on ${who} now` : `Solved on ${who}. Still open: ${title}`;
-  return [findingChange({ ...finding, peers: freed, title: text }, subject ? 'good' : 'info')];
+  return [findingChange(freed, subject ? 'good' : 'info', text)];
 }
 
 function isOver(finding: Finding, view: ClusterView): boolean {

@@ -95,10 +95,7 @@ export const fails = ({ results }: FindingContext, rule: Rule, peers: readonly P
   results.get(rule.id)?.some(({ host, state }) => state === 'problem' && peers.includes(host)) === true;
 
 /** Sorts members as the config does, each once. Null is left out. */
-export const inOrder = (
-  { directory }: Pick<FindingContext, 'directory'>,
-  ids: Iterable<PeerId | null>,
-): readonly PeerId[] => {
+export const inOrder = ({ directory }: FindingContext, ids: Iterable<PeerId | null>): readonly PeerId[] => {
   const all = new Set(ids);
   return directory.ids.filter((id) => all.has(id));
 };
@@ -124,6 +121,9 @@ export const likelyCause = ({ quorum, peers }: FindingContext, { from, to }: Bro
   };
   return rank(from) > rank(to) ? from : to;
 };
+
+export const causesOf = (context: FindingContext, links: readonly BrokenLink[]): readonly PeerId[] =>
+  inOrder(context, new Set(links.map((link) => likelyCause(context, link))));
 
 /** Null is the whole cluster; without a target there is no cure. */
 export const cureBy = (kind: Fix['kind'], target: PeerId | null | undefined): Fix | undefined =>

@@ -5,6 +5,7 @@ import { names, say } from '../text/words.ts';
 import {
   about,
   type BrokenLink,
+  causesOf,
   type FindingContext,
   type Found,
   inOrder,
@@ -36,31 +37,24 @@ const REFUSALS: readonly ConnectionFault[] = [
 ];
 
 /** Reasons of weave itself that no rule about the hosts explains. */
-const REMEDIES = new Map<ConnectionFault, (link: BrokenLink) => string>([
-  [
-    'limit',
-    ({ from }) => `Raise --conn-limit on ${from} above the number of peers, then restart weave there.`,
-  ],
-  ['not-weave', ({ to }) => `Another program answers on weave's port of ${to}. Find it there: ss -ltnp.`],
-  ['flavour', () => 'These are different builds of weave. Install the same release on both.'],
-  [
-    'too-large',
-    () => 'Check that both run the same release, and that no proxy changes the traffic between them.',
-  ],
-  ['other', ({ from, to }) => `Read the log of weave on ${from} and ${to}: docker logs weave.`],
-]);
+const REMEDIES: Partial<Record<ConnectionFault, (link: BrokenLink) => string>> = {
+  limit: ({ from }) => `Raise --conn-limit on ${from} above the number of peers, then restart weave there.`,
+  'not-weave': ({ to }) => `Another program answers on weave's port of ${to}. Find it there: ss -ltnp.`,
+  flavour: () => 'These are different builds of weave. Install the same release on both.',
+  'too-large': () =>
+    'Check that both run the same release, and that no proxy changes the traffic between them.',
+  other: ({ from, to }) => `Read the log of weave on ${from} and ${to}: docker logs weave.`,
+};
 
 /** How many links a title names. */
 const NAMED = 3;
 
 /** `h5 has no link to h1 h2`, or `2 links are missing: h1 to h3, h2 to h4` where some of them are there. */
-const missingLinks = (
-  ids: readonly PeerId[],
-  links: readonly BrokenLink[],
-  causes: readonly PeerId[],
-  others: readonly PeerId[],
-): string => {
-  const place = new Map(ids.map((id, index) => [id, index]));
+const missingLinks = (context: FindingContext, links: readonly BrokenLink[]): string => {
+  const causes = causesOf(context, links);
+  const ends = links.flatMap(({ from, to }) => [from, to]);
+  const others = inOrder(context, ends).filter((id) => !causes.includes(id));
+  const place = new Map(context.directory.ids.map((id, index) => [id, index]));
   const placeOf = (id: PeerId) => place.get(id) ?? 0;
   const pairs = new Set(
     links.map(({ from, to }) => [from, to].sort((a, b) => placeOf(a) - placeOf(b)).join(' to ')),
@@ -71,20 +65,8 @@ const missingLinks = (
   return `${pairs.size} links are missing: ${[...pairs].slice(0, NAMED).join(', ')}${more}`;
 };
 
-const sidesOf = (context: FindingContext, links: readonly BrokenLink[]) => {
-  const causes = inOrder(
-    context,
-    links.map((link) => likelyCause(context, link)),
-  );
-  const ends = inOrder(
-    context,
-    links.flatMap(({ from, to }) => [from, to]),
-  );
-  return { causes, others: ends.filter((id) => !causes.includes(id)) };
-};
-
 /** Whether a link has an end in common with one that has any of these faults. */
-const nextTo = ({ brokenLinks }: FindingContext, faults: readonly ConnectionFault[]) => {
+const nextTo = ({ brokenLinks }: FindingContext, faults: readonly string[]) => {
   const ends = new Set(
     brokenLinks.flatMap(({ fault, from, to }) => (faults.includes(fault) ? [from, to] : [])),
   );
@@ -94,16 +76,15 @@ const nextTo = ({ brokenLinks }: FindingContext, faults: readonly ConnectionFaul
 /** A link fails for a reason that is no closed port. */
 export const refusedLinks = (context: FindingContext): readonly Found[] => {
   const isExplained = nextTo(context, REFUSALS);
-  return [...REMEDIES].flatMap(([fault, remedy]) => {
+  return Object.entries(REMEDIES).flatMap(([fault, remedy]) => {
     const links = context.brokenLinks.filter(
       (link) => link.fault === fault && !(fault === 'other' && isExplained(link)),
     );
     const [example] = links;
     if (example === undefined) return [];
-    const { causes, others } = sidesOf(context, links);
-    return about(causes, {
+    return about(causesOf(context, links), {
       id: 'link-refused',
-      title: missingLinks(context.directory.ids, links, causes, others),
+      title: missingLinks(context, links),
       because: `${linkErrorText(example)}.`,
       remedy: remedy(example),
     });
@@ -113,7 +94,7 @@ export const refusedLinks = (context: FindingContext): readonly Found[] => {
 /** No weave answers at the other end of a link. */
 export const noLinks = (context: FindingContext): readonly Found[] => {
   const { peers, brokenLinks } = context;
-  const isExplained = nextTo(context, [...REFUSALS, ...REMEDIES.keys()]);
+  const isExplained = nextTo(context, [...REFUSALS, ...Object.keys(REMEDIES)]);
   const isNoise = (link: BrokenLink): boolean => link.fault === 'reset' && isExplained(link);
   const isStopped = (id: PeerId): boolean => peers.some((peer) => peer.id === id && peer.state === 'stopped');
   const down = new Set<PeerId>();
@@ -123,19 +104,16 @@ export const noLinks = (context: FindingContext): readonly Found[] => {
     );
     const [example] = links;
     if (example === undefined) return [];
-    const { causes, others } = sidesOf(context, links);
+    const causes = causesOf(context, links);
     // If weave answers us, the fault is between the hosts.
     const isUp = peers.every((peer) => peer.report !== null || !causes.includes(peer.id));
     // Each peer may say it in other words: one finding is enough.
     if (!isUp && causes.every((peer) => down.has(peer))) return [];
     if (!isUp) for (const peer of causes) down.add(peer);
     const port = portOf(context, example.from, example.to);
-    const is = causes.length === 1 ? 'is' : 'are';
     return about(causes, {
       id,
-      title: isUp
-        ? missingLinks(context.directory.ids, links, causes, others)
-        : `${names(causes)} ${is} down`,
+      title: isUp ? missingLinks(context, links) : `${say(causes, 'is', 'are')} down`,
       because: `${linkErrorText(example)}.`,
       remedy: isUp
         ? `Open ${firewallPorts(port)} between these hosts. Links come back by themselves.`

@@ -1,9 +1,10 @@
+import { endpointOf } from '../cluster/address.ts';
 import { allHosts } from '../cluster/cluster-view.ts';
 import { startsAtBoot } from '../cluster/host-facts.ts';
 import { hostsByEntry } from '../cluster/hosts-by-entry.ts';
 import type { PeerId } from '../cluster/inventory.ts';
+import { groupsBy } from '../cluster/majority.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../cluster/owners.ts';
-import { endpointOf } from '../cluster/peer-directory.ts';
 import { runsWeave } from '../cluster/peer-state.ts';
 import { lastMarks, NO_HOST, type Removed, type Returned } from '../cluster/removed.ts';
 import { names } from '../text/words.ts';
@@ -40,11 +41,8 @@ const mayStart = ({ address, nickname }: Removed, host: Member | Spare | undefin
 const cameBack = (back: Returned, isHost: (id: PeerId) => boolean): Found => {
   const { name, nickname, address, at, run, marked, seenBy } = back;
   const who = back.isMember ? address : address === NO_HOST ? name : nickname || address;
-  const finding = {
-    id: 'removed-came-back',
-    peers: [...new Set([address, ...seenBy])].filter(isHost),
-    culprits: [address],
-  };
+  const peers = [...new Set([address, ...seenBy])].filter(isHost);
+  const finding = { id: 'removed-came-back', peers, culprits: [address] };
   if (!back.isStale)
     return {
       ...finding,
@@ -143,8 +141,8 @@ export const unknownPeers = (context: FindingContext): Found | [] => {
 
 /** One finding for each other cluster. It has no fix: a reset or a sync would destroy a healthy peer. */
 export const otherClusters = (context: FindingContext): readonly Found[] => {
-  const clusters = Map.groupBy(context.elsewhere, ([id, partners]) => [id, ...partners].sort().join());
-  return [...clusters.values()].map((hosts) => {
+  const clusters = groupsBy(context.elsewhere, ([id, partners]) => [id, ...partners].sort().join());
+  return clusters.map((hosts) => {
     const ids = hosts.map(([id]) => id);
     const hostOf = hostsByEntry(allHosts(context));
     const listing = which(context, ({ facts }) =>
@@ -154,7 +152,7 @@ export const otherClusters = (context: FindingContext): readonly Found[] => {
       id: 'other-cluster',
       severity: 'warning',
       peers: ids,
-      title: `${ids[0]} is in another cluster, with ${names(hosts[0]?.[1] ?? [])}`,
+      title: `${ids[0]} is in another cluster, with ${names(hosts[0][1])}`,
       because: 'Its PEERS names no peer of this cluster. This console changes nothing there.',
       remedy: `Take ${ids.length === 1 ? 'it' : names(ids)} out of this config${listing.length === 0 ? '' : `, and out of PEERS on ${names(listing)}`}.`,
     };

@@ -3,6 +3,7 @@ import { isOutOfSight } from '../cluster/describe.ts';
 import { whyUnitFailed } from '../cluster/host-facts.ts';
 import { loginWaitsFor, type PollResult } from '../cluster/host-state.ts';
 import type { PeerId } from '../cluster/inventory.ts';
+import { groupsBy, largestFirst } from '../cluster/majority.ts';
 import { isInstalled, isRunning } from '../cluster/peer-state.ts';
 import { units } from '../cluster/rules/same.ts';
 import { clean } from '../text/clean.ts';
@@ -32,21 +33,12 @@ const HELP: Readonly<Record<ConnectionProblemKind | 'garbled', string>> = {
 };
 
 /** What to do about failed polls, the most frequent problem first. */
-export function helpFor(polls: readonly (PollResult | null)[]): string {
-  const counts = new Map<string, number>();
-  for (const poll of polls) {
-    const help =
-      poll?.kind === 'silent'
-        ? (poll.why.help ?? HELP[poll.why.kind])
-        : poll?.kind === 'garbled'
-          ? HELP.garbled
-          : null;
-    if (help) counts.set(help, (counts.get(help) ?? 0) + 1);
-  }
-  return [...counts]
-    .sort((a, b) => b[1] - a[1])
-    .map(([help]) => help)
-    .join(' ');
+function helpFor(polls: readonly (PollResult | null)[]): string {
+  const helps = polls.flatMap((poll) => {
+    if (poll?.kind === 'silent') return poll.why.help ?? HELP[poll.why.kind];
+    return poll?.kind === 'garbled' ? HELP.garbled : [];
+  });
+  return [...new Set(groupsBy(helps, String).sort(largestFirst).flat())].join(' ');
 }
 
 const errorOf = (context: FindingContext, id: PeerId | undefined): string => {
@@ -156,16 +148,10 @@ export const unseen = (context: FindingContext): readonly Found[] => {
 
 /** Weave doesn't start by its unit alone. */
 export const launchedOtherwise = (context: FindingContext): readonly Found[] => {
-  const isLoaded = ({ unit }: Member) => unit?.load === 'loaded';
-  const loaded = context.peers.some(isLoaded);
-  const byHand = which(
-    context,
-    (peer) => ['inactive', 'failed'].includes(peer.unit?.active ?? '') && isRunning(peer),
-  );
-  const restarting = which(
-    context,
-    (peer) => isLoaded(peer) && !['', 'no'].includes(peer.unit?.restart ?? ''),
-  );
+  const loaded = context.peers.some(({ unit }) => unit?.load === 'loaded');
+  const isOff = ({ unit }: Member) => unit?.active === 'inactive' || unit?.active === 'failed';
+  const byHand = which(context, (peer) => isOff(peer) && isRunning(peer));
+  const restarting = which(context, ({ unit }) => unit?.load === 'loaded' && (unit.restart || 'no') !== 'no');
   const docker = which(context, ({ container }) => (container?.restartPolicy || 'no') !== 'no');
   const restarts = {
     id: 'restart-policy',

@@ -17,15 +17,7 @@ import {
   versions,
 } from '../cluster/rules/same.ts';
 import { names } from '../text/words.ts';
-import {
-  about,
-  cureBy,
-  type FindingContext,
-  type Found,
-  inOrder,
-  likelyCause,
-  linkErrorText,
-} from './finding.ts';
+import { about, causesOf, cureBy, type FindingContext, type Found, linkErrorText } from './finding.ts';
 
 /** The finding for a rule that fails. */
 type Alarm = {
@@ -72,16 +64,13 @@ const alarms: readonly Alarm[] = [
   { rule: atBoot, id: 'unit-not-enabled', severity: 'warning', cure: 'align' },
 ];
 
-const findingOf = (
-  context: FindingContext,
-  { rule, id, severity, refused, cure }: Alarm,
-): readonly Found[] => {
+const findingOf = (context: FindingContext, alarm: Alarm): readonly Found[] => {
+  const { rule, id, severity, refused, cure } = alarm;
   const results = context.results.get(rule.id) ?? [];
   const differing = problems(results).map(({ host }) => host);
   const refusals = context.brokenLinks.filter(({ fault }) => fault === refused);
   const [example] = refusals;
-  const causes = refusals.map((link) => likelyCause(context, link));
-  const peers = differing.length > 0 ? differing : inOrder(context, causes);
+  const peers = differing.length > 0 ? differing : causesOf(context, refusals);
   const level = example ? 'critical' : typeof severity === 'string' ? severity : severity(context);
   const because = [...sentences(rule, results), ...(example ? [`${linkErrorText(example)}.`] : [])];
   const upgrade = rule === versions && !example ? upgradeProgress(context.peers) : null;

@@ -4,6 +4,8 @@ import { isRunning } from '../cluster/peer-state.ts';
 import { lists } from '../cluster/rules/lists.ts';
 import {
   dockerObstacle,
+  doubt,
+  fatal,
   fileObstacle,
   nameObstacle,
   type Obstacle,
@@ -57,18 +59,17 @@ const overlapOn = (host: AnyHost, range: string | null): Obstacle | null => {
   const error = host.facts?.lastWords.find((words) => /overlaps with existing route/.test(words));
   // The log also has failures that are long fixed.
   if (error === undefined || host.facts?.routes.known) return obstacle;
-  return { because: () => `Weave said last: ${quote(error)}.`, remedy: 'Delete the route.', weight: 'fatal' };
+  return fatal(() => `Weave said last: ${quote(error)}.`, 'Delete the route.');
 };
 
 /** A stopped member keeps its data. */
 const leftoversOn = (host: AnyHost): Obstacle | null => {
   const parts = host.facts === null ? [] : leftoverNames(host.facts.leftovers, true);
   if (parts.length === 0 || !isOff(host) || ('state' in host && host.unit?.load !== 'not-found')) return null;
-  return {
-    because: () => `It still has ${parts.join(', ')}, and with it the old name and addresses.`,
-    remedy: 'If nobody needs it: weave reset --force there, before weave starts.',
-    weight: 'doubt',
-  };
+  return doubt(
+    () => `It still has ${parts.join(', ')}, and with it the old name and addresses.`,
+    'If nobody needs it: weave reset --force there, before weave starts.',
+  );
 };
 
 const unresolvable = (context: FindingContext): readonly Found[] => {

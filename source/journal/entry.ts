@@ -1,17 +1,21 @@
 import * as z from 'zod';
+import { jsonIn } from '../text/json.ts';
 import { handover } from './handover.ts';
 
 const step = z.string();
 const text = z.string();
 const because = z.array(z.string());
 
-/** Common fields: wall-clock time, and the change that the line belongs to. */
-const stamp = {
-  at: z.iso.datetime(),
-  run: z.string(),
-  /** Names of hosts by their addresses, as far as no line before has them. */
-  names: z.record(text, text).optional(),
-};
+/** Every line has the wall-clock time, and the change that it belongs to. */
+const entry = <Kind extends string, Fields extends z.ZodRawShape>(kind: Kind | Kind[], fields: Fields) =>
+  z.object({
+    at: z.iso.datetime(),
+    run: text,
+    /** Names of hosts by their addresses, as far as no line before has them. */
+    names: z.record(text, text).optional(),
+    kind: z.literal([kind].flat() as Kind[]),
+    ...fields,
+  });
 
 const lines = z.array(text).readonly();
 
@@ -35,9 +39,7 @@ const confirmation = z.object({
 export type Confirmation = z.infer<typeof confirmation>;
 
 /** A change was started, resumed or taken over. */
-const opened = z.object({
-  ...stamp,
-  kind: z.literal('opened'),
+const opened = entry('opened', {
   how: z.enum(['new', 'resumed', 'taken-over']),
   cluster: text,
   procedure: text,
@@ -58,9 +60,7 @@ const opened = z.object({
 });
 
 /** On disk before a command is sent. Without an outcome, the command may have run. */
-const intent = z.object({
-  ...stamp,
-  kind: z.literal('intent'),
+const intent = entry('intent', {
   step,
   attempt: z.int(),
   on: text,
@@ -72,9 +72,7 @@ const intent = z.object({
   undo: text.optional(),
 });
 
-const outcome = z.object({
-  ...stamp,
-  kind: z.literal('outcome'),
+const outcome = entry('outcome', {
   step,
   attempt: z.int(),
   how: z.enum(['exited', 'killed', 'unsent', 'lost']),
@@ -85,52 +83,32 @@ const outcome = z.object({
 });
 
 /** A step started. `notes`: data from earlier steps, for a resume. */
-const arrived = z.object({
-  ...stamp,
-  kind: z.literal('arrived'),
+const arrived = entry('arrived', {
   step,
   /** The title on the screen. Steps of one kind share a title. */
   title: text.optional(),
   notes: z.record(text, lines),
 });
 
-const verified = z.object({ ...stamp, kind: z.literal('verified'), step, already: z.boolean(), because });
-const notVerified = z.object({
-  ...stamp,
-  kind: z.literal('not-verified'),
+const verified = entry('verified', { step, already: z.boolean(), because });
+const notVerified = entry('not-verified', {
   step,
   why: text,
   because,
   changed: z.enum(['no', 'maybe']).optional(),
 });
-const uncertain = z.object({
-  ...stamp,
-  kind: z.literal('uncertain'),
-  step,
-  why: text,
-  title: text.optional(),
-});
+const uncertain = entry('uncertain', { step, why: text, title: text.optional() });
 /** A person's answer to a manual step. */
-const said = z.object({
-  ...stamp,
-  kind: z.literal('said'),
-  step,
-  words: text,
-  confirmed: confirmation.optional(),
-});
-const decision = z.object({
-  ...stamp,
-  kind: z.enum(['acknowledged', 'override', 'skipped']),
+const said = entry('said', { step, words: text, confirmed: confirmation.optional() });
+const decision = entry(['acknowledged', 'override', 'skipped'], {
   step,
   check: text,
   reason: text,
   /** What the overridden check said. */
   problem: text.optional(),
 });
-const lock = z.object({ ...stamp, kind: z.literal('lock'), state: text, why: text });
-const closed = z.object({
-  ...stamp,
-  kind: z.literal('closed'),
+const lock = entry('lock', { state: text, why: text });
+const closed = entry('closed', {
   how: z.enum(['finished', 'paused', 'lost-lock']),
   /** The change and its host. */
   title: text.optional(),
@@ -173,12 +151,8 @@ const newer = z.object({ schema: z.number().gt(2) });
 
 /** The entry of a line, or what is wrong with it. */
 const readLine = (line: string): JournalEntry | string => {
-  let value: unknown;
-  try {
-    value = JSON.parse(line);
-  } catch {
-    return 'this line is cut off, or not JSON';
-  }
+  const value = jsonIn(line);
+  if (value === undefined) return 'this line is cut off, or not JSON';
   const { schema } = newer.safeParse(value).data ?? {};
   if (schema !== undefined) return `it has format ${schema} (field schema), written by a newer weave-console`;
   const read = journalEntry.safeParse(value);

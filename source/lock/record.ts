@@ -2,6 +2,7 @@ import * as z from 'zod';
 import type { PeerId } from '../cluster/inventory.ts';
 import { handover } from '../journal/handover.ts';
 import { clean } from '../text/clean.ts';
+import { jsonIn } from '../text/json.ts';
 
 /** The format that is written. Every earlier one is read, too. */
 const RECORD_SCHEMA = 2;
@@ -112,12 +113,8 @@ const format1 = record
 export const readRecord = (raw: string | null): ReadRecord => {
   if (raw === null) return { kind: 'absent' };
   if (raw.trim() === '') return broken('the file is empty');
-  let value: unknown;
-  try {
-    value = JSON.parse(raw);
-  } catch {
-    return broken('it is not JSON');
-  }
+  const value = jsonIn(raw);
+  if (value === undefined) return broken('it is not JSON');
   const schema = format.safeParse(value).data?.schema;
   if (schema !== undefined && schema > RECORD_SCHEMA)
     return {

@@ -1,8 +1,9 @@
+import { isIp } from '../cluster/address.ts';
 import { buildView } from '../cluster/build-view.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { Millis } from '../cluster/connection-problem.ts';
 import { type HostState, newHostState, updateHost } from '../cluster/host-state.ts';
-import { hostsByEntry, isIp } from '../cluster/hosts-by-entry.ts';
+import { hostsByEntry } from '../cluster/hosts-by-entry.ts';
 import type { Inventory, InventoryPeer } from '../cluster/inventory.ts';
 import type { Clock } from '../ports.ts';
 import type { HostPoller } from './polling.ts';

@@ -1,4 +1,4 @@
-import { isIpv4, overlaps } from '../cluster/cidr.ts';
+import { isIpv4, overlaps } from '../cluster/address.ts';
 import type { ConnectionProblem } from '../cluster/connection-problem.ts';
 import { launchArguments } from '../cluster/launch-arguments.ts';
 import { BLANK } from '../cluster/redaction.ts';

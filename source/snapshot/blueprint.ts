@@ -1,4 +1,4 @@
-import { isIpv4 } from '../cluster/cidr.ts';
+import { isIpv4 } from '../cluster/address.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
 import { type FileState, type Mark, startsAtBoot } from '../cluster/host-facts.ts';
 import { type Host, hostNow } from '../cluster/host-state.ts';

@@ -4,11 +4,11 @@ import { describe, expect, it } from 'vitest';
 import { statusCode } from '../../source/cli/exit-code.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView } from '../../source/cluster/cluster-view.ts';
-import { readConnection } from '../../source/cluster/connection-info.ts';
 import { describeQuorum, describeRow } from '../../source/cluster/describe.ts';
 import type { HostFacts } from '../../source/cluster/host-facts.ts';
 import type { HostState } from '../../source/cluster/host-state.ts';
 import type { ConnectionFault } from '../../source/cluster/peer-report.ts';
+import { readConnection } from '../../source/cluster/read-report.ts';
 import { fixCommand } from '../../source/findings/finding.ts';
 import { dangerDuringChange, describeHealth, findingsOf } from '../../source/findings/index.ts';
 import {

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
+import { endpointOf } from '../../source/cluster/address.ts';
 import type { HostState } from '../../source/cluster/host-state.ts';
-import { buildPeerDirectory, endpointOf } from '../../source/cluster/peer-directory.ts';
+import { buildPeerDirectory } from '../../source/cluster/peer-directory.ts';
 import type { Connection, PeerReport } from '../../source/cluster/peer-report.ts';
 import { facts, reportOf, silent, told, traceBytes, watch } from '../support/watches.ts';
 

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { readConnection, readSeeds } from '../../source/cluster/connection-info.ts';
 import { PEER_ROWS, REPORT_BYTES } from '../../source/cluster/limits.ts';
 import { ipamPhase, type PeerReport } from '../../source/cluster/peer-report.ts';
-import { readReport } from '../../source/cluster/read-report.ts';
+import { readConnection, readReport } from '../../source/cluster/read-report.ts';
+import { readSeeds } from '../../source/findings/addresses.ts';
 import { reportOf, traceBytes } from '../support/watches.ts';
 
 const healthy = traceBytes('03-primed-5of5/a-primed/h1.report.json');

@@ -1,4 +1,5 @@
-import { bareEntry, listIn } from '../environment-file.ts';
+import { bareEntry } from '../address.ts';
+import { listIn } from '../environment-file.ts';
 import type { Host } from '../host-state.ts';
 import type { PeerId } from '../inventory.ts';
 import { mostCommon } from '../majority.ts';
@@ -11,15 +12,15 @@ const fileList = ({ facts }: Host): List => listIn(facts?.file);
 /** What a running peer was started with, or was told since by `weave connect` and `forget`. */
 const targetList = ({ report }: Host): List => report?.targets ?? null;
 
+const ifSet = (list: List): List => (list?.length ? list : null);
+
 /**
  * Compares lists of peers. Neither the order nor the own address matters to weave. `expected`: the peers themselves if any host
  * lists exactly these, else what most hosts list; null without any list.
  */
-const compareLists = (
-  { hostOf, changing }: Cluster,
-  ids: readonly PeerId[],
-  lists: readonly List[],
-): { readonly expected: List; readonly differs: (index: number) => string | null } => {
+const compareLists = (cluster: Cluster, ids: readonly PeerId[], listOf: (host: Host) => List) => {
+  const { hostOf, changing } = cluster;
+  const lists = hostsOf(cluster, ids).map(listOf);
   const members = new Set(ids);
   const keyOf = (peers: readonly string[]): string =>
     peers
@@ -45,26 +46,20 @@ const compareLists = (
   const all = keyOf(ids);
   const wanted = keys.includes(all) ? all : mostCommon(keys);
   const expected = wanted === null ? null : wanted.split(' ').filter((peer) => peer !== '');
-  return {
-    expected,
-    differs: (index) => {
-      const key = keys[index] ?? null;
-      if (key === null || key === wanted || expected === null) return null;
-      const own = key.split(' ');
-      const lacks = expected.filter((peer) => !own.includes(peer));
-      const extra = own.filter((peer) => peer !== '' && !expected.includes(peer));
-      return [
-        ...(lacks.length > 0 ? [`lacks ${lacks.join(' ')}`] : []),
-        ...(extra.length > 0 ? [`has ${extra.join(' ')}, which the others don't`] : []),
-      ].join(' and ');
-    },
-  };
-};
-
-const compareFiles = (cluster: Cluster, ids: readonly PeerId[]) => {
-  const files = hostsOf(cluster, ids).map(fileList);
-  const set = files.map((list) => (list?.length === 0 ? null : list));
-  return { files, ...compareLists(cluster, ids, set) };
+  const results = ids.map((id, index) => {
+    const key = keys[index] ?? null;
+    if (key === null || expected === null) return unknown(id);
+    if (key === wanted) return ok(id);
+    const own = key.split(' ');
+    const lacks = expected.filter((peer) => !own.includes(peer));
+    const extra = own.filter((peer) => peer !== '' && !expected.includes(peer));
+    const differences = [
+      ...(lacks.length > 0 ? [`lacks ${lacks.join(' ')}`] : []),
+      ...(extra.length > 0 ? [`has ${extra.join(' ')}, which the others don't`] : []),
+    ];
+    return problem(id, differences.join(' and '));
+  });
+  return { expected, results };
 };
 
 /** Weave that starts with a wrong PEERS can create a second cluster. */
@@ -76,15 +71,14 @@ export const lists: Rule = {
   from: 'host',
   action: 'Sync the config.',
   check: (cluster, ids) => {
-    const { files, expected, differs } = compareFiles(cluster, ids);
-    return ids.map((id, index) => {
-      const list = files[index] ?? null;
+    const { expected, results } = compareLists(cluster, ids, (host) => ifSet(fileList(host)));
+    return hostsOf(cluster, ids).map((host, index) => {
+      const [{ id }, list] = [host, fileList(host)];
       if (list === null) return unknown(id);
       // If no host sets PEERS, weave gets it from elsewhere.
       if (list.length === 0) return expected === null ? ok(id) : problem(id, 'not set');
       const twice = list.find((entry, at) => list.indexOf(entry) !== at);
-      const difference = twice === undefined ? differs(index) : `names ${twice} twice`;
-      return difference === null ? ok(id) : problem(id, difference);
+      return twice === undefined ? (results[index] ?? unknown(id)) : problem(id, `names ${twice} twice`);
     });
   },
 };
@@ -97,15 +91,7 @@ export const targets: Rule = {
   title: 'All running peers connect to the same peers',
   from: 'weave',
   action: 'Weave reads PEERS again at its next start.',
-  check: (cluster, ids) => {
-    const running = hostsOf(cluster, ids).map(targetList);
-    const { differs } = compareLists(cluster, ids, running);
-    return ids.map((id, index) => {
-      if (running[index] == null) return unknown(id);
-      const difference = differs(index);
-      return difference === null ? ok(id) : problem(id, difference);
-    });
-  },
+  check: (cluster, ids) => compareLists(cluster, ids, targetList).results,
 };
 
 /** Peers that the files list, or else the running peers, but the config of this console doesn't have. */
@@ -116,16 +102,8 @@ export type NotInConfig = {
 };
 
 export const notInConfig = (cluster: Cluster, ids: readonly PeerId[]): NotInConfig => {
-  const files = compareFiles(cluster, ids).expected;
-  const running = hostsOf(cluster, ids).map(targetList);
-  const expected =
-    files ??
-    compareLists(
-      cluster,
-      ids,
-      running.map((list) => (list?.length ? list : null)),
-    ).expected ??
-    [];
+  const files = compareLists(cluster, ids, (host) => ifSet(fileList(host))).expected;
+  const expected = files ?? compareLists(cluster, ids, (host) => ifSet(targetList(host))).expected ?? [];
   const isComparable = expected.some((entry) => ids.includes(entry));
   return {
     hosts: isComparable ? expected.filter((entry) => !ids.includes(entry)) : [],

@@ -1,7 +1,8 @@
 import { names } from '../../text/words.ts';
-import { type Host, hostFrom } from '../host-state.ts';
-import type { HostByEntry } from '../hosts-by-entry.ts';
+import { type Host, type HostState, hostFrom, hostNow } from '../host-state.ts';
+import { type HostByEntry, hostsByEntry } from '../hosts-by-entry.ts';
 import type { PeerId } from '../inventory.ts';
+import { groupsBy } from '../majority.ts';
 
 /** The hosts that rules compare. */
 export type Cluster = {
@@ -10,6 +11,17 @@ export type Cluster = {
   /** The target of a running change. Some lists have it already, some don't. */
   readonly changing: PeerId | null;
 };
+
+/** The hosts by their last poll and reading. */
+export const clusterNow = (
+  states: readonly HostState[],
+  hostOf = hostsByEntry(states),
+  changing: PeerId | null = null,
+): Cluster => ({
+  hosts: new Map(states.map((host) => [host.peer.address, hostNow(host)])),
+  hostOf,
+  changing,
+});
 
 /** Whether a fact holds for one host. Unknown is never a problem. */
 export type Result = {
@@ -54,12 +66,7 @@ export const hostsOf = ({ hosts }: Cluster, ids: readonly PeerId[]): readonly Ho
   ids.map((id) => hosts.get(id) ?? hostFrom({ id, report: null, facts: null, skew: null }));
 
 /** One sentence for each problem, as in `PEERS on h1 h2: lacks h6.` */
-export const sentences = (
-  { subject }: Pick<Rule, 'subject'>,
-  results: readonly Result[],
-): readonly string[] => {
-  const groups = Map.groupBy(problems(results), ({ reason }) => reason);
-  return [...groups].map(
-    ([reason, found]) => `${subject} on ${names(found.map(({ host }) => host))}: ${reason}.`,
+export const sentences = ({ subject }: Rule, results: readonly Result[]): readonly string[] =>
+  groupsBy(problems(results), ({ reason }) => reason).map(
+    (same) => `${subject} on ${names(same.map(({ host }) => host))}: ${same[0].reason}.`,
   );
-};

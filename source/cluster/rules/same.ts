@@ -16,18 +16,15 @@ const PASSWORD = 'WEAVE_PASSWORD';
 
 const fileOf = ({ facts }: Host): FileState | null => (facts?.file.state === 'there' ? facts.file : null);
 
-/** A rule by which all hosts should have the same value, and most are right. Null is an unknown value. */
-const sameOnMost = (
-  given: Omit<Rule, 'check'>,
-  read: (host: Host, all: readonly Host[]) => string | null,
-  {
-    reason = () => 'differs from the others',
-    word,
-  }: {
-    readonly reason?: (own: string, usual: string) => string;
-    readonly word?: (own: string) => string;
-  } = {},
-): Rule => ({
+type SameValue = Omit<Rule, 'check'> & {
+  /** Null is an unknown value. */
+  readonly read: (host: Host, all: readonly Host[]) => string | null;
+  readonly reason: (own: string, usual: string) => string;
+  readonly word?: (own: string) => string;
+};
+
+/** A rule by which all hosts should have the same value, and most are right. */
+const sameOnMost = ({ read, reason, word, ...given }: SameValue): Rule => ({
   ...given,
   check: (cluster, ids) => {
     const hosts = hostsOf(cluster, ids);
@@ -58,29 +55,25 @@ const setsPassword = (host: Host): boolean => fileOf(host)?.settings[PASSWORD] !
 
 /** Compares salted digests. If a host has none, it only compares whether a password is set. */
 export const password: Rule = ifThere(
-  sameOnMost(
-    {
-      id: 'password',
-      subject: PASSWORD,
-      title: `${PASSWORD} is the same on all hosts`,
-      from: 'host',
-      action: 'Sync the config.',
-    },
-    (host, all) => {
+  sameOnMost({
+    id: 'password',
+    subject: PASSWORD,
+    title: `${PASSWORD} is the same on all hosts`,
+    from: 'host',
+    action: 'Sync the config.',
+    read: (host, all) => {
       const file = fileOf(host);
       if (file === null) return null;
       if (!setsPassword(host)) return '';
       const hasDigests = all.every((other) => !setsPassword(other) || fileOf(other)?.passwordDigest);
       return (hasDigests && file.passwordDigest) || 'set';
     },
-    {
-      word: (own) => (own === '' ? 'none' : 'set'),
-      reason: (own, usual) => {
-        if (own === '') return 'not set';
-        return usual === '' ? 'set, the others have none' : 'another one than the others have';
-      },
+    word: (own) => (own === '' ? 'none' : 'set'),
+    reason: (own, usual) => {
+      if (own === '') return 'not set';
+      return usual === '' ? 'set, the others have none' : 'another one than the others have';
     },
-  ),
+  }),
 );
 
 /** A peer that is restarted alone gets the password of its file, and no link to peers that still run with the old one. */
@@ -142,16 +135,15 @@ export const variables: Rule = ifThere({
 });
 
 /** Compares units and their drop-ins by salted digests. */
-export const units: Rule = sameOnMost(
-  {
-    id: 'unit',
-    subject: 'Unit file',
-    title: 'The unit file is the same on all hosts',
-    from: 'host',
-    action: 'Sync the config, unless the difference is intended.',
-  },
-  ({ unit }) => (unit?.load === 'not-found' ? 'no unit' : (unit?.digest ?? null)),
-);
+export const units: Rule = sameOnMost({
+  id: 'unit',
+  subject: 'Unit file',
+  title: 'The unit file is the same on all hosts',
+  from: 'host',
+  action: 'Sync the config, unless the difference is intended.',
+  read: ({ unit }) => (unit?.load === 'not-found' ? 'no unit' : (unit?.digest ?? null)),
+  reason: () => 'differs from the others',
+});
 
 export const atBoot: Rule = {
   id: 'boot',
@@ -168,42 +160,38 @@ export const atBoot: Rule = {
     }),
 };
 
-export const versions: Rule = sameOnMost(
-  {
-    id: 'version',
-    subject: 'Weave version',
-    title: 'All peers run the same version of weave',
-    from: 'weave',
-    action: 'Finish the upgrade, one peer at a time.',
-  },
-  ({ report }) => report?.version || null,
-  { word: String, reason: bothValues },
-);
+export const versions: Rule = sameOnMost({
+  id: 'version',
+  subject: 'Weave version',
+  title: 'All peers run the same version of weave',
+  from: 'weave',
+  action: 'Finish the upgrade, one peer at a time.',
+  read: ({ report }) => report?.version || null,
+  word: String,
+  reason: bothValues,
+});
 
-export const ranges: Rule = sameOnMost(
-  {
-    id: 'range',
-    subject: 'IP range',
-    title: 'All peers have the same IP range',
-    from: 'weave',
-    action: 'Start every peer with the same --ipalloc-range and --ipalloc-default-subnet.',
-  },
-  ({ report }) =>
+export const ranges: Rule = sameOnMost({
+  id: 'range',
+  subject: 'IP range',
+  title: 'All peers have the same IP range',
+  from: 'weave',
+  action: 'Start every peer with the same --ipalloc-range and --ipalloc-default-subnet.',
+  read: ({ report }) =>
     report?.ipam?.range ? `${report.ipam.range} (default subnet ${report.ipam.defaultSubnet})` : null,
-  { reason: bothValues },
-);
+  reason: bothValues,
+});
 
-export const encryption: Rule = sameOnMost(
-  {
-    id: 'encryption',
-    subject: 'Encryption',
-    title: 'All peers encrypt, or none does',
-    from: 'weave',
-    action: `Set the same ${PASSWORD} everywhere (sync config), then restart the peers that differ.`,
-  },
-  ({ report }) => (report?.encryption == null ? null : report.encryption ? 'on' : 'off'),
-  { word: String, reason: bothValues },
-);
+export const encryption: Rule = sameOnMost({
+  id: 'encryption',
+  subject: 'Encryption',
+  title: 'All peers encrypt, or none does',
+  from: 'weave',
+  action: `Set the same ${PASSWORD} everywhere (sync config), then restart the peers that differ.`,
+  read: ({ report }) => (report?.encryption == null ? null : report.encryption ? 'on' : 'off'),
+  word: String,
+  reason: bothValues,
+});
 
 /** Compares each clock with the median. */
 export const clocks: Rule = {

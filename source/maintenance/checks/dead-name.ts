@@ -1,4 +1,4 @@
-import { isIpv4 } from '../../cluster/cidr.ts';
+import { isIpv4 } from '../../cluster/address.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { oldNames } from '../../cluster/old-names.ts';
 import { lostOwners } from '../../cluster/owners.ts';

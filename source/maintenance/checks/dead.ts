@@ -1,5 +1,5 @@
+import { isIp } from '../../cluster/address.ts';
 import type { Millis } from '../../cluster/connection-problem.ts';
-import { isIp } from '../../cluster/hosts-by-entry.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { oldNames } from '../../cluster/old-names.ts';
 import { agreementOf, whoSees } from '../../cluster/owners.ts';

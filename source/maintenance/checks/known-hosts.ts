@@ -1,3 +1,4 @@
+import { bareEntry } from '../../cluster/address.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
 import {
   type ConnectionProblem,
@@ -5,7 +6,6 @@ import {
   type Millis,
   withoutRetry,
 } from '../../cluster/connection-problem.ts';
-import { bareEntry } from '../../cluster/environment-file.ts';
 import type { HostFacts } from '../../cluster/host-facts.ts';
 import { type Host, type HostState, hostFrom } from '../../cluster/host-state.ts';
 import { hostsByEntry } from '../../cluster/hosts-by-entry.ts';

@@ -1,9 +1,8 @@
-import { isIpv4 } from '../../cluster/cidr.ts';
+import { hostAndPort, isIpv4 } from '../../cluster/address.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { groupsBy } from '../../cluster/majority.ts';
 import { nameObstacle } from '../../cluster/start-obstacles.ts';
 import { firewallPorts, portAfterCopy, portOf } from '../../cluster/weave-port.ts';
-import { hostAndPort } from '../../commands/read-host.ts';
 import { names } from '../../text/words.ts';
 import { type Check, check, type Issue, unknown, type World, worst } from './check.ts';
 import { hostIn, readable } from './known-hosts.ts';
@@ -63,7 +62,7 @@ export const portsOpen = (hosts: readonly PeerId[], members: readonly PeerId[], 
     const newPort = portAfterCopy(world.view, hosts, members);
     const wrong = [...old, ...fresh].flatMap((to): readonly Way[] => {
       const [isNew, entry] = [fresh.includes(to), entryIn(world, to)];
-      const [, port] = hostAndPort(entry, isNew ? newPort : portOf(world.view, to));
+      const { port } = hostAndPort(entry, isNew ? newPort : portOf(world.view, to));
       const fine = isNew ? ['refused'] : hostIn(world, to).report === null ? ['open', 'refused'] : ['open'];
       return (isNew ? [...old, ...fresh] : fresh)
         .map((on) => ({ on, to, port, reach: hostIn(world, on).facts?.reaches.get(entry) ?? 'unknown' }))

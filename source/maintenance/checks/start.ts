@@ -1,7 +1,7 @@
+import { isIp } from '../../cluster/address.ts';
 import { lastRange } from '../../cluster/cluster-view.ts';
 import type { Millis } from '../../cluster/connection-problem.ts';
 import { type HostFacts, whyUnitFailed } from '../../cluster/host-facts.ts';
-import { isIp } from '../../cluster/hosts-by-entry.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import {
   diskObstacle,

@@ -1,10 +1,8 @@
-import { isIpv4 } from '../../cluster/cidr.ts';
+import { endpointOf, hostPart, isIpv4 } from '../../cluster/address.ts';
 import { changedList, type ListChange, withChange } from '../../cluster/environment-edit.ts';
 import { listValue } from '../../cluster/environment-file.ts';
-import { hostPart } from '../../cluster/hosts-by-entry.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { peersIn } from '../../cluster/launch-arguments.ts';
-import { endpointOf } from '../../cluster/peer-directory.ts';
 import { editUnchanged } from '../../commands/edit-file.ts';
 import { thenRemoveMarks } from '../../commands/marks.ts';
 import { isWeaveAddress, weaveConnect, weaveForget } from '../../commands/weave.ts';

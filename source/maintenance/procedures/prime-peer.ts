@@ -1,5 +1,5 @@
 import { displayName, stoppedPeers } from '../../cluster/describe.ts';
-import { electionLines } from '../../cluster/describe-election.ts';
+import { electionLines, endedByStop } from '../../cluster/describe-election.ts';
 import { primeGoesOn, readElection } from '../../cluster/election.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { entriesOf, ipamPhase } from '../../cluster/peer-report.ts';
@@ -38,9 +38,7 @@ const whyEnded = (world: World, id: PeerId, since: number): string | null => {
   const name = displayName(world.view, id);
   if (poll.kind === 'report' && ipamPhase(poll.report) === 'idle')
     return `weave prime no longer waits on ${name}: weave was restarted there. Prime again.`;
-  return world.view.peers.find((peer) => peer.id === id)?.state === 'stopped'
-    ? `Weave on ${name} is stopped: prime ended with it. Start it, then prime again.`
-    : null;
+  return world.view.peers.find((peer) => peer.id === id)?.state === 'stopped' ? endedByStop(name) : null;
 };
 
 const helpFor =

@@ -1,0 +1,56 @@
+import { type HostPort, hostPort } from './inventory.ts';
+
+export const DEFAULT_PORT = 6783;
+
+/** What Debian's /etc/hosts gives for a host's own name. */
+export const LOOPBACK: readonly string[] = ['127.0.0.1', '127.0.1.1', '::1'];
+
+/** `:6790` of `h3:6790`; empty without a port. */
+export const portSuffix = (entry: string): string => /^(?:[^:]+|\[.*\])(:\d+)$/.exec(entry)?.[1] ?? '';
+
+/** Without port and brackets, and as DNS compares it. */
+export const hostPart = (entry: string): string =>
+  entry
+    .slice(0, entry.length - portSuffix(entry).length)
+    .replace(/^\[|[\].]$/g, '')
+    .toLowerCase();
+
+export const isIpv4 = (word: string): boolean => /^\d+(\.\d+){3}$/.test(word);
+
+export const isIp = (entry: string): boolean => isIpv4(hostPart(entry)) || hostPart(entry).includes(':');
+
+export const isLoopback = (entry: string): boolean => ['localhost', ...LOOPBACK].includes(hostPart(entry));
+
+export const shortName = (name: string): string => (isIp(name) ? name : name.replace(/\..*/, ''));
+
+/** An entry of PEERS without the default port. */
+export const bareEntry = (entry: string): string => entry.replace(/:6783$/, '');
+
+/** Splits `h2:6790`, `h2`, `[fd00::1]` or `fd00::1` into host and port. */
+export const hostAndPort = (address: string, usual = DEFAULT_PORT): HostPort => {
+  const [, host = address, port = usual] =
+    /^\[(.*)\](?::(\d+))?$/.exec(address) ?? /^([^:]+):(\d+)$/.exec(address) ?? [];
+  return { host, port: Number(port) };
+};
+
+/** An address in PEERS with the port that weave connects to. */
+export const endpointOf = (address: string): string => hostPort(hostAndPort(address));
+
+/** First and last address of `10.32.0.0/12`, `10.0.0.5` or the short `10/8`; null for anything else. */
+const ipv4Range = (text: string): readonly [first: number, last: number] | null => {
+  const found = /^(\d{1,3}(?:\.\d{1,3}){0,3})(?:\/(\d{1,2}))?$/.exec(text);
+  if (!found) return null;
+  const bytes = (found[1] ?? '').split('.').map(Number);
+  const bits = found[2] === undefined ? 32 : Number(found[2]);
+  if (bits > 32 || bytes.some((byte) => byte > 255)) return null;
+  const address = [0, 1, 2, 3].reduce((sum, at) => sum * 256 + (bytes[at] ?? 0), 0);
+  const size = 2 ** (32 - bits);
+  const first = Math.floor(address / size) * size;
+  return [first, first + size - 1];
+};
+
+/** Whether two IPv4 ranges share an address. */
+export const overlaps = (a: string, b: string): boolean => {
+  const [one, other] = [ipv4Range(a), ipv4Range(b)];
+  return one !== null && other !== null && one[0] <= other[1] && other[0] <= one[1];
+};
