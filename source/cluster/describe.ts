@@ -4,7 +4,7 @@ import { loginWaitsFor } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
 import { isFresh } from './members.ts';
 import { memoize } from './memoize.ts';
-import { isInstalled, type PeerState } from './peer-state.ts';
+import { isInstalled, type PeerState, polledLife } from './peer-state.ts';
 import { hasStaleData } from './removed.ts';
 import { drifts } from './rules/same.ts';
 
@@ -51,9 +51,9 @@ export const fullName = (view: Pick<ClusterView, 'peers' | 'outside'>, id: PeerI
   return name === id || name.includes(id) ? name : `${name} (${id})`;
 };
 
-/** SSH fails. If weave ran there, other peers would see it. */
-export const isOutOfSight = ({ state, seenBy }: PeerView, { reports }: ClusterView): boolean =>
-  state === 'silent' && seenBy.length === 0 && reports.length > 0;
+/** SSH fails as on a dead host. If weave ran there, other peers would see it. */
+export const isOutOfSight = ({ state, host, seenBy }: PeerView, { reports }: ClusterView): boolean =>
+  state === 'silent' && reports.length > 0 && polledLife(host, seenBy).state === 'dead';
 
 const stateWords: Readonly<Record<PeerState, StyledText>> = {
   unseen: { tone: 'plain', text: 'checking' },

@@ -73,6 +73,17 @@ export const hostNow = ({ peer, poll, reading }: HostState): Host =>
 export const loginWaitsFor = (poll: PollResult | null): ConnectionProblem['waitsFor'] =>
   poll?.kind === 'silent' ? poll.why.waitsFor : undefined;
 
+/** A poll and a reading that start together end in any order. */
+const sameMoment: Millis = 1_000;
+
+/** A reading from before weave stopped, started or fell silent tells nothing of now. */
+export const readingNow = ({ poll, reading, since }: HostState): HostReading | null => {
+  if (loginWaitsFor(poll) !== undefined) return null;
+  if (poll?.kind === 'silent' && poll.why.layer === 'ssh')
+    return { kind: 'none', at: poll.at, why: poll.why };
+  return reading !== null && reading.at >= (since ?? 0) - sameMoment ? reading : null;
+};
+
 export type HostEvent =
   | { readonly kind: 'polling'; readonly id: PeerId; readonly at: Millis }
   | { readonly kind: 'polled'; readonly id: PeerId; readonly result: PollResult }

@@ -1,6 +1,7 @@
 import { endSentence } from '../text/words.ts';
 import { type ConnectionProblem, type Millis, notDeadBy, withoutRetry } from './connection-problem.ts';
-import { type Host, type HostState, hostNow } from './host-state.ts';
+import { type Host, type HostState, hostNow, readingNow } from './host-state.ts';
+import type { PeerId } from './inventory.ts';
 import { ipamPhase, type PeerReport } from './peer-report.ts';
 
 /** State of a peer in `status --json`. `describePeer` has the words for people. */
@@ -96,4 +97,11 @@ export const lifeOf = (host: Host & { readonly problem: ConnectionProblem | null
   return container && unit
     ? { state: 'dead' }
     : { state: 'unknown', why: `Whether weave runs on ${id} is not known.` };
+};
+
+/** The same by what polling knows of a peer. */
+export const polledLife = (host: HostState, seenBy: readonly PeerId[]): Life => {
+  const reading = readingNow(host);
+  const problem = reading?.kind === 'none' ? reading.why : null;
+  return lifeOf({ ...hostNow({ ...host, reading }), problem }, seenBy.length > 0);
 };

@@ -11,6 +11,7 @@ import { five } from '../support/recorded-changes.ts';
 import { changes, models } from '../support/samples.ts';
 import type { Shown } from '../support/scenes.ts';
 import { frame, plain } from '../support/scenes.ts';
+import { silent } from '../support/watches.ts';
 import { host } from '../support/world.ts';
 
 const textOf = (shown: Shown) => plain(frame(shown, 119, 40).join('\n'));
@@ -96,4 +97,18 @@ it('names what ran on the host before a command that was not sent', () => {
   expect(textOf({ model: models.healthy(), change, at: { screen: 'change' } })).toMatch(
     /this command changed nothing on h3[\s\S]*Before it: .* h3/,
   );
+});
+
+it.each([
+  [{ kind: 'timeout' }, 'down', true],
+  [{ kind: 'timeout', unasked: true }, 'no SSH', false],
+  [{ kind: 'host-key' }, 'no SSH', false],
+  [{ kind: 'dns' }, 'no SSH', false],
+] as const)('a peer that nobody sees, and whose SSH fails by %j, is "%s"', (why, state, isOffered) => {
+  const model = models.dead();
+  const poll = silent({ ...why, layer: 'ssh' }, model.now);
+  const hosts = model.view.peers.map((peer) => (peer.id === host('h4') ? { ...peer.host, poll } : peer.host));
+  const text = textOf({ model: { ...model, view: buildView('prod', hosts, { now: model.now }) } });
+  expect(text).toMatch(new RegExp(`${state} +h4`));
+  expect(text.includes('D remove dead h4')).toBe(isOffered);
 });

@@ -1,8 +1,7 @@
 import { allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
-import type { Millis } from '../../cluster/connection-problem.ts';
 import { fullName, nameOf } from '../../cluster/describe.ts';
 import { syncSources } from '../../cluster/describe-config.ts';
-import { type HostReading, type HostState, hostNow, loginWaitsFor } from '../../cluster/host-state.ts';
+import { hostNow, readingNow } from '../../cluster/host-state.ts';
 import type { Inventory, PeerId } from '../../cluster/inventory.ts';
 import { hostsFor } from '../../cluster/members.ts';
 import { memoize } from '../../cluster/memoize.ts';
@@ -53,17 +52,6 @@ export const whyImpossible = (
   if ((kind === 'remove-peer' || kind === 'reclaim-peer') && isMember && view.peers.length === 1)
     return `${name} is the last peer: no other can take over its addresses. Stop and reset it by hand instead.`;
   return null;
-};
-
-/** A poll and a reading that start together end in any order. */
-const sameMoment: Millis = 1_000;
-
-/** A reading from before weave stopped, started or fell silent tells nothing of now. */
-const readingNow = ({ poll, reading, since }: HostState): HostReading | null => {
-  if (loginWaitsFor(poll) !== undefined) return null;
-  if (poll?.kind === 'silent' && poll.why.layer === 'ssh')
-    return { kind: 'none', at: poll.at, why: poll.why };
-  return reading !== null && reading.at >= (since ?? 0) - sameMoment ? reading : null;
 };
 
 const polledWorld = memoize((view: ClusterView): World => {

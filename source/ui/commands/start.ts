@@ -2,6 +2,7 @@ import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, nameOf } from '../../cluster/describe.ts';
 import { needsSync } from '../../cluster/describe-config.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import { polledLife } from '../../cluster/peer-state.ts';
 import { isWeaveAddress } from '../../commands/weave.ts';
 import { findingsOf } from '../../findings/index.ts';
 import { type ChangeKind, isOfName, procedures } from '../../maintenance/procedures/index.ts';
@@ -74,19 +75,22 @@ const forRestart: Refusals = {
   'stale data': 'This peer has stale data. Reset it first: W.',
 };
 const notRunning = 'This peer is not running. To start it: R. If it is gone for good: D.';
+const hangs = "Weave runs there, but doesn't respond. Restart it first: R.";
 const forRemoval: Refusals = {
   ...forRestart,
   down: 'This peer is down. If it is gone for good: D.',
   stopped: notRunning,
-  'not responding': notRunning,
+  'not responding': hangs,
 };
 
-/** A peer that others see is alive, whatever SSH says. */
-const aliveRefusal = ({ seenBy }: PeerView, state: string): string | undefined =>
-  notReady[state] ??
-  (seenBy.length === 0 && ['down', 'stopped', 'not responding', 'no SSH'].includes(state)
-    ? undefined
-    : 'This peer is alive: remove it with d.');
+/** What a host that SSH reaches doesn't tell to polling is left to the plan. */
+const aliveRefusal = ({ host, seenBy, state }: PeerView, word: string): string | undefined => {
+  const life = polledLife(host, seenBy).state;
+  if (word in notReady) return notReady[word];
+  if (life === 'unknown' && state === 'silent') return 'This peer may be alive. Fix SSH to it first.';
+  if (life !== 'alive' && state !== 'garbled') return undefined;
+  return state === 'hung' ? hangs : 'This peer is alive: remove it with d.';
+};
 
 /** `remove h1`: the change of the peer at hand, or why it makes no sense. */
 const ofPeer =

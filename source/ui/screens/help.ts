@@ -16,7 +16,7 @@ const states: readonly (readonly [string, string])[] = [
   ['stopped', 'the host answers, weave is not running'],
   ['not responding', 'weave runs and does not answer'],
   ['down', 'SSH fails, and no other peer sees it'],
-  ['no SSH', 'SSH fails, but other peers see it'],
+  ['no SSH', 'SSH fails, but it may be alive'],
   ['stale data', 'it was removed and came back with its old data'],
 ];
 
