@@ -5,55 +5,79 @@ import { fileURLToPath } from 'node:url';
 import buildPrograms from '../test/support/build-programs.ts';
 import { walk } from '../test/support/change-journey.ts';
 import { openScreen, type Screen } from '../test/support/pty.ts';
-import { svgOf } from './svg.ts';
-
-type Keep = (name: string) => void;
+import { type Frame, movieOf, type Picture, pictureOf, svgOf } from './svg.ts';
 
 /** One console, of which one or several pictures are kept. */
 type Session = {
   readonly size: readonly [columns: number, rows: number];
   readonly demo: readonly string[];
   readonly env?: Record<string, string>;
-  readonly go: (screen: Screen, keep: Keep) => Promise<unknown>;
+  readonly go: (screen: Screen) => Promise<unknown>;
 };
 
-/** Ages move: a picture is taken when every peer has just answered. */
-const seen = (screen: Screen, text: RegExp): Promise<string> =>
-  screen.until((shown) => text.test(shown) && /updated 1s ago/.test(shown), 120_000);
+/** Ages move: a picture is taken when every peer has just answered. With a name, it is also kept as a file. */
+const seen = async (screen: Screen, text: RegExp, name?: string): Promise<Picture> => {
+  let picture = pictureOf(screen.terminal, mask);
+  const shown = await screen.until((now) => {
+    const holds = text.test(now) && /updated 1s ago/.test(now);
+    // At once: on a busy machine the next frame is waiting already.
+    if (holds) picture = pictureOf(screen.terminal, mask);
+    return holds;
+  }, 120_000);
+  if (name !== undefined) {
+    keep(`${name}.txt`, `${shown.split('\n').map(mask).join('\n')}\n`);
+    keep(`${name}.svg`, svgOf(picture));
+  }
+  return picture;
+};
 
 /** A picture of the first screen with this text. */
 const shows =
   (name: string, text: RegExp, ...keys: readonly string[]) =>
-  async (screen: Screen, keep: Keep): Promise<void> => {
+  async (screen: Screen): Promise<void> => {
     await seen(screen, /q quit/);
     for (const key of keys) screen.type(key);
-    await seen(screen, text);
-    keep(name);
+    await seen(screen, text, name);
   };
 
+/** Only screens that wait for a key, each for a fixed time: so the speed of the machine is not in the picture. */
+const wholeAdd = async (screen: Screen): Promise<void> => {
+  const frames: Frame[] = [];
+  const frame = (picture: Picture, seconds: number, caption: string, key?: string) => {
+    frames.push({ picture, seconds, caption, key });
+    return picture;
+  };
+  const question = async (upTo: RegExp, caption: string, name?: string) => {
+    await walk(screen, { upTo });
+    return frame(
+      await seen(screen, /you hold the lock[\s\S]*your decision[\s\S]*passed just now/, name),
+      4,
+      caption,
+      'y',
+    );
+  };
+  const grid = await seen(screen, /quorum ok: 5 of 5.*lock free[\s\S]*h6[\s\S]*h7/, 'add-1-healthy');
+  frame(grid, 3, 'Five healthy peers. Add a sixth.', 'a');
+  screen.type('a');
+  frame(await seen(screen, /ADD WHICH HOST[\s\S]*▸ h6/), 2, 'Choose the host.', 'Enter');
+  screen.type('\r');
+  frame(await seen(screen, /checks passed/, 'add-2-plan'), 4, 'The plan. Nothing has changed yet.', 'y');
+  await question(/^Configure/, 'You see each file before it is written.');
+  await question(/^Start weave/, 'You see each command before it runs.');
+  const still = await question(
+    /^Update PEERS/,
+    'The same change on 5 peers is one question.',
+    'add-3-update-peers',
+  );
+  await question(/^Connect/, 'Each step says how to undo it.');
+  await walk(screen);
+  const done = await seen(screen, /healthy +quorum ok: 6 of 6.*lock free/, 'add-4-done');
+  frame(done, 6, 'The final check has passed: 6 of 6 peers are linked.');
+  keep('add.svg', movieOf(frames, still));
+};
+
 const sessions: readonly Session[] = [
-  {
-    size: [100, 25],
-    demo: ['healthy', '--speed', '10'],
-    go: async (screen, keep) => {
-      await seen(screen, /quorum ok: 5 of 5.*lock free[\s\S]*h6[\s\S]*h7/);
-      keep('add-1-healthy');
-      screen.type('a');
-      await screen.until(/ADD WHICH HOST/);
-      screen.type('\r');
-      await seen(screen, /checks passed/);
-      keep('add-2-plan');
-      // The new files are long, and are confirmed only when all of them was on the screen.
-      screen.resize(100, 40);
-      await walk(screen, { upTo: /Update PEERS/ });
-      screen.resize(100, 25);
-      await seen(screen, /Update PEERS on 5 peers\?/);
-      keep('add-3-update-peers');
-      await walk(screen);
-      await seen(screen, /quorum ok: 6 of 6/);
-      keep('add-4-done');
-    },
-  },
+  { size: [100, 25], demo: ['healthy', '--speed', '10'], go: wholeAdd },
   { size: [100, 25], demo: ['dead-peer'], go: shows('dead-peer', /lock free[\s\S]*remove dead[\s\S]*h7/) },
   {
     size: [100, 25],
@@ -68,15 +92,14 @@ const sessions: readonly Session[] = [
   {
     size: [80, 24],
     demo: ['old-weave'],
-    go: async (screen, keep) => {
+    go: async (screen) => {
       await seen(screen, /quorum ok: 5 of 5/);
       screen.type('U');
       await screen.until(/Upgrade to which weave/);
       screen.type('2.9.0');
       await screen.until(/host: +2\.9\.0/);
       screen.type('\r');
-      await seen(screen, /checks passed/);
-      keep('upgrade');
+      await seen(screen, /checks passed/, 'upgrade');
     },
   },
   {
@@ -132,10 +155,7 @@ for (const { size, demo, env, go } of sessions) {
     { XDG_STATE_HOME: state, ...env },
   );
   try {
-    await go(screen, (name) => {
-      keep(`${name}.txt`, `${screen.lines().map(mask).join('\n').trimEnd()}\n`);
-      keep(`${name}.svg`, svgOf(screen.terminal, mask));
-    });
+    await go(screen);
     // No question is asked, whatever is under way.
     screen.kill('SIGTERM');
     await screen.ended;

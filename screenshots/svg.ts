@@ -85,22 +85,82 @@ const drawn = ({ column, columns, text, style }: Run, row: number): readonly str
   ];
 };
 
-/** Draws the visible part of a terminal. `mask` replaces text that changes from run to run by text of the same length. */
-export const svgOf = (terminal: xterm.Terminal, mask: (line: string) => string): string => {
-  const { active } = terminal.buffer;
-  const parts = Array.from({ length: terminal.rows }, (_, row) => {
-    const line = active.getLine(active.viewportY + row);
-    return line === undefined ? [] : runsOf(line, terminal.cols, mask).flatMap((run) => drawn(run, row));
-  }).flat();
-  const width = at(terminal.cols * cell.width + 2 * margin);
-  const height = at(terminal.rows * cell.height + 2 * margin);
+/** What a terminal showed, as SVG elements. */
+export type Picture = { readonly columns: number; readonly rows: number; readonly parts: readonly string[] };
+
+/** `mask` replaces text that changes from run to run by text of the same length. */
+export const pictureOf = (
+  { buffer, cols, rows }: xterm.Terminal,
+  mask: (line: string) => string,
+): Picture => ({
+  columns: cols,
+  rows,
+  parts: Array.from({ length: rows }, (_, row) => {
+    const line = buffer.active.getLine(buffer.active.viewportY + row);
+    return line === undefined ? [] : runsOf(line, cols, mask).flatMap((run) => drawn(run, row));
+  }).flat(),
+});
+
+export const svgOf = ({ columns, rows, parts }: Picture): string => {
+  const width = at(columns * cell.width + 2 * margin);
+  const height = at(rows * cell.height + 2 * margin);
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}">`,
     `<rect width="100%" height="100%" rx="8" fill="${paper}"/>`,
+    '<style>text{white-space:pre}</style>',
     `<g font-family="'DejaVu Sans Mono', Menlo, Consolas, monospace" font-size="${cell.font}" xml:space="preserve">`,
     ...parts,
     '</g>',
     '</svg>',
     '',
   ].join('\n');
+};
+
+/** `key`: what is pressed at its end. */
+export type Frame = {
+  readonly picture: Picture;
+  readonly seconds: number;
+  readonly caption: string;
+  readonly key?: string;
+};
+
+const KEY_SECONDS = 0.9;
+
+/** Plays the frames in a loop, by CSS alone. Where motion isn't wanted or possible, only `still` shows. */
+export const movieOf = (frames: readonly Frame[], still: Picture): string => {
+  const { columns, rows } = still;
+  const timeOf = (some: readonly Frame[]) => some.reduce((sum, { seconds }) => sum + seconds, 0);
+  const total = timeOf(frames);
+  const rules: string[] = [];
+  const during = (from: number, to: number, parts: readonly string[], isStill = false) => {
+    const name = `f${rules.length}`;
+    const [start, end] = [from, to].map((time) => `${at((100 * time) / total)}%`);
+    rules.push(
+      `#${name}{animation:${name} ${total}s step-end infinite}@keyframes ${name}{0%,${end}{opacity:0}${start}{opacity:1}}`,
+    );
+    return [`<g id="${name}" opacity="${Number(isStill)}">`, ...parts, '</g>'];
+  };
+  const below = (column: number, text: string, fill: string, back: string) =>
+    drawn(
+      { column, columns: text.length, text, style: { fill, back, bold: true, underline: false } },
+      rows + 1,
+    );
+  const parts = frames.flatMap(({ picture, seconds, caption, key }, index) => {
+    const end = timeOf(frames.slice(0, index + 1));
+    const label = below(0, ` ${index + 1}/${frames.length}  ${caption}`.padEnd(columns), ink, indexed(0));
+    const press = ` press ${key} `;
+    return [
+      ...during(end - seconds, end, [...picture.parts, ...label], picture === still),
+      ...(key
+        ? during(end - KEY_SECONDS, end, below(columns - press.length, press, paper, indexed(11)))
+        : []),
+    ];
+  });
+  const style = [
+    '<style>',
+    ...rules,
+    '@media (prefers-reduced-motion:reduce){g{animation:none!important}}',
+    '</style>',
+  ];
+  return svgOf({ columns, rows: rows + 2, parts: [...style, ...parts] });
 };
