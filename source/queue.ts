@@ -33,3 +33,14 @@ export const createQueues = (room: number): ((key: string) => Queue) => {
     return queue;
   };
 };
+
+/** Handles events in their order, also those that come while one is handled. `whenIdle` follows the last. */
+export const oneByOne = <Event>(handle: (event: Event) => void, whenIdle = () => {}) => {
+  const inbox: Event[] = [];
+  return (event: Event): void => {
+    if (inbox.push(event) > 1) return;
+    for (const next of inbox) handle(next);
+    inbox.length = 0;
+    whenIdle();
+  };
+};

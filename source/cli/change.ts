@@ -1,6 +1,7 @@
 import type { Inventory } from '../cluster/inventory.ts';
 import { UsageProblem } from '../disk/problem.ts';
 import { type ChangeKind, changeKinds, procedures } from '../maintenance/procedures/index.ts';
+import type { Wish } from '../maintenance/procedures/upgrade-goal.ts';
 import { names } from '../text/words.ts';
 import { clusterFor, refuseReadOnly, theCluster } from './choose-cluster.ts';
 import { findTarget } from './find-host.ts';
@@ -14,16 +15,17 @@ import {
 } from './options.ts';
 import { primeInScript } from './prime.ts';
 import { needTerminal, terminalOf } from './terminal.ts';
-import { upgrade, upgradeOptions } from './upgrade.ts';
+import { checkWish, upgradeOptions, wishFrom, wishWords } from './upgrade.ts';
 
 /** A change as it was typed. `all`: restart every peer. */
-type Typed = { readonly verb: ChangeKind; readonly hosts: readonly string[]; readonly all?: boolean };
+type Typed = Wish & { readonly verb: ChangeKind; readonly hosts: readonly string[]; readonly all?: boolean };
 
 /** The change and its target. Throws UsageProblem if a host is missing, or there are too many. */
 export const changeFrom = (
-  { verb, hosts, all }: Typed,
+  { verb, hosts, all, back }: Typed,
   { hosts: known }: Pick<Inventory, 'hosts'>,
 ): { readonly kind: ChangeKind; readonly host: string | null } => {
+  if (back) return { kind: 'upgrade-back', host: null };
   const kind = verb === 'restart-peer' && all ? 'restart-all' : verb;
   const name = procedures[kind].command;
   const [host = null, ...more] = kind === 'bootstrap' ? [] : hosts;
@@ -38,6 +40,13 @@ export const changeFrom = (
   if (more.length > 0) throw new UsageProblem(`${name}: one host at a time. Leave out ${more.join(' ')}.`);
   return { kind, host };
 };
+
+export const typedWords = (typed: Typed): readonly string[] => [
+  procedures[typed.verb].command,
+  ...(typed.all ? ['--all'] : []),
+  ...wishWords(typed),
+  ...typed.hosts,
+];
 
 /** The changes that have a command of their own. */
 export const commandKinds = changeKinds.filter((kind) => kind !== 'restart-all' && kind !== 'upgrade-back');
@@ -61,7 +70,7 @@ export const changeCommands = ({ program, start }: CommandLine): void => {
         list,
       );
     command.action(() =>
-      start(verb === 'upgrade' ? upgrade : change, {
+      start(change, {
         ...command.opts<{ reason: string; all?: boolean }>(),
         verb,
         hosts: command.args,
@@ -75,11 +84,12 @@ export const changeCommands = ({ program, start }: CommandLine): void => {
 };
 
 const change = async (options: Typed & CommonOptions & { readonly reason: string }): Promise<number> => {
-  const { verb, hosts, all, reason } = options;
+  const { verb, hosts, reason } = options;
+  const wish = verb === 'upgrade' ? wishFrom(options, hosts) : undefined;
   const terminal = terminalOf(process, options);
   if (verb === 'prime' && !terminal.interactive) return primeInScript(options, hosts[0] ?? null);
   const { command } = procedures[verb];
-  const plan = sameCluster(['plan', command, ...(all ? ['--all'] : []), ...hosts], options);
+  const plan = sameCluster(['plan', ...typedWords(options)], options);
   needTerminal(terminal, command, `To print the plan: ${plan}`);
   const cluster = await clusterFor(verb, hosts, await theCluster(options));
   const isWatch = verb === 'prime' && (hosts.length === 0 || cluster.inventory.readOnly);
@@ -88,6 +98,7 @@ const change = async (options: Typed & CommonOptions & { readonly reason: string
   const { kind, host } =
     isWatch || isChoice ? { kind: verb, host: hosts[0] ?? null } : changeFrom(options, cluster.inventory);
   if (!isWatch) refuseReadOnly(cluster);
+  if (wish) await checkWish(wish, cluster.inventory);
   const target = host === null ? null : await findTarget(kind, host, cluster.inventory);
   const { openConsole } = await import('./open-console.tsx');
   return openConsole(cluster, terminal, {
@@ -95,7 +106,7 @@ const change = async (options: Typed & CommonOptions & { readonly reason: string
       ? { on: 'prime', id: target }
       : isChoice
         ? { on: 'config' }
-        : { on: 'plan', request: { kind, target, reason } },
+        : { on: 'plan', request: { kind, target, reason, wish } },
     resume: resumeCommand(options),
   });
 };

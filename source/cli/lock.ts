@@ -20,14 +20,13 @@ import {
   lockViewOf,
   type NameOf,
 } from '../session/maintenance/lock-view.ts';
-import { openSession } from '../session/session.ts';
+import { until } from '../session/news.ts';
 import { refuseReadOnly, theCluster } from './choose-cluster.ts';
-import { type Connections, connect, withPoll } from './connect.ts';
+import { type Connections, withPoll } from './connect.ts';
 import { exitCode } from './exit-code.ts';
-import { maintenanceServiceOf } from './maintenance-service.ts';
 import { type CommandLine, type CommonOptions, clusterOptions, sameCluster } from './options.ts';
+import { maintenanceServiceOf, withSession } from './session.ts';
 import { print, untilStopped } from './terminal.ts';
-import { until } from './watch.ts';
 
 type UnlockOptions = CommonOptions & { readonly id: string; readonly reason: string };
 
@@ -135,12 +134,10 @@ const showLock = async (options: CommonOptions): Promise<number> => {
 const unlock = async (options: UnlockOptions): Promise<number> => {
   const cluster = await theCluster(options);
   refuseReadOnly(cluster);
-  const connections = await connect(cluster.inventory);
-  const session = openSession(connections.parts);
-  try {
+  return withSession(cluster.inventory, async (session, connections) => {
     // Every host in PEERS has a vote, so all files are read first.
     const areRead = () => (session.snapshot().view.peers.every(wasRead) ? true : null);
-    if (!(await until(session, untilStopped(), areRead, false))) return exitCode.unfinished;
+    if ((await until<true | number>(session, areRead, untilStopped())) !== true) return exitCode.unfinished;
     const service = maintenanceServiceOf(connections, session, cluster);
     const answer = await service.breakLock(refuseNewer(await service.lock()), options.id, options.reason);
     if (answer.ok) {
@@ -153,7 +150,5 @@ const unlock = async (options: UnlockOptions): Promise<number> => {
     if (answer.shortage?.whyNot === null)
       print('If the missing peers are dead: open weave-console, then l, x and o.');
     return answer.lock?.kind === 'free' ? exitCode.done : exitCode.locked;
-  } finally {
-    await session.stop();
-  }
+  });
 };

@@ -14,7 +14,7 @@ import type { Cluster } from './cluster.ts';
 import { type Connections, connect } from './connect.ts';
 import { leftChange, rememberingService } from './left-change.ts';
 import { readLock } from './lock.ts';
-import { maintenanceServiceOf } from './maintenance-service.ts';
+import { maintenanceServiceOf } from './session.ts';
 import { openShell } from './shell.ts';
 import { print, signals, type Terminal } from './terminal.ts';
 

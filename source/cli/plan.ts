@@ -15,17 +15,16 @@ import { isBlocked, planPage, planScripts } from '../maintenance/words/plan.ts';
 import type { Clock, RemoteShell } from '../ports.ts';
 import { isLocked, lockLine } from '../session/maintenance/lock-view.ts';
 import { hostReaderOf } from '../session/read-host.ts';
-import { changeFrom, commandKinds } from './change.ts';
+import { changeFrom, commandKinds, typedWords } from './change.ts';
 import { clusterFor, theCluster } from './choose-cluster.ts';
 import { withPoll } from './connect.ts';
 import { differencesSince } from './differences.ts';
 import { exitCode } from './exit-code.ts';
-import { findGoal } from './find-goal.ts';
 import { idOf, targetNamed } from './find-host.ts';
 import { readLock, refuseNewer } from './lock.ts';
 import { type CommandLine, type CommonOptions, clusterOptions, sameCluster } from './options.ts';
 import { print } from './terminal.ts';
-import { upgradeOptions, wishFrom, wishWords } from './upgrade.ts';
+import { findGoal, upgradeOptions, wishFrom, wishWords } from './upgrade.ts';
 
 const names = commandKinds.map((kind) => procedures[kind].command);
 
@@ -33,10 +32,7 @@ const names = commandKinds.map((kind) => procedures[kind].command);
 export const planWords = new Map(
   commandKinds.flatMap((kind) => {
     const { command, formerly = command } = procedures[kind];
-    return [
-      [command, kind],
-      [formerly, kind],
-    ] as const;
+    return [command, formerly].map((word) => [word, kind] as const);
   }),
 );
 
@@ -61,7 +57,7 @@ export const planCommand = ({ program, start }: CommandLine): void => {
 const plan = async (
   options: Options & { readonly word: string; readonly hosts: readonly string[] },
 ): Promise<number> => {
-  const { word, all, commands } = options;
+  const { word, commands } = options;
   const verb = planWords.get(word);
   if (verb === undefined)
     throw new UsageProblem(`There is no change "${word}". There is: ${names.join(', ')}.`);
@@ -74,41 +70,27 @@ const plan = async (
     word === 'align' && options.hosts.length === 0
       ? await withPoll(known.inventory, mostUsual)
       : options.hosts;
-  const { kind, host } = wish?.back
-    ? { kind: 'upgrade-back' as const, host: null }
-    : changeFrom({ verb, hosts, all }, known.inventory);
+  const typed = { ...options, verb, hosts };
+  const { kind, host } = changeFrom(typed, known.inventory);
   const { inventory } = await clusterFor(kind, hosts, known);
-  return withPoll(
-    inventory,
-    async (view, read) => {
-      if (since) print(...(await differencesSince(since, view)), '');
-      const lock = refuseNewer(await readLock(inventory, view, read));
-      const parts = { kind, word: host, wish, read, clock: systemClock };
-      const { procedure, world } = await planFrom(inventory, view, parts);
-      const blocked = isBlocked(procedure, world);
-      const command = sameCluster(
-        [procedures[kind].command, ...(all ? ['--all'] : []), ...wishWords(options), ...hosts],
-        options,
-      );
-      if (commands) print(...planScripts(procedure, world));
-      else
-        print(
-          ...planPage(procedure, world),
-          '',
-          ...(isLocked(lock)
-            ? [
-                "Nothing was changed. This can't start now (see weave-console lock):",
-                `  ${lockLine(lock, (id) => nameOf(view, id))}`,
-              ]
-            : blocked
-              ? ["Nothing was changed. This can't start now: see above. Then:", `  ${command}`]
-              : ['Nothing was changed. You confirm each step when you run it:', `  ${command}`]),
-        );
-      if (isLocked(lock)) return exitCode.locked;
-      return blocked ? exitCode.degraded : exitCode.done;
-    },
-    host,
-  );
+  const printPlan = async (view: ClusterView, read: PlanParts['read']) => {
+    if (since) print(...(await differencesSince(since, view)), '');
+    const lock = refuseNewer(await readLock(inventory, view, read));
+    const parts = { kind, word: host, wish, read, clock: systemClock };
+    const { procedure, world } = await planFrom(inventory, view, parts);
+    const blocked = isBlocked(procedure, world);
+    const advice = blocked
+      ? "This can't start now: see above. Then:"
+      : 'You confirm each step when you run it:';
+    const [next, line] = isLocked(lock)
+      ? ["This can't start now (see weave-console lock):", lockLine(lock, (id) => nameOf(view, id))]
+      : [advice, sameCluster(typedWords(typed), options)];
+    if (commands) print(...planScripts(procedure, world));
+    else print(...planPage(procedure, world), '', `Nothing was changed. ${next}`, `  ${line}`);
+    if (isLocked(lock)) return exitCode.locked;
+    return blocked ? exitCode.degraded : exitCode.done;
+  };
+  return withPoll(inventory, printPlan, host);
 };
 
 /** `align` needs no host: right is the peer that differs least from the others. */

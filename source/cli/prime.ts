@@ -5,17 +5,15 @@ import type { PeerId } from '../cluster/inventory.ts';
 import { systemClock } from '../disk/clock.ts';
 import type { MaintenanceService } from '../session/maintenance/model.ts';
 import type { Session } from '../session/model.ts';
-import { openSession } from '../session/session.ts';
+import { until } from '../session/news.ts';
 import { theCluster } from './choose-cluster.ts';
-import { connect } from './connect.ts';
 import { exitCode } from './exit-code.ts';
 import { hostNamed } from './find-host.ts';
 import { lockPage, refuseNewer } from './lock.ts';
-import { maintenanceServiceOf } from './maintenance-service.ts';
 import { type CommonOptions, sameCluster } from './options.ts';
+import { createIsRead, maintenanceServiceOf, withSession } from './session.ts';
 import { print, untilStopped } from './terminal.ts';
 import { runUnattended } from './unattended.ts';
-import { createIsRead, until } from './watch.ts';
 
 /** Null while prime waits, or nobody knows. */
 const codeFor = (election: Election | null): number | null => {
@@ -46,9 +44,9 @@ const createPrinter = (session: Session, peer: PeerId): (() => Election | null) 
   };
 };
 
-const watch = async (session: Session, peer: PeerId, stop: Promise<void>): Promise<number> => {
+const watch = async (session: Session, peer: PeerId, stop: Promise<number>): Promise<number> => {
   const printNews = createPrinter(session, peer);
-  const code = await until(session, stop, () => codeFor(printNews()), exitCode.unfinished);
+  const code = await until(session, () => codeFor(printNews()), stop);
   const { view } = session.snapshot();
   if (code === exitCode.unfinished && primeGoesOn(view, peer))
     print(`weave prime keeps waiting on ${displayName(view, peer)}. To watch it: weave-console prime`);
@@ -60,7 +58,7 @@ const run = async (
   service: MaintenanceService,
   target: PeerId,
   options: Options,
-  stop: Promise<void>,
+  stop: Promise<number>,
 ): Promise<number> => {
   const { inventory, view } = session.snapshot();
   const { reason } = options;
@@ -91,14 +89,12 @@ const run = async (
  */
 export const primeInScript = async (options: Options, host: string | null): Promise<number> => {
   const cluster = await theCluster(options);
-  const connections = await connect(cluster.inventory);
-  const session = openSession(connections.parts);
-  const endPolling = session.pollFast();
-  try {
+  return withSession(cluster.inventory, async (session, connections) => {
+    session.pollFast();
     const isRead = createIsRead();
     const stop = untilStopped();
     const isReady = () => (isRead(session.snapshot().view, session.snapshot().now) ? true : null);
-    if (!(await until(session, stop, isReady, false))) return exitCode.unfinished;
+    if ((await until<true | number>(session, isReady, stop)) !== true) return exitCode.unfinished;
     const { inventory, view } = session.snapshot();
     const { peers, space } = view;
     const target = host === null ? null : hostNamed(host, inventory, view).address;
@@ -107,11 +103,8 @@ export const primeInScript = async (options: Options, host: string | null): Prom
       print('No peer answers.');
       return exitCode.noAnswer;
     }
-    return await (target === null || inventory.readOnly || readElection(view, peer)?.done
+    return target === null || inventory.readOnly || readElection(view, peer)?.done
       ? watch(session, peer, stop)
-      : run(session, maintenanceServiceOf(connections, session, cluster), target, options, stop));
-  } finally {
-    endPolling();
-    await session.stop();
-  }
+      : run(session, maintenanceServiceOf(connections, session, cluster), target, options, stop);
+  });
 };

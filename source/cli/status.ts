@@ -1,7 +1,6 @@
 import { Option } from 'commander';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { describeQuorum, describeRow, nameOf } from '../cluster/describe.ts';
-import type { Inventory } from '../cluster/inventory.ts';
 import { systemClock } from '../disk/clock.ts';
 import { loadSnapshot } from '../disk/snapshot-file.ts';
 import { type Finding, fixCommand } from '../findings/finding.ts';
@@ -15,17 +14,16 @@ import {
   lockLine,
   remedyNow,
 } from '../session/maintenance/lock-view.ts';
-import type { ClusterEvent } from '../session/model.ts';
-import { openSession } from '../session/session.ts';
+import type { ClusterEvent, Session } from '../session/model.ts';
 import { width } from '../text/width.ts';
 import { theCluster } from './choose-cluster.ts';
 import { type Connections, connect, withPoll } from './connect.ts';
-import { exitCode, statusCode } from './exit-code.ts';
+import { statusCode } from './exit-code.ts';
 import { readLock } from './lock.ts';
 import { type CommandLine, type CommonOptions, clusterOptions } from './options.ts';
 import { replay } from './replay.ts';
+import { createIsRead, withSession } from './session.ts';
 import { print, untilStopped } from './terminal.ts';
-import { createIsRead } from './watch.ts';
 
 type Options = CommonOptions & {
   readonly once?: boolean;
@@ -56,7 +54,9 @@ const status = async (options: Options): Promise<number> => {
   if (options.snapshot !== undefined) return printStatus(replay(loadSnapshot(options.snapshot)), json);
   const { inventory } = await theCluster(options);
   const isWatch = options.watch ?? (!once && !json && process.stdout.isTTY === true);
-  return isWatch ? watchStatus(inventory, json) : printStatus(await connect(inventory), json);
+  if (!isWatch) return printStatus(await connect(inventory), json);
+  const stopped = untilStopped();
+  return withSession(inventory, (session, { read }) => stopped.finally(watchStatus(session, read, json)));
 };
 
 /** Columns as wide as their widest cell. */
@@ -116,11 +116,8 @@ const eventText = ({ wall, peer, text }: ClusterEvent): string =>
 /** How often `status --watch` reads the lock, in ms. */
 const lockInterval = 10_000;
 
-/** Prints a line of JSON for each interval; or the state once, and then a line for each change. Runs until it is stopped. */
-const watchStatus = async (inventory: Inventory, asJson: boolean): Promise<number> => {
-  const stopped = untilStopped();
-  const connections = await connect(inventory);
-  const session = openSession(connections.parts);
+/** Prints a line of JSON for each interval; or the state once, and then a line for each change. Returns its end. */
+const watchStatus = (session: Session, read: Connections['read'], asJson: boolean): (() => void) => {
   const isRead = createIsRead();
   let lock: LockView | null = null;
   let lockReadAt = Number.NEGATIVE_INFINITY;
@@ -128,11 +125,11 @@ const watchStatus = async (inventory: Inventory, asJson: boolean): Promise<numbe
   let lastEvent = 0;
   const lineOf = (view: LockView) => lockLine(view, (id) => nameOf(session.snapshot().view, id));
   const update = (): void => {
-    const { view, events, now } = session.snapshot();
+    const { inventory, view, events, now } = session.snapshot();
     if (printedAt === null && !isRead(view, now)) return;
     if (now - lockReadAt >= lockInterval) {
       lockReadAt = now;
-      void readLock(inventory, view, connections.read).then((next) => {
+      void readLock(inventory, view, read).then((next) => {
         if (lock !== null && !asJson && lineOf(next) !== lineOf(lock)) print(lineOf(next));
         lock = next;
         update();
@@ -148,9 +145,5 @@ const watchStatus = async (inventory: Inventory, asJson: boolean): Promise<numbe
     printedAt = now;
     lastEvent = events[0]?.at ?? lastEvent;
   };
-  const unsubscribe = session.subscribe(update);
-  await stopped;
-  unsubscribe();
-  await session.stop();
-  return exitCode.unfinished;
+  return session.subscribe(update);
 };

@@ -44,13 +44,13 @@ export const print = (...lines: readonly string[]): void => {
 export const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
- * Resolves at SIGINT, SIGTERM or SIGHUP, or if nobody reads the output any more. Goes on listening: Ctrl-C often comes twice,
+ * Resolves with the exit code at SIGINT, SIGTERM or SIGHUP, or if nobody reads the output any more. Goes on listening: Ctrl-C often comes twice,
  * from the terminal and from npm, and must not cut the cleanup short.
  */
-export const untilStopped = (): Promise<void> =>
+export const untilStopped = (): Promise<number> =>
   new Promise((resolve) => {
-    for (const signal of signals) process.on(signal, () => resolve());
-    process.stdout.on('error', () => resolve());
+    for (const signal of signals) process.on(signal, () => resolve(exitCode.unfinished));
+    process.stdout.on('error', () => resolve(exitCode.unfinished));
   });
 
 /** For a command whose whole work is to print. */

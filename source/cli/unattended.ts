@@ -3,10 +3,10 @@ import type { CheckRecord } from '../maintenance/checks/check.ts';
 import { standing } from '../maintenance/run/evaluate-step.ts';
 import { withNames } from '../maintenance/words/titles.ts';
 import type { HumanEvent, Maintenance, MaintenanceModel } from '../session/maintenance/model.ts';
+import { until } from '../session/news.ts';
 import { exitCode } from './exit-code.ts';
 import { leftChange } from './left-change.ts';
 import { print } from './terminal.ts';
-import { until } from './watch.ts';
 
 type Unattended = {
   /** Peers that the command line names as away. No other warning is accepted. */
@@ -63,7 +63,7 @@ const nextMove = (
 export const runUnattended = async (
   change: Maintenance,
   given: Unattended,
-  stop: Promise<void>,
+  stop: Promise<number>,
 ): Promise<number> => {
   let answered: MaintenanceModel['run'] | null = null;
   const act = (): End | null => {
@@ -75,12 +75,13 @@ export const runUnattended = async (
     answered = model.run;
     return null;
   };
-  const { code, lines = [] } = await until(change, stop, act, { code: exitCode.unfinished });
+  const stopped = stop.then((code): End => ({ code }));
+  const { code, lines = [] } = await until(change, act, stopped);
   const isSettled = () => {
     const { run } = change.snapshot();
     return run.ended !== null || run.phases[run.at]?.phase !== 'running' || null;
   };
-  await until(change, new Promise(() => {}), isSettled, true);
+  await until(change, isSettled);
   change.send({ kind: 'pause' });
   await change.ended;
   print(...leftChange({ model: change.snapshot(), isLocking: false }, null).lines, ...lines);

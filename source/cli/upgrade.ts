@@ -1,12 +1,21 @@
+import { existsSync } from 'node:fs';
 import { type Command, Option } from 'commander';
+import type { ClusterView } from '../cluster/cluster-view.ts';
+import type { Inventory, InventoryPeer, PeerId } from '../cluster/inventory.ts';
+import { downloadAddress, isVersion } from '../cluster/release.ts';
+import { readHostCommand } from '../commands/read-host.ts';
+import { previewDownload } from '../commands/upgrade.ts';
+import { systemClock } from '../disk/clock.ts';
+import { homePath } from '../disk/names.ts';
 import { UsageProblem } from '../disk/problem.ts';
-import type { Wish } from '../maintenance/procedures/upgrade-goal.ts';
-import { refuseReadOnly, theCluster } from './choose-cluster.ts';
+import { readScript, releaseIn, SCRIPT_BYTES } from '../disk/weave-script.ts';
+import { formerRelease, type Goal, nextRelease, type Wish } from '../maintenance/procedures/upgrade-goal.ts';
+import type { RemoteShell } from '../ports.ts';
+import { readHost } from '../session/read-host.ts';
+import { receive } from '../session/transfer.ts';
+import { textOf } from '../text/bytes.ts';
 import { withPoll } from './connect.ts';
-import { fileNamed, sourceHost, versionNamed } from './find-goal.ts';
-import { findTarget } from './find-host.ts';
-import { type CommonOptions, resumeCommand, sameCluster } from './options.ts';
-import { needTerminal, terminalOf } from './terminal.ts';
+import { findTarget, hostNamed } from './find-host.ts';
 
 export const upgradeOptions = (command: Command): Command =>
   command
@@ -38,27 +47,107 @@ export const wishWords = ({ from, download, back }: Wish): readonly string[] => 
   ...(back ? ['--back'] : []),
 ];
 
-export const upgrade = async (
-  options: Wish & CommonOptions & { readonly reason: string; readonly hosts: readonly string[] },
-): Promise<number> => {
-  const { from, hosts, reason } = options;
-  const wish = wishFrom(options, hosts);
-  const terminal = terminalOf(process, options);
-  needTerminal(
-    terminal,
-    'upgrade',
-    `To print the plan: ${sameCluster(['plan', 'upgrade', ...wishWords(wish), ...hosts], options)}`,
-  );
-  const cluster = await theCluster(options);
-  const { inventory } = cluster;
-  refuseReadOnly(cluster);
-  const kind = wish.back ? 'upgrade-back' : 'upgrade';
-  if (wish.only !== undefined) await findTarget(kind, wish.only, inventory);
+/** Throws UsageProblem if it names a host that the cluster doesn't have. */
+export const checkWish = async ({ only, from }: Wish, inventory: Inventory): Promise<void> => {
+  if (only !== undefined) await findTarget('upgrade-back', only, inventory);
   if (from !== undefined && !fileNamed(from) && !inventory.hosts.some(({ address }) => address === from))
     await withPoll(inventory, (view) => sourceHost(from, inventory, view));
-  const { openConsole } = await import('./open-console.tsx');
-  return openConsole(cluster, terminal, {
-    opening: { on: 'plan', request: { kind, target: null, reason, wish } },
-    resume: resumeCommand(options),
+};
+
+type Cluster = {
+  readonly inventory: Inventory;
+  readonly view: ClusterView;
+  readonly read: (host: PeerId) => RemoteShell;
+};
+type Source = Omit<Goal, 'down'>;
+
+/** Null if the word is no path, and so means a host. */
+const fileNamed = (word: string): Source | null =>
+  word.includes('/') || existsSync(word) ? readScript(homePath(word)) : null;
+
+const versionNamed = (word: string): string => {
+  const version = word.replace(/^v/, '');
+  if (!isVersion(version)) throw new UsageProblem(`--download: "${word}" is no version, such as 2.9.0.`);
+  return version;
+};
+
+const sourceHost = (word: string, inventory: Inventory, view: ClusterView): InventoryPeer => {
+  try {
+    return hostNamed(word, inventory, view);
+  } catch (error) {
+    throw new UsageProblem(`There is no file "${word}", and ${(error as Error).message}`);
+  }
+};
+
+/** Releases come without a checksum. So one peer reads the script first, and all must then get the same. */
+const fromDownload = async (version: string, { view, read }: Cluster): Promise<Source> => {
+  const address = downloadAddress(version);
+  const peer = view.peers.find(({ host }) => host.reading?.kind === 'facts') ?? view.peers[0];
+  if (peer === undefined) throw new UsageProblem(`${view.cluster} has no peers.`);
+  let bytes = Buffer.alloc(0);
+  const problem = await receive(read(peer.id), previewDownload(address), (more) => {
+    bytes = Buffer.concat([bytes, more]);
+    return bytes.length <= SCRIPT_BYTES;
   });
+  if (problem !== null)
+    throw new UsageProblem(
+      `${peer.id} can't download ${address}: ${problem} Check the version, or use a file.`,
+    );
+  const release = releaseIn(textOf(bytes), address);
+  if (release.version !== version)
+    throw new UsageProblem(`${address} has weave ${release.version}. Nothing was changed.`);
+  return { release, source: 'download', from: '' };
+};
+
+const fromHosts = async (
+  hosts: readonly InventoryPeer[],
+  { back, from }: Wish,
+  { view, read }: Cluster,
+): Promise<Source> => {
+  const scripts = await Promise.all(
+    hosts.map(async (peer) => {
+      const reading = await readHost(
+        read(peer.address),
+        peer,
+        readHostCommand(peer, '', { upgrade: true }),
+        systemClock,
+      );
+      if (reading.kind === 'none' && hosts.length === 1) throw new UsageProblem(reading.why.text);
+      return (reading.kind === 'facts' && reading.facts.upgrade?.scripts) || {};
+    }),
+  );
+  const release = (back ? formerRelease : nextRelease)(scripts);
+  if (back && !release) throw new UsageProblem('There is no upgrade to roll back: no weave.old was found.');
+  if (from && !release)
+    throw new UsageProblem(`${from} has no script of a weave release at ${hosts[0]?.weave}.`);
+  if (!release || (!back && !from && view.peers.every(({ version }) => version === release.version)))
+    throw new UsageProblem(
+      'No new script waits on the peers. Name one: --from FILE, --from HOST or --download VERSION.',
+    );
+  const holder = scripts.findIndex((own) => Object.values(own).includes(release));
+  return { release, source: 'host', from: hosts[holder]?.address ?? '' };
+};
+
+/** Changes nothing. Throws UsageProblem if there is no such script. */
+export const findGoal = async (wish: Wish, cluster: Cluster): Promise<Goal> => {
+  const { inventory, view } = cluster;
+  if (inventory.copy && wish.from !== undefined && fileNamed(wish.from))
+    throw new UsageProblem(
+      'In a rehearsal this script would run on this machine. Name its version: the download is simulated.',
+    );
+  const only = wish.only && hostNamed(wish.only, inventory, view).address;
+  const peers = view.peers.filter(({ id }) => id === (only ?? id)).map(({ host }) => host.peer);
+  if (only && peers.length === 0) throw new UsageProblem(`${only} is not a peer of ${view.cluster}.`);
+  const source =
+    wish.download !== undefined
+      ? await fromDownload(versionNamed(wish.download), cluster)
+      : wish.from === undefined
+        ? await fromHosts(peers, wish, cluster)
+        : (fileNamed(wish.from) ??
+          (await fromHosts([sourceHost(wish.from, inventory, view)], wish, cluster)));
+  // The peer that is rolled back may run, and still be of no use.
+  const down = view.peers.filter(
+    ({ id, state }) => state === 'stopped' || (id === only && state !== 'ready'),
+  );
+  return { ...source, only, down: down.map(({ id }) => id) };
 };

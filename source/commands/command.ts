@@ -23,28 +23,32 @@ export type Command<Effect extends 'reads' | 'changes' = 'reads' | 'changes'> = 
   readonly privileged: boolean | 'if-possible';
 };
 
+const commandThat =
+  <Effect extends Command['effect']>(effect: Effect) =>
+  (
+    name: string,
+    script: string,
+    args: readonly string[],
+    timeout: Millis,
+    more?: Partial<Command>,
+  ): Command<Effect> => ({ name, script, args, timeout, privileged: true, ...more, effect });
+
+/** Commands run as root, unless they say otherwise. */
+export const reads = commandThat('reads');
+export const changes = commandThat('changes');
+
 /** Bytes from another host. Its command prints `BYTES_FOLLOW` and their number first, because a login may print a banner. */
 export type Feed = { readonly from: string; readonly command: Command<'reads'> };
 export const BYTES_FOLLOW = 'weave-console-bytes';
 
 export type Progress = { readonly line: string } | { readonly sent: number; readonly total: number };
 
+type Output = { readonly stdout: string; readonly stderr: string; readonly took: Millis };
+
 /** How a remote command ended. `unsent`: it certainly didn't run. `lost`: it may have run, or may still run. */
 export type Outcome =
-  | {
-      readonly kind: 'exited';
-      readonly code: number;
-      readonly stdout: string;
-      readonly stderr: string;
-      readonly took: Millis;
-    }
-  | {
-      readonly kind: 'killed';
-      readonly signal: string;
-      readonly stdout: string;
-      readonly stderr: string;
-      readonly took: Millis;
-    }
+  | (Output & { readonly kind: 'exited'; readonly code: number })
+  | (Output & { readonly kind: 'killed'; readonly signal: string })
   | { readonly kind: 'unsent'; readonly why: ConnectionProblem }
   | { readonly kind: 'lost'; readonly why: ConnectionProblem; readonly stdout: string };
 

@@ -12,3 +12,9 @@ export const quote = (text: string): string => {
 
 /** Adapts a quoted command line to csh, where newlines and exclamation marks are special even inside quotes. */
 export const forCsh = (line: string): string => line.replace(/[\n!]/g, '\\$&');
+
+/** For an argument that a script doesn't only pass on. Throws RangeError unless it has this form. */
+export const checked = (text: string, form: RegExp, what: string): string => {
+  if (!form.test(text)) throw new RangeError(`not ${what}: ${JSON.stringify(text)}`);
+  return text;
+};

@@ -1,6 +1,6 @@
 import { hostAndPort } from '../cluster/address.ts';
 import type { InventoryPeer } from '../cluster/inventory.ts';
-import type { Command } from './command.ts';
+import { type Command, reads } from './command.ts';
 import { HOST_SCRIPT } from './host-script.ts';
 import { DOCKER_UPDATE, UPGRADE_FACTS } from './upgrade-script.ts';
 import { isWeaveAddress } from './weave.ts';
@@ -25,6 +25,8 @@ export type Questions = {
   readonly packages?: boolean;
 };
 
+const EXTRAS = ['attached', 'starts', 'upgrade', 'packages'] as const;
+
 /**
  * Reads everything about a host that weave doesn't report, in one command. With `sudo: passwordless` the script uses `sudo -n`
  * only where it needs root. If sudo wants a password, the whole script runs by sudo once that is known.
@@ -47,12 +49,7 @@ export const readHostCommand = (peer: InventoryPeer, salt = '', questions?: Ques
       peer.sudo === 'passwordless' ? 'sudo' : 'no-sudo',
       peer.stateDir,
       salt,
-      ...(questions
-        ? [
-            (['attached', 'starts', 'upgrade', 'packages'] as const).filter((one) => questions[one]).join() ||
-              '-',
-          ]
-        : []),
+      ...(questions ? [EXTRAS.filter((one) => questions[one]).join() || '-'] : []),
       ...ask.flatMap((address) => {
         const { host, port } = hostAndPort(address, questions?.portOf?.(address));
         return [address, host, questions?.ports ? String(port) : '-'];
@@ -65,11 +62,5 @@ export const readHostCommand = (peer: InventoryPeer, salt = '', questions?: Ques
 };
 
 /** The last lines that weave's unit logged. Needs root, or a user who may read the journal. */
-export const readLogCommand = (peer: InventoryPeer, lines: number): Command<'reads'> => ({
-  name: 'log',
-  script: 'exec journalctl -u "$1" -n "$2" --no-pager -o short-iso',
-  args: [peer.unit, String(lines)],
-  effect: 'reads',
-  timeout: 15_000,
-  privileged: true,
-});
+export const readLogCommand = (peer: InventoryPeer, lines: number): Command<'reads'> =>
+  reads('log', 'exec journalctl -u "$1" -n "$2" --no-pager -o short-iso', [peer.unit, String(lines)], 15_000);

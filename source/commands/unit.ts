@@ -1,48 +1,35 @@
 import type { Millis } from '../cluster/connection-problem.ts';
 import type { InventoryPeer } from '../cluster/inventory.ts';
-import type { Command } from './command.ts';
+import { type Command, changes } from './command.ts';
 
 /** `weave` becomes `weave.service`. */
 export const unitName = (unit: string): string =>
   /\.(?:service|target|socket|path|timer)$/.test(unit) ? unit : `${unit}.service`;
 
-const systemctl = (
-  peer: InventoryPeer,
-  name: string,
-  words: readonly string[],
-  timeout: Millis,
-): Command<'changes'> => ({
-  name,
-  script: 'exec systemctl "$@" </dev/null',
-  says: ['systemctl', ...words, unitName(peer.unit)].join(' '),
-  args: [...words, '--', unitName(peer.unit)],
-  effect: 'changes',
-  timeout,
-  privileged: true,
-});
+const systemctl =
+  (name: string, words: readonly string[], timeout: Millis) =>
+  ({ unit }: InventoryPeer): Command<'changes'> =>
+    changes(name, 'exec systemctl "$@" </dev/null', [...words, '--', unitName(unit)], timeout, {
+      says: ['systemctl', ...words, unitName(unit)].join(' '),
+    });
 
 /** Enables and starts the unit. That takes 2 to 3 s, but the first start on a host may pull images. */
-export const unitEnableNow = (peer: InventoryPeer): Command<'changes'> =>
-  systemctl(peer, 'unit-enable-now', ['enable', '--now'], 300_000);
+export const unitEnableNow = systemctl('unit-enable-now', ['enable', '--now'], 300_000);
 
 /** Starts weave at boot, but not now. */
-export const unitEnable = (peer: InventoryPeer): Command<'changes'> =>
-  systemctl(peer, 'unit-enable', ['enable'], 30_000);
+export const unitEnable = systemctl('unit-enable', ['enable'], 30_000);
 
 /** Takes about 2 s. */
-export const unitStart = (peer: InventoryPeer): Command<'changes'> =>
-  systemctl(peer, 'unit-start', ['start'], 300_000);
+export const unitStart = systemctl('unit-start', ['start'], 300_000);
 
 /** Doesn't start weave at boot. A running weave keeps running. */
-export const unitDisable = (peer: InventoryPeer): Command<'changes'> =>
-  systemctl(peer, 'unit-disable', ['disable'], 30_000);
+export const unitDisable = systemctl('unit-disable', ['disable'], 30_000);
 
 /** Runs `weave stop`. That can take 46 s if the weaver process is dead already. */
-export const unitStop = (peer: InventoryPeer): Command<'changes'> =>
-  systemctl(peer, 'unit-stop', ['stop'], 120_000);
+export const unitStop = systemctl('unit-stop', ['stop'], 120_000);
 
 /** The unit from the Weave Net guide for uniform fixed clusters, with the paths of this host. */
-const documentedUnit = (peer: InventoryPeer): string => `[Unit]
+export const guideUnit = (peer: Pick<InventoryPeer, 'weave' | 'environmentFile'>): string => `[Unit]
 Description=Weave Network
 Documentation=http://docs.weave.works/weave/latest_release/
 Requires=docker.service
@@ -57,7 +44,7 @@ WantedBy=multi-user.target
 `;
 
 /** The unit for a host that has none: the one in the config, or the documented one. */
-export const unitText = (peer: InventoryPeer): string => peer.siteUnit?.text ?? documentedUnit(peer);
+export const unitText = (peer: InventoryPeer): string => peer.siteUnit?.text ?? guideUnit(peer);
 
 const PLAIN_PATH = /^\/[\w@+,./-]+$/;
 

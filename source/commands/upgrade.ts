@@ -1,7 +1,7 @@
 import type { InventoryPeer } from '../cluster/inventory.ts';
 import type { ScriptPlace } from '../cluster/upgrade-facts.ts';
 import type { Secret } from '../text/secret.ts';
-import { BYTES_FOLLOW, type Command, type Feed } from './command.ts';
+import { BYTES_FOLLOW, type Command, changes, type Feed, reads } from './command.ts';
 import { PREPARE, toPrepare } from './weave.ts';
 
 /** Exit code: it failed, and the host is as it was. */
@@ -21,19 +21,8 @@ limit=
 
 const CURL = 'curl -q -fsSL --proto =https --connect-timeout 10 -m 60 --max-filesize 1000000';
 
-const sending = (
-  name: string,
-  script: string,
-  args: readonly string[],
-  timeout = 90_000,
-): Command<'reads'> => ({
-  name,
-  script,
-  args,
-  timeout,
-  effect: 'reads',
-  privileged: 'if-possible',
-});
+const sending = (name: string, script: string, args: readonly string[], timeout = 90_000): Command<'reads'> =>
+  reads(name, script, args, timeout, { privileged: 'if-possible' });
 
 /** Stores nothing: it is for the checksum in the plan. */
 export const previewDownload = (address: string): Command<'reads'> =>
@@ -68,46 +57,30 @@ export const placeScript = (
   peer: InventoryPeer,
   digest: string,
   { address = '', ...bytes }: { readonly address?: string; readonly input?: Secret; readonly feed?: Feed },
-): Command<'changes'> => ({
-  name: 'script-place',
-  says: `${address === '' ? 'cat' : `curl ${address}`} >weave.new`,
-  script: PLACE,
-  args: [pathAt(peer, 'new'), digest, address],
-  ...bytes,
-  effect: 'changes',
-  timeout: 90_000,
-  privileged: true,
-});
+): Command<'changes'> =>
+  changes('script-place', PLACE, [pathAt(peer, 'new'), digest, address], 90_000, {
+    says: `${address === '' ? 'cat' : `curl ${address}`} >weave.new`,
+    ...bytes,
+  });
 
-export const pullImages = (
-  peer: InventoryPeer,
-  place: ScriptPlace,
-  digest: string,
-  owner: string,
-): Command<'changes'> => ({
-  name: 'images-pull',
-  says: `${pathAt({ ...peer, weave: 'weave' }, place)} setup`,
-  script: `${PREPARE}sha256=$1 owner=$2
+const PULL = `${PREPARE}sha256=$1 owner=$2
 ${HELPERS}is_wanted "$weave" || refuse "$weave has another checksum than in the plan, and was not run."
-DOCKERHUB_USER=$owner $limit "$weave" setup </dev/null || exit ${leftAsItWas}`,
-  args: [...toPrepare({ ...peer, weave: pathAt(peer, place) }), digest, owner],
-  showsOutput: true,
-  effect: 'changes',
-  timeout: IMAGE_SECONDS * 1000,
-  privileged: true,
-});
+DOCKERHUB_USER=$owner $limit "$weave" setup </dev/null || exit ${leftAsItWas}`;
+
+export const pullImages = (peer: InventoryPeer, place: ScriptPlace, digest: string, owner: string) => {
+  const args = [...toPrepare({ ...peer, weave: pathAt(peer, place) }), digest, owner];
+  return changes('images-pull', PULL, args, IMAGE_SECONDS * 1000, {
+    says: `${pathAt({ ...peer, weave: 'weave' }, place)} setup`,
+    showsOutput: true,
+  });
+};
 
 /** Docker takes no image from an archive that is cut off. */
-export const loadImages = (feed: Feed): Command<'changes'> => ({
-  name: 'images-load',
-  says: `ssh ${feed.from} docker save | docker load`,
-  script: `${HELPERS}$limit docker load -q || exit ${leftAsItWas}`,
-  args: [],
-  feed,
-  effect: 'changes',
-  timeout: IMAGE_SECONDS * 1000,
-  privileged: true,
-});
+export const loadImages = (feed: Feed): Command<'changes'> =>
+  changes('images-load', `${HELPERS}$limit docker load -q || exit ${leftAsItWas}`, [], IMAGE_SECONDS * 1000, {
+    says: `ssh ${feed.from} docker save | docker load`,
+    feed,
+  });
 
 /**
  * By a link and a rename: that needs no room, and there is a whole script at every moment.
@@ -115,17 +88,12 @@ export const loadImages = (feed: Feed): Command<'changes'> => ({
  */
 export const swapScript = (peer: InventoryPeer, from: 'new' | 'old', digest: string): Command<'changes'> => {
   const kept = from === 'new' ? 'old' : 'new';
-  return {
-    name: 'script-swap',
-    says: `docker rm weave; ln weave weave.${kept}; mv weave.${from} weave`,
-    script: `weave=$1 next=$2 kept=$3 sha256=$4
+  const says = `docker rm weave; ln weave weave.${kept}; mv weave.${from} weave`;
+  const script = `weave=$1 next=$2 kept=$3 sha256=$4
 ${HELPERS}is_wanted "$weave" || is_wanted "$next" || refuse "$next is gone or has another checksum now. The script was not replaced."
 docker rm weave >/dev/null 2>&1
 ! is_wanted "$weave" || exit 0
-rm -f -- "$kept" && ln -- "$weave" "$kept" && mv -f -- "$next" "$weave"`,
-    args: [peer.weave, pathAt(peer, from), pathAt(peer, kept), digest],
-    effect: 'changes',
-    timeout: 30_000,
-    privileged: true,
-  };
+rm -f -- "$kept" && ln -- "$weave" "$kept" && mv -f -- "$next" "$weave"`;
+  const args = [peer.weave, pathAt(peer, from), pathAt(peer, kept), digest];
+  return changes('script-swap', script, args, 30_000, { says });
 };

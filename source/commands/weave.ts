@@ -1,9 +1,8 @@
 import type { Millis } from '../cluster/connection-problem.ts';
 import { hostPort, type InventoryPeer } from '../cluster/inventory.ts';
-import type { Command } from './command.ts';
+import { type Command, changes } from './command.ts';
 import { WEAVE_SETTINGS } from './environment-script.ts';
-import { FENCED } from './lock/files.ts';
-import { BEGIN_MARK, marksConflict, marksUnwritten } from './marks-script.ts';
+import { checked } from './quote.ts';
 import { unitName } from './unit.ts';
 
 /** A host name or an address, with or without a port. The weave script doesn't quote its arguments (`peer=$p`), so allow only these. */
@@ -11,14 +10,16 @@ const ADDRESS = /^(?:[A-Za-z0-9](?:[A-Za-z0-9._-]{0,252}[A-Za-z0-9])?|\[[0-9A-Fa
 
 export const isWeaveAddress = (text: string): boolean => ADDRESS.test(text);
 
-const checked = (address: string): string => {
-  if (!isWeaveAddress(address))
-    throw new RangeError(`not an address that weave takes: ${JSON.stringify(address)}`);
-  return address;
-};
+export const weaveAddress = (text: string): string => checked(text, ADDRESS, 'an address that weave takes');
 
 /** A peer name has six hex pairs. rmpeer takes nicknames, too, but several peers may have the same. */
 const PEER_NAME = /^[0-9a-f]{2}(?::[0-9a-f]{2}){5}$/;
+
+export const isPeerName = (text: string): boolean => PEER_NAME.test(text);
+export const peerName = (text: string): string => checked(text, PEER_NAME, 'a peer name');
+
+/** The id of a change gets into marks and file names. */
+export const runId = (text: string): string => checked(text, /^[A-Za-z0-9][\w-]{0,63}$/, 'the id of a run');
 
 /** The start of each script that calls weave. It takes the arguments of `toPrepare`, and leaves the others. */
 export const PREPARE = `${WEAVE_SETTINGS}WEAVE_HTTP_ADDR=$2; export WEAVE_HTTP_ADDR; weave=$1 settings_file=$3
@@ -32,20 +33,10 @@ export const toPrepare = (peer: InventoryPeer): readonly string[] => [
   peer.environmentFile,
 ];
 
-const weave = (
-  peer: InventoryPeer,
-  name: string,
-  words: readonly string[],
-  timeout: Millis,
-): Command<'changes'> => ({
-  name,
-  says: ['weave', ...words].join(' '),
-  script: `${PREPARE}exec "$weave" "$@" </dev/null`,
-  args: [...toPrepare(peer), ...words],
-  effect: 'changes',
-  timeout,
-  privileged: true,
-});
+const weave = (peer: InventoryPeer, name: string, words: readonly string[], timeout: Millis) =>
+  changes(name, `${PREPARE}exec "$weave" "$@" </dev/null`, [...toPrepare(peer), ...words], timeout, {
+    says: ['weave', ...words].join(' '),
+  });
 
 /** A unit that failed stays so, and a clean host would look broken. Its ExecStop may still run, and fail. */
 const reset = (peer: InventoryPeer, name: string, words: readonly string[]): Command<'changes'> => ({
@@ -124,81 +115,15 @@ echo 'weave prime waits for more peers; it goes on by itself on this host.'
  * Starts the first allocation of addresses. Ends with weave's result, or with 0 after 5 s while it keeps waiting on the host. It can
  * be repeated safely.
  */
-export const weavePrime = (peer: InventoryPeer): Command<'changes'> => ({
-  name: 'weave-prime',
-  says: 'weave prime',
-  script: PRIME,
-  args: toPrepare(peer),
-  effect: 'changes',
-  timeout: 60_000,
-  privileged: true,
-});
+export const weavePrime = (peer: InventoryPeer): Command<'changes'> =>
+  changes('weave-prime', PRIME, toPrepare(peer), 60_000, { says: 'weave prime' });
 
 /** Adds the address to weave's targets until the next launch. */
 export const weaveConnect = (peer: InventoryPeer, address: string): Command<'changes'> =>
-  weave(peer, 'weave-connect', ['connect', checked(address)], 30_000);
+  weave(peer, 'weave-connect', ['connect', weaveAddress(address)], 30_000);
 
 /** Use exactly the strings of `Targets`. Weave ignores any other, with exit 0. */
 export const weaveForget = (peer: InventoryPeer, targets: readonly string[]): Command<'changes'> => {
   if (targets.length === 0) throw new RangeError('weave forget needs a target');
-  return weave(peer, 'weave-forget', ['forget', ...targets.map(checked)], 30_000);
-};
-
-export const isPeerName = (text: string): boolean => PEER_NAME.test(text);
-
-/** Whether marks can contain this id of a change. */
-export const isRunId = (text: string): boolean => /^[A-Za-z0-9][\w-]{0,63}$/.test(text);
-
-/** Exit code: weave sees the peer, or didn't say whom it sees, so rmpeer didn't run. */
-export const peerInSight = 77;
-
-/** Exit codes after which rmpeer certainly didn't run. */
-export const rmpeerNotRun: readonly number[] = [FENCED, marksUnwritten, peerInSight, marksConflict];
-
-/**
- * `weave status peers` prints a line `NAME(NICKNAME)` for each known peer, and indented lines for links. While weave isn't ready
- * (503), for example if the dead peer owned all addresses, it prints them on stderr and exits with 1.
- * After `BEGIN_MARK`, the script must not exit with a code of `rmpeerNotRun`.
- */
-const RMPEER = `${PREPARE}state=$1 name=$2 run=$3 on=$4
-peers=$("$weave" status peers </dev/null 2>&1)
-case $peers in
-*??:??:??:??:??:??'('*) ;;
-*)
-  echo 'weave status peers does not tell whom weave sees on this host: rmpeer was not run.' >&2
-  exit ${peerInSight}
-  ;;
-esac
-case "
-$peers" in
-*"
-$name("*)
-  echo "weave on this host sees $name again: it lives, and rmpeer was not run." >&2
-  exit ${peerInSight}
-  ;;
-esac
-${BEGIN_MARK}"$weave" rmpeer "$name"
-code=$?
-case $code in ${rmpeerNotRun.join(' | ')}) exit 1 ;; esac
-exit "$code"`;
-
-/**
- * Takes over the addresses of a dead peer. Weave doesn't refuse to do that to a live peer, so the script first checks that weave
- * doesn't see it. Needs a mark of this change that names this host.
- */
-export const weaveRmpeer = (
-  peer: InventoryPeer,
-  { name, run }: { readonly name: string; readonly run: string },
-): Command<'changes'> => {
-  if (!PEER_NAME.test(name)) throw new RangeError(`not a peer name: ${JSON.stringify(name)}`);
-  if (!isRunId(run)) throw new RangeError(`not the id of a run: ${JSON.stringify(run)}`);
-  return {
-    name: 'weave-rmpeer',
-    says: `weave rmpeer ${name}`,
-    script: RMPEER,
-    args: [...toPrepare(peer), peer.stateDir, name, run, checked(peer.address)],
-    effect: 'changes',
-    timeout: 90_000,
-    privileged: true,
-  };
+  return weave(peer, 'weave-forget', ['forget', ...targets.map(weaveAddress)], 30_000);
 };

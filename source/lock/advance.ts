@@ -1,30 +1,28 @@
 import type { Millis } from '../cluster/connection-problem.ts';
 import type { PeerId } from '../cluster/inventory.ts';
 import type { Expected } from '../commands/lock/swap.ts';
-import { maintain } from './maintain.ts';
-import { ask, openLease, writeRecord } from './requests.ts';
+import { recordIn } from './answers.ts';
+import { holding, isHeld } from './report.ts';
 import {
-  counts,
+  andThen,
+  ask,
   forEachPeer,
-  type LockEffect,
-  type LockResult,
   type LockState,
   type Next,
+  openLease,
+  type Phase,
   peerLocksOf,
   type Refusal,
+  startLeaving,
   type Voter,
   voterNames,
+  votersThat,
   withVoter,
+  writeRecord,
 } from './state.ts';
 import { areEnough, decide } from './votes.ts';
 
 const all = (state: LockState): Voter[] => [...state.voters.values()];
-
-/** Starts to release. Records are removed before the leases, so nobody sees an unfinished change that is none. */
-export const startLeaving = (state: LockState, result: LockResult, remove: boolean): LockState => ({
-  ...state,
-  phase: { kind: 'leaving', result, remove, asked: false },
-});
 
 /** A refused takeover keeps its records: they describe the same unfinished change as those they replaced. */
 const refuse = (state: LockState, why: Refusal): LockState =>
@@ -70,11 +68,8 @@ export const startAsking = (state: LockState, now: Millis): Next => {
 /** The change to take over is gone from all peers: somebody finished or cancelled it. It must not start again. */
 const endedMeanwhile = ({ options, voters }: LockState): boolean => {
   const locks = options.takeover?.locks ?? [];
-  const isThere = ({ peerLock }: Voter): boolean =>
-    peerLock?.kind === 'seen' &&
-    peerLock.record.kind === 'record' &&
-    locks.some(({ id }) => peerLock.record.kind === 'record' && id === peerLock.record.record.id);
-  return locks.length > 0 && ![...voters.values()].some(isThere);
+  const there = [...voters.values()].map(({ peerLock }) => recordIn(peerLock)?.id);
+  return locks.length > 0 && !locks.some(({ id }) => there.includes(id));
 };
 
 /** Stops at once if any peer has a live holder. Otherwise waits for all answers. */
@@ -92,27 +87,15 @@ const decideWhenAsked = (state: LockState, now: Millis): Next => {
   if (peer !== undefined && endedMeanwhile(state)) return [refuse(state, { kind: 'raced', peer }), []];
   const first = all(state).find(({ peerLock }) => peerLock?.kind === 'seen')?.peerLock;
   const startedAt = first?.kind === 'seen' ? first.clock : '';
-  return [
-    {
-      ...state,
-      record: { ...state.record, startedAt },
-      phase: { kind: 'leasing', from: decision.from, need: decision.need },
-    },
-    [],
-  ];
+  const phase = { ...decision, kind: 'leasing' } as const;
+  return [{ ...state, record: { ...state.record, startedAt }, phase }, []];
 };
 
-type Taking = { readonly from: ReadonlyMap<PeerId, Expected>; readonly need: number };
-
 /** Leases the first peer alone, then all others at once: in a race, the losers stop at the first peer. */
-const lease = (state: LockState, { from, need }: Taking, now: Millis): Next => {
-  const peers = voterNames(state).filter((peer) => from.has(peer));
-  const is = (kind: Voter['lease']['kind']) =>
-    peers.filter((peer) => state.voters.get(peer)?.lease.kind === kind);
-  const busy = peers.filter((peer) => {
-    const at = state.voters.get(peer)?.lease;
-    return at?.kind === 'refused' && at.busy;
-  });
+const lease = (state: LockState, from: ReadonlyMap<PeerId, Expected>, need: number, now: Millis): Next => {
+  const where = (is: (voter: Voter) => boolean) => votersThat(state, is).filter((peer) => from.has(peer));
+  const is = (kind: Voter['lease']['kind']) => where(({ lease }) => lease.kind === kind);
+  const busy = where(({ lease }) => lease.kind === 'refused' && lease.busy);
   if (busy.length > 0) return [refuse(state, { kind: 'held', by: null, peers: busy }), []];
   if (is('opening').length > 0) return [state, []];
   const live = is('live');
@@ -121,37 +104,63 @@ const lease = (state: LockState, { from, need }: Taking, now: Millis): Next => {
   if (live.length > 0 && untried.length > 0 && live.length + untried.length >= need)
     return openLeases(state, untried, now);
   if (!areEnough(live, need, state.options)) return [refuse(state, tooFew(state, live.length, need)), []];
-  return forEachPeer({ ...state, phase: { kind: 'writing', from, need } }, live, (after, peer) => {
+  return forEachPeer({ ...state, phase: { kind: 'writing', need } }, live, (after, peer) => {
     const expected = from.get(peer);
     return expected === undefined ? [after, []] : writeRecord(after, peer, expected);
   });
 };
 
-const write = (state: LockState, { need }: Taking, now: Millis): Next => {
+const write = (state: LockState, need: number, now: Millis): Next => {
   if (all(state).some((voter) => voter.writingRevision !== null)) return [state, []];
-  const written = [...state.voters].flatMap(([peer, { writtenRevision, lease }]) =>
-    writtenRevision !== null && lease.kind === 'live' ? [peer] : [],
-  );
+  const written = votersThat(state, (voter) => voter.writtenRevision !== null && voter.lease.kind === 'live');
   if (!areEnough(written, need, state.options)) {
     const raced = [...state.voters].find(([, voter]) => voter.lease.kind === 'live' && voter.replaced);
     const why: Refusal = raced ? { kind: 'raced', peer: raced[0] } : tooFew(state, written.length, need);
     return [refuse(state, why), []];
   }
-  const held = all(state).filter((voter) => counts(voter, state.options.timing, now)).length;
   // If leasing took too long, heartbeats must confirm the leases first.
-  return held < need ? [state, []] : [{ ...state, phase: { kind: 'held', need } }, []];
+  return holding(state, now) < need ? [state, []] : [{ ...state, phase: { kind: 'held', need } }, []];
+};
+
+/**
+ * Locks a peer that we don't hold, or updates its record. A foreign record is replaced only while we hold the lock: then
+ * its session can't hold it.
+ */
+const maintainVoter = (state: LockState, peer: PeerId, voter: Voter, now: Millis): Next => {
+  if (voter.asking || voter.writingRevision !== null || voter.lease.kind === 'opening') return [state, []];
+  const live = voter.lease.kind === 'live';
+  if (live && voter.writtenRevision === state.revision) return [state, []];
+  const { expected, peerLock, retryAt } = voter;
+  if (expected === null) {
+    if (now < retryAt) return [state, []];
+    return ask(withVoter(state, peer, { retryAt: now + state.options.timing.retryInterval }), peer);
+  }
+  if (expected.kind === 'exact' && !isHeld(state, now))
+    return [withVoter(state, peer, { expected: null }), []];
+  if (live) return writeRecord(state, peer, expected);
+  const free = peerLock?.kind === 'seen' && peerLock.lease.kind === 'free';
+  return free ? openLease(state, peer, now) : [withVoter(state, peer, { expected: null }), []];
+};
+
+/** Keeps the lock on all peers. The lock is lost once too many peers have the record of somebody else. */
+const maintain = (state: LockState, need: number, now: Millis): Next => {
+  const replaced = [...state.voters.values()].filter((voter) => voter.replaced);
+  if (replaced.length > state.voters.size - need) {
+    const records = replaced.flatMap(({ peerLock }) => recordIn(peerLock) ?? []);
+    const to = records.toSorted((a, b) => b.epoch - a.epoch)[0] ?? null;
+    return [startLeaving(state, { kind: 'lost', to }, false), []];
+  }
+  return forEachPeer(state, [...state.voters.keys()], (after, peer, voter) =>
+    maintainVoter(after, peer, voter, now),
+  );
 };
 
 /** How long we wait for a peer to free a closed lease, in ms. */
 const CLOSE_LIMIT = 3_000;
 
-const leave = (
-  state: LockState,
-  phase: Extract<LockState['phase'], { kind: 'leaving' }>,
-  now: Millis,
-): Next => {
+const leave = (state: LockState, phase: Extract<Phase, { kind: 'leaving' }>, now: Millis): Next => {
   if (all(state).some((voter) => voter.writingRevision !== null || voter.removing)) return [state, []];
-  const leftOn = voterNames(state).filter((peer) => state.voters.get(peer)?.mayHoldRecord);
+  const leftOn = votersThat(state, (voter) => voter.mayHoldRecord);
   if (phase.remove && !phase.asked)
     return forEachPeer({ ...state, phase: { ...phase, asked: true } }, leftOn, (after, peer) => [
       withVoter(after, peer, { removing: true }),
@@ -177,9 +186,9 @@ const advanceOnce = (state: LockState, now: Millis): Next => {
     case 'asking':
       return decideWhenAsked(state, now);
     case 'leasing':
-      return lease(state, phase, now);
+      return lease(state, phase.from, phase.need, now);
     case 'writing':
-      return write(state, phase, now);
+      return write(state, phase.need, now);
     case 'held':
       return maintain(state, phase.need, now);
     case 'leaving':
@@ -191,12 +200,7 @@ const advanceOnce = (state: LockState, now: Millis): Next => {
 
 /** Runs the phases until nothing changes any more. */
 export const advance = (state: LockState, now: Millis): Next => {
-  let after = state;
-  const effects: LockEffect[] = [];
-  for (;;) {
-    const [next, more] = advanceOnce(after, now);
-    effects.push(...more);
-    if (next === after || (next.phase === after.phase && more.length === 0)) return [next, effects];
-    after = next;
-  }
+  const [after, effects] = advanceOnce(state, now);
+  const isStill = after === state || (after.phase === state.phase && effects.length === 0);
+  return isStill ? [after, effects] : andThen([after, effects], (next) => advance(next, now));
 };

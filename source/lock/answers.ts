@@ -1,44 +1,28 @@
 import { notDeadBy } from '../cluster/connection-problem.ts';
+import { pair, wholeNumber } from '../cluster/host-fields.ts';
 import type { Outcome } from '../commands/command.ts';
 import { LEASE_WORD, LOCK_WORD, RECORD_WORD } from '../commands/lock/files.ts';
 import { meaningOf } from '../commands/refused-shell.ts';
 import { clean } from '../text/clean.ts';
 import { withoutSecrets } from '../text/secret.ts';
-import { type LockRecord, readRecord } from './record.ts';
+import { type LockRecord, type ReadRecord, readRecord } from './record.ts';
 
 /**
  * The lease of a peer. `beatAge`: seconds since the last heartbeat of any session, by the peer's own clock; null if nobody
  * held the lease since the peer booted.
  */
-export type LeaseSeen =
-  | { readonly kind: 'free'; readonly beatAge: number | null }
-  | {
-      readonly kind: 'busy';
-      readonly token: string;
-      readonly beat: number | null;
-      readonly beatAge: number | null;
-    };
+export type LeaseSeen = { readonly beatAge: number | null } & (
+  | { readonly kind: 'free' }
+  | { readonly kind: 'busy'; readonly token: string; readonly beat: number | null }
+);
 
 /**
  * The record of a peer. `sum`: checksum, null if we can't replace it (live lease of another session, or not a plain file).
  * `age`: seconds since it was written, by the peer's own clock.
  */
-type RecordSeen =
+export type RecordSeen =
   | { readonly kind: 'absent' }
-  | {
-      readonly kind: 'record';
-      readonly record: LockRecord;
-      readonly sum: string | null;
-      readonly age: number | null;
-    }
-  | {
-      readonly kind: 'broken';
-      readonly why: string;
-      /** Of a later release: it is never replaced. */
-      readonly isNewer?: true;
-      readonly sum: string | null;
-      readonly age: number | null;
-    };
+  | (Exclude<ReadRecord, { kind: 'absent' }> & { readonly sum: string | null; readonly age: number | null });
 
 /** The lock of one peer. `unknown`: the host answered but this account can't read the lock, or it isn't in the config. */
 export type PeerLock =
@@ -54,6 +38,10 @@ export type PeerLock =
   | { readonly kind: 'unknown'; readonly why: string }
   | { readonly kind: 'unreachable'; readonly why: string };
 
+/** Null unless the peer showed a readable record. */
+export const recordIn = (seen: PeerLock | null | undefined): LockRecord | null =>
+  seen?.kind === 'seen' && seen.record.kind === 'record' ? seen.record.record : null;
+
 /** A line from a lease channel. The first is `held`, `busy` or `cannot`; `beat` and `over` come later. */
 export type LeaseLine =
   | { readonly kind: 'held' }
@@ -62,9 +50,11 @@ export type LeaseLine =
   | { readonly kind: 'over' }
   | { readonly kind: 'cannot'; readonly why: string };
 
+const SWAP_WORDS = ['swapped', 'differs', 'no-lease', 'running', 'guarded'] as const;
+
 /** Result of a swap or a removal. `maybe`: the connection broke; it may have happened, or may still happen. */
 export type SwapResult =
-  | { readonly kind: 'swapped' | 'differs' | 'no-lease' | 'running' | 'guarded' | 'unsent' | 'maybe' }
+  | { readonly kind: (typeof SWAP_WORDS)[number] | 'unsent' | 'maybe' }
   | { readonly kind: 'cannot'; readonly why: string };
 
 /** Error words of the scripts, for people. */
@@ -89,42 +79,27 @@ export const whyNoAnswer = (outcome: Outcome): string => {
   return meaningOf(outcome.stderr) ?? `no answer from the lock's script${said === '' ? '' : `: ${said}`}`;
 };
 
-const whole = (word: string | undefined): number | null =>
-  word !== undefined && /^-?\d{1,12}$/.test(word) ? Number(word) : null;
-
 /** Parses the output of `lookAtLock`. */
 export const readLockAnswer = (outcome: Outcome): PeerLock => {
   if (outcome.kind === 'unsent' || outcome.kind === 'lost')
-    return {
-      kind: notDeadBy(outcome.why) === null ? 'unreachable' : 'unknown',
-      why: whyNoAnswer(outcome),
-    };
+    return { kind: notDeadBy(outcome.why) === null ? 'unreachable' : 'unknown', why: whyNoAnswer(outcome) };
   const { stdout } = outcome;
   const begin = stdout.indexOf(`${LOCK_WORD} 1\n`);
   const end = stdout.lastIndexOf(`\n${LOCK_WORD} end\n`);
   if (begin < 0 || end < begin) return { kind: 'unknown', why: whyNoAnswer(outcome) };
   const body = stdout.slice(begin, end + 1);
   const follows = body.indexOf('\nrecord follows\n');
-  const fields = new Map(
-    (follows < 0 ? body : body.slice(0, follows))
-      .split('\n')
-      .map((line) => [line.slice(0, line.indexOf(' ')), line.slice(line.indexOf(' ') + 1)] as const),
-  );
+  const fields = new Map((follows < 0 ? body : body.slice(0, follows)).split('\n').map(pair));
   const cannot = fields.get('cannot');
   if (cannot !== undefined) return { kind: 'unknown', why: reasonFor(cannot) };
   const running = fields.get('running');
   const raw = follows < 0 ? null : body.slice(follows + '\nrecord follows\n'.length).replace(/\n+$/, '');
+  const token = clean(fields.get('token') ?? '', 200);
+  const [beat, beatAge] = [wholeNumber(fields.get('beat')), wholeNumber(fields.get('beat-age'))];
   return {
     kind: 'seen',
     lease:
-      fields.get('lease') === 'free'
-        ? { kind: 'free', beatAge: whole(fields.get('beat-age')) }
-        : {
-            kind: 'busy',
-            token: clean(fields.get('token') ?? '', 200),
-            beat: whole(fields.get('beat')),
-            beatAge: whole(fields.get('beat-age')),
-          },
+      fields.get('lease') === 'free' ? { kind: 'free', beatAge } : { kind: 'busy', token, beat, beatAge },
     record: recordSeen(raw, fields),
     running: running === undefined ? null : clean(running, 80) || 'a command',
     clock: clean(fields.get('clock') ?? '', 60),
@@ -133,7 +108,7 @@ export const readLockAnswer = (outcome: Outcome): PeerLock => {
 
 const recordSeen = (raw: string | null, fields: ReadonlyMap<string, string>): RecordSeen => {
   const sum = fields.get('sum') || null;
-  const age = whole(fields.get('record-age'));
+  const age = wholeNumber(fields.get('record-age'));
   const read = readRecord(raw);
   if (read.kind !== 'broken') return read.kind === 'absent' ? read : { ...read, sum, age };
   const file = fields.get('file');
@@ -152,7 +127,7 @@ export const readLeaseLine = (line: string): LeaseLine | null => {
     case 'busy':
       return { kind: 'busy', token: clean(rest, 200) };
     case 'beat': {
-      const beat = whole(rest);
+      const beat = wholeNumber(rest);
       return beat === null ? null : { kind: 'beat', beat };
     }
     default:
@@ -163,22 +138,11 @@ export const readLeaseLine = (line: string): LeaseLine | null => {
 /** Parses the output of `swapRecord` and `removeRecord`. */
 export const readSwap = (outcome: Outcome): SwapResult => {
   if (outcome.kind === 'unsent') return { kind: 'unsent' };
-  const said = [...outcome.stdout.matchAll(new RegExp(`(?:^|\\n)${RECORD_WORD} ([a-z-]+)\\n`, 'g'))].at(
-    -1,
-  )?.[1];
-  switch (said) {
-    case 'swapped':
-    case 'differs':
-    case 'no-lease':
-    case 'running':
-    case 'guarded':
-      return { kind: said };
-    case undefined:
-      // 128 and up: killed by a signal.
-      return outcome.kind === 'exited' && outcome.code < 128
-        ? { kind: 'cannot', why: whyNoAnswer(outcome) }
-        : { kind: 'maybe' };
-    default:
-      return { kind: 'cannot', why: reasonFor(said) };
-  }
+  const lines = [...outcome.stdout.matchAll(new RegExp(`(?:^|\\n)${RECORD_WORD} ([a-z-]+)\\n`, 'g'))];
+  const said = lines.at(-1)?.[1];
+  const kind = SWAP_WORDS.find((word) => word === said);
+  if (said !== undefined) return kind ? { kind } : { kind: 'cannot', why: reasonFor(said) };
+  // 128 and up: killed by a signal.
+  const hasEnded = outcome.kind === 'exited' && outcome.code < 128;
+  return hasEnded ? { kind: 'cannot', why: whyNoAnswer(outcome) } : { kind: 'maybe' };
 };

@@ -1,5 +1,4 @@
 import type { Millis } from '../cluster/connection-problem.ts';
-import type { PeerId } from '../cluster/inventory.ts';
 import type { Expected } from '../commands/lock/swap.ts';
 import type { LeaseLine, PeerLock, SwapResult } from './answers.ts';
 import { recordPrefix } from './record.ts';
@@ -23,7 +22,7 @@ const expectedOf = (state: LockState, seen: PeerLock): Expected | null => {
   return seen.record.sum === null ? null : { kind: 'exact', sum: seen.record.sum };
 };
 
-const sawPeer = (state: LockState, peer: PeerId, voter: Voter, peerLock: PeerLock): LockState => {
+const sawPeer = (state: LockState, voter: Voter, peerLock: PeerLock): Partial<Voter> => {
   const problem =
     peerLock.kind !== 'seen'
       ? peerLock.why
@@ -34,17 +33,31 @@ const sawPeer = (state: LockState, peer: PeerId, voter: Voter, peerLock: PeerLoc
           : null;
   const seen = { peerLock, asking: false, problem };
   // While taking the lock, `decide` sets `expected` for all voters at once. Only a holder decides per peer.
-  if (state.phase.kind !== 'held' || peerLock.kind !== 'seen') return withVoter(state, peer, seen);
+  if (state.phase.kind !== 'held' || peerLock.kind !== 'seen') return seen;
   const { record } = peerLock;
   const ours = record.kind === 'record' && isOurs(state, record.record);
-  return withVoter(state, peer, {
+  return {
     ...seen,
     expected: expectedOf(state, peerLock),
     mayHoldRecord: voter.mayHoldRecord || ours,
     writtenRevision: ours ? voter.writtenRevision : null,
     replaced: !ours && (record.kind !== 'absent' || voter.mayHoldRecord),
-  });
+  };
 };
+
+/** Without the lease, somebody else may have replaced our record. */
+const leaseGone = (retryAt: Millis): Partial<Voter> => ({
+  lease: { kind: 'none' },
+  writtenRevision: null,
+  expected: null,
+  retryAt,
+});
+
+export const refused = (problem: string, retryAt: Millis, busy = false): Partial<Voter> => ({
+  ...leaseGone(retryAt),
+  lease: { kind: 'refused', busy },
+  problem,
+});
 
 const proven = (lease: Lease, beat: number): Lease => {
   if (lease.kind !== 'live') return lease;
@@ -54,84 +67,46 @@ const proven = (lease: Lease, beat: number): Lease => {
     : { ...lease, provenAt: answered.at, answered: beat, sent: lease.sent.filter((one) => one.beat > beat) };
 };
 
-const heardLease = (
-  state: LockState,
-  peer: PeerId,
-  lease: Lease,
-  line: LeaseLine,
-  now: Millis,
-): LockState => {
-  const { timing } = state.options;
-  const refused = (busy: boolean, why: string): LockState =>
-    withVoter(state, peer, {
-      ...LEASE_GONE,
-      lease: { kind: 'refused', busy },
-      problem: why,
-      retryAt: now + timing.retryInterval,
-    });
+const heardLease = (state: LockState, lease: Lease, line: LeaseLine, now: Millis): Partial<Voter> => {
+  const later = now + state.options.timing.retryInterval;
   switch (line.kind) {
-    case 'held':
+    case 'held': {
+      if (lease.kind !== 'opening') return {};
       // The lease started after our request, so the request counts as the first heartbeat.
-      return lease.kind === 'opening'
-        ? withVoter(state, peer, {
-            lease: { kind: 'live', channel: lease.channel, provenAt: lease.since, answered: 0, sent: [] },
-            problem: null,
-          })
-        : state;
+      const { channel, since: provenAt } = lease;
+      return { lease: { kind: 'live', channel, provenAt, answered: 0, sent: [] }, problem: null };
+    }
     case 'beat':
-      return withVoter(state, peer, { lease: proven(lease, line.beat) });
+      return { lease: proven(lease, line.beat) };
     case 'busy':
-      return refused(line.token !== tokenOf(state), 'another session is active there');
+      return refused('another session is active there', later, line.token !== tokenOf(state));
     case 'cannot':
-      return refused(false, line.why);
+      return refused(line.why, later);
     case 'over':
-      return withVoter(state, peer, { ...LEASE_GONE, lease: { kind: 'none' }, retryAt: now });
+      return leaseGone(now);
   }
 };
 
-/** Without the lease, somebody else may have replaced our record. */
-export const LEASE_GONE = { writtenRevision: null, expected: null } satisfies Partial<Voter>;
-
-const channelOf = (lease: Lease): number | null =>
-  lease.kind === 'none' || lease.kind === 'refused' ? null : lease.channel;
-
-const swapped = (
-  state: LockState,
-  peer: PeerId,
-  voter: Voter,
-  revision: number,
-  result: SwapResult,
-  now: Millis,
-): LockState => {
-  const update = (change: Partial<Voter>): LockState =>
-    withVoter(state, peer, { writingRevision: null, expected: null, ...change });
-  const retry = (problem: string, change: Partial<Voter> = {}): LockState =>
-    update({ problem, retryAt: now + state.options.timing.retryInterval, ...change });
+const swapped = (state: LockState, voter: Voter, revision: number, result: SwapResult, retryAt: Millis) => {
   switch (result.kind) {
-    case 'swapped':
-      return update({
-        writtenRevision: revision,
-        mayHoldRecord: true,
-        replaced: false,
-        expected: { kind: 'own', prefix: recordPrefix(state.record) },
-        problem: null,
-      });
-    case 'differs':
-      return update({
-        writtenRevision: null,
-        // A holder reads the peer again before it believes this.
-        replaced: state.phase.kind !== 'held' || voter.replaced,
-        problem: 'its lock file has changed since it was read',
-      });
+    case 'swapped': {
+      const expected = { kind: 'own', prefix: recordPrefix(state.record) } as const;
+      return { writtenRevision: revision, mayHoldRecord: true, replaced: false, expected, problem: null };
+    }
+    case 'differs': {
+      // A holder reads the peer again before it believes this.
+      const replaced = state.phase.kind !== 'held' || voter.replaced;
+      return { writtenRevision: null, replaced, problem: 'its lock file has changed since it was read' };
+    }
     case 'maybe':
-      return retry('the link was lost while the record was written', { mayHoldRecord: true });
+      return { retryAt, problem: 'the link was lost while the record was written', mayHoldRecord: true };
     case 'running':
-      return retry('a command of an earlier holder still runs there');
+      return { retryAt, problem: 'a command of an earlier holder still runs there' };
     case 'cannot':
-      return retry(voter.problem ?? result.why);
+      return { retryAt, problem: voter.problem ?? result.why };
     default:
       // `no-lease` needs no handling: the lease channel reports it, too.
-      return retry(voter.problem ?? `the record was not written (${result.kind})`);
+      return { retryAt, problem: voter.problem ?? `the record was not written (${result.kind})` };
   }
 };
 
@@ -140,32 +115,25 @@ export const applyEvent = (state: LockState, event: LockEvent, now: Millis): Loc
   if (!('peer' in event)) return state;
   const voter = state.voters.get(event.peer);
   if (voter === undefined) return state;
+  const { lease } = voter;
+  if ('channel' in event && !('channel' in lease && lease.channel === event.channel)) return state;
+  const later = now + state.options.timing.retryInterval;
+  const update = (change: Partial<Voter>) => withVoter(state, event.peer, change);
   switch (event.kind) {
     case 'seen':
-      return sawPeer(state, event.peer, voter, event.peerLock);
+      return update(sawPeer(state, voter, event.peerLock));
     case 'line':
-      return channelOf(voter.lease) === event.channel
-        ? heardLease(state, event.peer, voter.lease, event.line, now)
-        : state;
-    case 'ended': {
-      if (channelOf(voter.lease) !== event.channel) return state;
-      const { why: problem } = event;
-      const { retryInterval } = state.options.timing;
-      return withVoter(state, event.peer, {
-        ...LEASE_GONE,
-        problem,
-        ...(voter.lease.kind === 'opening'
-          ? { lease: { kind: 'refused', busy: false }, retryAt: now + retryInterval }
-          : { lease: { kind: 'none' }, retryAt: now }),
-      });
+      return update(heardLease(state, lease, event.line, now));
+    case 'ended':
+      if (lease.kind === 'opening') return update(refused(event.why, later));
+      return update({ ...leaseGone(now), problem: event.why });
+    case 'wrote': {
+      const change = swapped(state, voter, event.revision, event.result, later);
+      return update({ writingRevision: null, expected: null, ...change });
     }
-    case 'wrote':
-      return swapped(state, event.peer, voter, event.revision, event.result, now);
-    case 'removed':
-      return withVoter(state, event.peer, {
-        removing: false,
-        mayHoldRecord: !['swapped', 'differs'].includes(event.result.kind),
-        writtenRevision: null,
-      });
+    case 'removed': {
+      const mayHoldRecord = !['swapped', 'differs'].includes(event.result.kind);
+      return update({ removing: false, mayHoldRecord, writtenRevision: null });
+    }
   }
 };

@@ -1,15 +1,16 @@
 import type { Millis } from '../cluster/connection-problem.ts';
 import type { PeerId } from '../cluster/inventory.ts';
-import { advance, askOthers, startAsking, startLeaving } from './advance.ts';
-import { applyEvent, LEASE_GONE } from './apply-event.ts';
+import { advance, askOthers, startAsking } from './advance.ts';
+import { applyEvent, refused } from './apply-event.ts';
 import { mayHaveChanged } from './record.ts';
 import {
+  andThen,
   forEachPeer,
-  type LockEffect,
   type LockEvent,
   type LockOptions,
   type LockState,
   type Next,
+  startLeaving,
   type Voter,
   voterNames,
   withVoter,
@@ -62,25 +63,16 @@ const sweep = (state: LockState, now: Millis): Next => {
     const dead = lease.kind === 'live' && now >= lease.provenAt + 3 * timing.leaseTimeout;
     if (!late && !dead) return [after, []];
     const why = late ? 'the lock did not answer in time' : 'the lock does not answer any more';
-    return [
-      withVoter(after, peer, {
-        ...LEASE_GONE,
-        lease: { kind: 'refused', busy: false },
-        problem: why,
-        retryAt: now,
-      }),
-      [{ kind: 'close', peer, channel: lease.channel }],
-    ];
+    return [withVoter(after, peer, refused(why, now)), [{ kind: 'close', peer, channel: lease.channel }]];
   });
 };
 
 const tick = (state: LockState, now: Millis): Next => {
   // Don't wait for a dead peer before asking the others.
-  const [asked, asks] = state.phase.kind === 'asking' ? askOthers(state) : [state, []];
-  const [swept, closed] = sweep(asked, now);
-  if (now < swept.beatAt + swept.options.timing.heartbeatInterval) return [swept, [...asks, ...closed]];
-  const [beaten, beats] = beat({ ...swept, beatAt: now }, voterNames(swept), now);
-  return [beaten, [...asks, ...closed, ...beats]];
+  const asked: Next = state.phase.kind === 'asking' ? askOthers(state) : [state, []];
+  const swept = andThen(asked, (after) => sweep(after, now));
+  if (now < state.beatAt + state.options.timing.heartbeatInterval) return swept;
+  return andThen(swept, (after) => beat({ ...after, beatAt: now }, voterNames(after), now));
 };
 
 const react = (state: LockState, event: LockEvent, now: Millis): Next => {
@@ -96,17 +88,10 @@ const react = (state: LockState, event: LockEvent, now: Millis): Next => {
       return event.line.kind === 'held'
         ? beat(applyEvent(state, event, now), [event.peer], now)
         : [applyEvent(state, event, now), []];
-    case 'step':
-      return state.phase.kind === 'held'
-        ? [
-            {
-              ...state,
-              revision: state.revision + 1,
-              record: { ...state.record, step: event.step, beat: state.beat },
-            },
-            [],
-          ]
-        : [state, []];
+    case 'step': {
+      const record = { ...state.record, step: event.step, beat: state.beat };
+      return [state.phase.kind === 'held' ? { ...state, revision: state.revision + 1, record } : state, []];
+    }
     case 'leave': {
       if (state.phase.kind === 'leaving') return [state, []];
       const { takeover } = state.options;
@@ -124,9 +109,7 @@ const react = (state: LockState, event: LockEvent, now: Millis): Next => {
  * The lock as a pure state machine: state + event -> new state + effects. `now` must never go back, and must include the
  * time the machine was suspended.
  */
-export const transition = (state: LockState, event: LockEvent, now: Millis): [LockState, LockEffect[]] => {
+export const transition = (state: LockState, event: LockEvent, now: Millis): Next => {
   if (state.phase.kind === 'over') return [state, []];
-  const [reacted, effects] = react(state, event, now);
-  const [advanced, more] = advance(reacted, now);
-  return [advanced, [...effects, ...more]];
+  return andThen(react(state, event, now), (after) => advance(after, now));
 };

@@ -81,7 +81,8 @@ export const placeWords = ({ index, of }: Place): string =>
 export const goneWithout = ({ peers, survivors }: LockRecord): readonly PeerId[] =>
   survivors === null ? [] : peers.filter((peer) => !survivors.includes(peer));
 
-type ReadRecord =
+/** `isNewer`: of a later release, so it is never replaced. */
+export type ReadRecord =
   | { readonly kind: 'record'; readonly record: LockRecord }
   | { readonly kind: 'absent' }
   | { readonly kind: 'broken'; readonly why: string; readonly isNewer?: true };

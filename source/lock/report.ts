@@ -1,8 +1,8 @@
 import type { Millis } from '../cluster/connection-problem.ts';
 import type { PeerId } from '../cluster/inventory.ts';
-import { holding, whySuspended } from './maintain.ts';
 import type { LockRecord } from './record.ts';
-import { counts, type LockResult, type LockState, type Voter } from './state.ts';
+import { counts, foreignHolder, type LockResult, type LockState, type Voter, votersThat } from './state.ts';
+import { describeUnfinished } from './unfinished.ts';
 
 /** The state of our lock. */
 export type LockReport = {
@@ -19,6 +19,25 @@ export type LockReport = {
 };
 
 const problemOf = ({ problem }: Voter): string => problem ?? 'its lock does not answer';
+
+/** On how many peers we hold the lock now. */
+export const holding = (state: LockState, now: Millis): number =>
+  votersThat(state, (voter) => counts(voter, state.options.timing, now)).length;
+
+/** Why a lock that we took is suspended now; null if it is held. It may be held again later. */
+const whySuspended = (state: LockState, need: number, now: Millis): string | null => {
+  for (const voter of state.voters.values()) {
+    const foreign = foreignHolder(state, voter);
+    if (foreign !== null) return `${foreign.who} holds the lock on some peers, too`;
+  }
+  const unfinished = describeUnfinished(state);
+  if (unfinished !== null) return `${unfinished}. Pause this change to decide about both`;
+  const have = holding(state, now);
+  return have < need ? `only ${have} of the ${need} peers needed hold it` : null;
+};
+
+export const isHeld = (state: LockState, now: Millis): boolean =>
+  state.phase.kind === 'held' && whySuspended(state, state.phase.need, now) === null;
 
 /** The current step is written to enough peers. Only then may its commands be sent. */
 export const isSettled = (state: LockState, now: Millis): boolean =>
@@ -40,17 +59,11 @@ export const reportOf = (state: LockState, now: Millis): LockReport => {
   const { phase, record } = state;
   const need = 'need' in phase ? phase.need : 0;
   const why = phase.kind === 'held' ? whySuspended(state, need, now) : null;
-  const kinds = {
-    asking: 'taking',
-    leasing: 'taking',
-    writing: 'taking',
-    held: why === null ? 'held' : 'suspended',
-    leaving: 'leaving',
-    over: 'over',
-  } as const;
+  const kind = why === null ? phase.kind : 'suspended';
+  const isTaking = kind === 'asking' || kind === 'leasing' || kind === 'writing';
   const unlocked = [...state.voters].filter(([, voter]) => !counts(voter, state.options.timing, now));
   return {
-    kind: kinds[phase.kind],
+    kind: isTaking ? 'taking' : kind,
     record,
     have: holding(state, now),
     need,

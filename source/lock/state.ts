@@ -81,12 +81,8 @@ export type LockResult =
 
 export type Phase =
   | { readonly kind: 'asking' }
-  | {
-      readonly kind: 'leasing' | 'writing';
-      readonly from: ReadonlyMap<PeerId, Expected>;
-      readonly need: number;
-    }
-  | { readonly kind: 'held'; readonly need: number }
+  | { readonly kind: 'leasing'; readonly from: ReadonlyMap<PeerId, Expected>; readonly need: number }
+  | { readonly kind: 'writing' | 'held'; readonly need: number }
   /** Waits for writes in flight, then removes the records (if `remove`), then frees the leases. */
   | {
       readonly kind: 'leaving';
@@ -147,26 +143,31 @@ export const withVoter = (state: LockState, peer: PeerId, change: Partial<Voter>
   return { ...state, voters: new Map(state.voters).set(peer, { ...voter, ...change }) };
 };
 
+/** Goes on from the next state, and keeps the effects so far. */
+export const andThen = ([state, effects]: Next, act: (state: LockState) => Next): Next => {
+  const [after, more] = act(state);
+  return [after, [...effects, ...more]];
+};
+
 /** Applies `act` to one peer after the other and collects the effects. */
 export const forEachPeer = (
   state: LockState,
   peers: readonly PeerId[],
   act: (state: LockState, peer: PeerId, voter: Voter) => Next,
 ): Next => {
-  let after = state;
-  const effects: LockEffect[] = [];
+  let next: Next = [state, []];
   for (const peer of peers) {
-    const voter = after.voters.get(peer);
-    if (voter === undefined) continue;
-    const [next, more] = act(after, peer, voter);
-    after = next;
-    effects.push(...more);
+    const voter = next[0].voters.get(peer);
+    if (voter !== undefined) next = andThen(next, (after) => act(after, peer, voter));
   }
-  return [after, effects];
+  return next;
 };
 
 /** Sorted: all sessions use the same order, so they race for the same first peer. */
 export const voterNames = (state: LockState): PeerId[] => [...state.voters.keys()].sort();
+
+export const votersThat = (state: LockState, is: (voter: Voter) => unknown): PeerId[] =>
+  [...state.voters].flatMap(([peer, voter]) => (is(voter) ? peer : [])).sort();
 
 export const tokenOf = (state: LockState): string => leaseToken(state.record);
 
@@ -174,7 +175,7 @@ export const isOurs = (state: LockState, record: LockRecord): boolean =>
   leaseToken(record) === leaseToken(state.record);
 
 /** When our lease on this voter expires, by our own clock. */
-export const deadline = (voter: Voter, timing: LockTiming): Millis =>
+const deadline = (voter: Voter, timing: LockTiming): Millis =>
   voter.lease.kind === 'live'
     ? voter.lease.provenAt + timing.leaseTimeout - timing.safetyMargin
     : Number.NEGATIVE_INFINITY;
@@ -194,3 +195,28 @@ export const foreignHolder = (state: LockState, voter: Voter): LockRecord | null
 /** The last known lock of each voter. */
 export const peerLocksOf = (asked: LockState['voters']): PeerLocks =>
   new Map([...asked].flatMap(([peer, { peerLock }]) => (peerLock === null ? [] : [[peer, peerLock]])));
+
+export const ask = (state: LockState, peer: PeerId): Next => [
+  withVoter(state, peer, { asking: true }),
+  [{ kind: 'ask', peer }],
+];
+
+export const openLease = (state: LockState, peer: PeerId, now: Millis): Next => {
+  const channel = state.channels + 1;
+  const after = withVoter(state, peer, { lease: { kind: 'opening', channel, since: now } });
+  return [{ ...after, channels: channel }, [{ kind: 'open', peer, channel, token: tokenOf(state) }]];
+};
+
+export const writeRecord = (state: LockState, peer: PeerId, expected: Expected): Next => {
+  const { record, revision } = state;
+  return [
+    withVoter(state, peer, { writingRevision: revision }),
+    [{ kind: 'write', peer, revision, expected, record }],
+  ];
+};
+
+/** Starts to release. Records are removed before the leases, so nobody sees an unfinished change that is none. */
+export const startLeaving = (state: LockState, result: LockResult, remove: boolean): LockState => ({
+  ...state,
+  phase: { kind: 'leaving', result, remove, asked: false },
+});

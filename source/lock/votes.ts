@@ -2,7 +2,7 @@ import type { Millis } from '../cluster/connection-problem.ts';
 import type { PeerId } from '../cluster/inventory.ts';
 import { majorityOf } from '../cluster/majority.ts';
 import type { Expected } from '../commands/lock/swap.ts';
-import type { PeerLock } from './answers.ts';
+import type { PeerLock, RecordSeen } from './answers.ts';
 import { type LockRecord, type LockStep, mayHaveChanged } from './record.ts';
 
 /** The peers that vote: old list ∪ new list, sorted. */
@@ -51,10 +51,20 @@ export type Decision =
 
 export type TooFew = Extract<Decision, { kind: 'too-few' }>;
 
-const recordAt = (peerLocks: PeerLocks, peer: PeerId): LockRecord | 'absent' | null => {
-  const seen = peerLocks.get(peer);
-  if (seen?.kind !== 'seen' || seen.record.kind === 'broken') return null;
-  return seen.record.kind === 'absent' ? 'absent' : seen.record.record;
+/** Whether a majority of the peers that count for this record has none, or one that `speaksAgainst` it. */
+const mostDeny = (
+  record: LockRecord,
+  peerLocks: PeerLocks,
+  members: readonly PeerId[],
+  speaksAgainst: (other: LockRecord) => boolean,
+): boolean => {
+  const base = record.survivors ?? members;
+  const denying = base.filter((peer) => {
+    const seen = peerLocks.get(peer);
+    if (seen?.kind !== 'seen' || seen.record.kind === 'broken') return false;
+    return seen.record.kind === 'absent' || speaksAgainst(seen.record.record);
+  });
+  return denying.length >= majorityOf(base.length);
 };
 
 /**
@@ -63,32 +73,19 @@ const recordAt = (peerLocks: PeerLocks, peer: PeerId): LockRecord | 'absent' | n
  * Counts current members, not the record's own `peers`, which a single bad peer could invent. A session without a majority
  * wrote only to its survivors, so it takes a majority of those.
  */
-export const isObsolete = (record: LockRecord, peerLocks: PeerLocks, members: readonly PeerId[]): boolean => {
-  const base = record.survivors ?? members;
-  const unchanged = base.filter((peer) => {
-    const at = recordAt(peerLocks, peer);
-    return at !== null && (at === 'absent' || at.id !== record.id || !mayHaveChanged(at));
-  });
-  return unchanged.length >= majorityOf(base.length);
-};
+export const isObsolete = (record: LockRecord, peerLocks: PeerLocks, members: readonly PeerId[]): boolean =>
+  mostDeny(record, peerLocks, members, (other) => other.id !== record.id || !mayHaveChanged(other));
 
 /** Whether a person consented to replace this record. */
-export const isConsented = (
-  takeover: TakeoverConsent | null,
-  seen: Extract<PeerLock, { kind: 'seen' }>['record'],
-): boolean => {
+export const isConsented = (takeover: TakeoverConsent | null, seen: RecordSeen): boolean => {
   if (takeover === null || seen.kind === 'absent') return false;
   if (seen.kind === 'broken') return seen.sum !== null && takeover.broken.includes(seen.sum);
   const { id, epoch } = seen.record;
   return takeover.locks.some((lock) => lock.id === id && epoch <= lock.epoch);
 };
 
-const voterStateOf = (
-  seen: PeerLock | undefined,
-  peerLocks: PeerLocks,
-  members: readonly PeerId[],
-  takeover: TakeoverConsent | null,
-): VoterState => {
+const voterStateOf = (peer: PeerId, peerLocks: PeerLocks, { members, takeover }: Consent): VoterState => {
+  const seen = peerLocks.get(peer);
   if (seen === undefined) return { kind: 'unreachable', why: 'not asked yet' };
   if (seen.kind !== 'seen') return seen;
   const { lease, record } = seen;
@@ -141,13 +138,8 @@ const workOf = ({ id, procedure, target, step, peers, survivors }: LockRecord): 
  * while it wrote it, or a bad peer made it up.
  */
 const isOutvoted = (record: LockRecord, peerLocks: PeerLocks, members: readonly PeerId[]): boolean => {
-  const base = record.survivors ?? members;
   const work = workOf(record);
-  const against = base.filter((peer) => {
-    const at = recordAt(peerLocks, peer);
-    return at !== null && (at === 'absent' || (newerFirst(record, at) <= 0 && workOf(at) !== work));
-  });
-  return against.length >= majorityOf(base.length);
+  return mostDeny(record, peerLocks, members, (at) => newerFirst(record, at) <= 0 && workOf(at) !== work);
 };
 
 export type Consent = {
@@ -164,10 +156,7 @@ export type Consent = {
  * A peer may free a lease before the holder notices, and the holder continues until its own deadline. So a takeover waits
  * until the last heartbeat is older than the lease timeout, by each peer's own clock.
  */
-const tooSoon = (
-  peerLocks: PeerLocks,
-  { takeover, leaseTimeout, silentFor }: Pick<Consent, 'takeover' | 'leaseTimeout' | 'silentFor'>,
-): Decision | null => {
+const tooSoon = (peerLocks: PeerLocks, { takeover, leaseTimeout, silentFor }: Consent): Decision | null => {
   const waits = [...peerLocks.values()].flatMap((seen) => {
     if (seen.kind !== 'seen' || seen.record.kind !== 'record' || seen.lease.kind !== 'free') return [];
     const { record } = seen.record;
@@ -182,10 +171,7 @@ const tooSoon = (
 
 /** Most important first: a live holder, a later release, an unfinished change, a broken record, too few peers. */
 export const decide = (peers: readonly PeerId[], peerLocks: PeerLocks, consent: Consent): Decision => {
-  const stand = peers.map(
-    (peer) =>
-      [peer, voterStateOf(peerLocks.get(peer), peerLocks, consent.members, consent.takeover)] as const,
-  );
+  const stand = peers.map((peer) => [peer, voterStateOf(peer, peerLocks, consent)] as const);
   const where = (kind: VoterState['kind']) =>
     stand.filter(([, one]) => one.kind === kind).map(([peer]) => peer);
   const held = where('held');

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { type Command, commandLine, inputOf, type Outcome } from '../../source/commands/command.ts';
 import { fence, heldBack } from '../../source/commands/lock/fence.ts';
+import { leasePlaces } from '../../source/commands/lock/files.ts';
 import { leaseCommand } from '../../source/commands/lock/lease.ts';
-import { leasePlaces } from '../../source/commands/lock/places.ts';
 import { readLockCommand } from '../../source/commands/lock/read.ts';
 import { removeRecord, swapRecord } from '../../source/commands/lock/swap.ts';
 import { Secret } from '../../source/text/secret.ts';

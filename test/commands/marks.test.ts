@@ -14,10 +14,16 @@ import { readHostFacts } from '../../source/cluster/read-host-facts.ts';
 import { readMark } from '../../source/cluster/removed.ts';
 import { type Command, commandLine, inputOf } from '../../source/commands/command.ts';
 import { writeEnvironmentFile } from '../../source/commands/edit-file.ts';
-import { addMark, marksUnchanged, removeMarks, thenRemoveMarks } from '../../source/commands/marks.ts';
-import { marksConflict, marksUnwritten } from '../../source/commands/marks-script.ts';
+import {
+  addMark,
+  marksConflict,
+  marksUnchanged,
+  marksUnwritten,
+  removeMarks,
+  thenRemoveMarks,
+  weaveRmpeer,
+} from '../../source/commands/marks.ts';
 import { readHostCommand } from '../../source/commands/read-host.ts';
-import { weaveRmpeer } from '../../source/commands/weave.ts';
 import { Secret } from '../../source/text/secret.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { temporaryFolder } from '../support/keys.ts';

@@ -3,18 +3,21 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Command, commandLine } from '../../source/commands/command.ts';
-import { marksConflict, marksUnwritten } from '../../source/commands/marks-script.ts';
+import {
+  marksConflict,
+  marksUnwritten,
+  peerInSight,
+  rmpeerNotRun,
+  weaveRmpeer,
+} from '../../source/commands/marks.ts';
 import { unitDisable, unitPathsArePlain, unitStop, unitText } from '../../source/commands/unit.ts';
 import {
   isWeaveAddress,
-  peerInSight,
   primeUnasked,
-  rmpeerNotRun,
   weaveConnect,
   weaveForget,
   weavePrime,
   weaveReset,
-  weaveRmpeer,
   weaveRunsThere,
   weaveWipe,
 } from '../../source/commands/weave.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Mark } from '../../source/cluster/host-facts.ts';
 import type { PeerReport } from '../../source/cluster/peer-report.ts';
-import { weaveRmpeer } from '../../source/commands/weave.ts';
+import { weaveRmpeer } from '../../source/commands/marks.ts';
 import type { Notes, World } from '../../source/maintenance/checks/check.ts';
 import { procedureOf } from '../../source/maintenance/procedures/index.ts';
 import { whyOptional } from '../../source/maintenance/procedures/procedure.ts';

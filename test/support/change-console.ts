@@ -1,4 +1,4 @@
-import { findGoal } from '../../source/cli/find-goal.ts';
+import { findGoal } from '../../source/cli/upgrade.ts';
 import type { Inventory, PeerId } from '../../source/cluster/inventory.ts';
 import { systemClock } from '../../source/disk/clock.ts';
 import { loadConfig } from '../../source/disk/config.ts';

@@ -1,9 +1,8 @@
 import { readLeaseLine, readLockAnswer, readSwap } from '../../source/lock/answers.ts';
 import { shownToTakeOver } from '../../source/lock/consent.ts';
 import { initialState, transition } from '../../source/lock/lock.ts';
-import { isHeld } from '../../source/lock/maintain.ts';
 import { type LockRecord, recordPrefix, recordText } from '../../source/lock/record.ts';
-import { whyNotSent } from '../../source/lock/report.ts';
+import { isHeld, whyNotSent } from '../../source/lock/report.ts';
 import {
   LOCK_TIMING,
   type LockEffect,

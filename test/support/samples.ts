@@ -1,5 +1,5 @@
 import type { HostState } from '../../source/cluster/host-state.ts';
-import { editExit } from '../../source/commands/edit-file-script.ts';
+import { editExit } from '../../source/commands/edit-file.ts';
 import type { Evidence } from '../../source/lock/consent.ts';
 import { withRecord } from '../../source/maintenance/record/record.ts';
 import type { LockView } from '../../source/session/maintenance/lock-view.ts';

@@ -1,7 +1,16 @@
 import { Secret } from '../../text/secret.ts';
-import { type Command, inputOf, type Outcome } from '../command.ts';
-import { type Claim, FENCE_WORD, FENCED, inputLines, type LockFolders, MINE, OWN, TAKE } from './files.ts';
-import { leasePlaces } from './places.ts';
+import { type Command, changes, inputOf, type Outcome } from '../command.ts';
+import {
+  type Claim,
+  FENCE_WORD,
+  FENCED,
+  inputLines,
+  type LockFolders,
+  leasePlaces,
+  MINE,
+  OWN,
+  TAKE,
+} from './files.ts';
 
 /**
  * `lock.running` stays flocked from the check until the command ends. A takeover needs the same flock, so nobody can
@@ -38,31 +47,19 @@ export const fence = (
   command: Command<'changes'>,
   folders: LockFolders,
   claim: Claim,
-): Command<'changes'> => ({
-  feed: command.feed,
-  showsOutput: command.showsOutput,
-  name: `fenced-${command.name}`,
-  script: SCRIPT,
-  args: [
-    leasePlaces(folders.runtimeDir).folder,
-    folders.stateDir,
-    command.name,
-    command.script,
-    ...command.args,
-  ],
-  input: new Secret(`${inputLines(claim.token, claim.prefix).reveal()}${inputOf(command)}`),
-  effect: 'changes',
-  timeout: command.timeout + 5_000,
-  privileged: true,
-});
+): Command<'changes'> => {
+  const { name, script, timeout, feed, showsOutput } = command;
+  const args = [leasePlaces(folders.runtimeDir).folder, folders.stateDir, name, script, ...command.args];
+  const input = new Secret(`${inputLines(claim.token, claim.prefix).reveal()}${inputOf(command)}`);
+  return changes(`fenced-${name}`, SCRIPT, args, timeout + 5_000, { input, feed, showsOutput });
+};
+
+const REFUSALS = ['lease', 'record', 'busy', 'no-flock'] as const;
 
 /** Why the fence blocked a command. Null if it ran, or if the outcome didn't come from the fence. */
-export const heldBack = (outcome: Outcome): 'lease' | 'record' | 'busy' | 'no-flock' | null => {
+export const heldBack = (outcome: Outcome): (typeof REFUSALS)[number] | null => {
   if (outcome.kind !== 'exited' || outcome.code !== FENCED) return null;
   // A login shell may print a banner first.
   const said = outcome.stdout.trimEnd().split('\n').at(-1);
-  for (const why of ['lease', 'record', 'busy', 'no-flock'] as const) {
-    if (said === `${FENCE_WORD} ${why}`) return why;
-  }
-  return null;
+  return REFUSALS.find((why) => said === `${FENCE_WORD} ${why}`) ?? null;
 };

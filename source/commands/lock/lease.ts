@@ -1,8 +1,7 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
-import type { Command } from '../command.ts';
+import { type Command, changes } from '../command.ts';
 import { quote } from '../quote.ts';
-import { inputLines, LEASE_WORD, OWN } from './files.ts';
-import { IS_LEASE, leasePlaces } from './places.ts';
+import { IS_LEASE, inputLines, LEASE_WORD, leasePlaces, OWN } from './files.ts';
 
 /**
  * Locks our lease on descriptor 9, and those of other releases on the descriptors below. None is written before all are locked.
@@ -70,13 +69,6 @@ export const leaseCommand = (
   lease: { readonly token: string; readonly leaseTimeout: Millis },
 ): Command<'changes'> => {
   const { folder, others } = leasePlaces(runtimeDir);
-  return {
-    name: 'lock-lease',
-    script: LAUNCH,
-    args: [folder, String(Math.max(1, Math.ceil(lease.leaseTimeout / 1000))), ...others],
-    input: inputLines(lease.token),
-    effect: 'changes',
-    timeout: 20_000,
-    privileged: true,
-  };
+  const args = [folder, String(Math.max(1, Math.ceil(lease.leaseTimeout / 1000))), ...others];
+  return changes('lock-lease', LAUNCH, args, 20_000, { input: inputLines(lease.token) });
 };

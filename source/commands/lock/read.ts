@@ -1,6 +1,14 @@
-import type { Command } from '../command.ts';
-import { inputLines, LOCK_WORD, type LockFolders, MOST_BYTES, OWN, SUM } from './files.ts';
-import { IS_LEASE, leasePlaces } from './places.ts';
+import { type Command, reads } from '../command.ts';
+import {
+  IS_LEASE,
+  inputLines,
+  LOCK_WORD,
+  type LockFolders,
+  leasePlaces,
+  MOST_BYTES,
+  OWN,
+  SUM,
+} from './files.ts';
 
 /** A missing folder means "free" only if this account could create it. Of several leases a live one counts, else the newest. */
 const SCRIPT = `runtime=$1 lease=$1/lock other= record=$2/lock.json running=$2/lock.running
@@ -60,13 +68,7 @@ ${LOCK_WORD}' end
  */
 export const readLockCommand = (folders: LockFolders, token = ''): Command<'reads'> => {
   const { folder, others } = leasePlaces(folders.runtimeDir);
-  return {
-    name: 'lock-look',
-    script: SCRIPT,
-    args: [folder, folders.stateDir, ...others],
+  return reads('lock-look', SCRIPT, [folder, folders.stateDir, ...others], 15_000, {
     input: inputLines(token),
-    effect: 'reads',
-    timeout: 15_000,
-    privileged: true,
-  };
+  });
 };

@@ -1,6 +1,5 @@
-import type { Command } from '../command.ts';
-import { inputLines, type LockFolders, MINE, OWN, RECORD_WORD, SUM, TAKE } from './files.ts';
-import { leasePlaces } from './places.ts';
+import { type Command, changes } from '../command.ts';
+import { inputLines, type LockFolders, leasePlaces, MINE, OWN, RECORD_WORD, SUM, TAKE } from './files.ts';
 
 /** The "compare" of compare-and-swap: no record, our own record, or a record with this checksum. */
 export type Expected =
@@ -62,38 +61,20 @@ rm -f -- "$record" || say failed 74
 say swapped 0
 `;
 
+type Removal = { readonly expected: Expected; readonly note: string };
+type Swap = Removal & { readonly token: string; readonly record: string };
+
 /**
  * Compare-and-swap of the record; needs our own live lease. Prints swapped, or why nothing was changed: differs | no-lease |
  * running | guarded | cannot | foreign-folder | foreign-file | no-flock | failed. `note` is a line for `lock.log`.
  */
-export const swapRecord = (
-  folders: LockFolders,
-  swap: {
-    readonly token: string;
-    readonly expected: Expected;
-    readonly record: string;
-    readonly note: string;
-  },
-): Command<'changes'> => ({
-  name: 'lock-record',
-  script: SWAP,
-  args: [leasePlaces(folders.runtimeDir).folder, folders.stateDir, swap.expected.kind],
-  input: inputLines(swap.token, wordOf(swap.expected), swap.note, swap.record),
-  effect: 'changes',
-  timeout: 20_000,
-  privileged: true,
-});
+export const swapRecord = ({ runtimeDir, stateDir }: LockFolders, swap: Swap): Command<'changes'> =>
+  changes('lock-record', SWAP, [leasePlaces(runtimeDir).folder, stateDir, swap.expected.kind], 20_000, {
+    input: inputLines(swap.token, wordOf(swap.expected), swap.note, swap.record),
+  });
 
 /** Removes the record if it is the expected one. Prints the same words as `swapRecord`; `differs` if there is none. */
-export const removeRecord = (
-  folders: LockFolders,
-  removal: { readonly expected: Expected; readonly note: string },
-): Command<'changes'> => ({
-  name: 'lock-release',
-  script: REMOVE,
-  args: [folders.stateDir, removal.expected.kind],
-  input: inputLines(wordOf(removal.expected), removal.note),
-  effect: 'changes',
-  timeout: 20_000,
-  privileged: true,
-});
+export const removeRecord = ({ stateDir }: LockFolders, { expected, note }: Removal): Command<'changes'> =>
+  changes('lock-release', REMOVE, [stateDir, expected.kind], 20_000, {
+    input: inputLines(wordOf(expected), note),
+  });

@@ -9,21 +9,13 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { guideUnit } from '../../commands/unit.ts';
 
 /** The documented unit of Weave Net. */
-export const documentedUnit = `[Unit]
-Description=Weave Network
-Documentation=http://docs.weave.works/weave/latest_release/
-Requires=docker.service
-After=docker.service
-[Service]
-EnvironmentFile=-/etc/sysconfig/weave
-ExecStartPre=/usr/local/bin/weave launch --no-restart $PEERS
-ExecStart=/usr/bin/docker attach weave
-ExecStop=/usr/local/bin/weave stop
-[Install]
-WantedBy=multi-user.target
-`;
+export const documentedUnit = guideUnit({
+  weave: '/usr/local/bin/weave',
+  environmentFile: '/etc/sysconfig/weave',
+});
 
 /** Paths on a host, relative to its root folder. */
 export const places = {

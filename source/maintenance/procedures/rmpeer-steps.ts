@@ -1,7 +1,7 @@
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { NO_HOST } from '../../cluster/removed.ts';
-import { addMark, marksUnchanged } from '../../commands/marks.ts';
-import { isPeerName, isWeaveAddress, rmpeerNotRun, weaveRmpeer } from '../../commands/weave.ts';
+import { addMark, marksUnchanged, rmpeerNotRun, weaveRmpeer } from '../../commands/marks.ts';
+import { isPeerName, isWeaveAddress } from '../../commands/weave.ts';
 import type { Notes, World } from '../checks/check.ts';
 import {
   chosenExecutor,

@@ -7,6 +7,8 @@ import { type LockStep, leaseToken, recordPrefix } from '../../lock/record.ts';
 import { hasAnswered, isSettled, type LockReport, reportOf, whyNotSent } from '../../lock/report.ts';
 import type { LockEvent, LockOptions, LockResult } from '../../lock/state.ts';
 import type { Clock, LiveChannel } from '../../ports.ts';
+import { oneByOne } from '../../queue.ts';
+import { createNews, until } from '../news.ts';
 import { type LockPorts, perform } from './perform.ts';
 
 /** Permission to send one command to a peer now, or why not. */
@@ -32,8 +34,8 @@ export interface HeldLock {
 }
 
 interface NewLock extends HeldLock {
-  /** Null once the lock is held, or why it couldn't be taken. */
-  readonly taken: Promise<LockResult | null>;
+  /** Once the lock is held, or with why it couldn't be taken. */
+  readonly taken: Promise<LockResult | 'held'>;
 }
 
 /**
@@ -56,38 +58,23 @@ export const suspendAwareClock = (clock: Pick<Clock, 'now' | 'wall'>): (() => Mi
 export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock): NewLock => {
   const now = suspendAwareClock(clock);
   const channels = new Map<number, LiveChannel>();
-  const listeners = new Set<(report: LockReport) => void>();
-  const waiting = new Set<() => void>();
-  const inbox: LockEvent[] = [];
+  const [reports, events] = [createNews<LockReport>(), createNews()];
   let state = initialState(options);
   let kind = reportOf(state, now()).kind;
-  let busy = false;
   let cancelTick = () => {};
 
-  const notify = (): void => {
+  const dispatch = oneByOne((event: LockEvent) => {
+    if (state.phase.kind === 'over') return;
+    const [after, effects] = transition(state, event, now());
+    state = after;
+    for (const effect of effects) perform(effect, state, channels, ports, dispatch);
+    if (after.phase.kind === 'over') cancelTick();
     const report = reportOf(state, now());
     const isNews = report.kind !== kind && ['held', 'suspended', 'over'].includes(report.kind);
     kind = report.kind;
-    if (isNews) for (const listener of [...listeners]) listener(report);
-    for (const check of [...waiting]) check();
-  };
-
-  /** An effect may dispatch synchronously, so events go through a queue. */
-  const dispatch = (event: LockEvent): void => {
-    inbox.push(event);
-    if (busy) return;
-    busy = true;
-    for (let next = inbox.shift(); next !== undefined; next = inbox.shift()) {
-      if (state.phase.kind === 'over') continue;
-      const [after, effects] = transition(state, next, now());
-      state = after;
-      for (const effect of effects)
-        perform(effect, { options, record: state.record, channels }, ports, dispatch);
-      if (after.phase.kind === 'over') cancelTick();
-      notify();
-    }
-    busy = false;
-  };
+    if (isNews) reports.tell(report);
+    events.tell();
+  });
 
   const tick = (): void => {
     if (state.phase.kind === 'over') return;
@@ -95,48 +82,32 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
     dispatch({ kind: 'tick' });
   };
 
-  /** Calls `found` after each event and resolves with its first result. */
-  const until = <T>(found: () => T | undefined): Promise<T> =>
-    new Promise((resolve) => {
-      const check = (): void => {
-        const value = found();
-        if (value === undefined) return;
-        waiting.delete(check);
-        resolve(value);
-      };
-      waiting.add(check);
-      check();
-    });
-
-  const result = (): LockResult | undefined => (state.phase.kind === 'over' ? state.phase.result : undefined);
+  const result = (): LockResult | null => (state.phase.kind === 'over' ? state.phase.result : null);
 
   cancelTick = clock.after(options.timing.heartbeatInterval / 2, tick);
   dispatch({ kind: 'start' });
 
   return {
-    taken: until(() => (kind === 'held' ? null : result())),
+    taken: until<LockResult | 'held'>(events, () => (kind === 'held' ? kind : result())),
     report: () => reportOf(state, now()),
-    subscribe: (listener) => {
-      listeners.add(listener);
-      return () => listeners.delete(listener);
-    },
+    subscribe: reports.subscribe,
     announce: (step, limit = 15_000) => {
       const ends = now() + limit;
       dispatch({ kind: 'step', step });
       const wanted = state.revision;
-      return until(() => {
+      return until(events, () => {
         if (state.revision !== wanted || now() >= ends || reportOf(state, now()).kind !== 'held')
           return false;
-        return isSettled(state, now()) ? true : undefined;
+        return isSettled(state, now()) ? true : null;
       });
     },
     prove: (peer, limit = 5_000) => {
       const ends = now() + limit;
       dispatch({ kind: 'prove' });
       const { beat } = state;
-      return until(() => {
+      return until(events, () => {
         if (hasAnswered(state, peer, beat)) return true;
-        return state.phase.kind !== 'held' || now() >= ends ? false : undefined;
+        return state.phase.kind !== 'held' || now() >= ends ? false : null;
       });
     },
     fenceOf: (peer) => {
@@ -149,7 +120,7 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
     },
     leave: (how) => {
       dispatch({ kind: 'leave', how });
-      return until(result);
+      return until(events, result);
     },
   };
 };

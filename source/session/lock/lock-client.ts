@@ -111,6 +111,6 @@ export const createLockClient = (
   acquire: async (request) => {
     const lock = startLock(optionsOf(request, newName, timing), ports, clock);
     const result = await lock.taken;
-    return result === null ? { ok: true, lock } : { ok: false, result };
+    return result === 'held' ? { ok: true, lock } : { ok: false, result };
   },
 });

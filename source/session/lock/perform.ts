@@ -6,7 +6,7 @@ import { readLockCommand } from '../../commands/lock/read.ts';
 import { removeRecord, swapRecord } from '../../commands/lock/swap.ts';
 import { type PeerLock, readLeaseLine, readLockAnswer, readSwap, whyNoAnswer } from '../../lock/answers.ts';
 import { type LockRecord, leaseToken, recordPrefix, recordText } from '../../lock/record.ts';
-import type { LockEffect, LockEvent, LockOptions } from '../../lock/state.ts';
+import type { LockEffect, LockEvent, LockState } from '../../lock/state.ts';
 import type { ChangingShell, LiveChannel, RemoteShell } from '../../ports.ts';
 
 export type LockPeerPorts = {
@@ -36,15 +36,8 @@ const noteOf = (did: string, record: LockRecord): string => {
 /** Runs an effect of the state machine and dispatches the answer. `channels`: open leases by number. */
 export const perform = (
   effect: LockEffect,
-  {
-    options,
-    record,
-    channels,
-  }: {
-    readonly options: LockOptions;
-    readonly record: LockRecord;
-    readonly channels: Map<number, LiveChannel>;
-  },
+  { options, record }: LockState,
+  channels: Map<number, LiveChannel>,
   ports: LockPorts,
   dispatch: (event: LockEvent) => void,
 ): void => {
@@ -63,10 +56,7 @@ export const perform = (
       return;
     case 'open': {
       const { channel, token } = effect;
-      const command = leaseCommand(at.folders.runtimeDir, {
-        token,
-        leaseTimeout: options.timing.leaseTimeout,
-      });
+      const command = leaseCommand(at.folders.runtimeDir, { ...options.timing, token });
       const live = at.change.open(command, (raw) => {
         const line = readLeaseLine(raw);
         if (line !== null) dispatch({ kind: 'line', peer, channel, line });

@@ -11,29 +11,15 @@ import type { Session } from '../model.ts';
 type LockOwner = 'this-console' | 'you' | 'other';
 
 /** The state of the lock, for people. */
-export type LockView =
-  | { readonly kind: 'free' }
-  | {
-      readonly kind: 'held';
-      /** Null while somebody is just taking the lock. */
-      readonly record: LockRecord | null;
-      readonly whose: LockOwner;
-      readonly evidence: readonly Evidence[];
-    }
+export type LockView = { readonly kind: 'free' } | (Unfree & { readonly evidence: readonly Evidence[] });
+
+type Unfree =
+  /** `record` is null while somebody is just taking the lock. */
+  | { readonly kind: 'held'; readonly record: LockRecord | null; readonly whose: LockOwner }
   /** An unfinished change: its console is gone. */
-  | {
-      readonly kind: 'left-behind';
-      readonly record: LockRecord;
-      readonly whose: LockOwner;
-      readonly evidence: readonly Evidence[];
-    }
-  | {
-      readonly kind: 'broken' | 'too-few' | 'unknown';
-      readonly why: string;
-      /** A later release wrote it, so it can't be unlocked here. */
-      readonly isNewer?: true;
-      readonly evidence: readonly Evidence[];
-    };
+  | { readonly kind: 'left-behind'; readonly record: LockRecord; readonly whose: LockOwner }
+  /** `isNewer`: a later release wrote it, so it can't be unlocked here. */
+  | { readonly kind: 'broken' | 'too-few' | 'unknown'; readonly why: string; readonly isNewer?: true };
 
 export const isLocked = (lock: LockView): boolean => ['held', 'left-behind', 'broken'].includes(lock.kind);
 
@@ -62,10 +48,8 @@ export const lockViewOf = (
     case 'held':
       return { kind: 'held', record: decision.by, whose: ownerOf(decision.by), evidence };
     case 'left-behind':
-    case 'too-soon': {
-      const { record } = decision;
-      return { kind: 'left-behind', record, whose: ownerOf(record), evidence };
-    }
+    case 'too-soon':
+      return { kind: 'left-behind', record: decision.record, whose: ownerOf(decision.record), evidence };
     case 'broken': {
       const problem = evidence.find(({ peer }) => peer === decision.peers[0])?.problem;
       return {
@@ -96,20 +80,11 @@ export const followLock = (session: Pick<Session, 'setChange'>, view: LockView):
   return view;
 };
 
-const documentStates = {
-  free: 'free',
-  held: 'held',
-  'left-behind': 'left-behind',
-  broken: 'unreadable',
-  'too-few': 'unknown',
-  unknown: 'unknown',
-} as const;
-
 /** The lock in `status --json`. */
 export const lockDocument = (view: LockView): StatusDocument['lock'] => {
   const record = 'record' in view ? view.record : null;
   return {
-    state: documentStates[view.kind],
+    state: view.kind === 'broken' ? 'unreadable' : view.kind === 'too-few' ? 'unknown' : view.kind,
     who: record?.who ?? null,
     own: record === null || !('whose' in view) ? null : view.whose !== 'other',
     procedure: record?.procedure ?? null,

@@ -15,15 +15,18 @@ import {
   type Next,
   needsNoResume,
   notesToRecord,
+  stepAt,
   stepsOf,
 } from '../../maintenance/run/run-steps.ts';
 import { placeIn, stagesOf } from '../../maintenance/run/stages.ts';
 import { transition } from '../../maintenance/run/transition.ts';
 import type { ChangingShell, Clock, RemoteShell } from '../../ports.ts';
+import { oneByOne } from '../../queue.ts';
 import { cleanLines } from '../../text/clean.ts';
 import { messageOf } from '../../text/words.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import type { Session } from '../model.ts';
+import { createNews } from '../news.ts';
 import { changeWithProgress } from '../transfer.ts';
 import type { Maintenance, MaintenanceModel } from './model.ts';
 
@@ -77,27 +80,16 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
   let output: readonly string[] = [];
   let entries = changing?.entries ?? [];
   let model: MaintenanceModel;
-  const listeners = new Set<() => void>();
-  let finish = () => {};
-  const ended = new Promise<void>((resolve) => {
-    finish = resolve;
-  });
+  const news = createNews();
+  const { promise: ended, resolve: finish } = Promise.withResolvers<void>();
 
-  const stepsNow = () => stepsOf(run);
   const stamp = () => ({ at: new Date(clock.wall()).toISOString(), run: run.id });
   const entryOf = (effect: Exclude<RunEffect, { kind: 'inspect' }>) =>
     entryFor(effect, run, { log: entries, at: stamp().at, resume: changing?.resume ?? '' });
 
   const publish = () => {
-    model = {
-      run,
-      steps: stepsNow(),
-      log: entries,
-      output,
-      reason: parts.reason,
-      now: clock.now(),
-    };
-    for (const listener of [...listeners]) listener();
+    model = { run, steps: stepsOf(run), log: entries, output, reason: parts.reason, now: clock.now() };
+    news.tell();
   };
 
   const print = (lines: readonly string[]) => {
@@ -140,7 +132,7 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
 
   /** `renews`: the readings only become old, so one that is under way is enough. */
   const readHosts = (hosts: readonly PeerId[], renews = false) => {
-    const step = stepsNow()[run.at]?.id;
+    const step = stepAt(run)?.id;
     for (const host of hosts) {
       const current = reading.get(host);
       if (current !== undefined) {
@@ -250,21 +242,11 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
     }
   };
 
-  const inbox: RunEvent[] = [];
-  let isBusy = false;
-  /** An effect may dispatch synchronously, so events go through a queue. */
-  const dispatch = (event: RunEvent) => {
-    inbox.push(event);
-    if (isBusy) return;
-    isBusy = true;
-    for (let next = inbox.shift(); next !== undefined; next = inbox.shift()) {
-      const [after, effects] = transition(run, next, clock.now());
-      run = after;
-      for (const effect of effects) perform(effect);
-    }
-    isBusy = false;
-    publish();
-  };
+  const dispatch = oneByOne((event: RunEvent) => {
+    const [after, effects] = transition(run, event, clock.now());
+    run = after;
+    for (const effect of effects) perform(effect);
+  }, publish);
 
   const stopView = session.subscribe(() => {
     cancelView ??= clock.after(viewInterval, () => {
@@ -306,13 +288,5 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
   for (const effect of firstEffects) perform(effect);
   publish();
 
-  return {
-    snapshot: () => model,
-    subscribe: (listener) => {
-      listeners.add(listener);
-      return () => listeners.delete(listener);
-    },
-    send: dispatch,
-    ended,
-  };
+  return { snapshot: () => model, subscribe: news.subscribe, send: dispatch, ended };
 };

@@ -11,35 +11,27 @@ import {
   procedures,
 } from '../../maintenance/procedures/index.ts';
 import { whyImpossible } from '../../maintenance/procedures/possible.ts';
-import { type Goal, goalIn } from '../../maintenance/procedures/upgrade-goal.ts';
+import { goalIn } from '../../maintenance/procedures/upgrade-goal.ts';
 import { openRun, resumeRun } from '../../maintenance/run/open-run.ts';
 import type { Clock } from '../../ports.ts';
 import type { LockRequest, LockStatus } from '../lock/lock-client.ts';
 import type { Session } from '../model.ts';
+import { until } from '../news.ts';
 import { followLock, type LockView, lockViewOf } from './lock-view.ts';
-import type { MaintenanceService, ServiceParts } from './model.ts';
+import type { ChangeRequest, MaintenanceService, ServiceParts } from './model.ts';
 import { startChange, startPlan } from './start.ts';
-import { type Minority, refuse, takeLock } from './take-lock.ts';
+import { type Minority, outdated, refuse, takeLock } from './take-lock.ts';
 
 /** How long a change waits for the files of slow hosts, in ms. */
 const patience = 20_000;
 
-const outdated = 'The lock has changed in the meantime: check it again.';
-
 /** Waits until the PEERS files were read: they say who is a member. */
-const untilFilesRead = (session: Session, clock: Clock): Promise<void> =>
-  new Promise((resolve) => {
-    const ends: (() => void)[] = [];
-    const end = () => {
-      for (const each of ends) each();
-      resolve();
-    };
-    const check = () => {
-      if (session.filesRead()) end();
-    };
-    ends.push(session.subscribe(check), clock.after(patience, end));
-    check();
-  });
+const untilFilesRead = async (session: Session, clock: Clock): Promise<void> => {
+  const { promise: tooLate, resolve } = Promise.withResolvers<boolean>();
+  const cancel = clock.after(patience, () => resolve(false));
+  await until(session, () => session.filesRead() || null, tooLate);
+  cancel();
+};
 
 /** `instead`: what to do if a majority doesn't answer. */
 const majorityOnly = (kind: ChangeKind, instead: string): string | null =>
@@ -52,6 +44,8 @@ const targetHosts = (target: string | null): readonly PeerId[] =>
   target === null || isPeerName(target) ? [] : [target];
 
 const recordOf = (view: LockView) => ('record' in view ? view.record : null);
+
+type About = Pick<ChangeRequest, 'target' | 'reason'>;
 
 export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
   const { session, clock, who, host, version } = parts;
@@ -69,20 +63,10 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
     const { inventory, view } = session.snapshot();
     return hostsFor(kind, inventory, view);
   };
-  const procedureFor = (
-    kind: ChangeKind,
-    hosts: readonly InventoryPeer[],
-    target: string | null,
-    id: string,
-    goal: Goal | undefined,
-  ) =>
-    procedureOf(
-      kind,
-      hosts,
-      hostOf(target) ?? target,
-      id,
-      goal && { goal, known: session.snapshot().inventory.hosts },
-    );
+  const procedureFor = ({ kind, target, goal }: ChangeRequest, id: string, hosts = hostsOf(kind)) => {
+    const upgrade = goal && { goal, known: session.snapshot().inventory.hosts };
+    return procedureOf(kind, hosts, hostOf(target) ?? target, id, upgrade);
+  };
 
   let ownSession: string | null = null;
   const viewOf = (status: LockStatus) => lockViewOf(status, { who: me, session: ownSession });
@@ -102,8 +86,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
   const requestOf = (
     procedure: string,
     hosts: readonly InventoryPeer[],
-    target: PeerId | null,
-    reason: string,
+    { target, reason }: About,
   ): LockRequest => {
     const voters = [...new Set([...members(), ...hosts.map(({ address }) => address)])];
     return {
@@ -136,35 +119,30 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
     findGoal: parts.findGoal,
     forget: (target) => {
       const { inventory } = session.snapshot();
-      if (strangers.delete(target))
-        session.setInventory({
-          ...inventory,
-          hosts: inventory.hosts.filter(({ address }) => address !== target),
-        });
+      const hosts = inventory.hosts.filter(({ address }) => address !== target);
+      if (strangers.delete(target)) session.setInventory({ ...inventory, hosts });
     },
-    plan: ({ kind, target, goal }) => {
-      const wrong = whyImpossible(kind, target, session.snapshot());
+    plan: (change) => {
+      const wrong = whyImpossible(change.kind, change.target, session.snapshot());
       if (wrong !== null) return refuse(wrong);
-      const procedure = procedureFor(kind, hostsOf(kind), target, 'plan', goal);
-      return { ok: true, maintenance: startPlan(parts, procedure) };
+      return { ok: true, maintenance: startPlan(parts, procedureFor(change, 'plan')) };
     },
     lock: async () => followLock(session, (await readLock()).view),
-    begin: async ({ kind, target, reason, goal }, survivors, decided) => {
+    begin: async (change, consent, decided) => {
+      const { kind, target } = change;
       await untilFilesRead(session, clock);
       const wrong = whyImpossible(kind, target, session.snapshot());
       if (wrong !== null) return refuse(wrong);
       const hosts = hostsOf(kind);
-      const taken = await take(requestOf(kind, hosts, target, reason), {
-        forbidden: majorityOnly(kind, 'Remove the dead peers first.'),
-        consent: survivors,
-      });
+      const forbidden = majorityOnly(kind, 'Remove the dead peers first.');
+      const taken = await take(requestOf(kind, hosts, change), { forbidden, consent });
       if (!taken.ok) return taken;
       const { id } = taken.lock.report().record;
-      const procedure = procedureFor(kind, hosts, target, id, goal);
+      const procedure = procedureFor(change, id, hosts);
       const first = openRun(id, procedure, clock.now(), decided);
       return { ok: true, maintenance: startChange(parts, taken.lock, procedure, first) };
     },
-    resume: async (shown, survivors) => {
+    resume: async (shown, consent) => {
       const { status, view } = await readLock(shown.target);
       const record = view.kind === 'left-behind' ? view.record : null;
       const { takeover } = status;
@@ -195,24 +173,21 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
           `${added.join(' ')} became a peer after ${record.who} started this, and was not checked. Force unlock, then start anew.`,
           view,
         );
-      const request = requestOf(kind, hosts, target, reason);
+      const request = {
+        ...requestOf(kind, hosts, record),
+        takeover: { consent: takeover, step: record.step },
+      };
+      const forbidden = majorityOnly(kind, 'Force unlock, then remove the dead peers.');
       const taken = await take(
-        {
-          ...request,
-          peers: [...request.peers, ...record.peers],
-          takeover: { consent: takeover, step: record.step },
-        },
-        {
-          forbidden: majorityOnly(kind, 'Force unlock, then remove the dead peers.'),
-          consent: survivors,
-        },
+        { ...request, peers: [...request.peers, ...record.peers] },
+        { forbidden, consent },
       );
       if (!taken.ok) return taken;
-      const procedure = procedureFor(kind, hosts, target, id, goal);
+      const procedure = procedureFor({ kind, target, reason, goal }, id, hosts);
       const first = resumeRun(record, procedure, clock.now());
       return { ok: true, maintenance: startChange(parts, taken.lock, procedure, first, record) };
     },
-    breakLock: async (shown, typed, reason, survivors) => {
+    breakLock: async (shown, typed, reason, consent) => {
       const { status, view } = await readLock();
       const { takeover } = status;
       if (view.kind === 'held')
@@ -223,12 +198,10 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       const { cluster } = session.snapshot().view;
       const agreed = consentToTakeover(takeover, { typed, reason, cluster });
       if (!agreed.ok) return refuse(agreed.why, view);
+      const request = requestOf('break-lock', [], { target: null, reason });
       const taken = await take(
-        {
-          ...requestOf('break-lock', [], null, reason),
-          takeover: { consent: agreed.consent, step: null },
-        },
-        { forbidden: null, consent: survivors },
+        { ...request, takeover: { consent: agreed.consent, step: null } },
+        { forbidden: null, consent },
       );
       if (!taken.ok) return taken;
       await taken.lock.leave('release');

@@ -1,6 +1,7 @@
 import { consentToSurvivors, noSurvivors } from '../../lock/consent.ts';
 import { type TooFew, voters } from '../../lock/votes.ts';
 import type { Clock } from '../../ports.ts';
+import { endSentence, upper } from '../../text/words.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import type { LockClient, LockRequest, LockStatus } from '../lock/lock-client.ts';
 import type { LockView } from './lock-view.ts';
@@ -19,8 +20,9 @@ export const refuse = (
   shortage: TooFewPeers | null = null,
 ): Refusal => ({ ok: false, why, lock, shortage });
 
-const sentence = (clause: string): string =>
-  `${clause.charAt(0).toUpperCase()}${clause.slice(1)}`.replace(/\.?$/, '.');
+const sentence = (clause: string): string => endSentence(upper(clause));
+
+export const outdated = 'The lock has changed in the meantime: check it again.';
 
 const retryTime = 15_000;
 
@@ -60,7 +62,7 @@ export const takeLock = async (
         return refuseNow(`${failed}: ${why.have} of ${count} can be locked, ${why.need} are needed.`, why);
       }
       const isOutdated = why?.kind === 'raced' && request.takeover !== undefined;
-      return refuseNow(isOutdated ? 'The lock has changed in the meantime: check it again.' : `${failed}.`);
+      return refuseNow(isOutdated ? outdated : `${failed}.`);
     }
     const wait = why?.kind === 'too-soon' ? why.wait : 300 + 700 * clock.random();
     await new Promise<void>((resolve) => clock.after(Math.min(wait, 2000), resolve));

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { readHostFacts } from '../../../source/cluster/read-host-facts.ts';
 import { dockerObstacle, imageObstacle } from '../../../source/cluster/start-obstacles.ts';
-import { primeUnasked, rmpeerNotRun } from '../../../source/commands/weave.ts';
+import { rmpeerNotRun } from '../../../source/commands/marks.ts';
+import { primeUnasked } from '../../../source/commands/weave.ts';
 import { type Release, releases } from '../../../source/demo/releases.ts';
 import { recorded } from './hosts.ts';
 

@@ -10,7 +10,7 @@ import { fence } from '../../../source/commands/lock/fence.ts';
 import { leaseCommand } from '../../../source/commands/lock/lease.ts';
 import { readLockCommand } from '../../../source/commands/lock/read.ts';
 import { removeRecord, swapRecord } from '../../../source/commands/lock/swap.ts';
-import { addMark, removeMarks, thenRemoveMarks } from '../../../source/commands/marks.ts';
+import { addMark, removeMarks, thenRemoveMarks, weaveRmpeer } from '../../../source/commands/marks.ts';
 import { readHostCommand, readLogCommand } from '../../../source/commands/read-host.ts';
 import { reportCommand } from '../../../source/commands/report.ts';
 import * as unit from '../../../source/commands/unit.ts';
@@ -91,7 +91,7 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
   );
   const [, name = ''] = /"Name":"(.*?)"/.exec(answers['running: report']?.stdout ?? '') ?? [];
   const mark = { name, address: b.address, nickname: 'b', run: 'tour', executor: a.address };
-  await ask('running', a, addMark(a, mark), weave.weaveRmpeer(a, mark));
+  await ask('running', a, addMark(a, mark), weaveRmpeer(a, mark));
 
   const scripts = readHostCommand(a, '', { upgrade: true, packages: true });
   const own = (await send(hosts, a, upgrade.sendScript(a, 'installed')).end()).stdout.replace(/.*\n/, '');
@@ -137,7 +137,7 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
     ...everyWeaveCall(b, a),
     weave.weavePrime(b),
     weave.weaveReset(b),
-    weave.weaveRmpeer(b, mark),
+    weaveRmpeer(b, mark),
   );
   await ask('name does not resolve', b, write(b, sha256(both), typo), unit.unitStart(b), readHostCommand(b));
   await ask(
@@ -148,7 +148,7 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
     readHostCommand(b),
     weave.weaveWipe(b),
   );
-  await ask('peer is gone', a, weave.weaveRmpeer(a, mark), removeMarks(a, [name]));
+  await ask('peer is gone', a, weaveRmpeer(a, mark), removeMarks(a, [name]));
 
   await hosts.stopDocker(b);
   await ask(

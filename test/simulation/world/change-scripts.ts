@@ -1,6 +1,6 @@
-import { editExit } from '../../../source/commands/edit-file-script.ts';
-import { marksConflict } from '../../../source/commands/marks-script.ts';
-import { peerInSight, weaveRunsThere } from '../../../source/commands/weave.ts';
+import { editExit } from '../../../source/commands/edit-file.ts';
+import { marksConflict, peerInSight } from '../../../source/commands/marks.ts';
+import { weaveRunsThere } from '../../../source/commands/weave.ts';
 import { type Result, result } from '../../../source/demo/commands/command.ts';
 import { places } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';

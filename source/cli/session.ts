@@ -1,0 +1,59 @@
+import packageJson from '../../package.json' with { type: 'json' };
+import type { ClusterView } from '../cluster/cluster-view.ts';
+import type { Inventory } from '../cluster/inventory.ts';
+import { wasRead } from '../cluster/peer-state.ts';
+import { systemClock } from '../disk/clock.ts';
+import { journalFolder, openJournal } from '../disk/journal.ts';
+import { me, newName } from '../disk/names.ts';
+import { createLockClient } from '../session/lock/lock-client.ts';
+import type { MaintenanceService } from '../session/maintenance/model.ts';
+import { openMaintenance } from '../session/maintenance/service.ts';
+import type { Session } from '../session/model.ts';
+import { openSession } from '../session/session.ts';
+import type { Cluster } from './cluster.ts';
+import { type Connections, connect } from './connect.ts';
+import { findGoal } from './upgrade.ts';
+
+/** How long to wait for slow hosts once every peer was polled, in ms. */
+const hostTimeout = 5000;
+
+/** Says whether the first state is complete: every peer was polled, and its host was read or takes too long. */
+export const createIsRead = (): ((view: ClusterView, now: number) => boolean) => {
+  let polledAt: number | null = null;
+  return ({ peers }, now) => {
+    if (peers.some(({ host }) => host.poll === null)) return false;
+    polledAt ??= now;
+    return peers.every(wasRead) || now - polledAt > hostTimeout;
+  };
+};
+
+/** Watches the cluster while `work` runs. */
+export const withSession = async <T>(
+  inventory: Inventory,
+  work: (session: Session, connections: Connections) => Promise<T>,
+): Promise<T> => {
+  const connections = await connect(inventory);
+  const session = openSession(connections.parts);
+  return work(session, connections).finally(session.stop);
+};
+
+export const maintenanceServiceOf = (
+  { read, change }: Connections,
+  session: Session,
+  { hostAt, addHost }: Pick<Cluster, 'hostAt' | 'addHost'>,
+  resume?: string,
+): MaintenanceService =>
+  openMaintenance({
+    session,
+    clock: systemClock,
+    lockClient: (ports) => createLockClient(ports, systemClock, newName),
+    read,
+    change,
+    findGoal: (wish) => findGoal(wish, { ...session.snapshot(), read }),
+    stranger: hostAt,
+    openJournal: (run) => openJournal(journalFolder(), run),
+    ...me(),
+    version: packageJson.version,
+    resume,
+    onAdded: addHost,
+  });
