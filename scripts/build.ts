@@ -1,9 +1,11 @@
-import { chmod, rm } from 'node:fs/promises';
+import { chmod, rm, writeFile } from 'node:fs/promises';
 import { bundleProgram } from './bundle.ts';
+import { licenceFile, licenceList, partsOf } from './licences.ts';
 
 /** Where the bundle goes; another folder where `dist` is in use. */
 const outdir = process.argv[2] ?? 'dist';
 
 await rm(outdir, { recursive: true, force: true });
-await bundleProgram(outdir);
+const metafile = await bundleProgram(outdir);
+await writeFile(`${outdir}/${licenceFile}`, licenceList(partsOf(metafile)));
 await chmod(`${outdir}/cli.js`, 0o755);

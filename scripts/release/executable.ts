@@ -1,8 +1,8 @@
 import { chmodSync, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fillLastPage, strip } from './elf.ts';
 import { type Architecture, nodeFor, runsHere } from './node.ts';
 import { run } from './script.ts';
-import { strip } from './strip.ts';
 
 /** Adds an executable to the folder that `bundleProgram` has filled. Returns its name. */
 export const buildExecutable = (architecture: Architecture, folder: string): string => {
@@ -11,7 +11,9 @@ export const buildExecutable = (architecture: Architecture, folder: string): str
   const node = (...args: string[]) => run(process.execPath, args, { cwd: folder, env: {} });
   const hasCode = runsHere(architecture);
 
-  writeFileSync(join(folder, 'node'), strip(nodeFor(architecture, folder)));
+  const base = strip(nodeFor(architecture, folder));
+  fillLastPage(base);
+  writeFileSync(join(folder, 'node'), base);
   // The seed orders the hash tables in the code. The executable reorders them by a random seed of its own.
   if (hasCode) node('--random-seed=1', join(import.meta.dirname, 'compile.ts'));
   const settings = {

@@ -1,0 +1,59 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Metafile } from 'esbuild';
+
+export type Part = {
+  readonly name: string;
+  readonly version: string;
+  readonly licence: string;
+  readonly text: string;
+};
+
+/** The folders of all packages with code in the bundle. */
+export const bundledPackages = ({ outputs }: Metafile): readonly string[] => [
+  ...new Set(
+    Object.values(outputs)
+      .flatMap(({ inputs }) => Object.entries(inputs))
+      .filter(([, { bytesInOutput }]) => bytesInOutput > 0)
+      .flatMap(([path]) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []),
+  ),
+];
+
+type Manifest = { name: string; version: string; license?: string; licenses?: { type: string }[] };
+
+export const readPart = (folder: string): Part => {
+  const { name, version, license, licenses }: Manifest = JSON.parse(
+    readFileSync(join(folder, 'package.json'), 'utf8'),
+  );
+  const own = readdirSync(folder).filter((file) => /^(licen[cs]e|copying|notice)\b/i.test(file));
+  const added = `licences/${name}.txt`;
+  const files = [...own.sort().map((file) => join(folder, file)), join(import.meta.dirname, added)].filter(
+    existsSync,
+  );
+  if (files.length === 0)
+    throw new Error(`${name} comes without the text of its licence. Put it into scripts/${added}.`);
+  return {
+    name,
+    version,
+    licence: license ?? licenses?.map(({ type }) => type).join(' OR ') ?? 'see its text',
+    text: files.map((file) => readFileSync(file, 'utf8').trimEnd()).join('\n\n'),
+  };
+};
+
+/** The program itself, and its packages. */
+export const partsOf = (metafile: Metafile): readonly Part[] =>
+  ['.', ...bundledPackages(metafile)].map(readPart);
+
+export const licenceFile = 'LICENSES.txt';
+
+/** One line for each part, then all texts. */
+export const licenceList = (parts: readonly Part[]): string => {
+  const texts = new Map(
+    parts.map(({ name, version, licence, text }) => [`${name} ${version} (${licence})`, text]),
+  );
+  const titles = [...texts.keys()].sort();
+  return [
+    `weave-console contains:\n\n${titles.join('\n')}\n`,
+    ...titles.map((title) => `==== ${title} ====\n\n${texts.get(title)}\n`),
+  ].join('\n');
+};

@@ -1,0 +1,31 @@
+import { createReadStream, createWriteStream, linkSync, mkdirSync, mkdtempSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { createGzip } from 'node:zlib';
+import { run } from './script.ts';
+
+/**
+ * Packs files, given by their place in the archive. Nothing of this machine gets in: no owner, umask or clock.
+ * It has no entries for folders, so that unpacking leaves the modes in /usr/local alone.
+ */
+export const writeArchive = async (
+  path: string,
+  files: Readonly<Record<string, string>>,
+  { scratch, time }: { readonly scratch: string; readonly time: string },
+): Promise<void> => {
+  const cwd = mkdtempSync(join(scratch, 'archive-'));
+  for (const [place, file] of Object.entries(files)) {
+    mkdirSync(dirname(join(cwd, place)), { recursive: true });
+    linkSync(file, join(cwd, place));
+  }
+  const neutral = [
+    '--format=ustar',
+    '--owner=0',
+    '--group=0',
+    '--numeric-owner',
+    '--mode=u=rwX,go=rX',
+    `--mtime=${time}`,
+  ];
+  run('tar', [...neutral, '-cf', 'all.tar', ...Object.keys(files)], { cwd });
+  await pipeline(createReadStream(join(cwd, 'all.tar')), createGzip(), createWriteStream(path));
+};

@@ -1,0 +1,77 @@
+import type { Command, Option } from 'commander';
+
+const signs: Readonly<Record<string, string>> = {
+  '\\': '\\e',
+  '-': '\\-',
+  "'": '\\(aq',
+  '`': '\\(ga',
+  '~': '\\(ti',
+  '^': '\\(ha',
+  '"': '\\(dq',
+};
+
+/** Text that man prints as it is, so that it can be copied to a shell. */
+export const roff = (text: string): string =>
+  text
+    .replace(
+      /[-\\'`~^"]|[^\0-\x7f]/gu,
+      (sign) => signs[sign] ?? `\\[u${sign.codePointAt(0)?.toString(16).toUpperCase().padStart(4, '0')}]`,
+    )
+    .replace(/^\./gm, '\\&.');
+
+const item = (term: string, text: string): string => `.TP\n\\fB${roff(term)}\\fR\n${roff(text)}`;
+
+const optionItem = (command: Command, option: Option): string =>
+  item(option.flags, command.createHelp().optionDescription(option));
+
+/** Commander gives the text of `addHelpText` only to an output. */
+const afterHelp = (command: Command): string => {
+  const output = { ...command.configureOutput() };
+  const written: string[] = [];
+  command.configureOutput({ writeOut: (text) => written.push(text) }).outputHelp();
+  command.configureOutput(output);
+  return written.slice(1).join('').trim();
+};
+
+/** Without `help`, which commander adds by itself. */
+const commandsBelow = (parent: Command): readonly Command[] =>
+  parent
+    .createHelp()
+    .visibleCommands(parent)
+    .filter((command) => parent.commands.includes(command))
+    .flatMap((command) => [command, ...commandsBelow(command)]);
+
+const commandSection = (command: Command, common: readonly string[]): readonly string[] => {
+  const help = command.createHelp();
+  const options = command.options.filter(({ hidden }) => !hidden);
+  const shared = options.filter((option) => common.includes(optionItem(command, option)));
+  const paragraphs = [
+    shared.length > 0 ? `From OPTIONS: ${shared.map(({ long }) => long).join(', ')}.` : '',
+    afterHelp(command),
+  ];
+  return [
+    `.SS "${roff(help.commandUsage(command))}"`,
+    roff(command.description()),
+    ...help.visibleArguments(command).map((one) => item(one.name(), help.argumentDescription(one))),
+    ...options.filter((option) => !shared.includes(option)).map((option) => optionItem(command, option)),
+    ...paragraphs.filter(Boolean).map((text) => `.PP\n${roff(text)}`),
+  ];
+};
+
+/** The help of all commands as one page. */
+export const manPage = (program: Command, date: string): string => {
+  const help = program.createHelp();
+  const name = roff(program.name());
+  const options = help.visibleOptions(program).map((option) => optionItem(program, option));
+  return [
+    `.TH ${name.toUpperCase()} 1 ${date} "${name} ${program.version()}"`,
+    '.nh\n.ad l',
+    `.SH NAME\n${name} \\- ${roff(program.description())}`,
+    `.SH SYNOPSIS\n.B ${name}\n${roff(program.usage())}`,
+    '.SH OPTIONS',
+    ...options,
+    '.SH COMMANDS',
+    ...commandsBelow(program).flatMap((command) => commandSection(command, options)),
+    `.SH "EXIT STATUS"\n.nf\n${roff(afterHelp(program).replace(/^.*:\n/, ''))}\n.fi\n`,
+  ].join('\n');
+};
