@@ -62,21 +62,12 @@ export const configCommand = ({ program, start }: CommandLine): void => {
     .addOption(formerList('--spares <LIST>'))
     .addOption(new Option('--color <COLOR>', 'the colour of its name on the screen').choices(colors))
     .option('--read-only', 'this console can only look at it')
-    .action(
-      (
-        name: string,
-        { config, peers, spares = [], hosts = peers, ...settings }: File & Lists,
-        command: Command,
-      ) => {
-        if (hosts === undefined) command.error("error: required option '--hosts <LIST>' not specified");
-        start((input) => doneWith(...addToConfig(input)), {
-          name,
-          hosts: [...hosts, ...spares],
-          settings,
-          ...(config && { config }),
-        });
-      },
-    );
+    .action((name: string, options: File & Lists, command: Command) => {
+      const { config, peers, spares = [], hosts = peers, ...settings } = options;
+      if (hosts === undefined) command.error("error: required option '--hosts <LIST>' not specified");
+      const added = { name, hosts: [...hosts, ...spares], settings, ...(config && { config }) };
+      start((input) => doneWith(...addToConfig(input)), added);
+    });
 };
 
 export const listClusters = ({ config }: File): readonly string[] => {

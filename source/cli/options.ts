@@ -2,24 +2,18 @@ import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError } from 'commander';
 import { quote } from '../commands/quote.ts';
 import { jump } from '../disk/config-schema.ts';
+import type { Overrides } from '../disk/inventory.ts';
 
 /** Options that every command for a cluster takes. */
-export type CommonOptions = {
+export type CommonOptions = Overrides & {
   readonly cluster?: string;
   readonly config?: string;
   readonly peers?: readonly string[];
-  readonly user?: string;
-  readonly port?: number;
-  readonly jump?: string;
-  readonly identity?: readonly string[];
-  readonly readOnly?: boolean;
   /** False with `--no-color`. */
   readonly color: boolean;
   readonly ascii?: boolean;
   /** False with `--no-bell`. */
   readonly bell?: boolean;
-  /** ms */
-  readonly interval?: number;
 };
 
 /** What a command needs to add itself to the program. */

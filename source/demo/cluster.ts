@@ -6,7 +6,6 @@ import type { Faults } from '../ports.ts';
 import type { Blueprint } from '../snapshot/blueprint.ts';
 import { standIns } from './commands/index.ts';
 import { addCopies, playCopies } from './copy.ts';
-import { drive } from './drive.ts';
 import { faultsOf } from './faults.ts';
 import { statusPort } from './http.ts';
 import { places } from './machine/files.ts';
@@ -19,7 +18,7 @@ import type { ScenarioName } from './scenario-names.ts';
 import { play } from './scenarios.ts';
 import { shell } from './shell.ts';
 import { newKey, type SshServer, sshServer } from './ssh-server.ts';
-import { ownAddress, Stage } from './stage.ts';
+import { drive, ownAddress, Stage } from './stage.ts';
 import { seededRandom } from './world/random.ts';
 
 export type DemoOptions = {
@@ -205,7 +204,7 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
       knownHosts: [knownHostsFile],
       sudo: 'passwordless',
       unit: 'weave.service',
-      ...(interval === undefined ? {} : { intervalMs: interval }),
+      intervalMs: interval,
       // No delay before dangerous keys if the demo runs faster than real weave.
       ...(speed > 1 ? { quietMs: 0 } : {}),
       hosts: machines.map(entry),

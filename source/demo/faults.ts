@@ -6,118 +6,115 @@ import type { Stage } from './stage.ts';
 import { runningOn } from './world/host.ts';
 import { prime } from './world/ipam.ts';
 
-/** What a fault can act on. */
-type Target = { readonly machine: Machine; readonly server: SshServer };
-
 /** `*` in the texts stands for the host. If `run` returns a text, it replaces `done`. */
 type Fault = {
   readonly label: string;
   readonly done: string;
-  readonly possible: (target: Target) => boolean;
-  readonly run: (target: Target) => unknown;
+  readonly possible: (machine: Machine, server: SshServer) => boolean;
+  readonly run: (machine: Machine, server: SshServer) => unknown;
 };
 
-const isUp = ({ machine }: Target) => machine.host.up;
-const isRunning = ({ machine }: Target) => runningOn(machine.host) !== null;
-const isHung = ({ machine }: Target) => runningOn(machine.host)?.hung === true;
-const isAnswering = (target: Target) => isRunning(target) && !isHung(target);
+const isUp = (machine: Machine) => machine.host.up;
+const isRunning = (machine: Machine) => runningOn(machine.host) !== null;
+const isHung = (machine: Machine) => runningOn(machine.host)?.hung === true;
+const isAnswering = (machine: Machine) => isRunning(machine) && !isHung(machine);
 
 const faults: Readonly<Record<string, Fault>> = {
   kill: {
     label: 'Kill weave on *',
     done: 'weave on * was killed with SIGKILL.',
     possible: isRunning,
-    run: ({ machine: { world, host } }) => world.exit(host.id, 137),
+    run: ({ world, host }) => world.exit(host.id, 137),
   },
   stop: {
     label: 'Stop weave on *',
     done: 'weave.service on * was stopped.',
     possible: isAnswering,
-    run: ({ machine }) => machine.stop(),
+    run: (machine) => machine.stop(),
   },
   start: {
     label: 'Start weave on *',
     done: 'weave.service on * runs.',
-    possible: (target) => isUp(target) && !isRunning(target),
-    run: async ({ machine }) => ((await machine.start()) ? undefined : 'weave.service on * did not start.'),
+    possible: (machine) => isUp(machine) && !isRunning(machine),
+    run: async (machine) => ((await machine.start()) ? undefined : 'weave.service on * did not start.'),
   },
   off: {
     label: 'Power off *',
     done: '* lost its power.',
     possible: isUp,
-    run: ({ machine: { world, host } }) => world.powerOff(host.id),
+    run: ({ world, host }) => world.powerOff(host.id),
   },
   boot: {
     label: 'Boot *',
     done: '* boots.',
-    possible: (target) => !isUp(target),
-    run: ({ machine: { world, host } }) => world.boot(host.id),
+    possible: (machine) => !isUp(machine),
+    run: ({ world, host }) => world.boot(host.id),
   },
   reboot: {
     label: 'Reboot *',
     done: '* goes down and comes back in about 20 s.',
     possible: isUp,
-    run: ({ machine }) => machine.reboot(),
+    run: (machine) => machine.reboot(),
   },
   hang: {
     label: 'Hang weave on * (SIGSTOP)',
     done: 'weave on * accepts connections and answers nothing.',
     possible: isAnswering,
-    run: ({ machine: { world, host } }) => world.hang(host.id, true),
+    run: ({ world, host }) => world.hang(host.id, true),
   },
   resume: {
     label: 'Resume weave on * (SIGCONT)',
     done: 'weave on * goes on.',
     possible: isHung,
-    run: ({ machine: { world, host } }) => world.hang(host.id, false),
+    run: ({ world, host }) => world.hang(host.id, false),
   },
   udp: {
     label: 'Block UDP on *',
     done: 'UDP to and from * is dropped.',
-    possible: (target) => isUp(target) && !target.machine.host.udpBlocked,
-    run: ({ machine: { world, host } }) => world.blockUdp(host.id, true),
+    possible: (machine) => isUp(machine) && !machine.host.udpBlocked,
+    run: ({ world, host }) => world.blockUdp(host.id, true),
   },
   'no-udp': {
     label: 'Let UDP through to *',
     done: 'UDP to and from * gets through again.',
-    possible: ({ machine }) => machine.host.udpBlocked,
-    run: ({ machine: { world, host } }) => world.blockUdp(host.id, false),
+    possible: (machine) => machine.host.udpBlocked,
+    run: ({ world, host }) => world.blockUdp(host.id, false),
   },
   drop: {
     label: "Drop the console's SSH connections to *",
     done: 'SSH connections to * were dropped.',
     possible: isUp,
-    run: ({ server }) => server.dropConnections(),
+    run: (_, server) => server.dropConnections(),
   },
   mute: {
     label: 'Let SSH to * fall silent',
     done: 'Nothing passes on SSH connections to *, and nobody is told.',
-    possible: (target) => isUp(target) && !target.server.frozen(),
-    run: ({ server }) => server.freeze(true),
+    possible: (machine, server) => isUp(machine) && !server.frozen(),
+    run: (_, server) => server.freeze(true),
   },
   unmute: {
     label: 'Let SSH to * speak again',
     done: 'SSH connections to * pass data again.',
-    possible: ({ server }) => server.frozen(),
-    run: ({ server }) => server.freeze(false),
+    possible: (_, server) => server.frozen(),
+    run: (_, server) => server.freeze(false),
   },
   prime: {
     label: 'Run weave prime on *',
     done: 'weave prime runs on *.',
     possible: isAnswering,
-    run: ({ machine: { world, host } }) => host.weaver && prime(world, host.weaver),
+    run: ({ world, host }) => host.weaver && prime(world, host.weaver),
   },
   'stop-docker': {
     label: 'Stop Docker on *',
     done: 'Docker on * was stopped, and weave with it.',
-    possible: (target) => isUp(target) && target.machine.dockerRuns,
-    run: ({ machine }) => machine.stopDocker(),
+    possible: (machine) => isUp(machine) && machine.dockerRuns,
+    run: (machine) => machine.stopDocker(),
   },
   upgrade: {
     label: 'Upgrade * to Docker 28',
     done: "* has Docker 28 now. Weave 2.8.1 can't start on it.",
-    possible: (target) => isUp(target) && target.machine.system !== systemOf['2.9.0'],
-    run: ({ machine }) => {
+    possible: (machine) => isUp(machine) && machine.system !== systemOf['2.9.0'],
+    run: (machine) => {
       machine.system = systemOf['2.9.0'];
     },
   },
@@ -160,16 +157,16 @@ export const faultsOf = (
   // In a large cluster only the first and the last peers.
   const some = peers.length <= 8 ? peers : [...peers.slice(0, 3), ...peers.slice(-3)];
   const onHosts = [...some, ...spares].flatMap((machine) => {
-    const target: Target = { machine, server: servers.get(machine) as SshServer };
+    const server = servers.get(machine) as SshServer;
     const text = (words: string) => words.replace('*', machine.host.name);
     return Object.entries(faults).map(([verb, fault]) => ({
       id: `${verb} ${machine.host.id}`,
       label: text(fault.label),
       possible: () =>
         (peers.includes(machine) || machine.host.weaver !== null || forSpares.includes(verb)) &&
-        fault.possible(target),
+        fault.possible(machine, server),
       run: async () => {
-        const said = await fault.run(target);
+        const said = await fault.run(machine, server);
         return text(typeof said === 'string' ? said : fault.done);
       },
     }));

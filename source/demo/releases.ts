@@ -1,10 +1,11 @@
+import { FORK_SINCE, isBefore } from '../cluster/release.ts';
+
 /** The last release of Weaveworks, and that of the maintained fork. */
 export const releases = ['2.8.1', '2.9.0'] as const;
 
 export type Release = (typeof releases)[number];
 
-export const isFork = (version: string): boolean =>
-  version.localeCompare('2.8.1', 'en', { numeric: true }) > 0;
+export const isFork = (version: string): boolean => !isBefore(version, FORK_SINCE);
 
 export const ownerOf = (version: string): string => (isFork(version) ? 'rajchaudhuri' : 'weaveworks');
 

@@ -1,17 +1,17 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { hostAndPort } from '../cluster/address.ts';
-import type { Inventory, InventoryPeer } from '../cluster/inventory.ts';
+import type { ConnectionProblem, Millis } from '../cluster/connection-problem.ts';
+import type { Inventory, InventoryPeer, Jump } from '../cluster/inventory.ts';
 import { hasTokens } from '../commands/ssh-settings.ts';
 import type { ClusterConfig, HostConfig } from './config-schema.ts';
 import { homePath, myName } from './names.ts';
 import { readSiteUnit } from './site-unit.ts';
-import { createSshConfig, type SshConfig, type SshTarget } from './ssh-config.ts';
+import { createSshConfig, SlowSshConfig, type SshConfig, type SshTarget } from './ssh-config.ts';
 
 /** Command-line options that override the config. */
-export type Overrides = {
-  readonly user?: string;
-  readonly port?: number;
-  readonly jump?: string;
+export type Overrides = Omit<SshTarget, 'host'> & {
   readonly identity?: readonly string[];
+  /** ms */
   readonly interval?: number;
   readonly readOnly?: boolean;
 };
@@ -67,23 +67,18 @@ const resolveHost = (settings: Settings, sshConfig: SshConfig): InventoryPeer =>
     identity: settings.identity?.map(homePath),
     knownHosts: settings.knownHosts?.map(homePath),
   };
+  const withKeys = (jump: Jump): Jump => ({
+    ...jump,
+    identity: (jump.identity ?? [...new Set([...value.identity, ...defaults.identity])]).map(homePath),
+    knownHosts: jump.knownHosts?.map(homePath),
+    ssh: { ...jump.ssh, given: { identity: jump.identity ? [] : given.identity } },
+  });
   return {
     address: value.address,
     host: way?.host ?? target.host,
     port: value.port,
     user: value.user,
-    jump: sshConfig.jumps(target).map((jump) =>
-      jump.ssh === undefined
-        ? jump
-        : {
-            ...jump,
-            identity: (jump.identity ?? [...new Set([...value.identity, ...defaults.identity])]).map(
-              homePath,
-            ),
-            knownHosts: jump.knownHosts?.map(homePath),
-            ssh: { ...jump.ssh, given: { identity: jump.identity ? [] : given.identity } },
-          },
-    ),
+    jump: sshConfig.jumps(target).map((jump) => (jump.ssh === undefined ? jump : withKeys(jump))),
     identity: value.identity.map(homePath),
     knownHosts: value.knownHosts.map(homePath),
     ssh: way?.ssh && {
@@ -121,3 +116,65 @@ export const inventoryOf = (
   bell: cluster.bell,
   hosts: cluster.hosts.map((host) => resolveHost(settingsOf(cluster, host, over), ssh)),
 });
+
+/** A cluster as far as ssh_config was read. */
+export type InventoryReading = {
+  readonly inventory: Inventory;
+  /** The hosts that are still unresolved, as they will be. Never rejects. */
+  readonly late: readonly Promise<InventoryPeer>[];
+  /** Waits for all hosts. Throws UsageProblem if ssh_config is wrong, or too slow for every host. */
+  readonly whole: () => Promise<Inventory>;
+};
+
+const unresolved = (
+  peer: InventoryPeer,
+  why: Pick<ConnectionProblem, 'text' | 'waitsFor'>,
+): InventoryPeer => ({
+  ...peer,
+  unresolved: {
+    kind: 'timeout',
+    layer: 'ssh',
+    unasked: true,
+    help: why.waitsFor
+      ? 'Wait. A slow Match exec or DNS may be the cause.'
+      : 'Fix your ssh_config, then start weave-console again.',
+    ...why,
+  },
+});
+
+/** Reads ssh_config for each host, and waits for that at most `patience`. Throws UsageProblem for an error until then. */
+export const readInventory = async (
+  name: string,
+  config: ClusterConfig,
+  over: Overrides,
+  ssh: SshConfig,
+  patience: Millis = 1000,
+): Promise<InventoryReading> => {
+  const guessed = inventoryOf(name, config, over);
+  const hosts = guessed.hosts.map((peer) =>
+    unresolved(peer, { text: `Still reading ssh_config for ${peer.host}.`, waitsFor: 'ssh_config' }),
+  );
+  const errors: unknown[] = [];
+  const all = guessed.hosts.map(async (guess, index) => {
+    const alone = { ...config, hosts: config.hosts.slice(index, index + 1) };
+    try {
+      await ssh.learn(sshTargets(alone, over));
+      hosts[index] = inventoryOf(name, alone, over, ssh).hosts[0] ?? guess;
+    } catch (error) {
+      errors.push(error);
+      hosts[index] = unresolved(guess, { text: (error as Error).message.split('\n')[0] ?? '' });
+    }
+    return hosts[index];
+  });
+  const soFar = (): Inventory => {
+    const fatal = errors.find((error) => errors.length === hosts.length || !(error instanceof SlowSshConfig));
+    if (fatal !== undefined) throw fatal;
+    return { ...guessed, hosts: [...hosts] };
+  };
+  await Promise.race([Promise.all(all), pause(patience, undefined, { ref: false })]);
+  return {
+    inventory: soFar(),
+    late: all.filter((_, index) => hosts[index]?.unresolved),
+    whole: () => Promise.all(all).then(soFar),
+  };
+};

@@ -1,5 +1,5 @@
 import type { Tone } from './palette.ts';
-import { blank, cutLine, type Line, lineWidth, span } from './spans.ts';
+import { blank, cutLine, indented, type Line, lineWidth, type Span, span, wrap } from './spans.ts';
 
 /** The one thing on a screen that needs a person. */
 export type Box = {
@@ -26,6 +26,18 @@ export const boxRoom = (columns: number): number => boxWidth(columns) - 4;
 export const spread = (left: Line, right: string, columns: number): Line => {
   const cut = cutLine(left, Math.max(1, columns - right.length - 1));
   return [...cut, span(' '.repeat(Math.max(1, columns - lineWidth(cut) - right.length))), span(right)];
+};
+
+/** A text beside a label, a sign or a margin, in `columns` altogether. */
+export const labelled = (
+  label: string | Span,
+  text: string,
+  columns: number,
+  tone?: Tone,
+): readonly Line[] => {
+  const head = typeof label === 'string' ? span(label, tone) : label;
+  const margin = { ...head, text: ' '.repeat(lineWidth([head])) };
+  return wrap(text, columns - margin.text.length).map((part, at) => [at ? margin : head, span(part, tone)]);
 };
 
 export const drawBox = ({ title, tone, lines, alarming }: Box, columns: number): readonly Line[] => {
@@ -56,3 +68,6 @@ export const sideBySide = (
         if (other === undefined || other.length === 0) return parts;
         return [...parts, span(' '.repeat(rightAt - lineWidth(parts))), ...cutLine(other, columns - rightAt)];
       });
+
+export const besideOrBelow: typeof sideBySide = (left, right, columns) =>
+  columns < wideColumns ? [...left, blank, ...right.map(indented)] : sideBySide(left, right, columns);

@@ -28,7 +28,12 @@ export type Dialog = {
   readonly leaves?: true;
 };
 
-export const needsReason = (text: string): string | null => (text === '' ? 'A reason is needed.' : null);
+const needsReason = (text: string): string | null => (text === '' ? 'A reason is needed.' : null);
+
+/** What a question wants that decides something. */
+export const aReason = { wants: 'Reason', refuse: needsReason, decides: true } as const;
+export const theWord = (word: string, purpose: string) =>
+  ({ wants: `Type ${word} to ${purpose}`, word, decides: true }) as const;
 
 /** Why this text doesn't answer the question; null where it does. */
 export const whyWrong = ({ word, refuse }: Dialog, text: string): string | null =>

@@ -1,16 +1,4 @@
-import type { LinkState } from '../cluster/links.ts';
 import { isPlainAscii, width } from '../text/width.ts';
-
-/** One character for one direction of a link. */
-export const linkGlyph: Readonly<Record<LinkState, string>> = {
-  established: '●',
-  pending: '◐',
-  connecting: '◐',
-  retrying: '✖',
-  failed: '✖',
-  none: '✖',
-  unknown: '?',
-};
 
 const signs = '●◐○✔✖▲·▸…─–’“”◌━┃┏┓┗┛█▉▊▋▌▍▎▏';
 const ascii = `#~o+x!.>~--'""c=|====##==--..`;

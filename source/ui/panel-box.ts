@@ -1,9 +1,8 @@
 import type { Panel, PanelLine } from '../maintenance/words/panel.ts';
-import { width } from '../text/width.ts';
-import { type Box, boxRoom, spread } from './box.ts';
+import { type Box, boxRoom, labelled, spread } from './box.ts';
 import { keyOf } from './commands/change.ts';
 import type { Tone } from './palette.ts';
-import { blank, exactWrap, type Line, line, lineWidth, span, wrap } from './spans.ts';
+import { blank, exactWrap, type Line, line, lineWidth, span } from './spans.ts';
 import { severityTone } from './words.ts';
 
 const boxTone: Readonly<Record<Panel['kind'], Tone>> = {
@@ -28,13 +27,11 @@ function shortDiff(lines: readonly PanelLine[], room: number): readonly PanelLin
     if (isPair(before, one)) return [];
     if (!isPair(one, next) || next === undefined) return [one];
     const words = (text: string): readonly string[] => text.replace(/^[-+] *PEERS=|["']/g, '').split(/\s+/);
-    const [old, now] = [words(one.text), words(next.text)];
-    return [
-      ...old
-        .filter((word) => !now.includes(word))
-        .map((word) => ({ ...one, text: `- PEERS: remove ${word}` })),
-      ...now.filter((word) => !old.includes(word)).map((word) => ({ ...next, text: `+ PEERS: add ${word}` })),
-    ];
+    const onlyIn = (own: PanelLine, other: PanelLine, said: string) =>
+      words(own.text)
+        .filter((word) => !words(other.text).includes(word))
+        .map((word) => ({ ...own, text: `${said} ${word}` }));
+    return [...onlyIn(one, next, '- PEERS: remove'), ...onlyIn(next, one, '+ PEERS: add')];
   });
 }
 
@@ -53,10 +50,7 @@ export function panelBox(panel: Panel, columns: number, field: readonly Line[] |
       );
     // What follows a label or a sign stays beside it.
     const label = /^(?:\w+(?: \w+){0,2} {2,}|[✔✖▲?◐·] )/.exec(one.text)?.[0] ?? '';
-    const hang = ' '.repeat(width(label));
-    return wrap(one.text.slice(label.length), room - indent.length - hang.length).map((part, at) =>
-      line(indent + (at === 0 ? label : hang) + part, tone),
-    );
+    return labelled(indent + label, one.text.slice(label.length), room, tone);
   });
   const keys: Line[] = [];
   for (const { action, does } of panel.actions.filter((one) => one.does !== '')) {

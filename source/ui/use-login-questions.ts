@@ -1,7 +1,7 @@
 import { useEffect, useSyncExternalStore } from 'react';
 import type { Questions } from '../ssh/questions.ts';
-import { watching } from './commands/command.ts';
-import { type Dialog, loginDialog } from './dialogs.ts';
+import { type Ui, watching } from './commands/command.ts';
+import { loginDialog } from './dialogs.ts';
 import type { Screen } from './screens.ts';
 
 const noChanges = () => () => {};
@@ -11,11 +11,7 @@ export function useLoginQuestions(
   questions: Questions | null,
   at: Screen,
   confirms: boolean,
-  ui: {
-    readonly ask: (dialog: Dialog) => void;
-    readonly say: (text: string) => void;
-    readonly close: () => void;
-  },
+  ui: Pick<Ui, 'ask' | 'say'> & { readonly close: () => void },
 ): void {
   const question = useSyncExternalStore(
     questions?.subscribe ?? noChanges,

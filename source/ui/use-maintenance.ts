@@ -5,12 +5,13 @@ import { needsSudo } from '../commands/command.ts';
 import { type ChangeRecord, withRecord } from '../maintenance/record/record.ts';
 import { isOnlyWatching } from '../maintenance/run/run-steps.ts';
 import type { LockView } from '../session/maintenance/lock-view.ts';
-import type {
-  ChangeRequest,
-  Maintenance,
-  MaintenanceService,
-  Refusal,
-  TypedConsent,
+import {
+  type ChangeRequest,
+  type Maintenance,
+  type MaintenanceService,
+  type Refusal,
+  refuse,
+  type TypedConsent,
 } from '../session/maintenance/model.ts';
 import type { Session } from '../session/model.ts';
 import { messageOf } from '../text/words.ts';
@@ -135,9 +136,7 @@ export function useMaintenance(
       withLock: async (busy: string, work: LockWork) => {
         if (service === null) return 'refused';
         updateLock({ busy, refused: null });
-        const answer = await work(service).catch(
-          (error: unknown): Refusal => ({ ok: false, why: messageOf(error), lock: null, shortage: null }),
-        );
+        const answer = await work(service).catch((error: unknown) => refuse(messageOf(error)));
         if (!answer.ok) {
           updateLock({ busy: null, refused: { ...answer, busy, retry: work }, view: answer.lock });
           return 'refused';
@@ -168,11 +167,8 @@ export function useMaintenance(
       if (isChecking) return;
       const { now, view, events } = session.snapshot();
       const { lock, change, planned } = current();
-      const maxAge = maxLockAge(
-        lock.view,
-        view.peers.length,
-        events.some(({ at }) => at > checked),
-      );
+      const hasNews = events.some(({ at }) => at > checked);
+      const maxAge = maxLockAge(lock.view, view.peers.length, hasNews);
       if (now - checked < (onLockScreen ? Math.min(maxAge, 5_000) : maxAge)) return;
       // Who only watches is not asked for a password of sudo before they ask for the lock.
       const wouldAsk = service === null && view.peers.some(({ host }) => needsSudo(host.peer) === 'password');

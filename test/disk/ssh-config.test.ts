@@ -3,8 +3,7 @@ import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { configSchema } from '../../source/disk/config-schema.ts';
-import { inventoryOf, sshTargets } from '../../source/disk/inventory.ts';
-import { readInventory } from '../../source/disk/read-inventory.ts';
+import { inventoryOf, readInventory, sshTargets } from '../../source/disk/inventory.ts';
 import { askSsh, createSshConfig, SlowSshConfig } from '../../source/disk/ssh-config.ts';
 import { temporaryFolder } from '../support/keys.ts';
 

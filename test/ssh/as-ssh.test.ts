@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { notDeadBy } from '../../source/cluster/connection-problem.ts';
 import { systemClock } from '../../source/disk/clock.ts';
-import { readInventory } from '../../source/disk/read-inventory.ts';
+import { readInventory } from '../../source/disk/inventory.ts';
 import { createSshConfig } from '../../source/disk/ssh-config.ts';
 import { createFleet, type FleetParts } from '../../source/ssh/fleet.ts';
 import { fakeClock } from '../support/fake-clock.ts';

@@ -2,7 +2,8 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { width } from '../../source/text/width.ts';
 import { age, limit, percent } from '../../source/text/words.ts';
-import { asciiFor, bar, linkGlyph, toAscii } from '../../source/ui/glyphs.ts';
+import { asciiFor, bar, toAscii } from '../../source/ui/glyphs.ts';
+import { linkSign } from '../../source/ui/screens/links.ts';
 import { cell, cutLine, lineWidth, painter, plainText, span } from '../../source/ui/spans.ts';
 
 it.each([
@@ -27,7 +28,7 @@ it.each([
 
 it('has an ASCII stand-in of one column for each sign, and tells links apart', () => {
   for (const [glyph, ascii] of asciiFor) expect([width(glyph), ascii.length]).toEqual([1, 1]);
-  const signs = Object.values(linkGlyph);
+  const signs = Object.values(linkSign).map(({ text }) => text.trim());
   expect(new Set(signs.map(toAscii)).size).toBe(new Set(signs).size);
 });
 

@@ -4,15 +4,13 @@ import type { Machine } from '../machine/machine.ts';
 import { releases } from '../releases.ts';
 import { standInScript } from '../sandbox/scripts.ts';
 import { runningOn } from '../world/host.ts';
-import { optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
+import { failure, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
+
+/** `format`: of `-w`. `wait`: until curl gives up. */
+type Request = (machine: Machine, url: URL, format: string, wait: () => Promise<void>) => Promise<Result>;
 
 /** `telnet://HOST:PORT`: can this host connect to the weave port of another one? */
-const testPort = async (
-  { world, host, system }: Machine,
-  { hostname, port }: URL,
-  format: string,
-  wait: () => Promise<void>,
-) => {
+const testPort: Request = async ({ world, host, system }, { hostname, port }, format, wait) => {
   const answer = (code: number, ...lines: string[]): Result =>
     result(
       code,
@@ -33,12 +31,7 @@ const testPort = async (
 };
 
 /** GET on one of weave's own ports. */
-const getReport = async (
-  { world, host, system }: Machine,
-  url: URL,
-  format: string,
-  wait: () => Promise<void>,
-) => {
+const getReport: Request = async ({ world, host, system }, url, format, wait) => {
   const answer = (code: number, status: number, text: string): Result => {
     const end = format.replaceAll('\\n', '\n').replace('%{http_code}', String(status).padStart(3, '0'));
     return code === 0 ? result(0, text + end) : result(code, end, `curl: (${code}) ${text}\n`);
@@ -54,11 +47,11 @@ const getReport = async (
 };
 
 const download = ({ system }: Machine, { href, hostname, port }: URL): Result => {
-  if (port !== '') return result(7, '', `curl: (7) ${system.curlRefused(hostname, port)}\n`);
+  if (port !== '') return failure(7, `curl: (7) ${system.curlRefused(hostname, port)}`);
   const release = releases.find((one) => downloadAddress(one) === href);
   return release
     ? result(0, standInScript('weave', release))
-    : result(22, '', 'curl: (22) The requested URL returned error: 404\n');
+    : failure(22, 'curl: (22) The requested URL returned error: 404');
 };
 
 export const curl: StandIn = (machine, args) => {

@@ -1,8 +1,8 @@
 import { CONTAINER_FORMAT } from '../../commands/host-script.ts';
-import { dockerIsStopped } from '../releases.ts';
+import type { Machine } from '../machine/machine.ts';
+import { dockerIsStopped, imagesOf, releases } from '../releases.ts';
 import { runningOn, type Weaver } from '../world/host.ts';
-import { optionValue, result, type StandIn, unknownCall } from './command.ts';
-import { imageVerbs } from './images.ts';
+import { failure, optionValue, result, type StandIn, unknownCall } from './command.ts';
 
 /** `docker inspect -f FORMAT weave`, for the formats of the console. */
 const formats: Readonly<Record<string, (weaver: Weaver, running: boolean) => string>> = {
@@ -19,10 +19,46 @@ const formats: Readonly<Record<string, (weaver: Weaver, running: boolean) => str
   },
 };
 
+/** A script that somebody installs by hand brings its images along. */
+const imagesOn = ({ images, scriptVersion }: Machine): readonly string[] => [
+  ...new Set([...imagesOf(scriptVersion), ...images]),
+];
+
+const lines = (texts: readonly string[]): string => texts.map((text) => `${text}\n`).join('');
+
+/** The verbs of docker for images. An archive is filler and a last line with the names, so a cut one has none. */
+const imageVerbs: Readonly<Record<string, StandIn>> = {
+  images: (machine) => result(0, lines(imagesOn(machine))),
+  image: (_, [_inspect, _f, _format, ...names]) => result(0, lines(names.map((name) => `amd64 ${name}`))),
+  pull: async (machine, [name = '']) => {
+    await machine.sleep(500);
+    if (!machine.reachesRegistry || !releases.flatMap(imagesOf).includes(name)) {
+      const registry = /^[^/]*[.:][^/]*(?=\/)/.exec(name)?.[0] ?? 'registry-1.docker.io';
+      return failure(
+        1,
+        `Error response from daemon: Get "http://${registry}/v2/": dial tcp ${registry}: connect: connection refused`,
+      );
+    }
+    machine.images.add(name);
+    return result(0, `Status: Downloaded newer image for ${name}\n`);
+  },
+  save: (machine, names) =>
+    names.every((name) => imagesOn(machine).includes(name))
+      ? result(0, `${'layer\n'.repeat(500_000)}${names.join(' ')} end\n`)
+      : failure(1, 'Error response from daemon: reference does not exist'),
+  load: async (machine, [last = '']) => {
+    const names = last.split(' ');
+    if (names.pop() !== 'end') return failure(1, machine.system.archiveCut);
+    await machine.sleep(1500);
+    for (const name of names) machine.images.add(name);
+    return result(0, lines(names.map((name) => `Loaded image: ${name}`)));
+  },
+};
+
 export const docker: StandIn = (machine, [verb, ...args]) => {
   const { host, files, system } = machine;
   if (verb === '--version') return result(0, `Docker version ${system.docker}, build 297e128\n`);
-  if (!machine.dockerRuns) return result(1, '', `${dockerIsStopped}\n`);
+  if (!machine.dockerRuns) return failure(1, dockerIsStopped);
   const running = runningOn(host) !== null;
   switch (verb) {
     case 'inspect': {
@@ -47,7 +83,7 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
       host.weaver = null;
       return result(0, 'weave\n');
     case 'logs': {
-      if (host.weaver === null) return result(1, '', 'Error: No such container: weave\n');
+      if (host.weaver === null) return failure(1, 'Error: No such container: weave');
       const { startedAt } = host.weaver;
       const lines = host.log
         .filter(({ at, from }) => from === 'docker' && at >= startedAt)

@@ -1,4 +1,4 @@
-import { optionValue, result, type StandIn, unknownCall } from './command.ts';
+import { failure, optionValue, result, type StandIn, unknownCall } from './command.ts';
 
 export const hostname: StandIn = ({ host }) => result(0, `${host.name}\n`);
 
@@ -25,7 +25,7 @@ export const ip: StandIn = ({ host }, args) => {
   if (name === undefined) return unknownCall('ip', args);
   return name === 'lo' || host.bridge !== null
     ? result(0, `1: ${name}: <UP,LOWER_UP> mtu 65535\n`)
-    : result(1, '', `Device "${name}" does not exist.\n`);
+    : failure(1, `Device "${name}" does not exist.`);
 };
 
 /** `getent [-s SOURCE] ahosts NAME` */

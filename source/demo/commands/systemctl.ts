@@ -1,7 +1,7 @@
 import { places } from '../machine/files.ts';
 import { environmentFiles } from '../machine/launch.ts';
 import type { Machine } from '../machine/machine.ts';
-import { optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
+import { failure, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 
 /**
  * Path of the unit file. A unit that the console wrote contains real paths of the demo's folder. The console must see the same
@@ -39,21 +39,18 @@ const properties = (machine: Machine): Readonly<Record<string, string | readonly
 const start = async (machine: Machine): Promise<Result> =>
   (await machine.start())
     ? result(0)
-    : result(
+    : failure(
         1,
-        '',
         'Job for weave.service failed because the control process exited with error code.\n' +
-          'See "systemctl status weave.service" and "journalctl -xeu weave.service" for details.\n',
+          'See "systemctl status weave.service" and "journalctl -xeu weave.service" for details.',
       );
 
-const noUnit = ({ system }: Machine, verb: string): Result =>
-  verb === 'enable' || verb === 'disable'
-    ? result(1, '', `Failed to ${verb} unit: ${system.noUnitFile}\n`)
-    : result(
-        5,
-        '',
-        `Failed to ${verb} weave.service: Unit weave.service not ${verb === 'start' ? 'found' : 'loaded'}.\n`,
-      );
+const noUnit = ({ system }: Machine, verb: string): Result => {
+  if (verb === 'enable' || verb === 'disable')
+    return failure(1, `Failed to ${verb} unit: ${system.noUnitFile}`);
+  const state = verb === 'start' ? 'found' : 'loaded';
+  return failure(5, `Failed to ${verb} weave.service: Unit weave.service not ${state}.`);
+};
 
 /** systemctl for weave.service. */
 export const systemctl: StandIn = async (machine, args) => {

@@ -3,9 +3,9 @@ import { apiTooOld, dockerIsStopped, isFork } from '../releases.ts';
 import { peerText, runningOn, type Weaver } from '../world/host.ts';
 import { handOver, prime, takeOver } from '../world/ipam.ts';
 import { addTarget, removeTarget } from '../world/mesh.ts';
-import { type Result, result, type StandIn, unknownCall } from './command.ts';
+import { failure, type Result, result, type StandIn, unknownCall } from './command.ts';
 
-const emptyReply = result(52, '', 'curl: (52) Empty reply from server\n');
+const emptyReply = failure(52, 'curl: (52) Empty reply from server');
 const notRunning = 'Weave is not running (ignore on Kubernetes).\n';
 
 /** Calls `act` as soon as weave answers. If weave doesn't run, the script exits with `code`. */
@@ -17,7 +17,7 @@ const withWeaver = async (
   let weaver = runningOn(machine.host);
   if (weaver === null) {
     const why = machine.host.weaver === null ? 'not present. Have you launched it?' : 'not running.';
-    return result(code, '', `weave container is ${why}\n`);
+    return failure(code, `weave container is ${why}`);
   }
   while (weaver?.hung) {
     await machine.sleep(200);
@@ -26,20 +26,18 @@ const withWeaver = async (
   return weaver === null ? emptyReply : act(weaver);
 };
 
-const resetRefused = result(
+const resetRefused = failure(
   1,
-  '',
-  `unable to connect to docker: ${apiTooOld('1.21')}\n\n${notRunning}unable to list containers: ${apiTooOld('1.18')}\n\n`,
+  `unable to connect to docker: ${apiTooOld('1.21')}\n\n${notRunning}unable to list containers: ${apiTooOld('1.18')}\n`,
 );
 
 const reset = async (machine: Machine, args: readonly string[]): Promise<Result> => {
   const { world, host } = machine;
   if (runningOn(host) === null) {
     if (host.weaver !== null && !args.includes('--force'))
-      return result(
+      return failure(
         1,
-        '',
-        'ERROR: weave is not running; unable to remove from cluster.\nRe-launch weave before reset or use --force to override.\n',
+        'ERROR: weave is not running; unable to remove from cluster.\nRe-launch weave before reset or use --force to override.',
       );
     if (machine.dockerRefusesWeave) return resetRefused;
     await machine.sleep(500);
@@ -72,9 +70,9 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
   await machine.sleep(650);
   switch (name) {
     case 'ps':
-      if (host.bridge === null) return result(1, '', 'Link not found\n');
+      if (host.bridge === null) return failure(1, 'Link not found');
       return machine.dockerRefusesWeave
-        ? result(1, '', `${apiTooOld('1.18')}\n\n`)
+        ? failure(1, `${apiTooOld('1.18')}\n`)
         : result(0, `weave:expose ${host.bridge}\n`);
     case 'status':
       if (peer !== 'peers') return unknownCall('weave status', args);
@@ -82,11 +80,8 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
         result(0, [weaver, ...weaver.known.keys()].map(peerWithLinks).join('')),
       );
     case 'prime':
-      return withWeaver(
-        machine,
-        7,
-        (weaver) =>
-          new Promise((resolve) => prime(world, weaver, (done) => resolve(done ? result(0) : emptyReply))),
+      return withWeaver(machine, 7, async (weaver) =>
+        (await new Promise<boolean>((resolve) => prime(world, weaver, resolve))) ? result(0) : emptyReply,
       );
     case 'connect':
       return withWeaver(machine, 7, (weaver) => {
@@ -111,7 +106,7 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
 
 /** The fork gives the container a terminal, which has one output and ends lines with CR LF. */
 export const weave: StandIn = async (machine, args) => {
-  if (!machine.dockerRuns) return result(125, '', `docker: ${dockerIsStopped}${machine.system.dockerHint}\n`);
+  if (!machine.dockerRuns) return failure(125, `docker: ${dockerIsStopped}${machine.system.dockerHint}`);
   const answer = await weaveexec(machine, args);
   if (!isFork(machine.scriptVersion)) return answer;
   return result(answer.code, (answer.stdout + answer.stderr).replaceAll('\n', '\r\n'));

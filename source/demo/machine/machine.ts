@@ -3,8 +3,7 @@ import { apiTooOld, imagesOf, isFork, type Release, type System, systemOf } from
 import { type Host, log, runningOn } from '../world/host.ts';
 import type { World } from '../world/world.ts';
 import { type HostFiles, places } from './files.ts';
-import { unitLaunch } from './launch.ts';
-import { unitValues } from './unit-file.ts';
+import { unitLaunch, unitValues } from './launch.ts';
 
 /** The state of weave.service, in the words of systemctl. */
 type UnitState = {

@@ -54,7 +54,7 @@ export type ChangeRequest = {
 };
 
 /** Too few peers can be locked. `whyNot`: why a person can't continue without a majority; null if they can. */
-export type TooFewPeers = { readonly seen: TooFew; readonly whyNot: string | null };
+type TooFewPeers = { readonly seen: TooFew; readonly whyNot: string | null };
 
 /** A person's consent to continue without a majority: what they saw, and the cluster's name as they typed it. */
 export type TypedConsent = { readonly seen: TooFew; readonly typed: string };
@@ -66,6 +66,12 @@ export type Refusal = {
   readonly lock: LockView | null;
   readonly shortage: TooFewPeers | null;
 };
+
+export const refuse = (
+  why: string,
+  lock: LockView | null = null,
+  shortage: TooFewPeers | null = null,
+): Refusal => ({ ok: false, why, lock, shortage });
 
 export type Started = { readonly ok: true; readonly maintenance: Maintenance } | Refusal;
 

@@ -18,9 +18,9 @@ import type { LockRequest, LockStatus } from '../lock/lock-client.ts';
 import type { Session } from '../model.ts';
 import { until } from '../news.ts';
 import { followLock, type LockView, lockViewOf } from './lock-view.ts';
-import type { ChangeRequest, MaintenanceService, ServiceParts } from './model.ts';
+import { type ChangeRequest, type MaintenanceService, refuse, type ServiceParts } from './model.ts';
 import { startChange, startPlan } from './start.ts';
-import { type Minority, outdated, refuse, takeLock } from './take-lock.ts';
+import { type Minority, outdated, takeLock } from './take-lock.ts';
 
 /** How long a change waits for the files of slow hosts, in ms. */
 const patience = 20_000;

@@ -5,7 +5,7 @@ import { endSentence, upper } from '../../text/words.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import type { LockClient, LockRequest, LockStatus } from '../lock/lock-client.ts';
 import type { LockView } from './lock-view.ts';
-import type { Refusal, TooFewPeers, TypedConsent } from './model.ts';
+import { type Refusal, refuse, type TypedConsent } from './model.ts';
 
 /** Whether a person may continue without a majority. */
 export type Minority = {
@@ -13,12 +13,6 @@ export type Minority = {
   readonly forbidden: string | null;
   readonly consent: TypedConsent | undefined;
 };
-
-export const refuse = (
-  why: string,
-  lock: LockView | null = null,
-  shortage: TooFewPeers | null = null,
-): Refusal => ({ ok: false, why, lock, shortage });
 
 const sentence = (clause: string): string => endSentence(upper(clause));
 

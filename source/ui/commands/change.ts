@@ -6,7 +6,8 @@ import { firstWarning } from '../../maintenance/words/blocked.ts';
 import type { ChangeAction } from '../../maintenance/words/panel.ts';
 import { withNames } from '../../maintenance/words/titles.ts';
 import type { HumanEvent, Maintenance, MaintenanceModel } from '../../session/maintenance/model.ts';
-import { needsReason } from '../dialogs.ts';
+import { upper } from '../../text/words.ts';
+import { aReason, theWord } from '../dialogs.ts';
 import { type KeyName, keyLabel } from '../keys.ts';
 import { afterChange, back, home, lastPage, show, type Update } from '../screens.ts';
 import { tooSoon } from '../shown-frame.ts';
@@ -59,11 +60,7 @@ const ifRead = (decide: (now: Now) => void) => (now: Now) => {
 };
 
 /** Sends a decision about a step, unless the step is over or `holds` no longer does. */
-const sendAbout = (
-  { ui, change, step }: Now,
-  event: HumanEvent,
-  holds: (model: MaintenanceModel) => boolean = () => true,
-) => {
+const sendAbout = ({ ui, change, step }: Now, event: HumanEvent, holds = (_: MaintenanceModel) => true) => {
   const model = change.snapshot();
   if (model.run.ended !== null || model.steps[model.run.at]?.id !== step.id || !holds(model))
     return ui.say(changed);
@@ -79,19 +76,10 @@ const confirm = (now: Now, group: boolean) => {
   if (confirmationId === null) return;
   if (step.confirm.kind !== 'type')
     return sendAbout(now, { kind: 'confirmed', confirmationId, ...(group && { group }) });
-  const { word } = step.confirm;
-  ui.ask({
-    about: [],
-    wants: `Type ${word} to confirm`,
-    word,
-    decides: true,
-    onAnswer: (typed) =>
-      sendAbout(
-        now,
-        { kind: 'confirmed', confirmationId, typed },
-        (newest) => confirmationOf(newest) === confirmationId,
-      ),
-  });
+  const isStillAsked = (newest: MaintenanceModel) => confirmationOf(newest) === confirmationId;
+  const onAnswer = (typed: string) =>
+    sendAbout(now, { kind: 'confirmed', confirmationId, typed }, isStillAsked);
+  ui.ask({ about: [], ...theWord(step.confirm.word, 'confirm'), onAnswer });
 };
 
 const override = (now: Now) => {
@@ -101,23 +89,15 @@ const override = (now: Now) => {
   const { check, because } = first;
   const cluster = model.run.world?.view.cluster ?? '';
   const question = `Override this check? ${withNames(model.run, because)}`;
-  ui.ask({
-    about: [question, 'The log keeps your reason.'],
-    wants: 'Reason',
-    refuse: needsReason,
-    decides: true,
-    onAnswer: (reason) =>
-      ui.ask({
-        about: [question],
-        wants: `Type ${cluster} to override it`,
-        word: cluster,
-        decides: true,
-        onAnswer: (typed) =>
-          sendAbout(now, { kind: 'overridden', check, reason, typed }, (newest) =>
-            openChecks(newest).some((one) => one.check === check && one.because === because),
-          ),
-      }),
-  });
+  const isStillOpen = (newest: MaintenanceModel) =>
+    openChecks(newest).some((one) => one.check === check && one.because === because);
+  const askName = (reason: string) =>
+    ui.ask({
+      about: [question],
+      ...theWord(cluster, 'override it'),
+      onAnswer: (typed) => sendAbout(now, { kind: 'overridden', check, reason, typed }, isStillOpen),
+    });
+  ui.ask({ about: [question, 'The log keeps your reason.'], ...aReason, onAnswer: askName });
 };
 
 const skip = (now: Now) => {
@@ -125,10 +105,7 @@ const skip = (now: Now) => {
   const skipped = skippedTogether(run, now.step);
   const why = withNames(run, whyOptional(now.step, run.world) ?? '');
   now.ui.ask({
-    about: [
-      `Skip this step: ${withNames(run, titleOf(run, skipped))}?`,
-      `${why.charAt(0).toUpperCase()}${why.slice(1)}.`,
-    ],
+    about: [`Skip this step: ${withNames(run, titleOf(run, skipped))}?`, `${upper(why)}.`],
     wants: 'skip it',
     yes: true,
     decides: true,
@@ -196,6 +173,8 @@ const showLog = ({ ui, step: { on } }: Now) => {
 
 const checkAgain = ({ change }: Now) => change.send({ kind: 'retry' });
 
+const pause = ({ change }: Now) => change.send({ kind: 'pause' });
+
 const startMissing = ({ ui, step, model: { run, reason } }: Now) => {
   const stopped = run.world && step.needsHelp?.(run.world)?.start;
   if (stopped) void startChange(ui, 'restart-peer', stopped, reason);
@@ -223,12 +202,7 @@ export const changeCommands: readonly Command[] = [
   command('check', 'r', 'check again', ofStep(checkAgain)),
   command('ticket', 'e', 'enter a ticket or reason', enterTicket),
   command('skip', 's', 'skip an optional step', ofStep(skip)),
-  command(
-    'pause',
-    'p',
-    'pause and hand over; if nothing is half done, end the change',
-    ofStep(({ change }) => change.send({ kind: 'pause' })),
-  ),
+  command('pause', 'p', 'pause and hand over; if nothing is half done, end the change', ofStep(pause)),
   {
     keys: ['v'],
     on: ['change'],

@@ -1,7 +1,6 @@
 import { TYPED_LENGTH } from '../../lock/consent.ts';
-import type { LockView } from '../../session/maintenance/lock-view.ts';
-import { isOwned } from '../../session/maintenance/lock-view.ts';
-import { needsReason } from '../dialogs.ts';
+import { isOwned, type LockView } from '../../session/maintenance/lock-view.ts';
+import { aReason, theWord } from '../dialogs.ts';
 import { home, show, showChange } from '../screens.ts';
 import type { LockWork } from '../use-maintenance.ts';
 import { always, type Command, go, type Ui, watching } from './command.ts';
@@ -31,27 +30,24 @@ export const giveWay = ({ maintenance, update, say }: Ui) => {
   say('The cluster is locked, so your plan was closed. Nothing was changed.');
 };
 
-/** `word`: the start of the lock's id, or the cluster's name where no id can be read. */
-const unlock = (ui: Ui, view: LockView, word: string) =>
-  ui.ask({
-    about: [
-      'Force unlock? The change stays half done. Resume it instead, unless you repaired the cluster by hand.',
-    ],
-    wants: `Type ${word}${view.kind === 'broken' ? '' : ", the start of the lock's id,"} to unlock`,
-    word,
-    decides: true,
-    onAnswer: (typed) =>
-      ui.ask({
-        about: ['Force unlock: the log keeps your reason.'],
-        wants: 'Reason',
-        refuse: needsReason,
-        decides: true,
-        onAnswer: (reason) =>
-          withLock(ui, 'Removing the lock', (service, consent) =>
-            service.breakLock(view, typed, reason, consent),
-          ),
-      }),
-  });
+const canUnlock = (view: LockView | null): boolean =>
+  view?.kind === 'left-behind' || (view?.kind === 'broken' && !view.isNewer);
+
+/** A person types the start of the lock's id, or the cluster's name where no id can be read. */
+const unlock = (ui: Ui) => {
+  const { view } = ui.maintenance.current().lock;
+  if (view === null || !canUnlock(view)) return;
+  const word = isOwned(view) ? view.record.id.slice(0, TYPED_LENGTH) : ui.session.snapshot().view.cluster;
+  const remove = (reason: string) =>
+    withLock(ui, 'Removing the lock', (service, consent) => service.breakLock(view, word, reason, consent));
+  const about = [
+    'Force unlock? The change stays half done. Resume it instead, unless you repaired the cluster by hand.',
+  ];
+  const wants = `Type ${word}${view.kind === 'broken' ? '' : ", the start of the lock's id,"} to unlock`;
+  const onAnswer = () =>
+    ui.ask({ about: ['Force unlock: the log keeps your reason.'], ...aReason, onAnswer: remove });
+  ui.ask({ about, wants, word, decides: true, onAnswer });
+};
 
 /** Does what was refused for want of peers that answer, without these peers. */
 const goOnWithout = (ui: Ui) => {
@@ -65,9 +61,7 @@ const goOnWithout = (ui: Ui) => {
       `Go on without ${[...seen.missing.keys()].join(' ')}?`,
       'Only if they are dead. If one lives and is only cut off, a console there can change the cluster at the same time.',
     ],
-    wants: `Type ${cluster} to go on`,
-    word: cluster,
-    decides: true,
+    ...theWord(cluster, 'go on'),
     onAnswer: (typed) => withLock(ui, busy, (service, consent = { seen, typed }) => retry(service, consent)),
   });
 };
@@ -88,12 +82,10 @@ export const lockCommands: readonly Command[] = [
     on: ['lock'],
     help: 'resume the unfinished change',
     offer: 'resume: checks everything first, runs nothing twice',
-    label: ({ scene }) =>
-      !scene.can.change || scene.lock.view === null
-        ? null
-        : scene.lock.view.kind === 'left-behind'
-          ? 'resume'
-          : nothingToResume,
+    label: ({ scene: { can, lock } }) => {
+      if (!can.change || lock.view === null) return null;
+      return lock.view.kind === 'left-behind' ? 'resume' : nothingToResume;
+    },
     decides: true,
     run: (ui) => {
       const { view } = ui.maintenance.current().lock;
@@ -107,21 +99,9 @@ export const lockCommands: readonly Command[] = [
     on: ['lock'],
     help: 'force unlock',
     offer: 'force unlock: only after you repaired the cluster by hand',
-    label: ({
-      scene: {
-        lock: { view },
-        can,
-      },
-    }) =>
-      can.change && (view?.kind === 'left-behind' || (view?.kind === 'broken' && !view.isNewer))
-        ? 'force unlock'
-        : null,
+    label: ({ scene }) => (scene.can.change && canUnlock(scene.lock.view) ? 'force unlock' : null),
     decides: true,
-    run: (ui) => {
-      const { view } = ui.maintenance.current().lock;
-      if (view?.kind === 'broken') unlock(ui, view, ui.session.snapshot().view.cluster);
-      else if (view?.kind === 'left-behind') unlock(ui, view, view.record.id.slice(0, TYPED_LENGTH));
-    },
+    run: unlock,
   },
   {
     keys: ['o'],

@@ -34,10 +34,8 @@ const isElsewhere = (change: MaintenanceModel | null, lock: LockView | null): bo
 const showLastChange = ({ maintenance, update }: Ui) => {
   const { change, lock } = maintenance.current();
   if (isElsewhere(change?.snapshot() ?? null, lock.view)) update(show({ screen: 'lock' }));
-  else
-    update(
-      change === null ? show({ screen: 'record' }) : (state, reach) => showChange(home(state, reach), reach),
-    );
+  else if (change === null) update(show({ screen: 'record' }));
+  else update((state, reach) => showChange(home(state, reach), reach));
 };
 
 /** What can be looked at, from the grid and from page to page. */
@@ -46,14 +44,12 @@ export const pageCommands: readonly Command[] = [
     keys: ['P'],
     on: ['grid', 'peer', 'findings'],
     help: 'what weave prime waits for',
-    label: ({ scene: { model } }) =>
-      model.view.space.rings.length > 0
-        ? { no: 'The cluster is primed. To see its addresses: i.' }
-        : model.view.quorum.ipam.phase === 'unknown'
-          ? null
-          : model.view.quorum.ipam.phase === 'awaiting-consensus'
-            ? 'why prime waits'
-            : 'prime',
+    label: ({ scene }) => {
+      const { space, quorum } = scene.model.view;
+      if (space.rings.length > 0) return { no: 'The cluster is primed. To see its addresses: i.' };
+      if (quorum.ipam.phase === 'unknown') return null;
+      return quorum.ipam.phase === 'awaiting-consensus' ? 'why prime waits' : 'prime';
+    },
     run: go({ screen: 'prime' }),
   },
   {

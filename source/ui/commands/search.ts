@@ -26,12 +26,8 @@ const search = ({ ask, update }: Ui) =>
 
 const afterSearch =
   (label: string) =>
-  ({
-    scene: {
-      state: { at },
-    },
-  }: KeyContext): Label =>
-    at.screen === 'command' && at.search ? label : { no: 'Search first: /.' };
+  ({ scene: { state } }: KeyContext): Label =>
+    state.at.screen === 'command' && state.at.search ? label : { no: 'Search first: /.' };
 
 export const searchCommands: readonly Command[] = [
   { keys: ['/'], on: ['command'], help: 'search', label: always('search'), run: search },

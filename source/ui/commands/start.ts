@@ -21,12 +21,8 @@ export const startChange = async (
   wish?: Wish,
 ): Promise<void> => {
   say('Checking the hosts.');
-  const why = await maintenance.plan({
-    kind,
-    target: procedures[kind].of === 'cluster' ? null : target,
-    reason,
-    wish,
-  });
+  const host = procedures[kind].of === 'cluster' ? null : target;
+  const why = await maintenance.plan({ kind, target: host, reason, wish });
   if (why === null) update(showChange);
   else say(why);
 };
@@ -36,12 +32,10 @@ export const askAddress = (ui: Ui) =>
   ui.ask({
     about: ['Add which host? Its address, as it should be in PEERS.'],
     wants: 'Address',
-    refuse: (text) =>
-      text === ''
-        ? 'Type an address, or press Esc.'
-        : isWeaveAddress(text)
-          ? null
-          : `"${text}" is not an address.`,
+    refuse: (text) => {
+      if (text === '') return 'Type an address, or press Esc.';
+      return isWeaveAddress(text) ? null : `"${text}" is not an address.`;
+    },
     onAnswer: (address) => void startChange(ui, 'add-peer', address),
   });
 

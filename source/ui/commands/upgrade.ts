@@ -12,13 +12,8 @@ const askSource = (ui: Ui) => {
     wants: 'Version, file or host',
     onAnswer: (word) => {
       const isDownload = isVersion(word.replace(/^v/, '')) && !/^\d+(?:\.\d+){3}$/.test(word);
-      void startChange(
-        ui,
-        'upgrade',
-        null,
-        '',
-        isDownload ? { download: word } : { from: word || undefined },
-      );
+      const wish = isDownload ? { download: word } : { from: word || undefined };
+      void startChange(ui, 'upgrade', null, '', wish);
     },
   });
 };

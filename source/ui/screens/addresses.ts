@@ -1,11 +1,13 @@
 import { displayName } from '../../cluster/describe.ts';
+import { byNumbers } from '../../cluster/release.ts';
 import type { RingVersion, Share } from '../../cluster/ring.ts';
 import { width } from '../../text/width.ts';
 import { count, percent } from '../../text/words.ts';
+import { labelled } from '../box.ts';
 import type { Drawing } from '../drawing.ts';
 import { bar } from '../glyphs.ts';
 import type { ScreenInput } from '../screen-input.ts';
-import { blank, cell, type Line, line, span, wrap } from '../spans.ts';
+import { blank, cell, type Line, line, span } from '../spans.ts';
 import { page } from './page.ts';
 
 const ownerName = ({ nickname, name }: Share): string => nickname || name;
@@ -13,7 +15,7 @@ const ownerName = ({ nickname, name }: Share): string => nickname || name;
 const shareLines = (shares: readonly Share[], columns: number): readonly Line[] => {
   const label = Math.min(24, Math.max(4, ...shares.map((share) => width(ownerName(share)))));
   const room = Math.max(4, Math.min(40, columns - label - 32));
-  const byName = shares.toSorted((a, b) => ownerName(a).localeCompare(ownerName(b), 'en', { numeric: true }));
+  const byName = shares.toSorted((a, b) => byNumbers(ownerName(a), ownerName(b)));
   return byName.map((owner): Line => {
     const { share, size, known } = owner;
     return [
@@ -34,7 +36,7 @@ export function addressesScreen(scene: ScreenInput): Drawing {
   const heading = (ring: RingVersion): readonly Line[] =>
     rings.length === 1
       ? [line(` All ${ring.observers.length} peers that answer agree.`, 'good')]
-      : wrap(`${holders(ring)} say:`, columns - 2).map((text) => line(` ${text}`, 'bad'));
+      : labelled(' ', `${holders(ring)} say:`, columns - 1, 'bad');
   return page(scene, 'addresses', {
     title: `ADDRESSES ${range ?? ''}${rangeSize === null ? '' : `, ${count(rangeSize)} in all`}`,
     lines:

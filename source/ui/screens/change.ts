@@ -1,19 +1,20 @@
 import { dangerDuringChange } from '../../findings/index.ts';
 import { placeWords } from '../../lock/record.ts';
 import { withPlannedNotes } from '../../maintenance/run/open-run.ts';
+import type { Run } from '../../maintenance/run/run.ts';
 import { confirmedStages, placeIn, type Stage, stagesOf } from '../../maintenance/run/stages.ts';
 import type { Panel } from '../../maintenance/words/panel.ts';
 import { fullTitle, withNames } from '../../maintenance/words/titles.ts';
 import type { MaintenanceModel } from '../../session/maintenance/model.ts';
 import { plural } from '../../text/words.ts';
-import { boxWidth, drawBox, sideBySide, spread, wideColumns } from '../box.ts';
-import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
+import { boxWidth, drawBox, labelled, sideBySide, spread, wideColumns } from '../box.ts';
+import { type Drawing, fullScreen, roomFor } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
 import type { Tone } from '../palette.ts';
 import { panelBox } from '../panel-box.ts';
 import { dialogOf, type ScreenInput } from '../screen-input.ts';
 import type { Screen } from '../screens.ts';
-import { blank, indented, type Line, line, paragraph, span, wrap } from '../spans.ts';
+import { blank, type Line, line, span } from '../spans.ts';
 
 const signs: Readonly<Record<Stage['phase'], readonly [sign: string, tone: Tone]>> = {
   waiting: ['·', 'plain'],
@@ -27,8 +28,6 @@ const signs: Readonly<Record<Stage['phase'], readonly [sign: string, tone: Tone]
   done: ['✔', 'good'],
   skipped: ['–', 'plain'],
 };
-
-const isPlan = ({ run }: MaintenanceModel): boolean => run.lock.kind === 'none';
 
 /** The steps in a column of their own. */
 function stageColumn({ run: given, reason }: MaintenanceModel): readonly Line[] {
@@ -60,36 +59,28 @@ function checkLines(model: MaintenanceModel, columns: number): readonly Line[] {
   const checks = phase !== undefined && 'checks' in phase ? phase.checks : [];
   const open = checks.filter(({ level }) => level !== 'pass');
   const tones = { pass: 'good', warn: 'warn', block: 'bad', unknown: 'info' } as const;
-  const marks = { pass: '✔', warn: '▲', block: '✖', unknown: '?' } as const;
+  const marks = { pass: ' ✔ ', warn: ' ▲ ', block: ' ✖ ', unknown: ' ? ' };
   return [
     line(' CHECKS', 'strong'),
-    ...[...open, ...checks.filter((one) => !open.includes(one))].flatMap(({ level, title, because }) =>
-      wrap(withNames(model.run, level === 'pass' ? title : because), columns - 5).map(
-        (text, index): Line => [span(index === 0 ? ` ${marks[level]} ` : '   ', tones[level]), span(text)],
-      ),
-    ),
+    ...[...open, ...checks.filter((one) => !open.includes(one))].flatMap(({ level, title, because }) => {
+      const text = withNames(model.run, level === 'pass' ? title : because);
+      return labelled(span(marks[level], tones[level]), text, columns - 2);
+    }),
     ...(checks.length === 0 ? [line('   none now')] : []),
   ];
 }
 
 /** Under the box: what is dangerous now, the checks that passed, and how to undo the step. */
-function factLines(
-  { model: { view }, columns }: ScreenInput,
-  { run }: MaintenanceModel,
-  panel: Panel,
-): readonly Line[] {
+function factLines({ model: { view }, columns }: ScreenInput, run: Run, panel: Panel): readonly Line[] {
   const danger = dangerDuringChange(view);
   const phase = run.phases[run.at];
   const isAsked = run.ended === null && (phase?.phase === 'ready' || phase?.phase === 'blocked');
   const passed = isAsked ? phase.checks.filter(({ level }) => level === 'pass').length : 0;
+  const say = (text: string, tone?: Tone) => labelled(' ', text, boxWidth(columns) + 1, tone);
   return [
-    ...(danger === undefined
-      ? []
-      : wrap(`✖ ${danger.title}. ${danger.because} ${danger.remedy}`, boxWidth(columns)).map((text) =>
-          line(` ${text}`, 'bad'),
-        )),
+    ...(danger ? say(`✖ ${danger.title}. ${danger.because} ${danger.remedy}`, 'bad') : []),
     ...(passed > 0 ? [line(` ✔ ${plural(passed, 'check')} passed just now (v)`, 'good')] : []),
-    ...panel.below.flatMap((text) => paragraph(text, boxWidth(columns)).map(indented)),
+    ...panel.below.flatMap((text) => say(text)),
   ];
 }
 
@@ -102,7 +93,7 @@ export function changeScreen(
   const { change: model, panel, columns } = scene;
   if (model === null || panel === null)
     return fullScreen(scene, [blank, line(' Checking the hosts…')], keyBar(scene, 'change'));
-  const planning = isPlan(model);
+  const planning = model.run.lock.kind === 'none';
   const room = roomFor(scene) - 1;
   const asked = dialogOf(scene)?.about[0] ?? '';
   // A question that quotes a line of the box takes its place.
@@ -117,7 +108,7 @@ export function changeScreen(
   let fixed: readonly Line[] = beside.slice(0, box.length);
   let scrolling: readonly Line[] = [
     ...beside.slice(box.length),
-    ...(planning ? [] : factLines(scene, model, panel)),
+    ...(planning ? [] : factLines(scene, model.run, panel)),
     ...(opened.length === 0 ? [] : [blank, ...opened]),
   ];
   let cut = false;
@@ -150,10 +141,7 @@ export function changeScreen(
 
   // What isn't on the screen can't be confirmed, so the key bar doesn't offer it.
   const offered = panel.actions.filter(({ action }) => !cut || !['yes', 'first', 'accept'].includes(action));
-  const bar = keyBar(
-    { ...scene, panel: { ...panel, actions: offered } },
-    field === null ? 'change' : 'dialog',
-  );
+  const bar = keyBar({ ...scene, panel: { ...panel, actions: offered } }, field ? 'dialog' : 'change');
   const top = columns >= wideColumns || planning ? blank : stageLine(model);
   return fullScreen(scene, [top, ...fixed, ...shown], bar, {
     page: Math.max(1, space),
@@ -161,7 +149,7 @@ export function changeScreen(
     cut,
     subject: {
       name: 'the change',
-      text: copied([line(fullTitle(model.run)), ...panel.lines.map(({ text }) => line(text))]),
+      text: [fullTitle(model.run), ...panel.lines.map(({ text }) => text.trimEnd())].join('\n'),
     },
   });
 }

@@ -1,12 +1,14 @@
 import { displayName } from '../../cluster/describe.ts';
 import { type ConfigTable, configTable } from '../../cluster/describe-config.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import { problems } from '../../cluster/rules/rule.ts';
 import { width } from '../../text/width.ts';
 import { plural } from '../../text/words.ts';
+import { labelled } from '../box.ts';
 import type { Drawing } from '../drawing.ts';
 import type { Tone } from '../palette.ts';
 import type { ScreenInput } from '../screen-input.ts';
-import { blank, cell, type Line, line, type Span, span, wrap } from '../spans.ts';
+import { blank, cell, type Line, type Span, span } from '../spans.ts';
 import { page } from './page.ts';
 
 const signs = { ok: '✔', problem: '▲', unknown: '?' } as const;
@@ -45,18 +47,13 @@ function tableLines(
 export function configScreen(scene: ScreenInput): Drawing {
   const table = configTable(scene.model.view);
   const ids = scene.model.view.peers.map(({ id }) => id);
-  const isOdd = (id: PeerId): boolean =>
-    table.columns.some(({ cells }) => cells.some(({ host, state }) => host === id && state === 'problem'));
+  const differing = problems(table.columns.flatMap(({ cells }) => cells)).map(({ host }) => host);
   const isUnread = table.columns.some(({ cells }) => cells.every(({ state }) => state === 'unknown'));
-  const odd = ids.filter(isOdd);
-  const words = table.differences.flatMap((text) =>
-    wrap(text, scene.columns - 4).map((part, index) => line(index === 0 ? ` ▲ ${part}` : `   ${part}`)),
-  );
+  const odd = ids.filter((id) => differing.includes(id));
+  const words = table.differences.flatMap((text) => labelled(' ▲ ', text, scene.columns - 1));
+  const same = isUnread ? 'no difference found' : 'the same on all peers';
   return page(scene, 'config', {
-    title:
-      odd.length === 0
-        ? `CONFIG: ${isUnread ? 'no difference found' : 'the same on all peers'}`
-        : `CONFIG: ${plural(odd.length, 'peer differs', 'peers differ')}`,
+    title: `CONFIG: ${odd.length === 0 ? same : plural(odd.length, 'peer differs', 'peers differ')}`,
     lines: [...tableLines(scene, table, [...odd, ...ids.filter((id) => !odd.includes(id))]), ...words],
     name: 'the config differences',
   });

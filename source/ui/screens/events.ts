@@ -2,13 +2,17 @@ import type { ChangeRecord } from '../../maintenance/record/record.ts';
 import { changeMarkdown, changePage } from '../../maintenance/words/record.ts';
 import type { ClusterEvent } from '../../session/model.ts';
 import { lower, plural } from '../../text/words.ts';
+import { labelled } from '../box.ts';
 import type { Drawing } from '../drawing.ts';
 import { recordsOf, type ScreenInput } from '../screen-input.ts';
-import { type Line, line, span, wrap } from '../spans.ts';
-import { severityGlyph, severityTone, timeOfDay } from '../words.ts';
+import { type Line, line, span } from '../spans.ts';
+import { severityGlyph, severityTone } from '../words.ts';
 import { page } from './page.ts';
 
 type Happening = Pick<ClusterEvent, 'wall' | 'severity' | 'text'>;
+
+/** HH:MM of a wall clock, in local time. */
+const timeOfDay = (wall: number): string => new Date(wall).toTimeString().slice(0, 5);
 
 /** One thing that changed: when, and what. */
 export const eventLine = ({ wall, severity, text }: Happening): Line => [
@@ -52,7 +56,7 @@ export function recordScreen(scene: ScreenInput): Drawing {
   const record = recordsOf(scene).at(-1);
   const lines = (record === undefined ? [] : changePage(record)).flatMap((text) => {
     const indent = ' '.repeat(1 + text.length - text.trimStart().length);
-    return wrap(text, scene.columns - indent.length).map((part) => line(indent + part));
+    return labelled(indent, text, scene.columns);
   });
   const drawn = page(scene, 'record', { title: 'LAST CHANGE', lines, name: 'the change' });
   return {

@@ -4,7 +4,7 @@ import type { Finding } from '../../findings/finding.ts';
 import { findingsOf } from '../../findings/index.ts';
 import { remedyNow } from '../../session/maintenance/lock-view.ts';
 import { age, plural } from '../../text/words.ts';
-import { type Box, boxRoom, spread } from '../box.ts';
+import { type Box, boxRoom, labelled, spread } from '../box.ts';
 import { fixOf } from '../commands/index.ts';
 import { whyNotNow } from '../commands/start.ts';
 import type { Drawing } from '../drawing.ts';
@@ -45,7 +45,7 @@ export function findingLines(
     spread([span(`${severityGlyph[finding.severity]} ${title}`, tone)], duration(finding, scene), columns),
     ...rest.map((text) => line(`  ${text}`, tone)),
     ...between,
-    ...wrap(finding.because, columns - 2).map((text) => line(`  ${text}`)),
+    ...labelled('  ', finding.because, columns),
     ...between,
     ...paragraph(remedy, columns),
     ...(finding.blocked && whyNotNow(scene) === null

@@ -1,11 +1,12 @@
 import { width } from '../../text/width.ts';
+import { labelled } from '../box.ts';
 import type { Command } from '../commands/command.ts';
 import { commands } from '../commands/index.ts';
 import type { Drawing } from '../drawing.ts';
 import { keyLabel } from '../keys.ts';
 import type { ScreenInput } from '../screen-input.ts';
 import type { ScreenName } from '../screens.ts';
-import { blank, cell, type Line, line, span, wrap } from '../spans.ts';
+import { blank, cell, type Line, line, span } from '../spans.ts';
 import { page } from './page.ts';
 
 const states: readonly (readonly [string, string])[] = [
@@ -21,16 +22,7 @@ const states: readonly (readonly [string, string])[] = [
 ];
 
 /** Screens with keys of their own. */
-const places: readonly ScreenName[] = [
-  'grid',
-  'peer',
-  'config',
-  'prime',
-  'change',
-  'command',
-  'lock',
-  'dialog',
-];
+const places = ['grid', 'peer', 'config', 'prime', 'change', 'command', 'lock', 'dialog'] as const;
 const titles: Partial<Readonly<Record<ScreenName, string>>> = {
   grid: 'ON THE GRID',
   change: 'IN A CHANGE',
@@ -43,9 +35,7 @@ export function helpScreen(scene: ScreenInput): Drawing {
   const table = (rows: readonly (readonly [string, string])[]): readonly Line[] => {
     const label = Math.max(...rows.map(([key]) => width(key)));
     return rows.flatMap(([key, text]) =>
-      wrap(text, Math.max(8, scene.columns - label - 4)).map(
-        (part, index): Line => [span(` ${cell(index === 0 ? key : '', label)}  `, 'strong'), span(part)],
-      ),
+      labelled(span(` ${cell(key, label)}  `, 'strong'), text, Math.max(label + 11, scene.columns - 1)),
     );
   };
   const seen = new Set<string>();

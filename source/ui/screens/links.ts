@@ -1,23 +1,26 @@
 import { displayName } from '../../cluster/describe.ts';
+import type { PeerId } from '../../cluster/inventory.ts';
 import { type LinkState, linkState } from '../../cluster/links.ts';
 import type { Model } from '../../session/model.ts';
 import { width } from '../../text/width.ts';
+import { labelled } from '../box.ts';
 import type { Drawing } from '../drawing.ts';
-import { linkGlyph } from '../glyphs.ts';
-import type { Tone } from '../palette.ts';
 import type { ScreenInput } from '../screen-input.ts';
 import type { Screen } from '../screens.ts';
-import { blank, cell, indented, type Line, line, span, wrap } from '../spans.ts';
+import { blank, cell, indented, type Line, line, type Span, span } from '../spans.ts';
 import { page } from './page.ts';
 
-export const linkTone: Readonly<Record<LinkState, Tone>> = {
-  established: 'good',
-  pending: 'warn',
-  connecting: 'warn',
-  retrying: 'bad',
-  failed: 'bad',
-  none: 'bad',
-  unknown: 'info',
+const [starting, broken] = [span('◐  ', 'warn'), span('✖  ', 'bad')];
+
+/** One direction of a link, as a cell of the table. */
+export const linkSign: Readonly<Record<LinkState, Span>> = {
+  established: span('●  ', 'good'),
+  pending: starting,
+  connecting: starting,
+  retrying: broken,
+  failed: broken,
+  none: broken,
+  unknown: span('?  ', 'info'),
 };
 
 export const linkLegend: Line = [
@@ -50,18 +53,17 @@ export function linkTable(model: Model, columns: number, from = 0, title = ''): 
   const short = hasShortNames(model);
   const first = labelWidth(model);
   const heads = view.peers.map(({ id }, index) => (short ? displayName(view, id) : String(index + 1)));
-  const rows = view.peers.map(({ id }, index) =>
-    short ? displayName(view, id) : `${String(index + 1).padStart(2)} ${displayName(view, id)}`,
-  );
+  const rowName = (id: PeerId, index: number) =>
+    `${short ? '' : `${String(index + 1).padStart(2)} `}${displayName(view, id)}`;
   const shown = view.peers.map((_, index) => index).slice(from, from + linkTableFits(model, columns));
   return [
     line(`${cell(title, first)}${shown.map((index) => cell(heads[index] ?? '', 3)).join('')}`, 'strong'),
     ...view.peers.map(
       (peer, row): Line => [
-        span(cell(rows[row] ?? '', first)),
+        span(cell(rowName(peer.id, row), first)),
         ...shown.map((column) => {
           const state = linkState(peer, view.peers[column]?.id ?? '');
-          return column === row ? span('─  ') : span(`${linkGlyph[state]}  `, linkTone[state]);
+          return column === row ? span('─  ') : linkSign[state];
         }),
       ],
     ),
@@ -75,9 +77,7 @@ function groupLines({ model: { view }, columns }: ScreenInput): readonly Line[] 
   const alone = view.peers.map(({ id }) => id).filter((id) => !grouped.has(id));
   if (cliques.length === 1 && alone.length === 0) return [line(' All peers are linked.', 'good')];
   const named = (label: string, ids: readonly string[]): readonly Line[] =>
-    wrap(`${label}: ${ids.map((id) => displayName(view, id)).join(' ')}`, columns - 1).map((text) =>
-      line(` ${text}`),
-    );
+    labelled(' ', `${label}: ${ids.map((id) => displayName(view, id)).join(' ')}`, columns);
   return [
     ...cliques.flatMap((ids, index) => named(`group ${index + 1}`, ids)),
     ...(alone.length === 0 ? [] : named('no link to anybody', alone)),

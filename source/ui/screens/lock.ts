@@ -1,3 +1,4 @@
+import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { displayName, nameOf } from '../../cluster/describe.ts';
 import { type Evidence, loneWords } from '../../lock/consent.ts';
 import type { LockRecord } from '../../lock/record.ts';
@@ -11,11 +12,11 @@ import {
   workWords,
 } from '../../session/maintenance/lock-view.ts';
 import { ago, endSentence, plural } from '../../text/words.ts';
-import { type Box, boxRoom, drawBox, sideBySide, wideColumns } from '../box.ts';
+import { type Box, besideOrBelow, boxRoom, drawBox, labelled, wideColumns } from '../box.ts';
 import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
 import { keyBar, offeredKeys } from '../key-bar.ts';
 import type { ScreenInput } from '../screen-input.ts';
-import { blank, indented, type Line, line, paragraph, wrap } from '../spans.ts';
+import { blank, type Line, line, paragraph } from '../spans.ts';
 
 /** When the holder was last active, by the clocks of the peers. */
 function lastActive(evidence: readonly Evidence[]): string {
@@ -28,14 +29,20 @@ const stepNow = (record: LockRecord | null): readonly string[] => {
   return [...mayHaveRun, ...notDone].slice(0, 1);
 };
 
+function runningWords(view: ClusterView, { target }: LockRecord, evidence: readonly Evidence[]): string {
+  if (evidence.some(({ running }) => running !== null)) return 'a command is still running on a peer';
+  const unknown = evidence.flatMap(({ peer, lease }) => (lease === null ? peer : []));
+  if (target !== null && !evidence.some(({ peer }) => peer === target)) unknown.push(target);
+  if (unknown.length === 0) return 'no command is running on any peer';
+  return `not known whether a command still runs on ${unknown.map((id) => nameOf(view, id)).join(' ')}`;
+}
+
 function boxOf(scene: ScreenInput, view: LockView): Box {
   const room = boxRoom(scene.columns);
   const head = (text: string): readonly Line[] => [...paragraph(text, room, 'strong'), blank];
-  const inside = (text: string): readonly Line[] => wrap(text, room - 2).map((part) => line(`  ${part}`));
+  const inside = (text: string): readonly Line[] => labelled('  ', text, room);
   const facts = (all: readonly Fact[]): readonly Line[] =>
-    all.flatMap(([name, value]) =>
-      wrap(value, room - 16).map((part, at) => line(`  ${factLine([at === 0 ? name : '', part])}`)),
-    );
+    all.flatMap(([name, value]) => labelled(`  ${factLine([name, ''])}`, value, room));
   const work = (record: LockRecord | null): readonly Line[] =>
     record === null ? [] : inside(workWords(record, (id) => nameOf(scene.model.view, id)));
   switch (view.kind) {
@@ -63,13 +70,7 @@ function boxOf(scene: ScreenInput, view: LockView): Box {
     case 'left-behind': {
       const { record, evidence } = view;
       const lone = loneWords(record, evidence);
-      const runs = evidence.some(({ running }) => running !== null);
-      const { target } = record;
       const handover = handoverIn(record);
-      const unknown = [
-        ...evidence.flatMap(({ peer, lease }) => (lease === null ? peer : [])),
-        ...(target === null || evidence.some(({ peer }) => peer === target) ? [] : [target]),
-      ].map((id) => nameOf(scene.model.view, id));
       return {
         title: 'unfinished change',
         tone: 'bad',
@@ -78,13 +79,7 @@ function boxOf(scene: ScreenInput, view: LockView): Box {
           ...work(record),
           ...(lone === null ? [] : inside(lone)),
           ...inside(`last active ${lastActive(evidence)}`),
-          ...inside(
-            runs
-              ? 'a command is still running on a peer'
-              : unknown.length === 0
-                ? 'no command is running on any peer'
-                : `not known whether a command still runs on ${unknown.join(' ')}`,
-          ),
+          ...inside(runningWords(scene.model.view, record, evidence)),
           blank,
           ...facts(progressFacts(handover)),
           ...facts(handover.accepted.length > 0 ? [['Warnings', handover.accepted.join(' ')]] : []),
@@ -114,12 +109,10 @@ function boxOf(scene: ScreenInput, view: LockView): Box {
 function evidenceLines({ columns, model }: ScreenInput, evidence: readonly Evidence[]): readonly Line[] {
   const files = { none: 'no lock file', broken: 'lock file unreadable' };
   const shown = evidence.map(({ peer, record, lease, running, problem }) => {
+    const file =
+      record && (typeof record === 'string' ? files[record] : `${record.who}, ${record.id.slice(0, 6)}`);
     const words = [
-      record === null
-        ? 'not known'
-        : typeof record === 'string'
-          ? files[record]
-          : `${record.who}, ${record.id.slice(0, 6)}`,
+      file ?? 'not known',
       ...(lease === null || record === 'none' ? [] : [lease.kind === 'busy' ? 'active' : 'not active']),
       ...(running === null ? [] : [`runs ${running}`]),
       ...(problem === null ? [] : [problem]),
@@ -129,7 +122,7 @@ function evidenceLines({ columns, model }: ScreenInput, evidence: readonly Evide
   const width = columns >= wideColumns ? columns - 98 : columns - 3;
   return [
     line('LOCK ON THE PEERS', 'strong'),
-    ...byHosts(shown).flatMap((words) => wrap(words, width).map((text) => line(` ${text}`))),
+    ...byHosts(shown).flatMap((words) => labelled(' ', words, width + 1)),
   ];
 }
 
@@ -155,10 +148,7 @@ export function lockScreen(scene: ScreenInput, field: readonly Line[] | null = n
   const room = roomFor(scene) - 1;
   // The question is at the end of the last box.
   const shown = field === null ? lines : lines.slice(-room);
-  const body =
-    columns >= wideColumns
-      ? sideBySide(shown, evidence, columns)
-      : [...shown, blank, ...evidence.map(indented)];
+  const body = besideOrBelow(shown, evidence, columns);
   const maxScroll = field === null ? Math.max(0, body.length - room) : 0;
   const scroll = Math.min(scene.state.at.scroll ?? 0, maxScroll);
   const top =

@@ -5,36 +5,26 @@ import type { ScreenInput } from '../screen-input.ts';
 import type { ScreenName } from '../screens.ts';
 import { blank, type Line, line, span } from '../spans.ts';
 
+type Content = {
+  readonly title: string;
+  readonly lines: readonly Line[];
+  /** By default that of the screen of the moment. */
+  readonly scroll?: number;
+  /** What `c` says that it copied. */
+  readonly name: string;
+  /** The peer that keys are about. */
+  readonly target?: PeerId | null;
+};
+
 /** A screen that is one column of lines: a title, and the lines that fit. */
-export function page(
-  scene: ScreenInput,
-  on: ScreenName,
-  content: {
-    readonly title: string;
-    readonly lines: readonly Line[];
-    /** By default that of the screen of the moment. */
-    readonly scroll?: number;
-    /** What `c` says that it copied. */
-    readonly name: string;
-    /** The peer that keys are about. */
-    readonly target?: PeerId | null;
-  },
-): Drawing {
-  const { title, lines, name, target = null } = content;
+export function page(scene: ScreenInput, on: ScreenName, content: Content): Drawing {
+  const { title, lines, name, target: cursor = null } = content;
   const room = Math.max(1, roomFor(scene) - 2);
   const maxScroll = Math.max(0, lines.length - room);
   const scroll = Math.min(content.scroll ?? scene.state.at.scroll ?? 0, maxScroll);
   const shown = lines.slice(scroll, scroll + room);
   const where = maxScroll === 0 ? '' : `   lines ${scroll + 1}-${scroll + shown.length} of ${lines.length}`;
-  return fullScreen(
-    scene,
-    [blank, [span(` ${title}`, 'strong'), span(where)], ...shown],
-    keyBar(scene, on, target),
-    {
-      page: room,
-      maxScroll,
-      cursor: target,
-      subject: { name, text: copied([line(title), ...lines]) },
-    },
-  );
+  const body = [blank, [span(` ${title}`, 'strong'), span(where)], ...shown];
+  const subject = { name, text: copied([line(title), ...lines]) };
+  return fullScreen(scene, body, keyBar(scene, on, cursor), { page: room, maxScroll, cursor, subject });
 }

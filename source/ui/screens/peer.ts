@@ -1,19 +1,21 @@
 import type { PeerView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, fullName } from '../../cluster/describe.ts';
-import type { HostFacts } from '../../cluster/host-facts.ts';
+import type { ContainerFacts, HostFacts, UnitFacts } from '../../cluster/host-facts.ts';
 import type { Known } from '../../cluster/host-fields.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import type { Connection } from '../../cluster/peer-report.ts';
 import { findingsOf } from '../../findings/index.ts';
+import type { Model } from '../../session/model.ts';
 import { ago, count, percent } from '../../text/words.ts';
+import { labelled } from '../box.ts';
 import type { Drawing } from '../drawing.ts';
 import type { Tone } from '../palette.ts';
 import type { ScreenInput } from '../screen-input.ts';
 import type { Screen } from '../screens.ts';
-import { blank, cell, hardWrap, indented, type Line, line, span, wrap } from '../spans.ts';
+import { blank, cell, hardWrap, indented, type Line, line, span } from '../spans.ts';
 import { severityGlyph, severityTone } from '../words.ts';
 import { findingLines } from './findings.ts';
-import { linkTone } from './links.ts';
+import { linkSign } from './links.ts';
 import { page } from './page.ts';
 
 type Field = readonly [label: string, text: string, tone?: Tone];
@@ -21,12 +23,10 @@ type Field = readonly [label: string, text: string, tone?: Tone];
 const known = <T>(fact: Known<T>, say: (value: T) => string): string =>
   fact.known ? say(fact.value) : `not known: ${fact.because}`;
 
-function weaveFields(
-  { host, ipam, links, version, name, seenBy }: PeerView,
-  { model }: ScreenInput,
-): readonly Field[] {
+function weaveFields({ host, ipam, links, version, name, seenBy }: PeerView, model: Model): readonly Field[] {
   const { poll, lastReport } = host;
   const share = ipam.share === null ? '' : ` (${percent(ipam.share)})`;
+  const owned = ipam.owned === null ? 'not known' : `${count(ipam.owned)}${share}`;
   return [
     ...(poll?.kind === 'silent' ? [['error', poll.why.text, 'bad'] as const] : []),
     ...(poll?.kind === 'garbled' ? [['bad reply', poll.why, 'bad'] as const] : []),
@@ -36,14 +36,7 @@ function weaveFields(
     ['weave', version ?? 'not known'],
     ['peer name', name ?? 'not known'],
     ['links', `${links.established} of ${links.expected} established`],
-    [
-      'addresses',
-      ipam.owned === null
-        ? 'not known'
-        : ipam.owned === 0 && ipam.share !== null
-          ? 'none yet: it gets some when a container needs one'
-          : `${count(ipam.owned)}${share}`,
-    ],
+    ['addresses', ipam.owned === 0 && share ? 'none yet: it gets some when a container needs one' : owned],
     ['seen by', seenBy.map((id) => displayName(model.view, id)).join(' ') || 'no other peer'],
   ];
 }
@@ -58,20 +51,15 @@ function hostFields({ peer: { user, host, port }, poll, lastReading }: PeerView[
   ];
 }
 
+const unitWords = ({ load, active, sub, enabled }: UnitFacts): string =>
+  load === 'not-found' ? 'no unit' : `${active} (${sub}), ${enabled || 'not enabled'}`;
+const containerWords = ({ status, exitCode }: ContainerFacts): string =>
+  status === 'running' || exitCode === null ? status : `${status}, exit code ${exitCode}`;
+
 function factFields({ unit, container, file, hostname, machineId }: HostFacts): readonly Field[] {
   return [
-    [
-      'unit',
-      known(unit, ({ load, active, sub, enabled }) =>
-        load === 'not-found' ? 'no unit' : `${active} (${sub}), ${enabled || 'not enabled'}`,
-      ),
-    ],
-    [
-      'container',
-      known(container, ({ status, exitCode }) =>
-        status === 'running' || exitCode === null ? status : `${status}, exit code ${exitCode}`,
-      ),
-    ],
+    ['unit', known(unit, unitWords)],
+    ['container', known(container, containerWords)],
     file.state === 'there'
       ? ['PEERS', file.peers?.join(' ') ?? 'not set']
       : ['PEERS', `${file.path} is ${file.state}`, 'warn'],
@@ -81,16 +69,13 @@ function factFields({ unit, container, file, hostname, machineId }: HostFacts): 
 }
 
 /** One row of `weave status connections`. A peer's connection to itself always fails, and is left out. */
-function connectionLines(
-  { state, address, peer, info, fault, outbound }: Connection,
-  columns: number,
-): readonly Line[] {
+function connectionLines(connection: Connection, columns: number): readonly Line[] {
+  const { state, address, peer, info, fault, outbound } = connection;
   if (fault === 'ourself') return [];
-  const why = state === 'established' || info === '' ? [] : wrap(info, columns - 6);
   const other = `${outbound ? 'to' : 'from'} ${address}${peer === null ? '' : `  ${peer.nickname}`}`;
   return [
-    [span(`   ${cell(state, 12)}`, linkTone[state === 'waiting' ? 'connecting' : state]), span(other)],
-    ...why.map((text) => line(`      ${text}`)),
+    [span(`   ${cell(state, 12)}`, linkSign[state === 'waiting' ? 'connecting' : state].tone), span(other)],
+    ...(state === 'established' || info === '' ? [] : labelled('      ', info, columns)),
   ];
 }
 
@@ -98,7 +83,7 @@ function logLines({ model, columns }: ScreenInput, id: PeerId): readonly Line[] 
   const log = model.logs.get(id);
   if (log === undefined) return [];
   if (log.kind === 'asking') return [line('   reading')];
-  if (log.kind === 'failed') return wrap(log.why, columns - 3).map((text) => line(`   ${text}`, 'bad'));
+  if (log.kind === 'failed') return labelled('   ', log.why, columns, 'bad');
   if (log.lines.length === 0) return [line('   The log is empty.')];
   return log.lines.flatMap((text) => hardWrap(text, columns - 3).map((part) => line(`   ${part}`)));
 }
@@ -112,10 +97,7 @@ export function peerScreen(scene: ScreenInput, { id, scroll }: Extract<Screen, {
     return page(scene, 'peer', { title: id, lines: [line(' This host is no peer.')], scroll: 0, name: id });
   const table = (fields: readonly Field[]): readonly Line[] =>
     fields.flatMap(([label, text, tone]) =>
-      wrap(text, Math.max(8, columns - 13)).map((part, at) => [
-        span(` ${cell(at === 0 ? label : '', 12)}`),
-        span(part, tone),
-      ]),
+      labelled(span(` ${cell(label, 12)}`), text, Math.max(21, columns), tone),
     );
   const section = (title: string, lines: readonly Line[]): readonly Line[] =>
     lines.length === 0 ? [] : [blank, line(` ${title}`, 'strong'), ...lines];
@@ -130,7 +112,7 @@ export function peerScreen(scene: ScreenInput, { id, scroll }: Extract<Screen, {
         blank,
         ...findingLines(scene, finding, columns - 2, id).map(indented),
       ]),
-      ...section('WEAVE', table(weaveFields(peer, scene))),
+      ...section('WEAVE', table(weaveFields(peer, model))),
       ...section('HOST', table(hostFields(peer.host))),
       ...section(
         peer.host.poll?.kind === 'report' ? 'CONNECTIONS' : 'CONNECTIONS in the last report, not now',

@@ -1,14 +1,14 @@
-import { describePeer, displayName } from '../../cluster/describe.ts';
+import { describePeer, displayName, stoppedPeers } from '../../cluster/describe.ts';
 import { electionLines } from '../../cluster/describe-election.ts';
 import { electionSubject, readElection, waits } from '../../cluster/election.ts';
 import { age } from '../../text/words.ts';
-import { type Box, boxRoom, drawBox, sideBySide, spread, wideColumns } from '../box.ts';
+import { type Box, besideOrBelow, boxRoom, drawBox, labelled, spread, wideColumns } from '../box.ts';
 import { whyNotNow } from '../commands/start.ts';
 import { copied, type Drawing, fullScreen } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
 import type { ScreenInput } from '../screen-input.ts';
 import type { Screen } from '../screens.ts';
-import { blank, cell, indented, type Line, line, span, wrap } from '../spans.ts';
+import { blank, cell, type Line, line, span, wrap } from '../spans.ts';
 import { severityGlyph, severityTone } from '../words.ts';
 
 /** `up h1 h2`, `stopped h3 h4`: the peers by their state. */
@@ -42,44 +42,27 @@ export function primeScreen(scene: ScreenInput, at: Extract<Screen, { screen: 'p
     room - waiting.length - 2,
   );
   // While prime waits, starting a stopped peer helps.
-  const stopped = view.peers.filter((peer) => describePeer(peer, view).text === 'stopped');
-  const target = isWaiting ? (stopped[0]?.id ?? null) : id;
-  const help: readonly Line[] =
-    whyNotNow(scene) === null && isWaiting && target !== null
-      ? [
-          blank,
-          [
-            span('R', 'strong'),
-            span(`  start ${displayName(view, target)}${stopped.length > 1 ? ' (any of them helps)' : ''}`),
-          ],
-        ]
-      : [];
+  const stopped = stoppedPeers(view);
+  const target = isWaiting ? (stopped[0] ?? null) : id;
+  const start = `  start ${displayName(view, target ?? '')}${stopped.length > 1 ? ' (any of them helps)' : ''}`;
+  const canStart = whyNotNow(scene) === null && isWaiting && target !== null;
   const box: Box = {
-    title: election.done
-      ? 'prime: done'
-      : isWaiting
-        ? `weave prime is waiting on ${name}`
-        : `weave prime on ${name}`,
+    title: election.done ? 'prime: done' : `weave prime ${isWaiting ? 'is waiting ' : ''}on ${name}`,
     tone: severityTone[first.level],
     lines: [
       spread(line(title, 'strong'), waiting, room),
       ...more.map((text) => line(text)),
       blank,
       ...stateLines(scene),
-      ...help,
+      ...(canStart ? [blank, [span('R', 'strong'), span(start)]] : []),
       ...(isWaiting ? [blank, line(`You can leave this screen: weave prime keeps waiting on ${name}.`)] : []),
     ],
   };
+  const beside = columns - (columns >= wideColumns ? 97 : 2);
   const details = rest.flatMap(({ level, text }) =>
-    wrap(text, (columns >= wideColumns ? columns - 97 : columns - 2) - 2).map((part, index) =>
-      line(`${index === 0 ? severityGlyph[level] : ' '} ${part}`, severityTone[level]),
-    ),
+    labelled(`${severityGlyph[level]} `, text, beside, severityTone[level]),
   );
-  const drawn = drawBox(box, columns);
-  const body =
-    columns >= wideColumns
-      ? sideBySide(drawn, details, columns)
-      : [...drawn, blank, ...details.map(indented)];
+  const body = besideOrBelow(drawBox(box, columns), details, columns);
   return fullScreen(scene, [blank, ...body], keyBar(scene, 'prime', target), {
     cursor: target,
     subject: { name: 'prime', text: copied([...box.lines, ...details]) },
