@@ -63,7 +63,7 @@ export const createConnection = (peer: InventoryPeer, parts: ConnectionParts): C
   let cancelLogin = () => {};
   /** `cancelled`: the person did not answer, and the login is about to end. `again`: meanwhile somebody wants to be asked again. */
   let asking: 'open' | 'cancelled' | 'again' = 'open';
-  let silent: { readonly client: SshClient; readonly bytes: number } | null = null;
+  const silentAtByte = new WeakMap<SshClient, number>();
 
   const problem = (why: ConnectionProblem): LoginResult => ({ kind: 'problem', why });
   const cancelled = problem(cancelledProblem(where));
@@ -182,9 +182,9 @@ export const createConnection = (peer: InventoryPeer, parts: ConnectionParts): C
         }
         cancel = clock.after(timeout / 2, () => {
           const isAlive = client.bytesRead() !== before;
-          if (!isAlive && silent?.client === client && silent.bytes === before)
+          if (!isAlive && silentAtByte.get(client) === before)
             drop(client, timeoutProblem(where, 'open', timeout / 1000));
-          if (!isAlive) silent = { client, bytes: before };
+          if (!isAlive) silentAtByte.set(client, before);
           late(isAlive);
         });
       });
