@@ -46,6 +46,8 @@ export const bundleProgram = async (outdir: string, entry = 'cli.tsx'): Promise<
     define: { ...common.define, 'import.meta': '{}' },
     minifySyntax: true,
     minifyWhitespace: true,
+    // Node prints the whole line of an uncaught error.
+    lineLimit: 300,
     legalComments: 'eof',
     metafile: true,
     write: false,

@@ -1,6 +1,7 @@
 import loadYoga from '../../node_modules/yoga-layout/dist/binaries/yoga-wasm-base64-esm.js';
 
-const [, base64] = /base64,([\w+/=]+)/.exec(String(loadYoga));
+// The bundle continues a long string on the next line.
+const [, base64] = /base64,([\w+/=]+)/.exec(String(loadYoga).replaceAll('\\\n', ''));
 
 /** Yoga would `fetch` its code from a data URL, which loads Node's whole HTTP client. */
 export default () =>
