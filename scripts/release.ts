@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import packageJson from '../package.json' with { type: 'json' };
 import { scripts } from '../source/cli/completion.ts';
 import { createProgram } from '../source/cli/program.ts';
-import { UsageProblem } from '../source/disk/problem.ts';
+import { UsageProblem } from '../source/text/problem.ts';
 import { bundleProgram } from './bundle.ts';
 import { licenceFile, licenceList, partsOf, readPart } from './licences.ts';
 import { writeArchive } from './release/archive.ts';

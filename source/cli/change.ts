@@ -1,7 +1,7 @@
 import type { Inventory } from '../cluster/inventory.ts';
-import { UsageProblem } from '../disk/problem.ts';
 import { type ChangeKind, changeKinds, procedures } from '../maintenance/procedures/index.ts';
 import type { Wish } from '../maintenance/procedures/upgrade-goal.ts';
+import { UsageProblem } from '../text/problem.ts';
 import { names } from '../text/words.ts';
 import { clusterFor, refuseReadOnly, theCluster } from './choose-cluster.ts';
 import { findTarget } from './find-host.ts';
@@ -86,11 +86,10 @@ export const changeCommands = ({ program, start }: CommandLine): void => {
 const change = async (options: Typed & CommonOptions & { readonly reason: string }): Promise<number> => {
   const { verb, hosts, reason } = options;
   const wish = verb === 'upgrade' ? wishFrom(options, hosts) : undefined;
-  const terminal = terminalOf(process, options);
-  if (verb === 'prime' && !terminal.interactive) return primeInScript(options, hosts[0] ?? null);
-  const { command } = procedures[verb];
+  if (verb === 'prime' && !terminalOf(process, options).interactive)
+    return primeInScript(options, hosts[0] ?? null);
   const plan = sameCluster(['plan', ...typedWords(options)], options);
-  needTerminal(terminal, command, `To print the plan: ${plan}`);
+  const terminal = needTerminal(options, procedures[verb].command, `To print the plan: ${plan}`);
   const cluster = await clusterFor(verb, hosts, await theCluster(options));
   const isWatch = verb === 'prime' && (hosts.length === 0 || cluster.inventory.readOnly);
   // The config screen shows how the hosts differ, and there a person chooses the right one.
@@ -112,8 +111,11 @@ const change = async (options: Typed & CommonOptions & { readonly reason: string
 };
 
 const resume = async (options: CommonOptions): Promise<number> => {
-  const terminal = terminalOf(process, options);
-  needTerminal(terminal, 'resume', `To print the unfinished change: ${sameCluster(['lock'], options)}`);
+  const terminal = needTerminal(
+    options,
+    'resume',
+    `To print the unfinished change: ${sameCluster(['lock'], options)}`,
+  );
   const cluster = await theCluster(options);
   refuseReadOnly(cluster);
   const { openConsole } = await import('./open-console.tsx');

@@ -1,9 +1,9 @@
 import { isIP } from 'node:net';
 import { loadConfig } from '../disk/config.ts';
 import type { Overrides } from '../disk/inventory.ts';
-import { UsageProblem } from '../disk/problem.ts';
 import type { ChangeKind } from '../maintenance/procedures/index.ts';
 import { pollHostOnce } from '../session/poll-once.ts';
+import { UsageProblem } from '../text/problem.ts';
 import { type Cluster, configuredCluster, namedCluster } from './cluster.ts';
 import { connect, sayWaiting } from './connect.ts';
 import { isHostName } from './find-host.ts';
@@ -69,12 +69,8 @@ export const theCluster = async (options: CommonOptions): Promise<Cluster> => {
   const [host] = cluster.inventory.hosts;
   if (cluster.discover === undefined || host === undefined) return cluster;
   const { parts } = await connect(cluster.inventory);
-  try {
-    const state = await pollHostOnce(host, parts.pollerOf(host));
-    return { ...cluster, inventory: (await cluster.discover(state)) ?? cluster.inventory };
-  } finally {
-    await parts.close();
-  }
+  const state = await pollHostOnce(host, parts.pollerOf(host)).finally(parts.close);
+  return { ...cluster, inventory: (await cluster.discover(state)) ?? cluster.inventory };
 };
 
 const withHost = async (cluster: Cluster, address: string): Promise<Cluster> => {

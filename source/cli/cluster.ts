@@ -5,9 +5,9 @@ import { type ListedMembers, listedMembers } from '../cluster/members.ts';
 import type { SshWay } from '../commands/ssh-settings.ts';
 import { type ClusterConfig, type HostConfig, isAddress } from '../disk/config-schema.ts';
 import { type InventoryReading, type Overrides, readInventory } from '../disk/inventory.ts';
-import { UsageProblem } from '../disk/problem.ts';
 import { addCluster, addHost } from '../disk/save-config.ts';
 import { createSshConfig } from '../disk/ssh-config.ts';
+import { UsageProblem } from '../text/problem.ts';
 import type { CommonOptions } from './options.ts';
 
 /** The cluster that a command is about. */

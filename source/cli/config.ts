@@ -1,15 +1,16 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { configPath, loadConfig, parseConfig } from '../disk/config.ts';
 import { type ClusterConfig, colors } from '../disk/config-schema.ts';
-import { UsageProblem } from '../disk/problem.ts';
+import { textAt } from '../disk/files.ts';
 import { addCluster, replaceConfig } from '../disk/save-config.ts';
 import { clean } from '../text/clean.ts';
+import { UsageProblem } from '../text/problem.ts';
 import { type CommandLine, list, sameCluster, sshOptions } from './options.ts';
-import { doneWith, needTerminal, terminalOf } from './terminal.ts';
+import { doneWith, needTerminal } from './terminal.ts';
 
 const example = `{
   "schema": 1,
@@ -49,8 +50,7 @@ export const configCommand = ({ program, start }: CommandLine): void => {
     .description('open the config file in your editor, and save it only if it is valid')
     .action((file: File) =>
       start(({ config }) => {
-        const terminal = terminalOf(process, { color: true });
-        needTerminal(terminal, 'config edit', 'To add a cluster: weave-console config add');
+        needTerminal({ color: true }, 'config edit', 'To add a cluster: weave-console config add');
         return doneWith(editConfig(config, process.env.VISUAL || process.env.EDITOR || 'vi'));
       }, file),
     );
@@ -87,7 +87,7 @@ export const addToConfig = ({ name, hosts, settings, config }: Added): readonly 
 /** Edits a copy with `editor`, a command line as in $EDITOR. Throws UsageProblem if the new text is not valid. */
 export const editConfig = (file: string | undefined, editor: string): string => {
   const path = file === undefined ? configPath() : resolve(file);
-  const before = existsSync(path) ? readFileSync(path, 'utf8') : null;
+  const before = textAt(path);
   const folder = mkdtempSync(join(tmpdir(), 'weave-console-'));
   const copy = join(folder, 'config.json');
   writeFileSync(copy, before ?? example, { mode: 0o600 });

@@ -1,14 +1,13 @@
 import { lookup } from 'node:dns/promises';
-import { UsageProblem } from '../disk/problem.ts';
+import { UsageProblem } from '../text/problem.ts';
 import { chooseCluster, optionsNaming } from './choose-cluster.ts';
 import { exitCode } from './exit-code.ts';
 import { type CommonOptions, resumeCommand, sameCluster } from './options.ts';
-import { needTerminal, terminalOf } from './terminal.ts';
+import { needTerminal } from './terminal.ts';
 
 /** `weave-console` without a command. */
 export const openCluster = async (options: CommonOptions): Promise<number> => {
-  const terminal = terminalOf(process, options);
-  needTerminal(terminal, 'The console', 'To print the state: weave-console status');
+  const terminal = needTerminal(options, 'The console', 'To print the state: weave-console status');
   const choice = await chooseCluster(options);
   if (choice.kind === 'several') {
     const { chooseName } = await import('../ui/choose.tsx');
@@ -41,8 +40,5 @@ const isFound = async (options: CommonOptions): Promise<boolean> => {
   const choice = await chooseCluster(options);
   const [host] = choice.kind === 'one' ? choice.cluster.inventory.hosts : [];
   if (host === undefined || host.jump.length > 0 || host.ssh?.hasProxyCommand || host.unresolved) return true;
-  return lookup(host.host).then(
-    () => true,
-    () => false,
-  );
+  return lookup(host.host).then(Boolean, () => false);
 };

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { accessSync, constants, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -6,27 +7,23 @@ import { isSea } from 'node:sea';
 import { Option } from 'commander';
 import { type Release, releases } from '../demo/releases.ts';
 import { remoteFaults, serveFaults } from '../demo/remote-faults.ts';
-import { NoDemoFolder } from '../demo/sandbox/folder.ts';
 import { type ScenarioName, scenarioNames } from '../demo/scenario-names.ts';
 import { journalFolder } from '../disk/journal.ts';
 import { myName } from '../disk/names.ts';
-import { UsageProblem } from '../disk/problem.ts';
 import type { Faults } from '../ports.ts';
+import { UsageProblem } from '../text/problem.ts';
 import { theCluster } from './choose-cluster.ts';
 import { exitCode } from './exit-code.ts';
-import { type CommandLine, displayOptions, number } from './options.ts';
-import { needTerminal, print, terminalOf, untilStopped } from './terminal.ts';
+import { type CommandLine, type CommonOptions, displayOptions, number } from './options.ts';
+import { needTerminal, print, untilStopped } from './terminal.ts';
 
-type Options = {
+type Options = Pick<CommonOptions, 'color' | 'ascii' | 'interval'> & {
   readonly scenario: ScenarioName;
   readonly weave: Release;
   readonly peers?: number;
   readonly speed: number;
   readonly seed?: number;
   readonly headless?: boolean;
-  readonly color: boolean;
-  readonly ascii?: boolean;
-  readonly interval?: number;
 };
 
 export const demoCommand = ({ program, start }: CommandLine): void => {
@@ -58,8 +55,7 @@ const canKeepLogs = (): boolean => {
 
 const demo = async (options: Options): Promise<number> => {
   if (options.headless) return runCluster(options);
-  const terminal = terminalOf(process, options);
-  needTerminal(terminal, 'demo', 'To run only the cluster: weave-console demo --headless');
+  const terminal = needTerminal(options, 'demo', 'To run only the cluster: weave-console demo --headless');
   const [{ openConsole }, child] = await Promise.all([import('./open-console.tsx'), startChild()]);
   try {
     if (!canKeepLogs()) process.env.XDG_STATE_HOME = dirname(child.config);
@@ -74,22 +70,11 @@ const demo = async (options: Options): Promise<number> => {
 const runCluster = async ({ scenario, weave, speed, peers, seed, interval }: Options): Promise<number> => {
   const stopped = untilStopped();
   const { startDemo } = await import('../demo/cluster.ts');
-  const cluster = await startDemo({
-    scenario,
-    release: weave,
-    user: myName(),
-    speed,
-    ...(peers && { peers }),
-    ...(seed !== undefined && { seed }),
-    ...(interval && { interval }),
-  }).catch((error: unknown) => {
-    throw error instanceof NoDemoFolder ? new UsageProblem(error.message) : error;
-  });
+  const cluster = await startDemo({ scenario, release: weave, user: myName(), speed, peers, seed, interval });
   serveFaults(process, cluster.faults);
   const { configFile: config, cluster: name, peers: members, spares } = cluster;
   print(JSON.stringify({ config, cluster: name, peers: members, spares, pid: process.pid }));
-  const consoleLeft = new Promise<void>((resolve) => process.once('disconnect', resolve));
-  await Promise.race([stopped, consoleLeft]);
+  await Promise.race([stopped, once(process, 'disconnect')]);
   await cluster.stop();
   // An open channel to the console would keep this process alive.
   if (process.connected) process.disconnect?.();

@@ -2,9 +2,9 @@ import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-vi
 import { hostsByEntry } from '../cluster/hosts-by-entry.ts';
 import type { Inventory, InventoryPeer } from '../cluster/inventory.ts';
 import { oldNames } from '../cluster/old-names.ts';
-import type { PeerName } from '../cluster/peer-report.ts';
-import { UsageProblem } from '../disk/problem.ts';
 import { type ChangeKind, isOfName } from '../maintenance/procedures/index.ts';
+import { idsOf } from '../maintenance/procedures/procedure.ts';
+import { UsageProblem } from '../text/problem.ts';
 import { withPoll } from './connect.ts';
 
 /** What the other peers know of a host that is down. */
@@ -43,13 +43,9 @@ export const hostNamed = (word: string, inventory: Inventory, view: ClusterView)
       `${quoted} is unreachable. It may be any of ${nameless.join(', ')}. Use the address.`,
     );
   if (only === undefined)
-    throw new UsageProblem(
-      `${inventory.cluster} has no host ${quoted}. It has: ${hosts.map(({ address }) => address).join(', ')}.`,
-    );
+    throw new UsageProblem(`${inventory.cluster} has no host ${quoted}. It has: ${idsOf(hosts).join(', ')}.`);
   if (found.length > 1)
-    throw new UsageProblem(
-      `${quoted} is more than one host: ${found.map(({ address }) => address).join(', ')}. Use the address.`,
-    );
+    throw new UsageProblem(`${quoted} is more than one host: ${idsOf(found).join(', ')}. Use the address.`);
   return only;
 };
 
@@ -59,7 +55,7 @@ export const targetNamed = (
   word: string,
   inventory: Inventory,
   view: ClusterView,
-): InventoryPeer | PeerName => {
+): string => {
   const old = oldNames(view).filter(
     ({ name, nickname, isSure }) =>
       isOfName(kind, name) && (name === word.toLowerCase() || (isSure && nickname === word)),
@@ -72,17 +68,14 @@ export const targetNamed = (
     throw new UsageProblem(
       `${JSON.stringify(word)} had several peer names: ${old.map(({ name }) => name).join(', ')}. Use one of them.`,
     );
-  return only?.name ?? hostNamed(word, inventory, view);
+  return only?.name ?? hostNamed(word, inventory, view).address;
 };
-
-export const idOf = (target: InventoryPeer | PeerName): string =>
-  typeof target === 'string' ? target : target.address;
 
 /** Polls the cluster only if this is no address. */
 export const findTarget = async (kind: ChangeKind, word: string, inventory: Inventory): Promise<string> =>
   inventory.hosts.some(({ address }) => address === word)
     ? word
-    : withPoll(inventory, (view) => idOf(targetNamed(kind, word, inventory, view)), word);
+    : withPoll(inventory, (view) => targetNamed(kind, word, inventory, view), word);
 
 /** Whether a host has this name. Polls the cluster. */
 export const isHostName = (word: string, inventory: Inventory): Promise<boolean> =>

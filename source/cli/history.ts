@@ -1,9 +1,9 @@
 import { Option } from 'commander';
 import { journalFolder, listJournals, loadJournal } from '../disk/journal.ts';
-import { UsageProblem } from '../disk/problem.ts';
 import { recordOf } from '../maintenance/record/record.ts';
 import { changeMarkdown, changePage, minute } from '../maintenance/words/record.ts';
 import { clean } from '../text/clean.ts';
+import { UsageProblem } from '../text/problem.ts';
 import { exitCode } from './exit-code.ts';
 import type { CommandLine } from './options.ts';
 import { print } from './terminal.ts';

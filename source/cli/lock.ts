@@ -5,7 +5,6 @@ import type { Inventory, PeerId } from '../cluster/inventory.ts';
 import { lockMembers } from '../cluster/members.ts';
 import { wasRead } from '../cluster/peer-state.ts';
 import { me } from '../disk/names.ts';
-import { UsageProblem } from '../disk/problem.ts';
 import type { PeerLock } from '../lock/answers.ts';
 import { type Evidence, loneWords } from '../lock/consent.ts';
 import { goneWithout } from '../lock/record.ts';
@@ -21,6 +20,7 @@ import {
   type NameOf,
 } from '../session/maintenance/lock-view.ts';
 import { until } from '../session/news.ts';
+import { UsageProblem } from '../text/problem.ts';
 import { refuseReadOnly, theCluster } from './choose-cluster.ts';
 import { type Connections, withPoll } from './connect.ts';
 import { exitCode } from './exit-code.ts';

@@ -2,25 +2,24 @@ import { Argument, Option } from 'commander';
 import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
 import { nameOf } from '../cluster/describe.ts';
 import type { Inventory, PeerId } from '../cluster/inventory.ts';
-import { hostsFor } from '../cluster/members.ts';
 import { systemClock } from '../disk/clock.ts';
-import { UsageProblem } from '../disk/problem.ts';
 import { loadSnapshot } from '../disk/snapshot-file.ts';
 import type { World } from '../maintenance/checks/check.ts';
-import { type ChangeKind, procedureOf, procedures } from '../maintenance/procedures/index.ts';
-import { whyImpossible } from '../maintenance/procedures/possible.ts';
+import { type ChangeKind, procedures } from '../maintenance/procedures/index.ts';
+import { planOf } from '../maintenance/procedures/possible.ts';
 import type { Procedure } from '../maintenance/procedures/procedure.ts';
 import type { Wish } from '../maintenance/procedures/upgrade-goal.ts';
 import { isBlocked, planPage, planScripts } from '../maintenance/words/plan.ts';
 import type { Clock, RemoteShell } from '../ports.ts';
 import { isLocked, lockLine } from '../session/maintenance/lock-view.ts';
 import { hostReaderOf } from '../session/read-host.ts';
+import { UsageProblem } from '../text/problem.ts';
 import { changeFrom, commandKinds, typedWords } from './change.ts';
 import { clusterFor, theCluster } from './choose-cluster.ts';
 import { withPoll } from './connect.ts';
 import { differencesSince } from './differences.ts';
 import { exitCode } from './exit-code.ts';
-import { idOf, targetNamed } from './find-host.ts';
+import { targetNamed } from './find-host.ts';
 import { readLock, refuseNewer } from './lock.ts';
 import { type CommandLine, type CommonOptions, clusterOptions, sameCluster } from './options.ts';
 import { print } from './terminal.ts';
@@ -119,10 +118,9 @@ export const planFrom = async (
   { kind, word, wish, read, clock }: PlanParts,
 ): Promise<{ readonly procedure: Procedure; readonly world: World }> => {
   const target = word === null ? null : targetNamed(kind, word, inventory, view);
-  const wrong = whyImpossible(kind, target && idOf(target), { inventory, view });
-  if (wrong !== null) throw new UsageProblem(wrong);
-  const upgrade = wish && { goal: await findGoal(wish, { inventory, view, read }), known: inventory.hosts };
-  const procedure = procedureOf(kind, hostsFor(kind, inventory, view), target, 'plan', upgrade);
+  const goal = wish && (await findGoal(wish, { inventory, view, read }));
+  const procedure = planOf(kind, target, { inventory, view }, goal);
+  if (typeof procedure === 'string') throw new UsageProblem(procedure);
   const readOne = hostReaderOf(procedure, read, clock);
   const readings = new Map(
     await Promise.all(

@@ -2,10 +2,9 @@ import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
 import type { ConnectionProblem } from '../cluster/connection-problem.ts';
 import type { Inventory, PeerId } from '../cluster/inventory.ts';
 import { startDemo } from '../demo/cluster.ts';
-import { NoDemoFolder } from '../demo/sandbox/folder.ts';
 import { myName } from '../disk/names.ts';
-import { UsageProblem } from '../disk/problem.ts';
 import { blueprintOf } from '../snapshot/blueprint.ts';
+import { UsageProblem } from '../text/problem.ts';
 import { theCluster } from './choose-cluster.ts';
 import type { Cluster } from './cluster.ts';
 import { type Connections, connect } from './connect.ts';
@@ -53,8 +52,6 @@ export const startRehearsal = async (real: ClusterView, { spare = [], speed, int
     seed: 1,
     speed,
     interval,
-  }).catch((error: unknown) => {
-    throw error instanceof NoDemoFolder ? new UsageProblem(error.message) : error;
   });
   const practice = await theCluster({ config: demo.configFile, color: false }).catch(
     async (error: unknown) => {

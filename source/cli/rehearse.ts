@@ -4,11 +4,11 @@ import { dirname, join } from 'node:path';
 import { quote } from '../commands/quote.ts';
 import { isAddress } from '../disk/config-schema.ts';
 import { journalFolder, listJournals, loadJournal } from '../disk/journal.ts';
-import { UsageProblem } from '../disk/problem.ts';
 import { loadSnapshot, saveSnapshot } from '../disk/snapshot-file.ts';
 import { rehearsalLines } from '../maintenance/words/record.ts';
 import { isLocked } from '../session/maintenance/lock-view.ts';
 import type { Snapshot } from '../snapshot/format.ts';
+import { UsageProblem } from '../text/problem.ts';
 import { optionsNaming } from './choose-cluster.ts';
 import { withPoll } from './connect.ts';
 import { differences } from './differences.ts';
@@ -18,7 +18,7 @@ import { type CommandLine, type CommonOptions, clusterOptions, list, number } fr
 import type { CopyOptions } from './rehearsal-cluster.ts';
 import { replay } from './replay.ts';
 import { takeSnapshot } from './snapshot.ts';
-import { agrees, needTerminal, print, signals, terminalOf } from './terminal.ts';
+import { agrees, needTerminal, print, signals } from './terminal.ts';
 
 type Options = CommonOptions & CopyOptions;
 
@@ -61,8 +61,7 @@ const rehearse = async ({
   ...options
 }: Options & { readonly from: string | undefined }): Promise<number> => {
   const given = from !== undefined && isFileName(from) ? { file: from, snapshot: loadSnapshot(from) } : null;
-  const terminal = terminalOf(process, options);
-  needTerminal(terminal, 'rehearse', 'To print what a change would do: weave-console plan');
+  const terminal = needTerminal(options, 'rehearse', 'To print what a change would do: weave-console plan');
   const snapshot = given?.snapshot ?? (await takeSnapshot(optionsNaming(from, options)));
   refuseUnfit(snapshot, options.spare ?? []);
   const file = given?.file ?? keep(snapshot);

@@ -1,14 +1,17 @@
 import { existsSync } from 'node:fs';
 import packageJson from '../../package.json' with { type: 'json' };
+import type { InventoryPeer } from '../cluster/inventory.ts';
+import { LOCK_BYTES } from '../cluster/limits.ts';
+import { readLockCommand } from '../commands/lock/read.ts';
 import { quote } from '../commands/quote.ts';
-import { UsageProblem } from '../disk/problem.ts';
 import { loadSnapshot, saveSnapshot } from '../disk/snapshot-file.ts';
-import { recordHost } from '../session/record-host.ts';
 import { anonymous } from '../snapshot/anonymous.ts';
-import { SNAPSHOT_FORMAT, SNAPSHOT_SCHEMA, type Snapshot } from '../snapshot/format.ts';
+import { storedFacts, storedLock, storedReport } from '../snapshot/answers.ts';
+import { SNAPSHOT_FORMAT, SNAPSHOT_SCHEMA, type Snapshot, type SnapshotHost } from '../snapshot/format.ts';
 import { safeToShare } from '../snapshot/secrets.ts';
+import { UsageProblem } from '../text/problem.ts';
 import { optionsNaming, theCluster } from './choose-cluster.ts';
-import { connect } from './connect.ts';
+import { type Connections, connect } from './connect.ts';
 import { exitCode } from './exit-code.ts';
 import { type CommandLine, type CommonOptions, clusterOptions, displayOptions } from './options.ts';
 import { refuseChange, replay } from './replay.ts';
@@ -29,21 +32,37 @@ export const snapshotCommands = ({ program, start }: CommandLine): void => {
     .action((file: string, options: CommonOptions) => start(open, { ...options, file }));
 };
 
+/** Asks a host what `status` asks, and keeps its answers as they came. */
+const recordHost = async (peer: InventoryPeer, { parts, read }: Connections): Promise<SnapshotHost> => {
+  const { address, user, unit, weave, environmentFile } = peer;
+  const raw = { report: '', facts: '' };
+  const poller = parts.pollerOf(peer, raw);
+  const [poll, reading, lock] = await Promise.all([
+    poller.poll(),
+    poller.read(),
+    read(address).read(readLockCommand(peer), { maxBytes: LOCK_BYTES }),
+  ]);
+  return {
+    address,
+    settings: { user, unit, weave, environmentFile },
+    report: storedReport(poll, raw.report),
+    facts: storedFacts(reading, raw.facts),
+    lock: storedLock(lock),
+  };
+};
+
 export const takeSnapshot = async (options: CommonOptions): Promise<Snapshot> => {
   const { inventory } = await theCluster(options);
-  const { parts, read } = await connect(inventory);
-  try {
-    return safeToShare({
-      format: SNAPSHOT_FORMAT,
-      schema: SNAPSHOT_SCHEMA,
-      version: packageJson.version,
-      at: new Date(parts.clock.wall()).toISOString(),
-      cluster: inventory.cluster,
-      hosts: await Promise.all(inventory.hosts.map((peer) => recordHost(peer, parts.pollerOf, read))),
-    });
-  } finally {
-    await parts.close();
-  }
+  const connections = await connect(inventory);
+  const recorded = Promise.all(inventory.hosts.map((peer) => recordHost(peer, connections)));
+  return safeToShare({
+    format: SNAPSHOT_FORMAT,
+    schema: SNAPSHOT_SCHEMA,
+    version: packageJson.version,
+    at: new Date(connections.parts.clock.wall()).toISOString(),
+    cluster: inventory.cluster,
+    hosts: await recorded.finally(connections.parts.close),
+  });
 };
 
 const contents = ({ cluster, hosts }: Snapshot, isAnonymous: boolean): readonly string[] => [
@@ -72,8 +91,11 @@ const save = async (options: Options & { readonly host: string | undefined }): P
 
 const open = async ({ file, ...options }: CommonOptions & { readonly file: string }): Promise<number> => {
   const connections = replay(loadSnapshot(file));
-  const terminal = terminalOf(process, options);
-  needTerminal(terminal, 'open', `To print the state: weave-console status --snapshot ${quote(file)}`);
+  const terminal = needTerminal(
+    options,
+    'open',
+    `To print the state: weave-console status --snapshot ${quote(file)}`,
+  );
   const { inventory } = connections.parts;
   const { openConsole } = await import('./open-console.tsx');
   const cluster = {

@@ -1,7 +1,8 @@
 import { createInterface } from 'node:readline/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { UsageProblem } from '../disk/problem.ts';
+import { UsageProblem } from '../text/problem.ts';
 import { exitCode } from './exit-code.ts';
+import type { CommonOptions } from './options.ts';
 
 export type Terminal = {
   /** Input and output are a terminal that can move its cursor. */
@@ -17,11 +18,10 @@ type Surroundings = {
   readonly stdout: { readonly isTTY?: boolean };
 };
 
+type Display = Pick<CommonOptions, 'color' | 'ascii' | 'bell'>;
+
 /** Decided here once, because libraries decide it differently. */
-export const terminalOf = (
-  { env, stdin, stdout }: Surroundings,
-  options: { readonly color: boolean; readonly ascii?: boolean; readonly bell?: boolean },
-): Terminal => {
+export const terminalOf = ({ env, stdin, stdout }: Surroundings, options: Display): Terminal => {
   const locale = env.LC_ALL || env.LC_CTYPE || env.LANG || '';
   return {
     interactive: stdin.isTTY === true && stdout.isTTY === true && env.TERM !== 'dumb',
@@ -33,8 +33,10 @@ export const terminalOf = (
 };
 
 /** Throws UsageProblem without a terminal. `instead`: what works without one. */
-export const needTerminal = ({ interactive }: Terminal, what: string, instead: string): void => {
-  if (!interactive) throw new UsageProblem(`${what} needs a terminal. ${instead}`);
+export const needTerminal = (options: Display, what: string, instead: string): Terminal => {
+  const terminal = terminalOf(process, options);
+  if (!terminal.interactive) throw new UsageProblem(`${what} needs a terminal. ${instead}`);
+  return terminal;
 };
 
 export const print = (...lines: readonly string[]): void => {

@@ -1,6 +1,6 @@
 import type { PeerId } from '../cluster/inventory.ts';
 import type { CheckRecord } from '../maintenance/checks/check.ts';
-import { standing } from '../maintenance/run/evaluate-step.ts';
+import { openChecks } from '../maintenance/run/evaluate-step.ts';
 import { withNames } from '../maintenance/words/titles.ts';
 import type { HumanEvent, Maintenance, MaintenanceModel } from '../session/maintenance/model.ts';
 import { until } from '../session/news.ts';
@@ -25,12 +25,12 @@ const absentIn = ({ check, level }: CheckRecord): PeerId | undefined =>
 
 /** Null: wait. Nothing is overridden, skipped, typed or repeated. */
 const nextMove = (
-  { run, steps, now }: MaintenanceModel,
+  { run, now }: MaintenanceModel,
   { absent, naming }: Unattended,
 ): HumanEvent | End | null => {
-  const [step, phase] = [steps[run.at], run.phases[run.at]];
-  if (run.ended !== null || step === undefined)
-    return { code: run.ended?.how === 'finished' ? exitCode.done : exitCode.resultUnknown };
+  const phase = run.phases[run.at];
+  if (run.ended !== null)
+    return { code: run.ended.how === 'finished' ? exitCode.done : exitCode.resultUnknown };
   switch (phase?.phase) {
     case 'ready':
       return { kind: 'confirmed', confirmationId: phase.confirmationId };
@@ -39,7 +39,7 @@ const nextMove = (
     case 'uncertain':
       return now - phase.since > patience.uncertain ? { code: exitCode.resultUnknown } : null;
     case 'blocked': {
-      const checks = standing(run, step, phase.checks);
+      const checks = openChecks(run);
       const named = checks.find((one) => absent.includes(absentIn(one) ?? ''));
       if (named !== undefined) return { kind: 'acknowledged', check: named.check };
       const away = checks.flatMap((one) => absentIn(one) ?? []);

@@ -6,14 +6,14 @@ import { downloadAddress, isVersion } from '../cluster/release.ts';
 import { readHostCommand } from '../commands/read-host.ts';
 import { previewDownload } from '../commands/upgrade.ts';
 import { systemClock } from '../disk/clock.ts';
-import { homePath } from '../disk/names.ts';
-import { UsageProblem } from '../disk/problem.ts';
+import { homePath } from '../disk/files.ts';
 import { readScript, releaseIn, SCRIPT_BYTES } from '../disk/weave-script.ts';
 import { formerRelease, type Goal, nextRelease, type Wish } from '../maintenance/procedures/upgrade-goal.ts';
 import type { RemoteShell } from '../ports.ts';
 import { readHost } from '../session/read-host.ts';
 import { receive } from '../session/transfer.ts';
 import { textOf } from '../text/bytes.ts';
+import { UsageProblem } from '../text/problem.ts';
 import { withPoll } from './connect.ts';
 import { findTarget, hostNamed } from './find-host.ts';
 
@@ -106,12 +106,8 @@ const fromHosts = async (
 ): Promise<Source> => {
   const scripts = await Promise.all(
     hosts.map(async (peer) => {
-      const reading = await readHost(
-        read(peer.address),
-        peer,
-        readHostCommand(peer, '', { upgrade: true }),
-        systemClock,
-      );
+      const command = readHostCommand(peer, '', { upgrade: true });
+      const reading = await readHost(read(peer.address), peer, command, systemClock);
       if (reading.kind === 'none' && hosts.length === 1) throw new UsageProblem(reading.why.text);
       return (reading.kind === 'facts' && reading.facts.upgrade?.scripts) || {};
     }),

@@ -2,19 +2,17 @@ import { plural } from '../text/words.ts';
 import { endpointOf } from './address.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { withoutRetry } from './connection-problem.ts';
-import { displayName, type Severity } from './describe.ts';
+import { displayName, type StyledText } from './describe.ts';
 import { consensusOf, type Election, waits, wrongQuorum } from './election.ts';
 import type { PeerId } from './inventory.ts';
 import { type LinkFault, partitionOf } from './links.ts';
 import { isInstalled } from './peer-state.ts';
 import { portOf, udpPorts } from './weave-port.ts';
 
-type ElectionLine = { readonly level: Severity | 'good'; readonly text: string };
-
-const say = (level: ElectionLine['level'], text: string): ElectionLine => ({ level, text });
+const say = (tone: StyledText['tone'], text: string): StyledText => ({ tone, text });
 
 /** What `weave prime` waits for. The first line is a summary, then each missing peer has one. */
-export const electionLines = (view: ClusterView, election: Election): readonly ElectionLine[] => {
+export const electionLines = (view: ClusterView, election: Election): readonly StyledText[] => {
   const { peer, allocated, missing, pending, stopped, split } = election;
   if (split) return [say('critical', "There are 2 clusters, which can't merge. Don't run weave prime.")];
   const udp = pending.map((id) =>
@@ -37,7 +35,7 @@ export const electionLines = (view: ClusterView, election: Election): readonly E
 export const endedByStop = (name: string): string =>
   `Weave on ${name} is stopped: prime ended with it. Start it, then prime again.`;
 
-const summary = (view: ClusterView, election: Election): ElectionLine => {
+const summary = (view: ClusterView, election: Election): StyledText => {
   const { peer, phase, answers, stopped } = election;
   const name = displayName(view, peer);
   if (stopped && waits({ phase, stopped: false })) return say('critical', endedByStop(name));
@@ -49,7 +47,7 @@ const summary = (view: ClusterView, election: Election): ElectionLine => {
   return answers ? state : say('warning', `${name} doesn't answer now. Its last report: ${state.text}`);
 };
 
-const phaseLine = (name: string, { phase, quorum, up }: Election): ElectionLine => {
+const phaseLine = (name: string, { phase, quorum, up }: Election): StyledText => {
   if (phase === 'idle') return say('info', `weave prime was not run on ${name} yet`);
   if (phase === 'priming') return say('info', `weave prime waits on another peer, not on ${name}`);
   const more = (quorum ?? 0) - up;
@@ -58,7 +56,7 @@ const phaseLine = (name: string, { phase, quorum, up }: Election): ElectionLine 
     : say('info', `Enough peers are up, ${quorum} needed: addresses are being allocated`);
 };
 
-const allocation = (view: ClusterView, election: Election): ElectionLine => {
+const allocation = (view: ClusterView, election: Election): StyledText => {
   const { peer, allocated, answers, stopped, done } = election;
   const { agree, differ, without } = allocated;
   const names = (ids: readonly PeerId[]) => ids.map((id) => displayName(view, id)).join(' ');
@@ -81,7 +79,7 @@ const allocation = (view: ClusterView, election: Election): ElectionLine => {
   );
 };
 
-const quorumProblems = (view: ClusterView, election: Election): readonly ElectionLine[] => {
+const quorumProblems = (view: ClusterView, election: Election): readonly StyledText[] => {
   const { peer, report, phase, known, quorum, up } = election;
   if (report === null || phase !== 'awaiting-consensus') return [];
   const name = displayName(view, peer);
@@ -95,7 +93,7 @@ const quorumProblems = (view: ClusterView, election: Election): readonly Electio
   ];
 };
 
-const partition = ({ peers, reports, quorum }: ClusterView, peer: PeerId): readonly ElectionLine[] => {
+const partition = ({ peers, reports, quorum }: ClusterView, peer: PeerId): readonly StyledText[] => {
   if (partitionOf(reports).state !== 'split') return [];
   const groups = quorum.mesh.cliques.filter((group) => group.length > 1);
   if (groups.length < 2 || !groups.some((group) => group.includes(peer))) return [];

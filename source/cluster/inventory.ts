@@ -40,9 +40,7 @@ export type SshOptions = {
 };
 
 /** A jump host (ProxyJump). Missing settings are those of the host behind it. */
-export type Jump = {
-  readonly host: string;
-  readonly port: number;
+export type Jump = HostPort & {
   readonly user: string;
   readonly identity?: readonly string[];
   readonly knownHosts?: readonly string[];

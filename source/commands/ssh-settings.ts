@@ -1,12 +1,7 @@
-import type { SshOptions } from '../cluster/inventory.ts';
+import type { Jump, SshOptions } from '../cluster/inventory.ts';
 
-/** How `ssh` would connect to a host. Paths may begin with `~`. */
-export type SshWay = {
-  readonly host: string;
-  readonly port: number;
-  readonly user: string;
-  /** Missing if ssh would only try its default files. */
-  readonly identity?: readonly string[];
+/** How `ssh` would connect to a host. Paths may begin with `~`. Without `identity` it only tries its default files. */
+export type SshWay = Jump & {
   readonly knownHosts: readonly string[];
   /** In the format of `ssh -J`. */
   readonly proxyJump?: string;

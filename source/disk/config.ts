@@ -5,9 +5,9 @@ import Conf from 'conf';
 import type { z } from 'zod';
 import { clean } from '../text/clean.ts';
 import { fieldPath } from '../text/json.ts';
+import { UsageProblem } from '../text/problem.ts';
 import { messageOf } from '../text/words.ts';
 import { type ConfigFile, configSchema, hostLists, migrated, type StoredConfig } from './config-schema.ts';
-import { UsageProblem } from './problem.ts';
 import { readSiteUnit } from './site-unit.ts';
 
 type LoadedConfig = { readonly path: string; readonly config: ConfigFile; readonly stored: StoredConfig };

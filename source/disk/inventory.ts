@@ -4,7 +4,8 @@ import type { ConnectionProblem, Millis } from '../cluster/connection-problem.ts
 import type { Inventory, InventoryPeer, Jump } from '../cluster/inventory.ts';
 import { hasTokens } from '../commands/ssh-settings.ts';
 import type { ClusterConfig, HostConfig } from './config-schema.ts';
-import { homePath, myName } from './names.ts';
+import { homePath } from './files.ts';
+import { myName } from './names.ts';
 import { readSiteUnit } from './site-unit.ts';
 import { createSshConfig, SlowSshConfig, type SshConfig, type SshTarget } from './ssh-config.ts';
 

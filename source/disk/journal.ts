@@ -7,13 +7,13 @@ import {
   mkdirSync,
   openSync,
   readdirSync,
-  readFileSync,
   statSync,
-  writeSync,
+  writeFileSync,
 } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { type JournalEntry, journalLine, type ReadJournal, readJournal } from '../journal/entry.ts';
+import { textAt } from './files.ts';
 
 /** The folder of this user's logs, one file per change. */
 export const journalFolder = (env: Readonly<Record<string, string | undefined>> = process.env): string => {
@@ -29,20 +29,19 @@ export const openJournal = (folder: string, run: string) => {
   if (!isId(run)) throw new Error(`not the id of a change: ${JSON.stringify(run)}`);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const path = join(folder, `${run}.jsonl`);
-  const before = existsSync(path) ? readFileSync(path, 'utf8') : '';
+  const before = textAt(path) ?? '';
   const isTorn = !/(^|\n)$/.test(before);
   const file = openSync(path, 'a', 0o600);
   // After a crash the last line may be incomplete. Don't append to it.
-  if (isTorn) writeSync(file, '\n');
+  if (isTorn) writeFileSync(file, '\n');
   return {
     path,
     earlier: readJournal(before).entries,
     append: (entry: JournalEntry): void => {
       const { size } = fstatSync(file);
-      const line = Buffer.from(journalLine(entry));
       try {
-        // On a full disk, writeSync may write a part without an error.
-        for (let at = 0; at < line.length; ) at += writeSync(file, line, at);
+        // On a full disk, writeSync may write a part without an error. This goes on to the end, or throws.
+        writeFileSync(file, journalLine(entry));
         fsyncSync(file);
       } catch (error) {
         ftruncateSync(file, size);
@@ -69,8 +68,9 @@ export const listJournals = (folder: string): readonly string[] =>
 /** Each of its problems begins with the file. */
 export const loadJournal = (folder: string, run: string): ReadJournal | null => {
   const path = join(folder, `${run}.jsonl`);
-  if (!isId(run) || !existsSync(path)) return null;
-  const { entries, problems } = readJournal(readFileSync(path, 'utf8'));
+  const text = isId(run) ? textAt(path) : null;
+  if (text === null) return null;
+  const { entries, problems } = readJournal(text);
   return { entries, problems: problems.map((problem) => `${path}:${problem}`) };
 };
 

@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { homedir, hostname, userInfo } from 'node:os';
-import { join } from 'node:path';
+import { hostname, userInfo } from 'node:os';
 
 /** A unique id: random, time, random. People type the first six characters to force an unlock. */
 export const newName = (): string => {
@@ -21,7 +20,3 @@ export const me = (): { readonly who: string; readonly host: string } => ({
   who: myName(),
   host: hostname(),
 });
-
-/** Expands a leading `~`. */
-export const homePath = (path: string): string =>
-  path === '~' || path.startsWith('~/') ? join(homedir(), path.slice(1)) : path;

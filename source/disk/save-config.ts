@@ -5,15 +5,15 @@ import {
   openSync,
   readFileSync,
   realpathSync,
-  renameSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { UsageProblem } from '../text/problem.ts';
 import { checkUnits, configPath, parseConfig } from './config.ts';
 import type { ClusterConfig, ConfigFile, HostConfig } from './config-schema.ts';
-import { UsageProblem } from './problem.ts';
+import { textAt, writeWhole } from './files.ts';
 
 /** A lock file older than this (ms) is stale: its process died. */
 const staleAfter = 5_000;
@@ -42,8 +42,6 @@ const withLockFile = <T>(file: string, write: () => T): T => {
   }
 };
 
-const textOf = (path: string): string | null => (existsSync(path) ? readFileSync(path, 'utf8') : null);
-
 const isFormat1 = (text: string | null): boolean => /"peers"\s*:\s*\[/.test(text ?? '');
 
 /** The release that wrote format 1 can't read the new file. No earlier copy is replaced. */
@@ -58,11 +56,9 @@ export const replaceConfig = (path: string, text: string, before: string | null)
   // Follow a symlink and replace its target, so the link stays.
   const file = existsSync(path) ? realpathSync(path) : path;
   return withLockFile(file, () => {
-    if (textOf(file) !== before) return false;
+    if (textAt(file) !== before) return false;
     if (isFormat1(before) && !isFormat1(text)) keepFormat1(file);
-    const whole = `${file}.${process.pid}.new`;
-    writeFileSync(whole, text, { mode: 0o600 });
-    renameSync(whole, file);
+    writeWhole(file, text);
     return true;
   });
 };
@@ -70,7 +66,7 @@ export const replaceConfig = (path: string, text: string, before: string | null)
 /** Applies `change` to the config file, again if somebody else wrote to it meanwhile. */
 const changeConfig = (path: string, change: (config: ConfigFile | null) => ConfigFile): ConfigFile => {
   while (true) {
-    const text = textOf(path);
+    const text = textAt(path);
     const before = text === null ? null : parseConfig(text, path);
     const next = change(before);
     if (JSON.stringify(next) === JSON.stringify(before)) return next;

@@ -2,7 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import type { SiteUnit } from '../cluster/inventory.ts';
 import { clean } from '../text/clean.ts';
 import { messageOf } from '../text/words.ts';
-import { homePath } from './names.ts';
+import { homePath } from './files.ts';
 
 const mostBytes = 65_536;
 

@@ -1,7 +1,8 @@
-import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { getSystemErrorMap } from 'node:util';
 import { parseSnapshot, type Snapshot, snapshotText } from '../snapshot/format.ts';
-import { UsageProblem } from './problem.ts';
+import { UsageProblem } from '../text/problem.ts';
+import { writeWhole } from './files.ts';
 
 const MOST_BYTES = 16_000_000;
 const tooLarge = `a snapshot has at most ${MOST_BYTES / 1e6} MB`;
@@ -29,17 +30,11 @@ export const loadSnapshot = (path: string): Snapshot => {
 /** Writes all or nothing, and only what can be opened again. Throws UsageProblem. */
 export const saveSnapshot = (path: string, snapshot: Snapshot): void => {
   const text = snapshotText(snapshot);
-  const draft = `${path}.${process.pid}.draft`;
   try {
     if (Buffer.byteLength(text) > MOST_BYTES) throw new Error(`${tooLarge}. Name fewer hosts with --peers`);
     const read = parseSnapshot(text);
     if ('why' in read) throw new Error(read.why);
-    try {
-      writeFileSync(draft, text, { mode: 0o600, flag: 'wx', flush: true });
-      renameSync(draft, path);
-    } finally {
-      rmSync(draft, { force: true });
-    }
+    writeWhole(path, text);
   } catch (error) {
     throw new UsageProblem(`Can't write ${path}: ${reasonOf(error)}. Nothing was written.`);
   }

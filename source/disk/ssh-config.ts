@@ -4,8 +4,8 @@ import type { Jump } from '../cluster/inventory.ts';
 import { readSshSettings, type SshWay } from '../commands/ssh-settings.ts';
 import { createQueue } from '../queue.ts';
 import { clean } from '../text/clean.ts';
+import { UsageProblem } from '../text/problem.ts';
 import { myName } from './names.ts';
-import { UsageProblem } from './problem.ts';
 
 /** The arguments for `ssh`. */
 export type SshTarget = {

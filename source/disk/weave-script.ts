@@ -4,8 +4,8 @@ import { type Release, releaseFrom } from '../cluster/release.ts';
 import type { Goal } from '../maintenance/procedures/upgrade-goal.ts';
 import { bytesOf, textOf } from '../text/bytes.ts';
 import { clean } from '../text/clean.ts';
+import { UsageProblem } from '../text/problem.ts';
 import { Secret } from '../text/secret.ts';
-import { UsageProblem } from './problem.ts';
 
 export const SCRIPT_BYTES = 1_000_000;
 

@@ -17,7 +17,7 @@ import type { Finding } from './finding.ts';
 import { describeHealth, findingsOf, isBeingFixed, RANK } from './index.ts';
 
 /** One line in the list of events. */
-type ViewChange = {
+export type ViewChange = {
   readonly peer: PeerId | null;
   readonly severity: Severity | 'good';
   readonly text: string;

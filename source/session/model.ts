@@ -1,17 +1,14 @@
 import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
 import type { Millis } from '../cluster/connection-problem.ts';
-import type { Severity } from '../cluster/describe.ts';
 import type { PrimeWaits } from '../cluster/election.ts';
 import type { Inventory, PeerId } from '../cluster/inventory.ts';
+import type { ViewChange } from '../findings/events.ts';
 
 /** Something that changed in the cluster: a state, a link or a finding. */
-export type ClusterEvent = {
+export type ClusterEvent = ViewChange & {
   readonly at: Millis;
   /** Milliseconds since 1970, for people. */
   readonly wall: number;
-  readonly peer: PeerId | null;
-  readonly severity: Severity | 'good';
-  readonly text: string;
 };
 
 /** The last log lines of a host's unit, cleaned. They are read only on request. */

@@ -97,7 +97,7 @@ const worlds: Readonly<Record<string, readonly HostState[]>> = {
 const linesOf = (hosts: readonly HostState[]): readonly string[] => {
   const built = view(hosts);
   const found = readElection(built, hosts[0]?.peer.address ?? '');
-  return found === null ? [] : electionLines(built, found).map(({ level, text }) => `  ${level}: ${text}`);
+  return found === null ? [] : electionLines(built, found).map(({ tone, text }) => `  ${tone}: ${text}`);
 };
 
 it('says what weave prime waits for', async () => {

@@ -12,8 +12,8 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { configPath, loadConfig, parseConfig } from '../../source/disk/config.ts';
 import { inventoryOf } from '../../source/disk/inventory.ts';
-import { UsageProblem } from '../../source/disk/problem.ts';
 import { addCluster, replaceConfig } from '../../source/disk/save-config.ts';
+import { UsageProblem } from '../../source/text/problem.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'weave-console-config-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,15 +1,14 @@
-import { idOf, targetNamed } from '../../source/cli/find-host.ts';
+import { targetNamed } from '../../source/cli/find-host.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView, RunningChange } from '../../source/cluster/cluster-view.ts';
 import type { HostFacts } from '../../source/cluster/host-facts.ts';
 import type { HostState } from '../../source/cluster/host-state.ts';
 import type { InventoryPeer } from '../../source/cluster/inventory.ts';
 import { asWritten, optionsIn } from '../../source/cluster/launch-arguments.ts';
-import { hostsFor } from '../../source/cluster/members.ts';
 import { allocate } from '../../source/demo/world/ipam.ts';
 import { findingsOf } from '../../source/findings/index.ts';
-import { type ChangeKind, procedureOf } from '../../source/maintenance/procedures/index.ts';
-import { whyImpossible } from '../../source/maintenance/procedures/possible.ts';
+import type { ChangeKind } from '../../source/maintenance/procedures/index.ts';
+import { planOf } from '../../source/maintenance/procedures/possible.ts';
 import { planPage } from '../../source/maintenance/words/plan.ts';
 import { Bench, ids } from '../demo/world/build.ts';
 import { inventoryOf } from './fleet.ts';
@@ -95,9 +94,8 @@ export class WatchedBench extends Bench {
   plan(kind: ChangeKind, word?: string): string {
     const [view, inventory] = [this.view(), inventoryOf(...this.config.values())];
     const target = word === undefined ? null : targetNamed(kind, word, inventory, view);
-    const wrong = whyImpossible(kind, target && idOf(target), { inventory, view });
-    if (wrong !== null) return wrong;
-    const procedure = procedureOf(kind, hostsFor(kind, inventory, view), target, 'plan');
+    const procedure = planOf(kind, target, { inventory, view });
+    if (typeof procedure === 'string') return procedure;
     const readings = [...this.config]
       .filter(([, peer]) => procedure.hosts.includes(peer))
       .map(

@@ -6,7 +6,6 @@ import { syncSources } from '../../source/cluster/describe-config.ts';
 import { commandLine } from '../../source/commands/command.ts';
 import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
 import { type ScenarioName, scenarioNames } from '../../source/demo/scenario-names.ts';
-import { UsageProblem } from '../../source/disk/problem.ts';
 import { findingsOf } from '../../source/findings/index.ts';
 import { allPass, runChecks, type World } from '../../source/maintenance/checks/check.ts';
 import { type ChangeKind, changeKinds, procedures } from '../../source/maintenance/procedures/index.ts';
@@ -16,6 +15,7 @@ import { plannedNotes } from '../../source/maintenance/run/open-run.ts';
 import { isBlocked } from '../../source/maintenance/words/plan.ts';
 import type { RemoteShell } from '../../source/ports.ts';
 import { pollOnce } from '../../source/session/poll-once.ts';
+import { UsageProblem } from '../../source/text/problem.ts';
 
 /**
  * What every procedure would do in every scenario: steps, hosts, commands, and each check that doesn't pass. Without

@@ -2,9 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, realpathSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-
-/** No place on this machine can hold the demo's files. */
-export class NoDemoFolder extends Error {}
+import { UsageProblem } from '../../text/problem.ts';
 
 const MEGABYTES_NEEDED = 32;
 
@@ -63,7 +61,7 @@ export const makeDemoFolder = (places: readonly string[] = usualPlaces()): strin
     }
     if (folder !== null) removeDemoFolder(folder);
   }
-  throw new NoDemoFolder(
+  throw new UsageProblem(
     [
       'The practice cluster did not start: it has no place for its files.',
       ...flaws,

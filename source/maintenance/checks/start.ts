@@ -41,11 +41,14 @@ export const issuesOf = (found: readonly (readonly [PeerId, Obstacle | null])[])
     (weight === 'fatal' ? block : warn)(`${because} ${remedy}`.trim()),
   );
 
+/** What the host didn't tell, as a sentence. */
+type Untold = (facts: HostFacts, id: PeerId) => string | null;
+
 /** The obstacles on these hosts, each told once, and what is not known of them. */
 export const obstaclesOn = (
   hosts: readonly CheckedHost[],
   obstacle: (facts: HostFacts, host: CheckedHost) => Obstacle | null,
-  untold?: Question['untold'],
+  untold?: Untold,
 ): Issue =>
   worst([
     ...issuesOf(hosts.map((host) => [host.id, host.facts && obstacle(host.facts, host)])),
@@ -56,69 +59,56 @@ export const obstaclesOn = (
     }),
   ]);
 
-type Question = {
-  readonly id: string;
-  readonly title: string;
-  readonly obstacle: (facts: HostFacts, world: World) => Obstacle | null;
-  /** What the host didn't tell, as a sentence. */
-  readonly untold?: (facts: HostFacts, id: PeerId) => string | null;
-};
+const question =
+  (
+    id: string,
+    title: string,
+    obstacle: (facts: HostFacts, world: World) => Obstacle | null,
+    untold?: Untold,
+  ) =>
+  (ids: readonly PeerId[], template?: Template): Check =>
+    check(id, title, (world) => {
+      const hosts = (ids.length === 1 ? ids : readable(world, ids)).map((one) => hostIn(world, one));
+      const source = hostIn(world, template?.(world) ?? '').facts;
+      return obstaclesOn(hosts, (own) => obstacle(source ? withFileOf(own, source) : own, world), untold);
+    });
 
-const asked = (
-  { id, title, obstacle, untold }: Question,
-  ids: readonly PeerId[],
-  template?: Template,
-): Check =>
-  check(id, title, (world) => {
-    const hosts = (ids.length === 1 ? ids : readable(world, ids)).map((one) => hostIn(world, one));
-    const source = hostIn(world, template?.(world) ?? '').facts;
-    return obstaclesOn(hosts, (facts) => obstacle(source ? withFileOf(facts, source) : facts, world), untold);
-  });
+const FILE_READ = ['file-read', 'systemd reads all of the environment file'] as const;
 
-const docker: Question = {
-  id: 'docker-fits',
-  title: 'Docker and weave fit together',
-  obstacle: dockerObstacle,
-};
-const script: Question = { id: 'script', title: 'The weave script is there', obstacle: scriptObstacle };
-const images: Question = { id: 'images', title: 'The images of weave are there', obstacle: imageObstacle };
-const disk: Question = { id: 'disk', title: 'Docker has free disk space', obstacle: diskObstacle };
-const file: Question = {
-  id: 'file-read',
-  title: 'systemd reads all of the environment file',
-  obstacle: fileObstacle,
-};
+const docker = question('docker-fits', 'Docker and weave fit together', dockerObstacle);
+const script = question('script', 'The weave script is there', scriptObstacle);
+const images = question('images', 'The images of weave are there', imageObstacle);
+const disk = question('disk', 'Docker has free disk space', diskObstacle);
+const file = question(...FILE_READ, fileObstacle);
 
-const routes: Question = {
-  id: 'range-free',
-  title: 'No route overlaps the IP range',
-  obstacle: (facts, { view }) => routeObstacle(facts, lastRange(view)),
-  untold: ({ routes }, id) => (routes.known ? null : `The routes of ${id} are not known: ${routes.because}.`),
-};
+const routes = question(
+  'range-free',
+  'No route overlaps the IP range',
+  (facts, { view }) => routeObstacle(facts, lastRange(view)),
+  ({ routes }, id) => (routes.known ? null : `The routes of ${id} are not known: ${routes.because}.`),
+);
 
-const ownNames: Question = {
-  id: 'resolves',
-  title: 'Every entry of PEERS resolves',
-  obstacle: ({ file }) => nameObstacle(file.unresolved),
-  untold: ({ file: { peers, resolved, unresolved } }, id) => {
-    const open = (peers ?? []).filter(
-      (entry) => !isIp(entry) && !resolved[entry] && !unresolved.includes(entry),
-    );
+const ownNames = question(
+  'resolves',
+  'Every entry of PEERS resolves',
+  ({ file }) => nameObstacle(file.unresolved),
+  ({ file: { peers, resolved, unresolved } }, id) => {
+    const open = (peers ?? []).filter((one) => !isIp(one) && !resolved[one] && !unresolved.includes(one));
     return open.length === 0 ? null : `Whether ${id} resolves ${names(open)} is not known.`;
   },
-};
+);
 
 /** `weave reset` needs Docker as much as a start does. */
-export const dockerFits = (id: PeerId): Check => asked(docker, [id]);
+export const dockerFits = (id: PeerId): Check => docker([id]);
 
 const startChecks = (ids: readonly PeerId[]): readonly Check[] => [
-  ...[docker, script, images, disk, ownNames, routes].map((question) => asked(question, ids)),
-  mandatory(asked(file, ids)),
+  ...[docker, script, images, disk, ownNames, routes].map((ask) => ask(ids)),
+  mandatory(file(ids)),
 ];
 
 /** For the pre-check: weave will start on these hosts with the files that they have. Their reading needs `starts`. */
 export const willStart = (ids: readonly PeerId[]): readonly Check[] =>
-  startChecks(ids).map((one) => (one.id === routes.id ? warningsAs('block', one) : one));
+  startChecks(ids).map((one) => (one.id === 'range-free' ? warningsAs('block', one) : one));
 
 /** The same before a stop or start. Doubts were settled in the pre-check. */
 export const willStillStart = (id: PeerId): readonly Check[] =>
@@ -126,7 +116,7 @@ export const willStillStart = (id: PeerId): readonly Check[] =>
 
 /** A flaw is told of the host where it must be corrected, and judged by the systemd of those that get the copy. */
 export const copyIsRead = (ids: readonly PeerId[], template: Template): Check =>
-  check(file.id, file.title, (world) => {
+  check(...FILE_READ, (world) => {
     const { id, facts: source } = hostIn(world, template(world) ?? '');
     const obstacles = ids.flatMap((one) => {
       const { facts } = hostIn(world, one);
@@ -137,9 +127,9 @@ export const copyIsRead = (ids: readonly PeerId[], template: Template): Check =>
 
 /** For the pre-check of new hosts. A first start pulls the images. */
 export const willStartWithCopy = (ids: readonly PeerId[], template: Template): readonly Check[] => [
-  asked(docker, ids, template),
-  asked(disk, ids),
-  warningsAs('block', asked(routes, ids, template)),
+  docker(ids, template),
+  disk(ids),
+  warningsAs('block', routes(ids, template)),
   copyIsRead(ids, template),
 ];
 

@@ -49,6 +49,7 @@ export const addPeer = (plan: Plan): Recipe => {
   const start = { id: 'start', title: () => `Start weave on ${id}` };
   return {
     title: `Add ${id}`,
+    undo: `Remove ${id} again: d in the console.`,
     asks: (host, at, view) => {
       if (!atFirst(at)) return { starts: host === id && at === 'launch' };
       const ports = new Map(ids.map((one) => [view ? entryOf(view, one) : one, portOf(view, one)]));

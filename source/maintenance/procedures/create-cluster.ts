@@ -82,7 +82,7 @@ export const createCluster = ({ id: run, members }: ClusterPlan): Recipe => {
           takesNotes: (world) => {
             const fullest = fullestFile(world, ids);
             return {
-              away: unreadable(world, ids),
+              away: ids.filter((id) => hostIn(world, id).problem !== null),
               list: ids.map((id) => entryIn(world, id)),
               template: fullest === null ? [] : [fullest],
             };
@@ -131,15 +131,8 @@ export const createCluster = ({ id: run, members }: ClusterPlan): Recipe => {
   };
 };
 
-const unreadable = (world: World, ids: readonly PeerId[]): readonly PeerId[] =>
-  ids.filter((id) => hostIn(world, id).problem !== null);
-
 /** A host that can't be reached may be skipped, as long as the rest is a majority. From then on it counts as away. */
-const maySkip = (
-  id: PeerId,
-  ids: readonly PeerId[],
-  away: readonly PeerId[],
-): Pick<Step, 'optional' | 'takesNotes'> => {
+const maySkip = (id: PeerId, ids: readonly PeerId[], away: readonly PeerId[]): Partial<Step> => {
   const why = `${id} can't be reached; give it the same files before weave starts there`;
   if (away.includes(id)) return { optional: why };
   const isLost = (world: World) => hostIn(world, id).problem !== null;

@@ -8,6 +8,7 @@ import { memoize } from '../../cluster/memoize.ts';
 import { oldNames } from '../../cluster/old-names.ts';
 import { runChecks, type World } from '../checks/check.ts';
 import { type ChangeKind, isOfName, procedureOf, procedures } from './index.ts';
+import type { Goal } from './upgrade-goal.ts';
 
 type Cluster = { readonly inventory: Pick<Inventory, 'cluster' | 'hosts'>; readonly view: ClusterView };
 
@@ -54,6 +55,14 @@ export const whyImpossible = (
   return null;
 };
 
+/** The change as it would be now, or why it isn't possible. */
+export const planOf = (kind: ChangeKind, target: PeerId | null, cluster: Cluster, goal?: Goal) => {
+  const { inventory, view } = cluster;
+  const host = inventory.hosts.find(({ address }) => address === target) ?? target;
+  const [members, upgrade] = [hostsFor(kind, inventory, view), goal && { goal, known: inventory.hosts }];
+  return whyImpossible(kind, target, cluster) ?? procedureOf(kind, members, host, 'plan', upgrade);
+};
+
 const polledWorld = memoize((view: ClusterView): World => {
   const readings = allHosts(view).flatMap((host) => {
     const reading = readingNow(host);
@@ -69,10 +78,9 @@ const polledWorld = memoize((view: ClusterView): World => {
 export const whyBlocked = (view: ClusterView, kind: ChangeKind, target: PeerId | null): string | null => {
   const hosts = allHosts(view).map(({ peer }) => peer);
   const id = target ?? (kind === 'align' ? syncSources(view)[0]?.id : null) ?? null;
-  const impossible = whyImpossible(kind, id, { inventory: { cluster: view.cluster, hosts }, view });
-  if (impossible !== null) return impossible;
-  const host = hosts.find(({ address }) => address === id);
-  const [first] = procedureOf(kind, hostsFor(kind, { hosts }, view), host ?? id, 'plan').steps({});
+  const plan = planOf(kind, id, { inventory: { cluster: view.cluster, hosts }, view });
+  if (typeof plan === 'string') return plan;
+  const [first] = plan.steps({});
   const results = runChecks(first?.before.filter((one) => !one.onlyInPlan) ?? [], polledWorld(view));
   const refusal = results.find(
     (one) => one.level === 'block' || (one.level === 'unknown' && one.mandatory && !one.unread),

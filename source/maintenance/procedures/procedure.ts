@@ -93,6 +93,8 @@ export type Procedure = {
   readonly without?: { readonly step: string; readonly title: string };
   /** What a person must remember when it is done. */
   readonly afterwards?: string;
+  /** How to undo it then, where that is not the undoing of each step. */
+  readonly undo?: string;
   /** Null if it is about the whole cluster. */
   readonly target: PeerId | null;
   /** The members, and the target. */

@@ -54,12 +54,11 @@ export const resetPeer = (plan: Plan): Recipe => {
   const member = rest.length < members.length;
   const stale: Stale = { id, others, member };
   const restart = { peer: target, others };
-  const soundOthers = [
-    inNoOtherCluster(stale),
-    notLargerPart(stale),
-    othersAgree(stale),
-    othersConnected(stale),
-  ];
+  const soundOthers = [inNoOtherCluster, notLargerPart, othersAgree, othersConnected].map((of) => of(stale));
+  const disable = disableStep(target, {
+    why: 'Otherwise a reboot would bring it back once more.',
+    before: [inNoOtherCluster(stale), lockedThere(id)],
+  });
   const sameOwners = sameRing(all, { byTokens: true });
   return {
     title: `Reset stale peer ${id}`,
@@ -108,14 +107,7 @@ export const resetPeer = (plan: Plan): Recipe => {
           lockedThere(id),
         ],
       }),
-      ...(member
-        ? []
-        : [
-            disableStep(target, {
-              why: 'Otherwise a reboot would bring it back once more.',
-              before: [inNoOtherCluster(stale), lockedThere(id)],
-            }),
-          ]),
+      ...(member ? [] : [disable]),
       step({
         id: 'wipe',
         title: `Reset weave on ${id}`,

@@ -94,6 +94,7 @@ export const restartPeer = (plan: Plan): Recipe => {
   ];
   return {
     title: `Restart ${id}`,
+    undo: 'Nothing to undo.',
     without: { step: 'stop', title: `Start ${id}` },
     asks: (host, at) => ({
       // During the work, which may take an hour, only its boot id matters.
@@ -149,6 +150,7 @@ export const restartAll = ({ members }: ClusterPlan): Recipe => {
   ];
   return {
     title: 'Restart all peers',
+    undo: 'Nothing to undo.',
     asks: (_, at) => ({
       starts: !at?.startsWith('work:'),
       attached: atFirst(at),

@@ -35,12 +35,8 @@ export const goalNotes = ({ release, source, from, down, only }: Goal): Notes =>
   only: only === undefined ? [] : [only],
 });
 
-export const goalIn = ({
-  release: words = [],
-  source: [kind = '', from = ''] = [],
-  down,
-  only,
-}: Notes = {}): Goal | undefined => {
+export const goalIn = (notes: Notes = {}): Goal | undefined => {
+  const { release: words = [], source: [kind = '', from = ''] = [], down, only } = notes;
   const release = releaseFrom(words);
   const source = (['file', 'host', 'download'] as const).find((one) => one === kind);
   return release && source && down && only ? { release, source, from, down, only: only[0] } : undefined;

@@ -4,8 +4,8 @@ import { clean, cleanLines } from '../../text/clean.ts';
 import { withoutSecrets } from '../../text/secret.ts';
 import type { Run, RunEffect, RunNote } from '../run/run.ts';
 import { changedNothing, needsNoResume, stepAt } from '../run/run-steps.ts';
+import { undoOf } from '../words/effects.ts';
 import { fullTitle, namesOf, shownTitle } from '../words/titles.ts';
-import { undoOf, undoOfChange } from '../words/undo.ts';
 import { handoverOf } from './handover.ts';
 import { namesIn } from './record.ts';
 
@@ -14,7 +14,7 @@ type Moment = { readonly log: readonly JournalEntry[]; readonly at: string; read
 
 const endOf = (run: Run, { log, resume }: Moment) => {
   const { procedure, world, ended } = run;
-  if (ended?.how === 'finished') return { remember: procedure.afterwards, undo: undoOfChange(procedure) };
+  if (ended?.how === 'finished') return { remember: procedure.afterwards, undo: procedure.undo };
   if (ended?.how === 'lost-lock') return { handover: handoverOf(run, log) };
   const remember = (world && !changedNothing(run) && stepAt(run)?.continues?.(world)) || undefined;
   return needsNoResume(run)

@@ -65,17 +65,13 @@ export const handoverIn = ({ who, step }: LockRecord): Handover => {
     first > last ? [] : [first === last ? `step ${first}` : `steps ${first} to ${last}`];
   // A step for several hosts may be done on some of them.
   const isBegun = mayHaveChanged({ step }) && index >= 1 && index <= of;
+  const rest = index > of ? ['Final check'] : steps(isBegun ? index + 1 : Math.max(1, index), of);
   return {
     people: [who],
     done: steps(1, index - 1).map((text) => `${text}, unless skipped`),
     skipped: [],
     mayHaveRun: isBegun ? steps(index, index) : [],
-    notDone:
-      step === null
-        ? ['all steps']
-        : index > of
-          ? ['Final check']
-          : steps(isBegun ? index + 1 : Math.max(1, index), of),
+    notDone: step === null ? ['all steps'] : rest,
     accepted: [],
   };
 };

@@ -4,8 +4,8 @@ import type { JournalEntry, Opened } from '../../journal/entry.ts';
 import type { Handover } from '../../journal/handover.ts';
 import { upper } from '../../text/words.ts';
 import { changeWords, isChangeKind, isUpgrade } from '../procedures/index.ts';
+import { undoSentences } from '../words/effects.ts';
 import { acceptedWords, named } from '../words/titles.ts';
-import { undoSentences } from '../words/undo.ts';
 import { type RecordedStep, stepsIn } from './steps.ts';
 
 type Log = readonly JournalEntry[];

@@ -16,6 +16,7 @@ import {
   readHosts,
   renewReadings,
   restOfGroup,
+  stepAt,
   unreadOfGroup,
   verified,
   withPhase,
@@ -58,6 +59,12 @@ export const standing = (run: Run, step: Step, checks: readonly CheckRecord[]): 
     if (!one.mandatory && isOverridden(run, step, one)) return false;
     return one.level !== 'warn' || !isAccepted(run, step, one);
   });
+
+/** Those of the current step. */
+export const openChecks = (run: Run): readonly CheckRecord[] => {
+  const [step, phase] = [stepAt(run), run.phases[run.at]];
+  return step !== undefined && phase?.phase === 'blocked' ? standing(run, step, phase.checks) : [];
+};
 
 const sameResults = (a: readonly CheckRecord[], b: readonly CheckRecord[]): boolean =>
   a.length === b.length &&

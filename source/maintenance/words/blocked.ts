@@ -1,18 +1,9 @@
 import type { CheckRecord } from '../checks/check.ts';
 import { hostIn } from '../checks/known-hosts.ts';
 import type { Step } from '../procedures/procedure.ts';
+import { openChecks } from '../run/evaluate-step.ts';
 import type { Run } from '../run/run.ts';
-import {
-  act,
-  backAction,
-  inside,
-  leaving,
-  line,
-  type Panel,
-  type PanelAction,
-  panel,
-  skipAction,
-} from './panel.ts';
+import { act, backAction, inside, leaving, line, type Panel, panel, skipAction } from './panel.ts';
 import { fullTitle, hostName, titleOfChange, withNames } from './titles.ts';
 
 const hostsIn = (run: Run, text: string): readonly string[] =>
@@ -25,8 +16,8 @@ const withoutHosts = (run: Run, { because }: CheckRecord): string =>
   hostsIn(run, because).reduce((rest, name) => rest.replaceAll(name, '*'), withNames(run, because));
 
 /** The warning to decide now. If it is the same for several hosts, they are accepted together. */
-export const firstWarning = (run: Run, open: readonly CheckRecord[]): readonly CheckRecord[] => {
-  const warnings = open.filter(({ level }) => level === 'warn');
+export const firstWarning = (run: Run): readonly CheckRecord[] => {
+  const warnings = openChecks(run).filter(({ level }) => level === 'warn');
   const [first] = warnings;
   return warnings.filter((one) => first && withoutHosts(run, one) === withoutHosts(run, first));
 };
@@ -36,13 +27,8 @@ export const countWarnings = (run: Run, checks: readonly CheckRecord[]): number 
   new Set(checks.filter(({ level }) => level === 'warn').map((one) => withoutHosts(run, one))).size;
 
 /** `all`: with the warnings that were accepted before this one. */
-const warning = (
-  run: Run,
-  open: readonly CheckRecord[],
-  all: readonly CheckRecord[],
-  leave: PanelAction,
-): Panel => {
-  const [first, ...same] = firstWarning(run, open);
+const warning = (run: Run, open: readonly CheckRecord[], all: readonly CheckRecord[]): Panel => {
+  const [first, ...same] = firstWarning(run);
   const count = countWarnings(run, all);
   const number = count - countWarnings(run, open) + 1;
   const others = new Set(same.flatMap(({ because }) => hostsIn(run, because)));
@@ -54,20 +40,16 @@ const warning = (
       line(`▲ ${first?.because ?? ''}`, { tone: 'warning' }),
       ...(others.size === 0 ? [] : ['', inside(`The same is true of ${[...others].join(' ')}.`)]),
     ],
-    [act('accept', 'accept and continue', 'accept'), leave],
+    [act('accept', 'accept and continue', 'accept'), leaving(run)],
   );
 };
 
-export const blockedPanel = (
-  run: Run,
-  step: Step,
-  checks: readonly CheckRecord[],
-  open: readonly CheckRecord[],
-): Panel => {
+export const blockedPanel = (run: Run, step: Step, checks: readonly CheckRecord[]): Panel => {
+  const open = openChecks(run);
   const isPlan = run.lock.kind === 'none';
   const leave = leaving(run);
   const blocks = open.filter(({ level }) => level !== 'warn');
-  if (blocks.length === 0) return warning(run, open, checks, leave);
+  if (blocks.length === 0) return warning(run, open, checks);
   const asksPerson = run.procedure.hosts.some(({ address }) => {
     const problem = run.world && hostIn(run.world, address).problem;
     return problem?.waitsFor === 'person' && blocks.some(({ because }) => because.includes(problem.text));

@@ -3,7 +3,7 @@ import type { JournalEntry } from '../../journal/entry.ts';
 import { endSentence, lower } from '../../text/words.ts';
 import type { Step } from '../procedures/procedure.ts';
 import { recordOf } from '../record/record.ts';
-import { standing } from '../run/evaluate-step.ts';
+import { openChecks } from '../run/evaluate-step.ts';
 import { withPlannedNotes } from '../run/open-run.ts';
 import type { Run } from '../run/run.ts';
 import { hostCount, stageAt } from '../run/stages.ts';
@@ -43,10 +43,8 @@ const panelOf = (before: Run, steps: readonly Step[], now: Millis, ticket: strin
   switch (phase.phase) {
     case 'ready':
       return isPlan ? planPanel(run, ticket) : questionPanel(run, step, phase);
-    case 'blocked': {
-      const open = standing(run, step, phase.checks);
-      return open.length === 0 ? checking() : blockedPanel(run, step, phase.checks, open);
-    }
+    case 'blocked':
+      return openChecks(run).length === 0 ? checking() : blockedPanel(run, step, phase.checks);
     case 'running':
       return runningPanel(run, step, stage, now - phase.since);
     case 'verifying':

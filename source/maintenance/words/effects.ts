@@ -1,7 +1,9 @@
 import type { StyledText } from '../../cluster/describe.ts';
+import type { PeerId } from '../../cluster/inventory.ts';
 import { type Group, groupsBy } from '../../cluster/majority.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { endSentence, lower } from '../../text/words.ts';
+import type { World } from '../checks/check.ts';
 import type { Step } from '../procedures/procedure.ts';
 import { commandOf } from '../run/evaluate-step.ts';
 import type { Run } from '../run/run.ts';
@@ -79,3 +81,26 @@ export const namedFiles = (run: Run, steps: readonly Step[]): readonly PanelLine
       ? [line(`${pathOf(step.file ?? '')} on ${hostNames(run, [step])}:`), ...diff.map(diffLine)]
       : [];
   });
+
+/** Without the folder in which a demo keeps its hosts. */
+export const undoOf = ({ undo }: Step, world: World | null): string =>
+  (typeof undo === 'string' ? undo : world === null ? '' : undo(world)).replaceAll(
+    /\/\S+\/hosts\/\w+(?=\/)/g,
+    '',
+  );
+
+/** How to undo these commands: the last one first, and the same on several hosts in one sentence. */
+export const undoSentences = (
+  done: readonly { readonly on: PeerId; readonly undo: string }[],
+): readonly string[] => {
+  // To undo only the rest would leave the cluster half changed.
+  const final = done.findLast(({ undo }) => undo.startsWith('Not possible'));
+  if (final !== undefined) return [final.undo];
+  const work = done.filter(({ undo }) => !undo.startsWith('Nothing'));
+  const bySentence = Map.groupBy(work.length > 0 ? work : done, ({ on, undo }) =>
+    undo.replace(/(?<=\b[Oo]n )\S*\w/g, (word) => (word === on ? '\0' : word)),
+  );
+  return [...bySentence]
+    .map(([sentence, same]) => sentence.split('\0').join([...new Set(same.map(({ on }) => on))].join(' ')))
+    .reverse();
+};

@@ -1,10 +1,7 @@
 import type { ChangeRecord } from '../record/record.ts';
-import type { RecordedStep } from '../record/steps.ts';
 import { exact } from './effects.ts';
-import type { Panel } from './panel.ts';
-import { act, inside, line, panel } from './panel.ts';
-import type { Fact } from './record.ts';
-import { factLine, recordFacts } from './record.ts';
+import { act, inside, line, type Panel, panel } from './panel.ts';
+import { type Fact, factLine, recordFacts } from './record.ts';
 
 const ends: Readonly<
   Record<ChangeRecord['end'], readonly [kind: Panel['kind'], title: string, advice?: string]>
@@ -27,21 +24,17 @@ const ends: Readonly<
 };
 
 const doneFacts = ({ steps, undo }: ChangeRecord): readonly Fact[] => {
-  const titles = (some: readonly RecordedStep[]) => some.map(({ title }) => title).join(', ');
   const skipped = steps.filter(({ result }) => result.includes('skipped: '));
+  const isDone = (result: string) => result.split('; ').includes('done');
   const changed = steps.filter(({ hosts, confirmed, result }) =>
-    result.split('; ').includes('done')
+    isDone(result)
       ? hosts.length + confirmed.length > 0
       : hosts.length > 0 && !result.startsWith('skipped: '),
   );
+  const leftOut = skipped.map(({ title, result }) => (isDone(result) ? `${title} (in part)` : title));
   return [
-    ['Changed', titles(changed) || 'nothing'],
-    [
-      'Skipped',
-      skipped
-        .map(({ title, result }) => (result.split('; ').includes('done') ? `${title} (in part)` : title))
-        .join(', ') || 'none',
-    ],
+    ['Changed', changed.map(({ title }) => title).join(', ') || 'nothing'],
+    ['Skipped', leftOut.join(', ') || 'none'],
     ...(undo.length > 0 ? [['Undo', undo.join(' ')] as const] : []),
   ];
 };

@@ -4,10 +4,9 @@ import type { Step } from '../procedures/procedure.ts';
 import type { PhaseOf, Run } from '../run/run.ts';
 import { stepsOf } from '../run/run-steps.ts';
 import { hostCount, titleOf } from '../run/stages.ts';
-import { effects, shownEffects } from './effects.ts';
+import { effects, shownEffects, undoOf, undoSentences } from './effects.ts';
 import { act, backAction, inside, leaving, type Panel, panel, skipAction } from './panel.ts';
 import { hostName, shortTitle, withNames } from './titles.ts';
-import { undoOf, undoSentences } from './undo.ts';
 
 type Ready = PhaseOf<'ready'>;
 

@@ -1,10 +1,18 @@
 import type { PeerId } from '../../cluster/inventory.ts';
 import { LOCK_BYTES } from '../../cluster/limits.ts';
+import type { Command } from '../../commands/command.ts';
 import type { LockFolders } from '../../commands/lock/files.ts';
 import { leaseCommand } from '../../commands/lock/lease.ts';
 import { readLockCommand } from '../../commands/lock/read.ts';
 import { removeRecord, swapRecord } from '../../commands/lock/swap.ts';
-import { type PeerLock, readLeaseLine, readLockAnswer, readSwap, whyNoAnswer } from '../../lock/answers.ts';
+import {
+  type PeerLock,
+  readLeaseLine,
+  readLockAnswer,
+  readSwap,
+  type SwapResult,
+  whyNoAnswer,
+} from '../../lock/answers.ts';
 import { type LockRecord, leaseToken, recordPrefix, recordText } from '../../lock/record.ts';
 import type { LockEffect, LockEvent, LockState } from '../../lock/state.ts';
 import type { ChangingShell, LiveChannel, RemoteShell } from '../../ports.ts';
@@ -48,6 +56,8 @@ export const perform = (
     queueMicrotask(() => dispatch({ kind: 'seen', peer, peerLock: notInConfig }));
     return;
   }
+  const swap = (command: Command<'changes'>, event: (result: SwapResult) => LockEvent): void =>
+    void at.change.change(command).then((outcome) => dispatch(event(readSwap(outcome))));
   switch (effect.kind) {
     case 'ask':
       void readPeerLock(at, leaseToken(record)).then((peerLock) =>
@@ -77,23 +87,19 @@ export const perform = (
     case 'write': {
       const { revision, expected } = effect;
       const isFirst = expected.kind !== 'own';
-      const swap = swapRecord(at.folders, {
+      const write = swapRecord(at.folders, {
         token: leaseToken(effect.record),
         expected,
         record: recordText(effect.record),
         note: isFirst ? noteOf(options.takeover === null ? 'taken' : 'taken over', effect.record) : '',
       });
-      void at.change
-        .change(swap)
-        .then((outcome) => dispatch({ kind: 'wrote', peer, revision, result: readSwap(outcome) }));
+      swap(write, (result) => ({ kind: 'wrote', peer, revision, result }));
       return;
     }
     case 'remove': {
       const expected = { kind: 'own', prefix: recordPrefix(record) } as const;
       const removal = removeRecord(at.folders, { expected, note: noteOf('released', record) });
-      void at.change
-        .change(removal)
-        .then((outcome) => dispatch({ kind: 'removed', peer, result: readSwap(outcome) }));
+      swap(removal, (result) => ({ kind: 'removed', peer, result }));
     }
   }
 };

@@ -1,4 +1,4 @@
-import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
+import type { Inventory, InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { hostsFor, lockMembers } from '../../cluster/members.ts';
 import { isPeerName } from '../../commands/weave.ts';
 import { consentToTakeover, loneWords } from '../../lock/consent.ts';
@@ -10,7 +10,7 @@ import {
   procedureOf,
   procedures,
 } from '../../maintenance/procedures/index.ts';
-import { whyImpossible } from '../../maintenance/procedures/possible.ts';
+import { planOf, whyImpossible } from '../../maintenance/procedures/possible.ts';
 import { goalIn } from '../../maintenance/procedures/upgrade-goal.ts';
 import { openRun, resumeRun } from '../../maintenance/run/open-run.ts';
 import type { Clock } from '../../ports.ts';
@@ -63,7 +63,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
     const { inventory, view } = session.snapshot();
     return hostsFor(kind, inventory, view);
   };
-  const procedureFor = ({ kind, target, goal }: ChangeRequest, id: string, hosts = hostsOf(kind)) => {
+  const procedureFor = ({ kind, target, goal }: ChangeRequest, id: string, hosts: Inventory['hosts']) => {
     const upgrade = goal && { goal, known: session.snapshot().inventory.hosts };
     return procedureOf(kind, hosts, hostOf(target) ?? target, id, upgrade);
   };
@@ -122,10 +122,9 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       const hosts = inventory.hosts.filter(({ address }) => address !== target);
       if (strangers.delete(target)) session.setInventory({ ...inventory, hosts });
     },
-    plan: (change) => {
-      const wrong = whyImpossible(change.kind, change.target, session.snapshot());
-      if (wrong !== null) return refuse(wrong);
-      return { ok: true, maintenance: startPlan(parts, procedureFor(change, 'plan')) };
+    plan: ({ kind, target, goal }) => {
+      const plan = planOf(kind, target, session.snapshot(), goal);
+      return typeof plan === 'string' ? refuse(plan) : { ok: true, maintenance: startPlan(parts, plan) };
     },
     lock: async () => followLock(session, (await readLock()).view),
     begin: async (change, consent, decided) => {

@@ -1,5 +1,5 @@
 import { type Step, whyOptional } from '../../maintenance/procedures/procedure.ts';
-import { standing } from '../../maintenance/run/evaluate-step.ts';
+import { openChecks } from '../../maintenance/run/evaluate-step.ts';
 import { skippedTogether } from '../../maintenance/run/run-steps.ts';
 import { titleOf } from '../../maintenance/run/stages.ts';
 import { firstWarning } from '../../maintenance/words/blocked.ts';
@@ -24,19 +24,12 @@ export const confirmationOf = ({ run }: MaintenanceModel): number | null => {
   return phase?.phase === 'ready' ? phase.confirmationId : null;
 };
 
-/** What blocks the step at hand. */
-const openChecks = ({ run, steps }: MaintenanceModel) => {
-  const step = steps[run.at];
-  const phase = run.phases[run.at];
-  return step !== undefined && phase?.phase === 'blocked' ? standing(run, step, phase.checks) : [];
-};
-
 /**
  * What a key can confirm or accept now: a step by its number, a warning by its sentence. With the run: a plan and the change
  * that starts from it count alike.
  */
 export const answerableOf = (model: MaintenanceModel): string | null => {
-  const warnings = firstWarning(model.run, openChecks(model)).map(({ because }) => because);
+  const warnings = firstWarning(model.run).map(({ because }) => because);
   const answerable = warnings.length > 0 ? warnings.join('\n') : confirmationOf(model);
   return answerable === null ? null : `${model.run.id} ${answerable}`;
 };
@@ -84,13 +77,13 @@ const confirm = (now: Now, group: boolean) => {
 
 const override = (now: Now) => {
   const { ui, model } = now;
-  const first = openChecks(model).find(({ level, mandatory }) => level !== 'warn' && !mandatory);
+  const first = openChecks(model.run).find(({ level, mandatory }) => level !== 'warn' && !mandatory);
   if (first === undefined) return;
   const { check, because } = first;
   const cluster = model.run.world?.view.cluster ?? '';
   const question = `Override this check? ${withNames(model.run, because)}`;
   const isStillOpen = (newest: MaintenanceModel) =>
-    openChecks(newest).some((one) => one.check === check && one.because === because);
+    openChecks(newest.run).some((one) => one.check === check && one.because === because);
   const askName = (reason: string) =>
     ui.ask({
       about: [question],
@@ -161,8 +154,7 @@ const yes = (now: Now) => {
 };
 
 const accept = ({ change, model }: Now) => {
-  for (const { check } of firstWarning(model.run, openChecks(model)))
-    change.send({ kind: 'acknowledged', check });
+  for (const { check } of firstWarning(model.run)) change.send({ kind: 'acknowledged', check });
 };
 
 const showLog = ({ ui, step: { on } }: Now) => {

@@ -37,10 +37,7 @@ export function primeScreen(scene: ScreenInput, at: Extract<Screen, { screen: 'p
   const since = elections.get(id) ?? null;
   const waiting = since === null ? '' : `waiting ${age(now - since)}`;
   const room = boxRoom(columns);
-  const [title = '', ...more] = wrap(
-    `${severityGlyph[first.level]} ${first.text}`,
-    room - waiting.length - 2,
-  );
+  const [title = '', ...more] = wrap(`${severityGlyph[first.tone]} ${first.text}`, room - waiting.length - 2);
   // While prime waits, starting a stopped peer helps.
   const stopped = stoppedPeers(view);
   const target = isWaiting ? (stopped[0] ?? null) : id;
@@ -48,7 +45,7 @@ export function primeScreen(scene: ScreenInput, at: Extract<Screen, { screen: 'p
   const canStart = whyNotNow(scene) === null && isWaiting && target !== null;
   const box: Box = {
     title: election.done ? 'prime: done' : `weave prime ${isWaiting ? 'is waiting ' : ''}on ${name}`,
-    tone: severityTone[first.level],
+    tone: severityTone[first.tone],
     lines: [
       spread(line(title, 'strong'), waiting, room),
       ...more.map((text) => line(text)),
@@ -59,8 +56,8 @@ export function primeScreen(scene: ScreenInput, at: Extract<Screen, { screen: 'p
     ],
   };
   const beside = columns - (columns >= wideColumns ? 97 : 2);
-  const details = rest.flatMap(({ level, text }) =>
-    labelled(`${severityGlyph[level]} `, text, beside, severityTone[level]),
+  const details = rest.flatMap(({ tone, text }) =>
+    labelled(`${severityGlyph[tone]} `, text, beside, severityTone[tone]),
   );
   const body = besideOrBelow(drawBox(box, columns), details, columns);
   return fullScreen(scene, [blank, ...body], keyBar(scene, 'prime', target), {
