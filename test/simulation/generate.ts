@@ -66,6 +66,7 @@ export const generate = (seed: number): Schedule => {
       `${pick('slow', 'stall', 'stall', 'hang')} ${host} ${time()}`,
       `split ${pick(host, half().join())} ${time()}`,
       `${pick(...lies)} ${host} ${time()}`,
+      `${pick(...lies)} ${pick(host, target)} 90s`,
     );
   const takeOver = (when: string, who = colleague()) =>
     pick(
@@ -81,6 +82,16 @@ export const generate = (seed: number): Schedule => {
     () => [`${pick('0s', soon())} ${pick(hostFault(peer()), hostFault(peer()), `allocate ${peer()}`)}`],
     (when) => [`${when} ${consoleFault()}`, ...takeOver(`${when}+${pick(1, 9, 11, 15)}s`)],
     (when) => [`${when} ${hostFault('receiver')}`, `${when} ${consoleFault()}`, ...takeOver(`${when}+11s`)],
+    // A host fails before the others hear what it did, and a colleague starts anew.
+    () => {
+      const when = `ran:${plots[kind].commands[0]}#1`;
+      return [
+        `${when} ${pick('kill', 'kill', 'reboot', 'split')} receiver 90s`,
+        `${when} crash sender`,
+        `${when}+11s unlock ben`,
+        `${when}+11s ${work('ben')}`,
+      ];
+    },
     () => [`${soon()} ${otherWork(colleague())}`],
     // A colleague starts as soon as the lock is free, perhaps with an old view.
     () => [...some(0.5, `${soon()} watch ben 15s`), `ran:lock-release#1+0.1s ${otherWork('ben')}`],

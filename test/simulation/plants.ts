@@ -26,7 +26,7 @@ export const plants = {
   'rmpeer-twice': {
     file: 'source/maintenance/checks/marks.ts',
     right: 'mark.run !== run &&',
-    wrong: 'false &&',
+    wrong: "mark.run === '' &&",
   },
   'short-list': {
     file: 'source/maintenance/procedures/add-peer.ts',

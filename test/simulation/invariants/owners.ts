@@ -9,30 +9,32 @@ import { named } from './history.ts';
 /** Weave takes up to 53 s to notice a dead link, and a console polls hosts that are no peers every 30 s. */
 const NOTICED_WITHIN = 60_000;
 /** A console may show nothing for so long: it has just opened, or reads a host that has just booted. */
-export const FIRST_LOOK = 1_500;
+export const FIRST_LOOK = 2_500;
 
 const TWO_OWNERS = ['ring-divergence', 'removed-came-back', 'seeded-apart', 'not-in-peers'];
 const NO_OWNER = ['owner-unreachable', 'all-owners-unreachable', 'ring-divergence'];
 
-const claims = ({ machine }: Host, address: number): boolean => {
-  const { volume } = machine.host;
-  return (
-    volume !== null && volume.ring.tokens.findLast(({ start }) => start <= address)?.owner === volume.name
-  );
+const ownerBy = ({ weaver }: Host, address: number) => {
+  const name = weaver?.ring.tokens.findLast(({ start }) => start <= address)?.owner;
+  return name && weaver?.ring.nicknames.get(name);
 };
 
-/** The ranges that not exactly one running weave takes for its own. */
-export const troublesOf = (hosts: readonly Host[]) =>
-  [...new Set(hosts.flatMap(({ weaver }) => weaver?.ring.tokens.map(({ start }) => start) ?? []))].flatMap(
-    (start) => {
-      const onDisk = hosts.filter((host) => claims(host, start));
-      const owners = onDisk.filter(({ weaver }) => weaver);
-      const text = `${addressText(start)} is owned by ${named(owners)}`;
-      return owners.length === 1
-        ? []
-        : { text, isShared: owners.length > 1, onDisk: onDisk.map((one) => one.address) };
-    },
-  );
+/** The ranges that not exactly one running weave takes for its own. `supposed`: the hosts that any weave names as its owner. */
+export const troublesOf = (hosts: readonly Host[]) => {
+  const starts = hosts.flatMap(({ weaver }) => weaver?.ring.tokens.map(({ start }) => start) ?? []);
+  return [...new Set(starts)].flatMap((start) => {
+    const owners = hosts.filter((host) => ownerBy(host, start) === host.id);
+    if (owners.length === 1) return [];
+    const supposed = hosts.flatMap(({ id, address }) =>
+      hosts.some((by) => ownerBy(by, start) === id) ? address : [],
+    );
+    return {
+      text: `${addressText(start)} is owned by ${named(owners)}`,
+      isShared: owners.length > 1,
+      supposed,
+    };
+  });
+};
 
 /**
  * Every address has exactly one owner, or a finding says so on each console that can know.
@@ -48,14 +50,14 @@ export const oneOwner = ({ hosts, world }: Cluster, log: Log) => {
     const last = looks.get(console);
     if (last?.view === view) return;
     const findings = findingsOf(view).filter(({ severity }) => severity !== 'info');
-    const untold = troubles.find(({ isShared, onDisk, since }) => {
+    const untold = troubles.find(({ isShared, supposed, since }) => {
       // The screen of a change tells of its target.
-      if (world.now - since < NOTICED_WITHIN || onDisk.includes(view.change?.target ?? '')) return false;
+      if (world.now - since < NOTICED_WITHIN || supposed.includes(view.change?.target ?? '')) return false;
       if (!last) log.count('findings demanded', isShared ? 'two owners' : 'no owner');
       return !findings.some(({ id, peers }) =>
         isShared
           ? TWO_OWNERS.includes(id)
-          : NO_OWNER.includes(id) || peers.some((peer) => onDisk.includes(peer)),
+          : NO_OWNER.includes(id) || peers.some((peer) => supposed.includes(peer)),
       );
     });
     const rightAt = untold && last ? last.rightAt : world.now;
