@@ -119,7 +119,8 @@ const write = (state: LockState, need: number, now: Millis): Next => {
     return [refuse(state, why), []];
   }
   // If leasing took too long, heartbeats must confirm the leases first.
-  return holding(state, now) < need ? [state, []] : [{ ...state, phase: { kind: 'held', need } }, []];
+  if (!areEnough(holding(state, now), need, state.options)) return [state, []];
+  return [{ ...state, phase: { kind: 'held', need } }, []];
 };
 
 /**

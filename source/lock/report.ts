@@ -3,6 +3,7 @@ import type { PeerId } from '../cluster/inventory.ts';
 import type { LockRecord } from './record.ts';
 import { counts, foreignHolder, type LockResult, type LockState, type Voter, votersThat } from './state.ts';
 import { describeUnfinished } from './unfinished.ts';
+import { areEnough } from './votes.ts';
 
 /** The state of our lock. */
 export type LockReport = {
@@ -20,9 +21,12 @@ export type LockReport = {
 
 const problemOf = ({ problem }: Voter): string => problem ?? 'its lock does not answer';
 
-/** On how many peers we hold the lock now. */
-export const holding = (state: LockState, now: Millis): number =>
-  votersThat(state, (voter) => counts(voter, state.options.timing, now)).length;
+/** The peers on which we hold the lock now. */
+export const holding = (state: LockState, now: Millis): readonly PeerId[] =>
+  votersThat(state, (voter) => counts(voter, state.options.timing, now));
+
+const suffice = ({ phase, options }: LockState, peers: readonly PeerId[]): boolean =>
+  phase.kind === 'held' && areEnough(peers, phase.need, options);
 
 /** Why a lock that we took is suspended now; null if it is held. It may be held again later. */
 const whySuspended = (state: LockState, need: number, now: Millis): string | null => {
@@ -32,8 +36,9 @@ const whySuspended = (state: LockState, need: number, now: Millis): string | nul
   }
   const unfinished = describeUnfinished(state);
   if (unfinished !== null) return `${unfinished}. Pause this change to decide about both`;
-  const have = holding(state, now);
-  return have < need ? `only ${have} of the ${need} peers needed hold it` : null;
+  const held = holding(state, now);
+  if (held.length < need) return `only ${held.length} of the ${need} peers needed hold it`;
+  return suffice(state, held) ? null : 'no majority of the current peers holds it';
 };
 
 export const isHeld = (state: LockState, now: Millis): boolean =>
@@ -41,18 +46,19 @@ export const isHeld = (state: LockState, now: Millis): boolean =>
 
 /** The current step is written to enough peers. Only then may its commands be sent. */
 export const isSettled = (state: LockState, now: Millis): boolean =>
-  state.phase.kind === 'held' &&
-  [...state.voters.values()].filter(
-    (voter) => voter.writtenRevision === state.revision && counts(voter, state.options.timing, now),
-  ).length >= state.phase.need;
+  suffice(
+    state,
+    holding(state, now).filter((peer) => state.voters.get(peer)?.writtenRevision === state.revision),
+  );
 
 /** Whether this peer and a majority answered heartbeat `beat` or a later one. */
 export const hasAnswered = (state: LockState, peer: PeerId, beat: number): boolean => {
-  const fresh = [...state.voters].filter(
-    ([, voter]) =>
-      voter.writtenRevision !== null && voter.lease.kind === 'live' && voter.lease.answered >= beat,
+  const fresh = votersThat(
+    state,
+    ({ writtenRevision, lease }) =>
+      writtenRevision !== null && lease.kind === 'live' && lease.answered >= beat,
   );
-  return state.phase.kind === 'held' && fresh.length >= state.phase.need && fresh.some(([id]) => id === peer);
+  return fresh.includes(peer) && suffice(state, fresh);
 };
 
 export const reportOf = (state: LockState, now: Millis): LockReport => {
@@ -65,7 +71,7 @@ export const reportOf = (state: LockState, now: Millis): LockReport => {
   return {
     kind: isTaking ? 'taking' : kind,
     record,
-    have: holding(state, now),
+    have: holding(state, now).length,
     need,
     why,
     unlocked: new Map(unlocked.map(([peer, voter]) => [peer, problemOf(voter)])),
