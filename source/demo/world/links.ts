@@ -100,5 +100,6 @@ export const networkChanged = (world: Network): void => {
 /** A hung weaver continues and finds the connections that its peers closed. */
 export const wake = (world: Network, weaver: Weaver): void => {
   for (const end of [...weaver.ends]) if (!otherEnd(end).up) dropByReset(world, end);
+  world.topologyChanged();
   world.redial(weaver);
 };
