@@ -52,9 +52,14 @@ export const sameLists = (
       if (open.length > 0) return unknown(`PEERS on ${names(open)} is not known.`);
       const { hosts, by } = notInConfig(cluster, members);
       if (by === 'peers') return 'PEERS is set on no host. Sync the config first.';
-      return hosts.length === 0
+      if (hosts.length > 0)
+        return `PEERS names ${names(hosts)}, which the config here doesn't have. Add it there first.`;
+      // The lists agree, but all may lack a peer that can't be read. An entry that matches no host may be that one.
+      const listed = (listOf(world, asked[0] ?? '') ?? []).map((entry) => cluster.hostOf(entry));
+      const lacking = members.filter((id) => id !== leaving && !asked.includes(id) && !listed.includes(id));
+      return lacking.length === 0 || listed.includes(null)
         ? null
-        : `PEERS names ${names(hosts)}, which the config here doesn't have. Add it there first.`;
+        : `PEERS on ${names(asked)} lacks ${names(lacking)}. Correct it, or start anew if that is no peer any more.`;
     },
   );
 

@@ -152,8 +152,11 @@ export const removedName = (world: World, id: PeerId): PeerName | null =>
 /** The peers that were accepted as absent. */
 export const away = (world: World): readonly PeerId[] => world.notes.away ?? [];
 
-export const present = (world: World, ids: readonly PeerId[]): readonly PeerId[] =>
-  ids.filter((id) => !away(world).includes(id));
+/** Those that were never away. If all were at some time, those that are back. */
+export const present = (world: World, ids: readonly PeerId[]): readonly PeerId[] => {
+  const stayed = ids.filter((id) => !away(world).includes(id));
+  return stayed.length > 0 ? stayed : ids.filter((id) => hostIn(world, id).report !== null);
+};
 
 /** Those of the present hosts that can be read, or were not read yet. */
 export const readable = (world: World, ids: readonly PeerId[]): readonly PeerId[] =>

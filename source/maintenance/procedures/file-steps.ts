@@ -72,7 +72,7 @@ type FileStep = Partial<Step> & {
 export const fileStep = (
   run: string,
   host: InventoryPeer,
-  { from, list = null, ...given }: FileStep,
+  { from, list = null, before = [], ...given }: FileStep,
 ): Step => {
   const id = host.address;
   const { written, command, diff } = fileEdit(run, host, from, (source, world) => {
@@ -92,6 +92,7 @@ export const fileStep = (
     before: [
       ...asRoot(id),
       newHostFile(from, id),
+      ...before,
       ...sources.flatMap((source) => [
         staysItself(source, id, written),
         secretStaysSecret(source, id, written),

@@ -57,6 +57,7 @@ export const syncConfig = (plan: Plan): Recipe => {
       ...others.map((host) =>
         fileStep(run, host, {
           from,
+          before: [listComplete(from, ids)],
           title: `Copy the config file to ${host.address}`,
           group: { id: 'files', title: (hosts) => `Copy the config file to ${hosts} hosts` },
           optional: whySkip(host, notes),
