@@ -27,6 +27,7 @@ export const drive = async (
   const accepted = new Set<string>();
   const retried = new Set<string>();
   let [place, since, obstacle] = ['', 0, 'It was paused.'];
+  let { lock } = change.snapshot().run;
   const screen = () => {
     const { run, steps } = change.snapshot();
     return { run, steps, step: steps[run.at], phase: run.phases[run.at] };
@@ -35,6 +36,9 @@ export const drive = async (
   const watch = () => {
     const { run, step, phase } = screen();
     const now = run.ended?.how ?? `${step?.id} ${phase?.phase}`;
+    if (run.lock !== lock && 'why' in run.lock)
+      log.say(`${turn.who}'s lock is ${run.lock.kind}: ${run.lock.why}`);
+    lock = run.lock;
     if (now === place) return;
     [place, since] = [now, process.now()];
     log.say(`${turn.who} sees ${place}${phase && 'why' in phase ? `: ${phase.why}` : ''}`);
@@ -86,13 +90,15 @@ export const drive = async (
       log.count('people', 'retried');
       return change.send({ kind: 'retry' });
     }
+    const why = () => `${place}: ${open.map(({ because }) => because).join(' ')}`;
     const isUnderWay = ['checking', 'running', 'verifying'].includes(phase.phase) || run.lock.kind !== 'held';
     if (!isUnderWay && waited > 3_000 && whyOptional(step, run.world) !== null) {
       log.count('people', 'skipped');
+      log.say(`${turn.who} skips ${why()}`);
       return skip();
     }
     if (waited < patience + (isUnderWay ? step.stableFor + 15_000 : 0)) return;
-    obstacle = `${place}: ${open.map(({ check, because }) => `[${check}] ${because}`).join(' ')}`;
+    obstacle = why();
     change.send({ kind: 'pause' });
   };
 

@@ -5,6 +5,7 @@ import { blinding, happen } from './happen.ts';
 import { commandJudge } from './invariants/commands.ts';
 import { onRecord, peersKept } from './invariants/files.ts';
 import { History } from './invariants/history.ts';
+import { watchLinks } from './invariants/links.ts';
 import { morning } from './invariants/morning.ts';
 import { oneOwner } from './invariants/owners.ts';
 import { Log } from './log.ts';
@@ -30,7 +31,13 @@ export const playNight = async ({ seed, peers, events }: Schedule): Promise<Log>
   const log = new Log(() => world.now - dusk);
   const history = new History(hosts);
   const judgeCommand = commandJudge(hosts, history, log);
-  const invariants = [peersKept(hosts, history, log), onRecord(hosts, history, log), oneOwner(cluster, log)];
+  const links = watchLinks(cluster, log);
+  const invariants = [
+    links.follow,
+    peersKept(hosts, history, log),
+    onRecord(hosts, history, log),
+    oneOwner(cluster, log),
+  ];
   let [calmAt, blindUntil, isMorning] = [dusk, 0, false];
 
   const fire = (trigger: string, sender?: Person, receiver?: Host): void => {
@@ -72,6 +79,7 @@ export const playNight = async ({ seed, peers, events }: Schedule): Promise<Log>
       if (person.turn === null) throw new Error(`${person.name} sent ${name} outside of a change.`);
       log.say(`${person.name} sends ${name} to ${host.id}`);
       const judge = judgeCommand(person.turn, host, command);
+      links.judge(host, command);
       let hasRun = false;
       return {
         started: judge.started,

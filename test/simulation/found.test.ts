@@ -1,0 +1,46 @@
+import { expect, it } from 'vitest';
+import { playNight } from './night.ts';
+import { parseSchedule } from './schedule.ts';
+
+/** Each broke an invariant once. The last column is what happens now, and shows that the schedule still gets to its point. */
+it.each([
+  [
+    'the host that is being added does not make a majority of half of the peers',
+    'seed 299 peers 4; 70s add anna h5; ran:lock-record#7 cut anna h4,h1 40s',
+    'no majority of the current peers holds it',
+  ],
+  [
+    'nor does it if the other half has only fallen silent',
+    'seed 2184 peers 4; 70s add anna h5; sent:lock-record#6 mute anna h4,h3 20s',
+    'no majority of the current peers holds it',
+  ],
+  [
+    'a sync copies no PEERS that has lost peers since the pre-check',
+    'seed 1 peers 3; 0s drift h1; 1s sync anna h1; sent:change#1 lie-peers h1 90s; sent:change#1 cut sender receiver 0s',
+    'PEERS on 10.0.0.1 lacks 10.0.0.2 10.0.0.3',
+  ],
+  [
+    'the only PEERS that can be read must name the peers that are away',
+    'seed 748 peers 3; 70s remove anna h2; sent:lock-lease#1 lie-peers receiver 20s; 69s cut anna h3 40s',
+    'PEERS on 10.0.0.1 lacks 10.0.0.3',
+  ],
+  [
+    'a console with an old view does not list a removed peer again',
+    'seed 2753 peers 3; 0s die h2; 70s remove-dead anna h2; ran:lock-release#1 cut ben h1,h3 1s; ran:lock-release#1+0.1s add ben h4',
+    'lacks 10.0.0.2',
+  ],
+  [
+    'a change can be finished after each peer was away at some time',
+    'seed 1115 peers 3; 0s kill h3 900s; 70s remove anna h2; ran:write-environment#1 cut sender receiver 3s',
+    'anna skips list:10.0.0.1',
+  ],
+  [
+    'a simulated weave that hung forgets the peer that left meanwhile',
+    'seed 734 peers 5; 70s remove anna h3; sent:lock-record#1 hang receiver 7s',
+    'anna sees finished',
+  ],
+])('%s', async (_, schedule, happens) => {
+  const { violation, lines } = await playNight(parseSchedule(schedule));
+  expect(violation).toBeNull();
+  expect(lines.join('\n')).toContain(happens);
+});

@@ -1,0 +1,164 @@
+import { expect, it, onTestFinished } from 'vitest';
+import type { InventoryPeer } from '../../source/cluster/inventory.ts';
+import { readHostFacts } from '../../source/cluster/read-host-facts.ts';
+import { type Command, inputOf } from '../../source/commands/command.ts';
+import { retireEnvironmentFile, writeEnvironmentFile, writeUnit } from '../../source/commands/edit-file.ts';
+import { fence } from '../../source/commands/lock/fence.ts';
+import { leaseCommand } from '../../source/commands/lock/lease.ts';
+import { readLockCommand } from '../../source/commands/lock/read.ts';
+import { type Expected, removeRecord, swapRecord } from '../../source/commands/lock/swap.ts';
+import { addMark, removeMarks, thenRemoveMarks, weaveRmpeer } from '../../source/commands/marks.ts';
+import { readHostCommand } from '../../source/commands/read-host.ts';
+import * as unit from '../../source/commands/unit.ts';
+import * as weave from '../../source/commands/weave.ts';
+import { startDemo } from '../../source/demo/cluster.ts';
+import type { Result } from '../../source/demo/commands/command.ts';
+import { places } from '../../source/demo/machine/files.ts';
+import { systemClock } from '../../source/disk/clock.ts';
+import { createFleet } from '../../source/ssh/fleet.ts';
+import { Secret } from '../../source/text/secret.ts';
+import { changeScripts } from '../simulation/world/change-scripts.ts';
+import { Host } from '../simulation/world/host.ts';
+import { sha256 } from '../simulation/world/programs.ts';
+import { inventoryAt } from '../support/change-console.ts';
+
+/** What depends on the time, the account or the machine that runs the test. */
+const LOCAL = ['at', 'clock', 'disk', 'user', 'root', 'sudo', 'tools'];
+
+/** A practice cluster on whose first host commands run as real scripts, or as the simulation's models of them. */
+const openSite = async (by: 'script' | 'model') => {
+  const demo = await startDemo({ scenario: 'dead-peer', peers: 3, seed: 7, speed: 50 });
+  const inventory = inventoryAt(demo.configFile);
+  const fleet = createFleet(inventory, { clock: systemClock });
+  onTestFinished(() => fleet.close().then(demo.stop));
+  const peer = inventory.hosts[0] as InventoryPeer;
+  const shell = fleet.changing(peer.address);
+  const model = new Host(demo.stage.machine('h1'));
+  const run = async (command: Command) =>
+    (await (by === 'model'
+      ? model.run(command, () => {})
+      : shell.change({ ...command, effect: 'changes' }))) as Result;
+  const lease = (token: string) =>
+    new Promise<string>((resolve) => {
+      const command = leaseCommand(peer.runtimeDir, { token, leaseTimeout: 600_000 });
+      if (by === 'script') shell.open(command, resolve);
+      else resolve(model.lock.open(inputOf(command).trim(), {}, 0));
+    });
+  return { stage: demo.stage, peer, machine: model.machine, run, lease };
+};
+
+const changeTour = async (by: 'script' | 'model') => {
+  const { stage, peer, machine, run } = await openSite(by);
+  const { files, host } = machine;
+  const seen: { name: string; code: number; facts: unknown; targets: unknown; ring: unknown }[] = [];
+  const plain = (key: string, value: unknown) => {
+    if (LOCAL.includes(key)) return undefined;
+    if (key === 'images') return (value as string[] | null)?.toSorted();
+    if (value instanceof Secret) return value.reveal();
+    if (value instanceof Map) return Object.fromEntries(value);
+    return typeof value === 'string' ? value.replace(files.root, '') : value;
+  };
+  const questions = { ask: stage.addresses, ports: true, starts: true, attached: true };
+  const step = async (command: Command) => {
+    const { code } = await run(command);
+    const read = await Promise.all(
+      [undefined, questions].map((asks) => run(readHostCommand(peer, 'salt', asks))),
+    );
+    const facts = JSON.parse(
+      JSON.stringify(
+        read.map(({ stdout }) => readHostFacts(stdout)),
+        plain,
+      ),
+    );
+    const ring = command.name === 'weave-rmpeer' && host.volume?.ring.tokens;
+    seen.push({ name: command.name, code, facts, targets: host.weaver?.direct, ring });
+  };
+  const [live = '', name = ''] = ['h2', 'h3'].map((id) => stage.world.host(id).volume?.name);
+  const mark = { name, address: '127.77.0.13', nickname: 'h3', run: 'one', executor: peer.address };
+  const [file = '', service = ''] = [places.environmentFile, places.unit].map(
+    (place) => files.read(place) ?? '',
+  );
+  const write = (base: string) => writeEnvironmentFile(peer, base, 'one', new Secret(file), '644');
+
+  for (const command of [
+    weaveRmpeer(peer, { name: live, run: 'one' }),
+    weaveRmpeer(peer, mark),
+    addMark(peer, { ...mark, run: 'elsewhere', executor: '127.77.0.12' }),
+    weaveRmpeer(peer, { name, run: 'elsewhere' }),
+    addMark(peer, mark),
+    addMark(peer, mark),
+    weaveRmpeer(peer, mark),
+    addMark(peer, { ...mark, run: 'two' }),
+    removeMarks(peer, [name]),
+    addMark(peer, { ...mark, run: 'two' }),
+    write('missing'),
+    retireEnvironmentFile(peer, sha256(file), 'one'),
+    thenRemoveMarks(write('missing'), peer, [name]),
+    weave.weaveForget(peer, [mark.address]),
+    weave.weaveConnect(peer, mark.address),
+    weave.weavePrime(peer),
+    weave.weaveWipe(peer),
+    unit.unitStop(peer),
+    unit.unitStart(peer),
+    unit.unitDisable(peer),
+    weave.weaveReset(peer),
+  ])
+    await step(command);
+  files.remove(places.unit);
+  for (const command of [
+    weave.weaveWipe(peer),
+    writeUnit(peer, 'missing', 'one', new Secret(service)),
+    unit.unitEnable(peer),
+    unit.unitEnableNow(peer),
+  ])
+    await step(command);
+  return seen;
+};
+
+const lockTour = async (by: 'script' | 'model') => {
+  const { peer, run, lease } = await openSite(by);
+  const seen: string[] = [];
+  const step = async (command: Command) => {
+    const { stdout } = await run(command);
+    seen.push(stdout.replace(/^(clock|sum|\w+-age) .*/gm, '$1').replace(/^file .*\n/m, ''));
+    return stdout;
+  };
+  const swap = (token: string, expected: Expected, record: string) =>
+    step(swapRecord(peer, { token, expected, record, note: '' }));
+  const fenced = (token: string, prefix: string) =>
+    step(fence(unit.unitEnable(peer), peer, { token, prefix }));
+  const remove = (prefix: string) =>
+    step(removeRecord(peer, { expected: { kind: 'own', prefix }, note: '' }));
+
+  await step(readLockCommand(peer));
+  await swap('anna', { kind: 'absent' }, 'a1');
+  seen.push(await lease('anna'), await lease('ben'));
+  await swap('anna', { kind: 'absent' }, 'a1');
+  await swap('anna', { kind: 'absent' }, 'a2');
+  await swap('ben', { kind: 'own', prefix: 'a' }, 'b1');
+  await swap('anna', { kind: 'own', prefix: 'a' }, 'a2');
+  await step(readLockCommand(peer, 'ben'));
+  const [, sum = ''] = /^sum (.*)/m.exec(await step(readLockCommand(peer, 'anna'))) ?? [];
+  await swap('anna', { kind: 'exact', sum }, 'a3');
+  await swap('anna', { kind: 'exact', sum }, 'a4');
+  await fenced('ben', 'a');
+  await fenced('anna', 'b');
+  await fenced('anna', 'a');
+  await remove('b');
+  await remove('a');
+  await fenced('anna', 'a');
+  return seen;
+};
+
+it('the simulation changes and reads a host as the real scripts do', async () => {
+  const [model, script] = await Promise.all([changeTour('model'), changeTour('script')]);
+  for (const [at, step] of script.entries()) expect(model[at]).toEqual(step);
+  expect(new Set(script.flatMap(({ name, code }) => (code === 0 ? name : [])))).toEqual(
+    new Set(Object.keys(changeScripts)),
+  );
+});
+
+it('the simulation locks and fences a host as the real scripts do', async () => {
+  const [model, script] = await Promise.all([lockTour('model'), lockTour('script')]);
+  expect(model).toEqual(script);
+});
