@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { spawn } from '@lydell/node-pty';
 import xterm from '@xterm/headless';
@@ -6,12 +6,25 @@ import type { Cleanup } from './cleanup.ts';
 import { CannotMeasure } from './processes.ts';
 import type { Site } from './site.ts';
 
-/** The bundled program, as a person starts it. */
-export const bundle = fileURLToPath(new URL('../dist/cli.js', import.meta.url));
+const built = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url));
+
+/** The two forms in which the program ships, as a person starts them. */
+export const programs = {
+  package: [process.execPath, built('dist/cli.js')],
+  executable: [built(`release/weave-console-linux-${process.arch}`)],
+} as const;
+
+type Start = {
+  readonly program?: keyof typeof programs;
+  /** Opens it elsewhere than on the grid. */
+  readonly command?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+  /** The config leaves something to ssh_config, so `ssh -G` runs for each host. */
+  readonly asksSsh?: boolean;
+};
 
 /** The real console in a pseudo-terminal, seen through a terminal emulator. Times are ms. */
 export type ConsoleProcess = {
-  readonly pid: number;
   /** From its start until `holds` is true of what the terminal shows; by the arrival of the bytes that made it so. */
   until(what: string, holds: (lines: readonly string[]) => boolean, limit?: number): Promise<number>;
   /** From `act` until `holds` is true of what the terminal shows; by the arrival of the bytes that made it so. */
@@ -20,14 +33,9 @@ export type ConsoleProcess = {
   press(key: string): Promise<number>;
   /** CPU ms that it has used so far, by the kernel's count. */
   cpu(): number;
+  /** The most bytes that were resident so far. */
+  memory(): number;
   stop(): Promise<void>;
-};
-
-const personEnv = {
-  TERM: 'xterm-256color',
-  LANG: 'C.UTF-8',
-  PATH: process.env.PATH ?? '',
-  HOME: process.env.HOME ?? '',
 };
 
 /** What stands after the cursor's sign; empty while no row has it. */
@@ -35,25 +43,25 @@ const underCursor = (lines: readonly string[]): string =>
   lines.find((line) => /^ ?▸ /.test(line))?.match(/127\.0\.\d+\.\d+/)?.[0] ?? '';
 
 /** Every peer has answered: the header counts answers until then, and shows the oldest one from then on. */
-export const fullGrid = (lines: readonly string[]): boolean => / updated \d+/.test(lines[0] ?? '');
+export const fullGrid = (lines: readonly string[]): boolean => /healthy.* updated \d+/.test(lines[0] ?? '');
 export const anyFrame = (lines: readonly string[]): boolean => lines.some((line) => line !== '');
 
-/** Starts `weave-console` on `size` peers, at 140x40; `command` opens it elsewhere than on the grid. */
+/** Starts `weave-console` on `size` peers, at 140x40. */
 export const startConsole = (
   site: Site,
   size: number,
-  interval: number,
   cleanup: Cleanup,
-  command: readonly string[] = [],
+  { program = 'package', command = [], env, asksSsh }: Start = {},
 ): ConsoleProcess => {
-  if (!existsSync(bundle)) throw new CannotMeasure(`${bundle} is not there: npm run build`);
+  const [file, ...args] = programs[program];
+  const config = site.config(size, 2000, asksSsh);
   const [columns, rows] = [140, 40];
   const terminal = new xterm.Terminal({ cols: columns, rows, allowProposedApi: true, scrollback: 0 });
   const began = performance.now();
-  const pty = spawn(process.execPath, [bundle, ...command, '--config', site.config(size, interval)], {
+  const pty = spawn(file, [...args, ...command, '--config', config], {
     cols: columns,
     rows,
-    env: personEnv,
+    env: { ...site.env, ...env },
   });
   const watchers = new Set<(arrived: number) => void>();
   let over = false;
@@ -116,7 +124,7 @@ export const startConsole = (
   };
   cleanup.add(stop);
   return {
-    pid: pty.pid,
+    memory: () => Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pty.pid}/status`, 'utf8'))?.[1]) * 1024,
     until: async (what, holds, limit = 60_000) => (await moment(what, holds, limit)) - began,
     after,
     press: (key) => {

@@ -1,172 +1,143 @@
+import { mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { bundleProgram } from '../scripts/bundle.ts';
+import { addressesOf } from './addresses.ts';
 import type { Cleanup } from './cleanup.ts';
-import { anyFrame, bundle, fullGrid, startConsole } from './console.ts';
+import { anyFrame, fullGrid, startConsole } from './console.ts';
 import type { Plan } from './options.ts';
 import { CannotMeasure, run } from './processes.ts';
 import { startSession } from './session.ts';
-import type { Refresh } from './session-messages.ts';
 import type { Site } from './site.ts';
-import { repeat } from './stats.ts';
-import { openMasters, type Tool } from './tools.ts';
+import { each, repeat } from './stats.ts';
+import { openMasters, tools } from './tools.ts';
 
-const hour = 3_600_000;
+// All times are ms.
 
-/** What every measurement works on. */
-export type Bench = {
-  readonly site: Site;
-  readonly tools: readonly Tool[];
-  readonly plan: Plan;
-  readonly cleanup: Cleanup;
+export type Bench = { readonly site: Site; readonly plan: Plan; readonly cleanup: Cleanup };
+
+/** The sshd processes of the last contestant end meanwhile. */
+const rest = (size: number) => sleep(300 + size * 5);
+
+const timeUntil = async (
+  { site, cleanup }: Bench,
+  size: number,
+  holds: typeof anyFrame,
+  start?: Parameters<typeof startConsole>[3],
+): Promise<number> => {
+  await rest(size);
+  const screen = startConsole(site, size, cleanup, start);
+  return screen.until(holds.name, holds).finally(screen.stop);
 };
 
-/** What each tool that is there took, a value a round. */
-export type ToolTimes = ReadonlyMap<Tool['name'], readonly number[]>;
-
-/** ms until every peer of a cluster had answered, one value a round. */
-export type FirstGrids = {
-  /** The console in a terminal, from its start until the bytes of the full grid arrived. */
-  readonly console: readonly number[];
-  /** A session alone, from the moment it was opened. */
-  readonly session: readonly number[];
-  /** `status --once --json`, from start to end; it also reads the facts of each host. */
-  readonly status: readonly number[];
-  readonly tools: ToolTimes;
+/** From the start of the process to its first frame. */
+export const measureStarts = (bench: Bench) => {
+  const newCache = () => ({ XDG_CACHE_HOME: mkdtempSync(join(bench.site.folder, 'cache-')) });
+  return repeat(bench.plan.starts, async () => ({
+    package: await timeUntil(bench, 5, anyFrame),
+    firstTime: await timeUntil(bench, 5, anyFrame, { env: newCache() }),
+    executable: await timeUntil(bench, 5, anyFrame, { program: 'executable', env: newCache() }),
+    askingSsh: await timeUntil(bench, 5, anyFrame, { program: 'executable', asksSsh: true }),
+    node: (await run(process.execPath, ['-e', ''], { limit: 5000, env: bench.site.env })).took,
+  }));
 };
 
-const statusOnce = async (site: Site, size: number): Promise<number> => {
-  const args = [bundle, 'status', '--once', '--json', '--config', site.config(size, hour)];
-  const result = await run(process.execPath, args, { limit: 60_000 });
-  const reports = result.stdout.split('"reach": "report"').length - 1;
-  if (reports === size) return result.took;
-  throw new CannotMeasure(
-    `status: ${reports} of ${size} peers reported (exit ${result.code}): ${result.stderr.trim().slice(-2000)}`,
-  );
-};
-
-const columns = (rows: readonly ReadonlyMap<Tool['name'], number>[]): ToolTimes => {
-  const names = [...(rows[0]?.keys() ?? [])];
-  return new Map(names.map((name) => [name, rows.map((row) => row.get(name) ?? Number.NaN)]));
-};
-
-const askAll = async ({ site, tools }: Bench, size: number, masters: boolean) => {
-  const took = new Map<Tool['name'], number>();
-  for (const tool of tools) {
-    const again = (error: unknown) => {
-      // On a crowded machine a tool may lose a peer; that is not its time, and no reason to stop.
-      if (!(error instanceof CannotMeasure)) throw error;
-      process.stderr.write(`bench: once more: ${error.message}\n`);
-      return tool.ask(site, size, masters);
-    };
-    took.set(tool.name, await tool.ask(site, size, masters).catch(again));
-  }
-  return took;
-};
-
-/** Everybody starts cold, one after the other in each round, so that what else the machine does falls on all alike. */
-export const measureFirstGrids = async (bench: Bench, size: number): Promise<FirstGrids> => {
-  const { site, plan, cleanup } = bench;
-  const rounds = await repeat(plan.rounds, plan.roundsTime, async () => {
-    const screen = startConsole(site, size, 2000, cleanup);
-    const shown = await screen.until('the full grid', fullGrid);
-    await screen.stop();
-    const session = await startSession(site, size, cleanup);
-    await session.stop();
-    const status = await statusOnce(site, size);
-    return { shown, session: session.first.shown, status, tools: await askAll(bench, size, false) };
-  });
-  return {
-    console: rounds.map((round) => round.shown),
-    session: rounds.map((round) => round.session),
-    status: rounds.map((round) => round.status),
-    tools: columns(rounds.map((round) => round.tools)),
+/** Built and started in the same way as the console. */
+const bareLogins = async ({ folder, sshd, env }: Site, size: number): Promise<() => Promise<number>> => {
+  const built = join(folder, 'bare');
+  await bundleProgram(built, join(import.meta.dirname, 'bare-logins.ts'));
+  const args = [join(built, 'cli.js'), String(sshd.port), sshd.user, sshd.identity, ...addressesOf(size)];
+  const logIn = async () => {
+    await rest(size);
+    const { code, took, stderr } = await run(process.execPath, args, {
+      limit: 60_000,
+      env: { ...env, XDG_CACHE_HOME: built },
+    });
+    if (code !== 0) throw new CannotMeasure(`bare logins: ${stderr.slice(-500)}`);
+    return took;
   };
+  await logIn();
+  return logIn;
 };
 
-/** ms of looking at every peer once more, all connections open. */
-export type Refreshes = {
-  readonly session: readonly Refresh[];
-  readonly tools: ToolTimes;
-};
-
-/** One more look at everybody: ours, and the tools over connections that are kept open for them. */
-export const measureRefreshes = async (bench: Bench, size: number): Promise<Refreshes> => {
-  const { site, plan, cleanup, tools } = bench;
+/** All run in turn in each round, so that what else the machine does falls on all alike. */
+export const compare = async (bench: Bench, size: number) => {
+  const { site, plan, cleanup } = bench;
+  const askAll = (masters: boolean) =>
+    each(tools, (tool) => rest(size).then(() => tool.ask(site, size, masters)));
+  const logIn = await bareLogins(site, size);
+  const first = await repeat(plan.rounds, async () => ({
+    console: await timeUntil(bench, size, fullGrid),
+    askingSsh: await timeUntil(bench, size, fullGrid, { asksSsh: true }),
+    logins: await logIn(),
+    tools: await askAll(false),
+  }));
   const session = await startSession(site, size, cleanup);
-  const closeMasters = tools.length > 0 ? await openMasters(site, size, cleanup) : async () => {};
-  // Neither side's first refresh is a refresh: code is compiled, forks are warm from the second one on.
-  await session.refresh(3);
-  const rounds = await repeat(plan.rounds, plan.roundsTime, async () => ({
-    ours: await session.refresh(plan.refreshes),
-    tools: await askAll(bench, size, true),
+  const closeMasters = await openMasters(site, size, cleanup);
+  const again = await repeat(plan.rounds, async () => ({
+    refreshes: await session.refresh(plan.refreshes),
+    tools: await askAll(true),
   }));
   await closeMasters();
   await session.stop();
-  return {
-    session: rounds.flatMap((round) => round.ours),
-    tools: columns(rounds.map((round) => round.tools)),
-  };
+  return { size, first, again };
 };
 
-/** ms from the start of the bundle to its first drawn frame. */
-export const measureStarts = async ({ site, plan, cleanup }: Bench): Promise<readonly number[]> =>
-  repeat(plan.starts, 30_000, async () => {
-    const screen = startConsole(site, 5, 2000, cleanup);
-    const drawn = await screen.until('the first frame', anyFrame);
-    await screen.stop();
-    return drawn;
-  });
-
-/** Percent of a core while nobody presses a key, at an interval of 2 s. */
-export type Idle = { readonly console: number; readonly session: number };
-
-export const measureIdle = async ({ site, plan, cleanup }: Bench): Promise<Idle> => {
-  const screen = startConsole(site, plan.idleSize, 2000, cleanup);
-  const session = await startSession(site, plan.idleSize, cleanup, 2000);
-  await screen.until('the full grid', fullGrid);
-  await sleep(3000);
-  const [before, began] = [screen.cpu(), performance.now()];
-  const alone = await session.idle(plan.idleTime);
-  const shown = ((screen.cpu() - before) / (performance.now() - began)) * 100;
+export const measureGrowth = async ({ site, plan, cleanup }: Bench, size: number) => {
+  const screen = startConsole(site, size, cleanup);
+  const grid = await screen.until('the full grid', fullGrid, 120_000);
+  await sleep(plan.idleTime / 3);
+  const memory = screen.memory();
+  await screen.stop();
+  await rest(size);
+  const session = await startSession(site, size, cleanup);
+  const refreshes = await session.refresh(plan.refreshes);
   await session.stop();
-  await screen.stop();
-  return { console: shown, session: alone };
+  await rest(size);
+  return { size, grid, memory, refreshes };
 };
 
-/** ms from a key to the bytes of its frame; `late`: by how much this process' own timers came late meanwhile. */
-export type Keys = { readonly times: readonly number[]; readonly late: readonly number[] };
-
-/** Keys at an interval of 2 s. */
-export const measureKeys = async ({ site, plan, cleanup }: Bench): Promise<Keys> => {
-  const screen = startConsole(site, plan.keySize, 2000, cleanup);
-  await screen.until('the full grid', fullGrid);
-  await sleep(2000);
-  const times: number[] = [];
-  const late: number[] = [];
-  // Down a page and up again, so that some keys scroll; at odd moments, so that some meet an update.
-  for (let turn = 0; turn < plan.keys; turn += 1) {
-    const [began, pause] = [performance.now(), 30 + Math.random() * 60];
-    await sleep(pause);
-    late.push(performance.now() - began - pause);
-    times.push(await screen.press(turn % 40 < 20 ? 'j' : 'k'));
-  }
-  await screen.stop();
-  return { times, late };
+/** A console that has read all hosts and the lock once. */
+const settledConsole = async ({ site, cleanup }: Bench, size: number) => {
+  const screen = startConsole(site, size, cleanup);
+  await screen.until('the lock', ([header = '']) => header.includes('lock free'));
+  await sleep(3000);
+  return screen;
 };
 
-/** ms from the moment in which the peers' own reports have the first ring to the bytes that say so on the prime screen. */
+/** Percent of a core while nobody presses a key. */
+export const measureIdle = async (bench: Bench): Promise<number> => {
+  const screen = await settledConsole(bench, bench.plan.idleSize);
+  const [before, began] = [screen.cpu(), performance.now()];
+  await sleep(bench.plan.idleTime);
+  const percent = ((screen.cpu() - before) / (performance.now() - began)) * 100;
+  await screen.stop();
+  return percent;
+};
+
+/** From a key to the bytes of its frame. */
+export const measureKeys = async (bench: Bench): Promise<readonly number[]> => {
+  const screen = await settledConsole(bench, bench.plan.keySize);
+  // Down two pages and up again, so that keys scroll; at odd moments, so that some meet an update.
+  const keys = Array.from({ length: bench.plan.keys }, (_, turn) => (turn % 120 < 60 ? 'j' : 'k'));
+  const times = await each(keys, (key) => sleep(30 + Math.random() * 60).then(() => screen.press(key)));
+  await screen.stop();
+  return times;
+};
+
+/** From the moment in which the peers have the first ring to the bytes that say so on the prime screen. */
 export const measurePrimes = async ({ site, plan, cleanup }: Bench): Promise<readonly number[]> => {
   const size = plan.primeSize;
   const says = (text: string) => (lines: readonly string[]) => lines.some((line) => line.includes(text));
   site.elect(size, true);
-  const screen = startConsole(site, size, 2000, cleanup, ['prime', '--read-only']);
-  const times: number[] = [];
-  for (let turn = 0; turn < plan.primes; turn += 1) {
+  const screen = startConsole(site, size, cleanup, { command: ['prime', '--read-only'] });
+  const times = await repeat(plan.primes, async () => {
     site.elect(size, true);
     await screen.until('a prime that waits', says('weave prime is waiting on'));
     // At odd moments of the rhythm in which the console looks.
     await sleep(1000 + Math.random() * 800);
-    times.push(await screen.after(() => site.elect(size, false), 'the end of a prime', says('prime: done')));
-  }
+    return screen.after(() => site.elect(size, false), 'the end of a prime', says('prime: done'));
+  });
   await screen.stop();
   return times;
 };

@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { addressesOf } from './addresses.ts';
-import { type Answers, answersOf, waitingOf } from './report.ts';
+import { answersOf } from './report.ts';
 
 // The status ports of all peers, in a process of its own so that its CPU isn't counted as ours. A peer is told by the
 // loopback address it was asked on.
@@ -9,31 +9,22 @@ import { type Answers, answersOf, waitingOf } from './report.ts';
 export type Election = { readonly size: number; readonly waits: boolean };
 
 const sizes = process.argv.slice(2).map(Number);
-const answers = new Map<string, Answers>();
-const become = (size: number, all: readonly Answers[]): void => {
-  addressesOf(size).forEach((address, index) => {
-    const one = all[index];
-    if (one !== undefined) answers.set(address, one);
-  });
-};
-const healthy = new Map(sizes.map((size) => [size, answersOf(addressesOf(size))]));
-for (const [size, all] of healthy) become(size, all);
+const waiting = new Map<number, boolean>();
+const answers = new Map(
+  sizes.flatMap((size) => {
+    const addresses = addressesOf(size);
+    return answersOf(addresses).map((answer, index) => [
+      addresses[index],
+      () => answer(waiting.get(size) ?? false),
+    ]);
+  }),
+);
 
 const answer = (request: IncomingMessage, response: ServerResponse): void => {
-  const found = answers.get(request.socket.localAddress ?? '');
-  const { pathname, searchParams } = new URL(request.url ?? '/', 'http://peer');
-  if (found === undefined || request.method !== 'GET' || pathname !== '/report') {
-    response.writeHead(404).end('404 page not found\n');
-  } else if (request.headers.accept === 'application/json') {
-    // Written without a length, so chunked, as weave does.
-    response.writeHead(200, { 'Content-Type': 'application/json' });
-    for (const part of found.full) response.write(part);
-    response.end();
-  } else if (searchParams.getAll('format').length === 1) {
-    response.writeHead(200, { 'Content-Type': 'text/plain; charset=utf-8' });
-    response.write(found.projected);
-    response.end();
-  } else response.writeHead(400).end('error: must supply one format parameter\n');
+  // Written without a length, so chunked, as weave does.
+  response.writeHead(200, { 'Content-Type': 'text/plain; charset=utf-8' });
+  response.write(answers.get(request.socket.localAddress)?.());
+  response.end();
 };
 
 let port = 0;
@@ -47,8 +38,5 @@ for (const address of answers.keys()) {
   if (typeof bound === 'object' && bound !== null) port = bound.port;
 }
 process.send?.({ port });
-process.on('message', ({ size, waits }: Election) => {
-  const all = healthy.get(size) ?? [];
-  become(size, waits ? waitingOf(all) : all);
-});
+process.on('message', ({ size, waits }: Election) => waiting.set(size, waits));
 process.once('disconnect', () => process.exit(0));

@@ -1,107 +1,45 @@
-import type { FirstGrids, Idle, Refreshes, ToolTimes } from './measure.ts';
-import { median, percentile } from './stats.ts';
+import { readFileSync, statSync } from 'node:fs';
+import { cpus, loadavg } from 'node:os';
+import { dirname, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { programs } from './console.ts';
+import {
+  type Bench,
+  compare,
+  measureGrowth,
+  measureIdle,
+  measureKeys,
+  measurePrimes,
+  measureStarts,
+} from './measure.ts';
+import { each } from './stats.ts';
 
-/** All that was measured. What could not be, or was not asked for, is absent. */
-export type Results = {
-  readonly machine: string;
-  readonly tools: readonly string[];
-  /** 1-minute load average before and after. */
-  readonly load: readonly [number, number];
-  readonly first: ReadonlyMap<number, FirstGrids>;
-  readonly refresh: ReadonlyMap<number, Refreshes>;
-  readonly starts: readonly number[];
-  readonly idle: Idle;
-  readonly idleSize: number;
-  readonly keys: readonly number[];
-  /** By how many ms the timers between the keys came late: what the machine adds to each key by itself. */
-  readonly late: readonly number[];
-  readonly keySize: number;
-  readonly primes: readonly number[];
-  readonly primeSize: number;
+const sizeOf = (file: string) => ({ plain: statSync(file).size, gzip: gzipSync(readFileSync(file)).length });
+
+export const measureAll = async (bench: Bench, note: (text: string) => void) => {
+  const { plan } = bench;
+  const told = <Result>(what: string, work: Promise<Result>): Promise<Result> => {
+    note(what);
+    return work;
+  };
+  return {
+    plan,
+    machine: `Node.js ${process.version}, ${cpus().length} cores of ${cpus()[0]?.model}, load ${loadavg()[0]?.toFixed(1)} before the run`,
+    starts: await told('starts', measureStarts(bench)),
+    idle: await told('idle', measureIdle(bench)),
+    keys: await told('keys', measureKeys(bench)),
+    primes: await told('primes', measurePrimes(bench)),
+    compared: await each(plan.compared, (size) =>
+      told(`${size} peers, beside the other tools`, compare(bench, size)),
+    ),
+    grown: await each(plan.grown, (size) =>
+      told(`${size} peers, time and memory`, measureGrowth(bench, size)),
+    ),
+    sizes: {
+      executable: sizeOf(programs.executable[0]),
+      package: sizeOf(join(dirname(programs.package[1]), 'program.js')),
+    },
+  };
 };
 
-/** A promise and what became of it. `value` is NaN where it was not measured. */
-export type Verdict = {
-  readonly what: string;
-  readonly value: number;
-  readonly unit: 'x' | 'ms' | '%';
-  readonly target: number;
-  readonly better: 'more' | 'less';
-};
-
-export const passes = ({ value, target, better }: Verdict): boolean =>
-  better === 'more' ? value >= target : value < target;
-
-const fastest = (columns: ToolTimes | undefined): number =>
-  Math.min(...[...(columns?.values() ?? [])].map(median));
-
-const ratio = (theirs: number, ours: number): number =>
-  Number.isFinite(theirs) ? theirs / ours : Number.NaN;
-
-/** The promises of the README beside what was measured. */
-export const verdictsOf = (results: Results): Verdict[] => {
-  const sizes = [25, 100].filter((size) => results.first.has(size));
-  const shown = (size: number): number[] => results.refresh.get(size)?.session.map((one) => one.shown) ?? [];
-  return [
-    ...sizes.map((size): Verdict => {
-      const first = results.first.get(size);
-      const value = ratio(fastest(first?.tools), median(first?.console ?? []));
-      return {
-        what: `first full grid, ${size} peers, against the better tool`,
-        value,
-        unit: 'x',
-        target: 3,
-        better: 'more',
-      };
-    }),
-    ...sizes.flatMap((size): Verdict[] => {
-      const ours = median(shown(size));
-      const verdict = (how: string, theirs: number): Verdict => ({
-        what: `one refresh, ${size} peers, against the better tool ${how}`,
-        value: ratio(theirs, ours),
-        unit: 'x',
-        target: 50,
-        better: 'more',
-      });
-      return [
-        verdict('as it comes', fastest(results.first.get(size)?.tools)),
-        verdict('over kept connections', fastest(results.refresh.get(size)?.tools)),
-      ];
-    }),
-    {
-      what: 'our CPU for one refresh of 25 peers, median',
-      value: median(results.refresh.get(25)?.session.map((one) => one.cpu) ?? []),
-      unit: 'ms',
-      target: 40,
-      better: 'less',
-    },
-    {
-      what: `idle with ${results.idleSize} peers at 2 s, of a core`,
-      value: results.idle.console,
-      unit: '%',
-      target: 5,
-      better: 'less',
-    },
-    {
-      what: `key to frame, ${results.keySize} peers updating, p99`,
-      value: percentile(results.keys, 0.99),
-      unit: 'ms',
-      target: 16,
-      better: 'less',
-    },
-    {
-      what: `the peers' report to frame, a prime of ${results.primeSize} that ends, worst`,
-      value: Math.max(...results.primes),
-      unit: 'ms',
-      target: 1000,
-      better: 'less',
-    },
-    {
-      what: 'start to first frame, median',
-      value: median(results.starts),
-      unit: 'ms',
-      target: 500,
-      better: 'less',
-    },
-  ];
-};
+export type Results = Awaited<ReturnType<typeof measureAll>>;

@@ -1,62 +1,19 @@
-import { writeFileSync } from 'node:fs';
-import { cpus, loadavg } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { Cleanup } from './cleanup.ts';
-import {
-  type Bench,
-  type FirstGrids,
-  measureFirstGrids,
-  measureIdle,
-  measureKeys,
-  measurePrimes,
-  measureRefreshes,
-  measureStarts,
-  type Refreshes,
-} from './measure.ts';
 import { planOf, usage } from './options.ts';
 import { CannotMeasure } from './processes.ts';
-import type { Results } from './results.ts';
+import { measureAll } from './results.ts';
 import { startSite } from './site.ts';
-import { jsonOf, tableOf } from './table.ts';
-import { findTools } from './tools.ts';
+import { tablesOf } from './table.ts';
+import { needTools } from './tools.ts';
 
 const note = (text: string): void => {
   process.stderr.write(`bench: ${text}\n`);
 };
 
-const measure = async (bench: Bench, missing: readonly string[]): Promise<Results> => {
-  const { plan } = bench;
-  const before = loadavg()[0] ?? Number.NaN;
-  const first = new Map<number, FirstGrids>();
-  const refresh = new Map<number, Refreshes>();
-  note('start to first frame');
-  const starts = await measureStarts(bench);
-  note(`${plan.idleSize} peers: idle for ${plan.idleTime / 1000} s`);
-  const idle = await measureIdle(bench);
-  note(`${plan.keySize} peers: ${plan.keys} keys`);
-  const { times: keys, late } = await measureKeys(bench);
-  note(`${plan.primeSize} peers: ${plan.primes} primes that end`);
-  const primes = await measurePrimes(bench);
-  for (const size of plan.sizes) {
-    note(`${size} peers: first grids`);
-    first.set(size, await measureFirstGrids(bench, size));
-    note(`${size} peers: refreshes`);
-    refresh.set(size, await measureRefreshes(bench, size));
-  }
-  return {
-    machine: `node ${process.version}, ${cpus().length} x ${cpus()[0]?.model ?? 'unknown CPU'}`,
-    tools: missing,
-    load: [before, loadavg()[0] ?? Number.NaN],
-    first,
-    refresh,
-    starts,
-    idle,
-    idleSize: plan.idleSize,
-    keys,
-    late,
-    keySize: plan.keySize,
-    primes,
-    primeSize: plan.primeSize,
-  };
+const writeFigures = (tables: string): void => {
+  const page = new URL('../docs/performance.md', import.meta.url);
+  writeFileSync(page, readFileSync(page, 'utf8').replace(/(?<=## Figures\n).*?(?=\n## )/s, `\n${tables}\n`));
 };
 
 const main = async (argv: readonly string[], cleanup: Cleanup): Promise<number> => {
@@ -65,16 +22,15 @@ const main = async (argv: readonly string[], cleanup: Cleanup): Promise<number> 
     process.stderr.write(usage);
     return 2;
   }
+  needTools();
   const site = await startSite(
-    [...new Set([...plan.sizes, plan.idleSize, plan.keySize, plan.primeSize])],
+    [...new Set([...plan.grown, ...plan.compared, plan.idleSize, plan.keySize, plan.primeSize])],
     cleanup,
   );
-  const tools = findTools();
-  const missing = tools.missing.map((tool) => `${tool.name} is not installed: ${tool.install}`);
-  for (const line of missing) note(line);
-  const results = await measure({ site, plan, cleanup, tools: tools.present }, missing);
-  process.stdout.write(`${tableOf(results)}\n`);
-  if (plan.json !== null) writeFileSync(plan.json, jsonOf(results));
+  const results = await measureAll({ site, plan, cleanup }, note);
+  process.stdout.write(`${tablesOf(results)}\n`);
+  if (!plan.quick) writeFigures(tablesOf(results));
+  if (plan.json !== undefined) writeFileSync(plan.json, JSON.stringify(results, null, 2));
   return 0;
 };
 
@@ -89,9 +45,9 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   });
 const tooLong = setTimeout(() => {
   stopping = true;
-  note('not done in 5 minutes: the machine is too busy to measure anything');
+  note('not done in 20 minutes: the machine is too busy to measure anything');
   void cleanup.run().finally(() => process.exit(1));
-}, 300_000);
+}, 1_200_000);
 
 try {
   process.exitCode = await main(process.argv.slice(2), cleanup);

@@ -15,7 +15,9 @@ export type Site = {
   /** Port of every status address. */
   readonly statusPort: number;
   /** A config file of the console for `size` peers that are looked at each `interval` ms. */
-  config(size: number, interval: number): string;
+  config(size: number, interval: number, asksSsh?: boolean): string;
+  /** The environment of a person's terminal, with a home of its own. */
+  readonly env: Readonly<Record<string, string>>;
   /** The peers of a cluster of `size` wait for their first ring, or have it, from now on. */
   elect(size: number, waits: boolean): void;
   /** A config file of OpenSSH that knows the same peers; `masters` shares one connection a peer. */
@@ -29,7 +31,7 @@ const controlPath = (folder: string, address: string): string => join(folder, 'c
 const sshConfig = (folder: string, sshd: Sshd, masters: boolean): string => {
   const file = join(folder, masters ? 'ssh-masters.conf' : 'ssh.conf');
   const lines = [
-    'Host 127.0.*',
+    'Host 127.*',
     `  Port ${sshd.port}`,
     `  User ${sshd.user}`,
     `  IdentityFile ${sshd.identity}`,
@@ -64,7 +66,8 @@ export const startSite = async (sizes: readonly number[], cleanup: Cleanup): Pro
     sshd,
     statusPort,
     controlPath: (address) => controlPath(folder, address),
-    config: (size, interval) => {
+    env: { TERM: 'xterm-256color', LANG: 'C.UTF-8', PATH: process.env.PATH ?? '', HOME: folder },
+    config: (size, interval, asksSsh) => {
       const file = join(folder, `console-${size}-${interval}.json`);
       // One machine stands for all peers: without a boot id of its own each would be taken for the others.
       const peers = addressesOf(size).map((address) => {
@@ -72,8 +75,11 @@ export const startSite = async (sizes: readonly number[], cleanup: Cleanup): Pro
         writeFileSync(bootIdFile, `${randomUUID()}\n`);
         return { address, bootIdFile, statusAddress: `${address}:${statusPort}` };
       });
+      const environmentFile = join(folder, `weave-${size}`);
+      writeFileSync(environmentFile, `PEERS="${addressesOf(size).join(' ')}"\n`);
       const cluster = {
-        user: sshd.user,
+        environmentFile,
+        user: asksSsh ? undefined : sshd.user,
         port: sshd.port,
         identity: [sshd.identity],
         knownHosts: [sshd.knownHosts],

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, openSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
@@ -86,7 +86,7 @@ export const startSshd = async (
       'PermitRootLogin prohibit-password',
       'AllowTcpForwarding local',
       // bash and others read start-up files of HOME under sshd; what this machine's user has there is nobody's cost.
-      `SetEnv HOME=${file('home')}`,
+      `SetEnv HOME=${file('home')} PATH=${file('home')}:/usr/bin:/bin`,
       'UseDNS no',
       'PrintMotd no',
       'PrintLastLog no',
@@ -98,6 +98,8 @@ export const startSshd = async (
     ].join('\n'),
   );
   mkdirSync(file('home'));
+  // What this machine's own Docker and systemd say is not about a peer.
+  for (const tool of ['docker', 'systemctl']) symlinkSync('/bin/false', join(file('home'), tool));
   privilegeSeparation();
   const log = openSync(file('sshd.log'), 'a');
   const child = spawn(binary, ['-D', '-e', '-f', file('sshd_config')], { stdio: ['ignore', 'ignore', log] });

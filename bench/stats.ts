@@ -6,10 +6,15 @@ export const percentile = (values: readonly number[], part: number): number => {
 
 export const median = (values: readonly number[]): number => percentile(values, 0.5);
 
-/** Adds `next` and again until there are `least` results, or `most` ms have gone by since the start. */
-export const repeat = async <T>(least: number, most: number, next: () => Promise<T>): Promise<T[]> => {
-  const began = performance.now();
-  const results: T[] = [await next()];
-  while (results.length < least && performance.now() - began < most) results.push(await next());
+/** One after the other. */
+export const each = async <Item, Result>(
+  items: readonly Item[],
+  measure: (item: Item) => Promise<Result>,
+): Promise<Result[]> => {
+  const results: Result[] = [];
+  for (const item of items) results.push(await measure(item));
   return results;
 };
+
+export const repeat = <Result>(times: number, measure: () => Promise<Result>): Promise<Result[]> =>
+  each(Array.from({ length: times }), measure);

@@ -1,112 +1,154 @@
-import type { ToolTimes } from './measure.ts';
-import { passes, type Results, verdictsOf } from './results.ts';
+import type { Results } from './results.ts';
 import { median, percentile } from './stats.ts';
-import type { Tool } from './tools.ts';
+import { tools } from './tools.ts';
 
-const figure = (value: number): string => {
-  if (!Number.isFinite(value)) return '-';
-  return value >= 100 ? value.toFixed(0) : value.toFixed(1);
+const figure = (value: number): string => value.toFixed(value >= 100 ? 0 : value >= 10 ? 1 : 2);
+const megabytes = (bytes: number): number => bytes / 1e6;
+
+type Row = readonly (string | number)[];
+
+const table = (head: readonly string[], rows: readonly Row[]): string =>
+  [head, head.map(() => '---'), ...rows]
+    .map((row) => `| ${row.map((cell) => (typeof cell === 'number' ? figure(cell) : cell)).join(' | ')} |`)
+    .join('\n');
+
+const goal = (what: string, value: number, bound: 'under' | 'at least', limit: number, unit: string): Row => [
+  what,
+  `${figure(value)} ${unit}`,
+  `${bound} ${limit} ${unit}`,
+  (bound === 'under' ? value < limit : value >= limit) ? 'met' : '**missed**',
+];
+
+const medianOf = <Key extends string>(rounds: readonly Record<NoInfer<Key>, number>[], key: Key): number =>
+  median(rounds.map((round) => round[key]));
+
+const toolTimes = (rounds: readonly { readonly tools: readonly number[] }[]): number[] =>
+  tools.map((_, at) => median(rounds.map((round) => round.tools[at] ?? Number.NaN)));
+
+const mediansOf = ({ size, first, again }: Results['compared'][number]) => ({
+  size,
+  grid: medianOf(first, 'console'),
+  askingSsh: medianOf(first, 'askingSsh'),
+  logins: medianOf(first, 'logins'),
+  theirs: toolTimes(first),
+  refresh: median(again.flatMap(({ refreshes }) => refreshes)),
+  kept: toolTimes(again),
+});
+
+const growthGoals = ({ grown }: Results): Row[] => {
+  const [small, large] = [grown[0], grown.at(-1)];
+  if (small === undefined || large === undefined) return [];
+  const grows = (what: string, of: (one: typeof small) => number) =>
+    goal(
+      `${what}, ${large.size} peers against ${small.size}`,
+      of(large) / of(small),
+      'under',
+      large.size / small.size,
+      'x',
+    );
+  return [
+    grows('first grid', ({ grid }) => grid),
+    grows('refresh', ({ refreshes }) => median(refreshes)),
+    grows('memory', ({ memory }) => memory),
+  ];
 };
 
-/** Columns as wide as their widest cell; all but the first to the right. */
-const aligned = (rows: readonly (readonly string[])[]): string[] => {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  return rows.map((row) =>
-    row
-      .map((cell, column) =>
-        column === 0 ? cell.padEnd(widths[0] ?? 0) : cell.padStart(widths[column] ?? 0),
-      )
-      .join('   ')
-      .trimEnd(),
-  );
+const goals = (results: Results): Row[] => {
+  const { plan, starts, compared, idle, keys, primes } = results;
+  return [
+    goal('first frame, package', medianOf(starts, 'package'), 'under', 250, 'ms'),
+    goal('first frame, executable', medianOf(starts, 'executable'), 'under', 150, 'ms'),
+    ...compared
+      .map(mediansOf)
+      .flatMap(({ size, grid, logins, theirs, refresh, kept }) => [
+        goal(
+          `first grid of ${size}, faster than the better tool`,
+          Math.min(...theirs) / grid,
+          'at least',
+          3,
+          'x',
+        ),
+        goal(`first grid of ${size}, against bare logins`, grid / logins, 'under', 1.3, 'x'),
+        goal(
+          `refresh of ${size}, faster than the better tool`,
+          Math.min(...theirs) / refresh,
+          'at least',
+          50,
+          'x',
+        ),
+        goal(
+          `refresh of ${size}, faster than over its kept connections`,
+          Math.min(...kept) / refresh,
+          'at least',
+          15,
+          'x',
+        ),
+      ]),
+    goal(`idle with ${plan.idleSize} peers, of a core`, idle, 'under', 3, '%'),
+    goal(
+      `key to frame with ${plan.keySize} peers, p99 of ${keys.length}`,
+      percentile(keys, 0.99),
+      'under',
+      16,
+      'ms',
+    ),
+    goal(
+      `end of a prime to frame with ${plan.primeSize} peers, worst of ${primes.length}`,
+      Math.max(...primes),
+      'under',
+      1000,
+      'ms',
+    ),
+    ...growthGoals(results),
+  ];
 };
 
-const names: readonly Tool['name'][] = ['clush', 'parallel-ssh'];
-
-const toolFigure = (columns: ToolTimes | undefined, name: Tool['name']): string => {
-  const values = columns?.get(name);
-  return values === undefined ? 'not installed' : figure(median(values));
-};
-
-const firstTable = (results: Results): string[] =>
-  aligned([
-    ['peers', 'console', 'session alone', 'status --once', ...names, 'rounds'],
-    ...[...results.first].map(([size, first]) => [
-      String(size),
-      figure(median(first.console)),
-      figure(median(first.session)),
-      figure(median(first.status)),
-      ...names.map((name) => toolFigure(first.tools, name)),
-      String(first.console.length),
-    ]),
-  ]);
-
-const refreshTable = (results: Results): string[] =>
-  aligned([
-    ['peers', 'shown', 'answered', 'our CPU', ...names.flatMap((name) => [name, `${name} kept`]), 'rounds'],
-    ...[...results.refresh].map(([size, { session, tools }]) => [
-      String(size),
-      figure(median(session.map((one) => one.shown))),
-      figure(median(session.map((one) => one.answered))),
-      figure(median(session.map((one) => one.cpu))),
-      ...names.flatMap((name) => [toolFigure(results.first.get(size)?.tools, name), toolFigure(tools, name)]),
-      String(session.length),
-    ]),
-  ]);
-
-const verdictTable = (results: Results): string[] =>
-  aligned([
-    ['target', 'measured', 'wanted', ''],
-    ...verdictsOf(results).map((verdict) => {
-      const { value, target, unit, better } = verdict;
-      const said = Number.isNaN(value) ? 'not measured' : passes(verdict) ? 'PASS' : 'FALLS SHORT';
-      const wanted = `${better === 'more' ? 'at least' : 'under'} ${target} ${unit}`;
-      return [verdict.what, Number.isNaN(value) ? '-' : `${figure(value)} ${unit}`, wanted, said];
-    }),
-  ]);
-
-/** Everything for people: what was measured, and how it stands against what was promised. */
-export const tableOf = (results: Results): string =>
-  [
-    `${results.machine}; load ${results.load.map((load) => load.toFixed(1)).join(' before, ')} after`,
-    ...results.tools,
-    '',
-    'From start until every peer has answered (ms, median)',
-    ...firstTable(results).map((line) => `  ${line}`),
-    '',
-    'One refresh with everything open (ms, median; "kept": over a shared connection that stays open)',
-    ...refreshTable(results).map((line) => `  ${line}`),
-    '',
-    `Start to first frame: median ${figure(median(results.starts))} ms, worst ${figure(Math.max(...results.starts))} ms of ${results.starts.length}`,
-    `Idle, ${results.idleSize} peers at 2 s: console ${figure(results.idle.console)} %, session alone ${figure(results.idle.session)} % of a core`,
-    `Key to frame, ${results.keySize} peers at 2 s, 140x40: p50 ${figure(percentile(results.keys, 0.5))} ms, p99 ${figure(percentile(results.keys, 0.99))} ms, worst ${figure(Math.max(...results.keys))} ms of ${results.keys.length}`,
-    `  (meanwhile bare timers of this machine came late by p50 ${figure(percentile(results.late, 0.5))} ms, p99 ${figure(percentile(results.late, 0.99))} ms)`,
-    `Report to frame, a prime of ${results.primeSize} peers that ends: median ${figure(median(results.primes))} ms, worst ${figure(Math.max(...results.primes))} ms of ${results.primes.length}`,
-    '',
-    ...verdictTable(results),
-  ].join('\n');
-
-/** The same for programs: every single value, and the verdicts. */
-export const jsonOf = (results: Results): string => {
-  const tools = (columns: ReadonlyMap<string, readonly number[]> | undefined) =>
-    Object.fromEntries(columns ?? []);
-  return `${JSON.stringify(
-    {
-      schema: 1,
-      machine: results.machine,
-      load: results.load,
-      sizes: [...results.first.keys()].map((peers) => ({
-        peers,
-        first: { ...results.first.get(peers), tools: tools(results.first.get(peers)?.tools) },
-        refresh: { ...results.refresh.get(peers), tools: tools(results.refresh.get(peers)?.tools) },
-      })),
-      starts: results.starts,
-      idle: { peers: results.idleSize, ...results.idle },
-      keys: { peers: results.keySize, times: results.keys, late: results.late },
-      primes: { peers: results.primeSize, times: results.primes },
-      verdicts: verdictsOf(results).map((verdict) => ({ ...verdict, passes: passes(verdict) })),
-    },
-    null,
-    2,
-  )}\n`;
+/** All figures, as Markdown. */
+export const tablesOf = (results: Results): string => {
+  const { machine, plan, starts, sizes, compared, grown } = results;
+  const medians = compared.map(mediansOf);
+  const row = (what: string, of: (one: (typeof medians)[number]) => number | undefined): Row => [
+    what,
+    ...medians.map((one) => of(one) ?? Number.NaN),
+  ];
+  return [
+    `${machine}.`,
+    table(['goal', 'measured', 'wanted', ''], goals(results)),
+    table(
+      [`other starts, median of ${plan.starts}`, 'ms'],
+      [
+        ['package, the very first time', medianOf(starts, 'firstTime')],
+        ['executable, with ssh_config', medianOf(starts, 'askingSsh')],
+        ['Node.js alone, start to end', medianOf(starts, 'node')],
+      ],
+    ),
+    table(
+      ['size', 'MB', 'with gzip'],
+      Object.entries(sizes).map(([name, { plain, gzip }]) => [
+        name === 'package' ? 'program in the package' : name,
+        megabytes(plain),
+        megabytes(gzip),
+      ]),
+    ),
+    table(
+      [`ms, median of ${plan.rounds} rounds`, ...medians.map(({ size }) => `${size} peers`)],
+      [
+        row('first grid', ({ grid }) => grid),
+        row('first grid, with ssh_config', ({ askingSsh }) => askingSsh),
+        row('bare logins', ({ logins }) => logins),
+        ...tools.map(({ name }, at) => row(name, ({ theirs }) => theirs[at])),
+        row('refresh', ({ refresh }) => refresh),
+        ...tools.map(({ name }, at) => row(`${name}, kept connections`, ({ kept }) => kept[at])),
+      ],
+    ),
+    table(
+      ['peers, one start each', 'first grid, ms', 'refresh, ms', 'peak memory, MB'],
+      grown.map(({ size, grid, refreshes, memory }) => [
+        String(size),
+        grid,
+        median(refreshes),
+        megabytes(memory),
+      ]),
+    ),
+  ].join('\n\n');
 };

@@ -9,7 +9,7 @@ import { CannotMeasure, end, run } from './processes.ts';
 import type { Site } from './site.ts';
 
 /** A parallel ssh that an operator would reach for instead. */
-export type Tool = {
+type Tool = {
   readonly name: 'clush' | 'parallel-ssh';
   readonly install: string;
   /** Asks every peer once by curl, with a fan-out of all peers; resolves with the ms from its start to its end. */
@@ -69,13 +69,11 @@ const parallelSsh: Tool = {
 const installed = (name: string): boolean =>
   (process.env.PATH ?? '').split(':').some((folder) => folder !== '' && existsSync(join(folder, name)));
 
-/** The tools that this machine has, and those it hasn't. */
-export const findTools = (): { readonly present: readonly Tool[]; readonly missing: readonly Tool[] } => {
-  const all = [clush, parallelSsh];
-  return {
-    present: all.filter((tool) => installed(tool.name)),
-    missing: all.filter((tool) => !installed(tool.name)),
-  };
+export const tools: readonly Tool[] = [clush, parallelSsh];
+
+export const needTools = (): void => {
+  const missing = tools.find(({ name }) => !installed(name));
+  if (missing) throw new CannotMeasure(`${missing.name} is not installed: ${missing.install}`);
 };
 
 /**

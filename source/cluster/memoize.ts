@@ -1,11 +1,14 @@
-/** Caches the result for each object. Only for objects that never change, such as views and reports. */
-export const memoize = <Value extends object, Result>(
-  read: (value: Value) => Result,
-): ((value: Value) => Result) => {
-  const cache = new WeakMap<Value, { readonly result: Result }>();
-  return (value) => {
-    const cached = cache.get(value) ?? { result: read(value) };
-    cache.set(value, cached);
-    return cached.result;
+/** Caches the result for each object, while the other arguments stay. Only for objects that never change, such as views and reports. */
+export const memoize = <Value extends object, More extends readonly unknown[], Result>(
+  read: (value: Value, ...more: More) => Result,
+): ((value: Value, ...more: More) => Result) => {
+  const cache = new WeakMap<Value, { readonly more: readonly unknown[]; readonly result: Result }>();
+  return (value, ...more) => {
+    const cached = cache.get(value);
+    if (cached?.more.every((one, index) => one === more[index])) return cached.result;
+    const result = read(value, ...more);
+    // `map` passes arguments that nobody asked for.
+    cache.set(value, { more: more.slice(0, read.length - 1), result });
+    return result;
   };
 };

@@ -1,5 +1,7 @@
 import { type HostState, hostNow } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
+import { memoize } from './memoize.ts';
+import type { PeerReport } from './peer-report.ts';
 import { isRunning } from './peer-state.ts';
 
 /** Drops answers that may be of something else. `duplicates`: hosts of the config that are one machine. */
@@ -39,15 +41,17 @@ function withoutAnswers(state: HostState): HostState {
   return { ...state, poll, lastReport: null, reading: null, lastReading: null };
 }
 
+const ownEntry = memoize((report: PeerReport) =>
+  report.peers.find(({ name, nickname }) => name === report.name && nickname === report.nickname),
+);
+
 /**
  * Values that no two machines share. Containers share the boot id of their kernel, so it counts only with the names of host
  * and peer.
  */
 function identitiesOf(state: HostState): readonly string[] {
   const { report, facts } = hostNow(state);
-  const itself = report?.peers.find(
-    ({ name, nickname }) => name === report.name && nickname === report.nickname,
-  );
+  const itself = report && ownEntry(report);
   const name = state.lastReport?.report.name ?? '';
   return [
     ...(itself?.uid ? [`weave ${itself.uid}`] : []),

@@ -1,7 +1,7 @@
 import type { Millis } from '../cluster/connection-problem.ts';
 import type { PollResult } from '../cluster/host-state.ts';
 import type { InventoryPeer } from '../cluster/inventory.ts';
-import { readReport } from '../cluster/read-report.ts';
+import { inFixedOrder, readReport } from '../cluster/read-report.ts';
 import { readHostCommand } from '../commands/read-host.ts';
 import type { Clock, PeerLink } from '../ports.ts';
 import { type Answer, askHost, askPort } from './ask-report.ts';
@@ -29,13 +29,21 @@ export const createHostPoller = (
   /** This weave doesn't understand the projection. */
   let needsFull = false;
   let reused: { readonly until: Millis; readonly asked: Asked } | null = null;
+  let last = { text: '', read: readReport('') };
+
+  /** While a peer says the same, it keeps its report, and with it all that was worked out from it. */
+  const readOnce = (body: string) => {
+    const text = inFixedOrder(body);
+    if (text !== last.text) last = { text, read: readReport(body) };
+    return last.read;
+  };
 
   const ask = async (by: typeof askPort): Promise<Asked> => {
     const started = clock.now();
     const request = async (full: boolean) => {
       const answer = await by(link, peer, { full, timeout });
       const isReadable = answer.kind === 'answer' && answer.problem === null;
-      return { answer, read: isReadable ? readReport(answer.body) : null };
+      return { answer, read: isReadable ? readOnce(answer.body) : null };
     };
     let { answer, read } = await request(needsFull);
     if (!needsFull && answer.kind === 'answer' && read?.kind !== 'report') {

@@ -24,13 +24,15 @@ const slowInterval: Millis = 30_000;
 const fastInterval: Millis = 700;
 /** How long the first readings wait until all hosts were polled. They would compete with the other logins. */
 const readingsWait: Millis = 1500;
+/** Each first answer makes it this long: hosts that are later than that hang. */
+const stragglersWait: Millis = 500;
 const readingsGap: Millis = 20;
 /** A host is read again soon while its unit starts or stops, but only so many times in a row. */
 const transitionInterval: Millis = 2000;
 const maxTransitionReadings = 5;
 /** So many polls start together, the next ones `pollsGap` later. Otherwise their answers would delay key presses. */
 const pollsAtOnce = 10;
-const pollsGap: Millis = 8;
+const pollsGap: Millis = 1;
 
 const isInTransition = (reading: HostReading): boolean =>
   reading.kind === 'facts' &&
@@ -151,10 +153,13 @@ export const startPolling = (
   const canRead = new Promise<void>((resolve) => {
     startReadings = resolve;
   });
-  const cancelWait = clock.after(readingsWait, startReadings);
+  let cancelWait = clock.after(readingsWait, startReadings);
   const onEvent = (event: HostEvent): void => {
     emit(event);
-    if (event.kind === 'polled' && unpolled.delete(event.id) && unpolled.size === 0) startReadings();
+    if (event.kind !== 'polled' || !unpolled.delete(event.id)) return;
+    cancelWait();
+    if (unpolled.size === 0) startReadings();
+    else cancelWait = clock.after(stragglersWait, startReadings);
   };
   const polls = createQueue(pollsAtOnce, { clock, gap: pollsGap });
   const spaced = createQueue(1, { clock, gap: readingsGap });

@@ -24,6 +24,8 @@ export type SessionParts = {
 
 /** Answers that come within this time make one new view. */
 const groupTime: Millis = 50;
+/** While logins need the processor. */
+const openingGroupTime: Millis = 250;
 const tick: Millis = 1000;
 /** The next view waits so many times as long as the last one took, so that keys are handled in between. */
 const restFactor = 3;
@@ -91,7 +93,7 @@ export const openSession = (parts: SessionParts): Session => {
     cancelRebuild = clock.after(Math.max(delay, restsUntil - clock.now()), rebuild);
   };
   const rebuildSoon = (): void => {
-    if (cancelRebuild === null) rebuildIn(groupTime);
+    if (cancelRebuild === null) rebuildIn(isOpening ? openingGroupTime : groupTime);
   };
 
   const rebuild = () => {
@@ -121,6 +123,19 @@ export const openSession = (parts: SessionParts): Session => {
     restsUntil = ended + Math.min(restFactor * (ended - started), tick);
   };
 
+  const readInterval = parts.readInterval ?? Math.max(15_000, inventory.interval * 5);
+  let askedAt = Number.NEGATIVE_INFINITY;
+  /** The same report again, or a reading in its turn, while nobody waits for it. */
+  const canWaitForTick = (
+    { poll, reading }: HostState,
+    event: Exclude<HostEvent, { kind: 'polling' }>,
+  ): boolean => {
+    if (model.view.change !== null || clock.now() - askedAt < tick || poll?.kind !== 'report') return false;
+    return event.kind === 'polled'
+      ? event.result.kind === 'report' && event.result.report === poll.report
+      : reading?.kind === event.reading.kind && event.reading.at - reading.at > readInterval * 0.8;
+  };
+
   const beingPolled = new Set<PeerId>();
   const onEvent = (event: HostEvent) => {
     const host = hosts.get(event.id);
@@ -132,9 +147,11 @@ export const openSession = (parts: SessionParts): Session => {
       return;
     }
     if (event.kind === 'polled') beingPolled.delete(event.id);
+    if (canWaitForTick(host, event)) return;
     if (event.kind === 'polled' && beingPolled.size === 0) {
       // No more answers will come soon.
       cancelRebuild?.();
+      if (isOpening) restsUntil = 0;
       rebuildIn(0);
     } else rebuildSoon();
   };
@@ -152,7 +169,7 @@ export const openSession = (parts: SessionParts): Session => {
     pollerOf,
     {
       interval: inventory.interval,
-      readInterval: parts.readInterval ?? Math.max(15_000, inventory.interval * 5),
+      readInterval,
       isSpare: (id) => model.view.outside.some(({ peer }) => peer.address === id),
     },
     clock,
@@ -167,6 +184,7 @@ export const openSession = (parts: SessionParts): Session => {
       return () => listeners.delete(listener);
     },
     pollNow: (ids) => {
+      askedAt = clock.now();
       parts.retryNow(ids);
       polling.pollNow(ids);
     },

@@ -94,8 +94,8 @@ export const createFleet = (inventory: Inventory, { clock, agent, questions, onS
     reach: (peer) => {
       if (hosts.get(peer.address)?.where === null) hosts.set(peer.address, connectTo(peer));
       // A host that is found under another address keeps its connection.
-      const [, same] = first.find(([, { where }]) => where === whereOf(peer)) ?? [];
-      const host = hosts.get(peer.address) ?? same ?? connectTo(peer);
+      const same = () => first.find(([, { where }]) => where === whereOf(peer))?.[1];
+      const host = hosts.get(peer.address) ?? same() ?? connectTo(peer);
       hosts.set(peer.address, host);
       return host.link;
     },

@@ -51,6 +51,7 @@ const matches = (pattern: string, name: string): boolean => {
 export const namesMatch = (names: string, name: string): boolean => {
   if (names.startsWith('|'))
     return names === hashedName(name, Buffer.from(names.split('|')[2] ?? '', 'base64'));
+  if (!/[,*?!]/.test(names)) return names.toLowerCase() === name;
   const patterns = names.split(',');
   return (
     patterns.some((one) => matches(one, name)) &&

@@ -13,10 +13,11 @@ export type SshClient = Client & {
 };
 
 type Handler = (protocol: unknown, channel: number) => void;
+type RequestHandler = (protocol: unknown, name: string, ...more: unknown[]) => void;
 
 /** The parts of ssh2's client that its types leave out. */
 type Inside = {
-  readonly _protocol: { readonly _handlers: { CHANNEL_FAILURE: Handler } };
+  readonly _protocol: { readonly _handlers: { CHANNEL_FAILURE: Handler; GLOBAL_REQUEST: RequestHandler } };
   readonly _chanMgr: { get(id: number): { close?(): void } | undefined };
 };
 
@@ -40,8 +41,17 @@ const watchRefusals = (client: Client): (() => boolean) => {
   return () => isRefusal;
 };
 
+/** After the login, ssh2 has the server sign with each of its host keys. Nobody uses that, and our first request waits behind it. */
+const ignoreOtherHostKeys = (client: Client): void => {
+  const { _handlers } = (client as unknown as Inside)._protocol;
+  const handle = _handlers.GLOBAL_REQUEST;
+  _handlers.GLOBAL_REQUEST = (protocol, name, ...more) =>
+    handle(protocol, name === 'hostkeys-00@openssh.com' ? 'unknown' : name, ...more);
+};
+
 /** To be called after the login. */
 export const sshClientOf = (client: Client, stream: Duplex, bySystemSsh?: string): SshClient => {
+  ignoreOtherHostKeys(client);
   let bytes = 0;
   stream.on('data', (piece: Buffer) => {
     bytes += piece.length;

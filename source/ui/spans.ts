@@ -1,4 +1,5 @@
-import { isPlainAscii, truncate, width } from '../text/width.ts';
+import wrapAnsi from 'wrap-ansi';
+import { truncate, width } from '../text/width.ts';
 import { toAscii } from './glyphs.ts';
 import { type Tone, tint } from './palette.ts';
 
@@ -14,26 +15,12 @@ export const blank: Line = [];
 
 export const plainText = (parts: Line): string => parts.map((part) => part.text).join('');
 
-/** Measuring what is not plain ASCII is slow, and each frame has the same few signs. */
-const measured = new Map<string, number>();
-const mostMeasured = 4000;
-
-function columnsOf(text: string): number {
-  if (isPlainAscii(text)) return text.length;
-  const known = measured.get(text);
-  if (known !== undefined) return known;
-  if (measured.size >= mostMeasured) measured.clear();
-  const size = width(text);
-  measured.set(text, size);
-  return size;
-}
-
-export const lineWidth = (parts: Line): number => parts.reduce((sum, part) => sum + columnsOf(part.text), 0);
+export const lineWidth = (parts: Line): number => parts.reduce((sum, part) => sum + width(part.text), 0);
 
 /** `text` in exactly `columns`: cut with `…`, or filled with spaces on the side that `align` leaves. */
 export function cell(text: string, columns: number, align: 'left' | 'right' = 'left'): string {
-  const cut = columnsOf(text) > columns ? truncate(text, columns) : text;
-  const fill = ' '.repeat(Math.max(0, columns - columnsOf(cut)));
+  const cut = width(text) > columns ? truncate(text, columns) : text;
+  const fill = ' '.repeat(Math.max(0, columns - width(cut)));
   return align === 'left' ? cut + fill : fill + cut;
 }
 
@@ -43,7 +30,7 @@ export function cutLine(parts: Line, columns: number): Line {
   const kept: Span[] = [];
   let left = columns - 1;
   for (const part of parts) {
-    const size = columnsOf(part.text);
+    const size = width(part.text);
     if (size > left) {
       kept.push({ ...part, text: truncate(`${part.text}…`, left + 1) });
       break;
@@ -66,8 +53,6 @@ export const painter =
     }
     return runs.map(({ text, tone }) => tint(ascii ? toAscii(text) : text, tone, color)).join('');
   };
-
-import wrapAnsi from 'wrap-ansi';
 
 /** Text in lines of at most `columns`, broken between words; a word longer than a line is broken where it must. */
 export const wrap = (text: string, columns: number): readonly string[] =>

@@ -22,6 +22,7 @@ const few = 12;
 function shownPeers({ model: { view }, state: { filter } }: ScreenInput): readonly PeerView[] {
   const words = filter.toLowerCase().split(' ');
   const peers = view.peers.filter((peer) => {
+    if (filter === '') return true;
     const text = [peer.id, peer.nickname, peer.name, describePeer(peer, view).text, ...peer.drift].join(' ');
     return words.every((word) => text.toLowerCase().includes(word));
   });

@@ -1,5 +1,6 @@
-import type { PeerView } from '../../cluster/cluster-view.ts';
+import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
 import { describeRow, type PeerRow } from '../../cluster/describe.ts';
+import { memoize } from '../../cluster/memoize.ts';
 import { width } from '../../text/width.ts';
 import { wideColumns } from '../box.ts';
 import { bar } from '../glyphs.ts';
@@ -8,6 +9,8 @@ import { clamp } from '../screens.ts';
 import { cell, type Line, line, span } from '../spans.ts';
 import { severityGlyph, severityTone } from '../words.ts';
 
+const rowsOf = memoize((view: ClusterView) => view.peers.map((peer) => describeRow(view, peer)));
+
 /** The title of the table, where there is room for one, and a way to draw each row of it. */
 export function peerTable(scene: ScreenInput): {
   readonly title: readonly Line[];
@@ -15,7 +18,7 @@ export function peerTable(scene: ScreenInput): {
 } {
   const { view } = scene.model;
   const wide = scene.columns >= wideColumns;
-  const rows = view.peers.map((peer) => describeRow(view, peer));
+  const rows = rowsOf(view);
   // All rows share these widths, so that nothing moves while the list scrolls.
   const widest = (of: (row: PeerRow) => string): number => Math.max(0, ...rows.map((row) => width(of(row))));
   const stateWidth = widest(({ state }) => state.text);
