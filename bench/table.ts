@@ -38,7 +38,7 @@ const mediansOf = ({ size, first, again }: Results['compared'][number]) => ({
 const growthGoals = ({ grown }: Results): Row[] => {
   const [small, large] = [grown[0], grown.at(-1)];
   if (small === undefined || large === undefined) return [];
-  const grows = (what: string, of: (one: typeof small) => number) =>
+  const grows = (what: string, of: (one: Results['grown'][number]) => number) =>
     goal(
       `${what}, ${large.size} peers against ${small.size}`,
       of(large) / of(small),

@@ -8,7 +8,6 @@ import { pollHostOnce } from '../session/poll-once.ts';
 import type { HostPoller } from '../session/polling.ts';
 import { openSession } from '../session/session.ts';
 import { createQuestions } from '../ssh/questions.ts';
-import { runConsole } from '../ui/run.tsx';
 import type { Opening } from '../ui/screens.ts';
 import type { Cluster } from './cluster.ts';
 import { type Connections, connect } from './connect.ts';
@@ -115,6 +114,9 @@ export const openConsole = async (
   for (const signal of signals) process.on(signal, onSignal);
   let code = 0;
   try {
+    // The hosts accept their connections while the screens are loaded.
+    await new Promise((dialled) => process.nextTick(dialled));
+    const { runConsole } = await import('../ui/run.tsx');
     await runConsole({
       session,
       faults: faults ?? null,

@@ -5,8 +5,9 @@ import { hostsByEntry } from './hosts-by-entry.ts';
 import type { PeerId } from './inventory.ts';
 import { followLinked, followPendingLinks, groupsOf, type ReportedLinks, reportedLinks } from './links.ts';
 import { findMembers, isFresh } from './members.ts';
+import { memoize } from './memoize.ts';
 import { inOtherClusters } from './other-clusters.ts';
-import { answering } from './owners.ts';
+import { answering, type Reported } from './owners.ts';
 import { buildPeerDirectory, type PeerDirectory } from './peer-directory.ts';
 import { type PeerName, voteOf } from './peer-report.ts';
 import { reportedState, silentState } from './peer-state.ts';
@@ -41,11 +42,13 @@ export function buildView(
   const removed = removedPeers(ours, hostOf).filter(({ address }) => !elsewhere.has(address));
   const listed = findMembers(ours, hostOf, removed, { before: memory?.members ?? null, change });
   const members = ours.filter(({ peer }) => listed.members.has(peer.address));
-  const outside = known.filter((host) => !members.includes(host));
+  const outside = known.filter(
+    (host) => elsewhere.has(host.peer.address) || !listed.members.has(host.peer.address),
+  );
 
   const directory = buildPeerDirectory(members, memory?.directory);
-  const reports = answering(members);
-  const reported = new Map(reports.map(({ id, report }) => [id, reportedLinks(id, report, directory)]));
+  const reports = unlessSame(answering(members), previous?.reports);
+  const reported = linksOf(reports, directory);
   const stopped = members.filter((host) => silentState(host) === 'stopped').map(({ peer }) => peer.address);
   const groups = groupsOf(directory.ids, reported, new Set(stopped));
   const faults = [...reported.values()]
@@ -102,6 +105,25 @@ export function buildView(
   };
 }
 
+/** The earlier list if no report changed, so that what was cached for it holds. */
+const unlessSame = (reports: readonly Reported[], before: readonly Reported[] = []): readonly Reported[] =>
+  reports.length === before.length &&
+  reports.every(({ id, report }, at) => before[at]?.id === id && before[at].report === report)
+    ? before
+    : reports;
+
+const linksOf = memoize(
+  (reports: readonly Reported[], directory: PeerDirectory): ReadonlyMap<PeerId, ReportedLinks> =>
+    new Map(reports.map(({ id, report }) => [id, reportedLinks(report, id, directory)])),
+);
+
+const witnessesOf = memoize((reported: ReadonlyMap<PeerId, ReportedLinks>, { ids }: PeerDirectory) => {
+  const seenBy = new Map(ids.map((id): [PeerId, PeerId[]] => [id, []]));
+  for (const [other, { sees }] of reported)
+    for (const id of sees) if (id !== other) seenBy.get(id)?.push(other);
+  return seenBy;
+});
+
 function viewPeers(
   members: readonly HostState[],
   directory: PeerDirectory,
@@ -109,8 +131,7 @@ function viewPeers(
   { results, clusters }: Pick<ClusterView, 'results' | 'clusters'>,
 ): readonly PeerView[] {
   const isUpgrading = upgradeProgress(members.flatMap(({ lastReport }) => lastReport?.report ?? [])) !== null;
-  const seenBy = (id: PeerId) =>
-    directory.ids.filter((other) => other !== id && reported.get(other)?.sees.has(id));
+  const seenBy = (id: PeerId) => witnessesOf(reported, directory).get(id) ?? [];
   const isDown = (host: HostState): boolean =>
     ['silent', 'stopped'].includes(silentState(host) ?? '') && seenBy(host.peer.address).length === 0;
   const down = members.filter(isDown).length;
@@ -121,10 +142,9 @@ function viewPeers(
     const id = host.peer.address;
     const report = currentReport(host);
     const links = reported.get(id) ?? null;
-    const linkStates = links
-      ? [...links.states.values()]
-      : directory.ids.map((other) => reported.get(other)?.states.get(id));
-    const established = linkStates.filter((state) => state === 'established').length;
+    const { length: established } =
+      links?.established ??
+      directory.ids.filter((other) => reported.get(other)?.states.get(id) === 'established');
     const expected = members.length - 1;
     const ref = directory.refs.get(id);
     const likely = directory.likely?.id === id ? directory.likely.ref : ref;

@@ -58,7 +58,7 @@ export const readElection = (view: ClusterView, peer: PeerId): Election | null =
   const { poll, lastReport } = own.host;
   const answers = poll?.kind === 'report';
   const report = answers ? poll.report : (lastReport?.report ?? null);
-  const links = report && reportedLinks(peer, report, view.memory.directory);
+  const links = report && reportedLinks(report, peer, view.memory.directory);
   const others = view.peers.map(({ id }) => id).filter((id) => id !== peer);
   const allocated = allocatedOn(view);
   const split = view.quorum.ipam.phase === 'split';

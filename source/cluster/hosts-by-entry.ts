@@ -3,6 +3,7 @@ import type { HostState } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
 import { optionValue } from './launch-arguments.ts';
 import { memoize } from './memoize.ts';
+import type { PeerReport } from './peer-report.ts';
 
 /** Finds the host that an entry of PEERS means; null if it is none of ours, or could be several. */
 export type HostByEntry = (entry: string) => PeerId | null;
@@ -27,12 +28,13 @@ const indexBy = (
   wordsOf: (host: HostState) => readonly (string | undefined)[],
 ): Index => indexOf(hosts.flatMap((host) => wordsOf(host).map((word) => [word, host.peer.address] as const)));
 
-const dialled = ({ lastReport }: HostState) =>
-  (lastReport?.report.connections ?? []).filter(({ outbound }) => outbound);
+const ownEndpoints = memoize(({ connections }: PeerReport) =>
+  connections.filter(({ outbound, fault }) => outbound && fault === 'ourself').map(({ address }) => address),
+);
 
 /** Where a peer connected to itself: its own address. */
-export const metItselfAt = (host: HostState): readonly string[] =>
-  dialled(host).flatMap(({ fault, address }) => (fault === 'ourself' ? address : []));
+export const metItselfAt = ({ lastReport }: HostState): readonly string[] =>
+  lastReport ? ownEndpoints(lastReport.report) : [];
 
 const namesOf = ({ peer, lastReport, lastReading }: HostState): readonly string[] => [
   peer.address,
@@ -47,23 +49,36 @@ const portsOf = (host: HostState): readonly string[] => {
   return [...metItselfAt(host).map(portSuffix), ...(port ? [`:${port}`] : [])];
 };
 
+/** Each host says something about every other, and nearly all say the same. */
+const withoutRepeats = () => {
+  const last = new Map<string, string>();
+  return (about: string, said: string): boolean => {
+    const isNew = last.get(about) !== said;
+    if (isNew) last.set(about, said);
+    return isNew;
+  };
+};
+
+const reachedAt = memoize((hosts: readonly HostState[]): Index => {
+  const byPeerName = indexBy(hosts, ({ lastReport }) => [lastReport?.report.name]);
+  const isNew = withoutRepeats();
+  const dialled = hosts.flatMap(({ lastReport }) =>
+    (lastReport?.report.connections ?? []).filter(
+      ({ outbound, address, peer, fault }) => outbound && peer && !fault && isNew(address, peer.name),
+    ),
+  );
+  return indexOf(dialled.map(({ address, peer }) => [address, byPeerName.get(hostPart(peer?.name ?? ''))]));
+});
+
 const indexesOf = memoize((hosts: readonly HostState[]) => {
   const configured = indexBy(hosts, ({ peer }) => [peer.address]);
   const own = indexBy(hosts, (host) => [host.peer.host, ...metItselfAt(host)]);
-  const byPeerName = indexBy(hosts, ({ lastReport }) => [lastReport?.report.name]);
-  const reached = indexOf(
-    hosts
-      .flatMap(dialled)
-      .flatMap(({ address, peer, fault }) =>
-        peer && !fault ? [[address, byPeerName.get(hostPart(peer.name))] as const] : [],
-      ),
-  );
-  const byAddress = (word: string) => configured.get(word) ?? own.get(word) ?? reached.get(word);
-  const answers = hosts.flatMap(({ peer, lastReading }) =>
-    Object.entries(lastReading?.facts.file.resolved ?? {}).map(
-      ([entry, ip]) => [entry, ip, peer.address] as const,
-    ),
-  );
+  const byAddress = (word: string) => configured.get(word) ?? own.get(word) ?? reachedAt(hosts).get(word);
+  const answers: (readonly [entry: string, ip: string, on: PeerId])[] = [];
+  const isNew = withoutRepeats();
+  for (const { peer, lastReading } of hosts)
+    for (const [entry, ip] of Object.entries(lastReading?.facts.file.resolved ?? {}))
+      if (isNew(entry, ip) || LOOPBACK.includes(ip)) answers.push([entry, ip, peer.address]);
   return {
     ports: new Set(['', ':6783', ...hosts.flatMap(portsOf)]),
     byAddress,
@@ -100,5 +115,16 @@ export const hostsByEntry = (hosts: readonly HostState[]): HostByEntry => {
   return (entry) => {
     if (!found.has(entry)) found.set(entry, find(entry));
     return found.get(entry) ?? null;
+  };
+};
+
+const textOf = memoize((list: readonly string[]): string => list.toSorted().join('\n'));
+
+/** Most hosts have the same list of peers, in some order. This reads each different list once. */
+export const oncePerList = <Result>(read: (list: readonly string[]) => Result): typeof read => {
+  const known = new Map<string, Result>();
+  return (list) => {
+    if (!known.has(textOf(list))) known.set(textOf(list), read(list));
+    return known.get(textOf(list)) as Result;
   };
 };

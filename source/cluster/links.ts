@@ -27,6 +27,8 @@ export type LinkFault = {
 export type ReportedLinks = {
   /** Its link to each peer. Without an entry there is none. */
   readonly states: ReadonlyMap<PeerId, LinkState>;
+  readonly established: readonly PeerId[];
+  readonly pending: readonly PeerId[];
   /** All peers in its Router.Peers, and itself. */
   readonly sees: ReadonlySet<PeerId>;
   readonly faults: readonly LinkFault[];
@@ -49,17 +51,9 @@ const RANK: Readonly<Record<Connection['state'], number>> = {
 };
 
 /** Most reports are the same as in the last view, so the result is cached. */
-export const reportedLinks = (from: PeerId, report: PeerReport, directory: PeerDirectory): ReportedLinks =>
-  readersOf(directory).get(from)?.(report) ?? readLinks(from, report, directory);
+export const reportedLinks = memoize(readLinks);
 
-const readersOf = memoize(
-  (directory: PeerDirectory) =>
-    new Map(
-      directory.ids.map((id) => [id, memoize((report: PeerReport) => readLinks(id, report, directory))]),
-    ),
-);
-
-function readLinks(from: PeerId, report: PeerReport, directory: PeerDirectory): ReportedLinks {
+function readLinks(report: PeerReport, from: PeerId, directory: PeerDirectory): ReportedLinks {
   const faults: LinkFault[] = [];
   const addFault = (to: PeerId | null, { address, fault, info, retry }: Connection): void => {
     const error = retry === null ? info : info.slice(0, info.lastIndexOf(', retry: '));
@@ -84,8 +78,11 @@ function readLinks(from: PeerId, report: PeerReport, directory: PeerDirectory): 
     addFault(to, row);
   }
   for (const row of elsewhere) addFault(null, row);
+  const { established = [], pending = [] } = Object.groupBy(states.keys(), (to) => states.get(to) ?? 'none');
   return {
     states,
+    established,
+    pending,
     faults,
     sees: new Set([from, ...report.peers.map(directory.byRef).filter((id) => id !== null)]),
   };
@@ -107,19 +104,23 @@ function otherEnd(row: Connection, directory: PeerDirectory): PeerId | null {
 /** Whether two peers see each other. Both must say so. */
 type Linked<T> = (a: T, b: T) => boolean;
 
+const reportingGroups = memoize((reported: ReadonlyMap<PeerId, Pick<ReportedLinks, 'sees'>>) =>
+  splitBy([...reported], (a, b) => a[1].sees.has(b[0]) && b[1].sees.has(a[0])).map((group) =>
+    [...group].map(([id]) => id),
+  ),
+);
+
 /**
  * Groups of peers that see each other, largest first. This shows who can gossip, not whether containers reach each other.
  * A peer without a report joins the group that sees it, unless weave is stopped there.
  */
 export function groupsOf(
   ids: readonly PeerId[],
-  reported: ReadonlyMap<PeerId, ReportedLinks>,
+  reported: ReadonlyMap<PeerId, Pick<ReportedLinks, 'sees'>>,
   stopped: ReadonlySet<PeerId>,
 ): readonly (readonly PeerId[])[] {
-  const linked: Linked<PeerId> = (a, b) =>
-    reported.get(a)?.sees.has(b) === true && reported.get(b)?.sees.has(a) === true;
-  const groups = splitBy([...reported.keys()], linked);
-  const reporting = groups.map((group) => [...group]);
+  const reporting = reportingGroups(reported);
+  const groups = reporting.map((group) => new Set(group));
   for (const id of ids) {
     if (reported.has(id) || stopped.has(id)) continue;
     const votes = reporting.map((group) => {
@@ -195,27 +196,29 @@ export const followPendingLinks = (
   new Map(
     hosts.map(({ peer: { address: from }, poll }) => {
       const earlier = before.get(from) ?? new Map();
-      const states = reported.get(from)?.states;
-      if (states === undefined || poll === null) return [from, earlier];
+      const links = reported.get(from);
+      if (links === undefined || poll === null) return [from, earlier];
       const kept = [...earlier].filter(
-        ([to, { last }]) => states.get(to) !== 'established' && poll.at - last <= GAP,
+        ([to, { last }]) => links.states.get(to) !== 'established' && poll.at - last <= GAP,
       );
       const times = new Map(kept);
-      for (const [to, state] of states)
-        if (state === 'pending') times.set(to, { since: earlier.get(to)?.since ?? poll.at, last: poll.at });
+      for (const to of links.pending)
+        times.set(to, { since: earlier.get(to)?.since ?? poll.at, last: poll.at });
       return [from, times];
     }),
   );
+
+const withLinked = memoize(({ established }: ReportedLinks, earlier?: ReadonlySet<PeerId>) =>
+  earlier && established.every((to) => earlier.has(to))
+    ? earlier
+    : new Set([...(earlier ?? []), ...established]),
+);
 
 export const followLinked = (
   reported: ReadonlyMap<PeerId, ReportedLinks>,
   before: ReadonlyMap<PeerId, ReadonlySet<PeerId>> = new Map(),
 ): typeof before => {
   const linked = new Map(before);
-  for (const [from, { states }] of reported) {
-    const earlier = before.get(from) ?? new Set();
-    const added = [...states.keys()].filter((to) => !earlier.has(to) && states.get(to) === 'established');
-    if (added.length > 0) linked.set(from, new Set([...earlier, ...added]));
-  }
+  for (const [from, links] of reported) linked.set(from, withLinked(links, before.get(from)));
   return linked;
 };

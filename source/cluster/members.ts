@@ -2,7 +2,7 @@ import { bareEntry, hostPart, isIp } from './address.ts';
 import type { ClusterView, RunningChange } from './cluster-view.ts';
 import { listIn } from './environment-file.ts';
 import { currentReport, type HostState, hostNow } from './host-state.ts';
-import { type HostByEntry, hostsByEntry } from './hosts-by-entry.ts';
+import { type HostByEntry, hostsByEntry, oncePerList } from './hosts-by-entry.ts';
 import type { Inventory, InventoryPeer, PeerId } from './inventory.ts';
 import { majorityOf } from './majority.ts';
 import { runsWeave } from './peer-state.ts';
@@ -60,17 +60,17 @@ const listedHosts = (
   });
   const running = lists.filter(({ runs }) => runs);
   // The file of a removed host still names the host itself, so only running hosts count for themselves.
-  const entries = new Set(
-    (running.length >= majorityOf(lists.length) ? running : lists).flatMap(({ id, list, runs }) =>
-      runs ? list : list.filter((entry) => hostOf(entry) !== id),
-    ),
+  const counted = (running.length >= majorityOf(lists.length) ? running : lists).map(({ id, list, runs }) =>
+    runs ? list : list.filter((entry) => hostOf(entry) !== id),
   );
+  const entries = new Set([...new Set(counted.map(oncePerList((list) => list)))].flat());
   const known = new Map([...entries].map((entry) => [entry, hostOf(entry)]));
   // An unknown name may be any host. So may an unknown address, if no entry is an address of the config.
   const byAddress = [...known].some(([entry, id]) => entry === id);
   const isClear = [...known].every(([entry, id]) => id !== null || (isIp(entry) && byAddress));
   const members = new Set([...known.values()].filter((id) => id !== null));
   if (members.size === 0 || !isClear) return null;
+  if (lists.length >= majorityOf(hosts.length)) return members;
   const all = new Set([...members, ...linkedHosts(hosts, hostOf, members)]);
   return lists.length >= majorityOf(all.size) ? members : all;
 };

@@ -1,6 +1,6 @@
 import { bareEntry } from './address.ts';
 import type { HostState } from './host-state.ts';
-import type { HostByEntry } from './hosts-by-entry.ts';
+import { type HostByEntry, oncePerList } from './hosts-by-entry.ts';
 import type { PeerId } from './inventory.ts';
 import { type Group, groupsBy } from './majority.ts';
 
@@ -10,25 +10,30 @@ export type Elsewhere = ReadonlyMap<PeerId, readonly string[]>;
 /** A host and all that its PEERS names. */
 type Circle = readonly string[];
 
-const circleOf = ({ peer, lastReading, lastReport }: HostState, hostOf: HostByEntry): Circle => {
-  const list = lastReading?.facts.file.peers ?? lastReport?.report.targets ?? [];
-  const named = list.map((entry) => hostOf(entry) ?? bareEntry(entry));
-  return [...new Set([peer.address, ...named])]
-    .filter((one) => one !== 'localhost' && one !== '127.0.0.1')
-    .sort();
+/** Hosts with the same circle get the same array. */
+const circlesBy = (hostOf: HostByEntry) => {
+  const shared = oncePerList((list) => list.toSorted());
+  const circle = (ids: readonly string[]) =>
+    shared([...new Set(ids)].filter((one) => one !== 'localhost' && one !== '127.0.0.1'));
+  const namedBy = oncePerList((list) => circle(list.map((entry) => hostOf(entry) ?? bareEntry(entry))));
+  return ({ peer, lastReading, lastReport }: HostState): Circle => {
+    const named = namedBy(lastReading?.facts.file.peers ?? lastReport?.report.targets ?? []);
+    return named.includes(peer.address) ? named : circle([peer.address, ...named]);
+  };
 };
 
 /** The cluster that the config is about: the PEERS that most of its hosts have and are in. */
 const mainCircle = (circles: readonly Circle[], ids: ReadonlySet<PeerId>): ReadonlySet<string> => {
   const weight = (same: Group<Circle>): number =>
     2 * same.length + same[0].filter((id) => ids.has(id)).length;
-  return new Set(groupsBy(circles, String).sort((a, b) => weight(b) - weight(a))[0]?.[0]);
+  return new Set(groupsBy(circles, (circle) => circle).sort((a, b) => weight(b) - weight(a))[0]?.[0]);
 };
 
 /** A host is in another cluster if its PEERS names only strangers, and its weave knows nothing of the peers here. */
 export const inOtherClusters = (hosts: readonly HostState[], hostOf: HostByEntry): Elsewhere => {
+  const circleOf = circlesBy(hostOf);
   const listing = hosts
-    .map((host) => ({ host, circle: circleOf(host, hostOf) }))
+    .map((host) => ({ host, circle: circleOf(host) }))
     .filter(({ circle }) => circle.length > 1);
   const main = mainCircle(
     listing.map(({ circle }) => circle),
@@ -39,8 +44,8 @@ export const inOtherClusters = (hosts: readonly HostState[], hostOf: HostByEntry
   );
   return new Map(
     listing.flatMap(({ host: { peer, lastReport, lastReading }, circle }) => {
+      if (circle.some((id) => id !== peer.address && main.has(id))) return [];
       const partners = circle.filter((id) => id !== peer.address);
-      if (partners.some((id) => main.has(id))) return [];
       const { name: own, peers = [], ipam } = lastReport?.report ?? {};
       const met = [
         ...peers.map(({ name }) => name),

@@ -38,11 +38,17 @@ export type LostOwner = PeerRef & {
   readonly by: readonly PeerId[];
 };
 
+const lostIn = memoize((report: PeerReport) =>
+  Map.groupBy(
+    entriesOf(report).filter(({ known }) => !known),
+    ({ owner }) => owner,
+  ),
+);
+
 export const lostOwners = (reports: readonly Reported[]): readonly LostOwner[] => {
   const lost = new Map<PeerName, LostOwner>();
   for (const { id, report } of reports) {
-    const unreachable = (report.ipam?.entries ?? []).filter(({ known }) => !known);
-    for (const [name, entries] of Map.groupBy(unreachable, ({ owner }) => owner)) {
+    for (const [name, entries] of lostIn(report)) {
       const { size = 0, by = [], nickname = '' } = lost.get(name) ?? {};
       const owned = entries.reduce((sum, entry) => sum + entry.size, 0);
       lost.set(name, {
@@ -86,11 +92,19 @@ type UnknownPeer = PeerRef & {
   readonly share: number;
 };
 
+const namesIn = memoize((report: PeerReport): string => {
+  const linked = report.connections.flatMap(({ peer }) => peer?.name ?? []);
+  return [...new Set([...linked, ...entriesOf(report).map(({ owner }) => owner)])].sort().join('\n');
+});
+
 /** Finds all peers with a connection or with addresses in these reports, except those with a known name. */
 export function findUnknownPeers(
   reports: readonly PeerReport[],
   known: ReadonlySet<PeerName | null>,
 ): readonly UnknownPeer[] {
+  // Most reports have the same names.
+  if ([...new Set(reports.map(namesIn))].every((text) => text.split('\n').every((name) => known.has(name))))
+    return [];
   const found = new Map<PeerName, UnknownPeer>();
   const add = ({ name, nickname }: PeerRef, more: Partial<UnknownPeer>): void => {
     const before = found.get(name) ?? { name, nickname: '', address: null, share: 0 };

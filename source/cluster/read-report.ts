@@ -99,6 +99,29 @@ export function readReport(bytes: string): ReadReport {
   return { kind: 'report', report: peerReport(data) };
 }
 
+/** The lists of the short report that weave makes from Go maps: how each begins, what is between its rows, and how it ends. */
+const UNORDERED = [
+  ['"Targets":["', '","', '"],"Connections":'],
+  ['"Connections":[{"Address":', '},{"Address":', '}],"Peers":'],
+  ['"Peers":[{"Name":', '},{"Name":', '}]},"IPAM":'],
+] as const;
+
+/** Two answers with the same text say the same. Weave lists the rows in another order each time. */
+export const inFixedOrder = (bytes: string): string => {
+  const parts: string[] = [];
+  let done = 0;
+  for (const [begin, between, end] of UNORDERED) {
+    const from = bytes.indexOf(begin, done) + begin.length;
+    const to = bytes.indexOf(end, from);
+    if (from < begin.length || to < 0) continue;
+    const rows = bytes.slice(from, to).split(between, PEER_ROWS + 1);
+    if (rows.length > PEER_ROWS) return bytes;
+    parts.push(bytes.slice(done, from), rows.sort().join(between));
+    done = to;
+  }
+  return [...parts, bytes.slice(done)].join('');
+};
+
 /** A readable report without the fields that `readReport` ignores, such as the names of containers. */
 export const usedPartOf = (bytes: string): string =>
   JSON.stringify(weaveReport.parse(JSON.parse(bytes.replace(UID, '"UID":"$1"'))), (key, value) =>

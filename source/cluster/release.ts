@@ -5,7 +5,12 @@ export type Release = { readonly version: string; readonly digest: string; reado
 
 export const isVersion = (version: string | null): version is string =>
   /^\d+\.\d+\.\d+[\w.+-]{0,40}$/.test(version ?? '');
-export const byNumbers = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true });
+let collator: Intl.Collator | undefined;
+export const byNumbers = (a: string, b: string): number => {
+  // Making one takes far longer than using it.
+  collator ??= new Intl.Collator('en', { numeric: true });
+  return collator.compare(a, b);
+};
 export const isBefore = (a: string, b: string): boolean => byNumbers(a, b) < 0;
 export const isImageName = (text: string): boolean => /^[A-Za-z0-9][\w.:/-]{0,200}$/.test(text);
 

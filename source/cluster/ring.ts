@@ -53,8 +53,9 @@ export function readAddressSpace(all: readonly Reported[]): AddressSpace {
     rings: holders
       .map((held): RingVersion => {
         const { entries } = held[0].ipam;
-        const all = held.flatMap(({ ipam }) => ipam.entries);
-        const reachable = new Set(all.filter(({ known }) => known).map(({ owner }) => owner));
+        // Peers with the same text have the same entries, in the same order.
+        const known = entries.filter((_, at) => held.some(({ ipam }) => ipam.entries[at]?.known));
+        const reachable = new Set(known.map(({ owner }) => owner));
         return { observers: held.map(({ id }) => id), entries, shares: sharesOf(entries, reachable) };
       })
       .sort((a, b) => b.observers.length - a.observers.length || age(b) - age(a)),

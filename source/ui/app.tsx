@@ -1,6 +1,7 @@
 import { Box, Text, useApp, useInput, useIsScreenReaderEnabled, usePaste, useWindowSize } from 'ink';
 import { memo, useCallback, useEffect, useMemo, useState } from 'react';
 import type { InventoryPeer } from '../cluster/inventory.ts';
+import { memoize } from '../cluster/memoize.ts';
 import type { ChangeRecord } from '../maintenance/record/record.ts';
 import { describeChange } from '../maintenance/words/describe.ts';
 import type { Faults } from '../ports.ts';
@@ -77,6 +78,11 @@ const PaintedLine = memo(function PaintedLine({ text }: { readonly text: string 
 // biome-ignore lint/suspicious/noArrayIndexKey: a line is its place on the screen.
 const linesOf = (lines: readonly string[]) => lines.map((text, at) => <PaintedLine key={at} text={text} />);
 
+/** A key asks several times what is on the screen. */
+const drawOnce = memoize(draw);
+
+const changeOf = ({ change }: MaintenanceState) => change?.snapshot() ?? null;
+
 /** The console: reads the models, draws one screen of them, and turns keys into commands. */
 export function App(props: AppProps) {
   const { session, options, faults, service, shownFrame, questions } = props;
@@ -93,32 +99,40 @@ export function App(props: AppProps) {
   const height = Math.max(1, rows - 1);
   const [canSave, setCanSave] = useState(props.save !== null);
 
-  const sceneOf = useCallback(
-    (model: Model, { planned, lock, earlier, ...info }: MaintenanceState, ui: UiState): ScreenInput => {
-      const change = info.change?.snapshot() ?? null;
-      const isTyped = ui.at.screen === 'dialog' && ui.at.dialog.wants === ticketField;
-      const about = {
-        ticket: isTyped ? null : (planned?.reason ?? ''),
-        log: change?.log,
-        starting: planned === null ? null : lock.busy,
-      };
-      return {
-        model,
-        columns,
-        height,
-        can: { change: service !== null, faults: faults !== null, save: canSave },
-        change,
-        panel: change && describeChange(change.run, change.steps, change.now, about),
-        lock,
-        earlier,
-        state: ui,
-      };
-    },
+  const sceneOf = useMemo(
+    () =>
+      memoize(
+        (
+          model: Model,
+          { planned, lock, earlier }: MaintenanceState,
+          change: ScreenInput['change'],
+          ui: UiState,
+        ): ScreenInput => {
+          const isTyped = ui.at.screen === 'dialog' && ui.at.dialog.wants === ticketField;
+          const about = {
+            ticket: isTyped ? null : (planned?.reason ?? ''),
+            log: change?.log,
+            starting: planned === null ? null : lock.busy,
+          };
+          return {
+            model,
+            columns,
+            height,
+            can: { change: service !== null, faults: faults !== null, save: canSave },
+            change,
+            panel: change && describeChange(change.run, change.steps, change.now, about),
+            lock,
+            earlier,
+            state: ui,
+          };
+        },
+      ),
     [columns, height, service, faults, canSave],
   );
   /** What would be drawn now: keys are about this. */
-  const sceneNow = () => sceneOf(session.snapshot(), maintenance.current(), current());
-  const drawing = () => draw(sceneNow());
+  const sceneNow = () =>
+    sceneOf(session.snapshot(), maintenance.current(), changeOf(maintenance.current()), current());
+  const drawing = () => drawOnce(sceneNow());
   const update = (next: Update) => set(next({ ...current(), notice: null }, drawing()));
   const ui: Ui = {
     session,
@@ -161,9 +175,9 @@ export function App(props: AppProps) {
     maintenance.state.change,
     useCallback(
       (model: Model): Frame => {
-        const scene = sceneOf(model, maintenance.state, state);
+        const scene = sceneOf(model, maintenance.state, changeOf(maintenance.state), state);
         const { change } = scene;
-        const drawn = draw(scene);
+        const drawn = drawOnce(scene);
         return {
           lines: spoken ? screenReaderText(scene) : drawn.lines.map(paint),
           confirmationId: under === 'change' && change !== null && !drawn.cut ? answerableOf(change) : null,
@@ -178,7 +192,7 @@ export function App(props: AppProps) {
   shownFrame.drawn(frame);
   useEffect(() => props.onNeed(frame.need), [props.onNeed, frame.need]);
 
-  const change = maintenance.state.change?.snapshot() ?? null;
+  const change = changeOf(maintenance.state);
   useLoginQuestions(questions, at, change !== null && confirmationOf(change) !== null, {
     ...ui,
     close: () => update(back),

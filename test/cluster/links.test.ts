@@ -6,9 +6,9 @@ import { groupsOf, type ReportedLinks } from '../../source/cluster/links.ts';
 const groups = (rows: string): string => {
   const peers = rows.split(' ');
   const ids = peers.map((_, index) => String(index));
-  const reports = peers.flatMap((row, index): (readonly [string, ReportedLinks])[] => {
+  const reports = peers.flatMap((row, index): (readonly [string, Pick<ReportedLinks, 'sees'>])[] => {
     const sees = ids.filter((_, to) => row[to] === 'x' || to === index);
-    return /^[x.]/.test(row) ? [[String(index), { sees: new Set(sees), states: new Map(), faults: [] }]] : [];
+    return /^[x.]/.test(row) ? [[String(index), { sees: new Set(sees) }]] : [];
   });
   return groupsOf(ids, new Map(reports), new Set(ids.filter((_, index) => peers[index] === 's')))
     .map((group) => group.join(''))

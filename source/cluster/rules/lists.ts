@@ -1,6 +1,7 @@
 import { bareEntry } from '../address.ts';
 import { listIn } from '../environment-file.ts';
 import type { Host } from '../host-state.ts';
+import { oncePerList } from '../hosts-by-entry.ts';
 import type { PeerId } from '../inventory.ts';
 import { mostCommon } from '../majority.ts';
 import { type Cluster, hostsOf, ok, problem, type Rule, unknown } from './rule.ts';
@@ -27,21 +28,17 @@ const compareLists = (cluster: Cluster, ids: readonly PeerId[], listOf: (host: H
       .filter((peer) => peer !== changing)
       .sort()
       .join(' ');
-  const read = (list: readonly string[]) => {
+  const read = oncePerList((list) => {
     const peers = [...new Set(list.map((entry) => hostOf(entry) ?? bareEntry(entry)))];
     // Names that match no host can't be compared with an address.
     const isComparable = peers.length === 0 || peers.some((peer) => members.has(peer));
-    return { peers, isComparable, key: keyOf(peers) };
-  };
-  // Most hosts have the same text, so each text is read once.
-  const known = new Map<string, ReturnType<typeof read>>();
+    return { peers: new Set(peers), isComparable, key: keyOf(peers) };
+  });
   const keys = lists.map((list, index) => {
     if (list === null) return null;
-    const text = list.join(' ');
-    const { peers, isComparable, key } = known.get(text) ?? read(list);
-    known.set(text, { peers, isComparable, key });
+    const { peers, isComparable, key } = read(list);
     const own = ids[index] ?? '';
-    return isComparable && !peers.includes(own) ? keyOf([...peers, own]) : key;
+    return isComparable && !peers.has(own) ? keyOf([...peers, own]) : key;
   });
   const all = keyOf(ids);
   const wanted = keys.includes(all) ? all : mostCommon(keys);
@@ -72,12 +69,13 @@ export const lists: Rule = {
   action: 'Sync the config.',
   check: (cluster, ids) => {
     const { expected, results } = compareLists(cluster, ids, (host) => ifSet(fileList(host)));
+    const namedTwice = oncePerList((list) => list.toSorted().find((entry, at, all) => entry === all[at + 1]));
     return hostsOf(cluster, ids).map((host, index) => {
       const [{ id }, list] = [host, fileList(host)];
       if (list === null) return unknown(id);
       // If no host sets PEERS, weave gets it from elsewhere.
       if (list.length === 0) return expected === null ? ok(id) : problem(id, 'not set');
-      const twice = list.find((entry, at) => list.indexOf(entry) !== at);
+      const twice = namedTwice(list);
       return twice === undefined ? (results[index] ?? unknown(id)) : problem(id, `names ${twice} twice`);
     });
   },
