@@ -9,6 +9,7 @@ const replaced: readonly (readonly [path: RegExp, importer: string, by: string])
   [/^string-width$/, '', 'string-width.ts'],
   [/^\.\/output\.js$/, '/ink/', 'ink-output.ts'],
   [/yoga-wasm-base64-esm\.js$/, '/yoga-layout/', 'yoga-wasm.js'],
+  [/^ssh2$/, '', 'ssh2.ts'],
   [/^react-devtools-core$/, '/ink/', 'unused.cjs'],
   // Schemas and migrations: zod checks the config.
   [/^(ajv|semver)/, '/conf/', 'unused.cjs'],

@@ -24,8 +24,8 @@ export type SessionParts = {
 
 /** Answers that come within this time make one new view. */
 const groupTime: Millis = 50;
-/** While logins need the processor. */
-const openingGroupTime: Millis = 250;
+/** Each host makes it so much longer while the first logins need the processor. */
+const groupTimePerLogin: Millis = 10;
 const tick: Millis = 1000;
 /** The next view waits so many times as long as the last one took, so that keys are handled in between. */
 const restFactor = 3;
@@ -93,7 +93,8 @@ export const openSession = (parts: SessionParts): Session => {
     cancelRebuild = clock.after(Math.max(delay, restsUntil - clock.now()), rebuild);
   };
   const rebuildSoon = (): void => {
-    if (cancelRebuild === null) rebuildIn(isOpening ? openingGroupTime : groupTime);
+    const forLogins = isOpening ? Math.min(tick, hosts.size * groupTimePerLogin) : 0;
+    if (cancelRebuild === null) rebuildIn(Math.max(groupTime, forLogins));
   };
 
   const rebuild = () => {

@@ -16,11 +16,11 @@ import { sshLine } from '../commands/ssh-command.ts';
 import { changedKeyAdvice, problemOf } from '../commands/ssh-problems.ts';
 import { keyAlgorithms } from '../commands/ssh-settings.ts';
 import {
+  finderOf,
   hashedName,
   type KnownHost,
   type KnownHosts,
   lookupName,
-  namesMatch,
   parseKnownHosts,
 } from './known-hosts.ts';
 import { keyTypeOf } from './wire.ts';
@@ -98,7 +98,7 @@ export const createHostKeys = (): HostKeys => {
   /** What a person accepted, even if no file could be written. */
   const accepted = new Set<string>();
   const linesFor = (name: string, { knownHosts }: InventoryPeer): readonly KnownHost[] =>
-    knownHosts.flatMap((file) => read(file).lines.filter(({ names }) => namesMatch(names, name)));
+    knownHosts.flatMap((file) => finderOf(read(file))(name));
 
   return {
     algorithms: (host) => {

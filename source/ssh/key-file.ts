@@ -49,6 +49,9 @@ export const parsePrivateKey = (text: string, passphrase?: string): ParsedKey | 
   return key === undefined || key instanceof Error || !key.isPrivateKey() ? null : key;
 };
 
+/** By their text: each login reads the file, which may have changed. */
+const parsedKeys = new Map<string, ParsedKey | null>();
+
 export const readKeyFile = (path: string): KeyFile => {
   const unusable = (why: string, more: object = {}): KeyFile => {
     const publicKey = readPublicKey(path) ?? readPublicKey(`${path}.pub`);
@@ -68,7 +71,8 @@ export const readKeyFile = (path: string): KeyFile => {
   if (head.publicKey !== undefined && keyTypeOf(head.publicKey)?.startsWith('sk-'))
     return unusable('it is on a hardware token, which only ssh and an agent can use', head);
   const isLocked = cipher !== 'none' || /^Proc-Type: 4,ENCRYPTED|BEGIN ENCRYPTED PRIVATE KEY/m.test(text);
-  const key = isLocked ? null : parsePrivateKey(text);
+  const key = isLocked ? null : (parsedKeys.get(text) ?? parsePrivateKey(text));
+  parsedKeys.set(text, key);
   if (key === null && !isLocked)
     return unusable('it is not a private key in a format that this program reads');
   // As for ssh: nobody else may use the user's own key.

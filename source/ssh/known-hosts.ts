@@ -1,4 +1,5 @@
 import { createHmac } from 'node:crypto';
+import { memoize } from '../cluster/memoize.ts';
 import { keyTypeOf } from './wire.ts';
 
 /** One line of a known_hosts file (sshd(8), SSH_KNOWN_HOSTS FILE FORMAT). */
@@ -51,10 +52,21 @@ const matches = (pattern: string, name: string): boolean => {
 export const namesMatch = (names: string, name: string): boolean => {
   if (names.startsWith('|'))
     return names === hashedName(name, Buffer.from(names.split('|')[2] ?? '', 'base64'));
-  if (!/[,*?!]/.test(names)) return names.toLowerCase() === name;
   const patterns = names.split(',');
   return (
     patterns.some((one) => matches(one, name)) &&
     !patterns.some((one) => one.startsWith('!') && matches(one.slice(1), name))
   );
 };
+
+/** Finds the lines about a host, once: each hashed line costs an HMAC. */
+export const finderOf = memoize(({ lines }: KnownHosts) => {
+  const found = new Map<string, readonly KnownHost[]>();
+  const byName = Map.groupBy(lines, ({ names }) => (/[,*?!|]/.test(names) ? null : names.toLowerCase()));
+  return (name: string): readonly KnownHost[] => {
+    const candidates = [...(byName.get(name) ?? []), ...(byName.get(null) ?? [])];
+    const own = found.get(name) ?? candidates.filter(({ names }) => namesMatch(names, name));
+    found.set(name, own);
+    return own;
+  };
+});

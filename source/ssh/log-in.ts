@@ -1,4 +1,3 @@
-import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import ssh2, { type AuthHandlerMiddleware, type CipherAlgorithm } from 'ssh2';
 import type { ConnectionProblem, Millis } from '../cluster/connection-problem.ts';
@@ -59,7 +58,9 @@ const logInAnew: LogIn = async (peer, parts, signal) => {
 };
 
 const logInBySsh2: LogIn = async (peer, parts, signal) => {
-  const way = parts.jump ? await jumpTransport(parts.jump, peer, signal) : tcpTransport(peer);
+  const way = await (parts.jump
+    ? jumpTransport(parts.jump, peer, signal)
+    : tcpTransport(peer, parts.clock, signal));
   return 'kind' in way ? { kind: 'problem', why: way } : logInOver(way, peer, parts, signal);
 };
 
@@ -87,7 +88,7 @@ const logInOver = (
     const where = whereOf(peer);
     const client = new ssh2.Client();
     const timeouts = timeoutsOf(peer);
-    let phase: Phase = parts.jump ? 'handshake' : 'connect';
+    let phase: Phase = 'handshake';
     let isOver = false;
     let isSilent = true;
     let cancelTimer = () => {};
@@ -161,12 +162,7 @@ const logInOver = (
     };
 
     signal.addEventListener('abort', () => fail(cancelledProblem(where)));
-    allow(phase === 'connect' && isIP(peer.host) !== 0 ? timeouts.connect : timeouts.handshake);
-    stream.once('lookup', () => allow(timeouts.connect));
-    stream.once('connect', () => {
-      phase = 'handshake';
-      allow(timeouts.handshake);
-    });
+    allow(timeouts.handshake);
     client.once('handshake', () => {
       phase = 'login';
       allow(timeouts.login);

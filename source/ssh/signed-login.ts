@@ -7,9 +7,10 @@ export type Sign = (data: Buffer, hash?: string) => Promise<Buffer>;
 /** Signs and sends a login. `failed`: nothing was sent. */
 export type SendSigned = (signature: Promise<Buffer>, data: Buffer, failed: ssh2.SignCallback) => void;
 
-const blank = ssh2.utils.parseKey(
-  `ssh-ed25519 ${Buffer.concat([field('ssh-ed25519'), field(Buffer.alloc(32, 1))]).toString('base64')}`,
-) as ParsedKey;
+const blankKey = () =>
+  ssh2.utils.parseKey(
+    `ssh-ed25519 ${Buffer.concat([field('ssh-ed25519'), field(Buffer.alloc(32, 1))]).toString('base64')}`,
+  ) as ParsedKey;
 
 /**
  * A public key as ssh2 takes it; null if nobody can log in by it. ssh2 doesn't know certificates and hardware keys. It still
@@ -20,7 +21,7 @@ export const publicKeyOf = (blob: Buffer): ParsedKey | null => {
   if (!(key instanceof Error)) return key;
   const type = keyTypeOf(blob) ?? '';
   if (!/^(?:sk-)?(?:ssh-|ecdsa-sha2-).*@openssh\.com$/.test(type)) return null;
-  return Object.create(blank, {
+  return Object.create(blankKey(), {
     type: { value: type.replace(/^ssh-rsa-cert/, 'rsa-sha2-512-cert') as KeyType },
     getPublicSSH: { value: () => blob },
   }) as ParsedKey;

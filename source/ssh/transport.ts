@@ -1,27 +1,51 @@
 import { isIP, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { ConnectionProblem } from '../cluster/connection-problem.ts';
+import type { ConnectionProblem, Millis } from '../cluster/connection-problem.ts';
 import { type HostPort, hostPort, type InventoryPeer } from '../cluster/inventory.ts';
 import {
   cancelledProblem,
   closedProblem,
   jumpProblem,
   problemOf,
+  sshProblem,
   timeoutProblem,
   whereOf,
 } from '../commands/ssh-problems.ts';
+import type { Clock } from '../ports.ts';
 import { clean } from '../text/clean.ts';
 import { type ChannelError, openChannel, prohibited } from './channel-socket.ts';
 import { type Connection, timeoutsOf } from './connection-types.ts';
 
-/** A TCP connection that is not open yet. */
-export const tcpTransport = ({ host, port }: HostPort): Duplex => {
-  const socket = new Socket();
-  socket.once('connect', () => socket.setNoDelay(true));
-  // If the host has several addresses, the default of 250 ms for each is too short for slow links.
-  socket.connect({ host, port, autoSelectFamily: true, autoSelectFamilyAttemptTimeout: 1_500 });
-  return socket;
-};
+/** A TCP connection to the peer. Never rejects. */
+export const tcpTransport = (
+  peer: InventoryPeer,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<Duplex | ConnectionProblem> =>
+  new Promise((resolve) => {
+    const [{ host, port }, where, timeouts] = [peer, whereOf(peer), timeoutsOf(peer)];
+    const socket = new Socket();
+    let cancelTimer = () => {};
+    const settle = (result: Duplex | ConnectionProblem) => {
+      cancelTimer();
+      signal.removeEventListener('abort', cancel);
+      socket.removeAllListeners('lookup');
+      if (result !== socket) socket.destroy();
+      resolve(result);
+    };
+    const cancel = () => settle(cancelledProblem(where));
+    const allow = (time: Millis) => {
+      cancelTimer();
+      cancelTimer = clock.after(time, () => settle(timeoutProblem(where, 'connect', time / 1000)));
+    };
+    signal.addEventListener('abort', cancel);
+    allow(isIP(host) === 0 ? timeouts.handshake : timeouts.connect);
+    socket.once('lookup', () => allow(timeouts.connect));
+    socket.once('error', (error) => settle(sshProblem(error, where, 'connect')));
+    socket.once('connect', () => settle(socket.setNoDelay(true)));
+    // If the host has several addresses, the default of 250 ms for each is too short for slow links.
+    socket.connect({ host, port, autoSelectFamily: true, autoSelectFamilyAttemptTimeout: 1_500 });
+  });
 
 /** A channel to the peer through a jump host. Never rejects. */
 export const jumpTransport = async (

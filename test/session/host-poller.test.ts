@@ -249,3 +249,34 @@ it.each([
 ])('reads the log, cleaned, or says why not', async (outcome, log) => {
   expect(await pollerOf({ commands: { log: () => outcome } }).poller.log(3)).toMatchObject(log);
 });
+
+describe('a report after another', () => {
+  const short = () => {
+    const report = JSON.parse(FULL);
+    const { Name, Targets, Connections, Peers } = report.Router;
+    const names = Peers.map(({ Name, NickName }: Record<string, string>) => ({ Name, NickName }));
+    return { Router: { Name, Targets, Connections, Peers: names }, IPAM: report.IPAM };
+  };
+  const swap = (rows: Record<string, unknown>[], field: string) => {
+    const values = rows.map((row) => row[field]).reverse();
+    for (const [at, row] of rows.entries()) row[field] = values[at];
+  };
+  it.each<[string, boolean, (report: ReturnType<typeof short>) => unknown]>([
+    ['the order of its targets', true, ({ Router }) => Router.Targets.reverse()],
+    ['the order of its links', true, ({ Router }) => Router.Connections.reverse()],
+    ['the order of its peers', true, ({ Router }) => Router.Peers.reverse()],
+    ['a target', false, ({ Router }) => Router.Targets.pop()],
+    ['a link that is there twice', false, ({ Router }) => Router.Connections.push(Router.Connections[0])],
+    ['which link has which state', false, ({ Router }) => swap(Router.Connections, 'State')],
+    ['which peer has which nickname', false, ({ Router }) => swap(Router.Peers, 'NickName')],
+    ['who owns which addresses', false, ({ IPAM }) => swap(IPAM.Entries, 'Peer')],
+  ])('that differs in %s is the same one: %s', async (_, isSame, change) => {
+    const body = short();
+    const { poller } = pollerOf({ ports: { [STATUS]: () => answered(200, JSON.stringify(body)) } });
+    const first = await poller.poll();
+    change(body);
+    const second = await poller.poll();
+    if (first.kind !== 'report' || second.kind !== 'report') throw new Error('no report');
+    expect(first.report === second.report).toBe(isSame);
+  });
+});

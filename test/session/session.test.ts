@@ -72,6 +72,25 @@ describe('polling', () => {
     expect([one.polls.length, two.polls.length]).toEqual([5, 1]);
   });
 
+  it.each([
+    ['the same report waits for the next second', report, false, false],
+    ['the same report is shown at once to who asked for it', report, true, true],
+    ['another report is shown at once', told(meshReport(0, 1)), false, true],
+    ['a lost peer is shown at once', unreachable, false, true],
+  ])('%s', async (_, answer, isAsked, isAtOnce) => {
+    const { one, two, session, hostNow, advance } = open();
+    one.polls[0]?.(report);
+    two.polls[0]?.(told(meshReport(1, 2)));
+    await advance(2100);
+    if (isAsked) session.pollNow();
+    const next = { ...answer };
+    one.polls[1]?.(next);
+    await advance(50);
+    expect(hostNow(0)?.poll === next).toBe(isAtOnce);
+    await advance(900);
+    expect(hostNow(0)?.poll).toBe(next);
+  });
+
   it('is faster while somebody waits', async () => {
     const { session, one, advance } = open();
     const pollsIn = async (ms: number) => {

@@ -1,0 +1,57 @@
+import { chmodSync, chownSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { expect, it, onTestFinished } from 'vitest';
+import { fromFile, intoFile } from '../../scripts/code-cache.ts';
+import { temporaryFolder } from '../support/keys.ts';
+
+const source = Buffer.from('(() => 6 * 7)()');
+
+const kept = () => {
+  const { path: home, remove } = temporaryFolder();
+  onTestFinished(remove);
+  const file = `${home}/cache/code`;
+  intoFile(source, file);
+  return { home, file };
+};
+
+it('keeps compiled code where only the user gets at it, and runs it', () => {
+  const { file } = kept();
+  expect([statSync(file).mode & 0o777, fromFile(source, file)?.runInThisContext()]).toEqual([0o600, 42]);
+});
+
+it.each<[string, (file: string) => unknown]>([
+  ['is empty', (file) => writeFileSync(file, '')],
+  ['is cut off', (file) => writeFileSync(file, readFileSync(file).subarray(0, 100))],
+  [
+    'has a wrong bit',
+    (file) =>
+      writeFileSync(
+        file,
+        readFileSync(file).map((byte, at) => (at === 99 ? byte ^ 1 : byte)),
+      ),
+  ],
+  ['is of another program of the same length', (file) => intoFile(Buffer.from('(() => 6 * 9)()'), file)],
+  ['others may write', (file) => chmodSync(file, 0o620)],
+])('replaces code that %s', (_, spoil) => {
+  const { file } = kept();
+  spoil(file);
+  expect(fromFile(source, file)).toBeNull();
+  intoFile(source, file);
+  expect(fromFile(source, file)?.runInThisContext()).toBe(42);
+});
+
+it('does without where nothing can be written', () => {
+  expect(intoFile(source, `${kept().file}/below/a/file`)).toBeNull();
+});
+
+it.runIf(process.getuid?.() === 0)(
+  'as root, neither runs nor leaves code in the home of another user',
+  () => {
+    const { home, file } = kept();
+    for (const path of [home, file]) chownSync(path, 65534, 65534);
+    expect([fromFile(source, file), intoFile(source, `${home}/new/code`), readdirSync(home)]).toEqual([
+      null,
+      null,
+      ['cache'],
+    ]);
+  },
+);
