@@ -20,7 +20,7 @@ type ConsoleProps = Omit<AppProps, 'onQuit' | 'suspend' | 'shownFrame' | 'onNeed
 };
 
 /** At most so many frames a second for what the cluster does. Keys and resizes are drawn at once. */
-const maxFps = 60;
+const maxFps = 30;
 
 /**
  * Shows the console until somebody quits or `leave` is aborted. The terminal is restored however it ends. Rejects after an
