@@ -7,13 +7,13 @@ import { createProgram } from '../source/cli/program.ts';
 import { UsageProblem } from '../source/text/problem.ts';
 import { bundleProgram } from './bundle.ts';
 import { licenceFile, licenceList, partsOf, readPart } from './licences.ts';
-import { writeArchive } from './release/archive.ts';
+import { packageFiles, writeArchive } from './release/archive.ts';
 import { cleanCommit } from './release/checkout.ts';
 import { buildExecutable } from './release/executable.ts';
 import { manPage } from './release/man-page.ts';
 import { architectures, installedNode } from './release/node.ts';
 import { releaseNotes } from './release/notes.ts';
-import { inScratch, releaseFolder, run } from './release/script.ts';
+import { inScratch, releaseFolder } from './release/script.ts';
 
 const { name, version } = packageJson;
 const unused = () => {};
@@ -51,7 +51,8 @@ await inScratch(async (scratch) => {
     renameSync(join(scratch, file), path);
     await writeArchive(`${path}.tar.gz`, { [`bin/${name}`]: path, ...shared }, { scratch, time });
   }
-  run('npm', ['pack', '--ignore-scripts=false', '--pack-destination', draft]);
+  const tarball = `${name}-${version}.tgz`;
+  await writeArchive(join(draft, tarball), packageFiles(tarball, scratch), { scratch, time });
 
   const files = readdirSync(draft).sort();
   const sums = files.map((file) => `${hash('sha256', readFileSync(join(draft, file)))}  ${file}\n`).join('');

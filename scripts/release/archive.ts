@@ -29,3 +29,10 @@ export const writeArchive = async (
   run('tar', [...neutral, '-cf', 'all.tar', ...Object.keys(files)], { cwd });
   await pipeline(createReadStream(join(cwd, 'all.tar')), createGzip(), createWriteStream(path));
 };
+
+/** What npm packs. Its own tarball won't do: the modes in it depend on the umask of the checkout. */
+export const packageFiles = (tarball: string, scratch: string): Readonly<Record<string, string>> => {
+  run('npm', ['pack', '--ignore-scripts=false', '--pack-destination', scratch]);
+  const places = run('tar', ['-xvf', tarball], { cwd: scratch }).split('\n').sort();
+  return Object.fromEntries(places.map((place) => [place, join(scratch, place)]));
+};
