@@ -10,6 +10,7 @@ const replaced: readonly (readonly [path: RegExp, importer: string, by: string])
   [/^\.\/output\.js$/, '/ink/', 'ink-output.ts'],
   [/yoga-wasm-base64-esm\.js$/, '/yoga-layout/', 'yoga-wasm.js'],
   [/^ssh2$/, '', 'ssh2.ts'],
+  [/^quick-lru$/, '/ink/', 'quick-lru.js'],
   [/^react-devtools-core$/, '/ink/', 'unused.cjs'],
   // Schemas and migrations: zod checks the config.
   [/^(ajv|semver)/, '/conf/', 'unused.cjs'],

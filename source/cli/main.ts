@@ -10,6 +10,8 @@ const complain = (text: string): void => {
 
 /** Runs a command line and returns the exit code. */
 export const main = async (argv: readonly string[]): Promise<number> => {
+  // A few bytes that a connection keeps would hold a whole slab of the pool: 64 kB in Node 26.
+  Buffer.poolSize = 2048;
   let outputError: NodeJS.ErrnoException | null = null;
   process.stdout.on('error', (error) => {
     outputError ??= error;
