@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import type { ClusterView } from '../cluster/cluster-view.ts';
+import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
 import { describeQuorum, describeRow, nameOf } from '../cluster/describe.ts';
 import { systemClock } from '../disk/clock.ts';
 import { loadSnapshot } from '../disk/snapshot-file.ts';
@@ -100,11 +100,18 @@ const json = (view: ClusterView, lock: LockView, clock: Clock, space?: number): 
   return JSON.stringify(document, null, space);
 };
 
+/** A host that is being added is no unknown peer. What other changes do is real, and stays in the status. */
+const addIn = (lock: LockView): RunningChange | null =>
+  lock.kind === 'held' && lock.record?.procedure === 'add-peer'
+    ? { kind: 'add-peer', target: lock.record.target }
+    : null;
+
 const printStatus = (connections: Connections, asJson: boolean): Promise<number> =>
-  withPoll(connections, async (view, read) => {
+  withPoll(connections, async (polled, read) => {
     const { inventory, clock } = connections.parts;
     if (inventory.copy?.kind === 'snapshot' && !asJson) print(`Snapshot of ${inventory.copy.takenAt}`);
-    const lock = await readLock(inventory, view, read);
+    const lock = await readLock(inventory, polled, read);
+    const view = { ...polled, change: addIn(lock) };
     print(...(asJson ? [json(view, lock, clock, 2)] : statusPage(view, lock)));
     return statusCode(view, lockDocument(lock).state);
   });
@@ -132,12 +139,13 @@ const watchStatus = (session: Session, read: Connections['read'], asJson: boolea
       void readLock(inventory, view, read).then((next) => {
         if (lock !== null && !asJson && lineOf(next) !== lineOf(lock)) print(lineOf(next));
         lock = next;
+        session.setChange(addIn(next));
         update();
       });
     }
     if (lock === null || (asJson && printedAt !== null && now - printedAt < inventory.interval)) return;
-    if (asJson) print(json(view, lock, systemClock));
-    else if (printedAt === null) print(...statusPage(view, lock));
+    if (asJson) print(json({ ...view, change: addIn(lock) }, lock, systemClock));
+    else if (printedAt === null) print(...statusPage({ ...view, change: addIn(lock) }, lock));
     else {
       const fresh = events.filter(({ at }) => at > lastEvent);
       print(...fresh.reverse().map(eventText));

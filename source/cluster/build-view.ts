@@ -162,7 +162,11 @@ function viewPeers(
       links: { established, expected },
       reported: links,
       ipam: { ...voteOf(report), owned: share?.size ?? null, share: share?.share ?? null },
-      drift: differing.filter(({ found }) => found.some((one) => one.host === id)).map(({ kind }) => kind),
+      drift: [
+        ...new Set(
+          differing.filter(({ found }) => found.some((one) => one.host === id)).map(({ kind }) => kind),
+        ),
+      ],
       seenBy: seenBy(id),
     };
   });

@@ -123,7 +123,7 @@ export const describeQuorum = (view: ClusterView): Described => {
 };
 
 const describeFiles = ({ drift, host: { reading } }: PeerView): StyledText => {
-  const words = drifts.filter(({ kind }) => drift.includes(kind)).map(({ word }) => word);
+  const words = drift.map((kind) => drifts.find((one) => one.kind === kind)?.word);
   if (words.length > 0) return { tone: 'warning', text: `differs: ${words.join(', ')}` };
   if (reading?.kind === 'none' && reading.why.kind === 'no-shell') return { tone: 'info', text: 'no shell' };
   return reading?.kind === 'facts' ? { tone: 'plain', text: 'same' } : { tone: 'info', text: 'not known' };

@@ -130,6 +130,7 @@ it.each<[string, readonly Line[], RegExp]>([
     ],
     /S: done; skipped: h2 is away/,
   ],
+  ['was blocked in its final check', [opened, arrived('summary', 'Final check')], /Final check: not passed/],
   [
     'was made by an older version',
     [opened, { kind: 'arrived', step: 'launch', notes: {} }],

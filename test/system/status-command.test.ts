@@ -1,7 +1,8 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
+import { openJourney, walk } from '../support/change-journey.ts';
 import { runCli, startCli } from '../support/cli.ts';
 import { temporaryFolder } from '../support/keys.ts';
 import { readStatus } from '../support/status.ts';
@@ -134,4 +135,18 @@ describe('status with a config that is wrong', () => {
     expect(ran.stderr).toContain('No cluster is configured yet');
     expect(ran.stderr).toContain('weave-console demo');
   });
+});
+
+it('takes a host that another console is adding for no unknown peer', async ({ onTestFinished }) => {
+  const { demo, screen, end } = await openJourney({ scenario: 'healthy', peers: 2 }, ['add', '127.77.0.13']);
+  onTestFinished(end);
+  await walk(screen, { upTo: /^Update PEERS/ });
+  const config = JSON.parse(readFileSync(demo.configFile, 'utf8'));
+  config.clusters[demo.cluster].hosts.length = 2;
+  const file = join(folder.path, 'without-spares.json');
+  writeFileSync(file, JSON.stringify(config), { mode: 0o600 });
+  const status = async () => (await runCli(['status', '--config', file])).stdout;
+  expect(await status()).toMatch(/^demo-healthy: healthy/);
+  screen.kill();
+  await expect.poll(status, { timeout: 60_000 }).toContain('Unknown peer: h3');
 });

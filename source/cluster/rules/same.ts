@@ -245,6 +245,7 @@ export const drifts = [
   { rule: versions, kind: 'version', word: 'version' },
   { rule: ranges, kind: 'range', word: 'IP range' },
   { rule: encryption, kind: 'encryption', word: 'password' },
+  { rule: password, kind: 'encryption', word: 'password' },
   { rule: targets, kind: 'targets', word: 'peer list in use' },
   { rule: clocks, kind: 'clock', word: 'clock' },
 ] as const;

@@ -63,7 +63,7 @@ const stepOf = (title: string, entries: readonly Signed[], say: (text: string) =
     title,
     result:
       say([...texts].map((text) => (isOpen && text === 'done' ? 'partly done' : text)).join('; ')) ||
-      'not started',
+      (entries.some((entry) => 'step' in entry && entry.step === 'summary') ? 'not passed' : 'not started'),
     fine: !isOpen && [...latest.values()].every(({ fine }) => fine),
     at: (results.at(-1) ?? entries[0])?.at ?? '',
     hosts: [...new Set(sent.map(({ on }) => say(on)))],
