@@ -23,7 +23,7 @@ export const replay = (snapshot: Snapshot): Connections => {
     parts: {
       inventory: {
         ...inventoryOf(snapshot.cluster, { hosts, readOnly: true, color: 'cyan' }),
-        copy: { kind: 'snapshot', takenAt: takenAt(snapshot) },
+        copy: { kind: 'snapshot', takenAt: takenAt(snapshot), events: snapshot.events },
       },
       clock: { ...systemClock, now: () => 0, wall: () => Date.parse(snapshot.at) },
       pollerOf: ({ address }) => {

@@ -1,29 +1,40 @@
 import { existsSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import packageJson from '../../package.json' with { type: 'json' };
 import type { InventoryPeer } from '../cluster/inventory.ts';
 import { LOCK_BYTES } from '../cluster/limits.ts';
 import { readLockCommand } from '../commands/lock/read.ts';
 import { quote } from '../commands/quote.ts';
+import { journalFolder, lastJournal } from '../disk/journal.ts';
 import { loadSnapshot, saveSnapshot } from '../disk/snapshot-file.ts';
+import { recordOf } from '../maintenance/record/record.ts';
+import { eventsOf } from '../maintenance/words/events.ts';
+import { openSession } from '../session/session.ts';
 import { anonymous } from '../snapshot/anonymous.ts';
 import { storedFacts, storedLock, storedReport } from '../snapshot/answers.ts';
 import { SNAPSHOT_FORMAT, SNAPSHOT_SCHEMA, type Snapshot, type SnapshotHost } from '../snapshot/format.ts';
 import { safeToShare } from '../snapshot/secrets.ts';
 import { UsageProblem } from '../text/problem.ts';
+import { plural } from '../text/words.ts';
 import { optionsNaming, theCluster } from './choose-cluster.ts';
-import { type Connections, connect } from './connect.ts';
+import { type Connections, connect, sayWaiting } from './connect.ts';
 import { exitCode } from './exit-code.ts';
-import { type CommandLine, type CommonOptions, clusterOptions, displayOptions } from './options.ts';
+import { type CommandLine, type CommonOptions, clusterOptions, displayOptions, number } from './options.ts';
 import { refuseChange, replay } from './replay.ts';
 import { agrees, needTerminal, print, terminalOf } from './terminal.ts';
 
-type Options = CommonOptions & { readonly output: string; readonly anonymous?: boolean };
+type Options = CommonOptions & {
+  readonly output: string;
+  readonly anonymous?: boolean;
+  readonly watch?: number;
+};
 
 export const snapshotCommands = ({ program, start }: CommandLine): void => {
   clusterOptions(program.command('snapshot'))
     .description('save the state of the cluster, without secrets')
     .argument('[HOST]', 'any peer, or a cluster of the config file')
     .requiredOption('-o, --output <FILE>', 'a new file')
+    .option('--watch <SECONDS>', 'first collect events for so long', number('SECONDS', 1, 86_400, true))
     .option('--anonymous', 'replace names and addresses')
     .action((host: string | undefined, options: Options) => start(save, { ...options, host }));
   displayOptions(program.command('open'))
@@ -51,9 +62,13 @@ const recordHost = async (peer: InventoryPeer, { parts, read }: Connections): Pr
   };
 };
 
-export const takeSnapshot = async (options: CommonOptions): Promise<Snapshot> => {
+export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise<Snapshot> => {
   const { inventory } = await theCluster(options);
   const connections = await connect(inventory);
+  const change = recordOf(lastJournal(journalFolder(), inventory.cluster));
+  const session = seconds > 0 ? openSession(connections.parts) : null;
+  if (session) sayWaiting(`Collecting events for ${seconds} s.`);
+  await sleep(seconds * 1000);
   const recorded = Promise.all(inventory.hosts.map((peer) => recordHost(peer, connections)));
   return safeToShare({
     format: SNAPSHOT_FORMAT,
@@ -61,14 +76,16 @@ export const takeSnapshot = async (options: CommonOptions): Promise<Snapshot> =>
     version: packageJson.version,
     at: new Date(connections.parts.clock.wall()).toISOString(),
     cluster: inventory.cluster,
-    hosts: await recorded.finally(connections.parts.close),
+    events: [...(session?.snapshot().events ?? []), ...(change ? eventsOf(change) : [])],
+    hosts: await recorded.finally(session?.stop ?? connections.parts.close),
   });
 };
 
-const contents = ({ cluster, hosts }: Snapshot, isAnonymous: boolean): readonly string[] => [
+const contents = ({ cluster, hosts, events }: Snapshot, isAnonymous: boolean): readonly string[] => [
   `${cluster}: ${hosts.filter(({ facts, report }) => 'lines' in facts || 'json' in report).length} of ${hosts.length} hosts answered. The snapshot has:`,
   "  weave's reports: peers, links, address range and shares",
   '  PEERS, settings without secrets, unit states, versions and the lock',
+  `  ${plural(events.length, 'event')}: the steps of your last change, and what --watch saw`,
   isAnonymous
     ? '  other names and addresses in place of those of hosts, peers and people'
     : '  names, addresses, routes, users, paths and errors (--anonymous hides these)',
@@ -78,7 +95,7 @@ const contents = ({ cluster, hosts }: Snapshot, isAnonymous: boolean): readonly 
 const save = async (options: Options & { readonly host: string | undefined }): Promise<number> => {
   const { output, host, anonymous: isAnonymous = false } = options;
   if (existsSync(output)) throw new UsageProblem(`${output} exists already. Name a new file.`);
-  const taken = await takeSnapshot(optionsNaming(host, options));
+  const taken = await takeSnapshot(optionsNaming(host, options), options.watch);
   print(...contents(taken, isAnonymous));
   if (terminalOf(process, options).interactive && !(await agrees(`Write ${output}?`))) {
     print('Nothing was written.');

@@ -3,6 +3,13 @@ import type { ConnectionProblem, Millis } from './connection-problem.ts';
 /** Identifies a host: its address as in PEERS. */
 export type PeerId = string;
 
+/** A line of the events page. `wall`: ms since 1970. */
+export type Happening = {
+  readonly wall: number;
+  readonly severity: 'good' | 'info' | 'warning' | 'critical';
+  readonly text: string;
+};
+
 export type HostPort = { readonly host: string; readonly port: number };
 
 /** `127.0.0.1:6784`, `[::1]:6784`. */
@@ -54,6 +61,8 @@ export type InventoryPeer = {
   readonly host: string;
   readonly port: number;
   readonly user: string;
+  /** A simulated host that is off can only refuse SSH, which would show that it is on. It fails in this way instead. */
+  readonly refusedAs?: ConnectionProblem;
   /** Jump hosts, nearest first. */
   readonly jump: readonly Jump[];
   /** Private key files, in the order to try them. */
@@ -96,6 +105,8 @@ export type Inventory = {
   /** False if the config turns the terminal's bell off. */
   readonly bell?: boolean;
   /** Set if these are not the real hosts. */
-  readonly copy?: { readonly kind: 'snapshot'; readonly takenAt: string } | { readonly kind: 'rehearsal' };
+  readonly copy?:
+    | { readonly kind: 'snapshot'; readonly takenAt: string; readonly events: readonly Happening[] }
+    | { readonly kind: 'rehearsal' };
   readonly hosts: readonly InventoryPeer[];
 };

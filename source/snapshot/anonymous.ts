@@ -13,6 +13,13 @@ const NAMELESS = new Set(
   left-container left-volume left-bridge routes-known script-version file-flaw environment-secret password-digest
   running-password-digest systemd reclaimed-known tool clock-ms clock-s`.split(/\s+/),
 );
+/** Events may name hosts that are gone, and quote people. So only these words stay. */
+const EVENT_WORDS = new Set(
+  `a add addresses again all and answer are back by check config configure conflict connect dead degraded differs disable
+  done down failed final finished forget from is its link linked links lock lost more needed no not of ok on passed paused
+  peer peers pre-check prime quorum ready reclaim remove reset responding restart result resumed skipped solved split ssh
+  start started stop stopped sync the to unknown update upgrade was weave with`.split(/\s+/),
+);
 const PEER_NAME = /(?:[0-9a-f]{2}:){5}[0-9a-f]{2}/;
 const IS_PEER_NAME = new RegExp(`^${PEER_NAME.source}$`);
 /** In the Info of a connection: a peer name, its nickname, an address that starts no range, a name that was looked up. */
@@ -24,11 +31,12 @@ const NAMED_IN_INFO = new RegExp(
 type Alias = (word: string) => string;
 
 /** Names are replaced label by label, so that `web1` still fits `web1.example.com`. Ports stay. */
-const createAlias = (): Alias => {
+const createAlias = (seen: Set<string>): Alias => {
   const [address, peerName, label] = [numbering(), numbering(), numbering()];
   const bytes = (number: number) => [number >> 8, number & 255];
   const alias: Alias = (word) => {
     if (['', '-', BLANK, 'localhost', '0.0.0.0', '127.0.0.1', '127.0.1.1'].includes(word)) return word;
+    seen.add(word);
     const [, host, port] = /^([^:]+|\[.*\])(:\d+)$/.exec(word) ?? [];
     if (host !== undefined) return `${alias(host)}${port}`;
     if (/^\[.*\]$/.test(word)) return `[${alias(word.slice(1, -1))}]`;
@@ -116,7 +124,8 @@ const recordBy = (alias: Alias, raw: string | null): string | null => {
 
 /** Replaces names and addresses, the same by the same, and drops free text. Weave's own range stays: the shares need it. */
 export const anonymous = (snapshot: Snapshot): Snapshot => {
-  const alias = createAlias();
+  const named = new Set<string>();
+  const alias = createAlias(named);
   const polls = snapshot.hosts.map(pollIn);
   const ranges = polls.flatMap((poll) => (poll.kind === 'report' && poll.report.ipam?.range) || []);
   // Numbered first, so that hosts keep their order.
@@ -147,5 +156,15 @@ export const anonymous = (snapshot: Snapshot): Snapshot => {
             },
     };
   });
-  return { ...snapshot, cluster: 'anonymous', hosts };
+  const wordBy = (word: string) =>
+    named.has(word)
+      ? alias(word)
+      : EVENT_WORDS.has(word.toLowerCase()) || /^(?:\d{1,3}|\|)$/.test(word)
+        ? word
+        : '…';
+  const events = snapshot.events.map((event) => ({
+    ...event,
+    text: event.text.replace(/[^\s(),]*[^\s(),.:;]/g, wordBy).replace(/…(?: …)+/g, '…'),
+  }));
+  return { ...snapshot, cluster: 'anonymous', events, hosts };
 };

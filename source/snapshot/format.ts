@@ -49,6 +49,12 @@ const host = z.object({
   lock: z.union([z.object({ lines, record: z.string().max(LOCK_BYTES).nullable() }), noAnswer]),
 });
 
+const event = z.object({
+  wall: z.number().min(0).max(8e15),
+  severity: z.enum(['good', 'info', 'warning', 'critical']).catch('info'),
+  text: text(500),
+});
+
 const heading = z.object({ format: z.literal(SNAPSHOT_FORMAT), schema: z.int().min(1) });
 
 const snapshot = heading.extend({
@@ -56,6 +62,7 @@ const snapshot = heading.extend({
   version: text(60),
   at: z.iso.datetime(),
   cluster: text(200),
+  events: list(event, MOST_LINES).default([]),
   hosts: list(host, PEER_ROWS).refine(
     (all) => all.length > 0 && new Set(all.map(({ address }) => address)).size === all.length,
   ),

@@ -7,17 +7,15 @@ import type { Snapshot, SnapshotHost } from './format.ts';
 
 const DIGEST = /\b[0-9a-f]{64}\b/g;
 
+const safeText = (text: string): string => withoutSecrets(text).replace(DIGEST, '(removed)');
+
 /** Notes are only for a resume, and may have digests of files. An unreadable file may have anything. */
 const safeRecord = (raw: string | null): string | null => {
   const read = readRecord(raw);
   if (read.kind === 'absent') return null;
   if (read.kind === 'broken') return read.isNewer ? JSON.stringify(JSON.parse(raw ?? ''), ['schema']) : '{}';
   return JSON.stringify(JSON.parse(recordText(read.record)), (key, value) =>
-    key === 'notes'
-      ? undefined
-      : typeof value === 'string'
-        ? withoutSecrets(value).replace(DIGEST, '(removed)')
-        : value,
+    key === 'notes' ? undefined : typeof value === 'string' ? safeText(value) : value,
   );
 };
 
@@ -50,5 +48,10 @@ export const safeToShare = (snapshot: Snapshot): Snapshot => {
           }
         : { problem: { ...lock.problem, text: withoutSecrets(lock.problem.text) } },
   });
-  return { ...snapshot, hosts: snapshot.hosts.map(safeHost) };
+  const events = snapshot.events.map(({ wall, severity, text }) => ({
+    wall,
+    severity,
+    text: safeText(text),
+  }));
+  return { ...snapshot, events, hosts: snapshot.hosts.map(safeHost) };
 };

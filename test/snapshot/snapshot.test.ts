@@ -53,6 +53,7 @@ describe('a snapshot file', () => {
     ['is newer', text.replace('"schema": 1', '"schema": 2'), 'format 2. Open it with a newer'],
     ['lacks a field', text.replace('"facts"', '"fact"'), 'hosts.0.facts'],
     ['has an option as address', text.replace('"address": "', '"address": "-o'), 'hosts.0.address'],
+    ['has an event without a time', text.replace('"hosts"', '"events": [{"text": ""}], $&'), 'events.0.wall'],
     ['has a host twice', text.replaceAll('.0.12', '.0.11'), 'field hosts does'],
   ])('is refused if it %s', (_, content, why) => {
     writeFileSync(path, content);
@@ -85,6 +86,11 @@ it.each([
   ['a log line', '"= uid', '"= last-line launch --password otter", "= uid'],
   ['an error of Docker', '\\"Error\\":\\"', '$&otter'],
   ['an unused field of a report', '"json": "{', '$&\\"DNS\\":\\"otter\\",'],
+  [
+    'an event',
+    '"hosts"',
+    '"events": [{"wall": 1, "severity": "info", "text": "failed: password=otter"}], $&',
+  ],
   ['an unreadable lock file', '"record": null', '"record": "otter"'],
 ])('keeps no secret from %s', (_, place, planted) => {
   const snapshot = snapshotOf(text.replace(place, planted));
@@ -100,4 +106,13 @@ it.each([
   const hidden = snapshotText(anonymous(snapshotOf(given)));
   expect(hidden).not.toMatch(/10\.7\d\.0|\b(h\d|ops|lab|corp)\b|(?!02:00)(\w\w:){5}/);
   expect(await picture(snapshotOf(hidden))).toEqual(await picture(snapshotOf(given)));
+});
+
+it.each([
+  ['h1: lost its link to 10.78.0.14', /^n\d+: lost its link to 198\.18\.0\.4$/],
+  ['Remove db9.corp (10.9.9.9): started by anna@desk', /^Remove … \(…\): started by …$/],
+  ['Update PEERS on 4 peers: skipped: ask Zoë, 张伟 or fe80::1', /^Update PEERS on 4 peers: skipped: …, …$/],
+])('keeps no name of the event "%s" when anonymous', (said, kept) => {
+  const { events } = anonymous({ ...snapshotOf(text), events: [{ wall: 1, severity: 'info', text: said }] });
+  expect(events[0]?.text).toMatch(kept);
 });

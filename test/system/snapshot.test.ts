@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
@@ -48,6 +48,7 @@ it('tells the same as the cluster did', async () => {
   const timeless = (text: string) =>
     text.replace(/^Snapshot of .*\n|\d+ ?s\b| Next try in \d+ s\.|reason-otter|\(removed\)/g, '');
   expect(live.stdout).toMatch(/anna@laptop[\s\S]*WEAVE_PASSWORD differs on h3/);
+  expect(live.stdout).toMatch(/^h3 .* differs: password +2/m);
   expect([stored.code, timeless(stored.stdout)]).toEqual([live.code, timeless(live.stdout)]);
 });
 
@@ -71,6 +72,25 @@ it('says what it will write, and waits for a yes', async ({ onTestFinished }) =>
   expect(readFileSync(file('other.json'), 'utf8')).not.toMatch(
     /127\.77|\bh\d\b|anna|laptop|prod|demo|\/hosts/,
   );
+});
+
+it('keeps the last change and what it saw, for the events page', async ({ onTestFinished }) => {
+  const two = await startDemo({ scenario: 'healthy', peers: 2, seed: 7, interval: 250 });
+  onTestFinished(two.stop);
+  const log = 'journal/fa06b6-20261224-204013-e6dc.jsonl';
+  cpSync(`test/fixtures/released/15eb60d/${log}`, file(`weave-console/${log}`));
+  const weaver = two.stage.world.host('h2').weaver;
+  let patch = 0;
+  Object.defineProperty(weaver, 'version', { get: () => `2.8.${patch++}` });
+  await runCli(['snapshot', '--watch', '3', '--config', two.configFile, '-o', file('events.json')], {
+    XDG_STATE_HOME: file(''),
+  });
+  const screen = openScreen(['open', file('events.json')], { ...size, rows: 60 });
+  onTestFinished(async () => void (await screen.kill()));
+  await screen.until(/SNAPSHOT/);
+  screen.type('e');
+  expect(await screen.until(/newest first/)).toMatch(/h2: weave is 2\.8\.\d+, was/);
+  expect(screen.text()).toContain('Pre-check: done');
 });
 
 it('replaces no file', async () => {

@@ -1,15 +1,13 @@
-import type { ChangeRecord } from '../../maintenance/record/record.ts';
+import type { Happening } from '../../cluster/inventory.ts';
+import { eventsOf } from '../../maintenance/words/events.ts';
 import { changeMarkdown, changePage } from '../../maintenance/words/record.ts';
-import type { ClusterEvent } from '../../session/model.ts';
-import { lower, plural } from '../../text/words.ts';
+import { plural } from '../../text/words.ts';
 import { labelled } from '../box.ts';
 import type { Drawing } from '../drawing.ts';
 import { recordsOf, type ScreenInput } from '../screen-input.ts';
 import { type Line, line, span } from '../spans.ts';
 import { severityGlyph, severityTone } from '../words.ts';
 import { page } from './page.ts';
-
-type Happening = Pick<ClusterEvent, 'wall' | 'severity' | 'text'>;
 
 /** HH:MM of a wall clock, in local time. */
 const timeOfDay = (wall: number): string => new Date(wall).toTimeString().slice(0, 5);
@@ -21,31 +19,17 @@ export const eventLine = ({ wall, severity, text }: Happening): Line => [
   span(text),
 ];
 
-/** Newest first. */
-const eventsOf = ({ title, turns, steps, end, result, endedAt }: ChangeRecord): readonly Happening[] => {
-  const event = (at: string, severity: Happening['severity'], text: string) => ({
-    wall: Date.parse(at),
-    severity,
-    text,
-  });
-  return [
-    ...turns.map(({ at, text }) => event(at, 'info', `${title}: ${lower(text)}`)),
-    ...steps.map((step) => event(step.at, step.fine ? 'good' : 'info', `${step.title}: ${step.result}`)),
-    ...(end === 'open'
-      ? []
-      : [event(endedAt, end === 'finished' ? 'good' : 'warning', `${title}: ${result}`)]),
-  ].reverse();
-};
-
 export function eventsScreen(scene: ScreenInput): Drawing {
-  const changes = recordsOf(scene).flatMap(eventsOf);
-  const events = [...scene.model.events, ...changes].sort((a, b) => b.wall - a.wall);
+  const { copy } = scene.model.inventory;
+  const stored = copy?.kind === 'snapshot' ? copy.events : null;
+  const earlier = stored ?? recordsOf(scene).flatMap(eventsOf);
+  const events = [...scene.model.events, ...earlier].sort((a, b) => b.wall - a.wall);
   const days = Map.groupBy(events, ({ wall }) => new Date(wall).toDateString());
   return page(scene, 'events', {
     title: 'RECENT, newest first',
     lines:
       events.length === 0
-        ? [line(' Nothing changed since this console was opened.')]
+        ? [line(stored ? ' This snapshot has no events.' : ' Nothing changed since this console was opened.')]
         : [...days].flatMap(([day, some]) => [line(` ${day}`), ...some.map(eventLine)]),
     name: plural(events.length, 'event'),
   });
