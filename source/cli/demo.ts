@@ -5,6 +5,7 @@ import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { isSea } from 'node:sea';
 import { Option } from 'commander';
+import { sshProblem } from '../commands/ssh-problems.ts';
 import { type Release, releases } from '../demo/releases.ts';
 import { remoteFaults, serveFaults } from '../demo/remote-faults.ts';
 import { type ScenarioName, scenarioNames } from '../demo/scenario-names.ts';
@@ -60,7 +61,14 @@ const demo = async (options: Options): Promise<number> => {
   try {
     if (!canKeepLogs()) process.env.XDG_STATE_HOME = dirname(child.config);
     const cluster = await theCluster({ config: child.config, color: options.color });
-    return await openConsole(cluster, terminal, { faults: child.faults, resume: null });
+    const hosts = cluster.inventory.hosts.map((host) => ({
+      ...host,
+      refusedAs: sshProblem({ name: 'Error', code: 'EHOSTUNREACH', message: '' }, host.address, 'connect'),
+    }));
+    return await openConsole({ ...cluster, inventory: { ...cluster.inventory, hosts } }, terminal, {
+      faults: child.faults,
+      resume: null,
+    });
   } finally {
     await child.stop();
   }

@@ -97,7 +97,7 @@ export const openConsole = async (
     });
   const work = inventory.readOnly
     ? null
-    : rememberingService(maintenanceServiceOf(connections, session, cluster, resume ?? undefined));
+    : rememberingService(maintenanceServiceOf(connections, session, cluster, resume ?? 'u on the grid'));
   const watchLock = async () => {
     const now = session.snapshot();
     return followLock(session, await readLock(now.inventory, now.view, connections.read));

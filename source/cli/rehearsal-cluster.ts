@@ -1,42 +1,11 @@
 import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
-import type { ConnectionProblem } from '../cluster/connection-problem.ts';
-import type { Inventory, PeerId } from '../cluster/inventory.ts';
+import type { Inventory } from '../cluster/inventory.ts';
 import { startDemo } from '../demo/cluster.ts';
 import { myName } from '../disk/names.ts';
 import { blueprintOf } from '../snapshot/blueprint.ts';
 import { UsageProblem } from '../text/problem.ts';
 import { theCluster } from './choose-cluster.ts';
 import type { Cluster } from './cluster.ts';
-import { type Connections, connect } from './connect.ts';
-
-/** On loopback SSH can only be refused. But the checks for a dead peer ask how it fails, so it fails as the real one did. */
-const failingLike = (real: ClusterView, { parts, read, change }: Connections): Connections => {
-  const hosts = allHosts(real);
-  const retold = <Result extends { readonly kind: string; readonly why?: ConnectionProblem | string }>(
-    id: PeerId,
-    result: Result,
-  ): Result => {
-    const { why } = result;
-    const reading = hosts.find(({ peer }) => peer.address === id)?.reading;
-    const isRefused = typeof why === 'object' && why.layer === 'ssh' && why.kind === 'refused';
-    return isRefused && reading?.kind === 'none' ? { ...result, why: reading.why } : result;
-  };
-  return {
-    parts: {
-      ...parts,
-      pollerOf: (peer) => {
-        const poller = parts.pollerOf(peer);
-        return {
-          ...poller,
-          poll: async () => retold(peer.address, await poller.poll()),
-          read: async () => retold(peer.address, await poller.read()),
-        };
-      },
-    },
-    read: (id) => ({ read: async (...request) => retold(id, await read(id).read(...request)) }),
-    change,
-  };
-};
 
 export type CopyOptions = {
   readonly spare?: readonly string[];
@@ -62,6 +31,10 @@ export const startRehearsal = async (real: ClusterView, { spare = [], speed, int
   const inventory: Inventory = {
     ...practice.inventory,
     cluster: real.cluster,
+    hosts: practice.inventory.hosts.map((host) => {
+      const reading = allHosts(real).find(({ peer }) => peer.address === host.address)?.reading;
+      return reading?.kind === 'none' ? { ...host, refusedAs: reading.why } : host;
+    }),
     color: 'magenta',
     copy: { kind: 'rehearsal' },
   };
@@ -73,5 +46,5 @@ export const startRehearsal = async (real: ClusterView, { spare = [], speed, int
       throw new UsageProblem(`This rehearsal has no such host. Start it with --spare ${address}`);
     },
   };
-  return { demo, cluster, connect: async () => failingLike(real, await connect(inventory)) };
+  return { demo, cluster };
 };

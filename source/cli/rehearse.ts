@@ -77,10 +77,10 @@ const rehearse = async ({
   // An exit removes the copy; a signal that nobody handles would leave it.
   const giveUp = () => process.exit(exitCode.unfinished);
   for (const signal of signals) process.on(signal, giveUp);
-  const { demo, cluster, connect } = await startRehearsal(real, options);
+  const { demo, cluster } = await startRehearsal(real, options);
   try {
     const unlike = [
-      ...(await withPoll(await connect(), (copy) => differences(real, copy))),
+      ...(await withPoll(cluster.inventory, (copy) => differences(real, copy))),
       ...(isLocked(lock) ? ['  its lock is free'] : []),
     ];
     if (unlike.length > 0) {
@@ -91,7 +91,6 @@ const rehearse = async ({
     process.env.XDG_STATE_HOME = dirname(demo.configFile);
     for (const signal of signals) process.off(signal, giveUp);
     return await openConsole(cluster, terminal, {
-      connections: await connect(),
       faults: demo.faults,
       resume: null,
       onLeave: () => {

@@ -1,4 +1,9 @@
-import type { ConnectionProblem, ConnectionProblemKind, Millis } from '../cluster/connection-problem.ts';
+import {
+  type ConnectionProblem,
+  type ConnectionProblemKind,
+  type Millis,
+  withoutRetry,
+} from '../cluster/connection-problem.ts';
 import type { InventoryPeer } from '../cluster/inventory.ts';
 import {
   cancelledProblem,
@@ -78,7 +83,11 @@ export const createConnection = (peer: InventoryPeer, parts: ConnectionParts): C
   const tryToLogIn = (given: Pick<LoginParts, 'ask' | 'lacking'> = {}): Promise<LoginResult> => {
     const controller = new AbortController();
     cancelLogin = () => controller.abort();
-    return (parts.logIn ?? logIn)(peer, { ...parts, ...given }, controller.signal);
+    return (parts.logIn ?? logIn)(peer, { ...parts, ...given }, controller.signal).then((login) =>
+      peer.refusedAs && login.kind === 'problem' && login.why.kind === 'refused'
+        ? problem({ ...peer.refusedAs, text: withoutRetry(peer.refusedAs.text) })
+        : login,
+    );
   };
 
   const settle = (login: LoginResult, wasAsked: boolean): void => {

@@ -112,6 +112,7 @@ export function App(props: AppProps) {
           const about = {
             ticket: isTyped ? null : (planned?.reason ?? ''),
             log: change?.log,
+            keepsLog: !model.inventory.copy,
             starting: planned === null ? null : lock.busy,
           };
           return {

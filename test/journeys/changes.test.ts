@@ -9,6 +9,8 @@ import {
   walk,
 } from '../support/change-journey.ts';
 import { fits, home, keys } from '../support/journey.ts';
+import { openScreen } from '../support/pty.ts';
+import { deadPeerFile } from '../support/snapshots.ts';
 
 const addresses = (...hosts: readonly number[]) => hosts.map((host) => `127.77.0.1${host}`);
 
@@ -63,6 +65,20 @@ describe.concurrent('a person at the keyboard', { timeout: 300_000 }, () => {
     screen.type('W');
     await walk(screen);
     await screen.until(/✔ healthy/);
+  });
+
+  it('rehearses the removal of a dead peer on the snapshot of a real cluster', async ({ onTestFinished }) => {
+    const screen = openScreen(['rehearse', deadPeerFile, '--speed', '10'], { columns: 140, rows: 44 });
+    onTestFinished(() => screen.kill('SIGTERM'));
+    await screen.until(/▸ ✖ down +h4[\s\S]*D remove dead/);
+    screen.type('D');
+    const { steps } = await walk(screen, { warning: /only missing peer|refuses SSH/ });
+    await screen.until(/^ REHEARSAL lab .*quorum ok: 4 of 4[\s\S]*Log +not kept/);
+    screen.type('q');
+    expect(await screen.until(/No step failed[\s\S]*--since/)).toMatch(
+      new RegExp(`h4.*: done. It took .* and ${steps} confirmations`),
+    );
+    expect(await screen.ended).toBe(0);
   });
 
   it('goes on with the survivor of two peers by the name of the cluster', async (test) => {

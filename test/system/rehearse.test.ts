@@ -25,7 +25,7 @@ const copyOf = async (snapshot: Snapshot) => {
   return {
     ...copy,
     real,
-    unlike: async () => withPoll(await copy.connect(), (view) => differences(real, view)),
+    unlike: async () => withPoll(copy.cluster.inventory, (view) => differences(real, view)),
   };
 };
 
@@ -76,8 +76,8 @@ it('copies names in PEERS, a range of its own, and which password differs', asyn
 
 it('copies how SSH failed, and tells what it could not copy', async () => {
   const text = deadPeerText.replaceAll('"kind": "refused"', '"kind": "timeout"').replace('2.9.0', '2.8.9');
-  const { connect, real } = await copyOf(snapshotOf(text));
-  const view = await withPoll(await connect(), (seen) => seen);
+  const { cluster, real } = await copyOf(snapshotOf(text));
+  const view = await withPoll(cluster.inventory, (seen) => seen);
   expect(view.peers[3]?.host.poll).toMatchObject({ why: { kind: 'timeout' } });
   expect(differences(real, view)).toContain('  10.78.0.11: weave 2.9.0 (was 2.8.9)');
 });

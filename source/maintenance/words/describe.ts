@@ -61,12 +61,17 @@ const panelOf = (before: Run, steps: readonly Step[], now: Millis, ticket: strin
 };
 
 /** `ticket` and `starting`: of a plan, its ticket (null while it is typed) and what is in progress to start it. */
-type About = { ticket?: string | null; starting?: string | null; log?: readonly JournalEntry[] };
+type About = {
+  ticket?: string | null;
+  starting?: string | null;
+  log?: readonly JournalEntry[];
+  keepsLog?: boolean;
+};
 
 export const describeChange = (run: Run, steps: readonly Step[], now: Millis, about: About = {}): Panel => {
-  const { ticket = '', starting = null, log = [] } = about;
+  const { ticket = '', starting = null, log = [], keepsLog = true } = about;
   const record = run.ended && recordOf(log);
-  if (record !== null) return endedPanel(record);
+  if (record !== null) return endedPanel(record, keepsLog);
   const shown = panelOf(run, steps, now, ticket);
   // It can't be confirmed twice.
   const { kind, title, lines, actions, below }: Panel =

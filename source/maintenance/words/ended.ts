@@ -40,14 +40,14 @@ const doneFacts = ({ steps, undo }: ChangeRecord): readonly Fact[] => {
 };
 
 /** The end of a change. After a pause it is the text for whoever takes over. */
-export const endedPanel = (record: ChangeRecord): Panel => {
+export const endedPanel = (record: ChangeRecord, keepsLog: boolean): Panel => {
   const [kind, title, advice] = ends[record.end];
   const isDone = record.end === 'finished';
   const said = `${record.title.replace(/ \([^)]*\)$/, '')}: ${record.result}.`;
   const facts: readonly Fact[] = [
     ...recordFacts(record),
     ...(isDone ? doneFacts(record) : []),
-    ['Log', `weave-console history show ${record.opened.run}`],
+    ['Log', !keepsLog ? 'not kept after the rehearsal' : `weave-console history show ${record.opened.run}`],
   ];
   return panel(
     kind,
