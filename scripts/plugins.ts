@@ -38,7 +38,10 @@ export const builtinsByRequire: Plugin = {
         : undefined,
     );
     build.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => {
-      const names = Object.keys(process.getBuiltinModule(`node:${path}`) ?? {});
+      // Node 22 still lists fs.F_OK and its like. Node 24 warns when one is read.
+      const names = Object.keys(process.getBuiltinModule(`node:${path}`) ?? {}).filter(
+        (name) => path !== 'fs' || !name.endsWith('_OK'),
+      );
       const exports = names.map(
         (name) => `const _${name} = /* @__PURE__ */ read('${name}'); export { _${name} as ${name} };`,
       );
