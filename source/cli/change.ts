@@ -102,10 +102,10 @@ const change = async (options: Typed & CommonOptions & { readonly reason: string
   const { openConsole } = await import('./open-console.tsx');
   return openConsole(cluster, terminal, {
     opening: isWatch
-      ? { on: 'prime', id: target }
+      ? { screen: 'prime', id: target }
       : isChoice
-        ? { on: 'config' }
-        : { on: 'plan', request: { kind, target, reason, wish } },
+        ? { screen: 'config' }
+        : { screen: 'change', request: { kind, target, reason, wish } },
     resume: resumeCommand(options),
   });
 };
@@ -120,7 +120,7 @@ const resume = async (options: CommonOptions): Promise<number> => {
   refuseReadOnly(cluster);
   const { openConsole } = await import('./open-console.tsx');
   return openConsole(cluster, terminal, {
-    opening: { on: 'lock' },
+    opening: { screen: 'lock' },
     resume: resumeCommand(options),
   });
 };

@@ -31,7 +31,7 @@ export const replay = (snapshot: Snapshot): Connections => {
         return {
           poll: async () => poll,
           read: async () => reading,
-          log: async () => ({ kind: 'failed', at: 0, why: 'A snapshot has no logs.' }),
+          log: async () => ({ kind: 'failed', why: 'A snapshot has no logs.' }),
         };
       },
       retryNow: () => {},

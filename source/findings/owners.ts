@@ -21,11 +21,9 @@ const partition = (context: FindingContext, cut: readonly LostOwner[]): readonly
   const parts = context.quorum.mesh.cliques
     .filter((part) => part.some((id) => involved.has(id)))
     .filter((part, index) => index === 0 || !part.every((id) => clones.has(id)));
-  if (
-    partitionOf(context.reports.filter(({ id }) => parts.some((part) => part.includes(id)))).state !== 'split'
-  )
-    return [];
-  const port = portOf(context, ...parts.flat());
+  const ids = parts.flat();
+  if (partitionOf(context.reports.filter(({ id }) => ids.includes(id))).state !== 'split') return [];
+  const port = portOf(context, ...ids);
   return about(parts.slice(1).flat(), {
     id: 'owner-unreachable',
     title: `SPLIT: ${parts.map(names).join(' | ')}`,

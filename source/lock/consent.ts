@@ -50,11 +50,6 @@ export const loneWords = (record: LockRecord, evidence: readonly Evidence[]): st
   return `Only ${peers} ${on.length === 1 ? 'has' : 'have'} this lock file. ${without} other peers don't.`;
 };
 
-/** Consent, or what is still missing. */
-type Consented<T> = { readonly ok: true; readonly consent: T } | { readonly ok: false; readonly why: string };
-
-const no = (why: string): { readonly ok: false; readonly why: string } => ({ ok: false, why });
-
 /** What a person can take over: the unfinished change, or the unreadable records. */
 export const shownToTakeOver = (decision: Decision, peerLocks: PeerLocks): TakeoverConsent | null => {
   if (decision.kind !== 'left-behind' && decision.kind !== 'broken') return null;
@@ -70,18 +65,13 @@ export const shownToTakeOver = (decision: Decision, peerLocks: PeerLocks): Takeo
   return { locks: [...epochs].map(([id, epoch]) => ({ id, epoch })), broken };
 };
 
-/** To take over, type the first characters of the lock id, or the cluster's name if no record is readable. */
-export const consentToTakeover = (
-  shown: TakeoverConsent,
-  said: { readonly typed: string; readonly reason: string; readonly cluster: string },
-): Consented<TakeoverConsent> => {
+/** To take over, type the first characters of the lock id, or the cluster's name if no record is readable. Null if that was done. */
+export const noTakeover = (shown: TakeoverConsent, said: Record<'typed' | 'reason' | 'cluster', string>) => {
   const word = shown.locks[0]?.id.slice(0, TYPED_LENGTH) ?? said.cluster;
   const what =
     shown.locks.length === 0 ? "the cluster's name" : `the first ${TYPED_LENGTH} characters of the lock's id`;
-  if (said.typed.trim() !== word) return no(`type ${what} (${word}) to take it over`);
-  return said.reason.trim() === ''
-    ? no('give a reason: it is written to every peer')
-    : { ok: true, consent: shown };
+  if (said.typed.trim() !== word) return `type ${what} (${word}) to take it over`;
+  return said.reason.trim() === '' ? 'give a reason: it is written to every peer' : null;
 };
 
 /** Why a person can't continue without the missing peers; null if they can. */
@@ -93,14 +83,15 @@ export const noSurvivors = (decision: Decision): string | null => {
   return decision.have === 0 ? 'no peer can be locked, so there is nobody to go on with' : null;
 };
 
-/** To continue without a majority, type the cluster's name. All missing peers must be unreachable. */
+/** To continue without a majority, type the cluster's name. All missing peers must be unreachable. A text says what is missing. */
 export const consentToSurvivors = (
-  decision: Decision,
-  said: { readonly typed: string; readonly cluster: string },
-): Consented<SurvivorsConsent> => {
-  const why = noSurvivors(decision);
-  if (decision.kind !== 'too-few' || why !== null) return no(why ?? '');
-  if (said.typed.trim() !== said.cluster)
-    return no(`type the cluster's name (${said.cluster}) to go on without the missing peers`);
-  return { ok: true, consent: { missing: [...decision.missing.keys()] } };
+  seen: Decision,
+  typed: string,
+  cluster: string,
+): SurvivorsConsent | string => {
+  const why = noSurvivors(seen);
+  if (seen.kind !== 'too-few' || why !== null) return why ?? '';
+  if (typed.trim() !== cluster)
+    return `type the cluster's name (${cluster}) to go on without the missing peers`;
+  return { missing: [...seen.missing.keys()] };
 };

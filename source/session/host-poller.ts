@@ -89,6 +89,6 @@ export const createHostPoller = (
       return bySystemSsh === undefined ? result : { ...result, bySystemSsh };
     },
     read: () => readHost(link.shell, peer, readHostCommand(peer, salt), clock, raw),
-    log: (lines) => readHostLog(link.shell, peer, clock, lines),
+    log: (lines) => readHostLog(link.shell, peer, lines),
   };
 };

@@ -13,9 +13,9 @@ export type ClusterEvent = ViewChange & {
 
 /** The last log lines of a host's unit, cleaned. They are read only on request. */
 export type LogLines =
-  | { readonly kind: 'asking'; readonly since: Millis }
-  | { readonly kind: 'there'; readonly at: Millis; readonly lines: readonly string[] }
-  | { readonly kind: 'failed'; readonly at: Millis; readonly why: string };
+  | { readonly kind: 'asking' }
+  | { readonly kind: 'there'; readonly lines: readonly string[] }
+  | { readonly kind: 'failed'; readonly why: string };
 
 /** Everything that the screens read. Immutable. */
 export type Model = {

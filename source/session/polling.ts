@@ -12,7 +12,7 @@ export interface HostPoller {
   /** Reads the host's files, its unit and its container. */
   read(): Promise<HostReading>;
   /** Reads the last lines of the unit's log. */
-  log(lines: number): Promise<Exclude<LogLines, { kind: 'asking' }>>;
+  log(lines: number): Promise<LogLines>;
 }
 
 /** The shortest time between two polls, or two readings, of a host. */

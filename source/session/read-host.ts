@@ -32,27 +32,21 @@ export const readHost = async (
     at,
     why: { kind, layer: 'ssh', text: `${peer.host}: ${text}`, answered: true },
   });
-  switch (outcome.kind) {
-    case 'unsent':
-    case 'lost':
-      return { kind: 'none', at, why: outcome.why };
-    case 'killed':
-      return problem('closed', `the command that reads the host was killed by ${clean(outcome.signal, 40)}.`);
-    case 'exited': {
-      if (raw) raw.facts = outcome.stdout;
-      const read = readHostFacts(outcome.stdout, peer.environmentFile);
-      if (read.kind === 'facts') {
-        const { clock: remote } = read.facts;
-        // The clock is the last thing that the host reads.
-        const skew = remote.known ? Math.round(remote.value - ended) : null;
-        return { kind: 'facts', at, facts: read.facts, skew };
-      }
-      if (read.began) return problem('protocol', `${read.why}.`);
-      const output = read.excerpt || withoutSecrets(clean(outcome.stderr.slice(0, 400), 200)) || 'nothing';
-      const reason = meaningOf(outcome.stderr) ?? `exit code ${outcome.code}; it said: ${output}`;
-      return problem('no-shell', `this account can't run commands (${reason}), so the host can't be read.`);
-    }
+  if ('why' in outcome) return { kind: 'none', at, why: outcome.why };
+  if (outcome.kind === 'killed')
+    return problem('closed', `the command that reads the host was killed by ${clean(outcome.signal, 40)}.`);
+  if (raw) raw.facts = outcome.stdout;
+  const read = readHostFacts(outcome.stdout, peer.environmentFile);
+  if (read.kind === 'facts') {
+    const { clock: remote } = read.facts;
+    // The clock is the last thing that the host reads.
+    const skew = remote.known ? Math.round(remote.value - ended) : null;
+    return { kind: 'facts', at, facts: read.facts, skew };
   }
+  if (read.began) return problem('protocol', `${read.why}.`);
+  const output = read.excerpt || withoutSecrets(clean(outcome.stderr.slice(0, 400), 200)) || 'nothing';
+  const reason = meaningOf(outcome.stderr) ?? `exit code ${outcome.code}; it said: ${output}`;
+  return problem('no-shell', `this account can't run commands (${reason}), so the host can't be read.`);
 };
 
 /** Reads the hosts of a change. The reading counts from its start: it may not show what happened since. */
@@ -68,18 +62,15 @@ export const hostReaderOf =
 export const readHostLog = async (
   shell: RemoteShell,
   peer: InventoryPeer,
-  clock: Clock,
   lines: number,
-): Promise<Exclude<LogLines, { kind: 'asking' }>> => {
+): Promise<LogLines> => {
   const outcome = await shell.read(readLogCommand(peer, lines), { maxBytes: LOG_BYTES });
-  const at = clock.now();
   if (succeeded(outcome))
-    return { kind: 'there', at, lines: cleanLines(outcome.stdout, lines, 500).map(withoutSecrets) };
-  const why =
+    return { kind: 'there', lines: cleanLines(outcome.stdout, lines, 500).map(withoutSecrets) };
+  if ('why' in outcome) return { kind: 'failed', why: outcome.why.text };
+  const end =
     outcome.kind === 'exited'
-      ? `journalctl on ${peer.host} ended with exit code ${outcome.code}: ${withoutSecrets(clean(outcome.stderr.slice(0, 600), 300))}`
-      : outcome.kind === 'killed'
-        ? `journalctl on ${peer.host} was killed by ${clean(outcome.signal, 40)}.`
-        : outcome.why.text;
-  return { kind: 'failed', at, why };
+      ? `ended with exit code ${outcome.code}: ${withoutSecrets(clean(outcome.stderr.slice(0, 600), 300))}`
+      : `was killed by ${clean(outcome.signal, 40)}.`;
+  return { kind: 'failed', why: `journalctl on ${peer.host} ${end}` };
 };

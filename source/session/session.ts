@@ -194,7 +194,7 @@ export const openSession = (parts: SessionParts): Session => {
     readLog: (id) => {
       const poller = pollers.get(id);
       if (poller === undefined || model.logs.get(id)?.kind === 'asking') return;
-      setLog(id, { kind: 'asking', since: clock.now() });
+      setLog(id, { kind: 'asking' });
       void poller.log(logLines).then((log) => setLog(id, log));
     },
     setInventory: (next) => {

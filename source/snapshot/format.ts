@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { problemKinds } from '../cluster/connection-problem.ts';
 import { LOCK_BYTES, PEER_ROWS, REPORT_BYTES } from '../cluster/limits.ts';
 import { clean } from '../text/clean.ts';
+import { jsonIn } from '../text/json.ts';
 
 export const SNAPSHOT_FORMAT = 'weave-console-snapshot';
 /** Rises only if an earlier release would misread a file. New fields are optional. */
@@ -77,12 +78,8 @@ export const snapshotText = (taken: Snapshot): string => `${JSON.stringify(taken
 export const parseSnapshot = (raw: string): Snapshot | { readonly why: string } => {
   const foreign = { why: 'it is not a snapshot of weave-console' };
   if (!raw.includes(SNAPSHOT_FORMAT)) return foreign;
-  let value: unknown;
-  try {
-    value = JSON.parse(raw);
-  } catch {
-    return { why: 'it is damaged or cut off. Copy it again' };
-  }
+  const value = jsonIn(raw);
+  if (value === undefined) return { why: 'it is damaged or cut off. Copy it again' };
   const schema = heading.safeParse(value).data?.schema;
   if (schema === undefined) return foreign;
   if (schema > SNAPSHOT_SCHEMA) return { why: `it has format ${schema}. Open it with a newer weave-console` };

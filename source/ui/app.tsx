@@ -2,12 +2,9 @@ import { Box, Text, useApp, useInput, useIsScreenReaderEnabled, usePaste, useWin
 import { memo, useCallback, useEffect, useMemo, useState } from 'react';
 import type { InventoryPeer } from '../cluster/inventory.ts';
 import { memoize } from '../cluster/memoize.ts';
-import type { ChangeRecord } from '../maintenance/record/record.ts';
 import { describeChange } from '../maintenance/words/describe.ts';
 import type { Faults } from '../ports.ts';
-import type { LockView } from '../session/maintenance/lock-view.ts';
-import type { MaintenanceService } from '../session/maintenance/model.ts';
-import type { Model, Session } from '../session/model.ts';
+import type { Model } from '../session/model.ts';
 import type { Questions } from '../ssh/questions.ts';
 import { messageOf } from '../text/words.ts';
 import { type Need, needOf } from './attention.ts';
@@ -39,19 +36,13 @@ import { painter } from './spans.ts';
 import { type Frame, useFrame } from './use-frame.ts';
 import { useLatest } from './use-latest.ts';
 import { useLoginQuestions } from './use-login-questions.ts';
-import { type MaintenanceState, useMaintenance } from './use-maintenance.ts';
+import { type MaintenanceState, type Sources, useMaintenance } from './use-maintenance.ts';
 
-export type AppProps = {
-  readonly session: Session;
+export type AppProps = Sources & {
   /** Without colour, bold and inverse stay. ASCII: only 7-bit characters. */
   readonly options: { readonly color: boolean; readonly ascii: boolean };
   /** Null where there is no demo to break. */
   readonly faults: Faults | null;
-  /** Null for a read-only session: then no key changes anything. */
-  readonly service: MaintenanceService | null;
-  readonly readLock: () => Promise<LockView>;
-  /** The last change of this cluster from this machine, before this console. */
-  readonly lastRecord: ChangeRecord | null;
   readonly onNeed: (need: Need) => void;
   /** The grid by default. */
   readonly opening?: Opening;
@@ -86,9 +77,8 @@ const changeOf = ({ change }: MaintenanceState) => change?.snapshot() ?? null;
 /** The console: reads the models, draws one screen of them, and turns keys into commands. */
 export function App(props: AppProps) {
   const { session, options, faults, service, shownFrame, questions } = props;
-  const opening = props.opening ?? { on: 'grid' };
   const { columns, rows } = useWindowSize();
-  const { state, current, set } = useLatest(startWith(opening));
+  const { state, current, set } = useLatest(startWith(props.opening));
   const { at } = state;
   const under = at.screen === 'dialog' ? state.back.at(-1)?.screen : at.screen;
   const maintenance = useMaintenance(props, under === 'lock');
@@ -201,8 +191,8 @@ export function App(props: AppProps) {
   useEffect(() => (under === 'prime' ? session.pollFast() : undefined), [session, under]);
   // biome-ignore lint/correctness/useExhaustiveDependencies: what the command line asked for is done once.
   useEffect(() => {
-    if (opening.on !== 'plan') return;
-    const { kind, target, reason, wish } = opening.request;
+    if (props.opening?.request === undefined) return;
+    const { kind, target, reason, wish } = props.opening.request;
     void startChange(ui, kind, target, reason, wish).then(() => {
       // Unlike `update`, this keeps the notice that says why.
       if (maintenance.current().change === null) set(home(current(), drawing()));

@@ -18,7 +18,7 @@ import { lockScreen } from './screens/lock.ts';
 import { menuScreen } from './screens/menu.ts';
 import { peerScreen } from './screens/peer.ts';
 import { primeScreen } from './screens/prime.ts';
-import type { Screen } from './screens.ts';
+import type { ScreenOf } from './screens.ts';
 import { blank, type Line, line, paragraph, plainText, span, wrap } from './spans.ts';
 
 /** The screen of the moment. */
@@ -70,7 +70,7 @@ function questionLines(
       wrap(words, room).map((part) => line(part, index === 0 ? 'strong' : 'plain')),
     ),
     ...(about.length > 0 ? [blank] : []),
-    ...(wrong === undefined ? [] : paragraph(wrong, room, 'bad')),
+    ...(wrong === undefined ? [] : paragraph(wrong, room, 'critical')),
   ];
   if (yes) {
     const answers = wrap(wants, room - 3).map((part, index) => [
@@ -95,7 +95,7 @@ function questionLines(
 }
 
 /** A question in the box of the screen that it is about, or in a box of its own. */
-function dialogScreen(scene: ScreenInput, at: Extract<Screen, { screen: 'dialog' }>): Drawing {
+function dialogScreen(scene: ScreenInput, at: ScreenOf<'dialog'>): Drawing {
   const { state, columns } = scene;
   const below = state.back.at(-1);
   const question = questionLines(at.dialog, at, boxRoom(columns));

@@ -1,4 +1,13 @@
+import type { StyledText } from '../cluster/describe.ts';
 import { isPlainAscii, width } from '../text/width.ts';
+
+export const severityGlyph: Readonly<Record<StyledText['tone'], string>> = {
+  critical: '✖',
+  warning: '▲',
+  info: '·',
+  good: '✔',
+  plain: '·',
+};
 
 const signs = '●◐○✔✖▲·▸…─–’“”◌━┃┏┓┗┛█▉▊▋▌▍▎▏';
 const ascii = `#~o+x!.>~--'""c=|====##==--..`;

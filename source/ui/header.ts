@@ -3,10 +3,10 @@ import { describeHealth } from '../findings/index.ts';
 import { isOwned, type LockView, ownerWords } from '../session/maintenance/lock-view.ts';
 import { width } from '../text/width.ts';
 import { ago } from '../text/words.ts';
+import { severityGlyph } from './glyphs.ts';
 import { badgeTone, type Tone } from './palette.ts';
 import type { ScreenInput } from './screen-input.ts';
 import { cell, cutLine, type Line, lineWidth, span } from './spans.ts';
-import { severityGlyph, severityTone } from './words.ts';
 
 /** A part of the first line: its text, then what takes its place where there is less and less room. */
 type Part = { readonly tone: Tone; readonly texts: readonly [string, ...string[]] };
@@ -16,7 +16,7 @@ function lockPart({ lock: { view }, can, change }: ScreenInput): Part {
   const run = change?.run;
   if (run?.ended === null) {
     if (run.lock.kind === 'none') return { tone: 'strong', texts: ['PLAN'] };
-    if (run.lock.kind !== 'held') return { tone: 'bad', texts: [`LOCK ${run.lock.kind.toUpperCase()}`] };
+    if (run.lock.kind !== 'held') return { tone: 'critical', texts: [`LOCK ${run.lock.kind.toUpperCase()}`] };
     return { tone: 'strong', texts: ['CHANGE IN PROGRESS · you hold the lock', 'CHANGE IN PROGRESS'] };
   }
   const part = holderPart(view);
@@ -35,11 +35,11 @@ function holderPart(view: LockView | null): Part {
       // Without a record somebody is just taking or releasing it. So is this console, as its change is over.
       if (view.record === null || view.whose === 'this-console')
         return { tone: 'plain', texts: ['lock busy', 'lock busy', ''] };
-      return { tone: 'warn', texts: [`LOCKED${by}`, 'LOCKED'] };
+      return { tone: 'warning', texts: [`LOCKED${by}`, 'LOCKED'] };
     case 'left-behind':
-      return { tone: 'bad', texts: [`UNFINISHED CHANGE${by}`, 'UNFINISHED'] };
+      return { tone: 'critical', texts: [`UNFINISHED CHANGE${by}`, 'UNFINISHED'] };
     case 'broken':
-      return { tone: 'bad', texts: ['LOCK UNREADABLE', 'LOCK BROKEN'] };
+      return { tone: 'critical', texts: ['LOCK UNREADABLE', 'LOCK BROKEN'] };
     case 'free':
       return { tone: 'plain', texts: ['lock free', 'lock free', ''] };
     default:
@@ -55,7 +55,7 @@ function updated({ model: { view, now, inventory } }: ScreenInput) {
     return span(`checked ${polls.length} of ${view.peers.length}`, 'info');
   const oldest = now - Math.min(now, ...polls);
   const late = oldest > inventory.interval * 2 + 1000;
-  return span(`updated ${ago(Math.max(1000, oldest))}`, late ? 'bad' : 'plain');
+  return span(`updated ${ago(Math.max(1000, oldest))}`, late ? 'critical' : 'plain');
 }
 
 /** The first line of every screen: the cluster, how it is, its quorum, the lock, and how old all this is. */
@@ -65,12 +65,12 @@ export function header(scene: ScreenInput): Line {
   const quorum = describeQuorum(view);
   const sign = severityGlyph[health.tone];
   const healthPart: Part = {
-    tone: severityTone[health.tone],
+    tone: health.tone,
     texts: [`${sign} ${health.text}`, `${sign} ${health.short ?? health.text}`],
   };
   const short = quorum.short ?? quorum.text;
   const quorumPart: Part = {
-    tone: severityTone[quorum.tone],
+    tone: quorum.tone,
     texts: [
       quorum.text,
       short,

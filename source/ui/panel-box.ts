@@ -3,15 +3,14 @@ import { type Box, boxRoom, labelled, spread } from './box.ts';
 import { keyOf } from './commands/change.ts';
 import type { Tone } from './palette.ts';
 import { blank, exactWrap, type Line, line, lineWidth, span } from './spans.ts';
-import { severityTone } from './words.ts';
 
 const boxTone: Readonly<Record<Panel['kind'], Tone>> = {
   plan: 'plain',
   decision: 'plain',
   busy: 'info',
-  warning: 'warn',
-  unknown: 'warn',
-  bad: 'bad',
+  warning: 'warning',
+  unknown: 'warning',
+  bad: 'critical',
   good: 'good',
 };
 
@@ -40,7 +39,7 @@ export function panelBox(panel: Panel, columns: number, field: readonly Line[] |
   const room = boxRoom(columns);
   const drawn = shortDiff(panel.lines, room - 2).flatMap((one, index): readonly Line[] => {
     if (one.text === '') return [blank];
-    const tone: Tone = index === 0 && one.tone === 'plain' ? 'strong' : severityTone[one.tone];
+    const tone: Tone = index === 0 && one.tone === 'plain' ? 'strong' : one.tone;
     const indent = ' '.repeat(one.indent ?? 0);
     if (one.right !== undefined) return [spread([span(indent + one.text, tone)], one.right, room)];
     // Nobody may confirm what isn't all there, so it is never cut.

@@ -30,8 +30,5 @@ export const dialogOf = ({ state: { at } }: ScreenInput): Dialog | null =>
   at.screen === 'dialog' ? at.dialog : null;
 
 /** All changes that this console knows, oldest first. */
-export const recordsOf = ({
-  earlier,
-  change,
-}: Pick<ScreenInput, 'earlier' | 'change'>): readonly ChangeRecord[] =>
+export const recordsOf = ({ earlier, change }: ScreenInput): readonly ChangeRecord[] =>
   withRecord(earlier, change?.log ?? []);

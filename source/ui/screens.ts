@@ -24,6 +24,7 @@ export type Screen = { readonly scroll?: number } & (
 );
 
 export type ScreenName = Screen['screen'];
+export type ScreenOf<Name extends ScreenName> = Extract<Screen, { screen: Name }>;
 
 /** A message above the key bar. */
 type Notice = {
@@ -156,9 +157,7 @@ export const ask =
 
 /** Changes the question that is asked, if one is. */
 export const updateDialog =
-  (
-    change: (at: Extract<Screen, { screen: 'dialog' }>) => Partial<Extract<Screen, { screen: 'dialog' }>>,
-  ): Update =>
+  (change: (at: ScreenOf<'dialog'>) => Partial<ScreenOf<'dialog'>>): Update =>
   (state) =>
     state.at.screen === 'dialog' ? { ...state, at: { ...state.at, ...change(state.at) } } : state;
 
@@ -170,16 +169,7 @@ export const edit =
       ? { ...state, filter: change(state.filter).slice(0, 80), top: 0 }
       : updateDialog(({ text }) => ({ text: change(text).slice(0, 400), wrong: undefined }))(state, reach);
 
-/** Where the console opens: on a screen, or on the plan of a change. `id` is the peer that prime is about, if one is. */
-export type Opening =
-  | { readonly on: 'grid' | 'config' | 'lock' }
-  | { readonly on: 'plan'; readonly request: ChangeRequest }
-  | { readonly on: 'prime'; readonly id: PeerId | null };
+/** Where the console opens: on a screen, or on the plan of a change. */
+export type Opening = Screen & { readonly request?: ChangeRequest };
 
-export const startWith = (opening: Opening): UiState => {
-  const at: Screen =
-    opening.on === 'prime'
-      ? { screen: 'prime', id: opening.id }
-      : { screen: opening.on === 'plan' ? 'change' : opening.on };
-  return at.screen === 'grid' ? start : { ...start, at, back: [start.at] };
-};
+export const startWith = (at?: Screen): UiState => (at ? { ...start, at, back: [start.at] } : start);

@@ -69,10 +69,12 @@ const maxLockAge = (view: LockView | null, peers: number, hasNews: boolean): Mil
   return Math.min(Math.max(5_000, peers * 1_000), view?.kind === 'free' ? 30_000 : 10_000);
 };
 
-type Sources = {
+export type Sources = {
   readonly session: Session;
+  /** Null for a read-only session: then no key changes anything. */
   readonly service: MaintenanceService | null;
   readonly readLock: () => Promise<LockView>;
+  /** The last change of this cluster from this machine, before this console. */
   readonly lastRecord: ChangeRecord | null;
 };
 

@@ -1,11 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { PeerLock } from '../../source/lock/answers.ts';
-import {
-  consentToSurvivors,
-  consentToTakeover,
-  evidence,
-  shownToTakeOver,
-} from '../../source/lock/consent.ts';
+import { consentToSurvivors, evidence, noTakeover, shownToTakeOver } from '../../source/lock/consent.ts';
 import { areEnough, decide, needed, voters } from '../../source/lock/votes.ts';
 import { aRecord, shows } from '../support/lock-record.ts';
 
@@ -138,12 +133,11 @@ describe('a takeover', () => {
 
   it('needs the first six characters of the id and a reason', () => {
     if (shown === null) throw new Error('nothing was shown');
-    const say = (typed: string, reason: string) =>
-      consentToTakeover(shown, { typed, reason, cluster: 'prod' });
-    expect(say('ab12c', 'why')).toMatchObject({ ok: false, why: expect.stringContaining('(ab12cd)') });
-    expect(say('ab12cd', ' ')).toMatchObject({ ok: false, why: expect.stringContaining('reason') });
+    const say = (typed: string, reason: string) => noTakeover(shown, { typed, reason, cluster: 'prod' });
+    expect(say('ab12c', 'why')).toContain('(ab12cd)');
+    expect(say('ab12cd', ' ')).toContain('reason');
     const consent = { locks: [{ id: 'ab12cd-lock', epoch: 2 }], broken: [] };
-    expect(say(' ab12cd ', 'she left')).toEqual({ ok: true, consent });
+    expect([say(' ab12cd ', 'she left'), shown]).toEqual([null, consent]);
   });
 
   it('covers only the epochs that were shown', () => {
@@ -183,7 +177,7 @@ describe('a takeover', () => {
     const onSum = (sum?: string | null) => [broken(sum), free, free];
     const takeover = shownOn(onSum());
     if (takeover === null) throw new Error('nothing was shown');
-    const say = (typed: string) => consentToTakeover(takeover, { typed, reason: 'disk', cluster: 'prod' }).ok;
+    const say = (typed: string) => noTakeover(takeover, { typed, reason: 'disk', cluster: 'prod' }) === null;
     expect([say('ab12cd'), say('prod')]).toEqual([false, true]);
     expect(decideOn(onSum(), { takeover })).toMatchObject({ kind: 'take' });
     for (const sum of ['another sum', null])
@@ -197,13 +191,12 @@ describe('a takeover', () => {
 
 describe('continuing without a majority', () => {
   const agree = (peerLocks: readonly PeerLock[], typed = 'prod') =>
-    consentToSurvivors(decideOn(peerLocks), { typed, cluster: 'prod' });
+    consentToSurvivors(decideOn(peerLocks), typed, 'prod');
 
   it('needs the cluster’s name and covers only the peers shown as missing', () => {
-    for (const typed of ['Prod', 'pro', ''])
-      expect(agree([free, gone], typed)).toMatchObject({ ok: false, why: expect.stringContaining('(prod)') });
+    for (const typed of ['Prod', 'pro', '']) expect(agree([free, gone], typed)).toContain('(prod)');
     const survivors = { missing: ['p2'] };
-    expect(agree([free, gone])).toEqual({ ok: true, consent: survivors });
+    expect(agree([free, gone])).toEqual(survivors);
     expect(decideOn([free, gone], { survivors })).toMatchObject({ kind: 'take', need: 1 });
     expect(decideOn([gone, gone], { survivors })).toMatchObject({ kind: 'too-few' });
     expect(needed(peersOf(5), { missing: ['p4', 'p5'] })).toBe(3);
@@ -224,7 +217,7 @@ describe('continuing without a majority', () => {
     ['no peer is left', [gone, gone]],
     ['there is a majority', [free]],
     ['there is an unfinished change', [left(begun)]],
-  ])('is refused if %s', (_, peerLocks) => expect(agree(peerLocks).ok).toBe(false));
+  ])('is refused if %s', (_, peerLocks) => expect(agree(peerLocks)).toBeTypeOf('string'));
 });
 
 it('shows lease, record, age and running command of each peer as evidence', () => {

@@ -237,7 +237,7 @@ it('cleans what a host says, however its commands end', async () => {
 });
 
 it.each([
-  [exited(0, 'one\ntwo\u001b[31m\nthree\n'), { kind: 'there', at: 1000, lines: ['one', 'two', 'three'] }],
+  [exited(0, 'one\ntwo\u001b[31m\nthree\n'), { kind: 'there', lines: ['one', 'two', 'three'] }],
   [
     exited(1, '', 'No journal files were found.'),
     {

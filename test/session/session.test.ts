@@ -36,7 +36,7 @@ const manualHost = () => {
   const poller: HostPoller = {
     poll: () => new Promise((answer) => polls.push(answer)),
     read: () => new Promise((answer) => readings.push(answer)),
-    log: async () => ({ kind: 'there', at: 1000, lines: ['one', 'two'] }),
+    log: async () => ({ kind: 'there', lines: ['one', 'two'] }),
   };
   return { poller, polls, readings };
 };
@@ -253,7 +253,7 @@ describe('a spare', () => {
           },
           clock.now(),
         ),
-      log: async () => ({ kind: 'failed', at: 0, why: '' }),
+      log: async () => ({ kind: 'failed', why: '' }),
     });
     return { state, pollerOf };
   };

@@ -38,7 +38,7 @@ export const scriptedCluster = (first: World) => {
         ...(await take(readTime, () => host()?.reading ?? facts())),
         at: clock.now(),
       }),
-      log: async () => ({ kind: 'there', at: clock.now(), lines: [] }),
+      log: async () => ({ kind: 'there', lines: [] }),
     };
   };
   const session = openSession({

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../source/disk/clock.ts';
-import { consentToTakeover } from '../../source/lock/consent.ts';
+import { noTakeover } from '../../source/lock/consent.ts';
 import { LOCK_TIMING } from '../../source/lock/state.ts';
 import { createLockClient, type LockClient, type LockStatus } from '../../source/session/lock/lock-client.ts';
 import { hasFlock } from '../support/flock.ts';
@@ -64,10 +64,9 @@ const until = async (found: (status: LockStatus) => boolean): Promise<LockStatus
 
 const takeOver = async (status: LockStatus) => {
   const said = { typed: 'first-', reason: 'she went home', cluster: 'prod' };
-  const agreed = status.takeover && consentToTakeover(status.takeover, said);
-  if (!agreed?.ok) throw new Error('no consent');
+  if (status.takeover === null || noTakeover(status.takeover, said) !== null) throw new Error('no consent');
   const left = status.decision.kind === 'left-behind' ? status.decision.record : null;
-  const takeover = { consent: agreed.consent, step: left?.step ?? null };
+  const takeover = { consent: status.takeover, step: left?.step ?? null };
   for (;;) {
     const taken = await lockClient.acquire(
       request(peers, { who: 'ben@desk', reason: said.reason, takeover }),

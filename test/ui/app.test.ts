@@ -67,7 +67,7 @@ describe('the terminal', () => {
 
   it('shows why a change of the command line is impossible', () => {
     const request = { kind: 'add-peer', target: '10.77.0.12', reason: '' } as const;
-    return withScreen({ opening: { on: 'plan', request } }, (screen) =>
+    return withScreen({ opening: { screen: 'change', request } }, (screen) =>
       screen.sees('This console is read-only.'),
     );
   });

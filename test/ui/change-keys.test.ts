@@ -482,7 +482,10 @@ it.each([
   ['unfinished change', locks.left],
   ['lock unreadable', locks.broken],
 ])('a plan from the command line gives way to the lock screen: %s', async (title, lock) => {
-  const opening = { on: 'plan', request: { kind: 'add-peer', target: host('h6'), reason: '' } } as const;
+  const opening = {
+    screen: 'change',
+    request: { kind: 'add-peer', target: host('h6'), reason: '' },
+  } as const;
   const service = playMaintenance({ lock: async () => lock });
   const screen = openScreen({ model: models.healthy(), columns: 80, rows: 24, service, opening });
   await screen.until((text) => text.includes(`━ ${title}`) && text.includes('your plan was closed'));

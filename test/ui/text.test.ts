@@ -44,7 +44,7 @@ it('turns any text into ASCII of the same width', () => {
 });
 
 it('cuts between and inside pieces, always with a sign, and never too wide', () => {
-  const parts = [span('abc'), span('def', 'bad'), span('宇宙')];
+  const parts = [span('abc'), span('def', 'critical'), span('宇宙')];
   expect([10, 7, 6, 3].map((columns) => plainText(cutLine(parts, columns)))).toEqual([
     'abcdef宇宙',
     'abcdef…',
@@ -62,7 +62,13 @@ it('cuts between and inside pieces, always with a sign, and never too wide', () 
 });
 
 it('paints neighbours of one tone as one, and keeps only bold and inverse without colour', () => {
-  const parts = [span('a', 'good'), span('b', 'good'), span('c'), span('d', 'bad'), span('e', 'badge-red')];
+  const parts = [
+    span('a', 'good'),
+    span('b', 'good'),
+    span('c'),
+    span('d', 'critical'),
+    span('e', 'badge-red'),
+  ];
   const paint = (color: boolean) => painter({ color, ascii: false })(parts).replaceAll('\u001B', '^');
   expect(paint(true)).toBe('^[32mab^[39mc^[1m^[31md^[39m^[22m^[41m^[97me^[39m^[49m');
   expect(paint(false)).toBe('abc^[1md^[22m^[7me^[27m');

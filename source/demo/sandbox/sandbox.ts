@@ -1,9 +1,28 @@
 import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { standIns } from '../commands/index.ts';
+import type { StandIn } from '../commands/command.ts';
+import { curl } from '../commands/curl.ts';
+import { docker } from '../commands/docker.ts';
+import { aptCache, getent, hostname, ip, iptables, journalctl } from '../commands/host.ts';
+import { systemctl } from '../commands/systemctl.ts';
+import { weave } from '../commands/weave.ts';
 import { HostFiles } from '../machine/files.ts';
 import type { Release } from '../releases.ts';
 import { plainScripts, standInScript } from './scripts.ts';
+
+/** The programs of a host that the demo replaces. All others are the real ones of this machine. */
+export const standIns: Readonly<Record<string, StandIn>> = {
+  'apt-cache': aptCache,
+  curl,
+  docker,
+  getent,
+  hostname,
+  ip,
+  iptables,
+  journalctl,
+  systemctl,
+  weave,
+};
 
 /** Writes the programs that all hosts share. `path`: PATH of this machine. */
 export const writePrograms = (folder: string, path: string, release: Release): void => {

@@ -27,7 +27,7 @@ import { asRoot } from '../checks/hosts.ts';
 import { hostIn } from '../checks/known-hosts.ts';
 import { unitDisabled, unitLoaded } from '../checks/service.ts';
 import { unitCopied, unitFitsThere, unitReplaceable, unitWorks } from '../checks/unit-files.ts';
-import { type Plan, type Step, step } from './procedure.ts';
+import { type Plan, type Step, sends, step } from './procedure.ts';
 
 const MARK: FilePart = { text: BYTE_ORDER_MARK, shown: '(byte order mark)', sets: null };
 
@@ -99,7 +99,7 @@ export const fileStep = (
         nothingHidden(source, diff),
       ]),
     ],
-    action: { kind: 'command', command, unchanged: editUnchanged },
+    action: sends(command, editUnchanged),
     after: [fileWritten(id, written)],
     undo: (world) =>
       hostIn(world, id).facts?.file.state === 'missing'
@@ -146,7 +146,7 @@ export const unitStep = (
         ? [unitWorks(host)]
         : [unitReplaceable(from, id), unitFitsThere(from, host), nothingHidden(from, diff)]),
     ],
-    action: { kind: 'command', command, unchanged: editUnchanged },
+    action: sends(command, editUnchanged),
     after: [from === null ? unitLoaded(id) : unitCopied(from, id, diff)],
     undo: (world) =>
       hostIn(world, id).unit?.load === 'not-found'
@@ -167,7 +167,7 @@ export const disableStep = (
     title: `Disable weave at boot on ${id}`,
     on: id,
     before: [...asRoot(id), ...before],
-    action: { kind: 'command', command: () => unitDisable(target) },
+    action: sends(() => unitDisable(target)),
     after: [unitDisabled(id, { orAway })],
     undo: `systemctl enable ${unitName(target.unit)} on ${id}.`,
     ...given,
@@ -185,14 +185,10 @@ export const retireStep = ({ target, id: run }: Pick<Plan, 'target' | 'id'>): St
     file: target.environmentFile,
     optional: 'only if the host will be deleted or reinstalled',
     before: asRoot(id),
-    action: {
-      kind: 'command',
-      command: (world) => {
-        const digest = hostIn(world, id).facts?.file.digest;
-        return digest ? retireEnvironmentFile(target, digest, run) : null;
-      },
-      unchanged: editUnchanged,
-    },
+    action: sends((world) => {
+      const digest = hostIn(world, id).facts?.file.digest;
+      return digest ? retireEnvironmentFile(target, digest, run) : null;
+    }, editUnchanged),
     after: [fileRetired(id)],
     undo: `On ${id}, rename it back from ${target.environmentFile}.weave-console-${run}.`,
   });

@@ -15,7 +15,7 @@ import { markedNames, unmarked } from '../checks/marks.ts';
 import { answers } from '../checks/peers.ts';
 import { reportsOf } from '../checks/reports.ts';
 import { fileEdit } from './file-steps.ts';
-import { onEachPeer, type Plan, type Step, step } from './procedure.ts';
+import { onEachPeer, type Plan, type Step, sends, step } from './procedure.ts';
 
 /** Adds the target to PEERS on one member, or removes it. An added peer also loses its mark as a removed one. */
 export const listStep = (
@@ -52,15 +52,11 @@ export const listStep = (
     takesNotes: (world): Notes =>
       away.includes(on) || awayNow(world, [on]).length === 0 ? {} : { away: [...away, on] },
     before: [fileEditable(on)],
-    action: {
-      kind: 'command',
-      command: (world) => {
-        const write = command(world);
-        const marked = how === 'add' ? markedNames(world, on, id) : [];
-        return write === null || marked.length === 0 ? write : thenRemoveMarks(write, peer, marked);
-      },
-      unchanged: editUnchanged,
-    },
+    action: sends((world) => {
+      const write = command(world);
+      const marked = how === 'add' ? markedNames(world, on, id) : [];
+      return write === null || marked.length === 0 ? write : thenRemoveMarks(write, peer, marked);
+    }, editUnchanged),
     after: [fileLists(on, wanted), ...(how === 'add' ? [unmarked(on, id)] : [])],
     undo: `On ${on}, copy ${peer.environmentFile}.weave-console-${run} back.`,
   });
@@ -107,10 +103,7 @@ export const connectStep = (peer: InventoryPeer, address: PeerId): Step =>
     optional: 'harmless, the next restart does the same',
     needsReadingOf: [],
     before: [answers(peer.address)],
-    action: {
-      kind: 'command',
-      command: () => (isWeaveAddress(address) ? weaveConnect(peer, address) : null),
-    },
+    action: sends(() => (isWeaveAddress(address) ? weaveConnect(peer, address) : null)),
     after: [inTargets(peer.address, address)],
     undo: `weave forget ${address} on ${peer.address}.`,
   });
@@ -126,10 +119,7 @@ const forgetStep = (peer: InventoryPeer, id: PeerId, notes: Notes): Step => {
     optional: `harmless, weave keeps looking for ${id} until its next restart`,
     needsReadingOf: [],
     before: [answers(on), addressPlain(strings)],
-    action: {
-      kind: 'command',
-      command: () => (strings.every(isWeaveAddress) ? weaveForget(peer, strings) : null),
-    },
+    action: sends(() => (strings.every(isWeaveAddress) ? weaveForget(peer, strings) : null)),
     after: [forgotten(on, id, strings)],
     undo: `weave connect ${strings.join(' ')} on ${on}.`,
   });

@@ -13,7 +13,7 @@ import { awayNow, hostIn } from '../checks/known-hosts.ts';
 import { answers, everyoneAnswers, namesUnique, sameSettings } from '../checks/peers.ts';
 import { atMostOneRing, quorumFits, selfRecognised, withoutAbsent } from '../checks/prime.ts';
 import { holds, reportsOf } from '../checks/reports.ts';
-import { finalCheck, idsOf, type Plan, preCheck, type Recipe, type Step, step } from './procedure.ts';
+import { finalCheck, idsOf, type Plan, preCheck, type Recipe, type Step, sends, step } from './procedure.ts';
 
 const ringThere = (ids: readonly PeerId[]): Check =>
   check('ring-there', 'Addresses are allocated, and all reachable peers agree', (world) => {
@@ -72,7 +72,7 @@ export const primeStep = (target: InventoryPeer, ids: readonly PeerId[], given: 
     on: id,
     needsReadingOf: [],
     before: [answers(id)],
-    action: { kind: 'command', command: () => weavePrime(target), unchanged: primeUnasked },
+    action: sends(() => weavePrime(target), primeUnasked),
     after: [answers(id), ringThere(ids)],
     timeout: Number.POSITIVE_INFINITY,
     undo: 'Nothing to undo. Priming again does no harm.',

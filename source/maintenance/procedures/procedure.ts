@@ -24,6 +24,14 @@ type Action =
   /** `when`: what the person confirms, e.g. `the reboot has begun`. */
   | { readonly kind: 'human'; readonly instruction: string; readonly when: string };
 
+type Sending = Extract<Action, { kind: 'command' }>;
+
+export const sends = (command: Sending['command'], unchanged?: readonly number[]): Sending => ({
+  kind: 'command',
+  command,
+  unchanged,
+});
+
 /** What can't be undone is confirmed by a typed word. */
 type Confirm = { readonly kind: 'key' } | { readonly kind: 'type'; readonly word: string };
 

@@ -12,7 +12,7 @@ import { containersTold, staysDown, unitDisabled } from '../checks/service.ts';
 import { dockerFits } from '../checks/start.ts';
 import { disableStep, retireStep } from './file-steps.ts';
 import { forgetSteps, targetNotes } from './list-steps.ts';
-import { finalCheck, idsOf, type Plan, preCheck, type Recipe, step } from './procedure.ts';
+import { finalCheck, idsOf, type Plan, preCheck, type Recipe, sends, step } from './procedure.ts';
 
 const notesOf = (world: World, ids: readonly PeerId[], id: PeerId): Notes => {
   const { report, facts } = hostIn(world, id);
@@ -74,7 +74,7 @@ export const removePeer = (plan: Plan): Recipe => {
           unitDisabled(id),
           staysDown(id),
         ],
-        action: { kind: 'command', command: () => weaveReset(target) },
+        action: sends(() => weaveReset(target)),
         after: [handedOver(id, ids), gone(id, ids), nothingLeft(id), unitDisabled(id)],
         timeout: 60_000,
         stableFor: 30_000,

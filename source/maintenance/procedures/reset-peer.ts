@@ -41,6 +41,7 @@ import {
   preCheck,
   type Recipe,
   type Step,
+  sends,
   step,
 } from './procedure.ts';
 import { canJoin, starting, startStep, stopStep } from './restart-steps.ts';
@@ -121,11 +122,7 @@ export const resetPeer = (plan: Plan): Recipe => {
           ...(member ? [] : [unitDisabled(id)]),
           lockedThere(id),
         ],
-        action: {
-          kind: 'command',
-          command: () => weaveWipe(target),
-          unchanged: [weaveRunsThere],
-        },
+        action: sends(() => weaveWipe(target), [weaveRunsThere]),
         after: [nothingLeft(id)],
         timeout: 60_000,
         confirm: { kind: 'type', word: notes.word?.[0] ?? id },
@@ -167,15 +164,11 @@ const unmarkStep = (peer: InventoryPeer, id: PeerId): Step => {
     why: 'Its stale data is gone, so nobody needs a warning any more.',
     optional: `a peer with the mark keeps warning of ${id}`,
     before: [...asRoot(on), lockedThere(on)],
-    action: {
-      kind: 'command',
-      command: (world) => {
-        const noted = (world.notes[`name:${id}`] ?? []).filter(isPeerName);
-        const names = [...new Set([...markedNames(world, on, id), ...noted])];
-        return names.length === 0 ? null : removeMarks(peer, names);
-      },
-      unchanged: marksUnchanged,
-    },
+    action: sends((world) => {
+      const noted = (world.notes[`name:${id}`] ?? []).filter(isPeerName);
+      const names = [...new Set([...markedNames(world, on, id), ...noted])];
+      return names.length === 0 ? null : removeMarks(peer, names);
+    }, marksUnchanged),
     after: [unmarked(on, id)],
     undo: 'Nothing to undo: the mark is only a warning.',
   });

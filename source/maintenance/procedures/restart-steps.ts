@@ -29,7 +29,7 @@ import {
 } from '../checks/service.ts';
 import { notedUpdate, startFailed, willStillStart } from '../checks/start.ts';
 import { unitReadsList } from '../checks/unit-files.ts';
-import { type Step, step } from './procedure.ts';
+import { type Step, sends, step } from './procedure.ts';
 
 /** The peer that restarts, and the others. */
 export type Restart = {
@@ -63,16 +63,13 @@ export const canJoin = ({ peer, peer: { address: id }, others, absent = [] }: Re
 ];
 
 /** It will come back as the same peer, with its addresses. */
-export const canComeBack = ({ peer, others, absent }: Restart): readonly Check[] => {
-  const id = peer.address;
-  return [
-    ...asRoot(id),
-    ...canJoin({ peer, others, absent }),
-    whereOthers(others, onlyInPlan(encryptsAsOthers(id, others))),
-    ringKept(id, others),
-    notRemoved(id),
-  ];
-};
+export const canComeBack = ({ peer, peer: { address: id }, others, absent }: Restart): readonly Check[] => [
+  ...asRoot(id),
+  ...canJoin({ peer, others, absent }),
+  whereOthers(others, onlyInPlan(encryptsAsOthers(id, others))),
+  ringKept(id, others),
+  notRemoved(id),
+];
 
 export const canStop = ({ peer, others }: Restart): readonly Check[] => [
   othersOwn(peer.address, others),
@@ -129,7 +126,7 @@ export const stopStep = (restart: Restart, given: Pick<Step, 'before'> & Partial
     title: `Stop weave on ${id}`,
     why: 'It keeps its addresses and its data. Its containers lose the weave network until it is back.',
     on: id,
-    action: { kind: 'command', command: () => unitStop(peer) },
+    action: sends(() => unitStop(peer)),
     after: [stoppedThere(id), outOfSight(id, others)],
     timeout: 90_000,
     undo: `systemctl start ${unitName(peer.unit)} on ${id}.`,
@@ -163,7 +160,7 @@ const workStep = (restart: Restart, noted: Notes): Step => {
 export const starting = (peer: InventoryPeer, command = unitEnableNow) => ({
   title: `Start weave on ${peer.address}`,
   on: peer.address,
-  action: { kind: 'command', command: () => command(peer) } as const,
+  action: sends(() => command(peer)),
   hopeless: startFailed(peer.address),
   timeout: 90_000,
 });

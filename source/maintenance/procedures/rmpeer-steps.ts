@@ -20,7 +20,7 @@ import { asRoot } from '../checks/hosts.ts';
 import { awayNow, hostIn, typedName } from '../checks/known-hosts.ts';
 import { earlierEnded, marked } from '../checks/marks.ts';
 import { unitDisabled } from '../checks/service.ts';
-import { idsOf, onEachPeer, type Step, step } from './procedure.ts';
+import { idsOf, onEachPeer, type Step, sends, step } from './procedure.ts';
 
 /** `id`: the dead host, or an old peer name that no host has. */
 type Removal = {
@@ -58,16 +58,12 @@ export const markStep = ({ run, id }: Removal, peer: InventoryPeer, notes: Notes
       : (world) => (hasDied(world) ? `only if weave on ${on} is dead, too: check its console` : null),
     takesNotes: (world): Notes => (hasDied(world) ? { away: [...away, on] } : {}),
     before: asRoot(on),
-    action: {
-      kind: 'command',
-      command: (world) => {
-        const { name: [name] = [], executor: [executor] = [], nickname: [nickname = ''] = [] } = world.notes;
-        return name === undefined || !isPeerName(name) || executor === undefined || !isWeaveAddress(executor)
-          ? null
-          : addMark(peer, { name, address: isPeerName(id) ? NO_HOST : id, nickname, run, executor });
-      },
-      unchanged: marksUnchanged,
-    },
+    action: sends((world) => {
+      const { name: [name] = [], executor: [executor] = [], nickname: [nickname = ''] = [] } = world.notes;
+      return name === undefined || !isPeerName(name) || executor === undefined || !isWeaveAddress(executor)
+        ? null
+        : addMark(peer, { name, address: isPeerName(id) ? NO_HOST : id, nickname, run, executor });
+    }, marksUnchanged),
     after: [marked(on, run)],
     undo: `Delete its line in ${peer.stateDir}/reclaimed on ${on}, but only if rmpeer did not run.`,
   });

@@ -22,7 +22,7 @@ import {
   scriptThere,
   type Target,
 } from '../checks/upgrade.ts';
-import { idsOf, onEachPeer, type Step, step } from './procedure.ts';
+import { idsOf, onEachPeer, type Step, sends, step } from './procedure.ts';
 import type { Goal } from './upgrade-goal.ts';
 
 /** `donors`: hosts that may have the script or the images. */
@@ -65,7 +65,7 @@ const placeStep = (peer: InventoryPeer, { goal, target, donors }: Supply): Step 
           : `No host that answers has the script from ${goal.from}. Pause, then start anew with upgrade --from.`,
       ),
     ],
-    action: { kind: 'command', command, unchanged: [leftAsItWas] },
+    action: sends(command, [leftAsItWas]),
     after: [scriptThere([peer.address], target)],
     undo: 'Nothing to undo: weave.new is not in use.',
   });
@@ -120,7 +120,7 @@ const copyStep = (peer: InventoryPeer, { target, donors }: Supply, index: number
           : `No host has ${imagesFor(own, target).join(', ')} for ${own.architecture}. Bring them to ${id} with docker load.`;
       }),
     ],
-    action: { kind: 'command', command, unchanged: [leftAsItWas] },
+    action: sends(command, [leftAsItWas]),
     after: [imagesThere([id], target)],
     undo: unused,
   });

@@ -20,6 +20,7 @@ import {
   preCheck,
   type Recipe,
   type Step,
+  sends,
   step,
 } from './procedure.ts';
 
@@ -92,7 +93,7 @@ const enableStep = (host: InventoryPeer, notes: Notes): Step => {
     why: 'Else weave stays down after a reboot. Nothing starts now.',
     optional: whySkip(host, notes),
     before: [...asRoot(id), canBeEnabled(id)],
-    action: { kind: 'command', command: () => unitEnable(host) },
+    action: sends(() => unitEnable(host)),
     after: [startsWithHost(id, { enabling: true })],
     undo: `systemctl disable ${unitName(host.unit)} on ${id}.`,
   });

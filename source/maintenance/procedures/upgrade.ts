@@ -37,6 +37,7 @@ import {
   preCheck,
   type Recipe,
   type Step,
+  sends,
   step,
 } from './procedure.ts';
 import { allWell, canComeBack, canStop, comeBackStep, type Restart, stopStep } from './restart-steps.ts';
@@ -88,11 +89,10 @@ const turnSteps = (turn: Turn, target: Target, supplied: readonly PeerId[]): rea
     why: 'The other script stays beside it.',
     on: id,
     before: [mandatory(stoppedThere(id)), scriptThere([id], target), lockedThere(id)],
-    action: {
-      kind: 'command',
-      command: (world) => swapScript(peer, target.place, scriptOn(world, id, target).digest),
-      unchanged: [leftAsItWas],
-    },
+    action: sends(
+      (world) => swapScript(peer, target.place, scriptOn(world, id, target).digest),
+      [leftAsItWas],
+    ),
     after: [scriptInstalled(id, target), unlessArrived(id, target, containerGone(id))],
     undo: '',
   });

@@ -1,7 +1,7 @@
 import type { Inventory, InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { hostsFor, lockMembers } from '../../cluster/members.ts';
 import { isPeerName } from '../../commands/weave.ts';
-import { consentToTakeover, loneWords } from '../../lock/consent.ts';
+import { loneWords, noTakeover } from '../../lock/consent.ts';
 import {
   type ChangeKind,
   changeWords,
@@ -139,7 +139,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       const { id } = taken.lock.report().record;
       const procedure = procedureFor(change, id, hosts);
       const first = openRun(id, procedure, clock.now(), decided);
-      return { ok: true, maintenance: startChange(parts, taken.lock, procedure, first) };
+      return { ok: true, maintenance: startChange(parts, taken.lock, first) };
     },
     resume: async (shown, consent) => {
       const { status, view } = await readLock(shown.target);
@@ -184,7 +184,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       if (!taken.ok) return taken;
       const procedure = procedureFor({ kind, target, reason, goal }, id, hosts);
       const first = resumeRun(record, procedure, clock.now());
-      return { ok: true, maintenance: startChange(parts, taken.lock, procedure, first, record) };
+      return { ok: true, maintenance: startChange(parts, taken.lock, first, record) };
     },
     breakLock: async (shown, typed, reason, consent) => {
       const { status, view } = await readLock();
@@ -195,11 +195,11 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       const [before, now] = [recordOf(shown), recordOf(view)];
       if (before?.id !== now?.id || before?.epoch !== now?.epoch) return refuse(outdated, view);
       const { cluster } = session.snapshot().view;
-      const agreed = consentToTakeover(takeover, { typed, reason, cluster });
-      if (!agreed.ok) return refuse(agreed.why, view);
+      const wrong = noTakeover(takeover, { typed, reason, cluster });
+      if (wrong !== null) return refuse(wrong, view);
       const request = requestOf('break-lock', [], { target: null, reason });
       const taken = await take(
-        { ...request, takeover: { consent: agreed.consent, step: null } },
+        { ...request, takeover: { consent: takeover, step: null } },
         { forbidden: null, consent },
       );
       if (!taken.ok) return taken;

@@ -39,14 +39,13 @@ const isPeerAfter: Readonly<Record<string, boolean>> = {
 export const startChange = (
   parts: ServiceParts,
   lock: HeldLock,
-  procedure: Procedure,
   first: Next,
   left?: LockRecord,
 ): Maintenance => {
   const { session, clock, who, host, version } = parts;
-  const { id } = first[0];
   const { view } = session.snapshot();
   const { record } = lock.report();
+  const [{ id, procedure }] = first;
   const { kind, target } = procedure;
   const missing = goneWithout(record);
   const journal = parts.openJournal(id);

@@ -38,9 +38,9 @@ export const takeLock = async (
   if (consent !== undefined) {
     const { seen, typed } = consent;
     if (forbidden !== null) return refuseNow(sentence(forbidden), seen);
-    const agreed = consentToSurvivors(seen, { typed, cluster: request.cluster });
-    if (!agreed.ok) return refuseNow(sentence(agreed.why), seen);
-    wanted = { ...request, survivors: agreed.consent };
+    const agreed = consentToSurvivors(seen, typed, request.cluster);
+    if (typeof agreed === 'string') return refuseNow(sentence(agreed), seen);
+    wanted = { ...request, survivors: agreed };
   }
   const started = clock.now();
   for (;;) {

@@ -20,9 +20,9 @@ const shareLines = (shares: readonly Share[], columns: number): readonly Line[] 
     const { share, size, known } = owner;
     return [
       span(`   ${cell(ownerName(owner), label)}  `),
-      span(bar(share, room), known ? 'good' : 'bad'),
+      span(bar(share, room), known ? 'good' : 'critical'),
       span(`  ${percent(share).padStart(4)}  ${count(size).padStart(9)}`),
-      span(known ? '' : '  unreachable', 'bad'),
+      span(known ? '' : '  unreachable', 'critical'),
     ];
   });
 };
@@ -36,7 +36,7 @@ export function addressesScreen(scene: ScreenInput): Drawing {
   const heading = (ring: RingVersion): readonly Line[] =>
     rings.length === 1
       ? [line(` All ${ring.observers.length} peers that answer agree.`, 'good')]
-      : labelled(' ', `${holders(ring)} say:`, columns - 1, 'bad');
+      : labelled(' ', `${holders(ring)} say:`, columns - 1, 'critical');
   return page(scene, 'addresses', {
     title: `ADDRESSES ${range ?? ''}${rangeSize === null ? '' : `, ${count(rangeSize)} in all`}`,
     lines:

@@ -13,18 +13,18 @@ import { keyBar } from '../key-bar.ts';
 import type { Tone } from '../palette.ts';
 import { panelBox } from '../panel-box.ts';
 import { dialogOf, type ScreenInput } from '../screen-input.ts';
-import type { Screen } from '../screens.ts';
+import type { ScreenOf } from '../screens.ts';
 import { blank, type Line, line, span } from '../spans.ts';
 
 const signs: Readonly<Record<Stage['phase'], readonly [sign: string, tone: Tone]>> = {
   waiting: ['·', 'plain'],
   checking: ['▸', 'strong'],
-  blocked: ['▲', 'warn'],
+  blocked: ['▲', 'warning'],
   ready: ['▸', 'strong'],
   running: ['▸', 'strong'],
   verifying: ['▸', 'strong'],
-  uncertain: ['?', 'warn'],
-  failed: ['✖', 'bad'],
+  uncertain: ['?', 'warning'],
+  failed: ['✖', 'critical'],
   done: ['✔', 'good'],
   skipped: ['–', 'plain'],
 };
@@ -58,7 +58,7 @@ function checkLines(model: MaintenanceModel, columns: number): readonly Line[] {
   const phase = model.run.phases[model.run.at];
   const checks = phase !== undefined && 'checks' in phase ? phase.checks : [];
   const open = checks.filter(({ level }) => level !== 'pass');
-  const tones = { pass: 'good', warn: 'warn', block: 'bad', unknown: 'info' } as const;
+  const tones = { pass: 'good', warn: 'warning', block: 'critical', unknown: 'info' } as const;
   const marks = { pass: ' ✔ ', warn: ' ▲ ', block: ' ✖ ', unknown: ' ? ' };
   return [
     line(' CHECKS', 'strong'),
@@ -78,7 +78,7 @@ function factLines({ model: { view }, columns }: ScreenInput, run: Run, panel: P
   const passed = isAsked ? phase.checks.filter(({ level }) => level === 'pass').length : 0;
   const say = (text: string, tone?: Tone) => labelled(' ', text, boxWidth(columns) + 1, tone);
   return [
-    ...(danger ? say(`✖ ${danger.title}. ${danger.because} ${danger.remedy}`, 'bad') : []),
+    ...(danger ? say(`✖ ${danger.title}. ${danger.because} ${danger.remedy}`, 'critical') : []),
     ...(passed > 0 ? [line(` ✔ ${plural(passed, 'check')} passed just now (v)`, 'good')] : []),
     ...panel.below.flatMap((text) => say(text)),
   ];
@@ -87,7 +87,7 @@ function factLines({ model: { view }, columns }: ScreenInput, run: Run, panel: P
 /** The change: what to decide or to wait for, the steps beside it, and below it what was opened. `field`: a question about it. */
 export function changeScreen(
   scene: ScreenInput,
-  at: Extract<Screen, { screen: 'change' }>,
+  at: ScreenOf<'change'>,
   field: readonly Line[] | null = null,
 ): Drawing {
   const { change: model, panel, columns } = scene;

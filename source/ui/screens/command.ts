@@ -2,15 +2,14 @@ import { commandSections } from '../../maintenance/words/commands.ts';
 import type { Drawing } from '../drawing.ts';
 import type { Tone } from '../palette.ts';
 import type { ScreenInput } from '../screen-input.ts';
-import type { Screen } from '../screens.ts';
+import type { ScreenOf } from '../screens.ts';
 import { blank, exactWrap, type Line, plainText, span, wrap } from '../spans.ts';
-import { severityTone } from '../words.ts';
 import { page } from './page.ts';
 
 /** What is sent, on a page that can be searched. `field`: the text to search for, while it is typed. */
 export function commandScreen(
   scene: ScreenInput,
-  { scroll, search = '', match = 0 }: Extract<Screen, { screen: 'command' }>,
+  { scroll, search = '', match = 0 }: ScreenOf<'command'>,
   field: readonly Line[] | null = null,
 ): Drawing {
   const { change, columns } = scene;
@@ -30,7 +29,7 @@ export function commandScreen(
       add(section.title, wrap(section.title, columns - 2), 0, 'strong');
     }
     for (const { text, keep, tone, indent = 0 } of section.lines)
-      add(text, (keep ? exactWrap : wrap)(text, columns - indent - 2), indent, severityTone[tone]);
+      add(text, (keep ? exactWrap : wrap)(text, columns - indent - 2), indent, tone);
   }
   const found =
     matches.length === 0 ? 'not found' : `${Math.min(match + 1, matches.length)} of ${matches.length}`;

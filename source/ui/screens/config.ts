@@ -12,7 +12,7 @@ import { blank, cell, type Line, type Span, span } from '../spans.ts';
 import { page } from './page.ts';
 
 const signs = { ok: '✔', problem: '▲', unknown: '?' } as const;
-const tones: Readonly<Record<keyof typeof signs, Tone>> = { ok: 'good', problem: 'warn', unknown: 'info' };
+const tones: Readonly<Record<keyof typeof signs, Tone>> = { ok: 'good', problem: 'warning', unknown: 'info' };
 
 /** Columns of a cell: a sign, a word, and a gap. */
 const cellWidth = 12;

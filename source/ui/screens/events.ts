@@ -4,9 +4,9 @@ import { changeMarkdown, changePage } from '../../maintenance/words/record.ts';
 import { plural } from '../../text/words.ts';
 import { labelled } from '../box.ts';
 import type { Drawing } from '../drawing.ts';
+import { severityGlyph } from '../glyphs.ts';
 import { recordsOf, type ScreenInput } from '../screen-input.ts';
 import { type Line, line, span } from '../spans.ts';
-import { severityGlyph, severityTone } from '../words.ts';
 import { page } from './page.ts';
 
 /** HH:MM of a wall clock, in local time. */
@@ -15,7 +15,7 @@ const timeOfDay = (wall: number): string => new Date(wall).toTimeString().slice(
 /** One thing that changed: when, and what. */
 export const eventLine = ({ wall, severity, text }: Happening): Line => [
   span(`   ${timeOfDay(wall)}   `),
-  span(`${severityGlyph[severity]} `, severityTone[severity]),
+  span(`${severityGlyph[severity]} `, severity),
   span(text),
 ];
 

@@ -8,9 +8,9 @@ import { type Box, boxRoom, labelled, spread } from '../box.ts';
 import { fixOf } from '../commands/index.ts';
 import { whyNotNow } from '../commands/start.ts';
 import type { Drawing } from '../drawing.ts';
+import { severityGlyph } from '../glyphs.ts';
 import type { ScreenInput } from '../screen-input.ts';
 import { blank, indented, type Line, line, paragraph, span, wrap } from '../spans.ts';
-import { severityGlyph, severityTone } from '../words.ts';
 import { page } from './page.ts';
 
 /** How long this console has seen a finding about one peer. A peer is down since it fell silent, before weave notices. */
@@ -29,7 +29,7 @@ export function findingLines(
   target: PeerId | null,
   airy = false,
 ): readonly Line[] {
-  const tone = severityTone[finding.severity];
+  const tone = finding.severity;
   const [title = '', ...rest] = wrap(finding.title, columns - 10);
   const fix = fixOf(scene, finding);
   const remedy = remedyNow(scene.lock.view, finding, (id) => nameOf(scene.model.view, id), {
@@ -72,7 +72,7 @@ export function findingBox(scene: ScreenInput, room: number, target: PeerId | nu
   const airy = findingLines(scene, worst, columns, target, true);
   const lines = airy.length <= room ? airy : findingLines(scene, worst, columns, target).slice(0, room);
   const title = findings.length === 1 ? '1 finding' : `1 of ${findings.length} findings (f)`;
-  return { title, tone: severityTone[worst.severity], lines };
+  return { title, tone: worst.severity, lines };
 }
 
 export function findingsScreen(scene: ScreenInput): Drawing {

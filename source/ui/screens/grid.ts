@@ -66,7 +66,7 @@ function recentEvents({ model: { events }, columns }: ScreenInput, room: number)
 function changeLine(scene: ScreenInput): Line {
   const { view } = scene.lock;
   if (scene.change?.run.ended === null) return blank;
-  if (isOwned(view)) return line(` ▲ ${lockLine(view, (id) => nameOf(scene.model.view, id))}`, 'warn');
+  if (isOwned(view)) return line(` ▲ ${lockLine(view, (id) => nameOf(scene.model.view, id))}`, 'warning');
   const last = recordsOf(scene).at(-1);
   return last === undefined
     ? blank

@@ -6,11 +6,11 @@ import { width } from '../../text/width.ts';
 import { labelled } from '../box.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenInput } from '../screen-input.ts';
-import type { Screen } from '../screens.ts';
+import type { ScreenOf } from '../screens.ts';
 import { blank, cell, indented, type Line, line, type Span, span } from '../spans.ts';
 import { page } from './page.ts';
 
-const [starting, broken] = [span('◐  ', 'warn'), span('✖  ', 'bad')];
+const [starting, broken] = [span('◐  ', 'warning'), span('✖  ', 'critical')];
 
 /** One direction of a link, as a cell of the table. */
 export const linkSign: Readonly<Record<LinkState, Span>> = {
@@ -25,8 +25,8 @@ export const linkSign: Readonly<Record<LinkState, Span>> = {
 
 export const linkLegend: Line = [
   span('● linked', 'good'),
-  span('  ◐ starting', 'warn'),
-  span('  ✖ no link', 'bad'),
+  span('  ◐ starting', 'warning'),
+  span('  ✖ no link', 'critical'),
   span('  ? unknown', 'info'),
 ];
 
@@ -85,7 +85,7 @@ function groupLines({ model: { view }, columns }: ScreenInput): readonly Line[] 
 }
 
 /** Every pair of peers: a row is what that peer says of its links. */
-export function linksScreen(scene: ScreenInput, at: Extract<Screen, { screen: 'links' }>): Drawing {
+export function linksScreen(scene: ScreenInput, at: ScreenOf<'links'>): Drawing {
   const { model, columns } = scene;
   const all = model.view.peers.length;
   const fits = linkTableFits(model, columns - 1);

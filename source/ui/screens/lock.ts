@@ -52,7 +52,7 @@ function boxOf(scene: ScreenInput, view: LockView): Box {
       const isMine = view.whose === 'this-console';
       return {
         title: `locked by ${isOwned(view) ? holderWords(view) : 'somebody else'}`,
-        tone: 'warn',
+        tone: 'warning',
         lines: [
           ...head(
             isMine
@@ -73,7 +73,7 @@ function boxOf(scene: ScreenInput, view: LockView): Box {
       const handover = handoverIn(record);
       return {
         title: 'unfinished change',
-        tone: 'bad',
+        tone: 'critical',
         lines: [
           ...head(`${record.who} left in the middle of a change`),
           ...work(record),
@@ -89,13 +89,13 @@ function boxOf(scene: ScreenInput, view: LockView): Box {
     case 'broken':
       return {
         title: 'lock unreadable',
-        tone: 'bad',
+        tone: 'critical',
         lines: [...head("The lock file can't be read. It counts as locked."), ...inside(view.why)],
       };
     default:
       return {
         title: 'lock not known',
-        tone: 'warn',
+        tone: 'warning',
         lines: [
           ...head('Too few peers can be locked: no change can start'),
           // Why a peer can't be locked stands beside its name.
@@ -134,7 +134,7 @@ export function lockScreen(scene: ScreenInput, field: readonly Line[] | null = n
   const boxes: readonly Box[] = [
     ...(refused === null
       ? []
-      : [{ title: 'not started: nothing was changed', tone: 'bad', lines: text(refused.why) } as const]),
+      : [{ title: 'not started: nothing was changed', tone: 'critical', lines: text(refused.why) } as const]),
     view === null
       ? { title: 'lock', tone: 'info', lines: text(`${busy ?? 'Checking the lock on each peer'}.`) }
       : boxOf(scene, view),

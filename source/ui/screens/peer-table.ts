@@ -3,11 +3,10 @@ import { describeRow, type PeerRow } from '../../cluster/describe.ts';
 import { memoize } from '../../cluster/memoize.ts';
 import { width } from '../../text/width.ts';
 import { wideColumns } from '../box.ts';
-import { bar } from '../glyphs.ts';
+import { bar, severityGlyph } from '../glyphs.ts';
 import type { ScreenInput } from '../screen-input.ts';
 import { clamp } from '../screens.ts';
 import { cell, type Line, line, span } from '../spans.ts';
-import { severityGlyph, severityTone } from '../words.ts';
 
 const rowsOf = memoize((view: ClusterView) => view.peers.map((peer) => describeRow(view, peer)));
 
@@ -43,7 +42,7 @@ export function peerTable(scene: ScreenInput): {
     const { state, name, address, links, share, files } = describeRow(view, peer);
     const start = [
       span(cursor ? ' ▸ ' : '   ', 'strong'),
-      span(`${severityGlyph[state.tone]} ${cell(state.text, stateWidth)}`, severityTone[state.tone]),
+      span(`${severityGlyph[state.tone]} ${cell(state.text, stateWidth)}`, state.tone),
       span(`  ${cell(name, nameWidth)}  `, cursor ? 'strong' : 'plain'),
       span(cell(address, addressWidth)),
     ];
@@ -51,7 +50,7 @@ export function peerTable(scene: ScreenInput): {
       return [
         ...start,
         span(`   ${cell(links, 11)}${bar(peer.ipam.share ?? 0, 10)} ${cell(share, 4, 'right')}   `),
-        span(files.text, severityTone[files.tone]),
+        span(files.text, files.tone),
       ];
     const linksWidth = Math.max(6, 4 + 2 * String(view.peers.length).length);
     return [...start, span(`   links ${cell(links, linksWidth)}   addresses ${share}`)];

@@ -9,11 +9,11 @@ import type { Model } from '../../session/model.ts';
 import { ago, count, percent } from '../../text/words.ts';
 import { labelled } from '../box.ts';
 import type { Drawing } from '../drawing.ts';
+import { severityGlyph } from '../glyphs.ts';
 import type { Tone } from '../palette.ts';
 import type { ScreenInput } from '../screen-input.ts';
-import type { Screen } from '../screens.ts';
+import type { ScreenOf } from '../screens.ts';
 import { blank, cell, hardWrap, indented, type Line, line, span } from '../spans.ts';
-import { severityGlyph, severityTone } from '../words.ts';
 import { findingLines } from './findings.ts';
 import { linkSign } from './links.ts';
 import { page } from './page.ts';
@@ -28,10 +28,10 @@ function weaveFields({ host, ipam, links, version, name, seenBy }: PeerView, mod
   const share = ipam.share === null ? '' : ` (${percent(ipam.share)})`;
   const owned = ipam.owned === null ? 'not known' : `${count(ipam.owned)}${share}`;
   return [
-    ...(poll?.kind === 'silent' ? [['error', poll.why.text, 'bad'] as const] : []),
-    ...(poll?.kind === 'garbled' ? [['bad reply', poll.why, 'bad'] as const] : []),
+    ...(poll?.kind === 'silent' ? [['error', poll.why.text, 'critical'] as const] : []),
+    ...(poll?.kind === 'garbled' ? [['bad reply', poll.why, 'critical'] as const] : []),
     ...(poll?.kind !== 'report' && lastReport !== null
-      ? [['', `last report ${ago(model.now - lastReport.at)}`, 'warn'] as const]
+      ? [['', `last report ${ago(model.now - lastReport.at)}`, 'warning'] as const]
       : []),
     ['weave', version ?? 'not known'],
     ['peer name', name ?? 'not known'],
@@ -62,7 +62,7 @@ function factFields({ unit, container, file, hostname, machineId }: HostFacts): 
     ['container', known(container, containerWords)],
     file.state === 'there'
       ? ['PEERS', file.peers?.join(' ') ?? 'not set']
-      : ['PEERS', `${file.path} is ${file.state}`, 'warn'],
+      : ['PEERS', `${file.path} is ${file.state}`, 'warning'],
     ['host name', hostname],
     ['machine id', known(machineId, String)],
   ];
@@ -83,13 +83,13 @@ function logLines({ model, columns }: ScreenInput, id: PeerId): readonly Line[] 
   const log = model.logs.get(id);
   if (log === undefined) return [];
   if (log.kind === 'asking') return [line('   reading')];
-  if (log.kind === 'failed') return labelled('   ', log.why, columns, 'bad');
+  if (log.kind === 'failed') return labelled('   ', log.why, columns, 'critical');
   if (log.lines.length === 0) return [line('   The log is empty.')];
   return log.lines.flatMap((text) => hardWrap(text, columns - 3).map((part) => line(`   ${part}`)));
 }
 
 /** Everything that is known of one peer. */
-export function peerScreen(scene: ScreenInput, { id, scroll }: Extract<Screen, { screen: 'peer' }>): Drawing {
+export function peerScreen(scene: ScreenInput, { id, scroll }: ScreenOf<'peer'>): Drawing {
   const { model, columns } = scene;
   const { view } = model;
   const peer = view.peers.find((one) => one.id === id);
@@ -107,7 +107,7 @@ export function peerScreen(scene: ScreenInput, { id, scroll }: Extract<Screen, {
   return page(scene, 'peer', {
     title: fullName(view, id),
     lines: [
-      ...table([['state', `${severityGlyph[state.tone]} ${state.text}`, severityTone[state.tone]]]),
+      ...table([['state', `${severityGlyph[state.tone]} ${state.text}`, state.tone]]),
       ...findings.flatMap((finding) => [
         blank,
         ...findingLines(scene, finding, columns - 2, id).map(indented),

@@ -5,11 +5,11 @@ import { age } from '../../text/words.ts';
 import { type Box, besideOrBelow, boxRoom, drawBox, labelled, spread, wideColumns } from '../box.ts';
 import { whyNotNow } from '../commands/start.ts';
 import { copied, type Drawing, fullScreen } from '../drawing.ts';
+import { severityGlyph } from '../glyphs.ts';
 import { keyBar } from '../key-bar.ts';
 import type { ScreenInput } from '../screen-input.ts';
-import type { Screen } from '../screens.ts';
+import type { ScreenOf } from '../screens.ts';
 import { blank, cell, type Line, line, span, wrap } from '../spans.ts';
-import { severityGlyph, severityTone } from '../words.ts';
 
 /** `up h1 h2`, `stopped h3 h4`: the peers by their state. */
 function stateLines({ model: { view } }: ScreenInput): readonly Line[] {
@@ -23,7 +23,7 @@ function stateLines({ model: { view } }: ScreenInput): readonly Line[] {
 }
 
 /** What prime waits for: how many peers are missing, which, and why. */
-export function primeScreen(scene: ScreenInput, at: Extract<Screen, { screen: 'prime' }>): Drawing {
+export function primeScreen(scene: ScreenInput, at: ScreenOf<'prime'>): Drawing {
   const { model, columns } = scene;
   const { view, elections, now } = model;
   const id = electionSubject(view, elections, at.id ?? null);
@@ -45,7 +45,7 @@ export function primeScreen(scene: ScreenInput, at: Extract<Screen, { screen: 'p
   const canStart = whyNotNow(scene) === null && isWaiting && target !== null;
   const box: Box = {
     title: election.done ? 'prime: done' : `weave prime ${isWaiting ? 'is waiting ' : ''}on ${name}`,
-    tone: severityTone[first.tone],
+    tone: first.tone,
     lines: [
       spread(line(title, 'strong'), waiting, room),
       ...more.map((text) => line(text)),
@@ -56,9 +56,7 @@ export function primeScreen(scene: ScreenInput, at: Extract<Screen, { screen: 'p
     ],
   };
   const beside = columns - (columns >= wideColumns ? 97 : 2);
-  const details = rest.flatMap(({ tone, text }) =>
-    labelled(`${severityGlyph[tone]} `, text, beside, severityTone[tone]),
-  );
+  const details = rest.flatMap(({ tone, text }) => labelled(`${severityGlyph[tone]} `, text, beside, tone));
   const body = besideOrBelow(drawBox(box, columns), details, columns);
   return fullScreen(scene, [blank, ...body], keyBar(scene, 'prime', target), {
     cursor: target,

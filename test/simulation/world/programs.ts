@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { type Result, unknownCall } from '../../../source/demo/commands/command.ts';
-import { standIns } from '../../../source/demo/commands/index.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
+import { standIns } from '../../../source/demo/sandbox/sandbox.ts';
 
 /** Runs `weave`, `systemctl` or `docker` of the practice cluster. */
 export const call = (machine: Machine, name: string, ...args: readonly string[]): Promise<Result> | Result =>
