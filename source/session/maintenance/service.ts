@@ -138,8 +138,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       if (!taken.ok) return taken;
       const { id } = taken.lock.report().record;
       const procedure = procedureFor(change, id, hosts);
-      const first = openRun(id, procedure, clock.now(), decided);
-      return { ok: true, maintenance: startChange(parts, taken.lock, first) };
+      return startChange(parts, taken.lock, openRun(id, procedure, clock.now(), decided));
     },
     resume: async (shown, consent) => {
       const { status, view } = await readLock(shown.target);
@@ -183,8 +182,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       );
       if (!taken.ok) return taken;
       const procedure = procedureFor({ kind, target, reason, goal }, id, hosts);
-      const first = resumeRun(record, procedure, clock.now());
-      return { ok: true, maintenance: startChange(parts, taken.lock, first, record) };
+      return startChange(parts, taken.lock, resumeRun(record, procedure, clock.now()), record);
     },
     breakLock: async (shown, typed, reason, consent) => {
       const { status, view } = await readLock();

@@ -1,13 +1,15 @@
 import type { Opened } from '../../journal/entry.ts';
 import { goneWithout, type LockRecord } from '../../lock/record.ts';
-import { type ChangeKind, isChangeKind } from '../../maintenance/procedures/index.ts';
+import type { ChangeKind } from '../../maintenance/procedures/index.ts';
 import type { Procedure } from '../../maintenance/procedures/procedure.ts';
 import { handoverIn } from '../../maintenance/record/handover.ts';
 import { openPlan } from '../../maintenance/run/open-run.ts';
 import type { Next } from '../../maintenance/run/run-steps.ts';
+import type { Journal } from '../../ports.ts';
+import { messageOf } from '../../text/words.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import { hostReaderOf } from '../read-host.ts';
-import type { Maintenance, MaintenanceModel, ServiceParts } from './model.ts';
+import { type Maintenance, type MaintenanceModel, refuse, type ServiceParts } from './model.ts';
 import { performRun } from './performer.ts';
 
 /** Runs the checks of a change that didn't start. It has no lock and no way to change anything. */
@@ -36,19 +38,13 @@ const isPeerAfter: Readonly<Record<string, boolean>> = {
 } satisfies Partial<Record<ChangeKind, boolean>>;
 
 /** Starts a change whose lock is held. `left`: the lock of the change that it resumes. */
-export const startChange = (
-  parts: ServiceParts,
-  lock: HeldLock,
-  first: Next,
-  left?: LockRecord,
-): Maintenance => {
+export const startChange = async (parts: ServiceParts, lock: HeldLock, first: Next, left?: LockRecord) => {
   const { session, clock, who, host, version } = parts;
   const { view } = session.snapshot();
   const { record } = lock.report();
   const [{ id, procedure }] = first;
   const { kind, target } = procedure;
   const missing = goneWithout(record);
-  const journal = parts.openJournal(id);
   const opened: Opened = {
     kind: 'opened',
     at: new Date(clock.wall()).toISOString(),
@@ -67,8 +63,15 @@ export const startChange = (
     ...(missing.length === 0 ? {} : { missing: [...missing] }),
     handover: left && handoverIn(left),
   };
-  journal.append(opened);
-  if (isChangeKind(kind)) session.setChange({ kind, target });
+  let journal: Journal;
+  try {
+    journal = parts.openJournal(id);
+    journal.append(opened);
+  } catch (error) {
+    await lock.leave('keep');
+    return refuse(`The log can't be written (${messageOf(error)}). Fix that, or set XDG_STATE_HOME.`);
+  }
+  session.setChange({ kind, target });
   const endPolling = session.pollAsMembers(procedure.hosts.map(({ address }) => address));
   let endFastPolling: (() => void) | null = null;
   const maintenance = performRun(first, {
@@ -102,5 +105,5 @@ export const startChange = (
       endFastPolling = null;
     }
   });
-  return maintenance;
+  return { ok: true, maintenance } as const;
 };
