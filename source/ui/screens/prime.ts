@@ -1,3 +1,4 @@
+import type { PeerView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, stoppedPeers } from '../../cluster/describe.ts';
 import { electionLines } from '../../cluster/describe-election.ts';
 import { electionSubject, readElection, waits } from '../../cluster/election.ts';
@@ -13,13 +14,11 @@ import { blank, cell, type Line, line, span, wrap } from '../spans.ts';
 
 /** `up h1 h2`, `stopped h3 h4`: the peers by their state. */
 function stateLines({ model: { view } }: ScreenInput): readonly Line[] {
-  const states = new Map<string, string[]>();
-  for (const peer of view.peers) {
-    const state = peer.host.poll?.kind === 'report' ? 'up' : describePeer(peer, view).text;
-    states.set(state, [...(states.get(state) ?? []), displayName(view, peer.id)]);
-  }
+  const stateOf = (peer: PeerView) => (peer.reported ? 'up' : describePeer(peer, view).text);
+  const states = Map.groupBy(view.peers, stateOf);
+  const names = (peers: readonly PeerView[]) => peers.map(({ id }) => displayName(view, id)).join('  ');
   const label = Math.max(...[...states.keys()].map((state) => state.length));
-  return [...states].map(([state, names]) => line(`  ${cell(state, label)}   ${names.join('  ')}`));
+  return [...states].map(([state, peers]) => line(`  ${cell(state, label)}   ${names(peers)}`));
 }
 
 /** What prime waits for: how many peers are missing, which, and why. */
