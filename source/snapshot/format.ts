@@ -8,6 +8,8 @@ export const SNAPSHOT_FORMAT = 'weave-console-snapshot';
 /** Rises only if an earlier release would misread a file. New fields are optional. */
 export const SNAPSHOT_SCHEMA = 1;
 const MOST_LINES = 10_000;
+/** More than the largest real file has. Parsing millions takes seconds and 700 MB. */
+const MOST_BRACKETS = 400_000;
 
 const text = (most: number) => z.string().transform((raw) => clean(raw, most));
 /** Advice on the screen names these, and people paste advice into a shell. */
@@ -78,6 +80,7 @@ export const snapshotText = (taken: Snapshot): string => `${JSON.stringify(taken
 export const parseSnapshot = (raw: string): Snapshot | { readonly why: string } => {
   const foreign = { why: 'it is not a snapshot of weave-console' };
   if (!raw.includes(SNAPSHOT_FORMAT)) return foreign;
+  if (raw.split(/[[{]/, MOST_BRACKETS).length === MOST_BRACKETS) return foreign;
   const value = jsonIn(raw);
   if (value === undefined) return { why: 'it is damaged or cut off. Copy it again' };
   const schema = heading.safeParse(value).data?.schema;
