@@ -24,14 +24,23 @@ export const peersKept = (hosts: readonly Host[], { members, removed }: History,
   };
 };
 
-/** Whichever majority the next console reaches, it finds the change that is in flight. */
-export const onRecord = (hosts: readonly Host[], history: History, log: Log) => (): void => {
-  for (const { id, kind } of history.inFlight.values()) {
-    const files = hosts.filter((host) => lockFileOn(host)?.id === id);
-
-    const telling = files.filter((host) => (lockFileOn(host)?.step?.sent ?? 'nothing') !== 'nothing');
-    if (files.some((host) => lockFileOn(host)?.procedure === 'break-lock')) history.unlocked(id);
-    else if (!history.isMajority(telling))
-      log.violate('resumable', `${kind} ${id} is half done, and on record on ${named(telling)} only.`);
-  }
+/**
+ * Whichever majority the next console reaches, it finds the change that is in flight. Two majorities may share just one peer,
+ * so this can't hold if the change needs a peer for its majority that lies about its lock.
+ */
+export const onRecord = (hosts: readonly Host[], history: History, log: Log) => {
+  const hidden = new Set<string>();
+  return (): void => {
+    for (const { id, kind } of history.inFlight.values()) {
+      const files = hosts.filter((host) => lockFileOn(host)?.id === id);
+      const telling = files.filter((host) => (lockFileOn(host)?.step?.sent ?? 'nothing') !== 'nothing');
+      if (files.some((host) => lockFileOn(host)?.procedure === 'break-lock')) history.end(id);
+      else if (history.isMajority(telling.filter(({ hidesLock }) => !hidesLock))) continue;
+      else if (history.isMajority(telling)) hidden.add(id);
+      else if (hidden.has(id)) {
+        log.count('limits met', 'change hidden by a lying peer');
+        history.end(id);
+      } else log.violate('resumable', `${kind} ${id} is half done, and on record on ${named(telling)} only.`);
+    }
+  };
 };

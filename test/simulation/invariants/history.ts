@@ -3,11 +3,13 @@ import type { Host } from '../world/host.ts';
 
 export type Change = { readonly id: string; readonly kind: string; readonly target: string | null };
 
+const CHANGE_MEMBERS = ['add-peer', 'remove-peer', 'reclaim-peer'];
+
 /** What people asked for and were told, and what has run. Nothing in it comes from the console's view. */
 export class History {
   /** Changes of which a command has run, and that nobody has finished or given up. */
   readonly inFlight = new Map<string, Change>();
-  readonly ended = new Map<string, 'finished' | 'unlocked'>();
+  readonly #ended = new Set<string>();
   /** The peers for certain, by address. */
   readonly members: Set<string>;
   /** Hosts whose adding or removal has begun and was not finished. */
@@ -21,26 +23,25 @@ export class History {
 
   started(change: Change): void {
     const { id, kind, target } = change;
-    if (this.ended.has(id)) return;
+    if (this.#ended.has(id)) return;
     this.inFlight.set(id, change);
-    if (target === null || !['add-peer', 'remove-peer', 'reclaim-peer'].includes(kind)) return;
+    if (target === null || !CHANGE_MEMBERS.includes(kind)) return;
     this.members.delete(target);
     this.halfway.add(target);
   }
 
   finished({ id, kind, target }: Change): void {
-    this.inFlight.delete(id);
-    this.ended.set(id, 'finished');
-    if (target === null || !['add-peer', 'remove-peer', 'reclaim-peer'].includes(kind)) return;
+    this.end(id);
+    if (target === null || !CHANGE_MEMBERS.includes(kind)) return;
     this.halfway.delete(target);
     if (kind !== 'add-peer') return;
     this.members.add(target);
     this.removed.delete(target);
   }
 
-  unlocked(id: string): void {
+  end(id: string): void {
     this.inFlight.delete(id);
-    this.ended.set(id, 'unlocked');
+    this.#ended.add(id);
   }
 
   /** A host that is halfway in or out may count as a peer or not. */
@@ -55,7 +56,8 @@ type LockFile = {
   readonly session: string;
   readonly who: string;
   readonly procedure: string;
-  readonly step: { readonly id: string; readonly sent: string } | null;
+  readonly peers: readonly string[];
+  readonly step: { readonly sent: string } | null;
 };
 
 const lastRead = memoize((_: Host): { text: string | null; file: LockFile | null } => ({

@@ -1,5 +1,5 @@
 import type { Person, Site } from '../person.ts';
-import type { Change } from './history.ts';
+import { type Change, lockFileOn } from './history.ts';
 import { FIRST_LOOK, troublesOf } from './owners.ts';
 
 /** Why a check should stop this change until somebody has repaired the cluster. Null if nothing should. */
@@ -27,8 +27,11 @@ export const morning = async (dora: Person, site: Site, untilDone: () => Promise
   if (repair === null) dora.patience = 60_000;
   dora.resume();
   await untilDone();
-  if (dora.turn?.change.id !== left.id)
-    log.violate('resumable', `${left.kind} can't be resumed. ${dora.obstacle}`);
+  const isRefused = dora.turn?.change.id !== left.id;
+  const voters = hosts.map(lockFileOn).find((file) => file?.id === left.id)?.peers;
+  if (isRefused && [...history.halfway].some((host) => voters?.includes(host) === false))
+    log.count('limits met', 'resume refused for a peer that a force unlock left halfway');
+  else if (isRefused) log.violate('resumable', `${left.kind} can't be resumed. ${dora.obstacle}`);
   else if (dora.obstacle === null) log.count('resumed in the morning', 'finished');
   else if (repair !== null) log.count('resumed in the morning', `blocked as ${repair}`);
   else log.violate('resumable', `${left.kind} can't be finished. ${dora.obstacle}`);

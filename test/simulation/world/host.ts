@@ -47,6 +47,10 @@ export class Host {
     return runningOn(this.machine.host);
   }
 
+  get hidesLock(): boolean {
+    return this.#lies('lie-unlocked') || this.#lies('lie-stale');
+  }
+
   lie(kind: Lie, lasts: number): void {
     this.#lie = { kind, until: this.machine.world.now + lasts, told: new Map() };
     this.report();
