@@ -1,0 +1,65 @@
+import { execFile } from 'node:child_process';
+import { expect, it } from 'vitest';
+import { generate } from '../simulation/generate.ts';
+import { playNight } from '../simulation/night.ts';
+import type { plants } from '../simulation/plants.ts';
+import { parseSchedule } from '../simulation/schedule.ts';
+
+const simulate = (...args: string[]) =>
+  new Promise<{ code: unknown; stdout: string; stderr: string }>((resolve) =>
+    execFile(process.execPath, ['test/simulation/main.ts', '--workers=1', ...args], (error, stdout, stderr) =>
+      resolve({ code: error?.code ?? 0, stdout, stderr }),
+    ),
+  );
+
+/** Each search starts shortly before its first find. With another generator it only takes longer. */
+const searches: Record<keyof typeof plants, readonly [invariant: string, seed: number]> = {
+  'half-lock': ['locked', 20],
+  'no-fence': ['locked', 30],
+  'repeated-step': ['confirmed', 1],
+  'rmpeer-twice': ['rmpeer-once', 200],
+  'short-list': ['peers-kept', 5],
+};
+
+const printedIn = (stdout: string): string => /--schedule '(.*)'$/m.exec(stdout)?.[1] ?? '';
+
+it.each(Object.entries(searches))('finds the planted fault %s', async (plant, [invariant, seed]) => {
+  const { code, stdout } = await simulate(`--plant=${plant}`, `--seed=${seed}`, '--runs=2000');
+  expect(stdout).toContain(`VIOLATION of ${invariant}: `);
+  expect(code).toBe(1);
+  const withoutPlant = await playNight(parseSchedule(printedIn(stdout)));
+  expect(withoutPlant.violation).toBeNull();
+});
+
+it('prints a shorter schedule, and the command that repeats the failure', async () => {
+  const { stdout } = await simulate('--plant=short-list', '--seed=10');
+  const schedule = printedIn(stdout);
+  const { seed, events } = parseSchedule(schedule);
+  expect(events.length).toBeLessThan(generate(seed).events.length);
+  expect(stdout).toContain(`npm run simulate -- --plant short-list --schedule '${schedule}'`);
+  const again = await simulate('--plant', 'short-list', '--schedule', schedule);
+  expect([again.code, again.stdout.split('\n').at(-2)]).toEqual([1, stdout.split('\n')[0]]);
+});
+
+it('gets changes done, and into trouble', async () => {
+  const { code, stdout } = await simulate('--runs=50');
+  expect([code, stdout.split('\n').at(-2)]).toEqual([0, 'No violation in 50 schedules from seed 1.']);
+  for (const [group, counted] of Object.entries({
+    'changes finished': ['add-peer', 'remove-peer', 'reclaim-peer', 'align', 'restart-peer'],
+    commands: ['lost before their end', 'lost after their end', 'stopped by the fence', 'rmpeer'],
+    people: ['refused', 'resumed', 'retried', 'skipped', 'unlocked by force'],
+    'findings demanded': ['no owner', 'two owners'],
+    'resumed in the morning': ['finished'],
+  }))
+    for (const what of counted) expect(stdout).toMatch(new RegExp(`^${group}:.* [1-9]\\d* ${what}`, 'm'));
+});
+
+it.each([
+  ['--runs=0', 'a whole number from 1'],
+  ['--seed=1.5', 'a whole number from 0'],
+  ['--plant=tree', 'half-lock, no-fence'],
+  ['--schedule=tonight', 'a schedule begins like'],
+  ['--fast', 'unknown option'],
+])('refuses %s', async (argument, why) =>
+  expect(await simulate(argument)).toEqual({ code: 2, stdout: '', stderr: expect.stringContaining(why) }),
+);
