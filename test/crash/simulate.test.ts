@@ -42,8 +42,8 @@ it('prints a shorter schedule, and the command that repeats the failure', async 
 });
 
 it('gets changes done, and into trouble', async () => {
-  const { code, stdout } = await simulate('--runs=50');
-  expect([code, stdout.split('\n').at(-2)]).toEqual([0, 'No violation in 50 schedules from seed 1.']);
+  const { code, stdout } = await simulate('--runs=100');
+  expect([code, stdout.split('\n').at(-2)]).toEqual([0, 'No violation in 100 schedules from seed 1.']);
   for (const [group, counted] of Object.entries({
     'changes finished': ['add-peer', 'remove-peer', 'reclaim-peer', 'align', 'restart-peer'],
     commands: ['lost before their end', 'lost after their end', 'stopped by the fence', 'rmpeer'],
