@@ -131,6 +131,8 @@ export const openSession = (parts: SessionParts): Session => {
     { poll, reading }: HostState,
     event: Exclude<HostEvent, { kind: 'polling' }>,
   ): boolean => {
+    // Ticks can't keep such a pace, and `status --watch --json` prints a line for each interval.
+    if (inventory.interval % tick !== 0) return false;
     if (model.view.change !== null || clock.now() - askedAt < tick || poll?.kind !== 'report') return false;
     return event.kind === 'polled'
       ? event.result.kind === 'report' && event.result.report === poll.report

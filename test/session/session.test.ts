@@ -91,6 +91,19 @@ describe('polling', () => {
     expect(hostNow(0)?.poll).toBe(next);
   });
 
+  it.each([200, 1500])(
+    'makes a view for each interval of %i ms, also of the same report',
+    async (interval) => {
+      const { one, hostNow, advance } = open(interval);
+      one.polls[0]?.(report);
+      await advance(interval + 50);
+      const next = { ...report };
+      one.polls[1]?.(next);
+      await advance(50);
+      expect(hostNow(0)?.poll).toBe(next);
+    },
+  );
+
   it('is faster while somebody waits', async () => {
     const { session, one, advance } = open();
     const pollsIn = async (ms: number) => {
