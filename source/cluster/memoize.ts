@@ -7,7 +7,7 @@ export const memoize = <Value extends object, More extends readonly unknown[], R
     const cached = cache.get(value);
     if (cached?.more.every((one, index) => one === more[index])) return cached.result;
     const result = read(value, ...more);
-    // `map` passes arguments that nobody asked for.
+    // `map` passes arguments that nobody asked for. `length` ends at the first default value, so `read` must have none.
     cache.set(value, { more: more.slice(0, read.length - 1), result });
     return result;
   };

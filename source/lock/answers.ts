@@ -79,7 +79,7 @@ export const whyNoAnswer = (outcome: Outcome): string => {
   return meaningOf(outcome.stderr) ?? `no answer from the lock's script${said === '' ? '' : `: ${said}`}`;
 };
 
-/** Parses the output of `lookAtLock`. */
+/** Parses the output of `readLockCommand`. */
 export const readLockAnswer = (outcome: Outcome): PeerLock => {
   if (outcome.kind === 'unsent' || outcome.kind === 'lost')
     return { kind: notDeadBy(outcome.why) === null ? 'unreachable' : 'unknown', why: whyNoAnswer(outcome) };
