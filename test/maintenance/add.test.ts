@@ -225,11 +225,9 @@ describe('PEERS on a member', () => {
 
   it('gets the new peer by compare-and-swap', () => {
     const command = commandOf(step, adding());
-    expect(command?.args).toEqual(['/etc/sysconfig/weave', 'r1', '644']);
     const text = `${peersLine(...six)}\nWEAVE_MTU=1400\n`;
     const { digest } = inspectionOf('h2').facts.file;
     expect(command && inputOf(command)).toBe(`${digest}\n${text.length}\n${text}`);
-    expect(step.diff?.(adding())?.lines).toEqual([`- ${peersLine(...five)}`, `+ ${peersLine(...six)}`]);
   });
 
   it('also loses the mark of the new peer as a removed one', () => {

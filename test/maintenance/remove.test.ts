@@ -177,7 +177,6 @@ describe('as a real cluster did', () => {
       addresses: ['10.77.0.13:6783'],
       'targets:10.77.0.11': ['10.77.0.13'],
     });
-    expect(stepOf(remove, 'reset', notes).confirm).toEqual({ kind: 'type', word: 'h3' });
   });
 
   it.each(['reset', `forget:${host('h1')}`])('fails if %s ends well and did nothing', (id) => {

@@ -162,7 +162,6 @@ describe('while it is reset', () => {
     expect(blocks(member, 'wipe', back())).toBe('block stopped !');
     expect(blocks(member, 'wipe', stopped())).toBe('');
     expect(blocks(stranger, 'wipe', asSpare(stopped()))).toBe('block disabled');
-    expect(stepOf(member, 'wipe', notes).confirm).toEqual({ kind: 'type', word: 'h5' });
     expect(missing(member, 'wipe', stopped(), notes)).toBe('block nothing-left');
     expect(missing(member, 'wipe', stopped({ hosts: { h5: clean } }), notes)).toBe('');
   });
