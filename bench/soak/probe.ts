@@ -2,6 +2,7 @@
 import { EventEmitter, getEventListeners } from 'node:events';
 import { connect, Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { getHeapCodeStatistics } from 'node:v8';
 import type { Sample } from './verdict.ts';
 
 const { SOAK_SOCKET = '', SOAK_LEAK } = process.env;
@@ -58,5 +59,6 @@ soak.on('data', async () => {
   const counts = count();
   await collect();
   const { heapUsed, external, rss } = process.memoryUsage();
-  soak.write(`${JSON.stringify({ heap: heapUsed + external, rss, ...counts } satisfies Sample)}\n`);
+  const code = getHeapCodeStatistics().code_and_metadata_size;
+  soak.write(`${JSON.stringify({ heap: heapUsed + external, rss, code, ...counts } satisfies Sample)}\n`);
 });

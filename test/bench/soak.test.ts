@@ -1,7 +1,15 @@
 import { expect, it } from 'vitest';
 import { lowest, type Sample, verdictOf } from '../../bench/soak/verdict.ts';
 
-const steady: Sample = { heap: 40e6, rss: 200e6, channels: 100, sockets: 105, timers: 300, listeners: 3000 };
+const steady: Sample = {
+  heap: 40e6,
+  rss: 200e6,
+  code: 5e6,
+  channels: 100,
+  sockets: 105,
+  timers: 300,
+  listeners: 3000,
+};
 
 it.each([
   ['heap', [100, 103, 104.9], true],
