@@ -22,6 +22,8 @@ export const buildExecutable = (architecture: Architecture, folder: string): str
     executable: 'node',
     output: name,
     assets: { 'program.js': 'program.js', ...(hasCode && { code: 'code' }) },
+    // V8 begins with less, and collects garbage several times before the first frame.
+    execArgv: ['--min-semi-space-size=16'],
     // NODE_OPTIONS on a bastion is meant for other programs.
     execArgvExtension: 'none',
     disableExperimentalSEAWarning: true,
