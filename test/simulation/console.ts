@@ -38,10 +38,16 @@ export const openConsole = (
     retryNow: () => {},
     close: async () => {},
   });
+  // A lock draws the name of its session last.
+  let lastName = '';
+  const newName = () => {
+    lastName = random.hex(10);
+    return lastName;
+  };
   const service = openMaintenance({
     session,
     clock,
-    lockClient: (ports) => createLockClient(ports, clock, () => random.hex(10)),
+    lockClient: (ports) => createLockClient(ports, clock, newName),
     read: ssh,
     change: ssh,
     stranger: notSimulated,
@@ -56,5 +62,5 @@ export const openConsole = (
     clock.isAlive = false;
     for (const { connection } of routes) connection?.close();
   };
-  return { who, process: clock, session, service, kill };
+  return { who, process: clock, session, service, kill, lockSession: () => lastName };
 };

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { playNight } from './night.ts';
 import { parseSchedule } from './schedule.ts';
 
-/** Each broke an invariant once. The last column is what happens now, and shows that the schedule still gets to its point. */
+/** Each showed a fault or a limit once. The last column is what happens now, and shows that the schedule still gets to its point. */
 it.each([
   [
     'the host that is being added does not make a majority of half of the peers',
@@ -38,6 +38,26 @@ it.each([
     'a simulated weave that hung forgets the peer that left meanwhile',
     'seed 734 peers 5; 70s remove anna h3; sent:lock-record#1 hang receiver 7s',
     'anna sees finished',
+  ],
+  [
+    'a removal is finished after the power failed in the middle of the reset',
+    'seed 12129 peers 3; 70s remove anna h2; 73s reboot h2 25s',
+    'dora sends weave-reset',
+  ],
+  [
+    'a removal is finished after a reset that nobody heard of',
+    'seed 84 peers 3; 70s remove anna h3; 69s split h3 40s',
+    'dora sends weave-reset',
+  ],
+  [
+    'an edit that the host refused leaves nothing to resume',
+    'seed 18905 peers 3; 0s reboot h3 80s; 70s sync anna h1; 70s lie-peers h2 90s',
+    'exit code 65',
+  ],
+  [
+    'the limit: a peer of a bare majority hides an unfinished change',
+    'seed 10029 peers 3; 0s drift h1; 0s reboot h3 80s; 70s sync anna h1; sent:write-unit#1 lie-unlocked receiver 40s; sent:write-unit#1 pause sender; sent:write-unit#1+11s sync ben h1',
+    'ben began align',
   ],
 ])('%s', async (_, schedule, happens) => {
   const { violation, lines } = await playNight(parseSchedule(schedule));

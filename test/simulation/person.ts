@@ -55,7 +55,7 @@ export class Person {
     this.quit();
   }
 
-  async #drive(started: Started, { process }: Console, how: string): Promise<string | null> {
+  async #drive(started: Started, { process, lockSession }: Console, how: string): Promise<string | null> {
     const { history, log, hosts } = this.#site;
     log.count('people', started.ok ? how : 'refused');
     if (!started.ok) return started.why;
@@ -63,7 +63,13 @@ export class Person {
     const { kind, target } = procedure;
     log.say(`${this.name} ${how} ${kind} ${id}`);
     this.#change = started.maintenance;
-    this.turn = { who: this.name, change: { id, kind, target }, permits: [], objections: [] };
+    this.turn = {
+      who: this.name,
+      change: { id, kind, target },
+      session: lockSession(),
+      permits: [],
+      objections: [],
+    };
     return drive(started.maintenance, {
       turn: this.turn,
       process,

@@ -1,4 +1,5 @@
 import { type Command, inputOf } from '../../../source/commands/command.ts';
+import { editExit } from '../../../source/commands/edit-file.ts';
 import type { Result } from '../../../source/demo/commands/command.ts';
 import type { Log } from '../log.ts';
 import { type Host, unwrap } from '../world/host.ts';
@@ -11,6 +12,8 @@ export type Permit = { readonly on: string | null; readonly command: Command | n
 export type Turn = {
   readonly who: string;
   readonly change: Change;
+  /** Names this turn in leases and records. */
+  readonly session: string;
   permits: readonly Permit[];
   /** The checks of the running step that had neither passed nor been accepted when it started. */
   objections: readonly string[];
@@ -25,7 +28,7 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
   const reclaimed = new Map<string, Host>();
 
   return (turn: Turn, host: Host, command: Command) => {
-    const { who, change } = turn;
+    const { who, change, session } = turn;
     const { name, args, input } = unwrap(command);
     const what = `${who}'s ${name} on ${host.id}`;
     const isShown = (shown: Command) =>
@@ -39,7 +42,7 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
     if (turn.objections.length > 0)
       log.violate('checked', `${what} was sent despite: ${turn.objections.join(' ')}`);
 
-    const isOwn = (one: Host) => lockFileOn(one)?.id === change.id && lockFileOn(one)?.who === `${who}@desk`;
+    const isOwn = (one: Host) => lockFileOn(one)?.session === session;
     const { now } = host.machine.world;
     const locked = hosts.filter(
       (one) =>
@@ -47,18 +50,21 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
     );
     if (!history.isMajority(locked))
       log.violate('locked', `${what} was sent with the lock on ${named(locked)} only.`);
-    const session = lockFileOn(locked[0] ?? host)?.session;
+    let isFirst = false;
 
     return {
       started: () => {
-        if (lockFileOn(host)?.session !== session || !host.lock.lease?.token.endsWith(`:${session}`))
+        if (!isOwn(host) || !host.lock.lease?.token.endsWith(`:${session}`))
           log.violate('locked', `${what} started when ${who} had no lock there.`);
         const other = [...history.inFlight.values()].find(({ id }) => id !== change.id);
         if (other)
           log.violate('one-change', `${what} started while ${other.kind} ${other.id} was in flight.`);
+        isFirst = !history.inFlight.has(change.id);
         history.started(change);
       },
       ran: ({ stdout, code }: Result) => {
+        // The file stayed as it was, so nothing is half done.
+        if (isFirst && code === editExit.changed) history.inFlight.delete(change.id);
         // A host that joins anew has its old name, and may die again.
         if (name === 'unit-enable-now' && code === 0) reclaimed.delete(host.weaver?.name ?? '');
         const [, peer] = /taken over from (\S+)/.exec(stdout) ?? [];

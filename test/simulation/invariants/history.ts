@@ -54,7 +54,7 @@ export class History {
 type LockFile = {
   readonly id: string;
   readonly session: string;
-  readonly who: string;
+
   readonly procedure: string;
   readonly peers: readonly string[];
   readonly step: { readonly sent: string } | null;

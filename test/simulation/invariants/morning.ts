@@ -11,9 +11,15 @@ const needsRepair = ({ kind, target }: Change, { hosts, history }: Site): string
   if (others.some(({ address, weaver }) => history.members.has(address) && !weaver)) return 'a peer is down';
   if (others.some(({ address, weaver }) => history.removed.has(address) && weaver))
     return 'a dead peer is back';
-  if (kind === 'reclaim-peer') return host?.weaver ? 'a dead peer is back' : null;
-  if (kind === 'remove-peer' && troublesOf(hosts).length > 0) return 'the addresses were not handed over';
-  return null;
+  return kind === 'reclaim-peer' && host?.weaver ? 'a dead peer is back' : null;
+};
+
+/** What the console advises if a peer stopped before its reset was complete. */
+const startForReset = ({ kind, target }: Change, { hosts }: Site): void => {
+  const machine = hosts.find(({ address }) => address === target)?.machine;
+  if (kind !== 'remove-peer' || !machine?.host.up) return;
+  const stillOwns = troublesOf(hosts).some(({ supposed }) => supposed.includes(machine.host.address));
+  if (stillOwns || machine.host.volume !== null) void machine.start();
 };
 
 /** The faults are over. A new console must show what is wrong, resume what was left, and finish it on a sound cluster. */
@@ -25,6 +31,7 @@ export const morning = async (dora: Person, site: Site, untilDone: () => Promise
   if (!left || log.violation) return;
   const repair = needsRepair(left, site);
   if (repair === null) dora.patience = 60_000;
+  startForReset(left, site);
   dora.resume();
   await untilDone();
   const isRefused = dora.turn?.change.id !== left.id;
