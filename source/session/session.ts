@@ -196,7 +196,8 @@ export const openSession = (parts: SessionParts): Session => {
     readLog: (id) => {
       const poller = pollers.get(id);
       if (poller === undefined || model.logs.get(id)?.kind === 'asking') return;
-      setLog(id, { kind: 'asking' });
+      // Only one log is on the screen, so earlier ones are dropped.
+      publish({ logs: new Map([[id, { kind: 'asking' }]]) });
       void poller.log(logLines).then((log) => setLog(id, log));
     },
     setInventory: (next) => {
