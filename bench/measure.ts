@@ -31,7 +31,9 @@ const timeUntil = async (
 };
 
 /** From the start of the process to its first frame. */
-export const measureStarts = (bench: Bench) => {
+export const measureStarts = async (bench: Bench) => {
+  // One use leaves the compiled code.
+  await (await settledConsole(bench, 25)).stop();
   const newCache = () => ({ XDG_CACHE_HOME: mkdtempSync(join(bench.site.folder, 'cache-')) });
   return repeat(bench.plan.starts, async () => ({
     package: await timeUntil(bench, 5, anyFrame),

@@ -23,26 +23,25 @@ export const compile = (source: Buffer, cachedData?: Buffer): Script =>
 const checksum = (source: Buffer, code: Buffer): Buffer =>
   Buffer.from(Uint32Array.of(crc32(code, crc32(source))).buffer);
 
-/** Compiles every function. Node's own compile cache has only the top level. */
-export const compileAll = (source: Buffer): { readonly script: Script; readonly cache: Buffer } => {
-  const { setFlagsFromString } = process.getBuiltinModule('node:v8');
-  setFlagsFromString('--no-lazy');
-  const script = compile(source);
-  setFlagsFromString('--lazy');
-  const code = script.createCachedData();
-  return { script, cache: Buffer.concat([code, checksum(source, code)]) };
+/** `parts`: see `parts.ts`. */
+export type Compiled = { readonly script: Script; readonly parts: number };
+
+/** The functions that have run so far. Node's own cache has only the top level, and loading all of them takes longer. */
+export const cacheOf = (source: Buffer, { script, parts }: Compiled): Buffer => {
+  const code = Buffer.concat([script.createCachedData(), Buffer.of(parts)]);
+  return Buffer.concat([code, checksum(source, code)]);
 };
 
 /** Null if the cache is damaged, or was made for another source or another Node. */
-export const fromCache = (source: Buffer, cache: Buffer): Script | null => {
+export const fromCache = (source: Buffer, cache: Buffer): Compiled | null => {
   const code = cache.subarray(0, -4);
   if (!cache.subarray(-4).equals(checksum(source, code))) return null;
-  const script = compile(source, code);
-  return script.cachedDataRejected ? null : script;
+  const script = compile(source, code.subarray(0, -1));
+  return script.cachedDataRejected ? null : { script, parts: code.at(-1) ?? 0 };
 };
 
 /** The file is code that runs with the user's SSH keys: nobody else may have written it. */
-export const fromFile = (source: Buffer, path: string): Script | null => {
+export const fromFile = (source: Buffer, path: string): Compiled | null => {
   let file: number | undefined;
   try {
     file = openSync(path, 'r');
@@ -58,22 +57,20 @@ export const fromFile = (source: Buffer, path: string): Script | null => {
 const ownerOf = (path: string): number =>
   statSync(path, { throwIfNoEntry: false })?.uid ?? ownerOf(dirname(path));
 
-/** Null if the cache can't be kept. Under sudo nothing is left in the home of another user. */
-export const intoFile = (source: Buffer, path: string): Script | null => {
+/** Under sudo nothing is left in the home of another user. */
+export const intoFile = (source: Buffer, compiled: Compiled, path: string): void => {
   const draft = `${path}.${process.pid}`;
   try {
-    if (ownerOf(dirname(path)) !== process.getuid?.()) return null;
+    if (ownerOf(dirname(path)) !== process.getuid?.()) return;
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
     accessSync(dirname(path), constants.W_OK);
-    const { script, cache } = compileAll(source);
     try {
-      writeFileSync(draft, cache, { mode: 0o600, flag: 'wx' });
+      writeFileSync(draft, cacheOf(source, compiled), { mode: 0o600, flag: 'wx' });
       renameSync(draft, path);
     } finally {
       rmSync(draft, { force: true });
     }
-    return script;
   } catch {
-    return null;
+    // Without it the next start is only slower.
   }
 };

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { compile, fromCache, fromFile, intoFile } from './code-cache.ts';
+import { onLoaded, parts } from './parts.ts';
 
 // A Node that is too old has neither: the program itself says so.
 const sea = process.getBuiltinModule?.('node:sea');
@@ -16,9 +17,23 @@ const mayKeep = isAbsolute(kept) && !NODE_DISABLE_COMPILE_CACHE;
 
 const source = asset('program.js') ?? readFileSync(join(__dirname, 'program.js'));
 const builtIn = asset('code');
-const script =
-  (builtIn && fromCache(source, builtIn)) ??
-  (mayKeep ? (fromFile(source, kept) ?? intoFile(source, kept)) : null) ??
-  compile(source);
+const cached = (mayKeep ? fromFile(source, kept) : null) ?? (builtIn && fromCache(source, builtIn));
+const script = cached?.script ?? compile(source);
+
+let saved = cached?.parts ?? 0;
+let loaded: number = parts.command;
+const save = (used: number): void => {
+  if (!mayKeep || (saved | used) === saved) return;
+  saved |= used;
+  intoFile(source, { script, parts: saved }, kept);
+};
+/** In ms. The first frame is drawn in the turn that loads the screens. */
+const loginTime = 2000;
+onLoaded((part) => {
+  if ((loaded & part) === 0)
+    setTimeout(save, part === parts.ssh ? loginTime : 0, part | parts.command).unref();
+  loaded |= part;
+});
+process.on('exit', () => save(loaded));
 
 script.runInThisContext()(require, __filename, __dirname);

@@ -1,9 +1,12 @@
+import { parts, tellLoaded } from '../parts.ts';
+
 /** ssh2 makes errors while it loads, and keeps them. Their stacks would hold the first connection for ever. */
 const load = () => {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
   const ssh2 = require('ssh2');
   Error.stackTraceLimit = stackTraceLimit;
+  tellLoaded(parts.ssh);
   return ssh2;
 };
 

@@ -1,4 +1,7 @@
 import loadYoga from '../../node_modules/yoga-layout/dist/binaries/yoga-wasm-base64-esm.js';
+import { parts, tellLoaded } from '../parts.ts';
+
+tellLoaded(parts.screens);
 
 // The bundle continues a long string on the next line.
 const [, base64] = /base64,([\w+/=]+)/.exec(String(loadYoga).replaceAll('\\\n', ''));
