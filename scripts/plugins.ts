@@ -11,6 +11,7 @@ const replaced: readonly (readonly [path: RegExp, importer: string, by: string])
   [/yoga-wasm-base64-esm\.js$/, '/yoga-layout/', 'yoga-wasm.js'],
   [/^ssh2$/, '', 'ssh2.ts'],
   [/^quick-lru$/, '/ink/', 'quick-lru.js'],
+  [/^\.\/sanitize-ansi\.js$/, '/ink/', 'ink-sanitize.ts'],
   [/^react-devtools-core$/, '/ink/', 'unused.cjs'],
   // Schemas and migrations: zod checks the config.
   [/^(ajv|semver)/, '/conf/', 'unused.cjs'],
@@ -27,6 +28,14 @@ export const standIns: Plugin = {
       );
   },
 };
+
+const atOnce = (load: string): string =>
+  `const all = ${load}; const read = (name) => all[name]; export default all;`;
+
+/** For a slow module that the first frame doesn't need. Only its functions can be imported by name. */
+const onFirstCall = (load: string): string =>
+  `const all = new Proxy({}, { get: (_, name) => ${load}[name] }); export default all;
+   const read = (name) => (...args) => all[name](...args);`;
 
 /** An `import` of a Node module reads all its getters, and some of these load much. This reads only what is used. */
 export const builtinsByRequire: Plugin = {
@@ -46,7 +55,7 @@ export const builtinsByRequire: Plugin = {
         (name) => `const _${name} = /* @__PURE__ */ read('${name}'); export { _${name} as ${name} };`,
       );
       return {
-        contents: `const all = require('node:${path}'); const read = (name) => all[name]; export default all; ${exports.join('')}`,
+        contents: (path === 'crypto' ? onFirstCall : atOnce)(`require('node:${path}')`) + exports.join(''),
       };
     });
   },

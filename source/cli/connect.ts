@@ -31,7 +31,9 @@ export const connect = async (inventory: Inventory, questions?: Questions): Prom
     questions,
     onSlow: questions ? undefined : ({ text }) => sayWaiting(text),
   });
-  const salt = randomBytes(16).toString('hex');
+  // Made at the first reading: loading node:crypto would delay the first frame.
+  let made: string | undefined;
+  const salt = () => (made ??= randomBytes(16).toString('hex'));
   return {
     parts: {
       inventory,

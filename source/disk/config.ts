@@ -65,7 +65,7 @@ const parseStored = (text: string, path: string): StoredConfig => {
     throw new UsageProblem(
       `${path}: schema is ${schema}: a newer weave-console wrote this file, and this one reads 1.\nNothing was changed. Update weave-console.`,
     );
-  const read = configSchema.safeParse(json, { error: expectedValue });
+  const read = configSchema.safeParse(json, { error: expectedValue, jitless: true });
   if (read.success) return read.data;
   const lines = problems(read.error.issues).slice(0, 20);
   throw new UsageProblem(
@@ -132,7 +132,7 @@ export const loadConfig = (file?: string): LoadedConfig | null => {
   try {
     readFileSync(path);
     const { store } = openStore(path);
-    const stored = configSchema.parse(store);
+    const stored = configSchema.parse(store, { jitless: true });
     checkUnits(stored, path);
     return { path, stored, config: migrated(stored) };
   } catch (error) {

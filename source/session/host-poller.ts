@@ -23,7 +23,7 @@ export const createHostPoller = (
   link: PeerLink,
   peer: InventoryPeer,
   clock: Clock,
-  salt = '',
+  salt = () => '',
   raw?: RawAnswers,
 ): HostPoller => {
   /** This weave doesn't understand the projection. */
@@ -88,7 +88,7 @@ export const createHostPoller = (
       const bySystemSsh = link.bySystemSsh?.();
       return bySystemSsh === undefined ? result : { ...result, bySystemSsh };
     },
-    read: () => readHost(link.shell, peer, readHostCommand(peer, salt), clock, raw),
+    read: () => readHost(link.shell, peer, readHostCommand(peer, salt()), clock, raw),
     log: (lines) => readHostLog(link.shell, peer, lines),
   };
 };

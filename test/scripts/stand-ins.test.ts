@@ -2,7 +2,9 @@ import { styledCharsFromTokens, tokenize } from '@alcalzone/ansi-tokenize';
 import stringWidth from 'string-width';
 import { expect, it } from 'vitest';
 import Output from '../../node_modules/ink/build/output.js';
+import inkSanitize from '../../node_modules/ink/build/sanitize-ansi.js';
 import LineOutput from '../../scripts/stand-ins/ink-output.ts';
+import sanitize from '../../scripts/stand-ins/ink-sanitize.ts';
 import { narrowWidth } from '../../scripts/stand-ins/narrow.ts';
 import { 'Intl.Segmenter' as LateSegmenter } from '../../scripts/stand-ins/segmenter.ts';
 import { isNarrow } from '../../source/text/narrow.ts';
@@ -29,6 +31,13 @@ it.each([narrow.join(''), 'e\u0301 👩‍💻', ''])('finds the graphemes that 
   expect([...ours]).toEqual([...theirs]);
   expect(ours.containing(1)).toEqual(theirs.containing(1));
 });
+
+it.each(['\u001B[1m✔ ok\u001B[22m', 'a\u001B[2Jb', 'a\u0007b', 'a\u009B2Jb'])(
+  'cleans as Ink does: %j',
+  (text) => {
+    expect(sanitize(text)).toBe(inkSanitize(text));
+  },
+);
 
 type Write = readonly [x: number, y: number, text: string];
 

@@ -34,7 +34,7 @@ export const openConsole = (
     inventory: { cluster: 'night', color: null, readOnly: false, interval, quiet: 0, hosts },
     clock,
     pollerOf: (peer) =>
-      createHostPoller({ shell: ssh(peer.address), tunnel: ssh(peer.address) }, peer, clock, 'salt'),
+      createHostPoller({ shell: ssh(peer.address), tunnel: ssh(peer.address) }, peer, clock, () => 'salt'),
     retryNow: () => {},
     close: async () => {},
   });

@@ -74,7 +74,7 @@ export const openConsole = (parts: ConsoleParts): TestConsole => {
   const session = openSession({
     inventory,
     clock,
-    pollerOf: (peer) => createHostPoller(fleet.peer(peer.address), peer, clock, 'salt'),
+    pollerOf: (peer) => createHostPoller(fleet.peer(peer.address), peer, clock, () => 'salt'),
     retryNow: (ids) => fleet.retryNow(ids),
     close: () => fleet.close(),
     readInterval: 15_000 * speed,
