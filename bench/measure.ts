@@ -6,7 +6,7 @@ import { addressesOf } from './addresses.ts';
 import type { Cleanup } from './cleanup.ts';
 import { anyFrame, fullGrid, startConsole } from './console.ts';
 import type { Plan } from './options.ts';
-import { CannotMeasure, run } from './processes.ts';
+import { CannotMeasure, onOneCore, run } from './processes.ts';
 import { startSession } from './session.ts';
 import type { Site } from './site.ts';
 import { each, repeat } from './stats.ts';
@@ -119,7 +119,7 @@ export const measureIdle = async (bench: Bench): Promise<number> => {
 
 /** From a key to the bytes of its frame. */
 export const measureKeys = async (bench: Bench): Promise<readonly number[]> => {
-  const screen = await settledConsole(bench, bench.plan.keySize);
+  const screen = await onOneCore(bench.site.sshd.pid, () => settledConsole(bench, bench.plan.keySize));
   // Down two pages and up again, so that keys scroll; at odd moments, so that some meet an update.
   const keys = Array.from({ length: bench.plan.keys }, (_, turn) => (turn % 120 < 60 ? 'j' : 'k'));
   const times = await each(keys, (key) => sleep(30 + Math.random() * 60).then(() => screen.press(key)));

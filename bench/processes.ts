@@ -1,4 +1,4 @@
-import { type ChildProcess, fork, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
@@ -24,6 +24,17 @@ export const end = async (child: ChildProcess): Promise<void> => {
  */
 export const asAnotherMachine = (child: ChildProcess): void => {
   if (child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW);
+};
+
+/**
+ * Keeps what `pid` starts during `work` on one core. Linux shares cores by session, whatever the priority, and sshd makes a
+ * session for each command. So a hundred shells would push the console aside, which shells on other machines can't.
+ */
+export const onOneCore = async <Result>(pid: number, work: () => Promise<Result>): Promise<Result> => {
+  const taskset = (...cores: string[]) => String(execFileSync('taskset', ['-cp', ...cores, String(pid)]));
+  const all = taskset().trim().split(' ').at(-1) ?? '';
+  taskset(String(Number.parseInt(all, 10)));
+  return work().finally(() => taskset(all));
 };
 
 /** Forks a module of this folder, by the same loader that runs this process. */

@@ -9,6 +9,7 @@ import { asAnotherMachine, CannotMeasure, end, run } from './processes.ts';
 
 /** A real sshd that answers on all of 127/8, and what a client needs to log in to it. */
 export type Sshd = {
+  readonly pid: number;
   readonly port: number;
   readonly user: string;
   readonly identity: string;
@@ -107,7 +108,8 @@ export const startSshd = async (
   asAnotherMachine(child);
   for (let waited = 0; waited < 10_000; waited += 50) {
     if (child.exitCode !== null) break;
-    if (await answers(port)) return { port, user, identity: file('id'), knownHosts: file('known_hosts') };
+    if (await answers(port))
+      return { pid: child.pid ?? 0, port, user, identity: file('id'), knownHosts: file('known_hosts') };
     await sleep(50);
   }
   throw new CannotMeasure(`sshd did not start: ${readFileSync(file('sshd.log'), 'utf8').trim()}`);

@@ -13,15 +13,16 @@ import {
 } from 'node:fs';
 import { dirname } from 'node:path';
 import { Script } from 'node:vm';
-import { crc32 } from 'node:zlib';
 
 /** `source` is ASCII. */
 export const compile = (source: Buffer, cachedData?: Buffer): Script =>
   new Script(source.toString('latin1'), { filename: 'weave-console', cachedData });
 
 /** V8 checks only the length of the source, and crashes on damaged code. So a checksum of both follows the code. */
-const checksum = (source: Buffer, code: Buffer): Buffer =>
-  Buffer.from(Uint32Array.of(crc32(code, crc32(source))).buffer);
+const checksum = (source: Buffer, code: Buffer): Buffer => {
+  const { crc32 } = process.getBuiltinModule('node:zlib');
+  return Buffer.from(Uint32Array.of(crc32(code, crc32(source))).buffer);
+};
 
 /** `parts`: see `parts.ts`. */
 export type Compiled = { readonly script: Script; readonly parts: number };
@@ -32,12 +33,13 @@ export const cacheOf = (source: Buffer, { script, parts }: Compiled): Buffer => 
   return Buffer.concat([code, checksum(source, code)]);
 };
 
-/** Null if the cache is damaged, or was made for another source or another Node. */
+const isWhole = (source: Buffer, cache: Buffer): boolean =>
+  cache.subarray(-4).equals(checksum(source, cache.subarray(0, -4)));
+
+/** Null if the cache was made for another Node. */
 export const fromCache = (source: Buffer, cache: Buffer): Compiled | null => {
-  const code = cache.subarray(0, -4);
-  if (!cache.subarray(-4).equals(checksum(source, code))) return null;
-  const script = compile(source, code.subarray(0, -1));
-  return script.cachedDataRejected ? null : { script, parts: code.at(-1) ?? 0 };
+  const script = compile(source, cache.subarray(0, -5));
+  return script.cachedDataRejected ? null : { script, parts: cache.at(-5) ?? 0 };
 };
 
 /** The file is code that runs with the user's SSH keys: nobody else may have written it. */
@@ -46,7 +48,9 @@ export const fromFile = (source: Buffer, path: string): Compiled | null => {
   try {
     file = openSync(path, 'r');
     const { uid, mode } = fstatSync(file);
-    return uid === process.getuid?.() && (mode & 0o022) === 0 ? fromCache(source, readFileSync(file)) : null;
+    if (uid !== process.getuid?.() || (mode & 0o022) !== 0) return null;
+    const cache = readFileSync(file);
+    return isWhole(source, cache) ? fromCache(source, cache) : null;
   } catch {
     return null;
   } finally {

@@ -32,7 +32,7 @@ export const standIns: Plugin = {
 const atOnce = (load: string): string =>
   `const all = ${load}; const read = (name) => all[name]; export default all;`;
 
-/** For a slow module that the first frame doesn't need. Only its functions can be imported by name. */
+/** For modules that the first frame doesn't need. Only plain functions can be imported from them by name. */
 const onFirstCall = (load: string): string =>
   `const all = new Proxy({}, { get: (_, name) => ${load}[name] }); export default all;
    const read = (name) => (...args) => all[name](...args);`;
@@ -55,7 +55,10 @@ export const builtinsByRequire: Plugin = {
         (name) => `const _${name} = /* @__PURE__ */ read('${name}'); export { _${name} as ${name} };`,
       );
       return {
-        contents: (path === 'crypto' ? onFirstCall : atOnce)(`require('node:${path}')`) + exports.join(''),
+        contents:
+          (['crypto', 'child_process', 'dns/promises', 'readline', 'readline/promises'].includes(path)
+            ? onFirstCall
+            : atOnce)(`require('node:${path}')`) + exports.join(''),
       };
     });
   },

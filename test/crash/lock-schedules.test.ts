@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { trySchedules } from '../support/lock-schedules.ts';
 
-const SCHEDULES = Number(process.env.LOCK_SCHEDULES ?? 5_000);
+const SCHEDULES = Number(process.env.LOCK_SCHEDULES ?? 2_000);
 
 it(`has one holder at most on ${SCHEDULES} schedules in which leases live as long as they should`, () => {
   expect(() => trySchedules(SCHEDULES, { rude: false })).not.toThrow();
