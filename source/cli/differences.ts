@@ -50,6 +50,8 @@ export const differences = (before: ClusterView, after: ClusterView): readonly s
 };
 
 export const differencesSince = async (snapshot: Snapshot, view: ClusterView): Promise<readonly string[]> => {
+  if (!snapshot.hosts.some(({ address }) => view.peers.some(({ id }) => id === address)))
+    return ['The snapshot has none of these peers: it is anonymous, or of another cluster.'];
   const lines = await withPoll(replay(snapshot), (before) => differences(before, view));
   return [
     `Since the snapshot of ${takenAt(snapshot)}:`,

@@ -15,7 +15,8 @@ const NAMELESS = new Set(
 );
 /** Events may name hosts that are gone, and quote people. So only these words stay. */
 const EVENT_WORDS = new Set(
-  `a add addresses again all and answer are back by check config configure conflict connect dead degraded differs disable
+  `a add addresses again all and answer are back by as check config configure confirm conflict connect dead degraded
+  differs disable disconnect mark removed that
   done down failed final finished forget from is its link linked links lock lost more needed no not of ok on passed paused
   peer peers pre-check prime quorum ready reclaim remove reset responding restart result resumed skipped solved split ssh
   start started stop stopped sync the to unknown update upgrade was weave with`.split(/\s+/),
@@ -53,7 +54,6 @@ const createAlias = (seen: Set<string>): Alias => {
 
 const reportBy = (alias: Alias, json: string): string =>
   JSON.stringify(JSON.parse(json), (key, value) => {
-    if (key === 'Targets') return value?.map(alias);
     if (typeof value !== 'string') return value;
     if (key === 'Info') return value.replace(NAMED_IN_INFO, alias);
     return ['Version', 'State', 'Range', 'DefaultSubnet', 'Token'].includes(key) ? value : alias(value);

@@ -211,6 +211,13 @@ export function App(props: AppProps) {
     if (now.screen === 'change' && now.scroll) update(toTop);
   }, [question]);
 
+  const asksInVain =
+    at.screen === 'dialog' && at.dialog.leaves === true && change?.run.ended?.how === 'finished';
+  // biome-ignore lint/correctness/useExhaustiveDependencies: only that moment counts.
+  useEffect(() => {
+    if (asksInVain) update(back);
+  }, [asksInVain]);
+
   const refuseSeveral = () => ui.say('Several keys came at once: none was taken.');
   const run = (command: Command): void => {
     const label = labelOf(command, { scene: sceneNow(), on: current().at.screen, target: drawing().cursor });

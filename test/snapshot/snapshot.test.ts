@@ -109,6 +109,15 @@ it.each([
   expect(await picture(snapshotOf(hidden))).toEqual(await picture(snapshotOf(given)));
 });
 
+it('gives a target the alias of its host', () => {
+  const { hosts } = anonymous(snapshotOf(text));
+  const targets = hosts.flatMap(({ report }) =>
+    'json' in report ? JSON.parse(report.json).Router.Targets : [],
+  );
+  expect(targets).not.toEqual([]);
+  expect(hosts.map(({ address }) => address)).toEqual(expect.arrayContaining(targets));
+});
+
 it.each([
   ['h1: lost its link to 10.78.0.14', /^n\d+: lost its link to 198\.18\.0\.4$/],
   ['Remove db9.corp (10.9.9.9): started by anna@desk', /^Remove … \(…\): started by …$/],

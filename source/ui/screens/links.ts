@@ -72,10 +72,13 @@ export function linkTable(model: Model, columns: number, from = 0, title = ''): 
 
 /** The groups of peers that are linked; one line where all are. */
 function groupLines({ model: { view }, columns }: ScreenInput): readonly Line[] {
-  const { cliques } = view.quorum.mesh;
+  const { cliques, answering } = view.quorum.mesh;
   const grouped = new Set(cliques.flat());
   const alone = view.peers.map(({ id }) => id).filter((id) => !grouped.has(id));
-  if (cliques.length === 1 && alone.length === 0) return [line(' All peers are linked.', 'good')];
+  if (cliques.length === 1 && alone.length === 0)
+    return answering === view.peers.length
+      ? [line(' All peers are linked.', 'good')]
+      : [line(' Not all peers answer. Weave may take a minute to notice a lost link.')];
   const named = (label: string, ids: readonly string[]): readonly Line[] =>
     labelled(' ', `${label}: ${ids.map((id) => displayName(view, id)).join(' ')}`, columns);
   return [
