@@ -15,7 +15,7 @@ const answers = new Map(
     const addresses = addressesOf(size);
     return answersOf(addresses).map((answer, index) => [
       addresses[index],
-      () => answer(waiting.get(size) ?? false),
+      (path?: string) => answer(path, waiting.get(size) ?? false),
     ]);
   }),
 );
@@ -23,7 +23,7 @@ const answers = new Map(
 const answer = (request: IncomingMessage, response: ServerResponse): void => {
   // Written without a length, so chunked, as weave does.
   response.writeHead(200, { 'Content-Type': 'text/plain; charset=utf-8' });
-  response.write(answers.get(request.socket.localAddress)?.());
+  response.write(answers.get(request.socket.localAddress)?.(request.url));
   response.end();
 };
 

@@ -48,8 +48,8 @@ const discovering = (
     if (isDone) return poller;
     return {
       ...poller,
-      poll: async () => {
-        const result = await poller.poll();
+      poll: async (onlyWatching) => {
+        const result = await poller.poll(onlyWatching);
         if (isDone || (result.kind === 'silent' && result.why.layer === 'ssh')) return result;
         isDone = true;
         const host = await pollHostOnce(peer, { ...poller, poll: async () => result });

@@ -1,7 +1,7 @@
-import * as z from 'zod';
+import type * as z from 'zod';
 import { clean } from '../text/clean.ts';
 import { fieldPath, jsonIn } from '../text/json.ts';
-import { GOSSIP_ROWS, PEER_ROWS, RING_ROWS } from './limits.ts';
+import { PEER_ROWS } from './limits.ts';
 import {
   type Connection,
   FAULTS,
@@ -11,72 +11,11 @@ import {
   type PeerReport,
   STATES,
 } from './peer-report.ts';
-
-/** Go writes `null` for an empty list, and old versions lack some fields. So only a wrong type is an error. */
-const text = z.string().nullish();
-const flag = z.boolean().nullish();
-const number = z.number().nullish();
-const rows = (value: unknown): number => (Array.isArray(value) ? value.length : 0);
-
-/** Counts before it parses: millions of rows would block the program. */
-const atMost = (most: number, count = rows) =>
-  z.unknown().refine((value) => count(value) <= most, `more than ${most} rows`);
-
-const list = <Item extends z.ZodType>(item: Item, most = PEER_ROWS) =>
-  atMost(most).pipe(z.array(item).nullish()).optional();
-
-const gossipRows = (peers: unknown): number =>
-  Array.isArray(peers) ? peers.reduce((sum, one) => sum + rows(one?.Connections), 0) : 0;
-
-const connection = z.object({ Address: text, Outbound: flag, State: text, Info: text });
-
-const gossipLink = z.object({ Name: text, NickName: text, Address: text, Outbound: flag, Established: flag });
-
-const peer = z.object({
-  Name: text,
-  NickName: text,
-  UID: z.union([z.string(), z.number()]).nullish(),
-  Connections: list(gossipLink),
-});
-
-const router = z.object({
-  Name: text,
-  NickName: text,
-  Encryption: flag,
-  Targets: list(z.string()),
-  Connections: list(connection),
-  Peers: atMost(GOSSIP_ROWS, gossipRows).pipe(list(peer)).optional(),
-});
-
-const entry = z.object({
-  Token: text,
-  Size: number,
-  Peer: text,
-  Nickname: text,
-  IsKnownPeer: flag,
-  Version: number,
-});
-
-const ipam = z.object({
-  Paxos: z.object({ Elector: flag, KnownNodes: number, Quorum: number }).nullish(),
-  Range: text,
-  RangeNumIPs: number,
-  DefaultSubnet: text,
-  Entries: list(entry, RING_ROWS),
-  PendingClaims: list(z.unknown()),
-  PendingAllocates: list(z.unknown()),
-});
-
-/** GET /report, as far as this program uses it. */
-const weaveReport = z.object({
-  Ready: flag,
-  Version: text,
-  Router: router.nullish(),
-  IPAM: ipam.nullish(),
-});
+import { type WeaveIpam, type WeavePeer, type WeaveReport, weaveReport } from './report-schema.ts';
+import { type SummaryCheck, summaryCheck } from './report-summary.ts';
 
 type ReadReport =
-  | { readonly kind: 'report'; readonly report: PeerReport }
+  | { readonly kind: 'report'; readonly report: PeerReport; readonly holdsBy: SummaryCheck | null }
   | { readonly kind: 'garbled'; readonly why: string };
 
 /** Longest texts, in UTF-16 units. */
@@ -96,7 +35,8 @@ export function readReport(bytes: string): ReadReport {
   if (!success) return garbled(error.issues.slice(0, 1).map(wrongType).join());
   if (!data.Router && !data.IPAM && typeof data.Version !== 'string')
     return garbled('JSON, but without Version, Router and IPAM');
-  return { kind: 'report', report: peerReport(data) };
+  const report = peerReport(data);
+  return { kind: 'report', report, holdsBy: summaryCheck(data, report) };
 }
 
 /** The lists of the short report that weave makes from Go maps: how each begins, what is between its rows, and how it ends. */
@@ -167,7 +107,7 @@ export function readConnection(state: string, info: string): Omit<Connection, 'a
   };
 }
 
-const peerReport = ({ Ready, Version, Router, IPAM }: z.infer<typeof weaveReport>): PeerReport => ({
+const peerReport = ({ Ready, Version, Router, IPAM }: WeaveReport): PeerReport => ({
   ready: Ready ?? false,
   version: name(Version),
   name: name(Router?.Name),
@@ -183,7 +123,7 @@ const peerReport = ({ Ready, Version, Router, IPAM }: z.infer<typeof weaveReport
   ipam: IPAM ? ipamReport(IPAM) : null,
 });
 
-const knownPeer = ({ Name, NickName, UID, Connections }: z.infer<typeof peer>): KnownPeer => ({
+const knownPeer = ({ Name, NickName, UID, Connections }: WeavePeer): KnownPeer => ({
   name: name(Name),
   nickname: name(NickName),
   uid: UID == null ? null : name(String(UID)),
@@ -199,7 +139,7 @@ const knownPeer = ({ Name, NickName, UID, Connections }: z.infer<typeof peer>): 
         })),
 });
 
-const ipamReport = (raw: z.infer<typeof ipam>): IpamReport => ({
+const ipamReport = (raw: WeaveIpam): IpamReport => ({
   paxos: raw.Paxos
     ? {
         elector: raw.Paxos.Elector ?? false,

@@ -1,5 +1,6 @@
 import type { Millis } from '../cluster/connection-problem.ts';
 import { hostPort, type InventoryPeer } from '../cluster/inventory.ts';
+import { SUMMARY } from '../cluster/report-summary.ts';
 import { type Command, needsSudo } from './command.ts';
 
 /**
@@ -27,8 +28,10 @@ export const ACCEPT_JSON: Readonly<Record<string, string>> = { Accept: 'applicat
 /** The whole report. Needs `ACCEPT_JSON`. */
 export const FULL_PATH = '/report';
 
-/** The projection. With an Accept header, weave would ignore the format. */
-export const projectionPath = `/report?format=${encodeURIComponent(PROJECTION)}`;
+/** With an Accept header, weave would ignore the format. */
+const pathOf = (template: string): string => `${FULL_PATH}?format=${encodeURIComponent(template)}`;
+export const projectionPath = pathOf(PROJECTION);
+export const summaryPath = pathOf(SUMMARY);
 
 /**
  * Gets the report by a command on the host: by curl from weave's ports, or without curl by `weave report`, which starts a

@@ -1,19 +1,26 @@
 import { createServer } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { SUMMARY, summaryOf } from '../cluster/report-summary.ts';
 import { PROJECTION } from '../commands/report.ts';
 import { type Host, runningOn, type Weaver } from './world/host.ts';
 import { reportOf } from './world/report.ts';
 import type { World } from './world/world.ts';
 
-/** Answers only `GET /report` with the template of the console. A test compares it with a recorded answer of a real peer. */
+const templates = new Map([
+  [PROJECTION, JSON.stringify],
+  [SUMMARY, summaryOf],
+]);
+
+/** Answers only `GET /report` with a template of the console. Tests compare it with recorded answers of real peers. */
 export const reportAnswer = (
   world: World,
   weaver: Weaver,
   path: string,
 ): { readonly status: number; readonly body: string } => {
   const { pathname, searchParams } = new URL(path, 'http://weave');
-  return pathname === '/report' && searchParams.get('format') === PROJECTION
-    ? { status: 200, body: JSON.stringify(reportOf(world, weaver)) }
+  const print = templates.get(searchParams.get('format') ?? '');
+  return pathname === '/report' && print
+    ? { status: 200, body: print(reportOf(world, weaver)) }
     : { status: 404, body: '404 page not found\n' };
 };
 

@@ -38,10 +38,11 @@ export const askPort = async (
   { tunnel }: PeerLink,
   { statusAddress }: InventoryPeer,
   { full, timeout }: Request,
+  path = full ? FULL_PATH : projectionPath,
 ): Promise<Answer> => {
   const via = 'status-port';
   const got = await tunnel.get(statusAddress, {
-    path: full ? FULL_PATH : projectionPath,
+    path,
     ...(full ? { headers: ACCEPT_JSON } : {}),
     timeout,
   });

@@ -1,8 +1,11 @@
 import type { Millis } from '../cluster/connection-problem.ts';
 import type { PollResult } from '../cluster/host-state.ts';
 import type { InventoryPeer } from '../cluster/inventory.ts';
+import type { PeerReport } from '../cluster/peer-report.ts';
 import { inFixedOrder, readReport } from '../cluster/read-report.ts';
+import type { SummaryCheck } from '../cluster/report-summary.ts';
 import { readHostCommand } from '../commands/read-host.ts';
+import { summaryPath } from '../commands/report.ts';
 import type { Clock, PeerLink } from '../ports.ts';
 import { type Answer, askHost, askPort } from './ask-report.ts';
 import type { HostPoller } from './polling.ts';
@@ -11,6 +14,17 @@ import { readHost, readHostLog } from './read-host.ts';
 const timeout: Millis = 5_000;
 /** How long an answer of a command on the host is reused, if another one would be costly or say the same. */
 const reuseTime: Millis = 30_000;
+/** With fewer peers, a summary saves too little. */
+const peersForSummary = 8;
+/** The longest time for which summaries stand for a report. Weave counts anew after a restart. */
+const summaryTime: Millis = 60_000;
+
+/** A report that came twice in a row. If reports keep changing, a summary would only be one more request. */
+type Steady = {
+  readonly report: PeerReport;
+  readonly until: Millis;
+  readonly holdsBy: SummaryCheck;
+};
 
 /** The result of a poll, or why nobody answered. */
 type Asked = Extract<PollResult, { kind: 'report' | 'garbled' }> | Exclude<Answer, { kind: 'answer' }>;
@@ -30,6 +44,7 @@ export const createHostPoller = (
   let needsFull = false;
   let reused: { readonly until: Millis; readonly asked: Asked } | null = null;
   let last = { text: '', read: readReport('') };
+  let steady: Steady | null = null;
 
   /** While a peer says the same, it keeps its report, and with it all that was worked out from it. */
   const readOnce = (body: string) => {
@@ -58,8 +73,36 @@ export const createHostPoller = (
     return { kind: 'garbled', at, via, why: read?.why ?? problem ?? '' };
   };
 
-  const poll = async (): Promise<PollResult> => {
-    const port = await ask(askPort);
+  /** Null if the report must be fetched. */
+  const askSummary = async ({ report, holdsBy }: Steady): Promise<Asked | null> => {
+    const started = clock.now();
+    const answer = await askPort(link, peer, { full: false, timeout }, summaryPath);
+    const holds = answer.kind === 'answer' && answer.problem === null && holdsBy(answer.body);
+    const at = clock.now();
+    if (holds) return { kind: 'report', at, took: at - started, via: answer.via, report };
+    steady = null;
+    return answer.kind === 'answer' ? null : answer;
+  };
+
+  const watchPort = async (): Promise<Asked> => {
+    const bySummary = steady && clock.now() < steady.until ? await askSummary(steady) : null;
+    if (bySummary !== null) return bySummary;
+    const { read } = last;
+    const asked = await ask(askPort);
+    const isSame = asked.kind === 'report' && read.kind === 'report' && asked.report === read.report;
+    steady = null;
+    if (isSame && !needsFull && read.report.peers.length >= peersForSummary) {
+      const { report, holdsBy } = read;
+      // Not all peers send their report at the same time.
+      const until = clock.now() + summaryTime * (1 - clock.random() / 2);
+      steady = holdsBy && { report, holdsBy, until };
+    }
+    return asked;
+  };
+
+  const poll = async (onlyWatching: boolean): Promise<PollResult> => {
+    if (!onlyWatching) steady = null;
+    const port = await (onlyWatching ? watchPort() : ask(askPort));
     if (port.kind === 'report' || port.kind === 'garbled') return port;
     if (port.kind === 'failed') return { kind: 'silent', at: clock.now(), why: port.why };
     let host = reused !== null && clock.now() < reused.until ? reused.asked : null;
@@ -83,8 +126,8 @@ export const createHostPoller = (
   };
 
   return {
-    poll: async () => {
-      const result = await poll();
+    poll: async (onlyWatching = false) => {
+      const result = await poll(onlyWatching);
       const bySystemSsh = link.bySystemSsh?.();
       return bySystemSsh === undefined ? result : { ...result, bySystemSsh };
     },

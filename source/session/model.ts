@@ -41,8 +41,8 @@ export interface Session {
   pollNow(ids?: readonly PeerId[]): void;
   /** Polls all members several times a second, until the returned function is called. For people who wait for something. */
   pollFast(): () => void;
-  /** Polls these hosts as often as members, until the returned function is called. */
-  pollAsMembers(ids: readonly PeerId[]): () => void;
+  /** Polls these hosts as often as members, and all without summaries, until the returned function is called. */
+  pollForChange(ids: readonly PeerId[]): () => void;
   /** Reads the last lines of a host's log into `Model.logs`. */
   readLog(id: PeerId): void;
   /** Watches the hosts of this inventory from now on. */

@@ -7,8 +7,8 @@ import type { LogLines } from './model.ts';
 
 /** Asks one host. Never rejects: a failure is an answer, too. */
 export interface HostPoller {
-  /** Asks weave for its report. */
-  poll(): Promise<PollResult>;
+  /** Asks weave for its report. `onlyWatching`: no check of a change reads it, so a summary may confirm the last one. */
+  poll(onlyWatching?: boolean): Promise<PollResult>;
   /** Reads the host's files, its unit and its container. */
   read(): Promise<HostReading>;
   /** Reads the last lines of the unit's log. */
@@ -17,6 +17,7 @@ export interface HostPoller {
 
 /** The shortest time between two polls, or two readings, of a host. */
 type Pace = { readonly interval: Millis; readonly readInterval: Millis };
+type HostPace = Pace & { readonly onlyWatching: boolean };
 
 /** For hosts that are no members. */
 const slowInterval: Millis = 30_000;
@@ -79,7 +80,7 @@ const repeat = <T>(
 const watchHost = (
   peer: InventoryPeer,
   poller: HostPoller,
-  pace: () => Pace,
+  pace: () => HostPace,
   queues: { readonly polls: Queue; readonly readings: Queue },
   clock: Clock,
   emit: (event: HostEvent) => void,
@@ -105,7 +106,7 @@ const watchHost = (
     () => {
       started = clock.now();
       emit({ kind: 'polling', id, at: started });
-      return poller.poll();
+      return poller.poll(pace().onlyWatching);
     },
     (result) => {
       emit({ kind: 'polled', id, result });
@@ -130,12 +131,12 @@ const watchHost = (
 
 /** Polls all hosts, each at its own pace. */
 interface Polling {
-  /** Polls at once. Default: all members, and the spares of `pollAsMembers`. */
+  /** Polls at once. Default: all members, and the spares of `pollForChange`. */
   pollNow(ids?: readonly PeerId[]): void;
   /** Reads all hosts at once. */
   readNow(): void;
   pollFast(): () => void;
-  pollAsMembers(ids: readonly PeerId[]): () => void;
+  pollForChange(ids: readonly PeerId[]): () => void;
   /** Replaces the list of hosts. */
   setHosts(hosts: readonly InventoryPeer[]): void;
   stop(): void;
@@ -169,12 +170,12 @@ export const startPolling = (
   };
 
   const fast = new Set<symbol>();
-  const asMembers = new Set<readonly PeerId[]>();
-  const isSlow = (id: PeerId): boolean => isSpare(id) && ![...asMembers].some((ids) => ids.includes(id));
-  const paceOf = (id: PeerId): Pace => {
+  const changes = new Set<readonly PeerId[]>();
+  const isSlow = (id: PeerId): boolean => isSpare(id) && ![...changes].some((ids) => ids.includes(id));
+  const paceOf = (id: PeerId): HostPace => {
     const usual = fast.size > 0 ? Math.min(interval, fastInterval) : interval;
     const own = isSlow(id) ? Math.max(interval, slowInterval) : usual;
-    return { interval: own, readInterval: Math.max(readInterval, own) };
+    return { interval: own, readInterval: Math.max(readInterval, own), onlyWatching: changes.size === 0 };
   };
 
   const watched = new Map<PeerId, ReturnType<typeof watchHost>>();
@@ -213,10 +214,10 @@ export const startPolling = (
       pollNow();
       return () => void fast.delete(watcher);
     },
-    pollAsMembers: (ids) => {
-      asMembers.add(ids);
+    pollForChange: (ids) => {
+      changes.add(ids);
       pollNow(ids);
-      return () => void asMembers.delete(ids);
+      return () => void changes.delete(ids);
     },
     stop: () => {
       cancelWait();

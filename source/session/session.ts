@@ -192,7 +192,7 @@ export const openSession = (parts: SessionParts): Session => {
       polling.pollNow(ids);
     },
     pollFast: polling.pollFast,
-    pollAsMembers: polling.pollAsMembers,
+    pollForChange: polling.pollForChange,
     readLog: (id) => {
       const poller = pollers.get(id);
       if (poller === undefined || model.logs.get(id)?.kind === 'asking') return;

@@ -3,8 +3,11 @@ import { describe, expect, it } from 'vitest';
 import type { ConnectionProblem } from '../../source/cluster/connection-problem.ts';
 import { HOST_BEGIN, HOST_END } from '../../source/cluster/host-fields.ts';
 import type { Outcome } from '../../source/commands/command.ts';
+import { projectionPath, summaryPath } from '../../source/commands/report.ts';
+import { reportAnswer } from '../../source/demo/http.ts';
 import type { PeerLink, TunnelAnswer } from '../../source/ports.ts';
 import { createHostPoller } from '../../source/session/host-poller.ts';
+import { primed } from '../demo/world/build.ts';
 import { fakeClock } from '../support/fake-clock.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 
@@ -45,7 +48,7 @@ const pollerOf = ({ ports = {}, commands = {} }: FakeHost, time = fakeClock()) =
     tunnel: {
       get: async (to, { path }) => {
         const port = `${to.host}:${to.port}`;
-        asked.push(`${port} ${path.includes('format=') ? 'projection' : 'full'}`);
+        asked.push(`${port} ${{ [summaryPath]: 'summary', [projectionPath]: 'projection' }[path] ?? 'full'}`);
         return (ports[port] ?? unexpected(port))({ path });
       },
     },
@@ -61,9 +64,9 @@ const pollerOf = ({ ports = {}, commands = {} }: FakeHost, time = fakeClock()) =
     ...time,
     poller,
     /** Polls, and returns the result with the requests that it took. */
-    poll: async () => {
+    poll: async (onlyWatching?: boolean) => {
       asked.length = 0;
-      return [await poller.poll(), [...asked]] as const;
+      return [await poller.poll(onlyWatching), [...asked]] as const;
     },
   };
 };
@@ -278,5 +281,59 @@ describe('a report after another', () => {
     const second = await poller.poll();
     if (first.kind !== 'report' || second.kind !== 'report') throw new Error('no report');
     expect(first.report === second.report).toBe(isSame);
+  });
+});
+
+describe('a steady report', () => {
+  const [SUMMARY, PROJECTION] = [`${STATUS} summary`, `${STATUS} projection`];
+  const steady = async (peers = 8, toSummary?: TunnelAnswer) => {
+    const bench = primed(peers);
+    const weave = ({ path }: { path: string }): TunnelAnswer =>
+      (path === summaryPath && toSummary) || {
+        kind: 'answered',
+        ...reportAnswer(bench.world, bench.weaver('h1'), path),
+      };
+    const host = pollerOf({ ports: { [STATUS]: weave } });
+    await host.poll(true);
+    const [result, asked] = await host.poll(true);
+    expect(asked).toEqual([PROJECTION]);
+    return { ...host, bench, report: result.kind === 'report' && result.report };
+  };
+
+  it('is confirmed by its summary, for a minute at most', async () => {
+    const { poll, advance, report } = await steady();
+    await advance(2000);
+    expect(await poll(true)).toMatchObject([{ at: 3000, report }, [SUMMARY]]);
+    await advance(58_000);
+    expect((await poll(true))[1]).toEqual([PROJECTION]);
+    expect((await poll(true))[1]).toEqual([SUMMARY]);
+  });
+
+  it('is fetched in the same poll when it changes, and until it is steady again', async () => {
+    const { poll, bench } = await steady(9);
+    bench.world.exit('h2', 0);
+    bench.pass(5);
+    expect(await poll(true)).toMatchObject([{ report: { peers: { length: 8 } } }, [SUMMARY, PROJECTION]]);
+    expect((await poll(true))[1]).toEqual([PROJECTION]);
+    expect((await poll(true))[1]).toEqual([SUMMARY]);
+  });
+
+  it.each([
+    ['for a change', 8, false],
+    ['in a small cluster', 7, true],
+  ])('is fetched each time %s', async (_, peers, onlyWatching) => {
+    const { poll } = await steady(peers);
+    expect((await poll(onlyWatching))[1]).toEqual([PROJECTION]);
+  });
+
+  it('is fetched if weave has no summary', async () => {
+    const { poll } = await steady(8, answered(500, 'error during template execution'));
+    expect(await poll(true)).toMatchObject([{ kind: 'report' }, [SUMMARY, PROJECTION]]);
+  });
+
+  it('does not stand for a weave that hangs, nor afterwards', async () => {
+    const { poll } = await steady(8, { kind: 'failed', why: problem('timeout', 'weave') });
+    expect(await poll(true)).toMatchObject([{ kind: 'silent' }, [SUMMARY]]);
+    expect((await poll(true))[1]).toEqual([PROJECTION]);
   });
 });

@@ -33,12 +33,16 @@ const hangs = silent({ layer: 'weave', kind: 'timeout' });
 const manualHost = () => {
   const polls: ((result: PollResult) => void)[] = [];
   const readings: ((reading: HostReading) => void)[] = [];
+  const watching: unknown[] = [];
   const poller: HostPoller = {
-    poll: () => new Promise((answer) => polls.push(answer)),
+    poll: (onlyWatching) => {
+      watching.push(onlyWatching);
+      return new Promise((answer) => polls.push(answer));
+    },
     read: () => new Promise((answer) => readings.push(answer)),
     log: async () => ({ kind: 'there', lines: ['one', 'two'] }),
   };
-  return { poller, polls, readings };
+  return { poller, polls, readings, watching };
 };
 
 const open = (interval = inventory.interval) => {
@@ -60,6 +64,17 @@ const open = (interval = inventory.interval) => {
 };
 
 describe('polling', () => {
+  it('takes no summary from any host during a change', async () => {
+    const { one, session, advance } = open();
+    const end = session.pollForChange([second.address]);
+    one.polls[0]?.(report);
+    await advance(2000);
+    end();
+    one.polls[1]?.(report);
+    await advance(2000);
+    expect(one.watching).toEqual([true, false, true]);
+  });
+
   it('shows a quick host while a slow one hangs, and keeps each at its own pace', async () => {
     const { one, two, hostNow, advance } = open();
     one.polls[0]?.(report);
@@ -290,7 +305,7 @@ describe('a spare', () => {
     await time.advance(5000);
     expect(session.snapshot().view.outside.map(({ peer }) => peer.address)).toEqual([spare.address]);
     expect(await pollsIn(60_000)).toBe(2);
-    const end = session.pollAsMembers([spare.address]);
+    const end = session.pollForChange([spare.address]);
     expect(await pollsIn(20_000)).toBeGreaterThan(8);
     end();
     state.runs = true;

@@ -103,7 +103,7 @@ export function sampleSession(first: Model): Session & {
       throw new Error('no change was begun');
     },
     pollFast: () => () => {},
-    pollAsMembers: () => () => {},
+    pollForChange: () => () => {},
     readLog: (id) => void asked.push(`log ${id}`),
     setChange: () => {},
     stop: async () => void asked.push('stop'),

@@ -50,7 +50,7 @@ const peersOf = (weaver: Weaver): Weaver[] => {
 };
 
 /** Go writes an empty list as null. */
-const orNull = <T>(items: readonly T[]): readonly T[] | null => (items.length === 0 ? null : items);
+const orNull = <T>(items: T[]): T[] | null => (items.length === 0 ? null : items);
 
 /** Weave's report with the fields of `PROJECTION`. The order of the lists is random, as in weave. */
 export const reportOf = (world: World, weaver: Weaver) => {

@@ -14,7 +14,7 @@ import { performRun } from './performer.ts';
 
 /** Runs the checks of a change that didn't start. It has no lock and no way to change anything. */
 export const startPlan = ({ session, clock, read }: ServiceParts, procedure: Procedure): Maintenance => {
-  const endPolling = session.pollAsMembers(procedure.hosts.map(({ address }) => address));
+  const endPolling = session.pollForChange(procedure.hosts.map(({ address }) => address));
   return performRun(openPlan(procedure, clock.now()), {
     session,
     clock,
@@ -72,7 +72,7 @@ export const startChange = async (parts: ServiceParts, lock: HeldLock, first: Ne
     return refuse(`The log can't be written (${messageOf(error)}). Fix that, or set XDG_STATE_HOME.`);
   }
   session.setChange({ kind, target });
-  const endPolling = session.pollAsMembers(procedure.hosts.map(({ address }) => address));
+  const endPolling = session.pollForChange(procedure.hosts.map(({ address }) => address));
   let endFastPolling: (() => void) | null = null;
   const maintenance = performRun(first, {
     session,
