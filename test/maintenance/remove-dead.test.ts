@@ -5,7 +5,7 @@ import { weaveRmpeer } from '../../source/commands/marks.ts';
 import type { Notes, World } from '../../source/maintenance/checks/check.ts';
 import { procedureOf } from '../../source/maintenance/procedures/index.ts';
 import { whyOptional } from '../../source/maintenance/procedures/procedure.ts';
-import { commandOf } from '../../source/maintenance/run/evaluate-step.ts';
+import { checkStep, commandOf } from '../../source/maintenance/run/evaluate-step.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import {
   changeOf,
@@ -285,6 +285,16 @@ it('does not end while weave runs on the host again, with its old addresses', ()
   const back = { reports: { h5: returned }, hosts: { h5: there({}) } };
   expect(issues(remove, 'summary', dead(back), notes)).toContain('block not-back');
   expect(issues(remove, 'summary', dead({ hosts: { h5: there(off) } }), notes)).not.toContain('not-back');
+});
+
+it.each<[string, World['unlocked'], Mark, RegExp]>([
+  ['in a plan', undefined, markOf(), /weave-console remove 10.77.0.15\.$/],
+  ['before rmpeer', new Map(), markOf(), /lives\. To go on, .* --now weave\S* To keep it: .*force unlock/],
+  ['once rmpeer has begun', new Map(), markOf({ begun: true }), /lives\. To go on, .* --now weave\S*$/],
+])('advises what can be done about a peer that is back %s', (_, unlocked, mark, advice) => {
+  const world = dead({ notes, reports: { h5: returned }, hosts: { h1: marking('h1', [mark]) } });
+  const checks = checkStep(stepOf(remove, 'rmpeer', notes), { ...world, unlocked });
+  expect(checks.find(({ check }) => check === 'dead')?.because).toMatch(advice);
 });
 
 describe('the name of a peer that never answered here', () => {

@@ -3,18 +3,11 @@ import type { PeerName } from '../../cluster/peer-report.ts';
 import { isPeerName } from '../../commands/weave.ts';
 import { settled } from '../checks/addresses.ts';
 import type { Notes } from '../checks/check.ts';
-import {
-  noSignOfLife,
-  notBack,
-  notRefused,
-  refusesSsh,
-  safeToRemove,
-  takenOver,
-  unseen,
-} from '../checks/dead.ts';
+import { noSignOfLife, notBack, notRefused, refusesSsh, unseen } from '../checks/dead.ts';
 import { leftToDo, listWithout, sameLists } from '../checks/files.ts';
 import { fullMesh } from '../checks/links.ts';
 import { namesUnique, notLast, sameSettings } from '../checks/peers.ts';
+import { safeToRemove, takenOver } from '../checks/rmpeer.ts';
 import { lockedThere, unitDisabled } from '../checks/service.ts';
 import { disableStep } from './file-steps.ts';
 import { forgetSteps, targetNotes } from './list-steps.ts';

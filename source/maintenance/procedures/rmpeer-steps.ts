@@ -3,22 +3,21 @@ import { NO_HOST } from '../../cluster/removed.ts';
 import { addMark, marksUnchanged, rmpeerNotRun, weaveRmpeer } from '../../commands/marks.ts';
 import { isPeerName, isWeaveAddress } from '../../commands/weave.ts';
 import type { Notes, World } from '../checks/check.ts';
-import {
-  chosenExecutor,
-  confirmedLately,
-  didNothing,
-  inRing,
-  notedSize,
-  notTurnedOn,
-  safeToRemove,
-  takenOver,
-  tokensOf,
-} from '../checks/dead.ts';
+import { confirmedLately, notTurnedOn } from '../checks/dead.ts';
 import { deadName } from '../checks/dead-name.ts';
 import { sameLists } from '../checks/files.ts';
 import { asRoot } from '../checks/hosts.ts';
 import { awayNow, hostIn, typedName } from '../checks/known-hosts.ts';
 import { earlierEnded, marked } from '../checks/marks.ts';
+import {
+  chosenExecutor,
+  didNothing,
+  inRing,
+  notedSize,
+  safeToRemove,
+  takenOver,
+  tokensOf,
+} from '../checks/rmpeer.ts';
 import { unitDisabled } from '../checks/service.ts';
 import { idsOf, onEachPeer, type Step, sends, step } from './procedure.ts';
 
