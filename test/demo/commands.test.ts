@@ -70,6 +70,12 @@ describe('systemd', () => {
     expect(await state('h3')).toBe('ExecMainStatus=0\nActiveState=active\n');
   });
 
+  it('stops weave by disable --now', async () => {
+    await hosts.run('h2', 'systemctl disable --now weave.service');
+    expect(await state('h2')).not.toContain('ActiveState=active');
+    await hosts.run('h2', 'systemctl enable --now weave.service');
+  });
+
   it('starts weave at boot only if it is enabled, with a new boot id', async () => {
     const { files } = hosts.stage.machine('h2');
     for (const enabled of [true, false]) {

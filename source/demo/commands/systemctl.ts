@@ -85,6 +85,7 @@ export const systemctl: StandIn = async (machine, args) => {
     }
     case 'disable':
       files.remove(places.wants);
+      if (args.includes('--now')) await machine.stop();
       return result(0, '', enabled ? `${system.linkRemoved(`/${places.wants}`)}\n` : '');
     default:
       return unknownCall('systemctl', args);
