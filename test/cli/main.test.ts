@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { main } from '../../source/cli/main.ts';
 import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
+import { deadPeerFile } from '../support/snapshots.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -33,6 +34,16 @@ describe('plan', () => {
     const peer = await plan('h2');
     expect(peer.output).toContain('h2 (127.77.0.12) is already a peer of demo-healthy.');
     expect(peer.code).toBe(2);
+  });
+
+  it('compares nothing with a snapshot that is anonymous, or of another cluster', async () => {
+    const anonymous = `${demo.configFile}.snapshot`;
+    await run('snapshot', '--anonymous', '-o', anonymous, '--config', demo.configFile);
+    for (const file of [anonymous, deadPeerFile])
+      expect(await run('plan', 'restart', 'h1', '--since', file, '--config', demo.configFile)).toEqual({
+        code: 0,
+        output: expect.stringMatching(/^The snapshot has none of these peers: .*\n\nRestart h1/),
+      });
   });
 
   it('takes align without a host, and copies from a peer that has what most have', async () => {

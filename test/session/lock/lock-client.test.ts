@@ -379,6 +379,18 @@ describe('leaving the lock', () => {
     });
   });
 
+  it('keeps the unfinished change on a peer that a refused takeover wrote to', async () => {
+    const lock = await take();
+    await lock.announce(step);
+    await lock.leave('keep');
+    await time.advance(retry);
+    const { takeover: consent } = await lockClient.status(peers);
+    if (consent === null) throw new Error('nothing was left');
+    at('p1').onRun = (name) => name === 'lock-record' && cut('p2', 'p3');
+    await expect(take({ takeover: { consent, step } })).rejects.toThrow('too-few');
+    expect(recordAt('p1')).toMatchObject({ record: { id: 'lock-000001', epoch: 2, step } });
+  });
+
   it('lets another console take over a dead session, once', async () => {
     await (await take()).announce(step);
     expect((await lockClient.status(peers)).takeover).toBeNull();
