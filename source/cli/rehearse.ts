@@ -5,16 +5,27 @@ import { quote } from '../commands/quote.ts';
 import { isAddress } from '../disk/config-schema.ts';
 import { journalFolder, listJournals, loadJournal } from '../disk/journal.ts';
 import { loadSnapshot, saveSnapshot } from '../disk/snapshot-file.ts';
+import type { JournalEntry } from '../journal/entry.ts';
+import { isChangeKind } from '../maintenance/procedures/index.ts';
+import { goalIn } from '../maintenance/procedures/upgrade-goal.ts';
 import { rehearsalLines } from '../maintenance/words/record.ts';
 import { isLocked } from '../session/maintenance/lock-view.ts';
 import type { Snapshot } from '../snapshot/format.ts';
 import { UsageProblem } from '../text/problem.ts';
+import { typedWords } from './change.ts';
 import { optionsNaming } from './choose-cluster.ts';
 import { withPoll } from './connect.ts';
 import { differences } from './differences.ts';
 import { exitCode } from './exit-code.ts';
 import { readLock } from './lock.ts';
-import { type CommandLine, type CommonOptions, clusterOptions, list, number } from './options.ts';
+import {
+  type CommandLine,
+  type CommonOptions,
+  clusterOptions,
+  list,
+  number,
+  sameCluster,
+} from './options.ts';
 import type { CopyOptions } from './rehearsal-cluster.ts';
 import { replay } from './replay.ts';
 import { takeSnapshot } from './snapshot.ts';
@@ -49,12 +60,37 @@ const keep = (snapshot: Snapshot): string => {
   return file;
 };
 
-const summary = (logs: string, file: string): readonly string[] => [
-  'The rehearsal is over. No real host was changed.',
-  ...listJournals(logs).flatMap((run) => rehearsalLines(loadJournal(logs, run)?.entries ?? [])),
-  'To see what differs on the real cluster by now:',
-  `  weave-console plan CHANGE HOST --since ${quote(file)}`,
-];
+/** The change of a log, as it is typed. */
+const wordsOf = (log: readonly JournalEntry[]): readonly string[] => {
+  const { procedure: verb = '', target } = log.find((entry) => entry.kind === 'opened') ?? {};
+  if (!isChangeKind(verb)) return [];
+  const goal =
+    verb === 'upgrade' ? goalIn(log.findLast((entry) => entry.kind === 'arrived')?.notes) : undefined;
+  return typedWords({
+    verb,
+    hosts: target ? [target] : [],
+    all: verb === 'restart-all',
+    back: verb === 'upgrade-back',
+    ...(goal?.source === 'download' ? { download: goal.release.version } : { from: goal?.from }),
+  });
+};
+
+export const rehearsalSummary = (
+  logs: readonly (readonly JournalEntry[])[],
+  file: string,
+  cluster: Omit<CommonOptions, 'color'>,
+): readonly string[] => {
+  const plans = logs
+    .map(wordsOf)
+    .filter((words) => words.length > 0)
+    .map((words) => `  ${sameCluster(['plan', ...words, '--since', file], cluster)}`);
+  return [
+    'The rehearsal is over. No real host was changed.',
+    ...logs.flatMap(rehearsalLines),
+    'To see what differs on the real cluster by now:',
+    ...(plans.length > 0 ? new Set(plans) : [`  add --since ${quote(file)} to any weave-console plan`]),
+  ];
+};
 
 const rehearse = async ({
   from,
@@ -62,7 +98,8 @@ const rehearse = async ({
 }: Options & { readonly from: string | undefined }): Promise<number> => {
   const given = from !== undefined && isFileName(from) ? { file: from, snapshot: loadSnapshot(from) } : null;
   const terminal = needTerminal(options, 'rehearse', 'To print what a change would do: weave-console plan');
-  const snapshot = given?.snapshot ?? (await takeSnapshot(optionsNaming(from, options)));
+  const named = given ? options : optionsNaming(from, options);
+  const snapshot = given?.snapshot ?? (await takeSnapshot(named));
   refuseUnfit(snapshot, options.spare ?? []);
   const file = given?.file ?? keep(snapshot);
   const stored = replay(snapshot);
@@ -94,7 +131,9 @@ const rehearse = async ({
       faults: demo.faults,
       resume: null,
       onLeave: () => {
-        print(...summary(journalFolder(), file));
+        const folder = journalFolder();
+        const logs = listJournals(folder).map((run) => loadJournal(folder, run)?.entries ?? []);
+        print(...rehearsalSummary(logs, file, named));
         return demo.stop();
       },
     });

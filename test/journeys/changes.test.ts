@@ -75,7 +75,7 @@ describe.concurrent('a person at the keyboard', { timeout: 300_000 }, () => {
     const { steps } = await walk(screen, { warning: /only missing peer|refuses SSH/ });
     await screen.until(/^ REHEARSAL lab .*quorum ok: 4 of 4[\s\S]*Log +not kept/);
     screen.type('q');
-    expect(await screen.until(/No step failed[\s\S]*--since/)).toMatch(
+    expect(await screen.until(/No step failed[\s\S]*plan remove-dead 10\.78\.0\.14 --since/)).toMatch(
       new RegExp(`h4.*: done. It took .* and ${steps} confirmations`),
     );
     expect(await screen.ended).toBe(0);
