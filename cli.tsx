@@ -1,8 +1,17 @@
 #!/usr/bin/env node
+/** Libraries ask for it as soon as they are loaded. */
+const hasHome = async () =>
+  process.env.HOME !== undefined || import('node:os').then((os) => os.homedir()).catch(() => false);
+
 const [major = 0] = process.versions.node.split('.').map(Number);
 if (major < 22) {
   process.stderr.write(
     `weave-console needs Node.js 22 or later; this is ${process.version} (${process.execPath}).\n`,
+  );
+  process.exitCode = 2;
+} else if (!(await hasHome())) {
+  process.stderr.write(
+    'weave-console: This account has no home folder. Set HOME to a folder for the config and the logs.\n',
   );
   process.exitCode = 2;
 } else {
