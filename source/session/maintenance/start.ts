@@ -63,12 +63,13 @@ export const startChange = async (parts: ServiceParts, lock: HeldLock, first: Ne
     ...(missing.length === 0 ? {} : { missing: [...missing] }),
     handover: left && handoverIn(left),
   };
-  let journal: Journal;
+  let journal: Journal | undefined;
   try {
     journal = parts.openJournal(id);
     journal.append(opened);
   } catch (error) {
     await lock.leave('keep');
+    journal?.close();
     return refuse(`The log can't be written (${messageOf(error)}). Fix that, or set XDG_STATE_HOME.`);
   }
   session.setChange({ kind, target });

@@ -161,13 +161,18 @@ it('never removes the last peer', () => {
   expect(whyImpossible('remove-peer', h1, modelOf(hosts(1)))).toContain('is the last peer');
 });
 
-it('leaves the lock again if the log can’t be opened', async () => {
+it.each([
+  ['opened', ['keep']],
+  ['written', ['keep', 'close']],
+])('leaves nothing open if the log can’t be %s', async (fails, expected) => {
   const left: string[] = [];
   const lock = { report: () => ({ record: aRecord() }), leave: async (how: string) => left.push(how) };
   const service = open(never, {
     lockClient: () => ({ status: never, acquire: async () => ({ ok: true, lock: lock as never }) }),
+    openJournal: () =>
+      fails === 'opened' ? never() : { earlier: [], append: never, close: () => left.push('close') },
   });
   const begun = await service.begin({ kind: 'restart-all', target: null, reason: '' });
   expect(begun).toMatchObject({ ok: false, why: expect.stringContaining("The log can't be written") });
-  expect(left).toEqual(['keep']);
+  expect(left).toEqual(expected);
 });
