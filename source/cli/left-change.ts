@@ -1,6 +1,7 @@
 import { placeWords } from '../lock/record.ts';
 import type { Step } from '../maintenance/procedures/procedure.ts';
 import { progressOf } from '../maintenance/record/handover.ts';
+import { type LockNow, recordNow, recordOf } from '../maintenance/record/record.ts';
 import type { Run } from '../maintenance/run/run.ts';
 import { changedNothing, needsNoResume } from '../maintenance/run/run-steps.ts';
 import { hostCount, placeIn, stageAt, stagesOf } from '../maintenance/run/stages.ts';
@@ -15,6 +16,8 @@ type LeftChange = {
   readonly model: MaintenanceModel | null;
   /** Whether the lock was still being taken or released. */
   readonly isLocking: boolean;
+  /** As it was seen last, since that change began. */
+  readonly lock?: LockNow;
 };
 
 /** The same service, and what it leaves behind. */
@@ -22,6 +25,7 @@ export const rememberingService = (
   service: MaintenanceService,
 ): { readonly service: MaintenanceService; readonly left: () => LeftChange } => {
   let last: Maintenance | null = null;
+  let lock: LockNow = null;
   let pending = 0;
   const track = async <T>(work: Promise<T>): Promise<T> => {
     pending += 1;
@@ -33,6 +37,7 @@ export const rememberingService = (
     const started = await track(answer);
     if (started.ok) {
       last = started.maintenance;
+      lock = null;
       void track(last.ended);
     }
     return started;
@@ -40,6 +45,12 @@ export const rememberingService = (
   return {
     service: {
       ...service,
+      lock: async () => {
+        const during = last;
+        const view = await service.lock();
+        if (last === during) lock = view;
+        return view;
+      },
       begin: (...args) => start(service.begin(...args)),
       resume: (...args) => start(service.resume(...args)),
       breakLock: async (...args) => {
@@ -52,7 +63,7 @@ export const rememberingService = (
     left: () => {
       const model = last?.snapshot() ?? null;
       const isRunning = model !== null && model.run.ended === null;
-      return { model, isLocking: pending > (isRunning ? 1 : 0) };
+      return { model, lock, isLocking: pending > (isRunning ? 1 : 0) };
     },
   };
 };
@@ -76,7 +87,7 @@ const checkLock = 'To see whether the lock is free: weave-console lock';
 
 /** What to print when the console ends, and its exit code. `resume`: the command that resumes the change. */
 export const leftChange = (
-  { model, isLocking }: LeftChange,
+  { model, isLocking, lock = null }: LeftChange,
   resume: string | null,
 ): { readonly lines: readonly string[]; readonly code: number } => {
   if (model === null || model.run.ended?.how === 'finished')
@@ -84,6 +95,10 @@ export const leftChange = (
       lines: isLocking ? [`The peers were still being asked. ${checkLock}`] : [],
       code: isLocking && model === null ? exitCode.unfinished : exitCode.done,
     };
+  const logged = recordOf(model.log);
+  const record = logged && recordNow(logged, lock);
+  if (record?.end === 'moved-on')
+    return { lines: [`${record.title}: ${record.result}.`], code: exitCode.unfinished };
   const { run, steps } = model;
   const step = steps[run.at];
   const state = step && stepState(run, step);

@@ -1,4 +1,4 @@
-import { Box, Text, useApp, useInput, useIsScreenReaderEnabled, usePaste, useWindowSize } from 'ink';
+import { Box, Text, useApp, useIsScreenReaderEnabled, useWindowSize } from 'ink';
 import { memo, useCallback, useEffect, useMemo, useState } from 'react';
 import type { InventoryPeer } from '../cluster/inventory.ts';
 import { memoize } from '../cluster/memoize.ts';
@@ -9,31 +9,19 @@ import type { Questions } from '../ssh/questions.ts';
 import { messageOf } from '../text/words.ts';
 import { type Need, needOf } from './attention.ts';
 import { answerableOf, confirmationOf, ticketField } from './commands/change.ts';
-import { type Command, typing, type Ui } from './commands/command.ts';
-import { commandsFor, labelOf } from './commands/index.ts';
-import { giveWay, locksOut } from './commands/lock.ts';
+import type { Ui } from './commands/command.ts';
 import { startChange } from './commands/start.ts';
 import { draw, screenReaderText } from './draw.ts';
 import { stateOf } from './drawing.ts';
-import { keyLabel, keyNames, printable, SingleKey, typedAtOnce } from './keys.ts';
 import { Menu } from './menu.tsx';
 import type { ScreenInput } from './screen-input.ts';
 import { labelsNow, linesAbove, menuItems } from './screens/menu.ts';
-import {
-  ask,
-  back,
-  edit,
-  home,
-  type Opening,
-  startWith,
-  toTop,
-  type UiState,
-  type Update,
-  updateDialog,
-} from './screens.ts';
+import { ask, back, home, type Opening, startWith, type UiState, type Update } from './screens.ts';
 import type { ShownFrame } from './shown-frame.ts';
 import { painter } from './spans.ts';
+import { useFollowChange } from './use-follow-change.ts';
 import { type Frame, useFrame } from './use-frame.ts';
+import { useKeys } from './use-keys.ts';
 import { useLatest } from './use-latest.ts';
 import { useLoginQuestions } from './use-login-questions.ts';
 import { type MaintenanceState, type Sources, useMaintenance } from './use-maintenance.ts';
@@ -74,7 +62,7 @@ const drawOnce = memoize(draw);
 
 const changeOf = ({ change }: MaintenanceState) => change?.snapshot() ?? null;
 
-/** The console: reads the models, draws one screen of them, and turns keys into commands. */
+/** The console: reads the models, and draws one screen of them. */
 export function App(props: AppProps) {
   const { session, options, faults, service, shownFrame, questions } = props;
   const { columns, rows } = useWindowSize();
@@ -82,9 +70,8 @@ export function App(props: AppProps) {
   const { at } = state;
   const under = at.screen === 'dialog' ? state.back.at(-1)?.screen : at.screen;
   const maintenance = useMaintenance(props, under === 'lock');
-  const { suspendTerminal, waitUntilRenderFlush } = useApp();
+  const { suspendTerminal } = useApp();
   const spoken = useIsScreenReaderEnabled();
-  const singleKey = useMemo(() => new SingleKey(), []);
   const paint = useMemo(() => painter(options), [options]);
   const height = Math.max(1, rows - 1);
   const [canSave, setCanSave] = useState(props.save !== null);
@@ -102,6 +89,7 @@ export function App(props: AppProps) {
           const about = {
             ticket: isTyped ? null : (planned?.reason ?? ''),
             log: change?.log,
+            lock: lock.view,
             keepsLog: !model.inventory.copy,
             starting: planned === null ? null : lock.busy,
           };
@@ -198,82 +186,8 @@ export function App(props: AppProps) {
       if (maintenance.current().change === null) set(home(current(), drawing()));
     });
   }, []);
-  const { planned, lock } = maintenance.state;
-  const isLockedOut = planned !== null && at.screen === 'change' && lock.busy === null && locksOut(lock.view);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: only that moment counts.
-  useEffect(() => {
-    if (isLockedOut) giveWay(ui);
-  }, [isLockedOut]);
-  const question = stateOf(change);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: another question begins at its top.
-  useEffect(() => {
-    const { at: now } = current();
-    if (now.screen === 'change' && now.scroll) update(toTop);
-  }, [question]);
-
-  const asksInVain =
-    at.screen === 'dialog' && at.dialog.leaves === true && change?.run.ended?.how === 'finished';
-  // biome-ignore lint/correctness/useExhaustiveDependencies: only that moment counts.
-  useEffect(() => {
-    if (asksInVain) update(back);
-  }, [asksInVain]);
-
-  const refuseSeveral = () => ui.say('Several keys came at once: none was taken.');
-  const run = (command: Command): void => {
-    const label = labelOf(command, { scene: sceneNow(), on: current().at.screen, target: drawing().cursor });
-    if (typeof label === 'object' && label !== null) ui.say(label.no);
-    else command.run(ui);
-  };
-  const type = (text: string, pasted: boolean): void => {
-    const { at: now } = current();
-    if (
-      now.screen === 'dialog' &&
-      now.dialog.word !== undefined &&
-      (pasted || [...text].length > typedAtOnce)
-    )
-      update(updateDialog(() => ({ text: '', wrong: 'Pasted text is not taken here: type it.' })));
-    else if (typing.includes(now.screen)) update(edit((before) => before + printable(text)));
-  };
-
-  useInput((input, key) => {
-    singleKey.count();
-    shownFrame.keyed();
-    const { at: now, cursor } = current();
-    // From the first key on, only keys move the cursor.
-    if (now.screen === 'grid' && cursor === null) set({ ...current(), cursor: drawing().cursor });
-    const names = keyNames(input, key);
-    const isTyping = typing.includes(now.screen);
-    const wantsYes = now.screen === 'dialog' && now.dialog.yes === true;
-    if (isTyping && !wantsYes && !key.ctrl && names.every((name) => name.length === 1)) {
-      type(input.split('\r')[0] ?? '', false);
-    } else {
-      const found = commandsFor(names, { scene: sceneNow(), on: now.screen, target: drawing().cursor });
-      for (const command of found) {
-        if (command.decides) singleKey.whenAlone(() => run(command), refuseSeveral);
-        else run(command);
-      }
-      const [name = ''] = names;
-      if (found.length === 0 && names.length === 1) {
-        // The list of actions shows the key of each.
-        const item = items?.find(({ keys }) => keys?.includes(name));
-        if (item !== undefined) item.run(ui);
-        else if (wantsYes) ui.say('Only y and Esc answer this.');
-        else if (items === null && !isTyping) {
-          const isAway = now.screen !== 'change' && sceneNow().change?.run.ended === null;
-          ui.say(
-            `${keyLabel(name)} does nothing here. ${isAway ? 'w goes back to the change' : '? shows all keys'}.`,
-          );
-        }
-      }
-    }
-    // A key is answered at once, not at the next turn of the frame clock.
-    void waitUntilRenderFlush();
-  });
-  usePaste((text) => {
-    singleKey.count();
-    shownFrame.keyed();
-    type(text, true);
-  });
+  useFollowChange(ui, at, change);
+  const { singleKey, refuseSeveral } = useKeys(ui, sceneNow, items);
 
   const { lines } = frame;
   return (

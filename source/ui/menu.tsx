@@ -1,8 +1,10 @@
 import { Box, Text, useInput } from 'ink';
 import SelectInput from 'ink-select-input';
-import { useRef } from 'react';
-import type { SingleKey } from './keys.ts';
+import { type KeyName, keyNames, type SingleKey } from './keys.ts';
 import { cell, type Line, line } from './spans.ts';
+import { useLatest } from './use-latest.ts';
+
+const moves: Readonly<Record<KeyName, number>> = { down: 1, j: 1, up: -1, k: -1 };
 
 /** A list to choose from, in at most `room` lines. While it is open, only the labels of its items may change. */
 export function Menu<Item extends { readonly label: string }>(props: {
@@ -16,18 +18,22 @@ export function Menu<Item extends { readonly label: string }>(props: {
   readonly onRefused: () => void;
 }) {
   const { items, room, columns, paint, singleKey, onSelect, onRefused } = props;
-  // The list also selects by a digit, which would choose without a look at the item.
-  const byEnter = useRef(false);
-  useInput((_, key) => {
-    byEnter.current = key.return;
+  // The list's own keys lose all but one move of a burst, and choose by a digit without a look at the item.
+  const cursor = useLatest(0);
+  useInput((input, key) => {
+    const item = items[cursor.current()];
+    if (item === undefined) return;
+    if (key.return) return singleKey.whenAlone(() => onSelect(item), onRefused);
+    const steps = keyNames(input, key).map((name) => moves[name]);
+    if (steps.every((step) => step !== undefined))
+      for (const step of steps) cursor.set((cursor.current() + step + items.length) % items.length);
   });
-  const choose = (at: number) => {
-    const item = items[at];
-    if (item !== undefined && byEnter.current) onSelect(item);
-  };
   return (
     <Box flexDirection="column" height={room} flexShrink={0}>
       <SelectInput
+        key={`${cursor.state} of ${room}`}
+        initialIndex={cursor.state}
+        isFocused={false}
         items={items.map((item, at) => ({ key: String(at), label: item.label, value: at }))}
         limit={Math.max(1, room)}
         indicatorComponent={Nothing}
@@ -38,7 +44,6 @@ export function Menu<Item extends { readonly label: string }>(props: {
             )}
           </Text>
         )}
-        onSelect={({ value }) => singleKey.whenAlone(() => choose(value), onRefused)}
       />
     </Box>
   );

@@ -1,5 +1,5 @@
 import type { ChangeRecord } from '../maintenance/record/record.ts';
-import { withRecord } from '../maintenance/record/record.ts';
+import { recordNow, withRecord } from '../maintenance/record/record.ts';
 import type { Panel } from '../maintenance/words/panel.ts';
 import type { MaintenanceModel } from '../session/maintenance/model.ts';
 import type { Model } from '../session/model.ts';
@@ -30,5 +30,5 @@ export const dialogOf = ({ state: { at } }: ScreenInput): Dialog | null =>
   at.screen === 'dialog' ? at.dialog : null;
 
 /** All changes that this console knows, oldest first. */
-export const recordsOf = ({ earlier, change }: ScreenInput): readonly ChangeRecord[] =>
-  withRecord(earlier, change?.log ?? []);
+export const recordsOf = ({ earlier, change, lock }: ScreenInput): readonly ChangeRecord[] =>
+  withRecord(earlier, change?.log ?? []).map((record) => recordNow(record, lock.view));

@@ -48,11 +48,23 @@ it('remembers the last change until it is unlocked', async () => {
   const request = { kind: 'add-peer', target: host('h6'), reason: '' } as const;
   const played = playMaintenance({ breakLock: async () => ({ ok: true }) });
   const { service, left } = rememberingService(played);
-  expect(left()).toEqual({ model: null, isLocking: false });
+  expect(left()).toEqual({ model: null, lock: null, isLocking: false });
   const started = service.begin(request);
   expect(left().isLocking).toBe(true);
   await started;
   expect(left()).toEqual({ model: played.change().snapshot(), isLocking: false });
   await service.breakLock({ kind: 'free' }, '', '');
   expect(left()).toMatchObject({ model: null });
+});
+
+it('asks for no resume of a paused change that a colleague has finished', async () => {
+  const played = playMaintenance();
+  const { service, left } = rememberingService(played);
+  await service.begin({ kind: 'add-peer', target: host('h6'), reason: '' });
+  played.change().until(list, 'ready').send({ kind: 'pause' });
+  await service.lock();
+  expect(leftChange(left(), 'weave-console resume')).toEqual({
+    lines: ['Add h6 (10.77.0.16): paused, then finished or unlocked.'],
+    code: 7,
+  });
 });

@@ -5,7 +5,7 @@ import type { LockView } from '../../source/session/maintenance/lock-view.ts';
 import type { MaintenanceService } from '../../source/session/maintenance/model.ts';
 import type { Model } from '../../source/session/model.ts';
 import { createQuestions, type Questions } from '../../source/ssh/questions.ts';
-import { type PlayedMaintenance, playMaintenance } from '../support/played-change.ts';
+import { lockRecord, type PlayedMaintenance, playMaintenance } from '../support/played-change.ts';
 import { addStage, type Stage } from '../support/recorded-changes.ts';
 import { locks, models, partitioned, unprimed } from '../support/samples.ts';
 import { type Opened, openScreen } from '../support/screen.ts';
@@ -520,3 +520,54 @@ it('a failed start shows its reason at once, and o its log', () =>
       },
     },
   ));
+
+it.each([`${esc}[B`.repeat(3), 'jjj', 'kjjjj'])('a menu follows each move of the burst %j', async (keys) => {
+  const items = () => [...'01234'].map((id) => ({ id, label: `fault ${id}` }));
+  const faults = { items, run: async (id: string) => `ran ${id}` };
+  const screen = openScreen({ model: models.healthy(), columns: 80, rows: 24, faults });
+  await screen.until((text) => text.includes('q quit'));
+  await screen.press('!');
+  await screen.until((text) => text.includes('▸ fault 0'));
+  await screen.press(keys);
+  await screen.press('\r');
+  await screen.until((text) => text.includes('ran '));
+  expect(screen.text()).toContain('ran 3');
+  screen.leave();
+  await screen.ended;
+});
+
+it.each(['done', 'paused'])('the question about leaving closes when its change is %s', (how) =>
+  withConsole(async (at) => {
+    await toGroup(at);
+    await at.screen.press('q');
+    await at.sees('Leave with a change in progress?');
+    if (how === 'done') at.service.change().until('end', 'done');
+    else at.service.change().send({ kind: 'pause' });
+    await at.sees(`Add h6: ${how}`, 'Enter grid');
+  }),
+);
+
+it('a paused change follows what a colleague makes of it', () => {
+  let lock: LockView = { kind: 'free' };
+  return withConsole(
+    async (at) => {
+      const shows = (next: LockView, words: string) => {
+        lock = next;
+        const model = at.screen.session.snapshot();
+        at.screen.session.set({ ...model, now: model.now + 60_000 });
+        return at.sees(words);
+      };
+      await toGroup(at);
+      await at.screen.press('p');
+      await shows(locks.left, 'UNFINISHED');
+      expect(at.screen.text()).toContain('Add h6: paused, not finished.');
+      const record = { ...lockRecord, epoch: 2, who: 'ben@desk' };
+      await shows({ kind: 'held', whose: 'other', record, evidence: [] }, 'paused, then resumed by ben@desk');
+      expect(at.screen.text()).not.toMatch(/weave-console resume|Not done/);
+      await shows({ kind: 'free' }, 'paused, then finished or unlocked');
+      await at.screen.press('\r');
+      await at.sees('last change', 'paused, then finished or unlocked');
+    },
+    { over: { lock: async () => lock } },
+  );
+});

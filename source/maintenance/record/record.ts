@@ -2,6 +2,7 @@ import type { PeerId } from '../../cluster/inventory.ts';
 import { memoize } from '../../cluster/memoize.ts';
 import type { JournalEntry, Opened } from '../../journal/entry.ts';
 import type { Handover } from '../../journal/handover.ts';
+import type { LockRecord } from '../../lock/record.ts';
 import { upper } from '../../text/words.ts';
 import { changeWords, isChangeKind, isUpgrade } from '../procedures/index.ts';
 import { undoSentences } from '../words/effects.ts';
@@ -13,6 +14,7 @@ type Log = readonly JournalEntry[];
 const results = {
   finished: 'done',
   paused: 'paused, not finished',
+  'moved-on': 'paused, then finished or unlocked',
   untouched: 'stopped before anything was changed',
   resting: 'paused, lock released',
   unwatched: 'stopped watching',
@@ -26,6 +28,8 @@ export type ChangeRecord = {
   readonly end: keyof typeof results;
   readonly result: string;
   readonly opened: Opened;
+  /** Of the lock, when this log held it last. */
+  readonly epoch?: number;
   readonly endedAt: string;
   /** Who started it, and who resumed it. */
   readonly people: readonly string[];
@@ -140,6 +144,7 @@ export const recordOf = memoize((log: Log): ChangeRecord | null => {
     end,
     result: results[end],
     opened,
+    epoch: sessions.at(-1)?.epoch,
     endedAt: (log.at(-1) ?? opened).at,
     people: peopleIn(log),
     turns: turnsIn(log),
@@ -154,6 +159,18 @@ export const recordOf = memoize((log: Log): ChangeRecord | null => {
     remember: closed?.remember && say(closed.remember),
   };
 });
+
+export type LockNow = { readonly kind: string; readonly record?: LockRecord | null } | null;
+
+/** A log ends at its pause. Only the lock tells what became of the change since. */
+export const recordNow = (record: ChangeRecord, lock: LockNow): ChangeRecord => {
+  const holder = lock?.record;
+  if (record.end !== 'paused' || (!holder && lock?.kind !== 'free')) return record;
+  const isSame = holder && holder.id === record.opened.lock;
+  if (isSame && holder.epoch <= (record.epoch ?? holder.epoch)) return record;
+  const result = isSame ? `paused, then resumed by ${holder.who}` : results['moved-on'];
+  return { ...record, end: 'moved-on', result, handover: undefined, resume: undefined };
+};
 
 /** Adds the record of this log. It replaces what was known of the same change before a resume. */
 export const withRecord = (records: readonly ChangeRecord[], log: Log): readonly ChangeRecord[] => {

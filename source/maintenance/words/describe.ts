@@ -2,7 +2,7 @@ import type { Millis } from '../../cluster/connection-problem.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { endSentence, lower } from '../../text/words.ts';
 import type { Step } from '../procedures/procedure.ts';
-import { recordOf } from '../record/record.ts';
+import { type LockNow, recordNow, recordOf } from '../record/record.ts';
 import { openChecks } from '../run/evaluate-step.ts';
 import { withPlannedNotes } from '../run/open-run.ts';
 import type { Run } from '../run/run.ts';
@@ -66,12 +66,13 @@ type About = {
   starting?: string | null;
   log?: readonly JournalEntry[];
   keepsLog?: boolean;
+  lock?: LockNow;
 };
 
 export const describeChange = (run: Run, steps: readonly Step[], now: Millis, about: About = {}): Panel => {
-  const { ticket = '', starting = null, log = [], keepsLog = true } = about;
+  const { ticket = '', starting = null, log = [], keepsLog = true, lock = null } = about;
   const record = run.ended && recordOf(log);
-  if (record !== null) return endedPanel(record, keepsLog);
+  if (record !== null) return endedPanel(recordNow(record, lock), keepsLog);
   const shown = panelOf(run, steps, now, ticket);
   // It can't be confirmed twice.
   const { kind, title, lines, actions, below }: Panel =

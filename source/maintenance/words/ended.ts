@@ -15,6 +15,7 @@ const ends: Readonly<
     'Other changes can run now. U goes on with the upgrade; upgrade --back rolls it back.',
   ],
   paused: ['warning', 'paused', 'Nobody can start another change until somebody resumes this one:'],
+  'moved-on': ['good', 'handed over', 'This log ends at the pause. l shows the lock.'],
   'lost-lock': [
     'bad',
     'lock lost',

@@ -1,7 +1,7 @@
 import { displayName } from '../../cluster/describe.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { findingsOf } from '../../findings/index.ts';
-import { recordOf } from '../../maintenance/record/record.ts';
+import { recordNow, recordOf } from '../../maintenance/record/record.ts';
 import { changeMarkdown } from '../../maintenance/words/record.ts';
 import { isOwned, type LockView } from '../../session/maintenance/lock-view.ts';
 import type { MaintenanceModel } from '../../session/maintenance/model.ts';
@@ -22,7 +22,10 @@ export const copyShown = ({ drawing, copy, say, state, maintenance }: Ui) => {
   const log = state().at.screen === 'change' ? maintenance.current().change?.snapshot().log : undefined;
   const record = recordOf(log ?? []);
   const subject = record
-    ? { name: 'the change', text: changeMarkdown(record).join('\n') }
+    ? {
+        name: 'the change',
+        text: changeMarkdown(recordNow(record, maintenance.current().lock.view)).join('\n'),
+      }
     : drawing().subject;
   say(subject === null ? 'Nothing to copy here.' : `${subject.name}: ${copy(subject.text)}`);
 };

@@ -13,7 +13,7 @@ import type { ScreenInput } from '../screen-input.ts';
 import { back, type ScreenName } from '../screens.ts';
 import { blank, line, span } from '../spans.ts';
 
-type MenuItem = {
+export type MenuItem = {
   readonly label: string;
   /** Keys that do the same. */
   readonly keys?: readonly KeyName[];
