@@ -25,7 +25,7 @@ export const rememberingService = (
   service: MaintenanceService,
 ): { readonly service: MaintenanceService; readonly left: () => LeftChange } => {
   let last: Maintenance | null = null;
-  let lock: LockNow = null;
+  let lock: LockNow | undefined;
   let pending = 0;
   const track = async <T>(work: Promise<T>): Promise<T> => {
     pending += 1;
@@ -37,7 +37,7 @@ export const rememberingService = (
     const started = await track(answer);
     if (started.ok) {
       last = started.maintenance;
-      lock = null;
+      lock = undefined;
       void track(last.ended);
     }
     return started;

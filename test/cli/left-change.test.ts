@@ -48,7 +48,7 @@ it('remembers the last change until it is unlocked', async () => {
   const request = { kind: 'add-peer', target: host('h6'), reason: '' } as const;
   const played = playMaintenance({ breakLock: async () => ({ ok: true }) });
   const { service, left } = rememberingService(played);
-  expect(left()).toEqual({ model: null, lock: null, isLocking: false });
+  expect(left()).toEqual({ model: null, isLocking: false });
   const started = service.begin(request);
   expect(left().isLocking).toBe(true);
   await started;
