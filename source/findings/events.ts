@@ -63,8 +63,8 @@ function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): r
     // A link that changes with the state is the reason for it.
     const link = links.length === 1 && links[0]?.tone === described.tone ? links.pop()?.text : undefined;
     const error = host.poll?.kind === 'silent' ? withoutRetry(host.poll.why.text) : undefined;
-    const reason = state === 'silent' ? error : link;
-    texts.push(reason === undefined ? described : { ...described, text: `${described.text}, ${reason}` });
+    const reason = state === 'silent' ? error && `. ${error}` : link && `, ${link}`;
+    texts.push({ ...described, text: `${described.text}${reason ?? ''}` });
   }
   if (old.name !== null && name !== null && old.name !== name)
     texts.push({ tone: 'warning', text: `peer name is ${name}, was ${old.name}` });

@@ -53,7 +53,7 @@ const unreachableOwners = (context: FindingContext, owners: readonly LostOwner[]
   const [it, is, owns] = owners.length === 1 ? ['it', 'is', 'It owns'] : ['them', 'are', 'They own'];
   const alias = isMatch && called.length > 0 ? ` Weave calls ${it} ${names(called)}.` : '';
   const poll = owners.length === 1 ? memberOf(context, known[0])?.host.poll : null;
-  const isOn = poll?.kind === 'silent' && poll.why.kind === 'refused';
+  const refuses = poll?.kind === 'silent' && poll.why.kind === 'refused';
   // rmpeer must not run twice for a name.
   const marked = context.removed.find((one) => owners.some(({ name }) => name === one.name));
   const [other] = [...known, ...silent];
@@ -66,7 +66,7 @@ const unreachableOwners = (context: FindingContext, owners: readonly LostOwner[]
       severity: 'warning',
       peers: [...known, ...silent],
       title: `${who} ${is} down`,
-      because: `No peer can reach ${it}. ${owns} ${shareOf(context, owners)}.${alias}${isOn ? ` ${who} refuses SSH, so the host is on.` : ''}`,
+      because: `No peer can reach ${it}. ${owns} ${shareOf(context, owners)}.${alias}${refuses ? ` ${who} refuses SSH, so it may be on.` : ''}`,
       remedy: marked
         ? notAgain(marked)
         : isLastOfTwo

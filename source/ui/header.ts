@@ -12,7 +12,7 @@ import { cell, cutLine, type Line, lineWidth, span } from './spans.ts';
 type Part = { readonly tone: Tone; readonly texts: readonly [string, ...string[]] };
 
 /** Who may change something now. */
-function lockPart({ lock: { view }, can, change }: ScreenInput): Part {
+function lockPart({ lock: { view }, can, change, model }: ScreenInput): Part {
   const run = change?.run;
   if (run?.ended === null) {
     if (run.lock.kind === 'none') return { tone: 'strong', texts: ['PLAN'] };
@@ -22,9 +22,11 @@ function lockPart({ lock: { view }, can, change }: ScreenInput): Part {
   const part = holderPart(view);
   if (can.change) return part;
   const [long, short = long] = part.texts;
+  // SNAPSHOT says as much.
+  const shortest = model.inventory.copy?.kind === 'snapshot' ? [part.tone === 'plain' ? '' : short] : [];
   return part.tone === 'plain'
-    ? { tone: 'strong', texts: ['READ-ONLY'] }
-    : { tone: part.tone, texts: [`READ-ONLY · ${long}`, `READ-ONLY · ${short}`] };
+    ? { tone: 'strong', texts: ['READ-ONLY', ...shortest] }
+    : { tone: part.tone, texts: [`READ-ONLY · ${long}`, `READ-ONLY · ${short}`, ...shortest] };
 }
 
 function holderPart(view: LockView | null): Part {
@@ -61,6 +63,7 @@ function updated({ model: { view, now, inventory } }: ScreenInput) {
 /** The first line of every screen: the cluster, how it is, its quorum, the lock, and how old all this is. */
 export function header(scene: ScreenInput): Line {
   const { inventory, view } = scene.model;
+  const isSnapshot = inventory.copy?.kind === 'snapshot';
   const health = describeHealth(view);
   const quorum = describeQuorum(view);
   const sign = severityGlyph[health.tone];
@@ -75,7 +78,7 @@ export function header(scene: ScreenInput): Line {
       quorum.text,
       short,
       short.replace(/(?:, \d+)? needed$/, ''),
-      ...(quorum.tone === 'good' ? [''] : []),
+      ...(quorum.tone === 'good' || isSnapshot ? [''] : []),
     ],
   };
   // During a change its own effects are no news.
@@ -89,7 +92,7 @@ export function header(scene: ScreenInput): Line {
     `${copy} ${cell(view.cluster, Math.min(width(view.cluster), 24))} `,
     badgeTone(inventory.color),
   );
-  const age = updated(scene);
+  let age = updated(scene);
   const room = scene.columns - lineWidth([name, age]) - 3;
   const shorter = parts.map(() => 0);
   const left = (): Line =>
@@ -99,6 +102,7 @@ export function header(scene: ScreenInput): Line {
       .flatMap((part, at) => [span(at === 0 ? ' ' : '   '), part]);
   for (let round = 1; round <= 3; round += 1)
     for (let at = parts.length - 1; at >= 0 && lineWidth(left()) > room; at -= 1) shorter[at] = round;
+  if (isSnapshot && lineWidth(left()) > room) age = { ...age, text: age.text.replace(/ .*/, '') };
   const shown = cutLine([name, ...left()], scene.columns - lineWidth([age]) - 2);
   const fill = ' '.repeat(Math.max(1, scene.columns - 1 - lineWidth([...shown, age])));
   return [...shown, span(fill), age];

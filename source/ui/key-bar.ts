@@ -8,14 +8,20 @@ import { type Line, lineWidth, span } from './spans.ts';
 /** Keys that stay where others go for want of room. */
 const kept = ['y', 'Enter', 'Esc', '?', ':', 'l', 'P'];
 
-/** The last line: the keys that work now, each with what it does. */
-export function keyBar(scene: ScreenInput, on: ScreenName, target: PeerId | null = null): Line {
+/** The last line: the keys that work now, each with what it does. `turn`: the key that scrolls, if there is room. */
+export function keyBar(
+  scene: ScreenInput,
+  on: ScreenName,
+  target: PeerId | null = null,
+  turn?: readonly [key: string, label: string],
+): Line {
   const shown = new Map<string, string>();
   for (const command of commands) {
     const label = command.on.includes(on) ? labelOf(command, { scene, on, target }) : null;
     const key = command.keys.map(keyLabel).join(' ');
     if (typeof label === 'string' && label !== '' && !shown.has(key)) shown.set(key, label);
   }
+  if (turn) shown.set(...turn);
   const bar = (): Line =>
     [...shown].flatMap(([key, label], at) => [
       span(at === 0 ? ' ' : '  '),

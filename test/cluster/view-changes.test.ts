@@ -92,8 +92,8 @@ it.each<readonly [string, Hosts, Hosts, readonly string[]]>([
   [
     'SSH fails',
     mesh(3),
-    withPoll(mesh(3), silent({ text: 'timed out' }), 0),
-    ['warning 10.0.0.1: a: no SSH, timed out', 'warning 10.0.0.1: No answer from a'],
+    withPoll(mesh(3), silent({ text: 'The SSH login timed out.' }), 0),
+    ['warning 10.0.0.1: a: no SSH. The SSH login timed out.', 'warning 10.0.0.1: No answer from a'],
   ],
   [
     'a peer has another name and version',

@@ -37,10 +37,19 @@ describe('a plan', () => {
     expect(planPage(procedure, alone).join('\n')).toMatch(/^(✖ blocked|\? not known): /m);
   });
 
+  it('numbers the steps that a person confirms, as the console does', () => {
+    const { procedure, world } = seen('add-peer', 'h6');
+    expect(pageOf('add-peer', 'h6').match(/^\d+/gm)).toEqual(['1', '2', '3', '4']);
+    const numbers = planScripts(procedure, world)
+      .join('\n')
+      .match(/(?<=^# )\d+\/\d+/gm);
+    expect([...new Set(numbers)]).toEqual(['1/4', '2/4', '3/4', '4/4']);
+  });
+
   it('has the scripts of all steps exactly as they are sent', () => {
     const { procedure, world } = seen('remove-peer', 'h3');
     const scripts = planScripts(procedure, world).join('\n');
-    expect(scripts).toMatch(/^# 3\/\d+ .* \[on 10\.77\.0\.13\]\nsh -c /m);
+    expect(scripts).toMatch(/^# 2\/\d+ .* \[on 10\.77\.0\.13\]\nsh -c /m);
     expect(scripts.match(/^# /gm)).toHaveLength(procedure.steps({}).length);
   });
 });

@@ -8,7 +8,7 @@ import { lockStatus } from '../../source/session/lock/lock-client.ts';
 import { lockViewOf } from '../../source/session/maintenance/lock-view.ts';
 import { playChange, procedureFor } from '../support/played-change.ts';
 import { five } from '../support/recorded-changes.ts';
-import { changes, models } from '../support/samples.ts';
+import { changes, locks, models } from '../support/samples.ts';
 import type { Shown } from '../support/scenes.ts';
 import { frame, plain } from '../support/scenes.ts';
 import { silent } from '../support/watches.ts';
@@ -111,4 +111,49 @@ it.each([
   const text = textOf({ model: { ...model, view: buildView('prod', hosts, { now: model.now }) } });
   expect(text).toMatch(new RegExp(`${state} +h4`));
   expect(text.includes('D remove dead h4')).toBe(isOffered);
+});
+
+it('advises no reset while the lock of a change forbids it', () => {
+  const model = models.healthy();
+  const mark = { name: 'x', nickname: 'h3', address: host('h3'), at: null, run: 'r1', marked: [] };
+  const view = {
+    ...model.view,
+    removed: [mark],
+    returned: [{ ...mark, isMember: true, seenBy: [], isStale: true }],
+  };
+  const change = playChange(procedureFor('add-peer', host('h6')));
+  expect(
+    textOf({ model: { ...model, view }, change, at: { screen: 'change' } }).replace(/\s+/g, ' '),
+  ).toContain('Stop weave there now, and reset it after this change.');
+});
+
+it.each(['lab', 'demo-dead-peer', 'production-europe-west-1'])(
+  'fits the header of a snapshot of %s in 80 columns',
+  (cluster) => {
+    const dead = models.dead();
+    const copy = { kind: 'snapshot', takenAt: '2026-12-25 01:26 UTC', events: [] } as const;
+    const model = { ...dead, view: { ...dead.view, cluster }, inventory: { ...dead.inventory, copy } };
+    const top = (lock: Shown['lock']) => plain(frame({ model, readOnly: true, lock }, 80, 24)[0] ?? '');
+    expect(top({})).toMatch(/^ SNAPSHOT [^…]* 2026-12-25 01:26 UTC$/);
+    expect(top({ view: locks.left })).toMatch(/^ SNAPSHOT [^…]*UNFINISHED +2026-12-25/);
+  },
+);
+
+it.each([
+  [0, 'Space page down'],
+  [999, 'b page up'],
+])('names the key that scrolls the help from line %i', (scroll, key) => {
+  expect(
+    textOf({ model: models.healthy(), at: { screen: 'help', scroll } })
+      .split('\n')
+      .at(-1),
+  ).toContain(key);
+});
+
+it('does not call all peers linked while one of them is silent', () => {
+  const model = models.healthy();
+  const poll = silent({}, model.now);
+  const hosts = model.view.peers.map((peer, at) => (at === 0 ? { ...peer.host, poll } : peer.host));
+  const view = buildView('prod', hosts, { now: model.now });
+  expect(textOf({ model: { ...model, view }, at: { screen: 'links' } })).toContain('Not all peers answer.');
 });

@@ -54,7 +54,7 @@ const isDead = (id: PeerId): Check =>
     return unlessDead(id, lifeOf(hostIn(world, id)), `Weave still runs on ${id}. ${advice}`);
   });
 
-/** A host that refuses connections is on, so weave may run there. */
+/** Unless a firewall refuses for it, the host is on, and weave may run there. */
 export const refusesSsh = (world: World, id: PeerId): boolean =>
   hostIn(world, id).problem?.kind === 'refused';
 
@@ -62,14 +62,16 @@ const onlyIfStopped = 'Accept only if you switched it off, or saw on its own scr
 
 export const notRefused = (id: PeerId): Check =>
   check('refused', `${id} does not refuse SSH`, (world) =>
-    refusesSsh(world, id) ? warn(`${id} refuses SSH, so the host is on. ${onlyIfStopped}`) : null,
+    refusesSsh(world, id)
+      ? warn(`${id} refuses SSH: the host is on, or a firewall refuses for it. ${onlyIfStopped}`)
+      : null,
   );
 
 /** By the notes of the first check, where a person accepted what was true then. */
 export const notTurnedOn = (id: PeerId): Check =>
   check('turned-on', `${id} was not turned on since the first check`, (world) =>
     refusesSsh(world, id) && !world.notes.refused?.includes(id)
-      ? warn(`${id} refuses SSH now, so the host was turned on. ${onlyIfStopped}`)
+      ? warn(`${id} refuses SSH now, so the host may have been turned on. ${onlyIfStopped}`)
       : null,
   );
 

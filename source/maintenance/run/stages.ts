@@ -100,6 +100,10 @@ export const stagesOf = (run: Run): readonly Stage[] => {
 export const confirmedStages = (stages: readonly Stage[]): readonly Stage[] =>
   stages.filter(({ note }) => note !== 'automatic');
 
+/** Only what a person confirms has a number. */
+export const numberOf = (stages: readonly Stage[], stage: Stage): number | null =>
+  confirmedStages(stages).indexOf(stage) + 1 || null;
+
 /** The stage of the current step. */
 export const stageAt = (run: Run): Stage | undefined =>
   stagesOf(run).find(({ first, last }) => first <= run.at && run.at <= last);

@@ -47,11 +47,11 @@ const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] =>
   const calls = steps.flatMap((step) => callOf(run, step));
   return [
     ...groupsBy(calls, ({ command }) => command.script).flatMap((same) => [
-      ...groupsBy(same, ({ sent }) => sent).map((alike) => {
-        const [{ command, sent }] = alike;
+      ...groupsBy(same, ({ sent }) => sent).map((sameLine) => {
+        const [{ command, sent }] = sameLine;
         const input = inputWords(command).map((text) => inside(text));
         return {
-          title: `COMMAND LINE ON ${hostNames(run, alike)}`,
+          title: `COMMAND LINE ON ${hostNames(run, sameLine)}`,
           lines: [exact(clean(sent)), inside('Arguments of SCRIPT:'), ...argumentLines(command), ...input],
         };
       }),

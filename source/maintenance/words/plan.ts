@@ -4,9 +4,9 @@ import { plural } from '../../text/words.ts';
 import { type CheckRecord, runChecks, type World } from '../checks/check.ts';
 import { type Procedure, type Step, whyOptional } from '../procedures/procedure.ts';
 import { commandOf } from '../run/evaluate-step.ts';
-import { openPlan, plannedNotes, withPlannedNotes } from '../run/open-run.ts';
+import { openPlan, withPlannedNotes } from '../run/open-run.ts';
 import type { Run } from '../run/run.ts';
-import { confirmedStages, type Stage, stagesOf } from '../run/stages.ts';
+import { confirmedStages, numberOf, type Stage, stagesOf } from '../run/stages.ts';
 import { countWarnings } from './blocked.ts';
 import { effects, hasEffect, pathOf } from './effects.ts';
 import { act, cancel, line, type Panel, panel } from './panel.ts';
@@ -117,9 +117,12 @@ const checkLines = (checks: readonly CheckRecord[]): readonly string[] => {
 const firstChecks = (procedure: Procedure, world: World): readonly CheckRecord[] =>
   runChecks(procedure.steps({})[0]?.before ?? [], world);
 
+const plannedRun = (procedure: Procedure, world: World): Run =>
+  withPlannedNotes({ ...openPlan(procedure, world.now)[0], world });
+
 /** A plan for people: what blocks it now, and what each step does. */
 export const planPage = (procedure: Procedure, world: World): readonly string[] => {
-  const run = withPlannedNotes({ ...openPlan(procedure, world.now)[0], world });
+  const run = plannedRun(procedure, world);
   const steps = procedure.steps(run.notes);
   const stages = stagesOf(run);
   const shown = stages.flatMap((stage) => stage.steps);
@@ -130,15 +133,15 @@ export const planPage = (procedure: Procedure, world: World): readonly string[] 
     '',
     ...checkLines(firstChecks(procedure, world)).map((line) => withNames(run, line)),
     '',
-    ...stages.flatMap(({ title, note, steps: own }, index) => [
-      `${index + 1}  ${withNames(run, title)}${note && ` (${note})`}`,
+    ...stages.flatMap((stage) => [
+      `${numberOf(stages, stage) ?? ' '}  ${withNames(run, stage.title)}${stage.note && ` (${stage.note})`}`,
       ...effects(
         run,
-        own.filter((step) => hasEffect(run, step)),
+        stage.steps.filter((step) => hasEffect(run, step)),
       )
         .filter(({ text }) => text !== '')
         .map(({ text, keep }) => `     ${keep ? `  ${text}` : withNames(run, text)}`.trimEnd()),
-      ...own.flatMap(({ confirm }) =>
+      ...stage.steps.flatMap(({ confirm }) =>
         confirm.kind === 'type' ? [`     You type ${confirm.word} to confirm.`] : [],
       ),
     ]),
@@ -148,14 +151,18 @@ export const planPage = (procedure: Procedure, world: World): readonly string[] 
 
 /** The scripts of all steps, exactly as they would be sent now. */
 export const planScripts = (procedure: Procedure, world: World): readonly string[] => {
-  const notes = plannedNotes(procedure, world);
-  return procedure
-    .steps(notes)
-    .flatMap((step, index, { length }) => [
-      `# ${index + 1}/${length} ${step.title}${step.on === null ? '' : ` [on ${step.on}]`}`,
+  const run = plannedRun(procedure, world);
+  const { notes } = run;
+  const stages = confirmedStages(stagesOf(run));
+  return procedure.steps(notes).flatMap((step) => {
+    const number = stages.findIndex(({ steps }) => steps.includes(step)) + 1;
+    const unnumbered = step.action.kind === 'look' ? '(automatic)' : '(no change needed)';
+    return [
+      `# ${number > 0 ? `${number}/${stages.length}` : unnumbered} ${step.title}${step.on === null ? '' : ` [on ${step.on}]`}`,
       ...commandLines(procedure, step, { ...world, notes }),
       '',
-    ]);
+    ];
+  });
 };
 
 /** Whether a check keeps the first step from starting now. */

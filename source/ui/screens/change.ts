@@ -2,7 +2,7 @@ import { dangerDuringChange } from '../../findings/index.ts';
 import { placeWords } from '../../lock/record.ts';
 import { withPlannedNotes } from '../../maintenance/run/open-run.ts';
 import type { Run } from '../../maintenance/run/run.ts';
-import { confirmedStages, placeIn, type Stage, stagesOf } from '../../maintenance/run/stages.ts';
+import { confirmedStages, numberOf, placeIn, type Stage, stagesOf } from '../../maintenance/run/stages.ts';
 import type { Panel } from '../../maintenance/words/panel.ts';
 import { fullTitle, withNames } from '../../maintenance/words/titles.ts';
 import type { MaintenanceModel } from '../../session/maintenance/model.ts';
@@ -32,11 +32,17 @@ const signs: Readonly<Record<Stage['phase'], readonly [sign: string, tone: Tone]
 /** The steps in a column of their own. */
 function stageColumn({ run: given, reason }: MaintenanceModel): readonly Line[] {
   const run = withPlannedNotes(given);
+  const stages = stagesOf(run);
   return [
     spread([span(fullTitle(run), 'strong')], reason, 42),
-    ...stagesOf(run).map(({ phase, title, note }, index): Line => {
+    ...stages.map((stage): Line => {
+      const { phase, title, note } = stage;
       const [sign, tone] = signs[phase];
-      return spread([span(`${sign} `, tone), span(`${index + 1} ${withNames(run, title)}`)], note, 42);
+      return spread(
+        [span(`${sign} `, tone), span(`${numberOf(stages, stage) ?? ' '} ${withNames(run, title)}`)],
+        note,
+        42,
+      );
     }),
   ];
 }
@@ -73,12 +79,14 @@ function checkLines(model: MaintenanceModel, columns: number): readonly Line[] {
 /** Under the box: what is dangerous now, the checks that passed, and how to undo the step. */
 function factLines({ model: { view }, columns }: ScreenInput, run: Run, panel: Panel): readonly Line[] {
   const danger = dangerDuringChange(view);
+  const isResetLockedOut = danger?.id === 'removed-came-back' && danger.cure && run.ended?.how !== 'finished';
+  const remedy = isResetLockedOut ? 'Stop weave there now, and reset it after this change.' : danger?.remedy;
   const phase = run.phases[run.at];
   const isAsked = run.ended === null && (phase?.phase === 'ready' || phase?.phase === 'blocked');
   const passed = isAsked ? phase.checks.filter(({ level }) => level === 'pass').length : 0;
   const say = (text: string, tone?: Tone) => labelled(' ', text, boxWidth(columns) + 1, tone);
   return [
-    ...(danger ? say(`✖ ${danger.title}. ${danger.because} ${danger.remedy}`, 'critical') : []),
+    ...(danger ? say(`✖ ${danger.title}. ${danger.because} ${remedy}`, 'critical') : []),
     ...(passed > 0 ? [line(` ✔ ${plural(passed, 'check')} passed just now (v)`, 'good')] : []),
     ...panel.below.flatMap((text) => say(text)),
   ];
