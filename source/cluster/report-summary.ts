@@ -44,14 +44,12 @@ export const summaryOf = ({ Ready, Version, Router, IPAM }: WeaveReport): string
 /** Whether a report still holds, by a later summary. */
 export type SummaryCheck = (later: string) => boolean;
 
-const sorted = (summary: string): string => summary.split('\n').sort().join('\n');
-
-/** The lines come in any order. The length is compared first: sorting a huge answer would block the program. */
+/** The lines come in any order, and each once. */
 const saysTheSame = (summary: string): SummaryCheck => {
-  let expected: string | undefined;
+  let lines: ReadonlySet<string> | undefined;
   return (later) => {
-    expected ??= sorted(summary);
-    return later.length === expected.length && sorted(later) === expected;
+    lines ??= new Set(summary.split('\n'));
+    return later.length === summary.length && later.split('\n').every((line) => lines?.has(line));
   };
 };
 
