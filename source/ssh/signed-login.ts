@@ -1,4 +1,5 @@
 import ssh2, { type Client, type KeyType, type ParsedKey } from 'ssh2';
+import { insideOf, sendMessage } from './ssh-client.ts';
 import { field, keyTypeOf } from './wire.ts';
 
 /** Signs a login. The signature is as SSH sends it, with its algorithm. */
@@ -57,27 +58,8 @@ export const agentFor = (key: ParsedKey, sign: Sign, send: SendSigned): ssh2.Bas
       send(sign(data, hash ?? (key.type.startsWith('rsa-') ? 'sha512' : undefined)), data, failed),
   });
 
-/** The parts of ssh2's client that its types leave out. */
-type Inside = {
-  readonly _protocol: {
-    readonly _authsQueue: string[];
-    readonly _cipher: { encrypt(packet: Buffer): void };
-    readonly _packetRW: {
-      readonly write: {
-        readonly allocStart: number;
-        alloc(length: number): Buffer;
-        finalize(packet: Buffer): Buffer;
-      };
-    };
-  };
-};
-
 /** Sends a login. `data` is what was signed: a session id and the request without its signature (RFC 4252, 7). */
 export const sendSigned = (client: Client, data: Buffer, signature: Buffer): void => {
-  const { _authsQueue, _cipher, _packetRW } = (client as unknown as Inside)._protocol;
-  const request = Buffer.concat([data.subarray(4 + data.readUInt32BE(0)), field(signature)]);
-  const packet = _packetRW.write.alloc(request.length);
-  packet.set(request, _packetRW.write.allocStart);
-  _authsQueue.push('publickey');
-  _cipher.encrypt(_packetRW.write.finalize(packet));
+  insideOf(client)._protocol._authsQueue.push('publickey');
+  sendMessage(client, Buffer.concat([data.subarray(4 + data.readUInt32BE(0)), field(signature)]));
 };

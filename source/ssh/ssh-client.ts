@@ -17,8 +17,31 @@ type RequestHandler = (protocol: unknown, name: string, ...more: unknown[]) => v
 
 /** The parts of ssh2's client that its types leave out. */
 type Inside = {
-  readonly _protocol: { readonly _handlers: { CHANNEL_FAILURE: Handler; GLOBAL_REQUEST: RequestHandler } };
+  readonly _protocol: {
+    readonly _handlers: { CHANNEL_FAILURE: Handler; GLOBAL_REQUEST: RequestHandler; DEBUG?: () => void };
+    /** Set while keys are exchanged. */
+    readonly _kexinit?: Buffer;
+    readonly _authsQueue: string[];
+    readonly _cipher: { encrypt(packet: Buffer): void };
+    readonly _packetRW: {
+      readonly write: {
+        readonly allocStart: number;
+        alloc(length: number): Buffer;
+        finalize(packet: Buffer): Buffer;
+      };
+    };
+  };
   readonly _chanMgr: { get(id: number): { close?(): void } | undefined };
+};
+
+export const insideOf = (client: Client): Inside => client as unknown as Inside;
+
+/** For messages that ssh2 has no method for. Not while keys are exchanged. */
+export const sendMessage = (client: Client, message: Buffer): void => {
+  const { _cipher, _packetRW } = insideOf(client)._protocol;
+  const packet = _packetRW.write.alloc(message.length);
+  packet.set(message, _packetRW.write.allocStart);
+  _cipher.encrypt(_packetRW.write.finalize(packet));
 };
 
 /**
@@ -26,7 +49,7 @@ type Inside = {
  * the refused channel open, which would count for MaxSessions.
  */
 const watchRefusals = (client: Client): (() => boolean) => {
-  const { _protocol, _chanMgr } = client as unknown as Inside;
+  const { _protocol, _chanMgr } = insideOf(client);
   const handle = _protocol._handlers.CHANNEL_FAILURE;
   let isRefusal = false;
   _protocol._handlers.CHANNEL_FAILURE = (protocol, id) => {
@@ -41,17 +64,30 @@ const watchRefusals = (client: Client): (() => boolean) => {
   return () => isRefusal;
 };
 
-/** After the login, ssh2 has the server sign with each of its host keys. Nobody uses that, and our first request waits behind it. */
-const ignoreOtherHostKeys = (client: Client): void => {
-  const { _handlers } = (client as unknown as Inside)._protocol;
+/** SSH_MSG_IGNORE with an empty text (RFC 4253, 11.2). */
+const IGNORE = Buffer.of(2, 0, 0, 0, 0);
+
+/**
+ * After the login sshd sends notes and its other host keys, and our first request waits behind them. ssh2 would have it sign
+ * with each key. With no reply at all, sshd holds back its next packet until the delayed ACK of TCP, 40 ms later.
+ */
+const acknowledgeNotes = (client: Client): void => {
+  const { _handlers } = insideOf(client)._protocol;
   const handle = _handlers.GLOBAL_REQUEST;
-  _handlers.GLOBAL_REQUEST = (protocol, name, ...more) =>
-    handle(protocol, name === 'hostkeys-00@openssh.com' ? 'unknown' : name, ...more);
+  const acknowledge = () => {
+    if (insideOf(client)._protocol._kexinit === undefined) sendMessage(client, IGNORE);
+  };
+  _handlers.DEBUG = acknowledge;
+  _handlers.GLOBAL_REQUEST = (protocol, name, ...more) => {
+    const isHostKeys = name === 'hostkeys-00@openssh.com';
+    if (isHostKeys) acknowledge();
+    handle(protocol, isHostKeys ? 'unknown' : name, ...more);
+  };
 };
 
 /** To be called after the login. */
 export const sshClientOf = (client: Client, stream: Duplex, bySystemSsh?: string): SshClient => {
-  ignoreOtherHostKeys(client);
+  acknowledgeNotes(client);
   let bytes = 0;
   stream.on('data', (piece: Buffer) => {
     bytes += piece.length;
