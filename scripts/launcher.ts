@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { compile, fromCache, fromFile, intoFile } from './code-cache.ts';
 import { onLoaded, parts } from './parts.ts';
+import { tuneV8 } from './v8-settings.ts';
 
 // A Node that is too old has neither: the program itself says so.
 const sea = process.getBuiltinModule?.('node:sea');
@@ -19,13 +20,14 @@ const source = asset('program.js') ?? readFileSync(join(__dirname, 'program.js')
 const builtIn = asset('code');
 const cached = (mayKeep ? fromFile(source, kept) : null) ?? (builtIn && fromCache(source, builtIn));
 const script = cached?.script ?? compile(source);
+const asUsual = tuneV8();
 
 let saved = cached?.parts ?? 0;
 let loaded: number = parts.command;
 const save = (used: number): void => {
   if (!mayKeep || (saved | used) === saved) return;
   saved |= used;
-  intoFile(source, { script, parts: saved }, kept);
+  asUsual(() => intoFile(source, { script, parts: saved }, kept));
 };
 /** In ms. The first frame is drawn in the turn that loads the screens. */
 const loginTime = 2000;
@@ -36,4 +38,13 @@ onLoaded((part) => {
 });
 process.on('exit', () => save(loaded));
 
-script.runInThisContext()(require, __filename, __dirname);
+const modules = new Map<string, unknown>();
+const load = (name: string): unknown => {
+  if (!modules.has(name))
+    modules.set(
+      name,
+      asUsual(() => require(name)),
+    );
+  return modules.get(name);
+};
+script.runInThisContext()(load, __filename, __dirname);
