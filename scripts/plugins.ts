@@ -10,6 +10,7 @@ const replaced: readonly (readonly [path: RegExp, importer: string, by: string])
   [/^\.\/output\.js$/, '/ink/', 'ink-output.ts'],
   [/yoga-wasm-base64-esm\.js$/, '/yoga-layout/', 'yoga-wasm.js'],
   [/^ssh2$/, '', 'ssh2.ts'],
+  [/^\.\/keygen\.js$/, '/ssh2/', 'ssh2-keygen.cjs'],
   [/^quick-lru$/, '/ink/', 'quick-lru.js'],
   [/^\.\/sanitize-ansi\.js$/, '/ink/', 'ink-sanitize.ts'],
   [/^react-devtools-core$/, '/ink/', 'unused.cjs'],
@@ -43,9 +44,13 @@ export const builtinsByRequire: Plugin = {
   setup: (build) => {
     build.onResolve({ filter: /^[a-z]/ }, ({ path, kind }) =>
       isBuiltin(path) && kind !== 'require-call'
-        ? { path: path.replace('node:', ''), namespace: 'builtin' }
+        ? { path: path.replace('node:', ''), namespace: kind === 'dynamic-import' ? 'whole' : 'builtin' }
         : undefined,
     );
+    // Else one `import()` would make every name of the module used.
+    build.onLoad({ filter: /./, namespace: 'whole' }, ({ path }) => ({
+      contents: `module.exports = require('node:${path}');`,
+    }));
     build.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => {
       // Node 22 still lists fs.F_OK and its like. Node 24 warns when one is read.
       const names = Object.keys(process.getBuiltinModule(`node:${path}`) ?? {}).filter(

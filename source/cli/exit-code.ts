@@ -1,6 +1,6 @@
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { findingsOf } from '../findings/index.ts';
-import type { StatusDocument } from '../findings/status-document.ts';
+import type { StatusDocument } from '../findings/status-schema.ts';
 
 /** docs/reference.md lists them, too. */
 export const exitCode = {

@@ -1,4 +1,4 @@
-import type * as z from 'zod';
+import * as z from 'zod';
 import { clean } from '../text/clean.ts';
 import { fieldPath, jsonIn } from '../text/json.ts';
 import { PEER_ROWS } from './limits.ts';
@@ -26,12 +26,15 @@ const ERROR = 200;
 /** JSON.parse would round a uint64. Inside a JSON string the quotes are escaped, so this matches only keys. */
 const UID = /"UID"\s*:\s*(\d+)(?=\s*[,}])/g;
 
+let compiled: typeof weaveReport | undefined;
+
 /** Reads the answer to GET /report. Never throws. */
 export function readReport(bytes: string): ReadReport {
   const json = jsonIn(bytes.replace(UID, '"UID":"$1"'));
   if (json === undefined)
     return garbled(bytes.trim() === '' ? 'the answer is empty' : 'the answer is not JSON, or was cut short');
-  const { success, data, error } = weaveReport.safeParse(json);
+  compiled ??= z.compile(weaveReport);
+  const { success, data, error } = compiled.safeParse(json);
   if (!success) return garbled(error.issues.slice(0, 1).map(wrongType).join());
   if (!data.Router && !data.IPAM && typeof data.Version !== 'string')
     return garbled('JSON, but without Version, Router and IPAM');

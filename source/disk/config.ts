@@ -131,8 +131,7 @@ export const loadConfig = (file?: string): LoadedConfig | null => {
   }
   try {
     readFileSync(path);
-    const { store } = openStore(path);
-    const stored = configSchema.parse(store, { jitless: true });
+    const stored = { ...openStore(path).store };
     checkUnits(stored, path);
     return { path, stored, config: migrated(stored) };
   } catch (error) {

@@ -85,6 +85,7 @@ export const unlisted = ({ spares, removed, peers, changing }: FindingContext): 
   const running = spares.filter(
     ({ id, host }) => id !== changing && runsWeave(host) && !removed.some(({ address }) => address === id),
   );
+  if (running.length === 0) return [];
   const nicknames = running.flatMap(({ host: { lastReport, lastReading } }) => [
     lastReport?.report.nickname,
     lastReading?.facts.hostname,

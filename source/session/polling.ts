@@ -46,7 +46,7 @@ const repeat = <T>(
   onAnswer: (answer: T) => Millis,
   queue: Queue,
   clock: Clock,
-): { readonly now: () => void; readonly stop: () => void } => {
+): Readonly<Record<'start' | 'now' | 'stop', () => void>> => {
   let isAsking = false;
   let again = false;
   let stopped = false;
@@ -68,6 +68,7 @@ const repeat = <T>(
   };
   const now = (): void => void queue(run);
   return {
+    start: () => void run(),
     now,
     stop: () => {
       stopped = true;
@@ -120,6 +121,7 @@ const watchHost = (
   );
   return {
     peer,
+    start: polls.start,
     poll: polls.now,
     read: readings.now,
     stop: () => {
@@ -159,8 +161,7 @@ export const startPolling = (
     emit(event);
     if (event.kind !== 'polled' || !unpolled.delete(event.id)) return;
     cancelWait();
-    if (unpolled.size === 0) startReadings();
-    else cancelWait = clock.after(stragglersWait, startReadings);
+    cancelWait = clock.after(unpolled.size === 0 ? readingsGap : stragglersWait, startReadings);
   };
   const polls = createQueue(pollsAtOnce, { clock, gap: pollsGap });
   const spaced = createQueue(1, { clock, gap: readingsGap });
@@ -198,7 +199,8 @@ export const startPolling = (
         watchHost(peer, pollerOf(peer), () => paceOf(id), { polls, readings }, clock, onEvent),
       );
     }
-    pollNow(added.map(({ address }) => address));
+    // Without the queue: each sshd can prepare its login while the screens load.
+    for (const { address } of added) watched.get(address)?.start();
   };
   setHosts(hosts);
 

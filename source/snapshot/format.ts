@@ -24,33 +24,37 @@ const lines = z.custom<readonly string[]>(
     Array.isArray(value) && value.length <= MOST_LINES && value.every((line) => typeof line === 'string'),
 );
 
-const noAnswer = z.object({
-  problem: z.object({
-    kind: z.enum(problemKinds),
-    layer: z.enum(['ssh', 'weave']),
-    text: text(2000),
-    help: text(1000).optional(),
-    answered: z.literal(true).optional(),
-    unasked: z.literal(true).optional(),
+const noAnswer = z.lazy(() =>
+  z.object({
+    problem: z.object({
+      kind: z.enum(problemKinds),
+      layer: z.enum(['ssh', 'weave']),
+      text: text(2000),
+      help: text(1000).optional(),
+      answered: z.literal(true).optional(),
+      unasked: z.literal(true).optional(),
+    }),
   }),
-});
+);
 const via = z.enum(['status-port', 'curl', 'weave-report']);
 
-const host = z.object({
-  address: plain,
-  /** From the config. Only shown. */
-  settings: z.object({ user: setting, unit: setting, weave: setting, environmentFile: setting }),
-  /** Weave's answer to GET /report. */
-  report: z.union([
-    z.object({ via, took: z.number(), json: z.string().max(REPORT_BYTES) }),
-    z.object({ via, garbled: text(500) }),
-    noAnswer,
-  ]),
-  /** What the host script printed between its first and last line. */
-  facts: z.union([z.object({ skew: z.number().nullable(), lines }), noAnswer]),
-  /** What the script that reads the lock printed, and the lock file. */
-  lock: z.union([z.object({ lines, record: z.string().max(LOCK_BYTES).nullable() }), noAnswer]),
-});
+const host = z.lazy(() =>
+  z.object({
+    address: plain,
+    /** From the config. Only shown. */
+    settings: z.object({ user: setting, unit: setting, weave: setting, environmentFile: setting }),
+    /** Weave's answer to GET /report. */
+    report: z.union([
+      z.object({ via, took: z.number(), json: z.string().max(REPORT_BYTES) }),
+      z.object({ via, garbled: text(500) }),
+      noAnswer,
+    ]),
+    /** What the host script printed between its first and last line. */
+    facts: z.union([z.object({ skew: z.number().nullable(), lines }), noAnswer]),
+    /** What the script that reads the lock printed, and the lock file. */
+    lock: z.union([z.object({ lines, record: z.string().max(LOCK_BYTES).nullable() }), noAnswer]),
+  }),
+);
 
 const event = z.object({
   wall: z.number().min(0).max(8e15),
@@ -60,16 +64,18 @@ const event = z.object({
 
 const heading = z.object({ format: z.literal(SNAPSHOT_FORMAT), schema: z.int().min(1) });
 
-const snapshot = heading.extend({
-  /** Of the weave-console that wrote it. */
-  version: text(60),
-  at: z.iso.datetime(),
-  cluster: text(200),
-  events: list(event, MOST_LINES).default([]),
-  hosts: list(host, PEER_ROWS).refine(
-    (all) => all.length > 0 && new Set(all.map(({ address }) => address)).size === all.length,
-  ),
-});
+const snapshot = z.lazy(() =>
+  heading.extend({
+    /** Of the weave-console that wrote it. */
+    version: text(60),
+    at: z.iso.datetime(),
+    cluster: text(200),
+    events: list(event, MOST_LINES).default([]),
+    hosts: list(host, PEER_ROWS).refine(
+      (all) => all.length > 0 && new Set(all.map(({ address }) => address)).size === all.length,
+    ),
+  }),
+);
 
 /** What the hosts of a cluster answered at one moment. Answers are raw text: only their usual readers make them safe. */
 export type Snapshot = z.infer<typeof snapshot>;

@@ -15,14 +15,7 @@ import type { InventoryPeer } from '../cluster/inventory.ts';
 import { sshLine } from '../commands/ssh-command.ts';
 import { changedKeyAdvice, problemOf } from '../commands/ssh-problems.ts';
 import { keyAlgorithms } from '../commands/ssh-settings.ts';
-import {
-  finderOf,
-  hashedName,
-  type KnownHost,
-  type KnownHosts,
-  lookupName,
-  parseKnownHosts,
-} from './known-hosts.ts';
+import { hashedName, type KnownHost, type KnownHosts, lookupName, parseKnownHosts } from './known-hosts.ts';
 import { keyTypeOf } from './wire.ts';
 
 /** Why a host key is not accepted. */
@@ -88,7 +81,7 @@ const createReader = (): ((file: string) => KnownHosts & { readonly problem?: st
       cache.set(file, { stamp, read });
       return read;
     } catch (error) {
-      return { lines: [], malformed: [], problem: (error as NodeJS.ErrnoException).code };
+      return { ...parseKnownHosts('', file), problem: (error as NodeJS.ErrnoException).code };
     }
   };
 };
@@ -98,7 +91,7 @@ export const createHostKeys = (): HostKeys => {
   /** What a person accepted, even if no file could be written. */
   const accepted = new Set<string>();
   const linesFor = (name: string, { knownHosts }: InventoryPeer): readonly KnownHost[] =>
-    knownHosts.flatMap((file) => finderOf(read(file))(name));
+    knownHosts.flatMap((file) => read(file).about(name));
 
   return {
     algorithms: (host) => {
@@ -164,7 +157,9 @@ export const createHostKeys = (): HostKeys => {
           const { problem: code, malformed } = read(file);
           return [
             ...(code && code !== 'ENOENT' ? [`${file} could not be read (${code})`] : []),
-            ...malformed.slice(0, 3).map((at) => `${at} is malformed`),
+            ...malformed()
+              .slice(0, 3)
+              .map((at) => `${at} is malformed`),
           ];
         }),
         ...(authority

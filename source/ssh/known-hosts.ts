@@ -1,5 +1,4 @@
 import { createHmac } from 'node:crypto';
-import { memoize } from '../cluster/memoize.ts';
 import { keyTypeOf } from './wire.ts';
 
 /** One line of a known_hosts file (sshd(8), SSH_KNOWN_HOSTS FILE FORMAT). */
@@ -13,25 +12,44 @@ export type KnownHost = {
   readonly key: Buffer;
 };
 
+/** A file may have thousands of lines. Only those that are asked for are decoded. */
 export type KnownHosts = {
-  readonly lines: readonly KnownHost[];
+  readonly about: (name: string) => readonly KnownHost[];
   /** `FILE:LINE` of what can't be read. ssh skips these, too. */
-  readonly malformed: readonly string[];
+  readonly malformed: () => readonly string[];
 };
 
+const LINE = /^\s*(?:@(revoked|cert-authority)\s+)?([^@\s]\S*)\s+(\S+)\s+(\S+)/;
+
 export const parseKnownHosts = (text: string, file: string): KnownHosts => {
-  const lines: KnownHost[] = [];
-  const malformed: string[] = [];
-  for (const [index, line] of text.split('\n').entries()) {
-    if (/^\s*(#|$)/.test(line)) continue;
-    const at = `${file}:${index + 1}`;
-    const pattern = /^\s*(?:@(revoked|cert-authority)\s+)?([^@\s]\S*)\s+(\S+)\s+(\S+)/;
-    const [, marker, names = '', type = '', encoded = ''] = pattern.exec(line) ?? [];
+  const lines = text.split('\n');
+  const used = [...lines.keys()].filter((index) => !/^\s*(#|$)/.test(lines[index] ?? ''));
+  const placeOf = (index: number): string => `${file}:${index + 1}`;
+  const namesAt = (index: number): string => LINE.exec(lines[index] ?? '')?.[2] ?? '';
+  const decoded = (index: number): KnownHost[] => {
+    const [, marker, names = '', type = '', encoded = ''] = LINE.exec(lines[index] ?? '') ?? [];
     const key = Buffer.from(encoded, 'base64');
-    if (keyTypeOf(key) === type) lines.push({ at, marker: marker as KnownHost['marker'], names, type, key });
-    else malformed.push(at);
-  }
-  return { lines, malformed };
+    return keyTypeOf(key) === type
+      ? [{ at: placeOf(index), marker: marker as KnownHost['marker'], names, type, key }]
+      : [];
+  };
+  const byName = Map.groupBy(used, (index) => {
+    const names = namesAt(index);
+    return /[,*?!|]/.test(names) ? null : names.toLowerCase();
+  });
+  // Each hashed line costs an HMAC, so a host is looked up once.
+  const found = new Map<string, readonly KnownHost[]>();
+  let malformed: readonly string[] | undefined;
+  return {
+    about: (name) => {
+      const candidates = [...(byName.get(name) ?? []), ...(byName.get(null) ?? [])];
+      const own =
+        found.get(name) ?? candidates.filter((index) => namesMatch(namesAt(index), name)).flatMap(decoded);
+      found.set(name, own);
+      return own;
+    },
+    malformed: () => (malformed ??= used.filter((index) => decoded(index).length === 0).map(placeOf)),
+  };
 };
 
 /** The name of a host in known_hosts. */
@@ -58,15 +76,3 @@ export const namesMatch = (names: string, name: string): boolean => {
     !patterns.some((one) => one.startsWith('!') && matches(one.slice(1), name))
   );
 };
-
-/** Finds the lines about a host, once: each hashed line costs an HMAC. */
-export const finderOf = memoize(({ lines }: KnownHosts) => {
-  const found = new Map<string, readonly KnownHost[]>();
-  const byName = Map.groupBy(lines, ({ names }) => (/[,*?!|]/.test(names) ? null : names.toLowerCase()));
-  return (name: string): readonly KnownHost[] => {
-    const candidates = [...(byName.get(name) ?? []), ...(byName.get(null) ?? [])];
-    const own = found.get(name) ?? candidates.filter(({ names }) => namesMatch(names, name));
-    found.set(name, own);
-    return own;
-  };
-});

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
-import { render } from 'ink';
+import { render, useStdout } from 'ink';
+import { useInsertionEffect } from 'react';
 import type { Millis } from '../cluster/connection-problem.ts';
 import { App, type AppProps } from './app.tsx';
 import { callPerson } from './attention.ts';
@@ -49,18 +50,24 @@ export async function runConsole({
       redraw();
     });
   };
+  // The first frame would begin where the cursor is: behind keys that were echoed before the console read them.
+  const keyboard = stdin ?? process.stdin;
+  keyboard.setRawMode(true);
   const instance = render(
-    <App
-      {...props}
-      onNeed={onNeed}
-      shownFrame={shownFrame}
-      suspend={() => whileAway(suspend ?? stopThisJob)}
-      shell={(peer) => whileAway(() => props.shell(peer))}
-      onQuit={() => instance.unmount()}
-    />,
+    <>
+      {!spoken && <EmptyScreen />}
+      <App
+        {...props}
+        onNeed={onNeed}
+        shownFrame={shownFrame}
+        suspend={() => whileAway(suspend ?? stopThisJob)}
+        shell={(peer) => whileAway(() => props.shell(peer))}
+        onQuit={() => instance.unmount()}
+      />
+    </>,
     {
       stdout: terminal,
-      stdin: stdin ?? process.stdin,
+      stdin: keyboard,
       exitOnCtrlC: false,
       patchConsole: false,
       interactive: true,
@@ -86,8 +93,6 @@ export async function runConsole({
     pending = setImmediate(paintAll);
   };
   process.on('SIGWINCH', redraw);
-  // The first frame begins where the cursor is: behind keys that were echoed before the console read them.
-  redraw();
   const left = (): void => instance.unmount();
   leave?.addEventListener('abort', left);
   if (leave?.aborted === true) left();
@@ -109,6 +114,13 @@ export async function runConsole({
  */
 const beginFrame = '\u001B[?2026h';
 const emptyScreen = '\u001B[2J\u001B[H';
+
+/** Empties the screen after Ink has switched to the alternate one, and before its first frame. */
+function EmptyScreen(): null {
+  const { stdout } = useStdout();
+  useInsertionEffect(() => void stdout.write(emptyScreen), [stdout]);
+  return null;
+}
 
 /**
  * Ctrl-Z: stops the whole job, wrappers such as npm included, as the terminal does outside raw mode. Where no shell could

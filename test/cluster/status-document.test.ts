@@ -4,7 +4,8 @@ import { z } from 'zod';
 import { statusCode } from '../../source/cli/exit-code.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { HostState } from '../../source/cluster/host-state.ts';
-import { statusDocument, statusSchema } from '../../source/findings/status-document.ts';
+import { statusDocument } from '../../source/findings/status-document.ts';
+import { statusSchema } from '../../source/findings/status-schema.ts';
 import { freeLock } from '../support/lock-record.ts';
 import {
   facts,

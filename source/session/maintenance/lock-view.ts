@@ -1,6 +1,6 @@
 import type { PeerId } from '../../cluster/inventory.ts';
 import type { Finding } from '../../findings/finding.ts';
-import type { StatusDocument } from '../../findings/status-document.ts';
+import type { StatusDocument } from '../../findings/status-schema.ts';
 import type { Evidence } from '../../lock/consent.ts';
 import { type LockRecord, placeOf, placeWords } from '../../lock/record.ts';
 import { changeWords, isChangeKind } from '../../maintenance/procedures/index.ts';

@@ -1,0 +1,2 @@
+// Loading it asks OpenSSL for all its curves. Only the demo makes keys.
+exports.generateKeyPairSync = (...args) => require('ssh2/lib/keygen.js').generateKeyPairSync(...args);
