@@ -68,10 +68,13 @@ export const compare = async (bench: Bench, size: number) => {
   const askAll = (masters: boolean) =>
     each(tools, (tool) => rest(size).then(() => tool.ask(site, size, masters)));
   const logIn = await bareLogins(site, size);
+  const pairs = await repeat(plan.starts, async () => ({
+    console: await timeUntil(bench, size, fullGrid),
+    logins: await logIn(),
+  }));
   const first = await repeat(plan.rounds, async () => ({
     console: await timeUntil(bench, size, fullGrid),
     askingSsh: await timeUntil(bench, size, fullGrid, { asksSsh: true }),
-    logins: await logIn(),
     tools: await askAll(false),
   }));
   const session = await startSession(site, size, cleanup);
@@ -82,7 +85,7 @@ export const compare = async (bench: Bench, size: number) => {
   }));
   await closeMasters();
   await session.stop();
-  return { size, first, again };
+  return { size, pairs, first, again };
 };
 
 export const measureGrowth = async ({ site, plan, cleanup }: Bench, size: number) => {
@@ -94,9 +97,10 @@ export const measureGrowth = async ({ site, plan, cleanup }: Bench, size: number
   await rest(size);
   const session = await startSession(site, size, cleanup);
   const refreshes = await session.refresh(plan.refreshes);
+  const whole = await session.refresh(plan.rounds, true);
   await session.stop();
   await rest(size);
-  return { size, grid, memory, refreshes };
+  return { size, grid, memory, refreshes, whole };
 };
 
 /** A console that has read all hosts and the lock once. */

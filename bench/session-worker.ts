@@ -1,14 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { tuneV8 } from '../scripts/v8-settings.ts';
 import { connect } from '../source/cli/connect.ts';
 import type { Millis } from '../source/cluster/connection-problem.ts';
 import { loadConfig } from '../source/disk/config.ts';
 import { inventoryOf } from '../source/disk/inventory.ts';
 import type { Model } from '../source/session/model.ts';
 import { openSession } from '../source/session/session.ts';
+import type { Refreshes } from './session.ts';
 import { repeat } from './stats.ts';
 
 // A session as the console opens it, without its screens.
 
+tuneV8();
 const [file = ''] = process.argv.slice(2);
 const cluster = loadConfig(file)?.config.clusters.bench;
 if (cluster === undefined) throw new Error(`${file} has no cluster "bench"`);
@@ -40,7 +43,10 @@ const refresh = async (): Promise<Millis> => {
   return shown - began;
 };
 
-process.on('message', async (times: number) => process.send?.(await repeat(times, refresh)));
+process.on('message', async ({ times, isWhole }: Refreshes) => {
+  const end = isWhole ? session.pollForChange([]) : undefined;
+  process.send?.(await repeat(times, refresh).finally(end));
+});
 process.once('disconnect', () => process.exit(0));
 await until(session.filesRead);
 process.send?.([]);

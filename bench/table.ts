@@ -25,11 +25,12 @@ const medianOf = <Key extends string>(rounds: readonly Record<NoInfer<Key>, numb
 const toolTimes = (rounds: readonly { readonly tools: readonly number[] }[]): number[] =>
   tools.map((_, at) => median(rounds.map((round) => round.tools[at] ?? Number.NaN)));
 
-const mediansOf = ({ size, first, again }: Results['compared'][number]) => ({
+const mediansOf = ({ size, pairs, first, again }: Results['compared'][number]) => ({
   size,
   grid: medianOf(first, 'console'),
   askingSsh: medianOf(first, 'askingSsh'),
-  logins: medianOf(first, 'logins'),
+  logins: medianOf(pairs, 'logins'),
+  overLogins: median(pairs.map((pair) => pair.console / pair.logins)),
   theirs: toolTimes(first),
   refresh: median(again.flatMap(({ refreshes }) => refreshes)),
   kept: toolTimes(again),
@@ -60,7 +61,7 @@ const goals = (results: Results): Row[] => {
     goal('first frame, executable', medianOf(starts, 'executable'), 'under', 150, 'ms'),
     ...compared
       .map(mediansOf)
-      .flatMap(({ size, grid, logins, theirs, refresh, kept }) => [
+      .flatMap(({ size, grid, overLogins, theirs, refresh, kept }) => [
         goal(
           `first grid of ${size}, faster than the better tool`,
           Math.min(...theirs) / grid,
@@ -68,7 +69,13 @@ const goals = (results: Results): Row[] => {
           3,
           'x',
         ),
-        goal(`first grid of ${size}, against bare logins`, grid / logins, 'under', 1.3, 'x'),
+        goal(
+          `first grid of ${size}, against bare logins, median of ${plan.starts} pairs`,
+          overLogins,
+          'under',
+          1.3,
+          'x',
+        ),
         goal(
           `refresh of ${size}, faster than the better tool`,
           Math.min(...theirs) / refresh,
@@ -135,18 +142,25 @@ export const tablesOf = (results: Results): string => {
       [
         row('first grid', ({ grid }) => grid),
         row('first grid, with ssh_config', ({ askingSsh }) => askingSsh),
-        row('bare logins', ({ logins }) => logins),
+        row(`bare logins, median of ${plan.starts}`, ({ logins }) => logins),
         ...tools.map(({ name }, at) => row(name, ({ theirs }) => theirs[at])),
         row('refresh', ({ refresh }) => refresh),
         ...tools.map(({ name }, at) => row(`${name}, kept connections`, ({ kept }) => kept[at])),
       ],
     ),
     table(
-      ['peers, one start each', 'first grid, ms', 'refresh, ms', 'peak memory, MB'],
-      grown.map(({ size, grid, refreshes, memory }) => [
+      [
+        'peers, one start each',
+        'first grid, ms',
+        'refresh, ms',
+        'refresh with whole reports, ms',
+        'peak memory, MB',
+      ],
+      grown.map(({ size, grid, refreshes, whole, memory }) => [
         String(size),
         grid,
         median(refreshes),
+        median(whole),
         megabytes(memory),
       ]),
     ),

@@ -11,7 +11,7 @@ export const whileRunning: Settings = [
   ['--wasm-tiering-budget=13000000', '--wasm-tiering-budget=2000000000'],
 ];
 
-/** Nearly all that is made at the start stays. Looking for garbage would only take the processor from the logins. */
+/** Nearly all that is made at the start stays. With more room, V8 looks for garbage less often. */
 export const whileStarting: Settings = [['--semi-space-growth-factor=2', '--semi-space-growth-factor=16']];
 
 /** In ms. */
@@ -24,6 +24,7 @@ export const tunedNode = 26;
 export type AsUsual = <Result>(work: () => Result) => Result;
 
 export const tuneV8 = (): AsUsual => {
+  // It is missing under --jitless, where no compiler may be turned on.
   const canCompile = 'WebAssembly' in globalThis;
   if (Number.parseInt(process.versions.node, 10) !== tunedNode || !canCompile) return (work) => work();
   const { setFlagsFromString } = process.getBuiltinModule('node:v8');

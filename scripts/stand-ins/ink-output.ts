@@ -1,5 +1,5 @@
 import Output from '../../node_modules/ink/build/output.js';
-import { narrowWidth } from './narrow.ts';
+import { narrowWidth } from './narrow-width.ts';
 
 /**
  * For each frame Ink takes every line apart into styled cells, so that texts can overlap. The screens are whole lines, each

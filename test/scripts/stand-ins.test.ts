@@ -5,7 +5,7 @@ import Output from '../../node_modules/ink/build/output.js';
 import inkSanitize from '../../node_modules/ink/build/sanitize-ansi.js';
 import LineOutput from '../../scripts/stand-ins/ink-output.ts';
 import sanitize from '../../scripts/stand-ins/ink-sanitize.ts';
-import { narrowWidth } from '../../scripts/stand-ins/narrow.ts';
+import { narrowWidth } from '../../scripts/stand-ins/narrow-width.ts';
 import { 'Intl.Segmenter' as LateSegmenter } from '../../scripts/stand-ins/segmenter.ts';
 import { isNarrow } from '../../source/text/narrow.ts';
 import { asciiFor } from '../../source/ui/glyphs.ts';
