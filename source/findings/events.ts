@@ -10,7 +10,7 @@ import {
 } from '../cluster/describe.ts';
 import type { PeerId } from '../cluster/inventory.ts';
 import { linkState } from '../cluster/links.ts';
-import type { PeerState } from '../cluster/peer-state.ts';
+import { type PeerState, wasRead } from '../cluster/peer-state.ts';
 import { hasStaleData } from '../cluster/removed.ts';
 import { names } from '../text/words.ts';
 import type { Finding } from './finding.ts';
@@ -33,6 +33,7 @@ const change = (peer: PeerId | null, { tone, text }: StyledText): ViewChange => 
 export function viewChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
   return [
     ...clusterChanges(previous, next).map((text) => change(null, text)),
+    ...memberChanges(previous, next),
     ...next.peers.flatMap((peer) => peerChanges(previous, next, peer)),
     ...findingChanges(previous, next),
   ];
@@ -50,6 +51,17 @@ function clusterChanges({ quorum: before }: ClusterView, next: ClusterView): rea
     standing === 'unknown' || connected === 0 ? null : standing,
   );
   return isProgress || (had && has && had !== has) ? [describeQuorum(next)] : [];
+}
+
+/** For those who only watch. Until the files of the peers are read, the members are a guess. */
+function memberChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
+  const [before, now] = [previous.memory.members, next.memory.members];
+  if (!before || !now || next.change !== null || !previous.peers.every(wasRead)) return [];
+  const told = (view: ClusterView, other: ReadonlySet<PeerId>, words: string) =>
+    view.peers
+      .filter(({ id }) => !other.has(id))
+      .map(({ id }) => change(id, { tone: 'plain', text: `${displayName(view, id)} ${words}` }));
+  return [...told(previous, now, 'is no longer in PEERS'), ...told(next, before, 'is in PEERS now')];
 }
 
 function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): readonly ViewChange[] {

@@ -66,7 +66,7 @@ const unreachableOwners = (context: FindingContext, owners: readonly LostOwner[]
       severity: 'warning',
       peers: [...known, ...silent],
       title: `${who} ${is} down`,
-      because: `No peer can reach ${it}. ${owns} ${shareOf(context, owners)}.${alias}${refuses ? ` ${who} refuses SSH, so it may be on.` : ''}`,
+      because: `No peer can reach ${it}. ${owns} ${shareOf(context, owners)}.${alias}${refuses ? ` ${who} refuses SSH, so it may still be powered on.` : ''}`,
       remedy: marked
         ? notAgain(marked)
         : isLastOfTwo

@@ -3,7 +3,7 @@ import { buildView } from '../../source/cluster/build-view.ts';
 import type { HostState } from '../../source/cluster/host-state.ts';
 import { viewChanges } from '../../source/findings/events.ts';
 import { findingsOf } from '../../source/findings/index.ts';
-import { bareHost, down } from '../support/host-mesh.ts';
+import { bareHost, down, hosts as readHosts } from '../support/host-mesh.ts';
 import { address, failed, live, mesh, type Over, others } from '../support/mesh.ts';
 import { facts, problem, silent, unitFacts, watch } from '../support/watches.ts';
 
@@ -210,4 +210,10 @@ it('stays short if a big cluster falls in two', () => {
 it('loses no links with a peer that is removed', () => {
   const after = mesh(2, { 0: { connections: [live(1)] } });
   expect(between(mesh(3), after).filter((line) => line.includes('lost'))).toEqual([]);
+});
+
+it('tells who only watches that a peer has come or gone', () => {
+  expect(between(readHosts(3), readHosts(2))).toContain('info 10.0.0.3: c is no longer in PEERS');
+  expect(between(readHosts(2), readHosts(3))).toContain('info 10.0.0.3: c is in PEERS now');
+  expect(between(mesh(2), readHosts(3)).join()).not.toContain('in PEERS now');
 });

@@ -160,6 +160,6 @@ export const remedyNow = (
   const isAffected = cure?.kind === 'align' || isAboutItsHost;
   if (!isAffected) return remedy;
   return lock?.kind === 'held'
-    ? `${who} is changing ${target === null ? 'the cluster' : nameOf(target)} now: ${how.see} shows it.`
+    ? `${isAboutItsHost ? '' : 'Fix it afterwards. '}${who} is changing ${target === null ? 'the cluster' : nameOf(target)} now: ${how.see} shows it.`
     : `A change${target === null ? '' : ` of ${nameOf(target)}`} is unfinished. Resume it first: ${how.resume}.`;
 };
