@@ -1,5 +1,6 @@
 // Loaded into the console before its own code. Answers each request of the soak with a sample.
 import { EventEmitter, getEventListeners } from 'node:events';
+import { dlopen } from 'node:ffi';
 import { connect, Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { getHeapCodeStatistics } from 'node:v8';
@@ -36,6 +37,9 @@ const listenersOf = (thing: object): readonly unknown[] => {
   return thing instanceof EventEmitter ? thing.eventNames().flatMap((name) => thing.listeners(name)) : [];
 };
 
+/** glibc keeps freed memory by chance, up to the most that was ever in use. What leaked can't be given back. */
+const libc = dlopen(null, { malloc_trim: { arguments: ['u64'], return: 'i32' } });
+
 const collect = async (): Promise<void> => {
   // A weak reference holds its object until the end of the turn.
   await nextTurn();
@@ -58,7 +62,11 @@ soak.on('data', async () => {
   await collect();
   const counts = count();
   await collect();
+  libc.functions.malloc_trim(0n);
+  const peak = process.resourceUsage().maxRSS * 1024;
   const { heapUsed, external, rss } = process.memoryUsage();
   const code = getHeapCodeStatistics().code_and_metadata_size;
-  soak.write(`${JSON.stringify({ heap: heapUsed + external, rss, code, ...counts } satisfies Sample)}\n`);
+  soak.write(
+    `${JSON.stringify({ heap: heapUsed + external, rss, code, peak, ...counts } satisfies Sample)}\n`,
+  );
 });

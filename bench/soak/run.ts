@@ -37,7 +37,7 @@ const screen = openScreen(
   ['--config', demo.configFile],
   { columns: 140, rows: 40 },
   {
-    NODE_OPTIONS: `--expose-gc --import ${join(folder, 'probe.mjs')}`,
+    NODE_OPTIONS: `--expose-gc --disable-warning=ExperimentalWarning --import ${join(folder, 'probe.mjs')}`,
     XDG_STATE_HOME: folder,
     SOAK_SOCKET: socket,
     SOAK_LEAK: leak ? 'yes' : '',

@@ -1,8 +1,9 @@
 /** In bytes. `heap`: used after a full collection, plus external memory. */
 const memories = ['heap', 'rss'] as const;
 const counts = ['channels', 'sockets', 'timers', 'listeners'] as const;
-/** `code`: the part of the heap that V8 has compiled. It explains growth, and is not judged by itself. */
-export const measures = [...memories, 'code', ...counts] as const;
+/** Shown, but not judged. `code`: the part of the heap that V8 has compiled. `peak`: the highest RSS so far, with garbage. */
+const explaining = ['code', 'peak'] as const;
+export const measures = [...memories, ...explaining, ...counts] as const;
 
 export type Measure = (typeof measures)[number];
 export type Sample = Readonly<Record<Measure, number>>;
@@ -14,7 +15,7 @@ export const lowest = (samples: readonly Sample[]): Sample =>
   Object.fromEntries(measures.map((name) => [name, Math.min(...samples.map((one) => one[name]))])) as Sample;
 
 export const shown = (name: Measure, value: number): string =>
-  [...memories, 'code'].includes(name) ? `${(value / 1e6).toFixed(1)} MB` : String(value);
+  [...memories, ...explaining].some((one) => one === name) ? `${(value / 1e6).toFixed(1)} MB` : String(value);
 
 /** Compares the end with the first minute. A count must come back to where it was, in the last third of the run. */
 export const verdictOf = ([first, ...later]: readonly Sample[]) => {

@@ -5,6 +5,7 @@ const steady: Sample = {
   heap: 40e6,
   rss: 200e6,
   code: 5e6,
+  peak: 300e6,
   channels: 100,
   sockets: 105,
   timers: 300,
