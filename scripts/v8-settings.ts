@@ -8,7 +8,8 @@ export type Settings = readonly (readonly [usual: string, ours: string])[];
 export const whileRunning: Settings = [
   ['--turbofan', '--no-turbofan'],
   ['--invocation-count-for-maglev=400', '--invocation-count-for-maglev=20000'],
-  ['--wasm-tiering-budget=13000000', '--wasm-tiering-budget=2000000000'],
+  ['--wasm-dynamic-tiering', '--no-wasm-dynamic-tiering'],
+  ['--wasm-tier-up', '--no-wasm-tier-up'],
 ];
 
 /** Nearly all that is made at the start stays. With more room, V8 looks for garbage less often. */
