@@ -1,6 +1,5 @@
 // Loaded into the console before its own code. Answers each request of the soak with a sample.
 import { EventEmitter, getEventListeners } from 'node:events';
-import { dlopen } from 'node:ffi';
 import { connect, Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { getHeapCodeStatistics } from 'node:v8';
@@ -37,6 +36,7 @@ const listenersOf = (thing: object): readonly unknown[] => {
   return thing instanceof EventEmitter ? thing.eventNames().flatMap((name) => thing.listeners(name)) : [];
 };
 
+const { dlopen } = process.getBuiltinModule('node:ffi');
 /** glibc keeps freed memory by chance, up to the most that was ever in use. What leaked can't be given back. */
 const libc = dlopen(null, { malloc_trim: { arguments: ['u64'], return: 'i32' } });
 

@@ -37,6 +37,7 @@ it('advises to wait for a change, or to resume it, before its effects are repair
   expect(advice({ cure: { kind: 'align', target: null } })).toMatch(/unfinished. Resume it first/);
   expect(advice({ peers: [record.target] })).toMatch(/unfinished. Resume it first/);
   expect(advice({ peers: [record.target] }, held)).toMatch(/^anna@laptop is changing/);
+  expect(advice({ cure: { kind: 'align', target: null } }, held)).toMatch(/^Fix it afterwards. anna@/);
   expect(advice({ id: 'not-in-config', because: `h6 (a, ${record.target})` })).toMatch(/Resume it first/);
   expect(advice({ id: 'not-in-config', because: `h7 (a, ${record.target}1)` })).toBe('Fix it.');
   const step = { index: 2, of: 9, id: 'swap:h1', sent: 'this' } as const;
