@@ -3,7 +3,7 @@ import type { Millis } from './connection-problem.ts';
 import { currentReport, type HostState } from './host-state.ts';
 import { hostsByEntry } from './hosts-by-entry.ts';
 import type { PeerId } from './inventory.ts';
-import { followLinked, followPendingLinks, groupsOf, type ReportedLinks, reportedLinks } from './links.ts';
+import { endsDisagree, followPendingLinks, groupsOf, type ReportedLinks, reportedLinks } from './links.ts';
 import { findMembers, isFresh } from './members.ts';
 import { memoize } from './memoize.ts';
 import { inOtherClusters } from './other-clusters.ts';
@@ -14,7 +14,8 @@ import { reportedState, silentState } from './peer-state.ts';
 import { ipamConsensus, meshMajority } from './quorum.ts';
 import { upgradeProgress } from './release.ts';
 import { removedPeers, returnedPeers } from './removed.ts';
-import { type RingVersion, readAddressSpace, ringConflicts, separateClusters } from './ring.ts';
+import { type RingVersion, readAddressSpace, separateClusters } from './ring.ts';
+import { ringConflicts } from './ring-conflicts.ts';
 import { notInConfig } from './rules/lists.ts';
 import { clusterNow, problems } from './rules/rule.ts';
 import { atBoot, drifts, sameRules } from './rules/same.ts';
@@ -25,6 +26,9 @@ type Options = {
   readonly previous?: ClusterView;
   readonly change?: RunningChange | null;
 };
+
+/** How long events wait for reports that agree. */
+const SETTLING: Millis = 10_000;
 
 /** Makes the view of a cluster from the last polls and readings of its hosts. Runs at each refresh, so it must be fast. */
 export function buildView(
@@ -73,6 +77,8 @@ export function buildView(
   const steady = ours.filter(
     ({ peer }) => peer.address !== target || reports.some(({ id }) => id === target),
   );
+  const settled = memory?.settled ?? previous;
+  const lacksLinks = peers.some(({ links }) => links.established < links.expected);
   return {
     cluster: name,
     at: now,
@@ -100,7 +106,8 @@ export function buildView(
       directory,
       pending: followPendingLinks(members, reported, memory?.pending),
       differences: rings.differences,
-      everLinked: followLinked(reported, memory?.everLinked),
+      settled:
+        settled && now - settled.at < SETTLING && lacksLinks && endsDisagree(reported) ? settled : undefined,
     },
   };
 }

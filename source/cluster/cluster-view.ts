@@ -9,7 +9,8 @@ import type { PeerDirectory } from './peer-directory.ts';
 import type { PeerName, Vote } from './peer-report.ts';
 import type { PeerState } from './peer-state.ts';
 import type { Removed, Returned } from './removed.ts';
-import type { AddressSpace, Differences, RingConflict, RingVersion } from './ring.ts';
+import type { AddressSpace, RingVersion } from './ring.ts';
+import type { Differences, RingConflict } from './ring-conflicts.ts';
 import type { NotInConfig } from './rules/lists.ts';
 import type { Result } from './rules/rule.ts';
 import type { DriftKind } from './rules/same.ts';
@@ -71,8 +72,8 @@ type Memory = {
   readonly directory: PeerDirectory;
   readonly pending: PendingLinks;
   readonly differences: Differences;
-  /** Whom each peer was linked with at any time. */
-  readonly everLinked: ReadonlyMap<PeerId, ReadonlySet<PeerId>>;
+  /** While only some reports show that a peer came or went: the view before that. Events skip the views in between. */
+  readonly settled?: ClusterView;
 };
 
 /** All that is known of a cluster at one moment. Findings, checks and screens read only this. */

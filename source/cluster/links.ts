@@ -208,17 +208,9 @@ export const followPendingLinks = (
     }),
   );
 
-const withLinked = memoize(({ established }: ReportedLinks, earlier?: ReadonlySet<PeerId>) =>
-  earlier && established.every((to) => earlier.has(to))
-    ? earlier
-    : new Set([...(earlier ?? []), ...established]),
+/** Whether a peer reports a link that its other end doesn't. Mostly one of the two reports is just older. */
+export const endsDisagree = memoize((reported: ReadonlyMap<PeerId, ReportedLinks>): boolean =>
+  [...reported].some(([from, { established }]) =>
+    established.some((to) => reported.has(to) && reported.get(to)?.states.get(from) !== 'established'),
+  ),
 );
-
-export const followLinked = (
-  reported: ReadonlyMap<PeerId, ReportedLinks>,
-  before: ReadonlyMap<PeerId, ReadonlySet<PeerId>> = new Map(),
-): typeof before => {
-  const linked = new Map(before);
-  for (const [from, links] of reported) linked.set(from, withLinked(links, before.get(from)));
-  return linked;
-};

@@ -149,10 +149,11 @@ export const hasRing = (report: PeerReport): boolean => entriesOf(report).length
 
 // Checks ask these for every pair of peers.
 const seenIn = memoize(({ peers }: PeerReport) => new Set(peers.map(({ name }) => name)));
-export const linkedIn = memoize(
-  ({ connections }: PeerReport) =>
-    new Set(connections.flatMap(({ state, peer }) => (state === 'established' && peer ? peer.name : []))),
-);
+export const linkedIn = memoize(({ connections }: PeerReport): ReadonlySet<PeerName> => {
+  const linked = new Set<PeerName>();
+  for (const { state, peer } of connections) if (state === 'established' && peer) linked.add(peer.name);
+  return linked;
+});
 
 export const sees = (report: PeerReport, name: PeerName): boolean => seenIn(report).has(name);
 export const isLinked = (report: PeerReport, name: PeerName): boolean => linkedIn(report).has(name);

@@ -3,7 +3,8 @@ import { electedPeer } from './election.ts';
 import { currentReport } from './host-state.ts';
 import { majorityOf } from './majority.ts';
 import { linkedIn } from './peer-report.ts';
-import { type AddressSpace, isProven } from './ring.ts';
+import type { AddressSpace } from './ring.ts';
+import { isProven } from './ring-conflicts.ts';
 
 /** If several peers wait for quorum, the one that lacks the fewest peers counts. */
 export function ipamConsensus(

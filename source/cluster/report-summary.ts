@@ -1,4 +1,4 @@
-import type { PeerReport } from './peer-report.ts';
+import { linkedIn, type PeerReport } from './peer-report.ts';
 import type { WeaveIpam, WeaveReport } from './report-schema.ts';
 
 /**
@@ -54,12 +54,9 @@ const saysTheSame = (summary: string): SummaryCheck => {
 };
 
 /** Null if no summary can tell: peers that are only known through others come and go without being counted. */
-export const summaryCheck = (
-  raw: WeaveReport,
-  { name, peers, connections }: PeerReport,
-): SummaryCheck | null => {
-  const linked = new Set([name]);
-  for (const { state, peer } of connections) if (state === 'established' && peer) linked.add(peer.name);
-  const isLinkedToAll = linked.size === peers.length && peers.every((peer) => linked.has(peer.name));
+export const summaryCheck = (raw: WeaveReport, report: PeerReport): SummaryCheck | null => {
+  const [{ name, peers }, linked] = [report, linkedIn(report)];
+  const isLinkedToAll =
+    linked.size === peers.length - 1 && peers.every((peer) => peer.name === name || linked.has(peer.name));
   return isLinkedToAll ? saysTheSame(summaryOf(raw)) : null;
 };

@@ -89,7 +89,7 @@ export const dockerUpgradeWarning = (versions: readonly string[]): string | null
     : 'Careful with updates: on Docker 29 or later weave may need DOCKER_API_VERSION.';
 };
 
-const DEFAULT_RANGE = '10.32.0.0/12';
+export const DEFAULT_RANGE = '10.32.0.0/12';
 
 /** `weave launch` refuses an overlap with its default range, and only warns of one with a given range. */
 export const routeObstacle = (

@@ -2,7 +2,7 @@ import { consensusOf, wrongQuorum } from '../cluster/election.ts';
 import type { PeerId } from '../cluster/inventory.ts';
 import { agreementOf } from '../cluster/owners.ts';
 import type { PeerRef } from '../cluster/peer-report.ts';
-import { isProven, type RingConflict } from '../cluster/ring.ts';
+import { isProven, type RingConflict } from '../cluster/ring-conflicts.ts';
 import { names } from '../text/words.ts';
 import {
   about,

@@ -4,13 +4,15 @@ import {
   describePeer,
   describeQuorum,
   displayName,
+  isOutOfSight,
   nameOf,
   type Severity,
   type StyledText,
 } from '../cluster/describe.ts';
+import { currentReport } from '../cluster/host-state.ts';
 import type { PeerId } from '../cluster/inventory.ts';
 import { linkState } from '../cluster/links.ts';
-import { type PeerState, wasRead } from '../cluster/peer-state.ts';
+import { type PeerState, reportedState, wasRead } from '../cluster/peer-state.ts';
 import { hasStaleData } from '../cluster/removed.ts';
 import { names } from '../text/words.ts';
 import type { Finding } from './finding.ts';
@@ -29,13 +31,14 @@ const change = (peer: PeerId | null, { tone, text }: StyledText): ViewChange => 
   text,
 });
 
-/** What changed since the previous view: the cluster, then its peers, then the findings. */
+/** What changed since the previous view: the cluster, then its peers and links, then the findings. */
 export function viewChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
+  const settled = previous.memory.settled ?? previous;
   return [
     ...clusterChanges(previous, next).map((text) => change(null, text)),
     ...memberChanges(previous, next),
     ...next.peers.flatMap((peer) => peerChanges(previous, next, peer)),
-    ...findingChanges(previous, next),
+    ...(next.memory.settled ? [] : [...linkChanges(settled, next), ...findingChanges(settled, next)]),
   ];
 }
 
@@ -64,19 +67,25 @@ function memberChanges(previous: ClusterView, next: ClusterView): readonly ViewC
   return [...told(previous, now, 'is no longer in PEERS'), ...told(next, before, 'is in PEERS now')];
 }
 
+/** Whatever its links are: one peer that dies degrades all others, until each of them was polled. */
+function ownState(peer: PeerView, view: ClusterView): PeerState | 'down' {
+  const report = currentReport(peer.host);
+  if (report !== null) return reportedState(report, true);
+  return isOutOfSight(peer, view) ? 'down' : peer.state;
+}
+
 function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): readonly ViewChange[] {
   const { id, name, version, state, host } = now;
   const old = previous.peers.find((peer) => peer.id === id);
   if (old === undefined) return [];
   const texts: StyledText[] = [];
-  const links = linkChanges(previous, next, old, now);
-  if (old.state !== state && ![old.state, state].includes('unseen') && !isByChange(next, old, now)) {
-    const described = describePeer(now, next);
-    // A link that changes with the state is the reason for it.
-    const link = links.length === 1 && links[0]?.tone === described.tone ? links.pop()?.text : undefined;
-    const error = host.poll?.kind === 'silent' ? withoutRetry(host.poll.why.text) : undefined;
-    const reason = state === 'silent' ? error && `. ${error}` : link && `, ${link}`;
-    texts.push({ ...described, text: `${described.text}${reason ?? ''}` });
+  const [was, is] = [ownState(old, previous), ownState(now, next)];
+  if (was !== is && was !== 'unseen' && is !== 'unseen') {
+    const { tone, text } = describePeer(now, next);
+    const error =
+      state === 'silent' && old.state !== state && host.poll?.kind === 'silent' && host.poll.why.text;
+    if (is === 'ready' && text === 'degraded') texts.push({ tone: 'plain', text: 'running' });
+    else texts.push({ tone, text: error ? `${text}. ${withoutRetry(error)}` : text });
   }
   if (old.name !== null && name !== null && old.name !== name)
     texts.push({ tone: 'warning', text: `peer name is ${name}, was ${old.name}` });
@@ -84,7 +93,7 @@ function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): r
     texts.push({ tone: 'plain', text: `weave is ${version}, was ${old.version}` });
   // What a change does to its own peer is no alarm.
   const isMeant = id === next.change?.target;
-  return [...texts, ...links].map(({ tone, text }) =>
+  return texts.map(({ tone, text }) =>
     change(id, {
       tone: isMeant && tone !== 'good' ? 'info' : tone,
       text: `${displayName(next, id)}: ${text}`,
@@ -92,29 +101,32 @@ function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): r
   );
 }
 
-/** Whether a peer is only degraded, or no longer, for want of its link to the peer that is being changed. */
-const isByChange = ({ change, peers }: ClusterView, old: PeerView, now: PeerView): boolean =>
-  change?.target != null &&
-  [old, now].every(({ state }) => state === 'ready' || state === 'degraded') &&
-  peers.every(({ id }) => id === now.id || id === change.target || linkState(now, id) === 'established');
+/** Null unless both answer: a peer that is down is told once, not by each link. */
+function isLinkUp(a?: PeerView, b?: PeerView): boolean | null {
+  if (!a?.reported || !b?.reported) return null;
+  // The last report of a dead peer still has all its links.
+  return linkState(a, b.id) === 'established' || linkState(b, a.id) === 'established';
+}
 
-/** Links that the peer itself reports as lost or back. Without a report nothing is lost. */
-function linkChanges({ memory }: ClusterView, next: ClusterView, old: PeerView, now: PeerView): StyledText[] {
+function linkChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
+  const old = new Map(previous.peers.map((peer) => [peer.id, peer]));
+  const lacksLinks = (peer?: PeerView) => peer && peer.links.established < peer.links.expected;
   // Peers refuse one with stale data again and again. Its finding is enough.
-  if (old.reported === now.reported || hasStaleData(next, now.id)) return [];
-  const changed = next.peers.filter(({ id }) => {
-    const [was, is] = [linkState(old, id), linkState(now, id)];
-    if (was === is || was === 'unknown' || is === 'unknown') return false;
-    return id !== next.change?.target && !hasStaleData(next, id) && memory.directory.ids.includes(id);
-  });
-  const namesOf = (peers: readonly PeerView[]) => names(peers.map(({ id }) => displayName(next, id)));
-  const lost = changed.filter(({ id }) => linkState(old, id) === 'established');
-  const back = changed.filter(({ id }) => linkState(now, id) === 'established');
-  const again = back.every(({ id }) => memory.everLinked.get(now.id)?.has(id)) ? ' again' : '';
-  return [
-    ...(lost.length > 0 ? [{ tone: 'warning', text: `lost its link to ${namesOf(lost)}` } as const] : []),
-    ...(back.length > 0 ? [{ tone: 'good', text: `linked to ${namesOf(back)}${again}` } as const] : []),
-  ];
+  const peers = (previous.reports === next.reports ? [] : next.peers)
+    .filter((peer) => lacksLinks(peer) || lacksLinks(old.get(peer.id)))
+    .filter(({ id }) => id !== next.change?.target && !hasStaleData(next, id));
+  const told = (isUp: boolean, tone: StyledText['tone'], words: string) => {
+    const links = peers.flatMap((a, at) =>
+      peers
+        .filter(
+          (b, later) =>
+            later > at && isLinkUp(a, b) === isUp && isLinkUp(old.get(a.id), old.get(b.id)) === !isUp,
+        )
+        .map((b) => `${displayName(next, a.id)}–${displayName(next, b.id)}`),
+    );
+    return links.length === 0 ? [] : [change(null, { tone, text: `${words}: ${names(links)}` })];
+  };
+  return [...told(false, 'warning', 'Link lost'), ...told(true, 'good', 'Link up')];
 }
 
 /** A broken link goes through several dial errors: all are one kind of finding. */
@@ -126,6 +138,13 @@ const HIDING_STATE: Readonly<Record<string, PeerState>> = {
   'unit-failed': 'stopped',
   unseen: 'silent',
   'owner-unreachable': 'silent',
+};
+
+/** In these states of its peers a finding only repeats their own lines. */
+const REPEATS: Readonly<Record<string, readonly string[]>> = {
+  tcp: ['stopped', 'down'],
+  unseen: ['silent', 'down'],
+  'owner-unreachable': ['down'],
 };
 
 /** A finding with other words is still the same. */
@@ -164,6 +183,8 @@ function newFinding(
   const kind = kindOf(finding);
   const isSame = (other: Finding) => kindOf(other) === kind && RANK[other.severity] <= RANK[severity];
   if (previous.some((other) => other.title === title && other.severity === severity)) return [];
+  const told = next.peers.filter((peer) => REPEATS[kind]?.includes(ownState(peer, next))).map(({ id }) => id);
+  if (isWithin(peers, told)) return [];
   const affected = previous.filter(isSame).flatMap((other) => other.peers);
   if ((kind === 'tcp' || kind === 'unseen') && isWithin(peers, affected)) return [];
   const wider = ended.find(

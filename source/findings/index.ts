@@ -24,7 +24,7 @@ import { hung, launchedOtherwise, noCluster, stopped, unseen } from './peers.ts'
 import { configOutdated, differences } from './same.ts';
 import { cannotStart } from './start.ts';
 
-/** Causes come before their effects. */
+/** Causes come before their effects, and what hurts now before what would hurt at the next start. */
 const finders: readonly ((context: FindingContext) => Found | readonly Found[])[] = [
   stalePeers,
   addedApart,
@@ -40,12 +40,13 @@ const finders: readonly ((context: FindingContext) => Found | readonly Found[])[
   stopped,
   ownersUnreachable,
   unseen,
-  launchedOtherwise,
   notPrimed,
-  differences,
+  (context) => differences(context).filter(({ severity }) => severity === 'critical'),
   refusedLinks,
   noLinks,
   udpBlocked,
+  launchedOtherwise,
+  (context) => differences(context).filter(({ severity }) => severity !== 'critical'),
   cannotStart,
   configOutdated,
 ];

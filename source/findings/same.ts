@@ -1,4 +1,5 @@
 import type { Severity } from '../cluster/describe.ts';
+import { memoize } from '../cluster/memoize.ts';
 import type { ConnectionFault } from '../cluster/peer-report.ts';
 import { upgradeProgress } from '../cluster/release.ts';
 import { lists, targets } from '../cluster/rules/lists.ts';
@@ -82,10 +83,12 @@ const findingOf = (context: FindingContext, alarm: Alarm): readonly Found[] => {
       because: because.join(' '),
       remedy: 'Go on with weave-console upgrade, or roll back with upgrade --back.',
     });
+  // Events show only the title.
+  const [reason, other] = new Set(rule === targets ? problems(results).map((one) => one.reason) : []);
   return about(peers, {
     id,
     severity: level,
-    title: `${rule.headline ?? `${rule.subject} differs`} on ${names(peers)}`,
+    title: `${rule.headline ?? `${rule.subject} differs`} on ${names(peers)}${reason && !other ? `: ${reason}` : ''}`,
     because: because.join(' '),
     remedy: rule.action,
     // With an old list in use, a restart only helps if the file is right.
@@ -97,11 +100,11 @@ const findingOf = (context: FindingContext, alarm: Alarm): readonly Found[] => {
 };
 
 /** What should be the same on all peers, but isn't. Of several findings about the password, the worst is enough. */
-export const differences = (context: FindingContext): readonly Found[] => {
+export const differences = memoize((context: FindingContext): readonly Found[] => {
   const found = alarms.flatMap((alarm) => findingOf(context, alarm));
   const [worst] = found.filter(({ id }) => id === 'password-mismatch');
   return found.filter((one) => one.id !== 'password-mismatch' || one === worst);
-};
+});
 
 /** Peers that the config of this console doesn't have. */
 export const configOutdated = ({ missingInConfig, elsewhere, quorum }: FindingContext): Found | [] => {

@@ -4,6 +4,7 @@ import { type FileState, type Mark, startsAtBoot } from '../cluster/host-facts.t
 import { type Host, hostNow } from '../cluster/host-state.ts';
 import { optionsIn } from '../cluster/launch-arguments.ts';
 import type { ConnectionFault, RingEntry } from '../cluster/peer-report.ts';
+import { DEFAULT_RANGE } from '../cluster/start-obstacles.ts';
 import { isPeerName } from '../commands/weave.ts';
 import { numbering } from '../text/numbering.ts';
 
@@ -47,7 +48,6 @@ export type HostBlueprint = {
 
 export type Blueprint = readonly HostBlueprint[];
 
-const DEFAULT_RANGE = '10.32.0.0/12';
 const isPlain = (word: string | null | undefined): word is string => /^\w[\w.:-]{0,252}$/.test(word ?? '');
 const isRange = (word: string | null | undefined): word is string =>
   /^\d{1,3}(\.\d{1,3}){3}\/([12]?\d|30)$/.test(word ?? '');

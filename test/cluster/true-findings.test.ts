@@ -8,6 +8,7 @@ import { viewChanges } from '../../source/findings/events.ts';
 import { describeHealth, findingsOf, followFindings } from '../../source/findings/index.ts';
 import { ids } from '../demo/world/build.ts';
 import { hosts } from '../support/host-mesh.ts';
+import { failed, live } from '../support/mesh.ts';
 import { changeOf, issues } from '../support/steps.ts';
 import { clusterOf, WatchedBench } from '../support/watched-bench.ts';
 import { startFacts } from '../support/watches.ts';
@@ -147,14 +148,33 @@ describe('over time', () => {
     ]);
   });
 
-  it('only a link that was there is there again', () => {
-    const bench = new WatchedBench(3);
-    const start = (...hosts: string[]) => bench.start(hosts, bench.addresses.join(' '));
-    start('h1', 'h2');
-    expect(eventsOf(bench, () => start('h3'))).toContain('h1: linked to h3');
-    eventsOf(bench, () => bench.world.wipe('h3'));
-    expect(eventsOf(bench, () => start('h3'))).toContain('h1: linked to h3 again');
-  });
+  it.each(['12345', '23451', '23145'])(
+    'a crash is told of its peer alone, if polled in the order %s',
+    (order) => {
+      const bench = clusterOf(5);
+      let view = bench.view();
+      const polledOneByOne = () => {
+        bench.pass(5);
+        const { peers, at } = bench.view();
+        // A console makes a view each second.
+        view = { ...view, at };
+        return [...order].flatMap((number) => {
+          const previous = view;
+          const hosts = peers.map(
+            (peer, index) => (index + 1 === Number(number) ? peer : (previous.peers[index] ?? peer)).host,
+          );
+          view = buildView('c', hosts, { now: at, previous });
+          return viewChanges(previous, view).map(({ text }) => text);
+        });
+      };
+      bench.world.exit('h1', 137);
+      bench.facts.set('h1', { unit: unitOf({ active: 'failed' }), container: noContainer });
+      expect(polledOneByOne()).toEqual(['h1: stopped', 'Weave failed on h1']);
+      bench.facts.clear();
+      bench.start(['h1'], bench.addresses.join(' '));
+      expect(polledOneByOne()).toEqual(['h1: ready', 'Solved: Weave failed on h1']);
+    },
+  );
 
   it('a failed peer is neither healthy nor solved while somebody restarts it', () => {
     const bench = clusterOf(3);
@@ -191,4 +211,17 @@ it('offers no start that a check blocks, and says why', () => {
   expect(offer()?.fix).toBeUndefined();
   expect(offer()?.blocked).toContain("can't start with Docker 28.0.1 on h3");
   expect(bench.plan('restart-peer', 'h3')).toContain(`blocked: ${offer()?.blocked}`);
+});
+
+it.each([
+  ['unit-not-enabled', { enabled: 'disabled' }],
+  ['launched-by-hand', { active: 'inactive' }],
+])('puts a cut link before %s, which hurts only at the next boot', (latent, unit) => {
+  const cut = { 0: { connections: [live(1), failed(2, 'timeout', 'dial: timeout')] } };
+  const view = buildView('c', hosts(3, { 1: { unit: unitOf(unit) } }, [], cut), { now: 1000 });
+  expect(
+    findingsOf(view)
+      .slice(0, 2)
+      .map(({ id }) => id),
+  ).toEqual(['tcp-timeout', latent]);
 });

@@ -34,7 +34,8 @@ const disabled = (...ids: readonly number[]): HostState[] =>
     const unit = unitFacts(ids.includes(id) ? { enabled: 'disabled' } : {});
     return { ...host, reading: facts({ hostname: host.peer.address, unit: { known: true, value: unit } }) };
   });
-const broken = mesh(4, { 0: noLink('timeout') });
+const otherEnd = { 3: { connections: [live(1), live(2)] } };
+const broken = mesh(4, { 0: noLink('timeout'), ...otherEnd });
 const unread = { kind: 'none', at: 2, why: problem() } as const;
 const [first, second] = mesh(2) as [HostState, HostState];
 
@@ -76,24 +77,14 @@ it.each<readonly [string, Hosts, Hosts, string]>([
 it.each<readonly [string, Hosts, Hosts, readonly string[]]>([
   ['nothing changed', mesh(3), mesh(3), []],
   ['the first polls are fine', [0, 1, 2].map((id) => watch(address(id), null)), mesh(3), []],
-  [
-    'a link is lost',
-    mesh(4),
-    broken,
-    ['warning 10.0.0.1: a: degraded, lost its link to d', 'warning 10.0.0.4: d has no link to a'],
-  ],
-  [
-    'a link is back',
-    broken,
-    mesh(4),
-    ['good 10.0.0.1: a: ready, linked to d', 'good 10.0.0.4: Solved: d has no link to a'],
-  ],
-  ['a broken link has another error', broken, mesh(4, { 0: noLink('no-route') }), []],
+  ['a link is lost', mesh(4), broken, ['warning -: Link lost: a–d', 'warning 10.0.0.4: d has no link to a']],
+  ['a link is back', broken, mesh(4), ['good -: Link up: a–d', 'good 10.0.0.4: Solved: d has no link to a']],
+  ['a broken link has another error', broken, mesh(4, { 0: noLink('no-route'), ...otherEnd }), []],
   [
     'SSH fails',
     mesh(3),
     withPoll(mesh(3), silent({ text: 'The SSH login timed out.' }), 0),
-    ['warning 10.0.0.1: a: no SSH. The SSH login timed out.', 'warning 10.0.0.1: No answer from a'],
+    ['warning 10.0.0.1: a: no SSH. The SSH login timed out.'],
   ],
   [
     'a peer has another name and version',
@@ -202,9 +193,7 @@ it('stays short if a big cluster falls in two', () => {
     connections: side(id).flatMap((to) => (to === id ? [] : live(to))),
   }));
   const lines = between(mesh(20), mesh(20, cut));
-  expect(lines.length).toBeLessThanOrEqual(42);
-  for (const line of lines) expect(line.length).toBeLessThan(200);
-  expect(lines).toContain(`warning ${address(0)}: a: degraded, lost its link to m n o p q r s t`);
+  expect(lines).toEqual([expect.stringMatching(/^warning -: Link lost: a–m .* and 89 more$/)]);
 });
 
 it('loses no links with a peer that is removed', () => {
@@ -216,4 +205,14 @@ it('tells who only watches that a peer has come or gone', () => {
   expect(between(readHosts(3), readHosts(2))).toContain('info 10.0.0.3: c is no longer in PEERS');
   expect(between(readHosts(2), readHosts(3))).toContain('info 10.0.0.3: c is in PEERS now');
   expect(between(mesh(2), readHosts(3)).join()).not.toContain('in PEERS now');
+});
+
+it('tells a finding after 10 s, even if the two ends of a link never agree', () => {
+  let previous = view(mesh(4));
+  const told = [2000, 10_000, 11_000, 12_000, 30_000].map((now) => {
+    const before = previous;
+    previous = buildView('c', mesh(4, { 0: noLink('timeout') }), { now, previous });
+    return viewChanges(before, previous).map(({ text }) => text);
+  });
+  expect(told).toEqual([[], [], ['d has no link to a'], [], []]);
 });

@@ -121,7 +121,6 @@ export const worldOf = (given: {
       directory: buildPeerDirectory(peers.map((peer) => peer.host)),
       pending: new Map(),
       differences: new Map(),
-      everLinked: new Map(),
     },
   };
   return {

@@ -1,3 +1,4 @@
+import { names } from '../../text/words.ts';
 import { bareEntry } from '../address.ts';
 import { listIn } from '../environment-file.ts';
 import type { Host } from '../host-state.ts';
@@ -51,8 +52,8 @@ const compareLists = (cluster: Cluster, ids: readonly PeerId[], listOf: (host: H
     const lacks = expected.filter((peer) => !own.includes(peer));
     const extra = own.filter((peer) => peer !== '' && !expected.includes(peer));
     const differences = [
-      ...(lacks.length > 0 ? [`lacks ${lacks.join(' ')}`] : []),
-      ...(extra.length > 0 ? [`has ${extra.join(' ')}, which the others don't`] : []),
+      ...(lacks.length > 0 ? [`lacks ${names(lacks)}`] : []),
+      ...(extra.length > 0 ? [`has ${names(extra)}, which the others don't`] : []),
     ];
     return problem(id, differences.join(' and '));
   });

@@ -3,7 +3,7 @@ import { majorityOf } from '../../cluster/majority.ts';
 import { agreementOf, type Reported } from '../../cluster/owners.ts';
 import { entriesOf, ownedBy } from '../../cluster/peer-report.ts';
 import { hasStaleData } from '../../cluster/removed.ts';
-import { hasStaleRing, isProven } from '../../cluster/ring.ts';
+import { hasStaleRing, isProven } from '../../cluster/ring-conflicts.ts';
 import { names } from '../../text/words.ts';
 import { disagreement, ownedThere, sameRing } from './addresses.ts';
 import { type Check, check, type Issue, mandatoryCheck, unknown, type World, warn } from './check.ts';
@@ -130,7 +130,9 @@ export const inMinority = (stale: Stale): Check =>
     if (report !== null) return byOwnReport(world, stale, { id, report }, other);
     const share = shareOf(world, stale, other);
     if (share === null) return mayOwn(world, stale);
-    return share > 0 ? `${id} is down and owns ${share} addresses. Start it, and check again.` : null;
+    return share > 0
+      ? `${id} is down and owns ${share} addresses. Start it (systemctl start), and check again.`
+      : null;
   });
 
 /** A member gets its addresses back by its name. A host that stays out must own none. */
