@@ -90,16 +90,16 @@ export const leftChange = (
   { model, isLocking, lock = null }: LeftChange,
   resume: string | null,
 ): { readonly lines: readonly string[]; readonly code: number } => {
-  if (model === null || model.run.ended?.how === 'finished')
-    return {
-      lines: isLocking ? [`The peers were still being asked. ${checkLock}`] : [],
-      code: isLocking && model === null ? exitCode.unfinished : exitCode.done,
-    };
+  const asking = isLocking ? [`The peers were still being asked. ${checkLock}`] : [];
+  if (model === null) return { lines: asking, code: isLocking ? exitCode.unfinished : exitCode.done };
+  const { run, steps } = model;
   const logged = recordOf(model.log);
+  const seeLog = `The log: weave-console history show ${run.id}`;
+  if (run.ended?.how === 'finished')
+    return { lines: [`${fullTitle(run)}: done.`, seeLog, ...asking], code: exitCode.done };
   const record = logged && recordNow(logged, lock);
   if (record?.end === 'moved-on')
-    return { lines: [`${record.title}: ${record.result}.`], code: exitCode.unfinished };
-  const { run, steps } = model;
+    return { lines: [`${record.title}: ${record.result}.`, seeLog], code: exitCode.unfinished };
   const step = steps[run.at];
   const state = step && stepState(run, step);
   const stages = stagesOf(run);
@@ -115,7 +115,7 @@ export const leftChange = (
   if (state) add(`  ${place}${place && ', '}${title}: ${state.text}`);
   if (stillRuns !== null) add(`  ${stillRuns}`);
   if (!needsNoResume(run) && notDone.length > 0) add(`  not done: ${notDone.join(', ')}`);
-  add(changedNothing(run) ? 'Nothing was changed.' : `The log: weave-console history show ${run.id}`);
+  add(changedNothing(run) ? 'Nothing was changed.' : seeLog);
   const isLost = run.ended?.how === 'lost-lock';
   if (isLost) add('Somebody else has the lock and may be changing the cluster. Check it first.');
   else if (run.ended?.how === 'paused' && needsNoResume(run))

@@ -15,7 +15,7 @@ import { leftChange, rememberingService } from './left-change.ts';
 import { readLock } from './lock.ts';
 import { maintenanceServiceOf } from './session.ts';
 import { openShell } from './shell.ts';
-import { print, signals, type Terminal } from './terminal.ts';
+import { folded, print, signals, type Terminal } from './terminal.ts';
 
 type ConsoleOptions = {
   readonly faults?: Faults;
@@ -72,7 +72,7 @@ const copy = (text: string): string => {
   return 'sent to the clipboard of your terminal, if it allows that (OSC 52)';
 };
 
-/** Shows the screens until a person quits. Then prints what is unfinished, and returns the exit code. */
+/** Shows the screens until a person quits. Then prints how its change ended, and returns the exit code. */
 export const openConsole = async (
   cluster: Cluster,
   terminal: Terminal,
@@ -145,7 +145,7 @@ export const openConsole = async (
     // Even if a screen failed, the change is where it is.
     const left = work === null ? null : leftChange(work.left(), resume);
     if (onLeave) await onLeave();
-    else print(...(left?.lines ?? []));
+    else print(...folded(left?.lines ?? []));
     code = left?.code ?? 0;
     if (signalled !== null) await endBySignal(signalled);
     for (const signal of signals) process.removeListener(signal, onSignal);

@@ -29,7 +29,7 @@ import {
 import type { CopyOptions } from './rehearsal-cluster.ts';
 import { replay } from './replay.ts';
 import { takeSnapshot } from './snapshot.ts';
-import { agrees, needTerminal, print, signals } from './terminal.ts';
+import { agrees, folded, needTerminal, print, signals } from './terminal.ts';
 
 type Options = CommonOptions & CopyOptions;
 
@@ -121,7 +121,7 @@ const rehearse = async ({
       ...(isLocked(lock) ? ['  its lock is free'] : []),
     ];
     if (unlike.length > 0) {
-      print('The copy differs from the real cluster:', ...unlike);
+      print('The copy differs from the real cluster:', ...folded(unlike));
       if (!(await agrees('Rehearse anyway?'))) return exitCode.unfinished;
     }
     // These logs name real hosts, so `history` must never find them.
@@ -133,7 +133,7 @@ const rehearse = async ({
       onLeave: () => {
         const folder = journalFolder();
         const logs = listJournals(folder).map((run) => loadJournal(folder, run)?.entries ?? []);
-        print(...rehearsalSummary(logs, file, named));
+        print(...folded(rehearsalSummary(logs, file, named)));
         return demo.stop();
       },
     });

@@ -43,6 +43,16 @@ export const print = (...lines: readonly string[]): void => {
   for (const line of lines) process.stdout.write(`${line}\n`);
 };
 
+/** A terminal would break inside a word. A command stays one line, so that it can be copied. */
+export const folded = (lines: readonly string[], columns = process.stdout.columns): readonly string[] =>
+  lines.flatMap((line) => {
+    if (!columns || line.length <= columns || /^ *weave-console /.test(line)) return line;
+    const indent = line.search(/\S|$/);
+    const parts =
+      line.match(new RegExp(`\\S.{0,${Math.max(0, columns - indent - 3)}}(?= |$)|\\S+`, 'g')) ?? [];
+    return parts.map((part, at) => ' '.repeat(at === 0 ? indent : indent + 2) + part);
+  });
+
 export const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**

@@ -37,8 +37,11 @@ it('says that nothing was changed, and that the lock is free', () => {
   expect(textOf(change, true).text).toMatch(/weave-console lock$/);
 });
 
-it('says nothing after a finished change, or none', () => {
-  expect(textOf(adding().until('end', 'done'))).toEqual({ code: 0, text: '' });
+it('names the log of a finished change, and says nothing without one', () => {
+  expect(textOf(adding().until('end', 'done'))).toEqual({
+    code: 0,
+    text: 'Add h6 (10.77.0.16): done.\nThe log: weave-console history show fae146',
+  });
   expect(textOf(adding().until(list, 'ready'), false, null).text).toMatch(/nothing to resume\.$/);
   expect(leftChange({ model: null, isLocking: false }, null)).toEqual({ lines: [], code: 0 });
   expect(leftChange({ model: null, isLocking: true }, null)).toMatchObject({ code: 7 });
@@ -64,7 +67,10 @@ it('asks for no resume of a paused change that a colleague has finished', async 
   played.change().until(list, 'ready').send({ kind: 'pause' });
   await service.lock();
   expect(leftChange(left(), 'weave-console resume')).toEqual({
-    lines: ['Add h6 (10.77.0.16): paused, then finished or unlocked.'],
+    lines: [
+      'Add h6 (10.77.0.16): paused, then finished or unlocked.',
+      'The log: weave-console history show fae146',
+    ],
     code: 7,
   });
 });

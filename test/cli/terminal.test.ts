@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { terminalOf } from '../../source/cli/terminal.ts';
+import { folded, terminalOf } from '../../source/cli/terminal.ts';
 
 const usual = { interactive: true, color: true, ascii: false, bell: true };
 
@@ -19,4 +19,17 @@ it.each([
   const surroundings = { env, stdin: tty, stdout: tty };
   expect(terminalOf(surroundings, { color: true, ...options })).toEqual({ ...usual, ...expected });
   expect(terminalOf({ ...surroundings, stdout: {} }, { color: true }).interactive).toBe(false);
+});
+
+it.each([
+  [
+    '  h5 refuses SSH. Accepted because it is off.',
+    24,
+    ['  h5 refuses SSH.', '    Accepted because it', '    is off.'],
+  ],
+  ['see /a/long/path/of/a/file now', 12, ['see', '  /a/long/path/of/a/file', '  now']],
+  ['  weave-console plan add h6', 12, ['  weave-console plan add h6']],
+  ['no terminal', 0, ['no terminal']],
+])('folds %j at %i columns', (line, columns, lines) => {
+  expect(folded([line], columns)).toEqual(lines);
 });
