@@ -1,11 +1,13 @@
 import { expect, it } from 'vitest';
+import { openPlan } from '../../source/maintenance/run/open-run.ts';
 import { placeIn, stagesOf } from '../../source/maintenance/run/stages.ts';
 import { describeChange } from '../../source/maintenance/words/describe.ts';
+import { questionPanel } from '../../source/maintenance/words/question.ts';
 import { shortTitle, withNames } from '../../source/maintenance/words/titles.ts';
 import { playChange, procedureFor } from '../support/played-change.ts';
 import { addStage, five, member } from '../support/recorded-changes.ts';
 import { changes } from '../support/samples.ts';
-import { fileOf, host, inspectionOf, peersLine } from '../support/world.ts';
+import { fileOf, host, inspectionOf, notInspected, peersLine } from '../support/world.ts';
 
 it('asks for those hosts of a group at once that were shown together', () => {
   const { run, steps, now } = changes.group().snapshot();
@@ -92,4 +94,55 @@ it('sums up only what was changed, without the step that was skipped on all host
   const said = describeChange(run, steps, now, { log }).lines.map(({ text }) => text);
   expect(said.find((text) => text.startsWith('Changed'))).not.toContain('Disconnect');
   expect(said.find((text) => text.startsWith('Skipped'))).toMatch(/Disconnect 5 peers from h3$/);
+});
+
+it.each([
+  ['evidence', 'only you can check this'],
+  ['rmpeer', "can't be undone"],
+])('says why a name is typed for %s: %s', (id, why) => {
+  const [run] = openPlan(procedureFor('reclaim-peer', host('h5')), 0);
+  const step = run.procedure.steps({}).find((one) => one.id === id);
+  const ready = {
+    phase: 'ready',
+    since: 0,
+    checks: [],
+    confirmationId: 1,
+    command: null,
+    shown: new Map(),
+  } as const;
+  expect(step && questionPanel(run, step, ready).title).toBe(`your decision: ${why}`);
+});
+
+it.each([
+  ['a plan', true, null, undefined],
+  ['a change that did nothing yet', false, null, 'Free it first: p.'],
+  [
+    'a change that is half done',
+    false,
+    'reset',
+    'Repair by hand, or leave this one half done: pause (p), then force unlock (l, x).',
+  ],
+])('shows the way from %s to another change that a check advises', (_, plan, step, way) => {
+  const change = playChange(procedureFor('remove-peer', host('h3')), { plan });
+  if (step) change.until(step, 'ready');
+  change.stage.readings.set(host('h3'), notInspected('h3'));
+  change.stage.reports = {};
+  change.pass(3);
+  const { run, steps, now } = change.snapshot();
+  const text = describeChange(run, steps, now)
+    .lines.map((line) => line.text)
+    .join('\n');
+  expect(text).toContain('weave-console remove-dead');
+  expect(/keeps other changes out\. (.*)/.exec(text)?.[1]).toBe(way);
+});
+
+it('gives each accepted warning a line of its own at the end', () => {
+  const { run, steps, now, log } = playChange(procedureFor('add-peer', host('h6')))
+    .until('end', 'done')
+    .snapshot();
+  const accepted = ['One.', 'Two.'].map(
+    (reason) => ({ kind: 'acknowledged', at: '', run: '', step: '', check: '', reason }) as const,
+  );
+  const { lines } = describeChange(run, steps, now, { log: log.toSpliced(1, 0, ...accepted) });
+  expect(lines.map(({ text }) => text).join('\n')).toContain('Warning 1     One.\nWarning 2     Two.\n');
 });

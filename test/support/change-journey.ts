@@ -104,7 +104,7 @@ export const walk = async (
       }
       press('y');
       if (title.startsWith('your decision')) steps += 1;
-      if (title.includes("can't be undone")) {
+      if (title.startsWith('your decision: ')) {
         const [, word = ''] =
           /Type (\S+) to confirm: _/.exec(await screen.until(/Type \S+ to confirm: _/)) ?? [];
         keys += await typeOut(screen, word);

@@ -132,6 +132,17 @@ describe('keys', () => {
       );
     }));
 
+  it.each(['D', 'd', 'R', 'a', 'U'])('that change something say why not in a snapshot: %s', (key) => {
+    const copy = { kind: 'snapshot', takenAt: '2026-11-23 03:02 UTC', events: [] } as const;
+    return withScreen(
+      { model: { ...healthy, inventory: { ...healthy.inventory, copy } } },
+      async (screen) => {
+        await screen.press(key);
+        await screen.sees('A snapshot is read-only. To try a change on it: weave-console rehearse FILE');
+      },
+    );
+  });
+
   it('that do nothing say so, and those in the list of actions work there', () =>
     withScreen({}, async (screen) => {
       await screen.press('z');

@@ -45,7 +45,7 @@ export const sameRing = (
   reportsCheck(ids, 'same-ring', 'All peers agree on who owns which addresses', (reports) => {
     const refusing = reports.filter(({ report }) => hasFault(report, 'seeded-apart'));
     if (refusing.length > 0 && !byTokens)
-      return `${say(refusing, 'meets', 'meet')} a peer of another cluster: there are two. Reset the smaller one first.`;
+      return `${say(refusing, 'meets', 'meet')} a peer of another cluster: there are two. Reset the smaller one first: weave-console reset HOST.`;
     const { sides, without } = agreementOf(reports);
     if (sides.length === 0)
       return orNone ? null : 'No addresses are allocated yet: weave prime must finish first.';
@@ -73,7 +73,7 @@ export const ownersReachable = (ids: readonly PeerId[]): Check =>
     const words = (some: typeof lost) => `${say(called(some), 'owns', 'own')} addresses and can't be reached`;
     // A member that never answered has no name here: it may be any of them.
     if (others.length > members.filter((name) => name === null).length)
-      return `${words(others)}, and is not in the config here. Bring it back, or add it to the config and remove it as dead.`;
+      return `${words(others)}, and is not in the config here. Bring it back, or add it to the config and use weave-console remove-dead.`;
     return worst([
       lost.length === 0 ? null : warn(`${words(lost)}.`),
       ...old.map((name) =>
@@ -182,7 +182,7 @@ export const handedOver = (id: PeerId, others: readonly PeerId[]): Check =>
     if (name === null) return unknown(`The peer name of ${id} is not known.`);
     const advice =
       hostIn(world, id).report === null
-        ? ` Start weave there again: it gets them back. Then reset it once more.`
+        ? ' Start weave there again (systemctl start): it gets them back. Then repeat this step.'
         : ' Weave there still answers: see its log, then try again.';
     return byOthers(world, others, (reports) => ownsNothing(reports, id, name, advice));
   });

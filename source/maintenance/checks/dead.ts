@@ -31,22 +31,20 @@ const mayHaveRun = (world: World): boolean => {
   return !marks?.known || marks.value.some((mark) => mark.name === name && mark.begun);
 };
 
-const giveUp = 'leave this change (p), and force unlock if the lock stays (l, x)';
-
 /** While the lock is held, no other change can start. */
 const adviceIfAlive = (world: World, id: PeerId): string => {
   if (world.unlocked === undefined) return `To remove a live peer: weave-console remove ${id}.`;
   const goOn = `To go on, stop it there: ${stopCommand(world, id)}.`;
-  return mayHaveRun(world) ? goOn : `${goOn} To keep it: ${giveUp}.`;
+  return mayHaveRun(world)
+    ? goOn
+    : `${goOn} To keep it: leave this change (p), and force unlock if the lock stays (l, x).`;
 };
 
 const isDead = (id: PeerId): Check =>
   mandatoryCheck('dead', `Nothing shows that weave runs on ${id}`, (world) => {
     const { report, silence, state } = hostIn(world, id);
     const old = oldNames(world.view).find(({ successor }) => successor === id);
-    const first = world.unlocked === undefined ? '' : ` First ${giveUp}.`;
-    if (old)
-      return `Weave on ${id} lives. To remove its old name: weave-console remove-dead ${old.name}.${first}`;
+    if (old) return `Weave on ${id} lives. To remove its old name: weave-console remove-dead ${old.name}.`;
     const advice = adviceIfAlive(world, id);
     if (report !== null || (silence !== null && state?.poll?.kind === 'garbled'))
       return `Weave on ${id} answers, so it lives. ${advice}`;

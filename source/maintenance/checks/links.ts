@@ -6,7 +6,7 @@ import { names, say } from '../../text/words.ts';
 import { block, type Check, check, mandatoryCheck, unknown, warn } from './check.ts';
 import { hostIn, present, removedName, whyNotRead } from './known-hosts.ts';
 import { whereOthers } from './peers.ts';
-import { byOthers, byReports, notAnswering, reportsCheck, reportsOf } from './reports.ts';
+import { byOthers, byReports, notAnswering, peerCheck, reportsCheck, reportsOf } from './reports.ts';
 
 export const noPartition = (ids: readonly PeerId[]): Check =>
   reportsCheck(ids, 'no-partition', 'All peers see each other', (reports) => {
@@ -51,14 +51,12 @@ export const outOfSight = (id: PeerId, others: readonly PeerId[]): Check =>
   whereOthers(others, gone(id, others, 'out-of-sight'));
 
 export const joined = (id: PeerId, others: readonly PeerId[]): Check =>
-  check('joined', `${id} and the other peers are linked both ways`, (world) => {
-    const { report } = hostIn(world, id);
-    if (report === null) return notAnswering(world, id);
-    return byOthers(world, others, (reports) => {
+  peerCheck(block)(id, 'joined', `${id} and the other peers are linked both ways`, (report, world) =>
+    byOthers(world, others, (reports) => {
       const open = reports.filter((other) => !areLinked(report, other.report));
       return open.length === 0 ? null : `${id} is not linked with ${names(open)} yet.`;
-    });
-  });
+    }),
+  );
 
 /** Reset of a stopped peer refuses, and of a dead one loses its addresses. */
 export const runsThere = (id: PeerId): Check =>
@@ -75,8 +73,8 @@ export const runsThere = (id: PeerId): Check =>
     }
     const container = lastFacts?.container;
     return container?.known && container.value.status !== 'running'
-      ? `Weave is stopped on ${id}. Start it first, so that it can hand its addresses over.`
-      : notAnswering(world, id, block, ' Fix or restart it first.');
+      ? `Weave is stopped on ${id}. Start it first (systemctl start), so that it can hand its addresses over.`
+      : notAnswering(world, id, block, ' Fix or restart it first (systemctl restart).');
   });
 
 /** Else its addresses are lost with it. */
@@ -91,17 +89,13 @@ export const hasHeir = (id: PeerId, others: readonly PeerId[]): Check =>
 
 /** A peer connects by itself to what is in its targets. */
 export const inTargets = (on: PeerId, address: string): Check =>
-  check(`target:${on}`, `${on} connects to ${address}`, (world) => {
-    const { report } = hostIn(world, on);
-    if (report === null) return notAnswering(world, on, unknown);
-    return report.targets.includes(address) ? null : `${on} doesn't connect to ${address} by itself yet.`;
-  });
+  peerCheck(unknown)(on, `target:${on}`, `${on} connects to ${address}`, (report) =>
+    report.targets.includes(address) ? null : `${on} doesn't connect to ${address} by itself yet.`,
+  );
 
 /** `strings`: how the targets of `on` may name the removed peer. */
 export const forgotten = (on: PeerId, id: PeerId, strings: readonly string[]): Check =>
-  check(`forgotten:${on}`, `${on} doesn't connect to ${id}`, (world) => {
-    const { report } = hostIn(world, on);
-    if (report === null) return notAnswering(world, on, unknown);
+  peerCheck(unknown)(on, `forgotten:${on}`, `${on} doesn't connect to ${id}`, (report, world) => {
     const left = report.targets.filter((target) => strings.includes(target));
     if (left.length > 0) return `${on} still connects to ${names(left)}.`;
     const name = removedName(world, id);

@@ -14,6 +14,13 @@ export const notAnswering = (world: World, id: PeerId, level = block, more = '')
     : level(`Weave on ${id} doesn't answer: ${silence}.${more}`);
 };
 
+/** By the report of one peer. `level`: of its silence. */
+export const peerCheck = (level: typeof block) =>
+  checkBy<PeerId, Reported['report']>((world, id, run) => {
+    const { report } = hostIn(world, id);
+    return report === null ? notAnswering(world, id, level) : run(report);
+  });
+
 /** The reports of those that answer now. */
 export const reportsOf = (world: World, ids: readonly PeerId[]): readonly Reported[] =>
   ids.flatMap((id) => {

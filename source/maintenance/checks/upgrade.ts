@@ -5,9 +5,9 @@ import { FORK_SINCE, isBefore, NFT_SINCE, type Release } from '../../cluster/rel
 import { dockerObstacle, doubt, fatal, type Obstacle, variable } from '../../cluster/start-obstacles.ts';
 import { type ScriptPlace, scriptPlaces, type UpgradeFacts } from '../../cluster/upgrade-facts.ts';
 import { names } from '../../text/words.ts';
-import { type Check, check, mandatory, unknown, type World, warn } from './check.ts';
+import { block, type Check, check, mandatory, unknown, type World, warn } from './check.ts';
 import { hostIn } from './known-hosts.ts';
-import { notAnswering } from './reports.ts';
+import { peerCheck } from './reports.ts';
 import { obstaclesOn } from './start.ts';
 
 /** The release to reach, and where it waits on each host. */
@@ -69,7 +69,10 @@ export const scriptThere = (ids: readonly PeerId[], target: Target): Check => {
   const { version, place } = target;
   const missing =
     place === 'old'
-      ? fatal((on) => `No weave.old of ${version} is on ${on}.`, 'Use upgrade --from with the old script.')
+      ? fatal(
+          (on) => `No weave.old of ${version} is on ${on}.`,
+          'Use weave-console upgrade --from with the old script.',
+        )
       : fatal((on) => `No weave.new with the checksum of the plan is on ${on}.`, '');
   const title = `The script of ${version} is there`;
   return mandatory(onEach('next-script', title, ids, (own) => (placeOf(own, target) ? null : missing)));
@@ -100,11 +103,9 @@ export const imagesThere = (ids: readonly PeerId[], target: Target): Check =>
   );
 
 export const runsVersion = (id: PeerId, { version }: Release): Check =>
-  check(`runs:${id}`, `${id} runs weave ${version}`, (world) => {
-    const { report } = hostIn(world, id);
-    if (report === null) return notAnswering(world, id);
-    return report.version === version ? null : `${id} runs weave ${report.version}, not ${version}.`;
-  });
+  peerCheck(block)(id, `runs:${id}`, `${id} runs weave ${version}`, (report) =>
+    report.version === version ? null : `${id} runs weave ${report.version}, not ${version}.`,
+  );
 
 /** Docker unpacks an archive before it loads it, so images need their size twice. */
 const ROOM_MIB = 512;

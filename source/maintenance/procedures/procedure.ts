@@ -32,7 +32,7 @@ export const sends = (command: Sending['command'], unchanged?: readonly number[]
   unchanged,
 });
 
-/** What can't be undone is confirmed by a typed word. */
+/** What can't be undone, or what only a person can check, is confirmed by a typed word. */
 type Confirm = { readonly kind: 'key' } | { readonly kind: 'type'; readonly word: string };
 
 export type Step = {

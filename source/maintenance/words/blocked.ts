@@ -3,7 +3,17 @@ import { hostIn } from '../checks/known-hosts.ts';
 import type { Step } from '../procedures/procedure.ts';
 import { openChecks } from '../run/evaluate-step.ts';
 import type { Run } from '../run/run.ts';
-import { act, backAction, inside, leaving, line, type Panel, panel, skipAction } from './panel.ts';
+import {
+  act,
+  backAction,
+  inside,
+  leaving,
+  line,
+  type Panel,
+  panel,
+  skipAction,
+  wayToAdvised,
+} from './panel.ts';
 import { fullTitle, hostName, titleOfChange, withNames } from './titles.ts';
 
 const hostsIn = (run: Run, text: string): readonly string[] =>
@@ -39,6 +49,7 @@ const warning = (run: Run, open: readonly CheckRecord[], all: readonly CheckReco
       ...(run.lock.kind === 'none' ? [`${fullTitle(run)}?`, ''] : []),
       line(`▲ ${first?.because ?? ''}`, { tone: 'warning' }),
       ...(others.size === 0 ? [] : ['', inside(`The same is true of ${[...others].join(' ')}.`)]),
+      ...wayToAdvised(run, first?.because ?? '', true),
     ],
     [act('accept', 'accept and continue', 'accept'), leaving(run)],
   );
@@ -65,6 +76,7 @@ export const blockedPanel = (run: Run, step: Step, checks: readonly CheckRecord[
       line(`✖ ${isPlan ? titleOfChange(run) : step.title}: not possible now`, { tone: 'critical' }),
       '',
       ...[...sentences].slice(0, 4).map((text) => inside(text)),
+      ...wayToAdvised(run, [...sentences].join(' ')),
       '',
       isPlan
         ? 'Checked every few seconds. Nothing runs before you start it.'

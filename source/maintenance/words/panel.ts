@@ -94,3 +94,15 @@ export const skipAction = (run: Run, step: Step, many = false): readonly PanelAc
   const who = many && skippedTogether(run, step).length === 1 ? ` ${hostName(run, step.on ?? '')}` : '';
   return why === null ? [] : [act('skip', `skip${who}: ${why}`, 'skip')];
 };
+
+/**
+ * The way to another change that a check advises. The check itself must say the same as in the plan, or what was accepted
+ * there is asked again.
+ */
+export const wayToAdvised = (run: Run, advice: string, canGoOn = false): readonly string[] => {
+  if (run.lock.kind === 'none' || !/weave-console (?!history)|sync (?:the )?config/i.test(advice)) return [];
+  const leave = needsNoResume(run)
+    ? 'Free it first: p.'
+    : 'Repair by hand, or leave this one half done: pause (p), then force unlock (l, x).';
+  return ['', `The lock keeps other changes out. ${canGoOn ? 'Finish this one first.' : leave}`];
+};

@@ -18,6 +18,7 @@ import {
   type PanelLine,
   panel,
   skipAction,
+  wayToAdvised,
 } from './panel.ts';
 import { hostName } from './titles.ts';
 
@@ -159,6 +160,7 @@ export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): Pan
       ...(earlier && phase.changed === 'no'
         ? [inside(`Before it: ${earlier.title}. That is not undone.`)]
         : []),
+      ...wayToAdvised(run, phase.why),
     ],
     [
       act('check', 'check again, then ask', 'check again'),

@@ -31,9 +31,10 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): Panel => {
   const host = hostName(run, step.on ?? '');
   const title = titleOf(run, group);
   const undo = undoSentences(group.map((one) => ({ on: one.on ?? '', undo: undoOf(one, run.world) })));
+  const weight = step.action.kind === 'human' ? 'only you can check this' : "can't be undone";
   return panel(
     'decision',
-    isTyped ? "your decision: can't be undone" : 'your decision',
+    isTyped ? `your decision: ${weight}` : 'your decision',
     [`${title}?`, '', ...effects(run, group), inside(step.why)],
     [
       step.action.kind === 'human'

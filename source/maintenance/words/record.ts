@@ -27,14 +27,18 @@ export const progressFacts = ({ done, skipped, mayHaveRun, notDone }: Handover):
     ['Not done', notDone.join(', ')],
   ]);
 
+export const warningFacts = (accepted: readonly string[]): readonly Fact[] =>
+  accepted.map((text, at) => [accepted.length === 1 ? 'Warnings' : `Warning ${at + 1}`, text]);
+
 /** What every view of a record begins with. */
 export const recordFacts = (record: ChangeRecord): readonly Fact[] => {
   const { opened, endedAt, people, accepted, missing, handover } = record;
+  const none = opened.how === 'new' ? 'none accepted' : 'none on record here';
   return given([
     ['Who', people.join(', resumed by ')],
     ['When', `${dayOf(opened.at)}, ${timeIn(record, opened.at)} to ${timeIn(record, endedAt)} UTC`],
     ['Reason', opened.reason || 'none given'],
-    ['Warnings', accepted.join(' ') || (opened.how === 'new' ? 'none accepted' : 'none on record here')],
+    ...warningFacts(accepted.length > 0 ? accepted : [none]),
     [
       'No majority',
       missing.length > 0 ? `${missing.join(', ')} did not answer; a person decided to go on` : '',

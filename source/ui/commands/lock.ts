@@ -4,6 +4,7 @@ import { aReason, theWord } from '../dialogs.ts';
 import { home, show, showChange } from '../screens.ts';
 import type { LockWork } from '../use-maintenance.ts';
 import { always, type Command, go, type Ui, watching } from './command.ts';
+import { whyReadOnly } from './start.ts';
 
 /** Has something done that needs the lock, then shows the change, or why it can't start. */
 export const withLock = (ui: Ui, doing: string, work: LockWork) => {
@@ -41,7 +42,7 @@ const unlock = (ui: Ui) => {
   const remove = (reason: string) =>
     withLock(ui, 'Removing the lock', (service, consent) => service.breakLock(view, word, reason, consent));
   const about = [
-    'Force unlock? The change stays half done. Resume it instead, unless you repaired the cluster by hand.',
+    "Force unlock? The change stays half done. Resume it instead, unless you repaired the cluster or it can't finish.",
   ];
   const wants = `Type ${word}${view.kind === 'broken' ? '' : ", the start of the lock's id,"} to unlock`;
   const onAnswer = () =>
@@ -82,8 +83,9 @@ export const lockCommands: readonly Command[] = [
     on: ['lock'],
     help: 'resume the unfinished change',
     offer: 'resume: checks everything first, runs nothing twice',
-    label: ({ scene: { can, lock } }) => {
-      if (!can.change || lock.view === null) return null;
+    label: ({ scene: { can, lock, model } }) => {
+      if (!can.change) return { no: whyReadOnly(model) };
+      if (lock.view === null) return null;
       return lock.view.kind === 'left-behind' ? 'resume' : nothingToResume;
     },
     decides: true,
@@ -98,8 +100,9 @@ export const lockCommands: readonly Command[] = [
     keys: ['x'],
     on: ['lock'],
     help: 'force unlock',
-    offer: 'force unlock: only after you repaired the cluster by hand',
-    label: ({ scene }) => (scene.can.change && canUnlock(scene.lock.view) ? 'force unlock' : null),
+    offer: "force unlock: only after a repair by hand, or if it can't finish",
+    label: ({ scene: { can, lock, model } }) =>
+      !can.change ? { no: whyReadOnly(model) } : canUnlock(lock.view) ? 'force unlock' : null,
     decides: true,
     run: unlock,
   },

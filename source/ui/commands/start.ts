@@ -39,9 +39,14 @@ export const askAddress = (ui: Ui) =>
     onAnswer: (address) => void startChange(ui, 'add-peer', address),
   });
 
+export const whyReadOnly = ({ inventory }: ScreenInput['model']): string =>
+  inventory.copy
+    ? 'A snapshot is read-only. To try a change on it: weave-console rehearse FILE'
+    : 'This console is read-only.';
+
 /** Why no change can be started now; null where one can. */
-export const whyNotNow = ({ can, lock, change }: ScreenInput): string | null => {
-  if (!can.change) return 'This console is read-only.';
+export const whyNotNow = ({ can, lock, change, model }: ScreenInput): string | null => {
+  if (!can.change) return whyReadOnly(model);
   if (change?.run.ended === null)
     return isOnlyWatching(change.run) ? null : 'A change is in progress: w shows it.';
   if (lock.view?.kind === 'held')
@@ -86,13 +91,15 @@ const aliveRefusal = ({ host, seenBy, state }: PeerView, word: string): string |
   return state === 'hung' ? hangs : 'This peer is alive: remove it with d.';
 };
 
+const peerAt = ({ scene, target }: KeyContext) => scene.model.view.peers.find(({ id }) => id === target);
+
 /** `remove h1`: the change of the peer at hand, or why it makes no sense. */
 const ofPeer =
   (verb: string, refuse: Refusals | typeof aliveRefusal) =>
   ({ scene, target }: KeyContext): Label => {
     const { view } = scene.model;
     const peer = view.peers.find(({ id }) => id === target);
-    if (!scene.can.change || peer === undefined) return null;
+    if (peer === undefined) return null;
     const state = describePeer(peer, view).text;
     const no = whyNotNow(scene) ?? (typeof refuse === 'function' ? refuse(peer, state) : refuse[state]);
     return no === undefined ? `${verb} ${displayName(view, peer.id)}` : { no };
@@ -103,7 +110,7 @@ export const ofCluster =
   (label: string) =>
   ({ scene }: KeyContext): Label => {
     const no = whyNotNow(scene);
-    return !scene.can.change ? null : no === null ? label : { no };
+    return no === null ? label : { no };
   };
 
 /** Whether there is no cluster yet. */
@@ -155,10 +162,8 @@ export const startCommands: readonly Command[] = [
     keys: ['R'],
     on: ['grid', 'peer', 'findings', 'prime'],
     help: 'restart a peer, or start a stopped one',
-    label: (context) => {
-      const peer = context.scene.model.view.peers.find(({ id }) => id === context.target);
-      return ofPeer(peer?.state === 'stopped' ? 'start' : 'restart', forRestart)(context);
-    },
+    label: (context) =>
+      ofPeer(peerAt(context)?.state === 'stopped' ? 'start' : 'restart', forRestart)(context),
     ...starts('restart-peer'),
   },
   {
@@ -168,9 +173,8 @@ export const startCommands: readonly Command[] = [
     label: (context) => {
       if (offeredName(context.scene.model.view) !== null) return ofCluster('remove old name')(context);
       const label = ofPeer('remove dead', aliveRefusal)(context);
-      const peer = context.scene.model.view.peers.find(({ id }) => id === context.target);
       // To start a stopped peer is more likely right. The key works all the same.
-      return typeof label === 'string' && peer?.state === 'stopped' ? '' : label;
+      return typeof label === 'string' && peerAt(context)?.state === 'stopped' ? '' : label;
     },
     ...starts('reclaim-peer'),
     run: (ui) =>
@@ -194,12 +198,10 @@ export const startCommands: readonly Command[] = [
     keys: ['A'],
     on: ['config'],
     help: 'copy the config files of one peer to all others',
-    label: (context) => {
-      const label = ofCluster('sync config')(context);
-      return label === null || needsSync(context.scene.model.view)
-        ? label
-        : { no: 'Nothing to sync: all peers have the same files and start at boot.' };
-    },
+    label: (context) =>
+      needsSync(context.scene.model.view)
+        ? ofCluster('sync config')(context)
+        : { no: 'Nothing to sync: all peers have the same files and start at boot.' },
     ...starts('align'),
     run: go({ screen: 'sync' }),
   },

@@ -3,7 +3,7 @@ import { displayName, nameOf } from '../../cluster/describe.ts';
 import { type Evidence, loneWords } from '../../lock/consent.ts';
 import type { LockRecord } from '../../lock/record.ts';
 import { handoverIn } from '../../maintenance/record/handover.ts';
-import { type Fact, factLine, progressFacts } from '../../maintenance/words/record.ts';
+import { type Fact, factLine, progressFacts, warningFacts } from '../../maintenance/words/record.ts';
 import {
   byHosts,
   holderWords,
@@ -81,8 +81,7 @@ function boxOf(scene: ScreenInput, view: LockView): Box {
           ...inside(`last active ${lastActive(evidence)}`),
           ...inside(runningWords(scene.model.view, record, evidence)),
           blank,
-          ...facts(progressFacts(handover)),
-          ...facts(handover.accepted.length > 0 ? [['Warnings', handover.accepted.join(' ')]] : []),
+          ...facts([...progressFacts(handover), ...warningFacts(handover.accepted)]),
         ],
       };
     }
