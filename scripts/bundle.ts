@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type BuildOptions, build, type Metafile } from 'esbuild';
-import { builtinsByRequire, standIn, standIns } from './plugins.ts';
+import { builtinsByRequire, reactOnce, standIn, standIns } from './plugins.ts';
 
 // Names are never minified: ssh2 asks for a class by its name, and a stack in a bug report should be readable.
 const common = {
@@ -13,7 +13,7 @@ const common = {
   // With DEV, Ink looks for files of its package.
   define: { 'process.env.NODE_ENV': '"production"', 'process.env.DEV': '""' },
   inject: [standIn('segmenter.ts')],
-  plugins: [standIns, builtinsByRequire],
+  plugins: [standIns, builtinsByRequire, reactOnce],
   logLevel: 'warning',
 } satisfies BuildOptions;
 
@@ -38,6 +38,10 @@ export const bundle = (
 const inAscii = (code: string): string =>
   code.replace(/[^\0-\x7f]/g, (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
+/** esbuild puts each module into an object, under its path. V8 would work out a new shape for each of them. */
+const withoutPaths = (code: string): string =>
+  code.replace(/(?<=\b__(?:esm|commonJS)\(\s*\{\s*(?:async)?)\s*"[^"]+"(?=\()/g, ' load');
+
 /** The program as it ships: `program.js` is one function, which `cli.js` calls. Returns what is in it. */
 export const bundleProgram = async (outdir: string, entry = 'cli.tsx'): Promise<Metafile> => {
   const { outputFiles, metafile } = await build({
@@ -52,7 +56,7 @@ export const bundleProgram = async (outdir: string, entry = 'cli.tsx'): Promise<
     metafile: true,
     write: false,
   });
-  const code = inAscii(outputFiles.map(({ text }) => text.replace(/^#!.*/, '')).join(''));
+  const code = inAscii(outputFiles.map(({ text }) => withoutPaths(text.replace(/^#!.*/, ''))).join(''));
   await mkdir(outdir, { recursive: true });
   await writeFile(
     join(outdir, 'program.js'),

@@ -1,6 +1,7 @@
 import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import type { Plugin } from 'esbuild';
+import react from 'react';
 
 export const standIn = (file: string): string => join(import.meta.dirname, 'stand-ins', file);
 
@@ -27,6 +28,20 @@ export const standIns: Plugin = {
       build.onResolve({ filter }, ({ importer }) =>
         importer.includes(from) && importer !== standIn(by) ? { path: standIn(by) } : undefined,
       );
+  },
+};
+
+/** React is CommonJS, so esbuild would copy all its exports for each module that imports it. */
+export const reactOnce: Plugin = {
+  name: 'react',
+  setup: (build) => {
+    build.onResolve({ filter: /^react$/, namespace: 'file' }, ({ path, kind }) =>
+      kind === 'import-statement' ? { path, namespace: 'once' } : undefined,
+    );
+    build.onLoad({ filter: /./, namespace: 'once' }, () => ({
+      contents: `export { default, ${Object.keys(react).join()} } from 'react';`,
+      resolveDir: import.meta.dirname,
+    }));
   },
 };
 
@@ -61,7 +76,14 @@ export const builtinsByRequire: Plugin = {
       );
       return {
         contents:
-          (['crypto', 'child_process', 'dns/promises', 'readline', 'readline/promises'].includes(path)
+          ([
+            'crypto',
+            'child_process',
+            'dns/promises',
+            'fs/promises',
+            'readline',
+            'readline/promises',
+          ].includes(path)
             ? onFirstCall
             : atOnce)(`require('node:${path}')`) + exports.join(''),
       };

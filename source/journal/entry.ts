@@ -15,7 +15,7 @@ const everyLine = {
 };
 
 const entry = <Kind extends string, Fields extends z.ZodRawShape>(kind: Kind | Kind[], fields: Fields) =>
-  z.object({ ...everyLine, kind: z.literal([kind].flat() as Kind[]), ...fields });
+  z.lazy(() => z.object({ ...everyLine, kind: z.literal([kind].flat() as Kind[]), ...fields }));
 
 const lines = z.array(text).readonly();
 
@@ -39,54 +39,48 @@ const confirmation = z.object({
 export type Confirmation = z.infer<typeof confirmation>;
 
 /** A change was started, resumed or taken over. */
-const opened = z.lazy(() =>
-  entry('opened', {
-    how: z.enum(['new', 'resumed', 'taken-over']),
-    cluster: text,
-    procedure: text,
-    /** Null if the change is about the whole cluster. */
-    target: text.nullable(),
-    members: z.array(text),
-    who: text,
-    host: text,
-    version: text,
-    reason: text,
-    lock: text,
-    /** Epoch of the lock: plus 1 for each resume or takeover. */
-    epoch: z.int().optional(),
-    /** Peers that were missing when a person continued without a majority. */
-    missing: z.array(text).optional(),
-    /** Where the lock said that the change stood. */
-    handover: handover.optional(),
-  }),
-);
+const opened = entry('opened', {
+  how: z.enum(['new', 'resumed', 'taken-over']),
+  cluster: text,
+  procedure: text,
+  /** Null if the change is about the whole cluster. */
+  target: text.nullable(),
+  members: z.array(text),
+  who: text,
+  host: text,
+  version: text,
+  reason: text,
+  lock: text,
+  /** Epoch of the lock: plus 1 for each resume or takeover. */
+  epoch: z.int().optional(),
+  /** Peers that were missing when a person continued without a majority. */
+  missing: z.array(text).optional(),
+  /** Where the lock said that the change stood. */
+  handover: handover.optional(),
+});
 
 /** On disk before a command is sent. Without an outcome, the command may have run. */
-const intent = z.lazy(() =>
-  entry('intent', {
-    step,
-    attempt: z.int(),
-    on: text,
-    /** The command as people type it; missing for file edits. */
-    says: text.optional(),
-    /** The command line as sent. */
-    command: text,
-    confirmed: confirmation.optional(),
-    undo: text.optional(),
-  }),
-);
+const intent = entry('intent', {
+  step,
+  attempt: z.int(),
+  on: text,
+  /** The command as people type it; missing for file edits. */
+  says: text.optional(),
+  /** The command line as sent. */
+  command: text,
+  confirmed: confirmation.optional(),
+  undo: text.optional(),
+});
 
-const outcome = z.lazy(() =>
-  entry('outcome', {
-    step,
-    attempt: z.int(),
-    how: z.enum(['exited', 'killed', 'unsent', 'lost']),
-    code: z.int().nullable(),
-    /** Cleaned, truncated, secrets removed. */
-    output: text,
-    why: text,
-  }),
-);
+const outcome = entry('outcome', {
+  step,
+  attempt: z.int(),
+  how: z.enum(['exited', 'killed', 'unsent', 'lost']),
+  code: z.int().nullable(),
+  /** Cleaned, truncated, secrets removed. */
+  output: text,
+  why: text,
+});
 
 /** A step started. `notes`: data from earlier steps, for a resume. */
 const arrived = entry('arrived', {
@@ -114,35 +108,35 @@ const decision = entry(['acknowledged', 'override', 'skipped'], {
   problem: text.optional(),
 });
 const lock = entry('lock', { state: text, why: text });
-const closed = z.lazy(() =>
-  entry('closed', {
-    how: z.enum(['finished', 'paused', 'lost-lock']),
-    /** The change and its host. */
-    title: text.optional(),
-    /** A pause left nothing half done, so the lock was released. */
-    released: z.boolean().optional(),
-    handover: handover.optional(),
-    /** The command that continues it. */
-    resume: text.optional(),
-    remember: text.optional(),
-    /** How to undo the whole change, if not step by step. */
-    undo: text.optional(),
-  }),
-);
+const closed = entry('closed', {
+  how: z.enum(['finished', 'paused', 'lost-lock']),
+  /** The change and its host. */
+  title: text.optional(),
+  /** A pause left nothing half done, so the lock was released. */
+  released: z.boolean().optional(),
+  handover: handover.optional(),
+  /** The command that continues it. */
+  resume: text.optional(),
+  remember: text.optional(),
+  /** How to undo the whole change, if not step by step. */
+  undo: text.optional(),
+});
 
-export const journalEntry = z.discriminatedUnion('kind', [
-  opened,
-  arrived,
-  intent,
-  outcome,
-  verified,
-  notVerified,
-  uncertain,
-  said,
-  decision,
-  lock,
-  closed,
-]);
+export const journalEntry = z.lazy(() =>
+  z.discriminatedUnion('kind', [
+    opened,
+    arrived,
+    intent,
+    outcome,
+    verified,
+    notVerified,
+    uncertain,
+    said,
+    decision,
+    lock,
+    closed,
+  ]),
+);
 export type JournalEntry = z.infer<typeof journalEntry>;
 export type Opened = z.infer<typeof opened>;
 

@@ -24,8 +24,8 @@ export type SessionParts = {
 
 /** Answers that come within this time make one new view. */
 const groupTime: Millis = 50;
-/** Each host makes it so much longer while the first logins need the processor. */
-const groupTimePerLogin: Millis = 10;
+/** The first logins need the processor. Their answers are shown after such a pause, or with the next tick. */
+const loginPause: Millis = 150;
 const tick: Millis = 1000;
 /** The next view waits so many times as long as the last one took, so that keys are handled in between. */
 const restFactor = 3;
@@ -90,14 +90,15 @@ export const openSession = (parts: SessionParts): Session => {
   };
 
   const rebuildIn = (delay: Millis): void => {
+    cancelRebuild?.();
     cancelRebuild = clock.after(Math.max(delay, restsUntil - clock.now()), rebuild);
   };
   const rebuildSoon = (): void => {
-    const forLogins = isOpening ? Math.min(tick, hosts.size * groupTimePerLogin) : 0;
-    if (cancelRebuild === null) rebuildIn(Math.max(groupTime, forLogins));
+    if (cancelRebuild === null) rebuildIn(groupTime);
   };
 
   const rebuild = () => {
+    cancelRebuild?.();
     cancelRebuild = null;
     const started = clock.now();
     const before = model.view;
@@ -153,17 +154,17 @@ export const openSession = (parts: SessionParts): Session => {
     if (canWaitForTick(host, event)) return;
     if (event.kind === 'polled' && beingPolled.size === 0) {
       // No more answers will come soon.
-      cancelRebuild?.();
       if (isOpening) restsUntil = 0;
       rebuildIn(0);
-    } else rebuildSoon();
+    } else if (event.kind === 'polled' && isOpening && host.poll === null) rebuildIn(loginPause);
+    else rebuildSoon();
   };
 
   const setLog = (id: PeerId, log: LogLines) => publish({ logs: new Map(model.logs).set(id, log) });
 
   const onTick = () => {
     // Some rules depend on how long something lasts.
-    if (cancelRebuild === null) rebuild();
+    if (cancelRebuild === null || isOpening) rebuild();
     cancelTick = clock.after(tick, onTick);
   };
 
@@ -218,7 +219,6 @@ export const openSession = (parts: SessionParts): Session => {
       change = next;
       if (next?.isPeer === undefined) return rebuildSoon();
       // The screen that says "done" counts the peers, too.
-      cancelRebuild?.();
       rebuild();
     },
     filesRead: () => {

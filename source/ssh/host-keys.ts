@@ -119,7 +119,7 @@ export const createHostKeys = (): HostKeys => {
 
     check: (host, key) => {
       const name = nameOf(host);
-      const print = `${keyTypeOf(key) ?? 'key'} ${fingerprint(key)}`;
+      const print = () => `${keyTypeOf(key) ?? 'key'} ${fingerprint(key)}`;
       const lines = linesFor(name, host);
       // As for ssh: a key that is known for port 22 is good on any port.
       const forPort22 = host.port === 22 ? [] : linesFor(lookupName(host.host, 22), host);
@@ -138,7 +138,7 @@ export const createHostKeys = (): HostKeys => {
       const revoked = same.find(({ marker }) => marker === 'revoked');
       if (revoked)
         return problem(
-          `${name} showed a host key that ${revoked.at} marks as revoked (${print}). Nothing was sent. Do not connect before its owner has explained this.`,
+          `${name} showed a host key that ${revoked.at} marks as revoked (${print()}). Nothing was sent. Do not connect before its owner has explained this.`,
         );
       if (accepted.has(`${name} ${key.toString('base64')}`)) return null;
       const known = lines.filter(({ marker }) => marker === undefined);
@@ -147,7 +147,7 @@ export const createHostKeys = (): HostKeys => {
         const others = known.map((line) => `${line.at} has ${line.type} ${fingerprint(line.key)}`);
         const files = known.map(({ at }) => at.replace(/:\d+$/, ''));
         return problem(
-          `The host key of ${name} has changed: it showed ${print}, but ${others.join('; ')}. ${changedKeyAdvice(name, files)}`,
+          `The host key of ${name} has changed: it showed ${print()}, but ${others.join('; ')}. ${changedKeyAdvice(name, files)}`,
         );
       }
       if (same.some(({ marker }) => marker === undefined)) return null;
@@ -166,8 +166,8 @@ export const createHostKeys = (): HostKeys => {
           ? [`${authority.at} names a certificate authority, and only \`ssh\` can check what it signed`]
           : []),
       ];
-      const question = host.ssh?.refusesNewHostKeys ? null : { name, print };
-      return { why: unknownKeyProblem(host, name, print, notes), question, lacking };
+      const question = host.ssh?.refusesNewHostKeys ? null : { name, print: print() };
+      return { why: unknownKeyProblem(host, name, print(), notes), question, lacking };
     },
   };
 };

@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import ssh2, { type ParsedKey } from 'ssh2';
 import { quote } from '../commands/quote.ts';
 import { fieldReader, keyTypeOf } from './wire.ts';
@@ -33,6 +33,8 @@ const readHead = (text: string): { readonly cipher?: string; readonly publicKey?
 
 /** The key in a file such as `id_ed25519.pub` or `id_ed25519-cert.pub`. */
 export const readPublicKey = (path: string): Buffer | undefined => {
+  // Most keys have no certificate, and an error for each login takes time.
+  if (!existsSync(path)) return undefined;
   try {
     const [type, encoded = ''] = readFileSync(path, 'utf8').trim().split(/\s+/);
     const key = Buffer.from(encoded, 'base64');

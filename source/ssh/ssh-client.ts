@@ -71,11 +71,14 @@ const IGNORE = Buffer.of(2, 0, 0, 0, 0);
  * After the login sshd sends notes and its other host keys, and our first request waits behind them. ssh2 would have it sign
  * with each key. With no reply at all, sshd holds back its next packet until the delayed ACK of TCP, 40 ms later.
  */
-const acknowledgeNotes = (client: Client): void => {
+const acknowledgeNotes = (client: Client, bytesRead: () => number): void => {
   const { _handlers } = insideOf(client)._protocol;
   const handle = _handlers.GLOBAL_REQUEST;
+  let acknowledged = -1;
   const acknowledge = () => {
-    if (insideOf(client)._protocol._kexinit === undefined) sendMessage(client, IGNORE);
+    if (acknowledged === bytesRead() || insideOf(client)._protocol._kexinit !== undefined) return;
+    acknowledged = bytesRead();
+    sendMessage(client, IGNORE);
   };
   _handlers.DEBUG = acknowledge;
   _handlers.GLOBAL_REQUEST = (protocol, name, ...more) => {
@@ -87,14 +90,15 @@ const acknowledgeNotes = (client: Client): void => {
 
 /** To be called after the login. */
 export const sshClientOf = (client: Client, stream: Duplex, bySystemSsh?: string): SshClient => {
-  acknowledgeNotes(client);
   let bytes = 0;
-  stream.on('data', (piece: Buffer) => {
+  const bytesRead = () => bytes;
+  acknowledgeNotes(client, bytesRead);
+  stream.prependListener('data', (piece: Buffer) => {
     bytes += piece.length;
   });
   const hangUp = () => void stream.destroy();
   return Object.assign(client, {
-    bytesRead: () => bytes,
+    bytesRead,
     wasRefused: watchRefusals(client),
     hangUp,
     bySystemSsh,
