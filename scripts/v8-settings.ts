@@ -12,13 +12,8 @@ export const whileRunning: Settings = [
   ['--wasm-tier-up', '--no-wasm-tier-up'],
 ];
 
-export const whileStarting: Settings = [
-  // Nearly all that is made at the start stays. With more room, V8 looks for garbage less often.
-  ['--semi-space-growth-factor=2', '--semi-space-growth-factor=32'],
-  ['--parallel-scavenge', '--no-parallel-scavenge'],
-  // Most of the start runs once, so its machine code would come too late.
-  ['--baseline-batch-compilation-threshold=4096', '--baseline-batch-compilation-threshold=100000000'],
-];
+/** Nearly all that is made at the start stays. With more room, V8 looks for garbage less often. */
+export const whileStarting: Settings = [['--semi-space-growth-factor=2', '--semi-space-growth-factor=16']];
 
 /** In ms. */
 const startTime = 1000;

@@ -70,7 +70,7 @@ const joinWrites = (stream: Duplex): Duplex => {
   stream.write = (...args: unknown[]) => {
     if (stream.writableCorked === 0) {
       stream.cork();
-      process.nextTick(() => stream.uncork());
+      setImmediate(() => stream.uncork());
     }
     return write(...args);
   };

@@ -13,17 +13,17 @@ export type SshClient = Client & {
 };
 
 type Handler = (protocol: unknown, channel: number) => void;
-type RequestHandler = (protocol: unknown, name: string, ...more: unknown[]) => void;
 
 /** The parts of ssh2's client that its types leave out. */
 type Inside = {
   readonly _protocol: {
-    readonly _handlers: { CHANNEL_FAILURE: Handler; GLOBAL_REQUEST: RequestHandler; DEBUG?: () => void };
+    readonly _handlers: { CHANNEL_FAILURE: Handler };
     /** Set while keys are exchanged. */
     readonly _kexinit?: Buffer;
     readonly _authsQueue: string[];
     readonly _cipher: { encrypt(packet: Buffer): void };
     readonly _packetRW: {
+      readonly read: { read(payload: Buffer): Buffer };
       readonly write: {
         readonly allocStart: number;
         alloc(length: number): Buffer;
@@ -66,25 +66,27 @@ const watchRefusals = (client: Client): (() => boolean) => {
 
 /** SSH_MSG_IGNORE with an empty text (RFC 4253, 11.2). */
 const IGNORE = Buffer.of(2, 0, 0, 0, 0);
+const [DEBUG, GLOBAL_REQUEST] = [4, 80];
+
+/** The zero after the name says that no reply is wanted. */
+const isNote = (message: Buffer): boolean =>
+  message[0] === DEBUG || (message[0] === GLOBAL_REQUEST && message.includes('hostkeys-00@openssh.com\0'));
 
 /**
  * After the login sshd sends notes and its other host keys, and our first request waits behind them. ssh2 would have it sign
  * with each key. With no reply at all, sshd holds back its next packet until the delayed ACK of TCP, 40 ms later.
  */
 const acknowledgeNotes = (client: Client, bytesRead: () => number): void => {
-  const { _handlers } = insideOf(client)._protocol;
-  const handle = _handlers.GLOBAL_REQUEST;
+  const { _protocol } = insideOf(client);
+  const reader = _protocol._packetRW.read;
+  const read = reader.read.bind(reader);
   let acknowledged = -1;
-  const acknowledge = () => {
-    if (acknowledged === bytesRead() || insideOf(client)._protocol._kexinit !== undefined) return;
+  reader.read = (payload) => {
+    const message = read(payload);
+    if (!isNote(message) || _protocol._kexinit !== undefined) return message;
+    if (acknowledged < bytesRead()) sendMessage(client, IGNORE);
     acknowledged = bytesRead();
-    sendMessage(client, IGNORE);
-  };
-  _handlers.DEBUG = acknowledge;
-  _handlers.GLOBAL_REQUEST = (protocol, name, ...more) => {
-    const isHostKeys = name === 'hostkeys-00@openssh.com';
-    if (isHostKeys) acknowledge();
-    handle(protocol, isHostKeys ? 'unknown' : name, ...more);
+    return IGNORE;
   };
 };
 
