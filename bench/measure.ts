@@ -68,7 +68,7 @@ export const compare = async (bench: Bench, size: number) => {
   const askAll = (masters: boolean) =>
     each(tools, (tool) => rest(size).then(() => tool.ask(site, size, masters)));
   const logIn = await bareLogins(site, size);
-  const pairs = await repeat(plan.starts, async () => ({
+  const pairs = await repeat(plan.logins / size, async () => ({
     console: await timeUntil(bench, size, fullGrid),
     logins: await logIn(),
   }));

@@ -9,6 +9,8 @@ const full = {
   /** Refreshes of ours for each refresh of the tools. */
   refreshes: 12,
   starts: 15,
+  /** Of the console, and as many bare ones. Small clusters vary more, and so get more pairs. */
+  logins: 2000,
   idleSize: 25,
   idleTime: 30_000,
   keySize: 100,
@@ -23,6 +25,7 @@ const quick = {
   grown: [5, 25],
   rounds: 1,
   starts: 3,
+  logins: 75,
   idleTime: 4000,
   keys: 40,
   primes: 2,

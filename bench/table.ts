@@ -70,7 +70,7 @@ const goals = (results: Results): Row[] => {
           'x',
         ),
         goal(
-          `first grid of ${size}, against bare logins, median of ${plan.starts} pairs`,
+          `first grid of ${size}, against bare logins, median of ${plan.logins / size} pairs`,
           overLogins,
           'under',
           1.3,
@@ -142,7 +142,7 @@ export const tablesOf = (results: Results): string => {
       [
         row('first grid', ({ grid }) => grid),
         row('first grid, with ssh_config', ({ askingSsh }) => askingSsh),
-        row(`bare logins, median of ${plan.starts}`, ({ logins }) => logins),
+        row('bare logins, median of the pairs', ({ logins }) => logins),
         ...tools.map(({ name }, at) => row(name, ({ theirs }) => theirs[at])),
         row('refresh', ({ refresh }) => refresh),
         ...tools.map(({ name }, at) => row(`${name}, kept connections`, ({ kept }) => kept[at])),
