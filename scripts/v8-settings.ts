@@ -13,7 +13,7 @@ export const whileRunning: Settings = [
 ];
 
 /** Nearly all that is made at the start stays. With more room, V8 looks for garbage less often. */
-export const whileStarting: Settings = [['--semi-space-growth-factor=2', '--semi-space-growth-factor=16']];
+export const whileStarting: Settings = [['--semi-space-growth-factor=2', '--semi-space-growth-factor=32']];
 
 /** In ms. */
 const startTime = 1000;

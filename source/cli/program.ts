@@ -62,8 +62,23 @@ export const createProgram = (
   return program;
 };
 
+/** Null unless there are only options for the console. Most starts are such, and need none of the commands. */
+const consoleOptions = (argv: readonly string[]): CommonOptions | null => {
+  const command = clusterOptions(new Command()).helpOption(false).exitOverride();
+  try {
+    return command
+      .configureOutput({ writeErr: () => {} })
+      .parse(argv, { from: 'user' })
+      .opts();
+  } catch {
+    return null;
+  }
+};
+
 /** Reads the arguments. Prints and runs nothing. */
 export const parseArgv = (argv: readonly string[], version: string): Job => {
+  const options = consoleOptions(argv);
+  if (options !== null) return { command: 'console', input: options, run: () => openCluster(options) };
   let job: Job | null = null;
   let path = 'console';
   let output = '';
@@ -87,8 +102,7 @@ export const parseArgv = (argv: readonly string[], version: string): Job => {
     const [word, ...more] = program.args;
     const isName =
       word !== undefined && more.length === 0 && program.opts<CommonOptions>().peers === undefined;
-    if (error.code === 'commander.help' && word === undefined) start(openCluster, {});
-    else if (error.code === 'commander.unknownCommand' && isName) {
+    if (error.code === 'commander.unknownCommand' && isName) {
       const [, similar = ''] = /Did you mean (?:one of )?(.*)\?/.exec(output) ?? [];
       start(openNamed, { word, similar });
     } else {

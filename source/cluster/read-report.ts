@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { compileFn } from 'zod/v4/core';
 import { clean } from '../text/clean.ts';
 import { fieldPath, jsonIn } from '../text/json.ts';
 import { PEER_ROWS } from './limits.ts';
@@ -33,7 +34,8 @@ export function readReport(bytes: string): ReadReport {
   const json = jsonIn(bytes.replace(UID, '"UID":"$1"'));
   if (json === undefined)
     return garbled(bytes.trim() === '' ? 'the answer is empty' : 'the answer is not JSON, or was cut short');
-  compiled ??= z.compile(weaveReport);
+  // `z.compile` would also make a second function, which only validates.
+  compiled ??= z.withParser(weaveReport, compileFn(weaveReport));
   const { success, data, error } = compiled.safeParse(json);
   if (!success) return garbled(error.issues.slice(0, 1).map(wrongType).join());
   if (!data.Router && !data.IPAM && typeof data.Version !== 'string')

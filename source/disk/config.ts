@@ -91,16 +91,19 @@ export const configPath = (
   return join(folder, 'weave-console', ...(platform === 'win32' ? ['Config'] : []), 'config.json');
 };
 
-const openStore = (file: string): Conf<StoredConfig> =>
-  new Conf<StoredConfig>({
+const openStore = (file: string): Conf<StoredConfig> => {
+  // `conf` reads the file again for each access.
+  let stored: StoredConfig | undefined;
+  return new Conf<StoredConfig>({
     projectName: 'weave-console',
     projectSuffix: '',
     configFileMode: 0o600,
     cwd: dirname(file),
     configName: basename(file, extname(file)),
     fileExtension: extname(file).slice(1),
-    deserialize: (text) => parseStored(text, file),
+    deserialize: (text) => (stored ??= parseStored(text, file)),
   });
+};
 
 /** Checks all `unitFile` settings. Throws UsageProblem with the file name and each wrong field. */
 export const checkUnits = ({ clusters }: StoredConfig, path: string): void => {

@@ -7,10 +7,14 @@ export const newName = (): string => {
   return `${randomBytes(3).toString('hex')}-${time}-${randomBytes(2).toString('hex')}`;
 };
 
+/** Each host needs it, and a lookup may ask a directory server. */
+let account: string | undefined;
+
 /** In a container an account may have no name. */
 export const myName = (): string => {
   try {
-    return userInfo().username;
+    account ??= userInfo().username;
+    return account;
   } catch {
     return process.env.USER || `uid${process.getuid?.()}`;
   }

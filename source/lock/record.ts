@@ -91,24 +91,26 @@ const broken = (why: string): ReadRecord => ({ kind: 'broken', why });
 
 const format = z.object({ schema: z.number() });
 
-const format1 = record
-  .unwrap()
-  .extend({ step: step.unwrap().omit({ sent: true }).nullable() })
-  .transform(({ step: at, ...old }): LockRecord => {
-    if (at === null) return { ...old, step: null };
-    const { notes = {} } = at;
-    return {
-      ...old,
-      // Its sync had no target: it chose a host to copy from.
-      target: old.target ?? notes.reference?.[0] ?? null,
-      step: {
-        ...at,
-        // It did not say whether the command of a step was sent.
-        sent: at.index === 1 && old.epoch === 1 ? 'nothing' : 'this',
-        notes: notes.nickname === undefined ? notes : { ...notes, word: notes.nickname },
-      },
-    };
-  });
+const format1 = z.lazy(() =>
+  record
+    .unwrap()
+    .extend({ step: step.unwrap().omit({ sent: true }).nullable() })
+    .transform(({ step: at, ...old }): LockRecord => {
+      if (at === null) return { ...old, step: null };
+      const { notes = {} } = at;
+      return {
+        ...old,
+        // Its sync had no target: it chose a host to copy from.
+        target: old.target ?? notes.reference?.[0] ?? null,
+        step: {
+          ...at,
+          // It did not say whether the command of a step was sent.
+          sent: at.index === 1 && old.epoch === 1 ? 'nothing' : 'this',
+          notes: notes.nickname === undefined ? notes : { ...notes, word: notes.nickname },
+        },
+      };
+    }),
+);
 
 /** Parses a record; `raw` is null if there is no file. An empty file is broken, not absent. */
 export const readRecord = (raw: string | null): ReadRecord => {

@@ -10,16 +10,6 @@ const SEQUENCE =
 /** Tabs and line breaks: replaced by a space, or removed at both ends of the text. */
 const BREAKS = /[\t-\r\x85\u2028\u2029]+/g;
 
-/** Invisible characters that only shape their neighbours: removed. */
-const SHAPING = /\u00ad|\u200c|\u200d|\p{Variation_Selector}/gu;
-
-/** Characters that hide or reorder text, or aren't text at all. */
-const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Cs}\p{Co}\p{Cn}\p{Default_Ignorable_Code_Point}]{1,16}/gu;
-
-const SPACES = /\p{Zs}/gu;
-const PILED_MARK = /(?<=\p{M}{4})\p{M}/gu;
-const LEADING_MARK = /^\p{M}/u;
-
 /** Replaces unprintable characters. */
 const SIGN = '\ufffd';
 const ELLIPSIS = '…';
@@ -50,6 +40,7 @@ export function cleanLines(raw: string, maxLines: number, maxColumns: number): s
   return [truncate(`… ${hidden + 1} earlier lines not shown`, maxColumns), ...shown.slice(1)];
 }
 
+/** Its patterns take time to make, and most text never needs them. */
 function printable(raw: string): string {
   if (isPlainAscii(raw)) return raw;
   const text = raw
@@ -57,12 +48,15 @@ function printable(raw: string): string {
     .replace(BREAKS, (run, at: number, whole: string) =>
       at === 0 || at + run.length === whole.length ? '' : ' ',
     )
-    .replace(SHAPING, '')
-    .replace(UNPRINTABLE, SIGN)
-    .replace(SPACES, ' ')
-    .replace(PILED_MARK, '');
+    // Invisible characters that only shape their neighbours.
+    .replace(/\u00ad|\u200c|\u200d|\p{Variation_Selector}/gu, '')
+    // Characters that hide or reorder text, or aren't text at all.
+    .replace(/[\p{Cc}\p{Cf}\p{Cs}\p{Co}\p{Cn}\p{Default_Ignorable_Code_Point}]{1,16}/gu, SIGN)
+    .replace(/\p{Zs}/gu, ' ')
+    // Piled marks would cover other lines.
+    .replace(/(?<=\p{M}{4})\p{M}/gu, '');
   // A leading combining mark would attach to whatever is on the screen before it.
-  return LEADING_MARK.test(text) ? `◌${text}` : text;
+  return /^\p{M}/u.test(text) ? `◌${text}` : text;
 }
 
 function cut(text: string, max: number): string {

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readdirSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
 import { bundleProgram } from '../../scripts/bundle.ts';
 import { tunedNode, whileRunning, whileStarting } from '../../scripts/v8-settings.ts';
@@ -13,6 +13,12 @@ const node = (...args: string[]) =>
 
 it('uses every stand-in', () => {
   expect(readdirSync('scripts/stand-ins').filter((file) => !inputs[`scripts/stand-ins/${file}`])).toEqual([]);
+});
+
+it("copies React's exports once, and keeps no module under its path", () => {
+  const program = readFileSync(`${path}/program.js`, 'utf8');
+  expect(program.match(/__toESM\(\s*require_react\(/g)).toHaveLength(1);
+  expect(program.match(/"source\/[^"]+"\(/g)).toBeNull();
 });
 
 it('keeps code that the next start accepts', () => {

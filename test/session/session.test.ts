@@ -78,7 +78,7 @@ describe('polling', () => {
   it('shows a quick host while a slow one hangs, and keeps each at its own pace', async () => {
     const { one, two, hostNow, advance } = open();
     one.polls[0]?.(report);
-    await advance(50);
+    await advance(150);
     expect([hostNow(0)?.poll?.kind, hostNow(1)?.poll]).toEqual(['report', null]);
     for (let round = 1; round < 5; round += 1) {
       await advance(2000);
@@ -167,6 +167,25 @@ describe('the model', () => {
     const before = session.snapshot().now;
     await advance(1000);
     expect(session.snapshot().now - before).toBeGreaterThanOrEqual(1000);
+  });
+
+  it.each([
+    ['after a pause', 3, 350],
+    ['with the tick if they keep coming', 15, 1000],
+  ])('shows the first answers %s', async (_, answering, shownAt) => {
+    const { clock, advance } = fakeClock();
+    const hosts = Array.from({ length: 20 }, (_, index) => inventoryPeer({ address: address(index) }));
+    const { poller, polls } = manualHost();
+    const parts = { clock, pollerOf: () => poller, retryNow: () => {}, close: async () => {} };
+    const session = openSession({ ...parts, inventory: { ...inventory, hosts } });
+    const [began, shown] = [clock.now(), [] as number[]];
+    session.subscribe(() => shown.push(clock.now() - began));
+    for (const answer of polls.slice(0, answering)) {
+      answer(unreachable);
+      await advance(100);
+    }
+    await advance(100);
+    expect(shown[0]).toBe(shownAt);
   });
 
   it('leaves time for keys if a change takes long', async () => {
