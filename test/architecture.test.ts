@@ -91,7 +91,7 @@ describe('the floors', () => {
       ({ path, from }) =>
         roomOf(path).floor <= 1 &&
         !from.startsWith('.') &&
-        !['zod', 'string-width', 'slice-ansi'].includes(from),
+        !['zod', 'zod/v4/core', 'string-width', 'slice-ansi'].includes(from),
     );
     expect(impure.map(({ path, from }) => `${path} -> ${from}`)).toEqual([]);
   });
