@@ -14,7 +14,7 @@ export const programs = {
   executable: [built(`release/weave-console-linux-${process.arch}`)],
 } as const;
 
-type Start = {
+export type Start = {
   readonly program?: keyof typeof programs;
   /** Opens it elsewhere than on the grid. */
   readonly command?: readonly string[];

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { bundleProgram } from '../scripts/bundle.ts';
 import { addressesOf } from './addresses.ts';
 import type { Cleanup } from './cleanup.ts';
-import { anyFrame, fullGrid, startConsole } from './console.ts';
+import { anyFrame, fullGrid, type Start, startConsole } from './console.ts';
 import type { Plan } from './options.ts';
 import { CannotMeasure, onOneCore, run } from './processes.ts';
 import { startSession } from './session.ts';
@@ -23,7 +23,7 @@ const timeUntil = async (
   { site, cleanup }: Bench,
   size: number,
   holds: typeof anyFrame,
-  start?: Parameters<typeof startConsole>[3],
+  start?: Start,
 ): Promise<number> => {
   await rest(size);
   const screen = startConsole(site, size, cleanup, start);
@@ -32,14 +32,18 @@ const timeUntil = async (
 
 /** From the start of the process to its first frame. */
 export const measureStarts = async (bench: Bench) => {
-  // One use leaves the compiled code.
-  await (await settledConsole(bench, 25)).stop();
   const newCache = () => ({ XDG_CACHE_HOME: mkdtempSync(join(bench.site.folder, 'cache-')) });
+  const executable: Start = { program: 'executable', env: newCache() };
+  // One use leaves the compiled code.
+  for (const start of [{}, executable]) await (await settledConsole(bench, 25, start)).stop();
+  const frame = (start: Start) => onOneCore(bench.site.sshd.pid, () => timeUntil(bench, 5, anyFrame, start));
   return repeat(bench.plan.starts, async () => ({
-    package: await timeUntil(bench, 5, anyFrame),
-    firstTime: await timeUntil(bench, 5, anyFrame, { env: newCache() }),
-    executable: await timeUntil(bench, 5, anyFrame, { program: 'executable', env: newCache() }),
-    askingSsh: await timeUntil(bench, 5, anyFrame, { program: 'executable', asksSsh: true }),
+    package: await frame({}),
+    firstTime: await frame({ env: newCache() }),
+    executable: await frame(executable),
+    newExecutable: await frame({ ...executable, env: newCache() }),
+    askingSsh: await frame({ ...executable, asksSsh: true }),
+    crowded: await timeUntil(bench, 5, anyFrame, executable),
     node: (await run(process.execPath, ['-e', ''], { limit: 5000, env: bench.site.env })).took,
   }));
 };
@@ -104,8 +108,8 @@ export const measureGrowth = async ({ site, plan, cleanup }: Bench, size: number
 };
 
 /** A console that has read all hosts and the lock once. */
-const settledConsole = async ({ site, cleanup }: Bench, size: number) => {
-  const screen = startConsole(site, size, cleanup);
+const settledConsole = async ({ site, cleanup }: Bench, size: number, start?: Start) => {
+  const screen = startConsole(site, size, cleanup, start);
   await screen.until('the lock', ([header = '']) => header.includes('lock free'));
   await sleep(3000);
   return screen;

@@ -125,6 +125,8 @@ export const tablesOf = (results: Results): string => {
       [`other starts, median of ${plan.starts}`, 'ms'],
       [
         ['package, the very first time', medianOf(starts, 'firstTime')],
+        ['executable, the very first time', medianOf(starts, 'newExecutable')],
+        ["executable, with the peers' sshd on all cores", medianOf(starts, 'crowded')],
         ['executable, with ssh_config', medianOf(starts, 'askingSsh')],
         ['Node.js alone, start to end', medianOf(starts, 'node')],
       ],
