@@ -48,7 +48,17 @@ export const reactOnce: Plugin = {
 const atOnce = (load: string): string =>
   `const all = ${load}; const read = (name) => all[name]; export default all;`;
 
-/** For modules that the first frame doesn't need. Only plain functions can be imported from them by name. */
+/** Modules that the first frame doesn't need. Only plain functions can be imported from them by name. */
+const late = [
+  'crypto',
+  'child_process',
+  'dns/promises',
+  'fs/promises',
+  'http',
+  'readline',
+  'readline/promises',
+];
+
 const onFirstCall = (load: string): string =>
   `const all = new Proxy({}, { get: (_, name) => ${load}[name] }); export default all;
    const read = (name) => (...args) => all[name](...args);`;
@@ -75,17 +85,7 @@ export const builtinsByRequire: Plugin = {
         (name) => `const _${name} = /* @__PURE__ */ read('${name}'); export { _${name} as ${name} };`,
       );
       return {
-        contents:
-          ([
-            'crypto',
-            'child_process',
-            'dns/promises',
-            'fs/promises',
-            'readline',
-            'readline/promises',
-          ].includes(path)
-            ? onFirstCall
-            : atOnce)(`require('node:${path}')`) + exports.join(''),
+        contents: (late.includes(path) ? onFirstCall : atOnce)(`require('node:${path}')`) + exports.join(''),
       };
     });
   },

@@ -27,15 +27,17 @@ const ERROR = 200;
 /** JSON.parse would round a uint64. Inside a JSON string the quotes are escaped, so this matches only keys. */
 const UID = /"UID"\s*:\s*(\d+)(?=\s*[,}])/g;
 
-let compiled: typeof weaveReport | undefined;
+let compiled: z.ZodType<WeaveReport> | undefined;
+
+/** `z.compile` would also make a second function, which only validates. */
+const compile = (schema: z.ZodType<WeaveReport>) => z.withParser(schema, compileFn(schema));
 
 /** Reads the answer to GET /report. Never throws. */
 export function readReport(bytes: string): ReadReport {
   const json = jsonIn(bytes.replace(UID, '"UID":"$1"'));
   if (json === undefined)
     return garbled(bytes.trim() === '' ? 'the answer is empty' : 'the answer is not JSON, or was cut short');
-  // `z.compile` would also make a second function, which only validates.
-  compiled ??= z.withParser(weaveReport, compileFn(weaveReport));
+  compiled ??= compile(weaveReport());
   const { success, data, error } = compiled.safeParse(json);
   if (!success) return garbled(error.issues.slice(0, 1).map(wrongType).join());
   if (!data.Router && !data.IPAM && typeof data.Version !== 'string')
@@ -69,7 +71,7 @@ export const inFixedOrder = (bytes: string): string => {
 
 /** A readable report without the fields that `readReport` ignores, such as the names of containers. */
 export const usedPartOf = (bytes: string): string =>
-  JSON.stringify(weaveReport.parse(JSON.parse(bytes.replace(UID, '"UID":"$1"'))), (key, value) =>
+  JSON.stringify(weaveReport().parse(JSON.parse(bytes.replace(UID, '"UID":"$1"'))), (key, value) =>
     key.startsWith('Pending') ? value?.map(() => ({})) : value,
   );
 

@@ -17,54 +17,60 @@ const list = <Item extends z.ZodType>(item: Item, most = PEER_ROWS) =>
 const gossipRows = (peers: unknown): number =>
   Array.isArray(peers) ? peers.reduce((sum, one) => sum + rows(one?.Connections), 0) : 0;
 
-const connection = z.object({ Address: text, Outbound: flag, State: text, Info: text });
+const connection = () => z.object({ Address: text, Outbound: flag, State: text, Info: text });
 
-const gossipLink = z.object({ Name: text, NickName: text, Address: text, Outbound: flag, Established: flag });
+const gossipLink = () =>
+  z.object({ Name: text, NickName: text, Address: text, Outbound: flag, Established: flag });
 
-const peer = z.object({
-  Name: text,
-  NickName: text,
-  UID: z.union([z.string(), z.number()]).nullish(),
-  Connections: list(gossipLink),
-});
+const peer = () =>
+  z.object({
+    Name: text,
+    NickName: text,
+    UID: z.union([z.string(), z.number()]).nullish(),
+    Connections: list(gossipLink()),
+  });
 
-const router = z.object({
-  Name: text,
-  NickName: text,
-  Encryption: flag,
-  TerminationCount: number,
-  Targets: list(z.string()),
-  Connections: list(connection),
-  Peers: atMost(GOSSIP_ROWS, gossipRows).pipe(list(peer)).optional(),
-});
+const router = () =>
+  z.object({
+    Name: text,
+    NickName: text,
+    Encryption: flag,
+    TerminationCount: number,
+    Targets: list(z.string()),
+    Connections: list(connection()),
+    Peers: atMost(GOSSIP_ROWS, gossipRows).pipe(list(peer())).optional(),
+  });
 
-const entry = z.object({
-  Token: text,
-  Size: number,
-  Peer: text,
-  Nickname: text,
-  IsKnownPeer: flag,
-  Version: number,
-});
+const entry = () =>
+  z.object({
+    Token: text,
+    Size: number,
+    Peer: text,
+    Nickname: text,
+    IsKnownPeer: flag,
+    Version: number,
+  });
 
-const ipam = z.object({
-  Paxos: z.object({ Elector: flag, KnownNodes: number, Quorum: number }).nullish(),
-  Range: text,
-  RangeNumIPs: number,
-  DefaultSubnet: text,
-  Entries: list(entry, RING_ROWS),
-  PendingClaims: list(z.unknown()),
-  PendingAllocates: list(z.unknown()),
-});
+const ipam = () =>
+  z.object({
+    Paxos: z.object({ Elector: flag, KnownNodes: number, Quorum: number }).nullish(),
+    Range: text,
+    RangeNumIPs: number,
+    DefaultSubnet: text,
+    Entries: list(entry(), RING_ROWS),
+    PendingClaims: list(z.unknown()),
+    PendingAllocates: list(z.unknown()),
+  });
 
-/** GET /report, as far as this program uses it. */
-export const weaveReport = z.object({
-  Ready: flag,
-  Version: text,
-  Router: router.nullish(),
-  IPAM: ipam.nullish(),
-});
+/** GET /report, as far as this program uses it. Made on demand, because the first frame needs no report. */
+export const weaveReport = () =>
+  z.object({
+    Ready: flag,
+    Version: text,
+    Router: router().nullish(),
+    IPAM: ipam().nullish(),
+  });
 
-export type WeaveReport = z.infer<typeof weaveReport>;
-export type WeavePeer = z.infer<typeof peer>;
-export type WeaveIpam = z.infer<typeof ipam>;
+export type WeaveReport = z.infer<ReturnType<typeof weaveReport>>;
+export type WeavePeer = z.infer<ReturnType<typeof peer>>;
+export type WeaveIpam = z.infer<ReturnType<typeof ipam>>;

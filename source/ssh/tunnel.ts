@@ -1,4 +1,4 @@
-import { Agent, type ClientRequestArgs, get, type IncomingMessage } from 'node:http';
+import http, { type Agent, type ClientRequestArgs, type IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { ConnectionProblemKind } from '../cluster/connection-problem.ts';
 import { hostPort } from '../cluster/inventory.ts';
@@ -12,27 +12,23 @@ import type { SshClient } from './ssh-client.ts';
 type Options = ClientRequestArgs & { readonly client: SshClient };
 
 /** Keeps one channel open for each address. */
-class ChannelAgent extends Agent {
-  constructor() {
-    super({ keepAlive: true, maxFreeSockets: 1 });
-  }
-
-  override createConnection(
-    options: ClientRequestArgs,
-    done: (error: Error | null, socket?: Duplex) => void,
-  ): undefined {
-    const { client, host, port } = options as Options;
-    openChannel(client, { host: String(host), port: Number(port) }).then(
-      (socket) => done(null, socket),
-      (error: Error) => done(error),
-    );
-  }
-}
+const channelAgent = (): Agent =>
+  Object.assign(new http.Agent({ keepAlive: true, maxFreeSockets: 1 }), {
+    createConnection: (
+      { client, host, port }: Options,
+      done: (error: Error | null, socket?: Duplex) => void,
+    ) =>
+      void openChannel(client, { host: String(host), port: Number(port) }).then(
+        (socket) => done(null, socket),
+        done,
+      ),
+  });
 
 /** HTTP GET from the host itself, through its SSH connection. */
 export const createTunnel = (connection: Connection): Tunnel => {
   const { where } = connection;
-  const agent = new ChannelAgent();
+  // Made at the first request: loading node:http would delay the first frame.
+  let agent: Agent | undefined;
 
   const ask = (
     client: SshClient,
@@ -78,8 +74,9 @@ export const createTunnel = (connection: Connection): Tunnel => {
           }
         });
       };
+      agent ??= channelAgent();
       const options: Options = { ...to, path, headers, agent, client };
-      const request = get(options, onResponse);
+      const request = http.get(options, onResponse);
       request.on('error', (error: SshError & ChannelError) => {
         const lost = connection.lostBecause(client);
         if (typeof error.reason === 'number') {
