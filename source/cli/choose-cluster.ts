@@ -41,6 +41,7 @@ export const chooseCluster = async (options: CommonOptions): Promise<Choice> => 
     throw new UsageProblem(
       'No cluster is configured yet.\n' +
         '  weave-console demo                                    try a simulated cluster\n' +
+        '  weave-console [USER@]HOST                             open its cluster\n' +
         '  weave-console --peers 10.0.0.11,...                   open these peers\n' +
         '  weave-console config add NAME --hosts 10.0.0.11,...   save them as a cluster',
     );

@@ -95,8 +95,10 @@ export const leftChange = (
   const { run, steps } = model;
   const logged = recordOf(model.log);
   const seeLog = `The log: weave-console history show ${run.id}`;
-  if (run.ended?.how === 'finished')
-    return { lines: [`${fullTitle(run)}: done.`, seeLog, ...asking], code: exitCode.done };
+  if (run.ended?.how === 'finished') {
+    const remember = logged?.remember ? [`Remember: ${logged.remember}`] : [];
+    return { lines: [`${fullTitle(run)}: done.`, ...remember, seeLog, ...asking], code: exitCode.done };
+  }
   const record = logged && recordNow(logged, lock);
   if (record?.end === 'moved-on')
     return { lines: [`${record.title}: ${record.result}.`, seeLog], code: exitCode.unfinished };

@@ -1,7 +1,7 @@
 import type { PeerId } from '../cluster/inventory.ts';
 import type { ConnectionFault } from '../cluster/peer-report.ts';
 import { firewallPorts, portOf, udpPorts } from '../cluster/weave-port.ts';
-import { names, say } from '../text/words.ts';
+import { names, plural, say } from '../text/words.ts';
 import {
   about,
   type BrokenLink,
@@ -62,7 +62,7 @@ const missingLinks = (context: FindingContext, links: readonly BrokenLink[]): st
   if (causes.length === 1 || pairs.size === causes.length * others.length)
     return `${say(causes, 'has', 'have')} no link to ${names(others)}`;
   const more = pairs.size > NAMED ? ` and ${pairs.size - NAMED} more` : '';
-  return `${pairs.size} links are missing: ${[...pairs].slice(0, NAMED).join(', ')}${more}`;
+  return `${plural(pairs.size, 'link is', 'links are')} missing: ${[...pairs].slice(0, NAMED).join(', ')}${more}`;
 };
 
 /** Whether a link has an end in common with one that has any of these faults. */

@@ -74,3 +74,11 @@ it('asks for no resume of a paused change that a colleague has finished', async 
     code: 7,
   });
 });
+
+it('repeats what is left to do after a finished change', () => {
+  const change = playChange({
+    ...procedureFor('add-peer', host('h6')),
+    afterwards: `Watch ${host('h6')}.`,
+  }).until('end', 'done');
+  expect(textOf(change).text).toMatch(/: done\.\nRemember: Watch h6\.\n/);
+});

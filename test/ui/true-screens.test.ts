@@ -3,14 +3,18 @@ import { lockPage } from '../../source/cli/lock.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import { displayName } from '../../source/cluster/describe.ts';
 import { readLockAnswer } from '../../source/lock/answers.ts';
+import { recordOf } from '../../source/maintenance/record/record.ts';
 import { describeChange } from '../../source/maintenance/words/describe.ts';
+import { changePage } from '../../source/maintenance/words/record.ts';
 import { lockStatus } from '../../source/session/lock/lock-client.ts';
 import { lockViewOf } from '../../source/session/maintenance/lock-view.ts';
+import { ids } from '../demo/world/build.ts';
 import { playChange, procedureFor } from '../support/played-change.ts';
 import { five } from '../support/recorded-changes.ts';
 import { changes, locks, models } from '../support/samples.ts';
 import type { Shown } from '../support/scenes.ts';
 import { frame, plain } from '../support/scenes.ts';
+import { WatchedBench } from '../support/watched-bench.ts';
 import { silent } from '../support/watches.ts';
 import { host } from '../support/world.ts';
 
@@ -156,4 +160,26 @@ it('does not call all peers linked while one of them is silent', () => {
   const hosts = model.view.peers.map((peer, at) => (at === 0 ? { ...peer.host, poll } : peer.host));
   const view = buildView('prod', hosts, { now: model.now });
   expect(textOf({ model: { ...model, view }, at: { screen: 'links' } })).toContain('Not all peers answer.');
+});
+
+it('does not call all peers linked while one link is cut', () => {
+  const bench = new WatchedBench(5).create(ids(5));
+  bench.world.cut(['h4'], ['h5']);
+  bench.pass(300);
+  const text = textOf({ model: { ...models.healthy(), view: bench.view() }, at: { screen: 'links' } });
+  expect(text).toContain('Some peers reach each other only through others.');
+});
+
+it('names no host in the record of a step that is on none', () => {
+  const change = playChange(procedureFor('add-peer', host('h6'))).until('end', 'done');
+  const confirmed = {
+    question: 'Is it dead?',
+    shown: [{ hosts: [''], lines: ['Make sure that it is dead.'] }],
+  };
+  const record = recordOf(
+    change.snapshot().log.map((one) => (one.kind === 'intent' ? { ...one, confirmed } : one)),
+  );
+  const page = record && changePage(record).join('\n');
+  expect(page).toContain('is dead');
+  expect(page).not.toMatch(/ on *:/);
 });

@@ -64,7 +64,9 @@ const answerOf = (record: ChangeRecord, { at, who, question, typed, only }: Conf
 
 const shownLines = ({ shown }: Confirmed): readonly string[] =>
   shown.flatMap(({ hosts, file, lines }) => [
-    `${file ?? ''} on ${hosts.join(' ')}${lines.length > 0 ? ':' : ''}`.trim(),
+    ...(hosts.some(Boolean)
+      ? [`${file ?? ''} on ${hosts.join(' ')}${lines.length > 0 ? ':' : ''}`.trim()]
+      : []),
     ...lines,
   ]);
 

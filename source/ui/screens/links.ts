@@ -75,10 +75,13 @@ function groupLines({ model: { view }, columns }: ScreenInput): readonly Line[] 
   const { cliques, answering } = view.quorum.mesh;
   const grouped = new Set(cliques.flat());
   const alone = view.peers.map(({ id }) => id).filter((id) => !grouped.has(id));
-  if (cliques.length === 1 && alone.length === 0)
-    return answering === view.peers.length
-      ? [line(' All peers are linked.', 'good')]
-      : [line(' Not all peers answer. Weave may take a minute to notice a lost link.')];
+  if (cliques.length === 1 && alone.length === 0) {
+    if (answering < view.peers.length)
+      return [line(' Not all peers answer. Weave may take a minute to notice a lost link.')];
+    return view.peers.some(({ links }) => links.established < links.expected)
+      ? [line(' Some peers reach each other only through others.', 'warning')]
+      : [line(' All peers are linked.', 'good')];
+  }
   const named = (label: string, ids: readonly string[]): readonly Line[] =>
     labelled(' ', `${label}: ${ids.map((id) => displayName(view, id)).join(' ')}`, columns);
   return [
