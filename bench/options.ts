@@ -8,7 +8,8 @@ const full = {
   rounds: 5,
   /** Refreshes of ours for each refresh of the tools. */
   refreshes: 12,
-  starts: 15,
+  /** At each of three moments. */
+  starts: 9,
   /** Of the console, and as many bare ones. Small clusters vary more, and so get more pairs. */
   logins: 2000,
   idleSize: 25,
@@ -24,7 +25,7 @@ const quick = {
   compared: [25],
   grown: [5, 25],
   rounds: 1,
-  starts: 3,
+  starts: 1,
   logins: 75,
   idleTime: 4000,
   keys: 40,

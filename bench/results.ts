@@ -22,19 +22,27 @@ export const measureAll = async (bench: Bench, note: (text: string) => void) => 
     note(what);
     return work;
   };
+  const machine = `Node.js ${process.version}, ${cpus().length} cores of ${cpus()[0]?.model}, load ${loadavg()[0]?.toFixed(1)} before the run`;
+  // A virtual machine is slow for a minute at a time, so these are spread over the run.
+  const someStarts = () => told('starts', measureStarts(bench));
+  const early = await someStarts();
+  const idle = await told('idle', measureIdle(bench));
+  const keys = await told('keys', measureKeys(bench));
+  const primes = await told('primes', measurePrimes(bench));
+  const later = await someStarts();
   return {
     plan,
-    machine: `Node.js ${process.version}, ${cpus().length} cores of ${cpus()[0]?.model}, load ${loadavg()[0]?.toFixed(1)} before the run`,
-    starts: await told('starts', measureStarts(bench)),
-    idle: await told('idle', measureIdle(bench)),
-    keys: await told('keys', measureKeys(bench)),
-    primes: await told('primes', measurePrimes(bench)),
+    machine,
+    idle,
+    keys,
+    primes,
     compared: await each(plan.compared, (size) =>
       told(`${size} peers, beside the other tools`, compare(bench, size)),
     ),
     grown: await each(plan.grown, (size) =>
       told(`${size} peers, time and memory`, measureGrowth(bench, size)),
     ),
+    starts: [...early, ...later, ...(await someStarts())],
     sizes: {
       executable: sizeOf(programs.executable[0]),
       package: sizeOf(join(dirname(programs.package[1]), 'program.js')),

@@ -122,7 +122,7 @@ export const tablesOf = (results: Results): string => {
     `${machine}.`,
     table(['goal', 'measured', 'wanted', ''], goals(results)),
     table(
-      [`other starts, median of ${plan.starts}`, 'ms'],
+      [`other starts, median of ${starts.length}`, 'ms'],
       [
         ['package, the very first time', medianOf(starts, 'firstTime')],
         ['executable, the very first time', medianOf(starts, 'newExecutable')],
