@@ -30,15 +30,23 @@ const UID = /"UID"\s*:\s*(\d+)(?=\s*[,}])/g;
 let compiled: z.ZodType<WeaveReport> | undefined;
 
 /** `z.compile` would also make a second function, which only validates. */
-const compile = (schema: z.ZodType<WeaveReport>) => z.withParser(schema, compileFn(schema));
+const compile = (schema: z.ZodType<WeaveReport>) => {
+  try {
+    return z.withParser(schema, compileFn(schema));
+  } catch {
+    // Node may run with --disallow-code-generation-from-strings.
+    return schema;
+  }
+};
+
+const reportSchema = () => (compiled ??= compile(weaveReport()));
 
 /** Reads the answer to GET /report. Never throws. */
 export function readReport(bytes: string): ReadReport {
   const json = jsonIn(bytes.replace(UID, '"UID":"$1"'));
   if (json === undefined)
     return garbled(bytes.trim() === '' ? 'the answer is empty' : 'the answer is not JSON, or was cut short');
-  compiled ??= compile(weaveReport());
-  const { success, data, error } = compiled.safeParse(json);
+  const { success, data, error } = reportSchema().safeParse(json);
   if (!success) return garbled(error.issues.slice(0, 1).map(wrongType).join());
   if (!data.Router && !data.IPAM && typeof data.Version !== 'string')
     return garbled('JSON, but without Version, Router and IPAM');
@@ -71,7 +79,7 @@ export const inFixedOrder = (bytes: string): string => {
 
 /** A readable report without the fields that `readReport` ignores, such as the names of containers. */
 export const usedPartOf = (bytes: string): string =>
-  JSON.stringify(weaveReport().parse(JSON.parse(bytes.replace(UID, '"UID":"$1"'))), (key, value) =>
+  JSON.stringify(reportSchema().parse(JSON.parse(bytes.replace(UID, '"UID":"$1"'))), (key, value) =>
     key.startsWith('Pending') ? value?.map(() => ({})) : value,
   );
 
