@@ -3,7 +3,8 @@ import { type ChangeKind, changeKinds, procedures } from '../maintenance/procedu
 import type { Wish } from '../maintenance/procedures/upgrade-goal.ts';
 import { UsageProblem } from '../text/problem.ts';
 import { names } from '../text/words.ts';
-import { clusterFor, refuseReadOnly, theCluster } from './choose-cluster.ts';
+import { clusterFor, hidesCommand, refuseReadOnly, theCluster } from './choose-cluster.ts';
+import { openCluster } from './console.ts';
 import { findTarget } from './find-host.ts';
 import {
   type CommandLine,
@@ -85,11 +86,14 @@ export const changeCommands = ({ program, start }: CommandLine): void => {
 
 const change = async (options: Typed & CommonOptions & { readonly reason: string }): Promise<number> => {
   const { verb, hosts, reason } = options;
+  const { command, yieldsToCluster } = procedures[verb];
+  if (yieldsToCluster && reason === '' && hidesCommand(command, options))
+    return openCluster({ ...options, cluster: command });
   const wish = verb === 'upgrade' ? wishFrom(options, hosts) : undefined;
   if (verb === 'prime' && !terminalOf(process, options).interactive)
     return primeInScript(options, hosts[0] ?? null);
   const plan = sameCluster(['plan', ...typedWords(options)], options);
-  const terminal = needTerminal(options, procedures[verb].command, `To print the plan: ${plan}`);
+  const terminal = needTerminal(options, command, `To print the plan: ${plan}`);
   const cluster = await clusterFor(verb, hosts, await theCluster(options));
   const isWatch = verb === 'prime' && (hosts.length === 0 || cluster.inventory.readOnly);
   // The config screen shows how the hosts differ, and there a person chooses the right one.

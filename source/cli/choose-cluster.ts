@@ -1,25 +1,31 @@
 import { isIP } from 'node:net';
 import { loadConfig } from '../disk/config.ts';
 import type { Overrides } from '../disk/inventory.ts';
-import type { ChangeKind } from '../maintenance/procedures/index.ts';
+import { type ChangeKind, procedures } from '../maintenance/procedures/index.ts';
 import { pollHostOnce } from '../session/poll-once.ts';
 import { UsageProblem } from '../text/problem.ts';
 import { type Cluster, configuredCluster, namedCluster } from './cluster.ts';
 import { connect, sayWaiting } from './connect.ts';
 import { isHostName } from './find-host.ts';
-import type { CommonOptions } from './options.ts';
+import { type CommonOptions, namingOf } from './options.ts';
 
 /** The cluster that was asked for, or the names to choose from. */
 type Choice =
   | { readonly kind: 'one'; readonly cluster: Cluster }
   | { readonly kind: 'several'; readonly names: readonly string[] };
 
-const overridesOf = ({ user, port, jump, identity, interval, readOnly }: CommonOptions): Overrides =>
-  Object.fromEntries(
-    Object.entries({ user, port, jump, identity, interval, readOnly }).filter(
-      ([, value]) => value !== undefined,
-    ),
-  );
+const overridesOf = (options: CommonOptions): Overrides => {
+  const { user, port, jump, identity, interval, readOnly } = options;
+  const naming = options.isDemo ? undefined : namingOf(options) || undefined;
+  const given = Object.entries({ user, port, jump, identity, interval, readOnly, naming });
+  return Object.fromEntries(given.filter(([, value]) => value !== undefined));
+};
+
+/** Whether `weave-console WORD` opens a cluster of the config, although it is a command now. */
+export const hidesCommand = (word: string, options: CommonOptions): boolean =>
+  options.cluster === undefined &&
+  options.peers === undefined &&
+  Object.hasOwn(loadConfig(options.config)?.config.clusters ?? {}, word);
 
 /** The options for a word that names a cluster of the config, or a host as for ssh. */
 export const optionsNaming = (word: string | undefined, options: CommonOptions): CommonOptions => {
@@ -56,8 +62,13 @@ export const chooseCluster = async (options: CommonOptions): Promise<Choice> => 
     throw new UsageProblem(
       `${path}: there is no cluster ${JSON.stringify(name)}. It has: ${names.join(', ')}.`,
     );
+  // Printed commands must get past a cluster that has the name of a command.
+  const isHidden = Object.values(procedures).some(
+    ({ command, yieldsToCluster }) => yieldsToCluster && command === name,
+  );
+  const named = isHidden ? overridesOf({ ...options, cluster: name }) : over;
   const spares = stored.clusters[name]?.spares?.map(({ address }) => address);
-  return { kind: 'one', cluster: { ...(await configuredCluster(path, name, cluster, over)), spares } };
+  return { kind: 'one', cluster: { ...(await configuredCluster(path, name, cluster, named)), spares } };
 };
 
 /** The one cluster that was asked for, with all its hosts even if only one was named. Throws UsageProblem. */
@@ -71,7 +82,9 @@ export const theCluster = async (options: CommonOptions): Promise<Cluster> => {
   if (cluster.discover === undefined || host === undefined) return cluster;
   const { parts } = await connect(cluster.inventory);
   const state = await pollHostOnce(host, parts.pollerOf(host)).finally(parts.close);
-  return { ...cluster, inventory: (await cluster.discover(state)) ?? cluster.inventory };
+  const found = await cluster.discover(state);
+  // To look once more would drop the host that a change adds to the inventory.
+  return found === null ? cluster : { ...cluster, inventory: found, discover: undefined };
 };
 
 const withHost = async (cluster: Cluster, address: string): Promise<Cluster> => {

@@ -1,4 +1,6 @@
+import { lookup } from 'node:dns/promises';
 import { resolve } from 'node:path';
+import { isLoopback } from '../cluster/address.ts';
 import type { HostState } from '../cluster/host-state.ts';
 import type { Inventory, InventoryPeer } from '../cluster/inventory.ts';
 import { type ListedMembers, listedMembers } from '../cluster/members.ts';
@@ -60,7 +62,7 @@ export const configuredCluster = async (
 /** The cluster that one host listed. If ssh_config says nothing about the others, they are reached like this host. */
 const listedCluster = async (
   named: string,
-  { members, itself }: ListedMembers,
+  { members, itself, resolved }: ListedMembers,
   { user, port }: Overrides,
 ): Promise<ClusterConfig> => {
   const addresses = members.filter(isAddress);
@@ -79,12 +81,21 @@ const listedCluster = async (
     );
   const others = addresses.filter((address) => address !== itself);
   const areKnown = others.some((host) => Object.keys(ownSettings(host)).length > 0);
-  return {
-    ...(areKnown ? {} : ownSettings(named)),
-    hosts: addresses.map((address) =>
-      address === itself && address !== named ? { address, host: named } : { address },
-    ),
+  /** A name that only the peers know is reached by the address that they find for it. */
+  const hostOf = async (address: string): Promise<HostConfig> => {
+    if (address === itself) return address === named ? { address } : { address, host: named };
+    const [way, ip] = [sshConfig.way(target(address)), resolved[address]];
+    const isDirect =
+      way === null || (way.host === address && way.proxyJump === undefined && !way.ssh?.hasProxyCommand);
+    const isUnknown =
+      ip !== undefined &&
+      isAddress(ip) &&
+      !isLoopback(ip) &&
+      isDirect &&
+      !(await lookup(address).then(Boolean, () => false));
+    return isUnknown ? { address, host: ip } : { address };
   };
+  return { ...(areKnown ? {} : ownSettings(named)), hosts: await Promise.all(addresses.map(hostOf)) };
 };
 
 /** The hosts of `--peers`, which need no config. */
@@ -112,7 +123,7 @@ export const namedCluster = async (
         config = { ...config, hosts: [...config.hosts, host] };
     },
     save: () => {
-      const { interval: intervalMs, identity, ...settings } = over;
+      const { interval: intervalMs, identity, naming: _, ...settings } = over;
       const files = identity?.map((path) => (path.startsWith('~') ? path : resolve(path)));
       const all = { ...config, ...settings, ...(files && { identity: files }), intervalMs };
       saved = addCluster(name, all, file, true);

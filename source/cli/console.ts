@@ -7,7 +7,11 @@ import { needTerminal } from './terminal.ts';
 
 /** `weave-console` without a command. */
 export const openCluster = async (options: CommonOptions): Promise<number> => {
-  const terminal = needTerminal(options, 'The console', 'To print the state: weave-console status');
+  const terminal = needTerminal(
+    options,
+    'The console',
+    `To print the state: ${sameCluster(['status'], options)}`,
+  );
   const choice = await chooseCluster(options);
   if (choice.kind === 'several') {
     const { chooseName } = await import('../ui/choose.tsx');

@@ -60,7 +60,7 @@ const demo = async (options: Options): Promise<number> => {
   const [{ openConsole }, child] = await Promise.all([import('./open-console.tsx'), startChild()]);
   try {
     if (!canKeepLogs()) process.env.XDG_STATE_HOME = dirname(child.config);
-    const cluster = await theCluster({ config: child.config, color: options.color });
+    const cluster = await theCluster({ config: child.config, color: options.color, isDemo: true });
     const hosts = cluster.inventory.hosts.map((host) => ({
       ...host,
       refusedAs: sshProblem({ name: 'Error', code: 'EHOSTUNREACH', message: '' }, host.address, 'connect'),

@@ -2,6 +2,7 @@ import type { ClusterView } from '../cluster/cluster-view.ts';
 import { describeRow } from '../cluster/describe.ts';
 import { hostNow } from '../cluster/host-state.ts';
 import type { PeerId } from '../cluster/inventory.ts';
+import { peersOf } from '../cluster/startup.ts';
 import type { Finding } from '../findings/finding.ts';
 import { findingsOf } from '../findings/index.ts';
 import { type Snapshot, takenAt } from '../snapshot/format.ts';
@@ -21,7 +22,7 @@ const factsOf = (view: ClusterView, id: PeerId): Record<string, string | null | 
     links,
     addresses: share,
     config: files.text,
-    PEERS: facts?.file.peers?.toSorted().join(' '),
+    PEERS: peersOf(facts)?.toSorted().join(' '),
     weave: peer.version,
     Docker: docker === 'podman' ? docker : docker?.version,
   };

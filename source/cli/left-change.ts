@@ -5,6 +5,7 @@ import { type LockNow, recordNow, recordOf } from '../maintenance/record/record.
 import type { Run } from '../maintenance/run/run.ts';
 import { changedNothing, needsNoResume } from '../maintenance/run/run-steps.ts';
 import { hostCount, placeIn, stageAt, stagesOf } from '../maintenance/run/stages.ts';
+import { managedPage } from '../maintenance/words/record.ts';
 import { fullTitle, withNames } from '../maintenance/words/titles.ts';
 import type { Maintenance, MaintenanceModel, MaintenanceService } from '../session/maintenance/model.ts';
 import { endSentence } from '../text/words.ts';
@@ -83,13 +84,12 @@ const stepState = (run: Run, step: Step): { readonly text: string; readonly isUn
     : { text: 'It was started, and is not done yet.' };
 };
 
-const checkLock = 'To see whether the lock is free: weave-console lock';
-
 /** What to print when the console ends, and its exit code. `resume`: the command that resumes the change. */
 export const leftChange = (
   { model, isLocking, lock = null }: LeftChange,
   resume: string | null,
 ): { readonly lines: readonly string[]; readonly code: number } => {
+  const checkLock = `To see whether the lock is free: ${resume?.replace(' resume', ' lock') ?? 'weave-console lock'}`;
   const asking = isLocking ? [`The peers were still being asked. ${checkLock}`] : [];
   if (model === null) return { lines: asking, code: isLocking ? exitCode.unfinished : exitCode.done };
   const { run, steps } = model;
@@ -97,7 +97,16 @@ export const leftChange = (
   const seeLog = `The log: weave-console history show ${run.id}`;
   if (run.ended?.how === 'finished') {
     const remember = logged?.remember ? [`Remember: ${logged.remember}`] : [];
-    return { lines: [`${fullTitle(run)}: done.`, ...remember, seeLog, ...asking], code: exitCode.done };
+    return {
+      lines: [
+        `${fullTitle(run)}: done.`,
+        ...remember,
+        seeLog,
+        ...asking,
+        ...(logged ? managedPage(logged) : []),
+      ],
+      code: exitCode.done,
+    };
   }
   const record = logged && recordNow(logged, lock);
   if (record?.end === 'moved-on')

@@ -117,7 +117,7 @@ export const lockPage = (view: LockView, nameOf: NameOf, options: CommonOptions)
     lines.push('Too few peers can be locked, so no change can start. Fix that first.');
   if (view.kind === 'too-few' && problems.length < view.evidence.length)
     lines.push(
-      'If the missing peers are dead for good: weave-console remove-dead PEER, then o on the lock screen.',
+      `If the missing peers are dead for good: ${sameCluster(['remove-dead', 'PEER'], options)}, then o on the lock screen.`,
     );
   return lines;
 };

@@ -11,6 +11,8 @@ export type CommonOptions = Overrides & {
   readonly peers?: readonly string[];
   /** False with `--no-color`. */
   readonly color: boolean;
+  /** The config is that of a demo or a rehearsal, which printed commands don't name. */
+  readonly isDemo?: boolean;
   readonly ascii?: boolean;
   /** False with `--no-bell`. */
   readonly bell?: boolean;
@@ -103,6 +105,10 @@ export const sameCluster = (
     .map(quote)
     .join(' ');
 };
+
+/** Only those options. */
+export const namingOf = (options: Omit<CommonOptions, 'color'>): string =>
+  sameCluster([], options).replace(/^\S+ ?/, '');
 
 /** It is handed to a colleague, who works in another folder. */
 export const resumeCommand = ({ config, ...options }: CommonOptions): string =>

@@ -82,8 +82,11 @@ const plan = async (
       ? "This can't start now: see above. Then:"
       : 'You confirm each step when you run it:';
     const [next, line] = isLocked(lock)
-      ? ["This can't start now (see weave-console lock):", lockLine(lock, (id) => nameOf(view, id))]
-      : [advice, sameCluster(typedWords(typed), options)];
+      ? [
+          `This can't start now (see ${sameCluster(['lock'], options)}):`,
+          lockLine(lock, (id) => nameOf(view, id)),
+        ]
+      : [advice, [sameCluster(typedWords(typed), {}), inventory.naming ?? []].flat().join(' ')];
     if (commands) print(...planScripts(procedure, world));
     else print(...planPage(procedure, world), '', `Nothing was changed. ${next}`, `  ${line}`);
     if (isLocked(lock)) return exitCode.locked;

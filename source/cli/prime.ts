@@ -6,6 +6,7 @@ import { systemClock } from '../disk/clock.ts';
 import type { MaintenanceService } from '../session/maintenance/model.ts';
 import type { Session } from '../session/model.ts';
 import { until } from '../session/news.ts';
+import { withNaming } from '../text/commands.ts';
 import { theCluster } from './choose-cluster.ts';
 import { exitCode } from './exit-code.ts';
 import { hostNamed } from './find-host.ts';
@@ -49,7 +50,12 @@ const watch = async (session: Session, peer: PeerId, stop: Promise<number>): Pro
   const code = await until(session, () => codeFor(printNews()), stop);
   const { view } = session.snapshot();
   if (code === exitCode.unfinished && primeGoesOn(view, peer))
-    print(`weave prime keeps waiting on ${displayName(view, peer)}. To watch it: weave-console prime`);
+    print(
+      withNaming(
+        `weave prime keeps waiting on ${displayName(view, peer)}. To watch it: weave-console prime`,
+        view.naming,
+      ),
+    );
   return code;
 };
 

@@ -22,7 +22,7 @@ export const startRehearsal = async (real: ClusterView, { spare = [], speed, int
     speed,
     interval,
   });
-  const practice = await theCluster({ config: demo.configFile, color: false }).catch(
+  const practice = await theCluster({ config: demo.configFile, color: false, isDemo: true }).catch(
     async (error: unknown) => {
       await demo.stop();
       throw error;

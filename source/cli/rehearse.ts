@@ -97,7 +97,11 @@ const rehearse = async ({
   ...options
 }: Options & { readonly from: string | undefined }): Promise<number> => {
   const given = from !== undefined && isFileName(from) ? { file: from, snapshot: loadSnapshot(from) } : null;
-  const terminal = needTerminal(options, 'rehearse', 'To print what a change would do: weave-console plan');
+  const terminal = needTerminal(
+    options,
+    'rehearse',
+    `To print what a change would do: ${sameCluster(['plan', 'CHANGE'], options)}`,
+  );
   const named = given ? options : optionsNaming(from, options);
   const snapshot = given?.snapshot ?? (await takeSnapshot(named));
   refuseUnfit(snapshot, options.spare ?? []);

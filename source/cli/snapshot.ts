@@ -84,7 +84,7 @@ export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise
 const contents = ({ cluster, hosts, events }: Snapshot, isAnonymous: boolean): readonly string[] => [
   `${cluster}: ${hosts.filter(({ facts, report }) => 'lines' in facts || 'json' in report).length} of ${hosts.length} hosts answered. The snapshot has:`,
   "  weave's reports: peers, links, address range and shares",
-  '  PEERS, settings without secrets, unit states, versions and the lock',
+  '  PEERS, settings and launch lines without secrets, unit states, versions and the lock',
   `  ${plural(events.length, 'event')}: the steps of your last change, and what --watch saw`,
   isAnonymous
     ? '  other names and addresses in place of those of hosts, peers and people'

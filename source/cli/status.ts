@@ -15,6 +15,7 @@ import {
   remedyNow,
 } from '../session/maintenance/lock-view.ts';
 import type { ClusterEvent, Session } from '../session/model.ts';
+import { withNaming } from '../text/commands.ts';
 import { width } from '../text/width.ts';
 import { theCluster } from './choose-cluster.ts';
 import { type Connections, connect, withPoll } from './connect.ts';
@@ -76,13 +77,16 @@ const findingLines = (finding: Finding, view: ClusterView, lock: LockView): read
     `  ${remedyNow(lock, finding, (id) => nameOf(view, id), { see: 'weave-console lock', resume: 'weave-console resume' })}`,
     ...(fix && !isLocked(lock) ? [`  fix: ${fixCommand(fix)}`] : []),
     ...(blocked && !isLocked(lock) ? [`  blocked now: ${blocked}`] : []),
-  ];
+  ].map((line) => withNaming(line, view.naming));
 };
 
 const statusPage = (view: ClusterView, lock: LockView): readonly string[] => [
   `${view.cluster}: ${describeHealth(view).text}`,
   describeQuorum(view).text,
-  lockLine(lock, (id) => nameOf(view, id)),
+  withNaming(
+    lockLine(lock, (id) => nameOf(view, id)),
+    view.naming,
+  ),
   '',
   ...table([
     ['PEER', 'ADDRESS', 'STATE', 'LINKS', 'ADDRESSES', 'CONFIG', 'VERSION'],

@@ -25,6 +25,7 @@ type Options = {
   readonly now: Millis;
   readonly previous?: ClusterView;
   readonly change?: RunningChange | null;
+  readonly naming?: string;
 };
 
 /** How long events wait for reports that agree. */
@@ -34,7 +35,7 @@ const SETTLING: Millis = 10_000;
 export function buildView(
   name: string,
   hosts: readonly HostState[],
-  { now, previous, change = null }: Options,
+  { now, previous, change = null, naming = previous?.naming }: Options,
 ): ClusterView {
   const memory = previous?.memory;
   const target = change?.target ?? null;
@@ -81,6 +82,7 @@ export function buildView(
   const lacksLinks = peers.some(({ links }) => links.established < links.expected);
   return {
     cluster: name,
+    naming,
     at: now,
     reports,
     peers,

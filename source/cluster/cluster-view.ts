@@ -79,6 +79,8 @@ type Memory = {
 /** All that is known of a cluster at one moment. Findings, checks and screens read only this. */
 export type ClusterView = {
   readonly cluster: string;
+  /** The options that name the cluster in a command. */
+  readonly naming?: string;
   readonly at: Millis;
   readonly peers: readonly PeerView[];
   /** Of the members that answer. */

@@ -4,12 +4,12 @@ import type { ClusterView, PeerView } from './cluster-view.ts';
 import type { Millis } from './connection-problem.ts';
 import type { HostFacts } from './host-facts.ts';
 import type { PeerId } from './inventory.ts';
-import { optionValue } from './launch-arguments.ts';
 import { type LinkFault, reportedLinks } from './links.ts';
 import { majorityOf } from './majority.ts';
 import { memoize } from './memoize.ts';
 import { agreementOf, type Reported } from './owners.ts';
 import { type PeerReport, type Vote, voteOf } from './peer-report.ts';
+import { launchOption } from './startup.ts';
 
 /** What `weave prime` on one peer waits for, by its last report. */
 export type Election = Vote & {
@@ -123,7 +123,7 @@ export const electionSubject = (
 
 /** N of `--ipalloc-init consensus=N`: weave then takes the cluster to have N peers, whatever PEERS lists. */
 export const consensusOf = (facts: HostFacts | null | undefined): number | null => {
-  const mode = optionValue(facts?.file.settings.PEERS, 'ipalloc-init');
+  const mode = launchOption(facts, 'ipalloc-init');
   const count = mode === null ? facts?.start.unitVariables.consensus : /^consensus=(\d+)$/.exec(mode)?.[1];
   return Number(count) || null;
 };

@@ -5,10 +5,11 @@ import { hostsByEntry } from './hosts-by-entry.ts';
 import type { InventoryPeer, PeerId } from './inventory.ts';
 import { mostCommon } from './majority.ts';
 import { memoize } from './memoize.ts';
+import { peersOf } from './startup.ts';
 
 const entriesIn = memoize(({ peers, outside }: ClusterView): ReadonlyMap<PeerId | null, string> => {
   const hostOf = hostsByEntry([...peers.map(({ host }) => host), ...outside]);
-  const entries = new Set(peers.flatMap(({ host }) => host.lastReading?.facts.file.peers ?? []));
+  const entries = new Set(peers.flatMap(({ host }) => peersOf(host.lastReading?.facts) ?? []));
   return new Map([...entries].reverse().map((entry) => [hostOf(entry), entry]));
 });
 

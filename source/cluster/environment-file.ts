@@ -1,4 +1,4 @@
-import { hasSpecialWord, mayHoldPassword, peersIn } from './launch-arguments.ts';
+import { hasSpecialWord, hasUnknownOption } from './launch-arguments.ts';
 
 /** One `NAME=value`. `firstLine` and `lastLine` are indexes into `lines`. */
 type EnvironmentEntry = {
@@ -14,8 +14,6 @@ type EnvironmentFile = {
   readonly lines: readonly string[];
   /** In file order. If a name is set twice, the last one counts. */
   readonly entries: readonly EnvironmentEntry[];
-  /** PEERS without options of `weave launch`; null if it is not set. */
-  readonly peers: readonly string[] | null;
 };
 
 /** Quoted text. A quote that is never closed ends with the file. */
@@ -63,30 +61,23 @@ export const parseEnvironmentFile = (text: string): EnvironmentFile => {
     const value = unquote(quoted) + withoutEscapes(plain);
     entries.push({ name: name.replace(/[ \t]+$/, ''), value, firstLine, lastLine: line });
   }
-  const list = entries.findLast(isList);
-  return { lines: text.match(/[^\n]*\n|[^\n]+/g) ?? [], entries, peers: list ? peersIn(list.value) : null };
+  return { lines: text.match(/[^\n]*\n|[^\n]+/g) ?? [], entries };
 };
 
-/** The peers that a file lists. A missing file lists none; null if it can't be read. */
-export const listIn = (
-  file: { readonly state: string; readonly peers: readonly string[] | null } | undefined,
-): readonly string[] | null =>
-  file === undefined || file.state === 'unreadable' ? null : (file.peers ?? []);
+/** The value of the variable with the list, options included. */
+export const listValue = (text: string, variable = 'PEERS'): string =>
+  parseEnvironmentFile(text).entries.findLast(({ name }) => name === variable)?.value ?? '';
 
-export const isList = ({ name }: EnvironmentEntry): boolean => name === 'PEERS';
-
-/** The value of PEERS, options included. */
-export const listValue = (text: string): string =>
-  parseEnvironmentFile(text).entries.findLast(isList)?.value ?? '';
-
-/** Why this program can't edit the file, as in `sets PEERS more than once`; null if it can. */
-export const obstacleIn = (text: string): string | null => {
-  const lists = parseEnvironmentFile(text).entries.filter(isList);
+/** Why this program can't edit the list in the file, as in `sets PEERS more than once`; null if it can. */
+export const obstacleIn = (text: string, variable = 'PEERS'): string | null => {
+  const lists = parseEnvironmentFile(text).entries.filter(({ name }) => name === variable);
   if (/\r(?!\n)/.test(text)) return 'has carriage returns inside its lines';
-  if (lists.length > 1) return 'sets PEERS more than once';
+  if (lists.length > 1) return `sets ${variable} more than once`;
   // After an open quote, a new line would be part of the value.
   const last = parseEnvironmentFile(`${text.replace(/\n$/, '')}\nLAST=1\n`).entries.at(-1);
   if (lists.length === 0 && last?.name !== 'LAST') return 'ends inside a quotation or after a \\';
-  if (hasSpecialWord(listValue(text))) return 'has quotes or special characters in PEERS';
-  return mayHoldPassword(lists[0]?.value ?? '') ? 'has an option in PEERS that may carry a password' : null;
+  if (hasSpecialWord(listValue(text, variable))) return `has quotes or special characters in ${variable}`;
+  return hasUnknownOption(lists[0]?.value ?? '')
+    ? `has an option in ${variable} that may carry a password`
+    : null;
 };

@@ -40,6 +40,8 @@ export type FileDiff = {
   readonly runs: readonly string[];
   /** The bytes of `hidden` and `runs`. */
   readonly named: Secret;
+  /** The tool that writes the old file, by its comments. */
+  readonly managedBy: string | null;
 };
 
 export type WrittenFile = { readonly text: Secret; readonly diff: FileDiff };
@@ -57,10 +59,21 @@ const isWhole = ({ text, shown }: FilePart): boolean =>
 const LOADER = /(?:^|[\s"'=])(?:LD_[A-Z_]+|PATH|ENV|BASH_ENV)\s*=/;
 /** What units of weave run: one command of weave or docker. */
 const USUAL_PROGRAM =
-  /^\s*Exec\w+\s*=\s*-?(?:\/(?:usr\/(?:local\/)?|opt\/)?s?bin\/(?:weave|true|docker (?:attach|wait|start|stop|rm))(?: [^;]*)?)?$/;
+  /^\s*Exec\w+\s*=\s*-?(?:\/(?:usr\/(?:local\/)?|opt\/)?s?bin\/(?:weave|true|docker (?:attach|logs|wait|start|stop|rm))(?: [^;]*)?)?$/;
 
 const runsOther = ({ text, sets }: FilePart): boolean =>
   sets !== null && (LOADER.test(text) || (/^Exec/.test(sets) && !USUAL_PROGRAM.test(text)));
+
+const TOOLS = ['Ansible', 'Puppet', 'Chef', 'Salt'];
+const MANAGED = /\b(?<!not )managed\b|\bdo(?: not|n't) (?:edit|modify|change)\b|\bwill be overwritten\b/i;
+
+const managerOf = (parts: readonly FilePart[]): string | null => {
+  const comments = parts.flatMap(({ text }) => (/^\s*[#;]/.test(text) ? text : [])).join('\n');
+  const tool = TOOLS.find((name) => new RegExp(`\\b${name}`, 'i').test(comments));
+  const isManaged =
+    MANAGED.test(comments) || (tool !== undefined && /generated|dropped off|\bby\b/i.test(comments));
+  return isManaged ? (tool ?? 'configuration management') : null;
+};
 
 export const fileDiff = (before: readonly FilePart[], after: readonly FilePart[]): FileDiff => {
   const changes = changesOf(before, after);
@@ -78,6 +91,7 @@ export const fileDiff = (before: readonly FilePart[], after: readonly FilePart[]
       return text.split('\n').map((line) => `${sign}${visible(line)}`);
     }),
     whole: new Secret(JSON.stringify(changes.map(({ sign, part }) => [sign, part?.text]))),
+    managedBy: managerOf(before),
     hidden: names(hidden),
     runs: names(runs),
     named: new Secret(JSON.stringify([...hidden, ...runs].map(({ text }) => text))),

@@ -2,6 +2,7 @@ import type { Secret } from '../text/secret.ts';
 import type { Known } from './host-fields.ts';
 import type { PeerId } from './inventory.ts';
 import type { PeerName } from './peer-report.ts';
+import type { Directive } from './unit-directives.ts';
 import type { UpgradeFacts } from './upgrade-facts.ts';
 
 /**
@@ -31,9 +32,8 @@ export type UnitFacts = {
   readonly enabled: string;
   readonly result: string;
   readonly mainStatus: number | null;
-  /** Anything but `no` starts a peer again right after its reset. */
   readonly restart: string;
-  /** Salted digest of the unit file and its drop-ins: only to compare hosts. */
+  /** Salted digest of all in the unit and its drop-ins that `Setup` doesn't show: only to compare hosts. */
   readonly digest: string | null;
 };
 
@@ -52,13 +52,17 @@ export type FileFlaw = {
   readonly variable: string;
 };
 
-/** The environment file of a host, as people mean it. Only `content` has its secrets. */
+/** An environment file of a host, as people mean it, or a file of systemd. Only `content` has its secrets. */
 export type FileState = {
+  /** The path by which it is read. For a change, `path` is where its symbolic links lead. */
+  readonly name: string;
   readonly path: string;
   readonly state: 'there' | 'missing' | 'unreadable';
-  /** PEERS in file order, without options of `weave launch`; null if the file has no PEERS. */
+  /** The variable for the list of peers, such as PEERS. Empty in all files but the `file` of a host. */
+  readonly variable: string;
+  /** That list in file order, without options of `weave launch`; null if the file doesn't set it. */
   readonly peers: readonly string[] | null;
-  /** All variables. Values that may be secret read `(removed)`; PEERS has only the options of `weave launch`. */
+  /** All variables. Values that may be secret read `(removed)`; the list has only the options of `weave launch`. */
   readonly settings: Readonly<Record<string, string>>;
   /** Salted digests of the removed values: only to compare hosts. */
   readonly hidden: Readonly<Record<string, string>>;
@@ -89,10 +93,43 @@ export type UnitFile = {
   readonly content: Secret | null;
   /** sha256 of the content, for compare-and-swap: as secret as that of the environment file. */
   readonly digest: string | null;
-  /** Drop-ins with their salted digests; null if unreadable. */
-  readonly dropIns: readonly { readonly name: string; readonly digest: string | null }[];
+  readonly mode: string | null;
   /** The file changed after systemd read it. */
   readonly unread: boolean | null;
+};
+
+/** What a host says of the way it starts weave. `startupOf` makes the model of it. */
+export type Setup = {
+  /** Set if weave runs in a way that no change can work with. */
+  readonly platform: 'kubernetes' | 'plugin' | 'no-systemd' | null;
+  /** The folder in which a simulated host keeps its files; empty for a real one. */
+  readonly root: string;
+  readonly unit: string;
+  readonly script: string;
+  /** Without secrets. Null if there is no unit, or it can't be read. */
+  readonly directives: readonly Directive[] | null;
+  /** Salted digests of the values that were removed from them, by variable or option. */
+  readonly hidden: Readonly<Record<string, string>>;
+  /** `EnvironmentFile=` and the drop-ins, as systemd has loaded them. */
+  readonly patterns: readonly { readonly path: string; readonly optional: boolean }[];
+  readonly dropIns: readonly string[];
+  /** The config names the environment file. */
+  readonly isFileConfigured: boolean;
+  readonly otherFiles: readonly FileState[];
+  /** The arguments of the container without secrets, where the unit may not tell them. */
+  readonly runningArguments: string | null;
+
+  // Read only for a change.
+  /** Drop-ins, and the files of systemd that the change asked for. */
+  readonly unitFiles: readonly FileState[];
+  /** Whether each path and unit that the change asked for is there. */
+  readonly has: ReadonlyMap<string, boolean>;
+  /** Further units in use that launch weave, and `FILE:LINE` of cron jobs and boot scripts that do. */
+  readonly otherUnits: readonly string[];
+  readonly otherStarters: readonly string[];
+  readonly dockerPath: string | null;
+  /** A line `- ARGUMENT` for each argument of the container, then its variables. */
+  readonly containerLaunch: Secret | null;
 };
 
 /** Result of a TCP connection from one host to another. */
@@ -109,9 +146,9 @@ type Leftovers = {
 export type StartFacts = {
   /** `oldestApi`: older clients are refused. */
   readonly docker: { readonly version: string; readonly oldestApi: string } | 'podman' | null;
-  /** Versions, the port and `consensus`, if the unit sets them. */
+  /** Only in snapshots without `Setup`: versions, the port and `consensus`, if the unit sets them. */
   readonly unitVariables: Readonly<Record<string, string>>;
-  /** The unit, or a variable other than PEERS, has `--ipalloc-range`. */
+  /** The same for whether the unit, or a variable other than PEERS, has `--ipalloc-range`. */
   readonly isRangeGiven: boolean;
   /** WEAVE_DOCKER_ARGS passes DOCKER_API_VERSION to weave's container. */
   readonly isApiPassed: boolean;
@@ -123,12 +160,6 @@ export type StartFacts = {
   /** Without registry and owner, as in `weaveexec:2.8.1`. */
   readonly images: readonly string[] | null;
   readonly disk: { readonly folder: string; readonly freeKib: number } | null;
-  /** By systemd, in its order. `isMissing` only for a file that the unit requires. */
-  readonly environmentFiles: readonly {
-    readonly path: string;
-    readonly setsPeers: boolean;
-    readonly isMissing: boolean;
-  }[];
 };
 
 /** All that a host says about itself, as clean text. */
@@ -148,7 +179,10 @@ export type HostFacts = {
   readonly container: Known<ContainerFacts>;
   /** Version of the weave script, read from its text. */
   readonly scriptVersion: Known<string>;
+  /** The environment file of the config, or else the one with the list of peers. */
   readonly file: FileState;
+  /** Missing in older snapshots. */
+  readonly setup?: Setup;
   /** Installed programs, of those that this program needs. */
   readonly tools: readonly string[];
   /** Peers that were marked as removed on this host. */

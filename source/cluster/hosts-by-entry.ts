@@ -1,9 +1,9 @@
 import { hostPart, LOOPBACK, portSuffix, shortName } from './address.ts';
 import type { HostState } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
-import { optionValue } from './launch-arguments.ts';
 import { memoize } from './memoize.ts';
 import type { PeerReport } from './peer-report.ts';
+import { launchOption, variable } from './startup.ts';
 
 /** Finds the host that an entry of PEERS means; null if it is none of ours, or could be several. */
 export type HostByEntry = (entry: string) => PeerId | null;
@@ -44,8 +44,8 @@ const namesOf = ({ peer, lastReport, lastReading }: HostState): readonly string[
 ];
 
 const portsOf = (host: HostState): readonly string[] => {
-  const { WEAVE_PORT, PEERS } = host.lastReading?.facts.file.settings ?? {};
-  const port = optionValue(PEERS, 'port') ?? WEAVE_PORT;
+  const facts = host.lastReading?.facts;
+  const port = facts && (launchOption(facts, 'port') ?? variable(facts, 'WEAVE_PORT'));
   return [...metItselfAt(host).map(portSuffix), ...(port ? [`:${port}`] : [])];
 };
 

@@ -54,6 +54,25 @@ export type Jump = HostPort & {
   readonly ssh?: SshOptions;
 };
 
+/** The settings of a host that it can tell itself. */
+export const startSettings = ['unit', 'weave', 'environmentFile'] as const;
+export type StartSetting = (typeof startSettings)[number];
+
+/** What belongs to the unit of a host, besides its own file and the file with the list. Paths are without `root`. */
+export type Layout = {
+  readonly hostname: string;
+  /** The folder in which a simulated host keeps its files; empty for a real one. */
+  readonly root: string;
+  readonly hasUnit: boolean;
+  /** The drop-in that has the list of peers, if one has. */
+  readonly listIn?: string;
+  readonly environmentFiles: readonly string[];
+  /** Drop-ins, and targets of the site. */
+  readonly unitFiles: readonly string[];
+  /** Programs, files and units without which the unit fails. */
+  readonly needs: readonly string[];
+};
+
 /** A host of the config. */
 export type InventoryPeer = {
   readonly address: PeerId;
@@ -79,6 +98,10 @@ export type InventoryPeer = {
   /** Installed on hosts without a unit; null: the documented one. */
   readonly siteUnit: SiteUnit | null;
   readonly environmentFile: string;
+  /** The settings that the config leaves open. Their values are defaults until the host was read. */
+  readonly detect?: readonly StartSetting[];
+  /** Set for a change, if the host was read. */
+  readonly layout?: Layout;
   readonly stateDir: string;
   readonly runtimeDir: string;
   readonly machineIdFile: string;
@@ -104,6 +127,8 @@ export type Inventory = {
   readonly quiet: Millis;
   /** False if the config turns the terminal's bell off. */
   readonly bell?: boolean;
+  /** The options that name this cluster in a command, such as `--cluster prod`. */
+  readonly naming?: string;
   /** Set if these are not the real hosts. */
   readonly copy?:
     | { readonly kind: 'snapshot'; readonly takenAt: string; readonly events: readonly Happening[] }

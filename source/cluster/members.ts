@@ -1,13 +1,14 @@
-import { bareEntry, hostPart, isIp } from './address.ts';
-import type { ClusterView, RunningChange } from './cluster-view.ts';
-import { listIn } from './environment-file.ts';
+import { bareEntry, hostPart, isIp, shortName } from './address.ts';
+import { allHosts, type ClusterView, type RunningChange } from './cluster-view.ts';
 import { currentReport, type HostState, hostNow } from './host-state.ts';
 import { type HostByEntry, hostsByEntry, oncePerList } from './hosts-by-entry.ts';
 import type { Inventory, InventoryPeer, PeerId } from './inventory.ts';
-import { majorityOf } from './majority.ts';
+import { groupsBy, largestFirst, majorityOf } from './majority.ts';
+import { memoize } from './memoize.ts';
 import { runsWeave } from './peer-state.ts';
 import { byNumbers } from './release.ts';
 import type { Removed } from './removed.ts';
+import { peersOf } from './startup.ts';
 
 /** Whether weave ever ran on this host. */
 const everRan = (host: HostState): boolean => {
@@ -26,7 +27,7 @@ export const isFresh = (hosts: readonly HostState[]): boolean =>
 
 /** PEERS of a host. If no host has a file with PEERS, the targets of its weave. */
 const listOf = (host: HostState, inFiles: boolean): readonly string[] | null =>
-  (inFiles ? listIn(host.lastReading?.facts.file) : null) ?? currentReport(host)?.targets ?? null;
+  (inFiles ? peersOf(host.lastReading?.facts) : null) ?? currentReport(host)?.targets ?? null;
 
 /**
  * Hosts whose files nobody could read yet, but which are linked with a member. They count while only a minority tells its
@@ -45,6 +46,37 @@ const linkedHosts = (
     .filter((id) => unread.has(id));
 };
 
+/** Whether most of the running hosts have one list, with or without themselves. Else weave finds its peers by itself. */
+const isUniform = (hosts: readonly HostState[], hostOf: HostByEntry): boolean => {
+  const named = oncePerList((list) => new Set(list.map((entry) => hostOf(entry) ?? bareEntry(entry))));
+  const textOf = memoize((ids: ReadonlySet<string>) => [...ids].sort().join(' '));
+  const circles = hosts.filter(runsWeave).flatMap((host) => {
+    const list = listOf(host, true);
+    if (list === null) return [];
+    const ids = named(list);
+    return textOf(ids.has(host.peer.address) ? ids : new Set(ids).add(host.peer.address));
+  });
+  return (
+    (groupsBy(circles, String).sort(largestFirst)[0]?.length ?? 0) >= majorityOf(circles.length) ||
+    circles.length === 0
+  );
+};
+
+/** The members, and the hosts that share a mesh or the addresses with them. */
+export const withMeshPeers = (
+  hosts: readonly HostState[],
+  members: ReadonlySet<PeerId>,
+): ReadonlySet<PeerId> => {
+  const reports = hosts.flatMap((host) => (members.has(host.peer.address) && currentReport(host)) || []);
+  const names = new Set(reports.flatMap(({ peers }) => peers.map(({ name }) => name)));
+  const owners = new Set(reports.flatMap(({ ipam }) => ipam?.entries.map(({ nickname }) => nickname) ?? []));
+  const isPeer = ({ lastReport, lastReading }: HostState) =>
+    lastReport
+      ? names.has(lastReport.report.name) || owners.has(lastReport.report.nickname)
+      : lastReading?.facts.leftovers.volume === true && owners.has(lastReading.facts.hostname);
+  return new Set([...members, ...hosts.filter(isPeer).map(({ peer }) => peer.address)]);
+};
+
 /** Null if no host has a list, or if an entry can't be matched to a host. */
 const listedHosts = (
   hosts: readonly HostState[],
@@ -52,7 +84,7 @@ const listedHosts = (
   removed: readonly Removed[],
 ): ReadonlySet<PeerId> | null => {
   if (isFresh(hosts)) return new Set(hosts.map(({ peer }) => peer.address));
-  const inFiles = hosts.some(({ lastReading }) => listIn(lastReading?.facts.file)?.length);
+  const inFiles = hosts.some(({ lastReading }) => peersOf(lastReading?.facts)?.length);
   const lists = hosts.flatMap((host) => {
     const id = host.peer.address;
     const list = removed.some(({ address }) => address === id) ? null : listOf(host, inFiles);
@@ -70,6 +102,8 @@ const listedHosts = (
   const isClear = [...known].every(([entry, id]) => id !== null || (isIp(entry) && byAddress));
   const members = new Set([...known.values()].filter((id) => id !== null));
   if (members.size === 0 || !isClear) return null;
+  const present = hosts.filter(({ peer }) => !removed.some(({ address }) => address === peer.address));
+  if (members.size < present.length && !isUniform(present, hostOf)) return withMeshPeers(present, members);
   if (lists.length >= majorityOf(hosts.length)) return members;
   const all = new Set([...members, ...linkedHosts(hosts, hostOf, members)]);
   return lists.length >= majorityOf(all.size) ? members : all;
@@ -99,37 +133,75 @@ export const findMembers = (
   return { members: known, known };
 };
 
-/** The hosts that a change works with: the members, or all hosts to create a cluster. */
+/** The hosts that a change works with: the members. All hosts create a cluster, and all linked hosts are adopted. */
 export const hostsFor = (
   kind: string,
   { hosts }: Pick<Inventory, 'hosts'>,
-  { peers }: Pick<ClusterView, 'peers'>,
-): readonly InventoryPeer[] => (kind === 'bootstrap' ? hosts : peers.map(({ host }) => host.peer));
+  view: ClusterView,
+): readonly InventoryPeer[] => {
+  if (kind === 'bootstrap') return hosts;
+  const members = new Set(view.peers.map(({ id }) => id));
+  const present = allHosts(view).filter(
+    ({ peer: { address: id } }) =>
+      members.has(id) ||
+      (kind === 'adopt' && !view.elsewhere.has(id) && !view.removed.some(({ address }) => address === id)),
+  );
+  const ids = withMeshPeers(present.length > members.size ? present : [], members);
+  return present.flatMap(({ peer }) => (ids.has(peer.address) ? peer : []));
+};
 
 /** The peers that vote for the lock: the members, and all others in their files. */
 export const lockMembers = ({ peers, outside }: ClusterView): readonly PeerId[] => {
   const hosts = peers.map(({ host }) => host);
   const hostOf = hostsByEntry([...hosts, ...outside]);
   const listed = hosts
-    .flatMap(({ lastReading }) => lastReading?.facts.file.peers ?? [])
+    .flatMap(({ lastReading }) => peersOf(lastReading?.facts) ?? [])
     .map((entry) => hostOf(entry) ?? bareEntry(entry));
   return [...new Set([...peers.map(({ id }) => id), ...listed])];
 };
 
-/** The members of a cluster by one of its hosts. `itself`: the entry of this host; null if it isn't known. */
-export type ListedMembers = { readonly members: readonly string[]; readonly itself: string | null };
+/** The members of a cluster by one of its hosts. */
+export type ListedMembers = {
+  readonly members: readonly string[];
+  /** The entry of this host; null if it isn't known. */
+  readonly itself: string | null;
+  /** The addresses that this host finds for the names. */
+  readonly resolved: Readonly<Record<string, string>>;
+};
 
-/** Reads the members from PEERS of a host, or else from the targets of its weave; null without both. */
+/** The addresses of the peers that a host is linked with, and that none of these entries means. */
+const unlistedLinks = (
+  { lastReport, lastReading }: HostState,
+  entries: readonly string[],
+): readonly string[] => {
+  const resolved = Object.values(lastReading?.facts.file.resolved ?? {});
+  const words = new Set(
+    [...entries, ...resolved].flatMap((entry) => [hostPart(entry), shortName(hostPart(entry))]),
+  );
+  return (lastReport?.report.connections ?? []).flatMap(({ state, address, peer }) =>
+    state === 'established' && peer && !words.has(hostPart(address)) && !words.has(shortName(peer.nickname))
+      ? hostPart(address)
+      : [],
+  );
+};
+
+/** Reads the members from the list of a host, or else from the targets of its weave, and from its links; null without any. */
 export const listedMembers = (host: HostState): ListedMembers | null => {
   const id = host.peer.address;
-  const targets = host.lastReport?.report.targets ?? [];
-  const list = host.lastReading?.facts.file.peers?.length ? host.lastReading.facts.file.peers : targets;
-  const members = [...new Set(list.map((entry) => entry.replace(/:\d+$/, '')))].sort(byNumbers);
-  if (members.length === 0) return null;
+  const { lastReport, lastReading } = host;
+  const own = peersOf(lastReading?.facts);
+  const list = (own?.length ? own : (lastReport?.report.targets ?? [])).map((entry) =>
+    entry.replace(/:\d+$/, ''),
+  );
   const hostOf = hostsByEntry([host]);
-  const itself = members.find((entry) => hostOf(entry) === id) ?? null;
+  const itself = list.find((entry) => hostOf(entry) === id) ?? null;
+  // A peer may connect from another address than the listed one, so links count only if the list is too short.
+  const isShort = (lastReport?.report.peers.length ?? 0) > new Set(list).size + (itself === null ? 1 : 0);
+  const members = [...new Set([...list, ...(isShort ? unlistedLinks(host, list) : [])])];
+  if (members.length === 0) return null;
+  const resolved = lastReading?.facts.file.resolved ?? {};
   // A running weave meets itself if it is in its own list. Otherwise the list is without its own address, which weave allows.
-  return itself === null && host.lastReport !== null
-    ? { members: [...members, id].sort(byNumbers), itself: id }
-    : { members, itself };
+  return itself === null && lastReport !== null
+    ? { members: [...members, id].sort(byNumbers), itself: id, resolved }
+    : { members: members.sort(byNumbers), itself, resolved };
 };

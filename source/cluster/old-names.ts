@@ -1,9 +1,9 @@
 import type { ClusterView } from './cluster-view.ts';
 import type { HostState } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
-import { givenName } from './own-settings.ts';
 import { type LostOwner, lostOwners, whoSees } from './owners.ts';
 import type { PeerRef } from './peer-report.ts';
+import { givenName } from './startup-settings.ts';
 
 /** A peer name that owns addresses, and that no known host has any more. */
 export type OldName = LostOwner & {

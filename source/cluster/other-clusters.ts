@@ -3,6 +3,7 @@ import type { HostState } from './host-state.ts';
 import { type HostByEntry, oncePerList } from './hosts-by-entry.ts';
 import type { PeerId } from './inventory.ts';
 import { type Group, groupsBy } from './majority.ts';
+import { peersOf } from './startup.ts';
 
 /** Hosts of the config that belong to another cluster, each with its peers there. */
 export type Elsewhere = ReadonlyMap<PeerId, readonly string[]>;
@@ -17,7 +18,8 @@ const circlesBy = (hostOf: HostByEntry) => {
     shared([...new Set(ids)].filter((one) => one !== 'localhost' && one !== '127.0.0.1'));
   const namedBy = oncePerList((list) => circle(list.map((entry) => hostOf(entry) ?? bareEntry(entry))));
   return ({ peer, lastReading, lastReport }: HostState): Circle => {
-    const named = namedBy(lastReading?.facts.file.peers ?? lastReport?.report.targets ?? []);
+    const listed = peersOf(lastReading?.facts);
+    const named = namedBy(listed?.length ? listed : (lastReport?.report.targets ?? []));
     return named.includes(peer.address) ? named : circle([peer.address, ...named]);
   };
 };

@@ -2,10 +2,10 @@ import { DEFAULT_PORT, endpointOf } from './address.ts';
 import { currentReport, type HostState, hostNow } from './host-state.ts';
 import { hostsByEntry, metItselfAt } from './hosts-by-entry.ts';
 import type { PeerId } from './inventory.ts';
-import { optionValue } from './launch-arguments.ts';
 import { memoize } from './memoize.ts';
 import { answering, lostOwners } from './owners.ts';
 import type { PeerName, PeerRef, PeerReport } from './peer-report.ts';
+import { launchOption } from './startup.ts';
 
 /** Which peer has which weave name. A wrong match is worse than none, so any doubt gives null. */
 export type PeerDirectory = {
@@ -153,7 +153,7 @@ function namesByPeers(
 /** If weave is down but SSH works: the one name that other peers know with this host name. */
 function refByHostname(host: HostState, hosts: readonly HostState[]): PeerRef | null {
   const { facts } = hostNow(host);
-  const hostname = optionValue(facts?.file.settings.PEERS, 'nickname') ?? facts?.hostname ?? '';
+  const hostname = launchOption(facts, 'nickname') ?? facts?.hostname ?? '';
   if (hostname === '') return null;
   const names = new Set<PeerName>();
   for (const report of hosts.map(currentReport)) {

@@ -1,19 +1,14 @@
-import { BYTE_ORDER_MARK } from '../text/bytes.ts';
 import { clean } from '../text/clean.ts';
 import { jsonIn } from '../text/json.ts';
-import { Secret, withoutSecrets } from '../text/secret.ts';
-import { obstacleIn, parseEnvironmentFile } from './environment-file.ts';
-import {
-  type ContainerFacts,
-  type FileFlaw,
-  type FileState,
-  type HostFacts,
-  hasByteOrderMark,
-  type Mark,
-  type Reach,
-  type StartFacts,
-  type UnitFacts,
-  type UnitFile,
+import { withoutSecrets } from '../text/secret.ts';
+import type {
+  ContainerFacts,
+  HostFacts,
+  Mark,
+  Reach,
+  StartFacts,
+  UnitFacts,
+  UnitFile,
 } from './host-facts.ts';
 import {
   Fields,
@@ -27,8 +22,8 @@ import {
   wholeNumber,
   yesNo,
 } from './host-fields.ts';
-import { asWritten, optionsIn } from './launch-arguments.ts';
 import { MARK_ROWS } from './limits.ts';
+import { readSetup, withListFile } from './read-setup.ts';
 import { readMark } from './removed.ts';
 import { readUpgradeFacts } from './upgrade-facts.ts';
 
@@ -80,13 +75,6 @@ const readClock = (fields: Fields): Known<number> => {
   return seconds === null ? unknown('date did not say a time') : known(seconds * 1000 + 500);
 };
 
-const readFlaws = (fields: Fields): readonly FileFlaw[] =>
-  fields.all('file-flaw').flatMap((text) => {
-    const [, kind, line, variable = ''] =
-      /^(byte-order-mark|continued-comment|not-utf-8) (\d{1,5})(?: (\w{1,80}))?$/.exec(text) ?? [];
-    return kind === undefined ? [] : { kind: kind as FileFlaw['kind'], line: Number(line), variable };
-  });
-
 const readStart = (fields: Fields): StartFacts => {
   const [, version, oldestApi] = /^(\S{1,40}) (\d\.\d{1,3})$/.exec(fields.first('docker') ?? '') ?? [];
   const docker = version && oldestApi ? { version: clean(version), oldestApi } : null;
@@ -102,49 +90,6 @@ const readStart = (fields: Fields): StartFacts => {
     missingScript: cleaned('script-missing')[0] ?? null,
     images: fields.first('images-known') ? cleaned('image') : null,
     disk: freeKib === null ? null : { folder: clean(folder, 300), freeKib },
-    environmentFiles: cleaned('unit-reads')
-      .map(pair)
-      .map(([kind, path]) => ({ path, setsPeers: kind === 'peers', isMissing: kind === 'missing' })),
-  };
-};
-
-const readFile = (fields: Fields, path: string): FileState => {
-  const forChange = fields.first('file-path');
-  const digest = sha256(fields.first('file-digest'));
-  const flaws = readFlaws(fields);
-  const whole = digest === null ? null : fields.content('file-content');
-  const content =
-    whole && hasByteOrderMark({ flaws }) ? new Secret(whole.reveal().replace(BYTE_ORDER_MARK, '')) : whole;
-  const lines = forChange === undefined || content !== null ? fields.all('environment') : [];
-  const { peers, entries } = parseEnvironmentFile(lines.map((line) => `${line}\n`).join(''));
-  const listed = peers?.map((peer) => clean(peer, 300)) ?? null;
-  const mode = fields.first('file-mode');
-  return {
-    path: clean(forChange ?? path, 300),
-    state: lines.length > 0 ? 'there' : fields.why('environment') === 'missing' ? 'missing' : 'unreadable',
-    peers: listed,
-    settings: Object.fromEntries(
-      entries.map(({ name, value }) => [
-        clean(name, 300),
-        name === 'PEERS' ? clean(asWritten(optionsIn(value)), 2_000) : clean(value, 300),
-      ]),
-    ),
-    hidden: Object.fromEntries(
-      fields
-        .all('environment-secret')
-        .map(pair)
-        .filter(([name, digest]) => /^\w+$/.test(name) && sha256(digest)),
-    ),
-    flaws,
-    unresolved: fields.all('unresolved').filter((name) => listed?.includes(name)),
-    resolved: Object.fromEntries(fields.all('resolved').map((line) => pair(clean(line, 600)))),
-    passwordDigest: sha256(fields.first('password-digest')),
-    runningPasswordDigest: sha256(fields.first('running-password-digest')),
-    content,
-    digest: content && digest,
-    mode: mode ? clean(mode, 20) : null,
-    writable: fields.first('file-writable') === 'yes',
-    obstacle: content && obstacleIn(content.reveal()),
   };
 };
 
@@ -152,10 +97,7 @@ const readUnitFile = (fields: Fields): UnitFile => ({
   path: clean(fields.first('unit-path') ?? '', 300),
   content: fields.content('unit-content'),
   digest: sha256(fields.first('unit-file-digest')),
-  dropIns: fields
-    .all('unit-drop-in')
-    .map(pair)
-    .map(([digest, name]) => ({ name: clean(name, 200), digest: sha256(digest) })),
+  mode: clean(fields.first('unit-mode') ?? '', 20) || null,
   unread: yesNo(fields.first('unit-reload')),
 });
 
@@ -212,7 +154,9 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
   if (begin < 0)
     return { kind: 'garbled', began: false, why: 'this is not the output of the probe', excerpt };
   if (end < begin) return { kind: 'garbled', began: true, why: 'the output of the probe was cut', excerpt };
-  const fields = new Fields(lines.slice(begin + 1, end));
+  const said = lines.slice(begin + 1, end);
+  const fields = new Fields(said);
+  const { file, setup } = readSetup(said, fields, environmentFile);
   const version = fields.text('script-version');
   const facts: HostFacts = {
     hostname: clean(fields.first('hostname') ?? '', 300),
@@ -226,7 +170,13 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
     unit: readUnit(fields),
     container: readContainer(fields),
     scriptVersion: version.known ? known(version.value.replace(/^(["'])(.*)\1$/, '$2')) : version,
-    file: readFile(fields, environmentFile),
+    file: {
+      ...file,
+      unresolved: fields.all('unresolved').map((name) => clean(name, 300)),
+      resolved: Object.fromEntries(fields.all('resolved').map((line) => pair(clean(line, 600)))),
+      runningPasswordDigest: sha256(fields.first('running-password-digest')),
+    },
+    ...(setup && { setup }),
     tools: fields.all('tool').map((tool) => clean(tool, 40)),
     reclaimed: readMarks(fields),
     leftovers: {
@@ -249,5 +199,5 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
     dockerUpdate: /^(?:\d+:)?(\d{1,3}(?:\.\d{1,3}){1,2})/.exec(fields.first('docker-update') ?? '')?.[1],
     running: yesNo(fields.first('running')),
   };
-  return { kind: 'facts', facts };
+  return { kind: 'facts', facts: withListFile(facts) };
 };

@@ -1,6 +1,6 @@
 import { URL_ACCOUNT } from '../text/secret.ts';
 import { parseEnvironmentFile } from './environment-file.ts';
-import { mayHoldPassword } from './launch-arguments.ts';
+import { hasUnknownOption, mayHoldPassword, withoutPassword } from './launch-arguments.ts';
 import { SECRET_TEXT, SHOWN_VARIABLE } from './readable-variables.ts';
 
 /** Shown in place of a value that may be secret. */
@@ -19,12 +19,16 @@ const shownVariable = new RegExp(SHOWN_VARIABLE);
 const secretText = new RegExp(SECRET_TEXT);
 
 /** Hides a value that may be secret, and keeps the number of lines. */
-const shownAssignment = (text: string): string => {
+const shownAssignment = (text: string, list: string | null, isHarmless: boolean): string => {
   const at = text.indexOf('=');
   const [key, raw] = [text.slice(0, at), text.slice(at + 1)];
   const name = key.trim().toUpperCase();
   const hide =
-    name === 'PEERS' ? mayHoldPassword(raw) : !shownVariable.test(name) || secretText.test(raw.toLowerCase());
+    list === null
+      ? !(isHarmless || shownVariable.test(name)) || secretText.test(raw.toLowerCase())
+      : mayHoldPassword(raw);
+  const isKnown = list !== null && !raw.includes('\n') && !hasUnknownOption(list) && !/\\|'/.test(list);
+  if (hide && isKnown) return `${key}="${withoutPassword(list, BLANK)}"`;
   const value = raw.trim().replace(/^"([^"\\]*)"$|^'([^']*)'$/, '$1$2');
   if (!hide || value === '') return text;
   return `${key}="${BLANK}${'\n'.repeat(raw.split('\n').length - 1)}"`;
@@ -33,8 +37,14 @@ const shownAssignment = (text: string): string => {
 /** Comments are hidden: one may hold an old password. */
 const shownComment = (text: string): string => text.replace(/^(\s*[#;])\s*\S.*$/s, `$1 ${BLANK}`);
 
+/** The variables that the unit passes to weave: as arguments, and as the value of a harmless option. */
+export type PassedVariables = { readonly holders: readonly string[]; readonly values: readonly string[] };
+
 /** Splits an environment file into parts and hides its secrets. */
-export const environmentParts = (text: string): readonly FilePart[] => {
+export const environmentParts = (
+  text: string,
+  { holders, values }: PassedVariables = { holders: ['PEERS'], values: [] },
+): readonly FilePart[] => {
   const { lines, entries } = parseEnvironmentFile(text);
   const parts: FilePart[] = [];
   for (let at = 0; at < lines.length; at += 1) {
@@ -49,7 +59,15 @@ export const environmentParts = (text: string): readonly FilePart[] => {
     parts.push({
       text: part,
       shown:
-        entry !== undefined ? shownAssignment(part) : isUnparsable ? '(unparsable line)' : shownComment(part),
+        entry !== undefined
+          ? shownAssignment(
+              part,
+              holders.includes(entry.name) ? entry.value : null,
+              values.includes(entry.name),
+            )
+          : isUnparsable
+            ? '(unparsable line)'
+            : shownComment(part),
       sets: entry?.name ?? (isUnparsable ? 'an unparsable line' : null),
     });
     at = last;

@@ -1,5 +1,4 @@
 import { clean } from '../text/clean.ts';
-import { listIn } from './environment-file.ts';
 import type { Mark } from './host-facts.ts';
 import type { HostState } from './host-state.ts';
 import type { HostByEntry } from './hosts-by-entry.ts';
@@ -8,6 +7,7 @@ import { majorityOf } from './majority.ts';
 import { agreementOf, answering, type Reported } from './owners.ts';
 import { sees } from './peer-report.ts';
 import { runsWeave } from './peer-state.ts';
+import { peersOf } from './startup.ts';
 
 /** The address in the mark of an old peer name. With its former address, the host that has it now would count as stale. */
 export const NO_HOST = 'no-host.invalid';
@@ -63,12 +63,12 @@ const marksIn = (reading: HostState['reading']): readonly Mark[] | null =>
  * hosts decide.
  */
 const addedAgain = (hosts: readonly HostState[], address: PeerId, hostOf: HostByEntry): boolean => {
-  const listing = hosts.filter(({ lastReading }) => listIn(lastReading?.facts.file)?.length !== 0);
+  const listing = hosts.filter(({ lastReading }) => peersOf(lastReading?.facts)?.length !== 0);
   const accepting = hosts.filter(
     ({ peer, lastReading }) =>
       peer.address !== address &&
       marksIn(lastReading)?.every((mark) => mark.address !== address) &&
-      lastReading?.facts.file.peers?.some((entry) => hostOf(entry) === address),
+      peersOf(lastReading?.facts)?.some((entry) => hostOf(entry) === address),
   );
   return accepting.length >= majorityOf(listing.length);
 };

@@ -2,9 +2,9 @@ import { names } from '../text/words.ts';
 import { overlaps } from './address.ts';
 import type { FileFlaw, HostFacts } from './host-facts.ts';
 import type { PeerId } from './inventory.ts';
-import { optionValue } from './launch-arguments.ts';
 import { groupsBy } from './majority.ts';
 import { isBefore, isVersion, NEWER_API_SINCE } from './release.ts';
+import { launchOption, startupOf, variable } from './startup.ts';
 
 /** Why weave won't start on a host, or not as its files say. Findings and checks both tell it. */
 export type Obstacle = {
@@ -30,10 +30,6 @@ type Weighed = (because: Obstacle['because'], remedy: string) => Obstacle;
 
 export const fatal: Weighed = (because, remedy) => ({ because, remedy, weight: 'fatal' });
 export const doubt: Weighed = (because, remedy) => ({ because, remedy, weight: 'doubt' });
-
-/** The environment file wins over the unit. */
-export const variable = ({ file, start }: HostFacts, name: string): string | null =>
-  file.settings[name] || start.unitVariables[name] || null;
 
 /** The tag of the images that the next start uses. */
 export const nextVersion = (facts: HostFacts): string | null =>
@@ -92,11 +88,9 @@ export const dockerUpgradeWarning = (versions: readonly string[]): string | null
 export const DEFAULT_RANGE = '10.32.0.0/12';
 
 /** `weave launch` refuses an overlap with its default range, and only warns of one with a given range. */
-export const routeObstacle = (
-  { routes, file, start }: HostFacts,
-  running: string | null,
-): Obstacle | null => {
-  const option = optionValue(file.settings.PEERS, 'ipalloc-range');
+export const routeObstacle = (facts: HostFacts, running: string | null): Obstacle | null => {
+  const { routes, file, start } = facts;
+  const option = launchOption(facts, 'ipalloc-range');
   const range = option ?? running ?? DEFAULT_RANGE;
   const taken = routes.known ? routes.value.filter((route) => overlaps(route, range)) : [];
   if (taken.length === 0) return null;
@@ -128,29 +122,36 @@ const FLAWS: Readonly<Record<FileFlaw['kind'], readonly [what: string, remedy: s
   'not-utf-8': ['is not UTF-8, so systemd drops the whole file', 'Save it as UTF-8.'],
 };
 
-const lostBy = ({ variable }: FileFlaw): string => variable || 'PEERS';
-const keepsApart = (flaw: FileFlaw): boolean =>
-  ['PEERS', 'WEAVE_PASSWORD', 'WEAVE_PORT'].includes(lostBy(flaw));
-
-export const fileObstacle = ({ file, start: { systemd } }: HostFacts): Obstacle | null => {
-  const flaws = file.flaws.filter(
-    ({ kind }) => kind !== 'continued-comment' || (systemd ?? 0) < COMMENTS_END_SINCE,
+export const fileObstacle = (facts: HostFacts): Obstacle | null => {
+  const list = facts.file.variable;
+  const flaws = [...new Set([facts.file, ...startupOf(facts).files])].flatMap((file) =>
+    file.flaws
+      .filter(({ kind }) => kind !== 'continued-comment' || (facts.start.systemd ?? 0) < COMMENTS_END_SINCE)
+      .map((flaw) => ({
+        ...flaw,
+        path: file.path,
+        lost: flaw.variable || (file === facts.file ? list : 'its settings'),
+      })),
   );
+  const keepsApart = ({ lost }: { readonly lost: string }) =>
+    [list, 'WEAVE_PASSWORD', 'WEAVE_PORT'].includes(lost);
   const flaw = flaws.find(keepsApart) ?? flaws[0];
   if (flaw === undefined) return null;
   const [what, remedy] = FLAWS[flaw.kind];
-  const result = lostBy(flaw) === 'PEERS' ? ', as a cluster of its own' : '';
+  const result = flaw.lost === list ? ', as a cluster of its own' : '';
   return (keepsApart(flaw) ? fatal : doubt)(
     (on) =>
-      `Line ${flaw.line} of ${file.path} on ${on} ${what}. Weave would start without ${lostBy(flaw)}${result}.`,
+      `Line ${flaw.line} of ${flaw.path} on ${on} ${what}. Weave would start without ${flaw.lost}${result}.`,
     remedy,
   );
 };
 
-/** A host as it will be with a copy of another's environment file. A copy has no byte order mark. */
-export const withFileOf = (own: HostFacts, { file, start }: HostFacts): HostFacts => ({
+/** A host as it will be with a copy of another's unit and files. A copy has no byte order mark. */
+export const withFileOf = (own: HostFacts, { file, start, setup, unitFile }: HostFacts): HostFacts => ({
   ...own,
   file: { ...file, flaws: file.flaws.filter(({ kind }) => kind !== 'byte-order-mark') },
+  setup,
+  unitFile,
   start: { ...own.start, isApiPassed: start.isApiPassed, isRangeGiven: start.isRangeGiven },
 });
 

@@ -3,6 +3,7 @@ import type { PeerId } from './inventory.ts';
 import { memoize } from './memoize.ts';
 import type { PeerReport } from './peer-report.ts';
 import { isRunning } from './peer-state.ts';
+import { startupOf } from './startup.ts';
 
 /** Drops answers that may be of something else. `duplicates`: hosts of the config that are one machine. */
 export const trustedHosts = (
@@ -25,9 +26,12 @@ function withoutImpostor(state: HostState): HostState {
   const { poll, reading, since } = state;
   if (poll?.kind !== 'report' || !reading) return state;
   const host = hostNow(state);
-  const runs = host.container
-    ? isRunning(host)
-    : host.unit?.active !== 'inactive' && host.unit?.active !== 'failed';
+  const { facts, container, unit } = host;
+  // Kubernetes and the plugin have no container of that name.
+  if (facts?.setup?.platform && facts.setup.platform !== 'no-systemd') return state;
+  // Docker may run weave without an active unit.
+  const needsUnit = facts !== null && unit?.load === 'loaded' && startupOf(facts).mode !== 'ended';
+  const runs = container ? isRunning(host) : !needsUnit || !['inactive', 'failed'].includes(unit.active);
   if (runs || reading.at < Math.min(since ?? poll.at, poll.at - poll.took)) return state;
   const why = 'weave is stopped there, something else answers on its port';
   return { ...state, poll: { kind: 'garbled', at: poll.at, via: poll.via, why }, lastReport: null };

@@ -1,8 +1,7 @@
 import { DEFAULT_PORT } from './address.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { PeerId } from './inventory.ts';
-import { optionValue } from './launch-arguments.ts';
-import { variable } from './start-obstacles.ts';
+import { launchOption, variable } from './startup.ts';
 
 type View = Pick<ClusterView, 'peers'> | undefined;
 
@@ -10,7 +9,7 @@ type View = Pick<ClusterView, 'peers'> | undefined;
 export const portOf = (view: View, ...ids: readonly PeerId[]): number =>
   (view?.peers ?? [])
     .flatMap(({ id, host }) => (ids.includes(id) && host.lastReading ? host.lastReading.facts : []))
-    .map((facts) => Number(optionValue(facts.file.settings.PEERS, 'port') ?? variable(facts, 'WEAVE_PORT')))
+    .map((facts) => Number(launchOption(facts, 'port') ?? variable(facts, 'WEAVE_PORT')))
     .find((port) => Number.isInteger(port) && port > 0 && port < 65_536) ?? DEFAULT_PORT;
 
 /** New hosts get the file of the first member; without members, that of one of them. */

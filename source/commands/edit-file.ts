@@ -58,6 +58,7 @@ ${DIGEST}look() {
   new=$dir/.\${real##*/}.weave-console-$id
   kept=$real.weave-console-$id
   [ -n "$(digest </dev/null)" ] || refuse ${editExit.noTool} no-tool "This host has no sha256sum, openssl or shasum, without which a file can't be replaced safely."
+  [ "$base" != missing ] || [ -z "$mode" ] || (umask 022; mkdir -p -- "$dir") 2>/dev/null
   [ -d "$dir" ] || refuse ${editExit.noFolder} no-folder "The folder $dir is not there."
   unchanged || refuse ${editExit.changed} changed "$file is not what it was when it was looked at: look again."
 }
@@ -126,7 +127,7 @@ const WRITE_SCRIPT = `file=$1 id=$2 mode=$3
 ${EDIT_COMMON}${READ_BASE}${READ_SIZE}${WRITE_INPUT}`;
 
 /** Renames the file. Arguments: file, id. Standard input: base. */
-const RETIRE_SCRIPT = `file=$1 id=$2
+const RETIRE_SCRIPT = `file=$1 id=$2 mode=
 ${EDIT_COMMON}${READ_BASE}exec </dev/null
 look
 if [ "$base" = missing ]; then printf '${EDIT_WORD} done\\n'; exit 0; fi
@@ -144,11 +145,11 @@ done
 `;
 
 /**
- * Arguments: unit, id. Standard input: base, the number of bytes on a line, then the content. Writes only units in the
+ * Arguments: unit, id, mode of a new file. Standard input: base, the number of bytes on a line, then the content. Writes only units in the
  * administrator's folder, never those of a package. Then it reloads systemd, which doesn't affect a running weave.
  * If `$base` is `missing` but there is a new unit, the reload lets the next reading find it.
  */
-const WRITE_UNIT_SCRIPT = `unit=$1 id=$2 mode=644 file=
+const WRITE_UNIT_SCRIPT = `unit=$1 id=$2 mode=$3 file=
 ${EDIT_COMMON}${READ_BASE}${READ_SIZE}if [ "$base" = missing ]; then
 ${ADMINS_UNIT}  [ ! -e "$file" ] || systemctl daemon-reload </dev/null
 else
@@ -165,20 +166,49 @@ const edit = (name: string, script: string, args: readonly string[], base: strin
   return changes(name, script, args, 60_000, { input });
 };
 
-/** Replaces the environment file. `mode` is for a new file. */
+type WithFile = Pick<InventoryPeer, 'environmentFile'>;
+
+/** The modes that a new file can get. */
+export type FileMode = '600' | '640' | '644';
+
+/** Replaces an environment file. `mode` is for a new file. */
 export const writeEnvironmentFile = (
+  { environmentFile: path }: WithFile,
+  base: string,
+  id: string,
+  text: Secret,
+  mode: FileMode = '600',
+): Command<'changes'> => edit('write-environment', WRITE_SCRIPT, [path, runId(id), mode], base, text);
+
+/** Renames the environment file of a removed host, so that weave doesn't start with it. */
+export const retireEnvironmentFile = (
+  { environmentFile: path }: WithFile,
+  base: string,
+  id: string,
+): Command<'changes'> => edit('retire-environment', RETIRE_SCRIPT, [path, runId(id)], base);
+
+/** Replaces the unit file and reloads systemd. */
+export const writeUnit = (
   peer: InventoryPeer,
   base: string,
   id: string,
   text: Secret,
-  mode: '600' | '640' | '644' = '600',
+  mode: FileMode = '644',
 ): Command<'changes'> =>
-  edit('write-environment', WRITE_SCRIPT, [peer.environmentFile, runId(id), mode], base, text);
+  edit('write-unit', WRITE_UNIT_SCRIPT, [unitName(peer.unit), runId(id), mode], base, text);
 
-/** Renames the environment file of a removed host, so that weave doesn't start with it. */
-export const retireEnvironmentFile = (peer: InventoryPeer, base: string, id: string): Command<'changes'> =>
-  edit('retire-environment', RETIRE_SCRIPT, [peer.environmentFile, runId(id)], base);
-
-/** Replaces the unit file and reloads systemd. */
-export const writeUnit = (peer: InventoryPeer, base: string, id: string, text: Secret): Command<'changes'> =>
-  edit('write-unit', WRITE_UNIT_SCRIPT, [unitName(peer.unit), runId(id)], base, text);
+/** Replaces another file of systemd, such as a drop-in, and reloads systemd. */
+export const writeUnitPart = (
+  path: string,
+  base: string,
+  id: string,
+  text: Secret,
+  mode: FileMode,
+): Command<'changes'> =>
+  edit(
+    'write-unit-part',
+    `${WRITE_SCRIPT}exec systemctl daemon-reload </dev/null\n`,
+    [path, runId(id), mode],
+    base,
+    text,
+  );

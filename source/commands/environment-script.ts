@@ -1,4 +1,5 @@
-import { SECRET_TEXT, SHOWN_OPTION, SHOWN_VARIABLE } from '../cluster/readable-variables.ts';
+import { SECRET_TEXT, SHOWN_VARIABLE } from '../cluster/readable-variables.ts';
+import { awkProgram, LAUNCH_ARGUMENTS } from './launch-arguments-script.ts';
 
 /** A character of more than one byte in UTF-8, for awk. */
 const WIDE_CHARACTER =
@@ -10,42 +11,20 @@ const WIDE_CHARACTER =
 /**
  * awk program that parses an environment file like systemd (`src/basic/env-file.c`) and removes everything that may be secret:
  * - the text of comments and of lines that can't be parsed,
- * - the values of variables, except those in `SHOWN_VARIABLE`,
- * - the arguments of launch options, except those in `SHOWN_OPTION`.
+ * - the values of variables, except those in `SHOWN_VARIABLE` and in `values`,
+ * - in PEERS and the variables in `lists`: the values of launch options, except those in `SHOWN_OPTION`.
  *
  * Prints `peers LIST`, then `secret NAME VALUE` for each removed value, `flaw KIND LINE NAME` for each `FileFlaw`, then the
  * remaining text as fields. The host itself replaces the secrets by digests. Runs on mawk, gawk and busybox awk.
  */
-const CUT_ENVIRONMENT = String.raw`
-function odd(word) { return word ~ /^-/ && word !~ /${SHOWN_OPTION}/ }
-function listed(list,  at, ch, quoted, plain, n, i, word, hide, out) {
-  for (at = 1; at <= length(list); at++) {
-    ch = substr(list, at, 1)
-    if (ch == "\\") continue
-    if (quoted == "" && (ch == "\"" || ch == "\047")) quoted = ch
-    else if (quoted != "" && ch == quoted) quoted = ""
-    else plain = plain (quoted != "" && ch ~ /[ \t\n\r]/ ? "\001" : ch)
-  }
-  gsub(/[ \t\n\r]+/, " ", plain); gsub(/["\047]/, "", plain)
-  n = split(plain, word, " ")
-  for (i = 1; i <= n; i++) {
-    if (hide) { word[i] = "(removed)"; hide = 0 }
-    else if (odd(word[i]) && sub(/[=:].*/, "=(removed)", word[i]) == 0) {
-      if (word[i] ~ /^-[^-]./) word[i] = substr(word[i], 1, 2) "(removed)"
-      else hide = 1
-    }
-    out = out (i > 1 ? " " : "") word[i]
-  }
-  gsub("\001", " ", out)
-  return out ~ /:\/\/[^ ]*@/ ? "" : out
-}
+const CUT_ENVIRONMENT = String.raw`${LAUNCH_ARGUMENTS}
 function flush(  name, bytes) {
   name = toupper(key); sub(/[ \t]+$/, "", name); sub(/[ \t]+$/, "", value)
   bytes = key "=" value; gsub("${WIDE_CHARACTER}", "", bytes)
   if (bytes ~ "[\200-\377]") print "flaw not-utf-8 " began
   if (name ~ /^[A-Z_][A-Z0-9_]*$/) lost[name] = hidden
-  if (name == "PEERS") { peers = listed(value); raw = "\"" peers "\"" }
-  else if (name !~ /${SHOWN_VARIABLE}/ || tolower(value) ~ /${SECRET_TEXT}/) {
+  if (is_list(name, value, index(lists " ", " " name " "))) { value = listed(value); peers[name] = value; raw = "\"" value "\"" }
+  else if ((name !~ /${SHOWN_VARIABLE}/ && !index(values " ", " " name " ")) || tolower(value) ~ /${SECRET_TEXT}/) {
     if (value != "") raw = "(removed)"
     gsub(/\n/, "\\n", value)
     if (name ~ /^[A-Z_][A-Z0-9_]*$/) { if (!(name in secret)) names[++count] = name; secret[name] = value }
@@ -91,7 +70,7 @@ END {
   }
   if (state == "key") shown = shown "(unparsable line)\n"
   else if (state != "prekey" && state != "comment") flush()
-  print "peers " peers
+  for (variable in peers) print "peers " peers[variable]
   for (variable in lost) if (lost[variable] != "") print "flaw " lost[variable] " " variable
   for (i = 1; i <= count; i++) print "secret " names[i] " " secret[names[i]]
   sub(/\n+$/, "", shown)
@@ -99,55 +78,81 @@ END {
   for (i = 1; i <= (n ? n : 1); i++) print "= environment " line[i]
 }`;
 
-/** Part of `HOST_SCRIPT`: reads the environment file. A file that isn't ASCII travels as hex, so that no byte is lost. */
-export const ENVIRONMENT = `running_password() {
-  running || return
-  case $runs_with in *"$nl- --password"* | *"$nl- -password"*) return ;; esac
-  runs=
-  IFS=$nl
-  for l in $runs_with; do case $l in WEAVE_PASSWORD=*) runs=\${l#*=}; break ;; esac; done
-  unset IFS
-  while :; do case $runs in *' ' | *'\t') runs=\${runs%?} ;; *) break ;; esac; done
-  [ -n "$runs" ] || return
-  [ "$runs" = "$value" ] || digest "$runs"
-  is running-password-digest "$d"
+/**
+ * Part of `HOST_SCRIPT`: reads the environment files of the unit, and the one of the config. Each begins with a field `file`.
+ * A file that isn't ASCII travels as hex, so that no byte is lost. `hide_value FIELD 'NAME VALUE'` prints the digest of a secret.
+ */
+export const ENVIRONMENT = `hide_value() {
+  name=\${2%% *} value=\${2#* }
+  case $name in WEAVE_PASSWORD | --password) password=$value ;; esac
+  case $2 in 'WEAVE_DOCKER_ARGS '*DOCKER_API_VERSION*) is api-passed yes ;; esac
+  [ -n "$salt" ] && [ -n "$value" ] || return 0
+  digest "$value"
+  is "$1" "$name $d"
 }
-environment() {
-  real=$envfile peers=
+environments() {
+  wanted=
+  IFS=$nl
+  for l in $show; do
+    case $l in EnvironmentFile*=/*) l=\${l#*=} ;; *) continue ;; esac
+    set +f
+    for file in \${l% (*}; do case $file in *[*?]*) ;; *) wanted=$wanted$file$nl ;; esac; done
+    set -f
+  done
+  [ -z "$find_file" ] || envfile=$base\${envfile#"$base"}
+  [ -n "$find_file" ] && [ -n "$wanted" ] && [ -z "$deep" ] || wanted=$wanted$envfile$nl
+  [ -n "$find_file" ] || is configured-file "$envfile"
+  done=$nl
+  for file in $wanted$more_files; do
+    unset IFS
+    case $file in \\?*) file=$base\${file#?} ;; esac
+    case $done in *"$nl$file$nl"*) continue ;; esac
+    done=$done$file$nl
+    environment "$file"
+  done
+  unset IFS
+  is file end
+}
+open_file() {
+  real=$2
+  is file "$1 $2"
   if [ -n "$deep" ]; then
-    real=$($root readlink -f -- "$envfile")
-    [ -n "$real" ] || real=$envfile
+    real=$($root readlink -f -- "$2")
+    [ -n "$real" ] || real=$2
     is file-path "$real"
   fi
   there "$real"
   case $? in
-  1) no environment missing; [ -z "$deep" ] || ! $root test -w "\${real%/*}/" || is file-writable yes; return ;;
-  2) no environment unreadable; return ;;
+  1)
+    no environment missing
+    [ -n "$deep" ] || return 1
+    d=\${real%/*}
+    while [ -n "$d" ] && ! $root test -e "$d"; do d=\${d%/*}; done
+    ! $root test -w "$d/" || is file-writable yes
+    return 1 ;;
+  2) no environment unreadable; return 1 ;;
   esac
-  text=$($root test -f "$real" && $root head -c 65537 -- "$real" && printf .)
+  content=$($root test -f "$real" && $root head -c 65537 -- "$real" && printf .)
   [ -z "$deep" ] || whole_file
-  has awk && [ -n "$text" ] && [ \${#text} -le 65537 ] &&
-    text=$(printf %s "\${text%.}" | awk '${CUT_ENVIRONMENT.replaceAll("'", `'\\''`)}') || { no environment unreadable; return; }
+  return 0
+}
+environment() {
+  open_file environment "$1" || return
+  case $nl$show in *"=$1 ("* | *'*'*) own_settings=$own_settings\${content%.}$nl ;; *) [ -n "$find_file" ] || own_settings=$own_settings\${content%.}$nl ;; esac
+  has awk && [ -n "$content" ] && [ \${#content} -le 65537 ] &&
+    content=$(printf %s "\${content%.}" | awk -v lists="$lists" -v values="$values" ${awkProgram(CUT_ENVIRONMENT)}) ||
+    { no environment unreadable; return; }
   IFS=$nl
-  for line in $text; do
+  for line in $content; do
     unset IFS
     case $line in
-    'peers '*) peers=\${line#* } ;;
+    'peers '*) peers="$peers \${line#* }" ;;
     'flaw '*) is file-flaw "\${line#* }"; flawed=yes ;;
-    'secret '*)
-      launch_hints "$line"
-      case $line in 'secret WEAVE_PASSWORD '*) password=\${line#* * } ;; esac
-      [ -n "$salt" ] || continue
-      line=\${line#* }
-      name=\${line%% *} value=\${line#* }
-      digest "$value"
-      [ -z "$value" ] || is environment-secret "$name $d"
-      [ "$name" != WEAVE_PASSWORD ] || { is password-digest "$d"; running_password; } ;;
+    'secret '*) hide_value environment-secret "\${line#* }" ;;
     *) printf '%s\\n' "$line" ;;
     esac
   done
   unset IFS
-  resolve_list "$peers"
 }
 whole() {
   case $2 in *[![:print:][:space:]]*) hex=$(printf %s "$2" | od -An -v -tx1) && is "$1-hex" "$hex" && return ;; esac
@@ -157,22 +162,10 @@ whole_file() {
   mode=$($root stat -c %a -- "$real") && is file-mode "$mode"
   if $root test -w "$real" && $root test -w "\${real%/*}/"; then is file-writable yes; fi
   digest_of "$real"
-  said=$(printf %s "\${text%.}" | $sum)
+  said=$(printf %s "\${content%.}" | $sum)
   # Other bytes: it is too long, holds NUL, or was changed a moment ago.
-  [ -n "$d" ] && [ -n "$text" ] && [ "\${said%% *}" = "$d" ] || return
+  [ -n "$d" ] && [ -n "$content" ] && [ "\${said%% *}" = "$d" ] || return
   is file-digest "$d"
-  whole file-content "$text"
-}
-`;
-
-/** They choose the script's image, and how it talks to Docker and the firewall. */
-const NAMES = 'DOCKERHUB_USER|WEAVE_VERSION|WEAVE_PORT|DOCKER_API_VERSION|IPTABLES_BACKEND';
-
-/**
- * `weave_settings` turns an environment file on its input into words for `env` or `export`. The unit gives these variables to the
- * weave script, but a login doesn't: a host with images from its own registry would pull others. Only plain values are taken.
- */
-export const WEAVE_SETTINGS = String.raw`weave_settings() {
-  LC_ALL=C sed -n -E "s#^[[:space:]]*(${NAMES})[[:space:]]*=[[:space:]]*[\"']?([A-Za-z0-9][A-Za-z0-9._:/-]*)?[\"']?[[:space:]]*\$#\1=\2#p"
+  whole file-content "$content"
 }
 `;

@@ -1,27 +1,26 @@
 import { HOST_BEGIN, HOST_END } from '../cluster/host-fields.ts';
-import { ENVIRONMENT, WEAVE_SETTINGS } from './environment-script.ts';
+import { CONTAINER } from './container-script.ts';
+import { ENVIRONMENT } from './environment-script.ts';
 import { REACH, RESOLVE } from './network-script.ts';
 import { START } from './start-script.ts';
-
-/**
- * `docker inspect -f`: state and restart policy, then a line for each argument and variable. One call, because docker starts slowly.
- * Without `--type`, a missing container makes Docker wait for the plugin of a stopped weave.
- */
-export const CONTAINER_FORMAT =
-  '{{json .State}} {{json .HostConfig.RestartPolicy}}{{println}}{{range .Args}}{{println "-" .}}{{end}}{{range .Config.Env}}{{println .}}{{end}}';
+import { UNIT_ENVIRONMENT } from './unit-environment.ts';
+import { UNIT } from './unit-script.ts';
 
 /**
  * Reads the facts of a host. POSIX sh for dash, bash and busybox; changes nothing.
  *
  * Arguments: unit, environment file, weave script, machine id file, boot id file, `sudo` or `no-sudo`, state folder, salt.
+ * With `?` in front, each of the first three is only what to expect: the script looks what the host really has.
  *
  * Output: `= FIELD TEXT`, or `! FIELD REASON` if a fact is unknown. Every line of remote content gets its `= FIELD ` here, so it
  * can't pass for another field. Secrets are replaced by salted digests, which are enough to compare hosts. Without a salt there
  * are none. Some facts are only read if weave doesn't run.
  *
- * A ninth argument also reads what a change needs: both files as they are, and leftovers. `attached` in it adds the containers on
- * the weave network, `starts` the images and the disk. For `upgrade` and `packages` see `upgrade-script.ts`.
- * Then follow triples of ADDRESS HOST PORT: does HOST resolve there, and does PORT accept a TCP connection?
+ * A ninth argument also reads what a change needs: the files as they are, and leftovers. `attached` in it adds the containers on
+ * the weave network, `starts` the images and the disk, `launch` the arguments of the running weave with their secrets.
+ * For `upgrade` and `packages` see `upgrade-script.ts`.
+ * Then follow pairs: `--environment PATH` and `--unit-file PATH` read one more file, `--needs NAME` looks for a path or a unit.
+ * Last come triples of ADDRESS HOST PORT: does HOST resolve there, and does PORT accept a TCP connection?
  * With `-` as PORT only the name is checked.
  *
  * This runs on every host all the time, and starting a program is the expensive part. So the shell itself cuts text, and each
@@ -29,6 +28,9 @@ export const CONTAINER_FORMAT =
  */
 export const HOST_SCRIPT = `unit=$1 envfile=$2 weave=$3 machine=$4 boot=$5 sudo=$6 kept=$7 salt=$8 deep=$9
 [ $# -lt 9 ] || shift 9
+case $unit in \\?*) unit=\${unit#?} find_unit=yes ;; *) find_unit= ;; esac
+case $envfile in \\?*) envfile=\${envfile#?} find_file=yes ;; *) find_file= ;; esac
+case $weave in \\?*) weave=\${weave#?} find_script=yes ;; *) find_script= ;; esac
 case $deep in *starts*) starts=yes ;; *) starts= ;; esac
 PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 LC_ALL=C
@@ -52,7 +54,14 @@ clock() {
   case $t in *[!0-9]* | '') t= ;; esac
   if [ \${#t} -ge 13 ]; then is clock-ms "$t"; else is clock-s "$(date +%s)"; fi
 }
-root=
+root= base= folders= show= text= lists= values= peers= password= own_settings= more_files= unit_files= needs= launches=
+while :; do
+  case $1 in
+  --environment) more_files="$more_files?$2$nl" ;; --unit-file) unit_files="$unit_files $2" ;; --needs) needs="$needs $2" ;;
+  *) break ;;
+  esac
+  shift 2
+done
 if has sha256sum; then sum=sha256sum; elif has openssl; then sum='openssl dgst -sha256 -r'; else sum='shasum -a 256'; fi
 digest() { d=$(printf '%s %s' "$salt" "$1" | $sum); d=\${d%% *}; }
 digest_of() { d=$($root $sum "$1"); d=\${d#\\\\}; d=\${d%% *}; }
@@ -64,9 +73,9 @@ there() {
   return 1
 }
 leftovers() {
-  if [ -n "$listed" ] || names=$($root $limit docker ps -a --format '{{.Names}}'); then
-    case "$nl$names$nl" in *"\${nl}weave$nl"*) is left-container yes ;; *) is left-container no ;; esac
-    case "$nl$names$nl" in *"\${nl}weavedb$nl"*) is left-volume yes ;; *) is left-volume no ;; esac
+  if [ -n "$listed" ] || names=$($docker ps -a --format '{{.Names}}'); then
+    case "$nl$names$nl" in *"$nl$container$nl"*) is left-container yes ;; *) is left-container no ;; esac
+    case "$nl$names$nl" in *"$nl\${container}db$nl"*) is left-volume yes ;; *) is left-volume no ;; esac
   fi
   if has ip; then
     if ip -o link show dev weave >/dev/null; then is left-bridge yes; elif ip -o link show dev lo >/dev/null; then bridge=no; is left-bridge no; fi
@@ -86,37 +95,6 @@ line() {
   elif there "$2"; then no "$1" "$2 is empty or may not be read"
   else no "$1" "$2 is not there"; fi
 }
-units() {
-  if ! has systemctl; then no unit 'this host has no systemctl'; return; fi
-  show=$($limit systemctl show "$unit" -p LoadState,ActiveState,SubState,UnitFileState,Result,ExecMainStatus,Restart,FragmentPath,DropInPaths,NeedDaemonReload,EnvironmentFiles)
-  code=$?
-  case $show in *LoadState=*) is unit "$show" ;; *) no unit "systemctl show ended with exit code $code"; return ;; esac
-  IFS=$nl
-  for l in $show; do
-    case $l in FragmentPath=*) fragment=\${l#*=} ;; DropInPaths=*) dropins=\${l#*=} ;; NeedDaemonReload=*) reload=\${l#*=} ;; esac
-  done
-  unset IFS
-  [ -n "$fragment$dropins" ] && text=$($root cat -- $fragment $dropins) && [ -n "$text" ] || return
-  [ -z "$salt" ] || { digest "$text"; is unit-digest "$d"; }
-  IFS=$nl
-  for l in $text; do case $l in [#\\;]*) ;; *) launch_hints "$l" ;; esac; done
-  unset IFS
-}
-container() {
-  if ! has docker; then no container 'this host has no docker'; return; fi
-  state=$($root $limit docker inspect -f '${CONTAINER_FORMAT}' --type container weave)
-  code=$? runs_with=$nl\${state#*"$nl"} state=\${state%%"$nl"*}
-  case $code in 124 | 137 | 143) no container 'docker did not answer within 4 s'; return ;; esac
-  docker_version &
-  if [ "$code" = 0 ]; then is container "$state"; return; fi
-  if names=$($root $limit docker ps -a --format '{{.Names}}'); then
-    listed=yes
-    case "$nl$names$nl" in *"\${nl}weave$nl"*) no container "docker inspect ended with exit code $code" ;; *) is container-absent yes ;; esac
-  elif [ -z "$DOCKER_HOST" ] && [ -z "$root" ] && [ -S /var/run/docker.sock ] && [ ! -w /var/run/docker.sock ]; then
-    no container 'this user may not talk to docker'
-  else no container 'docker does not answer on this host'; fi
-}
-running() { case $state in *'"Running":true'* | *'"Status":"running"'*) ;; *) return 1 ;; esac; }
 marks() {
   there "$kept/reclaimed"
   case $? in 1) is reclaimed-known yes; return ;; 2) no reclaimed "this user may not look into $kept"; return ;; esac
@@ -125,18 +103,25 @@ marks() {
 }
 unit_file() {
   is unit-reload "$reload"
-  for file in $dropins; do
-    if text=$($root cat -- "$file"); then digest "$text"; is unit-drop-in "$d \${file##*/}"; else is unit-drop-in "- \${file##*/}"; fi
+  for file in $dropins; do case $file in "$base"/etc/* | *"/$unit.d/"*) open_file unit "$file" ;; esac; done
+  for file in $unit_files; do case " $dropins " in *" $base$file "*) ;; *) open_file unit "$base$file" ;; esac; done
+  is file end
+  for one in $needs; do
+    case $one in
+    /*) $root test -e "$base$one" ;;
+    *) [ "$($limit systemctl show "$one" -p LoadState)" = LoadState=loaded ] ;;
+    esac && is has "yes $one" || is has "no $one"
   done
   [ -n "$fragment" ] && $root test -f "$fragment" && $root test -r "$fragment" || return
-  text=$($root head -c 65537 -- "$fragment"; printf .)
-  [ \${#text} -le 65537 ] || return
+  content=$($root head -c 65537 -- "$fragment"; printf .)
+  [ \${#content} -le 65537 ] || return
   is unit-path "$fragment"
+  mode=$($root stat -L -c %a -- "$fragment") && is unit-mode "$mode"
   digest_of "$fragment"
   is unit-file-digest "$d"
-  whole unit-content "$text"
+  whole unit-content "$content"
 }
-${ENVIRONMENT}${START}${RESOLVE}${REACH}ask() {
+${UNIT_ENVIRONMENT}${UNIT}${ENVIRONMENT}${CONTAINER}${START}${RESOLVE}${REACH}ask() {
   case $2 in
   *[!0-9.]*)
     look_up "$2"
@@ -146,16 +131,15 @@ ${ENVIRONMENT}${START}${RESOLVE}${REACH}ask() {
   esac
   [ "$3" = - ] || is reaches "$(reach "$2" "$3") $1"
 }
-${WEAVE_SETTINGS}on_network() {
+on_network() {
   [ "$bridge" != no ] || { is attached-known yes; return; }
-  settings=$($root test -f "$envfile" && $root head -c 65536 -- "$envfile" | weave_settings)
   would_pull && { no attached 'Docker lists no image for weave ps'; return; }
   list=$($root $more env $settings "$weave" ps)
   code=$?
   if [ "$code" != 0 ]; then no attached "weave ps ended with exit code $code"; return; fi
   is attached-known yes
   [ -z "$list" ] || is attached "$list"
-  names=$($root $limit docker ps --format '{{.ID}} {{.Names}}')
+  names=$($docker ps --format '{{.ID}} {{.Names}}')
   [ -z "$names" ] || is container-name "$names"
 }
 still_running() {
@@ -168,7 +152,8 @@ still_running() {
 inspect() {
   still_running
   unit_file
-  [ -z "$starts" ] || { images & disk & environment_files; }
+  case $deep in *launch*) launch_facts ;; esac
+  [ -z "$starts" ] || { images & disk; }
   case $deep in *attached*) on_network ;; esac
   case $deep in *upgrade*) upgrade_facts ;; esac
   case $deep in *packages*) docker_update ;; esac
@@ -193,15 +178,18 @@ probe() {
   line machine-id "$machine"
   line boot-id "$boot"
   units
+  find_script
+  environments
+  as_unit
   container
   if [ -n "$deep" ] || ! running; then leftovers; fi
   routes
   if v=$($root sed -n '/^SCRIPT_VERSION=/{s///p;q;}' "$weave") && [ -n "$v" ]; then release=$v; is script-version "$v"
   elif there "$weave"; then no script-version "$weave has no SCRIPT_VERSION line, or may not be read"
   else no script-version "$weave is not there"; [ -n "$starts" ] && ! has "$weave" && is script-missing "$weave"; fi
+  resolve_list "$peers"
   # Nothing else may print into a long line of a file.
   wait
-  environment
   [ -z "$flawed$starts" ] || systemd_version
   case $show$state in *ActiveState=failed* | *SubState=auto-restart* | *'"ExitCode":'[1-9]*) last_words ;; esac
   marks
@@ -210,5 +198,5 @@ probe() {
   clock
 }
 out=$(probe "$@")
-printf '%s\\n' '${HOST_BEGIN}' "$out" '${HOST_END}'
+printf '%s\\n' '' '${HOST_BEGIN}' "$out" '${HOST_END}'
 `;

@@ -1,5 +1,5 @@
 import { hostAndPort } from '../cluster/address.ts';
-import type { InventoryPeer } from '../cluster/inventory.ts';
+import type { InventoryPeer, StartSetting } from '../cluster/inventory.ts';
 import { type Command, reads } from './command.ts';
 import { HOST_SCRIPT } from './host-script.ts';
 import { DOCKER_UPDATE, UPGRADE_FACTS } from './upgrade-script.ts';
@@ -23,9 +23,21 @@ export type Questions = {
   readonly upgrade?: boolean;
   /** Which Docker an update would install. */
   readonly packages?: boolean;
+  /** The arguments and the password of the running weave, to write a unit for it. */
+  readonly launch?: boolean;
 };
 
-const EXTRAS = ['attached', 'starts', 'upgrade', 'packages'] as const;
+const EXTRAS = ['attached', 'starts', 'upgrade', 'packages', 'launch'] as const;
+
+/** A setting that the config doesn't give is only what to expect. */
+const argumentFor = (peer: InventoryPeer, setting: StartSetting): string =>
+  `${peer.detect?.includes(setting) ? '?' : ''}${peer[setting]}`;
+
+const layoutArguments = ({ layout }: InventoryPeer): readonly string[] => [
+  ...(layout?.environmentFiles ?? []).flatMap((path) => ['--environment', path]),
+  ...(layout?.unitFiles ?? []).flatMap((path) => ['--unit-file', path]),
+  ...(layout?.needs ?? []).flatMap((name) => ['--needs', name]),
+];
 
 /**
  * Reads everything about a host that weave doesn't report, in one command. With `sudo: passwordless` the script uses `sudo -n`
@@ -41,15 +53,15 @@ export const readHostCommand = (peer: InventoryPeer, salt = '', questions?: Ques
     name: questions ? 'inspect' : 'probe',
     script: `${questions?.upgrade ? UPGRADE_FACTS : ''}${questions?.packages ? DOCKER_UPDATE : ''}${HOST_SCRIPT}`,
     args: [
-      peer.unit,
-      peer.environmentFile,
-      peer.weave,
+      argumentFor(peer, 'unit'),
+      argumentFor(peer, 'environmentFile'),
+      argumentFor(peer, 'weave'),
       peer.machineIdFile,
       peer.bootIdFile,
       peer.sudo === 'passwordless' ? 'sudo' : 'no-sudo',
       peer.stateDir,
       salt,
-      ...(questions ? [EXTRAS.filter((one) => questions[one]).join() || '-'] : []),
+      ...(questions ? [EXTRAS.filter((one) => questions[one]).join() || '-', ...layoutArguments(peer)] : []),
       ...ask.flatMap((address) => {
         const { host, port } = hostAndPort(address, questions?.portOf?.(address));
         return [address, host, questions?.ports ? String(port) : '-'];

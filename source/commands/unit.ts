@@ -1,5 +1,6 @@
 import type { Millis } from '../cluster/connection-problem.ts';
 import type { InventoryPeer } from '../cluster/inventory.ts';
+import { ownPath } from '../cluster/layout.ts';
 import { type Command, changes } from './command.ts';
 
 /** `weave` becomes `weave.service`. */
@@ -8,13 +9,14 @@ export const unitName = (unit: string): string =>
 
 const systemctl =
   (name: string, words: readonly string[], timeout: Millis) =>
-  ({ unit }: InventoryPeer): Command<'changes'> =>
-    changes(name, 'exec systemctl "$@" </dev/null', [...words, '--', unitName(unit)], timeout, {
-      says: ['systemctl', ...words, unitName(unit)].join(' '),
+  ({ unit }: InventoryPeer, more: readonly string[] = []): Command<'changes'> =>
+    changes(name, 'exec systemctl "$@" </dev/null', [...words, '--', ...more, unitName(unit)], timeout, {
+      says: ['systemctl', ...words, ...more, unitName(unit)].join(' '),
     });
 
-/** Enables and starts the unit. That takes 2 to 3 s, but the first start on a host may pull images. */
-export const unitEnableNow = systemctl('unit-enable-now', ['enable', '--now'], 300_000);
+/** Enables and starts the unit, and the `targets` by which it starts at boot. That takes 2 to 3 s, but the first start on a host may pull images. */
+export const unitEnableNow = (peer: InventoryPeer, targets: readonly string[] = []): Command<'changes'> =>
+  systemctl('unit-enable-now', ['enable', '--now'], 300_000)(peer, targets);
 
 /** Starts weave at boot, but not now. */
 export const unitEnable = systemctl('unit-enable', ['enable'], 30_000);
@@ -29,16 +31,19 @@ export const unitDisable = systemctl('unit-disable', ['disable'], 30_000);
 export const unitStop = systemctl('unit-stop', ['stop'], 120_000);
 
 /** The unit from the Weave Net guide for uniform fixed clusters, with the paths of this host. */
-export const guideUnit = (peer: Pick<InventoryPeer, 'weave' | 'environmentFile'>): string => `[Unit]
+export const guideUnit = (
+  peer: Pick<InventoryPeer, 'weave' | 'environmentFile' | 'layout'>,
+  docker = '/usr/bin/docker',
+): string => `[Unit]
 Description=Weave Network
 Documentation=http://docs.weave.works/weave/latest_release/
 Requires=docker.service
 After=docker.service
 [Service]
-EnvironmentFile=-${peer.environmentFile}
-ExecStartPre=${peer.weave} launch --no-restart $PEERS
-ExecStart=/usr/bin/docker attach weave
-ExecStop=${peer.weave} stop
+EnvironmentFile=-${ownPath(peer.environmentFile, peer.layout?.root)}
+ExecStartPre=${ownPath(peer.weave, peer.layout?.root)} launch --no-restart $PEERS
+ExecStart=${docker} attach weave
+ExecStop=${ownPath(peer.weave, peer.layout?.root)} stop
 [Install]
 WantedBy=multi-user.target
 `;

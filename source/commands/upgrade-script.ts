@@ -1,6 +1,6 @@
 const IMAGE_FORMAT = '{{.Architecture}}{{range .RepoTags}} {{.}}{{end}}';
 
-/** Goes with `HOST_SCRIPT` for an upgrade. The environment file wins over the unit, so its settings come last. */
+/** Goes with `HOST_SCRIPT` for an upgrade. */
 export const UPGRADE_FACTS = String.raw`script_at() {
   $root test -f "$2" || return
   digest_of "$2"
@@ -12,16 +12,13 @@ upgrade_facts() {
   script_at installed "$weave"
   script_at new "$weave.new"
   script_at old "$weave.old"
-  is architecture "$($root $limit docker version --format '{{.Server.Arch}}')"
+  is architecture "$($docker version --format '{{.Server.Arch}}')"
   is iptables "$($limit iptables -V)"
-  text=$($root cat -- $fragment $dropins)
-  is setting "$(printf '%s\n' "$text" | sed -n 's/^Environment=//p' | tr ' "' '\n\n' | weave_settings)"
-  is setting "$($root test -f "$envfile" && $root head -c 65536 -- "$envfile" | weave_settings)"
-  v=$(printf '%s\n' "$text" | sed -n 's/^ExecStart[a-zA-Z]*=[-+]*\([^ ]*\) launch.*/\1/p' | sed -n '$p')
-  [ ! -e "$v" ] || [ "$v" -ef "$weave" ] || is other-script "$v"
-  list=$($root $limit docker images --format '{{.Repository}}:{{.Tag}}') || return
+  is setting "$settings"
+  case $launches in /*) [ ! -e "$base$launches" ] || [ "$base$launches" -ef "$weave" ] || is other-script "$launches" ;; esac
+  list=$($docker images --format '{{.Repository}}:{{.Tag}}') || return
   list=$(printf '%s\n' "$list" | grep -E '/weave(exec|db)?:[^<]')
-  [ -z "$list" ] || list=$($root $limit docker image inspect -f '${IMAGE_FORMAT}' $list) || return
+  [ -z "$list" ] || list=$($docker image inspect -f '${IMAGE_FORMAT}' $list) || return
   is image-for "$list"
 }
 `;

@@ -32,11 +32,11 @@ export const sendScript = (peer: InventoryPeer, place: ScriptPlace): Command<'re
   sending('script-send', `echo ${BYTES_FOLLOW} $(wc -c <"$1"); exec cat -- "$1"`, [pathAt(peer, place)]);
 
 /** Images share layers, so only a first pass tells the size. */
-export const sendImages = (images: readonly string[]): Command<'reads'> =>
+export const sendImages = (peer: InventoryPeer, images: readonly string[]): Command<'reads'> =>
   sending(
     'images-send',
-    `echo ${BYTES_FOLLOW} $(docker save "$@" 2>/dev/null | wc -c); exec docker save "$@"`,
-    images,
+    `${PREPARE}echo ${BYTES_FOLLOW} $(docker save "$@" 2>/dev/null | wc -c); exec docker save "$@"`,
+    [...toPrepare(peer), ...images],
     IMAGE_SECONDS * 1000,
   );
 
@@ -76,11 +76,17 @@ export const pullImages = (peer: InventoryPeer, place: ScriptPlace, digest: stri
 };
 
 /** Docker takes no image from an archive that is cut off. */
-export const loadImages = (feed: Feed): Command<'changes'> =>
-  changes('images-load', `${HELPERS}$limit docker load -q || exit ${leftAsItWas}`, [], IMAGE_SECONDS * 1000, {
-    says: `ssh ${feed.from} docker save | docker load`,
-    feed,
-  });
+export const loadImages = (peer: InventoryPeer, feed: Feed): Command<'changes'> =>
+  changes(
+    'images-load',
+    `${PREPARE}${HELPERS}$limit docker load -q || exit ${leftAsItWas}`,
+    toPrepare(peer),
+    IMAGE_SECONDS * 1000,
+    {
+      says: `ssh ${feed.from} docker save | docker load`,
+      feed,
+    },
+  );
 
 /**
  * By a link and a rename: that needs no room, and there is a whole script at every moment.
@@ -89,11 +95,11 @@ export const loadImages = (feed: Feed): Command<'changes'> =>
 export const swapScript = (peer: InventoryPeer, from: 'new' | 'old', digest: string): Command<'changes'> => {
   const kept = from === 'new' ? 'old' : 'new';
   const says = `docker rm weave; ln weave weave.${kept}; mv weave.${from} weave`;
-  const script = `weave=$1 next=$2 kept=$3 sha256=$4
+  const script = `${PREPARE}next=$1 kept=$2 sha256=$3
 ${HELPERS}is_wanted "$weave" || is_wanted "$next" || refuse "$next is gone or has another checksum now. The script was not replaced."
-docker rm weave >/dev/null 2>&1
+docker rm "$container" >/dev/null 2>&1
 ! is_wanted "$weave" || exit 0
 rm -f -- "$kept" && ln -- "$weave" "$kept" && mv -f -- "$next" "$weave"`;
-  const args = [peer.weave, pathAt(peer, from), pathAt(peer, kept), digest];
+  const args = [...toPrepare(peer), pathAt(peer, from), pathAt(peer, kept), digest];
   return changes('script-swap', script, args, 30_000, { says });
 };

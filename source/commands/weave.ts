@@ -1,9 +1,9 @@
 import type { Millis } from '../cluster/connection-problem.ts';
 import { hostPort, type InventoryPeer } from '../cluster/inventory.ts';
 import { type Command, changes } from './command.ts';
-import { WEAVE_SETTINGS } from './environment-script.ts';
 import { checked } from './quote.ts';
-import { unitName } from './unit.ts';
+import { unitName, unitStop } from './unit.ts';
+import { AS_UNIT } from './unit-environment.ts';
 
 /** A host name or an address, with or without a port. The weave script doesn't quote its arguments (`peer=$p`), so allow only these. */
 const ADDRESS = /^(?:[A-Za-z0-9](?:[A-Za-z0-9._-]{0,252}[A-Za-z0-9])?|\[[0-9A-Fa-f:]{2,45}\])(?::\d{1,5})?$/;
@@ -21,37 +21,87 @@ export const peerName = (text: string): string => checked(text, PEER_NAME, 'a pe
 /** The id of a change gets into marks and file names. */
 export const runId = (text: string): string => checked(text, /^[A-Za-z0-9][\w-]{0,63}$/, 'the id of a run');
 
-/** The start of each script that calls weave. It takes the arguments of `toPrepare`, and leaves the others. */
-export const PREPARE = `${WEAVE_SETTINGS}WEAVE_HTTP_ADDR=$2; export WEAVE_HTTP_ADDR; weave=$1 settings_file=$3
-[ ! -f "$settings_file" ] || for setting in $(weave_settings <"$settings_file"); do export "$setting"; done
-shift 3
+/**
+ * The start of each script that calls weave or Docker. It takes the arguments of `toPrepare`, and leaves the others.
+ * A control address that the config sets wins over that of the unit.
+ */
+export const PREPARE = `${AS_UNIT}weave=$1 unit=$4
+as_unit "$unit" "$3"
+[ -n "$WEAVE_HTTP_ADDR" ] && [ "$2" = 127.0.0.1:6784 ] || export WEAVE_HTTP_ADDR="$2"
+container=\${WEAVE_CONTAINER_NAME:-weave}
+shift 4
 `;
 
 export const toPrepare = (peer: InventoryPeer): readonly string[] => [
   peer.weave,
   hostPort(peer.controlAddress),
   peer.environmentFile,
+  unitName(peer.unit),
 ];
+
+/**
+ * `override LINE...` changes the unit's [Service] until the script ends. The drop-in is in /run, so a reboot removes it, too.
+ * Needs `$unit`.
+ */
+export const OVERRIDE = `state_of() { systemctl show -p "$1" -- "$unit" 2>/dev/null | sed 's/^[^=]*=//'; }
+override() {
+  for folder in $(systemctl show -p UnitPath | sed 's/^[^=]*=//'); do
+    case $folder in */run/systemd/system) dropin=$folder/$unit.d/zz-weave-console.conf ;; esac
+  done
+  [ -n "$dropin" ] || return
+  trap 'rm -f -- "$dropin"; rmdir -- "\${dropin%/*}" 2>/dev/null; systemctl daemon-reload' EXIT
+  (umask 022; mkdir -p -- "\${dropin%/*}" && printf '%s\\n' '[Service]' "$@" >"$dropin") && systemctl daemon-reload
+}
+dropin=
+`;
 
 const weave = (peer: InventoryPeer, name: string, words: readonly string[], timeout: Millis) =>
   changes(name, `${PREPARE}exec "$weave" "$@" </dev/null`, [...toPrepare(peer), ...words], timeout, {
     says: ['weave', ...words].join(' '),
   });
 
-/** A unit that failed stays so, and a clean host would look broken. Its ExecStop may still run, and fail. */
-const reset = (peer: InventoryPeer, name: string, words: readonly string[]): Command<'changes'> => ({
-  ...weave(peer, name, words, 120_000),
-  script: `${PREPARE}unit=$1; shift
-exec </dev/null
+/** Exit code: systemd would start weave again, so nothing was reset. */
+export const wouldRestart = 75;
+
+/**
+ * With `Restart=`, systemd would launch weave again while its data is being deleted, so that is turned off meanwhile.
+ * A unit that doesn't end with weave is stopped. One that failed stays so, and a clean host would look broken.
+ */
+const RESET = `exec </dev/null
+case $(state_of Restart) in
+no | '') ;;
+*)
+  override Restart=no && [ "$(state_of Restart)" = no ] ||
+    { echo "Restart= of $unit could not be turned off: nothing was reset." >&2; exit ${wouldRestart}; } ;;
+esac
 "$weave" "$@" || exit
 for second in 1 2 3 4 5 6 7 8 9 10; do
-  [ "$(systemctl show -p ActiveState -- "$unit" 2>/dev/null)" = ActiveState=deactivating ] || break
+  [ "$(state_of ActiveState)" = deactivating ] || break
   sleep 1
 done
+[ "$(state_of ActiveState)" != active ] || systemctl stop -- "$unit"
 systemctl reset-failed -- "$unit" 2>/dev/null
-exit 0`,
-  args: [...toPrepare(peer), unitName(peer.unit), ...words],
+exit 0`;
+
+const reset = (
+  peer: InventoryPeer,
+  name: string,
+  words: readonly string[],
+  guard = '',
+): Command<'changes'> => ({
+  ...weave(peer, name, words, 120_000),
+  script: `${PREPARE}${OVERRIDE}${guard}${RESET}`,
 });
+
+/** For a unit whose stop leaves weave running. */
+export const unitAndWeaveStop = (peer: InventoryPeer): Command<'changes'> =>
+  changes(
+    'weave-stop',
+    `${PREPARE}exec </dev/null\nsystemctl stop -- "$unit" && exec "$weave" stop`,
+    toPrepare(peer),
+    180_000,
+    { says: `${unitStop(peer).says}; weave stop` },
+  );
 
 /**
  * Gives the peer's addresses to the others, stops weave, and removes its containers, volume and bridge. Takes 2 to 6 s, and 46 s
@@ -66,11 +116,12 @@ export const weaveRunsThere = 76;
  * `weave reset --force` on a host where weave is stopped: removes its container, data and bridge, and gives no addresses to the
  * others. Without --force, weave refuses. A running weave would still give away its old addresses, so the script checks that first.
  */
-export const weaveWipe = (peer: InventoryPeer): Command<'changes'> => {
-  const forced = reset(peer, 'weave-wipe', ['reset', '--force']);
-  return {
-    ...forced,
-    script: `if running=$(docker inspect -f '{{.State.Running}}' --type container weave 2>/dev/null); then :
+export const weaveWipe = (peer: InventoryPeer): Command<'changes'> =>
+  reset(
+    peer,
+    'weave-wipe',
+    ['reset', '--force'],
+    `if running=$(docker inspect -f '{{.State.Running}}' --type container "$container" 2>/dev/null); then :
 elif docker version >/dev/null 2>&1; then running=absent
 else
   echo 'Docker does not answer on this host: nothing was wiped.' >&2
@@ -80,9 +131,8 @@ if [ "$running" = true ]; then
   echo 'Weave runs on this host: nothing was wiped.' >&2
   exit ${weaveRunsThere}
 fi
-${forced.script}`,
-  };
-};
+`,
+  );
 
 /** Exit codes of `weave prime` if it didn't start. From 125 on they are docker's. */
 export const primeUnasked: readonly number[] = [7, 70, 125, 126, 127];
@@ -118,9 +168,9 @@ echo 'weave prime waits for more peers; it goes on by itself on this host.'
 export const weavePrime = (peer: InventoryPeer): Command<'changes'> =>
   changes('weave-prime', PRIME, toPrepare(peer), 60_000, { says: 'weave prime' });
 
-/** Adds the address to weave's targets until the next launch. */
-export const weaveConnect = (peer: InventoryPeer, address: string): Command<'changes'> =>
-  weave(peer, 'weave-connect', ['connect', weaveAddress(address)], 30_000);
+/** Adds the addresses to weave's targets until the next launch. */
+export const weaveConnect = (peer: InventoryPeer, ...addresses: readonly string[]): Command<'changes'> =>
+  weave(peer, 'weave-connect', ['connect', ...addresses.map(weaveAddress)], 30_000);
 
 /** Use exactly the strings of `Targets`. Weave ignores any other, with exit 0. */
 export const weaveForget = (peer: InventoryPeer, targets: readonly string[]): Command<'changes'> => {

@@ -190,7 +190,9 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
       host: loopbackOf(machine),
       port: ports.get(machine),
       weave: machine.files.path('bin/weave'),
-      environmentFile: machine.files.path(places.environmentFile),
+      environmentFile: machine.files.path(
+        copies.get(machine)?.startup.environmentPath ?? places.environmentFile,
+      ),
       stateDir: machine.files.path(places.stateDir),
       runtimeDir: machine.files.path(places.runtimeDir),
       machineIdFile: machine.files.path(places.machineId),
@@ -202,7 +204,6 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
       identity: [identity],
       knownHosts: [knownHostsFile],
       sudo: 'passwordless',
-      unit: 'weave.service',
       intervalMs: interval,
       // No delay before dangerous keys if the demo runs faster than real weave.
       ...(speed > 1 ? { quietMs: 0 } : {}),

@@ -1,5 +1,5 @@
 import type { Blueprint, HostBlueprint } from '../snapshot/blueprint.ts';
-import { documentedUnit, places } from './machine/files.ts';
+import { places, wantsLink } from './machine/files.ts';
 import type { Machine } from './machine/machine.ts';
 import { isFork, type Release } from './releases.ts';
 import { offlineScripts, standInScript } from './sandbox/scripts.ts';
@@ -13,14 +13,8 @@ export type Copies = ReadonlyMap<Machine, HostBlueprint>;
 
 const nearestRelease = (version: string): Release => (isFork(version) ? '2.9.0' : '2.8.1');
 
-const unitText = ({ variant, restart, range }: NonNullable<HostBlueprint['unit']>): string =>
-  documentedUnit
-    .replace('Weave Network', variant === 1 ? '$&' : `$& (variant ${variant})`)
-    .replace('$PEERS', range === null ? '$&' : `--ipalloc-range ${range} $&`)
-    .replace('[Install]', restart === 'no' ? '$&' : `Restart=${restart}\n$&`);
-
 const addCopy = (stage: Stage, plan: HostBlueprint, path: string): Machine => {
-  const { unit, environmentFile, docker, marks } = plan;
+  const { unit, startup, docker, marks } = plan;
   const release = nearestRelease(plan.scriptVersion);
   const machine = stage.add(plan.isPeer ? stage.peers : stage.spares, release, plan.ip, plan.names);
   const { files, host } = machine;
@@ -30,9 +24,10 @@ const addCopy = (stage: Stage, plan: HostBlueprint, path: string): Machine => {
     machine.system = { ...machine.system, docker: docker.version, oldestDockerApi: docker.oldestApi };
   files.write('bin/weave', standInScript('weave', release), 0o755);
   for (const [name, script] of offlineScripts(path)) files.write(`bin/${name}`, script, 0o755);
-  if (environmentFile !== null) files.write(places.environmentFile, environmentFile, 0o600);
-  if (unit) files.write(places.unit, unitText(unit));
-  if (unit?.isEnabled) files.link(places.wants, files.path(places.unit));
+  const unitPlace = `etc/systemd/system/${startup.unitName}`;
+  if (startup.environmentFile !== null) files.write(startup.environmentPath, startup.environmentFile, 0o600);
+  if (startup.unit !== null) files.write(unitPlace, startup.unit);
+  if (unit?.isEnabled) files.link(wantsLink(startup.unitName), files.path(unitPlace));
   files.folder(places.stateDir, 0o700);
   if (marks !== '') files.write(`${places.stateDir}/reclaimed`, marks, 0o600);
   return machine;

@@ -6,6 +6,7 @@ export const scenarioNames = [
   'dead-peer',
   'stopped-peer',
   'drift',
+  'not-uniform',
   'seeded-apart',
   'clones',
   'fresh-hosts',

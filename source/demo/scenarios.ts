@@ -78,6 +78,17 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
     if (third !== undefined) stage.writeList(third, stage.addresses.slice(0, -1));
     fourth?.files.write(places.unit, documentedUnit.replace('[Install]', 'Restart=on-failure\n[Install]'));
   }),
+  // The unit has the list, and each host names only the first one.
+  'not-uniform': async (stage) => {
+    const unit = documentedUnit.replace('--no-restart $PEERS', stage.addresses[0] ?? '');
+    for (const machine of stage.peers) {
+      stage.install(machine);
+      machine.files.write(places.unit, unit);
+      machine.files.write(places.environmentFile, 'WEAVE_NO_FASTDP=1\nCHECKPOINT_DISABLE=1\n');
+    }
+    await stage.start(stage.peers);
+    await primeAndUse(stage, stage.peers);
+  },
   'seeded-apart': async (stage) => {
     if (stage.peers.length === 1) return healthy(stage);
     for (const machine of stage.peers) stage.install(machine);

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { hostAndPort } from '../cluster/address.ts';
 import type { ConnectionProblem, Millis } from '../cluster/connection-problem.ts';
-import type { Inventory, InventoryPeer, Jump } from '../cluster/inventory.ts';
+import { type Inventory, type InventoryPeer, type Jump, startSettings } from '../cluster/inventory.ts';
 import { hasTokens } from '../commands/ssh-settings.ts';
 import type { ClusterConfig, HostConfig } from './config-schema.ts';
 import { homePath } from './files.ts';
@@ -15,6 +15,7 @@ export type Overrides = Omit<SshTarget, 'host'> & {
   /** ms */
   readonly interval?: number;
   readonly readOnly?: boolean;
+  readonly naming?: string;
 };
 
 const defaults = {
@@ -37,7 +38,7 @@ const defaults = {
 const settingsOf = (
   { hosts: _, ...cluster }: ClusterConfig,
   host: HostConfig,
-  { readOnly: __, interval: ___, ...over }: Overrides,
+  { readOnly: __, interval: ___, naming: ____, ...over }: Overrides,
 ) => ({ ...cluster, ...host, ...over });
 
 type Settings = ReturnType<typeof settingsOf>;
@@ -93,6 +94,7 @@ const resolveHost = (settings: Settings, sshConfig: SshConfig): InventoryPeer =>
     unit: value.unit,
     siteUnit: unitFile === undefined ? null : readSiteUnit(unitFile),
     environmentFile: value.environmentFile,
+    detect: startSettings.filter((name) => settings[name] === undefined),
     stateDir: value.stateDir,
     runtimeDir: value.runtimeDir,
     machineIdFile: value.machineIdFile,
@@ -115,6 +117,7 @@ export const inventoryOf = (
   interval: over.interval ?? cluster.intervalMs ?? 2000,
   quiet: cluster.quietMs ?? 500,
   bell: cluster.bell,
+  naming: over.naming,
   hosts: cluster.hosts.map((host) => resolveHost(settingsOf(cluster, host, over), ssh)),
 });
 

@@ -10,7 +10,15 @@ import { procedures } from '../maintenance/procedures/index.ts';
 import { clean } from '../text/clean.ts';
 
 /** The changes that can fix a finding, as `status --json` calls them. */
-export const fixKinds = ['bootstrap', 'prime', 'reclaim-peer', 'restart-peer', 'align', 'wipe-peer'] as const;
+export const fixKinds = [
+  'bootstrap',
+  'prime',
+  'reclaim-peer',
+  'restart-peer',
+  'align',
+  'wipe-peer',
+  'adopt',
+] as const;
 
 /** `target` is null if the change is about the whole cluster. For `reclaim-peer` it may be an old peer name. */
 export type Fix = { readonly kind: (typeof fixKinds)[number]; readonly target: PeerId | null };

@@ -13,6 +13,7 @@ import { memoize } from '../cluster/memoize.ts';
 import { addressConflict } from '../cluster/quorum.ts';
 import { upgradeProgress } from '../cluster/release.ts';
 import { whyBlocked } from '../maintenance/procedures/possible.ts';
+import { withNaming } from '../text/commands.ts';
 import { plural } from '../text/words.ts';
 import { addressConflicts, notPrimed, seededApart } from './addresses.ts';
 import { contextOf, type Finding, type FindingContext, type Fix, type Found } from './finding.ts';
@@ -20,9 +21,10 @@ import { noLinks, refusedLinks, udpBlocked } from './links.ts';
 import { nameCollisions, sameMachine } from './names.ts';
 import { addedApart, otherClusters, stalePeers, unknownPeers, unlisted } from './outside.ts';
 import { ownersUnreachable } from './owners.ts';
-import { hung, launchedOtherwise, noCluster, stopped, unseen } from './peers.ts';
+import { hung, noCluster, stopped, unseen } from './peers.ts';
 import { configOutdated, differences } from './same.ts';
 import { cannotStart } from './start.ts';
+import { launchedOtherwise, notUniform, unsupported } from './startup.ts';
 
 /** Causes come before their effects, and what hurts now before what would hurt at the next start. */
 const finders: readonly ((context: FindingContext) => Found | readonly Found[])[] = [
@@ -45,6 +47,8 @@ const finders: readonly ((context: FindingContext) => Found | readonly Found[])[
   refusedLinks,
   noLinks,
   udpBlocked,
+  unsupported,
+  notUniform,
   launchedOtherwise,
   (context) => differences(context).filter(({ severity }) => severity !== 'critical'),
   cannotStart,
@@ -111,7 +115,7 @@ export const findingsOf = memoize((view: ClusterView): readonly Finding[] => {
     if (severity === 'critical') for (const peer of where) explained.add(peer);
     if (id === 'unseen' || id === 'owner-unreachable') for (const peer of where) down.add(peer);
   }
-  const named = (text: string): string => withHostNames(view, text);
+  const named = (text: string): string => withNaming(withHostNames(view, text), view.naming);
   const offer = (cure: Fix): Pick<Finding, 'fix' | 'blocked'> => {
     const why = whyBlocked(view, cure.kind, cure.target);
     return why === null ? { fix: cure } : { blocked: named(why) };

@@ -1,6 +1,6 @@
 import type { PeerId } from '../cluster/inventory.ts';
-import { cloneRemedy } from '../cluster/own-settings.ts';
 import type { PeerName } from '../cluster/peer-report.ts';
+import { cloneRemedy } from '../cluster/startup-settings.ts';
 import { names } from '../text/words.ts';
 import { type FindingContext, type Found, inOrder, memberOf } from './finding.ts';
 

@@ -7,6 +7,8 @@ import { groupsBy } from '../cluster/majority.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../cluster/owners.ts';
 import { runsWeave } from '../cluster/peer-state.ts';
 import { lastMarks, NO_HOST, type Removed, type Returned } from '../cluster/removed.ts';
+import { peersOf } from '../cluster/startup.ts';
+import { ADOPT } from '../cluster/startup-obstacles.ts';
 import { names } from '../text/words.ts';
 import {
   about,
@@ -100,7 +102,7 @@ export const unlisted = ({ spares, removed, peers, changing }: FindingContext): 
     title: `Weave runs on ${names(running)}, which is no peer`,
     because: 'No PEERS names it. It can hand out addresses that belong to others.',
     remedy: isLinked
-      ? `Remove it, so that the others get its addresses: weave-console remove ${first?.id}.`
+      ? `Remove it, so that the others get its addresses: weave-console remove ${first?.id}. To keep it as a peer: ${ADOPT}.`
       : `Stop weave there and disable its unit. To make it a peer: weave-console add ${first?.id}.`,
   });
 };
@@ -147,7 +149,7 @@ export const otherClusters = (context: FindingContext): readonly Found[] => {
     const ids = hosts.map(([id]) => id);
     const hostOf = hostsByEntry(allHosts(context));
     const listing = which(context, ({ facts }) =>
-      (facts?.file.peers ?? []).some((entry) => ids.includes(hostOf(entry) ?? '')),
+      (peersOf(facts) ?? []).some((entry) => ids.includes(hostOf(entry) ?? '')),
     );
     return {
       id: 'other-cluster',

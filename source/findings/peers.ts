@@ -5,19 +5,9 @@ import { loginWaitsFor, type PollResult } from '../cluster/host-state.ts';
 import type { PeerId } from '../cluster/inventory.ts';
 import { groupsBy, largestFirst } from '../cluster/majority.ts';
 import { isInstalled, isRunning } from '../cluster/peer-state.ts';
-import { units } from '../cluster/rules/same.ts';
 import { clean } from '../text/clean.ts';
 import { endSentence, names, say } from '../text/words.ts';
-import {
-  about,
-  cureBy,
-  type FindingContext,
-  type Found,
-  fails,
-  type Member,
-  memberOf,
-  which,
-} from './finding.ts';
+import { about, cureBy, type FindingContext, type Found, type Member, memberOf, which } from './finding.ts';
 
 const HELP: Readonly<Record<ConnectionProblemKind | 'garbled', string>> = {
   'host-key': 'Compare its host key with the host itself before you accept it.',
@@ -143,42 +133,5 @@ export const unseen = (context: FindingContext): readonly Found[] => {
     ...finding(down, `${say(down, 'is', 'are')} down`),
     ...finding(silent, `No answer from ${names(silent)}`),
     ...finding(waiting, `Still logging in to ${names(waiting)}`),
-  ];
-};
-
-/** Weave doesn't start by its unit alone. */
-export const launchedOtherwise = (context: FindingContext): readonly Found[] => {
-  const loaded = context.peers.some(({ unit }) => unit?.load === 'loaded');
-  const isOff = ({ unit }: Member) => unit?.active === 'inactive' || unit?.active === 'failed';
-  const byHand = which(context, (peer) => isOff(peer) && isRunning(peer));
-  const restarting = which(context, ({ unit }) => unit?.load === 'loaded' && (unit.restart || 'no') !== 'no');
-  const docker = which(context, ({ container }) => (container?.restartPolicy || 'no') !== 'no');
-  const restarts = {
-    id: 'restart-policy',
-    severity: 'info',
-    because: 'A peer that is reset would start again at once.',
-  } as const;
-  return [
-    ...about(byHand, {
-      id: 'launched-by-hand',
-      // If no host has the unit, this is on purpose.
-      severity: loaded ? 'warning' : 'info',
-      title: `Weave was started by hand on ${names(byHand)}`,
-      because: 'Its unit is not active, so a reboot would not bring weave back.',
-      remedy: 'At a good moment restart it by its unit.',
-      cure: cureBy('restart-peer', loaded ? byHand[0] : undefined),
-    }),
-    ...about(restarting, {
-      ...restarts,
-      title: `Automatic restarts of weave on ${names(restarting)}`,
-      remedy: 'Set Restart=no in the unit.',
-      // If all units are the same, this is on purpose.
-      cure: fails(context, units, restarting) ? cureBy('align', null) : undefined,
-    }),
-    ...about(docker, {
-      ...restarts,
-      title: `Docker restarts weave on ${names(docker)}`,
-      remedy: 'At a good moment restart weave by its unit.',
-    }),
   ];
 };

@@ -17,8 +17,10 @@ import {
   variables,
   versions,
 } from '../cluster/rules/same.ts';
+import { adoptionObstacle } from '../cluster/startup-obstacles.ts';
 import { names } from '../text/words.ts';
 import { about, causesOf, cureBy, type FindingContext, type Found, linkErrorText } from './finding.ts';
+import { lacksFullList } from './startup.ts';
 
 /** The finding for a rule that fails. */
 type Alarm = {
@@ -69,6 +71,14 @@ const findingOf = (context: FindingContext, alarm: Alarm): readonly Found[] => {
   const { rule, id, severity, refused, cure } = alarm;
   const results = context.results.get(rule.id) ?? [];
   const differing = problems(results).map(({ host }) => host);
+  // `notUniform` tells these: a sync has no list to copy.
+  const isOfLists = differing.length > 0 && (rule === lists || rule === targets);
+  if (
+    isOfLists &&
+    (lacksFullList(context) ||
+      (context.peers.every(({ facts }) => !facts || adoptionObstacle(facts)) && rule === lists))
+  )
+    return [];
   const refusals = context.brokenLinks.filter(({ fault }) => fault === refused);
   const [example] = refusals;
   const peers = differing.length > 0 ? differing : causesOf(context, refusals);
@@ -81,7 +91,7 @@ const findingOf = (context: FindingContext, alarm: Alarm): readonly Found[] => {
       severity: 'info',
       title: `Upgrade: ${upgrade}`,
       because: because.join(' '),
-      remedy: 'Go on with weave-console upgrade, or roll back with upgrade --back.',
+      remedy: 'Go on with weave-console upgrade, or roll back with weave-console upgrade --back.',
     });
   // Events show only the title.
   const [reason, other] = new Set(rule === targets ? problems(results).map((one) => one.reason) : []);

@@ -118,6 +118,8 @@ const closed = entry('closed', {
   /** The command that continues it. */
   resume: text.optional(),
   remember: text.optional(),
+  /** What to put into the tool that manages the changed files. */
+  managed: z.object({ tool: text, host: text, lines: z.array(text) }).optional(),
   /** How to undo the whole change, if not step by step. */
   undo: text.optional(),
 });

@@ -1,6 +1,7 @@
 import type { Millis } from '../cluster/connection-problem.ts';
 import type { PollResult } from '../cluster/host-state.ts';
 import type { InventoryPeer } from '../cluster/inventory.ts';
+import { asDetected } from '../cluster/layout.ts';
 import type { PeerReport } from '../cluster/peer-report.ts';
 import { inFixedOrder, readReport } from '../cluster/read-report.ts';
 import type { SummaryCheck } from '../cluster/report-summary.ts';
@@ -45,6 +46,8 @@ export const createHostPoller = (
   let reused: { readonly until: Millis; readonly asked: Asked } | null = null;
   let last = { text: '', read: readReport('') };
   let steady: Steady | null = null;
+  /** The host with the unit and script of its last reading. The next one need not search for them. */
+  let detected = peer;
 
   /** While a peer says the same, it keeps its report, and with it all that was worked out from it. */
   const readOnce = (body: string) => {
@@ -56,7 +59,7 @@ export const createHostPoller = (
   const ask = async (by: typeof askPort): Promise<Asked> => {
     const started = clock.now();
     const request = async (full: boolean) => {
-      const answer = await by(link, peer, { full, timeout });
+      const answer = await by(link, detected, { full, timeout });
       const isReadable = answer.kind === 'answer' && answer.problem === null;
       return { answer, read: isReadable ? readOnce(answer.body) : null };
     };
@@ -131,7 +134,17 @@ export const createHostPoller = (
       const bySystemSsh = link.bySystemSsh?.();
       return bySystemSsh === undefined ? result : { ...result, bySystemSsh };
     },
-    read: () => readHost(link.shell, peer, readHostCommand(peer, salt()), clock, raw),
-    log: (lines) => readHostLog(link.shell, peer, lines),
+    read: async () => {
+      const reading = await readHost(
+        link.shell,
+        peer,
+        readHostCommand({ ...peer, unit: detected.unit }, salt()),
+        clock,
+        raw,
+      );
+      if (reading.kind === 'facts') detected = asDetected(peer, reading.facts);
+      return reading;
+    },
+    log: (lines) => readHostLog(link.shell, detected, lines),
   };
 };

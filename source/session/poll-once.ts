@@ -24,13 +24,13 @@ const patience: Millis = 1_500;
  * a name. A name that no host has told yet may be that of any spare.
  */
 export const pollOnce = async (
-  { cluster, hosts }: Inventory,
+  { cluster, hosts, naming }: Inventory,
   pollerOf: (host: InventoryPeer) => HostPoller,
   clock: Clock,
   target: string | null = null,
 ): Promise<ClusterView> => {
   const states = new Map(hosts.map((host) => [host.address, newHostState(host)]));
-  const view = () => buildView(cluster, [...states.values()], { now: clock.now() });
+  const view = () => buildView(cluster, [...states.values()], { now: clock.now(), naming });
   let cancel = () => {};
   const enough = new Promise<void>((resolve) => {
     const wait = (): void => {

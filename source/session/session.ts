@@ -71,7 +71,7 @@ export const openSession = (parts: SessionParts): Session => {
   };
   let model: Model = {
     inventory,
-    view: buildView(inventory.cluster, [...hosts.values()], { now: clock.now() }),
+    view: buildView(inventory.cluster, [...hosts.values()], { now: clock.now(), naming: inventory.naming }),
     events: [],
     elections: new Map(),
     found: new Map(),

@@ -1,15 +1,17 @@
 import { isIpv4, overlaps } from '../cluster/address.ts';
 import type { ConnectionProblem } from '../cluster/connection-problem.ts';
-import { launchArguments } from '../cluster/launch-arguments.ts';
+import { launchArguments, mayHoldPassword } from '../cluster/launch-arguments.ts';
 import { BLANK } from '../cluster/redaction.ts';
+import { startupOf } from '../cluster/startup.ts';
+import { shownPath } from '../cluster/unit-directives.ts';
 import { readRecord, recordText } from '../lock/record.ts';
 import { numbering } from '../text/numbering.ts';
-import { pollIn, rewriteFacts } from './answers.ts';
+import { pollIn, readingIn, rewriteFacts } from './answers.ts';
 import type { Snapshot, SnapshotHost } from './format.ts';
 
 /** Facts that name nobody. A fact that this file doesn't know is left out. */
 const NAMELESS = new Set(
-  `uid sudo machine-id unit-digest range-given api-passed unit-variable docker podman container container-absent
+  `uid sudo machine-id unit-read unit-secret platform unit-digest range-given api-passed unit-variable docker podman container container-absent
   left-container left-volume left-bridge routes-known script-version file-flaw environment-secret password-digest
   running-password-digest systemd reclaimed-known tool clock-ms clock-s`.split(/\s+/),
 );
@@ -29,6 +31,13 @@ const NAMED_IN_INFO = new RegExp(
   'g',
 );
 
+/** Paths that say nothing about a site. */
+const USUAL_PATH =
+  /^\/(?:etc\/(?:(?:sysconfig|default)\/weave|weave\.(?:env|conf)|systemd\/system\/weave\.service)|(?:usr\/(?:local\/)?|opt\/)?bin\/(?:weave|docker|env|sh|bash))$/;
+/** Words of a unit that say nothing about a site. */
+const UNIT_WORD =
+  /^(?:\$\{?\w+\}?|\$\(computed\)|\d{1,5}|-[cfh]|;|weave|docker|exec|env|launch|stop|reset|expose|hide|attach|logs|wait|kill|rm|--force|oneshot|simple|forking|yes|no|true|false|docker\.service|(?:multi-user|default)\.target)$/;
+
 type Alias = (word: string) => string;
 
 /** Names are replaced label by label, so that `web1` still fits `web1.example.com`. Ports stay. */
@@ -47,6 +56,8 @@ const createAlias = (seen: Set<string>): Alias => {
         .map((byte) => byte.toString(16).padStart(2, '0'))
         .join(':');
     if (/^[0-9a-f]*:[0-9a-f:]+$/i.test(word)) return `2001:db8::${address(word)}`;
+    if (word.startsWith('/'))
+      return USUAL_PATH.test(shownPath(word)) ? shownPath(word) : `/etc/n${label(shownPath(word))}`;
     return word.replace(/[^.@]+/g, (part) => `n${label(part.toLowerCase())}`);
   };
   return alias;
@@ -59,22 +70,62 @@ const reportBy = (alias: Alias, json: string): string =>
     return ['Version', 'State', 'Range', 'DefaultSubnet', 'Token'].includes(key) ? value : alias(value);
   });
 
-const assignmentBy = (alias: Alias, line: string): string | null => {
+const unlessPlain = (alias: Alias, word: string): string =>
+  /^(?:\d+(?:\.\d+){0,2}|true|false)$/.test(word) ? word : alias(word);
+
+const argumentsBy = (alias: Alias, list: string): string =>
+  launchArguments(list)
+    .map(({ option, value, written }) => {
+      if (option === null) return alias(value);
+      if (value === '' || /^ipalloc-(?:range|default-subnet)$/.test(option)) return written;
+      return `--${option}=${unlessPlain(alias, value)}`;
+    })
+    .join(' ');
+
+/** `holders`: the variables with arguments of `weave launch`. */
+const assignmentBy = (
+  alias: Alias,
+  line: string,
+  holders: readonly string[],
+  ranges: readonly string[],
+): string | null => {
   const [, name, , value = ''] = /^((?:export )?\w+)\s*=\s*(["']?)(.*?)\2\s*$/.exec(line) ?? [];
   if (name === undefined) return null;
-  const unlessPlain = (word: string) =>
-    /^(?:\d+(?:\.\d+){0,2}|true|false)$/.test(word) ? word : alias(word);
-  if (name !== 'PEERS') return `${name}="${unlessPlain(value)}"`;
-  const words = launchArguments(value).map(({ option, value: word, written }) => {
-    if (option === null) return alias(word);
-    if (word === '' || /^ipalloc-(?:range|default-subnet)$/.test(option)) return written;
-    return `--${option}=${unlessPlain(word)}`;
-  });
-  return `PEERS="${words.join(' ')}"`;
+  if (ranges.includes(value)) return `${name}="${value}"`;
+  return `${name}="${holders.includes(name) ? argumentsBy(alias, value) : unlessPlain(alias, value)}"`;
 };
 
+/** `LINE KEY=VALUE` of a unit. Options and the names of variables stay. */
+const directiveBy = (alias: Alias, text: string, ranges: readonly string[]): string =>
+  text.replace(
+    /^(\d+ \w+=)(.*)$/s,
+    (_, key: string, value: string) =>
+      key +
+      value.replace(/[^\s"']+/g, (word) => {
+        const [, kept = '', rest = ''] =
+          /^(--?[\w-]+(?:=|$)|[A-Za-z_]\w*=|[-@+!]+(?=\/))?(.*)$/.exec(word) ?? [];
+        const isKept = rest === '' || UNIT_WORD.test(rest) || ranges.includes(rest);
+        if (
+          /^--?\w/.test(kept) &&
+          !UNIT_WORD.test(word) &&
+          mayHoldPassword(kept) &&
+          !/^--password/.test(kept)
+        )
+          return `--option=${BLANK}`;
+        if (rest.startsWith('$(')) return `${kept}$(computed)`;
+        return (
+          kept +
+          (isKept
+            ? rest
+            : /weave[^/]*$/.test(rest) && key.includes('Exec') && rest.startsWith('/')
+              ? '/usr/local/bin/weave'
+              : alias(rest))
+        );
+      }),
+  );
+
 const factBy =
-  (alias: Alias, ranges: readonly string[]) =>
+  (alias: Alias, ranges: readonly string[], holders: readonly string[]) =>
   (field: string, text: string, isKnown: boolean): string | null => {
     if (!isKnown) return text.replace(/\S*\/\S*/g, 'a file');
     const words = text.split(/\s+/);
@@ -90,8 +141,20 @@ const factBy =
           .map((word, at) => (at > 2 && /^(?:\d+|marked|begun)$/.test(word) ? word : alias(word)))
           .join(' ');
       case 'environment':
-        return assignmentBy(alias, text) ?? '#';
+        return assignmentBy(alias, text, holders, ranges) ?? '#';
+      case 'unit-line':
+        return directiveBy(alias, text, ranges);
+      case 'running-arguments':
+        return argumentsBy(alias, text);
+      case 'unit-name':
+        return text === 'weave.service' ? text : `${alias(text.replace(/\W/g, ''))}.service`;
+      case 'unit-source':
+      case 'configured-file':
+        return alias(text);
+      case 'file':
+        return text.replace(/\/.*/, alias);
       case 'unit':
+        if (/^EnvironmentFiles?=\//.test(text)) return text.replace(/\/.*(?= \()/, alias);
         return text.includes('/') ? null : text;
       case 'route':
         if (words.includes('weave')) return null;
@@ -130,7 +193,10 @@ export const anonymous = (snapshot: Snapshot): Snapshot => {
   const ranges = polls.flatMap((poll) => (poll.kind === 'report' && poll.report.ipam?.range) || []);
   // Numbered first, so that hosts keep their order.
   const renamed = snapshot.hosts.map((host) => ({ ...host, address: alias(host.address) }));
-  const hosts = renamed.map(({ address, report, facts, lock }): SnapshotHost => {
+  const hosts = renamed.map((host): SnapshotHost => {
+    const { address, report, facts, lock } = host;
+    const reading = readingIn(host);
+    const holders = ['PEERS', ...(reading.kind === 'facts' ? startupOf(reading.facts).holders : [])];
     const bare = ({ help: _, ...why }: ConnectionProblem) => ({
       problem: { ...why, text: `${address}: no answer from ${why.layer} (${why.kind}).` },
     });
@@ -146,7 +212,7 @@ export const anonymous = (snapshot: Snapshot): Snapshot => {
       facts:
         'problem' in facts
           ? bare(facts.problem)
-          : { ...facts, lines: rewriteFacts(facts.lines, factBy(alias, ranges)) },
+          : { ...facts, lines: rewriteFacts(facts.lines, factBy(alias, ranges, holders)) },
       lock:
         'problem' in lock
           ? bare(lock.problem)

@@ -1,12 +1,21 @@
 import { isIpv4 } from '../cluster/address.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
-import { type FileState, type Mark, startsAtBoot } from '../cluster/host-facts.ts';
+import { type Mark, startsAtBoot } from '../cluster/host-facts.ts';
 import { type Host, hostNow } from '../cluster/host-state.ts';
-import { optionsIn } from '../cluster/launch-arguments.ts';
 import type { ConnectionFault, RingEntry } from '../cluster/peer-report.ts';
 import { DEFAULT_RANGE } from '../cluster/start-obstacles.ts';
+import { peersOf, startupOf } from '../cluster/startup.ts';
 import { isPeerName } from '../commands/weave.ts';
 import { numbering } from '../text/numbering.ts';
+import {
+  isPlain,
+  isRange,
+  noStartup,
+  plainEntries,
+  type StartupBlueprint,
+  startupBlueprint,
+  withoutPort,
+} from './blueprint-startup.ts';
 
 /** How to simulate one host. Scripts on this machine read its files, so they have only plain words and serial numbers. */
 export type HostBlueprint = {
@@ -21,11 +30,8 @@ export type HostBlueprint = {
   readonly machineId: string;
   readonly scriptVersion: string;
   readonly docker: { readonly version: string; readonly oldestApi: string } | null;
-  readonly environmentFile: string | null;
+  readonly startup: StartupBlueprint;
   readonly unit: {
-    readonly variant: number;
-    readonly restart: string;
-    readonly range: string | null;
     readonly isEnabled: boolean;
     readonly isActive: boolean;
   } | null;
@@ -38,6 +44,7 @@ export type HostBlueprint = {
     readonly peers: readonly string[];
     readonly password: string | null;
     readonly range: string;
+    readonly restarts: boolean;
     readonly ring: readonly Omit<RingEntry, 'known'>[];
     readonly isSeededApart: boolean;
     readonly isPriming: boolean;
@@ -47,38 +54,6 @@ export type HostBlueprint = {
 };
 
 export type Blueprint = readonly HostBlueprint[];
-
-const isPlain = (word: string | null | undefined): word is string => /^\w[\w.:-]{0,252}$/.test(word ?? '');
-const isRange = (word: string | null | undefined): word is string =>
-  /^\d{1,3}(\.\d{1,3}){3}\/([12]?\d|30)$/.test(word ?? '');
-/** The simulation has only weave's usual port. */
-const withoutPort = (entry: string): string => entry.replace(/^([^:]+):\d+$/, '$1');
-const plainEntries = (entries: readonly string[]): readonly string[] =>
-  entries.map(withoutPort).filter(isPlain);
-
-/** Any other variable, such as PATH or DOCKER_HOST, could steer a program of this machine. */
-const HARMLESS =
-  /^(?:WEAVE_(?:MTU|NO_[A-Z_]+|DEBUG)|CHECKPOINT_DISABLE|CONN_LIMIT|DOCKER_API_VERSION)=[\w.]*$/;
-
-const environmentText = ({ peers, settings, hidden }: FileState, serial: (value: string) => string): string =>
-  Object.entries(settings)
-    .filter(([name]) => /^\w+$/.test(name))
-    .map(([name, value]) => {
-      if (HARMLESS.test(`${name}=${value}`)) return `${name}=${value}\n`;
-      if (name !== 'PEERS')
-        return `${name === 'WEAVE_PASSWORD' ? '' : 'COPY_OF_'}${name}=${value && serial(hidden[name] ?? value)}\n`;
-      const options = optionsIn(value).flatMap(({ option, value: word }) => {
-        if (option === 'password') return `--password=${serial('')}`;
-        if (/^no-[a-z-]+$/.test(option ?? '')) return `--${option}`;
-        const isKept =
-          option === 'ipalloc-range'
-            ? isRange(word)
-            : /^(?:name|nickname|mtu|conn-limit|log-level)$/.test(option ?? '') && isPlain(word);
-        return isKept ? `--${option}=${word}` : [];
-      });
-      return `PEERS="${[...options, ...plainEntries(peers ?? [])].join(' ')}"\n`;
-    })
-    .join('');
 
 const markLine = ({ name, address, nickname, at, run, executor, begun }: Mark): string => {
   const more = executor === null ? [] : [executor, begun ? 'begun' : 'marked'];
@@ -112,6 +87,11 @@ export const blueprintOf = (view: ClusterView, spares: readonly string[]): Bluep
     .map(({ host }) => hostNow(host))
     .find(({ facts }) => facts !== null);
   variantOf(usual?.unit?.digest ?? '');
+  const { environmentPath } = usual?.facts
+    ? startupBlueprint(usual.facts, { serial, range: '', variant: 1 })
+    : noStartup;
+  /** A new host gets its file where the peers have theirs. */
+  const spare = { environmentPath };
   const resolved = new Map(
     hosts.flatMap(({ facts }) =>
       Object.entries(facts?.file.resolved ?? {})
@@ -129,6 +109,7 @@ export const blueprintOf = (view: ClusterView, spares: readonly string[]): Bluep
     const peer = view.peers.find((one) => one.id === id);
     const like = facts === null && peer ? (usual ?? host) : host;
     const file = like.facts?.file;
+    const password = like.facts && startupOf(like.facts).password;
     const system = facts ?? usual?.facts;
     const docker = system?.start.docker ?? null;
     const scriptVersion = system?.scriptVersion.known ? system.scriptVersion.value : '';
@@ -137,7 +118,7 @@ export const blueprintOf = (view: ClusterView, spares: readonly string[]): Bluep
     const range = [report?.ipam?.range, view.space.range].find(isRange) ?? DEFAULT_RANGE;
     const name = report?.name ?? peer?.name ?? '';
     const links = report?.connections.filter((link) => link.peer !== null) ?? [];
-    const isEncrypted = (report ?? usual?.report)?.encryption ?? file?.hidden.WEAVE_PASSWORD !== undefined;
+    const isEncrypted = (report ?? usual?.report)?.encryption ?? Boolean(password?.value);
     const ring = report?.ipam?.entries ?? view.space.rings[0]?.entries ?? [];
     const hadWeave = report !== null || (facts ? facts.leftovers.volume !== false : peer !== undefined);
     return {
@@ -152,13 +133,15 @@ export const blueprintOf = (view: ClusterView, spares: readonly string[]): Bluep
       machineId: String(numberOf(facts?.machineId.known ? facts.machineId.value : id)).padStart(32, '0'),
       scriptVersion,
       docker: docker !== 'podman' && /^[\w.+~-]+$/.test(docker?.version ?? '') ? docker : null,
-      environmentFile: file?.state === 'there' ? environmentText(file, serial) : null,
+      startup: like.facts
+        ? {
+            ...startupBlueprint(like.facts, { serial, range, variant: variantOf(like.unit?.digest ?? '') }),
+            ...(!peer && spare),
+          }
+        : { ...noStartup, ...spare },
       unit:
         like.unit?.load === 'loaded'
           ? {
-              variant: variantOf(like.unit.digest ?? ''),
-              restart: isPlain(like.unit.restart) ? like.unit.restart : 'no',
-              range: like.facts?.start.isRangeGiven ? range : null,
               isEnabled: startsAtBoot(like.unit.enabled) !== false,
               isActive: host.unit === null || host.unit.active === 'active',
             }
@@ -169,9 +152,10 @@ export const blueprintOf = (view: ClusterView, spares: readonly string[]): Bluep
             name: isPeerName(name) ? name : null,
             nickname: [report?.nickname, peer?.nickname].find(isPlain) ?? null,
             version: report?.version ?? scriptVersion,
-            peers: plainEntries(report?.targets ?? file?.peers ?? []),
-            password: isEncrypted ? serial(file?.runningPasswordDigest ?? file?.passwordDigest ?? '') : null,
+            peers: plainEntries(report?.targets ?? peersOf(like.facts) ?? []),
+            password: isEncrypted ? serial(file?.runningPasswordDigest ?? password?.digest ?? '') : null,
             range,
+            restarts: (host.container?.restartPolicy || 'no') !== 'no',
             ring: ring
               .filter(({ token, owner }) => isIpv4(token) && isPeerName(owner))
               .map((entry) => ({ ...entry, nickname: isPlain(entry.nickname) ? entry.nickname : '' })),

@@ -30,8 +30,10 @@ export const safeToShare = (snapshot: Snapshot): Snapshot => {
     // machine-id(5) calls it confidential.
     if (field === 'machine-id') return text.replace(/^[0-9a-f]{32}$/, serial);
     if (field === 'container') return text.replace(/"(Error|Output)":"(?:[^"\\]|\\.)*"/g, '"$1":""');
-    // The host has cut the file already, and more would cut PEERS short.
-    return (field === 'environment' ? text : withoutSecrets(text)).replace(DIGEST, serial);
+    // The host has cut these already, and more would cut the list of peers short.
+    return (
+      /^(?:environment|unit-line|running-arguments|\w+-secret)$/.test(field) ? text : withoutSecrets(text)
+    ).replace(DIGEST, serial);
   };
   const safeHost = ({ report, facts, lock, ...host }: SnapshotHost): SnapshotHost => ({
     ...host,

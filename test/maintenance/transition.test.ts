@@ -483,6 +483,7 @@ describe('the confirmation of a group', () => {
       whole: new Secret(text()[1] ?? ''),
       hidden: [],
       runs: [],
+      managedBy: null,
       named: new Secret(''),
     });
     const d = start(

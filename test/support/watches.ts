@@ -111,7 +111,6 @@ export const startFacts = (over: Partial<StartFacts> = {}): StartFacts => ({
   missingScript: null,
   images: ['2.8.1', '2.8.2', '2.9.0'].flatMap((tag) => [`weave:${tag}`, `weaveexec:${tag}`]),
   disk: { folder: '/var/lib/docker', freeKib: 5_000_000 },
-  environmentFiles: [],
   ...over,
 });
 
@@ -122,6 +121,8 @@ export const unknownFact = { known: false, because: 'no shell' } as const;
 /** What only a change asks of a host. */
 export const unasked = {
   file: {
+    name: '/etc/sysconfig/weave',
+    variable: 'PEERS',
     path: '/etc/sysconfig/weave',
     state: 'unreadable',
     peers: null,
@@ -138,7 +139,7 @@ export const unasked = {
     writable: false,
     obstacle: null,
   },
-  unitFile: { path: '', digest: null, content: null, dropIns: [], unread: null },
+  unitFile: { path: '', digest: null, content: null, mode: null, unread: null },
   resolves: new Map(),
   reaches: new Map(),
   attached: { known: false, because: 'it was not asked' },

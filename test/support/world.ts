@@ -3,15 +3,16 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView, PeerView } from '../../source/cluster/cluster-view.ts';
-import { LAUNCH_OPTIONS, settingsIn } from '../../source/cluster/environment-edit.ts';
-import { obstacleIn, parseEnvironmentFile } from '../../source/cluster/environment-file.ts';
+import { obstacleIn } from '../../source/cluster/environment-file.ts';
 import type { FileState, HostFacts, UnitFile } from '../../source/cluster/host-facts.ts';
 import type { HostReading, HostState, PollResult } from '../../source/cluster/host-state.ts';
 import type { InventoryPeer, PeerId } from '../../source/cluster/inventory.ts';
+import { asWritten, optionsIn, peersIn } from '../../source/cluster/launch-arguments.ts';
 import { answering } from '../../source/cluster/owners.ts';
 import { buildPeerDirectory } from '../../source/cluster/peer-directory.ts';
 import type { PeerReport } from '../../source/cluster/peer-report.ts';
 import { readReport } from '../../source/cluster/read-report.ts';
+import { variablesIn } from '../../source/cluster/read-setup.ts';
 import { unitText } from '../../source/commands/unit.ts';
 import type { Notes, World } from '../../source/maintenance/checks/check.ts';
 import type { Procedure, Step } from '../../source/maintenance/procedures/procedure.ts';
@@ -136,16 +137,21 @@ const sha256 = (text: string): string => createHash('sha256').update(text).diges
 /** An environment file with these lines; what a member's has, without an argument. */
 export const fileOf = (lines: readonly string[], given: Partial<FileState> = {}): FileState => {
   const text = lines.map((line) => `${line}\n`).join('');
-  const settings = [...settingsIn(text)].filter(([name]) => name !== LAUNCH_OPTIONS);
-  const options = settingsIn(text).get(LAUNCH_OPTIONS);
+  const list = variablesIn(text).PEERS;
+  const settings = Object.entries(variablesIn(text)).filter(([name]) => name !== 'PEERS');
   const hidden = Object.fromEntries(
     settings.filter(([name]) => /PASS|TOKEN/.test(name)).map(([name, value]) => [name, sha256(value)]),
   );
   return {
+    name: '/etc/sysconfig/weave',
+    variable: 'PEERS',
     path: '/etc/sysconfig/weave',
     state: 'there',
-    peers: parseEnvironmentFile(text).peers,
-    settings: { ...Object.fromEntries(settings), ...(options && { PEERS: options }) },
+    peers: list === undefined ? null : peersIn(list),
+    settings: {
+      ...Object.fromEntries(settings),
+      ...(list !== undefined && { PEERS: asWritten(optionsIn(list)) }),
+    },
     hidden,
     flaws: [],
     unresolved: [],
@@ -181,7 +187,7 @@ export const unitFileOf = ({
     path: '/etc/systemd/system/weave.service',
     digest: sha256(text),
     content: new Secret(text),
-    dropIns: [],
+    mode: '644',
     unread: false,
     ...given,
   };

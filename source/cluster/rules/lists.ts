@@ -1,16 +1,16 @@
 import { names } from '../../text/words.ts';
 import { bareEntry } from '../address.ts';
-import { listIn } from '../environment-file.ts';
 import type { Host } from '../host-state.ts';
 import { oncePerList } from '../hosts-by-entry.ts';
 import type { PeerId } from '../inventory.ts';
-import { mostCommon } from '../majority.ts';
+import { majorityOf, mostCommon } from '../majority.ts';
+import { peersOf } from '../startup.ts';
 import { type Cluster, hostsOf, ok, problem, type Rule, unknown } from './rule.ts';
 
 type List = readonly string[] | null;
 
-/** PEERS in the file of a host. */
-const fileList = ({ facts }: Host): List => listIn(facts?.file);
+/** The list that a host launches weave with. */
+const fileList = ({ facts }: Host): List => peersOf(facts);
 /** What a running peer was started with, or was told since by `weave connect` and `forget`. */
 const targetList = ({ report }: Host): List => report?.targets ?? null;
 
@@ -58,6 +58,18 @@ const compareLists = (cluster: Cluster, ids: readonly PeerId[], listOf: (host: H
     return problem(id, differences.join(' and '));
   });
   return { expected, results };
+};
+
+/** Whether no host lists all of these peers: weave finds the rest by itself then, and a sync has nothing to copy. */
+export const hasNoFullList = (cluster: Cluster, ids: readonly PeerId[]): boolean => {
+  const named = oncePerList((list) => new Set(list.map((entry) => cluster.hostOf(entry))));
+  const known = hostsOf(cluster, ids).filter((host) => fileList(host) !== null);
+  // An entry that matches no host may be any of them.
+  const isFull = (host: Host) => {
+    const own = named(fileList(host) ?? []);
+    return own.has(null) || ids.every((id) => id === host.id || id === cluster.changing || own.has(id));
+  };
+  return known.length >= majorityOf(ids.length) && !known.some(isFull);
 };
 
 /** Weave that starts with a wrong PEERS can create a second cluster. */

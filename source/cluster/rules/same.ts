@@ -1,9 +1,13 @@
+import { clean } from '../../text/clean.ts';
 import type { Millis } from '../connection-problem.ts';
-import { type FileState, startsAtBoot } from '../host-facts.ts';
+import { type HostFacts, startsAtBoot } from '../host-facts.ts';
 import type { Host } from '../host-state.ts';
 import { mostCommon } from '../majority.ts';
-import { isOwnSetting, sharedOptions } from '../own-settings.ts';
+import { memoize } from '../memoize.ts';
+import { type OwnRule, sharedOptions } from '../own-settings.ts';
 import { BLANK } from '../redaction.ts';
+import { startupOf } from '../startup.ts';
+import { differsOnEach, ownRuleOf, unitSettings } from '../startup-settings.ts';
 import { lists, targets } from './lists.ts';
 import { hostsOf, ok, problem, type Rule, unknown } from './rule.ts';
 
@@ -13,8 +17,6 @@ const CLOCK_TOLERANCE: Millis = 60_000;
 export const CLOCK_LIMIT: Millis = 900_000;
 
 const PASSWORD = 'WEAVE_PASSWORD';
-
-const fileOf = ({ facts }: Host): FileState | null => (facts?.file.state === 'there' ? facts.file : null);
 
 type SameValue = Omit<Rule, 'check'> & {
   /** Null is an unknown value. */
@@ -40,18 +42,22 @@ const sameOnMost = ({ read, reason, word, ...given }: SameValue): Rule => ({
 
 const bothValues = (own: string, usual: string): string => `${own}, the others ${usual}`;
 
+const lacksFile = (host: Host | undefined): boolean =>
+  host?.facts?.file.state === 'missing' && !passwordOf(host)?.value;
+
 /** For rules about the content of the file. That it is missing is a problem of its PEERS already. */
 const ifThere = (rule: Rule): Rule => ({
   ...rule,
   check: (cluster, ids) =>
     rule
       .check(cluster, ids)
-      .map((result) =>
-        cluster.hosts.get(result.host)?.facts?.file.state === 'missing' ? ok(result.host, 'no file') : result,
-      ),
+      .map((result) => (lacksFile(cluster.hosts.get(result.host)) ? ok(result.host, 'no file') : result)),
 });
 
-const setsPassword = (host: Host): boolean => fileOf(host)?.settings[PASSWORD] !== undefined;
+/** Null if it is not known. */
+const passwordOf = ({ facts }: Host) => facts && startupOf(facts).password;
+
+const ownRuleFor = (hosts: readonly Host[]) => ownRuleOf(hosts.flatMap(({ facts }) => facts ?? []));
 
 /** Compares salted digests. If a host has none, it only compares whether a password is set. */
 export const password: Rule = ifThere(
@@ -62,11 +68,10 @@ export const password: Rule = ifThere(
     from: 'host',
     action: 'Sync the config.',
     read: (host, all) => {
-      const file = fileOf(host);
-      if (file === null) return null;
-      if (!setsPassword(host)) return '';
-      const hasDigests = all.every((other) => !setsPassword(other) || fileOf(other)?.passwordDigest);
-      return (hasDigests && file.passwordDigest) || 'set';
+      const own = passwordOf(host);
+      if (own === null || own.value === '') return own?.value ?? null;
+      const hasDigests = all.map(passwordOf).every((other) => !other?.value || other.digest);
+      return (hasDigests && own.digest) || 'set';
     },
     word: (own) => (own === '' ? 'none' : 'set'),
     reason: (own, usual) => {
@@ -87,18 +92,47 @@ export const passwordInUse: Rule = {
   action: 'Restart no peer alone: stop weave on all hosts, then start all.',
   check: (cluster, ids) =>
     hostsOf(cluster, ids).map((host) => {
-      const file = fileOf(host);
-      if (file === null || host.report === null) return unknown(host.id);
-      const { passwordDigest, runningPasswordDigest: running } = file;
-      if (passwordDigest !== null && running !== null && passwordDigest !== running)
+      const own = passwordOf(host);
+      if (own === null || host.report === null) return unknown(host.id);
+      const running = host.facts?.file.runningPasswordDigest ?? null;
+      if (own.digest !== null && running !== null && own.digest !== running)
         return problem(host.id, 'changed in the file since weave started', 'old');
-      return setsPassword(host) && host.report.encryption === false
+      return own.value !== '' && host.report.encryption === false
         ? problem(host.id, 'set in the file, but weave runs without it', 'not used')
         : ok(host.id);
     }),
 };
 
-/** All variables but the password, and the options of `weave launch` in PEERS. */
+/** The variables in the environment files of a host, as they are compared and as they are shown. Null if a file is unreadable. */
+const fileVariables = ({ facts }: Host, isOwn: OwnRule) => {
+  if (facts === null || facts.file.state !== 'there') return null;
+  const { files, variables: all, holders } = startupOf(facts);
+  if (files.some(({ state }) => state === 'unreadable')) return null;
+  const entries = [...all].flatMap(([name, { value, digest, file }]) => {
+    const isList = holders.includes(name) || name === facts.file.variable;
+    const shown = isList ? sharedOptions(value, isOwn) : value;
+    if (!file || shown === '' || name === PASSWORD) return [];
+    const title = !isList
+      ? name
+      : name === facts.file.variable
+        ? 'launch options'
+        : `launch options in ${name}`;
+    const isHidden = shown.includes(BLANK);
+    return [
+      [
+        title,
+        {
+          compared: digest ?? shown,
+          shown: isHidden ? 'another value (hidden)' : clean(shown, 300),
+          isOwn: !isList && isOwn({ name, value }),
+        },
+      ] as const,
+    ];
+  });
+  return new Map(entries);
+};
+
+/** All variables but the password, and the options of `weave launch` in them. An empty variable is like none. */
 export const variables: Rule = ifThere({
   id: 'variables',
   subject: 'Settings',
@@ -107,24 +141,18 @@ export const variables: Rule = ifThere({
   from: 'host',
   action: 'Sync the config.',
   check: (cluster, ids) => {
-    const files = hostsOf(cluster, ids).map(fileOf);
-    const names = new Set(files.flatMap((file) => Object.keys(file?.settings ?? {})));
-    names.delete(PASSWORD);
+    const hosts = hostsOf(cluster, ids);
+    const isOwn = ownRuleFor(hosts);
+    const files = hosts.map((host) => fileVariables(host, isOwn));
     const reasons = files.map((): string[] => []);
-    for (const name of names) {
-      if (files.some((file) => isOwnSetting({ name, value: file?.settings[name] ?? '' }))) continue;
-      const shown = ({ settings }: FileState): string => {
-        const value = name === 'PEERS' ? sharedOptions(settings.PEERS ?? '') : settings[name];
-        if (value === undefined || (value === '' && name === 'PEERS')) return 'not set';
-        return value.includes(BLANK) ? 'another value (hidden)' : value || '""';
-      };
-      const values = files.map((file) => file && (file.hidden[name.toUpperCase()] ?? shown(file)));
+    for (const name of new Set(files.flatMap((file) => [...(file?.keys() ?? [])]))) {
+      if (files.some((file) => file?.get(name)?.isOwn)) continue;
+      const values = files.map((file) => file && (file.get(name)?.compared ?? ''));
       const usual = mostCommon(values);
-      const usualFile = files[values.indexOf(usual)];
-      files.forEach((file, index) => {
-        if (!file || !usualFile || values[index] === usual) return;
-        const variable = name === 'PEERS' ? 'launch options' : name;
-        reasons[index]?.push(`${variable} ${bothValues(shown(file), shown(usualFile))}`);
+      const shown = (index: number) => files[index]?.get(name)?.shown ?? 'not set';
+      values.forEach((value, index) => {
+        if (value !== null && value !== usual)
+          reasons[index]?.push(`${name} ${bothValues(shown(index), shown(values.indexOf(usual)))}`);
       });
     }
     return ids.map((id, index) => {
@@ -134,14 +162,38 @@ export const variables: Rule = ifThere({
   },
 });
 
-/** Compares units and their drop-ins by salted digests. */
+const settingsOfUnit = memoize((facts: HostFacts) =>
+  facts.setup ? unitSettings(startupOf(facts).directives) : [],
+);
+
+/** How to compare the units of these hosts: without the peers, and without what belongs to one host. */
+const unitReader = memoize((all: readonly Host[]) => {
+  const isOwn = ownRuleFor(all);
+  const digests = all.flatMap(({ facts, unit }) => (facts?.setup ? [unit?.digest] : []));
+  const isRestOwn = differsOnEach(digests);
+  return ({ facts, unit }: Host): string | null => {
+    if (unit?.load === 'not-found') return 'no unit';
+    if (!facts || !unit?.digest) return null;
+    const { holders } = startupOf(facts);
+    const settings = settingsOfUnit(facts)
+      .map(({ name, value }) => ({
+        name,
+        value: holders.includes(name) ? sharedOptions(value, isOwn) : value,
+      }))
+      .filter((one) => !isOwn(one))
+      .map(({ name, value }) => `${name} ${facts.setup?.hidden[name] ?? value}`);
+    return [isRestOwn ? '' : unit.digest, ...settings].join('\n');
+  };
+});
+
+/** Compares units and their drop-ins. */
 export const units: Rule = sameOnMost({
   id: 'unit',
   subject: 'Unit file',
   title: 'The unit file is the same on all hosts',
   from: 'host',
   action: 'Sync the config, unless the difference is intended.',
-  read: ({ unit }) => (unit?.load === 'not-found' ? 'no unit' : (unit?.digest ?? null)),
+  read: (host, all) => unitReader(all)(host),
   reason: () => 'differs from the others',
 });
 
@@ -171,14 +223,27 @@ export const versions: Rule = sameOnMost({
   reason: bothValues,
 });
 
+/** Whether each host gives its containers addresses from a subnet of its own. */
+const hasOwnSubnets = memoize((all: readonly Host[]): boolean => {
+  const reports = all.flatMap(({ report }) => report?.ipam ?? []);
+  return differsOnEach(
+    reports.map(({ range, defaultSubnet }) => (defaultSubnet === range ? null : defaultSubnet)),
+    2,
+  );
+});
+
 export const ranges: Rule = sameOnMost({
   id: 'range',
   subject: 'IP range',
   title: 'All peers have the same IP range',
   from: 'weave',
   action: 'Start every peer with the same --ipalloc-range and --ipalloc-default-subnet.',
-  read: ({ report }) =>
-    report?.ipam?.range ? `${report.ipam.range} (default subnet ${report.ipam.defaultSubnet})` : null,
+  read: ({ report }, all) => {
+    if (!report?.ipam?.range) return null;
+    return hasOwnSubnets(all)
+      ? report.ipam.range
+      : `${report.ipam.range} (default subnet ${report.ipam.defaultSubnet})`;
+  },
   reason: bothValues,
 });
 

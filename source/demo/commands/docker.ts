@@ -1,13 +1,14 @@
-import { CONTAINER_FORMAT } from '../../commands/host-script.ts';
+import { CONTAINER_FORMAT } from '../../commands/container-script.ts';
 import type { Machine } from '../machine/machine.ts';
 import { dockerIsStopped, imagesOf, releases } from '../releases.ts';
-import { runningOn, type Weaver } from '../world/host.ts';
+import { restartsAtBoot, runningOn, type Weaver } from '../world/host.ts';
 import { failure, optionValue, result, type StandIn, unknownCall } from './command.ts';
 
 /** `docker inspect -f FORMAT weave`, for the formats of the console. */
 const formats: Readonly<Record<string, (weaver: Weaver, running: boolean) => string>> = {
   '{{.State.Running}}': (_, running) => `${running}`,
-  [CONTAINER_FORMAT]: ({ exitCode, pid, options }, running) => {
+  [CONTAINER_FORMAT]: (weaver, running) => {
+    const { exitCode, pid, options, host } = weaver;
     const state = {
       Status: running ? 'running' : 'exited',
       Running: running,
@@ -15,7 +16,10 @@ const formats: Readonly<Record<string, (weaver: Weaver, running: boolean) => str
       ExitCode: exitCode,
     };
     const password = options.password === null ? '' : `WEAVE_PASSWORD=${options.password}\n`;
-    return `${JSON.stringify(state)} {"Name":"no","MaximumRetryCount":0}\nPATH=/usr/sbin:/usr/bin:/sbin:/bin\n${password}`;
+    const policy = { Name: restartsAtBoot(weaver) ? 'always' : 'no', MaximumRetryCount: 0 };
+    const byScript = `--port 6783 --nickname ${host.name} --ipalloc-range ${options.range} --resolv-conf /var/run/weave/etc/resolv.conf`;
+    const args = [...byScript.split(' '), '--plugin', '--proxy', ...(options.typed ?? options.peers)];
+    return `${JSON.stringify(state)} ${JSON.stringify(policy)}\n${lines(args.map((word) => `- ${word}`))}PATH=/usr/sbin:/usr/bin:/sbin:/bin\n${password}`;
   },
 };
 
@@ -78,6 +82,12 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
         optionValue(args, '--format') === '{{.ID}} {{.Names}}' ? `${host.machineId.slice(0, 12)} ` : '';
       return result(0, names.map((name) => `${id}${name}\n`).join(''));
     }
+    case 'plugin':
+      return result(0);
+    case 'update':
+      if (host.weaver === null || args[0] !== '--restart=no') return unknownCall('docker update', args);
+      host.weaver.staysDown = true;
+      return result(0, 'weave\n');
     case 'rm':
       if (running || host.weaver === null) return result(1);
       host.weaver = null;

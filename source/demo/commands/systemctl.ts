@@ -1,76 +1,76 @@
-import { places } from '../machine/files.ts';
-import { environmentFiles } from '../machine/launch.ts';
-import type { Machine } from '../machine/machine.ts';
+import { wantsLink } from '../machine/files.ts';
+import { readUnit, unitValue } from '../machine/launch.ts';
+import { INACTIVE, type Machine } from '../machine/machine.ts';
 import { failure, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 
-/**
- * Path of the unit file. A unit that the console wrote contains real paths of the demo's folder. The console must see the same
- * unit on all hosts, so it gets a copy with the paths of a real host.
- */
-const fragment = ({ files }: Machine, text: string): string => {
-  const plain = text.replaceAll(files.path('bin/weave'), '/usr/local/bin/weave').replaceAll(files.root, '');
-  if (plain === text) return files.path(places.unit);
-  if (files.read(places.unitAsSeen) !== plain) files.write(places.unitAsSeen, plain);
-  return files.path(places.unitAsSeen);
+const enablement = ({ files }: Machine, name: string, canBeEnabled: boolean): string => {
+  if (files.has(wantsLink(name))) return 'enabled';
+  return canBeEnabled ? 'disabled' : 'static';
 };
 
 /** A list is printed as one line for each value. */
-const properties = (machine: Machine): Readonly<Record<string, string | readonly string[]>> => {
-  const text = machine.files.read(places.unit);
-  const { unit } = machine;
+const properties = (machine: Machine, name: string): Readonly<Record<string, string | readonly string[]>> => {
+  const unit = readUnit(machine.files, name, machine.host.name);
+  const state = name === machine.unitName ? machine.unit : INACTIVE;
   return {
-    Restart: machine.unitValue('Restart') ?? 'no',
-    Result: unit.result,
-    ExecMainStatus: String(unit.mainStatus),
-    EnvironmentFiles: environmentFiles(machine.files).map(
+    Restart: unitValue(unit, 'Restart') ?? 'no',
+    Result: state.result,
+    ExecMainStatus: String(state.mainStatus),
+    Environment:
+      unit?.directives.flatMap(({ key, value }) => (key === 'Environment' ? value : [])).join(' ') ?? '',
+    EnvironmentFiles: (unit?.environmentFiles ?? []).map(
       ({ path, optional }) => `${path} (ignore_errors=${optional ? 'yes' : 'no'})`,
     ),
-    LoadState: text === null ? 'not-found' : 'loaded',
-    ActiveState: unit.active,
-    SubState: unit.sub,
-    FragmentPath: text === null ? '' : fragment(machine, text),
-    DropInPaths: '',
-    UnitFileState: text === null ? '' : machine.enabled ? 'enabled' : 'disabled',
+    LoadState: unit === null ? 'not-found' : 'loaded',
+    ActiveState: state.active,
+    SubState: state.sub,
+    FragmentPath: unit?.path ?? '',
+    DropInPaths: unit?.dropIns.join(' ') ?? '',
+    UnitFileState: unit === null ? '' : enablement(machine, name, unitValue(unit, 'WantedBy') !== null),
     NeedDaemonReload: 'no',
-    UnitPath: machine.files.path('etc/systemd/system'),
   };
 };
 
-const start = async (machine: Machine): Promise<Result> =>
+const show = (machine: Machine, args: readonly string[]): Result => {
+  const wanted = optionValue(args, '-p') ?? '';
+  const name = args.slice(1).find((word) => !word.startsWith('-') && word !== wanted) ?? '';
+  const all = Object.entries(properties(machine, name.includes('.') ? name : `${name}.service`));
+  const lines = all.filter(([key]) => wanted.split(',').includes(key));
+  return result(
+    0,
+    lines.flatMap(([key, values]) => [values].flat().map((value) => `${key}=${value}\n`)).join(''),
+  );
+};
+
+const start = async (machine: Machine, name: string): Promise<Result> =>
   (await machine.start())
     ? result(0)
     : failure(
         1,
-        'Job for weave.service failed because the control process exited with error code.\n' +
-          'See "systemctl status weave.service" and "journalctl -xeu weave.service" for details.',
+        `Job for ${name} failed because the control process exited with error code.\n` +
+          `See "systemctl status ${name}" and "journalctl -xeu ${name}" for details.`,
       );
 
-const noUnit = ({ system }: Machine, verb: string): Result => {
+const noUnit = ({ system }: Machine, verb: string, name: string): Result => {
   if (verb === 'enable' || verb === 'disable')
-    return failure(1, `Failed to ${verb} unit: ${system.noUnitFile}`);
+    return failure(1, `Failed to ${verb} unit: ${system.noUnitFile.replace('weave.service', name)}`);
   const state = verb === 'start' ? 'found' : 'loaded';
-  return failure(5, `Failed to ${verb} weave.service: Unit weave.service not ${state}.`);
+  return failure(5, `Failed to ${verb} ${name}: Unit ${name} not ${state}.`);
 };
 
-/** systemctl for weave.service. */
+/** systemctl for the unit of weave, and for the targets that it is enabled with. */
 export const systemctl: StandIn = async (machine, args) => {
   const { files, system, enabled } = machine;
-  const [verb = ''] = args;
+  const [verb = '', name = ''] = [args[0], args.at(-1)];
   if (verb === 'daemon-reload') return result(0);
   if (verb === '--version') return result(0, `systemd ${system.systemd} (${system.systemd}-1)\n`);
-  if (verb === 'show') {
-    const wanted = (optionValue(args, '-p') ?? '').split(',');
-    const lines = Object.entries(properties(machine)).filter(([name]) => wanted.includes(name));
-    return result(
-      0,
-      lines.flatMap(([name, values]) => [values].flat().map((value) => `${name}=${value}\n`)).join(''),
-    );
-  }
-  if (args.at(-1) !== 'weave.service') return unknownCall('systemctl', args);
-  if (!files.has(places.unit)) return noUnit(machine, verb);
+  if (verb === 'show') return show(machine, args);
+  if (!name.endsWith('.service')) return unknownCall('systemctl', args);
+  if (name !== machine.unitName || machine.readUnit() === null) return noUnit(machine, verb, name);
+  const place = (unit: string) => `etc/systemd/system/${unit}`;
   switch (verb) {
     case 'start':
-      return start(machine);
+      return start(machine, name);
     case 'stop':
       await machine.stop();
       return result(0);
@@ -78,15 +78,16 @@ export const systemctl: StandIn = async (machine, args) => {
       machine.resetFailed();
       return result(0);
     case 'enable': {
-      files.link(places.wants, files.path(places.unit));
-      const made = enabled ? '' : `${system.linkMade(`/${places.wants}`, `/${places.unit}`)}\n`;
-      const { code, stderr } = args.includes('--now') ? await start(machine) : result(0);
+      for (const unit of [name, ...args.filter((word) => word.endsWith('.target'))])
+        files.link(wantsLink(unit), files.path(place(unit)));
+      const made = enabled ? '' : `${system.linkMade(`/${wantsLink(name)}`, `/${place(name)}`)}\n`;
+      const { code, stderr } = args.includes('--now') ? await start(machine, name) : result(0);
       return result(code, '', made + stderr);
     }
     case 'disable':
-      files.remove(places.wants);
+      files.remove(wantsLink(name));
       if (args.includes('--now')) await machine.stop();
-      return result(0, '', enabled ? `${system.linkRemoved(`/${places.wants}`)}\n` : '');
+      return result(0, '', enabled ? `${system.linkRemoved(`/${wantsLink(name)}`)}\n` : '');
     default:
       return unknownCall('systemctl', args);
   }

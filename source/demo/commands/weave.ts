@@ -85,7 +85,7 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
       );
     case 'connect':
       return withWeaver(machine, 7, (weaver) => {
-        addTarget(world, weaver, peer);
+        for (const target of args) addTarget(world, weaver, target);
         return result(0);
       });
     case 'forget':
@@ -97,6 +97,10 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
       return withWeaver(machine, 1, (weaver) =>
         result(0, `${takeOver(world, weaver, peer)} IPs taken over from ${peer}\n`),
       );
+    case 'stop':
+      if (runningOn(host) === null) return result(0, '', notRunning);
+      world.exit(host.id, 0);
+      return result(0);
     case 'reset':
       return reset(machine, args);
     default:

@@ -2,6 +2,7 @@ import {
   chmodSync,
   existsSync,
   mkdirSync,
+  readdirSync,
   readFileSync,
   renameSync,
   rmSync,
@@ -17,12 +18,14 @@ export const documentedUnit = guideUnit({
   environmentFile: '/etc/sysconfig/weave',
 });
 
+/** The link by which a unit is enabled. */
+export const wantsLink = (unit: string): string => `etc/systemd/system/multi-user.target.wants/${unit}`;
+
 /** Paths on a host, relative to its root folder. */
 export const places = {
   environmentFile: 'etc/sysconfig/weave',
   unit: 'etc/systemd/system/weave.service',
-  unitAsSeen: 'run/systemd/system/weave.service',
-  wants: 'etc/systemd/system/multi-user.target.wants/weave.service',
+  wants: wantsLink('weave.service'),
   machineId: 'etc/machine-id',
   bootId: 'proc/sys/kernel/random/boot_id',
   stateDir: 'var/lib/weave-console',
@@ -53,6 +56,11 @@ export class HostFiles {
 
   has(place: string): boolean {
     return existsSync(this.path(place));
+  }
+
+  /** The names in a folder, sorted. */
+  list(place: string): readonly string[] {
+    return this.has(place) ? readdirSync(this.path(place)).sort() : [];
   }
 
   /** Replaces the file, so a read-only one needs no root. The mode holds whatever the umask is. */

@@ -1,26 +1,73 @@
 import { parseEnvironmentFile } from '../../cluster/environment-file.ts';
-import { optionValue, peersIn } from '../../cluster/launch-arguments.ts';
+import { parseArguments } from '../../cluster/launch-arguments.ts';
+import {
+  type Directive,
+  directivesOf,
+  inEffect,
+  type Word,
+  weaveCalls,
+  wordsIn,
+} from '../../cluster/unit-directives.ts';
 import { environmentFilesIn } from '../../cluster/unit-file.ts';
 import type { LaunchOptions } from '../world/host.ts';
-import { type HostFiles, places } from './files.ts';
+import type { HostFiles } from './files.ts';
 
-/** The values of a key in a unit file, such as `ExecStart`. */
-export const unitValues = (text: string, key: string): string[] =>
-  text
-    .replace(/\\\r?\n/g, ' ')
-    .split(/\r?\n/)
-    .flatMap((line) => {
-      const [, name, value = ''] = /^(\w+)\s*=\s*(.*)$/.exec(line) ?? [];
-      return name === key ? [value.trim()] : [];
-    });
+const ADMIN = 'etc/systemd/system';
 
-/** Splits a command line like systemd: `$NAME` becomes one word per word of its value, `${NAME}` exactly one. */
-const unitWords = (line: string, variables: ReadonlyMap<string, string>): string[] =>
-  (line.match(/"[^"]*"|'[^']*'|\S+/g) ?? []).flatMap((word) => {
-    const [, bare] = /^\$([A-Za-z_]\w*)$/.exec(word) ?? [];
-    if (bare !== undefined) return (variables.get(bare) ?? '').split(/\s+/).filter((part) => part !== '');
-    const plain = word.replace(/^(["'])(.*)\1$/, '$2');
-    return [plain.replace(/\$\{([A-Za-z_]\w*)\}/g, (_all, name: string) => variables.get(name) ?? '')];
+/** A unit as the systemd of a simulated host reads it. */
+export type Unit = {
+  readonly name: string;
+  readonly path: string;
+  readonly dropIns: readonly string[];
+  readonly directives: readonly Directive[];
+  /** The files that it reads. An empty `EnvironmentFile=` drops those before it. */
+  readonly environmentFiles: readonly { readonly path: string; readonly optional: boolean }[];
+};
+
+/** Null if the host has no such unit. */
+export const readUnit = (files: HostFiles, name: string, hostname: string): Unit | null => {
+  const path = `${ADMIN}/${name}`;
+  if (!files.has(path)) return null;
+  const dropIns = [ADMIN, 'run/systemd/system'].flatMap((folder) =>
+    files
+      .list(`${folder}/${name}.d`)
+      .flatMap((file) => (file.endsWith('.conf') ? `${folder}/${name}.d/${file}` : [])),
+  );
+  const texts = [path, ...dropIns].map((place) => files.read(place) ?? '');
+  return {
+    name,
+    path: files.path(path),
+    dropIns: dropIns.map((place) => files.path(place)),
+    directives: inEffect(texts.flatMap((text) => directivesOf(text, path))),
+    environmentFiles: environmentFilesIn(texts.join('\n'), name, hostname).map((one) => ({
+      ...one,
+      path: files.path(one.path),
+    })),
+  };
+};
+
+/** The name of the one service that a simulated host can run. */
+export const weaveUnitName = (files: HostFiles): string =>
+  files.has(`${ADMIN}/weave.service`)
+    ? 'weave.service'
+    : (files.list(ADMIN).find((name) => name.endsWith('.service')) ?? 'weave.service');
+
+/** The last value of a key, such as `Restart`. */
+export const unitValue = (unit: Unit | null, key: string): string | null =>
+  unit?.directives.findLast((one) => one.key === key)?.value ?? null;
+
+/** `$NAME` becomes one word for each word of its value. The weave script does the same to `${NAME}`. */
+const expanded = (
+  words: readonly Word[],
+  variables: ReadonlyMap<string, string>,
+  hostname: string,
+): readonly string[] =>
+  words.flatMap(({ text }, at) => {
+    const filled = text
+      .replace(/\$\{?(\w+)\}?/g, (_, name: string) => variables.get(name) ?? '')
+      .replace('%H', hostname);
+    const isPassword = words[at - 1]?.text === '--password' && !/^\$\w/.test(text);
+    return isPassword ? filled : wordsIn(filled).map((word) => word.text);
   });
 
 /** Parses the arguments of `weave launch`. */
@@ -28,34 +75,32 @@ export const launchOptions = (
   args: readonly string[],
   environment: ReadonlyMap<string, string> = new Map(),
 ): LaunchOptions => {
-  const list = args.map((word) => `"${word}"`).join(' ');
+  const all = parseArguments(args.map((text) => ({ text })));
+  const value = (name: string) => all.findLast(({ option }) => option === name)?.value ?? null;
+  const isForRouter = ({ option }: (typeof all)[number]) =>
+    !['password', 'ipalloc-range', 'no-restart'].includes(option ?? '');
   return {
-    peers: peersIn(list),
-    name: optionValue(list, 'name'),
-    nickname: optionValue(list, 'nickname'),
-    password: optionValue(list, 'password') || environment.get('WEAVE_PASSWORD') || null,
-    range: optionValue(list, 'ipalloc-range') ?? '10.32.0.0/12',
+    peers: all.flatMap((one) => (one.option === null ? one.value : [])),
+    name: value('name'),
+    nickname: value('nickname'),
+    password: (value('password') ?? environment.get('WEAVE_PASSWORD')) || null,
+    range: value('ipalloc-range') ?? '10.32.0.0/12',
+    restarts: value('no-restart') === null,
+    typed: all.filter(isForRouter).flatMap(({ words }) => words.map(({ text }) => text)),
   };
 };
 
-/** The files that the unit reads. An empty `EnvironmentFile=` drops those before it. */
-export const environmentFiles = (files: HostFiles) =>
-  environmentFilesIn(files.read(places.unit) ?? '', 'weave.service', '').map((one) => ({
-    ...one,
-    path: files.path(one.path),
-  }));
-
 /** What the `weave launch` line of the unit asks for; null without such a line or a required file. */
-export const unitLaunch = (files: HostFiles): LaunchOptions | null => {
-  const variables = new Map<string, string>();
-  for (const { path, optional } of environmentFiles(files)) {
+export const unitLaunch = (files: HostFiles, unit: Unit, hostname: string): LaunchOptions | null => {
+  const assigned = unit.directives.flatMap(({ key, value }) => (key === 'Environment' ? wordsIn(value) : []));
+  const variables = new Map(
+    assigned.map(({ text }) => [text.replace(/=.*/s, ''), text.replace(/^[^=]*=/, '')]),
+  );
+  for (const { path, optional } of unit.environmentFiles) {
     const text = files.read(path);
     if (text === null && !optional) return null;
     for (const { name, value } of parseEnvironmentFile(text ?? '').entries) variables.set(name, value);
   }
-  const unit = files.read(places.unit) ?? '';
-  const words = [...unitValues(unit, 'ExecStartPre'), ...unitValues(unit, 'ExecStart')]
-    .map((line) => unitWords(line, variables))
-    .find((line) => line.includes('launch'));
-  return words === undefined ? null : launchOptions(words.slice(words.indexOf('launch') + 1), variables);
+  const [launch] = weaveCalls(unit.directives, 'launch');
+  return launch ? launchOptions(expanded(launch.words, variables, hostname), variables) : null;
 };

@@ -1,9 +1,10 @@
 import type { Millis } from '../../cluster/connection-problem.ts';
+import { weaveCalls } from '../../cluster/unit-directives.ts';
 import { apiTooOld, imagesOf, isFork, type Release, type System, systemOf } from '../releases.ts';
-import { type Host, log, runningOn } from '../world/host.ts';
+import { type Host, log, restartsAtBoot, runningOn } from '../world/host.ts';
 import type { World } from '../world/world.ts';
-import { type HostFiles, places } from './files.ts';
-import { unitLaunch, unitValues } from './launch.ts';
+import { type HostFiles, places, wantsLink } from './files.ts';
+import { readUnit, type Unit, unitLaunch, unitValue, weaveUnitName } from './launch.ts';
 
 /** The state of weave.service, in the words of systemctl. */
 type UnitState = {
@@ -13,9 +14,9 @@ type UnitState = {
   readonly mainStatus: number;
 };
 
-const INACTIVE: UnitState = { active: 'inactive', sub: 'dead', result: 'success', mainStatus: 0 };
+export const INACTIVE: UnitState = { active: 'inactive', sub: 'dead', result: 'success', mainStatus: 0 };
 
-/** A host with its files and its systemd, which runs weave.service. */
+/** A host with its files and its systemd, which runs the unit of weave. */
 export class Machine {
   readonly world: World;
   readonly host: Host;
@@ -49,8 +50,16 @@ export class Machine {
     });
   }
 
+  get unitName(): string {
+    return weaveUnitName(this.files);
+  }
+
+  readUnit(): Unit | null {
+    return readUnit(this.files, this.unitName, this.host.name);
+  }
+
   get enabled(): boolean {
-    return this.files.has(places.wants);
+    return this.files.has(wantsLink(this.unitName));
   }
 
   /** Read from the script, so that replacing it is an upgrade. */
@@ -67,9 +76,9 @@ export class Machine {
     this.files.write(places.bootId, `${this.host.bootId}\n`);
   }
 
-  /** A value of the unit file. The last one wins. */
-  unitValue(key: string): string | null {
-    return unitValues(this.files.read(places.unit) ?? '', key).at(-1) ?? null;
+  /** Whether the unit stays active without a process, and so doesn't notice when weave ends. */
+  get #remains(): boolean {
+    return /^(?:yes|true)$/.test(unitValue(this.readUnit(), 'RemainAfterExit') ?? '');
   }
 
   #log(text: string, from = 'systemd'): void {
@@ -79,9 +88,17 @@ export class Machine {
   /** Runs the `weave launch` line of the unit. Returns an error message if it fails. */
   async #launch(): Promise<string | null> {
     const { world, host } = this;
-    const options = unitLaunch(this.files);
+    const unit = this.readUnit();
+    const runs = (verb: string) => weaveCalls(unit?.directives ?? [], verb).length > 0;
+    // It only attaches to a weave that runs.
+    if (!runs('launch') && runningOn(host) !== null) return null;
+    const options = unit && unitLaunch(this.files, unit, host.name);
     if (options === null) return 'Failed to load environment files';
     await this.sleep(700);
+    if (host.up && runs('reset')) {
+      world.exit(host.id, 0);
+      world.wipe(host.id);
+    }
     if (!host.up || runningOn(host) !== null) return '';
     if (this.dockerRefusesWeave) return `unable to create container: ${apiTooOld('1.18')}`;
     if (host.weaver !== null && isFork(host.weaver.version) !== isFork(this.scriptVersion))
@@ -114,7 +131,11 @@ export class Machine {
       this.#fail('Control', 1);
       return false;
     }
-    this.unit = { ...INACTIVE, active: 'active', sub: 'running' };
+    const isAttached = /\b(?:attach|logs|wait)\b/.test(unitValue(this.readUnit(), 'ExecStart') ?? '');
+    this.unit =
+      isAttached || this.#remains
+        ? { ...INACTIVE, active: 'active', sub: isAttached ? 'running' : 'exited' }
+        : INACTIVE;
     this.#log('Started weave.service - Weave Network.');
     return true;
   }
@@ -125,7 +146,7 @@ export class Machine {
     this.#log('Stopping weave.service - Weave Network...');
     this.unit = { ...this.unit, active: 'deactivating', sub: 'stop' };
     await this.sleep(400);
-    this.world.exit(this.host.id, 0);
+    if (unitValue(this.readUnit(), 'ExecStop') !== null) this.world.exit(this.host.id, 0);
     await this.sleep(600);
     this.#succeed();
   }
@@ -175,11 +196,11 @@ export class Machine {
     const running = runningOn(host) !== null;
     const ended = this.#wasRunning && !running;
     this.#wasRunning = running;
-    if (!ended || this.unit.active !== 'active') return;
+    if (!ended || this.unit.active !== 'active' || this.#remains) return;
     const code = host.weaver?.exitCode ?? 0;
     if (code === 0) this.#succeed();
     else this.#fail('Main', code);
-    const restart = this.unitValue('Restart');
+    const restart = unitValue(this.readUnit(), 'Restart');
     if (restart === 'always' || (restart === 'on-failure' && code !== 0))
       this.world.after(1000, () => void this.start());
   }
@@ -189,6 +210,9 @@ export class Machine {
     this.files.remove('run');
     this.files.folder('run');
     this.writeIds();
+    const { weaver } = this.host;
+    if (weaver && restartsAtBoot(weaver))
+      this.world.after(500, () => this.world.launch(this.host.id, weaver.options, weaver.version));
     if (this.enabled) this.world.after(1500, () => void this.start());
   }
 }

@@ -47,6 +47,7 @@ export const makeHost = (root: string, programs: string, requests: string): Host
     files.folder(folder);
   // A link for each, so that an upgrade replaces the script of one host.
   for (const name of readdirSync(programs)) symlinkSync(join(programs, name), join(root, 'bin', name));
+  files.link('usr/local/bin', join(root, 'bin'));
   symlinkSync(requests, join(root, '.world', 'requests'));
   return files;
 };

@@ -12,6 +12,8 @@ if [ "$1" = setup ]; then
   exit
 fi
 `,
+  // Asked at every reading.
+  systemctl: `[ "$*" != 'show -p UnitPath' ] || { echo "UnitPath=$h/etc/systemd/system $h/run/systemd/system"; exit; }\n`,
   docker: '[ "$1" != load ] || set -- load "$(tail -n 1)"\n',
 });
 
@@ -22,8 +24,8 @@ fi
  */
 export const standInScript = (name: string, release: Release): string => `#!/bin/sh
 # ${name} on a simulated host.
-${ownLines(release)[name] ?? ''}h=\${0%/bin/*}
-world=$h/.world n=0
+h=\${0%/bin/*}; h=\${h%/local}; h=\${h%/usr}; h=\${h%/opt}
+${ownLines(release)[name] ?? ''}world=$h/.world n=0
 set -C
 until true >"$world/$n.busy"; do [ -d "$world" ] || exit 127; n=$((n + 1)); done 2>/dev/null
 set +C

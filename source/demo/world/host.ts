@@ -69,6 +69,10 @@ export type LaunchOptions = {
   readonly password: string | null;
   /** `--ipalloc-range`. */
   readonly range: string;
+  /** Launched without `--no-restart`. */
+  readonly restarts?: boolean;
+  /** The arguments that the weave script passes on as they are. Default: the peers. */
+  readonly typed?: readonly string[];
 };
 
 /** An address that weave connects to (`connection_maker.go`). */
@@ -124,6 +128,8 @@ export type Weaver = {
   readonly options: LaunchOptions;
   readonly startedAt: Millis;
   running: boolean;
+  /** Set by `docker update --restart=no`. */
+  staysDown?: boolean;
   /** SIGSTOP: accepts connections but never answers. */
   hung: boolean;
   exitCode: number;
@@ -147,6 +153,10 @@ export const seedOf = (weaver: Weaver): Seed => ({ name: weaver.name, nickname: 
 
 /** `12:e0:96:5c:ff:26(h1)` */
 export const peerText = (weaver: Weaver): string => `${weaver.name}(${weaver.nickname})`;
+
+/** Whether Docker starts the container again at boot. */
+export const restartsAtBoot = ({ options, staysDown }: Weaver): boolean =>
+  options.restarts === true && !staysDown;
 
 export const runningOn = (host: Host): Weaver | null =>
   host.up && host.weaver?.running === true ? host.weaver : null;

@@ -42,6 +42,10 @@ export type Check = {
   readonly mandatory?: true;
   /** Polling doesn't read what it needs, so it has no say in what a finding offers. */
   readonly onlyInPlan?: true;
+  /** It reads only files and settings of hosts, so it can be tried on what earlier steps will leave. */
+  readonly predictable?: true;
+  /** If it refuses, the later steps would only refuse for the same cause. */
+  readonly precedesLookAhead?: true;
   readonly run: (world: World) => CheckResult;
 };
 
@@ -71,6 +75,7 @@ export const check = (id: string, title: string, run: (world: World) => Issue): 
 
 export const mandatory = (one: Check): Check => ({ ...one, mandatory: true });
 export const onlyInPlan = (one: Check): Check => ({ ...one, onlyInPlan: true });
+export const predictable = (one: Check): Check => ({ ...one, predictable: true });
 export const mandatoryCheck: typeof check = (...given) => mandatory(check(...given));
 
 /** Makes checks of one kind of fact. `read` has the answer for where that fact is not known. */

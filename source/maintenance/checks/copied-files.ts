@@ -1,14 +1,31 @@
-import { isOwn, settingsIn, withOwnSettings } from '../../cluster/environment-edit.ts';
+import { settingsIn, withOwnSettings } from '../../cluster/environment-edit.ts';
+import { parseEnvironmentFile } from '../../cluster/environment-file.ts';
 import type { FileDiff, WrittenFile } from '../../cluster/file-diff.ts';
 import type { FileState } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import { optionsIn } from '../../cluster/launch-arguments.ts';
+import { fileAt } from '../../cluster/layout.ts';
 import { mostCommon } from '../../cluster/majority.ts';
-import { isOwnListener, ownSettings } from '../../cluster/own-settings.ts';
+import { asSetting, isOwnListener } from '../../cluster/own-settings.ts';
+import { hasNoFullList } from '../../cluster/rules/lists.ts';
+import { peersOf } from '../../cluster/startup.ts';
+import { NO_FULL_LIST } from '../../cluster/startup-obstacles.ts';
+import { mentions } from '../../cluster/startup-settings.ts';
 import { clean } from '../../text/clean.ts';
 import { names } from '../../text/words.ts';
-import { type Check, check, unknown, type World, warn, worst } from './check.ts';
+import { type Check, check, predictable, unknown, type World, warn, worst } from './check.ts';
+import { type Copy, membersBut, sourceFile } from './copies.ts';
 import { whyNotEditable } from './files.ts';
-import { hostCheck, hostIn, hostsInList, namesOf, notRead, onHost, readable } from './known-hosts.ts';
+import {
+  clusterOf,
+  hostCheck,
+  hostIn,
+  hostsInList,
+  namesOf,
+  notRead,
+  onHost,
+  readable,
+} from './known-hosts.ts';
 
 export const settingsOf = (world: World, id: PeerId): ReadonlyMap<string, string> =>
   settingsIn(hostIn(world, id).facts?.file.content?.reveal() ?? '');
@@ -27,33 +44,39 @@ export const sourceReady = (from: PeerId): Check =>
 export const listComplete = (from: PeerId, members: readonly PeerId[]): Check =>
   hostCheck(from, 'strangers', `PEERS on ${from} names all peers, and nobody else`, ({ file }, world) => {
     const listed = hostsInList(world, file.peers ?? []);
-    const lacks = members.filter((id) => !listed.includes(id));
+    const lacks = members.filter((id) => id !== from && !listed.includes(id));
     const extra = listed.filter((host) => !members.includes(host));
     const wrong = [
       ...(lacks.length === 0 ? [] : [`lacks ${names(lacks)}`]),
       ...(extra.length === 0 ? [] : [`names ${names(extra)}, which is no peer`]),
     ];
+    if (wrong.length > 0 && hasNoFullList(clusterOf(world), members))
+      return `${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
     return wrong.length === 0
       ? null
       : `PEERS on ${from} ${wrong.join(' and ')}. Choose another host, or correct it there first.`;
   });
 
 /** `from`: whose file is copied. Null: nobody's. Empty: unknown. */
-export const newHostFile = (from: PeerId | null, id: PeerId): Check =>
-  check('new-file', `The file on ${id} can be written`, (world) => {
-    if (from === '') return unknown('Which host to copy from is not known.');
-    return onHost(world, id, ({ file: own }) => {
-      const source = from === null ? null : hostIn(world, from);
-      if (source !== null && source.facts === null) return notRead(source);
-      const file = source?.facts?.file;
-      if (file?.state === 'missing') return `${from} has no ${file.path} to copy.`;
-      // The source is only read, and the target is replaced, whatever it holds.
-      return worst([
-        file ? whyNotEditable(from ?? '', { ...file, writable: true }) : null,
-        whyNotEditable(id, { ...own, obstacle: null }),
-      ]);
-    });
-  });
+export const newHostFile = (from: PeerId | null, id: PeerId, path: string): Check =>
+  predictable(
+    check('new-file', `The file on ${id} can be written`, (world) => {
+      if (from === '') return unknown('Which host to copy from is not known.');
+      return onHost(world, id, (facts) => {
+        const own = fileAt(facts, path);
+        if (own === undefined) return unknown(`${path} on ${id} was not read. Open the plan again.`);
+        const source = from === null ? null : hostIn(world, from);
+        if (source !== null && source.facts === null) return notRead(source);
+        const file = source?.facts?.file;
+        if (file?.state === 'missing') return `${from} has no ${file.path} to copy.`;
+        // The source is only read, and the target is replaced, whatever it holds.
+        return worst([
+          file ? whyNotEditable(from ?? '', { ...file, writable: true }) : null,
+          whyNotEditable(id, { ...own, obstacle: null }),
+        ]);
+      });
+    }),
+  );
 
 /** A person must accept what is copied and not shown, or what runs programs that weave doesn't need. */
 export const nothingHidden = (from: PeerId, diff: (world: World) => FileDiff | null): Check =>
@@ -67,81 +90,116 @@ export const nothingHidden = (from: PeerId, diff: (world: World) => FileDiff | n
     return { ...warn(sentences.join(' ')), about: named };
   });
 
-const listenersOf = (world: World, id: PeerId): readonly string[] => {
-  const file = hostIn(world, id).facts?.file;
-  return (file ? ownSettings(file) : []).filter(isOwnListener).map(({ name }) => name);
-};
+const listenersIn = (text = ''): readonly string[] =>
+  parseEnvironmentFile(text)
+    .entries.flatMap((entry) => [entry, ...optionsIn(entry.value).map(asSetting)])
+    .filter(isOwnListener)
+    .map(({ name }) => name);
+
+type CopyIn = (world: World) => Copy | null;
+type Written = (world: World) => WrittenFile | null;
 
 /** Two peers that start with one name break the mesh. */
-export const staysItself = (from: PeerId, id: PeerId, written: (world: World) => WrittenFile | null): Check =>
-  check('stays-itself', `${id} keeps its own name and address`, (world) => {
-    const { content, path } = hostIn(world, id).facts?.file ?? {};
-    const text = written(world)?.text.reveal();
-    const kept = withOwnSettings(text ?? '', content?.reveal() ?? '');
-    if (kept === null || (text !== undefined && kept !== text))
-      return `${path} on ${id} can't keep its own name or address. Edit it by hand.`;
-    const [before, after] = [settingsOf(world, id), settingsIn(text ?? '')];
-    const own = (a: typeof before, b: typeof before, host: PeerId, other: PeerId): string =>
-      [...a]
-        .filter(
-          ([name, value]) =>
-            b.get(name) !== value && isOwn(value, namesOf(world, host), namesOf(world, other)),
-        )
-        .map(([name]) => clean(name, 80))
-        .join(', ');
-    const [takes, loses] = [own(after, before, from, id), own(before, after, id, from)];
-    if (takes !== '')
-      return `The file on ${from} has its own name or address in ${takes}. Edit the file by hand.`;
-    if (loses !== '')
-      return `The file on ${id} has its own name or address in ${loses}. Edit the file by hand.`;
-    const lacks = listenersOf(world, from).filter((name) => !listenersOf(world, id).includes(name));
-    return lacks.length === 0
-      ? null
-      : warn(
-          `Not copied: ${lacks.join(', ')}, with the address of ${from}. If ${id} needs its own, set it in ${path} first.`,
-        );
-  });
+export const staysItself = (copyIn: CopyIn, id: PeerId, path: string, written: Written): Check =>
+  predictable(
+    check('stays-itself', `${id} keeps its own name and address`, (world) => {
+      const copy = copyIn(world);
+      if (copy === null) return null;
+      const {
+        rules,
+        from: { address: from },
+      } = copy;
+      const content = fileAt(copy.ours, path)?.content?.reveal() ?? '';
+      const text = written(world)?.text.reveal();
+      const kept = withOwnSettings(text ?? '', content, { ...rules, derive: ({ value }) => value });
+      if (kept === null || (text !== undefined && kept !== text))
+        return `${path} on ${id} can't keep its own name or address. Edit it by hand.`;
+      const [before, after] = [settingsIn(content, rules), settingsIn(text ?? '', rules)];
+      const others = membersBut(world, from, id).map(({ facts }) =>
+        settingsIn(facts.file.content?.reveal() ?? '', rules),
+      );
+      const own = (a: typeof before, b: typeof before, host: PeerId, other: PeerId): string =>
+        [...a]
+          .filter(([name, value]) => b.get(name) !== value && !others.some((one) => one.get(name) === value))
+          .filter(
+            ([, value]) =>
+              SETS_NAME.test(value) ||
+              (mentions(value, namesOf(world, host)) && !mentions(value, namesOf(world, other))),
+          )
+          .map(([name]) => clean(name, 80))
+          .join(', ');
+      const [takes, loses] = [own(after, before, from, id), own(before, after, id, from)];
+      if (takes !== '')
+        return `The file on ${from} has its own name or address in ${takes}. Edit the file by hand.`;
+      if (loses !== '')
+        return `The file on ${id} has its own name or address in ${loses}. Edit the file by hand.`;
+      const lacks = listenersIn(sourceFile(copy, path)?.content?.reveal()).filter(
+        (name) => !listenersIn(text).includes(name),
+      );
+      return lacks.length === 0
+        ? null
+        : warn(
+            `Not copied: ${lacks.join(', ')}, with the address of ${from}. If ${id} needs its own, set it in ${path} first.`,
+          );
+    }),
+  );
+
+const SETS_NAME = /(?:^|[\s"'])--?(?:nick)?name(?:[\s="']|$)/;
 
 const isOpen = ({ mode }: FileState): boolean => /[4-7]$/.test(mode ?? '');
 
-export const secretStaysSecret = (
-  from: PeerId,
-  id: PeerId,
-  written: (world: World) => WrittenFile | null,
-): Check =>
-  check('mode', 'No password becomes readable for others', (world) => {
-    const [theirs, ours] = [hostIn(world, from).facts?.file, hostIn(world, id).facts?.file];
-    const before = settingsOf(world, id);
+const readableByAll = (id: PeerId, file: FileState | undefined, hidden: readonly string[]) =>
+  file && hidden.length > 0 && isOpen(file)
+    ? warn(`Every user on ${id} can read ${file.path}, which gets ${hidden.join(', ')}. Run chmod 600 there.`)
+    : null;
+
+const MODE = ['mode', 'No password becomes readable for others'] as const;
+
+export const secretStaysSecret = (copyIn: CopyIn, id: PeerId, path: string, written: Written): Check =>
+  check(...MODE, (world) => {
+    const copy = copyIn(world);
+    const [theirs, ours] = [copy && sourceFile(copy, path), fileAt(copy?.ours, path)];
     const hidden = (written(world)?.diff.hidden ?? []).filter(
-      (name) => (theirs && !isOpen(theirs)) || !before.has(name),
+      (name) => (theirs && !isOpen(theirs)) || ours?.settings[name] === undefined,
     );
-    return ours && hidden.length > 0 && isOpen(ours)
-      ? warn(
-          `Every user on ${id} can read ${ours.path}, which gets ${hidden.join(', ')}. Run chmod 600 there.`,
-        )
-      : null;
+    return readableByAll(id, ours, hidden);
   });
 
-export const fileWritten = (id: PeerId, written: (world: World) => WrittenFile | null): Check =>
-  hostCheck(id, 'same-settings', `The file on ${id} is as it was shown`, ({ file }, world) => {
-    const left = written(world)?.diff.lines.length;
-    if (left === undefined) return unknown(`What ${file.path} on ${id} should be is not known.`);
-    return left === 0 ? null : `${file.path} on ${id} is not what it should be.`;
+/** The same for a password that comes from the running weave. */
+export const passwordStaysSecret = (id: PeerId, written: Written): Check =>
+  check(...MODE, (world) => {
+    const file = hostIn(world, id).facts?.file;
+    return readableByAll(
+      id,
+      file,
+      (written(world)?.diff.hidden ?? []).filter((name) => file?.settings[name] === undefined),
+    );
   });
+
+export const fileWritten = (id: PeerId, path: string, written: Written): Check =>
+  predictable(
+    hostCheck(id, 'same-settings', `The file on ${id} is as it was shown`, (_, world) => {
+      const left = written(world)?.diff.lines.length;
+      if (left === undefined) return unknown(`What ${path} on ${id} should be is not known.`);
+      return left === 0 ? null : `${path} on ${id} is not what it should be.`;
+    }),
+  );
 
 /** Byte by byte, but for what belongs to one host. */
 export const sameFiles = (ids: readonly PeerId[]): Check =>
-  check('same-files', 'Every host has the same environment file', (world) => {
-    const read = readable(world, ids).filter((id) => hostIn(world, id).facts !== null);
-    const texts = read.map((id) =>
-      withOwnSettings(hostIn(world, id).facts?.file.content?.reveal() ?? '', ''),
-    );
-    const usual = mostCommon(texts);
-    const odd = read.filter((_, at) => texts[at] !== usual);
-    return odd.length === 0
-      ? null
-      : `The environment file on ${names(odd)} differs from the others. Make them the same by hand.`;
-  });
+  predictable(
+    check('same-files', 'Every host has the same environment file', (world) => {
+      const read = readable(world, ids).filter((id) => hostIn(world, id).facts !== null);
+      const texts = read.map((id) =>
+        withOwnSettings(hostIn(world, id).facts?.file.content?.reveal() ?? '', ''),
+      );
+      const usual = mostCommon(texts);
+      const odd = read.filter((_, at) => texts[at] !== usual);
+      return odd.length === 0
+        ? null
+        : `The environment file on ${names(odd)} differs from the others. Make them the same by hand.`;
+    }),
+  );
 
 /** The host whose file sets the most: a new cluster gets its settings. Null if no host has a file. */
 export const fullestFile = (world: World, ids: readonly PeerId[]): PeerId | null =>
@@ -170,7 +228,7 @@ export const nobodyDropped = (ids: readonly PeerId[]): Check =>
   check('strangers', 'PEERS names nobody else', (world) =>
     worst(
       readable(world, ids).map((host) => {
-        const others = hostsInList(world, hostIn(world, host).facts?.file.peers ?? []).filter(
+        const others = hostsInList(world, peersOf(hostIn(world, host).facts) ?? []).filter(
           (entry) => !ids.includes(entry),
         );
         return others.length === 0

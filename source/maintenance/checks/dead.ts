@@ -21,7 +21,7 @@ const unlessDead = (id: PeerId, life: Life, ifAlive: string): Issue => {
 };
 
 const stopCommand = (world: World, id: PeerId): string =>
-  `systemctl disable --now ${hostIn(world, id).state?.peer.unit ?? 'weave'}`;
+  `systemctl disable --now ${hostIn(world, id).lastFacts?.setup?.unit ?? hostIn(world, id).state?.peer.unit ?? 'weave'}`;
 
 /** The peer that runs rmpeer notes that in its mark first. */
 const mayHaveRun = (world: World): boolean => {

@@ -1,27 +1,17 @@
-import { LAUNCH_OPTIONS } from '../../cluster/environment-edit.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { mostCommon } from '../../cluster/majority.ts';
+import { startupOf } from '../../cluster/startup.ts';
 import { say } from '../../text/words.ts';
 import { type Check, check, unknown, type World, warn } from './check.ts';
-import { settingsOf } from './copied-files.ts';
 import { hostIn } from './known-hosts.ts';
 import { reportsOf } from './reports.ts';
 
-/** A password in the unit itself, not one that it takes from the environment file. */
-const UNIT_PASSWORD = /--?password(?:=|\s+)(?!["']?\$)|WEAVE_PASSWORD=/;
-
-/** Whether weave will encrypt after its next start. Null if an option or the unit may set a password, too. */
+/** Whether weave will encrypt after its next start; null if that is not known. */
 const willEncrypt = (world: World, id: PeerId): boolean | null => {
   const { facts } = hostIn(world, id);
-  if (facts?.file.state !== 'there') return null;
-  const settings = settingsOf(world, id);
-  if (settings.get('WEAVE_PASSWORD')) return true;
-  const { content, dropIns } = facts.unitFile;
-  const mayBeElsewhere =
-    dropIns.length > 0 ||
-    /--?password/.test(settings.get(LAUNCH_OPTIONS) ?? '') ||
-    UNIT_PASSWORD.test(content?.reveal() ?? '');
-  return mayBeElsewhere ? null : false;
+  const password =
+    facts?.file.state === 'missing' && !facts.setup ? null : facts && startupOf(facts).password;
+  return password && password.value !== '';
 };
 
 /** Whether most of them encrypt now. */
@@ -53,11 +43,12 @@ export const encryptsAsOthers = (id: PeerId, others: readonly PeerId[]): Check =
     // Digests can only be compared if one salt made them: that of the session's polling.
     const polled = (one: PeerId) => {
       const reading = hostIn(world, one).state?.reading;
-      return reading?.kind === 'facts' ? reading.facts.file : null;
+      return reading?.kind === 'facts' ? reading.facts : null;
     };
-    const file = polled(id)?.passwordDigest ?? null;
+    const own = polled(id);
+    const file = (own && startupOf(own).password?.digest) ?? null;
     const apart = others.filter((other) => {
-      const running = polled(other)?.runningPasswordDigest ?? null;
+      const running = polled(other)?.file.runningPasswordDigest ?? null;
       return ours && file !== null && running !== null && running !== file;
     });
     return apart.length === 0

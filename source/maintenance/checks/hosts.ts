@@ -1,8 +1,8 @@
 import { leftoverNames } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
-import { givenName, NEW_MACHINE_ID, ownSettings } from '../../cluster/own-settings.ts';
 import { hasRing } from '../../cluster/peer-report.ts';
 import { CLOCK_LIMIT, clockSpread, clocks } from '../../cluster/rules/same.ts';
+import { givenName, NEW_MACHINE_ID, ownSettings } from '../../cluster/startup-settings.ts';
 import { meaningOf } from '../../commands/refused-shell.ts';
 import { isWeaveAddress } from '../../commands/weave.ts';
 import { names } from '../../text/words.ts';
@@ -147,13 +147,11 @@ const uniqueHost = (hosts: readonly PeerId[], members: readonly PeerId[]): Check
       const { machineId: own, hostname } = facts;
       for (const other of others) {
         const theirs = hostIn(world, other).lastFacts;
-        const same = ownSettings(facts.file).find(
+        const same = ownSettings(facts).find(
           (one) =>
-            theirs &&
-            ownSettings(theirs.file).some(({ name, value }) => name === one.name && value === one.value),
+            theirs && ownSettings(theirs).some(({ name, value }) => name === one.name && value === one.value),
         );
-        if (same)
-          return `${id} has the same ${same.name} as ${other}. Change it in ${facts.file.path} on ${id} first.`;
+        if (same) return `${id} has the same ${same.name} as ${other}. Change it on ${id} first.`;
         if (givenName(facts) !== null) continue;
         if (!own.known) return unknown(`The machine id of ${id} is not known: ${own.because}.`);
         if (!theirs?.machineId.known) return unknown(`The machine id of ${other} is not known.`);

@@ -1,9 +1,9 @@
 import type { PeerId } from '../../cluster/inventory.ts';
 import { majorityOf } from '../../cluster/majority.ts';
-import { cloneRemedy } from '../../cluster/own-settings.ts';
 import type { Reported } from '../../cluster/owners.ts';
 import { hasFault, type PeerReport } from '../../cluster/peer-report.ts';
 import { encryption, ranges, versions } from '../../cluster/rules/same.ts';
+import { cloneRemedy } from '../../cluster/startup-settings.ts';
 import { names, say } from '../../text/words.ts';
 import { type Check, check, mandatoryCheck, pass, type World, warn, worst } from './check.ts';
 import { away, hostIn, isDown, present } from './known-hosts.ts';

@@ -1,7 +1,8 @@
 import { startsAtBoot, type UnitFacts } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { FORK_SINCE, isBefore } from '../../cluster/release.ts';
-import { variable } from '../../cluster/start-obstacles.ts';
+import { launchOption, startupOf, variable } from '../../cluster/startup.ts';
+import { ADOPT } from '../../cluster/startup-obstacles.ts';
 import {
   block,
   type Check,
@@ -10,6 +11,7 @@ import {
   type Issue,
   mandatoryCheck,
   type Notes,
+  predictable,
   unknown,
   type World,
   warn,
@@ -42,20 +44,50 @@ const whyNotLoaded = (id: PeerId, { load }: UnitFacts): string | null => {
 };
 
 export const unitLoaded = (id: PeerId): Check =>
-  unitCheck(id, 'unit-loaded', `${id} has a weave unit`, (unit) => whyNotLoaded(id, unit));
+  predictable(
+    unitCheck(id, 'unit-loaded', `${id} has a weave unit`, (unit, world) => {
+      const { facts } = hostIn(world, id);
+      const why = whyNotLoaded(id, unit);
+      return why && facts && startupOf(facts).list.kind === 'no-unit'
+        ? `${why} To give it one: ${ADOPT}.`
+        : why;
+    }),
+  );
 
 export const canBeEnabled = (id: PeerId): Check =>
-  unitCheck(id, 'can-be-enabled', `The unit of ${id} can be enabled`, (unit) =>
-    unit.enabled === 'static'
-      ? `The unit of ${id} has no [Install] section, so it can't be enabled.`
-      : whyNotLoaded(id, unit),
+  predictable(
+    unitCheck(id, 'can-be-enabled', `The unit of ${id} can be enabled`, (unit) =>
+      unit.enabled === 'static'
+        ? `The unit of ${id} has no [Install] section, so it can't be enabled. Add WantedBy=multi-user.target to it on the peers.`
+        : whyNotLoaded(id, unit),
+    ),
   );
+
+/** Whether the unit ends once it has launched weave. */
+export const endsAfterLaunch = (world: World, id: PeerId): boolean => {
+  const { facts } = hostIn(world, id);
+  return facts !== null && startupOf(facts).mode === 'ended';
+};
+
+/** Whether Docker brings weave back by itself, because the unit launches it without `--no-restart`. */
+const restartsByDocker = (world: World, id: PeerId): boolean => {
+  const { facts, container } = hostIn(world, id);
+  return (container?.restartPolicy || 'no') !== 'no' && launchOption(facts, 'no-restart') === null;
+};
+
+/** Whether weave goes on after a stop of its unit. */
+export const outlivesUnit = (world: World, id: PeerId): boolean => {
+  const { facts, unit } = hostIn(world, id);
+  if (facts === null || !facts.setup) return false;
+  return !startupOf(facts).stops || endsAfterLaunch(world, id) || unit?.active !== 'active';
+};
 
 /** `atBoot`: also after a reboot. */
 export const unitRuns = (id: PeerId, { atBoot = true } = {}): Check =>
-  weaveCheck(id, 'unit-runs', `Weave runs on ${id}${atBoot ? ' and starts at boot' : ''}`, (state) => {
+  weaveCheck(id, 'unit-runs', `Weave runs on ${id}${atBoot ? ' and starts at boot' : ''}`, (state, world) => {
     const { active, container, enabled } = state;
-    return active === 'active' && container === 'running' && (!atBoot || startsAtBoot(enabled))
+    const isWell = active === 'active' || (active === 'inactive' && endsAfterLaunch(world, id));
+    return isWell && container === 'running' && (!atBoot || startsAtBoot(enabled))
       ? null
       : `On ${id} the unit is ${active} and ${enabled}, the container ${container}. See its log.`;
   });
@@ -71,9 +103,14 @@ export const stoppedThere = (id: PeerId): Check =>
 export const underUnit = (id: PeerId): Check =>
   weaveCheck(id, 'under-unit', `The unit runs weave on ${id}`, ({ active, container }, world) => {
     if (isDown(world, id) || active === 'active') return null;
-    return container === 'running' && (active === 'inactive' || active === 'failed')
-      ? `Weave on ${id} was started by hand. Run weave stop there first.`
-      : `The unit of ${id} is ${active}, the container ${container}. Wait until that ends.`;
+    if (container !== 'running' || (active !== 'inactive' && active !== 'failed'))
+      return `The unit of ${id} is ${active}, the container ${container}. Wait until that ends.`;
+    // Without a unit, another check says what to do.
+    const isFine =
+      endsAfterLaunch(world, id) ||
+      restartsByDocker(world, id) ||
+      hostIn(world, id).unit?.load === 'not-found';
+    return isFine ? null : `Weave on ${id} was started by hand. Run weave stop there first.`;
   });
 
 /** `enabling`: for the result of a step that enables it. */
@@ -86,24 +123,24 @@ export const startsWithHost = (id: PeerId, { enabling = false } = {}): Check =>
 
 /** `orAway`: passes for a host that SSH can't reach, because a person vouched for it. */
 export const unitDisabled = (id: PeerId, { orAway = false } = {}): Check =>
-  check('disabled', `Weave doesn't start at boot on ${id}`, (world) => {
-    if (orAway && hostIn(world, id).problem !== null) return null;
-    return onUnit(world, id, ({ enabled, load }) => {
-      if (load === 'not-found' || !enabled.startsWith('enabled')) return null;
-      const runtime = enabled === 'enabled-runtime' ? ' --runtime' : '';
-      return `The unit of ${id} is ${enabled}: it could start weave again. Run systemctl disable${runtime} there.`;
-    });
-  });
+  predictable(
+    check('disabled', `Weave doesn't start at boot on ${id}`, (world) => {
+      if (orAway && hostIn(world, id).problem !== null) return null;
+      return onUnit(world, id, ({ enabled, load }) => {
+        if (load === 'not-found' || !enabled.startsWith('enabled')) return null;
+        const runtime = enabled === 'enabled-runtime' ? ' --runtime' : '';
+        return `The unit of ${id} is ${enabled}: it could start weave again. Run systemctl disable${runtime} there.`;
+      });
+    }),
+  );
 
-/** systemd would start weave again right after its reset. */
+/** Without a unit, nobody knows what starts weave. */
 export const staysDown = (id: PeerId): Check =>
-  unitCheck(id, 'restart-policy', `Nothing restarts weave on ${id}`, ({ restart, load }) => {
-    if (load === 'not-found')
-      return warn(`Weave on ${id} was started by hand. Make sure that nothing starts it again.`);
-    return restart === 'no' || restart === ''
-      ? null
-      : `The unit of ${id} has Restart=${restart}: it would start weave again. Set Restart=no first (systemctl edit).`;
-  });
+  unitCheck(id, 'restart-policy', `Nothing restarts weave on ${id}`, ({ load }) =>
+    load === 'not-found'
+      ? warn(`Weave on ${id} was started by hand. Make sure that nothing starts it again.`)
+      : null,
+  );
 
 /** Without our lock on that very host its fence refuses the command. A reboot ends the lock there. */
 export const lockedThere = (id: PeerId): Check =>

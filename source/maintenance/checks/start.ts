@@ -17,6 +17,7 @@ import {
   shared,
   withFileOf,
 } from '../../cluster/start-obstacles.ts';
+import { peersOf } from '../../cluster/startup.ts';
 import { names } from '../../text/words.ts';
 import {
   block,
@@ -25,6 +26,7 @@ import {
   type Issue,
   mandatory,
   type Notes,
+  predictable,
   unknown,
   type World,
   warn,
@@ -32,6 +34,7 @@ import {
   worst,
 } from './check.ts';
 import { type CheckedHost, hostIn, notRead, readable } from './known-hosts.ts';
+import { endsAfterLaunch } from './service.ts';
 
 /** The host whose environment file the others will get. Null: each keeps its own. */
 export type Template = (world: World) => PeerId | null;
@@ -92,8 +95,11 @@ const ownNames = question(
   'resolves',
   'Every entry of PEERS resolves',
   ({ file }) => nameObstacle(file.unresolved),
-  ({ file: { peers, resolved, unresolved } }, id) => {
-    const open = (peers ?? []).filter((one) => !isIp(one) && !resolved[one] && !unresolved.includes(one));
+  (facts, id) => {
+    const { resolved, unresolved } = facts.file;
+    const open = (peersOf(facts) ?? []).filter(
+      (one) => !isIp(one) && !resolved[one] && !unresolved.includes(one),
+    );
     return open.length === 0 ? null : `Whether ${id} resolves ${names(open)} is not known.`;
   },
 );
@@ -102,8 +108,10 @@ const ownNames = question(
 export const dockerFits = (id: PeerId): Check => docker([id]);
 
 const startChecks = (ids: readonly PeerId[]): readonly Check[] => [
-  ...[docker, script, images, disk, ownNames, routes].map((ask) => ask(ids)),
-  mandatory(file(ids)),
+  ...[docker, script].map((ask) => predictable(ask(ids))),
+  ...[images, disk, ownNames].map((ask) => ask(ids)),
+  predictable(routes(ids)),
+  predictable(mandatory(file(ids))),
 ];
 
 /** For the pre-check: weave will start on these hosts with the files that they have. Their reading needs `starts`. */
@@ -158,7 +166,8 @@ export const versionNotes = (world: World, ids: readonly PeerId[]): Notes => {
 export const startFailed =
   (id: PeerId) =>
   (world: World, since: Millis): string | null => {
-    const { unit, facts } = hostIn(world, id);
+    const { unit, facts, container } = hostIn(world, id);
+    if (endsAfterLaunch(world, id) && container?.status === 'running') return null;
     if (unit === null || (world.readings.get(id)?.at ?? 0) < since) return null;
     return ['failed', 'inactive'].includes(unit.active) || unit.sub === 'auto-restart'
       ? `Weave did not start on ${id}. ${whyUnitFailed(unit, facts?.lastLine ?? null)}`

@@ -1,17 +1,23 @@
-import { isOwn } from '../../cluster/environment-edit.ts';
 import type { FileDiff } from '../../cluster/file-diff.ts';
-import type { HostFacts, UnitFile } from '../../cluster/host-facts.ts';
+import { haveSameUnit, settingsInUnit } from '../../cluster/host-copy.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
+import { ADMIN_UNITS, ownPath } from '../../cluster/layout.ts';
+import { revealed } from '../../cluster/predicted-facts.ts';
 import { unitParts } from '../../cluster/redaction.ts';
 import { units } from '../../cluster/rules/same.ts';
+import { startupOf } from '../../cluster/startup.ts';
+import { mentions, settingsOfHost } from '../../cluster/startup-settings.ts';
+import { shownPath } from '../../cluster/unit-directives.ts';
 import { environmentFilesIn, meansFile } from '../../cluster/unit-file.ts';
 import { unitName, unitPathsArePlain, unitText } from '../../commands/unit.ts';
 import { clean } from '../../text/clean.ts';
-import { type Check, check, type Issue, together, unknown, type World, warn, worst } from './check.ts';
+import { type Check, check, predictable, together, unknown, type World, warn, worst } from './check.ts';
+import { type Copy, membersBut, ownRuleIn } from './copies.ts';
 import { clusterOf, hostCheck, hostIn, namesOf, notRead, onHost, readable } from './known-hosts.ts';
 import { onUnit, unitCheck, unmaskFirst } from './service.ts';
+import { unitReadsList } from './startup.ts';
 
-/** New hosts may have units already. They can stay if they are like those of the others. */
+/** New hosts may have units already. One that launches weave as the peers do stays; any other is replaced. */
 export const unitsFit = (hosts: readonly PeerId[], members: readonly PeerId[]): Check =>
   check('unit', 'The weave unit can be used as it is', (world) => {
     const fresh = readable(world, hosts);
@@ -20,80 +26,64 @@ export const unitsFit = (hosts: readonly PeerId[], members: readonly PeerId[]): 
     const there = [...readable(world, members), ...fresh].filter(hasUnit);
     const results = units.check(clusterOf(world), there);
     const someGetStandard = fresh.some((id) => !there.includes(id));
+    const [peer] = members.length > 0 ? membersBut(world) : [];
     return worst(
       fresh.map((id) =>
-        onUnit(world, id, ({ load, enabled, restart }) => {
+        onUnit(world, id, ({ load, enabled }) => {
           if (load === 'not-found') return null;
           if (load === 'masked' || enabled === 'masked') return unmaskFirst(id);
-          if (members.length === 0 && restart !== 'no' && restart !== '')
-            return `The unit of ${id} has Restart=${restart}. Set Restart=no first (systemctl edit).`;
           const { facts, state } = hostIn(world, id);
+          const isReplaced =
+            peer &&
+            facts &&
+            !state?.peer.siteUnit &&
+            !haveSameUnit(peer.facts, revealed(facts), ownRuleIn(world), 'launch');
           const isStandard =
             state !== null &&
-            facts?.unitFile.dropIns.length === 0 &&
-            facts.unitFile.content?.reveal().trimEnd() === unitText(state.peer).trimEnd();
+            !facts?.setup?.dropIns.length &&
+            facts?.unitFile.content?.reveal().trimEnd() === unitText(state.peer).trimEnd();
           const isSame = results.some(({ host, state: result }) => host === id && result === 'ok');
           const isAlone = there.length === 1 && members.length > 0;
-          return isSame && !isAlone && (isStandard || !someGetStandard)
+          return isReplaced || (isSame && !isAlone && (isStandard || !someGetStandard))
             ? null
-            : warn(`The unit file on ${id} differs from the others. Compare systemctl cat weave.`);
+            : warn(
+                `The unit file on ${id} differs from the others. Compare them with systemctl cat ${facts?.setup?.unit ?? 'weave'}.`,
+              );
         }),
       ),
     );
   });
 
-/** The drop-ins of a unit as one text. One that can't be read is like no other. */
-const dropInsOf = (id: PeerId, { dropIns }: UnitFile): string =>
-  dropIns.map(({ name, digest }) => `${name} ${digest ?? id}`).join('\n');
-
-/** Only a unit in /etc/systemd/system is replaced, and drop-ins are left alone. */
-export const unitReplaceable = (from: PeerId, id: PeerId): Check =>
-  unitCheck(id, 'unit-replaceable', `The unit file on ${id} can be replaced`, ({ load, enabled }, world) => {
-    const { facts, state } = hostIn(world, id);
-    if (load === 'masked' || enabled.startsWith('masked')) return unmaskFirst(id);
-    if (load === 'not-found' || facts === null) return null;
-    const { unitFile } = facts;
-    if (unitFile.content === null) return unknown(`The unit file on ${id} can't be read.`);
-    if (!unitFile.path.endsWith(`/etc/systemd/system/${unitName(state?.peer.unit ?? 'weave')}`))
-      return `The unit file on ${id} is ${unitFile.path}, not in /etc/systemd/system. Replace it by hand.`;
-    const theirs = hostIn(world, from).facts;
-    return theirs === null || dropInsOf(id, unitFile) === dropInsOf(from, theirs.unitFile)
-      ? null
-      : `The units on ${id} and ${from} have different drop-ins. Make these the same by hand.`;
-  });
-
-const readsFile = (text: string, { unit, environmentFile }: InventoryPeer, hostname: string): boolean =>
-  environmentFilesIn(text, unitName(unit), hostname).some(({ path }) => meansFile(path, environmentFile));
-
-const whyNoList = (peer: InventoryPeer, { unitFile, hostname, start }: HostFacts): Issue => {
-  const { address: id, environmentFile } = peer;
-  const unread = `The unit of ${id} doesn't read ${environmentFile}, so weave would start without PEERS. Correct it first.`;
-  // systemd knows the drop-ins, too. But after a reboot the files on disk count.
-  const loaded = start.environmentFiles;
-  if (loaded.length > 0) {
-    const own = loaded.findLastIndex(({ path }) => meansFile(path, environmentFile));
-    if (own < 0) return unitFile.unread ? `${unread} Then run systemctl daemon-reload.` : unread;
-    const missing = loaded.find(({ isMissing }, at) => isMissing && at !== own);
-    if (missing) return `The unit of ${id} needs ${missing.path}, which is not there. Correct it first.`;
-    const later = loaded.slice(own + 1).find(({ setsPeers }) => setsPeers);
-    if (later)
-      return `The unit of ${id} takes PEERS from ${later.path}, not ${environmentFile}. Correct it first.`;
-    if (!unitFile.unread) return null;
-  }
-  if (unitFile.content === null) return unknown(`The unit file on ${id} can't be read.`);
-  if (readsFile(unitFile.content.reveal(), peer, hostname)) return null;
-  return unitFile.dropIns.length > 0
-    ? warn(`The unit of ${id} doesn't name ${environmentFile}. Make sure that a drop-in does.`)
-    : unread;
-};
-
-/** Else weave would start without PEERS. */
-export const unitReadsList = (peer: InventoryPeer): Check =>
-  hostCheck(
-    peer.address,
-    'unit-reads-list',
-    `The unit of ${peer.address} reads its environment file`,
-    (facts) => (facts.unit.known && facts.unit.value.load === 'not-found' ? null : whyNoList(peer, facts)),
+/** A copy deletes no drop-in. One that only has what belongs to its host may stay. */
+export const unitReplaceable = (
+  copyIn: (world: World) => Copy | null,
+  { address: id, layout }: InventoryPeer,
+): Check =>
+  predictable(
+    unitCheck(
+      id,
+      'unit-replaceable',
+      `The unit file on ${id} can be replaced`,
+      ({ load, enabled }, world) => {
+        const copy = copyIn(world);
+        if (load === 'masked' || enabled.startsWith('masked')) return unmaskFirst(id);
+        if (load === 'not-found' || copy === null) return null;
+        const { ours, rules, from } = copy;
+        if (ours.unitFile.content === null) return unknown(`The unit file on ${id} can't be read.`);
+        const extra = settingsInUnit(ours).find((one) => {
+          const path = ownPath(one.directive.path, ours.setup?.root);
+          return (
+            path.startsWith(`${ADMIN_UNITS}/`) &&
+            path.endsWith('.conf') &&
+            !layout?.unitFiles.includes(path) &&
+            !rules.isOwn(one)
+          );
+        });
+        return extra === undefined
+          ? null
+          : `${id} has the drop-in ${shownPath(extra.directive.path)}, and ${from.address} doesn't. Make these the same by hand.`;
+      },
+    ),
   );
 
 /** The unit that a host without one gets. */
@@ -102,8 +92,13 @@ export const unitWorks = (host: InventoryPeer): Check =>
     if (!unitPathsArePlain(host))
       return `A path in the config of ${host.address} can't stand in a unit file.`;
     const text = unitText(host);
+    const files = environmentFilesIn(
+      text,
+      unitName(host.unit),
+      hostIn(world, host.address).facts?.hostname ?? '',
+    );
     return text.includes(host.environmentFile) ||
-      readsFile(text, host, hostIn(world, host.address).facts?.hostname ?? '')
+      files.some(({ path }) => meansFile(path, host.environmentFile))
       ? null
       : `${host.siteUnit?.path} doesn't name ${host.environmentFile}: weave would start without PEERS.`;
   });
@@ -113,34 +108,61 @@ export const unitsWork = (hosts: readonly InventoryPeer[]): Check =>
   together('units-work', 'The weave unit reads the environment file', (world) =>
     hosts.flatMap((host) => {
       const load = hostIn(world, host.address).unit?.load;
-      return load === 'loaded' ? unitReadsList(host) : load === 'not-found' ? unitWorks(host) : [];
+      return load === 'loaded' ? unitReadsList(host.address) : load === 'not-found' ? unitWorks(host) : [];
     }),
   );
 
-/** The unit of `from` reads the file with PEERS on the other host, and doesn't name its own host. */
-export const unitFitsThere = (from: PeerId, peer: InventoryPeer): Check =>
-  hostCheck(from, 'unit-fits', `The unit file works on ${peer.address}`, ({ unitFile }, world) => {
-    const { address: to, environmentFile } = peer;
-    const hostname = hostIn(world, to).facts?.hostname ?? '';
-    if (unitFile.dropIns.length === 0 && !readsFile(unitFile.content?.reveal() ?? '', peer, hostname))
-      return `The unit of ${from} doesn't read ${environmentFile}, so weave would start without PEERS.`;
-    const own = unitParts(unitFile.content?.reveal() ?? '').find(
-      ({ text, sets }) => sets !== null && isOwn(text, namesOf(world, from), namesOf(world, to)),
-    );
-    return own === undefined
-      ? null
-      : `The unit of ${from} names its own host: ${clean(own.shown.trim(), 160)}. Write the unit on ${to} by hand.`;
-  });
+/** The copy doesn't name the host that it comes from, unless other members have the same line. */
+export const unitFitsThere = (from: PeerId, id: PeerId, text: (world: World) => string | undefined): Check =>
+  predictable(
+    hostCheck(from, 'unit-fits', `The unit file works on ${id}`, (_, world) => {
+      const others = membersBut(world, from, id).map(({ facts }) => startupOf(facts).directives);
+      const isShared = (line: string) =>
+        others.some((all) => all.some(({ value }) => value !== '' && line.trim().endsWith(value)));
+      const own = unitParts(text(world) ?? '').find(
+        ({ text: line, sets }) =>
+          sets !== null &&
+          mentions(line, namesOf(world, from)) &&
+          !mentions(line, namesOf(world, id)) &&
+          !isShared(line),
+      );
+      return own === undefined
+        ? null
+        : `The unit of ${from} names its own host: ${clean(own.shown.trim(), 160)}. Write the unit on ${id} by hand.`;
+    }),
+  );
 
-/** The copied unit is in place, its drop-ins are the same, and systemd has read it. */
-export const unitCopied = (from: PeerId, id: PeerId, diff: (world: World) => FileDiff | null): Check =>
-  hostCheck(from, 'unit-alike', `The unit file on ${id} is that of ${from}`, (theirs, world) =>
-    onHost(world, id, ({ unit, unitFile }) => {
-      if (!unit.known || unit.value.load !== 'loaded') return `${id} has no weave unit.`;
+/** The file is as it was shown, and systemd has read it. */
+export const unitWritten = (id: PeerId, diff: (world: World) => FileDiff | null): Check =>
+  predictable(
+    hostCheck(id, 'unit-alike', `The unit file on ${id} is as it was shown`, ({ unit, unitFile }, world) => {
+      if (!unit.known || unit.value.load !== 'loaded')
+        return `${id} has no weave unit that systemd can load.`;
       const left = diff(world)?.lines.length;
       if (left === undefined) return unknown(`The unit file on ${id} can't be compared.`);
-      if (left > 0 || dropInsOf(id, unitFile) !== dropInsOf(from, theirs.unitFile))
-        return `The unit file on ${id} is not that of ${from}.`;
+      if (left > 0) return `The unit file on ${id} is not what it should be.`;
       return unitFile.unread === false ? null : `systemd on ${id} has not read the new unit file yet.`;
     }),
+  );
+
+/** The new host gives weave the options and variables that `from` does, but for those of one host. */
+export const launchesLike = (from: PeerId, id: PeerId): Check =>
+  predictable(
+    hostCheck(from, 'same-launch', `${id} launches weave as ${from} does`, (source, world) =>
+      onHost(world, id, (target) => {
+        const [theirs, ours] = [settingsOfHost(revealed(source)), settingsOfHost(revealed(target))];
+        const passed = [source, target].flatMap((facts) => [...startupOf(revealed(facts)).variables.keys()]);
+        const isOwn = ownRuleIn(world);
+        const others = [...new Set([...theirs.keys(), ...ours.keys()])].filter(
+          (name) =>
+            (name.startsWith('--') || passed.includes(name)) &&
+            name !== '--no-restart' &&
+            theirs.get(name) !== ours.get(name) &&
+            ![theirs, ours].some((all) => all.has(name) && isOwn({ name, value: all.get(name) ?? '' })),
+        );
+        return others.length === 0
+          ? null
+          : `${id} would launch weave with another ${others.map((name) => clean(name, 80)).join(', ')} than ${from}. Correct its unit first.`;
+      }),
+    ),
   );

@@ -2,7 +2,8 @@ import type { HostFacts } from '../../cluster/host-facts.ts';
 import { known } from '../../cluster/host-fields.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { FORK_SINCE, isBefore, NFT_SINCE, type Release } from '../../cluster/release.ts';
-import { dockerObstacle, doubt, fatal, type Obstacle, variable } from '../../cluster/start-obstacles.ts';
+import { dockerObstacle, doubt, fatal, type Obstacle } from '../../cluster/start-obstacles.ts';
+import { variable } from '../../cluster/startup.ts';
 import { type ScriptPlace, scriptPlaces, type UpgradeFacts } from '../../cluster/upgrade-facts.ts';
 import { names } from '../../text/words.ts';
 import { block, type Check, check, mandatory, unknown, type World, warn } from './check.ts';
@@ -71,7 +72,7 @@ export const scriptThere = (ids: readonly PeerId[], target: Target): Check => {
     place === 'old'
       ? fatal(
           (on) => `No weave.old of ${version} is on ${on}.`,
-          'Use weave-console upgrade --from with the old script.',
+          'Upgrade to the old script instead: weave-console upgrade --from FILE.',
         )
       : fatal((on) => `No weave.new with the checksum of the plan is on ${on}.`, '');
   const title = `The script of ${version} is there`;

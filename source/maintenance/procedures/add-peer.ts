@@ -1,26 +1,30 @@
 import { asListed, entryOf, newEntry, possibleEntries } from '../../cluster/entries.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import { bootTargets, laidOutLike, ownPath } from '../../cluster/layout.ts';
 import { memoize } from '../../cluster/memoize.ts';
 import { password } from '../../cluster/rules/same.ts';
 import { portAfterCopy, portOf } from '../../cluster/weave-port.ts';
-import { unitName } from '../../commands/unit.ts';
+import { unitEnableNow, unitName } from '../../commands/unit.ts';
 import { healthy, sameRing, settled } from '../checks/addresses.ts';
-import { mandatory, type World } from '../checks/check.ts';
+import { mandatory, type Notes, onlyInPlan, type World } from '../checks/check.ts';
 import { newHostFile } from '../checks/copied-files.ts';
 import { filesEditable, firstList, leftToDo, listsOthers, sameLists } from '../checks/files.ts';
 import { addressPlain, hostsReached, readyForWeave } from '../checks/hosts.ts';
 import { awayNow, hostIn, hostsInList } from '../checks/known-hosts.ts';
 import { joined, noPartition } from '../checks/links.ts';
+import { ownValuesFit } from '../checks/own-values.ts';
 import { everyoneAnswers, namesUnique, nothingPending, sameSettings } from '../checks/peers.ts';
 import { holds } from '../checks/reports.ts';
-import { unitLoaded, unitRuns } from '../checks/service.ts';
+import { canBeEnabled, unitLoaded, unitRuns } from '../checks/service.ts';
 import { willStillStart } from '../checks/start.ts';
-import { unitsWork } from '../checks/unit-files.ts';
-import { fileStep, unitStep } from './file-steps.ts';
+import { listInFile, needsMet, unitReadsList } from '../checks/startup.ts';
+import { launchesLike, unitsWork } from '../checks/unit-files.ts';
+import { fileStep, otherFileSteps } from './file-steps.ts';
 import { connectStep, listStep } from './list-steps.ts';
 import { primeStep } from './prime-peer.ts';
-import { atFirst, finalCheck, idsOf, type Plan, preCheck, type Recipe, step } from './procedure.ts';
+import { atFirst, finalCheck, idsOf, type Plan, preCheck, type Recipe, sends, step } from './procedure.ts';
 import { starting } from './restart-steps.ts';
+import { copiedUnitSteps, standardUnitStep } from './unit-steps.ts';
 
 /** PEERS with the new peer, in the words of the files. */
 const newList = (world: World, members: readonly PeerId[], id: PeerId, entry: string): readonly string[] => {
@@ -32,14 +36,20 @@ const newList = (world: World, members: readonly PeerId[], id: PeerId, entry: st
 
 /** *Adding a Peer* of Weave's guide. */
 export const addPeer = (plan: Plan): Recipe => {
-  const { target, id: run, others: members } = plan;
+  const { id: run, others: members } = plan;
+  const model = members.find(({ layout }) => layout?.hasUnit);
+  const target = laidOutLike(plan.target, model);
   const id = target.address;
   const ids = idsOf(members);
   const all = [...ids, id];
   const templateIn = (world: World) =>
-    ids.find(
-      (one) => hostIn(world, one).report !== null && hostIn(world, one).facts?.file.state === 'there',
-    ) ?? null;
+    ids.find((one) => {
+      const { report, facts } = hostIn(world, one);
+      return report !== null && facts?.file.state === 'there';
+    }) ?? null;
+  const fromIn = (notes: Notes) => ids.find((one) => one === notes.template?.[0]) ?? ids[0] ?? '';
+  const isScript = (path: string) =>
+    !target.detect?.includes('weave') && path === ownPath(model?.weave ?? '', model?.layout?.root);
   const memberFacts = (world: World) => ids.flatMap((one) => hostIn(world, one).facts ?? []);
   const ownEntry = memoize((world: World) =>
     newEntry(world.view, target, hostIn(world, id).facts, memberFacts(world)),
@@ -49,6 +59,7 @@ export const addPeer = (plan: Plan): Recipe => {
   const start = { id: 'start', title: () => `Start weave on ${id}` };
   return {
     title: `Add ${id}`,
+    hosts: [...members, target],
     undo: `Remove ${id} again: d in the console.`,
     asks: (host, at, view) => {
       if (!atFirst(at)) return { starts: host === id && at === 'launch' };
@@ -68,14 +79,16 @@ export const addPeer = (plan: Plan): Recipe => {
           addressPlain([id]),
           ...everyoneAnswers(ids),
           ...healthy(ids, mandatory(sameRing(ids))),
+          listInFile(ids),
           sameLists(ids),
           holds(password, ids),
           // Without the new host nothing else can be checked.
           ...readyForWeave([id], templateIn, ids, entryIn).map((one) =>
             one.id === 'host-reached' ? mandatory(one) : one,
           ),
-          unitsWork([target]),
-          newHostFile(null, id),
+          ...(target.siteUnit ? [unitsWork([target])] : [needsMet(templateIn, id, isScript)]),
+          { ...onlyInPlan(ownValuesFit(templateIn, target, 'launch')), precedesLookAhead: true },
+          newHostFile(null, id, target.environmentFile),
           filesEditable(ids),
         ],
         takesNotes: (world) => {
@@ -91,16 +104,31 @@ export const addPeer = (plan: Plan): Recipe => {
         },
       }),
       fileStep(run, target, {
-        from: ids.find((one) => one === notes.template?.[0]) ?? ids[0] ?? '',
+        from: fromIn(notes),
         list: notes.list ?? all,
+        keepsForm: true,
         id: 'write-file',
         why: 'All other settings are copied from the peers.',
         group: configure,
       }),
-      unitStep(run, target, { id: 'unit', group: configure }),
+      ...otherFileSteps(run, target, { from: fromIn(notes), group: configure }),
+      ...(target.siteUnit
+        ? [standardUnitStep(run, target, { id: 'unit', group: configure })]
+        : copiedUnitSteps(run, target, {
+            id: 'unit',
+            from: fromIn(notes),
+            part: 'launch',
+            group: configure,
+          })),
       step({
         ...starting(target),
         id: 'launch',
+        action: sends((world) => {
+          const { facts } = hostIn(world, fromIn(notes));
+          const copied = (name: string) =>
+            facts?.setup?.unitFiles.some((file) => file.content && file.name.endsWith(`/${name}`));
+          return unitEnableNow(target, facts && !target.siteUnit ? bootTargets(facts).filter(copied) : []);
+        }),
         why: 'It joins the cluster. The other peers are not touched.',
         group: start,
         before: [
@@ -110,6 +138,9 @@ export const addPeer = (plan: Plan): Recipe => {
           noPartition(ids),
           listsOthers(id, ids),
           unitLoaded(id),
+          canBeEnabled(id),
+          unitReadsList(id),
+          launchesLike(fromIn(notes), id),
           ...willStillStart(id),
         ],
         after: [unitRuns(id), joined(id, ids), ...sameSettings(all), sameRing(all), namesUnique(all)],

@@ -7,7 +7,7 @@ import { unitName } from '../../commands/unit.ts';
 import { settled } from '../checks/addresses.ts';
 import { block, mandatory, type Notes, onlyInPlan, together, type World, warn } from '../checks/check.ts';
 import { filesFit, fullestFile, nobodyDropped, sameFiles } from '../checks/copied-files.ts';
-import { fileLists, leftToDo } from '../checks/files.ts';
+import { fileLists, leftToDo, listsOthers } from '../checks/files.ts';
 import {
   addressPlain,
   asRoot,
@@ -22,10 +22,11 @@ import { fullMesh } from '../checks/links.ts';
 import { allAnswer, answers, namesUnique, sameSettings } from '../checks/peers.ts';
 import { allIdle, enoughElectors, noRing, selfRecognised, startedWith, wholeRange } from '../checks/prime.ts';
 import { holds } from '../checks/reports.ts';
-import { unitLoaded, unitRuns } from '../checks/service.ts';
+import { canBeEnabled, unitLoaded, unitRuns } from '../checks/service.ts';
 import { willStillStart } from '../checks/start.ts';
-import { unitReadsList, unitsWork } from '../checks/unit-files.ts';
-import { fileStep, unitStep } from './file-steps.ts';
+import { unitReadsList } from '../checks/startup.ts';
+import { unitsWork } from '../checks/unit-files.ts';
+import { fileStep } from './file-steps.ts';
 import { primeStep } from './prime-peer.ts';
 import {
   atFirst,
@@ -39,6 +40,7 @@ import {
   step,
 } from './procedure.ts';
 import { starting } from './restart-steps.ts';
+import { standardUnitStep } from './unit-steps.ts';
 
 /** The same files on all hosts, then weave starts everywhere, then one prime when all peers are linked. */
 export const createCluster = ({ id: run, members }: ClusterPlan): Recipe => {
@@ -98,7 +100,7 @@ export const createCluster = ({ id: run, members }: ClusterPlan): Recipe => {
           }),
         ),
         ...members.map((host) =>
-          unitStep(run, host, {
+          standardUnitStep(run, host, {
             group: { id: 'units', title: (hosts) => `Install the unit on ${hosts} hosts` },
             ...maySkip(host.address, ids, away),
           }),
@@ -157,7 +159,12 @@ const startStep = (host: InventoryPeer, ids: readonly PeerId[], away: readonly P
       mandatory(fileLists(id, () => ids)),
       sameFiles(ids),
       unitLoaded(id),
-      unitReadsList(host),
+      canBeEnabled(id),
+      listsOthers(
+        id,
+        ids.filter((one) => one !== id),
+      ),
+      unitReadsList(id),
       ...willStillStart(id),
       noRingData(id),
       noRing(ids),

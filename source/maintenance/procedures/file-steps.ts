@@ -1,17 +1,14 @@
-import { withList, withOwnSettings } from '../../cluster/environment-edit.ts';
+import { withList } from '../../cluster/environment-edit.ts';
 import { fileDiff, type WrittenFile } from '../../cluster/file-diff.ts';
-import { hasByteOrderMark } from '../../cluster/host-facts.ts';
+import { type FileState, type HostFacts, hasByteOrderMark } from '../../cluster/host-facts.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
+import { fileAt } from '../../cluster/layout.ts';
 import { memoize } from '../../cluster/memoize.ts';
-import { environmentParts, type FilePart, unitParts } from '../../cluster/redaction.ts';
+import { withEnvironmentFile } from '../../cluster/predicted-facts.ts';
+import { environmentParts, type FilePart } from '../../cluster/redaction.ts';
+import { passedVariables } from '../../cluster/startup.ts';
 import type { Command } from '../../commands/command.ts';
-import {
-  editUnchanged,
-  retireEnvironmentFile,
-  writeEnvironmentFile,
-  writeUnit,
-} from '../../commands/edit-file.ts';
-import { unitDisable, unitName, unitPathsArePlain, unitText } from '../../commands/unit.ts';
+import { editUnchanged, retireEnvironmentFile, writeEnvironmentFile } from '../../commands/edit-file.ts';
 import { BYTE_ORDER_MARK } from '../../text/bytes.ts';
 import { Secret } from '../../text/secret.ts';
 import type { World } from '../checks/check.ts';
@@ -22,62 +19,94 @@ import {
   secretStaysSecret,
   staysItself,
 } from '../checks/copied-files.ts';
+import { copyBetween, environmentText, inOwnForm, sourceFile } from '../checks/copies.ts';
 import { fileRetired } from '../checks/files.ts';
 import { asRoot } from '../checks/hosts.ts';
 import { hostIn } from '../checks/known-hosts.ts';
-import { unitDisabled, unitLoaded } from '../checks/service.ts';
-import { unitCopied, unitFitsThere, unitReplaceable, unitWorks } from '../checks/unit-files.ts';
 import { type Plan, type Step, sends, step } from './procedure.ts';
 
 const MARK: FilePart = { text: BYTE_ORDER_MARK, shown: '(byte order mark)', sets: null };
 
-/** The new environment file of a host. What is shown and what is written come from the same bytes. */
-export const fileEdit = (
-  run: string,
-  host: InventoryPeer,
-  /** Whose file it is made from. Null: nobody's. */
-  from: PeerId | null,
-  make: (text: string, world: World) => string | null,
-) => {
-  const fileOf = (world: World, id: PeerId) => hostIn(world, id).facts?.file;
+type FileEdit = {
+  /** Default: the file with the list. */
+  readonly path?: string;
+  /** The new text; null if it is not known. */
+  readonly text: (world: World) => string | null;
+  /** The host whose unit says which variables go to weave, and the file whose mode a new one gets. */
+  readonly like?: (world: World) => { readonly facts: HostFacts; readonly file?: FileState } | null;
+};
+
+/** The new environment file of a host. What is shown, what is written and what is predicted come from the same bytes. */
+export const fileEdit = (run: string, id: PeerId, { path, text: make, like }: FileEdit) => {
+  const fileIn = (world: World) => {
+    const { facts } = hostIn(world, id);
+    return path === undefined ? facts?.file : fileAt(facts, path);
+  };
   const written = memoize((world: World): WrittenFile | null => {
-    const source = from === null ? '' : fileOf(world, from)?.content?.reveal();
-    const own = fileOf(world, host.address);
-    const text = source === undefined ? null : make(source, world);
-    if (text === null || own === undefined || own.state === 'unreadable') return null;
+    const [own, facts] = [fileIn(world), like?.(world)?.facts ?? hostIn(world, id).facts];
+    const text = own === undefined || own.state === 'unreadable' ? null : make(world);
+    if (text === null || !own || !facts) return null;
+    const passed = passedVariables(facts);
     const before = [
       ...(hasByteOrderMark(own) ? [MARK] : []),
-      ...environmentParts(own.content?.reveal() ?? ''),
+      ...environmentParts(own.content?.reveal() ?? '', passed),
     ];
-    return { text: new Secret(text), diff: fileDiff(before, environmentParts(text)) };
+    return { text: new Secret(text), diff: fileDiff(before, environmentParts(text, passed)) };
   });
   const command = (world: World): Command<'changes'> | null => {
-    const [made, own] = [written(world), fileOf(world, host.address)];
+    const [made, own] = [written(world), fileIn(world)];
     if (made === null || own === undefined) return null;
-    const usual = from === null ? null : fileOf(world, from)?.mode;
+    const usual = like?.(world)?.file?.mode;
     const mode = made.diff.hidden.length === 0 && (usual === '640' || usual === '644') ? usual : '600';
-    return writeEnvironmentFile(host, own.digest ?? 'missing', run, made.text, mode);
+    return writeEnvironmentFile({ environmentFile: own.name }, own.digest ?? 'missing', run, made.text, mode);
   };
-  return { written, command, diff: (world: World) => written(world)?.diff ?? null };
+  const predict: Step['predict'] = (facts, world) => {
+    const [made, own] = [written(world), fileIn(world)];
+    return made && own ? withEnvironmentFile(facts, own.name, made.text.reveal()) : null;
+  };
+  const undo = (world: World): string => {
+    const own = fileIn(world);
+    const name = own?.path ?? path ?? 'the environment file';
+    return own?.state === 'missing'
+      ? `On ${id}, delete ${name}.`
+      : `On ${id}, copy ${name}.weave-console-${run} back.`;
+  };
+  return { written, command, predict, undo, diff: (world: World) => written(world)?.diff ?? null };
 };
 
 type FileStep = Partial<Step> & {
   /** Null: nobody's, so the file gets the list alone. Empty: unknown, so nothing is written. */
   readonly from: PeerId | null;
-  /** Replaces its PEERS. */
+  /** Default: the file with the list. */
+  readonly path?: string;
+  /** Replaces its peers. */
   readonly list?: readonly PeerId[] | null;
+  /** The list leaves the host itself out where its own does, or else that of the source. */
+  readonly keepsForm?: boolean;
 };
 
-/** Gives a host the environment file of another one. */
+/** Gives a host an environment file of another one. */
 export const fileStep = (
   run: string,
   host: InventoryPeer,
-  { from, list = null, before = [], ...given }: FileStep,
+  { from, path = host.environmentFile, list = null, keepsForm, before = [], ...given }: FileStep,
 ): Step => {
   const id = host.address;
-  const { written, command, diff } = fileEdit(run, host, from, (source, world) => {
-    const text = list === null ? source : withList(source, list);
-    return text && withOwnSettings(text, hostIn(world, id).facts?.file.content?.reveal() ?? '');
+  const copyIn = memoize((world: World) => (from ? copyBetween(world, from, host) : null));
+  const { written, command, diff, predict, undo } = fileEdit(run, id, {
+    path,
+    text: (world) => {
+      if (from === null) return withList('', list ?? []);
+      const copy = copyIn(world);
+      const peers = list ?? copy?.theirs.file.peers ?? null;
+      return (
+        copy && environmentText(copy, path, keepsForm && peers ? inOwnForm(world, peers, from, id) : list)
+      );
+    },
+    like: (world) => {
+      const copy = copyIn(world);
+      return copy && { facts: copy.theirs, file: sourceFile(copy, path) };
+    },
   });
   const sources = from === null || from === '' || from === id ? [] : [from];
   return step({
@@ -85,98 +114,43 @@ export const fileStep = (
     title: `Write PEERS on ${id}`,
     why: 'Nothing restarts. Weave reads the file at its next start.',
     on: id,
-    file: host.environmentFile,
+    file: path,
     diff,
+    predict,
     copies: true,
     needsReadingOf: [id, ...sources],
     before: [
       ...asRoot(id),
-      newHostFile(from, id),
+      newHostFile(from, id, path),
       ...before,
       ...sources.flatMap((source) => [
-        staysItself(source, id, written),
-        secretStaysSecret(source, id, written),
+        staysItself(copyIn, id, path, written),
+        secretStaysSecret(copyIn, id, path, written),
         nothingHidden(source, diff),
       ]),
     ],
     action: sends(command, editUnchanged),
-    after: [fileWritten(id, written)],
-    undo: (world) =>
-      hostIn(world, id).facts?.file.state === 'missing'
-        ? `On ${id}, delete ${host.environmentFile}.`
-        : `On ${id}, copy ${host.environmentFile}.weave-console-${run} back.`,
+    after: [fileWritten(id, path, written)],
+    undo,
     ...given,
   });
 };
 
-/** Gives a host the unit of another one. Without `from`: the standard unit, or the site's own, if it has none. */
-export const unitStep = (
-  run: string,
-  host: InventoryPeer,
-  { from = null, ...given }: Partial<Step> & { readonly from?: PeerId | null } = {},
-): Step => {
-  const id = host.address;
-  const text = (world: World): Secret | null => {
-    if (from !== null) return hostIn(world, from).facts?.unitFile.content ?? null;
-    const isMissing = hostIn(world, id).unit?.load === 'not-found';
-    return isMissing && unitPathsArePlain(host) ? new Secret(unitText(host)) : null;
-  };
-  const diff = memoize((world: World) => {
-    const [before, after] = [hostIn(world, id).facts?.unitFile.content, text(world)];
-    return after === null ? null : fileDiff(unitParts(before?.reveal() ?? ''), unitParts(after.reveal()));
-  });
-  const command = (world: World): Command<'changes'> | null => {
-    const { unit, facts } = hostIn(world, id);
-    const base = unit?.load === 'not-found' ? 'missing' : (facts?.unitFile.digest ?? null);
-    const wanted = text(world);
-    return base === null || wanted === null ? null : writeUnit(host, base, run, wanted);
-  };
-  return step({
-    id: `unit:${id}`,
-    title: `Install ${unitName(host.unit)} on ${id}`,
-    why: host.siteUnit === null ? 'The standard unit.' : `The unit of ${host.siteUnit.path}.`,
-    on: id,
-    file: `/etc/systemd/system/${unitName(host.unit)}`,
-    diff,
-    copies: from !== null,
-    needsReadingOf: from === null ? [id] : [id, from],
-    before: [
-      ...asRoot(id),
-      ...(from === null
-        ? [unitWorks(host)]
-        : [unitReplaceable(from, id), unitFitsThere(from, host), nothingHidden(from, diff)]),
-    ],
-    action: sends(command, editUnchanged),
-    after: [from === null ? unitLoaded(id) : unitCopied(from, id, diff)],
-    undo: (world) =>
-      hostIn(world, id).unit?.load === 'not-found'
-        ? `On ${id}, delete /etc/systemd/system/${unitName(host.unit)}, then systemctl daemon-reload.`
-        : `On ${id}, copy ${unitName(host.unit)}.weave-console-${run} back, then systemctl daemon-reload.`,
-    ...given,
-  });
-};
-
-/** `orAway`: done for a host that SSH can't reach, because a person vouched for it. */
-export const disableStep = (
-  target: InventoryPeer,
-  { before = [], orAway, ...given }: Pick<Step, 'why'> & Partial<Step> & { readonly orAway?: boolean },
-): Step => {
-  const id = target.address;
-  return step({
-    id: 'disable',
-    title: `Disable weave at boot on ${id}`,
-    on: id,
-    before: [...asRoot(id), ...before],
-    action: sends(() => unitDisable(target)),
-    after: [unitDisabled(id, { orAway })],
-    undo: `systemctl enable ${unitName(target.unit)} on ${id}.`,
-    ...given,
-  });
-};
+/** The same for the other environment files that the unit reads. */
+export const otherFileSteps = (run: string, host: InventoryPeer, given: FileStep): readonly Step[] =>
+  (host.layout?.environmentFiles ?? []).map((path, index) =>
+    fileStep(run, host, {
+      ...given,
+      path,
+      id: `file-${index + 2}:${host.address}`,
+      title: `Write ${path} on ${host.address}`,
+    }),
+  );
 
 /** Renames the environment file of a removed host. */
 export const retireStep = ({ target, id: run }: Pick<Plan, 'target' | 'id'>): Step => {
   const id = target.address;
+  const fileIn = (world: World) => fileAt(hostIn(world, id).facts, target.environmentFile);
   return step({
     id: 'retire-file',
     title: `Rename the config file on ${id}`,
@@ -186,10 +160,14 @@ export const retireStep = ({ target, id: run }: Pick<Plan, 'target' | 'id'>): St
     optional: 'only if the host will be deleted or reinstalled',
     before: asRoot(id),
     action: sends((world) => {
-      const digest = hostIn(world, id).facts?.file.digest;
-      return digest ? retireEnvironmentFile(target, digest, run) : null;
+      const file = fileIn(world);
+      return file?.digest ? retireEnvironmentFile({ environmentFile: file.name }, file.digest, run) : null;
     }, editUnchanged),
-    after: [fileRetired(id)],
+    predict: (facts, world) => {
+      const file = fileIn(world);
+      return file?.digest ? withEnvironmentFile(facts, file.name, null) : null;
+    },
+    after: [fileRetired(id, target.environmentFile)],
     undo: `On ${id}, rename it back from ${target.environmentFile}.weave-console-${run}.`,
   });
 };

@@ -4,7 +4,10 @@ import type { PeerName } from '../../cluster/peer-report.ts';
 import { readHostCommand } from '../../commands/read-host.ts';
 import { isPeerName } from '../../commands/weave.ts';
 import { addPeer } from './add-peer.ts';
+import { adoptCluster } from './adopt.ts';
 import { createCluster } from './create-cluster.ts';
+import { laterStepsPass, plannedBy } from './look-ahead.ts';
+import { managedFilesTold, managedNotes } from './managed-files.ts';
 import { primePeer } from './prime-peer.ts';
 import { type ClusterPlan, hostAmong, type Plan, type Procedure, type Recipe } from './procedure.ts';
 import { removeDeadPeer, removeOldName } from './remove-dead-peer.ts';
@@ -19,6 +22,8 @@ type Entry = {
   readonly command: string;
   /** Its former name. It still works. */
   readonly formerly?: string;
+  /** An earlier release took this word for the name of a cluster. A cluster with that name still opens by it. */
+  readonly yieldsToCluster?: true;
   /** For the help: one line. */
   readonly does: string;
   /** It can run without a majority, because it repairs a peer that is dead, stopped or back with old data. */
@@ -74,6 +79,13 @@ const all = {
     build: syncConfig,
     does: 'copy the config files of one peer to all others',
   },
+  adopt: {
+    command: 'adopt',
+    yieldsToCluster: true,
+    of: 'cluster',
+    build: adoptCluster,
+    does: 'move the list of peers to a file, so that changes can edit it',
+  },
   'wipe-peer': {
     command: 'reset',
     formerly: 'wipe',
@@ -109,6 +121,22 @@ export const isUpgrade = (kind: string): boolean => kind === 'upgrade' || kind =
 export const isOfName = (kind: string, target: string | null): boolean =>
   kind === 'reclaim-peer' && isPeerName(target ?? '');
 
+/** If steps write files, the pre-check also tries these steps, and tells of files that another tool writes. */
+const withLookAhead =
+  (stepsOf: Recipe['steps']): Recipe['steps'] =>
+  (notes) => {
+    const steps = stepsOf(notes);
+    const [first, ...rest] = steps;
+    if (!first || !rest.some(({ diff }) => diff)) return steps;
+    const planned = plannedBy(first, stepsOf);
+    const preCheck: typeof first = {
+      ...first,
+      before: [...first.before, laterStepsPass(planned, first.before), managedFilesTold(planned)],
+      takesNotes: (world) => ({ ...first.takesNotes?.(world), ...managedNotes(planned, world) }),
+    };
+    return [preCheck, ...rest];
+  };
+
 /** `id`: of the run. Throws a RangeError if the target is missing. */
 export const procedureOf = (
   kind: ChangeKind,
@@ -131,7 +159,7 @@ export const procedureOf = (
   const readHost: Procedure['readHost'] = (host, at, view) =>
     readHostCommand(hostAmong(hosts, host), id, asks?.(host, at, view) ?? {});
   // There may be hundreds of steps, and every look at the run asks for them.
-  return { target: null, ...recipe, kind, hosts, readHost, steps: memoize(steps) };
+  return { target: null, ...recipe, kind, hosts, readHost, steps: memoize(withLookAhead(steps)) };
 };
 
 /** `add 10.0.0.16`, `restart all peers` */
@@ -141,6 +169,7 @@ export const changeWords = (kind: ChangeKind, target: PeerId | null): string => 
     upgrade: 'upgrade weave',
     'upgrade-back': 'roll back the upgrade',
     bootstrap: 'create the cluster',
+    adopt: 'adopt the cluster',
     'restart-all': 'restart all peers',
     align: target === null ? 'sync the config' : `sync the config from ${host}`,
     'reclaim-peer': target === null ? 'remove a dead peer' : `remove dead peer ${host}`,

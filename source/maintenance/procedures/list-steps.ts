@@ -3,6 +3,7 @@ import { changedList, type ListChange, withChange } from '../../cluster/environm
 import { listValue } from '../../cluster/environment-file.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { peersIn } from '../../cluster/launch-arguments.ts';
+import { startupOf } from '../../cluster/startup.ts';
 import { editUnchanged } from '../../commands/edit-file.ts';
 import { thenRemoveMarks } from '../../commands/marks.ts';
 import { isWeaveAddress, weaveConnect, weaveForget } from '../../commands/weave.ts';
@@ -30,15 +31,27 @@ export const listStep = (
     const own = words.filter((word) => hostsInList(world, [word])[0] === id);
     return how === 'add' ? { add: own[0] ?? notes.entry?.[0] ?? id } : { remove: own };
   };
-  const { command, diff } = fileEdit(run, peer, on, (text, world) =>
-    withChange(text, changeIn(world, peersIn(listValue(text)))),
-  );
+  const { command, diff, predict, undo } = fileEdit(run, on, {
+    text: (world) => {
+      const file = hostIn(world, on).facts?.file;
+      const text = file?.state === 'missing' ? '' : file?.content?.reveal();
+      if (!file || text === undefined) return null;
+      return withChange(text, changeIn(world, peersIn(listValue(text, file.variable))), file.variable);
+    },
+  });
   const wanted = (world: World): readonly string[] => {
     const list = listOf(world, on) ?? [];
     return notes.list ?? changedList(list, changeIn(world, list));
   };
   const away = notes.away ?? [];
   const later = `${on} is away. Correct PEERS there before weave starts again.`;
+  // Who overrides the plan's refusal must be able to go on.
+  const byHand = (world: World) => {
+    const { facts } = hostIn(world, on);
+    return facts && startupOf(facts).list.kind !== 'file'
+      ? `Correct the list of peers on ${on} by hand.`
+      : null;
+  };
   return step({
     id: `list:${on}`,
     title: how === 'add' ? `Add ${id} to PEERS on ${on}` : `Remove ${id} from PEERS on ${on}`,
@@ -46,9 +59,12 @@ export const listStep = (
     on,
     file: peer.environmentFile,
     diff,
+    predict,
     group: { id: 'lists', title: (hosts) => `Update PEERS on ${hosts} peers` },
     // A host that dies now must not block the change, and keep the lock, for ever.
-    optional: away.includes(on) ? later : (world) => (hostIn(world, on).problem === null ? null : later),
+    optional: away.includes(on)
+      ? later
+      : (world) => (hostIn(world, on).problem === null ? byHand(world) : later),
     takesNotes: (world): Notes =>
       away.includes(on) || awayNow(world, [on]).length === 0 ? {} : { away: [...away, on] },
     before: [fileEditable(on)],
@@ -58,7 +74,7 @@ export const listStep = (
       return write === null || marked.length === 0 ? write : thenRemoveMarks(write, peer, marked);
     }, editUnchanged),
     after: [fileLists(on, wanted), ...(how === 'add' ? [unmarked(on, id)] : [])],
-    undo: `On ${on}, copy ${peer.environmentFile}.weave-console-${run} back.`,
+    undo,
   });
 };
 

@@ -2,12 +2,18 @@ import { allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
 import { fullName, nameOf } from '../../cluster/describe.ts';
 import { syncSources } from '../../cluster/describe-config.ts';
 import { hostNow, readingNow } from '../../cluster/host-state.ts';
-import type { Inventory, PeerId } from '../../cluster/inventory.ts';
+import type { Inventory, InventoryPeer, PeerId } from '../../cluster/inventory.ts';
+import { detectedIn } from '../../cluster/layout.ts';
+import { majorityOf } from '../../cluster/majority.ts';
 import { hostsFor } from '../../cluster/members.ts';
 import { memoize } from '../../cluster/memoize.ts';
 import { oldNames } from '../../cluster/old-names.ts';
+import { unsupportedWords } from '../../cluster/startup-obstacles.ts';
+import { withNaming } from '../../text/commands.ts';
+import { names } from '../../text/words.ts';
 import { runChecks, type World } from '../checks/check.ts';
 import { type ChangeKind, isOfName, procedureOf, procedures } from './index.ts';
+import type { Procedure } from './procedure.ts';
 import type { Goal } from './upgrade-goal.ts';
 
 type Cluster = { readonly inventory: Pick<Inventory, 'cluster' | 'hosts'>; readonly view: ClusterView };
@@ -25,13 +31,19 @@ const isClean = (id: PeerId, { peers, outside, space }: ClusterView): boolean =>
   );
 };
 
-/** Why this change isn't possible for this target; null if it is. */
-export const whyImpossible = (
+const whyNever = (
   kind: ChangeKind,
   target: PeerId | null,
   { inventory: { cluster, hosts }, view }: Cluster,
 ): string | null => {
   const { of, command } = procedures[kind];
+  const foreign = view.peers.flatMap(({ id, host }) => {
+    const platform = host.lastReading?.facts.setup?.platform;
+    return platform ? { id: nameOf(view, id), platform } : [];
+  });
+  // One odd host may still be removed, and a prime needs no unit.
+  if (foreign[0] && foreign.length >= majorityOf(view.peers.length) && kind !== 'prime')
+    return unsupportedWords(foreign[0].platform, names(foreign));
   if (of === 'cluster')
     return target === null ? null : `${command} is for all peers of ${cluster}, not for one.`;
   if (target === null) return `${command}: which host?`;
@@ -55,12 +67,31 @@ export const whyImpossible = (
   return null;
 };
 
+/** Why this change isn't possible for this target; null if it is. */
+export const whyImpossible: typeof whyNever = (kind, target, cluster) => {
+  const why = whyNever(kind, target, cluster);
+  return why && withNaming(why, cluster.view.naming);
+};
+
+/** A change for hosts as they were seen to be. `id`: of the run. */
+export const procedureIn = (
+  { inventory, view }: Cluster,
+  { kind, target, goal }: { readonly kind: ChangeKind; readonly target: PeerId | null; readonly goal?: Goal },
+  id: string,
+  members: readonly InventoryPeer[],
+): Procedure => {
+  const known = detectedIn(view, inventory.hosts);
+  const host = known.find(({ address }) => address === target) ?? target;
+  return procedureOf(kind, detectedIn(view, members), host, id, goal && { goal, known });
+};
+
 /** The change as it would be now, or why it isn't possible. */
 export const planOf = (kind: ChangeKind, target: PeerId | null, cluster: Cluster, goal?: Goal) => {
   const { inventory, view } = cluster;
-  const host = inventory.hosts.find(({ address }) => address === target) ?? target;
-  const [members, upgrade] = [hostsFor(kind, inventory, view), goal && { goal, known: inventory.hosts }];
-  return whyImpossible(kind, target, cluster) ?? procedureOf(kind, members, host, 'plan', upgrade);
+  return (
+    whyImpossible(kind, target, cluster) ??
+    procedureIn(cluster, { kind, target, goal }, 'plan', hostsFor(kind, inventory, view))
+  );
 };
 
 const polledWorld = memoize((view: ClusterView): World => {

@@ -1,6 +1,7 @@
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { Millis } from '../../cluster/connection-problem.ts';
 import type { FileDiff } from '../../cluster/file-diff.ts';
+import type { HostFacts } from '../../cluster/host-facts.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import type { Command } from '../../commands/command.ts';
 import type { Questions } from '../../commands/read-host.ts';
@@ -48,6 +49,10 @@ export type Step = {
   readonly file?: string;
   /** How the file changes. Empty where it stays as it is. */
   readonly diff?: (world: World) => FileDiff | null;
+  /** What its new file is called, if that says more than its lines: `the standard unit`. */
+  readonly knownAs?: (world: World) => string | null;
+  /** The facts of its host after it, for trying the later steps in the plan. Null if they can't be known. */
+  readonly predict?: (facts: HostFacts, world: World) => HostFacts | null;
   /** It copies from another host, which the notes name. */
   readonly copies?: boolean;
   /** Why a person may skip it. Null, or missing, if they may not. */

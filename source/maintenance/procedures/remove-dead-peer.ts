@@ -9,7 +9,7 @@ import { fullMesh } from '../checks/links.ts';
 import { namesUnique, notLast, sameSettings } from '../checks/peers.ts';
 import { safeToRemove, takenOver } from '../checks/rmpeer.ts';
 import { lockedThere, unitDisabled } from '../checks/service.ts';
-import { disableStep } from './file-steps.ts';
+import { listInFile } from '../checks/startup.ts';
 import { forgetSteps, targetNotes } from './list-steps.ts';
 import {
   type ClusterPlan,
@@ -22,6 +22,7 @@ import {
   type Step,
 } from './procedure.ts';
 import { markStep, removalNotes, rmpeerStep } from './rmpeer-steps.ts';
+import { disableStep } from './unit-steps.ts';
 
 /** One of the other peers runs `weave rmpeer`, once, and gets the addresses of the dead peer. */
 export const removeDeadPeer = (plan: Plan): Recipe => {
@@ -43,6 +44,7 @@ export const removeDeadPeer = (plan: Plan): Recipe => {
           fullMesh(ids),
           namesUnique(ids),
           ...sameSettings(ids),
+          listInFile(ids),
           sameLists(ids, { leaving: id }),
         ],
         takesNotes: (world) => ({

@@ -1,5 +1,5 @@
 import type { PeerId } from '../../cluster/inventory.ts';
-import { weaveReset } from '../../commands/weave.ts';
+import { weaveReset, wouldRestart } from '../../commands/weave.ts';
 import { handedOver, healthy, sameRing, settled } from '../checks/addresses.ts';
 import type { Notes, World } from '../checks/check.ts';
 import { filesEditable, leftToDo, listWithout, sameLists } from '../checks/files.ts';
@@ -10,9 +10,11 @@ import { everyoneAnswers, nothingPending, notLast } from '../checks/peers.ts';
 import { tokensOf } from '../checks/rmpeer.ts';
 import { containersTold, staysDown, unitDisabled } from '../checks/service.ts';
 import { dockerFits } from '../checks/start.ts';
-import { disableStep, retireStep } from './file-steps.ts';
+import { listInFile } from '../checks/startup.ts';
+import { retireStep } from './file-steps.ts';
 import { forgetSteps, targetNotes } from './list-steps.ts';
 import { finalCheck, idsOf, type Plan, preCheck, type Recipe, sends, step } from './procedure.ts';
+import { disableStep } from './unit-steps.ts';
 
 const notesOf = (world: World, ids: readonly PeerId[], id: PeerId): Notes => {
   const { report, facts } = hostIn(world, id);
@@ -46,6 +48,7 @@ export const removePeer = (plan: Plan): Recipe => {
           hasHeir(id, ids),
           ...everyoneAnswers(ids),
           ...healthy(all),
+          listInFile(ids),
           sameLists(ids, { leaving: id }),
           filesEditable(ids),
           ...asRoot(id),
@@ -74,7 +77,7 @@ export const removePeer = (plan: Plan): Recipe => {
           unitDisabled(id),
           staysDown(id),
         ],
-        action: sends(() => weaveReset(target)),
+        action: sends(() => weaveReset(target), [wouldRestart]),
         after: [handedOver(id, ids), gone(id, ids), nothingLeft(id), unitDisabled(id)],
         timeout: 60_000,
         stableFor: 30_000,

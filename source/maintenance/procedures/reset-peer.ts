@@ -2,7 +2,7 @@ import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { password } from '../../cluster/rules/same.ts';
 import { marksUnchanged, removeMarks } from '../../commands/marks.ts';
 import { unitName } from '../../commands/unit.ts';
-import { isPeerName, weaveRunsThere, weaveWipe } from '../../commands/weave.ts';
+import { isPeerName, weaveRunsThere, weaveWipe, wouldRestart } from '../../commands/weave.ts';
 import { ownersReachable, restartNotes, sameRing, settled } from '../checks/addresses.ts';
 import { mandatory, onlyInPlan } from '../checks/check.ts';
 import { asRoot, dockerRuns, nothingLeft } from '../checks/hosts.ts';
@@ -31,7 +31,7 @@ import {
   unitRuns,
 } from '../checks/service.ts';
 import { dockerFits, willStart, willStillStart } from '../checks/start.ts';
-import { disableStep, retireStep } from './file-steps.ts';
+import { retireStep } from './file-steps.ts';
 import {
   atFirst,
   finalCheck,
@@ -45,6 +45,7 @@ import {
   step,
 } from './procedure.ts';
 import { canJoin, starting, startStep, stopStep } from './restart-steps.ts';
+import { disableStep } from './unit-steps.ts';
 
 /** Deletes the stale data of a peer. A member joins anew; a removed host that came back stays out. */
 export const resetPeer = (plan: Plan): Recipe => {
@@ -122,7 +123,7 @@ export const resetPeer = (plan: Plan): Recipe => {
           ...(member ? [] : [unitDisabled(id)]),
           lockedThere(id),
         ],
-        action: sends(() => weaveWipe(target), [weaveRunsThere]),
+        action: sends(() => weaveWipe(target), [weaveRunsThere, wouldRestart]),
         after: [nothingLeft(id)],
         timeout: 60_000,
         confirm: { kind: 'type', word: notes.word?.[0] ?? id },

@@ -1,6 +1,7 @@
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { dockerUpgradeWarning } from '../../cluster/start-obstacles.ts';
 import { unitEnableNow, unitName, unitStart, unitStop } from '../../commands/unit.ts';
+import { unitAndWeaveStop } from '../../commands/weave.ts';
 import { othersOwn, ringKept, sameName, sameRing, settled, shareBack } from '../checks/addresses.ts';
 import { type Check, type Notes, onlyInPlan, warningsAs } from '../checks/check.ts';
 import { encryptsAsOthers } from '../checks/encryption.ts';
@@ -21,6 +22,7 @@ import {
   bootNotes,
   downForWork,
   lockedThere,
+  outlivesUnit,
   rebooted,
   stoppedThere,
   underUnit,
@@ -28,7 +30,7 @@ import {
   unitRuns,
 } from '../checks/service.ts';
 import { notedUpdate, startFailed, willStillStart } from '../checks/start.ts';
-import { unitReadsList } from '../checks/unit-files.ts';
+import { unitReadsList } from '../checks/startup.ts';
 import { type Step, sends, step } from './procedure.ts';
 
 /** The peer that restarts, and the others. */
@@ -55,11 +57,11 @@ export const allWell = (ids: readonly PeerId[], ...more: readonly Check[]): read
 };
 
 /** Weave there will find the other peers, and not form a cluster of its own. */
-export const canJoin = ({ peer, peer: { address: id }, others, absent = [] }: Restart): readonly Check[] => [
+export const canJoin = ({ peer: { address: id }, others, absent = [] }: Restart): readonly Check[] => [
   unitLoaded(id),
   listsOthers(id, [...others, ...absent]),
   sameLists([...others, ...absent, id], { only: id }),
-  unitReadsList(peer),
+  unitReadsList(id),
 ];
 
 /** It will come back as the same peer, with its addresses. */
@@ -126,7 +128,7 @@ export const stopStep = (restart: Restart, given: Pick<Step, 'before'> & Partial
     title: `Stop weave on ${id}`,
     why: 'It keeps its addresses and its data. Its containers lose the weave network until it is back.',
     on: id,
-    action: sends(() => unitStop(peer)),
+    action: sends((world) => (outlivesUnit(world, id) ? unitAndWeaveStop(peer) : unitStop(peer))),
     after: [stoppedThere(id), outOfSight(id, others)],
     timeout: 90_000,
     undo: `systemctl start ${unitName(peer.unit)} on ${id}.`,

@@ -23,6 +23,7 @@ import {
   versionStays,
 } from '../checks/service.ts';
 import { versionNotes, willStart } from '../checks/start.ts';
+import { startsPlainly } from '../checks/startup.ts';
 import {
   atFirst,
   type ClusterPlan,
@@ -51,6 +52,7 @@ export const restartPeer = (plan: Plan): Recipe => {
       before: [
         ...canComeBack(restart),
         ...willStart([id]),
+        startsPlainly([id]),
         underUnit(id),
         lockedThere(id),
         ...present,
@@ -128,6 +130,7 @@ export const restartAll = ({ members }: ClusterPlan): Recipe => {
             .filter(({ id }) => !id.startsWith('encrypts:')),
         ),
         ...willStart(all),
+        startsPlainly(all),
         ...all.flatMap((id) => [startsWithHost(id), versionStays(id), containersTold(id, { until: true })]),
         ...turns.slice(0, 1).map(({ peer, others }) => majorityWithout(peer.address, others)),
       ],

@@ -103,8 +103,12 @@ const copyStep = (peer: InventoryPeer, { target, donors }: Supply, index: number
     const own = factsOf(world, id);
     const from =
       own &&
-      idsOf(liveFirst(world, donors)).find((one) => lacking(factsOf(world, one), own, target).length === 0);
-    return own && from ? loadImages({ from, command: sendImages(imagesFor(own, target)) }) : null;
+      liveFirst(world, donors).find(
+        ({ address }) => lacking(factsOf(world, address), own, target).length === 0,
+      );
+    return own && from
+      ? loadImages(peer, { from: from.address, command: sendImages(from, imagesFor(own, target)) })
+      : null;
   };
   return step({
     ...common('copy', 'Copy missing images to', peer),

@@ -1,16 +1,20 @@
 import type { InventoryPeer } from '../../cluster/inventory.ts';
+import { laidOutLike } from '../../cluster/layout.ts';
+import { withUnitState } from '../../cluster/predicted-facts.ts';
 import { sameRules } from '../../cluster/rules/same.ts';
 import { unitEnable, unitName } from '../../commands/unit.ts';
-import { type Notes, onlyInPlan, warn } from '../checks/check.ts';
+import { type Notes, onlyInPlan, together, warn } from '../checks/check.ts';
 import { listComplete, sourceReady } from '../checks/copied-files.ts';
 import { encryptionKept } from '../checks/encryption.ts';
 import { leftToDo } from '../checks/files.ts';
 import { asRoot, hostsReached, reachedOrLeft } from '../checks/hosts.ts';
 import { hostIn } from '../checks/known-hosts.ts';
+import { ownValuesFit } from '../checks/own-values.ts';
 import { holds } from '../checks/reports.ts';
 import { canBeEnabled, startsWithHost } from '../checks/service.ts';
 import { copyIsRead } from '../checks/start.ts';
-import { fileStep, unitStep } from './file-steps.ts';
+import { listInFile, unitReadsList } from '../checks/startup.ts';
+import { fileStep, otherFileSteps } from './file-steps.ts';
 import {
   atFirst,
   finalCheck,
@@ -23,14 +27,18 @@ import {
   sends,
   step,
 } from './procedure.ts';
+import { copiedUnitSteps } from './unit-steps.ts';
 
 /** Copies the environment file and the unit of one host to all others. Nothing is started or stopped. */
 export const syncConfig = (plan: Plan): Recipe => {
   const { id: run, members } = plan;
   const from = plan.target.address;
-  const [ids, others] = [idsOf(members), plan.others];
+  const ids = idsOf(members);
+  const others = plan.others.map((host) => laidOutLike(host, plan.target));
+  const files = { id: 'files', title: (hosts: number) => `Copy the config file to ${hosts} hosts` };
   return {
     title: `Sync config from ${from}`,
+    hosts: members.map((host) => others.find(({ address }) => address === host.address) ?? host),
     asks: (_, at) => ({ starts: atFirst(at) }),
     steps: (notes) => [
       preCheck({
@@ -39,9 +47,15 @@ export const syncConfig = (plan: Plan): Recipe => {
         before: [
           hostsReached([from]),
           ...idsOf(others).map(reachedOrLeft),
-          onlyInPlan(sourceReady(from)),
+          listInFile([from]),
+          { ...onlyInPlan(sourceReady(from)), precedesLookAhead: true },
           copyIsRead(ids, () => from),
-          listComplete(from, ids),
+          { ...listComplete(from, ids), precedesLookAhead: true },
+          onlyInPlan(
+            together('own-values', 'Every host keeps the values that are its own', () =>
+              others.map((host) => ownValuesFit(() => from, host, 'all')),
+            ),
+          ),
           onlyInPlan(encryptionKept(from, ids)),
         ],
         takesNotes: (world) => ({
@@ -60,13 +74,18 @@ export const syncConfig = (plan: Plan): Recipe => {
           from,
           before: [listComplete(from, ids)],
           title: `Copy the config file to ${host.address}`,
-          group: { id: 'files', title: (hosts) => `Copy the config file to ${hosts} hosts` },
+          keepsForm: true,
+          group: files,
           optional: whySkip(host, notes),
         }),
       ),
-      ...others.map((host) =>
-        unitStep(run, host, {
+      ...others.flatMap((host) =>
+        otherFileSteps(run, host, { from, group: files, optional: whySkip(host, notes) }),
+      ),
+      ...others.flatMap((host) =>
+        copiedUnitSteps(run, host, {
           from,
+          part: 'all',
           title: `Copy the unit file to ${host.address}`,
           why: 'Nothing restarts.',
           group: { id: 'units', title: (hosts) => `Copy the unit file to ${hosts} hosts` },
@@ -92,8 +111,9 @@ const enableStep = (host: InventoryPeer, notes: Notes): Step => {
     ...onEachPeer('enable', id, (who) => `Enable weave at boot on ${who}`),
     why: 'Else weave stays down after a reboot. Nothing starts now.',
     optional: whySkip(host, notes),
-    before: [...asRoot(id), canBeEnabled(id)],
+    before: [...asRoot(id), canBeEnabled(id), unitReadsList(id)],
     action: sends(() => unitEnable(host)),
+    predict: (facts) => withUnitState(facts, { enabled: 'enabled' }),
     after: [startsWithHost(id, { enabling: true })],
     undo: `systemctl disable ${unitName(host.unit)} on ${id}.`,
   });

@@ -17,6 +17,7 @@ import { majorityWithout, sameSettings } from '../checks/peers.ts';
 import { holds } from '../checks/reports.ts';
 import { containersTold, lockedThere, stoppedThere } from '../checks/service.ts';
 import { willStart } from '../checks/start.ts';
+import { startsPlainly } from '../checks/startup.ts';
 import {
   containerGone,
   imagesThere,
@@ -174,6 +175,7 @@ export const upgradeTo =
             ]),
           ),
           ...willStartWith(changed, target),
+          startsPlainly(changed),
           roomForImages(changed, target),
           ...(place === 'old' ? [scriptThere(changed, target)] : []),
           ...changed.map((id) => unlessArrived(id, target, containersTold(id, { until: true }))),

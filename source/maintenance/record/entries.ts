@@ -2,6 +2,7 @@ import { commandLine, needsSudo, type Outcome } from '../../commands/command.ts'
 import type { JournalEntry } from '../../journal/entry.ts';
 import { clean, cleanLines } from '../../text/clean.ts';
 import { withoutSecrets } from '../../text/secret.ts';
+import { managedLines } from '../procedures/managed-files.ts';
 import type { Run, RunEffect, RunNote } from '../run/run.ts';
 import { changedNothing, needsNoResume, stepAt } from '../run/run-steps.ts';
 import { undoOf } from '../words/effects.ts';
@@ -14,7 +15,14 @@ type Moment = { readonly log: readonly JournalEntry[]; readonly at: string; read
 
 const endOf = (run: Run, { log, resume }: Moment) => {
   const { procedure, world, ended } = run;
-  if (ended?.how === 'finished') return { remember: procedure.afterwards, undo: procedure.undo };
+  if (ended?.how === 'finished')
+    return {
+      remember: procedure.afterwards,
+      undo: procedure.undo,
+      managed: world
+        ? managedLines(world, run.notes, procedure.target !== null && procedure.kind !== 'align')
+        : undefined,
+    };
   if (ended?.how === 'lost-lock') return { handover: handoverOf(run, log) };
   const remember = (world && !changedNothing(run) && stepAt(run)?.continues?.(world)) || undefined;
   return needsNoResume(run)

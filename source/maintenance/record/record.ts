@@ -48,6 +48,8 @@ export type ChangeRecord = {
   readonly handover?: Handover;
   readonly resume?: string;
   readonly remember?: string;
+  /** A sentence, and the lines to put into the tool that manages the changed files. */
+  readonly managed?: { readonly advice: string; readonly lines: readonly string[] };
 };
 
 export const namesIn = (log: Log): readonly (readonly [PeerId, string])[] =>
@@ -157,6 +159,12 @@ export const recordOf = memoize((log: Log): ChangeRecord | null => {
     handover: closed?.handover,
     resume: closed?.resume,
     remember: closed?.remember && say(closed.remember),
+    managed: closed?.managed && {
+      advice: say(
+        `Put this into ${closed.managed.tool}, or its next run will undo the change (as on ${closed.managed.host})`,
+      ),
+      lines: closed.managed.lines,
+    },
   };
 });
 

@@ -2,7 +2,7 @@ import type { StyledText } from '../../cluster/describe.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { type Group, groupsBy } from '../../cluster/majority.ts';
 import type { Confirmation } from '../../journal/entry.ts';
-import { endSentence, lower } from '../../text/words.ts';
+import { endSentence } from '../../text/words.ts';
 import type { World } from '../checks/check.ts';
 import type { Step } from '../procedures/procedure.ts';
 import { commandOf } from '../run/evaluate-step.ts';
@@ -25,16 +25,17 @@ export const hostNames = (run: Run, steps: readonly Pick<Step, 'on'>[]): string 
 const diffOf = (run: Run, step: Step): readonly string[] =>
   (run.world && step.diff?.(run.world)?.lines) ?? [];
 
-/** Whether a step writes a long new file that is not copied from another host. Its lines are shown on demand. */
-const isOwnFile = (step: Step, diff: readonly string[]): boolean =>
-  step.copies !== true && diff.length > 8 && diff.every((one) => one.startsWith('+'));
+/** Whether a step writes a long new file that everybody knows. Its lines are shown on demand. */
+const isOwnFile = (run: Run, step: Step, diff: readonly string[]): boolean =>
+  knownAs(run, step) !== null && diff.length > 8 && diff.every((one) => one.startsWith('+'));
+
+const knownAs = ({ world }: Run, step: Step): string | null => (world && step.knownAs?.(world)) ?? null;
 
 /** What a step does: the changed lines of a file, or a command as people type it. */
 const effectOf = (run: Run, step: Step): readonly PanelLine[] => {
   if (step.action.kind === 'human') return [inside(endSentence(step.action.instruction))];
   const diff = diffOf(run, step);
-  if (isOwnFile(step, diff))
-    return [diffLine(`+ ${lower(step.why).replace(/\.$/, '')}: ${diff.length} lines`)];
+  if (isOwnFile(run, step, diff)) return [diffLine(`+ ${knownAs(run, step)}: ${diff.length} lines`)];
   if (diff.length > 0) return diff.map(diffLine);
   const says = run.world === null ? undefined : commandOf(step, run.world)?.says;
   return says === undefined ? [] : [exact(`$ ${says}`)];
@@ -52,7 +53,7 @@ export const shownEffects = (run: Run, steps: readonly Step[]): Confirmation['sh
     hosts: [step, ...same].flatMap(({ on }) => on ?? []),
     ...(step.file !== undefined && { file: pathOf(step.file) }),
     lines: namedLines(run, effectOf(run, step)).map(({ text }) => text),
-    ...(isOwnFile(step, diffOf(run, step)) && { counted: diffOf(run, step) }),
+    ...(isOwnFile(run, step, diffOf(run, step)) && { counted: diffOf(run, step) }),
   }));
 
 /** The effects of several steps. The same effect on several hosts is shown once. */
@@ -77,7 +78,7 @@ export const effects = (run: Run, steps: readonly Step[]): readonly PanelLine[] 
 export const namedFiles = (run: Run, steps: readonly Step[]): readonly PanelLine[] =>
   steps.flatMap((step) => {
     const diff = diffOf(run, step);
-    return isOwnFile(step, diff)
+    return isOwnFile(run, step, diff)
       ? [line(`${pathOf(step.file ?? '')} on ${hostNames(run, [step])}:`), ...diff.map(diffLine)]
       : [];
   });

@@ -58,6 +58,9 @@ export const endedPanel = (record: ChangeRecord, keepsLog: boolean): Panel => {
       '',
       ...facts.map((fact) => inside(factLine(fact))),
       ...(advice === undefined ? [] : ['', advice]),
+      ...(record.managed
+        ? ['', `${record.managed.advice}:`, ...record.managed.lines.map((text) => exact(text))]
+        : []),
       ...(record.resume === undefined ? [] : [exact(record.resume)]),
     ],
     [

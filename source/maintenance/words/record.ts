@@ -78,6 +78,10 @@ const proofOf = ({ hosts, confirmed, verified }: RecordedStep): readonly string[
   return [...sent, `Verified: ${verified.join('; ')}`];
 };
 
+/** What ends a record if another tool manages the changed files. */
+export const managedPage = ({ managed }: ChangeRecord): readonly string[] =>
+  managed ? ['', `${managed.advice}:`, ...managed.lines.map((line) => `  ${line}`)] : [];
+
 /** A record for a terminal. */
 export const changePage = (record: ChangeRecord): readonly string[] =>
   [
@@ -101,6 +105,7 @@ export const changePage = (record: ChangeRecord): readonly string[] =>
       ];
     }),
     ...(record.undo.length > 0 ? ['', 'Undo', ...record.undo.map((text) => `  ${text}`)] : []),
+    ...managedPage(record),
   ].map((line) => clean(line));
 
 /** Text on one line, without markup. */
@@ -144,6 +149,7 @@ export const changeMarkdown = (record: ChangeRecord): readonly string[] => [
     block(`${timeIn(record, at)}, sent to ${on}`, cleanLines(command, 1000, 4000)),
   ),
   `Log ${code(record.opened.run)} on ${plain(record.opened.host)}, weave-console ${plain(record.opened.version)}.`,
+  ...(record.managed ? ['', ...block(record.managed.advice, record.managed.lines).slice(0, -1)] : []),
 ];
 
 /** How a rehearsed change went, by its log. */

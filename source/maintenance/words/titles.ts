@@ -1,5 +1,6 @@
 import { displayName } from '../../cluster/describe.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import { withNaming } from '../../text/commands.ts';
 import { lower } from '../../text/words.ts';
 import type { Run } from '../run/run.ts';
 import { stepAt } from '../run/run-steps.ts';
@@ -50,7 +51,8 @@ export const named = (names: ReturnType<typeof namesOf>, text: string): string =
     text,
   );
 
-export const withNames = (run: Run, text: string): string => named(namesOf(run), text);
+export const withNames = (run: Run, text: string): string =>
+  withNaming(named(namesOf(run), text), run.world?.view.naming);
 
 /** `Restart 10.0.0.12`, or `Start 10.0.0.12` if weave was stopped there. */
 export const titleOfChange = (run: Run): string => {

@@ -7,10 +7,9 @@ import {
   changeWords,
   isChangeKind,
   isUpgrade,
-  procedureOf,
   procedures,
 } from '../../maintenance/procedures/index.ts';
-import { planOf, whyImpossible } from '../../maintenance/procedures/possible.ts';
+import { planOf, procedureIn, whyImpossible } from '../../maintenance/procedures/possible.ts';
 import { goalIn } from '../../maintenance/procedures/upgrade-goal.ts';
 import { openRun, resumeRun } from '../../maintenance/run/open-run.ts';
 import type { Clock } from '../../ports.ts';
@@ -63,10 +62,8 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
     const { inventory, view } = session.snapshot();
     return hostsFor(kind, inventory, view);
   };
-  const procedureFor = ({ kind, target, goal }: ChangeRequest, id: string, hosts: Inventory['hosts']) => {
-    const upgrade = goal && { goal, known: session.snapshot().inventory.hosts };
-    return procedureOf(kind, hosts, hostOf(target) ?? target, id, upgrade);
-  };
+  const procedureFor = (change: ChangeRequest, id: string, hosts: Inventory['hosts']) =>
+    procedureIn(session.snapshot(), change, id, hosts);
 
   let ownSession: string | null = null;
   const viewOf = (status: LockStatus) => lockViewOf(status, { who: me, session: ownSession });

@@ -206,6 +206,16 @@ export const startCommands: readonly Command[] = [
     run: go({ screen: 'sync' }),
   },
   {
+    keys: ['O'],
+    on: ['grid', 'findings'],
+    help: 'adopt a cluster whose list of peers is in no file',
+    label: (context) =>
+      findingsOf(context.scene.model.view).some(({ cure }) => cure?.kind === 'adopt')
+        ? ofCluster('adopt')(context)
+        : null,
+    ...starts('adopt'),
+  },
+  {
     keys: ['P'],
     on: ['prime'],
     help: 'run weave prime',

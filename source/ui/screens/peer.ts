@@ -1,5 +1,6 @@
 import type { PeerView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, fullName } from '../../cluster/describe.ts';
+import { describeStartup } from '../../cluster/describe-startup.ts';
 import type { ContainerFacts, HostFacts, UnitFacts } from '../../cluster/host-facts.ts';
 import type { Known } from '../../cluster/host-fields.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
@@ -56,13 +57,12 @@ const unitWords = ({ load, active, sub, enabled }: UnitFacts): string =>
 const containerWords = ({ status, exitCode }: ContainerFacts): string =>
   status === 'running' || exitCode === null ? status : `${status}, exit code ${exitCode}`;
 
-function factFields({ unit, container, file, hostname, machineId }: HostFacts): readonly Field[] {
+function factFields(facts: HostFacts): readonly Field[] {
+  const { unit, container, hostname, machineId } = facts;
   return [
     ['unit', known(unit, unitWords)],
     ['container', known(container, containerWords)],
-    file.state === 'there'
-      ? ['PEERS', file.peers?.join(' ') ?? 'not set']
-      : ['PEERS', `${file.path} is ${file.state}`, 'warning'],
+    ...describeStartup(facts),
     ['host name', hostname],
     ['machine id', known(machineId, String)],
   ];

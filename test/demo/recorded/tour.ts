@@ -95,7 +95,7 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
 
   const scripts = readHostCommand(a, '', { upgrade: true, packages: true });
   const own = (await send(hosts, a, upgrade.sendScript(a, 'installed')).end()).stdout.replace(/.*\n/, '');
-  const [next, absent] = [`${own}#\n`, upgrade.sendImages(['absent/weave:0'])];
+  const [next, absent] = [`${own}#\n`, upgrade.sendImages(a, ['absent/weave:0'])];
   const address = 'https://127.0.0.1:1/weave';
   await ask(
     'no server',
@@ -108,7 +108,7 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
   await ask('upgrade', a, upgrade.placeScript(a, sha256(next), { input: new Secret(next) }));
   await ask('no registry', a, upgrade.pullImages(a, 'new', sha256(next), '127.0.0.1:1/site'));
   await ask('copy breaks', a, absent, {
-    ...upgrade.loadImages({ from: b.address, command: absent }),
+    ...upgrade.loadImages(a, { from: b.address, command: absent }),
     input: new Secret('cut off'),
   });
   await ask('upgrade', a, upgrade.swapScript(a, 'new', sha256(next)), scripts);

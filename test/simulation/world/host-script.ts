@@ -1,5 +1,5 @@
 import { HOST_BEGIN, HOST_END } from '../../../source/cluster/host-fields.ts';
-import { CONTAINER_FORMAT } from '../../../source/commands/host-script.ts';
+import { CONTAINER_FORMAT } from '../../../source/commands/container-script.ts';
 import { places } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { runningOn } from '../../../source/demo/world/host.ts';

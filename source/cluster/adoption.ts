@@ -1,0 +1,201 @@
+import { withList, withVariable } from './environment-edit.ts';
+import type { HostFacts } from './host-facts.ts';
+import { PLAIN_WORD, parseArguments } from './launch-arguments.ts';
+import { ownPath } from './layout.ts';
+import { unitTexts } from './predicted-facts.ts';
+import { launchOfContainer, type RunningLaunch } from './running-launch.ts';
+import { DEFAULT_VARIABLE, type Startup, startupOf } from './startup.ts';
+import {
+  type Directive,
+  edited,
+  placeText,
+  type TextEdit,
+  variableIn,
+  type WeaveCall,
+  type Word,
+  wordsIn,
+} from './unit-directives.ts';
+
+// The files by which a host launches weave with the complete list from an environment file. All facts here are `revealed`.
+
+export type Adoption = {
+  /** The new text of the host's `file`. */
+  readonly environment: string;
+  /** The unit or drop-in that changes; `guide` for a host without a unit. */
+  readonly unit: { readonly name: string; readonly text: string } | 'guide' | null;
+};
+
+/** What a person must do by hand, to follow "on HOST, ". */
+export type ByHand = { readonly byHand: string };
+
+/** The container's arguments and variables, with their secrets. */
+export const containerLaunch = ({
+  setup,
+  hostname,
+}: HostFacts): (RunningLaunch & { readonly environment: ReadonlyMap<string, string> }) | null => {
+  const lines = setup?.containerLaunch?.reveal().split('\n') ?? [];
+  const words = lines.flatMap((line) => (/^-(?: |$)/.test(line) ? { text: line.slice(2) } : []));
+  const environment = lines.flatMap((line) => {
+    const [, name, value = ''] = /^(\w+)=(.*)$/.exec(line) ?? [];
+    return name ? [[name, value] as const] : [];
+  });
+  return words.length === 0
+    ? null
+    : { ...launchOfContainer(words, hostname), environment: new Map(environment) };
+};
+
+/** Variables of the container that the weave script passes on as they are, and those that it or the image makes. */
+const PASSED = ['WEAVE_PASSWORD', 'CHECKPOINT_DISABLE', 'WEAVE_DEBUG', 'DOCKER_HOST'];
+const MADE = ['PATH', 'HOME', 'EXEC_IMAGE', 'DOCKER_BRIDGE', 'WEAVE_HTTP_ADDR'];
+
+const imageVariables = (image: string, { scriptVersion }: HostFacts): Readonly<Record<string, string>> => {
+  const [, owner, tag] = /^(.+)\/weaveexec:(.+)$/.exec(image) ?? [];
+  return {
+    ...(owner && owner !== 'weaveworks' && owner !== 'rajchaudhuri' && { DOCKERHUB_USER: owner }),
+    ...(tag && scriptVersion.known && tag !== scriptVersion.value && { WEAVE_VERSION: tag }),
+  };
+};
+
+const fromContainer = (facts: HostFacts, list: readonly string[]): Adoption | ByHand => {
+  const running = containerLaunch(facts);
+  if (running === null)
+    return { byHand: "Docker doesn't tell the arguments of the container weave. Write the unit by hand" };
+  const { options, variables, environment } = running;
+  const set = [...environment].filter(([name, value]) => value !== '' && !MADE.includes(name));
+  const more = set.flatMap(([name, value]) => (PASSED.includes(name) ? [] : ['-e', `${name}=${value}`]));
+  const words = options.map(({ option, value }) => {
+    if (option === 'H') return `-H=${value}`;
+    return value === '' && option !== 'ipalloc-range' ? `--${option}` : `--${option}=${value}`;
+  });
+  if (
+    options.some(({ option }) => option.startsWith('tls')) ||
+    ![...words, ...more].every((word) => PLAIN_WORD.test(word))
+  )
+    return {
+      byHand:
+        "weave runs with TLS files or special characters, which its container doesn't tell in full. Write the unit by hand",
+    };
+  const all = {
+    [DEFAULT_VARIABLE]: [...words, ...list].join(' '),
+    ...variables,
+    ...Object.fromEntries(set.filter(([name]) => PASSED.includes(name))),
+    ...imageVariables(environment.get('EXEC_IMAGE') ?? '', facts),
+    ...(more.length > 0 && { WEAVE_DOCKER_ARGS: more.join(' ') }),
+  };
+  const text = facts.file.content?.reveal() ?? '';
+  return {
+    environment: Object.entries(all).reduce((rest, [name, value]) => withVariable(rest, name, value), text),
+    unit: 'guide',
+  };
+};
+
+const startOf = ({ at }: Directive) => at ?? { start: 0, value: 0, end: 0 };
+const insertion = (start: number, text: string): TextEdit => ({ start, end: start, text });
+const removal = (directive: Directive): TextEdit => ({
+  start: startOf(directive).start,
+  end: startOf(directive).end,
+  text: '',
+});
+
+/** With the blank in front of it. */
+const withoutWord = (directive: Directive, { start, end }: Word): TextEdit => ({
+  start: startOf(directive).value + Math.max(0, start - 1),
+  end: startOf(directive).value + end,
+  text: '',
+});
+
+/** Makes a unit that ends after `weave launch` stay attached, so that systemd starts weave again with Docker. */
+const attaching = (
+  { directives, stops }: Startup,
+  launch: WeaveCall,
+  docker: string,
+): readonly TextEdit[] => {
+  const main = directives.filter(({ key }) => key === 'ExecStart');
+  const script = launch.script.text.replace(/^[-@:+!]+/, '');
+  const added = [`ExecStart=${docker} attach weave`, ...(stops ? [] : [`ExecStop=${script} stop`])];
+  return [
+    ...directives.filter(({ key }) => key === 'Type').map(removal),
+    ...main.map((one) => ({ start: startOf(one).start, end: startOf(one).value, text: 'ExecStartPre=' })),
+    ...main.slice(-1).map((one) => insertion(startOf(one).value + one.value.length, `\n${added.join('\n')}`)),
+  ];
+};
+
+/** Replaces the peers in the launch line by the variable. */
+const launchEdits = (
+  facts: HostFacts,
+  startup: Startup,
+  launch: WeaveCall,
+  variable: string,
+): readonly TextEdit[] => {
+  const { directive, verb, words } = launch;
+  const { mode, options, variables, holders, directives } = startup;
+  const holdsPeers = (name: string) =>
+    parseArguments(wordsIn(variables.get(name)?.value ?? '')).every(({ option }) => option === null) &&
+    variables.get(name)?.value;
+  const peers = parseArguments(words).flatMap(({ option, value, words: own }) => {
+    const name = variableIn(value);
+    return option === null && (name === undefined || (name !== variable && holdsPeers(name))) ? own : [];
+  });
+  const inOneFile = directives.every(
+    ({ key, path }) => !/^(?:ExecStart|Type)$/.test(key) || path === directive.path,
+  );
+  const attaches = mode === 'ended' && inOneFile;
+  const isRestarted = options.every(({ option }) => option !== 'no-restart');
+  const { value } = startOf(directive);
+  return [
+    ...peers.map((word) => withoutWord(directive, word)),
+    ...(isRestarted && (mode === 'attached' || attaches)
+      ? [insertion(value + verb.end, ' --no-restart')]
+      : []),
+    ...(holders.includes(variable) ? [] : [insertion(value + (words.at(-1) ?? verb).end, ` $${variable}`)]),
+    ...(attaches ? attaching(startup, launch, facts.setup?.dockerPath ?? '/usr/bin/docker') : []),
+  ];
+};
+
+/** Deletes the variable from `Environment=`. */
+const assignmentEdits = (directive: Directive, variable: string): readonly TextEdit[] => {
+  const words = wordsIn(directive.value);
+  const own = words.filter(({ text }) => text.startsWith(`${variable}=`));
+  return own.length === words.length ? [removal(directive)] : own.map((word) => withoutWord(directive, word));
+};
+
+/** `usual`: the variable that has the list on the other hosts. */
+export const adoptionOf = (
+  facts: HostFacts,
+  list: readonly string[],
+  usual: string | null,
+): Adoption | ByHand => {
+  const startup = startupOf(facts);
+  const { list: source, launch, directives, files, variables, holders } = startup;
+  const { file, setup } = facts;
+  if (source.kind === 'no-unit') return fromContainer(facts, list);
+  if (source.kind === 'unclear' || launch === null) return { byHand: 'the unit is not understood' };
+  const variable = source.variable ?? (usual && holders.includes(usual) ? usual : DEFAULT_VARIABLE);
+  const inUnit = variables.get(variable)?.place;
+  const text = file.content?.reveal() ?? '';
+  const moved =
+    inUnit && source.variable ? withVariable(text, variable, variables.get(variable)?.value ?? '') : text;
+  const environment = withList(moved, list, variable);
+  if (environment === null)
+    return { byHand: `${variable} has special characters. Write the list into ${file.name} by hand` };
+  const isRead = files.includes(file);
+  if (source.kind === 'file' && isRead) return { environment, unit: null };
+
+  const assigned = directives.find(
+    ({ key, path, line }) => key === 'Environment' && path === inUnit?.path && line === inUnit.line,
+  );
+  const anchor = source.variable === null ? launch.directive : (assigned ?? launch.directive);
+  const unit = unitTexts(facts).find(({ name }) => name === anchor.path);
+  if (unit === undefined || (inUnit && source.variable && !assigned))
+    return {
+      byHand: `${placeText(launch.directive)} must pass $${variable} from an environment file to weave launch. Change that by hand`,
+    };
+  const edits = [
+    ...(isRead
+      ? []
+      : [insertion(startOf(anchor).start, `EnvironmentFile=${ownPath(file.name, setup?.root)}\n`)]),
+    ...(assigned?.path === anchor.path ? assignmentEdits(assigned, variable) : []),
+    ...(launch.directive.path === anchor.path ? launchEdits(facts, startup, launch, variable) : []),
+  ];
+  return { environment, unit: { name: unit.name, text: edited(unit.text, edits) } };
+};

@@ -1,0 +1,121 @@
+/** A line of a file on a host. */
+export type Place = { readonly path: string; readonly line: number };
+
+/** `KEY=VALUE` of a unit, a drop-in, or a script that the unit runs. */
+export type Directive = Place & {
+  readonly key: string;
+  readonly value: string;
+  /** Where the directive begins, where its value begins, and where its line ends. Only if the whole file is known. */
+  readonly at?: { readonly start: number; readonly value: number; readonly end: number };
+};
+
+/** A word of a command line without its quotes. `start` and `end` are offsets into the directive's value. */
+export type Word = { readonly text: string; readonly start: number; readonly end: number };
+
+/** `/etc/systemd/system/weave.service:7`. Without the folder in which a simulated host keeps its files. */
+export const placeText = ({ path, line }: Place): string => `${shownPath(path)}:${line}`;
+
+export const shownPath = (path: string): string => path.replace(/^\/.*\/hosts\/h\d+(?=\/)/, '');
+
+const LINE =
+  /^[ \t]*(?:[#;].*|\[(.*)\][ \t]*|(\w[\w-]*)[ \t]*=[ \t]*((?:.*\\\r?\n(?:[ \t]*[#;].*\r?\n)*)*.*))(?:\r?\n)?/gm;
+
+const SECTIONS: readonly (readonly [section: string, keys: RegExp])[] = [
+  ['Service', /^(?:Exec|Environment|Type$|RemainAfterExit$)/],
+  ['Install', /^(?:Wanted|Required)By$/],
+];
+
+/** The directives of a unit file, as systemd reads them. A continued line keeps its length, so that offsets hold. */
+export const directivesOf = (text: string, path: string): readonly Directive[] => {
+  let section = '';
+  return [...text.matchAll(LINE)].flatMap(({ 0: whole, 1: heading, 2: key, 3: raw = '', index }) => {
+    section = heading ?? section;
+    if (key === undefined || SECTIONS.some(([name, keys]) => keys.test(key) && name !== section)) return [];
+    const value = raw.replace(/\\\r?\n(?:[ \t]*[#;].*\r?\n)*/g, (gap) => ' '.repeat(gap.length)).trimEnd();
+    const start = index + whole.replace(/\r?\n$/, '').length - raw.length;
+    const line = text.slice(0, index).split('\n').length;
+    return { path, line, key, value, at: { start: index, value: start, end: index + whole.length } };
+  });
+};
+
+/** The directives that count: an empty one drops the earlier ones with its key. */
+export const inEffect = (all: readonly Directive[]): readonly Directive[] =>
+  all.filter(
+    ({ key }, at) =>
+      key === 'ScriptSets' || !all.slice(at).some((one) => one.key === key && one.value === ''),
+  );
+
+const QUOTED = String.raw`"(?:\\.|[^"\\])*"|'[^']*'`;
+const UNIT_WORD = new RegExp(String.raw`(?:${QUOTED}|\\.|\S)+`, 'g');
+const SHELL_WORD = new RegExp(
+  String.raw`(?:${QUOTED}|\$\([^)]*\)|\x60[^\x60]*\x60|\\.|>&|[^\s;&|])+|[;&|]+`,
+  'g',
+);
+const SHELL = /(?:^|[/-])(?:ba|da|a)?sh$/;
+
+const split = (text: string, pattern: RegExp, offset: number): readonly Word[] =>
+  [...text.matchAll(pattern)].map(({ 0: raw, index }) => ({
+    text: raw.replace(/"((?:\\.|[^"\\])*)"|'([^']*)'/g, '$1$2').replace(/\\(.)/g, '$1'),
+    start: offset + index,
+    end: offset + index + raw.length,
+  }));
+
+/** The words of `Environment=` or of a command. */
+export const wordsIn = (value: string): readonly Word[] => split(value, UNIT_WORD, 0);
+
+/** Without redirections, and with `$$` as the shell gets it. */
+const shellWords = (text: string, offset: number): readonly Word[] =>
+  split(text, SHELL_WORD, offset)
+    .filter((word, at, all) => !/^\d*[<>]/.test(word.text) && !/^\d*[<>]+$/.test(all[at - 1]?.text ?? ''))
+    .map((word) => ({ ...word, text: word.text.replaceAll('$$', () => '$').replace(/^"(.*)"$/, '$1') }));
+
+/** The commands that a directive runs. For `sh -c` these are the commands of its script. */
+export const commandsIn = ({ key, value }: Directive): readonly (readonly Word[])[] => {
+  if (!/^Exec|^Script$/.test(key)) return [];
+  const outer = key === 'Script' ? shellWords(value, 0) : wordsIn(value);
+  const [program, flag, script] = outer;
+  const words =
+    program && script && SHELL.test(program.text) && /^-[a-z]*c[a-z]*$/.test(flag?.text ?? '')
+      ? shellWords(value.slice(script.start + 1, script.end - 1), script.start + 1)
+      : outer;
+  const commands: Word[][] = [[]];
+  for (const word of words) {
+    if (/^[;&|]+$/.test(word.text)) commands.push([]);
+    else commands.at(-1)?.push(word);
+  }
+  return commands.filter(({ length }) => length > 0);
+};
+
+/** A call of the weave script in a unit. `before`: the words in front of the script, such as `env NAME=VALUE`. */
+export type WeaveCall = {
+  readonly directive: Directive;
+  readonly before: readonly Word[];
+  readonly script: Word;
+  readonly verb: Word;
+  readonly words: readonly Word[];
+};
+
+export const weaveCalls = (directives: readonly Directive[], verb: string): readonly WeaveCall[] =>
+  directives.flatMap((directive) =>
+    commandsIn(directive).flatMap((all) => {
+      const at = all.findIndex(
+        ({ text }, index) => /^[^=]*weave[^/=]*$/i.test(text) && all[index + 1]?.text === verb,
+      );
+      const [script, said] = [all[at], all[at + 1]];
+      return script && said
+        ? { directive, before: all.slice(0, at), script, verb: said, words: all.slice(at + 2) }
+        : [];
+    }),
+  );
+
+/** The name in `$NAME` or `${NAME}`; undefined for any other word. */
+export const variableIn = (word: string): string | undefined => /^\$\{?([A-Za-z_]\w*)\}?$/.exec(word)?.[1];
+
+/** A replacement in a file. */
+export type TextEdit = { readonly start: number; readonly end: number; readonly text: string };
+
+/** The edits must not overlap. */
+export const edited = (text: string, edits: readonly TextEdit[]): string =>
+  edits
+    .toSorted((a, b) => b.start - a.start || b.end - a.end)
+    .reduce((rest, edit) => rest.slice(0, edit.start) + edit.text + rest.slice(edit.end), text);

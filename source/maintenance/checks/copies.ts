@@ -1,0 +1,134 @@
+import { isIpv4, shortName } from '../../cluster/address.ts';
+import { entryOf } from '../../cluster/entries.ts';
+import { type CopyRules, sameList, withList, withOwnSettings } from '../../cluster/environment-edit.ts';
+import { copyRules, haveSameUnit, type NamedHost, unitTextFor } from '../../cluster/host-copy.ts';
+import type { HostFacts } from '../../cluster/host-facts.ts';
+import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
+import { asDetected, counterpart, fileAt, ownPath } from '../../cluster/layout.ts';
+import { memoize } from '../../cluster/memoize.ts';
+import type { OwnRule } from '../../cluster/own-settings.ts';
+import { revealed } from '../../cluster/predicted-facts.ts';
+import { filesOf, peersOf } from '../../cluster/startup.ts';
+import { ownRuleOf } from '../../cluster/startup-settings.ts';
+import type { World } from './check.ts';
+import { hostIn, hostsInList } from './known-hosts.ts';
+
+// The texts that a host gets when it is given the files of another one. Steps write them, and checks judge them.
+
+const namedHost = (world: World, id: PeerId): NamedHost | null => {
+  const { facts, state } = hostIn(world, id);
+  const address = [id, state?.peer.host, ...(facts?.file.resolved[id] ? [facts.file.resolved[id]] : [])].find(
+    (one) => isIpv4(one ?? ''),
+  );
+  return (
+    facts && { facts: revealed(facts), names: [facts.hostname, shortName(facts.hostname), address ?? ''] }
+  );
+};
+
+/** The members that have a unit and a file to compare. */
+const completeMembers = memoize((world: World): ReadonlyMap<PeerId, NamedHost> => {
+  const hosts = world.view.peers.map(({ id }) => [id, namedHost(world, id)] as const);
+  return new Map(
+    hosts.flatMap(([id, host]) =>
+      host?.facts.unitFile.content && host.facts.file.content ? [[id, host]] : [],
+    ),
+  );
+});
+
+/** What belongs to one host in this cluster, by the contents of the members' files. */
+export const ownRuleIn = memoize(
+  (world: World): OwnRule => ownRuleOf([...completeMembers(world).values()].map(({ facts }) => facts)),
+);
+
+/** The other members, to tell what all have in common. */
+export const membersBut = (world: World, ...ids: readonly PeerId[]): readonly NamedHost[] =>
+  [...completeMembers(world)].flatMap(([id, host]) => (ids.includes(id) ? [] : host));
+
+/** A source and a target that were both read. Their facts are `revealed`. */
+export type Copy = {
+  readonly from: InventoryPeer;
+  readonly to: InventoryPeer;
+  readonly theirs: HostFacts;
+  readonly ours: HostFacts;
+  readonly rules: CopyRules;
+};
+
+export const copyBetween = (world: World, from: PeerId, to: InventoryPeer): Copy | null => {
+  const [source, target, peer] = [
+    namedHost(world, from),
+    namedHost(world, to.address),
+    hostIn(world, from).state?.peer,
+  ];
+  if (!source || !target || !peer) return null;
+  return {
+    from: asDetected(peer, hostIn(world, from).facts ?? source.facts),
+    to,
+    theirs: source.facts,
+    ours: target.facts,
+    rules: copyRules(source, target, membersBut(world, from, to.address), ownRuleIn(world)),
+  };
+};
+
+/** Whether the list of a host names the others only, as Weave's guide allows. Null without a list. */
+export const omitsItself = (world: World, id: PeerId): boolean | null => {
+  const list = peersOf(hostIn(world, id).lastFacts);
+  return list?.length ? !hostsInList(world, list).includes(id) : null;
+};
+
+/** `list` for this host, with or without the host itself: as its own list is, or else as that of `from`. */
+export const inOwnForm = (
+  world: World,
+  list: readonly string[],
+  from: PeerId,
+  id: PeerId,
+): readonly string[] => {
+  const hosts = hostsInList(world, list);
+  const all = [
+    ...list,
+    ...[from, id].flatMap((one) => (hosts.includes(one) ? [] : entryOf(world.view, one))),
+  ];
+  const isMember = world.view.peers.some((peer) => peer.id === id);
+  const omits = (isMember ? omitsItself(world, id) : null) ?? omitsItself(world, from);
+  const wanted = [...new Set(all)].filter((entry) => !omits || hostsInList(world, [entry])[0] !== id);
+  const own = peersOf(hostIn(world, id).lastFacts) ?? [];
+  return omits && own.length === wanted.length && sameList(own, wanted) ? own : wanted;
+};
+
+/** The source's file for `path` on the target. */
+export const sourceFile = ({ from, to, theirs }: Copy, path: string) =>
+  path === to.environmentFile
+    ? theirs.file
+    : [...filesOf(theirs), ...(theirs.setup?.unitFiles ?? [])].find(
+        ({ name }) => counterpart(name, from, to) === path,
+      );
+
+/** The environment file `path` of the target. `list` replaces the peers in the file that has them. */
+export const environmentText = (copy: Copy, path: string, list: readonly string[] | null): string | null => {
+  const file = sourceFile(copy, path);
+  const source = file?.content?.reveal();
+  if (!file || source === undefined) return null;
+  const isSame = list === null || file !== copy.theirs.file || file.peers?.join() === list.join();
+  const text = isSame ? source : withList(source, list, file.variable);
+  return text && withOwnSettings(text, fileAt(copy.ours, path)?.content?.reveal() ?? '', copy.rules);
+};
+
+/** Paths that the config sets for the target win over those of the source. */
+const withConfiguredPaths = (text: string, { from, to }: Copy): string =>
+  (['weave', 'environmentFile'] as const).reduce((rest, setting) => {
+    const [theirs, ours] = [ownPath(from[setting], from.layout?.root), ownPath(to[setting], to.layout?.root)];
+    return to.detect?.includes(setting) ? rest : rest.replaceAll(theirs, () => ours);
+  }, text);
+
+/**
+ * The unit of the target, or its drop-in or target `path`. It stays as it is if the units are the same in `part`. Null if
+ * the source has no such file.
+ */
+export const unitText = (copy: Copy, path: string | null, part: 'all' | 'launch'): string | null => {
+  const { theirs, ours, rules } = copy;
+  const file =
+    path === null ? { name: theirs.unitFile.path, content: theirs.unitFile.content } : sourceFile(copy, path);
+  if (!file?.content) return null;
+  const own = (path === null ? ours.unitFile : fileAt(ours, path))?.content?.reveal();
+  if (own !== undefined && haveSameUnit(theirs, ours, rules.isOwn, part)) return own;
+  return withConfiguredPaths(unitTextFor(file.content.reveal(), file.name, theirs, ours, rules), copy);
+};

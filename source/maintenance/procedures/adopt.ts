@@ -1,0 +1,210 @@
+import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
+import { ADMIN_UNITS } from '../../cluster/layout.ts';
+import { editUnchanged } from '../../commands/edit-file.ts';
+import { takeOver } from '../../commands/take-over.ts';
+import { unitName } from '../../commands/unit.ts';
+import { isWeaveAddress, weaveConnect } from '../../commands/weave.ts';
+import { sameRing } from '../checks/addresses.ts';
+import {
+  adoptable,
+  adoptionOn,
+  allPeersKnown,
+  completeList,
+  listFor,
+  planned,
+  takeOverOf,
+  unitInCharge,
+} from '../checks/adoption.ts';
+import { check, type Notes, onlyInPlan, predictable, together, type World } from '../checks/check.ts';
+import { fileWritten, newHostFile, passwordStaysSecret } from '../checks/copied-files.ts';
+import { fileLists, leftToDo } from '../checks/files.ts';
+import { asRoot, reachedOrLeft } from '../checks/hosts.ts';
+import { hostIn, hostsInList, readable } from '../checks/known-hosts.ts';
+import { noPartition } from '../checks/links.ts';
+import { namesUnique } from '../checks/peers.ts';
+import { reportsOf } from '../checks/reports.ts';
+import { unitLoaded } from '../checks/service.ts';
+import { listInFile, setupUnderstood, startsAsItRuns, unitReadsList } from '../checks/startup.ts';
+import { unitWritten } from '../checks/unit-files.ts';
+import { fileEdit } from './file-steps.ts';
+import {
+  type ClusterPlan,
+  finalCheck,
+  idsOf,
+  onEachPeer,
+  preCheck,
+  type Recipe,
+  type Step,
+  sends,
+  step,
+} from './procedure.ts';
+import { unitEdit } from './unit-steps.ts';
+
+/** A host of the change. */
+type Adopted = {
+  readonly run: string;
+  readonly host: InventoryPeer;
+  readonly adoptionIn: ReturnType<typeof adoptionOn>;
+};
+
+const common = (name: string, { host: { address: id } }: Adopted, title: (who: string) => string) => ({
+  ...onEachPeer(name, id, title),
+  needless: ({ away }: Notes) => (away?.includes(id) ? `${id} is away: adopt again when it is back` : null),
+  optional: (world: World) =>
+    hostIn(world, id).problem === null ? null : `${id} is away: adopt again when it is back`,
+});
+
+const listFileStep = (adopted: Adopted): Step => {
+  const { run, host, adoptionIn } = adopted;
+  const { written, command, ...edit } = fileEdit(run, host.address, {
+    text: (world) => planned(adoptionIn(world))?.environment ?? null,
+    like: (world) => {
+      const after = planned(adoptionIn(world))?.after;
+      return after ? { facts: after } : null;
+    },
+  });
+  return step({
+    ...common('file', adopted, (who) => `Write the list of peers on ${who}`),
+    why: 'Nothing restarts. Weave reads the file at its next start.',
+    file: host.environmentFile,
+    ...edit,
+    before: [
+      ...asRoot(host.address),
+      newHostFile(null, host.address, host.environmentFile),
+      passwordStaysSecret(host.address, written),
+    ],
+    action: sends(command, editUnchanged),
+    after: [fileWritten(host.address, host.environmentFile, written)],
+  });
+};
+
+const unitStep = (adopted: Adopted): Step => {
+  const { run, host, adoptionIn } = adopted;
+  const id = host.address;
+  const edit = unitEdit(run, host, (world) => {
+    const [adoption, own] = [planned(adoptionIn(world)), hostIn(world, id).facts?.unitFile];
+    return (
+      adoption && {
+        mode: own?.mode,
+        ...(adoption.unit ?? { path: null, text: own?.content?.reveal() ?? '' }),
+      }
+    );
+  });
+  return step({
+    ...common('unit', adopted, (who) => `Write the unit on ${who}`),
+    why: 'It launches weave with the list from that file. Nothing restarts.',
+    file: host.layout?.listIn ?? `${ADMIN_UNITS}/${unitName(host.unit)}`,
+    ...edit,
+    before: asRoot(id),
+    after: [
+      unitWritten(id, edit.diff),
+      predictable(listInFile([id])),
+      unitReadsList(id),
+      fileLists(id, (world) => listFor(world, id)),
+      startsAsItRuns(id),
+    ],
+  });
+};
+
+const takeOverStep = (adopted: Adopted): Step => {
+  const { host, adoptionIn } = adopted;
+  const id = host.address;
+  const needIn = (world: World) => {
+    const after = planned(adoptionIn(world))?.after;
+    return after ? takeOverOf(world, id, after) : null;
+  };
+  return step({
+    ...common('take-over', adopted, (who) => `Hand weave over to the unit on ${who}`),
+    why: 'Weave keeps running. From now on systemd starts it at boot, not Docker.',
+    before: [...asRoot(id), unitLoaded(id), startsAsItRuns(id)],
+    action: sends((world) => {
+      const need = needIn(world);
+      return need && takeOver(host, need);
+    }),
+    after: [unitInCharge(id, adoptionIn)],
+    stableFor: 2_000,
+    undo: (world) => {
+      const { unit, container } = hostIn(world, id);
+      const commands = [
+        ...(needIn(world)?.endsDockerRestarts
+          ? [`docker update --restart=${container?.restartPolicy} weave`]
+          : []),
+        ...(unit?.enabled === 'enabled' ? [] : [`systemctl disable ${unitName(host.unit)}`]),
+      ];
+      return commands.length === 0 ? 'Nothing to undo.' : `On ${id}: ${commands.join('; ')}.`;
+    },
+  });
+};
+
+/** The entries that the running weave doesn't connect to by itself. */
+const missingTargets = (world: World, id: PeerId): readonly string[] =>
+  reportsOf(world, [id]).flatMap(({ report }) => {
+    const known = [id, ...hostsInList(world, report.targets)];
+    return (world.notes.list ?? []).filter((entry) => !known.includes(hostsInList(world, [entry])[0] ?? ''));
+  });
+
+const connectStep = (adopted: Adopted): Step => {
+  const id = adopted.host.address;
+  return step({
+    ...common('connect', adopted, (who) => `Connect ${who} to all peers`),
+    why: 'The running weave gets the complete list, too. Its links stay.',
+    optional: 'harmless, the next restart does the same',
+    action: sends((world) => {
+      const missing = missingTargets(world, id);
+      return missing.length > 0 && missing.every(isWeaveAddress)
+        ? weaveConnect(adopted.host, ...missing)
+        : null;
+    }),
+    after: [
+      check(`targets:${id}`, `${id} connects to all peers`, (world) =>
+        missingTargets(world, id).length === 0 ? null : `${id} doesn't connect to all peers by itself yet.`,
+      ),
+    ],
+    undo: 'Nothing to undo: weave connect holds only until the next start.',
+  });
+};
+
+/** Makes a uniform fixed cluster of one that runs otherwise: each host launches weave by a unit, with the complete list from a file. */
+export const adoptCluster = ({ id: run, members }: ClusterPlan): Recipe => {
+  const ids = idsOf(members);
+  const hosts = members.map((host): Adopted => ({ run, host, adoptionIn: adoptionOn(host) }));
+  const steps = [
+    preCheck({
+      why: 'All linked peers must be known, and the way in which each starts weave must be understood.',
+      needsReadingOf: ids,
+      before: [
+        ...ids.map(reachedOrLeft),
+        onlyInPlan(
+          together('root', 'Every host runs commands as root', (world) =>
+            readable(world, ids).flatMap((id) => asRoot(id)),
+          ),
+        ),
+        allPeersKnown(ids),
+        noPartition(ids),
+        sameRing(ids, { orNone: true }),
+        namesUnique(ids),
+        { ...setupUnderstood(ids), precedesLookAhead: true },
+        {
+          ...onlyInPlan(adoptable(new Map(hosts.map(({ host, adoptionIn }) => [host.address, adoptionIn])))),
+          precedesLookAhead: true,
+        },
+      ],
+      takesNotes: (world) => ({
+        away: ids.filter((id) => hostIn(world, id).facts === null),
+        list: completeList(world, ids),
+      }),
+    }),
+    ...[listFileStep, unitStep, takeOverStep, connectStep].flatMap((stepOn) => hosts.map(stepOn)),
+    finalCheck({
+      why: 'Nothing was restarted.',
+      needsReadingOf: ids,
+      before: [predictable(listInFile(ids)), noPartition(ids), sameRing(ids, { orNone: true }), leftToDo()],
+    }),
+  ];
+  return {
+    title: 'Adopt the cluster',
+    about: ['Every host gets the complete list of peers in a file. Weave is not restarted.'],
+    asks: () => ({ launch: true }),
+    steps: () => steps,
+  };
+};

@@ -1,0 +1,121 @@
+import type { HostFacts } from '../cluster/host-facts.ts';
+import { type Argument, startupOf } from '../cluster/startup.ts';
+import { shownPath, weaveCalls } from '../cluster/unit-directives.ts';
+
+// The unit and the environment file of a simulated copy of a host. Scripts on this machine read them, so they have only
+// plain words and serial numbers. All environment files of the host become one.
+
+export const isPlain = (word: string | null | undefined): word is string =>
+  /^\w[\w.:-]{0,252}$/.test(word ?? '');
+export const isRange = (word: string | null | undefined): word is string =>
+  /^\d{1,3}(\.\d{1,3}){3}\/([12]?\d|30)$/.test(word ?? '');
+/** The simulation has only weave's usual port. */
+export const withoutPort = (entry: string): string => entry.replace(/^([^:]+):\d+$/, '$1');
+export const plainEntries = (entries: readonly string[]): readonly string[] =>
+  entries.map(withoutPort).filter(isPlain);
+
+/** Any other variable, such as PATH or DOCKER_HOST, could steer a program of this machine. */
+const HARMLESS =
+  /^(?:WEAVE_(?:MTU|NO_[A-Z_]+|DEBUG)|CHECKPOINT_DISABLE|CONN_LIMIT|DOCKER_API_VERSION)=[\w.]*$/;
+
+const USUAL_FILE = '/etc/sysconfig/weave';
+const SCRIPT = '/usr/local/bin/weave';
+
+export type StartupBlueprint = {
+  readonly unitName: string;
+  /** Null if the host has none. */
+  readonly unit: string | null;
+  readonly environmentPath: string;
+  readonly environmentFile: string | null;
+};
+
+export const noStartup: StartupBlueprint = {
+  unitName: 'weave.service',
+  unit: null,
+  environmentPath: USUAL_FILE,
+  environmentFile: null,
+};
+
+type Numbers = {
+  readonly serial: (value: string) => string;
+  readonly variant: number;
+  readonly range: string;
+};
+
+const optionWords = (options: readonly Argument[], password: string): readonly string[] =>
+  options.flatMap(({ option, value }) => {
+    if (option === 'password') return value === '' ? [] : `--password=${password}`;
+    if (/^no-[a-z-]+$/.test(option ?? '')) return `--${option}`;
+    const isKept = /^ipalloc-(?:range|default-subnet)$/.test(option ?? '')
+      ? isRange(value)
+      : /^(?:name|nickname|mtu|conn-limit|log-level)$/.test(option ?? '') && isPlain(value);
+    return isKept ? `--${option}=${value}` : [];
+  });
+
+const listVariable = ({ file }: HostFacts): string =>
+  /^\w*(?:PEER|OPT|ARG)\w*$/.test(file.variable) ? file.variable : 'PEERS';
+
+const environmentText = (facts: HostFacts, { serial }: Numbers): string => {
+  const { variables, holders, options, list, peers, password } = startupOf(facts);
+  const lines = [...variables].flatMap(([name, { value, digest }]) => {
+    if (!/^\w+$/.test(name)) return [];
+    if (name === facts.file.variable && list.kind === 'file') {
+      const words = optionWords(
+        options.filter(({ holder }) => holder),
+        serial(password?.digest ?? ''),
+      );
+      return `${listVariable(facts)}="${[...words, ...plainEntries(peers ?? [])].join(' ')}"\n`;
+    }
+    if (holders.includes(name)) return [];
+    if (HARMLESS.test(`${name}=${value}`)) return `${name}=${value}\n`;
+    return `${name === 'WEAVE_PASSWORD' ? '' : 'COPY_OF_'}${name}=${value && serial(digest ?? value)}\n`;
+  });
+  return lines.join('');
+};
+
+const unitText = (facts: HostFacts, path: string, { serial, variant, range }: Numbers): string => {
+  const { options, list, peers, mode, stops, resets, password, directives } = startupOf(facts);
+  const restart = facts.unit.known && isPlain(facts.unit.value.restart) ? facts.unit.value.restart : 'no';
+  const words = [
+    ...optionWords(
+      options.filter(({ holder }) => !holder || list.kind !== 'file'),
+      serial(password?.digest ?? ''),
+    ),
+    ...(facts.start.isRangeGiven ? [`--ipalloc-range ${range}`] : []),
+    ...(list.kind === 'file' ? [`$${listVariable(facts)}`] : plainEntries(peers ?? [])),
+  ];
+  const launch = `${SCRIPT} launch ${words.join(' ')}`;
+  const exposed = weaveCalls(directives, 'expose').flatMap((call) =>
+    call.words.map(({ text }) => text).filter(isRange),
+  );
+  return [
+    '[Unit]',
+    `Description=Weave Network${variant === 1 ? '' : ` (variant ${variant})`}`,
+    '[Service]',
+    ...(mode === 'remains' ? ['Type=oneshot', 'RemainAfterExit=yes'] : []),
+    `EnvironmentFile=-${path}`,
+    ...(resets ? [`ExecStartPre=${SCRIPT} reset --force`] : []),
+    // A simulated host runs no script. This list is as little understood as the real one.
+    ...(list.kind === 'unclear'
+      ? [`ExecStartPre=/bin/sh -c '${launch} $(true)'`]
+      : [`ExecStart${mode === 'attached' ? 'Pre' : ''}=${launch}`]),
+    ...(mode === 'attached' || list.kind === 'unclear' ? ['ExecStart=/usr/bin/docker attach weave'] : []),
+    ...exposed.map((address) => `ExecStartPost=${SCRIPT} expose ${address}`),
+    ...(stops ? [`ExecStop=${SCRIPT} stop`] : []),
+    ...(restart === 'no' ? [] : [`Restart=${restart}`]),
+    '[Install]',
+    'WantedBy=multi-user.target\n',
+  ].join('\n');
+};
+
+export const startupBlueprint = (facts: HostFacts, numbers: Numbers): StartupBlueprint => {
+  const { unit, setup, file } = facts;
+  const environmentPath = /^\/etc(?:\/\w[\w.-]*)+$/.exec(shownPath(file.name))?.[0] ?? USUAL_FILE;
+  const text = environmentText(facts, numbers);
+  return {
+    unitName: /^\w[\w.-]*\.service$/.exec(setup?.unit ?? '')?.[0] ?? noStartup.unitName,
+    unit: unit.known && unit.value.load === 'loaded' ? unitText(facts, environmentPath, numbers) : null,
+    environmentPath,
+    environmentFile: file.state === 'there' || text !== '' ? text : null,
+  };
+};
