@@ -113,7 +113,10 @@ const withOwnOptions = (text: string, own: string, holder: string, rules: CopyRu
     optionsIn(listValue(own, holder)).filter(isOwn),
   ];
   const more = derived(all.filter(isOwn).map(asSetting), has.map(asSetting), rules);
-  const kept = [...has, ...more.flatMap(({ name, value }) => launchArguments(`${name} ${value}`))];
+  const kept = [
+    ...has,
+    ...more.flatMap(({ name, value }) => launchArguments(`${name.replace('--H', '-H')} ${value}`)),
+  ];
   if (asWritten(all.filter(isOwn)) === asWritten(kept)) return text;
   // Weaver reads options only before the first peer.
   return hasSpecialWord(asWritten(kept)) ? null : withArguments(text, swapped(all, isOwn, kept, 0), holder);

@@ -15,6 +15,8 @@ const LISTENS =
 const ANY_ADDRESS: readonly string[] = ['0.0.0.0', '::'];
 const DOCKER_BRIDGE = /^172\.\d+\.0\.1$/;
 
+export const isListener = (name: string): boolean => LISTENS.test(name);
+
 /** Whether weave listens there on an address that other hosts don't have. */
 export const isOwnListener = ({ name, value }: Setting): boolean => {
   const [, address] = /^(?:tcp:\/\/)?([^/]+:\d+)$/.exec(value) ?? [];

@@ -25,6 +25,7 @@ import {
 import { MARK_ROWS } from './limits.ts';
 import { readSetup, withListFile } from './read-setup.ts';
 import { readMark } from './removed.ts';
+import { peersOf } from './startup.ts';
 import { readUpgradeFacts } from './upgrade-facts.ts';
 
 /** `began`: the script ran, but its output was cut. */
@@ -199,5 +200,8 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
     dockerUpdate: /^(?:\d+:)?(\d{1,3}(?:\.\d{1,3}){1,2})/.exec(fields.first('docker-update') ?? '')?.[1],
     running: yesNo(fields.first('running')),
   };
-  return { kind: 'facts', facts: withListFile(facts) };
+  const listed = withListFile(facts);
+  const unresolved = facts.file.unresolved.filter((name) => peersOf(listed)?.includes(name));
+  const isSame = unresolved.length === facts.file.unresolved.length;
+  return { kind: 'facts', facts: isSame ? listed : { ...listed, file: { ...listed.file, unresolved } } };
 };

@@ -69,7 +69,7 @@ const readFile = (fields: Fields, name: string, isUnit = false): FileState => {
     flaws,
     unresolved: [],
     resolved: {},
-    passwordDigest: hidden.WEAVE_PASSWORD ?? null,
+    passwordDigest: hidden.WEAVE_PASSWORD ?? sha256(fields.first('password-digest')),
     runningPasswordDigest: null,
     content,
     digest: content && digest,

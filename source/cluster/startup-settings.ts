@@ -1,7 +1,7 @@
 import type { HostFacts } from './host-facts.ts';
 import { parseArguments } from './launch-arguments.ts';
 import { memoize } from './memoize.ts';
-import { isOwnSetting, type OwnRule, type Setting } from './own-settings.ts';
+import { isListener, isOwnSetting, type OwnRule, type Setting } from './own-settings.ts';
 import { launchOption, startupOf } from './startup.ts';
 import { type Directive, variableIn, type Word, weaveCalls, wordsIn } from './unit-directives.ts';
 
@@ -121,6 +121,7 @@ export const ownRuleOf = (hosts: readonly HostFacts[]): OwnRule => {
   const isOwn: OwnRule = ({ name, value }) => {
     if (ALWAYS_SHARED.test(name) || (name.startsWith('--') && /[$%]/.test(value))) return false;
     if (name.startsWith(EXPOSE) || isOwnSetting({ name, value })) return true;
+    if (isListener(name)) return false;
     const user = hosts[0] && userOf(hosts[0], name);
     if (user !== undefined && (user !== EXPOSE || !value.startsWith('net:')))
       return isOwn({ name: user, value });

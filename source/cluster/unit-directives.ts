@@ -18,7 +18,7 @@ export const placeText = ({ path, line }: Place): string => `${shownPath(path)}:
 export const shownPath = (path: string): string => path.replace(/^\/.*\/hosts\/h\d+(?=\/)/, '');
 
 const LINE =
-  /^[ \t]*(?:[#;].*|\[(.*)\][ \t]*|(\w[\w-]*)[ \t]*=[ \t]*((?:.*\\\r?\n(?:[ \t]*[#;].*\r?\n)*)*.*))(?:\r?\n)?/gm;
+  /^\ufeff?[ \t]*(?:[#;].*|\[(.*)\][ \t]*|(\w[\w-]*)[ \t]*=[ \t]*((?:.*\\\r?\n(?:[ \t]*[#;].*\r?\n)*)*.*))(?:\r?\n)?/gm;
 
 const SECTIONS: readonly (readonly [section: string, keys: RegExp])[] = [
   ['Service', /^(?:Exec|Environment|Type$|RemainAfterExit$)/],
@@ -114,8 +114,9 @@ export const variableIn = (word: string): string | undefined => /^\$\{?([A-Za-z_
 /** A replacement in a file. */
 export type TextEdit = { readonly start: number; readonly end: number; readonly text: string };
 
-/** The edits must not overlap. */
+/** The edits must not overlap. Insertions at one place keep their order. */
 export const edited = (text: string, edits: readonly TextEdit[]): string =>
   edits
+    .toReversed()
     .toSorted((a, b) => b.start - a.start || b.end - a.end)
     .reduce((rest, edit) => rest.slice(0, edit.start) + edit.text + rest.slice(edit.end), text);

@@ -11,7 +11,7 @@ export type Command<Effect extends 'reads' | 'changes' = 'reads' | 'changes'> = 
   /** POSIX sh. `args` are its positional parameters. */
   readonly script: string;
   readonly args: readonly string[];
-  /** Its standard input: values that must not be on the command line, which all users of a host can read. */
+  /** Its standard input: what is too long for the command line, or must not be there: all users of a host can read that. */
   readonly input?: Secret;
   /** Follows `input`. */
   readonly feed?: Feed;

@@ -1,4 +1,4 @@
-import { awkProgram, LAUNCH_ARGUMENTS } from './launch-arguments-script.ts';
+import { awkProgram } from './launch-arguments-script.ts';
 
 /**
  * `docker inspect -f`: state and restart policy, then a line for each argument and variable. One call, because docker starts slowly.
@@ -8,7 +8,7 @@ export const CONTAINER_FORMAT =
   '{{json .State}} {{json .HostConfig.RestartPolicy}}{{println}}{{range .Args}}{{println "-" .}}{{end}}{{range .Config.Env}}{{println .}}{{end}}';
 
 /** awk program that prints the arguments of the container in one line, without secrets. */
-const CUT_ARGUMENTS = `${LAUNCH_ARGUMENTS}
+const CUT_ARGUMENTS = `
 /^- / { word = substr($0, 3); all = all " " (word == "" ? "-" : word) }
 END { print "arguments " listed(all) }`;
 
@@ -26,9 +26,12 @@ export const CONTAINER = `as_unit() {
   *DOCKER* | *IPTABLES_* | *WEAVE_[VHC]* | *WEAVE_PORT*)
     settings=$({ printf %s "$text" | unit_variables; printf %s "$own_settings"; } | weave_settings) ;;
   esac
-  for word in $settings; do case $word in WEAVE_CONTAINER_NAME=?*) container=\${word#*=} ;; esac; done
+  docker=
+  for word in $settings; do
+    case $word in WEAVE_CONTAINER_NAME=?*) container=\${word#*=} ;; DOCKER_[HCT]*) docker="$docker $word" ;; esac
+  done
   case $uid$root$settings in 0* | *sudo* | *DOCKER_HOST=*) ;; *) export DOCKER_CONTEXT=default ;; esac
-  docker="$root $limit \${settings:+env }$settings docker"
+  docker="$root $limit \${docker:+env}$docker docker"
 }
 container() {
   if ! has docker; then no container 'this host has no docker'; platform; return; fi

@@ -1,5 +1,5 @@
 import { SECRET_TEXT, SHOWN_VARIABLE } from '../cluster/readable-variables.ts';
-import { awkProgram, LAUNCH_ARGUMENTS } from './launch-arguments-script.ts';
+import { awkProgram } from './launch-arguments-script.ts';
 
 /** A character of more than one byte in UTF-8, for awk. */
 const WIDE_CHARACTER =
@@ -17,7 +17,7 @@ const WIDE_CHARACTER =
  * Prints `peers LIST`, then `secret NAME VALUE` for each removed value, `flaw KIND LINE NAME` for each `FileFlaw`, then the
  * remaining text as fields. The host itself replaces the secrets by digests. Runs on mawk, gawk and busybox awk.
  */
-const CUT_ENVIRONMENT = String.raw`${LAUNCH_ARGUMENTS}
+const CUT_ENVIRONMENT = String.raw`
 function flush(  name, bytes) {
   name = toupper(key); sub(/[ \t]+$/, "", name); sub(/[ \t]+$/, "", value)
   bytes = key "=" value; gsub("${WIDE_CHARACTER}", "", bytes)

@@ -1,6 +1,7 @@
 import { HOST_BEGIN, HOST_END } from '../cluster/host-fields.ts';
 import { CONTAINER } from './container-script.ts';
 import { ENVIRONMENT } from './environment-script.ts';
+import { LAUNCH_ARGUMENTS } from './launch-arguments-script.ts';
 import { REACH, RESOLVE } from './network-script.ts';
 import { START } from './start-script.ts';
 import { UNIT_ENVIRONMENT } from './unit-environment.ts';
@@ -121,7 +122,7 @@ unit_file() {
   is unit-file-digest "$d"
   whole unit-content "$content"
 }
-${UNIT_ENVIRONMENT}${UNIT}${ENVIRONMENT}${CONTAINER}${START}${RESOLVE}${REACH}ask() {
+${LAUNCH_ARGUMENTS}${UNIT_ENVIRONMENT}${UNIT}${ENVIRONMENT}${CONTAINER}${START}${RESOLVE}${REACH}ask() {
   case $2 in
   *[!0-9.]*)
     look_up "$2"

@@ -1,13 +1,15 @@
 import { SECRET_TEXT, SHOWN_OPTION, TAKES_VALUE } from '../cluster/readable-variables.ts';
 
-/** An awk program as one word of a shell script. */
-export const awkProgram = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
+const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
+
+/** An awk program as one word of `HOST_SCRIPT`, with the functions below. */
+export const awkProgram = (text: string): string => `"$awk_functions"${quoted(`\n${text}`)}`;
 
 /**
  * awk functions for arguments of `weave launch`. `listed` returns them without the values of options that are not in
  * `SHOWN_OPTION`, and prints `secret --password VALUE`. `is_list`: whether a variable holds such arguments.
  */
-export const LAUNCH_ARGUMENTS = String.raw`
+const FUNCTIONS = String.raw`
 function odd(word) { return word ~ /^-/ && word !~ /${SHOWN_OPTION}/ }
 function takes_value(word) { return word ~ /^--?(${[...TAKES_VALUE].join('|')})$/ }
 function is_bundle(word) { return odd(word) && word ~ /^-[^-]./ && !takes_value(word) }
@@ -38,3 +40,6 @@ function listed(list,  at, ch, quoted, plain, n, i, word, hide, out, password) {
   if (password != "") print "secret --password " password
   return out ~ /:\/\/[^ ]*@/ ? "" : out
 }`;
+
+/** Part of `HOST_SCRIPT`. */
+export const LAUNCH_ARGUMENTS = `awk_functions=${quoted(FUNCTIONS)}\n`;

@@ -1,5 +1,6 @@
 import { hostAndPort } from '../cluster/address.ts';
 import type { InventoryPeer, StartSetting } from '../cluster/inventory.ts';
+import { Secret } from '../text/secret.ts';
 import { type Command, reads } from './command.ts';
 import { HOST_SCRIPT } from './host-script.ts';
 import { DOCKER_UPDATE, UPGRADE_FACTS } from './upgrade-script.ts';
@@ -51,7 +52,11 @@ export const readHostCommand = (peer: InventoryPeer, salt = '', questions?: Ques
   );
   return {
     name: questions ? 'inspect' : 'probe',
-    script: `${questions?.upgrade ? UPGRADE_FACTS : ''}${questions?.packages ? DOCKER_UPDATE : ''}${HOST_SCRIPT}`,
+    // As an argument, the script would be longer than an SSH packet may be.
+    script: 'eval "$(cat)"',
+    input: new Secret(
+      `${questions?.upgrade ? UPGRADE_FACTS : ''}${questions?.packages ? DOCKER_UPDATE : ''}${HOST_SCRIPT}`,
+    ),
     args: [
       argumentFor(peer, 'unit'),
       argumentFor(peer, 'environmentFile'),

@@ -1,5 +1,5 @@
 import { SECRET_TEXT, SHOWN_VARIABLE } from '../cluster/readable-variables.ts';
-import { awkProgram, LAUNCH_ARGUMENTS } from './launch-arguments-script.ts';
+import { awkProgram } from './launch-arguments-script.ts';
 
 /**
  * awk program that reduces a unit to the directives that say how weave starts, without anything that may be secret.
@@ -13,7 +13,7 @@ import { awkProgram, LAUNCH_ARGUMENTS } from './launch-arguments-script.ts';
  * `unit-directives.ts` splits the lines in the same way. A line of a script has the key `Script`. `ScriptSets` is a line of a
  * script that may set an argument of `weave launch`.
  */
-const CUT_UNIT = String.raw`${LAUNCH_ARGUMENTS}
+const CUT_UNIT = String.raw`
 function split_words(text, out, shell,  n, at, ch, quoted, depth, word, begun) {
   for (at = 1; at <= length(text); at++) {
     ch = substr(text, at, 1)
@@ -83,7 +83,7 @@ function commands(text, shell,  word, n, at, first, verb, option, name, out, one
     if (one == ";") { first = 1; verb = option = "" }
     else if (shell && one ~ /^[0-9]*[<>]/) { if (one ~ /[<>]$/) at++; continue }
     else if (option != "") {
-      one = verb == "launch" && !odd(option) ? shown_argument(one, "value") : secret_argument(option, one)
+      one = verb == "launch" && !odd(option) ? shown_argument(one, "value") : secret_argument(verb == "launch" ? option : "", one)
       option = ""
     } else if (verb == "launch") {
       name = one; sub(/=.*/, "", name)
@@ -123,7 +123,7 @@ function sets_argument(text,  name) {
 function keep(key, value) { keys[++count] = key; values[count] = value; rows[count] = began; sources[count] = source }
 /^=[>!] \// { source = substr($0, 4); in_script = $0 ~ /^=!/; row = 0; section = pending = ""; next }
 {
-  row++; sub(/\r$/, "")
+  row++; sub(/\r$/, ""); sub("^\357\273\277", "")
   if ($0 ~ /^[ \t]*[#;]/) next
   if (pending == "") began = row
   line = pending $0; pending = ""

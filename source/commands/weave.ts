@@ -25,9 +25,9 @@ export const runId = (text: string): string => checked(text, /^[A-Za-z0-9][\w-]{
  * The start of each script that calls weave or Docker. It takes the arguments of `toPrepare`, and leaves the others.
  * A control address that the config sets wins over that of the unit.
  */
-export const PREPARE = `${AS_UNIT}weave=$1 unit=$4
-as_unit "$unit" "$3"
-[ -n "$WEAVE_HTTP_ADDR" ] && [ "$2" = 127.0.0.1:6784 ] || export WEAVE_HTTP_ADDR="$2"
+export const PREPARE = `${AS_UNIT}weave=$1 control=$2 settings_file=$3 unit=$4
+as_unit "$unit" "$settings_file"
+[ -n "$WEAVE_HTTP_ADDR" ] && [ "$control" = 127.0.0.1:6784 ] || export WEAVE_HTTP_ADDR="$control"
 container=\${WEAVE_CONTAINER_NAME:-weave}
 shift 4
 `;

@@ -50,7 +50,7 @@ export const lacksFullList = memoize((context: FindingContext): boolean => {
     hostsByEntry(allHosts(context)),
     changing,
   );
-  return !isFresh && hasNoFullList(cluster, directory.ids);
+  return !isFresh && peers.some(({ facts }) => facts?.setup) && hasNoFullList(cluster, directory.ids);
 });
 
 /** The cluster runs, but changes can't edit its list of peers. */

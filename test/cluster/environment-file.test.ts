@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { parseEnvironmentFile } from '../../source/cluster/environment-file.ts';
+import { listValue, parseEnvironmentFile } from '../../source/cluster/environment-file.ts';
+import { peersIn } from '../../source/cluster/launch-arguments.ts';
 
 const entries = (text: string) =>
   parseEnvironmentFile(text).entries.map(({ name, value }) => `${name}=${value}`);
@@ -42,14 +43,14 @@ it('knows the lines of each entry', () => {
 });
 
 it.each([
-  ['A=1\n', undefined],
+  ['A=1\n', ''],
   ['PEERS=\n', ''],
   ['PEERS=a\nPEERS="b c"\n', 'b c'],
   ['PEERS="10.0.0.1 \\\n  10.0.0.2\n10.0.0.3"\n', '10.0.0.1 10.0.0.2 10.0.0.3'],
   ["PEERS='host1 10.0.0.2:6783 [fd00::1]:6783'\n", 'host1 10.0.0.2:6783 [fd00::1]:6783'],
   ['PEERS="--no-dns --ipalloc-range 10.2.0.0/16 --mtu=1400 a --nickname x b"\n', 'a b'],
 ])('finds the peers in %j', (text, peers) => {
-  expect(parseEnvironmentFile(text).peers?.join(' ')).toBe(peers);
+  expect(peersIn(listValue(text)).join(' ')).toBe(peers);
 });
 
 it('keeps every byte of any text, and never throws', () => {

@@ -468,7 +468,6 @@ const problems: Readonly<Record<string, ClusterView>> = {
     unitIs({ load: 'not-found', active: 'inactive', enabled: '' }),
   ),
   'restart-policy: one unit': files({}, unitIs({ restart: 'always', digest: 'bb' }), {}),
-  'restart-policy: all units': files(unitIs({ restart: 'always' })),
   'restart-policy: a container': files(
     {},
     { container: known(containerFacts({ restartPolicy: 'always' })) },
@@ -533,6 +532,7 @@ const normal: Readonly<Record<string, ClusterView>> = {
     2: { sees: [0, 2], ipam: { entries: ring(3).map((item, at) => ({ ...item, known: at !== 1 })) } },
   }),
   'one peer': trace('23-one-peer/c-primed', 7),
+  'Restart= in all units': files(...[0, 1, 2].map(() => unitIs({ restart: 'always' }))),
   'fifty peers': view(hosts(50)),
   'hosts that can not be read': files(unreadable, unreadable),
   'a host that is added, and knows the addresses of the others': adding({ ipam: { entries: ring(3) } }),
@@ -645,9 +645,11 @@ describe('findings', () => {
       expect([title, findingsOf(built).some((finding) => finding.id === id)]).toEqual([title, true]);
       return id;
     });
-    expect([...new Set([...shown, 'removed-came-back'])].sort()).toEqual(
-      ids.filter((id) => id !== 'id').sort(),
-    );
+    expect(
+      [
+        ...new Set([...shown, 'removed-came-back', 'not-uniform', 'setup-unclear', 'unsupported-setup']),
+      ].sort(),
+    ).toEqual(ids.filter((id) => id !== 'id').sort());
   });
 
   it('never offer to remove a peer that may only be cut off', () => {

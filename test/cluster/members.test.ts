@@ -165,17 +165,27 @@ it.each([
 describe('the members by one host', () => {
   const report = traceReports('03-primed-5of5/b-with-ips').get('h2');
   const addresses = [1, 2, 3, 4, 5].map((number) => `10.77.0.1${number}`);
+  const others = addresses.toSpliced(1, 1);
 
   it.each([
     ['its PEERS', addresses, true, {}, { members: addresses, itself: '10.77.0.12' }],
     ['its targets', null, true, {}, { members: addresses, itself: '10.77.0.12' }],
     ['names', ['h1', 'h2:6783'], false, {}, { members: ['h1', 'h2'], itself: 'h2' }],
     ['what resolves to itself', ['a', 'b'], false, { b: '127.0.1.1' }, { members: ['a', 'b'], itself: 'b' }],
-    ['a list without itself', ['10.77.0.11'], true, {}, { members: ['10.77.0.11', 'web1'], itself: 'web1' }],
+    ['a list without itself', others, true, {}, { members: [...others, 'web1'], itself: 'web1' }],
+    [
+      'its links, if it names only the first',
+      ['10.77.0.11'],
+      true,
+      {},
+      { members: [...others, 'web1'], itself: 'web1' },
+    ],
     ['unknown names', ['a', 'b'], false, {}, { members: ['a', 'b'], itself: null }],
     ['nothing', null, false, {}, null],
   ])('from %s', (_, list, runs, resolved, expected) => {
     const host = { hostname: 'h2', file: file(list, { resolved: resolved as Record<string, string> }) };
-    expect(listedMembers(read('web1', host, runs && report ? told(report) : null))).toEqual(expected);
+    expect(listedMembers(read('web1', host, runs && report ? told(report) : null))).toEqual(
+      expected && { ...expected, resolved },
+    );
   });
 });

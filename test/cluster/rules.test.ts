@@ -62,7 +62,7 @@ describe('the config screen', () => {
     [
       'no file',
       { file: { state: 'missing', peers: null, settings: {} } },
-      'PEERS: differs, in use?',
+      'PEERS: differs',
       'PEERS on h2: not set.',
     ],
     [

@@ -26,7 +26,7 @@ describe('commands that edit files', () => {
       'missing\n11\nPEERS="ä"\n',
     ],
     [retireEnvironmentFile(peer, base, 'r1'), `retire-environment '/etc/it'\\''s $(reboot)' r1`, `${base}\n`],
-    [writeUnit(peer, base, 'r1', text), 'write-unit weave.service r1', `${base}\n11\nPEERS="ä"\n`],
+    [writeUnit(peer, base, 'r1', text), 'write-unit weave.service r1 644', `${base}\n11\nPEERS="ä"\n`],
   ])(
     '$name shows neither the content nor its digest, by which a password could be guessed',
     (command, args, input) => {

@@ -75,6 +75,7 @@ const read = (given: Given = {}): HostFacts & { readonly stdout: string } => {
 it('reads all facts of a documented host', () => {
   const {
     stdout: _,
+    setup: __,
     clock,
     ...facts
   } = read({
@@ -105,6 +106,7 @@ it('reads all facts of a documented host', () => {
     ...unasked,
     file: {
       ...unasked.file,
+      name: expect.stringContaining('etc/weave'),
       path: expect.stringContaining('etc/weave'),
       state: 'there',
       peers: ['10.0.0.1', '10.0.0.2'],
@@ -296,7 +298,6 @@ describe('the password of weave', () => {
 
   it.each<[string, string, Parameters<typeof digestsOf>[1]]>([
     ['without a salt', 'WEAVE_PASSWORD=hunter2', { salt: '' }],
-    ['if the file has none', '# WEAVE_PASSWORD=hunter2', {}],
     ['if weave is stopped', 'WEAVE_PASSWORD=hunter2', { status: 'exited' }],
     ['if it is empty', 'WEAVE_PASSWORD=hunter2', { runs: env('') }],
     ['if the container has none', 'WEAVE_PASSWORD=hunter2', { runs: 'PATH=/bin\\n' }],

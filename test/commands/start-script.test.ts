@@ -1,6 +1,8 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { consensusOf } from '../../source/cluster/election.ts';
 import { readHostFacts } from '../../source/cluster/read-host-facts.ts';
+import { variable } from '../../source/cluster/startup.ts';
 import { readHostCommand } from '../../source/commands/read-host.ts';
 import { bytesOf } from '../../source/text/bytes.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
@@ -34,21 +36,20 @@ it('reads what a start needs', () => {
   };
   const file = 'PEERS=\nWEAVE_DOCKER_ARGS="-e DOCKER_API_VERSION"\n';
   const unit =
-    'Environment="DOCKER_API_VERSION=1.44" A=b\n#Environment=WEAVE_PORT=1\nExecStartPre=w --ipalloc-init consensus=5 --ipalloc-range 10.2.0.0/16\n';
-  expect(read(stubs, file, unit).start).toEqual({
+    '[Service]\nEnvironment="DOCKER_API_VERSION=1.44" A=b\n#Environment=WEAVE_PORT=1\nExecStartPre=weave launch --ipalloc-init consensus=5 $PEERS\n';
+  const facts = read(stubs, file, unit);
+  expect([variable(facts, 'DOCKER_API_VERSION'), variable(facts, 'WEAVE_PORT'), consensusOf(facts)]).toEqual([
+    '1.44',
+    null,
+    5,
+  ]);
+  expect(facts.start).toMatchObject({
     docker: { version: '29.0.1', oldestApi: '1.44' },
-    unitVariables: { DOCKER_API_VERSION: '1.44', consensus: '5' },
-    isRangeGiven: true,
     isApiPassed: true,
     systemd: 252,
     missingScript: '/nowhere/weave',
     images: ['weave:2.9.0'],
     disk: { folder: '/srv/docker', freeKib: 12 },
-    environmentFiles: [
-      { path: expect.stringMatching(/env$/), setsPeers: true, isMissing: false },
-      { path: '/no/a', setsPeers: false, isMissing: false },
-      { path: '/no/b', setsPeers: false, isMissing: true },
-    ],
   });
 });
 

@@ -35,7 +35,7 @@ it.each<[Command, string]>([
   ],
   [
     weaveForget(inventoryPeer({ weave: "/opt/we'ave $(reboot)" }), ['host3', '10.0.0.3:6783']),
-    `weave-forget '/opt/we'\\''ave $(reboot)' 127.0.0.1:6784 /etc/sysconfig/weave forget host3 10.0.0.3:6783`,
+    `weave-forget '/opt/we'\\''ave $(reboot)' 127.0.0.1:6784 /etc/sysconfig/weave weave.service forget host3 10.0.0.3:6783`,
   ],
   [unitStop(inventoryPeer({ unit: 'weave' })), 'unit-stop stop -- weave.service'],
   [
@@ -112,7 +112,8 @@ describe('right before a command runs, its script', () => {
 
   it.each([weaveReset, weaveWipe])('ends a reset with reset-failed, unless the reset fails %#', (reset) => {
     const asked = join(folder.path, 'systemd');
-    expect([run(reset(host()), { code: 1 }).code, existsSync(asked)]).toEqual([1, false]);
+    expect(run(reset(host()), { code: 1 }).code).toBe(1);
+    expect(readFileSync(asked, 'utf8')).not.toContain('reset-failed');
     expect([run(reset(host()), {}).code, readFileSync(asked, 'utf8')]).toEqual([
       0,
       'reset-failed -- weave.service\n',

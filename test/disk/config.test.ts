@@ -55,6 +55,7 @@ describe('the config file', () => {
           sudo: 'passwordless',
           weave: '/usr/local/bin/weave',
           unit: 'weave.service',
+          detect: ['unit', 'weave', 'environmentFile'],
           siteUnit: null,
           environmentFile: '/etc/sysconfig/weave',
           stateDir: '/var/lib/weave-console',

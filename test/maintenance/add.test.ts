@@ -74,7 +74,8 @@ describe('before a host is added', () => {
     ['', spare({ start: startFacts({ images: [] }) })],
     ['block new-file', spare({ file: { ...noFile, writable: false } })],
     ['block files-editable', { hosts: { h4: { file: { ...factsOf('h4').file, writable: false } } } }],
-    ['block units-work', spare({ unitFile: unitFileOf({ lines: ['[Service]'] }) })],
+    // It is replaced by that of the peers.
+    ['', spare({ unitFile: unitFileOf({ lines: ['[Service]'] }) })],
     ['unknown range-free', spare({ routes: unknown })],
     ['block resolves', spare({ resolves: new Map([[host('h2'), false]]) })],
     ['warn clock', spare({ skew: 120_000 })],
@@ -207,7 +208,7 @@ describe('the environment file of the new peer', () => {
     // What makes a peer itself is never copied, nor lost.
     ['block stays-itself', from(['OPTS="--nickname h1"', peersLine('h1')])],
     ['block stays-itself', from([`DOCKER_HOST=tcp://${host('h1')}:2375`])],
-    ['warn stays-itself', from([], { settings: { WEAVE_HTTP_ADDR: `${host('h1')}:6784` } })],
+    ['warn stays-itself', from([`WEAVE_HTTP_ADDR=${host('h1')}:6784`])],
     ['block stays-itself', from([peersLine('h1')], {}, { file: fileOf([own('$(x)')]) })],
     ['warn hidden', from([`SEEN="${host('h1')} ${host('h6')}"`, peersLine('h1')])],
   ])('%s %#', (expected, world) => {
@@ -215,7 +216,9 @@ describe('the environment file of the new peer', () => {
   });
 
   it('must name other peers before weave starts', () => {
-    const alone = adding({ hosts: { h6: spareOf('h6', { file: fileOf([peersLine('h6')]) }) } });
+    const alone = adding({
+      hosts: { h6: spareOf('h6', { file: fileOf([peersLine('h6'), 'WEAVE_MTU=1400']) }) },
+    });
     expect(issues(add, 'launch', alone)).toBe('block own-list !');
   });
 });

@@ -39,10 +39,10 @@ it.each([
 const [h1, name] = [peer('h1'), 'aa:bb:cc:dd:ee:ff'];
 it.each([
   ['file id mode', writeEnvironmentFile(h1, 'missing', 'r', new Secret(''))],
-  ['unit id', writeUnit(h1, 'missing', 'r', new Secret(''))],
+  ['unit id mode', writeUnit(h1, 'missing', 'r', new Secret(''))],
   ['file id state -', thenRemoveMarks(retireEnvironmentFile(h1, 'missing', 'r'), h1, [name])],
-  ['weave WEAVE_HTTP_ADDR settings_file unit - -', weaveWipe(h1)],
-  ['weave WEAVE_HTTP_ADDR settings_file state name run on', weaveRmpeer(h1, { name, run: 'r' })],
+  ['weave control settings_file unit - -', weaveWipe(h1)],
+  ['weave control settings_file unit state name run on', weaveRmpeer(h1, { name, run: 'r' })],
   ['state - -', removeMarks(h1, [name, name])],
 ])('names the arguments as their script does: %s', (names, command) => {
   expect(

@@ -97,7 +97,6 @@ describe('before a cluster is created', () => {
       'block ports',
       h2({}, { reaches: new Map([...ids.map((id) => [id, 'refused'] as const), [host('h3'), 'timeout']]) }),
     ],
-    ['block unit', h2({ unit: unitOf({ active: 'inactive', restart: 'always' }) })],
     [
       'warn unit',
       h2({ unit: unitOf({ active: 'inactive' }) }, { unitFile: unitFileOf({ lines: ['[Service]'] }) }),
@@ -227,15 +226,15 @@ describe('weave starts', () => {
     ['block listed:h2 !, block same-files', ready(file([peersLine('h2')]))],
     ['block listed:h2 !, block same-files', ready({ file: noFile })],
     ['block same-files', ready(file([peersLine(...five), 'WEAVE_MTU=1400']))],
-    ['block unit-loaded', ready({}, { unit: noUnit })],
+    ['block unit-loaded, block can-be-enabled', ready({}, { unit: noUnit })],
     ['block no-ring-data', ready({ leftovers: old })],
     [
       'block unit-reads-list',
-      ready({ unitFile: unitFileOf({ lines: ['EnvironmentFile=/etc/default/weave'] }) }),
-    ],
-    [
-      'warn unit-reads-list',
-      ready({ unitFile: unitFileOf({ lines: [], dropIns: [{ name: 'a.conf', digest: null }] }) }),
+      ready({
+        unitFile: unitFileOf({
+          lines: ['[Service]', 'EnvironmentFile=/etc/default/weave', 'ExecStart=weave launch $PEERS'],
+        }),
+      }),
     ],
     ['block no-ring !', { ...ready(), reports: { h1: primed.h1 ?? null } }],
   ])('%s %#', (expected, given) => {

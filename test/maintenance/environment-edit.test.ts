@@ -7,7 +7,7 @@ import {
   withList,
   withOwnSettings,
 } from '../../source/cluster/environment-edit.ts';
-import { obstacleIn, parseEnvironmentFile } from '../../source/cluster/environment-file.ts';
+import { listValue, obstacleIn } from '../../source/cluster/environment-file.ts';
 
 describe('a change of the list', () => {
   it.each([
@@ -21,7 +21,7 @@ describe('a change of the list', () => {
 
   it.each([
     ['A=1\nPEERS=a b', 'A=1\nPEERS="a b c"'],
-    ["PEERS='a b'\r\n# x\r\n", 'PEERS="a b c"\r\n# x\r\n'],
+    ["PEERS='a b'\r\n# x\r\n", "PEERS='a b c'\r\n# x\r\n"],
     ['PEERS="a \\\n  b"\nWEAVE_PASSWORD="x\ny"\n', 'PEERS="a b c"\nWEAVE_PASSWORD="x\ny"\n'],
     ["PEERS='a c'\n", "PEERS='a c'\n"],
     ['PEERS="--host c a"', 'PEERS="--host c a c"'],
@@ -68,7 +68,7 @@ describe('the file of another host with a new list', () => {
         const text = lines.map((one) => `${one}\n`).join('');
         if (obstacleIn(text) !== null) return;
         const made = withList(text, ['a', 'b']) ?? '';
-        expect(parseEnvironmentFile(made).peers).toEqual(['a', 'b']);
+        expect(listValue(made)).toBe('a b');
         const rest = (of: string) => of.split('\n').filter((one) => one !== '' && !one.startsWith('PEERS'));
         expect(rest(made)).toEqual(rest(text));
       }),

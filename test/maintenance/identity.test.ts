@@ -76,19 +76,22 @@ describe('PEERS goes on as it is written', () => {
 });
 
 it.each([
-  '--nickname db#',
-  '--nickname=db#',
-  '--name 02:00:00:00:00:0#',
-  '--host 10.77.0.1#',
-  '--http-addr 10.77.0.1#:6784',
-  '-H tcp://h#:12375',
-])('%s is no difference, and is never copied', (option) => {
+  ['--nickname db#', false],
+  ['--nickname=db#', false],
+  ['--name 02:00:00:00:00:0#', false],
+  ['--nickname h#', true],
+  ['--host 10.77.0.1#', true],
+  ['--http-addr 10.77.0.1#:6784', true],
+  ['-H tcp://h#:12375', true],
+])('%s is no difference, and is never copied; a new host gets its own: %s', (option, follows) => {
   const bench = clusterOf(3, 1);
   const own = (id: string) => option.replace('#', id.slice(1));
   for (const id of ids(3)) bench.lists.set(id, `${own(id)} --no-dns ${three}`);
   expect(bench.titles()).toEqual([]);
   expect(bench.plan('align', 'h1')).not.toContain('+ PEERS');
-  expect(bench.plan('add-peer', 'h4')).toContain(`+ PEERS="--no-dns ${three} ${host('h4')}"`);
+  expect(bench.plan('add-peer', 'h4')).toContain(
+    `+ PEERS="${follows ? `${own('h4')} ` : ''}--no-dns ${three} ${host('h4')}"`,
+  );
   bench.lists.set('h4', own('h1'));
   expect(bench.plan('add-peer', 'h4')).toMatch(/blocked: h4 has the same --[\w-]+ as h1/);
   bench.lists.set('h2', `${own('h2')} ${three}`);

@@ -58,7 +58,7 @@ describe('before a peer is removed', () => {
     ['block heir !', { reports: { h3: (report) => ({ ...report, connections: [] }) } }],
     ['warn containers', { hosts: { h3: { ...sixLines.h3, attached: { known: true, value: ['web'] } } } }],
     ['warn containers', { hosts: { h3: { ...sixLines.h3, attached: unknown } } }],
-    ['block restart-policy', h3({ unit: unitOf({ restart: 'always' }) })],
+    ['', h3({ unit: unitOf({ restart: 'always' }) })],
     ['unknown restart-policy', h3({ unit: unknown })],
     ['warn restart-policy', h3({ unit: noUnit })],
   ])('%s %#', (expected, given) => {
@@ -126,7 +126,7 @@ describe('after its reset', () => {
 
   it('the others forget it, by the very strings that were noted', () => {
     const step = (noted: Notes) => stepOf(remove, `forget:${host('h1')}`, noted);
-    const forget = (noted: Notes) => commandOf(step(noted), removing())?.args.slice(3);
+    const forget = (noted: Notes) => commandOf(step(noted), removing())?.args.slice(4);
     expect(forget({ 'targets:10.77.0.11': ['host3', '10.77.0.13:6783'] })).toEqual([
       'forget',
       'host3',

@@ -70,8 +70,15 @@ describe('before a peer is stopped', () => {
     ['block own-list !, block whole-list, unknown resolves', file('PEERS="h2 localhost"')],
     ['block whole-list', file(peersLine('h1', 'h2', 'h3', 'h4'))],
     ['block whole-list', file(peersLine(...five, 'h6'))],
-    ['block unit-reads-list', h2({ unitFile: unitFileOf({ lines: ['EnvironmentFile=/etc/other'] }) })],
-    ['block unit-loaded, block under-unit', facts({ unit: unitOf({ load: 'not-found', active: '' }) })],
+    [
+      'block unit-reads-list',
+      h2({
+        unitFile: unitFileOf({
+          lines: ['[Service]', 'EnvironmentFile=/etc/other', 'ExecStart=weave launch $PEERS'],
+        }),
+      }),
+    ],
+    ['block unit-loaded', facts({ unit: unitOf({ load: 'not-found', active: '' }) })],
     ['block under-unit', facts({ unit: unitOf({ active: 'inactive' }) })],
     ['block under-unit', facts({ unit: unitOf({ active: 'activating' }) })],
     ['warn enabled:h2', facts({ unit: unitOf({ enabled: 'enabled-runtime' }) })],
@@ -120,7 +127,7 @@ describe('before a peer is stopped', () => {
       const world = healthy({ hosts, reports });
       const peers = world.view.peers.map((member, at) => {
         const digests = { passwordDigest: 'new', runningPasswordDigest: running(five[at] ?? '') };
-        const file = { ...factsOf('h1').file, ...digests };
+        const file = { ...secret.file, ...digests };
         const reading = { ...inspectionOf('h1', { facts: factsOf('h1', { file }) }) };
         return { ...member, host: { ...member.host, reading } };
       });

@@ -173,17 +173,9 @@ describe('the unit reads the environment file', () => {
     ['EnvironmentFile="/etc/sysconfig/weave"', false],
     [`[Install]\n${own}`, false],
   ])('by its text %j: %s', (text, does) => {
-    reads({ unitFile: unitFileOf({ lines: ['\ufeff[Service]', text] }) }, does);
-  });
-
-  const ours = { path: '/etc/sysconfig/weave', setsPeers: true, isMissing: false };
-  const other = { ...ours, path: '/etc/other' };
-  it.each([
-    [[other, ours], true],
-    [[ours, other], false],
-    [[other], false],
-    [[{ ...other, isMissing: true }, ours], false],
-  ])('by what systemd has loaded %#', (environmentFiles, does) => {
-    reads(start({ environmentFiles }), does);
+    reads(
+      { unitFile: unitFileOf({ lines: ['\ufeff[Service]', 'ExecStart=weave launch $PEERS', text] }) },
+      does,
+    );
   });
 });

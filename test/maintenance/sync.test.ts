@@ -37,7 +37,12 @@ const file = (...lines: string[]) => ({ file: fileOf(lines) });
 const sets = (...lines: string[]) => file(peersLine(...five), ...lines);
 const usual = unitFileOf().content?.reveal() ?? '';
 const unitWith = (...more: string[]) => ({
-  unitFile: unitFileOf({ lines: [...usual.trimEnd().split('\n'), ...more] }),
+  unitFile: unitFileOf({
+    lines: usual
+      .trimEnd()
+      .split('\n')
+      .toSpliced(-2, 0, ...more),
+  }),
 });
 const unit = (name: string, given: Parameters<typeof unitOf>[0]) => ({
   facts: factsOf(name, { unit: unitOf(given) }),
@@ -72,7 +77,6 @@ it.each<[string, Record<string, Given>]>([
   ['', { h2: sets('WEAVE_MTU=1400\r') }],
   ['unit:h4', { h4: unitWith('Restart=always') }],
   ['unit:h4', { h4: { unitFile: unitFileOf({ unread: true }) } }],
-  ['unit:h4', { h4: { unitFile: unitFileOf({ dropIns: [{ name: 'a.conf', digest: 'f'.repeat(64) }] }) } }],
   ['unit:h4 enable:h4', { h4: missingUnit }],
   [
     'enable:h1 enable:h2',
@@ -96,6 +100,7 @@ describe('the host that is right', () => {
     ['block reference, block strangers', world({ h1: { file: noFile } })],
     ['block reference, block strangers', world({ h1: sets(peersLine('h1')) })],
     ['block reference', world({ h1: { unitFile: noUnitFile } })],
+    ['block list-in-file', world({ h1: { unitFile: unitFileOf({ lines: ['[Service]'] }) } })],
     ['block strangers', world({ h1: file(peersLine('h1', 'h2', 'h3', 'h4')) })],
     ['block strangers', world({ h1: file(peersLine(...five, 'h9')) })],
     ['block encryption-kept', world({}, encrypted)],
@@ -152,23 +157,17 @@ describe('the unit of a host', () => {
     expect(stepOf(sync, id).diff?.(world({ h4: other }))?.lines).toEqual(['- Restart=always']);
     expect(input(other)).toBe(`${other.unitFile.digest}\n${usual.length}\n${usual}`);
     expect(input(missingUnit)).toMatch(/^missing\n/);
+    // The unit of a package stays, and the copy wins over it.
+    expect(input({ unitFile: { ...other.unitFile, path: '/usr/lib/systemd/system/weave.service' } })).toMatch(
+      /^missing\n/,
+    );
   });
 
   it.each<[string, Record<string, Given>]>([
     ['', { h1: unitWith('# made on h1') }],
-    ['block unit-fits', { h1: unitWith('ExecStartPre=/bin/weave launch --name=aa $PEERS') }],
     ['block unit-fits', { h1: unitWith(`Environment=A=${host('h1')}:6782`) }],
     ['block unit-fits', { h1: unitWith('ExecStartPre=/usr/bin/logger "h1 starts"') }],
-    ['block unit-fits', { h1: { unitFile: unitFileOf({ lines: ['[Service]'] }) } }],
     ['warn hidden', { h1: unitWith('ExecStopPost=/bin/sh -c "evil"') }],
-    [
-      'block unit-replaceable',
-      { h4: { unitFile: { ...other.unitFile, path: '/usr/lib/systemd/system/weave.service' } } },
-    ],
-    [
-      'block unit-replaceable',
-      { h4: { unitFile: unitFileOf({ dropIns: [{ name: '10-x.conf', digest: null }] }) } },
-    ],
     ['block unit-replaceable', { h4: { ...other, ...unit('h4', { load: 'masked', enabled: 'masked' }) } }],
     ['unknown unit-replaceable', { h4: { unitFile: noUnitFile } }],
   ])('%s %#', (expected, given) => {

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { type Command, commandLine } from '../../source/commands/command.ts';
+import { type Command, commandLine, inputOf } from '../../source/commands/command.ts';
 import { temporaryFolder } from './keys.ts';
 
 const FOLDERS = ['/usr/bin', '/bin', '/usr/sbin', '/sbin'];
@@ -10,6 +10,7 @@ const USUAL = [
   'cat',
   'date',
   'dirname',
+  'env',
   'grep',
   'head',
   'od',
@@ -59,14 +60,12 @@ export const stubHost = (
     remove,
     /** Runs a command as sshd would, by a real shell; the PATH that the script adds to is gone, too. */
     run: (command: Command) => {
-      const line = commandLine(
-        { ...command, script: command.script.replace(/^PATH=.*$/m, '') },
-        { sudo: false },
-      );
+      const withoutPath = (text: string) => text.replace(/^PATH=.*$/m, '');
+      const line = commandLine({ ...command, script: withoutPath(command.script) }, { sudo: false });
       const { stdout, status } = spawnSync(options.shell ?? '/bin/sh', ['-c', line], {
         encoding: 'utf8',
         env: { PATH: bin },
-        input: 'must not be read',
+        input: withoutPath(inputOf(command)) || 'must not be read',
       });
       return { stdout, status };
     },

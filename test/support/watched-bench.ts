@@ -97,7 +97,7 @@ export class WatchedBench extends Bench {
     const procedure = planOf(kind, target, { inventory, view });
     if (typeof procedure === 'string') return procedure;
     const readings = [...this.config]
-      .filter(([, peer]) => procedure.hosts.includes(peer))
+      .filter(([, peer]) => procedure.hosts.some(({ address }) => address === peer.address))
       .map(
         ([id, { address }]) =>
           [address, this.#read(id, procedure.readHost(address, undefined, view).args)] as const,

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { HostFacts } from '../../source/cluster/host-facts.ts';
 import type { InventoryPeer } from '../../source/cluster/inventory.ts';
 import { readHostFacts } from '../../source/cluster/read-host-facts.ts';
-import { commandLine } from '../../source/commands/command.ts';
+import { commandLine, inputOf } from '../../source/commands/command.ts';
 import { type Questions, readHostCommand } from '../../source/commands/read-host.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 
@@ -53,6 +53,7 @@ const inspect = (
   const command = readHostCommand(peer, options.salt ?? 's', { ports: true, ...options });
   const { stdout, status } = spawnSync('/bin/sh', ['-c', commandLine(command, { sudo: false })], {
     encoding: 'utf8',
+    input: inputOf(command),
     env: { ...process.env, PATH: `${at('bin')}:${process.env.PATH}` },
   });
   return { stdout, status, read: readHostFacts(stdout, peer.environmentFile) };
@@ -109,25 +110,24 @@ describe('the reading of a host', () => {
   it('reads a unit whole, and shows no secret of it', () => {
     const unit = '[Service]\nEnvironment="WEAVE_PASSWORD=hunter2"\nExecStart=/bin/true\n';
     writeFileSync(at('weave.service'), unit);
-    writeFileSync(at('10-limits.conf'), '[Service]\nEnvironment=TOKEN=hunter2\n');
-    const systemctl = (dropIns: string) =>
-      `printf 'LoadState=loaded\\nFragmentPath=${at('weave.service')}\\nDropInPaths=${dropIns}\\nNeedDaemonReload=yes\\n'`;
-    stubs({ systemctl: systemctl(`${at('10-limits.conf')} ${at('gone.conf')}`) });
+    const dropIn = at('weave.service.d/10-limits.conf');
+    mkdirSync(at('weave.service.d'), { recursive: true });
+    writeFileSync(dropIn, '[Service]\nEnvironment=TOKEN=hunter2\n');
+    stubs({
+      systemctl: `printf 'LoadState=loaded\\nFragmentPath=${at('weave.service')}\\nDropInPaths=${dropIn}\\nNeedDaemonReload=yes\\n'`,
+    });
     const read = inspected('PEERS=a\n');
-    expect(read).toMatchObject({
-      unitFile: {
-        path: at('weave.service'),
-        digest: createHash('sha256').update(unit).digest('hex'),
-        dropIns: [
-          { name: '10-limits.conf', digest: expect.stringMatching(/^[0-9a-f]{64}$/) },
-          { name: 'gone.conf', digest: null },
-        ],
-        unread: true,
-      },
+    expect(read.unitFile).toMatchObject({
+      path: at('weave.service'),
+      digest: createHash('sha256').update(unit).digest('hex'),
+      unread: true,
     });
     expect(read.unitFile.content?.reveal()).toBe(unit);
+    expect(read.setup?.unitFiles.map(({ content }) => content?.reveal())).toEqual([
+      readFileSync(dropIn, 'utf8'),
+    ]);
     expect(JSON.stringify(read)).not.toContain('hunter2');
-    const salted = (salt: string) => inspected('PEERS=a\n', { salt }).unitFile.dropIns[0]?.digest;
+    const salted = (salt: string) => inspected('PEERS=a\n', { salt }).setup?.hidden.TOKEN;
     expect(salted('s')).toBe(salted('s'));
     expect(salted('t')).not.toBe(salted('s'));
     stubs({ systemctl: 'exit 1' });
@@ -135,7 +135,7 @@ describe('the reading of a host', () => {
       path: '',
       digest: null,
       content: null,
-      dropIns: [],
+      mode: null,
       unread: null,
     });
   });

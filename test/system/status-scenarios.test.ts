@@ -94,6 +94,15 @@ const table: Readonly<Record<Exclude<ScenarioName, 'big'>, Expected>> = {
     fixes: ['restart-peer 15'],
     named: ['Weave is stopped on h5'],
   },
+  'not-uniform': {
+    code: 0,
+    ipam: ready,
+    connected: 5,
+    groups: all,
+    states: five('ready ready'),
+    findings: ['info not-uniform: 11 12 13 14 15'],
+    fixes: ['adopt'],
+  },
   drift: {
     code: 3,
     ipam: ready,

@@ -60,14 +60,15 @@ const compareLists = (cluster: Cluster, ids: readonly PeerId[], listOf: (host: H
   return { expected, results };
 };
 
-/** Whether no host lists all of these peers: weave finds the rest by itself then, and a sync has nothing to copy. */
+/** Whether no host lists all of these peers that run: weave finds the rest by itself then, and a sync has nothing to copy. */
 export const hasNoFullList = (cluster: Cluster, ids: readonly PeerId[]): boolean => {
   const named = oncePerList((list) => new Set(list.map((entry) => cluster.hostOf(entry))));
   const known = hostsOf(cluster, ids).filter((host) => fileList(host) !== null);
+  const running = hostsOf(cluster, ids).flatMap(({ id, report }) => (report ? id : []));
   // An entry that matches no host may be any of them.
   const isFull = (host: Host) => {
     const own = named(fileList(host) ?? []);
-    return own.has(null) || ids.every((id) => id === host.id || id === cluster.changing || own.has(id));
+    return own.has(null) || running.every((id) => id === host.id || id === cluster.changing || own.has(id));
   };
   return known.length >= majorityOf(ids.length) && !known.some(isFull);
 };

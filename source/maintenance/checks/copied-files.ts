@@ -9,7 +9,6 @@ import { mostCommon } from '../../cluster/majority.ts';
 import { asSetting, isOwnListener } from '../../cluster/own-settings.ts';
 import { hasNoFullList } from '../../cluster/rules/lists.ts';
 import { peersOf } from '../../cluster/startup.ts';
-import { NO_FULL_LIST } from '../../cluster/startup-obstacles.ts';
 import { mentions } from '../../cluster/startup-settings.ts';
 import { clean } from '../../text/clean.ts';
 import { names } from '../../text/words.ts';
@@ -50,8 +49,8 @@ export const listComplete = (from: PeerId, members: readonly PeerId[]): Check =>
       ...(lacks.length === 0 ? [] : [`lacks ${names(lacks)}`]),
       ...(extra.length === 0 ? [] : [`names ${names(extra)}, which is no peer`]),
     ];
-    if (wrong.length > 0 && hasNoFullList(clusterOf(world), members))
-      return `${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
+    // `listInFile` says so.
+    if (hasNoFullList(clusterOf(world), members)) return null;
     return wrong.length === 0
       ? null
       : `PEERS on ${from} ${wrong.join(' and ')}. Choose another host, or correct it there first.`;

@@ -69,29 +69,21 @@ export const copyBetween = (world: World, from: PeerId, to: InventoryPeer): Copy
   };
 };
 
-/** Whether the list of a host names the others only, as Weave's guide allows. Null without a list. */
+/** Whether the list of a member names the others only, as Weave's guide allows. Null if it lacks more than itself. */
 export const omitsItself = (world: World, id: PeerId): boolean | null => {
-  const list = peersOf(hostIn(world, id).lastFacts);
-  return list?.length ? !hostsInList(world, list).includes(id) : null;
+  const hosts = new Set(hostsInList(world, peersOf(hostIn(world, id).lastFacts) ?? []));
+  if (hosts.has(id)) return false;
+  return world.view.peers.every((peer) => peer.id === id || hosts.has(peer.id)) || null;
 };
 
-/** `list` for this host, with or without the host itself: as its own list is, or else as that of `from`. */
-export const inOwnForm = (
-  world: World,
-  list: readonly string[],
-  from: PeerId,
-  id: PeerId,
-): readonly string[] => {
-  const hosts = hostsInList(world, list);
-  const all = [
-    ...list,
-    ...[from, id].flatMap((one) => (hosts.includes(one) ? [] : entryOf(world.view, one))),
-  ];
-  const isMember = world.view.peers.some((peer) => peer.id === id);
-  const omits = (isMember ? omitsItself(world, id) : null) ?? omitsItself(world, from);
-  const wanted = [...new Set(all)].filter((entry) => !omits || hostsInList(world, [entry])[0] !== id);
+/** The list of `from` for another member, with or without that host: as its own list is, or else as that of `from`. */
+export const listInOwnForm = (world: World, from: PeerId, id: PeerId): readonly string[] => {
+  const list = peersOf(hostIn(world, from).lastFacts) ?? [];
+  const all = omitsItself(world, from) ? [entryOf(world.view, from), ...list] : list;
+  if (!(omitsItself(world, id) ?? omitsItself(world, from))) return all;
+  const wanted = all.filter((entry) => hostsInList(world, [entry])[0] !== id);
   const own = peersOf(hostIn(world, id).lastFacts) ?? [];
-  return omits && own.length === wanted.length && sameList(own, wanted) ? own : wanted;
+  return own.length === wanted.length && sameList(own, wanted) ? own : wanted;
 };
 
 /** The source's file for `path` on the target. */

@@ -63,9 +63,9 @@ export const sameLists = (
       const asked = only === null ? readable(world, members) : [only];
       const results = lists.check(cluster, members).filter(({ host }) => asked.includes(host));
       if (results.length === 0) return unknown('No other peer can tell PEERS.');
-      const all = leaving === null ? members : [...members, leaving];
-      if (hasNoFullList(clusterOf(world), all) && hasNoFullList(cluster, members))
-        return `${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
+      // For changes of all lists, `listInFile` says so.
+      if (hasNoFullList(clusterOf(world), leaving === null ? members : [...members, leaving]))
+        return only === null ? null : `${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
       if (problems(results).length > 0) return `${sentences(lists, results).join(' ')} ${lists.action}`;
       const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
       if (open.length > 0) return unknown(`PEERS on ${names(open)} is not known.`);

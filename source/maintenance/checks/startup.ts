@@ -3,14 +3,15 @@ import type { HostFacts } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { ownPath } from '../../cluster/layout.ts';
 import { revealed } from '../../cluster/predicted-facts.ts';
+import { hasNoFullList } from '../../cluster/rules/lists.ts';
 import { DEFAULT_RANGE } from '../../cluster/start-obstacles.ts';
 import { filesOf, launchOption, startupOf, variable } from '../../cluster/startup.ts';
-import { adoptionObstacle, unclearObstacle } from '../../cluster/startup-obstacles.ts';
+import { adoptionObstacle, NO_FULL_LIST, unclearObstacle } from '../../cluster/startup-obstacles.ts';
 import { placeText, shownPath } from '../../cluster/unit-directives.ts';
 import { meansFile } from '../../cluster/unit-file.ts';
 import { names } from '../../text/words.ts';
 import { type Check, check, type Issue, predictable, unknown, type World, warn, worst } from './check.ts';
-import { hostCheck, hostIn, readable } from './known-hosts.ts';
+import { clusterOf, hostCheck, hostIn, readable } from './known-hosts.ts';
 import { issuesOf } from './start.ts';
 
 // Checks of the way in which a host starts weave.
@@ -22,15 +23,20 @@ const readFacts = (world: World, ids: readonly PeerId[]) =>
   });
 
 /** For changes that edit the list. Other checks name the hosts that can't be read. */
-export const listInFile = (ids: readonly PeerId[]): Check => ({
+export const listInFile = (ids: readonly PeerId[], { isComplete = true } = {}): Check => ({
   precedesLookAhead: true,
-  ...check('list-in-file', 'Weave gets its peers from an environment file', (world) =>
-    worst(
-      issuesOf(
-        readFacts(world, ids).map(({ id, facts }) => [id, unclearObstacle(facts) ?? adoptionObstacle(facts)]),
-      ),
-    ),
-  ),
+  ...check('list-in-file', 'Weave gets all its peers from an environment file', (world) => {
+    const obstacles = readFacts(world, ids).map(
+      ({ id, facts }) => [id, unclearObstacle(facts) ?? adoptionObstacle(facts)] as const,
+    );
+    const isShort =
+      isComplete &&
+      hasNoFullList(
+        clusterOf(world),
+        world.view.peers.map(({ id }) => id),
+      );
+    return worst(issuesOf(obstacles)) ?? (isShort ? `${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}` : null);
+  }),
 });
 
 export const setupUnderstood = (ids: readonly PeerId[]): Check =>

@@ -8,6 +8,7 @@ import { unitEnableNow, unitName } from '../../commands/unit.ts';
 import { healthy, sameRing, settled } from '../checks/addresses.ts';
 import { mandatory, type Notes, onlyInPlan, type World } from '../checks/check.ts';
 import { newHostFile } from '../checks/copied-files.ts';
+import { omitsItself } from '../checks/copies.ts';
 import { filesEditable, firstList, leftToDo, listsOthers, sameLists } from '../checks/files.ts';
 import { addressPlain, hostsReached, readyForWeave } from '../checks/hosts.ts';
 import { awayNow, hostIn, hostsInList } from '../checks/known-hosts.ts';
@@ -105,8 +106,11 @@ export const addPeer = (plan: Plan): Recipe => {
       }),
       fileStep(run, target, {
         from: fromIn(notes),
-        list: notes.list ?? all,
-        keepsForm: true,
+        list: (world) =>
+          (notes.list ?? all).filter(
+            (entry) =>
+              entry !== (notes.entry?.[0] ?? id) || ids.length === 1 || !omitsItself(world, fromIn(notes)),
+          ),
         id: 'write-file',
         why: 'All other settings are copied from the peers.',
         group: configure,

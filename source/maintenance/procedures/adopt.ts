@@ -98,7 +98,7 @@ const unitStep = (adopted: Adopted): Step => {
     before: asRoot(id),
     after: [
       unitWritten(id, edit.diff),
-      predictable(listInFile([id])),
+      predictable(listInFile([id], { isComplete: false })),
       unitReadsList(id),
       fileLists(id, (world) => listFor(world, id)),
       startsAsItRuns(id),

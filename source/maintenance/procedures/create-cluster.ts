@@ -7,7 +7,7 @@ import { unitName } from '../../commands/unit.ts';
 import { settled } from '../checks/addresses.ts';
 import { block, mandatory, type Notes, onlyInPlan, together, type World, warn } from '../checks/check.ts';
 import { filesFit, fullestFile, nobodyDropped, sameFiles } from '../checks/copied-files.ts';
-import { fileLists, leftToDo, listsOthers } from '../checks/files.ts';
+import { fileLists, leftToDo } from '../checks/files.ts';
 import {
   addressPlain,
   asRoot,
@@ -24,7 +24,7 @@ import { allIdle, enoughElectors, noRing, selfRecognised, startedWith, wholeRang
 import { holds } from '../checks/reports.ts';
 import { canBeEnabled, unitLoaded, unitRuns } from '../checks/service.ts';
 import { willStillStart } from '../checks/start.ts';
-import { unitReadsList } from '../checks/startup.ts';
+import { listInFile, unitReadsList } from '../checks/startup.ts';
 import { unitsWork } from '../checks/unit-files.ts';
 import { fileStep } from './file-steps.ts';
 import { primeStep } from './prime-peer.ts';
@@ -75,6 +75,7 @@ export const createCluster = ({ id: run, members }: ClusterPlan): Recipe => {
             notAloneByMistake(ids),
             addressPlain(ids),
             nothingRuns(ids),
+            listInFile(ids),
             mandatory(noRingData(...ids)),
             ...readyForWeave(ids, (world) => fullestFile(world, ids), [], entryIn),
             unitsWork(members),
@@ -93,7 +94,7 @@ export const createCluster = ({ id: run, members }: ClusterPlan): Recipe => {
         ...members.map((host) =>
           fileStep(run, host, {
             from,
-            list,
+            list: () => list,
             why: 'Every host gets the same PEERS and settings.',
             group: { id: 'files', title: (hosts) => `Write PEERS on ${hosts} hosts` },
             ...maySkip(host.address, ids, away),
@@ -160,10 +161,6 @@ const startStep = (host: InventoryPeer, ids: readonly PeerId[], away: readonly P
       sameFiles(ids),
       unitLoaded(id),
       canBeEnabled(id),
-      listsOthers(
-        id,
-        ids.filter((one) => one !== id),
-      ),
       unitReadsList(id),
       ...willStillStart(id),
       noRingData(id),

@@ -19,7 +19,7 @@ import {
   secretStaysSecret,
   staysItself,
 } from '../checks/copied-files.ts';
-import { copyBetween, environmentText, inOwnForm, sourceFile } from '../checks/copies.ts';
+import { copyBetween, environmentText, sourceFile } from '../checks/copies.ts';
 import { fileRetired } from '../checks/files.ts';
 import { asRoot } from '../checks/hosts.ts';
 import { hostIn } from '../checks/known-hosts.ts';
@@ -80,28 +80,23 @@ type FileStep = Partial<Step> & {
   /** Default: the file with the list. */
   readonly path?: string;
   /** Replaces its peers. */
-  readonly list?: readonly PeerId[] | null;
-  /** The list leaves the host itself out where its own does, or else that of the source. */
-  readonly keepsForm?: boolean;
+  readonly list?: (world: World) => readonly PeerId[];
 };
 
 /** Gives a host an environment file of another one. */
 export const fileStep = (
   run: string,
   host: InventoryPeer,
-  { from, path = host.environmentFile, list = null, keepsForm, before = [], ...given }: FileStep,
+  { from, path = host.environmentFile, list, before = [], ...given }: FileStep,
 ): Step => {
   const id = host.address;
   const copyIn = memoize((world: World) => (from ? copyBetween(world, from, host) : null));
   const { written, command, diff, predict, undo } = fileEdit(run, id, {
     path,
     text: (world) => {
-      if (from === null) return withList('', list ?? []);
+      if (from === null) return withList('', list?.(world) ?? []);
       const copy = copyIn(world);
-      const peers = list ?? copy?.theirs.file.peers ?? null;
-      return (
-        copy && environmentText(copy, path, keepsForm && peers ? inOwnForm(world, peers, from, id) : list)
-      );
+      return copy && environmentText(copy, path, list?.(world) ?? null);
     },
     like: (world) => {
       const copy = copyIn(world);

@@ -5,6 +5,7 @@ import { sameRules } from '../../cluster/rules/same.ts';
 import { unitEnable, unitName } from '../../commands/unit.ts';
 import { type Notes, onlyInPlan, together, warn } from '../checks/check.ts';
 import { listComplete, sourceReady } from '../checks/copied-files.ts';
+import { listInOwnForm } from '../checks/copies.ts';
 import { encryptionKept } from '../checks/encryption.ts';
 import { leftToDo } from '../checks/files.ts';
 import { asRoot, hostsReached, reachedOrLeft } from '../checks/hosts.ts';
@@ -74,7 +75,7 @@ export const syncConfig = (plan: Plan): Recipe => {
           from,
           before: [listComplete(from, ids)],
           title: `Copy the config file to ${host.address}`,
-          keepsForm: true,
+          list: (world) => listInOwnForm(world, from, host.address),
           group: files,
           optional: whySkip(host, notes),
         }),

@@ -5,7 +5,7 @@ const VARYING: readonly (readonly [RegExp, string])[] = [
   [/\/[^\s=]*\/hosts\/h\d\/bin\//g, '/usr/local/bin/'],
   [/\/[^\s=]*\/hosts\/h\d/g, ''],
   [/^= (user|uid|tool|file-mode) .*/gm, '= $1'],
-  [/\/run\/systemd\//g, '/etc/systemd/'],
+  [/^= root-folder .*\n/gm, ''],
   [/ \w+\[\d+\]: .*/g, ' PROGRAM[PID]: TEXT'],
   [/(lookup \S+ on) .*/g, '$1 SERVER'],
   // Of a container's state the demo has only what the console reads.

@@ -5,6 +5,7 @@ import {
   retireEnvironmentFile,
   writeEnvironmentFile,
   writeUnit,
+  writeUnitPart,
 } from '../../../source/commands/edit-file.ts';
 import { fence } from '../../../source/commands/lock/fence.ts';
 import { leaseCommand } from '../../../source/commands/lock/lease.ts';
@@ -13,6 +14,7 @@ import { removeRecord, swapRecord } from '../../../source/commands/lock/swap.ts'
 import { addMark, removeMarks, thenRemoveMarks, weaveRmpeer } from '../../../source/commands/marks.ts';
 import { readHostCommand, readLogCommand } from '../../../source/commands/read-host.ts';
 import { reportCommand } from '../../../source/commands/report.ts';
+import { takeOver } from '../../../source/commands/take-over.ts';
 import * as unit from '../../../source/commands/unit.ts';
 import * as upgrade from '../../../source/commands/upgrade.ts';
 import * as weave from '../../../source/commands/weave.ts';
@@ -88,6 +90,8 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
     weave.weaveWipe(b),
     unit.unitDisable(b),
     unit.unitEnable(b),
+    takeOver(b, { endsDockerRestarts: true, start: null }),
+    writeUnitPart(`${b.environmentFile}.conf`, 'missing', 'tour', new Secret('[Service]\n'), '644'),
   );
   const [, name = ''] = /"Name":"(.*?)"/.exec(answers['running: report']?.stdout ?? '') ?? [];
   const mark = { name, address: b.address, nickname: 'b', run: 'tour', executor: a.address };
@@ -129,7 +133,7 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
   answers['locked: lock-lease'] = await lease.end();
   await ask('not locked', a, readLockCommand(a), fenced);
 
-  await ask('running', b, unit.unitStop(b));
+  await ask('running', b, unit.unitStop(b), weave.unitAndWeaveStop(b));
   await ask(
     'weave stopped',
     b,

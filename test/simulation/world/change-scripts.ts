@@ -46,7 +46,7 @@ const unmark = (machine: Machine, [_state, ...names]: readonly string[]) =>
   );
 
 const systemctl: Script = (machine, args) => call(machine, 'systemctl', ...args);
-const weave: Script = (machine, args) => call(machine, 'weave', ...args.slice(3));
+const weave: Script = (machine, args) => call(machine, 'weave', ...args.slice(4));
 
 const reset = async (machine: Machine, args: readonly string[]) => {
   const ended = await call(machine, 'weave', ...args.slice(4));
@@ -81,7 +81,7 @@ export const changeScripts: Readonly<Record<string, Script>> = {
     return putMarks(machine, own ? all : [...all, [name, address, nickname, seconds, run, on, 'marked']]);
   },
   'weave-rmpeer': async (machine, args) => {
-    const [name = '', run, on] = args.slice(4);
+    const [name = '', run, on] = args.slice(5);
     const seen = await call(machine, 'weave', 'status', 'peers');
     if (seen.code !== 0 || `\n${seen.stdout}`.includes(`\n${name}(`)) return result(peerInSight);
     const { all, conflicts, own } = findMark(machine, name, run, on);
