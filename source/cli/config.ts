@@ -1,12 +1,13 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import { configPath, loadConfig, parseConfig } from '../disk/config.ts';
+import { configPath, configText, loadConfig, parseConfig, readConfigFile } from '../disk/config.ts';
 import { type ClusterConfig, colors } from '../disk/config-schema.ts';
-import { textAt } from '../disk/files.ts';
+import { reasonOf } from '../disk/files.ts';
 import { addCluster, replaceConfig } from '../disk/save-config.ts';
+import { decodeFile } from '../text/bytes.ts';
 import { clean } from '../text/clean.ts';
 import { UsageProblem } from '../text/problem.ts';
 import { type CommandLine, list, sameCluster, sshOptions } from './options.ts';
@@ -84,26 +85,42 @@ export const addToConfig = ({ name, hosts, settings, config }: Added): readonly 
   return [`Saved ${name} in ${path}. To open it:`, `  ${sameCluster([], { cluster: name, config })}`];
 };
 
+/** Puts a copy for the editor into a folder of its own, and returns its path. Throws UsageProblem. */
+const temporaryCopy = (content: Uint8Array): string => {
+  try {
+    const copy = join(mkdtempSync(join(tmpdir(), 'weave-console-')), 'config.json');
+    writeFileSync(copy, content, { mode: 0o600 });
+    return copy;
+  } catch (error) {
+    throw new UsageProblem(
+      `The copy for the editor can't be written in ${tmpdir()}: ${reasonOf(error)}. Nothing was changed. Set TMPDIR to another folder.`,
+    );
+  }
+};
+
 /** Edits a copy with `editor`, a command line as in $EDITOR. Throws UsageProblem if the new text is not valid. */
 export const editConfig = (file: string | undefined, editor: string): string => {
   const path = file === undefined ? configPath() : resolve(file);
-  const before = textAt(path);
-  const folder = mkdtempSync(join(tmpdir(), 'weave-console-'));
-  const copy = join(folder, 'config.json');
-  writeFileSync(copy, before ?? example, { mode: 0o600 });
+  const before = readConfigFile(path);
+  const shown = before ?? Buffer.from(example);
+  const copy = temporaryCopy(shown);
   const { status } = spawnSync('sh', ['-c', `${editor} "$1"`, 'sh', copy], { stdio: 'inherit' });
-  const after = readFileSync(copy, 'utf8');
-  const isChanged = after !== (before ?? example);
-  if (status === 0 && isChanged) {
+  const after = readConfigFile(copy) ?? shown;
+  const isChanged = !after.equals(shown);
+  if (isChanged) {
     try {
-      parseConfig(after, path);
-      if (!replaceConfig(path, after, before))
+      if (status !== 0) throw new UsageProblem(`The editor (${clean(editor)}) failed.`);
+      const text = configText(after, path);
+      parseConfig(text, path);
+      if (!replaceConfig(path, text, before && decodeFile(before)))
         throw new UsageProblem(`${path} was changed by somebody else.`);
     } catch (problem) {
-      throw new UsageProblem(`Nothing was changed. ${(problem as Error).message}\nYour text is in ${copy}.`);
+      const { message } = problem as Error;
+      const unchanged = message.includes('Nothing was changed') ? '' : 'Nothing was changed. ';
+      throw new UsageProblem(`${unchanged}${message}\nYour text is in ${copy}.`);
     }
   }
-  rmSync(folder, { recursive: true });
+  rmSync(dirname(copy), { recursive: true, force: true });
   if (status !== 0)
     throw new UsageProblem(
       `Nothing was changed: the editor (${clean(editor)}) failed. Set EDITOR to use another one.`,

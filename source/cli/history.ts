@@ -4,6 +4,7 @@ import { recordOf } from '../maintenance/record/record.ts';
 import { changeMarkdown, changePage, minute } from '../maintenance/words/record.ts';
 import { clean } from '../text/clean.ts';
 import { UsageProblem } from '../text/problem.ts';
+import { names, plural } from '../text/words.ts';
 import { exitCode } from './exit-code.ts';
 import type { CommandLine } from './options.ts';
 import { print } from './terminal.ts';
@@ -29,6 +30,8 @@ const listChanges = (): number => {
   const runs = [...listJournals(folder)].reverse();
   if (runs.length === 0) print('No change was made from this machine yet.');
   for (const run of runs) {
+    // The reader has seen enough, as in `history | head`.
+    if (process.stdout.errored) break;
     const { entries = [], problems: [problem] = [] } = loadJournal(folder, run) ?? {};
     const record = recordOf(entries);
     if (problem !== undefined) process.stderr.write(`weave-console: ${problem}.\n`);
@@ -48,7 +51,10 @@ const showChange = ({ id, markdown, json }: Options & { readonly id: string }): 
   const [run] = found;
   if (run === undefined)
     throw new UsageProblem(`There is no change "${clean(id, 80)}". To list all: weave-console history`);
-  if (found.length > 1) throw new UsageProblem(`Several changes begin with "${id}": ${found.join(', ')}.`);
+  if (found.length > 1)
+    throw new UsageProblem(
+      `${plural(found.length, 'change')} begin with "${clean(id, 80)}": ${names(found)}. Type more of the id.`,
+    );
   const { entries, problems } = loadJournal(folder, run) ?? { entries: [], problems: [] };
   const record = recordOf(entries);
   if (json) print(...entries.map((entry) => JSON.stringify(entry)));

@@ -1,13 +1,16 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { isUtf8 } from 'node:buffer';
+import { statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, extname, join, resolve } from 'node:path';
 import Conf from 'conf';
 import type { z } from 'zod';
+import { decodeFile, utf16Of } from '../text/bytes.ts';
 import { clean } from '../text/clean.ts';
 import { fieldPath } from '../text/json.ts';
+import { jsonMistake } from '../text/json-mistake.ts';
 import { UsageProblem } from '../text/problem.ts';
-import { messageOf } from '../text/words.ts';
 import { type ConfigFile, configSchema, hostLists, migrated, type StoredConfig } from './config-schema.ts';
+import { readBytes, reasonOf, unlessMissing } from './files.ts';
 import { readSiteUnit } from './site-unit.ts';
 
 type LoadedConfig = { readonly path: string; readonly config: ConfigFile; readonly stored: StoredConfig };
@@ -43,23 +46,43 @@ const expectedValue: z.core.$ZodErrorMap = (issue) => {
   }
 };
 
-/** Parses JSON. Rejects the name `__proto__`, which JavaScript would silently drop. */
-const readJson = (text: string): unknown =>
-  JSON.parse(text.replace(/^\uFEFF/, ''), (key, value: unknown) => {
-    if (key === '__proto__') throw new SyntaxError('"__proto__" can\'t be a name. Use another one');
-    return value;
-  });
-
 const nextStep = 'Fix the file and try again.';
 
-const parseStored = (text: string, path: string): StoredConfig => {
-  let json: unknown;
+/** The size limit of a config file, in bytes. A cluster of 1,000 hosts with all settings has less than 1 MB. */
+export const CONFIG_BYTES = 4_000_000;
+
+const unusable = (path: string, error: unknown): UsageProblem =>
+  new UsageProblem(
+    `${path} can't be used as the config: ${reasonOf(error)}.\nNothing was changed. Fix that, or name another file with --config.`,
+  );
+
+/** Reads a config file; null if there is none. Throws UsageProblem. */
+export const readConfigFile = (path: string, options?: { readonly pipes: boolean }): Buffer | null => {
   try {
-    json = readJson(text);
+    return unlessMissing(() => readBytes(path, CONFIG_BYTES, options));
   } catch (error) {
-    const message = clean(messageOf(error), 200);
-    throw new UsageProblem(`${path}: not valid JSON: ${message}.\n${nextStep}`);
+    throw unusable(path, error);
   }
+};
+
+/** The text of a config file. Throws UsageProblem for an encoding that could only be guessed. */
+export const configText = (bytes: Uint8Array, path: string): string => {
+  const text = decodeFile(bytes);
+  if (isUtf8(bytes) || utf16Of(bytes) !== null) return text;
+  const line = text.slice(0, text.indexOf('\ufffd')).split('\n').length;
+  throw new UsageProblem(
+    `${path}: line ${line} is not text in UTF-8.\nSave the file as UTF-8 and try again.`,
+  );
+};
+
+const parseStored = (raw: string, path: string): StoredConfig => {
+  const text = raw.replace(/^\uFEFF/, '');
+  const mistake = jsonMistake(text);
+  if (mistake !== null)
+    throw new UsageProblem(
+      `${path}: not valid JSON: line ${mistake.line}, column ${mistake.column}: ${mistake.why}.\n${nextStep}`,
+    );
+  const json: unknown = JSON.parse(text);
   const { schema } = Object(json) as { readonly schema?: unknown };
   if (typeof schema === 'number' && schema > 1)
     throw new UsageProblem(
@@ -128,17 +151,19 @@ export const checkUnits = ({ clusters }: StoredConfig, path: string): void => {
 /** Loads `file`, or the user's own config; null if the user has none yet. Throws UsageProblem. */
 export const loadConfig = (file?: string): LoadedConfig | null => {
   const path = file === undefined ? configPath() : resolve(file);
-  if (!existsSync(path)) {
+  const bytes = readConfigFile(path, { pipes: true });
+  if (bytes === null) {
     if (file === undefined) return null;
     throw new UsageProblem(`${path}: there is no such config file.`);
   }
+  const text = configText(bytes, path);
   try {
-    readFileSync(path);
-    const stored = { ...openStore(path).store };
+    // `conf` takes neither a pipe nor UTF-16.
+    const isPlain = statSync(path).isFile() && utf16Of(bytes) === null;
+    const stored = isPlain ? { ...openStore(path).store } : parseStored(text, path);
     checkUnits(stored, path);
     return { path, stored, config: migrated(stored) };
   } catch (error) {
-    if (error instanceof UsageProblem) throw error;
-    throw new UsageProblem(`${path}: cannot be read: ${clean(messageOf(error), 200)}`);
+    throw error instanceof UsageProblem ? error : unusable(path, error);
   }
 };

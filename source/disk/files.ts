@@ -1,21 +1,152 @@
 import { randomUUID } from 'node:crypto';
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  accessSync,
+  chmodSync,
+  chownSync,
+  closeSync,
+  constants,
+  openSync,
+  readSync,
+  renameSync,
+  rmSync,
+  type Stats,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { getSystemErrorMap } from 'node:util';
+import { clean } from '../text/clean.ts';
+import { messageOf } from '../text/words.ts';
 
 /** Expands a leading `~`. */
 export const homePath = (path: string): string =>
   path === '~' || path.startsWith('~/') ? join(homedir(), path.slice(1)) : path;
 
-export const textAt = (path: string): string | null => (existsSync(path) ? readFileSync(path, 'utf8') : null);
+/** The code of a system error, such as `ENOENT`. */
+export const codeOf = (error: unknown): string | undefined => (error as NodeJS.ErrnoException).code;
 
-/** Writes all or nothing, for this user alone. */
-export const writeWhole = (path: string, text: string): void => {
+/** Why a file operation failed, as a clause: `permission denied`. */
+export const reasonOf = (error: unknown): string =>
+  getSystemErrorMap().get((error as NodeJS.ErrnoException).errno ?? 0)?.[1] ?? clean(messageOf(error), 400);
+
+/** Blocks this process for a moment, between two tries of something that another process holds up. */
+export const pause = (): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+
+/** The error for a file that is larger than `limit` bytes. */
+export const tooLarge = (limit: number): Error =>
+  new Error(`it is too large: the limit is ${limit / 1e6} MB`);
+
+/** How long a pipe may be without a writer, in ms. A shell may start the writer after us. */
+const writerTimeout = 2_000;
+
+/** Reads a file or pipe to its end. A writer may take any time: it may ask for a passphrase. */
+const readToEnd = (file: number, limit: number, isPipe: boolean): Buffer => {
+  const began = performance.now();
+  const buffer = Buffer.allocUnsafe(65_536);
+  const pieces: Buffer[] = [];
+  for (let size = 0; size <= limit; ) {
+    let length: number;
+    try {
+      length = readSync(file, buffer);
+    } catch (error) {
+      if (codeOf(error) !== 'EAGAIN') throw error;
+      pause();
+      continue;
+    }
+    size += length;
+    if (length > 0) pieces.push(Buffer.from(buffer.subarray(0, length)));
+    else if (size > 0 || !isPipe) return Buffer.concat(pieces);
+    else if (performance.now() - began < writerTimeout) pause();
+    else throw new Error('it is a pipe, and nothing was written to it');
+  }
+  throw tooLarge(limit);
+};
+
+/** Opens a file for `read`. Without O_NONBLOCK, opening a named pipe would wait for a writer for ever. */
+export const withOpenFile = <T>(path: string, read: (file: number) => T): T => {
+  const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  try {
+    return read(file);
+  } finally {
+    closeSync(file);
+  }
+};
+
+/** What came through pipes, by path. A pipe can be read only once. */
+const piped = new Map<string, Buffer>();
+
+/** Reads a regular file of at most `limit` bytes, or with `pipes` also a pipe. Throws an error for `reasonOf`. */
+export const readBytes = (path: string, limit: number, { pipes = false } = {}): Buffer => {
+  const stats = statSync(path);
+  if (stats.isFile()) {
+    if (stats.size > limit) throw tooLarge(limit);
+    return withOpenFile(path, (file) => readToEnd(file, limit, false));
+  }
+  // Some programs hand over a socket as standard input. It can't be opened by name.
+  const isInput = path === '/dev/stdin' && stats.isSocket();
+  const isPipe = isInput || stats.isFIFO();
+  if (!isPipe || !pipes)
+    throw new Error(`it is ${stats.isDirectory() ? 'a folder' : isPipe ? 'a pipe' : 'a device'}, not a file`);
+  const read = (file: number) => readToEnd(file, limit, true);
+  const bytes = piped.get(path) ?? (isInput ? read(0) : withOpenFile(path, read));
+  piped.set(path, bytes);
+  return bytes;
+};
+
+/** The result of `read`, or null if its file doesn't exist. Unlike with `existsSync`, a closed folder is an error. */
+export const unlessMissing = <T>(read: () => T): T | null => {
+  try {
+    return read();
+  } catch (error) {
+    if (codeOf(error) === 'ENOENT') return null;
+    throw error;
+  }
+};
+
+/** Writes a draft beside `path`, for this user alone, and lets `finish` put it in place. */
+const withDraft = (path: string, content: string | Uint8Array, finish: (draft: string) => void): void => {
   const draft = `${path}.${randomUUID()}.draft`;
   try {
-    writeFileSync(draft, text, { mode: 0o600, flag: 'wx', flush: true });
-    renameSync(draft, path);
+    writeFileSync(draft, content, { mode: 0o600, flag: 'wx', flush: true });
+    finish(draft);
   } finally {
     rmSync(draft, { force: true });
   }
+};
+
+/** Writes all or nothing, for this user alone. */
+export const writeWhole = (path: string, content: string | Uint8Array): void =>
+  withDraft(path, content, (draft) => renameSync(draft, path));
+
+/** Gives a file the owner, group and mode of another one. False if this account may not. */
+export const copyOwnership = (path: string, { uid, gid, mode }: Stats): boolean => {
+  try {
+    chownSync(path, uid, gid);
+    chmodSync(path, mode & 0o777);
+    return true;
+  } catch {
+    return false;
+  }
+};
+
+/**
+ * Replaces the content of a file, and keeps its owner, group, mode and hard links. That is one atomic rename where possible.
+ * A file of somebody else, or one that is mounted into a container, is overwritten in place once the draft has proved that
+ * the disk has room.
+ */
+export const rewrite = (path: string, text: string): void => {
+  const stats = statSync(path);
+  accessSync(path, constants.W_OK);
+  withDraft(path, text, (draft) => {
+    try {
+      if (stats.nlink === 1 && copyOwnership(draft, stats)) return renameSync(draft, path);
+    } catch (error) {
+      if (codeOf(error) !== 'EBUSY') throw error;
+    }
+    rmSync(draft);
+    writeFileSync(path, text, { flag: 'r+', flush: true });
+    truncateSync(path, Buffer.byteLength(text));
+  });
 };

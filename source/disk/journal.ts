@@ -1,19 +1,22 @@
 import {
   closeSync,
-  existsSync,
   fstatSync,
   fsyncSync,
   ftruncateSync,
   mkdirSync,
   openSync,
   readdirSync,
-  statSync,
+  readSync,
   writeFileSync,
 } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { type JournalEntry, journalLine, type ReadJournal, readJournal } from '../journal/entry.ts';
-import { textAt } from './files.ts';
+import { decodeFile } from '../text/bytes.ts';
+import { jsonIn } from '../text/json.ts';
+import { UsageProblem } from '../text/problem.ts';
+import { readBytes, reasonOf, unlessMissing, withOpenFile } from './files.ts';
+import { timeInName } from './names.ts';
 
 /** The folder of this user's logs, one file per change. */
 export const journalFolder = (env: Readonly<Record<string, string | undefined>> = process.env): string => {
@@ -24,13 +27,21 @@ export const journalFolder = (env: Readonly<Record<string, string | undefined>> 
 /** Ids also come from lock files on the peers, and a file name is made of them. */
 const isId = (run: string): boolean => /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/.test(run);
 
+/** The size limit of a log, in bytes. */
+const LOG_BYTES = 100_000_000;
+
+const pathOf = (folder: string, run: string): string => join(folder, `${run}.jsonl`);
+
+/** The text of a log; null if there is none. */
+const logText = (path: string): string | null => unlessMissing(() => decodeFile(readBytes(path, LOG_BYTES)));
+
 /** Opens the log of one change. `append` throws if a line can't be written: then no command may be sent. */
 export const openJournal = (folder: string, run: string) => {
   if (!isId(run)) throw new Error(`not the id of a change: ${JSON.stringify(run)}`);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const path = join(folder, `${run}.jsonl`);
-  const before = textAt(path) ?? '';
-  const isTorn = !/(^|\n)$/.test(before);
+  const path = pathOf(folder, run);
+  const before = logText(path) ?? '';
+  const isTorn = before !== '' && !before.endsWith('\n');
   const file = openSync(path, 'a', 0o600);
   // After a crash the last line may be incomplete. Don't append to it.
   if (isTorn) writeFileSync(file, '\n');
@@ -52,23 +63,64 @@ export const openJournal = (folder: string, run: string) => {
   };
 };
 
-/** The ids of all logs, oldest first. */
-export const listJournals = (folder: string): readonly string[] =>
-  (existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : [])
-    .flatMap((entry) => {
-      const { name } = entry;
-      const run = name.replace(/\.jsonl$/, '');
-      return run !== name && isId(run) && entry.isFile()
-        ? [{ run, began: statSync(join(folder, name)).birthtimeMs }]
-        : [];
-    })
-    .sort((a, b) => a.began - b.began || a.run.localeCompare(b.run))
-    .map(({ run }) => run);
+/** What the first line of a log says. `cluster` is null if that line can't be read. */
+type Heading = { readonly run: string; readonly began: string; readonly cluster: string | null };
 
-/** Each of its problems begins with the file. */
+/** The first line of a file, or its beginning if it is longer than `buffer`. Empty if it can't be read. */
+const firstLine = (path: string, buffer: Buffer): string => {
+  try {
+    const head = buffer.subarray(
+      0,
+      withOpenFile(path, (file) => readSync(file, buffer)),
+    );
+    const end = head.indexOf('\n');
+    return head.toString('utf8', 0, end < 0 ? head.length : end);
+  } catch {
+    return '';
+  }
+};
+
+const idsIn = (folder: string): readonly string[] => {
+  try {
+    return (unlessMissing(() => readdirSync(folder, { withFileTypes: true })) ?? []).flatMap((entry) => {
+      const run = entry.name.replace(/\.jsonl$/, '');
+      return run !== entry.name && isId(run) && (entry.isFile() || entry.isSymbolicLink()) ? run : [];
+    });
+  } catch (error) {
+    throw new UsageProblem(
+      `The logs in ${folder} can't be read: ${reasonOf(error)}. Nothing was changed. Check the owner and mode of that folder.`,
+    );
+  }
+};
+
+/** The headings of all logs, oldest first. The dates of the files don't count: a copy or a restore changes them. */
+const headingsIn = (folder: string): readonly Heading[] => {
+  // Enough for a first line that lists 1,000 members.
+  const buffer = Buffer.allocUnsafe(32_768);
+  return idsIn(folder)
+    .map((run) => {
+      const { at, cluster } = Object(jsonIn(firstLine(pathOf(folder, run), buffer))) as Record<
+        string,
+        unknown
+      >;
+      const began = typeof at === 'string' ? at : timeInName(run);
+      return { run, began, cluster: typeof cluster === 'string' ? cluster : null };
+    })
+    .sort((a, b) => (`${a.began} ${a.run}` < `${b.began} ${b.run}` ? -1 : 1));
+};
+
+/** The ids of all logs, oldest first. Throws UsageProblem if the folder can't be read. */
+export const listJournals = (folder: string): readonly string[] => headingsIn(folder).map(({ run }) => run);
+
+/** Reads a log; null if there is none. Never throws: each problem begins with the file. */
 export const loadJournal = (folder: string, run: string): ReadJournal | null => {
-  const path = join(folder, `${run}.jsonl`);
-  const text = isId(run) ? textAt(path) : null;
+  const path = pathOf(folder, run);
+  let text: string | null;
+  try {
+    text = isId(run) ? logText(path) : null;
+  } catch (error) {
+    return { entries: [], problems: [`${path} can't be read: ${reasonOf(error)}`] };
+  }
   if (text === null) return null;
   const { entries, problems } = readJournal(text);
   return { entries, problems: problems.map((problem) => `${path}:${problem}`) };
@@ -77,8 +129,9 @@ export const loadJournal = (folder: string, run: string): ReadJournal | null => 
 /** The newest log of a cluster. Empty if there is none, or if the logs can't be read. */
 export const lastJournal = (folder: string, cluster: string): readonly JournalEntry[] => {
   try {
-    for (const run of listJournals(folder).toReversed()) {
-      const entries = loadJournal(folder, run)?.entries ?? [];
+    for (const heading of headingsIn(folder).toReversed()) {
+      if (heading.cluster !== null && heading.cluster !== cluster) continue;
+      const entries = loadJournal(folder, heading.run)?.entries ?? [];
       if (entries.some((entry) => entry.kind === 'opened' && entry.cluster === cluster)) return entries;
     }
   } catch {

@@ -7,6 +7,10 @@ export const newName = (): string => {
   return `${randomBytes(3).toString('hex')}-${time}-${randomBytes(2).toString('hex')}`;
 };
 
+/** The time in an id of `newName`, in ISO form; empty for any other id. */
+export const timeInName = (name: string): string =>
+  /-\d{8}-\d{6}-/.exec(name)?.[0].replace(/-(....)(..)(..)-(..)(..)(..)-/, '$1-$2-$3T$4:$5:$6.000Z') ?? '';
+
 /** Each host needs it, and a lookup may ask a directory server. */
 let account: string | undefined;
 

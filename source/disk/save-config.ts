@@ -1,39 +1,64 @@
 import {
   closeSync,
   existsSync,
+  lstatSync,
   mkdirSync,
   openSync,
   readFileSync,
+  readlinkSync,
   realpathSync,
   rmSync,
   statSync,
-  writeFileSync,
 } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { decodeFile } from '../text/bytes.ts';
 import { UsageProblem } from '../text/problem.ts';
-import { checkUnits, configPath, parseConfig } from './config.ts';
+import { CONFIG_BYTES, checkUnits, configPath, configText, parseConfig, readConfigFile } from './config.ts';
 import type { ClusterConfig, ConfigFile, HostConfig } from './config-schema.ts';
-import { textAt, writeWhole } from './files.ts';
+import {
+  codeOf,
+  copyOwnership,
+  pause,
+  reasonOf,
+  rewrite,
+  tooLarge,
+  unlessMissing,
+  writeWhole,
+} from './files.ts';
 
-/** A lock file older than this (ms) is stale: its process died. */
-const staleAfter = 5_000;
+/** A lock file that stays unchanged for this long (ms) is stale: its process died. */
+const STALE_AFTER = 3_000;
 
-/** Runs `write` under a lock file, one process at a time. */
-const withLockFile = <T>(file: string, write: () => T): T => {
+/** Creates a lock file. False if it exists. */
+const tryLock = (lock: string): boolean => {
+  try {
+    closeSync(openSync(lock, 'wx', 0o600));
+    return true;
+  } catch (error) {
+    if (codeOf(error) === 'EEXIST') return false;
+    throw new Error(`no file can be created in ${dirname(lock)} (${reasonOf(error)})`);
+  }
+};
+
+const removeStaleLock = (lock: string): void => {
+  try {
+    rmSync(lock, { force: true });
+  } catch {
+    throw new Error(`the stale lock file ${lock} can't be removed`);
+  }
+};
+
+/** Runs `write` under a lock file, one process at a time. The date of a lock proves nothing: a file server has its own clock. */
+const withLockFile = <T>(file: string, staleAfter: number, write: () => T): T => {
   const lock = `${file}.lock`;
-  while (true) {
-    try {
-      mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-      closeSync(openSync(lock, 'wx', 0o600));
-      break;
-    } catch (error) {
-      const { code } = error as NodeJS.ErrnoException;
-      if (code !== 'EEXIST')
-        throw new UsageProblem(`${file} can't be written (${code}). Nothing was changed.`);
-      const since = statSync(lock, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-      if (since > 0 && Date.now() - since > staleAfter) rmSync(lock, { force: true });
-      else Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
-    }
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+  let seen = { identity: '', since: 0 };
+  while (!tryLock(lock)) {
+    const stats = lstatSync(lock, { throwIfNoEntry: false });
+    const identity = `${stats?.ino} ${stats?.ctimeMs}`;
+    if (identity !== seen.identity) seen = { identity, since: performance.now() };
+    else if (stats !== undefined && performance.now() - seen.since >= staleAfter) removeStaleLock(lock);
+    else pause();
   }
   try {
     return write();
@@ -48,25 +73,52 @@ const isFormat1 = (text: string | null): boolean => /"peers"\s*:\s*\[/.test(text
 const keepFormat1 = (file: string): void => {
   let copy = `${file}.format-1`;
   for (let next = 2; existsSync(copy); next++) copy = `${file}.format-1.${next}`;
-  writeFileSync(copy, readFileSync(file), { mode: 0o600, flag: 'wx', flush: true });
+  writeWhole(copy, readFileSync(file));
+  copyOwnership(copy, statSync(file));
 };
 
-/** Replaces a config file atomically, mode 0600. Returns false and writes nothing if the file no longer equals `before`. */
-export const replaceConfig = (path: string, text: string, before: string | null): boolean => {
-  // Follow a symlink and replace its target, so the link stays.
-  const file = existsSync(path) ? realpathSync(path) : path;
-  return withLockFile(file, () => {
-    if (textAt(file) !== before) return false;
-    if (isFormat1(before) && !isFormat1(text)) keepFormat1(file);
-    writeWhole(file, text);
-    return true;
-  });
+/** The file that a symlink leads to, even if it doesn't exist yet. Saving replaces that file, so the link stays. */
+const targetOf = (path: string): string => {
+  const real = unlessMissing(() => realpathSync(path));
+  if (real !== null) return real;
+  const isLink = lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink();
+  return isLink ? targetOf(resolve(realpathSync(dirname(path)), readlinkSync(path))) : path;
+};
+
+/**
+ * Replaces a config file, which keeps its owner and mode; a new one gets mode 0600. Returns false and writes nothing if the
+ * file no longer equals `before`. Throws UsageProblem.
+ */
+export const replaceConfig = (
+  path: string,
+  text: string,
+  before: string | null,
+  staleAfter = STALE_AFTER,
+): boolean => {
+  try {
+    if (Buffer.byteLength(text) > CONFIG_BYTES) throw tooLarge(CONFIG_BYTES);
+    const file = targetOf(path);
+    return withLockFile(file, staleAfter, () => {
+      const bytes = readConfigFile(file);
+      if ((bytes && decodeFile(bytes)) !== before) return false;
+      if (isFormat1(before) && !isFormat1(text)) keepFormat1(file);
+      if (bytes === null) writeWhole(file, text);
+      else rewrite(file, text);
+      return true;
+    });
+  } catch (error) {
+    if (error instanceof UsageProblem) throw error;
+    throw new UsageProblem(
+      `${path} can't be written: ${reasonOf(error)}. Nothing was changed in it. Fix that and try again.`,
+    );
+  }
 };
 
 /** Applies `change` to the config file, again if somebody else wrote to it meanwhile. */
 const changeConfig = (path: string, change: (config: ConfigFile | null) => ConfigFile): ConfigFile => {
   while (true) {
-    const text = textAt(path);
+    const bytes = readConfigFile(path);
+    const text = bytes && configText(bytes, path);
     const before = text === null ? null : parseConfig(text, path);
     const next = change(before);
     if (JSON.stringify(next) === JSON.stringify(before)) return next;

@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import type { SiteUnit } from '../cluster/inventory.ts';
+import { decodeFile, utf16Of } from '../text/bytes.ts';
 import { clean } from '../text/clean.ts';
 import { messageOf } from '../text/words.ts';
 import { homePath } from './files.ts';
@@ -29,7 +30,8 @@ export const readSiteUnit = (given: string): SiteUnit => {
     const found = statSync(path);
     if (!found.isFile()) throw new RangeError(`${shown} is not a file`);
     if (found.size > mostBytes) throw new RangeError(`${shown} is larger than 64 KiB`);
-    text = readFileSync(path, 'utf8');
+    const bytes = readFileSync(path);
+    text = utf16Of(bytes) === null ? bytes.toString() : decodeFile(bytes);
   } catch (error) {
     if (error instanceof RangeError) throw error;
     throw new RangeError(`cannot be read: ${clean(messageOf(error), 200)}`);

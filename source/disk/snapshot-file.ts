@@ -1,25 +1,47 @@
-import { readFileSync, statSync } from 'node:fs';
-import { getSystemErrorMap } from 'node:util';
 import { parseSnapshot, type Snapshot, snapshotText } from '../snapshot/format.ts';
+import { decodeFile } from '../text/bytes.ts';
 import { UsageProblem } from '../text/problem.ts';
-import { writeWhole } from './files.ts';
+import { codeOf, readBytes, reasonOf, tooLarge, writeWhole } from './files.ts';
 
 const MOST_BYTES = 16_000_000;
-const tooLarge = `a snapshot has at most ${MOST_BYTES / 1e6} MB`;
 
-const reasonOf = (error: unknown): string => {
-  const { errno, message } = error as NodeJS.ErrnoException;
-  return getSystemErrorMap().get(errno ?? 0)?.[1] ?? message;
+/** Archives that aren't unpacked here: the name of each, where its signature is, and that signature. */
+const archives = [
+  ['zip', 0, 'PK\x03\x04'],
+  ['xz', 0, '\xfd7zXZ'],
+  ['bzip2', 0, 'BZh'],
+  ['zstd', 0, '\x28\xb5\x2f\xfd'],
+  ['7z', 0, '7z\xbc\xaf'],
+  ['tar', 257, 'ustar'],
+] as const;
+
+const hasSignature = (bytes: Buffer, at: number, signature: string): boolean =>
+  bytes.toString('latin1', at, at + signature.length) === signature;
+
+const gunzip = (bytes: Buffer): Buffer => {
+  try {
+    // Loaded late, because every start of the console would pay for it.
+    return process.getBuiltinModule('node:zlib').gunzipSync(bytes, { maxOutputLength: MOST_BYTES });
+  } catch (error) {
+    if (codeOf(error) === 'ERR_BUFFER_TOO_LARGE') throw tooLarge(MOST_BYTES);
+    throw new Error('it is packed with gzip, and damaged or cut off. Copy it again');
+  }
+};
+
+/** The JSON of a snapshot as it arrives by mail or from an issue: plain, packed with gzip, or in a Markdown fence. */
+const unwrap = (stored: Buffer): string => {
+  const bytes = hasSignature(stored, 0, '\x1f\x8b') ? gunzip(stored) : stored;
+  const [archive] = archives.find(([, at, signature]) => hasSignature(bytes, at, signature)) ?? [];
+  if (archive !== undefined) throw new Error(`it is a ${archive} archive. Unpack it first`);
+  const text = decodeFile(bytes);
+  // No line of JSON begins with a fence.
+  return text.split(/^(?:```|~~~).*$/m, 2)[1] ?? text;
 };
 
 /** Throws UsageProblem. */
 export const loadSnapshot = (path: string): Snapshot => {
   try {
-    const stat = statSync(path);
-    if (!stat.isFile()) throw new Error('it is not a file');
-    if (stat.size > MOST_BYTES) throw new Error(`it is too large: ${tooLarge}`);
-    const bytes = readFileSync(path);
-    const read = parseSnapshot(new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes));
+    const read = parseSnapshot(unwrap(readBytes(path, MOST_BYTES, { pipes: true })));
     if ('why' in read) throw new Error(read.why);
     return read;
   } catch (error) {
@@ -31,7 +53,8 @@ export const loadSnapshot = (path: string): Snapshot => {
 export const saveSnapshot = (path: string, snapshot: Snapshot): void => {
   const text = snapshotText(snapshot);
   try {
-    if (Buffer.byteLength(text) > MOST_BYTES) throw new Error(`${tooLarge}. Name fewer hosts with --peers`);
+    if (Buffer.byteLength(text) > MOST_BYTES)
+      throw new Error(`${tooLarge(MOST_BYTES).message}. Name fewer hosts with --peers`);
     const read = parseSnapshot(text);
     if ('why' in read) throw new Error(read.why);
     writeWhole(path, text);

@@ -2,10 +2,11 @@ import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { type Release, releaseFrom } from '../cluster/release.ts';
 import type { Goal } from '../maintenance/procedures/upgrade-goal.ts';
-import { bytesOf, textOf } from '../text/bytes.ts';
+import { bytesOf, decodeFile, textOf, utf16Of } from '../text/bytes.ts';
 import { clean } from '../text/clean.ts';
 import { UsageProblem } from '../text/problem.ts';
 import { Secret } from '../text/secret.ts';
+import { codeOf, reasonOf } from './files.ts';
 
 export const SCRIPT_BYTES = 1_000_000;
 
@@ -29,18 +30,17 @@ const bytesAt = (path: string): Uint8Array | null => {
     const file = statSync(path);
     return file.isFile() && file.size <= SCRIPT_BYTES ? readFileSync(path) : null;
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
     throw new UsageProblem(
-      `${path} ${code === 'ENOENT' ? 'is not there' : `can't be read (${code})`}. Nothing was changed.`,
+      `${path} ${codeOf(error) === 'ENOENT' ? 'is not there' : `can't be read: ${reasonOf(error)}`}. Nothing was changed.`,
     );
   }
 };
 
-/** A script that was saved on Windows gets its own line ends back: no shell would run it. */
+/** A script that was saved on Windows gets its own encoding and line ends back: no shell would run it. */
 export const readScript = (path: string): Omit<Goal, 'down'> => {
   const bytes = bytesAt(path);
   if (bytes === null) throw noScript(path, 'it is no plain file of at most 1 MB');
-  const text = textOf(bytes).replace(/^\ufeff|\r(?=\n)/g, '');
+  const text = (utf16Of(bytes) === null ? textOf(bytes) : decodeFile(bytes)).replace(/^\ufeff|\r(?=\n)/g, '');
   return {
     release: releaseIn(text, path),
     source: 'file',

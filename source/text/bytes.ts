@@ -31,3 +31,13 @@ export const bytesOf = (text: string): Uint8Array =>
         at % 2 === 1 ? [part.charCodeAt(0) - STRAY] : [...new TextEncoder().encode(part)],
       ),
   );
+
+/** The byte order of UTF-16 that a file has, by its mark or by its first character; null for any other file. */
+export const utf16Of = ([first, second]: Uint8Array): 'utf-16le' | 'utf-16be' | null => {
+  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
+  return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? 'utf-16be' : null;
+};
+
+/** Decodes a file in UTF-8, or in the UTF-16 of Windows programs, and drops its byte order mark. */
+export const decodeFile = (bytes: Uint8Array): string =>
+  new TextDecoder(utf16Of(bytes) ?? 'utf-8').decode(bytes);

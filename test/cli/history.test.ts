@@ -139,3 +139,24 @@ it.each<[string, readonly Line[], RegExp]>([
 ])('prints a change that %s', (_, lines, text) => {
   expect(pageOf(log(...lines))).toMatch(text);
 });
+
+const ticket = 'https://corp.example/nav_to.do?uri=a.do?sys_id=9d3f#notes';
+it.each([
+  ['a link', ticket, `<${ticket}>`],
+  ['a link in a sentence', `see (${ticket}).`, `see (<${ticket}>).`],
+  ['a link that ends with a bracket', 'https://w.example/A_(b)', '<https://w.example/A_(b)>'],
+  ['a link with an entity', 'https://w.example/?a_b&copy;c', '`https://w.example/?a_b&copy;c`'],
+  ['a link without a scheme', 'www.corp.example/a_b', '`www.corp.example/a_b`'],
+  ['an entity', 'R&D &copy;', 'R&D \\&copy;'],
+])('keeps %s as it was typed, in Markdown', (_, reason, written) => {
+  const override: Line = { kind: 'override', step: 's', check: 'x', reason };
+  const text = pageOf(log({ ...opened, reason }, arrived('s', 'S'), override), changeMarkdown);
+  expect(text).toContain(`- **Reason:** ${written}\n`);
+  expect(text).toContain(`. Reason: ${written}`);
+});
+
+it('leaves a | in the command that continues a change', () => {
+  const resume = "weave-console resume --cluster 'a|b'";
+  const paused = log(opened, { kind: 'closed', how: 'paused', resume });
+  expect(pageOf(paused, changeMarkdown)).toContain(`- **Continue:** \`${resume}\``);
+});

@@ -126,9 +126,9 @@ describe('a config with', () => {
     [
       'a comma too many',
       '{"schema": 1,\n "clusters": {},\n}',
-      'not valid JSON: Expected double-quoted property name in JSON at position 31 (line 3 column 1).',
+      'not valid JSON: line 2, column 16: JSON allows no comma after the last entry.',
     ],
-    ['nothing in it', '', 'not valid JSON: Unexpected end of JSON input.'],
+    ['nothing in it', '', 'not valid JSON: line 1, column 1: the file is empty.'],
   ])('%s', async (_, text, why) => {
     const said = await refused(text);
     expect(said).toContain(`weave-console: ${folder}/config.json: `);

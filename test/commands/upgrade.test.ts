@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { readHostFacts } from '../../source/cluster/read-host-facts.ts';
@@ -99,6 +99,12 @@ it.each([
 ])('refuses a file that is no weave script (%#)', (text, why) => {
   const path = openHost().write('file', text);
   expect(() => readScript(path)).toThrow(`${path} is not a weave script: ${why}. Nothing was changed.`);
+});
+
+it('takes a script in UTF-16', () => {
+  const path = openHost().write('file', '');
+  writeFileSync(path, `\ufeff${script}`, 'utf16le');
+  expect(readScript(path).text?.reveal()).toBe(script);
 });
 
 it('takes a script that was saved on Windows', () => {

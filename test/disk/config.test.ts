@@ -1,4 +1,5 @@
 import {
+  chmodSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -237,9 +238,10 @@ describe('replaceConfig', () => {
     const real = file('real.json', '{}');
     const link = join(folder, 'link.json');
     symlinkSync(real, link);
+    chmodSync(real, 0o640);
     expect(replaceConfig(link, 'new', 'old')).toBe(false);
     expect(replaceConfig(link, 'new', '{}')).toBe(true);
-    expect([readFileSync(real, 'utf8'), statSync(real).mode & 0o777]).toEqual(['new', 0o600]);
+    expect([readFileSync(real, 'utf8'), statSync(real).mode & 0o777]).toEqual(['new', 0o640]);
     expect(readdirSync(folder).filter((name) => /\.(new|lock)$/.test(name))).toEqual([]);
   });
 });

@@ -103,16 +103,36 @@ export const changePage = (record: ChangeRecord): readonly string[] =>
     ...(record.undo.length > 0 ? ['', 'Undo', ...record.undo.map((text) => `  ${text}`)] : []),
   ].map((line) => clean(line));
 
-/** Text on one line, without markup. */
-const plain = (text: string): string => clean(text).replace(/[\\`*_{}[\]<>#|~!]/g, '\\$&');
-
 /** A code span that nothing in `text` can end. */
 const code = (text: string): string => {
-  const line = clean(text).replaceAll('|', '\\|');
+  const line = clean(text);
   const fence = '`'.repeat(Math.max(1, ...[...line.matchAll(/`+/g)].map(([run]) => run.length + 1)));
   const space = /^`|`$/.test(line) ? ' ' : '';
   return `${fence}${space}${line}${space}${fence}`;
 };
+
+/** A URL, without the punctuation of the sentence around it. */
+const URL_IN_TEXT =
+  /(\b(?:[a-z][a-z\d+]{1,31}:\/\/|www\.)[^\s<>]*(?:[^\s<>.,:)"']|(?<=:\/\/\S*\([^\s()]*)\)))/i;
+/** Markdown turns `&copy;` into ©, even in a link. */
+const ENTITY = /&(?=#?\w+;)/g;
+
+const escaped = (text: string): string => text.replace(/[\\`*_{}[\]<>#~!$]/g, '\\$&').replace(ENTITY, '\\&');
+
+/** A URL byte for byte. A backslash before `_` or `#` would become a part of the link. */
+const link = (url: string): string =>
+  /^www\./i.test(url) || url.search(ENTITY) >= 0 ? code(url) : `<${url}>`;
+
+/** Text on one line, which Markdown shows as it is. */
+const plain = (text: string): string =>
+  clean(text)
+    .split(URL_IN_TEXT)
+    .map((part, at) => (at % 2 === 1 ? link(part) : escaped(part)))
+    .join('');
+
+/** A row of a table. Only here a `|` needs a backslash, also in code and links. */
+const row = (...cells: readonly string[]): string =>
+  `|${cells.map((cell) => (cell === '' ? ' ' : ` ${cell.replaceAll('|', '\\|')} `)).join('|')}|`;
 
 const block = (title: string, lines: readonly string[]): readonly string[] => [
   `${plain(title)}:`,
@@ -132,9 +152,9 @@ export const changeMarkdown = (record: ChangeRecord): readonly string[] => [
   '| time | step | result |',
   '|---|---|---|',
   ...timeline(record).map((step) => {
-    if ('text' in step) return `| ${timeIn(record, step.at)} | ${plain(step.text)} | |`;
+    if ('text' in step) return row(timeIn(record, step.at), plain(step.text), '');
     const did = [plain(step.title), ...step.commands.map(code)].join('<br>');
-    return `| ${timeIn(record, step.at)} | ${did} | ${[step.result, ...proofOf(step)].map(plain).join('<br>')} |`;
+    return row(timeIn(record, step.at), did, [step.result, ...proofOf(step)].map(plain).join('<br>'));
   }),
   '',
   ...record.steps.flatMap(({ confirmed }) =>
