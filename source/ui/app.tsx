@@ -45,6 +45,8 @@ export type AppProps = Sources & {
   /** Opens a shell on this peer in the terminal. Resolves when it has ended, with what went wrong. */
   readonly shell: (peer: InventoryPeer) => Promise<string | null>;
   readonly onQuit: () => void;
+  /** Sets up the terminal again, and draws the whole screen. */
+  readonly repair: () => void;
   /** Stops the program as Ctrl-Z does elsewhere. Resolves when it goes on. */
   readonly suspend: () => Promise<void>;
 };
@@ -144,6 +146,7 @@ export function App(props: AppProps) {
       });
     },
     suspend: () => void suspendTerminal(props.suspend),
+    redraw: props.repair,
     quit: props.onQuit,
   };
 

@@ -41,6 +41,8 @@ export function keyNames(input: string, key: Key): readonly KeyName[] {
   const name = named.find(([flag]) => key[flag] === true)?.[1];
   if (name !== undefined) return [name];
   if (key.ctrl) return input.length === 1 ? [`ctrl-${input}`] : [];
+  // Held down it repeats, and a terminal that has left raw mode sends it only with Enter.
+  if (/^\f+[\r\n]?$/.test(input)) return ['ctrl-l'];
   const characters = [...input];
   if (characters.length > typedAtOnce || /[\u0000-\u001F\u007F-\u009F]/.test(input)) return [];
   return characters;

@@ -4,9 +4,10 @@ import { useInsertionEffect } from 'react';
 import type { Millis } from '../cluster/connection-problem.ts';
 import { App, type AppProps } from './app.tsx';
 import { callPerson } from './attention.ts';
+import { consoleModes, guardPastes, restoreRawMode } from './repair-terminal.ts';
 import { ShownFrame } from './shown-frame.ts';
 
-type ConsoleProps = Omit<AppProps, 'onQuit' | 'suspend' | 'shownFrame' | 'onNeed'> & {
+type ConsoleProps = Omit<AppProps, 'onQuit' | 'suspend' | 'repair' | 'shownFrame' | 'onNeed'> & {
   readonly bell: boolean;
   /** For tests, as are `stdout` and `stdin`. */
   readonly suspend?: () => Promise<void>;
@@ -53,6 +54,7 @@ export async function runConsole({
   // The first frame would begin where the cursor is: behind keys that were echoed before the console read them.
   const keyboard = stdin ?? process.stdin;
   keyboard.setRawMode(true);
+  const unguard = guardPastes(keyboard);
   const instance = render(
     <>
       {!spoken && <EmptyScreen />}
@@ -62,6 +64,7 @@ export async function runConsole({
         shownFrame={shownFrame}
         suspend={() => whileAway(suspend ?? stopThisJob)}
         shell={(peer) => whileAway(() => props.shell(peer))}
+        repair={() => repair()}
         onQuit={() => instance.unmount()}
       />
     </>,
@@ -92,7 +95,15 @@ export async function runConsole({
     clearImmediate(pending);
     pending = setImmediate(paintAll);
   };
+  const repair = (): void => {
+    if (away) return;
+    restoreRawMode(keyboard);
+    if (!spoken) terminal.write(consoleModes);
+    redraw();
+  };
   process.on('SIGWINCH', redraw);
+  // After `kill -STOP` the shell had the terminal.
+  process.on('SIGCONT', repair);
   const left = (): void => instance.unmount();
   leave?.addEventListener('abort', left);
   if (leave?.aborted === true) left();
@@ -100,6 +111,8 @@ export async function runConsole({
     await instance.waitUntilExit();
   } finally {
     process.removeListener('SIGWINCH', redraw);
+    process.removeListener('SIGCONT', repair);
+    unguard();
     leave?.removeEventListener('abort', left);
     clearImmediate(pending);
     onNeed(null);

@@ -161,13 +161,19 @@ export const updateDialog =
   (state) =>
     state.at.screen === 'dialog' ? { ...state, at: { ...state.at, ...change(state.at) } } : state;
 
+/** How many characters a field takes. */
+export const fieldLength = { filter: 80, dialog: 400 } as const;
+
 /** Changes the text that is typed: the filter, or an answer. */
 export const edit =
   (change: (text: string) => string): Update =>
   (state, reach) =>
     state.at.screen === 'filter'
-      ? { ...state, filter: change(state.filter).slice(0, 80), top: 0 }
-      : updateDialog(({ text }) => ({ text: change(text).slice(0, 400), wrong: undefined }))(state, reach);
+      ? { ...state, filter: change(state.filter).slice(0, fieldLength.filter), top: 0 }
+      : updateDialog(({ text }) => ({ text: change(text).slice(0, fieldLength.dialog), wrong: undefined }))(
+          state,
+          reach,
+        );
 
 /** Where the console opens: on a screen, or on the plan of a change. */
 export type Opening = Screen & { readonly request?: ChangeRequest };

@@ -2,10 +2,13 @@ import { useApp, useInput, usePaste } from 'ink';
 import { useMemo } from 'react';
 import { type Command, typing, type Ui } from './commands/command.ts';
 import { commandsFor, labelOf } from './commands/index.ts';
+import { askAddress } from './commands/start.ts';
 import { keyLabel, keyNames, printable, SingleKey, typedAtOnce } from './keys.ts';
 import type { ScreenInput } from './screen-input.ts';
 import type { MenuItem } from './screens/menu.ts';
-import { edit, updateDialog } from './screens.ts';
+import { edit, fieldLength, updateDialog } from './screens.ts';
+
+const onlyYes = 'Only y and Esc answer this.';
 
 /** Turns keys and pastes into commands. `items`: of the menu that is open. */
 export function useKeys(ui: Ui, sceneNow: () => ScreenInput, items: readonly MenuItem[] | null) {
@@ -18,15 +21,23 @@ export function useKeys(ui: Ui, sceneNow: () => ScreenInput, items: readonly Men
     if (typeof label === 'object' && label !== null) ui.say(label.no);
     else command.run(ui);
   };
-  const type = (text: string, pasted: boolean): void => {
-    const { at: now } = current();
-    if (
-      now.screen === 'dialog' &&
-      now.dialog.word !== undefined &&
-      (pasted || [...text].length > typedAtOnce)
-    )
-      update(updateDialog(() => ({ text: '', wrong: 'Pasted text is not taken here: type it.' })));
-    else if (typing.includes(now.screen)) update(edit((before) => before + printable(text)));
+  /** Puts text into the field, or says why not. In the list of hosts to add, text is an address. */
+  const type = (text: string, pasted: boolean) => {
+    if (current().at.screen === 'add') askAddress(ui);
+    const { at: now, filter } = current();
+    const isPaste = pasted || [...text].length > typedAtOnce;
+    if (now.screen === 'dialog' && now.dialog.yes) return ui.say(onlyYes);
+    if (now.screen === 'dialog' && now.dialog.word !== undefined && isPaste)
+      return update(updateDialog(() => ({ text: '', wrong: 'Pasted text is not taken here: type it.' })));
+    if (now.screen !== 'dialog' && now.screen !== 'filter')
+      return ui.say('Pasted text is not taken here: no field is open.');
+    const room = fieldLength[now.screen];
+    const added = printable(text);
+    if (/\S\s*[\r\n]\s*\S/.test(text.slice(0, 2 * room)))
+      ui.say('The text was not taken: it has several lines. Paste one line.');
+    else if ((now.screen === 'dialog' ? now.text : filter).length + added.length > room)
+      ui.say(`The text was not taken: this field holds at most ${room} characters.`);
+    else update(edit((before) => before + added));
   };
 
   useInput((input, key) => {
@@ -38,8 +49,12 @@ export function useKeys(ui: Ui, sceneNow: () => ScreenInput, items: readonly Men
     const names = keyNames(input, key);
     const isTyping = typing.includes(now.screen);
     const wantsYes = now.screen === 'dialog' && now.dialog.yes === true;
-    if (isTyping && !wantsYes && !key.ctrl && names.every((name) => name.length === 1)) {
-      type(input.split('\r')[0] ?? '', false);
+    const isText = !key.ctrl && names.every((name) => name.length === 1);
+    // Not every terminal marks a paste, and an address may be typed straight into the list of hosts. There j and k move.
+    const mostKeys = now.screen === 'add' ? 0 : typedAtOnce;
+    const isUnmarkedText = printable(input).length > mostKeys && /[^jk]/.test(input);
+    if (isText && ((isTyping && !wantsYes) || isUnmarkedText)) {
+      type(input, false);
     } else {
       const found = commandsFor(names, { scene: sceneNow(), on: now.screen, target: drawing().cursor });
       for (const command of found) {
@@ -51,7 +66,7 @@ export function useKeys(ui: Ui, sceneNow: () => ScreenInput, items: readonly Men
         // The list of actions shows the key of each.
         const item = items?.find(({ keys }) => keys?.includes(name));
         if (item !== undefined) item.run(ui);
-        else if (wantsYes) ui.say('Only y and Esc answer this.');
+        else if (wantsYes) ui.say(onlyYes);
         else if (items === null && !isTyping) {
           const isAway = now.screen !== 'change' && sceneNow().change?.run.ended === null;
           ui.say(

@@ -56,6 +56,8 @@ export type Opened = {
   /** Everything that was written since the start or the last `forget`. */
   written(): string;
   forget(): void;
+  /** Writes to the terminal as another program would. */
+  disturb(text: string): void;
   /** True while the alternate screen is on. */
   alternate(): boolean;
   /** Types these bytes as one chunk, as somebody who has read the screen; resolves when the console has read them. */
@@ -165,6 +167,7 @@ export function openScreen({
     lines,
     text,
     written: () => output.written,
+    disturb: (text) => void output.write(text),
     forget: () => {
       output.written = '';
     },

@@ -49,6 +49,40 @@ describe('the terminal', () => {
     expect([screen.alternate(), screen.input.raw]).toEqual([false, false]);
   });
 
+  it.each([
+    ['a broadcast', '\r\nNotice for all users\r\n\r\n\r\n', '\f'],
+    ['another character set and a scrolling region', `${esc}(0${esc}[5;9r${esc}[?6h${esc}[2J`, '\f'],
+    ['a reset, with Ctrl-L in line mode', `${esc}c`, '\f\n'],
+  ])('is repaired by Ctrl-L after %s', (_, noise, key) =>
+    withScreen({}, async (screen) => {
+      const before = screen.text();
+      screen.disturb(noise);
+      screen.input.raw = false;
+      await screen.until((text) => text !== before, 'the damage');
+      await screen.press(key);
+      await screen.until((text) => text === before, 'the grid');
+      expect([screen.alternate(), screen.input.raw]).toEqual([true, true]);
+    }),
+  );
+
+  it('takes keys again after a paste that never ended', () =>
+    withScreen({}, async (screen) => {
+      for (const keys of [`${esc}[200~half`, '\f', 'm']) await screen.press(keys);
+      await screen.sees('LINKS');
+    }));
+
+  it.each([
+    ['outside a field', '', 'h3', 'no field is open'],
+    ['of several lines', '/', 'h3\nh4', 'it has several lines'],
+    ['that is too long', '/', 'h'.repeat(81), 'at most 80 characters'],
+  ])('refuses a paste %s aloud', (_, key, text, why) =>
+    withScreen({}, async (screen) => {
+      if (key !== '') await screen.press(key);
+      await screen.press(`${esc}[200~${text}${esc}[201~`);
+      await screen.sees(why);
+    }),
+  );
+
   it('is drawn whole again after Ctrl-Z and after a shell', () =>
     withScreen({}, async (screen) => {
       for (const key of ['\u001A', 's']) {
@@ -168,7 +202,7 @@ describe('keys', () => {
     withScreen({}, async (screen) => {
       await screen.press('/');
       await screen.sees('Filter: _');
-      await screen.press(`${esc}[200~h3\r\n${esc}[31m${esc}[201~`);
+      await screen.press(`${esc}[200~h3${esc}[31m\r\n${esc}[201~`);
       await screen.sees('No peer matches "h3[31m"');
       for (let key = 0; key < 4; key += 1) await screen.press('\u007F');
       await screen.until((text) => text.includes('10.77.0.13') && !text.includes('10.77.0.12'), 'one row');

@@ -571,3 +571,25 @@ it('a paused change follows what a colleague makes of it', () => {
     { over: { lock: async () => lock } },
   );
 });
+
+it.each([
+  ['pasted', [paste('10.77.0.99\n')]],
+  ['pasted without marks', ['10.77.0.99\r']],
+  ['typed', [...'10.77.0.99']],
+])('an address that is %s into the list of hosts to add goes into the field', (_, chunks) =>
+  withConsole(async ({ screen, sees }) => {
+    await screen.press('a');
+    await sees('▸ h6');
+    for (const chunk of chunks) await screen.press(chunk);
+    await sees('Address: 10.77.0.99_');
+  }),
+);
+
+it('Ctrl-L confirms nothing, and keeps what was typed', () =>
+  withConsole(async (at) => {
+    await planning(at);
+    await at.asks('y start');
+    await at.screen.press('e');
+    await at.type('CHG\f-7');
+    await at.sees('Ticket or reason: CHG-7_');
+  }));

@@ -58,6 +58,7 @@ const press = (shown: Shown, label: string): readonly string[] => {
     save: () => String(did.push('save')),
     shell: note('shell'),
     suspend: note('suspend'),
+    redraw: note('redraw'),
     quit: note('quit'),
   });
   return did;

@@ -29,6 +29,8 @@ export type Ui = {
   /** Opens an ssh shell on this peer. */
   readonly shell: (id: PeerId) => void;
   readonly suspend: () => void;
+  /** Draws the whole screen, whatever else wrote to the terminal. */
+  readonly redraw: () => void;
   readonly quit: () => void;
 };
 

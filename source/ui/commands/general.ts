@@ -168,6 +168,12 @@ export const generalCommands: readonly Command[] = [
     help: 'suspend; fg goes on',
     run: ({ suspend }) => suspend(),
   },
+  {
+    keys: ['ctrl-l'],
+    on: [...reading, ...typing, ...menus],
+    help: 'redraw the screen',
+    run: ({ redraw }) => redraw(),
+  },
   move(['down', 'j'], reading, 'down', moveBy(1)),
   move(['up', 'k'], reading, 'up', moveBy(-1)),
   move(['page-down', ' '], reading, 'one page down', pageBy(1)),
