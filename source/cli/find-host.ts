@@ -4,6 +4,7 @@ import type { Inventory, InventoryPeer } from '../cluster/inventory.ts';
 import { oldNames } from '../cluster/old-names.ts';
 import { type ChangeKind, isOfName } from '../maintenance/procedures/index.ts';
 import { idsOf } from '../maintenance/procedures/procedure.ts';
+import type { Model } from '../session/model.ts';
 import { UsageProblem } from '../text/problem.ts';
 import { withPoll } from './connect.ts';
 
@@ -31,6 +32,10 @@ const hostsNamed = (word: string, { hosts }: Inventory, view: ClusterView): read
   return hosts.filter(({ address, host }) => [address, host].includes(word) || ids.includes(address));
 };
 
+/** Whether a host lets nobody in without a person. Its name may be unknown until then. */
+export const needsLogin = (view: ClusterView): boolean =>
+  allHosts(view).some(({ poll }) => poll?.kind === 'silent' && ['auth', 'host-key'].includes(poll.why.kind));
+
 /** Finds a host by its address, nickname or peer name. Throws UsageProblem if there is none, or several. */
 export const hostNamed = (word: string, inventory: Inventory, view: ClusterView): InventoryPeer => {
   const { hosts } = inventory;
@@ -41,6 +46,10 @@ export const hostNamed = (word: string, inventory: Inventory, view: ClusterView)
   if (only === undefined && ownersNamed(word, view).length > 0 && nameless.length > 0)
     throw new UsageProblem(
       `${quoted} is unreachable. It may be any of ${nameless.join(', ')}. Use the address.`,
+    );
+  if (only === undefined && needsLogin(view))
+    throw new UsageProblem(
+      `No host that let us log in has the name ${quoted}. Use its address: ${idsOf(hosts).join(', ')}.`,
     );
   if (only === undefined)
     throw new UsageProblem(`${inventory.cluster} has no host ${quoted}. It has: ${idsOf(hosts).join(', ')}.`);
@@ -71,11 +80,28 @@ export const targetNamed = (
   return only?.name ?? hostNamed(word, inventory, view).address;
 };
 
+const isAddressOf = (word: string, { hosts }: Inventory): boolean =>
+  hosts.some(({ address }) => address === word);
+
 /** Polls the cluster only if this is no address. */
 export const findTarget = async (kind: ChangeKind, word: string, inventory: Inventory): Promise<string> =>
-  inventory.hosts.some(({ address }) => address === word)
+  isAddressOf(word, inventory)
     ? word
     : withPoll(inventory, (view) => targetNamed(kind, word, inventory, view), word);
+
+/** The same, but a name stays a name if a host wants a login. The console asks for that, and looks the name up then. */
+export const findTargetForConsole: typeof findTarget = async (kind, word, inventory) =>
+  isAddressOf(word, inventory)
+    ? word
+    : withPoll(
+        inventory,
+        (view) => (needsLogin(view) ? word : targetNamed(kind, word, inventory, view)),
+        word,
+      );
+
+/** The target that `findTargetForConsole` has left open, by what an open console knows. Throws UsageProblem. */
+export const targetInConsole = (kind: ChangeKind, word: string, { inventory, view }: Model): string =>
+  isAddressOf(word, inventory) ? word : targetNamed(kind, word, inventory, view);
 
 /** Whether a host has this name. Polls the cluster. */
 export const isHostName = (word: string, inventory: Inventory): Promise<boolean> =>

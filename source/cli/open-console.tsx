@@ -11,6 +11,7 @@ import { createQuestions } from '../ssh/questions.ts';
 import type { Opening } from '../ui/screens.ts';
 import type { Cluster } from './cluster.ts';
 import { type Connections, connect } from './connect.ts';
+import { targetInConsole } from './find-host.ts';
 import { leftChange, rememberingService } from './left-change.ts';
 import { readLock } from './lock.ts';
 import { maintenanceServiceOf } from './session.ts';
@@ -126,6 +127,7 @@ export const openConsole = async (
       lastRecord: resume === null ? null : recordOf(lastJournal(journalFolder(), inventory.cluster)),
       bell: terminal.bell && inventory.bell !== false,
       opening,
+      findTarget: (kind, word) => targetInConsole(kind, word, session.snapshot()),
       options: terminal,
       save: save ?? null,
       questions,

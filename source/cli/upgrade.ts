@@ -10,12 +10,12 @@ import { homePath } from '../disk/files.ts';
 import { readScript, releaseIn, SCRIPT_BYTES } from '../disk/weave-script.ts';
 import { formerRelease, type Goal, nextRelease, type Wish } from '../maintenance/procedures/upgrade-goal.ts';
 import type { RemoteShell } from '../ports.ts';
-import { readHost } from '../session/read-host.ts';
+import { readHostAsRoot } from '../session/read-host.ts';
 import { receive } from '../session/transfer.ts';
 import { textOf } from '../text/bytes.ts';
 import { UsageProblem } from '../text/problem.ts';
 import { withPoll } from './connect.ts';
-import { findTarget, hostNamed } from './find-host.ts';
+import { findTargetForConsole, hostNamed, needsLogin } from './find-host.ts';
 
 export const upgradeOptions = (command: Command): Command =>
   command
@@ -47,11 +47,11 @@ export const wishWords = ({ from, download, back }: Wish): readonly string[] => 
   ...(back ? ['--back'] : []),
 ];
 
-/** Throws UsageProblem if it names a host that the cluster doesn't have. */
+/** Throws UsageProblem if it names a host that the cluster doesn't have. After a login the console checks that again. */
 export const checkWish = async ({ only, from }: Wish, inventory: Inventory): Promise<void> => {
-  if (only !== undefined) await findTarget('upgrade-back', only, inventory);
+  if (only !== undefined) await findTargetForConsole('upgrade-back', only, inventory);
   if (from !== undefined && !fileNamed(from) && !inventory.hosts.some(({ address }) => address === from))
-    await withPoll(inventory, (view) => sourceHost(from, inventory, view));
+    await withPoll(inventory, (view) => needsLogin(view) || sourceHost(from, inventory, view));
 };
 
 type Cluster = {
@@ -107,7 +107,7 @@ const fromHosts = async (
   const scripts = await Promise.all(
     hosts.map(async (peer) => {
       const command = readHostCommand(peer, '', { upgrade: true });
-      const reading = await readHost(read(peer.address), peer, command, systemClock);
+      const reading = await readHostAsRoot(read(peer.address), peer, command, systemClock);
       if (reading.kind === 'none' && hosts.length === 1) throw new UsageProblem(reading.why.text);
       return (reading.kind === 'facts' && reading.facts.upgrade?.scripts) || {};
     }),

@@ -11,7 +11,7 @@ const MEANINGS: readonly (readonly [message: RegExp, meaning: string])[] = [
     'sudo there wants a terminal: put "Defaults:USER !requiretty" into sudoers for this account',
   ],
   [
-    /not in the sudoers|not allowed to (?:execute|run)|may not run sudo/,
+    /not in the sudoers|not allowed to (?:execute|run)|may not run sudo|I'm afraid I can't do that/,
     'sudoers there does not let this account run commands as root: allow that, or log in as root',
   ],
   [/sudo'?: (?:(?:command )?not found|No such file)/i, 'the host has no sudo: log in as root'],
@@ -29,8 +29,12 @@ const MEANINGS: readonly (readonly [message: RegExp, meaning: string])[] = [
 export const obstacleIn = (stderr: string): string | null =>
   MEANINGS.find(([message]) => message.test(stderr))?.[1] ?? null;
 
-/** The same for a command that has no password to give. */
+/** Whether `sudo -n` has failed for want of a password. */
+export const wantsPassword = (stderr: string): boolean =>
+  /(?:terminal|password|authentication) is required/.test(stderr);
+
+/** Why a command that has no password to give didn't start, as `obstacleIn` says it. */
 export const meaningOf = (stderr: string): string | null =>
-  /(?:terminal|password|authentication) is required/.test(stderr)
-    ? 'sudo there wants a password: the account needs NOPASSWD in sudoers, or the config "sudo": "prompt"'
+  wantsPassword(stderr)
+    ? 'sudo there wants a password: type it when the console asks, or the account needs NOPASSWD in sudoers'
     : obstacleIn(stderr);

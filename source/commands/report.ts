@@ -36,14 +36,15 @@ export const summaryPath = pathOf(SUMMARY);
 /**
  * Gets the report by a command on the host: by curl from weave's ports, or without curl by `weave report`, which starts a
  * privileged container. The last line of the output has the HTTP status (000: no answer) and the source. The exit code is curl's,
- * which `weave report` passes on. ~/.curlrc and proxies are ignored.
+ * which `weave report` passes on. ~/.curlrc and proxies are ignored. The first newline ends whatever a login shell printed.
  */
 export const reportCommand = (
   peer: InventoryPeer,
   { full, timeout }: { readonly full: boolean; readonly timeout: Millis },
 ): Command<'reads'> => ({
   name: 'report',
-  script: `for at in "$4" "$5"; do
+  script: `echo
+for at in "$4" "$5"; do
   curl -q -sS -g --noproxy '*' --max-time "$1" -H "$2" -w "\\n%{http_code} $at\\n" "http://$at$3"
   code=$?
   [ "$code" = 7 ] || break

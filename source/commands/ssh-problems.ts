@@ -138,11 +138,18 @@ export const changedKeyAdvice = (name: string, files: readonly string[]): string
   return `Nothing was sent. Somebody may be in between, or the host was installed anew. Compare the fingerprint on the host: ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub. If it is the same: ${commands.join(' && ')}`;
 };
 
+/** Whether sshd has turned a connection away, by what it sent before it hung up: nothing, or one line instead of its version. */
+export const isTurnedAway = (greeting: string): boolean =>
+  /^(?:$|Exceeded MaxStartups|Not allowed at this time)/.test(greeting);
+
+const whyTurnedAway =
+  'sshd turns connections away for a while if it is busy (MaxStartups), or after refused logins from this address (PerSourcePenalties).';
+
 /** The host closed the connection and didn't say why. */
 export const closedProblem = (where: string, phase: Phase): ConnectionProblem => {
   const texts = {
     connect: `${where} closed the connection at once.`,
-    handshake: `${where} closed the connection before it said who it is: it may limit logins (MaxStartups) or addresses. Is that port sshd?`,
+    handshake: `${where} closed the connection before it said who it is. ${whyTurnedAway} If it lasts, read the log of sshd there.`,
     login: `${where} closed the connection during the login. The log of its sshd says why.`,
     open: `The SSH connection to ${where} was closed.`,
   };
@@ -168,10 +175,17 @@ export const withNextTry = (why: ConnectionProblem, inMillis: number): Connectio
 /** The host took the connection, and didn't say in time who it is. */
 export const lateGreeting = /timed out during banner exchange|^Connection to \S+ port \d+ timed out/m;
 
+/** How `ssh` says that a login was refused. */
+const refusal = /permission denied \(|too many authentication failures/i;
+
+/** Whether a host, or a jump host on the way to it, has refused a login. fail2ban counts these. */
+export const isRefusedLogin = ({ kind, text, waitsFor }: ConnectionProblem): boolean =>
+  waitsFor === undefined && (kind === 'auth' || refusal.test(text));
+
 /** `ssh` has the same exit code for all problems, and never translates its messages. */
 const kinds: readonly (readonly [RegExp, ConnectionProblemKind, isAnswer: boolean])[] = [
   [/host key verification failed|revoked (?:by|keys) file/i, 'host-key', true],
-  [/permission denied \(|too many authentication failures/i, 'auth', true],
+  [refusal, 'auth', true],
   [/unable to negotiate/i, 'protocol', true],
   [lateGreeting, 'timeout', true],
   [/^ssh: connect to .*refused$(?!\n)/m, 'refused', false],
@@ -208,7 +222,11 @@ export const sshFailure = (peer: InventoryPeer, stderr: string): ConnectionProbl
       unasked: true,
       help: 'Fix the ProxyCommand of your ssh_config.',
     };
-  const why = problemOf(kind, `The system's ssh did not log in to ${where}: ${said}`);
+  const cause =
+    /^kex_exchange_identification: /m.test(stderr) && !refusal.test(stderr)
+      ? ` ${whyTurnedAway} It said`
+      : '';
+  const why = problemOf(kind, `The system's ssh did not log in to ${where}${cause && `.${cause}`}: ${said}`);
   if (isAnswer === undefined) return { ...why, unasked: true, help: 'Try that ssh command with -v.' };
   return isAnswer ? answeredProblem(why) : why;
 };

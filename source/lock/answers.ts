@@ -118,7 +118,9 @@ const recordSeen = (raw: string | null, fields: ReadonlyMap<string, string>): Re
 
 /** Parses a line of a lease channel; null for anything else, such as a login banner. */
 export const readLeaseLine = (line: string): LeaseLine | null => {
-  const [word, state = '', rest = ''] = line.trimEnd().split(' ');
+  // A login shell may have printed something without a newline.
+  const start = Math.max(0, line.indexOf(`${LEASE_WORD} `));
+  const [word, state = '', rest = ''] = line.slice(start).trimEnd().split(' ');
   if (word !== LEASE_WORD) return null;
   switch (state) {
     case 'held':
@@ -138,7 +140,7 @@ export const readLeaseLine = (line: string): LeaseLine | null => {
 /** Parses the output of `swapRecord` and `removeRecord`. */
 export const readSwap = (outcome: Outcome): SwapResult => {
   if (outcome.kind === 'unsent') return { kind: 'unsent' };
-  const lines = [...outcome.stdout.matchAll(new RegExp(`(?:^|\\n)${RECORD_WORD} ([a-z-]+)\\n`, 'g'))];
+  const lines = [...outcome.stdout.matchAll(new RegExp(`${RECORD_WORD} ([a-z-]+)\\n`, 'g'))];
   const said = lines.at(-1)?.[1];
   const kind = SWAP_WORDS.find((word) => word === said);
   if (said !== undefined) return kind ? { kind } : { kind: 'cannot', why: reasonFor(said) };

@@ -6,7 +6,7 @@ import { HOST_BYTES, LOG_BYTES } from '../cluster/limits.ts';
 import { readHostFacts } from '../cluster/read-host-facts.ts';
 import { type Command, succeeded } from '../commands/command.ts';
 import { readLogCommand } from '../commands/read-host.ts';
-import { meaningOf } from '../commands/refused-shell.ts';
+import { meaningOf, wantsPassword } from '../commands/refused-shell.ts';
 import { hostAmong, type Procedure } from '../maintenance/procedures/procedure.ts';
 import type { Clock, RemoteShell } from '../ports.ts';
 import { clean, cleanLines } from '../text/clean.ts';
@@ -49,13 +49,21 @@ export const readHost = async (
   return problem('no-shell', `this account can't run commands (${reason}), so the host can't be read.`);
 };
 
+/** Reads a host for a change. If sudo wants a password there, the whole script runs by sudo, so that the console asks for it. */
+export const readHostAsRoot: typeof readHost = async (shell, peer, command, clock) => {
+  const first = await readHost(shell, peer, command, clock);
+  if (first.kind !== 'facts' || !wantsPassword(first.facts.sudoSaid ?? '')) return first;
+  const second = await readHost(shell, peer, { ...command, privileged: true }, clock);
+  return second.kind === 'facts' ? second : first;
+};
+
 /** Reads the hosts of a change. The reading counts from its start: it may not show what happened since. */
 export const hostReaderOf =
   (procedure: Procedure, read: (host: PeerId) => RemoteShell, clock: Clock) =>
   async (host: PeerId, step?: string, view?: ClusterView): Promise<HostReading> => {
     const peer = hostAmong(procedure.hosts, host);
     const at = clock.now();
-    return { ...(await readHost(read(host), peer, procedure.readHost(host, step, view), clock)), at };
+    return { ...(await readHostAsRoot(read(host), peer, procedure.readHost(host, step, view), clock)), at };
   };
 
 /** Reads the last lines that weave's unit logged. */

@@ -8,6 +8,7 @@ import type { InventoryPeer } from '../cluster/inventory.ts';
 import {
   cancelledProblem,
   closedProblem,
+  isRefusedLogin,
   notAnswered,
   stillLoggingIn,
   timeoutProblem,
@@ -21,16 +22,21 @@ import { logIn } from './log-in.ts';
 import type { Ask, Questions, Reply } from './questions.ts';
 import type { SshClient } from './ssh-client.ts';
 
-/** The first and the longest wait after failed logins. Refused logins must not look like an attack. */
-const waits: Partial<Record<ConnectionProblemKind, readonly [first: Millis, longest: Millis]>> = {
-  auth: [30_000, 300_000],
-  'host-key': [15_000, 60_000],
+/**
+ * The first and the longest wait after failed logins, and the factor by which it grows. fail2ban bans an address, with all
+ * colleagues behind it, after 5 refused logins in 10 minutes. The first retry is soon, because a host that boots refuses, too.
+ */
+const waits: Partial<
+  Record<ConnectionProblemKind, readonly [first: Millis, longest: Millis, factor: number]>
+> = {
+  auth: [60_000, 3_600_000, 20],
+  'host-key': [15_000, 60_000, 2],
 };
 
-/** The wait after the nth failure in a row: it doubles. A random part is taken off, so that hosts don't come back in step. */
+/** The wait after the nth failure in a row. A random part is taken off, so that hosts don't come back in step. */
 export const backoff = (failures: number, kind: ConnectionProblemKind, random: number): Millis => {
-  const [first, longest] = waits[kind] ?? [500, 10_000];
-  return Math.round(Math.min(longest, first * 2 ** (failures - 1)) * (1 - random / 2));
+  const [first, longest, factor] = waits[kind] ?? [500, 10_000, 2];
+  return Math.round(Math.min(longest, first * factor ** (failures - 1)) * (1 - random / 2));
 };
 
 /** How long `close` waits for the server's goodbye. */
@@ -63,6 +69,8 @@ export const createConnection = (peer: InventoryPeer, parts: ConnectionParts): C
   const lost = new WeakMap<SshClient, ConnectionProblem>();
   let state: State = { kind: 'idle' };
   let failures = 0;
+  /** Refused logins since the last good one. Other failures in between don't count. */
+  let refusals = 0;
   /** Then the next try is no slow login: the host stays down or hung until that ends. */
   let timedOut = false;
   let cancelLogin = () => {};
@@ -99,6 +107,7 @@ export const createConnection = (peer: InventoryPeer, parts: ConnectionParts): C
         return;
       }
       failures = 0;
+      refusals = 0;
       state = { kind: 'open', client };
       client.on('error', (error: Error & { readonly level?: string }) => {
         const isSilent = error.level === 'client-timeout';
@@ -110,7 +119,11 @@ export const createConnection = (peer: InventoryPeer, parts: ConnectionParts): C
       failures = why.waitsFor ? 1 : failures + 1;
       // Nobody is asked the same again by itself. A jump host has waits of its own.
       const isFinal = wasAsked && (why.kind === 'auth' || why.kind === 'host-key');
-      const wait = backoff(failures, why.unasked ? 'unreachable' : why.kind, clock.random());
+      const isRefused = isRefusedLogin(why) && !(why.unasked && why.kind === 'auth');
+      if (isRefused) refusals += 1;
+      const wait = isRefused
+        ? backoff(refusals, 'auth', clock.random())
+        : backoff(failures, why.unasked ? 'unreachable' : why.kind, clock.random());
       state = { kind: 'waiting', until: isFinal ? Infinity : clock.now() + wait, why };
     }
   };
@@ -203,6 +216,7 @@ export const createConnection = (peer: InventoryPeer, parts: ConnectionParts): C
     lostBecause: (client) => lost.get(client) ?? null,
     retryNow: () => {
       failures = 0;
+      refusals = 0;
       if (state.kind === 'waiting') state = { kind: 'idle' };
       if (asking === 'cancelled') asking = 'again';
     },

@@ -12,7 +12,7 @@ import {
   sudoMarks,
 } from '../commands/command.ts';
 import { forCsh } from '../commands/quote.ts';
-import { cshProbe, hasExpired } from '../commands/refused-shell.ts';
+import { cshProbe, hasExpired, obstacleIn, wantsPassword } from '../commands/refused-shell.ts';
 import { answeredProblem, passwordExpired, problemOf } from '../commands/ssh-problems.ts';
 import type { Clock } from '../ports.ts';
 import { Secret } from '../text/secret.ts';
@@ -51,7 +51,7 @@ export const createExec = (
   { clock, spare, passwords, questions }: ExecParts,
 ): Exec & { readonly retry: () => void } => {
   const { where } = connection;
-  const usualSudo = needsSudo(peer);
+  let usualSudo = needsSudo(peer);
   let sessions = 0;
   /** The host has opened a session before. So if it refuses one, that is one too many. */
   let hasShell = false;
@@ -171,8 +171,22 @@ export const createExec = (
     return mayBeCsh && (await findCsh()) ? send(command, options, sudo) : outcome;
   };
 
+  /** Whether to ask for the password that `sudo -n` has missed. Only a command that reads is sent again. */
+  const shouldAsk = ({ effect, privileged }: Command, outcome: Outcome): boolean =>
+    usualSudo !== false &&
+    questions?.isSudoAllowed() === true &&
+    effect === 'reads' &&
+    privileged === true &&
+    outcome.kind === 'exited' &&
+    outcome.code === 1 &&
+    wantsPassword(outcome.stderr);
+
   const exec: Exec = async (command, options) => {
-    if (usualSudo !== 'password' || !command.privileged) return send(command, options, usualSudo);
+    if (usualSudo !== 'password' || !command.privileged) {
+      const outcome = await send(command, options, usualSudo);
+      if (!shouldAsk(command, outcome)) return outcome;
+      usualSudo = 'password';
+    }
     const access = await sudo.access();
     if (access === 'free') return send(command, options, true);
     if (!(access instanceof Secret))
@@ -197,6 +211,8 @@ export const createExec = (
     const outcome = await send(command, { ...options, onStart }, 'password');
     if (outcome.kind !== 'exited') return outcome;
     if (hasStarted()) return { ...outcome, stderr: outcome.stderr.split(sudoMarks.started).at(-1) ?? '' };
+    // An account that may run only some commands has the right password.
+    if (obstacleIn(outcome.stderr) !== null) return outcome;
     sudo.refused(access);
     const text = `sudo on ${where} does not take the password any more. Nothing was run.`;
     return { kind: 'unsent', why: problemOf('no-shell', text) };

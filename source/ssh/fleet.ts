@@ -75,6 +75,8 @@ export const createFleet = (inventory: Inventory, { clock, agent, questions, onS
       },
       changing: createChangingShell(exec),
       retryNow: () => {
+        for (let way = peer; way.jump.length > 0; way = { ...way, jump: way.jump.slice(0, -1) })
+          jumpTo(way)?.retryNow();
         connection.retryNow();
         exec.retry();
       },
@@ -101,7 +103,6 @@ export const createFleet = (inventory: Inventory, { clock, agent, questions, onS
     },
     changing: (id) => known(id).changing,
     retryNow: (ids = [...hosts.keys()]) => {
-      for (const jump of jumps.values()) jump.retryNow();
       for (const id of ids) hosts.get(id)?.retryNow();
     },
     close: async () => {

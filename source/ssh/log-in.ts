@@ -5,6 +5,7 @@ import type { InventoryPeer } from '../cluster/inventory.ts';
 import {
   cancelledProblem,
   closedProblem,
+  isTurnedAway,
   type Phase,
   passwordExpired,
   problemOf,
@@ -90,9 +91,11 @@ const logInOver = (
     const timeouts = timeoutsOf(peer);
     let phase: Phase = 'handshake';
     let isOver = false;
-    let isSilent = true;
+    /** The beginning of what the server has sent. */
+    let greeting = '';
     let cancelTimer = () => {};
     let hostKey: HostKeyProblem | null = null;
+    let firstKey: Buffer | null = null;
     const notes: string[] = [];
     const nobodyAsked = person === undefined;
 
@@ -176,9 +179,8 @@ const logInOver = (
     client.on('error', (error: SshError) => {
       // After a key that can't sign, ssh2 goes on with the next way.
       if (error.level === 'agent' || error.level === 'client-authentication') note(error.message);
-      // ssh2 calls it a protocol error if the server hangs up at once.
-      else if (phase === 'handshake' && error.level === 'protocol' && isSilent)
-        fail(closedProblem(where, phase));
+      // ssh2 calls it a protocol error, or a reset, if the server hangs up at once.
+      else if (phase === 'handshake' && isTurnedAway(greeting)) fail(closedProblem(where, phase));
       else
         fail(
           sshProblem(error, where, phase),
@@ -202,12 +204,15 @@ const logInOver = (
         compress: ['none'],
       },
       hostVerifier: (key: Buffer, permit: (permitted: boolean) => void) => {
-        void verify(Buffer.from(key)).then(permit);
+        // When sshd renews the session keys, ssh2 breaks the connection unless it has the answer at once.
+        if (firstKey !== null) return permit(firstKey.equals(key));
+        firstKey = Buffer.from(key);
+        void verify(firstKey).then(permit);
       },
       authHandler,
     });
     // Not before `connect`, which pauses the stream.
-    stream.once('data', () => {
-      isSilent = false;
+    stream.prependOnceListener('data', (piece: Buffer) => {
+      greeting = piece.toString('latin1', 0, 100);
     });
   });

@@ -33,6 +33,11 @@ export type Ask = (question: Question) => Promise<Reply | null>;
 export interface Questions {
   /** Runs `work` when no other host asks. */
   turn<T>(work: (ask: Ask) => Promise<T>): Promise<T>;
+  /** Resolves when no host asks any more, with the number of turns so far. */
+  answered(): Promise<number>;
+  /** Says that the person wants root: for a plan, or for the lock. Until then only `"sudo": "prompt"` asks for its password. */
+  allowSudo(): void;
+  isSudoAllowed(): boolean;
   /** The question that waits for an answer. */
   current(): Question | null;
   subscribe(listener: () => void): () => void;
@@ -49,16 +54,32 @@ export const createQuestions = (): Questions => {
     for (const listener of listeners) listener();
   };
   const ask: Ask = (question) => new Promise((answer) => set({ question, answer }));
+  let turns = 0;
+  let isSudoAllowed = false;
   return {
-    turn: (work) =>
-      queue(async () => {
+    answered: async () => {
+      let before: number;
+      do {
+        before = turns;
+        await queue(() => {});
+      } while (before !== turns);
+      return turns;
+    },
+    allowSudo: () => {
+      isSudoAllowed = true;
+    },
+    isSudoAllowed: () => isSudoAllowed,
+    turn: (work) => {
+      turns += 1;
+      return queue(async () => {
         try {
           return await work(ask);
         } finally {
           // Nobody needs the answer any more, such as after a touch on a hardware key.
           if (open !== null) set(null);
         }
-      }),
+      });
+    },
     current: () => open?.question ?? null,
     subscribe: (listener) => {
       listeners.add(listener);

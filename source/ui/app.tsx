@@ -2,10 +2,10 @@ import { Box, Text, useApp, useIsScreenReaderEnabled, useWindowSize } from 'ink'
 import { memo, useCallback, useEffect, useMemo, useState } from 'react';
 import type { InventoryPeer } from '../cluster/inventory.ts';
 import { memoize } from '../cluster/memoize.ts';
+import type { ChangeKind } from '../maintenance/procedures/index.ts';
 import { describeChange } from '../maintenance/words/describe.ts';
 import type { Faults } from '../ports.ts';
 import type { Model } from '../session/model.ts';
-import type { Questions } from '../ssh/questions.ts';
 import { messageOf } from '../text/words.ts';
 import { type Need, needOf } from './attention.ts';
 import { answerableOf, confirmationOf, ticketField } from './commands/change.ts';
@@ -40,8 +40,8 @@ export type AppProps = Sources & {
   readonly save: (() => string) | null;
   /** Copies to the clipboard, and says what came of it. */
   readonly copy: (text: string) => string;
-  /** What logins ask for; null where nobody is asked. */
-  readonly questions: Questions | null;
+  /** The host that a name on the command line means. Throws if there is none. */
+  readonly findTarget?: (kind: ChangeKind, word: string) => string;
   /** Opens a shell on this peer in the terminal. Resolves when it has ended, with what went wrong. */
   readonly shell: (peer: InventoryPeer) => Promise<string | null>;
   readonly onQuit: () => void;
@@ -184,10 +184,20 @@ export function App(props: AppProps) {
   useEffect(() => {
     if (props.opening?.request === undefined) return;
     const { kind, target, reason, wish } = props.opening.request;
-    void startChange(ui, kind, target, reason, wish).then(() => {
-      // Unlike `update`, this keeps the notice that says why.
-      if (maintenance.current().change === null) set(home(current(), drawing()));
-    });
+    const open = async () => {
+      ui.say('Checking the hosts.');
+      const host = await maintenance.afterLogins(async () => {
+        await service?.prepare(null);
+        return target && (props.findTarget?.(kind, target) ?? target);
+      });
+      await startChange(ui, kind, host, reason, wish);
+    };
+    void open()
+      .catch((error: unknown) => ui.say(messageOf(error)))
+      .then(() => {
+        // Unlike `update`, this keeps the notice that says why.
+        if (maintenance.current().change === null) set(home(current(), drawing()));
+      });
   }, []);
   useFollowChange(ui, at, change);
   const { singleKey, refuseSeveral } = useKeys(ui, sceneNow, items);

@@ -4,6 +4,7 @@ import type { PeerId } from '../cluster/inventory.ts';
 import { needsSudo } from '../commands/command.ts';
 import { type ChangeRecord, withRecord } from '../maintenance/record/record.ts';
 import { isOnlyWatching } from '../maintenance/run/run-steps.ts';
+import { afterLogins } from '../session/logins.ts';
 import type { LockView } from '../session/maintenance/lock-view.ts';
 import {
   type ChangeRequest,
@@ -14,6 +15,7 @@ import {
   type TypedConsent,
 } from '../session/maintenance/model.ts';
 import type { Session } from '../session/model.ts';
+import type { Questions } from '../ssh/questions.ts';
 import { messageOf } from '../text/words.ts';
 import { useLatest } from './use-latest.ts';
 
@@ -53,6 +55,8 @@ export type MaintenanceControls = {
   readonly current: () => MaintenanceState;
   /** Checks a change and shows its plan. Resolves with a sentence where that can't be. */
   readonly plan: (request: ChangeRequest) => Promise<string | null>;
+  /** Runs what reads the hosts once their login questions are answered. */
+  readonly afterLogins: <T>(read: () => Promise<T>) => Promise<T>;
   readonly setTicket: (text: string) => void;
   readonly cancelPlan: () => void;
   /** Starts or resumes a change, or removes its lock. `busy`: what to show meanwhile. */
@@ -74,13 +78,15 @@ export type Sources = {
   /** Null for a read-only session: then no key changes anything. */
   readonly service: MaintenanceService | null;
   readonly readLock: () => Promise<LockView>;
+  /** What logins ask for; null where nobody is asked. */
+  readonly questions: Questions | null;
   /** The last change of this cluster from this machine, before this console. */
   readonly lastRecord: ChangeRecord | null;
 };
 
 /** Also checks the lock now and then, so that everybody sees who changes the cluster, and when it is free again. */
 export function useMaintenance(
-  { service, session, readLock, lastRecord }: Sources,
+  { service, session, readLock, lastRecord, questions }: Sources,
   onLockScreen: boolean,
 ): MaintenanceControls {
   const { state, current, set } = useLatest<MaintenanceState>({
@@ -106,11 +112,16 @@ export function useMaintenance(
       update({ change: null, planned: null });
     };
 
+    const whenLoggedIn = <T>(read: () => Promise<T>): Promise<T> =>
+      questions === null ? read() : afterLogins(session, questions.answered, read);
+
     return {
+      afterLogins: whenLoggedIn,
       cancelPlan: () => cancelPlan(),
       plan: async (asked: ChangeRequest) => {
         let request = asked;
         if (service === null) return 'This console is read-only.';
+        questions?.allowSudo();
         const { change } = current();
         if (change !== null && isOnlyWatching(change.snapshot().run)) {
           change.send({ kind: 'pause' });
@@ -118,7 +129,8 @@ export function useMaintenance(
         }
         try {
           await service.prepare(request.target);
-          if (asked.wish) request = { ...asked, goal: await service.findGoal(asked.wish) };
+          const { wish } = asked;
+          if (wish) request = { ...asked, goal: await whenLoggedIn(() => service.findGoal(wish)) };
         } catch (error) {
           return messageOf(error);
         }
@@ -160,9 +172,10 @@ export function useMaintenance(
         updateLock({ view });
       },
     };
-  }, [service, readLock, current, set]);
+  }, [service, session, questions, readLock, current, set]);
 
   useEffect(() => {
+    if (onLockScreen) questions?.allowSudo();
     let checked = Number.NEGATIVE_INFINITY;
     let isChecking = false;
     const check = () => {
@@ -191,6 +204,6 @@ export function useMaintenance(
       // Whoever leaves the lock screen has read why a change could not start.
       if (onLockScreen) controls.dropRefusal();
     };
-  }, [service, session, current, controls, onLockScreen]);
+  }, [service, session, questions, current, controls, onLockScreen]);
   return { state, current, ...controls };
 }

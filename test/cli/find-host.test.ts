@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
-import { hostNamed } from '../../source/cli/find-host.ts';
+import { hostNamed, needsLogin } from '../../source/cli/find-host.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
-import type { HostState } from '../../source/cluster/host-state.ts';
+import { type HostState, newHostState } from '../../source/cluster/host-state.ts';
+import { problemOf } from '../../source/commands/ssh-problems.ts';
 import { inventoryOf } from '../support/fleet.ts';
 import { file } from '../support/host-mesh.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
@@ -33,4 +34,14 @@ it.each([
   ['h9', ['h1', 'h2', 'h5'], false, 'test has no host "h9"'],
 ])('does not guess: %s among %s', (word, names, twin, message) => {
   expect(() => find(word, names, twin)).toThrow(message);
+});
+
+it('does not deny a name while a host wants a login', () => {
+  const peer = inventoryPeer();
+  const poll = { kind: 'silent', at: 0, why: problemOf('auth', 'No.') } as const;
+  const view = buildView('c', [{ ...newHostState(peer), poll }], { now: 1000 });
+  expect(needsLogin(view)).toBe(true);
+  expect(() => hostNamed('h2', inventoryOf(peer), view)).toThrow(
+    'No host that let us log in has the name "h2"',
+  );
 });

@@ -193,6 +193,7 @@ it.each([
     'wants a terminal: put "Defaults:ops !requiretty" into sudoers',
   ],
   ['sudo: a password is required', 'needs NOPASSWD in sudoers'],
+  ["sudo: I'm sorry ops. I'm afraid I can't do that", 'does not let this account run commands as root'],
   ['ops is not in the sudoers file.', 'does not let this account run commands as root'],
   ["timeout: failed to run command 'sudo': No such file or directory", 'the host has no sudo'],
   ['sudo: nein', 'sudo refused, and said: sudo: nein'],

@@ -41,21 +41,21 @@ describe('the command on the host', () => {
 case $last in *6782*) printf '\\n000 A\\n'; exit 7 ;; *) printf '%s|' "$@"; printf '\\n200 B\\n' ;; esac`;
     expect(run({ curl, weave: 'echo no' })).toEqual([
       0,
-      `\n000 A\n-q|-sS|-g|--noproxy|*|--max-time|5|-H|Accept: application/json|-w|\\n%{http_code} 127.0.0.1:6784\\n|http://127.0.0.1:6784/report|\n200 B\n`,
+      `\n\n000 A\n-q|-sS|-g|--noproxy|*|--max-time|5|-H|Accept: application/json|-w|\\n%{http_code} 127.0.0.1:6784\\n|http://127.0.0.1:6784/report|\n200 B\n`,
     ]);
   });
 
   it('stops if something listens but doesn’t answer', () => {
-    expect(run({ curl: 'echo once; exit 28', weave: 'echo no' })).toEqual([28, 'once\n']);
+    expect(run({ curl: 'echo once; exit 28', weave: 'echo no' })).toEqual([28, '\nonce\n']);
   });
 
   it('runs `weave report` only without curl, as root if possible', () => {
     const weave = `echo "$WEAVE_HTTP_ADDR $*"; exit 7`;
-    expect(run({ weave })).toEqual([7, '127.0.0.1:6784 report\n\n200 weave report\n']);
+    expect(run({ weave })).toEqual([7, '\n127.0.0.1:6784 report\n\n200 weave report\n']);
     const sudo = `echo "sudo $1"; shift; exec "$@"`;
     expect(run({ weave, sudo }, { user: 'ops', sudo: 'passwordless' })).toEqual([
       7,
-      'sudo -n\n127.0.0.1:6784 report\n\n200 weave report\n',
+      '\nsudo -n\n127.0.0.1:6784 report\n\n200 weave report\n',
     ]);
   });
 });

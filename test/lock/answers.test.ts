@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { ConnectionProblem } from '../../source/cluster/connection-problem.ts';
 import type { Outcome } from '../../source/commands/command.ts';
+import { heldBack } from '../../source/commands/lock/fence.ts';
+import { FENCE_WORD, FENCED } from '../../source/commands/lock/files.ts';
 import { readLeaseLine, readLockAnswer, readSwap } from '../../source/lock/answers.ts';
 import { recordText } from '../../source/lock/record.ts';
 import { aRecord } from '../support/lock-record.ts';
@@ -92,6 +94,7 @@ it.each([
   ['weave-console-lease busy ab:1:s', { kind: 'busy', token: 'ab:1:s' }],
   ['weave-console-lease busy ', { kind: 'busy', token: '' }],
   ['weave-console-lease beat 7', { kind: 'beat', beat: 7 }],
+  ['\u001b]0;web2\u0007weave-console-lease held', { kind: 'held' }],
   ['weave-console-lease over', { kind: 'over' }],
   ['weave-console-lease beat x', null],
   ['Last login: Mon', null],
@@ -101,6 +104,7 @@ it.each([
 ])('reads a line of a lease: %j', (line, read) => expect(readLeaseLine(line)).toEqual(read));
 
 it.each<[Outcome, object]>([
+  [exited('no newline: weave-console-record swapped\n'), { kind: 'swapped' }],
   [exited('banner\nweave-console-record differs\n', 73), { kind: 'differs' }],
   [
     exited('weave-console-record failed\n', 74),
@@ -118,4 +122,8 @@ it.each<[Outcome, object]>([
   [exited('', 141), { kind: 'maybe' }],
 ])('tells whether a record was written: %j', (outcome, result) => {
   expect(readSwap(outcome)).toEqual(result);
+});
+
+it('reads a refusal of the fence behind what a login shell printed', () => {
+  expect(heldBack(exited(`no newline: ${FENCE_WORD} busy\n`, FENCED))).toBe('busy');
 });

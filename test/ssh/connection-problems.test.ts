@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
 import { expect, it } from 'vitest';
 import {
   closedProblem,
@@ -5,6 +7,8 @@ import {
   sshProblem,
   timeoutProblem,
 } from '../../source/commands/ssh-problems.ts';
+import { fleetOf, hello } from '../support/fleet.ts';
+import { inventoryPeer } from '../support/inventory-peer.ts';
 
 const error = (given: Partial<SshError>): SshError => Object.assign(new Error('\u001b[31mred'), given);
 const where = 'ops@h1:22';
@@ -43,4 +47,25 @@ it.each<[Phase, boolean]>([
     sshProblem(error({ code: 'ECONNRESET' }), where, phase),
   ];
   expect(problems.map((why) => why.answered ?? false)).toEqual([answered, answered, answered]);
+});
+
+it.each([
+  ['an old sshd that is busy', '', /MaxStartups.*PerSourcePenalties/],
+  ['sshd up to 9.7', 'Exceeded MaxStartups\r\n', /MaxStartups.*PerSourcePenalties/],
+  ['sshd from 9.8 on', 'Not allowed at this time\r\n', /MaxStartups.*PerSourcePenalties/],
+  ['a web server', 'HTTP/1.1 400 Bad Request\r\n', /no common SSH protocol/],
+])('says why %s hangs up', async (_, line, text) => {
+  const server = createServer((socket) =>
+    socket
+      .on('error', () => {})
+      .resume()
+      .end(line),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const peer = inventoryPeer({ host: '127.0.0.1', port: (server.address() as AddressInfo).port });
+  const fleet = fleetOf([peer]);
+  const outcome = await fleet.peer(peer.address).shell.read(hello);
+  await fleet.close();
+  server.close();
+  expect(outcome).toMatchObject({ why: { text: expect.stringMatching(text), answered: true } });
 });

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { expect, it } from 'vitest';
 import type { InventoryPeer } from '../../source/cluster/inventory.ts';
-import { problemOf } from '../../source/commands/ssh-problems.ts';
+import { problemOf, sshFailure } from '../../source/commands/ssh-problems.ts';
 import { createQueue, createQueues } from '../../source/queue.ts';
 import { backoff, type ConnectionParts, createConnection } from '../../source/ssh/connection.ts';
 import type { LoginResult } from '../../source/ssh/connection-types.ts';
@@ -74,11 +74,34 @@ it('gives the last problem until the next try is due, or a person wants one', as
 it.each([
   ['refused', [500, 1000, 2000, 4000, 8000, 10_000, 10_000]],
   // A host may lock an account after many failed logins.
-  ['auth', [30_000, 60_000, 120_000, 240_000, 300_000]],
+  ['auth', [60_000, 1_200_000, 3_600_000, 3_600_000]],
   ['host-key', [15_000, 30_000, 60_000, 60_000]],
 ] as const)('waits longer after each failure: %s', (kind, waits) => {
   expect(waits.map((_, index) => backoff(index + 1, kind, 0))).toEqual(waits);
   expect(backoff(1000, kind, 0.5)).toBe((waits.at(-1) ?? 0) * 0.75);
+});
+
+it.each([
+  ['the host', problemOf('auth', 'No.')],
+  [
+    'a jump host of the system ssh',
+    sshFailure(
+      inventoryPeer(),
+      'ops@jump: Permission denied (publickey).\nkex_exchange_identification: Connection closed by remote host\nConnection closed by UNKNOWN port 65535\n',
+    ),
+  ],
+])('repeats a login that %s refuses only once in 10 minutes', async (_, why) => {
+  let tries = 0;
+  const logIn = async (): Promise<LoginResult> => {
+    tries += 1;
+    return { kind: 'problem', why };
+  };
+  const { connection, advance } = connect([], {}, { logIn });
+  for (let second = 0; second < 600; second += 2) {
+    await connection.open();
+    await advance(2000);
+  }
+  expect(tries).toBe(2);
 });
 
 it('opens again after it broke, and tells why it broke', async () => {

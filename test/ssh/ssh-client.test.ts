@@ -55,6 +55,13 @@ describe.skipIf(noSshd)('what sshd sends after a login', () => {
     expect(sent).toEqual(answers);
   });
 
+  it('leaves a request intact that is made while keys are exchanged', async () => {
+    const { open, rekey } = await loggedIn();
+    await open();
+    rekey();
+    await expect(open()).resolves.toBeDefined();
+  }, 5000);
+
   it.each(['keepalive@openssh.com', 'hostkeys-00@openssh.com'])(
     'is left to ssh2 if %s wants a reply',
     async (name) => {

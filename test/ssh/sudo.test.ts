@@ -29,13 +29,17 @@ beforeEach(() => {
 
 let fleet: ReturnType<typeof fleetOf>;
 afterEach(() => fleet.close());
-const connect = (answers: (string | null)[], port = server.port) => {
+const connect = (
+  answers: (string | null)[],
+  port = server.port,
+  sudo: 'prompt' | 'passwordless' = 'prompt',
+) => {
   const { questions, asked } = person(answers);
-  const peer = peerBehind(server, { sudo: 'prompt', port });
+  const peer = peerBehind(server, { sudo, port });
   fleet = fleetOf([peer], { questions });
   const copy = { ...readCommand('copies', 'cat'), privileged: true };
   const read = (input: string) => fleet.peer(peer.address).shell.read({ ...copy, input: new Secret(input) });
-  return { asked, read };
+  return { asked, read, questions };
 };
 const soon = (check: () => Promise<void>) => vi.waitFor(check, { timeout: 20_000, interval: 20 });
 
@@ -49,6 +53,15 @@ it('asks once, and gives the command its own input and nothing else', async () =
   writeFileSync(join(folder, 'free'), '');
   expect(await read('three')).toMatchObject({ code: 0, stdout: 'three' });
   expect(readFileSync(join(folder, 'seen'), 'utf8')).not.toMatch(/pass word|wrong/);
+});
+
+it('asks without "sudo": "prompt", too, once the person wants root', async () => {
+  const { asked, read, questions } = connect(['pass word'], server.port, 'passwordless');
+  expect([await read('one'), asked]).toMatchObject([{ code: 1 }, []]);
+  questions.allowSudo();
+  await read('one');
+  await questions.answered();
+  expect([await read('two'), asked]).toMatchObject([{ code: 0, stdout: 'two' }, ['Password for sudo']]);
 });
 
 it('asks nobody if sudo wants no password', async () => {

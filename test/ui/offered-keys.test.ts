@@ -40,6 +40,7 @@ const press = (shown: Shown, label: string): readonly string[] => {
       state: now,
       current: () => now,
       plan: note('plan'),
+      afterLogins: (read) => read(),
       setTicket: note('ticket'),
       cancelPlan: note('cancel'),
       withLock: note('lock'),

@@ -59,7 +59,7 @@ const REFUSALS = ['lease', 'record', 'busy', 'no-flock'] as const;
 /** Why the fence blocked a command. Null if it ran, or if the outcome didn't come from the fence. */
 export const heldBack = (outcome: Outcome): (typeof REFUSALS)[number] | null => {
   if (outcome.kind !== 'exited' || outcome.code !== FENCED) return null;
-  // A login shell may print a banner first.
-  const said = outcome.stdout.trimEnd().split('\n').at(-1);
-  return REFUSALS.find((why) => said === `${FENCE_WORD} ${why}`) ?? null;
+  // A login shell may print a banner first, even without a newline.
+  const said = outcome.stdout.trimEnd();
+  return REFUSALS.find((why) => said.endsWith(`${FENCE_WORD} ${why}`)) ?? null;
 };

@@ -1,8 +1,10 @@
 import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { allHosts } from '../../cluster/cluster-view.ts';
 import type { Millis } from '../../cluster/connection-problem.ts';
 import type { HostReading } from '../../cluster/host-state.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import type { Outcome } from '../../commands/command.ts';
+import { isRefusedLogin } from '../../commands/ssh-problems.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { boundedNotes, type LockStep } from '../../lock/record.ts';
 import type { LockReport } from '../../lock/report.ts';
@@ -207,13 +209,21 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
 
   let polledAt: Millis = Number.NEGATIVE_INFINITY;
 
-  const perform = (effect: RunEffect) => {
+  /** Polling at once also logs in at once. Only a person may repeat a refused login that soon. */
+  const pollUnlessRefused = (): void => {
+    const hosts = allHosts(session.snapshot().view);
+    const open = hosts.filter(({ poll }) => poll?.kind !== 'silent' || !isRefusedLogin(poll.why));
+    session.pollNow(open.length === hosts.length ? undefined : open.map(({ peer }) => peer.address));
+  };
+
+  const perform = (effect: RunEffect, isRetry = false) => {
     switch (effect.kind) {
       case 'inspect':
         readHosts(effect.hosts, effect.renews);
         if (effect.renews && clock.now() - polledAt < renewalInterval) return;
         polledAt = clock.now();
-        session.pollNow();
+        if (isRetry) session.pollNow();
+        else pollUnlessRefused();
         return;
       case 'record': {
         const { step } = effect;
@@ -245,7 +255,7 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
   const dispatch = oneByOne((event: RunEvent) => {
     const [after, effects] = transition(run, event, clock.now());
     run = after;
-    for (const effect of effects) perform(effect);
+    for (const effect of effects) perform(effect, event.kind === 'retry');
   }, publish);
 
   const stopView = session.subscribe(() => {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { HostReading } from '../../../source/cluster/host-state.ts';
+import { type HostReading, type HostState, newHostState } from '../../../source/cluster/host-state.ts';
 import type { PeerId } from '../../../source/cluster/inventory.ts';
+import { problemOf } from '../../../source/commands/ssh-problems.ts';
 import { unitStop } from '../../../source/commands/unit.ts';
 import type { LockStep } from '../../../source/lock/record.ts';
 import { block } from '../../../source/maintenance/checks/check.ts';
@@ -39,12 +40,14 @@ const stop = step({
 const open = ({
   steps,
   proven = true,
+  hosts = [],
 }: {
   readonly steps?: readonly Step[];
   readonly proven?: boolean;
+  readonly hosts?: readonly HostState[];
 } = {}) => {
   const { clock, advance } = fakeClock(100_000);
-  const session = sampleSession(modelOf([]));
+  const session = sampleSession(modelOf(hosts));
   let checks = 0;
   const announced: LockStep[] = [];
   const left: string[] = [];
@@ -128,7 +131,17 @@ const open = ({
     maintenance.send({ kind: 'confirmed', confirmationId: phase.confirmationId });
   };
   const counts = () => ({ readings: readings.length, polls: session.asked.length });
-  return { maintenance, pass, endReadings, confirm, counts, announced, left, checks: () => checks };
+  return {
+    maintenance,
+    pass,
+    endReadings,
+    confirm,
+    counts,
+    announced,
+    left,
+    asked: session.asked,
+    checks: () => checks,
+  };
 };
 
 describe('readings of the hosts', () => {
@@ -203,4 +216,13 @@ it('takes back that a command may have run, once it knows that it was not sent',
   confirm();
   await pass(3_000);
   expect(announced.map(({ sent }) => sent)).toEqual(['nothing', 'this', 'earlier']);
+});
+
+it('repeats a refused login only if a person asks for that', () => {
+  const poll = { kind: 'silent', at: 0, why: problemOf('auth', 'No.') } as const;
+  const { maintenance, asked } = open({
+    hosts: [newHostState(peer('h1')), { ...newHostState(peer('h2')), poll }],
+  });
+  maintenance.send({ kind: 'retry' });
+  expect(asked).toEqual([`look ${host('h1')}`, 'look all']);
 });

@@ -1,0 +1,37 @@
+import { allHosts } from '../cluster/cluster-view.ts';
+import type { HostState } from '../cluster/host-state.ts';
+import type { Session } from './model.ts';
+import { until } from './news.ts';
+
+/** Whether what is known of a host is still from before its login question was answered. */
+const isBeforeLogin = ({ poll, reading }: HostState): boolean =>
+  poll?.kind === 'silent' && poll.why.layer === 'ssh'
+    ? poll.why.waitsFor === 'person'
+    : reading?.kind === 'none' && reading.why.waitsFor === 'person';
+
+/** Waits until the hosts that asked a question were read again, or have failed for good. */
+const untilLoggedIn = async (session: Session): Promise<void> => {
+  const isDone = () => !allHosts(session.snapshot().view).some(isBeforeLogin) || null;
+  if (isDone()) return;
+  const end = session.pollFast();
+  await until(session, isDone);
+  end();
+};
+
+/**
+ * Runs `read` when no login waits for a person, and again if it raised new questions itself: its result then lacks those
+ * hosts. `answered` is that of `Questions`.
+ */
+export const afterLogins = async <T>(
+  session: Session,
+  answered: () => Promise<number>,
+  read: () => Promise<T>,
+): Promise<T> => {
+  while (true) {
+    const before = await answered();
+    await untilLoggedIn(session);
+    const result = read();
+    await result.catch(() => {});
+    if ((await answered()) === before) return result;
+  }
+};

@@ -1,0 +1,32 @@
+import { rmSync } from 'node:fs';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { Secret } from '../../source/text/secret.ts';
+import { fleetOf, hello, peerBehind, readCommand } from '../support/fleet.ts';
+import { noSshd, startSshd } from '../support/sshd.ts';
+
+describe.skipIf(noSshd)('a connection on which sshd renews the keys', () => {
+  it.each([
+    ['while commands start and send data', () => {}],
+    ['after known_hosts was removed', rmSync],
+  ])('stays open %s', async (_, meanwhile) => {
+    const sshd = await startSshd(['RekeyLimit 16K']);
+    const peer = peerBehind(sshd);
+    const fleet = fleetOf([peer]);
+    onTestFinished(async () => {
+      await fleet.close();
+      await sshd.stop();
+    });
+    const { shell } = fleet.peer(peer.address);
+    await shell.read(hello);
+    meanwhile(sshd.knownHosts);
+    const text = 'x'.repeat(20_000);
+    const copy = readCommand('copies', 'cat', { input: new Secret(text) });
+    const copyOften = async () => {
+      for (let round = 0; round < 10; round++) {
+        const outcome = await shell.read(copy);
+        expect('why' in outcome ? outcome.why.text : outcome.stdout === text).toBe(true);
+      }
+    };
+    await Promise.all([copyOften(), copyOften(), copyOften()]);
+  });
+});
