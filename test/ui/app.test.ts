@@ -65,6 +65,16 @@ describe('the terminal', () => {
     }),
   );
 
+  it('is repaired when the program continues after a stop from outside', () =>
+    withScreen({}, async (screen) => {
+      screen.disturb(`${esc}[2J[1]+ Stopped`);
+      screen.input.raw = false;
+      await screen.sees('Stopped');
+      process.emit('SIGCONT');
+      await screen.until((text) => text.startsWith(' prod ') && !text.includes('Stopped'), 'the grid');
+      expect(screen.input.raw).toBe(true);
+    }));
+
   it('takes keys again after a paste that never ended', () =>
     withScreen({}, async (screen) => {
       for (const keys of [`${esc}[200~half`, '\f', 'm']) await screen.press(keys);
