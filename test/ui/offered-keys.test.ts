@@ -40,6 +40,7 @@ const press = (shown: Shown, label: string): readonly string[] => {
       state: now,
       current: () => now,
       plan: note('plan'),
+      afterLogins: (read) => read(),
       setTicket: note('ticket'),
       cancelPlan: note('cancel'),
       withLock: note('lock'),
@@ -58,6 +59,7 @@ const press = (shown: Shown, label: string): readonly string[] => {
     save: () => String(did.push('save')),
     shell: note('shell'),
     suspend: note('suspend'),
+    redraw: note('redraw'),
     quit: note('quit'),
   });
   return did;
