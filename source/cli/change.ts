@@ -5,7 +5,7 @@ import { UsageProblem } from '../text/problem.ts';
 import { names } from '../text/words.ts';
 import { clusterFor, hidesCommand, refuseReadOnly, theCluster } from './choose-cluster.ts';
 import { openCluster } from './console.ts';
-import { findTarget } from './find-host.ts';
+import { findTarget, findTargetForConsole } from './find-host.ts';
 import {
   type CommandLine,
   type CommonOptions,
@@ -102,7 +102,8 @@ const change = async (options: Typed & CommonOptions & { readonly reason: string
     isWatch || isChoice ? { kind: verb, host: hosts[0] ?? null } : changeFrom(options, cluster.inventory);
   if (!isWatch) refuseReadOnly(cluster);
   if (wish) await checkWish(wish, cluster.inventory);
-  const target = host === null ? null : await findTarget(kind, host, cluster.inventory);
+  const target =
+    host === null ? null : await (isWatch ? findTarget : findTargetForConsole)(kind, host, cluster.inventory);
   const { openConsole } = await import('./open-console.tsx');
   return openConsole(cluster, terminal, {
     opening: isWatch

@@ -95,7 +95,7 @@ const onServer = async (
 ): Promise<void> => {
   const sshd = await server;
   try {
-    writeFileSync(join(sshd.folder, 'home/.bashrc'), 'echo "Welcome to $HOSTNAME!"; echo "no tty" >&2\n');
+    writeFileSync(join(sshd.folder, 'home/.bashrc'), 'printf "Welcome to $HOSTNAME!"; echo "no tty" >&2\n');
     const peer = peerBehind(sshd, {
       stateDir: folderIn(sshd, 'state'),
       runtimeDir: folderIn(sshd, 'run'),

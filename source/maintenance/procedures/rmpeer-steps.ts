@@ -103,7 +103,7 @@ export const rmpeerStep = ({ run, id, others }: Removal, notes: Notes): Step => 
       unchanged: rmpeerNotRun,
       // The weave script prints this with exit code 0.
       didNothing: (stdout) =>
-        /^0+ IPs taken over from /m.test(stdout) && notedSize({ notes }) > 0
+        /(?<!\d)0+ IPs taken over from /m.test(stdout) && notedSize({ notes }) > 0
           ? `${on} took over no addresses, and ${id} owned ${notedSize({ notes })}. Check again.`
           : null,
     },
