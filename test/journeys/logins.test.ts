@@ -38,6 +38,7 @@ const answerForAll = async (screen: Screen): Promise<void> => {
 it.each([
   ['upgrade --back', 'a login', passwordForLogin, /There is no upgrade to roll back/],
   ['restart --all', 'a login', passwordForLogin, /y start/],
+  ['restart h2', 'a login', passwordForLogin, /y start/],
   ['restart --all', 'sudo', passwordForSudo, /y start/],
 ])('%s goes on after the password for %s', async (command, _, wantPassword, end) => {
   const demo = await startDemo({ scenario: 'healthy', seed: 1, interval: 500, user: 'ops' });
