@@ -19,6 +19,8 @@ const HARMLESS =
   /^(?:WEAVE_(?:MTU|NO_[A-Z_]+|DEBUG)|CHECKPOINT_DISABLE|CONN_LIMIT|DOCKER_API_VERSION)=[\w.]*$/;
 
 const USUAL_FILE = '/etc/sysconfig/weave';
+/** A path that can't be one of the other files and folders of a simulated host. */
+const OWN_FILE = /^(?=.*weave)\/etc(?!\/systemd|\/machine-id)(?:\/\w[\w.-]{0,99}){1,4}$/;
 const SCRIPT = '/usr/local/bin/weave';
 
 export type StartupBlueprint = {
@@ -110,7 +112,7 @@ const unitText = (facts: HostFacts, path: string, { serial, variant, range }: Nu
 
 export const startupBlueprint = (facts: HostFacts, numbers: Numbers): StartupBlueprint => {
   const { unit, setup, file } = facts;
-  const environmentPath = /^\/etc(?:\/\w[\w.-]*)+$/.exec(shownPath(file.name))?.[0] ?? USUAL_FILE;
+  const environmentPath = OWN_FILE.exec(shownPath(file.name))?.[0] ?? USUAL_FILE;
   const text = environmentText(facts, numbers);
   return {
     unitName: /^\w[\w.-]*\.service$/.exec(setup?.unit ?? '')?.[0] ?? noStartup.unitName,

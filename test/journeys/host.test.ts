@@ -180,3 +180,25 @@ it('only asks about the unknown host key of a host to add', async () => {
     screen.kill();
   }
 });
+
+it('opens the plan for a new host after it has found the peers by one of them', async () => {
+  const screen = openScreen(['add', `${spare?.address}`, '--peers', 'web1'], { columns: 120, rows: 30 }, env);
+  try {
+    expect(await screen.until(/Add h4/)).toContain('3 of 3 peers linked');
+  } finally {
+    screen.kill();
+  }
+});
+
+it('opens a cluster that is named like the command adopt', async () => {
+  const config = join(folder.path, 'adopt.json');
+  const hosts = addresses.map((address) => ({ address }));
+  writeFileSync(config, JSON.stringify({ schema: 1, clusters: { adopt: { hosts } } }));
+  const screen = openScreen(['adopt', '--config', config], { columns: 120, rows: 30 }, env);
+  try {
+    const seen = await screen.until((text) => addresses.every((one) => /ready/.test(row(text, one))));
+    expect(seen).not.toContain('Adopt the cluster');
+  } finally {
+    screen.kill();
+  }
+});

@@ -31,6 +31,7 @@ const copyOf = async (snapshot: Snapshot) => {
 
 it.each([
   'drift',
+  'not-uniform',
   'partition',
   'stopped-peer',
   'seeded-apart',

@@ -56,7 +56,7 @@ export const weaveUnitName = (files: HostFiles): string =>
 export const unitValue = (unit: Unit | null, key: string): string | null =>
   unit?.directives.findLast((one) => one.key === key)?.value ?? null;
 
-/** `$NAME` becomes one word for each word of its value. The weave script does the same to `${NAME}`. */
+/** `$NAME` becomes one word for each word of its value. The weave script does the same to `${NAME}`. `$(…)` prints nothing. */
 const expanded = (
   words: readonly Word[],
   variables: ReadonlyMap<string, string>,
@@ -64,6 +64,7 @@ const expanded = (
 ): readonly string[] =>
   words.flatMap(({ text }, at) => {
     const filled = text
+      .replace(/\$\(.*/, '')
       .replace(/\$\{?(\w+)\}?/g, (_, name: string) => variables.get(name) ?? '')
       .replace('%H', hostname);
     const isPassword = words[at - 1]?.text === '--password' && !/^\$\w/.test(text);
