@@ -76,6 +76,7 @@ export const obstacleIn = (text: string, variable = 'PEERS'): string | null => {
   // After an open quote, a new line would be part of the value.
   const last = parseEnvironmentFile(`${text.replace(/\n$/, '')}\nLAST=1\n`).entries.at(-1);
   if (lists.length === 0 && last?.name !== 'LAST') return 'ends inside a quotation or after a \\';
+  if (lists[0]?.value.includes('#')) return `has a comment in the value of ${variable}`;
   if (hasSpecialWord(listValue(text, variable))) return `has quotes or special characters in ${variable}`;
   return hasUnknownOption(lists[0]?.value ?? '')
     ? `has an option in ${variable} that may carry a password`

@@ -51,9 +51,9 @@ const maxLine = 2_000;
 
 const visible = (text: string): string => clean(text.replaceAll('\t', ' '), maxLine);
 
-const isWhole = ({ text, shown }: FilePart): boolean =>
-  text === shown &&
-  text.split('\n').every((line) => visible(line).trim() === line.replaceAll('\t', ' ').trim());
+const isWhole = ({ text, shown, isProse = false }: FilePart): boolean =>
+  (isProse || text === shown) &&
+  shown.split('\n').every((line) => visible(line).trim() === line.replaceAll('\t', ' ').trim());
 
 /** Variables that make any program run other code. */
 const LOADER = /(?:^|[\s"'=])(?:LD_[A-Z_]+|PATH|ENV|BASH_ENV)\s*=/;

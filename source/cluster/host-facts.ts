@@ -45,9 +45,9 @@ export type ContainerFacts = {
   readonly restartPolicy: string | null;
 };
 
-/** Why systemd may not see a variable that people see. `not-utf-8` loses the whole file, and names no variable. */
+/** Why systemd may not see a variable as people see it. `not-utf-8` loses the whole file, and names no variable. */
 export type FileFlaw = {
-  readonly kind: 'byte-order-mark' | 'continued-comment' | 'not-utf-8';
+  readonly kind: 'byte-order-mark' | 'continued-comment' | 'trailing-comment' | 'not-utf-8';
   readonly line: number;
   readonly variable: string;
 };

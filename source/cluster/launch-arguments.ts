@@ -75,11 +75,3 @@ export const mayHoldPassword = (list: string): boolean => list.split(/[ \t\r\n"'
 /** The word after an option that weave doesn't have may be its value, or a peer. */
 export const hasUnknownOption = (list: string): boolean =>
   optionsIn(list).some(({ option }) => option !== 'password' && isUnknown(`--${option}`));
-
-/** The arguments with `blank` in place of the password. */
-export const withoutPassword = (list: string, blank: string): string =>
-  launchArguments(list)
-    .map(({ option, value, written }) =>
-      option === 'password' && value !== '' ? `--password ${blank}` : written,
-    )
-    .join(' ');

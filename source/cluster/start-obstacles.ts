@@ -1,6 +1,7 @@
 import { names } from '../text/words.ts';
 import { overlaps } from './address.ts';
 import type { FileFlaw, HostFacts } from './host-facts.ts';
+import { withoutAliases } from './redaction.ts';
 import type { PeerId } from './inventory.ts';
 import { groupsBy } from './majority.ts';
 import { isBefore, isVersion, NEWER_API_SINCE } from './release.ts';
@@ -119,6 +120,10 @@ const FLAWS: Readonly<Record<FileFlaw['kind'], readonly [what: string, remedy: s
     `is a comment that ends with \\, so systemd before ${COMMENTS_END_SINCE} skips the next line`,
     'Remove the \\ there.',
   ],
+  'trailing-comment': [
+    'ends with a comment, which systemd takes as part of the value',
+    'Put the comment on a line of its own.',
+  ],
   'not-utf-8': ['is not UTF-8, so systemd drops the whole file', 'Save it as UTF-8.'],
 };
 
@@ -130,7 +135,7 @@ export const fileObstacle = (facts: HostFacts): Obstacle | null => {
       .map((flaw) => ({
         ...flaw,
         path: file.path,
-        lost: flaw.variable || (file === facts.file ? list : 'its settings'),
+        lost: withoutAliases(flaw.variable) || (file === facts.file ? list : 'its settings'),
       })),
   );
   const keepsApart = ({ lost }: { readonly lost: string }) =>
@@ -138,6 +143,11 @@ export const fileObstacle = (facts: HostFacts): Obstacle | null => {
   const flaw = flaws.find(keepsApart) ?? flaws[0];
   if (flaw === undefined) return null;
   const [what, remedy] = FLAWS[flaw.kind];
+  if (flaw.kind === 'trailing-comment')
+    return (flaw.lost === list ? fatal : doubt)(
+      (on) => `Line ${flaw.line} of ${flaw.path} on ${on} ${what} of ${flaw.lost}.`,
+      flaw.lost === 'WEAVE_PASSWORD' ? `${remedy} That changes the password, so do it on all hosts.` : remedy,
+    );
   const result = flaw.lost === list ? ', as a cluster of its own' : '';
   return (keepsApart(flaw) ? fatal : doubt)(
     (on) =>

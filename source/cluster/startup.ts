@@ -1,8 +1,8 @@
 import type { FileState, HostFacts } from './host-facts.ts';
 import { mayHoldPassword, parseArguments, peersIn, splitArguments } from './launch-arguments.ts';
 import { memoize } from './memoize.ts';
-import { SECRET_TEXT } from './readable-variables.ts';
-import { BLANK, type PassedVariables } from './redaction.ts';
+import { SECRET_NAME } from './readable-variables.ts';
+import { BLANK, namesUsedIn, type PassedVariables } from './redaction.ts';
 import { launchOfContainer } from './running-launch.ts';
 import {
   commandsIn,
@@ -296,10 +296,11 @@ export const variable = (facts: HostFacts, name: string): string | null =>
 
 /** The variables whose values may be shown because of the way in which the unit passes them to weave. */
 export const passedVariables = (facts: HostFacts): PassedVariables => {
-  const { holders, options } = startupOf(facts);
+  const { holders, options, directives } = startupOf(facts);
   const isHarmless = (name: string) =>
-    name === facts.file.variable || !new RegExp(`${SECRET_TEXT}|key|pw`, 'i').test(name);
+    name === facts.file.variable || !new RegExp(SECRET_NAME, 'i').test(name);
   return {
+    names: namesUsedIn(directives),
     holders: [DEFAULT_VARIABLE, facts.file.variable, ...holders].filter(isHarmless),
     values: options.flatMap(({ option, valueFrom }) =>
       valueFrom && !mayHoldPassword(`--${option}`) ? valueFrom : [],

@@ -1,4 +1,3 @@
-import { SECRET_TEXT, SHOWN_VARIABLE } from '../cluster/readable-variables.ts';
 import { awkProgram } from './launch-arguments-script.ts';
 
 /** A character of more than one byte in UTF-8, for awk. */
@@ -11,26 +10,36 @@ const WIDE_CHARACTER =
 /**
  * awk program that parses an environment file like systemd (`src/basic/env-file.c`) and removes everything that may be secret:
  * - the text of comments and of lines that can't be parsed,
- * - the values of variables, except those in `SHOWN_VARIABLE` and in `values`,
- * - in PEERS and the variables in `lists`: the values of launch options, except those in `SHOWN_OPTION`.
+ * - the names of variables, except common ones and those in `used`,
+ * - their values, except the plain ones of `SHOWN_VARIABLE` and `values`,
+ * - in PEERS and the variables in `lists`: all but peers and harmless options.
+ *
+ * A comment after a value is a flaw. What is shown is the value without it; a digest is of what systemd passes on.
  *
  * Prints `peers LIST`, then `secret NAME VALUE` for each removed value, `flaw KIND LINE NAME` for each `FileFlaw`, then the
  * remaining text as fields. The host itself replaces the secrets by digests. Runs on mawk, gawk and busybox awk.
  */
 const CUT_ENVIRONMENT = String.raw`
-function flush(  name, bytes) {
-  name = toupper(key); sub(/[ \t]+$/, "", name); sub(/[ \t]+$/, "", value)
+function among(all, name) { return index(all " ", " " name " ") }
+function flush(  name, bytes, removed, sign) {
+  sub(/[ \t]+$/, "", key); sub(/[ \t]+$/, "", value)
   bytes = key "=" value; gsub("${WIDE_CHARACTER}", "", bytes)
   if (bytes ~ "[\200-\377]") print "flaw not-utf-8 " began
-  if (name ~ /^[A-Z_][A-Z0-9_]*$/) lost[name] = hidden
-  if (is_list(name, value, index(lists " ", " " name " "))) { value = listed(value); peers[name] = value; raw = "\"" value "\"" }
-  else if ((name !~ /${SHOWN_VARIABLE}/ && !index(values " ", " " name " ")) || tolower(value) ~ /${SECRET_TEXT}/) {
-    if (value != "") raw = "(removed)"
-    gsub(/\n/, "\\n", value)
-    if (name ~ /^[A-Z_][A-Z0-9_]*$/) { if (!(name in secret)) names[++count] = name; secret[name] = value }
+  name = toupper(key)
+  if (!common_name(key) && (name ~ /[ \t]/ || !among(used, name))) name = key = name_alias(key)
+  if (!commented) meant = value
+  sub(/[ \t]+$/, "", meant)
+  if (is_list(name, meant, among(lists, name))) { sign = "\""; raw = peers[name] = listed(meant); removed = unlisted; commented = commented || has_comment }
+  else if (value == "" || value_fits(name, meant, among(values, name))) { raw = meant; sign = raw ~ /^[A-Za-z0-9_.,:\/-]*$/ ? "" : "\047" }
+  else { raw = "(removed)"; removed = value }
+  if (name ~ /^[A-Z_][A-Z0-9_]*$/) {
+    lost[name] = hidden; remarks[name] = commented ? began : 0
+    gsub(/\n/, "\\n", removed)
+    if (!(name in secret)) names[++count] = name
+    secret[name] = removed
   }
-  shown = shown key "=" raw "\n"
-  key = value = raw = ""
+  shown = shown key "=" sign raw sign "\n"
+  key = value = raw = commented = ""
 }
 { text = text $0 "\n" }
 END {
@@ -53,6 +62,7 @@ END {
       if (newline) { shown = shown c; state = "prekey" }
     } else if (newline && (state == "prevalue" || state == "value")) { flush(); state = "prekey" }
     else {
+      if (c == "#" && !commented && raw ~ /[ \t]$/ && (state == "prevalue" || state == "value")) { commented = 1; meant = value }
       raw = raw c
       if (state == "prevalue") {
         if (c == "\047") state = "single"; else if (c == "\"") state = "double"
@@ -72,7 +82,8 @@ END {
   else if (state != "prekey" && state != "comment") flush()
   for (variable in peers) print "peers " peers[variable]
   for (variable in lost) if (lost[variable] != "") print "flaw " lost[variable] " " variable
-  for (i = 1; i <= count; i++) print "secret " names[i] " " secret[names[i]]
+  for (variable in remarks) if (remarks[variable]) print "flaw trailing-comment " remarks[variable] " " variable
+  for (i = 1; i <= count; i++) if (secret[names[i]] != "") print "secret " names[i] " " secret[names[i]]
   sub(/\n+$/, "", shown)
   n = split(shown, line, "\n")
   for (i = 1; i <= (n ? n : 1); i++) print "= environment " line[i]
@@ -140,7 +151,7 @@ environment() {
   open_file environment "$1" || return
   case $nl$show in *"=$1 ("* | *'*'*) own_settings=$own_settings\${content%.}$nl ;; *) [ -n "$find_file" ] || own_settings=$own_settings\${content%.}$nl ;; esac
   has awk && [ -n "$content" ] && [ \${#content} -le 65537 ] &&
-    content=$(printf %s "\${content%.}" | awk -v lists="$lists" -v values="$values" ${awkProgram(CUT_ENVIRONMENT)}) ||
+    content=$(printf %s "\${content%.}" | awk -v lists="$lists" -v values="$values" -v used="$used_names" ${awkProgram(CUT_ENVIRONMENT)}) ||
     { no environment unreadable; return; }
   IFS=$nl
   for line in $content; do

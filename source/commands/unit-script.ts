@@ -1,13 +1,20 @@
-import { SECRET_TEXT, SHOWN_VARIABLE } from '../cluster/readable-variables.ts';
+import {
+  ADDRESS_WORD,
+  EXPOSED_WORD,
+  PATH_WORD,
+  PROGRAM_WORD,
+  UNIT_NAME,
+} from '../cluster/readable-variables.ts';
 import { awkProgram } from './launch-arguments-script.ts';
 
 /**
- * awk program that reduces a unit to the directives that say how weave starts, without anything that may be secret.
+ * awk program that reduces a unit to the directives that say how weave starts, and these to the words that are known to be harmless.
  * Its input is the unit and its drop-ins, each after a line `=> PATH`, and scripts that the unit runs, each after `=! PATH`.
  *
  * Prints the fields `unit-source` and `unit-line`, and for the shell:
  * - `launches SCRIPT`, and `program PATH` for each other program that the unit runs,
  * - `list NAME` and `value NAME` for variables that hold arguments of weave, or the value of a harmless option,
+ *   and `name NAME` for all that `weave launch` and `weave expose` use,
  * - `peers WORDS`, `secret NAME VALUE`, and `rest TEXT`: all that is not printed, for a digest.
  *
  * `unit-directives.ts` splits the lines in the same way. A line of a script has the key `Script`. `ScriptSets` is a line of a
@@ -33,8 +40,8 @@ function split_words(text, out, shell,  n, at, ch, quoted, depth, word, begun) {
   return n
 }
 function is_variable(word) { return word ~ /^[$][{]?[A-Za-z_][A-Za-z0-9_]*[}]?$/ }
-function is_path(word) { return word ~ /^\/(etc|usr|opt|bin|sbin|var|run|srv|home|root|lib|snap)\/[A-Za-z0-9_.\/@%+-]*$/ }
-function is_weave(word) { return tolower(word) ~ /weave[^\/]*$/ && word !~ /=/ }
+function is_path(word) { return word ~ /${PATH_WORD}/ }
+function is_weave(word) { return tolower(word) ~ /weave[^\/]*$/ && word ~ /^[-@:+!]*[A-Za-z0-9_.\/$%{}+-]+$/ }
 function quoted_word(word) { gsub(/["\047\\]/, "", word); return word == "" || word ~ /[ \t]/ ? "\"" word "\"" : word }
 function hidden(word,  n, part) {
   rest = rest " " word
@@ -46,35 +53,52 @@ function hidden(word,  n, part) {
 function uses(word, kind,  name) {
   while (match(word, /[$][{]?[A-Za-z_][A-Za-z0-9_]*/)) {
     name = substr(word, RSTART + 1, RLENGTH - 1); sub(/[{]/, "", name)
-    if (!(name in used)) print kind " " toupper(name)
-    used[name] = kind; word = substr(word, RSTART + RLENGTH)
+    if (!(name in named)) { named[name]; print "name " toupper(name) }
+    if (kind != "" && !(name in used)) print kind " " toupper(name)
+    if (kind != "") used[name] = kind
+    word = substr(word, RSTART + RLENGTH)
   }
 }
-function shown_argument(word, kind) {
-  if (word ~ /[$][(]|:\/\/[^ ]*@/) return hidden(word)
+function shown_argument(word, kind, harmless) {
+  if (!harmless || word ~ /[$][(]/) return hidden(word)
   uses(word, kind)
   return word
 }
-function secret_argument(option, word) {
-  if (word == "" || is_variable(word)) return word
+function option_value(option, word) {
+  if (!odd(option)) return shown_argument(word, "value", fits(option, word))
+  if (word == "" || is_variable(word)) { uses(word, ""); return word }
   if (option !~ /^--?password$/ || word ~ /[$][(]/) return hidden(word)
   print "secret --password " word
   return "(removed)"
 }
+function option_name(name) { return shown_option(name) == name ? name : "--" hidden(name) }
 function assignment(word,  name, value) {
   name = word; sub(/=.*/, "", name); value = substr(word, length(name) + 2)
-  if (name !~ /^[A-Za-z_][A-Za-z0-9_]*$/) return hidden(word)
-  if (is_list(toupper(name), value, used[name] == "list")) { value = listed(value); print "peers " value }
-  else if (value != "" && ((name !~ /${SHOWN_VARIABLE}/ && used[name] != "value") || tolower(value) ~ /${SECRET_TEXT}/)) {
+  if (name !~ /^[A-Za-z_][A-Za-z0-9_]*$/ || name == word) return hidden(word)
+  if (!common_name(name) && !(name in named)) name = name_alias(name)
+  if (is_list(toupper(name), value, name in used && used[name] == "list")) {
+    value = listed(value); print "peers " value
+    if (unlisted != "") print "secret " toupper(name) " " unlisted
+  } else if (value != "" && !value_fits(name, value, name in used && used[name] == "value")) {
     print "secret " toupper(name) " " value
     value = "(removed)"
   }
   return name "=" value
 }
+function plain_directive(key, text,  word, n, at, out, one) {
+  n = split(text, word, /[ \t]+/)
+  for (at = 1; at <= n; at++) {
+    one = word[at]
+    if (key == "EnvironmentFile" ? at > 1 || one !~ /^-?[\/%][A-Za-z0-9_.\/%*?@+-]*$/ : key == "Type" || key == "RemainAfterExit" ? tolower(one) !~ /^(simple|exec|forking|oneshot|dbus|notify|idle|yes|no|true|false|on|off|0|1)$/ : one !~ /${UNIT_NAME}/) one = hidden(one)
+    out = out (at > 1 ? " " : "") one
+  }
+  return out
+}
 function commands(text, shell,  word, n, at, first, verb, option, name, out, one, inner) {
   n = split_words(text, word, shell)
-  if (!shell && n >= 3 && word[1] ~ /(^|[\/-])(ba|da|a)?sh$/ && word[2] ~ /^-[a-z]*c[a-z]*$/) {
+  if (!shell && n >= 3 && word[1] ~ /(^|[\/-])(ba|da|a)?sh$/ && word[1] ~ /${PROGRAM_WORD}/ && word[2] ~ /^-[a-z]*c[a-z]*$/) {
     inner = word[3]; gsub(/[$][$]/, "$", inner)
+    for (at = 4; at <= n; at++) hidden(word[at])
     return word[1] " -c \047" commands(inner, 1) "\047"
   }
   first = 1
@@ -82,30 +106,33 @@ function commands(text, shell,  word, n, at, first, verb, option, name, out, one
     one = word[at]
     if (one == ";") { first = 1; verb = option = "" }
     else if (shell && one ~ /^[0-9]*[<>]/) { if (one ~ /[<>]$/) at++; continue }
-    else if (option != "") {
-      one = verb == "launch" && !odd(option) ? shown_argument(one, "value") : secret_argument(verb == "launch" ? option : "", one)
+    else if (verb == "comment" || one ~ /^#/) { verb = "comment"; hidden(one); continue }
+    else if (option != "" && !takes_value(option) && one ~ /${ADDRESS_WORD}/) option = ""
+    else if (option != "" && (one !~ /^-./ || option ~ /^--?password$/)) {
+      one = verb == "launch" ? option_value(option, one) : hidden(one)
       option = ""
-    } else if (verb == "launch") {
-      name = one; sub(/=.*/, "", name)
-      if (one !~ /^-/) { one = shown_argument(one, "list"); peers = peers " " one }
-      else if (name != one) {
-        one = substr(one, length(name) + 2)
-        one = name "=" (odd(name) ? secret_argument(name, one) : shown_argument(one, "value"))
-      } else if (is_bundle(one)) one = substr(one, 1, 2) hidden(one)
-      else if (odd(one) || takes_value(one)) option = one
+    } else if (option != "" && odd(option) && odd(one)) { option = one ~ /=/ ? "" : "-?"; one = (takes_value(word[at - 1]) ? "" : "--") hidden(one) }
+    else if (verb == "launch") {
+      name = one; sub(/=.*/, "", name); option = ""
+      if (one !~ /^-/) {
+        if (!is_peer(one) && one !~ /[=@].|[$][(]/) option = "-?"
+        one = shown_argument(one, "list", is_peer(one)); peers = peers " " one
+      } else if (name != one) one = option_name(name) "=" option_value(name, substr(one, length(name) + 2))
+      else { if (odd(one) || takes_value(one)) option = one; one = option_name(one) }
     } else if (verb == "" && at > 1 && is_weave(word[at - 1]) && one ~ /^(launch|stop|reset|expose|hide)$/) {
       verb = one; relevant = 1
+      option = ""
       if (verb == "launch") { name = word[at - 1]; sub(/^[-@:+!]+/, "", name); print "launches " name; launched = 1 }
-    } else if (verb == "expose" && one != "-h") one = shown_argument(one, "value")
+    } else if (verb == "expose") one = shown_argument(one, "value", one ~ /${EXPOSED_WORD}/ || (word[at - 1] == "-h" && is_peer(one)))
     else if (first && one ~ /^[A-Za-z_][A-Za-z0-9_]*=/) one = assignment(one)
-    else if ((first && one ~ /^[-@:+!]*[A-Za-z0-9_.\/$%{}-]+$/) || is_path(one)) {
+    else if ((first && (one ~ /${PROGRAM_WORD}/ || (is_weave(one) && word[at + 1] ~ /^(launch|stop|reset|expose|hide)$/))) || is_path(one)) {
       name = one; sub(/^[-@:+!]+/, "", name)
       if (name ~ /^\// && name !~ /\/(docker|weave|env)$/) programs = programs "program " name "\n"
       first = name ~ /^(exec|then|do|(.*\/)?env)$/
     } else if (one ~ /^(attach|logs|wait|stop|kill|rm|weave|docker|--force|-[fh])$/) relevant = relevant || word[at - 1] ~ /docker$/
-    else if (!is_variable(one) && one !~ /^[0-9]+[.][0-9]+[.][0-9]+[.][0-9]+([\/:][0-9]+)?$/) {
-      if (tolower(one) ~ /^-[^=]*(${SECRET_TEXT}|key|pw)[^=]*$/) option = one
-      one = hidden(one)
+    else if (one !~ /${ADDRESS_WORD}/) {
+      name = one; gsub(/[$}{]/, "", name); first = 0
+      if (!is_variable(one) || !(common_name(name) || name in named)) one = hidden(one)
     }
     out = out (out == "" ? "" : " ") quoted_word(one)
   }
@@ -144,7 +171,7 @@ END {
   }
   for (at = 1; at <= count; at++) {
     if (keys[at] == "ScriptSets" && !sets_argument(values[at])) continue
-    value = keys[at] == "ScriptSets" ? "" : keys[at] == "Environment" ? environment(values[at]) : at in shown ? shown[at] : values[at]
+    value = keys[at] == "ScriptSets" ? "" : keys[at] == "Environment" ? environment(values[at]) : at in shown ? shown[at] : plain_directive(keys[at], values[at])
     if (sources[at] != told) print "= unit-source " (told = sources[at])
     print "= unit-line " rows[at] " " keys[at] "=" value
   }
@@ -165,7 +192,8 @@ const PROPERTIES =
  *   While the expected unit launches weave and is in use, only a change searches.
  * - `$base` is the folder in which a simulated host keeps its files. It is empty on real hosts.
  */
-export const UNIT = `read_unit() {
+export const UNIT = `used_names=
+read_unit() {
   unit=$1 fragment= dropins= reload= cut= text= launches= rank=0
   show=$($limit systemctl show "$unit" -p ${PROPERTIES})
   shown=$?
@@ -250,6 +278,7 @@ units() {
     case $line in
     '= '*) printf '%s\\n' "$line" ;;
     'list '*) lists="$lists \${line#* }" ;;
+    'name '*) used_names="$used_names \${line#* }" ;;
     'value '*) values="$values \${line#* }" ;;
     'peers '*) peers="$peers \${line#* }" ;;
     'secret '*) hide_value unit-secret "\${line#* }" ;;

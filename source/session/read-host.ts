@@ -44,7 +44,7 @@ export const readHost = async (
     return { kind: 'facts', at, facts: read.facts, skew };
   }
   if (read.began) return problem('protocol', `${read.why}.`);
-  const output = read.excerpt || withoutSecrets(clean(outcome.stderr.slice(0, 400), 200)) || 'nothing';
+  const output = withoutSecrets(read.excerpt || clean(outcome.stderr.slice(0, 400), 200)) || 'nothing';
   const reason = meaningOf(outcome.stderr) ?? `exit code ${outcome.code}; it said: ${output}`;
   return problem('no-shell', `this account can't run commands (${reason}), so the host can't be read.`);
 };
@@ -74,7 +74,7 @@ export const readHostLog = async (
 ): Promise<LogLines> => {
   const outcome = await shell.read(readLogCommand(peer, lines), { maxBytes: LOG_BYTES });
   if (succeeded(outcome))
-    return { kind: 'there', lines: cleanLines(outcome.stdout, lines, 500).map(withoutSecrets) };
+    return { kind: 'there', lines: cleanLines(outcome.stdout, lines, 500).map((line) => withoutSecrets(line, [peer.host, peer.address])) };
   if ('why' in outcome) return { kind: 'failed', why: outcome.why.text };
   const end =
     outcome.kind === 'exited'

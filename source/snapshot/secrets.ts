@@ -1,13 +1,15 @@
 import { usedPartOf } from '../cluster/read-report.ts';
+import { NAME_ALIAS } from '../cluster/readable-variables.ts';
 import { readRecord, recordText } from '../lock/record.ts';
 import { numbering } from '../text/numbering.ts';
-import { withoutSecrets } from '../text/secret.ts';
+import { withoutNamedSecrets, withoutSecrets } from '../text/secret.ts';
 import { rewriteFacts } from './answers.ts';
 import type { Snapshot, SnapshotHost } from './format.ts';
 
 const DIGEST = /\b[0-9a-f]{64}\b/g;
+const NAME_CHECKSUM = new RegExp(`(?<=${NAME_ALIAS})\\d+`, 'g');
 
-const safeText = (text: string): string => withoutSecrets(text).replace(DIGEST, '(removed)');
+const safeText = (text: string): string => withoutNamedSecrets(text).replace(DIGEST, '(removed)');
 
 /** Notes are only for a resume, and may have digests of files. An unreadable file may have anything. */
 const safeRecord = (raw: string | null): string | null => {
@@ -30,10 +32,11 @@ export const safeToShare = (snapshot: Snapshot): Snapshot => {
     // machine-id(5) calls it confidential.
     if (field === 'machine-id') return text.replace(/^[0-9a-f]{32}$/, serial);
     if (field === 'container') return text.replace(/"(Error|Output)":"(?:[^"\\]|\\.)*"/g, '"$1":""');
+    if (/^(?:last-line|last-words|sudo-said)$/.test(field)) return withoutSecrets(text);
     // The host has cut these already, and more would cut the list of peers short.
     return (
-      /^(?:environment|unit-line|running-arguments|\w+-secret)$/.test(field) ? text : withoutSecrets(text)
-    ).replace(DIGEST, serial);
+      /^(?:environment|unit-line|running-arguments|\w+-secret)$/.test(field) ? text : withoutNamedSecrets(text)
+    ).replace(DIGEST, serial).replace(NAME_CHECKSUM, (sum) => String(numberOf(sum)));
   };
   const safeHost = ({ report, facts, lock, ...host }: SnapshotHost): SnapshotHost => ({
     ...host,
@@ -41,14 +44,14 @@ export const safeToShare = (snapshot: Snapshot): Snapshot => {
     facts:
       'lines' in facts
         ? { ...facts, lines: rewriteFacts(facts.lines, safeFact) }
-        : { problem: { ...facts.problem, text: withoutSecrets(facts.problem.text) } },
+        : { problem: { ...facts.problem, text: withoutNamedSecrets(facts.problem.text) } },
     lock:
       'lines' in lock
         ? {
             lines: lock.lines.map((line) => line.replace(/(?<=^sum ).+/, serial)),
             record: safeRecord(lock.record),
           }
-        : { problem: { ...lock.problem, text: withoutSecrets(lock.problem.text) } },
+        : { problem: { ...lock.problem, text: withoutNamedSecrets(lock.problem.text) } },
   });
   const events = snapshot.events.map(({ wall, severity, text }) => ({
     wall,

@@ -243,7 +243,7 @@ describe('secrets', () => {
   });
 
   it('are removed, while harmless values are shown', () => {
-    const environment = `WEAVE_MTU=1350\nCHECKPOINT_DISABLE=1\nIPALLOC_RANGE=10.2.0.0/16\nHOSTNAME_MATCH='^a b$'\nPEERS="--ipalloc-range=10.2.0.0/16 --name h5 10.0.0.1"\nOTHER=x\nNONE=\n`;
+    const environment = `WEAVE_MTU=1350\nCHECKPOINT_DISABLE=1\nIPALLOC_RANGE=10.2.0.0/16\nHOSTNAME_MATCH='^a b$'\nPEERS="--ipalloc-range=10.2.0.0/16 --name h5 10.0.0.1"\nOTHER=x\nZONE=\n`;
     expect(read({ environment }).file).toMatchObject({
       settings: {
         WEAVE_MTU: '1350',
@@ -252,7 +252,7 @@ describe('secrets', () => {
         HOSTNAME_MATCH: '^a b$',
         PEERS: '--ipalloc-range=10.2.0.0/16 --name h5',
         OTHER: '(removed)',
-        NONE: '',
+        ZONE: '',
       },
       peers: ['10.0.0.1'],
       hidden: { OTHER: DIGEST },

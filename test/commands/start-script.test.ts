@@ -87,6 +87,11 @@ describe.each(['/usr/bin/awk', '/usr/bin/busybox'].filter(existsSync))(
       [`${MARK}PEERS=a\r\n`, 'byte-order-mark 1 PEERS'],
       [`${MARK}# x\nPEERS=a\n`, ''],
       ['# K\xf6ln\nPEERS=a\nA=\xc3\xb6\xe2\x82\xac\xf0\x9f\x98\x80\n', ''],
+      ['PEERS="a"  # rack 3\n', 'trailing-comment 1 PEERS'],
+      ['PEERS="a # rack 3"\n', 'trailing-comment 1 PEERS'],
+      ['PEERS=a\nWEAVE_MTU=1350 # VPN\n', 'trailing-comment 2 WEAVE_MTU'],
+      ['PEERS=a\nWEAVE_PASSWORD="x" # new\n', 'trailing-comment 2 WEAVE_PASSWORD'],
+      ['PEERS=a\nWEAVE_PASSWORD="x # y"\nTOKEN=x#y\n', ''],
       ['PEERS=a\nSITE=K\xf6ln\n', 'not-utf-8 2 '],
     ])('%j: %s', (text, flaws) => {
       const { file } = read({ awk: `exec ${program.replace('busybox', 'busybox awk')} "$@"` }, text);

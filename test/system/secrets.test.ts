@@ -3,6 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { documentedUnit } from '../../source/demo/machine/files.ts';
+import { seededRandom } from '../../source/demo/world/random.ts';
 import { commandSections } from '../../source/maintenance/words/commands.ts';
 import { describeChange } from '../../source/maintenance/words/describe.ts';
 import type { ChangeRequest } from '../../source/session/maintenance/model.ts';
@@ -13,6 +14,8 @@ import { fileOn, folderOn, type Site } from '../support/change-site.ts';
 import { unitPlace } from '../support/change-state.ts';
 import { begin, changeTest } from '../support/change-test.ts';
 import { runCli } from '../support/cli.ts';
+import { LINES, leaksIn, plantIn, SECRET_SEED } from '../support/planted-secrets.ts';
+import { openScreen } from '../support/screen.ts';
 import { sudoWithPassword } from '../support/sudo.ts';
 
 /** What may be nowhere but in the files of the hosts: whole words, so that a piece of one is found, too. */
@@ -66,8 +69,9 @@ const wantPassword = (at: Site): void => {
 };
 
 /** One site with a console, and all that could be seen of it. */
-const opened = async (scenario: 'fresh-hosts' | 'returned-peer', questions?: Questions) => {
+const opened = async (scenario: 'fresh-hosts' | 'returned-peer' | 'healthy', questions?: Questions, prepare = (_: Site) => {}) => {
   const at = await openSite({ scenario, peers: scenario === 'fresh-hosts' ? 4 : 3, user: 'ops' });
+  prepare(at);
   if (questions !== undefined) wantPassword(at);
   const state = join(at.folder, 'state');
   const journal = join(state, 'weave-console/journal');
@@ -137,7 +141,31 @@ const opened = async (scenario: 'fresh-hosts' | 'returned-peer', questions?: Que
       printed.push(await cli(...args));
     return { shown, seen, heard: at.heard.map(({ line }) => line), journals, records, printed };
   };
-  return { at, hosts, change, told, files, digests };
+  const snapshots = async (name: string) =>
+    Promise.all(
+      [[], ['--anonymous']].map(async (kind) => {
+        const file = join(at.folder, `${name}${kind}.json`);
+        await cli('snapshot', '-o', file, ...kind);
+        return readFileSync(file, 'utf8');
+      }),
+    );
+  /** The grid, a peer, the findings, the config and the events, once every host has been read. */
+  const screens = async () => {
+    const isRead = () => console.session.snapshot().view.peers.every(({ facts }) => facts !== null);
+    await expect.poll(isRead, { timeout: 30_000 }).toBe(true);
+    const screen = openScreen({ model: console.session.snapshot(), columns: 400, rows: 120 });
+    const texts: string[] = [];
+    for (const key of SCREEN_KEYS) {
+      const before = screen.text();
+      await screen.press(key);
+      await screen.until((text) => text !== before && text.trim() !== '');
+      texts.push(screen.text());
+    }
+    screen.leave();
+    await screen.ended;
+    return [...texts, screen.written()];
+  };
+  return { at, hosts, change, cli, told, snapshots, screens, files, digests };
 };
 
 /** None of it says a secret; none of it but what the program keeps in memory says a digest of a file. */
@@ -221,5 +249,43 @@ describe('secrets of every kind', () => {
     // What every process on a host could see of sudo: its arguments and its environment.
     const seen = readFileSync(join(programsOf(at), 'seen'), 'utf8');
     expectNothing({ ...(await told([['plan', 'restart', h2]])), sudo: [seen] }, digests);
+  });
+});
+
+describe(`secrets at random positions of every kind of line (seed ${SECRET_SEED})`, () => {
+  const random = seededRandom(SECRET_SEED);
+  const sample = (templates: readonly string[], count: number) =>
+    templates.flatMap((template) => random.shuffle(plantIn([template], random)).slice(0, count));
+
+  it('are on no screen, and in no log, JSON, ticket or snapshot', async () => {
+    const variables = sample(LINES.environment, 2);
+    // The demo runs the commands of a unit only when it starts weave.
+    const directives = sample(LINES.unit, 3);
+    const [option, control] = [`zq${random.hex(10)}`, `zq${random.hex(10)}`];
+    const textOf = (planted: typeof variables) => planted.map(({ line }) => `${line}\n\n`).join('');
+    const { hosts, change, cli, told, snapshots, screens } = await opened('healthy', undefined, ({ demo }) => {
+      const [first, second, third] = demo.stage.peers;
+      const list = demo.peers.map(({ address }) => address).join(' ');
+      first?.files.write('etc/sysconfig/weave', `PEERS="${list}"\n${textOf(variables)}`, 0o600);
+      first?.files.write(unitPlace, documentedUnit.replace('[Install]', `${textOf(directives)}[Install]`));
+      second?.files.write('etc/sysconfig/weave', `PEERS="-password ${option} ${list}"\n`, 0o600);
+      // A leak on purpose: a word in the place of a peer is shown.
+      third?.files.write('etc/sysconfig/weave', `PEERS="${list} ${control}"\n`, 0o600);
+    });
+    const [h1 = ''] = hosts;
+    const [drawn, stored, json, plan] = await Promise.all([
+      screens(),
+      snapshots('before'),
+      cli('status', '--once', '--json'),
+      cli('plan', 'sync', h1),
+    ]);
+    await change({ kind: 'align', target: h1, reason: 'T-7' });
+    const { shown: _, ...after } = await told([]);
+    const places = { drawn, stored, json: [json], plan: [plan], ...after };
+    const planted = [...variables, ...directives, { secret: option, line: '-password' }];
+    expect(leaksIn(places, planted)).toEqual([]);
+    expect(leaksIn(places, [{ secret: control, line: 'leak' }])).toEqual(
+      expect.arrayContaining(['drawn', 'stored', 'json', 'plan', 'journals', 'printed'].map((place) => `${place}: leak`)),
+    );
   });
 });

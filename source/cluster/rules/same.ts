@@ -5,7 +5,7 @@ import type { Host } from '../host-state.ts';
 import { mostCommon } from '../majority.ts';
 import { memoize } from '../memoize.ts';
 import { type OwnRule, sharedOptions } from '../own-settings.ts';
-import { BLANK } from '../redaction.ts';
+import { BLANK, withoutAliases } from '../redaction.ts';
 import { startupOf } from '../startup.ts';
 import { differsOnEach, ownRuleOf, unitSettings } from '../startup-settings.ts';
 import { lists, targets } from './lists.ts';
@@ -122,7 +122,7 @@ const fileVariables = ({ facts }: Host, isOwn: OwnRule) => {
       [
         title,
         {
-          compared: digest ?? shown,
+          compared: `${digest ?? ''} ${shown}`,
           shown: isHidden ? 'another value (hidden)' : clean(shown, 300),
           isOwn: !isList && isOwn({ name, value }),
         },
@@ -152,7 +152,7 @@ export const variables: Rule = ifThere({
       const shown = (index: number) => files[index]?.get(name)?.shown ?? 'not set';
       values.forEach((value, index) => {
         if (value !== null && value !== usual)
-          reasons[index]?.push(`${name} ${bothValues(shown(index), shown(values.indexOf(usual)))}`);
+          reasons[index]?.push(`${withoutAliases(name)} ${bothValues(shown(index), shown(values.indexOf(usual)))}`);
       });
     }
     return ids.map((id, index) => {
@@ -181,7 +181,7 @@ const unitReader = memoize((all: readonly Host[]) => {
         value: holders.includes(name) ? sharedOptions(value, isOwn) : value,
       }))
       .filter((one) => !isOwn(one))
-      .map(({ name, value }) => `${name} ${facts.setup?.hidden[name] ?? value}`);
+      .map(({ name, value }) => `${name} ${facts.setup?.hidden[name] ?? ''} ${value}`);
     return [isRestOwn ? '' : unit.digest, ...settings].join('\n');
   };
 });

@@ -8,6 +8,7 @@ import { mostCommon } from '../../cluster/majority.ts';
 import { memoize } from '../../cluster/memoize.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../../cluster/owners.ts';
 import { revealed, withEnvironmentFile, withUnitFile, withUnitPart } from '../../cluster/predicted-facts.ts';
+import { shownName } from '../../cluster/redaction.ts';
 import { byNumbers } from '../../cluster/release.ts';
 import { launchOption, peersOf, startupOf } from '../../cluster/startup.ts';
 import { settingsOfHost } from '../../cluster/startup-settings.ts';
@@ -127,7 +128,7 @@ const whyNotAdoptable = (world: World, id: PeerId, adoptionIn: AdoptionIn): stri
   const changed = [...after.keys()].filter((name) => before.get(name) !== after.get(name));
   return changed.length === 0
     ? null
-    : `${facts.file.name} on ${id} sets ${changed.map((name) => clean(name, 80)).join(', ')}, which weave doesn't get now. Delete that there first.`;
+    : `${facts.file.name} on ${id} sets ${changed.map((name) => clean(shownName(name), 80)).join(', ')}, which weave doesn't get now. Delete that there first.`;
 };
 
 export const adoptable = (adoptions: ReadonlyMap<PeerId, AdoptionIn>): Check =>

@@ -7,8 +7,9 @@ import { optionsIn } from '../../cluster/launch-arguments.ts';
 import { fileAt } from '../../cluster/layout.ts';
 import { mostCommon } from '../../cluster/majority.ts';
 import { asSetting, isOwnListener } from '../../cluster/own-settings.ts';
+import { shownName } from '../../cluster/redaction.ts';
 import { hasNoFullList } from '../../cluster/rules/lists.ts';
-import { peersOf } from '../../cluster/startup.ts';
+import { passedVariables, peersOf } from '../../cluster/startup.ts';
 import { mentions } from '../../cluster/startup-settings.ts';
 import { clean } from '../../text/clean.ts';
 import { names } from '../../text/words.ts';
@@ -125,7 +126,7 @@ export const staysItself = (copyIn: CopyIn, id: PeerId, path: string, written: W
               SETS_NAME.test(value) ||
               (mentions(value, namesOf(world, host)) && !mentions(value, namesOf(world, other))),
           )
-          .map(([name]) => clean(name, 80))
+          .map(([name]) => clean(shownName(name, passedVariables(copy.theirs)), 80))
           .join(', ');
       const [takes, loses] = [own(after, before, from, id), own(before, after, id, from)];
       if (takes !== '')
@@ -217,7 +218,7 @@ export const filesFit = (ids: readonly PeerId[]): Check =>
           const odd = [...settingsOf(world, id)].filter(([name, value]) => kept.get(name) !== value);
           return odd.length === 0
             ? whyNotEditable(id, file)
-            : `${file.path} on ${id} sets ${odd.map(([name]) => clean(name, 80)).join(', ')} otherwise than ${from}. Make them the same by hand.`;
+            : `${file.path} on ${id} sets ${odd.map(([name]) => clean(shownName(name), 80)).join(', ')} otherwise than ${from}. Make them the same by hand.`;
         }),
       ),
     );

@@ -4,7 +4,8 @@ import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { ADMIN_UNITS, counterpart, fileAt } from '../../cluster/layout.ts';
 import { isOwnListener, isOwnSetting, type Setting } from '../../cluster/own-settings.ts';
 import { withEnvironmentFile, withUnitFile, withUnitPart } from '../../cluster/predicted-facts.ts';
-import { startupOf } from '../../cluster/startup.ts';
+import { shownName } from '../../cluster/redaction.ts';
+import { passedVariables, startupOf } from '../../cluster/startup.ts';
 import { EXPOSE, ownSettings, settingsOfHost, userOf } from '../../cluster/startup-settings.ts';
 import { placeText, shownPath } from '../../cluster/unit-directives.ts';
 import { clean } from '../../text/clean.ts';
@@ -34,7 +35,7 @@ const afterCopy = (copy: Copy, part: 'all' | 'launch'): HostFacts => {
 const lacking = (copy: Copy, setting: Setting): Issue => {
   const { from, to, theirs } = copy;
   const { variables, options } = startupOf(theirs);
-  const name = clean(setting.name, 80);
+  const name = clean(shownName(setting.name, passedVariables(theirs)), 80);
   const holder = options.find(({ option }) => `--${option}` === setting.name)?.holder;
   const file = variables.get(holder ?? setting.name)?.file;
   const place = settingsInUnit(theirs).find((one) => one.name === setting.name)?.directive;
@@ -43,7 +44,8 @@ const lacking = (copy: Copy, setting: Setting): Issue => {
   const id = to.address;
   if (file) {
     const path = file === theirs.file ? to.environmentFile : counterpart(file.name, from, to);
-    const line = holder ? `${clean(holder, 80)}="${name} VALUE"` : `${name}=VALUE`;
+    const written = holder ? `${clean(holder, 80)}="${name} VALUE"` : `${name}=VALUE`;
+    const line = name === setting.name ? written : `its line in ${shownPath(file.name)} on ${from.address}`;
     // `staysItself` warns of the others.
     return isNeeded
       ? `${name} differs on every host, and ${id} has none. Write ${line} with its own value into ${shownPath(path)} on ${id}: this change keeps it.`
@@ -87,7 +89,7 @@ export const ownValuesFit = (
         ),
       ...lost.map(
         ({ name, directive }) =>
-          `The copy would lose ${clean(name, 80)} in ${placeText(directive)} on ${to.address}. Edit the unit there by hand.`,
+          `The copy would lose ${clean(shownName(name, passedVariables(ours)), 80)} in ${placeText(directive)} on ${to.address}. Edit the unit there by hand.`,
       ),
     ]);
   });

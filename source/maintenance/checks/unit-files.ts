@@ -3,9 +3,9 @@ import { haveSameUnit, settingsInUnit } from '../../cluster/host-copy.ts';
 import type { InventoryPeer, PeerId } from '../../cluster/inventory.ts';
 import { ADMIN_UNITS, ownPath } from '../../cluster/layout.ts';
 import { revealed } from '../../cluster/predicted-facts.ts';
-import { unitParts } from '../../cluster/redaction.ts';
+import { shownName, unitParts } from '../../cluster/redaction.ts';
 import { units } from '../../cluster/rules/same.ts';
-import { startupOf } from '../../cluster/startup.ts';
+import { passedVariables, startupOf } from '../../cluster/startup.ts';
 import { mentions, settingsOfHost } from '../../cluster/startup-settings.ts';
 import { shownPath } from '../../cluster/unit-directives.ts';
 import { environmentFilesIn, meansFile } from '../../cluster/unit-file.ts';
@@ -162,7 +162,7 @@ export const launchesLike = (from: PeerId, id: PeerId): Check =>
         );
         return others.length === 0
           ? null
-          : `${id} would launch weave with another ${others.map((name) => clean(name, 80)).join(', ')} than ${from}. Correct its unit first.`;
+          : `${id} would launch weave with another ${others.map((name) => clean(shownName(name, passedVariables(source)), 80)).join(', ')} than ${from}. Correct its unit first.`;
       }),
     ),
   );

@@ -78,11 +78,11 @@ export const entryFor = (
 const maxLines = 40;
 const maxColumns = 400;
 
-/** The output of a command for people: cleaned, cut, and without anything that looks like a secret. */
+/** The output of a command for people: cleaned, cut, and with only the words that are known to be harmless. */
 export const printed = (outcome: Outcome): readonly string[] => {
   if (outcome.kind === 'unsent') return [];
   const text = outcome.kind === 'lost' ? outcome.stdout : `${outcome.stdout}${outcome.stderr}`;
-  return text.trim() === '' ? [] : cleanLines(text, maxLines, maxColumns).map(withoutSecrets);
+  return text.trim() === '' ? [] : cleanLines(text, maxLines, maxColumns).map((line) => withoutSecrets(line));
 };
 
 const problemOf = (outcome: Outcome): string => {
