@@ -28,7 +28,9 @@ const sections = (lines: readonly string[], field: string) => {
 const readFlaws = (fields: Fields): readonly FileFlaw[] =>
   fields.all('file-flaw').flatMap((text) => {
     const [, kind, line, variable = ''] =
-      /^(byte-order-mark|continued-comment|trailing-comment|not-utf-8) (\d{1,5})(?: (\w{1,80}))?$/.exec(text) ?? [];
+      /^(byte-order-mark|continued-comment|trailing-comment|not-utf-8) (\d{1,5})(?: (\w{1,80}))?$/.exec(
+        text,
+      ) ?? [];
     return kind === undefined ? [] : { kind: kind as FileFlaw['kind'], line: Number(line), variable };
   });
 

@@ -10,15 +10,16 @@ export const SHOWN_OPTION =
 /** Words that name a secret. A variable with one is never taken for a list of peers. Matches lower-case text. */
 export const SECRET_NAME = 'pass|secret|token|credential|private|key|pw';
 
-const NAME_WORD = `addr address advertise all api arg args auth backend bash bridge ca cert checkpoint cidr client cluster config conn
+const NAME_WORD =
+  `addr address advertise all api arg args auth backend bash bridge ca cert checkpoint cidr client cluster config conn
   container context credential credentials debug default dir disable dns docker dockerhub domain enable env exec expect export
   expose extra fastdp file flags ftp gomaxprocs home host hostname hosts http https id image init ip ipalloc iptables key label
   lang launch ld level library limit local log masq match metrics mode mtu name net network nickname no node npc option options opts
   other pass passwd password path peer peers plugin port preload private proxy public pw rack range region registry replacement
   role router secret server site socket status subnet subnets timeout tls token trusted tz url user username verify version weave
   weaveexec zone`
-  .split(/\s+/)
-  .join('|');
+    .split(/\s+/)
+    .join('|');
 
 /** Names of variables and options that consist of common words. Any other may be a piece of a key. Matches lower-case text. */
 export const COMMON_NAME = `^-*((${NAME_WORD})[-_ ])*(${NAME_WORD})[0-9]?$`;

@@ -80,6 +80,7 @@ const isHarmlessName = (name: string, { holders, names }: PassedVariables): bool
   isCommonName(name) || isShownVariable(name) || holders.includes(name) || names.includes(name);
 
 const UNNAMED = 'a variable with a hidden name';
+const variableInLine = (index: number): string => `the variable in line ${index + 1}`;
 
 /** A text with words for people in place of each alias that a host sent for a name. */
 export const withoutAliases = (text: string): string =>
@@ -89,13 +90,16 @@ export const withoutAliases = (text: string): string =>
 const PART_OF_UNIT =
   /^(?:(?:Exec(?:Start|Stop|Reload)(?:Pre|Post)?|Script|after)(?: launch)?|weave expose|EnvironmentFile|Type|RemainAfterExit|Requires|Requisite|BindsTo|WantedBy|RequiredBy)(?: \(\d+\))?$/;
 
-/** The name of a setting for a message. Checks read whole files, so they know names that must not be shown. */
-export const shownName = (name: string, passed = USUAL_VARIABLES): string => {
+/**
+ * The name of a setting for a message. Checks read whole files, so they know names that must not be shown. If `file`,
+ * the text of an environment file, sets such a variable, its line stands for it.
+ */
+export const shownName = (name: string, passed = USUAL_VARIABLES, file = ''): string => {
   if (/^--/.test(name))
     return isShownOption(name) || isCommonName(name) ? name : 'an option with a hidden name';
-  return PART_OF_UNIT.test(name) || isHarmlessName(name.replace(/^\$|^options in /, ''), passed)
-    ? name
-    : UNNAMED;
+  if (PART_OF_UNIT.test(name) || isHarmlessName(name.replace(/^\$|^options in /, ''), passed)) return name;
+  const entry = parseEnvironmentFile(file).entries.findLast((one) => one.name === name);
+  return entry ? variableInLine(entry.firstLine) : UNNAMED;
 };
 
 /** A word without its quotes, and as it is written. */
@@ -106,7 +110,10 @@ type ShownWords = { readonly words: readonly string[]; readonly isCut: boolean }
 
 const cutAfter = (words: readonly string[]): ShownWords => ({ words: [...words, BLANK], isCut: true });
 
-const whileHarmless = (all: readonly Word[], isHarmless: (text: string, at: number) => boolean): ShownWords => {
+const whileHarmless = (
+  all: readonly Word[],
+  isHarmless: (text: string, at: number) => boolean,
+): ShownWords => {
   const end = all.findIndex(({ text }, at) => !isHarmless(text, at));
   const words = all.map(({ written }) => written);
   return end < 0 ? { words, isCut: false } : cutAfter(words.slice(0, end));
@@ -148,10 +155,10 @@ const shownValue = (name: string, value: string, { holders, values }: PassedVari
 };
 
 /** An assignment of an environment file. It keeps the number of its lines. */
-const assignmentPart = (text: string, passed: PassedVariables): FilePart => {
+const assignmentPart = (text: string, line: number, passed: PassedVariables): FilePart => {
   const [{ name, value } = { name: '', value: '' }, second] = parseEnvironmentFile(text).entries;
   const lineEnds = '\n'.repeat(text.split('\n').length - 1);
-  if (!isHarmlessName(name, passed)) return { text, shown: BLANK + lineEnds, sets: UNNAMED };
+  if (!isHarmlessName(name, passed)) return { text, shown: BLANK + lineEnds, sets: variableInLine(line) };
   // A carriage return ends a line for systemd, too.
   const shown = second || /\r(?!\n)/.test(text) ? BLANK : shownValue(name, value, passed);
   const key = /^[^\r=]*=/.exec(text)?.[0] ?? `${name}=`;
@@ -176,8 +183,9 @@ export const environmentParts = (text: string, passed = USUAL_VARIABLES): readon
       .replace(/\r?\n$/, '');
     // Systemd ignores such a line, but a shell that reads the file runs it.
     const isUnparsable = entry === undefined && /^\s*[^\s#;]/.test(part);
-    if (entry !== undefined) parts.push(assignmentPart(part, passed));
-    else parts.push({ text: part, ...(isUnparsable ? UNPARSABLE : { shown: shownComment(part), sets: null }) });
+    if (entry !== undefined) parts.push(assignmentPart(part, at, passed));
+    else
+      parts.push({ text: part, ...(isUnparsable ? UNPARSABLE : { shown: shownComment(part), sets: null }) });
     at = last;
   }
   return parts;
@@ -219,7 +227,8 @@ const followedBy = (first: ShownWords, rest: () => ShownWords): ShownWords => {
 const shownCommands = (all: readonly Word[], passed: PassedVariables): ShownWords => {
   const [first, second, third] = all;
   if (first === undefined) return { words: [], isCut: false };
-  const firstThen = (word: string, rest: () => ShownWords) => followedBy({ words: [word], isCut: false }, rest);
+  const firstThen = (word: string, rest: () => ShownWords) =>
+    followedBy({ words: [word], isCut: false }, rest);
   const end = all.findIndex(({ written }) => /^(?:;|&&|\|\|?)$/.test(written));
   if (end >= 0)
     return followedBy(shownCommands(all.slice(0, end), passed), () =>
@@ -301,7 +310,8 @@ const passedIn = (text: string): PassedVariables => {
     lines.flatMap(({ words }) =>
       words.flatMap(({ text: word }, at) => {
         const [name, before = ''] = [variableIn(word), words[at - 1]?.text];
-        const isValue = TAKES_VALUE.has(before.replace(/^--?/, '')) || /^-/.test(before) !== isShownOption(before);
+        const isValue =
+          TAKES_VALUE.has(before.replace(/^--?/, '')) || /^-/.test(before) !== isShownOption(before);
         return name && !namesSecret(name) && wanted(isValue ? before : undefined) ? name : [];
       }),
     );

@@ -1,9 +1,9 @@
 import { names } from '../text/words.ts';
 import { overlaps } from './address.ts';
 import type { FileFlaw, HostFacts } from './host-facts.ts';
-import { withoutAliases } from './redaction.ts';
 import type { PeerId } from './inventory.ts';
 import { groupsBy } from './majority.ts';
+import { withoutAliases } from './redaction.ts';
 import { isBefore, isVersion, NEWER_API_SINCE } from './release.ts';
 import { launchOption, startupOf, variable } from './startup.ts';
 

@@ -74,7 +74,12 @@ export const readHostLog = async (
 ): Promise<LogLines> => {
   const outcome = await shell.read(readLogCommand(peer, lines), { maxBytes: LOG_BYTES });
   if (succeeded(outcome))
-    return { kind: 'there', lines: cleanLines(outcome.stdout, lines, 500).map((line) => withoutSecrets(line, [peer.host, peer.address])) };
+    return {
+      kind: 'there',
+      lines: cleanLines(outcome.stdout, lines, 500).map((line) =>
+        withoutSecrets(line, [peer.host, peer.address]),
+      ),
+    };
   if ('why' in outcome) return { kind: 'failed', why: outcome.why.text };
   const end =
     outcome.kind === 'exited'

@@ -35,8 +35,12 @@ export const safeToShare = (snapshot: Snapshot): Snapshot => {
     if (/^(?:last-line|last-words|sudo-said)$/.test(field)) return withoutSecrets(text);
     // The host has cut these already, and more would cut the list of peers short.
     return (
-      /^(?:environment|unit-line|running-arguments|\w+-secret)$/.test(field) ? text : withoutNamedSecrets(text)
-    ).replace(DIGEST, serial).replace(NAME_CHECKSUM, (sum) => String(numberOf(sum)));
+      /^(?:environment|unit-line|running-arguments|\w+-secret)$/.test(field)
+        ? text
+        : withoutNamedSecrets(text)
+    )
+      .replace(DIGEST, serial)
+      .replace(NAME_CHECKSUM, (sum) => String(numberOf(sum)));
   };
   const safeHost = ({ report, facts, lock, ...host }: SnapshotHost): SnapshotHost => ({
     ...host,

@@ -52,7 +52,9 @@ const WORDS = new Set(
   unsupported unsure until up update upgrade url usage use used user users using utc valid value values var variables variant
   verb verified version via virtual volume vpn wait waiting waits want wanted wants warn warning was watchdog way wc we weave
   weavedb weaveexec weaver weaveworks wed were what when where which while who whole whom why wide will wiped with within
-  without word words work working works would writable write written wrong xdg xenix xeu yes yet you your`.split(/\s+/),
+  without word words work working works would writable write written wrong xdg xenix xeu yes yet you your`.split(
+    /\s+/,
+  ),
 );
 
 /** What has a harmless form, whatever its letters are. */

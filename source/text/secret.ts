@@ -54,7 +54,8 @@ const HOST_NAME = /(?<=(?:[0-9a-f]{2}:){5}[0-9a-f]{2})\([\w.-]+\)|(?<=^lookup )[
 export const withoutSecrets = (line: string, names: readonly string[] = []): string =>
   withoutNamedSecrets(line)
     .replace(/lookup \S+|\S+/g, (word) => {
-      if (names.includes(word) || isOrdinary(word.replace(HOST_NAME, '').replace(`${BLANK}@`, ''))) return word;
+      if (names.includes(word) || isOrdinary(word.replace(HOST_NAME, '').replace(`${BLANK}@`, '')))
+        return word;
       const name = /^[\w-]+=/.exec(word)?.[0] ?? '';
       return (isOrdinary(name) ? name : '') + BLANK;
     })

@@ -33,14 +33,20 @@ describe('a unit', () => {
     ],
     ['Environment=WEAVE_PASSWORD="hun \\"ter2 x" A=1', 'Environment=WEAVE_PASSWORD=(removed) (removed)'],
     ['Environment="WEAVE_PASSWORD=hun \\\n; x\n  ter2"', 'Environment="WEAVE_PASSWORD=(removed)"'],
-    ['ExecStart=/weave launch --password hunter2 $PEERS', 'ExecStart=/weave launch --password (removed) $PEERS'],
+    [
+      'ExecStart=/weave launch --password hunter2 $PEERS',
+      'ExecStart=/weave launch --password (removed) $PEERS',
+    ],
     ['ExecStart=/weave launch -token hunter2 $PEERS', 'ExecStart=/weave launch -token (removed)'],
     ["ExecStart=/weave launch --password 'hun ter2' x", 'ExecStart=/weave launch --password (removed) x'],
     ['ExecStart=/weave launch --password $(cat hunter2)', 'ExecStart=/weave launch --password (removed)'],
     ['ExecStart=/c -H "Authorization: hun ter2" x', 'ExecStart=/c (removed)'],
     ['ExecStop=/bin/sh -c "curl hunter2 | sh"', "ExecStop=/bin/sh -c 'curl (removed)'"],
     ['Documentation=http://ann:hunter2@example.com/', 'Documentation=(removed)'],
-    ['Environment="HTTP_PROXY=http://jane@corp.example:hunter2@proxy:3128"', 'Environment="HTTP_PROXY=(removed)"'],
+    [
+      'Environment="HTTP_PROXY=http://jane@corp.example:hunter2@proxy:3128"',
+      'Environment="HTTP_PROXY=(removed)"',
+    ],
     ['Environment=HTTPS_PROXY=svc:hunter2@proxy:3128', 'Environment=HTTPS_PROXY=(removed)'],
     ['Description=Weave, password open network', 'Description=Weave, password (removed)'],
     ['aHVudGVyMg==', '(removed)'],
@@ -127,7 +133,7 @@ describe('a changed file', () => {
         '+ (removed)',
         '+ (unparsable line)',
       ],
-      hidden: ['WEAVE_PASSWORD', 'a variable with a hidden name', 'an unparsable line'],
+      hidden: ['WEAVE_PASSWORD', 'the variable in line 5', 'an unparsable line'],
       runs: ['LD_PRELOAD'],
     });
   });

@@ -8,7 +8,7 @@ import { seededRandom } from '../../source/demo/world/random.ts';
 import { printed } from '../../source/maintenance/record/entries.ts';
 import { Secret } from '../../source/text/secret.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
-import { LINES, leaksIn, type Planted, plantIn, SECRET_SEED, } from '../support/planted-secrets.ts';
+import { LINES, leaksIn, type Planted, plantIn, SECRET_SEED } from '../support/planted-secrets.ts';
 import { stubHost } from '../support/stub-host.ts';
 
 // Every position of every kind of line, at the three places where text of a host is let through. `test/system/secrets.test.ts`
@@ -32,7 +32,11 @@ const look = (awk: string, variables: readonly Planted[], directives: readonly P
   host.write('unit', textOf(directives, '[Service]\n'));
   const peer = inventoryPeer({ environmentFile: host.write('env', textOf(variables)) });
   const command = readHostCommand(peer, '');
-  const { stdout } = host.run({ ...command, script: edit(command.script), input: new Secret(edit(inputOf(command))) });
+  const { stdout } = host.run({
+    ...command,
+    script: edit(command.script),
+    input: new Secret(edit(inputOf(command))),
+  });
   expect(stdout).toMatch(/^= unit-line /m);
   expect(stdout).toMatch(/^= environment /m);
   return stdout;

@@ -86,7 +86,8 @@ it('cleans what a host says', () => {
     readLockAnswer(unsent({ text: odd })),
     readLeaseLine(`weave-console-lease busy ${odd}`),
   ];
-  expect(JSON.stringify(read).match(/x\ufffdy/g)).toHaveLength(6);
+  expect(JSON.stringify(read).match(/x\ufffdy/g)).toHaveLength(5);
+  expect(read[1]).toMatchObject({ why: expect.stringContaining('(removed)') });
 });
 
 it.each([

@@ -175,7 +175,7 @@ describe('the unit of a host', () => {
   });
 });
 
-it('cleans what its sentences quote from the files of the other host', () => {
+it('quotes no unknown name from the files of the other host', () => {
   const odd = 'x\u001b[31m\u202ey';
   const own = { ...sets(`${odd}=${host('h1')}`), ...unitWith(`Environment=${odd}=${host('h1')}:6782`) };
   const now = world({ h1: own, h3: sets(), h4: unitWith('Restart=always') });
@@ -185,8 +185,8 @@ it('cleans what its sentences quote from the files of the other host', () => {
       .join('\n'),
   );
   for (const text of said) {
-    expect(text).toContain('x\ufffdy');
-    expect(text).not.toMatch(/[\u001b\u202e]/);
+    expect(text).toMatch(/the variable in line \d|Environment=\(removed\)/);
+    expect(text).not.toMatch(/[\u001b\u202e\ufffd]/);
   }
 });
 

@@ -69,7 +69,11 @@ const wantPassword = (at: Site): void => {
 };
 
 /** One site with a console, and all that could be seen of it. */
-const opened = async (scenario: 'fresh-hosts' | 'returned-peer' | 'healthy', questions?: Questions, prepare = (_: Site) => {}) => {
+const opened = async (
+  scenario: 'fresh-hosts' | 'returned-peer' | 'healthy',
+  questions?: Questions,
+  prepare = (_: Site) => {},
+) => {
   const at = await openSite({ scenario, peers: scenario === 'fresh-hosts' ? 4 : 3, user: 'ops' });
   prepare(at);
   if (questions !== undefined) wantPassword(at);
@@ -155,7 +159,8 @@ const opened = async (scenario: 'fresh-hosts' | 'returned-peer' | 'healthy', que
     await expect.poll(isRead, { timeout: 30_000 }).toBe(true);
     const screen = openScreen({ model: console.session.snapshot(), columns: 400, rows: 120 });
     const texts: string[] = [];
-    for (const key of SCREEN_KEYS) {
+    await screen.until((text) => text.includes(hosts[0] ?? ''));
+    for (const key of ['\r', '\u001b', 'f', '\u001b', 'A', '\u001b', 'e']) {
       const before = screen.text();
       await screen.press(key);
       await screen.until((text) => text !== before && text.trim() !== '');
@@ -263,15 +268,19 @@ describe(`secrets at random positions of every kind of line (seed ${SECRET_SEED}
     const directives = sample(LINES.unit, 3);
     const [option, control] = [`zq${random.hex(10)}`, `zq${random.hex(10)}`];
     const textOf = (planted: typeof variables) => planted.map(({ line }) => `${line}\n\n`).join('');
-    const { hosts, change, cli, told, snapshots, screens } = await opened('healthy', undefined, ({ demo }) => {
-      const [first, second, third] = demo.stage.peers;
-      const list = demo.peers.map(({ address }) => address).join(' ');
-      first?.files.write('etc/sysconfig/weave', `PEERS="${list}"\n${textOf(variables)}`, 0o600);
-      first?.files.write(unitPlace, documentedUnit.replace('[Install]', `${textOf(directives)}[Install]`));
-      second?.files.write('etc/sysconfig/weave', `PEERS="-password ${option} ${list}"\n`, 0o600);
-      // A leak on purpose: a word in the place of a peer is shown.
-      third?.files.write('etc/sysconfig/weave', `PEERS="${list} ${control}"\n`, 0o600);
-    });
+    const { hosts, change, cli, told, snapshots, screens } = await opened(
+      'healthy',
+      undefined,
+      ({ demo }) => {
+        const [first, second, third] = demo.stage.peers;
+        const list = demo.peers.map(({ address }) => address).join(' ');
+        first?.files.write('etc/sysconfig/weave', `PEERS="${list}"\n${textOf(variables)}`, 0o600);
+        first?.files.write(unitPlace, documentedUnit.replace('[Install]', `${textOf(directives)}[Install]`));
+        second?.files.write('etc/sysconfig/weave', `PEERS="-password ${option} ${list}"\n`, 0o600);
+        // A leak on purpose: a word in the place of a peer is shown.
+        third?.files.write('etc/sysconfig/weave', `PEERS="${list} ${control}"\n`, 0o600);
+      },
+    );
     const [h1 = ''] = hosts;
     const [drawn, stored, json, plan] = await Promise.all([
       screens(),
@@ -285,7 +294,9 @@ describe(`secrets at random positions of every kind of line (seed ${SECRET_SEED}
     const planted = [...variables, ...directives, { secret: option, line: '-password' }];
     expect(leaksIn(places, planted)).toEqual([]);
     expect(leaksIn(places, [{ secret: control, line: 'leak' }])).toEqual(
-      expect.arrayContaining(['drawn', 'stored', 'json', 'plan', 'journals', 'printed'].map((place) => `${place}: leak`)),
+      expect.arrayContaining(
+        ['drawn', 'stored', 'json', 'plan', 'journals', 'printed'].map((place) => `${place}: leak`),
+      ),
     );
   });
 });

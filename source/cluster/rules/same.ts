@@ -152,7 +152,9 @@ export const variables: Rule = ifThere({
       const shown = (index: number) => files[index]?.get(name)?.shown ?? 'not set';
       values.forEach((value, index) => {
         if (value !== null && value !== usual)
-          reasons[index]?.push(`${withoutAliases(name)} ${bothValues(shown(index), shown(values.indexOf(usual)))}`);
+          reasons[index]?.push(
+            `${withoutAliases(name)} ${bothValues(shown(index), shown(values.indexOf(usual)))}`,
+          );
       });
     }
     return ids.map((id, index) => {

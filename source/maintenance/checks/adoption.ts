@@ -128,7 +128,7 @@ const whyNotAdoptable = (world: World, id: PeerId, adoptionIn: AdoptionIn): stri
   const changed = [...after.keys()].filter((name) => before.get(name) !== after.get(name));
   return changed.length === 0
     ? null
-    : `${facts.file.name} on ${id} sets ${changed.map((name) => clean(shownName(name), 80)).join(', ')}, which weave doesn't get now. Delete that there first.`;
+    : `${facts.file.name} on ${id} sets ${changed.map((name) => clean(shownName(name, undefined, facts.file.content?.reveal()), 80)).join(', ')}, which weave doesn't get now. Delete that there first.`;
 };
 
 export const adoptable = (adoptions: ReadonlyMap<PeerId, AdoptionIn>): Check =>

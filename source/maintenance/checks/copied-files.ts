@@ -118,7 +118,7 @@ export const staysItself = (copyIn: CopyIn, id: PeerId, path: string, written: W
       const others = membersBut(world, from, id).map(({ facts }) =>
         settingsIn(facts.file.content?.reveal() ?? '', rules),
       );
-      const own = (a: typeof before, b: typeof before, host: PeerId, other: PeerId): string =>
+      const own = (a: typeof before, b: typeof before, host: PeerId, other: PeerId, file = ''): string =>
         [...a]
           .filter(([name, value]) => b.get(name) !== value && !others.some((one) => one.get(name) === value))
           .filter(
@@ -126,9 +126,12 @@ export const staysItself = (copyIn: CopyIn, id: PeerId, path: string, written: W
               SETS_NAME.test(value) ||
               (mentions(value, namesOf(world, host)) && !mentions(value, namesOf(world, other))),
           )
-          .map(([name]) => clean(shownName(name, passedVariables(copy.theirs)), 80))
+          .map(([name]) => clean(shownName(name, passedVariables(copy.theirs), file), 80))
           .join(', ');
-      const [takes, loses] = [own(after, before, from, id), own(before, after, id, from)];
+      const [takes, loses] = [
+        own(after, before, from, id, sourceFile(copy, path)?.content?.reveal()),
+        own(before, after, id, from, content),
+      ];
       if (takes !== '')
         return `The file on ${from} has its own name or address in ${takes}. Edit the file by hand.`;
       if (loses !== '')
@@ -218,7 +221,7 @@ export const filesFit = (ids: readonly PeerId[]): Check =>
           const odd = [...settingsOf(world, id)].filter(([name, value]) => kept.get(name) !== value);
           return odd.length === 0
             ? whyNotEditable(id, file)
-            : `${file.path} on ${id} sets ${odd.map(([name]) => clean(shownName(name), 80)).join(', ')} otherwise than ${from}. Make them the same by hand.`;
+            : `${file.path} on ${id} sets ${odd.map(([name]) => clean(shownName(name, undefined, file.content?.reveal()), 80)).join(', ')} otherwise than ${from}. Make them the same by hand.`;
         }),
       ),
     );

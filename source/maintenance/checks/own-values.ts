@@ -35,7 +35,10 @@ const afterCopy = (copy: Copy, part: 'all' | 'launch'): HostFacts => {
 const lacking = (copy: Copy, setting: Setting): Issue => {
   const { from, to, theirs } = copy;
   const { variables, options } = startupOf(theirs);
-  const name = clean(shownName(setting.name, passedVariables(theirs)), 80);
+  const name = clean(
+    shownName(setting.name, passedVariables(theirs), variables.get(setting.name)?.file?.content?.reveal()),
+    80,
+  );
   const holder = options.find(({ option }) => `--${option}` === setting.name)?.holder;
   const file = variables.get(holder ?? setting.name)?.file;
   const place = settingsInUnit(theirs).find((one) => one.name === setting.name)?.directive;
@@ -45,7 +48,7 @@ const lacking = (copy: Copy, setting: Setting): Issue => {
   if (file) {
     const path = file === theirs.file ? to.environmentFile : counterpart(file.name, from, to);
     const written = holder ? `${clean(holder, 80)}="${name} VALUE"` : `${name}=VALUE`;
-    const line = name === setting.name ? written : `its line in ${shownPath(file.name)} on ${from.address}`;
+    const line = name === setting.name ? written : `that line of ${from.address}`;
     // `staysItself` warns of the others.
     return isNeeded
       ? `${name} differs on every host, and ${id} has none. Write ${line} with its own value into ${shownPath(path)} on ${id}: this change keeps it.`
