@@ -7,8 +7,9 @@ import { optionsIn } from '../../cluster/launch-arguments.ts';
 import { fileAt } from '../../cluster/layout.ts';
 import { mostCommon } from '../../cluster/majority.ts';
 import { asSetting, isOwnListener } from '../../cluster/own-settings.ts';
+import { shownName } from '../../cluster/redaction.ts';
 import { hasNoFullList } from '../../cluster/rules/lists.ts';
-import { peersOf } from '../../cluster/startup.ts';
+import { passedVariables, peersOf } from '../../cluster/startup.ts';
 import { mentions } from '../../cluster/startup-settings.ts';
 import { clean } from '../../text/clean.ts';
 import { names } from '../../text/words.ts';
@@ -117,7 +118,7 @@ export const staysItself = (copyIn: CopyIn, id: PeerId, path: string, written: W
       const others = membersBut(world, from, id).map(({ facts }) =>
         settingsIn(facts.file.content?.reveal() ?? '', rules),
       );
-      const own = (a: typeof before, b: typeof before, host: PeerId, other: PeerId): string =>
+      const own = (a: typeof before, b: typeof before, host: PeerId, other: PeerId, file = ''): string =>
         [...a]
           .filter(([name, value]) => b.get(name) !== value && !others.some((one) => one.get(name) === value))
           .filter(
@@ -125,9 +126,12 @@ export const staysItself = (copyIn: CopyIn, id: PeerId, path: string, written: W
               SETS_NAME.test(value) ||
               (mentions(value, namesOf(world, host)) && !mentions(value, namesOf(world, other))),
           )
-          .map(([name]) => clean(name, 80))
+          .map(([name]) => clean(shownName(name, passedVariables(copy.theirs), file), 80))
           .join(', ');
-      const [takes, loses] = [own(after, before, from, id), own(before, after, id, from)];
+      const [takes, loses] = [
+        own(after, before, from, id, sourceFile(copy, path)?.content?.reveal()),
+        own(before, after, id, from, content),
+      ];
       if (takes !== '')
         return `The file on ${from} has its own name or address in ${takes}. Edit the file by hand.`;
       if (loses !== '')
@@ -217,7 +221,7 @@ export const filesFit = (ids: readonly PeerId[]): Check =>
           const odd = [...settingsOf(world, id)].filter(([name, value]) => kept.get(name) !== value);
           return odd.length === 0
             ? whyNotEditable(id, file)
-            : `${file.path} on ${id} sets ${odd.map(([name]) => clean(name, 80)).join(', ')} otherwise than ${from}. Make them the same by hand.`;
+            : `${file.path} on ${id} sets ${odd.map(([name]) => clean(shownName(name, undefined, file.content?.reveal()), 80)).join(', ')} otherwise than ${from}. Make them the same by hand.`;
         }),
       ),
     );
