@@ -205,9 +205,10 @@ export const sshFailure = (peer: InventoryPeer, stderr: string): ConnectionProbl
     const text = `The host key of ${name} has changed: it showed ${print}. ${changedKeyAdvice(name, [file])}`;
     return problemOf('host-key', clean(text, 1000));
   }
+  // Lines with ** warn of a key exchange that is not post-quantum.
   const lines = stderr
     .split(/\r?\n/)
-    .filter((line) => !/^(?:@|Warning: (?:Identity file|Permanently added)|$)/.test(line));
+    .filter((line) => !/^(?:@|\*\* |Warning: (?:Identity file|Permanently added)|$)/.test(line));
   const said = `${clean(lines.slice(-6).join(' ').slice(-600), 600).replace(/[.:]$/, '') || 'it gave no reason'}. To try it: ${sshLine(peer)}`;
   // The banner of the host may stand before these.
   const end = lines.slice(-2).join('\n');

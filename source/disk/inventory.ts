@@ -20,7 +20,9 @@ export type Overrides = Omit<SshTarget, 'host'> & {
 
 const defaults = {
   port: 22,
-  identity: ['ed25519', 'ecdsa', 'rsa', 'ed25519_sk', 'ecdsa_sk'].map((type) => `~/.ssh/id_${type}`),
+  identity: ['ed25519', 'ecdsa', 'rsa', 'ed25519_sk', 'ecdsa_sk', 'mldsa44_ed25519'].map(
+    (type) => `~/.ssh/id_${type}`,
+  ),
   knownHosts: ['~/.ssh/known_hosts', '~/.ssh/known_hosts2', '/etc/ssh/ssh_known_hosts'],
   sudo: 'passwordless',
   weave: '/usr/local/bin/weave',

@@ -16,7 +16,7 @@ import { sshLine } from '../commands/ssh-command.ts';
 import { changedKeyAdvice, problemOf } from '../commands/ssh-problems.ts';
 import { keyAlgorithms } from '../commands/ssh-settings.ts';
 import { hashedName, type KnownHost, type KnownHosts, lookupName, parseKnownHosts } from './known-hosts.ts';
-import { keyTypeOf } from './wire.ts';
+import { isBuiltInType, keyTypeOf } from './wire.ts';
 
 /** Why a host key is not accepted. */
 export type HostKeyProblem = {
@@ -124,7 +124,11 @@ export const createHostKeys = (): HostKeys => {
       // As for ssh: a key that is known for port 22 is good on any port.
       const forPort22 = host.port === 22 ? [] : linesFor(lookupName(host.host, 22), host);
       const authority = lines.find(({ marker }) => marker === 'cert-authority');
-      const lacking = authority && 'its host key is a certificate';
+      const known = lines.filter(({ marker }) => marker === undefined);
+      const foreign = known.filter(({ type }) => !isBuiltInType(type));
+      const lacking = authority
+        ? 'its host key is a certificate'
+        : foreign[0] && `its host key has the type ${foreign[0].type}`;
       const problem = (text: string): HostKeyProblem => ({
         why: problemOf('host-key', text),
         question: null,
@@ -141,8 +145,11 @@ export const createHostKeys = (): HostKeys => {
           `${name} showed a host key that ${revoked.at} marks as revoked (${print()}). Nothing was sent. Do not connect before its owner has explained this.`,
         );
       if (accepted.has(`${name} ${key.toString('base64')}`)) return null;
-      const known = lines.filter(({ marker }) => marker === undefined);
       if (known.some((line) => same.includes(line))) return null;
+      if (foreign[0] && foreign.length === known.length)
+        return problem(
+          `The host key of ${name} could not be verified: ${foreign[0].at} has a key of the type ${foreign[0].type}, which only ssh can check. Nothing was sent. To see why ssh fails: ${sshLine(host)}`,
+        );
       if (known.length > 0) {
         const others = known.map((line) => `${line.at} has ${line.type} ${fingerprint(line.key)}`);
         const files = known.map(({ at }) => at.replace(/:\d+$/, ''));

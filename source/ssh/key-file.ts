@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import ssh2, { type ParsedKey } from 'ssh2';
 import { quote } from '../commands/quote.ts';
-import { fieldReader, keyTypeOf } from './wire.ts';
+import { fieldReader, isBuiltInType, keyTypeOf } from './wire.ts';
 
 /** A private key file: its key, or why it can't be used. */
 type KeyFile =
@@ -70,8 +70,10 @@ export const readKeyFile = (path: string): KeyFile => {
     return unusable(code === 'ENOENT' ? 'there is no such file' : `it could not be read (${code})`);
   }
   const { cipher = 'none', ...head } = readHead(text);
-  if (head.publicKey !== undefined && keyTypeOf(head.publicKey)?.startsWith('sk-'))
+  const type = head.publicKey && keyTypeOf(head.publicKey);
+  if (type?.startsWith('sk-'))
     return unusable('it is on a hardware token, which only ssh and an agent can use', head);
+  if (type && !isBuiltInType(type)) return unusable(`it has the type ${type}, which only ssh can use`, head);
   const isLocked = cipher !== 'none' || /^Proc-Type: 4,ENCRYPTED|BEGIN ENCRYPTED PRIVATE KEY/m.test(text);
   const key = isLocked ? null : (parsedKeys.get(text) ?? parsePrivateKey(text));
   parsedKeys.set(text, key);

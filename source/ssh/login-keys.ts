@@ -5,7 +5,7 @@ import { parsePrivateKey, readKeyFile, readPublicKey } from './key-file.ts';
 import type { Ask } from './questions.ts';
 import { publicKeyOf, type Sign, signWith } from './signed-login.ts';
 import { listAgentKeys, signByAgent } from './ssh-agent.ts';
-import { keyTypeOf } from './wire.ts';
+import { isBuiltInType, keyTypeOf } from './wire.ts';
 
 /** A key to log in by. Without `sign` it is a private key, and ssh2 signs. */
 type LoginKey = { readonly name: string; readonly key: ParsedKey; readonly sign?: Sign };
@@ -25,6 +25,13 @@ export type LoginKeys = {
   readonly needsPassphrase: boolean;
   /** Why the system's `ssh` may do better with these keys. */
   readonly lacking: () => string | undefined;
+};
+
+/** Why only the system's `ssh` can sign with the private half of this key; undefined if ssh2 can. */
+const whyOnlySsh = (publicKey: Buffer): string | undefined => {
+  const type = keyTypeOf(publicKey)?.replace(/-cert-v01@openssh\.com$/, '');
+  if (type === undefined || isBuiltInType(type)) return undefined;
+  return type.startsWith('sk-') ? 'its key is on a hardware token' : `its key has the type ${type}`;
 };
 
 /** `agent`: the socket in SSH_AUTH_SOCK. */
@@ -59,8 +66,7 @@ export const createKeyring = (agent?: string) => {
       note(`${paths.join(', ')} ${paths.length === 1 ? 'was' : 'were'} skipped: ${why}`);
     }
 
-    const isHardware = unusable.some(({ publicKey }) => publicKey && keyTypeOf(publicKey)?.startsWith('sk-'));
-    let lacking = isHardware ? 'its key is on a hardware token' : undefined;
+    let lacking = unusable.map(({ publicKey }) => publicKey && whyOnlySsh(publicKey)).find(Boolean);
     const unsigned = (error: Error): never => {
       // As for a key of `ssh-add -h`. Only `ssh` tells the agent which host it is for.
       lacking = 'the agent signs only for ssh';
@@ -73,6 +79,7 @@ export const createKeyring = (agent?: string) => {
         return (await listAgentKeys(agent)).flatMap(({ publicKey, comment }) => {
           const key = publicKeyOf(publicKey);
           const sign: Sign = (data, hash) => signByAgent(agent, publicKey, data, hash).catch(unsigned);
+          if (key === null) lacking ??= whyOnlySsh(publicKey);
           return key === null ? [] : [{ name: `${clean(comment, 80)} of the agent`, key, sign }];
         });
       } catch (error) {

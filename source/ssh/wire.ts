@@ -25,3 +25,7 @@ export const keyTypeOf = (publicKey: Buffer): string | null => {
     return null;
   }
 };
+
+/** Whether ssh2 can sign and verify with keys of this type. OpenSSH has more, such as ML-DSA. */
+export const isBuiltInType = (type: string): boolean =>
+  /^(?:ssh-(?:ed25519|rsa|dss)|ecdsa-sha2-nistp\d+)$/.test(type);

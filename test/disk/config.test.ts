@@ -45,9 +45,14 @@ describe('the config file', () => {
           port: 22,
           user: userInfo().username,
           jump: [],
-          identity: ['id_ed25519', 'id_ecdsa', 'id_rsa', 'id_ed25519_sk', 'id_ecdsa_sk'].map((name) =>
-            join(homedir(), '.ssh', name),
-          ),
+          identity: [
+            'id_ed25519',
+            'id_ecdsa',
+            'id_rsa',
+            'id_ed25519_sk',
+            'id_ecdsa_sk',
+            'id_mldsa44_ed25519',
+          ].map((name) => join(homedir(), '.ssh', name)),
           knownHosts: [
             join(homedir(), '.ssh/known_hosts'),
             join(homedir(), '.ssh/known_hosts2'),

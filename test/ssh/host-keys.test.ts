@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createHostKeys, fingerprint } from '../../source/ssh/host-keys.ts';
 import { namesMatch } from '../../source/ssh/known-hosts.ts';
+import { field } from '../../source/ssh/wire.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { type KeyPair, makeKey, temporaryFolder } from '../support/keys.ts';
 
@@ -142,4 +143,14 @@ it.each([
   const algorithms = createHostKeys().algorithms(hostAt());
   expect(algorithms.slice(0, 2)).toEqual(first);
   expect(algorithms).not.toContain('ssh-rsa');
+});
+
+it('leaves a host to ssh if known_hosts has only a key of a newer type', () => {
+  const type = 'ssh-mldsa44-ed25519';
+  writeFileSync(file, `h1 ${type} ${Buffer.concat([field(type), field('x')]).toString('base64')}\n`);
+  expect(createHostKeys().check(hostAt(), blob(ours))).toMatchObject({
+    why: { kind: 'host-key', text: expect.stringMatching(/^The host key of h1 could not be verified: /) },
+    question: null,
+    lacking: `its host key has the type ${type}`,
+  });
 });

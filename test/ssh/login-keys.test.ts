@@ -17,16 +17,17 @@ const fileOf = (name: string, text: string) => {
   return pathOf(name);
 };
 
-/** An OpenSSH private key file of a hardware key, as far as anybody reads it. */
-const hardwareKey = `-----BEGIN OPENSSH PRIVATE KEY-----
+/** An OpenSSH private key file, as far as anybody reads it. */
+const keyOfType = (type: string) => `-----BEGIN OPENSSH PRIVATE KEY-----
 ${Buffer.concat([
   Buffer.from('openssh-key-v1\0'),
   ...['none', 'none', ''].map(field),
   Buffer.from([0, 0, 0, 1]),
-  field(Buffer.concat([field('sk-ssh-ed25519@openssh.com'), field('x')])),
+  field(Buffer.concat([field(type), field('x')])),
 ]).toString('base64')}
 -----END OPENSSH PRIVATE KEY-----
 `;
+const hardwareKey = keyOfType('sk-ssh-ed25519@openssh.com');
 
 describe('a key file', () => {
   it.each(['ed25519', 'ecdsa', 'rsa'])('is read: %s', (type) => {
@@ -158,3 +159,14 @@ it('asks one question at a time', async () => {
   await both[0];
   await expect.poll(() => asked).toEqual(['a', 'b']);
 });
+
+it.each(['ssh-mldsa44-ed25519', 'ssh-mldsa44-ed25519@openssh.com'])(
+  'leaves a key of the type %s to ssh',
+  (type) => {
+    const keys = createKeyring()(
+      { identity: [fileOf('newer', keyOfType(type))] },
+      { where: 'h1', note: () => {} },
+    );
+    expect(keys.lacking()).toBe(`its key has the type ${type}`);
+  },
+);
