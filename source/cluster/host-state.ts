@@ -4,6 +4,7 @@ import type { InventoryPeer, PeerId } from './inventory.ts';
 import type { PeerReport } from './peer-report.ts';
 
 /** How a report was read: through the SSH connection, or by a program on the host. */
+// `weave-report` is only in older snapshots.
 export type Via = 'status-port' | 'curl' | 'weave-report';
 
 /** Result of asking a peer for its report. `at`: when the answer came. */

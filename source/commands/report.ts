@@ -2,6 +2,9 @@ import type { Millis } from '../cluster/connection-problem.ts';
 import { hostPort, type InventoryPeer } from '../cluster/inventory.ts';
 import { SUMMARY } from '../cluster/report-summary.ts';
 import { type Command, needsSudo } from './command.ts';
+import { quote } from './quote.ts';
+import { unitName } from './unit.ts';
+import { AS_UNIT } from './unit-environment.ts';
 
 /**
  * A Go text/template for a small report as JSON. It leaves out Peers[].Connections, which grow with the square of the cluster, and
@@ -33,10 +36,33 @@ const pathOf = (template: string): string => `${FULL_PATH}?format=${encodeURICom
 export const projectionPath = pathOf(PROJECTION);
 export const summaryPath = pathOf(SUMMARY);
 
+/** Asks the status port, then the control port. `$inside` stands before curl. Leaves curl's exit code in `$code`. */
+const ASK = `for at in "$4" "$5"; do
+  $inside curl -q -sS -g --noproxy '*' --max-time "$1" -H "$2" -w "\\n%{http_code} $at\\n" "http://$at$3"
+  code=$?
+  [ "$code" = 7 ] || break
+done
+`;
+
+/** Asks by the curl in weave's running container, which shares the network of the host. Without a weave it ends as curl would. */
+const ASK_IN_CONTAINER = `${AS_UNIT}as_unit "$6" "$7"
+container=\${WEAVE_CONTAINER_NAME:-weave}
+names=$(docker ps --format '{{.Names}}') || exit 1
+for name in $names; do
+  [ "$name" = "$container" ] || continue
+  inside="docker exec $container"
+${ASK}exit "$code"
+done
+case $names$(docker plugin ls --format '{{.Name}} {{.Enabled}}' 2>/dev/null) in
+*k8s_weave_* | *net-plugin*' true'*) echo 'Install curl there.' >&2; exit 1 ;;
+esac
+printf '\\n000 %s\\n' "$5"
+exit 7`;
+
 /**
- * Gets the report by a command on the host: by curl from weave's ports, or without curl by `weave report`, which starts a
- * privileged container. The last line of the output has the HTTP status (000: no answer) and the source. The exit code is curl's,
- * which `weave report` passes on. ~/.curlrc and proxies are ignored. The first newline ends whatever a login shell printed.
+ * Gets the report by curl on the host, or by that in weave's container if the host has none. It never runs `weave report`, which
+ * would pull an image and start a privileged container. The last line of the output has the HTTP status (000: no answer) and the
+ * address. The exit code is curl's. ~/.curlrc and proxies are ignored. The first newline ends whatever a login shell printed.
  */
 export const reportCommand = (
   peer: InventoryPeer,
@@ -44,23 +70,17 @@ export const reportCommand = (
 ): Command<'reads'> => ({
   name: 'report',
   script: `echo
-for at in "$4" "$5"; do
-  curl -q -sS -g --noproxy '*' --max-time "$1" -H "$2" -w "\\n%{http_code} $at\\n" "http://$at$3"
-  code=$?
-  [ "$code" = 7 ] || break
-done
-[ "$code" = 127 ] || exit "$code"
-$7 env "WEAVE_HTTP_ADDR=$5" "$6" report
-code=$?
-printf '\\n200 weave report\\n'
-exit "$code"`,
+inside=
+${ASK}[ "$code" = 127 ] || exit "$code"
+exec $8 sh -c ${quote(ASK_IN_CONTAINER)} report "$@"`,
   args: [
     String(Math.max(1, Math.ceil(timeout / 1000))),
     full ? 'Accept: application/json' : 'Accept:',
     full ? FULL_PATH : projectionPath,
     hostPort(peer.statusAddress),
     hostPort(peer.controlAddress),
-    peer.weave,
+    unitName(peer.unit),
+    peer.environmentFile,
     needsSudo(peer) === true ? 'sudo -n' : '',
   ],
   effect: 'reads',

@@ -69,13 +69,13 @@ export const askHost = async (
   peer: InventoryPeer,
   request: Request,
 ): Promise<Answer> => {
+  const via = 'curl';
   const outcome = await shell.read(reportCommand(peer, request), { maxBytes: REPORT_BYTES });
   if (outcome.kind === 'unsent' || outcome.kind === 'lost') {
     const { why } = outcome;
-    return { kind: why.kind === 'no-shell' ? 'barred' : 'failed', via: 'curl', why };
+    return { kind: why.kind === 'no-shell' ? 'barred' : 'failed', via, why };
   }
   const [, body = '', status, from = ''] = /^([\s\S]*)\n(\d{3}) (.+)\n$/.exec(outcome.stdout) ?? [];
-  const via = from === 'weave report' ? 'weave-report' : 'curl';
   const code = outcome.kind === 'exited' ? outcome.code : null;
   // A login shell may print a banner before the JSON.
   if (code === 0 && status !== undefined)

@@ -111,11 +111,8 @@ export const createHostPoller = (
     let host = reused !== null && clock.now() < reused.until ? reused.asked : null;
     if (host === null) {
       host = await ask(askHost);
-      // `weave report` starts a container. The port answers as soon as weave is back.
-      const isReused =
-        host.kind === 'barred' ||
-        host.via === 'weave-report' ||
-        (host.kind === 'refused' && port.kind === 'refused');
+      // The port answers as soon as weave is back.
+      const isReused = host.kind === 'barred' || (host.kind === 'refused' && port.kind === 'refused');
       reused = isReused ? { until: clock.now() + reuseTime, asked: host } : null;
     }
     if (host.kind === 'report' || host.kind === 'garbled') return host;

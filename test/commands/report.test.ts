@@ -18,7 +18,7 @@ describe('the command on the host', () => {
   let folder: ReturnType<typeof temporaryFolder>;
   beforeEach(() => {
     folder = temporaryFolder();
-    for (const name of ['sh', 'env'])
+    for (const name of ['sh', 'env', 'sed', 'tr', 'cat'])
       symlinkSync(
         execFileSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).trim(),
         join(folder.path, name),
@@ -49,13 +49,29 @@ case $last in *6782*) printf '\\n000 A\\n'; exit 7 ;; *) printf '%s|' "$@"; prin
     expect(run({ curl: 'echo once; exit 28', weave: 'echo no' })).toEqual([28, '\nonce\n']);
   });
 
-  it('runs `weave report` only without curl, as root if possible', () => {
-    const weave = `echo "$WEAVE_HTTP_ADDR $*"; exit 7`;
-    expect(run({ weave })).toEqual([7, '\n127.0.0.1:6784 report\n\n200 weave report\n']);
-    const sudo = `echo "sudo $1"; shift; exec "$@"`;
-    expect(run({ weave, sudo }, { user: 'ops', sudo: 'passwordless' })).toEqual([
-      7,
-      '\nsudo -n\n127.0.0.1:6784 report\n\n200 weave report\n',
+  const dockerWith = (names: string, plugins = '') =>
+    `case $1 in ps) echo '${names}' ;; plugin) echo '${plugins}' ;; *) echo "$*" ;; esac`;
+  const inside = (container: string) =>
+    `exec ${container} curl -q -sS -g --noproxy * --max-time 5 -H Accept: application/json -w \n%{http_code} 127.0.0.1:6782\n http://127.0.0.1:6782/report\n`;
+  const printing = (docker: string) => docker.replace('echo "$*"', () => `printf '%b\\n' "$*"`);
+
+  it.each([
+    ['a running weave', dockerWith('web\nweave'), 0, `\n${inside('weave')}`],
+    ['a spare', dockerWith('web\nweavedb'), 7, '\n\n000 127.0.0.1:6784\n'],
+    ['a Docker that doesn’t answer', 'exit 1', 1, '\n'],
+    ['weave in Kubernetes', dockerWith('k8s_weave_weave-net-1'), 1, '\n'],
+    ['weave as a plugin', dockerWith('', 'weaveworks/net-plugin:latest true'), 1, '\n'],
+  ])('pulls and runs no image on a host without curl: %s', (_, docker, code, output) => {
+    expect(run({ docker: printing(docker), weave: 'echo no' })).toEqual([code, output]);
+  });
+
+  it('asks the container that the unit names, as root if possible', () => {
+    const environmentFile = join(folder.path, 'settings');
+    writeFileSync(environmentFile, 'WEAVE_CONTAINER_NAME=net\n');
+    const programs = { docker: printing(dockerWith('net')), sudo: `echo "sudo $1"; shift; exec "$@"` };
+    expect(run(programs, { user: 'ops', sudo: 'passwordless', environmentFile })).toEqual([
+      0,
+      `\nsudo -n\n${inside('net')}`,
     ]);
   });
 });

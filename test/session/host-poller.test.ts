@@ -104,15 +104,6 @@ describe('a report', () => {
         [`${STATUS} projection`, 'report'],
       ]);
   });
-
-  it('doesn’t start a container for each poll on a host without curl', async () => {
-    const { poll, advance } = pollerOf(port(prohibited, exited(0, `${FULL}\n200 weave report\n`)));
-    expect(await poll()).toMatchObject([{ kind: 'report', via: 'weave-report', at: 1000 }, { length: 2 }]);
-    await advance(2000);
-    expect(await poll()).toMatchObject([{ kind: 'report', at: 1000 }, { length: 1 }]);
-    await advance(30_000);
-    expect(await poll()).toMatchObject([{ kind: 'report', at: 33_000 }, { length: 2 }]);
-  });
 });
 
 it.each<[string, TunnelAnswer, object]>([
@@ -152,8 +143,8 @@ describe('without an answer', () => {
     [
       'unknown if the account may neither forward nor use docker',
       prohibited,
-      exited(126, '\n200 weave report\n', 'docker: permission denied'),
-      { layer: 'ssh', kind: 'protocol', text: expect.stringContaining('permission denied') },
+      exited(1, '\n', 'docker: permission denied'),
+      { layer: 'ssh', kind: 'no-shell', text: expect.stringContaining('permission denied') },
     ],
     [
       'hanging if curl times out',
