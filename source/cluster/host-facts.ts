@@ -142,10 +142,12 @@ type Leftovers = {
   readonly bridge: boolean | null;
 };
 
+/** A Docker daemon, and the API versions that it accepts. Older snapshots don't have the newest. */
+export type Docker = { readonly version: string; readonly oldestApi: string; readonly newestApi?: string };
+
 /** What decides whether weave starts. Null means not known. */
 export type StartFacts = {
-  /** `oldestApi`: older clients are refused. */
-  readonly docker: { readonly version: string; readonly oldestApi: string } | 'podman' | null;
+  readonly docker: Docker | 'podman' | null;
   /** Only in snapshots without `Setup`: versions, the port and `consensus`, if the unit sets them. */
   readonly unitVariables: Readonly<Record<string, string>>;
   /** The same for whether the unit, or a variable other than PEERS, has `--ipalloc-range`. */
@@ -160,6 +162,8 @@ export type StartFacts = {
   /** Without registry and owner, as in `weaveexec:2.8.1`. */
   readonly images: readonly string[] | null;
   readonly disk: { readonly folder: string; readonly freeKib: number } | null;
+  /** The backend of the host's own iptables. */
+  readonly iptables?: 'nft' | 'legacy' | null;
 };
 
 /** All that a host says about itself, as clean text. */
@@ -203,8 +207,9 @@ export type HostFacts = {
   readonly resolves: ReadonlyMap<string, boolean | null>;
   /** Whether this host reaches the weave port of each address. */
   readonly reaches: ReadonlyMap<string, Reach>;
-  /** Names of the containers on the weave network. */
+  /** Names of the containers on the weave network: of many only the first. */
   readonly attached: Known<readonly string[]>;
+  readonly attachedCount?: number;
   /** Whether a command of a change still runs there. */
   readonly running: boolean | null;
   readonly upgrade?: UpgradeFacts;

@@ -68,19 +68,38 @@ const readContainer = (fields: Fields): Known<ContainerFacts> => {
   });
 };
 
-/** A reading in whole seconds is half a second late on average. */
+/**
+ * The clock of a host. A reading in whole seconds is half a second late on average.
+ * In older snapshots, `clock-ms` of a host with uutils has the seconds and then up to 9 digits that mean nothing.
+ */
 const readClock = (fields: Fields): Known<number> => {
+  const [, overlong] = /^(\d{10})\d{4,9}$/.exec(fields.first('clock-ms') ?? '') ?? [];
   const time = wholeNumber(fields.first('clock-ms'));
-  const seconds = wholeNumber(fields.first('clock-s'));
-  if (time !== null) return known(time);
+  const seconds = wholeNumber(overlong ?? fields.first('clock-s'));
+  if (time !== null && overlong === undefined) return known(time);
   return seconds === null ? unknown('date did not say a time') : known(seconds * 1000 + 500);
 };
 
+/** The fullest of the disks that Docker writes to; null if one of them is not known. */
+const readDisk = (fields: Fields): StartFacts['disk'] => {
+  const lines = fields.all('disk').map(pair);
+  const disks = lines.flatMap(([free, folder]) => {
+    const freeKib = wholeNumber(free);
+    return freeKib === null ? [] : { folder: clean(folder, 300), freeKib };
+  });
+  return disks.length < lines.length ? null : (disks.toSorted((a, b) => a.freeKib - b.freeKib)[0] ?? null);
+};
+
+/** Reads `iptables -V`. Versions before 1.8 are legacy, and don't say so. */
+const readIptables = (said: string | undefined): StartFacts['iptables'] => {
+  if (said === undefined) return undefined;
+  return said.includes('nf_tables') ? 'nft' : /v\d/.test(said) ? 'legacy' : null;
+};
+
 const readStart = (fields: Fields): StartFacts => {
-  const [, version, oldestApi] = /^(\S{1,40}) (\d\.\d{1,3})$/.exec(fields.first('docker') ?? '') ?? [];
-  const docker = version && oldestApi ? { version: clean(version), oldestApi } : null;
-  const [free, folder] = pair(fields.first('disk') ?? '');
-  const freeKib = wholeNumber(free);
+  const [, version, oldestApi, newestApi] =
+    /^(\S{1,40}) (\d\.\d{1,3})(?: (\d\.\d{1,3}))?$/.exec(fields.first('docker') ?? '') ?? [];
+  const docker = version && oldestApi ? { version: clean(version), oldestApi, newestApi } : null;
   const cleaned = (name: string) => fields.all(name).map((line) => clean(line, 300));
   return {
     docker: fields.first('podman') ? 'podman' : docker,
@@ -90,7 +109,8 @@ const readStart = (fields: Fields): StartFacts => {
     systemd: wholeNumber(fields.first('systemd')),
     missingScript: cleaned('script-missing')[0] ?? null,
     images: fields.first('images-known') ? cleaned('image') : null,
-    disk: freeKib === null ? null : { folder: clean(folder, 300), freeKib },
+    disk: readDisk(fields),
+    iptables: readIptables(fields.first('iptables')),
   };
 };
 
@@ -196,6 +216,7 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
     resolves: byAddress(fields.all('resolves'), yesNo),
     reaches: byAddress(fields.all('reaches'), (value) => REACHES.find((one) => one === value) ?? 'unknown'),
     attached: readAttached(fields),
+    attachedCount: wholeNumber(fields.first('attached-count')) ?? undefined,
     upgrade: readUpgradeFacts(fields),
     dockerUpdate: /^(?:\d+:)?(\d{1,3}(?:\.\d{1,3}){1,2})/.exec(fields.first('docker-update') ?? '')?.[1],
     running: yesNo(fields.first('running')),

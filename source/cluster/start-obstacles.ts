@@ -1,9 +1,9 @@
 import { names } from '../text/words.ts';
 import { overlaps } from './address.ts';
-import type { FileFlaw, HostFacts } from './host-facts.ts';
+import type { Docker, FileFlaw, HostFacts } from './host-facts.ts';
 import type { PeerId } from './inventory.ts';
 import { groupsBy } from './majority.ts';
-import { isBefore, isVersion, NEWER_API_SINCE } from './release.ts';
+import { byNumbers, iptablesOf, isBefore, isVersion, LAST_WITH_LEGACY, NEWER_API_SINCE } from './release.ts';
 import { launchOption, startupOf, variable } from './startup.ts';
 
 /** Why weave won't start on a host, or not as its files say. Findings and checks both tell it. */
@@ -35,19 +35,54 @@ export const doubt: Weighed = (because, remedy) => ({ because, remedy, weight: '
 export const nextVersion = (facts: HostFacts): string | null =>
   variable(facts, 'WEAVE_VERSION') ?? (facts.scriptVersion.known ? facts.scriptVersion.value : null);
 
-export const dockerObstacle = (facts: HostFacts): Obstacle | null => {
+const API = 'DOCKER_API_VERSION';
+/** The API version that weave speaks since `NEWER_API_SINCE`, if nothing is set. */
+const DEFAULT_API = '1.24';
+
+const dockerOf = ({ start: { docker } }: HostFacts): Docker | null => (docker === 'podman' ? null : docker);
+const isTooNew = (api: string, { newestApi }: Docker): boolean =>
+  newestApi !== undefined && isBefore(newestApi, api);
+
+/** The setting that suits this Docker, and also that of `source`, whose files this host gets. */
+const apiRemedy = (facts: HostFacts, docker: Docker, source?: HostFacts): string => {
+  const dockers = [docker, (source && dockerOf(source)) ?? docker];
+  const api =
+    dockers
+      .map(({ oldestApi }) => oldestApi)
+      .toSorted(byNumbers)
+      .at(-1) ?? DEFAULT_API;
+  const set = startupOf(facts).variables.get(API);
+  const path = (set?.file ?? set?.place ?? facts.file).path;
+  const place = source ? `${path} on ${source.hostname}, which is copied` : path;
+  if (source && dockers.some((one) => isTooNew(api, one)))
+    return `The files are copied from ${source.hostname}, and no API version suits both Dockers. Update the older Docker first.`;
+  return isBefore(DEFAULT_API, api)
+    ? `Set ${API}=${api} and WEAVE_DOCKER_ARGS="-e ${API}=${api}" in ${place}.`
+    : `Remove ${API}, also from WEAVE_DOCKER_ARGS, in ${place}.`;
+};
+
+/** Why Docker refuses weave. `source`: the host whose files are in `facts`, if they are copies. */
+export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle | null => {
   const { docker, isApiPassed } = facts.start;
   if (docker === 'podman')
     return fatal((on) => `The docker command on ${on} is Podman, and weave needs Docker.`, '');
   if (docker === null)
     return doubt((on) => `The version of Docker on ${on} is not known.`, 'It may refuse weave.');
-  const { version, oldestApi } = docker;
+  const { version, oldestApi, newestApi } = docker;
   const takes = (api: string) => !isBefore(api, oldestApi);
+  // The docker commands in the script of every release obey the variable.
+  const set = variable(facts, API);
+  if (set !== null && isTooNew(set, docker))
+    return fatal(
+      (on) =>
+        `Weave can't start with Docker ${version} on ${on}: ${API} is ${set}, and this Docker takes at most ${newestApi}.`,
+      apiRemedy(facts, docker, source),
+    );
   if (takes('1.18')) return null;
   const weave = nextVersion(facts);
   if (
     !isVersion(weave) ||
-    (facts.file.state === 'unreadable' && !isBefore(weave, NEWER_API_SINCE) && !takes('1.24'))
+    (facts.file.state === 'unreadable' && !isBefore(weave, NEWER_API_SINCE) && !takes(DEFAULT_API))
   )
     return doubt(
       (on) => `Whether weave starts with Docker ${version} on ${on} is not known.`,
@@ -57,22 +92,65 @@ export const dockerObstacle = (facts: HostFacts): Obstacle | null => {
     `Weave ${weave} can't start with Docker ${version} on ${on}: client version ${api} is too old.`;
   if (isBefore(weave, NEWER_API_SINCE))
     return fatal(refuses('1.18'), `Install weave ${NEWER_API_SINCE} or later first: weave-console upgrade.`);
-  const set = variable(facts, 'DOCKER_API_VERSION') ?? '1.24';
   // The script's own calls get the variable. Weave's container gets it only by WEAVE_DOCKER_ARGS.
-  const refused = [set, isApiPassed ? set : '1.24'].find((api) => !takes(api));
-  const setting = `DOCKER_API_VERSION=${oldestApi}`;
-  return refused === undefined
-    ? null
-    : fatal(refuses(refused), `Set ${setting} and WEAVE_DOCKER_ARGS="-e ${setting}" in ${facts.file.path}.`);
+  const refused = [set, isApiPassed ? set : null].map((api) => api ?? DEFAULT_API).find((api) => !takes(api));
+  return refused === undefined ? null : fatal(refuses(refused), apiRemedy(facts, docker, source));
 };
+
+const apiSettingOf = (facts: HostFacts): string => `${variable(facts, API)} ${facts.start.isApiPassed}`;
+
+/** The obstacle that a host gets with the API version in the files of `source`, and doesn't have with its own. */
+export const copiedApiObstacle = (own: HostFacts, source: HostFacts): Obstacle | null => {
+  if (apiSettingOf(own) === apiSettingOf(source)) return null;
+  const obstacle = dockerObstacle(withFileOf(own, source), source);
+  const isOld = obstacle?.weight === 'fatal' && obstacle.because('') === dockerObstacle(own)?.because('');
+  return isOld ? null : obstacle;
+};
+
+/** The variables that differ between these hosts because only some of their Dockers need them. A sync would stop weave. */
+export const variablesForDocker = (hosts: readonly HostFacts[]): readonly string[] => {
+  const isNeeded = hosts.some((facts) => isBefore(DEFAULT_API, dockerOf(facts)?.oldestApi ?? DEFAULT_API));
+  return isNeeded && new Set(hosts.map(apiSettingOf)).size > 1 ? [API, 'WEAVE_DOCKER_ARGS'] : [];
+};
+
+/** The oldest API version that Docker accepts by default, from each version on. The newest comes first. */
+const OLDEST_APIS = [
+  ['29.3', '1.40'],
+  ['29', '1.44'],
+  ['25', '1.24'],
+] as const;
 
 /** What an update of the packages means for weave. Null if none is known. */
 export const dockerUpdateWords = (facts: HostFacts): string | null => {
   const [version, weave] = [facts.dockerUpdate, nextVersion(facts)];
   if (version === undefined || !isVersion(weave)) return null;
-  const oldestApi = isBefore(version, '25') ? '1.12' : isBefore(version, '29') ? '1.24' : '1.44';
+  const oldestApi = OLDEST_APIS.find(([since]) => !isBefore(version, since))?.[1] ?? '1.12';
   const obstacle = dockerObstacle({ ...facts, start: { ...facts.start, docker: { version, oldestApi } } });
-  return `An update would bring Docker ${version}. Weave ${weave} ${obstacle ? `won't start with it. ${obstacle.remedy}` : 'starts with it.'}`;
+  const verdict = obstacle ? `won't start with it. ${obstacle.remedy}` : 'starts with it.';
+  const now = dockerOf(facts);
+  const when =
+    obstacle && now && isTooNew(oldestApi, now) && !isBefore(weave, NEWER_API_SINCE)
+      ? ` Do that after the update: Docker ${now.version} refuses this value.`
+      : '';
+  return `An update would bring Docker ${version}. Weave ${weave} ${verdict}${when}`;
+};
+
+/** A router with nft on a host with legacy iptables dies at its start, or puts its rules in other tables than Docker's. */
+export const iptablesObstacle = (facts: HostFacts, weave = nextVersion(facts)): Obstacle | null => {
+  const { iptables } = facts.start;
+  if (!isVersion(weave) || iptablesOf(weave) === 'legacy') return null;
+  if (iptables === null)
+    return doubt(
+      (on) => `The iptables backend on ${on} is not known, and weave ${weave} needs nft.`,
+      'Check that iptables -V there says nf_tables.',
+    );
+  return iptables === 'legacy'
+    ? doubt(
+        (on) =>
+          `iptables on ${on} is legacy, and weave ${weave} always uses nft. Weave may not start, or traffic may be dropped.`,
+        `Use weave ${LAST_WITH_LEGACY}, or switch the host to iptables-nft and reboot it first.`,
+      )
+    : null;
 };
 
 /** For a person who is about to update packages. */

@@ -1,6 +1,6 @@
 import { clean } from '../text/clean.ts';
 import { type Fields, pair } from './host-fields.ts';
-import { isImageName, type Release, releaseFrom } from './release.ts';
+import { isImageName, type Release, releaseFrom, shortImageName } from './release.ts';
 
 /** The weave script of the unit, and those beside it: `weave.new` before its turn, `weave.old` after it. */
 export const scriptPlaces = ['installed', 'new', 'old'] as const;
@@ -11,13 +11,10 @@ export type ScriptPlace = (typeof scriptPlaces)[number];
 export type UpgradeFacts = {
   readonly scripts: Readonly<Partial<Record<ScriptPlace, Release>>>;
   readonly architecture: string | null;
-  /** The architecture of each image of weave, by its full name. */
+  /** The architecture of each image of weave, by its `shortImageName`. */
   readonly images: ReadonlyMap<string, string> | null;
-  /** DOCKERHUB_USER and IPTABLES_BACKEND of the unit. */
+  /** DOCKERHUB_USER of the unit. */
   readonly owner: string | null;
-  readonly backend: string | null;
-  /** What the host's own iptables uses. */
-  readonly iptables: 'nft' | 'legacy' | null;
   /** The script that the unit launches, if the config names another. */
   readonly otherScript: string | null;
 };
@@ -26,12 +23,11 @@ export const readUpgradeFacts = (fields: Fields): UpgradeFacts | undefined => {
   if (fields.first('upgrade') === undefined) return undefined;
   const text = (name: string) => clean(fields.first(name) ?? '', 200) || null;
   const settings = new Map(fields.all('setting').map((line) => pair(line.replace('=', ' '))));
-  const setting = (name: string) => [settings.get(name) ?? ''].find(isImageName) ?? null;
+  const owner = [settings.get('DOCKERHUB_USER') ?? ''].find(isImageName) ?? null;
   const images = fields.all('image-for').flatMap((line) => {
     const [architecture = '', ...names] = line.split(' ');
-    return names.map((name) => [name, clean(architecture, 40)] as const);
+    return names.map((name) => [shortImageName(name), clean(architecture, 40)] as const);
   });
-  const iptables = text('iptables');
   return {
     scripts: Object.fromEntries(
       scriptPlaces.flatMap((place) => {
@@ -41,9 +37,7 @@ export const readUpgradeFacts = (fields: Fields): UpgradeFacts | undefined => {
     ),
     architecture: text('architecture'),
     images: fields.first('image-for') === undefined ? null : new Map(images),
-    owner: setting('DOCKERHUB_USER')?.replace(/^docker\.io\//, '') ?? null,
-    backend: setting('IPTABLES_BACKEND'),
-    iptables: iptables === null ? null : iptables.includes('nf_tables') ? 'nft' : 'legacy',
+    owner: owner === null ? null : shortImageName(owner),
     otherScript: text('other-script'),
   };
 };

@@ -128,7 +128,7 @@ open_file() {
     [ -n "$deep" ] || return 1
     d=\${real%/*}
     while [ -n "$d" ] && ! $root test -e "$d"; do d=\${d%/*}; done
-    ! $root test -w "$d/" || is file-writable yes
+    ! may w "$d/" || is file-writable yes
     return 1 ;;
   2) no environment unreadable; return 1 ;;
   esac
@@ -160,7 +160,7 @@ whole() {
 }
 whole_file() {
   mode=$($root stat -c %a -- "$real") && is file-mode "$mode"
-  if $root test -w "$real" && $root test -w "\${real%/*}/"; then is file-writable yes; fi
+  if may w "$real" && may w "\${real%/*}/"; then is file-writable yes; fi
   digest_of "$real"
   said=$(printf %s "\${content%.}" | $sum)
   # Other bytes: it is too long, holds NUL, or was changed a moment ago.

@@ -7,6 +7,8 @@ import { START } from './start-script.ts';
 import { UNIT_ENVIRONMENT } from './unit-environment.ts';
 import { UNIT } from './unit-script.ts';
 
+const NAMED_CONTAINERS = 50;
+
 /**
  * Reads the facts of a host. POSIX sh for dash, bash and busybox; changes nothing.
  *
@@ -23,6 +25,10 @@ import { UNIT } from './unit-script.ts';
  * Then follow pairs: `--environment PATH` and `--unit-file PATH` read one more file, `--needs NAME` looks for a path or a unit.
  * Last come triples of ADDRESS HOST PORT: does HOST resolve there, and does PORT accept a TCP connection?
  * With `-` as PORT only the name is checked.
+ *
+ * - `clock` pads the nanoseconds itself: `date` of uutils 0.8 ignores a width and drops leading zeros, and busybox may have no `%N`.
+ * - `may r|w PATH` asks the shell's own `test`. sudo would run the program, and that of uutils looks only at the mode, even for root.
+ * - `on_network` counts all containers and names the first, so that the output stays small.
  *
  * This runs on every host all the time, and starting a program is the expensive part. So the shell itself cuts text, and each
  * file is read once. Commands that could hang run by `timeout`.
@@ -51,10 +57,13 @@ has() { command -v "$1" >/dev/null; }
 limit= more=
 ! has timeout || { limit='timeout 4' more='timeout 20'; }
 clock() {
-  t=$(date +%s%3N)
-  case $t in *[!0-9]* | '') t= ;; esac
-  if [ \${#t} -ge 13 ]; then is clock-ms "$t"; else is clock-s "$(date +%s)"; fi
+  set -- $(date '+%s %N')
+  case $2 in
+  '' | *[!0-9]* | ??????????*) is clock-s "$1" ;;
+  *) t=00000000$2; t=\${t#"\${t%?????????}"}; is clock-ms "$1\${t%??????}" ;;
+  esac
 }
+may() { if [ -z "$root" ]; then test "-$1" "$2"; else $root sh -c 'test "-$1" "$2"' may "$1" "$2"; fi; }
 root= base= folders= show= text= lists= values= peers= password= own_settings= more_files= unit_files= needs= launches=
 while :; do
   case $1 in
@@ -113,7 +122,7 @@ unit_file() {
     *) [ "$($limit systemctl show "$one" -p LoadState)" = LoadState=loaded ] ;;
     esac && is has "yes $one" || is has "no $one"
   done
-  [ -n "$fragment" ] && $root test -f "$fragment" && $root test -r "$fragment" || return
+  [ -n "$fragment" ] && $root test -f "$fragment" && may r "$fragment" || return
   content=$($root head -c 65537 -- "$fragment"; printf .)
   [ \${#content} -le 65537 ] || return
   is unit-path "$fragment"
@@ -139,8 +148,12 @@ on_network() {
   code=$?
   if [ "$code" != 0 ]; then no attached "weave ps ended with exit code $code"; return; fi
   is attached-known yes
-  [ -z "$list" ] || is attached "$list"
-  names=$($docker ps --format '{{.ID}} {{.Names}}')
+  list=$(printf '%s\\n' "$list" | sed -n -E 's/^ *([0-9a-f]{12,64})([[:space:]].*)?$/\\1/p')
+  [ -n "$list" ] || return
+  is attached-count $(printf '%s\\n' "$list" | wc -l)
+  list=$(printf '%s\\n' "$list" | head -n ${NAMED_CONTAINERS})
+  is attached "$list"
+  names=$($docker ps --format '{{.ID}} {{.Names}}' | grep -F "$list")
   [ -z "$names" ] || is container-name "$names"
 }
 still_running() {
@@ -155,6 +168,7 @@ inspect() {
   unit_file
   case $deep in *launch*) launch_facts ;; esac
   [ -z "$starts" ] || { images & disk; }
+  case $deep in *starts* | *upgrade*) is iptables "$($limit iptables -V)" ;; esac
   case $deep in *attached*) on_network ;; esac
   case $deep in *upgrade*) upgrade_facts ;; esac
   case $deep in *packages*) docker_update ;; esac

@@ -5,7 +5,7 @@ export const UPGRADE_FACTS = String.raw`script_at() {
   $root test -f "$2" || return
   digest_of "$2"
   v=$($root sed -n '/^SCRIPT_VERSION=/{s///;s/"//g;p;q;}' "$2")
-  is "script-$1" "$v $d $($root sed -n '/^DOCKERHUB_USER=.*:-/{s///;s/[}"]//g;p;q;}' "$2")"
+  is "script-$1" "$v $d $(image_owner "$2")"
 }
 upgrade_facts() {
   is upgrade yes
@@ -13,7 +13,6 @@ upgrade_facts() {
   script_at new "$weave.new"
   script_at old "$weave.old"
   is architecture "$($docker version --format '{{.Server.Arch}}')"
-  is iptables "$($limit iptables -V)"
   is setting "$settings"
   case $launches in /*) [ ! -e "$base$launches" ] || [ "$base$launches" -ef "$weave" ] || is other-script "$launches" ;; esac
   list=$($docker images --format '{{.Repository}}:{{.Tag}}') || return

@@ -63,17 +63,14 @@ export const placeScript = (
     ...bytes,
   });
 
-const PULL = `${PREPARE}sha256=$1 owner=$2
-${HELPERS}is_wanted "$weave" || refuse "$weave has another checksum than in the plan, and was not run."
-DOCKERHUB_USER=$owner $limit "$weave" setup </dev/null || exit ${leftAsItWas}`;
+const PULL = `${PREPARE}${HELPERS}for image; do $limit docker pull "$image" </dev/null || exit ${leftAsItWas}; done`;
 
-export const pullImages = (peer: InventoryPeer, place: ScriptPlace, digest: string, owner: string) => {
-  const args = [...toPrepare({ ...peer, weave: pathAt(peer, place) }), digest, owner];
-  return changes('images-pull', PULL, args, IMAGE_SECONDS * 1000, {
-    says: `${pathAt({ ...peer, weave: 'weave' }, place)} setup`,
+/** Pulls images by Docker itself, because `weave setup` would also install the CNI plugin of its release. */
+export const pullImages = (peer: InventoryPeer, images: readonly string[]): Command<'changes'> =>
+  changes('images-pull', PULL, [...toPrepare(peer), ...images], IMAGE_SECONDS * 1000, {
+    says: images.map((image) => `docker pull ${image}`).join('; '),
     showsOutput: true,
   });
-};
 
 /** Docker takes no image from an archive that is cut off. */
 export const loadImages = (peer: InventoryPeer, feed: Feed): Command<'changes'> =>

@@ -1,7 +1,7 @@
 import type { Blueprint, HostBlueprint } from '../snapshot/blueprint.ts';
 import { places, wantsLink } from './machine/files.ts';
 import type { Machine } from './machine/machine.ts';
-import { isFork, type Release } from './releases.ts';
+import { isFork, type Release, systemOf } from './releases.ts';
 import { offlineScripts, standInScript } from './sandbox/scripts.ts';
 import { startTime } from './scenarios.ts';
 import type { Stage } from './stage.ts';
@@ -21,7 +21,12 @@ const addCopy = (stage: Stage, plan: HostBlueprint, path: string): Machine => {
   host.machineId = plan.machineId;
   machine.writeIds();
   if (docker)
-    machine.system = { ...machine.system, docker: docker.version, oldestDockerApi: docker.oldestApi };
+    machine.system = {
+      ...machine.system,
+      docker: docker.version,
+      oldestDockerApi: docker.oldestApi,
+      newestDockerApi: docker.newestApi ?? systemOf['2.9.0'].newestDockerApi,
+    };
   files.write('bin/weave', standInScript('weave', release), 0o755);
   for (const [name, script] of offlineScripts(path)) files.write(`bin/${name}`, script, 0o755);
   const unitPlace = `etc/systemd/system/${startup.unitName}`;

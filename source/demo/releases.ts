@@ -16,6 +16,7 @@ export const imagesOf = (version: string): readonly string[] =>
 export type System = {
   readonly docker: string;
   readonly oldestDockerApi: string;
+  readonly newestDockerApi: string;
   /** Follows an error of `docker run`. */
   readonly dockerHint: string;
   readonly archiveCut: string;
@@ -33,6 +34,7 @@ export const systemOf: Readonly<Record<Release, System>> = {
   '2.8.1': {
     docker: '20.10.24+dfsg1',
     oldestDockerApi: '1.12',
+    newestDockerApi: '1.41',
     dockerHint: ".\nSee 'docker run --help'.",
     archiveCut: 'Error processing tar file(exit status 1): unexpected EOF',
     systemd: 252,
@@ -47,6 +49,7 @@ export const systemOf: Readonly<Record<Release, System>> = {
   '2.9.0': {
     docker: '28.5.2+dfsg4',
     oldestDockerApi: '1.24',
+    newestDockerApi: '1.51',
     dockerHint: "\n\nRun 'docker run --help' for more information",
     archiveCut: 'unexpected EOF',
     systemd: 262,

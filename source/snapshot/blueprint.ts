@@ -29,7 +29,11 @@ export type HostBlueprint = {
   readonly hasSsh: boolean;
   readonly machineId: string;
   readonly scriptVersion: string;
-  readonly docker: { readonly version: string; readonly oldestApi: string } | null;
+  readonly docker: {
+    readonly version: string;
+    readonly oldestApi: string;
+    readonly newestApi?: string;
+  } | null;
   readonly startup: StartupBlueprint;
   readonly unit: {
     readonly isEnabled: boolean;

@@ -64,6 +64,7 @@ describe('a fact', () => {
     };
     expect(clock('= clock-ms 1700000000400')).toBe(1_700_000_000_400);
     expect(clock('= clock-s 1700000000')).toBe(1_700_000_000_500);
+    expect(clock('= clock-ms 170000000012345678')).toBe(1_700_000_000_500);
     expect(clock('= clock-s soon')).toBeNull();
   });
 

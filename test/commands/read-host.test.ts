@@ -159,7 +159,7 @@ describe('what is unknown', () => {
   });
 
   it('are the milliseconds of busybox', () => {
-    const date = `echo "1700000000\${1#+%s}"`;
+    const date = 'echo 1700000000 %N';
     expect(read({ stubs: stubs({ date }) }).clock).toEqual({ known: true, value: 1_700_000_000_500 });
   });
 

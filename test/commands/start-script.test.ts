@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { consensusOf } from '../../source/cluster/election.ts';
 import { readHostFacts } from '../../source/cluster/read-host-facts.ts';
 import { variable } from '../../source/cluster/startup.ts';
-import { readHostCommand } from '../../source/commands/read-host.ts';
+import { type Questions, readHostCommand } from '../../source/commands/read-host.ts';
 import { bytesOf } from '../../source/text/bytes.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { stubHost } from '../support/stub-host.ts';
@@ -26,7 +26,7 @@ const systemctl = (...lines: string[]) =>
 it('reads what a start needs', () => {
   const stubs = {
     docker:
-      'case $1 in version) echo 29.0.1 1.44 ;; info) echo /srv/docker ;; images) echo a:5/b/weave:2.9.0; echo web:1 ;; esac',
+      'case $1 in version) echo 29.0.1 1.44 1.52 ;; info) echo /srv/docker ;; images) echo a:5/b/weave:2.9.0; echo web:1 ;; esac',
     df: prints('Filesystem 1024-blocks Used Available Capacity Mounted on', '/dev/sda 900 888 12 99% /srv'),
     systemctl: systemctl(
       'EnvironmentFiles={}/env (ignore_errors=no)',
@@ -44,7 +44,7 @@ it('reads what a start needs', () => {
     5,
   ]);
   expect(facts.start).toMatchObject({
-    docker: { version: '29.0.1', oldestApi: '1.44' },
+    docker: { version: '29.0.1', oldestApi: '1.44', newestApi: '1.52' },
     isApiPassed: true,
     systemd: 252,
     missingScript: '/nowhere/weave',
@@ -134,4 +134,108 @@ it.each([
     ),
   };
   expect(read(stubs, 'WEAVE_PASSWORD=hunter2\n').lastLine).toBe(line);
+});
+
+it.each([
+  ['GNU', '1700000000 012345678', 1_700_000_000_012],
+  ['uutils 0.8, without leading zeros', '1700000000 12345678', 1_700_000_000_012],
+  ['uutils 0.8, at a full second', '1700000000 0', 1_700_000_000_000],
+  ['busybox without nanoseconds', '1700000000 ', 1_700_000_000_500],
+])('reads the clock by the date of %s', (_, said, value) => {
+  expect(read({ date: `[ "$*" = '+%s %N' ] && echo '${said}'` }).clock).toEqual({ known: true, value });
+});
+
+it.each([
+  ['iptables v1.8.9 (nf_tables)', 'nft'],
+  ['iptables v1.8.4 (legacy)', 'legacy'],
+  ['iptables v1.4.21', 'legacy'],
+  ['', null],
+])('reads the backend of %j', (said, backend) => {
+  expect(read({ iptables: `echo '${said}'` }).start.iptables).toBe(backend);
+});
+
+/** A simulated host, which has its files below its folder. */
+const hostWith = (stubs: Record<string, string>, files: Record<string, string>, questions: Questions) => {
+  const host = stubHost({
+    systemctl: `[ "$*" != 'show -p UnitPath' ] || { echo UnitPath={}/etc/systemd/system; exit; }\n${systemctl()}`,
+    ...stubs,
+  });
+  onTestFinished(host.remove);
+  for (const [name, text] of Object.entries(files)) host.write(name, text, 0o755);
+  const peer = inventoryPeer({ environmentFile: `${host.folder}/env`, weave: `${host.folder}/weave` });
+  const { stdout } = host.run(readHostCommand(peer, 's', questions));
+  const answer = readHostFacts(stdout);
+  if (answer.kind !== 'facts') throw new Error(answer.why);
+  return { ...answer.facts, stdout, folder: host.folder };
+};
+
+const CONTAINERD = '[[driver-type io.containerd.snapshotter.v1]]';
+
+it.each<[string, string, Record<string, string>, string | null]>([
+  ['overlay2', '[[Backing Filesystem extfs]]', { 'var/lib/containerd/a': '' }, '/srv/docker'],
+  ['containerd', CONTAINERD, { 'var/lib/containerd/a': '' }, '/var/lib/containerd'],
+  [
+    'containerd in another folder',
+    CONTAINERD,
+    { 'etc/containerd/config.toml': '#root = "/a"\nroot = "/data"\n[x]\nroot = "/b"\n', 'data/a': '' },
+    '/data',
+  ],
+  ['a containerd that Docker starts', CONTAINERD, {}, '/srv/docker'],
+  [
+    'containerd on a broken disk',
+    CONTAINERD,
+    { 'etc/containerd/config.toml': "root='/bad'", 'bad/a': '' },
+    null,
+  ],
+])('measures the fullest disk of Docker with %s', (_, driver, files, expected) => {
+  const stubs = {
+    docker: `[ $1 != info ] || printf '%s\\n' /srv/docker '${driver}'`,
+    df: 'case $2 in */bad) exit 1 ;; /srv/docker) echo sdb 9 1 800 1% / ;; *) echo sda 9 9 12 99% / ;; esac',
+  };
+  const { start, folder } = hostWith(stubs, files, { starts: true });
+  expect(start.disk?.folder.replace(folder, '') ?? null).toBe(expected);
+});
+
+const weaveWith = (ps: string) =>
+  `#!/bin/sh\nSCRIPT_VERSION="2.8.1"\nDOCKERHUB_USER=\${DOCKERHUB_USER:-weaveworks}\n${ps}\n`;
+
+it.each([
+  ['its own image', 'weaveworks/weaveexec:2.8.1', '', true],
+  ['Red Hat’s name for it', 'docker.io/weaveworks/weaveexec:2.8.1', '', true],
+  ['the image of the unit', 'site/weaveexec:2.8.1', 'DOCKERHUB_USER=docker.io/site', true],
+  ['only the image of another owner', 'site/weaveexec:2.8.1', '', false],
+  ['only the image of another registry', 'example.org/site/weaveexec:2.8.1', 'DOCKERHUB_USER=site', false],
+])('runs weave ps only if Docker pulls nothing: %s', (_, image, env, runs) => {
+  const stubs = { docker: `[ $1 != images ] || echo ${image}` };
+  expect(hostWith(stubs, { env, weave: weaveWith('') }, { attached: true }).attached.known).toBe(runs);
+});
+
+it('counts 50,000 containers, and names the first', () => {
+  const rows = (text: string) =>
+    `awk 'BEGIN { for (n = 1; n <= 50000; n++) printf "%012d ${text}\\n", n, n }'`;
+  const docker = `case $* in images*) echo weaveworks/weaveexec:2.8.1 ;; *.ID*) ${rows('web-%d')} ;; esac`;
+  const facts = hostWith({ docker }, { weave: weaveWith(rows('mac-%d')) }, { attached: true });
+  expect(facts.attachedCount).toBe(50_000);
+  expect(facts.attached).toEqual({
+    known: true,
+    value: Array.from({ length: 50 }, (_, n) => `web-${n + 1}`),
+  });
+  expect(facts.stdout.length).toBeLessThan(10_000);
+});
+
+it.each([
+  ['a file', { env: 'PEERS=a\n' }],
+  ['the folder of a missing file', {}],
+])('asks the shell, not the test of uutils, whether root may write %s', (_, files) => {
+  const host = stubHost({
+    id: 'echo 1000',
+    sudo: 'shift; exec env "$@"',
+    test: 'case $1 in -[rw]) exit 1 ;; esac; [ "$@" ]',
+  });
+  onTestFinished(host.remove);
+  for (const [name, text] of Object.entries(files)) host.write(name, text);
+  const peer = inventoryPeer({ environmentFile: `${host.folder}/env`, user: 'ops', sudo: 'passwordless' });
+  expect(readHostFacts(host.run(readHostCommand(peer, 's', {})).stdout)).toMatchObject({
+    facts: { sudo: true, file: { writable: true } },
+  });
 });

@@ -57,14 +57,10 @@ it.each([
   expect(files()).toEqual({ weave: 'old' });
 });
 
-it('neither runs nor installs a script that changed after it was placed', () => {
+it('doesn’t install a script that changed after it was placed', () => {
   const { peer, send, files, write } = openHost();
   write("it's here/weave.new", 'rm "$0"', 0o755);
-  for (const command of [
-    pullImages(peer, 'new', digestOf(script), 'site'),
-    swapScript(peer, 'new', digestOf(script)),
-  ])
-    expect(send(command).status).toBe(leftAsItWas);
+  expect(send(swapScript(peer, 'new', digestOf(script))).status).toBe(leftAsItWas);
   expect(files()).toEqual({ weave: 'old', 'weave.new': 'rm "$0"' });
 });
 
@@ -125,5 +121,26 @@ it.each([
   const { run, peer } = openHost({ [tool]: `echo '${answer}'` });
   expect(readHostFacts(run(readHostCommand(peer, '', { packages: true })).stdout)).toMatchObject({
     facts: { dockerUpdate: expected },
+  });
+});
+
+it.each([
+  ['all are pulled', 'echo "$*"', 0, 'pull site/weave:2.9.0\npull site/weavedb:latest\n'],
+  ['the first fails', 'echo "$*"; exit 1', leftAsItWas, 'pull site/weave:2.9.0\n'],
+])('pulls images without running a weave script: %s', (_, docker, status, stdout) => {
+  const { peer, send } = openHost({ docker });
+  expect(send(pullImages(peer, ['site/weave:2.9.0', 'site/weavedb:latest']))).toMatchObject({
+    status,
+    stdout,
+  });
+});
+
+it('knows the images that Red Hat’s Docker lists with docker.io/ in front', () => {
+  const name = 'docker.io/rajchaudhuri/weave:2.9.0';
+  const { run, peer } = openHost({
+    docker: `case $1 in images) echo ${name} ;; image) echo amd64 ${name} ;; esac`,
+  });
+  expect(readHostFacts(run(readHostCommand(peer, '', { upgrade: true })).stdout)).toMatchObject({
+    facts: { upgrade: { images: new Map([['rajchaudhuri/weave:2.9.0', 'amd64']]) } },
   });
 });

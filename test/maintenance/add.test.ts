@@ -72,6 +72,10 @@ describe('before a host is added', () => {
     ['block range-free', spare({ routes: { known: true, value: ['10.40.0.0/16'] } })],
     ['block docker-fits', spare({ start: startFacts({ docker: { version: '27.3.1', oldestApi: '1.24' } }) })],
     ['', spare({ start: startFacts({ images: [] }) })],
+    [
+      'warn iptables',
+      spare({ start: startFacts({ iptables: 'legacy', unitVariables: { WEAVE_VERSION: '2.9.0' } }) }),
+    ],
     ['block new-file', spare({ file: { ...noFile, writable: false } })],
     ['block files-editable', { hosts: { h4: { file: { ...factsOf('h4').file, writable: false } } } }],
     // It is replaced by that of the peers.

@@ -1,11 +1,27 @@
 import { describe, expect, it } from 'vitest';
 import type { FileFlaw, StartFacts } from '../../source/cluster/host-facts.ts';
+import {
+  dockerObstacle,
+  dockerUpdateWords,
+  iptablesObstacle,
+  variablesForDocker,
+  withFileOf,
+} from '../../source/cluster/start-obstacles.ts';
 import { runChecks, type World } from '../../source/maintenance/checks/check.ts';
 import type { Procedure } from '../../source/maintenance/procedures/procedure.ts';
 import { planPage } from '../../source/maintenance/words/plan.ts';
 import { changeOf, five, including, issues, withIpam, worldAt } from '../support/steps.ts';
 import { containerFacts, known, startFacts } from '../support/watches.ts';
-import { fileOf, type Given, host, peersLine, stepOf, unitFileOf, unitOf } from '../support/world.ts';
+import {
+  factsOf,
+  fileOf,
+  type Given,
+  host,
+  peersLine,
+  stepOf,
+  unitFileOf,
+  unitOf,
+} from '../support/world.ts';
 
 const [restart, all, reset] = [
   changeOf('restart-peer', five, 'h2'),
@@ -178,4 +194,91 @@ describe('the unit reads the environment file', () => {
       does,
     );
   });
+});
+
+describe('DOCKER_API_VERSION', () => {
+  const dockers = {
+    20: { version: '20.10.24', oldestApi: '1.12', newestApi: '1.41' },
+    28: { version: '28.5.2', oldestApi: '1.24', newestApi: '1.51' },
+    29: { version: '29.0.1', oldestApi: '1.44', newestApi: '1.52' },
+  };
+  const on = (major: keyof typeof dockers, value?: string): Given => ({
+    ...modern,
+    ...start({ docker: dockers[major], isApiPassed: value !== undefined }),
+    file: fileOf([peersLine(...five), ...(value ? [`DOCKER_API_VERSION=${value}`] : [])]),
+  });
+  const facts = (name: string, given: Given) => ({ ...factsOf(name), ...given });
+
+  it('blocks a restart if it is too new', () => {
+    expect(said(restart, 'docker-fits', { h2: on(20, '1.44') })).toBe(
+      "Weave can't start with Docker 20.10.24 on h2: DOCKER_API_VERSION is 1.44, and this Docker takes at most 1.41. Remove DOCKER_API_VERSION, also from WEAVE_DOCKER_ARGS, in /etc/sysconfig/weave.",
+    );
+  });
+
+  it.each([
+    ['brings it to an older Docker', on(29, '1.44'), on(20), 'block docker-fits'],
+    ['takes it from a Docker that needs it', on(28), on(29, '1.44'), 'block docker-fits'],
+    ['brings it to a Docker that takes it', on(29, '1.44'), on(28), ''],
+    ['removes a value that is too new', on(20), on(20, '1.44'), ''],
+    ['changes nothing about it', on(28), on(29), ''],
+  ])('a sync that %s', (_, h1, other, expected) => {
+    expect(issues(changeOf('align', five, 'h1'), 'preflight', world({ ...each(other), h1 }))).toBe(expected);
+  });
+
+  it.each([
+    [
+      'no value suits both',
+      on(20),
+      on(29),
+      'The files are copied from h1, and no API version suits both Dockers. Update the older Docker first.',
+    ],
+    [
+      'one value suits both',
+      on(28),
+      on(29),
+      'Set DOCKER_API_VERSION=1.44 and WEAVE_DOCKER_ARGS="-e DOCKER_API_VERSION=1.44" in /etc/sysconfig/weave on h1, which is copied.',
+    ],
+    [
+      'neither needs it',
+      on(28, '1.44'),
+      on(20),
+      'Remove DOCKER_API_VERSION, also from WEAVE_DOCKER_ARGS, in /etc/sysconfig/weave on h1, which is copied.',
+    ],
+  ])('the advice for a copy if %s', (_, from, to, remedy) => {
+    const source = facts('h1', from);
+    expect(dockerObstacle(withFileOf(facts('h2', to), source), source)?.remedy).toBe(remedy);
+  });
+
+  it.each([
+    ['one Docker needs it', on(29, '1.44'), ['DOCKER_API_VERSION', 'WEAVE_DOCKER_ARGS']],
+    ['no Docker needs it', on(28, '1.44'), []],
+  ])('may differ between hosts only for a reason: %s', (_, h1, expected) => {
+    expect(variablesForDocker([facts('h1', h1), facts('h2', on(20))])).toEqual(expected);
+  });
+
+  it('is not advised before an update if the present Docker refuses it', () => {
+    expect(dockerUpdateWords({ ...facts('h1', on(20)), dockerUpdate: '29.0.1' })).toMatch(
+      /Do that after the update: Docker 20.10.24 refuses this value.$/,
+    );
+  });
+});
+
+it('names the ways out for legacy iptables', () => {
+  const facts = { ...factsOf('h1'), start: startFacts({ iptables: 'legacy' }) };
+  expect(iptablesObstacle(facts, '2.9.0')?.remedy).toBe(
+    'Use weave 2.8.10, or switch the host to iptables-nft and reboot it first.',
+  );
+});
+
+it.each([
+  [1, '1 container on h2 will lose the weave network: c1. Move them first.'],
+  [
+    50_000,
+    '50,000 containers on h2 will lose the weave network: c1 c2 c3 c4 c5 and 49,995 more. Move them first. weave ps there lists all.',
+  ],
+])('the warning of %i containers begins with their number', (attachedCount, expected) => {
+  const attached = known(Array.from({ length: Math.min(50, attachedCount) }, (_, n) => `c${n + 1}`));
+  expect(said(changeOf('remove-peer', five, 'h2'), 'containers', { h2: { attached, attachedCount } })).toBe(
+    expected,
+  );
 });

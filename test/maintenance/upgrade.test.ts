@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { StartFacts } from '../../source/cluster/host-facts.ts';
-import { upgradeProgress } from '../../source/cluster/release.ts';
+import { traitsOf, upgradeProgress } from '../../source/cluster/release.ts';
 import type { UpgradeFacts } from '../../source/cluster/upgrade-facts.ts';
 import { imagesOf, ownerOf } from '../../source/demo/releases.ts';
 import { procedureOf } from '../../source/maintenance/procedures/index.ts';
@@ -30,8 +30,6 @@ const supplied: UpgradeFacts = {
   architecture: 'amd64',
   images: new Map(imagesOf('2.9.0').map((name) => [name, 'amd64'])),
   owner: null,
-  backend: null,
-  iptables: 'nft',
   otherScript: null,
 };
 const cluster = worldAt('01-launched-idle');
@@ -53,8 +51,14 @@ it.each<[string, string, Differences]>([
   ['preflight', 'block unit-follows', { start: { unitVariables: { WEAVE_VERSION: '2.8.1' } } }],
   ['preflight', 'block unit-follows', { owner: 'weaveworks' }],
   ['preflight', 'block unit-follows', { otherScript: '/opt/weave' }],
-  ['preflight', 'warn iptables', { iptables: 'legacy' }],
-  ['preflight', '', { iptables: 'legacy', backend: 'legacy' }],
+  ['preflight', 'warn iptables', { start: { iptables: 'legacy' } }],
+  [
+    'preflight',
+    'warn iptables',
+    { start: { iptables: 'legacy', unitVariables: { IPTABLES_BACKEND: 'legacy' } } },
+  ],
+  ['preflight', 'warn iptables', { start: { iptables: null } }],
+  ['preflight', '', { start: { iptables: 'nft' } }],
   ['preflight', 'warn architectures', { architecture: 'arm64' }],
   ['preflight', 'block image-room', { images: new Map(), start: { disk } }],
   ['preflight', '', { start: { disk } }],
@@ -125,6 +129,7 @@ it.each([
   ['2.8.1', '24.0.9', 'starts with it.'],
   ['2.8.1', '25.0.0', "won't start with it. Install weave 2.8.3 or later first: weave-console upgrade."],
   ['2.9.0', '28.5.2', 'starts with it.'],
+  ['2.9.0', '29.3.0', "won't start with it. Set DOCKER_API_VERSION=1.40"],
   ['2.9.0', '29.0.1', "won't start with it. Set DOCKER_API_VERSION=1.44"],
 ])('the work on a host with weave %s tells of an update to Docker %s', (value, dockerUpdate, verdict) => {
   const restart = changeOf('restart-peer', five, 'h3');
@@ -143,4 +148,23 @@ it('a restart is blocked where the script was replaced by one with other image n
 
 it('finds no fault with a PEERS that names the stopped peers', () => {
   expect(issues(upgrade({ down: ['h4', 'h5'].map(host) }), 'preflight', withH3())).toBe('');
+});
+
+it.each([
+  ['2.8.1', 'legacy', ''],
+  ['2.8.2', 'nft', 'warn iptables'],
+  ['2.8.3', 'nft', 'warn iptables'],
+  ['2.8.4', 'legacy', ''],
+  ['2.8.10', 'legacy', ''],
+  ['2.9.0', 'nft', 'warn iptables'],
+])('weave %s uses iptables %s', (version, backend, onLegacyHost) => {
+  const world = withH3({ start: { iptables: 'legacy' } });
+  expect(traitsOf(release(version))).toContain(`iptables ${backend},`);
+  expect(issues(upgrade({ release: release(version) }), 'preflight', world)).toBe(onLegacyHost);
+});
+
+it('a rollback is blocked by an API version that is too new for Docker', () => {
+  const docker = { version: '20.10.24', oldestApi: '1.12', newestApi: '1.41' };
+  const world = withH3({ start: { docker, unitVariables: { DOCKER_API_VERSION: '1.44' } } });
+  expect(issues(upgrade({ release: old }), 'preflight', world)).toBe('block docker-fits');
 });

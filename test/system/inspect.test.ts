@@ -39,7 +39,7 @@ const stubs = (given: Record<string, string> = {}) => {
   for (const [name, body] of Object.entries({ ...usual, ...given })) stub(name, body);
   writeFileSync(
     at('weave'),
-    '#!/bin/sh\nSCRIPT_VERSION="2.8.1"\n[ "$1" = ps ] && printf "WARNING: no swap\\r\\nweave:expose 12:e0\\nc10123456789 12:e1 10.32.0.1/12\\nc90123456789 12:e2\\n"\n',
+    `#!/bin/sh\nSCRIPT_VERSION="2.8.1"\nDOCKERHUB_USER=\${DOCKERHUB_USER:-mirror}\n[ "$1" = ps ] && printf "WARNING: no swap\\r\\nweave:expose 12:e0\\nc10123456789 12:e1 10.32.0.1/12\\nc90123456789 12:e2\\n"\n`,
     { mode: 0o755 },
   );
 };

@@ -6,6 +6,7 @@ import { mostCommon } from '../majority.ts';
 import { memoize } from '../memoize.ts';
 import { type OwnRule, sharedOptions } from '../own-settings.ts';
 import { BLANK } from '../redaction.ts';
+import { variablesForDocker } from '../start-obstacles.ts';
 import { startupOf } from '../startup.ts';
 import { differsOnEach, ownRuleOf, unitSettings } from '../startup-settings.ts';
 import { lists, targets } from './lists.ts';
@@ -145,8 +146,9 @@ export const variables: Rule = ifThere({
     const isOwn = ownRuleFor(hosts);
     const files = hosts.map((host) => fileVariables(host, isOwn));
     const reasons = files.map((): string[] => []);
+    const forDocker = variablesForDocker(hosts.flatMap(({ facts }) => facts ?? []));
     for (const name of new Set(files.flatMap((file) => [...(file?.keys() ?? [])]))) {
-      if (files.some((file) => file?.get(name)?.isOwn)) continue;
+      if (forDocker.includes(name) || files.some((file) => file?.get(name)?.isOwn)) continue;
       const values = files.map((file) => file && (file.get(name)?.compared ?? ''));
       const usual = mostCommon(values);
       const shown = (index: number) => files[index]?.get(name)?.shown ?? 'not set';

@@ -3,6 +3,7 @@ import type { Machine } from '../machine/machine.ts';
 import { dockerIsStopped, imagesOf, releases } from '../releases.ts';
 import { restartsAtBoot, runningOn, type Weaver } from '../world/host.ts';
 import { failure, optionValue, result, type StandIn, unknownCall } from './command.ts';
+import { curl } from './curl.ts';
 
 /** `docker inspect -f FORMAT weave`, for the formats of the console. */
 const formats: Readonly<Record<string, (weaver: Weaver, running: boolean) => string>> = {
@@ -82,6 +83,11 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
         optionValue(args, '--format') === '{{.ID}} {{.Names}}' ? `${host.machineId.slice(0, 12)} ` : '';
       return result(0, names.map((name) => `${id}${name}\n`).join(''));
     }
+    case 'exec':
+      if (args[1] !== 'curl') return unknownCall('docker exec', args);
+      return running
+        ? curl(machine, args.slice(2))
+        : failure(1, 'Error response from daemon: container weave is not running');
     case 'plugin':
       return result(0);
     case 'update':
@@ -102,9 +108,12 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
     }
     case 'version':
       if (args.includes('{{.Server.Arch}}')) return result(0, 'amd64\n');
-      return result(0, `${system.docker} ${system.oldestDockerApi}\n`);
+      return result(0, `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}\n`);
     case 'info':
-      return result(0, `${files.path('var/lib/docker')}\n`);
+      return result(
+        0,
+        `${files.path('var/lib/docker')}\n[[Backing Filesystem extfs] [Supports d_type true]]\n`,
+      );
     default:
       return imageVerbs[String(verb)]?.(machine, args) ?? unknownCall('docker', [String(verb), ...args]);
   }

@@ -3,6 +3,7 @@ import type { PeerId } from '../../cluster/inventory.ts';
 import { FORK_SINCE, isBefore } from '../../cluster/release.ts';
 import { launchOption, startupOf, variable } from '../../cluster/startup.ts';
 import { ADOPT } from '../../cluster/startup-obstacles.ts';
+import { count, plural } from '../../text/words.ts';
 import {
   block,
   type Check,
@@ -149,17 +150,26 @@ export const lockedThere = (id: PeerId): Check =>
     return why === undefined ? null : `The lock is not held on ${id}: ${why}. It is taken again by itself.`;
   });
 
+const NAMED_CONTAINERS = 5;
+
 /** `until`: weave comes back later. Else the containers lose their network for good. */
 export const containersTold = (id: PeerId, { until = false } = {}): Check =>
   check(until ? `containers:${id}` : 'containers', `No container on ${id} loses its network`, (world) => {
     if (until && isDown(world, id)) return null;
-    return onHost(world, id, ({ attached }) => {
+    return onHost(world, id, ({ attached, attachedCount }) => {
       if (!attached.known)
         return warn(`Which containers on ${id} use weave is not known: ${attached.because}.`);
-      const advice = until ? ' until weave is back' : '. Move them first';
-      return attached.value.length === 0
-        ? null
-        : warn(`${attached.value.join(' ')} on ${id} will lose the weave network${advice}.`);
+      const total = attachedCount ?? attached.value.length;
+      if (total === 0) return null;
+      const named = attached.value.slice(0, NAMED_CONTAINERS);
+      const list = `${named.join(' ')}${total > named.length ? ` and ${count(total - named.length)} more` : ''}`;
+      const loss = `${plural(total, 'container')} on ${id} will lose the weave network`;
+      const advice = total > named.length ? ' weave ps there lists all.' : '';
+      return warn(
+        until
+          ? `${loss} until weave is back: ${list}.${advice}`
+          : `${loss}: ${list}. Move them first.${advice}`,
+      );
     });
   });
 

@@ -4,11 +4,13 @@ import type { Millis } from '../../cluster/connection-problem.ts';
 import { type HostFacts, whyUnitFailed } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import {
+  copiedApiObstacle,
   diskObstacle,
   dockerObstacle,
   dockerUpdateWords,
   fileObstacle,
   imageObstacle,
+  iptablesObstacle,
   nameObstacle,
   nextVersion,
   type Obstacle,
@@ -66,19 +68,27 @@ const question =
   (
     id: string,
     title: string,
-    obstacle: (facts: HostFacts, world: World) => Obstacle | null,
+    obstacle: (facts: HostFacts, world: World, source?: HostFacts) => Obstacle | null,
     untold?: Untold,
   ) =>
   (ids: readonly PeerId[], template?: Template): Check =>
     check(id, title, (world) => {
       const hosts = (ids.length === 1 ? ids : readable(world, ids)).map((one) => hostIn(world, one));
       const source = hostIn(world, template?.(world) ?? '').facts;
-      return obstaclesOn(hosts, (own) => obstacle(source ? withFileOf(own, source) : own, world), untold);
+      return obstaclesOn(
+        hosts,
+        (own) => obstacle(source ? withFileOf(own, source) : own, world, source ?? undefined),
+        untold,
+      );
     });
 
 const FILE_READ = ['file-read', 'systemd reads all of the environment file'] as const;
 
-const docker = question('docker-fits', 'Docker and weave fit together', dockerObstacle);
+export const IPTABLES = ['iptables', 'Weave will use the iptables of its host'] as const;
+const DOCKER_FITS = ['docker-fits', 'Docker and weave fit together'] as const;
+
+const docker = question(...DOCKER_FITS, (facts, _, source) => dockerObstacle(facts, source));
+const iptables = question(...IPTABLES, (facts) => iptablesObstacle(facts));
 const script = question('script', 'The weave script is there', scriptObstacle);
 const images = question('images', 'The images of weave are there', imageObstacle);
 const disk = question('disk', 'Docker has free disk space', diskObstacle);
@@ -133,9 +143,23 @@ export const copyIsRead = (ids: readonly PeerId[], template: Template): Check =>
     return worst(issuesOf([[id, obstacles[0] ?? null]]));
   });
 
+/** For a sync: each Docker accepts the API version in the files that its host gets. Hosts that are away get none. */
+export const copyFitsDocker = (ids: readonly PeerId[], from: PeerId): Check =>
+  check(...DOCKER_FITS, (world) => {
+    const source = hostIn(world, from).facts;
+    const found = ids.map((id) => {
+      const { facts } = hostIn(world, id);
+      const obstacle = facts && source && copiedApiObstacle(facts, source);
+      const because = (on: string) => `After the sync: ${obstacle?.because(on)}`;
+      return [id, obstacle && { ...obstacle, because }] as const;
+    });
+    return worst(issuesOf(found));
+  });
+
 /** For the pre-check of new hosts. A first start pulls the images. */
 export const willStartWithCopy = (ids: readonly PeerId[], template: Template): readonly Check[] => [
   docker(ids, template),
+  iptables(ids, template),
   disk(ids),
   warningsAs('block', routes(ids, template)),
   copyIsRead(ids, template),

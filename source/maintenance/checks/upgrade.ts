@@ -1,15 +1,21 @@
 import type { HostFacts } from '../../cluster/host-facts.ts';
 import { known } from '../../cluster/host-fields.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
-import { FORK_SINCE, isBefore, NFT_SINCE, type Release } from '../../cluster/release.ts';
-import { dockerObstacle, doubt, fatal, type Obstacle } from '../../cluster/start-obstacles.ts';
+import { FORK_SINCE, isBefore, type Release, shortImageName } from '../../cluster/release.ts';
+import {
+  dockerObstacle,
+  doubt,
+  fatal,
+  iptablesObstacle,
+  type Obstacle,
+} from '../../cluster/start-obstacles.ts';
 import { variable } from '../../cluster/startup.ts';
 import { type ScriptPlace, scriptPlaces, type UpgradeFacts } from '../../cluster/upgrade-facts.ts';
 import { names } from '../../text/words.ts';
 import { block, type Check, check, mandatory, unknown, type World, warn } from './check.ts';
 import { hostIn } from './known-hosts.ts';
 import { peerCheck } from './reports.ts';
-import { obstaclesOn } from './start.ts';
+import { IPTABLES, obstaclesOn } from './start.ts';
 
 /** The release to reach, and where it waits on each host. */
 export type Target = Release & { readonly place: 'new' | 'old' };
@@ -30,9 +36,9 @@ export const scriptOn = (world: World, id: PeerId, target: Target): Release => {
   return (place && own?.scripts[place]) ?? target;
 };
 
-export const imagesFor = ({ owner }: UpgradeFacts, release: Release): readonly string[] =>
-  [`weave:${release.version}`, `weaveexec:${release.version}`, 'weavedb:latest'].map(
-    (image) => `${owner ?? release.owner}/${image}`,
+export const imagesFor = (own: UpgradeFacts | undefined, release: Release): readonly string[] =>
+  [`weave:${release.version}`, `weaveexec:${release.version}`, 'weavedb:latest'].map((image) =>
+    shortImageName(`${own?.owner ?? release.owner}/${image}`),
   );
 
 /** Of the images that `user` needs. Nothing runs in weavedb, so its architecture doesn't matter. */
@@ -160,15 +166,7 @@ export const targetFits = (ids: readonly PeerId[], { version, place }: Target): 
         : null;
     }),
   ),
-  onEach('iptables', 'Weave will use the iptables of its host', ids, ({ iptables, backend }, { file }) =>
-    isBefore(version, NFT_SINCE) || iptables === null || iptables === (backend ?? 'nft')
-      ? null
-      : doubt(
-          (on) =>
-            `iptables on ${on} is ${iptables}, and weave ${version} would use ${backend ?? 'nft'}. Traffic may be dropped.`,
-          `Set IPTABLES_BACKEND=${iptables} in ${file.path}.`,
-        ),
-  ),
+  onEach(...IPTABLES, ids, (_, facts) => iptablesObstacle(facts, version)),
   check('architectures', 'All hosts have the same architecture', (world) => {
     const kinds = [...Map.groupBy(ids, (id) => factsOf(world, id)?.architecture)].flatMap(([kind, hosts]) =>
       kind ? `${kind} on ${names(hosts)}` : [],

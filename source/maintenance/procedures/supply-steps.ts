@@ -85,12 +85,8 @@ const pullStep = (peer: InventoryPeer, { target }: Supply): Step =>
     ],
     action: {
       kind: 'command',
-      command: (world) => {
-        const own = factsOf(world, peer.address);
-        const place = placeOf(own, target);
-        const { digest, owner } = scriptOn(world, peer.address, target);
-        return pullImages(peer, place ?? target.place, digest, own?.owner ?? owner);
-      },
+      command: (world) =>
+        pullImages(peer, imagesFor(factsOf(world, peer.address), scriptOn(world, peer.address, target))),
       skipsAt: leftAsItWas,
     },
     after: [imagesThere([peer.address], target)],

@@ -13,7 +13,7 @@ import { hostIn } from '../checks/known-hosts.ts';
 import { ownValuesFit } from '../checks/own-values.ts';
 import { holds } from '../checks/reports.ts';
 import { canBeEnabled, startsWithHost } from '../checks/service.ts';
-import { copyIsRead } from '../checks/start.ts';
+import { copyFitsDocker, copyIsRead } from '../checks/start.ts';
 import { listInFile, unitReadsList } from '../checks/startup.ts';
 import { fileStep, otherFileSteps } from './file-steps.ts';
 import {
@@ -51,6 +51,7 @@ export const syncConfig = (plan: Plan): Recipe => {
           listInFile([from]),
           { ...onlyInPlan(sourceReady(from)), precedesLookAhead: true },
           copyIsRead(ids, () => from),
+          copyFitsDocker(ids, from),
           { ...listComplete(from, ids), precedesLookAhead: true },
           onlyInPlan(
             together('own-values', 'Every host keeps the values that are its own', () =>

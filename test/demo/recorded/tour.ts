@@ -110,7 +110,7 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
   await ask('script differs', a, upgrade.placeScript(a, sha256(next), { input: new Secret(own) }));
   await ask('script is missing', a, upgrade.swapScript(a, 'new', sha256(next)));
   await ask('upgrade', a, upgrade.placeScript(a, sha256(next), { input: new Secret(next) }));
-  await ask('no registry', a, upgrade.pullImages(a, 'new', sha256(next), '127.0.0.1:1/site'));
+  await ask('no registry', a, upgrade.pullImages(a, ['127.0.0.1:1/site/weave:2.9.0']));
   await ask('copy breaks', a, absent, {
     ...upgrade.loadImages(a, { from: b.address, command: absent }),
     input: new Secret('cut off'),

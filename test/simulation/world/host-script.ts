@@ -40,6 +40,7 @@ const inspect = (machine: Machine, path: string, [deep = '', ...asked]: readonly
       is('unit-content', `${unit}.`);
   if (deep.includes('starts')) {
     out += is('systemd', `${system.systemd}`) + is('disk', '9000000 /var/lib/docker');
+    out += is('iptables', 'iptables v1.8.9 (nf_tables)');
     out += flag('images-known', true) + is('image', `weave:${scriptVersion}\nweaveexec:${scriptVersion}`);
     if (unit !== null) out += is('unit-reads', `${file === null ? 'other' : 'peers'} ${path}`);
   }
@@ -74,7 +75,8 @@ export const hostScript = async (
     is('unit', unitState(machine, unit !== null)),
     unit === null ? '' : is('unit-digest', sha256(`${salt} ${unit.trimEnd()}`)),
     container ? is('container', container) : flag('container-absent', true),
-    is('docker', `${system.docker} ${system.oldestDockerApi}`) + is('script-version', machine.scriptVersion),
+    is('docker', `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}`) +
+      is('script-version', machine.scriptVersion),
     isDeep || !runningOn(host)
       ? flag('left-container', !!host.weaver) +
         flag('left-volume', !!host.volume) +
