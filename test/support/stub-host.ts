@@ -4,7 +4,8 @@ import { dirname, join } from 'node:path';
 import { type Command, commandLine, inputOf } from '../../source/commands/command.ts';
 import { temporaryFolder } from './keys.ts';
 
-const FOLDERS = ['/usr/bin', '/bin', '/usr/sbin', '/sbin'];
+/** PATH comes first, because CI puts other shells and tools there. */
+const FOLDERS = [...(process.env.PATH?.split(':') ?? []), '/usr/bin', '/bin', '/usr/sbin', '/sbin'];
 const USUAL = [
   'awk',
   'cat',
