@@ -25,6 +25,9 @@ import { inventoryAt } from '../support/change-console.ts';
 /** What depends on the time, the account or the machine that runs the test. */
 const LOCAL = ['at', 'clock', 'disk', 'user', 'root', 'sudo', 'tools'];
 
+const isKnown = (value: unknown): value is { value: { digest: unknown } } =>
+  typeof value === 'object' && value !== null && 'value' in value;
+
 /** A practice cluster on whose first host commands run as real scripts, or as the simulation's models of them. */
 const openSite = async (by: 'script' | 'model') => {
   const demo = await startDemo({ scenario: 'dead-peer', peers: 3, seed: 7, speed: 50 });
@@ -54,9 +57,11 @@ const changeTour = async (by: 'script' | 'model') => {
   const plain = (key: string, value: unknown) => {
     if (LOCAL.includes(key)) return undefined;
     if (key === 'images') return (value as string[] | null)?.toSorted();
+    // The model has its own digest of the unit's other lines.
+    if (key === 'unit' && isKnown(value)) return { ...value.value, digest: value.value.digest !== null };
     if (value instanceof Secret) return value.reveal();
     if (value instanceof Map) return Object.fromEntries(value);
-    return typeof value === 'string' ? value.replace(files.root, '') : value;
+    return typeof value === 'string' ? value.replaceAll(files.root, '') : value;
   };
   const questions = { ask: stage.addresses, ports: true, starts: true, attached: true };
   const step = async (command: Command) => {

@@ -26,23 +26,52 @@ const reach = ({ world, host }: Machine, address: string): string => {
   return runningOn(to) ? 'open' : 'refused';
 };
 
-/** What only a change asks. */
-const inspect = (machine: Machine, path: string, [deep = '', ...asked]: readonly string[]): string => {
-  const { files, system, scriptVersion } = machine;
-  const [file, unit] = [files.read(path), files.read(places.unit)];
-  let out = is('file-path', path) + flag('file-writable', true) + flag('unit-reload', false);
-  if (file !== null)
+/** The unit is that of the guide: no word of it is hidden. */
+const unitFields = (machine: Machine, salt = ''): string => {
+  const { files } = machine;
+  const [unit, path] = [files.read(places.unit), files.path(places.unit)];
+  const names = is('unit-name', 'weave.service') + is('root-folder', files.root);
+  if (unit === null) return is('unit', unitState(machine, false)) + names;
+  const lines = unit.split('\n').map((line, at) => `${at + 1} ${line}`);
+  const isShown = (line: string) => /^\d+ (Exec|Environment|Requires|WantedBy)/.test(line);
+  const rest = lines.flatMap(
+    (line) => /^\d+ (?!Exec|Environment|Requires|WantedBy)(\w+=.*)/.exec(line)?.[1] ?? [],
+  );
+  return [
+    is('unit', unitState(machine, true)),
+    is('unit', `EnvironmentFiles=${files.path(places.environmentFile)} (ignore_errors=yes)`),
+    names + flag('unit-read', true) + is('unit-source', path),
+    is('unit-line', lines.filter(isShown).join('\n')),
+    is('unit-digest', sha256(`${salt} ${rest.join()}`)),
+  ].join('');
+};
+
+const fileFields = ({ files }: Machine, path: string, isDeep: boolean): string => {
+  const file = files.read(path);
+  let out = is('configured-file', path) + is('file', `environment ${path}`);
+  if (isDeep) out += is('file-path', path) + flag('file-writable', true);
+  if (isDeep && file !== null)
     out += is('file-mode', '644') + is('file-digest', sha256(file)) + is('file-content', `${file}.`);
+  return out + (file === null ? '! environment missing\n' : is('environment', file)) + is('file', 'end');
+};
+
+/** What only a change asks. */
+const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[]): string => {
+  const { files, system, scriptVersion } = machine;
+  const unit = files.read(places.unit);
+  const asked = rest.filter((word, at) => !word.startsWith('--') && !rest[at - 1]?.startsWith('--'));
+  let out = flag('unit-reload', false);
+  for (const [at, name] of rest.entries()) if (rest[at - 1] === '--needs') out += is('has', `yes ${name}`);
   if (unit !== null)
     out +=
       is('unit-path', files.path(places.unit)) +
+      is('unit-mode', '644') +
       is('unit-file-digest', sha256(unit)) +
       is('unit-content', `${unit}.`);
   if (deep.includes('starts')) {
     out += is('systemd', `${system.systemd}`) + is('disk', '9000000 /var/lib/docker');
     out += is('iptables', 'iptables v1.8.9 (nf_tables)');
     out += flag('images-known', true) + is('image', `weave:${scriptVersion}\nweaveexec:${scriptVersion}`);
-    if (unit !== null) out += is('unit-reads', `${file === null ? 'other' : 'peers'} ${path}`);
   }
   if (deep.includes('attached')) out += flag('attached-known', true);
   for (let at = 0; at < asked.length; at += 3) {
@@ -60,20 +89,15 @@ export const hostScript = async (
   isBusy: boolean,
 ): Promise<string> => {
   const { host, files, world, system } = machine;
-  const [, path = '', , , , , stateDir, salt, ...questions] = args;
-  const [file, unit, marks] = [
-    files.read(path),
-    files.read(places.unit),
-    files.read(`${stateDir}/reclaimed`),
-  ];
+  const [, path = '', script = '', , , , stateDir, salt, ...questions] = args;
+  const marks = files.read(`${stateDir}/reclaimed`);
   const [container] = (await call(machine, 'docker', 'inspect', '-f', CONTAINER_FORMAT)).stdout.split('\n');
   const isDeep = questions.length > 0;
   return [
     `${HOST_BEGIN}\n`,
     is('hostname', host.name) + is('user', 'root') + is('uid', '0'),
     is('machine-id', host.machineId) + is('boot-id', host.bootId),
-    is('unit', unitState(machine, unit !== null)),
-    unit === null ? '' : is('unit-digest', sha256(`${salt} ${unit.trimEnd()}`)),
+    unitFields(machine, salt) + is('script-path', script) + fileFields(machine, path, isDeep),
     container ? is('container', container) : flag('container-absent', true),
     is('docker', `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}`) +
       is('script-version', machine.scriptVersion),
@@ -83,10 +107,9 @@ export const hostScript = async (
         flag('left-bridge', !!host.bridge)
       : '',
     flag('routes-known', true) + is('route', (await call(machine, 'ip', 'route', 'list')).stdout),
-    file === null ? '! environment missing\n' : is('environment', file),
     flag('reclaimed-known', true) + (marks ? is('reclaimed', marks) : ''),
     is('tool', 'flock\ncurl\ndocker\nsystemctl\ntimeout\nsha256sum\nawk\nsudo\njournalctl'),
-    isDeep ? flag('running', isBusy) + inspect(machine, path, questions) : '',
+    isDeep ? flag('running', isBusy) + inspect(machine, questions) : '',
     is('clock-ms', `${Math.round(world.epoch + world.now)}`),
     `${HOST_END}\n`,
   ].join('');
