@@ -145,7 +145,7 @@ describe('a file that must not be replaced now', () => {
 
   it('has no folder', () => {
     const gone = inventoryPeer({ environmentFile: at('none/weave') });
-    const result = run(write(gone, 'missing'));
+    const result = run(write(gone, digest('')));
     refused(result, editExit.noFolder, 'no-folder', /The folder .*none is not there/);
   });
 
