@@ -189,8 +189,8 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
     lastWords: fields
       .all('last-words')
       .slice(0, 4)
-      .map((words) => withoutSecrets(clean(words, 300))),
-    lastLine: withoutSecrets(clean(fields.first('last-line') ?? '', 300)) || null,
+      .map((words) => withoutSecrets(clean(words, 300), fields.all('unresolved'))),
+    lastLine: withoutSecrets(clean(fields.first('last-line') ?? '', 300), fields.all('unresolved')) || null,
     start: readStart(fields),
     unitFile: readUnitFile(fields),
     resolves: byAddress(fields.all('resolves'), yesNo),

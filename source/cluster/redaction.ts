@@ -1,7 +1,7 @@
 import { isOrdinary } from '../text/ordinary-words.ts';
 import { BLANK } from '../text/secret.ts';
 import { parseEnvironmentFile } from './environment-file.ts';
-import { splitArguments } from './launch-arguments.ts';
+import { parseArguments, splitArguments } from './launch-arguments.ts';
 import {
   ADDRESS_WORD,
   COMMON_NAME,
@@ -305,19 +305,18 @@ const unitPart = (lines: readonly string[], passed: PassedVariables): FilePart =
 /** The variables that the launch line in this text passes to weave. */
 const passedIn = (text: string): PassedVariables => {
   const directives = directivesOf(text, '');
-  const lines = weaveCalls(directives, 'launch');
-  const used = (wanted: (option: string | undefined) => boolean) =>
-    lines.flatMap(({ words }) =>
-      words.flatMap(({ text: word }, at) => {
-        const [name, before = ''] = [variableIn(word), words[at - 1]?.text];
-        const isValue =
-          TAKES_VALUE.has(before.replace(/^--?/, '')) || /^-/.test(before) !== isShownOption(before);
-        return name && !namesSecret(name) && wanted(isValue ? before : undefined) ? name : [];
-      }),
-    );
+  const all = weaveCalls(directives, 'launch').flatMap(({ words }) => parseArguments(words));
+  // The word after an unknown option may be its value.
+  const isSwitchUnknown = (at: number) =>
+    Boolean(all[at]?.option) && all[at]?.value === '' && !isShownOption(`--${all[at]?.option}`);
+  const used = (isWanted: (option: string | null) => boolean) =>
+    all.flatMap(({ option, value }, at) => {
+      const name = variableIn(value);
+      return name && !namesSecret(name) && !isSwitchUnknown(at - 1) && isWanted(option) ? name : [];
+    });
   return {
-    holders: [...USUAL_VARIABLES.holders, ...used((option) => option === undefined)],
-    values: used((option) => isShownOption(option ?? '')),
+    holders: [...USUAL_VARIABLES.holders, ...used((option) => option === null)],
+    values: used((option) => isShownOption(`--${option}`)),
     names: namesUsedIn(directives),
   };
 };

@@ -1,3 +1,4 @@
+import { Fields } from '../cluster/host-fields.ts';
 import { usedPartOf } from '../cluster/read-report.ts';
 import { NAME_ALIAS } from '../cluster/readable-variables.ts';
 import { readRecord, recordText } from '../lock/record.ts';
@@ -28,11 +29,14 @@ const safeRecord = (raw: string | null): string | null => {
 export const safeToShare = (snapshot: Snapshot): Snapshot => {
   const numberOf = numbering();
   const serial = (text: string) => String(numberOf(text)).padStart(text.length, '0');
+  const unresolved = snapshot.hosts.flatMap(({ facts }) =>
+    'lines' in facts ? new Fields(facts.lines).all('unresolved') : [],
+  );
   const safeFact = (field: string, text: string): string => {
     // machine-id(5) calls it confidential.
     if (field === 'machine-id') return text.replace(/^[0-9a-f]{32}$/, serial);
     if (field === 'container') return text.replace(/"(Error|Output)":"(?:[^"\\]|\\.)*"/g, '"$1":""');
-    if (/^(?:last-line|last-words|sudo-said)$/.test(field)) return withoutSecrets(text);
+    if (/^(?:last-line|last-words)$/.test(field)) return withoutSecrets(text, unresolved);
     // The host has cut these already, and more would cut the list of peers short.
     return (
       /^(?:environment|unit-line|running-arguments|\w+-secret)$/.test(field)

@@ -74,10 +74,10 @@ const HARMLESS_FORM = new RegExp(
   'g',
 );
 
-/** A small number with its unit, or a known word or one letter with a short number, as in `docker0` and `h12`. */
+/** A small number or version with its unit, or a known word or one letter with a short number, as in `docker0` and `h12`. */
 const isKnown = (piece: string): boolean => {
   const word = piece.toLowerCase().replace(/\d{1,2}$/, '');
-  return /^\d{1,7}(?:[kmgt]i?b?|[mnu]?s|min|h)?$/i.test(piece) || word.length === 1 || WORDS.has(word);
+  return /^v?\d{1,7}(?:[kmgt]i?b?|[mnu]?s|min|h)?$/i.test(piece) || word.length === 1 || WORDS.has(word);
 };
 
 /** Whether a text without blanks has only known words, small numbers, addresses and usual punctuation. */

@@ -44,8 +44,8 @@ const NAMED =
 export const withoutNamedSecrets = (line: string): string =>
   line.replace(ACCOUNT, `$1$2${BLANK}@`).replace(NAMED, `$1${BLANK}`);
 
-/** Weave prints the nickname of a peer after its name, and Go the host that it looked up. Reports have both anyway. */
-const HOST_NAME = /(?<=(?:[0-9a-f]{2}:){5}[0-9a-f]{2})\([\w.-]+\)|(?<=^lookup )[\w.-]+/g;
+/** Weave prints the nickname of a peer after its name. Reports have it anyway. */
+const NICKNAME = /(?<=(?:[0-9a-f]{2}:){5}[0-9a-f]{2})\([\w.-]+\)/g;
 
 /**
  * A line that a host printed, with only the words that are known to be harmless. Our commands print no secrets, but a failed
@@ -53,8 +53,11 @@ const HOST_NAME = /(?<=(?:[0-9a-f]{2}:){5}[0-9a-f]{2})\([\w.-]+\)|(?<=^lookup )[
  */
 export const withoutSecrets = (line: string, names: readonly string[] = []): string =>
   withoutNamedSecrets(line)
-    .replace(/lookup \S+|\S+/g, (word) => {
-      if (names.includes(word) || isOrdinary(word.replace(HOST_NAME, '').replace(`${BLANK}@`, '')))
+    .replace(/\S+/g, (word) => {
+      if (
+        names.includes(word.replace(/[:,.]$/, '')) ||
+        isOrdinary(word.replace(NICKNAME, '').replace(`${BLANK}@`, ''))
+      )
         return word;
       const name = /^[\w-]+=/.exec(word)?.[0] ?? '';
       return (isOrdinary(name) ? name : '') + BLANK;

@@ -15,6 +15,7 @@ describe('a unit', () => {
     'EnvironmentFile=-/etc/weave.%H.env',
     'ExecStartPre=-/opt/bin/weave launch --no-dns --metrics-addr=0.0.0.0:9782 --ipalloc-range $ACME_NET $ACME_HOSTS',
     'ExecStartPost=/usr/local/bin/weave expose 10.50.0.1/24 -h db1.weave.local',
+    'Environment=ACME_NET=10.2.0.0/16 "ACME_HOSTS=a b"\nExecStart=/bin/weave launch --ipalloc-range=$ACME_NET $ACME_HOSTS',
     'ExecStart=/usr/bin/docker logs -f weave',
     'ExecStart=/bin/sh -c "/opt/bin/weave launch $PEERS && exec docker attach weave"',
     'Environment=LD_PRELOAD=/tmp/x.so "HOSTNAME_MATCH=a b"',

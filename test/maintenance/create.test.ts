@@ -112,11 +112,13 @@ describe('before a cluster is created', () => {
     expect(issues(create, 'preflight', fresh(given))).toEqual(including(expected));
   });
 
-  it('settings that differ are named without what a terminal would obey', () => {
+  it('settings that differ are told by their line if the name is not known to be harmless', () => {
     const [h2File, h3File] = ['1', '2'].map((value) => file([`x\u001b[31m\u202ey=${value}`]));
     const world = fresh({ hosts: { h2: bare('h2', {}, h2File), h3: bare('h3', {}, h3File) } });
     const checks = checkStep(stepOf(create, 'preflight'), world);
-    expect(checks.find(({ check }) => check === 'files-fit')?.because).toContain(' sets x\ufffdy otherwise ');
+    expect(checks.find(({ check }) => check === 'files-fit')?.because).toContain(
+      ' sets the variable in line 1 otherwise ',
+    );
   });
 
   it('nobody is told to reset a weave that runs', () => {

@@ -155,7 +155,7 @@ const opened = async (
     );
   /** The grid, a peer, the findings, the config and the events, once every host has been read. */
   const screens = async () => {
-    const isRead = () => console.session.snapshot().view.peers.every(({ facts }) => facts !== null);
+    const isRead = () => console.session.snapshot().view.peers.every(({ host }) => host.lastReading !== null);
     await expect.poll(isRead, { timeout: 30_000 }).toBe(true);
     const screen = openScreen({ model: console.session.snapshot(), columns: 400, rows: 120 });
     const texts: string[] = [];

@@ -22,6 +22,7 @@ it.each([
   ['get http://jane@corp.example:hunter2@proxy:3128/ failed', 'get http://(removed)@proxy:3128/ failed'],
   ['invalid proxy svc:hunter2@proxy:3128', 'invalid proxy (removed)@proxy:3128'],
   ['unknown argument hunter2 Xk3fq, ignoring', 'unknown argument (removed) ignoring'],
+  ['lookup hunter2: no such host', 'lookup (removed) no such host'],
   ['+ PROXY=hunter2', '+ PROXY=(removed)'],
   ['+ aHVudGVyMg==', '+ (removed)'],
   ['Passphrase: hunter2', 'Passphrase: (removed)'],
@@ -33,10 +34,13 @@ it.each([
   '65536 IPs taken over from 82:93:65:46:db:ca',
   'INFO: ->[10.0.0.1:6783] error: password specified, but peer requested an unencrypted connection',
   'INFO: 2026/03/01 10:00:01.123456 ->[10.0.0.2:6783|82:93:65:46:db:ca(db-fra-2)]: connection ready',
-  'dial tcp: lookup db5.corp.example on 10.0.0.53:53: no such host',
   'Expired token 10.32.0.0 at http://10.0.0.1:6784/ip',
 ])('leaves %j unchanged', (line) => {
   expect(withoutSecrets(line)).toBe(line);
+});
+
+it('shows the names that it is given', () => {
+  expect(withoutSecrets('lookup kiwi.lan: no such host', ['kiwi.lan'])).toBe('lookup kiwi.lan: no such host');
 });
 
 it.each([
