@@ -242,6 +242,14 @@ describe('secrets', () => {
       expect(facts.file.peers).toEqual(peers && ['10.0.0.1', '10.0.0.2'].slice(0, peers));
   });
 
+  it('may be names, which hosts can still compare', () => {
+    const namesIn = (environment: string) => Object.keys(read({ environment }).file.hidden);
+    const [first, same, other] = ['ACME_CODE=1', 'ACME_CODE=2', 'ACME_CODF=1'].map(namesIn);
+    expect(first).toEqual([expect.stringMatching(/^HIDDEN_NAME_\d+$/)]);
+    expect(same).toEqual(first);
+    expect(other).not.toEqual(first);
+  });
+
   it('are removed, while harmless values are shown', () => {
     const environment = `WEAVE_MTU=1350\nCHECKPOINT_DISABLE=1\nIPALLOC_RANGE=10.2.0.0/16\nHOSTNAME_MATCH='^a b$'\nPEERS="--ipalloc-range=10.2.0.0/16 --name h5 10.0.0.1"\nOTHER=x\nZONE=\n`;
     expect(read({ environment }).file).toMatchObject({

@@ -22,7 +22,12 @@ const textOf = (planted: readonly Planted[], before = '') =>
   planted.map(({ line }) => `${before}${line}\n\n`).join('');
 
 /** All that a host with these lines answers to a look, and all that it looks up in DNS. */
-const look = (awk: string, variables: readonly Planted[], directives: readonly Planted[], edit = String) => {
+const look = (
+  awk: string,
+  variables: readonly Planted[],
+  directives: readonly Planted[],
+  edit = (script: string) => script,
+) => {
   const host = stubHost({
     awk: `exec ${awk} "$@"`,
     systemctl: 'echo LoadState=loaded; echo FragmentPath={}/unit',
@@ -80,7 +85,7 @@ describe('the search finds a planted leak', { timeout: 60_000 }, () => {
     ['of names', 'name = key = name_alias(key)', 'name = key'],
     ['of arguments', 'unlisted " " word; return "(removed)"', 'unlisted " " word; return word'],
   ])('in the host script: %s', (_, right, wrong) => {
-    const edit = (script: unknown) => String(script).replace(right, wrong);
+    const edit = (script: string) => script.replace(right, wrong);
     const answers = [look('/usr/bin/awk', partOf(environment, 0), partOf(unit, 0), edit)];
     expect(leaksIn({ answers }, environment)).not.toEqual([]);
   });

@@ -2,6 +2,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { consensusOf } from '../../source/cluster/election.ts';
 import { readHostFacts } from '../../source/cluster/read-host-facts.ts';
+import { fileObstacle } from '../../source/cluster/start-obstacles.ts';
 import { variable } from '../../source/cluster/startup.ts';
 import { readHostCommand } from '../../source/commands/read-host.ts';
 import { bytesOf } from '../../source/text/bytes.ts';
@@ -102,6 +103,14 @@ describe.each(['/usr/bin/awk', '/usr/bin/busybox'].filter(existsSync))(
     });
   },
 );
+
+it.each([
+  ['PEERS', 'PEERS="a"  # rack 3\n', /takes as part of the value of PEERS\..*a line of its own/],
+  ['the password', 'PEERS=a\nWEAVE_PASSWORD=x # new\n', /changes the password, so do it on all hosts/],
+])('says what a comment after %s does', (_, text, sentence) => {
+  const parts = Object.values(fileObstacle(read({}, text)) ?? {});
+  expect(parts.map((part) => (typeof part === 'function' ? part('h1') : part)).join(' ')).toMatch(sentence);
+});
 
 it('keeps every byte of both files', () => {
   const text = `${MARK}# K\xf6ln \xc3\xb6 \xef\xbf\xbd \xf0\x9f\x92\x80 \xed\xb2\x80 \xe2\x82\nPEERS=a\n\n`;

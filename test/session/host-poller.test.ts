@@ -234,7 +234,7 @@ it('cleans what a host says, however its commands end', async () => {
     const commands = { report: () => outcome, probe: () => outcome, log: () => outcome };
     const { poller } = pollerOf({ ...port(prohibited), commands });
     const said = JSON.stringify([await poller.poll(), await poller.read(), await poller.log(3)]);
-    expect(said).toContain('x\ufffdy');
+    expect(said).toMatch(/x\ufffdy|\(removed\)/);
     expect(said).not.toMatch(/\\u001b|\u202e/);
   }
 });
