@@ -46,7 +46,7 @@ export const ADDRESS_WORD = String.raw`^${IPV4}([\/:][0-9]+)?$`;
 /** A path in one of the usual folders. */
 export const PATH_WORD = String.raw`^\/(etc|usr|opt|bin|sbin|var|run|srv|home|root|lib|snap)\/[A-Za-z0-9_.\/@%+-]*$`;
 /** The first word of a command, with the prefixes of systemd: a path, or a common program. */
-export const PROGRAM_WORD = String.raw`^[-@:+!]*((%[a-zA-Z]|[.]+|${REFERENCE})?\/[A-Za-z0-9_.\/%+-]+|weave|docker|env|exec|then|do|done|if|else|fi|while|until|(ba|da|a)?sh|sleep|tail|true|echo|cat|test|curl|ip|iptables|modprobe|sysctl|systemctl|mkdir|rm)$`;
+export const PROGRAM_WORD = String.raw`^[-@:+!]*((%[a-zA-Z]|[.]+|${REFERENCE})?\/[A-Za-z0-9_.\/%+-]+|weave|docker|env|exec|[.]|source|then|do|done|if|else|fi|while|until|(ba|da|a)?sh|sleep|tail|true|echo|cat|test|curl|ip|iptables|modprobe|sysctl|systemctl|mkdir|rm)$`;
 export const UNIT_NAME = '^[A-Za-z0-9_.@%-]+[.](service|target|socket|mount|timer|path|slice|device)$';
 
 /** Options of the `weave` script and of weaver whose value is the next word. The same in 2.8.1 and 2.9.0. */
