@@ -27,7 +27,7 @@ const WORDS = new Set(
   kubernetes large last latest launch launched layer lease leaves left less let level levels lib libraries library like
   limit line lines link linkdown links list listen lists live lives load loaded loading local localhost lock locks log
   logged login logs long look looked looks lookup lost low lower mac machine made main maintenance make man manage managed
-  manager manifest many map mar mark marked max maximum may mb me medium memory mesh message min minimum minute missing
+  manager manifest many map mar mark marked max maximum may mb me meanwhile medium memory mesh message min minimum minute missing
   mixed mode module modules moment mon more mount moved msg mtu multi multibyte multihop multiple must name named names
   nameserver namespace need needed needs net network networking networks new newer next nice nickname no node noexec nofile
   nologin non none nor nosuchhost not nothing notify nov now nproc null number numerical object obstacle oct of off ok old
