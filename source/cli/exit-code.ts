@@ -25,7 +25,7 @@ Exit codes:
      or a check blocks the plan
   4  no quorum, or prime is waiting`;
 
-/** The exit code of `status`. A change that runs is no problem. */
+/** The exit code of `status`. A change that runs is no problem while all peers are ready. */
 export const statusCode = (view: ClusterView, lock: StatusDocument['lock']['state']): number => {
   const polls = view.peers.map(({ host }) => host.poll);
   const isAnswered = view.peers.some(
@@ -39,7 +39,8 @@ export const statusCode = (view: ClusterView, lock: StatusDocument['lock']['stat
   const { ipam, mesh } = view.quorum;
   if (ipam.phase === 'awaiting-consensus' || mesh.connected < mesh.majority) return exitCode.noQuorum;
   const isUnfinished = lock === 'left-behind' || lock === 'unreadable';
-  return isUnfinished || findingsOf(view).some(({ severity }) => severity !== 'info')
+  const isUnready = view.peers.some(({ state }) => state !== 'ready');
+  return isUnfinished || isUnready || findingsOf(view).some(({ severity }) => severity !== 'info')
     ? exitCode.degraded
     : exitCode.done;
 };

@@ -125,6 +125,7 @@ export const openConsole = async (
       readLock: work?.service.lock ?? watchLock,
       // The logs of a demo are about earlier demos.
       lastRecord: resume === null ? null : recordOf(lastJournal(journalFolder(), inventory.cluster)),
+      readLastRecord: () => recordOf(lastJournal(journalFolder(), inventory.cluster)),
       bell: terminal.bell && inventory.bell !== false,
       opening,
       findTarget: (kind, word) => targetInConsole(kind, word, session.snapshot()),

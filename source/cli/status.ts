@@ -3,7 +3,7 @@ import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
 import { describeQuorum, describeRow, nameOf } from '../cluster/describe.ts';
 import { systemClock } from '../disk/clock.ts';
 import { loadSnapshot } from '../disk/snapshot-file.ts';
-import { type Finding, fixCommand } from '../findings/finding.ts';
+import { type Finding, fixCommand, remedyLines } from '../findings/finding.ts';
 import { describeHealth, findingsOf } from '../findings/index.ts';
 import { statusDocument } from '../findings/status-document.ts';
 import type { Clock } from '../ports.ts';
@@ -70,11 +70,15 @@ const table = (rows: readonly (readonly string[])[]): readonly string[] => {
 
 const findingLines = (finding: Finding, view: ClusterView, lock: LockView): readonly string[] => {
   const { severity, title, because, fix, blocked } = finding;
+  const remedy = remedyNow(lock, finding, (id) => nameOf(view, id), {
+    see: 'weave-console lock',
+    resume: 'weave-console resume',
+  });
   return [
     '',
     `${severity === 'info' ? 'note' : severity}: ${title}`,
     `  ${because}`,
-    `  ${remedyNow(lock, finding, (id) => nameOf(view, id), { see: 'weave-console lock', resume: 'weave-console resume' })}`,
+    ...remedyLines(finding, remedy).map((text) => `  ${text}`),
     ...(fix && !isLocked(lock) ? [`  fix: ${fixCommand(fix)}`] : []),
     ...(blocked && !isLocked(lock) ? [`  blocked now: ${blocked}`] : []),
   ].map((line) => withNaming(line, view.naming));

@@ -1,4 +1,4 @@
-import type { ClusterView, PeerView, RunningChange } from './cluster-view.ts';
+import { type ClusterView, changesMembers, type PeerView, type RunningChange } from './cluster-view.ts';
 import type { Millis } from './connection-problem.ts';
 import { currentReport, type HostState } from './host-state.ts';
 import { hostsByEntry } from './hosts-by-entry.ts';
@@ -6,6 +6,7 @@ import type { PeerId } from './inventory.ts';
 import { endsDisagree, followPendingLinks, groupsOf, type ReportedLinks, reportedLinks } from './links.ts';
 import { findMembers, isFresh } from './members.ts';
 import { memoize } from './memoize.ts';
+import { findMissingLinks } from './missing-links.ts';
 import { inOtherClusters } from './other-clusters.ts';
 import { answering, type Reported } from './owners.ts';
 import { buildPeerDirectory, type PeerDirectory } from './peer-directory.ts';
@@ -65,15 +66,17 @@ export function buildView(
   const isSplit = clusters.length > 1 || faults.some(({ fault }) => fault === 'seeded-apart');
   const rings = ringConflicts(clusters, { hosts: members, directory, groups, now }, memory?.differences);
 
-  // A change makes its target differ for a while, so rules know nothing about it.
-  const stable = members.filter(({ peer }) => peer.address !== target);
-  const cluster = clusterNow(stable, hostOf, target);
+  // A host that joins or leaves differs for a while, so rules know nothing about it.
+  const passing = changesMembers(change) ? target : null;
+  const stable = members.filter(({ peer }) => peer.address !== passing);
+  const cluster = clusterNow(stable, hostOf, passing);
   // Before there is a cluster, weave should start at boot nowhere.
   const rules = isFresh(ours) ? sameRules.filter((rule) => rule !== atBoot) : sameRules;
   const results = new Map(rules.map((rule) => [rule.id, rule.check(cluster, directory.ids)]));
   const missingInConfig = notInConfig(cluster, directory.ids);
 
-  const peers = viewPeers(members, directory, reported, { results, clusters });
+  const missingLinks = findMissingLinks(reports, reported, target);
+  const peers = viewPeers(members, directory, reported, { results, clusters, missingLinks });
   // A change may start and stop its target, so only its report as a member tells that it is back.
   const steady = ours.filter(
     ({ peer }) => peer.address !== target || reports.some(({ id }) => id === target),
@@ -94,6 +97,7 @@ export function buildView(
     clusters,
     conflicts: rings.conflicts,
     faults,
+    missingLinks,
     results,
     isFresh: isFresh(ours),
     duplicates,
@@ -110,6 +114,7 @@ export function buildView(
       differences: rings.differences,
       settled:
         settled && now - settled.at < SETTLING && lacksLinks && endsDisagree(reported) ? settled : undefined,
+      beforeChange: change === null ? undefined : previous?.change ? memory?.beforeChange : previous,
     },
   };
 }
@@ -137,13 +142,11 @@ function viewPeers(
   members: readonly HostState[],
   directory: PeerDirectory,
   reported: ReadonlyMap<PeerId, ReportedLinks>,
-  { results, clusters }: Pick<ClusterView, 'results' | 'clusters'>,
+  { results, clusters, missingLinks }: Pick<ClusterView, 'results' | 'clusters' | 'missingLinks'>,
 ): readonly PeerView[] {
   const isUpgrading = upgradeProgress(members.flatMap(({ lastReport }) => lastReport?.report ?? [])) !== null;
   const seenBy = (id: PeerId) => witnessesOf(reported, directory).get(id) ?? [];
-  const isDown = (host: HostState): boolean =>
-    ['silent', 'stopped'].includes(silentState(host) ?? '') && seenBy(host.peer.address).length === 0;
-  const down = members.filter(isDown).length;
+  const atFault = new Set(missingLinks.flatMap((link) => link.atFault));
   const differing = drifts
     .filter(({ kind }) => kind !== 'version' || !isUpgrading)
     .map(({ rule, kind }) => ({ kind, found: problems(results.get(rule.id) ?? []) }));
@@ -163,8 +166,7 @@ function viewPeers(
     return {
       id,
       host,
-      // A peer that is down is degraded itself, not the others that miss their link to it.
-      state: report ? reportedState(report, established >= expected - down) : (silentState(host) ?? 'unseen'),
+      state: report ? reportedState(report, !atFault.has(id)) : (silentState(host) ?? 'unseen'),
       nickname: likely?.nickname || null,
       name: ref?.name ?? null,
       version: (report ?? host.lastReport?.report)?.version || null,

@@ -3,6 +3,7 @@ import type { HostState } from './host-state.ts';
 import type { PeerId } from './inventory.ts';
 import type { LinkFault, PendingLinks, ReportedLinks } from './links.ts';
 import { memoize } from './memoize.ts';
+import type { MissingLink } from './missing-links.ts';
 import type { Elsewhere } from './other-clusters.ts';
 import type { Reported } from './owners.ts';
 import type { PeerDirectory } from './peer-directory.ts';
@@ -22,6 +23,10 @@ export type RunningChange = {
   /** Whether its target is a peer, once the change has verified that. */
   readonly isPeer?: boolean;
 };
+
+/** Whether a change makes its target join or leave. The files of the peers then disagree about it for a while. */
+export const changesMembers = (change: RunningChange | null | undefined): boolean =>
+  ['add-peer', 'remove-peer', 'reclaim-peer', 'wipe-peer'].includes(change?.kind ?? '');
 
 /** A member of the cluster. */
 export type PeerView = {
@@ -74,6 +79,8 @@ type Memory = {
   readonly differences: Differences;
   /** While only some reports show that a peer came or went: the view before that. Events skip the views in between. */
   readonly settled?: ClusterView;
+  /** While a change runs: the view before it. What the change hides is solved only if it is gone afterwards. */
+  readonly beforeChange?: ClusterView;
 };
 
 /** All that is known of a cluster at one moment. Findings, checks and screens read only this. */
@@ -91,6 +98,7 @@ export type ClusterView = {
   readonly clusters: readonly (readonly RingVersion[])[];
   readonly conflicts: readonly RingConflict[];
   readonly faults: readonly LinkFault[];
+  readonly missingLinks: readonly MissingLink[];
   /** Results of `sameRules` for the members, by the id of the rule. */
   readonly results: ReadonlyMap<string, readonly Result[]>;
   /** Weave never ran on any host. */

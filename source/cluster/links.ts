@@ -5,7 +5,7 @@ import { largestFirst } from './majority.ts';
 import { memoize } from './memoize.ts';
 import type { Reported } from './owners.ts';
 import type { PeerDirectory } from './peer-directory.ts';
-import { type Connection, type ConnectionFault, type PeerReport, sees } from './peer-report.ts';
+import { type Connection, type ConnectionFault, faultOf, type PeerReport, sees } from './peer-report.ts';
 
 /** State of a link as one of its ends reports it. */
 export type LinkState = 'established' | 'pending' | 'connecting' | 'retrying' | 'failed' | 'none' | 'unknown';
@@ -55,7 +55,8 @@ export const reportedLinks = memoize(readLinks);
 
 function readLinks(report: PeerReport, from: PeerId, directory: PeerDirectory): ReportedLinks {
   const faults: LinkFault[] = [];
-  const addFault = (to: PeerId | null, { address, fault, info, retry }: Connection): void => {
+  const addFault = (to: PeerId | null, row: Connection): void => {
+    const [{ address, info, retry }, fault] = [row, faultOf(row)];
     const error = retry === null ? info : info.slice(0, info.lastIndexOf(', retry: '));
     if (fault !== null) faults.push({ from, to, address, fault, info: error, retry });
   };

@@ -3,6 +3,7 @@ import type { HostState } from './host-state.ts';
 import { type HostByEntry, oncePerList } from './hosts-by-entry.ts';
 import type { PeerId } from './inventory.ts';
 import { type Group, groupsBy } from './majority.ts';
+import { hasRing } from './peer-report.ts';
 import { peersOf } from './startup.ts';
 
 /** Hosts of the config that belong to another cluster, each with its peers there. */
@@ -44,6 +45,9 @@ export const inOtherClusters = (hosts: readonly HostState[], hostOf: HostByEntry
   const ours = new Set(
     hosts.flatMap(({ peer, lastReport }) => (main.has(peer.address) && lastReport?.report.name) || []),
   );
+  // Hosts without addresses are no cluster that a primed peer could be foreign to: they are trying to join it.
+  const isPrimed = ({ lastReport }: HostState) => lastReport !== null && hasRing(lastReport.report);
+  const primed = hosts.filter((host) => main.has(host.peer.address) && isPrimed(host));
   return new Map(
     listing.flatMap(({ host: { peer, lastReport, lastReading }, circle }) => {
       if (circle.some((id) => id !== peer.address && main.has(id))) return [];
@@ -55,7 +59,7 @@ export const inOtherClusters = (hosts: readonly HostState[], hostOf: HostByEntry
       ].filter((name) => name !== own);
       // A peer that is still listed here, and has met nobody, may only have a wrong PEERS.
       const hasMoved = main.has(peer.address)
-        ? met.length > 0 && ours.size > 1
+        ? met.length > 0 && primed.some((other) => other.peer !== peer)
         : lastReport !== null || lastReading?.facts.leftovers.volume !== false;
       return hasMoved && !met.some((name) => ours.has(name)) ? [[peer.address, partners] as const] : [];
     }),

@@ -83,6 +83,8 @@ export type IpamReport = {
   readonly paxos: { readonly elector: boolean; readonly known: number; readonly quorum: number } | null;
   readonly range: string;
   readonly rangeSize: number;
+  /** Addresses that are in use on this peer; absent if weave doesn't say. */
+  readonly activeIps?: number;
   readonly defaultSubnet: string;
   readonly entries: readonly RingEntry[];
   readonly pendingClaims: number;
@@ -157,8 +159,12 @@ export const linkedIn = memoize(({ connections }: PeerReport): ReadonlySet<PeerN
 
 export const sees = (report: PeerReport, name: PeerName): boolean => seenIn(report).has(name);
 export const isLinked = (report: PeerReport, name: PeerName): boolean => linkedIn(report).has(name);
+
+/** The error of a connection. While weave dials again it shows the error of the last try, which may be long out of date. */
+export const faultOf = ({ state, fault }: Connection): ConnectionFault | null =>
+  state === 'retrying' ? null : fault;
 export const hasFault = ({ connections }: PeerReport, fault: ConnectionFault): boolean =>
-  connections.some((row) => row.fault === fault);
+  connections.some((row) => faultOf(row) === fault);
 
 export const areLinked = (a: PeerReport, b: PeerReport): boolean =>
   isLinked(a, b.name) && isLinked(b, a.name);

@@ -16,7 +16,7 @@ export const peerStates = [
   'stopped',
   /** something answers that isn't weave */
   'garbled',
-  /** links are missing, or IPAM isn't ready */
+  /** it is at fault for a missing link, or IPAM isn't ready */
   'degraded',
   /** not primed */
   'idle',
@@ -37,6 +37,15 @@ export const wasReadSince =
     (reading !== null && reading.at >= since) || (poll?.kind === 'silent' && poll.why.layer === 'ssh');
 
 export const wasRead = wasReadSince(Number.NEGATIVE_INFINITY);
+
+/** Whether the state of a peer is still open: it wasn't polled, or only its first reading can tell why weave is silent. */
+export const isBeingChecked = ({
+  state,
+  host,
+}: {
+  readonly state: PeerState;
+  readonly host: HostState;
+}): boolean => state === 'unseen' || (state === 'stopped' && host.reading === null);
 
 /** Whether the host has a weave unit or container; null if not known. */
 export function isInstalled(state: HostState): boolean | null {

@@ -21,12 +21,18 @@ export function ipamConsensus(
   return phase === 'awaiting-consensus' || phase === 'priming' ? { phase, quorum, known } : only('idle');
 }
 
+export const ADDRESS_CONFLICT = 'ADDRESS CONFLICT';
+
+/** Whether it is proven that two peers hand out the same addresses. */
+export const hasAddressConflict = ({ conflicts, faults, returned }: ClusterView): boolean =>
+  faults.some(({ fault }) => fault === 'ring-conflict') ||
+  conflicts.some(isProven) ||
+  returned.some(({ isStale }) => isStale);
+
 /** Whether two containers may get the same address. */
-export const addressConflict = ({ conflicts, faults, returned }: ClusterView): string | null => {
-  const isRefused = faults.some(({ fault }) => fault === 'ring-conflict');
-  if (isRefused || conflicts.some(isProven) || returned.some(({ isStale }) => isStale))
-    return 'ADDRESS CONFLICT';
-  return conflicts.length > 0 ? 'possible address conflict' : null;
+export const addressConflict = (view: ClusterView): string | null => {
+  if (hasAddressConflict(view)) return ADDRESS_CONFLICT;
+  return view.conflicts.length > 0 ? 'possible address conflict' : null;
 };
 
 /** How many peers that are no members have a link to a group. Weave still lists a lost peer for some seconds. */

@@ -164,6 +164,7 @@ const ipamReport = (raw: WeaveIpam): IpamReport => ({
     : null,
   range: name(raw.Range),
   rangeSize: whole(raw.RangeNumIPs),
+  ...(raw.ActiveIPs != null && { activeIps: whole(raw.ActiveIPs) }),
   defaultSubnet: name(raw.DefaultSubnet),
   entries: (raw.Entries ?? []).map((entry) => ({
     token: name(entry.Token),

@@ -56,6 +56,7 @@ const ipam = () =>
     Paxos: z.object({ Elector: flag, KnownNodes: number, Quorum: number }).nullish(),
     Range: text,
     RangeNumIPs: number,
+    ActiveIPs: number,
     DefaultSubnet: text,
     Entries: list(entry(), RING_ROWS),
     PendingClaims: list(z.unknown()),

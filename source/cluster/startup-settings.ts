@@ -153,7 +153,7 @@ export const NEW_MACHINE_ID =
  * Weave must be stopped first: `weave reset` on a running clone gives away the addresses of the original, which has the same
  * peer name. The name comes back from the old bridge and volume, so `--force` has to delete them.
  */
-export const cloneRemedy = (facts: Facts): string =>
-  `Stop weave on the newer host. ${
+export const cloneRemedy = (facts: Facts, where = 'the newer host'): string =>
+  `Stop weave on ${where}. ${
     givenName(facts) === null ? `Run there: ${NEW_MACHINE_ID};` : 'Give it another --name, and run'
   } weave reset --force. Then start it.`;

@@ -170,7 +170,10 @@ export const addressConflicts = (context: FindingContext): Found | [] => {
       ? context.space.rings.flatMap(({ observers }) => observers)
       : owners.slice(0, 1);
   });
-  if (refusals.length === 0 && conflicts.every(({ kind }) => kind === 'stuck'))
+  const isOnlyOld = refusals.length === 0 && conflicts.every(({ kind }) => kind === 'stuck');
+  // Gossip stops at a cut network before weave notices it. The missing links are the finding then.
+  if (isOnlyOld && context.missingLinks.some(({ ends }) => ends.some((id) => peers.includes(id)))) return [];
+  if (isOnlyOld)
     return {
       id: 'ring-divergence',
       severity: 'warning',

@@ -17,6 +17,7 @@ import { hasStaleData } from '../cluster/removed.ts';
 import { names } from '../text/words.ts';
 import type { Finding } from './finding.ts';
 import { describeHealth, findingsOf, isBeingFixed, RANK } from './index.ts';
+import { SYMPTOMS } from './symptoms.ts';
 
 /** One line in the list of events. */
 export type ViewChange = {
@@ -153,11 +154,27 @@ const keyOf = ({ id, severity, peers }: Finding): string => `${id} ${severity} $
 const isWithin = (peers: readonly PeerId[], all: readonly PeerId[]): boolean =>
   peers.length > 0 && peers.every((id) => all.includes(id));
 
+/** The findings that make events. Peers and links have lines of their own, so a mere symptom makes none. */
+const causesIn = (view: ClusterView): readonly Finding[] =>
+  findingsOf(view).filter(({ id }) => !SYMPTOMS.includes(id));
+
+/** When a change ends: the findings about its target that it has hidden. Only now can they count as solved. */
+function hiddenByChange(previous: ClusterView, next: ClusterView): readonly Finding[] {
+  const { change, memory } = previous;
+  if (!change?.target || next.change || !memory.beforeChange) return [];
+  const shown = new Set(causesIn(previous).map(keyOf));
+  return causesIn(memory.beforeChange).filter(
+    (finding) => finding.peers.some((id) => id === change.target) && !shown.has(keyOf(finding)),
+  );
+}
+
 /** New findings, findings that hold for fewer peers, and those that are over. */
 function findingChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
-  const [before, now] = [previous, next].map((view) => new Set(findingsOf(view).map(keyOf)));
-  const ended = findingsOf(previous).filter((finding) => !now?.has(keyOf(finding)));
-  const added = findingsOf(next).filter(
+  const [before, now] = [previous, next].map((view) => new Set(causesIn(view).map(keyOf)));
+  const ended = [...causesIn(previous), ...hiddenByChange(previous, next)].filter(
+    (finding) => !now?.has(keyOf(finding)),
+  );
+  const added = causesIn(next).filter(
     (finding) => !before?.has(keyOf(finding)) && !isBeingFixed(next, finding),
   );
   // What the first reading of a host shows is not new.
@@ -165,7 +182,7 @@ function findingChanges(previous: ClusterView, next: ClusterView): readonly View
   const news = added.filter(({ severity }) => !isFirst || severity === 'critical');
   const over = isFirst || knowsLess(previous, next) ? [] : ended.filter((finding) => isOver(finding, next));
   return [
-    ...news.flatMap((finding) => newFinding(finding, findingsOf(previous), ended, next)),
+    ...news.flatMap((finding) => newFinding(finding, causesIn(previous), ended, next)),
     ...over.map(({ peers, title }) => findingChange(peers, 'good', `Solved: ${title}`)),
   ];
 }
@@ -203,15 +220,15 @@ function isOver(finding: Finding, view: ClusterView): boolean {
   const { peers, change } = view;
   const findings = findingsOf(view);
   // Most findings leave out the target of a running change.
-  const target = peers.find(({ id }) => id === change?.target && finding.peers.includes(id));
-  if (target && !(target.state === 'ready' && isBeingFixed(view, finding))) return false;
+  if (finding.peers.some((id) => id === change?.target)) return false;
   const kind = kindOf(finding);
   const same = findings.filter((other) => kindOf(other) === kind);
   if (finding.peers.length === 0) return same.length === 0;
   // Whatever else is wrong there now, it is not solved.
   const isReplaced = findings.some(
     (other) =>
-      RANK[other.severity] <= RANK[finding.severity] && other.peers.some((id) => finding.peers.includes(id)),
+      (RANK[other.severity] <= RANK[finding.severity] || other.id === 'link-missing') &&
+      other.peers.some((id) => finding.peers.includes(id)),
   );
   const isHidden = peers.some(({ id, state }) => state === HIDING_STATE[kind] && finding.peers.includes(id));
   return (

@@ -1,8 +1,9 @@
-import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
+import { type ClusterView, changesMembers, type PeerView } from '../cluster/cluster-view.ts';
 import type { Severity } from '../cluster/describe.ts';
 import { type Host, type HostState, hostNow } from '../cluster/host-state.ts';
 import type { PeerId } from '../cluster/inventory.ts';
 import type { LinkFault } from '../cluster/links.ts';
+import { linkBetween, type MissingLink } from '../cluster/missing-links.ts';
 import type { PeerDirectory } from '../cluster/peer-directory.ts';
 import type { RingVersion } from '../cluster/ring.ts';
 import type { Rule } from '../cluster/rules/rule.ts';
@@ -31,6 +32,8 @@ export type Finding = {
   readonly title: string;
   readonly because: string;
   readonly remedy: string;
+  /** The remedy again, with each command on a line of its own. Screens and `status` show these instead. */
+  readonly steps?: readonly string[];
   /** The change that would help. */
   readonly cure?: Fix;
   /** The cure, if its checks let it through. Else `blocked` says why not. */
@@ -38,8 +41,12 @@ export type Finding = {
   readonly blocked?: string;
 };
 
-/** `culprits`: the peers with the cause, if not all of `peers`. */
-export type Found = Omit<Finding, 'fix' | 'blocked'> & { readonly culprits?: readonly PeerId[] };
+export type Found = Omit<Finding, 'fix' | 'blocked'> & {
+  /** The peers with the cause, if not all of `peers`. */
+  readonly culprits?: readonly PeerId[];
+  /** The texts are about addresses, so these are not replaced by host names. */
+  readonly isVerbatim?: boolean;
+};
 
 /** Whether weave there made a cluster of its own: no peer knows an owner of its addresses. */
 const hasOwnRing = ({ poll }: HostState, rings: readonly RingVersion[]): boolean => {
@@ -64,6 +71,12 @@ export type FindingContext = Omit<ClusterView, 'peers'> & {
   readonly brokenLinks: readonly BrokenLink[];
 };
 
+/** Whether weave is ready, and the host was read since it last started or stopped. */
+const isAtRest = ({ state, host }: PeerView): boolean =>
+  state === 'ready' &&
+  (host.reading?.at ?? 0) >= (host.since ?? 0) &&
+  !['activating', 'deactivating'].includes(hostNow(host).unit?.active ?? '');
+
 export const contextOf = (view: ClusterView): FindingContext => {
   const { change, outside, elsewhere, space, faults } = view;
   const changing = change?.target ?? null;
@@ -73,7 +86,8 @@ export const contextOf = (view: ClusterView): FindingContext => {
     changing,
     directory: view.memory.directory,
     peers: view.peers.map((peer) => {
-      const host = peer.id === changing ? { ...peer.host, reading: null } : peer.host;
+      const isInFlux = peer.id === changing && (changesMembers(change) || !isAtRest(peer));
+      const host = isInFlux ? { ...peer.host, reading: null } : peer.host;
       return { ...peer, ...hostNow(host), host };
     }),
     spares: outside
@@ -130,12 +144,26 @@ export const likelyCause = ({ quorum, peers }: FindingContext, { from, to }: Bro
   return rank(from) > rank(to) ? from : to;
 };
 
+/** A broken link with the ends that are at fault: the same that the rows call degraded. */
+export const asMissing = (context: FindingContext, link: BrokenLink): MissingLink =>
+  linkBetween(context.missingLinks, link.from, link.to) ?? {
+    ends: [link.from, link.to],
+    atFault: [likelyCause(context, link)],
+  };
+
 export const causesOf = (context: FindingContext, links: readonly BrokenLink[]): readonly PeerId[] =>
-  inOrder(context, new Set(links.map((link) => likelyCause(context, link))));
+  inOrder(
+    context,
+    links.flatMap((link) => asMissing(context, link).atFault),
+  );
 
 /** Null is the whole cluster; without a target there is no cure. */
 export const cureBy = (kind: Fix['kind'], target: PeerId | null | undefined): Fix | undefined =>
   target === undefined ? undefined : { kind, target };
+
+/** The lines of a remedy. `now`: the remedy, or what a lock has put in its place. */
+export const remedyLines = ({ remedy, steps }: Finding, now: string): readonly string[] =>
+  steps && now === remedy ? steps : [now];
 
 /** `weave-console restart 10.0.0.15` */
 export const fixCommand = ({ kind, target }: Fix): string =>

@@ -1,4 +1,4 @@
-import type { ClusterView } from '../cluster/cluster-view.ts';
+import { type ClusterView, changesMembers } from '../cluster/cluster-view.ts';
 import type { Millis } from '../cluster/connection-problem.ts';
 import {
   type Described,
@@ -10,28 +10,34 @@ import {
 import { hostNow } from '../cluster/host-state.ts';
 import type { PeerId } from '../cluster/inventory.ts';
 import { memoize } from '../cluster/memoize.ts';
-import { addressConflict } from '../cluster/quorum.ts';
+import { isBeingChecked } from '../cluster/peer-state.ts';
+import { ADDRESS_CONFLICT, hasAddressConflict } from '../cluster/quorum.ts';
 import { upgradeProgress } from '../cluster/release.ts';
 import { whyBlocked } from '../maintenance/procedures/possible.ts';
 import { withNaming } from '../text/commands.ts';
 import { plural } from '../text/words.ts';
 import { addressConflicts, notPrimed, seededApart } from './addresses.ts';
 import { contextOf, type Finding, type FindingContext, type Fix, type Found } from './finding.ts';
-import { noLinks, refusedLinks, udpBlocked } from './links.ts';
+import { LINKS, noLinks, refusedLinks } from './links.ts';
+import { movedPeers, movesOf } from './moved.ts';
 import { nameCollisions, sameMachine } from './names.ts';
 import { addedApart, otherClusters, stalePeers, unknownPeers, unlisted } from './outside.ts';
-import { ownersUnreachable } from './owners.ts';
+import { isPartition, ownersUnreachable } from './owners.ts';
 import { hung, noCluster, stopped, unseen } from './peers.ts';
 import { configOutdated, differences } from './same.ts';
+import { outOfAddresses } from './space.ts';
 import { cannotStart } from './start.ts';
 import { launchedOtherwise, notUniform, unsupported } from './startup.ts';
+import { withSymptoms } from './symptoms.ts';
+import { udpBlocked } from './udp.ts';
 
-/** Causes come before their effects, and what hurts now before what would hurt at the next start. */
+/** What hurts now. Causes come before their effects. */
 const finders: readonly ((context: FindingContext) => Found | readonly Found[])[] = [
   stalePeers,
   addedApart,
   unlisted,
   otherClusters,
+  movedPeers,
   unknownPeers,
   seededApart,
   addressConflicts,
@@ -40,13 +46,18 @@ const finders: readonly ((context: FindingContext) => Found | readonly Found[])[
   noCluster,
   hung,
   stopped,
+  (context) => differences(context).filter(({ severity }) => severity === 'critical'),
   ownersUnreachable,
   unseen,
   notPrimed,
-  (context) => differences(context).filter(({ severity }) => severity === 'critical'),
   refusedLinks,
   noLinks,
   udpBlocked,
+  outOfAddresses,
+];
+
+/** What would hurt at the next start. */
+const latentFinders: typeof finders = [
   unsupported,
   notUniform,
   launchedOtherwise,
@@ -68,8 +79,6 @@ export const dangerDuringChange = (view: ClusterView): Finding | undefined =>
       finding.severity === 'critical' && DANGERS.includes(finding.id) && !isBeingFixed(view, finding),
   );
 
-const LINKS = ['udp-blocked', 'tcp-refused', 'tcp-timeout', 'tcp-no-route', 'link-refused'];
-
 /** Effects of a critical finding about the same peer. */
 const EFFECTS: readonly string[] = [
   'ring-divergence',
@@ -90,7 +99,6 @@ const BY_CHANGE: readonly string[] = [
   'weaver-hangs',
   'owner-unreachable',
   'awaiting-consensus',
-  'list-drift',
 ];
 
 /** What creating the cluster fixes. */
@@ -98,23 +106,32 @@ const BEFORE_START: readonly string[] = ['tcp-refused', 'unit-failed', 'list-dri
 
 export const RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
 
-/** All findings, worst first. Effects of another finding are left out. */
-export const findingsOf = memoize((view: ClusterView): readonly Finding[] => {
-  const context = contextOf(view);
-  const [explained, down] = [new Set<PeerId>(), new Set<PeerId>()];
-  const findings: Finding[] = [];
-  for (const { culprits, ...finding } of finders.flatMap((find) => find(context))) {
-    const { id, severity, peers, cure } = finding;
-    const where = culprits ?? peers;
+/** Leaves out what a running change causes, and the effects of an earlier finding. */
+const withoutEffects = (context: FindingContext, all: readonly Found[]): readonly Found[] => {
+  const [explained, down] = [new Set<PeerId>(), new Set(movesOf(context).map(({ host }) => host))];
+  return all.filter(({ id, severity, peers, cure, culprits: where = peers, isVerbatim }) => {
     const isIn = (set: ReadonlySet<PeerId>) => where.length > 0 && where.every((peer) => set.has(peer));
-    if (context.isFresh && cure?.kind !== 'bootstrap' && BEFORE_START.includes(id)) continue;
-    if (BY_CHANGE.includes(id) && peers.length > 0 && peers.every((peer) => peer === context.changing))
-      continue;
-    if ((EFFECTS.includes(id) && isIn(explained)) || (WHEN_DOWN.includes(id) && isIn(down))) continue;
-    findings.push(finding);
+    if (context.isFresh && cure?.kind !== 'bootstrap' && BEFORE_START.includes(id)) return false;
+    const isOfTarget = peers.length > 0 && peers.every((peer) => peer === context.changing);
+    if (isOfTarget && (BY_CHANGE.includes(id) || (id === 'list-drift' && changesMembers(context.change))))
+      return false;
+    if (EFFECTS.includes(id) && isIn(explained)) return false;
+    if (WHEN_DOWN.includes(id) && isIn(down) && !isVerbatim) return false;
     if (severity === 'critical') for (const peer of where) explained.add(peer);
     if (id === 'unseen' || id === 'owner-unreachable') for (const peer of where) down.add(peer);
-  }
+    return true;
+  });
+};
+
+/** All findings, worst first. Each peer that isn't ready is named by one. */
+export const findingsOf = memoize((view: ClusterView): readonly Finding[] => {
+  const context = contextOf(view);
+  const foundBy = (some: typeof finders) =>
+    withoutEffects(
+      context,
+      some.flatMap((find) => find(context)),
+    );
+  const findings = [...withSymptoms(context, foundBy(finders)), ...foundBy(latentFinders)];
   const named = (text: string): string => withNaming(withHostNames(view, text), view.naming);
   const offer = (cure: Fix): Pick<Finding, 'fix' | 'blocked'> => {
     const why = whyBlocked(view, cure.kind, cure.target);
@@ -122,11 +139,10 @@ export const findingsOf = memoize((view: ClusterView): readonly Finding[] => {
   };
   return findings
     .sort((a, b) => RANK[a.severity] - RANK[b.severity])
-    .map((one) => ({
+    .map(({ culprits: _, isVerbatim, ...one }) => ({
       ...one,
-      title: named(one.title),
-      because: named(one.because),
-      remedy: named(one.remedy),
+      ...(!isVerbatim && { title: named(one.title), because: named(one.because), remedy: named(one.remedy) }),
+      ...(one.steps && { steps: one.steps.map(named) }),
       ...(one.cure && offer(one.cure)),
     }));
 });
@@ -138,12 +154,16 @@ export const followFindings = (
 ): ReadonlyMap<string, Millis> =>
   new Map(findingsOf(view).map(({ title }) => [title, before?.get(title) ?? view.at]));
 
+/** The longest title that stands for itself in the first line. */
+const TITLE = 40;
+
 /** The worst problem of the cluster. */
 export const describeHealth = (view: ClusterView): Described => {
-  const conflict = addressConflict(view);
   if (view.quorum.ipam.phase === 'split') return { tone: 'critical', text: 'SPLIT: 2 clusters' };
-  if (conflict !== null) return { tone: 'critical', text: conflict };
+  if (hasAddressConflict(view)) return { tone: 'critical', text: ADDRESS_CONFLICT };
   const open = findingsOf(view).filter(({ severity }) => severity !== 'info');
+  const split = open.find(isPartition)?.title;
+  if (split) return { tone: 'critical', text: split.length <= TITLE ? split : 'SPLIT', short: 'SPLIT' };
   const [worst] = open;
   if (worst === undefined) {
     // Most findings leave out the target of a running change.
@@ -153,18 +173,14 @@ export const describeHealth = (view: ClusterView): Described => {
         hostNow(target.host).unit?.active === 'failed' ? 'failed' : describePeer(target, view).text;
       return { tone: 'warning', text: `${displayName(view, target.id)}: ${state}` };
     }
-    // The first reading of a host tells why its weave doesn't answer.
-    const checking = view.peers.some(
-      ({ state, host }) => state === 'unseen' || (state !== 'ready' && host.reading === null),
-    );
-    if (checking) return { tone: 'plain', text: 'checking' };
+    if (view.peers.some(isBeingChecked)) return { tone: 'plain', text: 'checking' };
     const upgrade = upgradeProgress(view.peers);
     return { tone: 'good', text: upgrade === null ? 'healthy' : `upgrade: ${upgrade}` };
   }
   const count = plural(open.length, 'finding');
   return {
     tone: worst.severity,
-    text: worst.title.length <= 40 ? worst.title : count,
+    text: worst.title.length <= TITLE ? worst.title : count,
     short: worst.title.length <= 18 ? worst.title : count,
   };
 };

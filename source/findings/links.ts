@@ -1,9 +1,11 @@
 import type { PeerId } from '../cluster/inventory.ts';
+import type { MissingLink } from '../cluster/missing-links.ts';
 import type { ConnectionFault } from '../cluster/peer-report.ts';
-import { firewallPorts, portOf, udpPorts } from '../cluster/weave-port.ts';
+import { firewallPorts, portOf } from '../cluster/weave-port.ts';
 import { names, plural, say } from '../text/words.ts';
 import {
   about,
+  asMissing,
   type BrokenLink,
   causesOf,
   type FindingContext,
@@ -11,12 +13,13 @@ import {
   inOrder,
   likelyCause,
   linkErrorText,
+  memberOf,
 } from './finding.ts';
 
-/** A healthy link is pending for seconds. Weave replaces a blocked one after 60 s by another pending one. */
-const PENDING = 60_000;
-
 const TCP = ['tcp-refused', 'tcp-timeout', 'tcp-no-route'] as const;
+
+/** Ids of the findings that give the cause of a missing link. */
+export const LINKS: readonly string[] = [...TCP, 'udp-blocked', 'link-refused'];
 
 const ID: Readonly<Partial<Record<ConnectionFault, (typeof TCP)[number]>>> = {
   refused: 'tcp-refused',
@@ -49,20 +52,65 @@ const REMEDIES: Partial<Record<ConnectionFault, (link: BrokenLink) => string>> =
 /** How many links a title names. */
 const NAMED = 3;
 
-/** `h5 has no link to h1 h2`, or `2 links are missing: h1 to h3, h2 to h4` where some of them are there. */
+const pairsOf = ({ directory }: FindingContext, links: readonly MissingLink[]): readonly string[] => {
+  const place = new Map(directory.ids.map((id, index) => [id, index]));
+  const placeOf = (id: PeerId) => place.get(id) ?? 0;
+  return [...new Set(links.map(({ ends }) => ends.toSorted((a, b) => placeOf(a) - placeOf(b)).join(' to ')))];
+};
+
+/** `h1 to h3, h2 to h4` */
+export const pairsText = (context: FindingContext, links: readonly MissingLink[]): string => {
+  const pairs = pairsOf(context, links);
+  return `${pairs.slice(0, NAMED).join(', ')}${pairs.length > NAMED ? ` and ${pairs.length - NAMED} more` : ''}`;
+};
+
+/** `No link between h1 and h3`, `h5 has no link to h1 h2`, or `2 links are missing: h1 to h3, h2 to h4`. */
+export const missingText = (context: FindingContext, links: readonly MissingLink[]): string => {
+  const causes = inOrder(
+    context,
+    links.flatMap(({ atFault }) => atFault),
+  );
+  const others = inOrder(
+    context,
+    links.flatMap(({ ends }) => ends),
+  ).filter((id) => !causes.includes(id));
+  const { length: count } = pairsOf(context, links);
+  if (count === 1 && others.length === 0) return `No link between ${causes.join(' and ')}`;
+  if (causes.length === 1 || count === causes.length * others.length)
+    return `${say(causes, 'has', 'have')} no link to ${names(others)}`;
+  return `${plural(count, 'link is', 'links are')} missing: ${pairsText(context, links)}`;
+};
+
+/** Names all missing links of the peers at fault: weave has an error for only some of them at a time. */
 const missingLinks = (context: FindingContext, links: readonly BrokenLink[]): string => {
   const causes = causesOf(context, links);
-  const ends = links.flatMap(({ from, to }) => [from, to]);
-  const others = inOrder(context, ends).filter((id) => !causes.includes(id));
-  const place = new Map(context.directory.ids.map((id, index) => [id, index]));
-  const placeOf = (id: PeerId) => place.get(id) ?? 0;
-  const pairs = new Set(
-    links.map(({ from, to }) => [from, to].sort((a, b) => placeOf(a) - placeOf(b)).join(' to ')),
+  const alike = context.missingLinks.filter(({ atFault }) => atFault.every((id) => causes.includes(id)));
+  return missingText(context, [...alike, ...links.map((link) => asMissing(context, link))]);
+};
+
+/** Whether both peers are known to run with different passwords. Weave may report only a reset connection then. */
+export const differInPassword = (context: FindingContext, a: PeerId, b: PeerId): boolean => {
+  const [one, other] = [memberOf(context, a), memberOf(context, b)];
+  const differ = <T>(ours: T | null | undefined, theirs: T | null | undefined) =>
+    ours != null && theirs != null && ours !== theirs;
+  return (
+    differ(one?.report?.encryption, other?.report?.encryption) ||
+    differ(one?.facts?.file.runningPasswordDigest, other?.facts?.file.runningPasswordDigest)
   );
-  if (causes.length === 1 || pairs.size === causes.length * others.length)
-    return `${say(causes, 'has', 'have')} no link to ${names(others)}`;
-  const more = pairs.size > NAMED ? ` and ${pairs.size - NAMED} more` : '';
-  return `${plural(pairs.size, 'link is', 'links are')} missing: ${[...pairs].slice(0, NAMED).join(', ')}${more}`;
+};
+
+/** Whether weave itself refuses the links between two groups of peers. The network is fine then. */
+export const isRefused = (
+  context: FindingContext,
+  ours: readonly PeerId[],
+  theirs: readonly PeerId[],
+): boolean => {
+  const crosses = (a: PeerId, b: PeerId) => ours.includes(a) && theirs.includes(b);
+  return (
+    context.brokenLinks.some(
+      ({ fault, from, to }) => REFUSALS.includes(fault) && (crosses(from, to) || crosses(to, from)),
+    ) || ours.some((a) => theirs.some((b) => differInPassword(context, a, b)))
+  );
 };
 
 /** Whether a link has an end in common with one that has any of these faults. */
@@ -97,7 +145,7 @@ export const noLinks = (context: FindingContext): readonly Found[] => {
   const isExplained = nextTo(context, [...REFUSALS, ...Object.keys(REMEDIES)]);
   const isNoise = (link: BrokenLink): boolean => link.fault === 'reset' && isExplained(link);
   const isStopped = (id: PeerId): boolean => peers.some((peer) => peer.id === id && peer.state === 'stopped');
-  const down = new Set<PeerId>();
+  const told = new Set<PeerId>();
   return TCP.flatMap((id) => {
     const links = brokenLinks.filter(
       (link) => ID[link.fault] === id && !isNoise(link) && !isStopped(likelyCause(context, link)),
@@ -108,8 +156,8 @@ export const noLinks = (context: FindingContext): readonly Found[] => {
     // If weave answers us, the fault is between the hosts.
     const isUp = peers.every((peer) => peer.report !== null || !causes.includes(peer.id));
     // Each peer may say it in other words: one finding is enough.
-    if (!isUp && causes.every((peer) => down.has(peer))) return [];
-    if (!isUp) for (const peer of causes) down.add(peer);
+    if (causes.every((peer) => told.has(peer))) return [];
+    for (const peer of causes) told.add(peer);
     const port = portOf(context, example.from, example.to);
     return about(causes, {
       id,
@@ -120,39 +168,4 @@ export const noLinks = (context: FindingContext): readonly Found[] => {
         : `Check that the host is up, and that ${port}/tcp is open.`,
     });
   });
-};
-
-type Pair = readonly [PeerId, PeerId];
-
-/** Peers see each other by TCP, but containers don't reach each other. */
-export const udpBlocked = (context: FindingContext): readonly Found[] => {
-  const { peers, brokenLinks } = context;
-  const reported = new Map(peers.map((peer) => [peer.id, peer.reported]));
-  const pending = [...context.memory.pending].flatMap(([from, links]) =>
-    [...links].flatMap(([to, { since, last }]): Pair[] =>
-      last - since >= PENDING && reported.get(from)?.states.get(to) === 'pending' ? [[from, to]] : [],
-    ),
-  );
-  // After a cut network weave says the same, but then the peers don't see each other.
-  const blocked = brokenLinks.flatMap(({ fault, from, to }): Pair[] =>
-    fault === 'no-forwarders' && reported.get(from)?.sees.has(to) ? [[from, to]] : [],
-  );
-  const causes = inOrder(context, likelyCauses([...pending, ...blocked]));
-  return about(causes, {
-    id: 'udp-blocked',
-    title: `UDP is blocked on ${names(causes)}`,
-    because: "The links stay pending, so containers there can't reach others.",
-    remedy: `Open ${udpPorts(portOf(context, ...causes))} between these hosts (and ESP if encrypted).`,
-  });
-};
-
-/** The fewest peers that explain all pairs: greedy, the most frequent first. */
-const likelyCauses = (pairs: readonly Pair[]): readonly PeerId[] => {
-  const others = new Map<PeerId, Set<PeerId>>();
-  for (const [a, b] of pairs) {
-    others.set(a, (others.get(a) ?? new Set()).add(b));
-    others.set(b, (others.get(b) ?? new Set()).add(a));
-  }
-  const [worst] = [...others].sort((a, b) => b[1].size - a[1].size)[0] ?? [];
-  return worst === undefined ? [] : [worst, ...likelyCauses(pairs.filter((pair) => !pair.includes(worst)))];
 };

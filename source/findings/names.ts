@@ -1,6 +1,6 @@
 import type { PeerId } from '../cluster/inventory.ts';
 import type { PeerName } from '../cluster/peer-report.ts';
-import { cloneRemedy } from '../cluster/startup-settings.ts';
+import { cloneRemedy, givenName, NEW_MACHINE_ID } from '../cluster/startup-settings.ts';
 import { names } from '../text/words.ts';
 import { type FindingContext, type Found, inOrder, memberOf } from './finding.ts';
 
@@ -42,13 +42,24 @@ export const nameCollisions = (context: FindingContext): readonly Found[] =>
     const [first] = machines;
     const isClone =
       peers.length > 1 && first?.known && machines.every((one) => one?.known && one.value === first.value);
+    // The host with the fewest links loses least by a reset.
+    const linksOf = (id: PeerId) => memberOf(context, id)?.links.established ?? 0;
+    const [copy = ''] = peers.toReversed().sort((a, b) => linksOf(a) - linksOf(b));
+    const { facts } = memberOf(context, copy) ?? {};
+    const where = peers.length > 1 ? copy : 'the newer host';
     return {
       id: 'name-collision',
       severity: 'critical',
-      peers,
+      peers: [copy, ...peers.filter((id) => id !== copy)],
       title: `Same peer name: ${peers.length > 1 ? names(peers) : `${names(peers)} and another host`}`,
       because: `${isClone ? 'One is a clone: same machine-id.' : 'One is a clone, or has the same --name.'} Weave takes them for one peer (${name}).`,
-      remedy: cloneRemedy(memberOf(context, peers.at(-1))?.facts),
+      remedy: cloneRemedy(facts, where),
+      ...(givenName(facts) === null && {
+        steps: [
+          `Stop weave on ${where}, run this there, then start it:`,
+          ...[...NEW_MACHINE_ID.split('; '), 'weave reset --force'].map((command) => `  ${command}`),
+        ],
+      }),
     };
   });
 

@@ -20,6 +20,7 @@ import {
   STARTED_APART,
   which,
 } from './finding.ts';
+import { movesOf } from './moved.ts';
 
 /** A peer that was removed as dead runs again. Its old data makes it use addresses that belong to others now. */
 export const stalePeers = (context: FindingContext): readonly Found[] => {
@@ -82,10 +83,15 @@ export const addedApart = ({ spares, changing }: FindingContext): readonly Found
   );
 
 /** Weave runs on a host that is in no PEERS. */
-export const unlisted = ({ spares, removed, peers, changing }: FindingContext): readonly Found[] => {
+export const unlisted = (context: FindingContext): readonly Found[] => {
+  const { spares, removed, peers, changing } = context;
   // `stalePeers` has those that were removed, and `addedApart` the one that is being added.
   const running = spares.filter(
-    ({ id, host }) => id !== changing && runsWeave(host) && !removed.some(({ address }) => address === id),
+    ({ id, host }) =>
+      id !== changing &&
+      runsWeave(host) &&
+      !removed.some(({ address }) => address === id) &&
+      !movesOf(context).some((move) => move.host === id),
   );
   if (running.length === 0) return [];
   const nicknames = running.flatMap(({ host: { lastReport, lastReading } }) => [
@@ -117,6 +123,7 @@ export const unknownPeers = (context: FindingContext): Found | [] => {
     new Set([...peers.flatMap(({ name }) => name ?? []), ...removed.map(({ name }) => name)]),
   ).filter(({ name, nickname, address }) => {
     if (change?.kind === 'add-peer' && [address, nickname].includes(change.target)) return false;
+    if (movesOf(context).some((move) => move.name === name)) return false;
     // Without an address, it may be a member whose name is not known or was another one.
     const isMember =
       address === null

@@ -1,3 +1,4 @@
+import type { PeerId } from '../cluster/inventory.ts';
 import { partitionOf } from '../cluster/links.ts';
 import { type OldName, oldNames } from '../cluster/old-names.ts';
 import { type LostOwner, lostOwners, whoSees } from '../cluster/owners.ts';
@@ -5,6 +6,7 @@ import type { Removed } from '../cluster/removed.ts';
 import { portOf, udpPorts } from '../cluster/weave-port.ts';
 import { names } from '../text/words.ts';
 import { about, cureBy, type FindingContext, type Found, inOrder, memberOf, which } from './finding.ts';
+import { isRefused } from './links.ts';
 import { sharingNames } from './names.ts';
 
 const shareOf = ({ space }: FindingContext, owners: readonly LostOwner[]): string => {
@@ -13,24 +15,45 @@ const shareOf = ({ space }: FindingContext, owners: readonly LostOwner[]): strin
   return range ? `${Math.max(1, Math.round((size / range) * 100))}% of the addresses` : `${size} addresses`;
 };
 
+/**
+ * Whether a part may only be about to join the others. After a start or a repair, reports of different age look like a
+ * partition for some seconds.
+ */
+const isJoining = ({ peers }: FindingContext, part: readonly PeerId[], main: readonly PeerId[]): boolean =>
+  peers.some(({ id, reported }) => {
+    const isInPart = part.includes(id);
+    const across = isInPart ? main : main.includes(id) ? part : [];
+    return across.some(
+      (to) => reported?.sees.has(to) || (isInPart && reported?.states.get(to) === 'connecting'),
+    );
+  });
+
 /** The network is cut between peers that run. */
 const partition = (context: FindingContext, cut: readonly LostOwner[]): readonly Found[] => {
   const involved = new Set(cut.flatMap((owner) => [context.directory.byRef(owner), ...owner.by]));
   // Weave mixes up peers with the same name, which looks like a partition.
   const clones = sharingNames(context);
-  const parts = context.quorum.mesh.cliques
-    .filter((part) => part.some((id) => involved.has(id)))
-    .filter((part, index) => index === 0 || !part.every((id) => clones.has(id)));
+  const [main = [], ...rest] = context.quorum.mesh.cliques.filter((part) =>
+    part.some((id) => involved.has(id)),
+  );
+  const isCut = (part: readonly PeerId[]) =>
+    !part.every((id) => clones.has(id)) && !isRefused(context, part, main) && !isJoining(context, part, main);
+  const parts = [main, ...rest.filter(isCut)];
   const ids = parts.flat();
   if (partitionOf(context.reports.filter(({ id }) => ids.includes(id))).state !== 'split') return [];
   const port = portOf(context, ...ids);
   return about(parts.slice(1).flat(), {
     id: 'owner-unreachable',
+    severity: 'critical',
     title: `SPLIT: ${parts.map(names).join(' | ')}`,
     because: 'The network between them is down. Each part keeps handing out its own addresses.',
     remedy: `Fix the network (${port}/tcp, ${udpPorts(port)}), and wait two minutes. Remove no peer until then.`,
   });
 };
+
+/** Whether this is the finding of a partition. */
+export const isPartition = ({ id, severity }: Pick<Found, 'id' | 'severity'>): boolean =>
+  id === 'owner-unreachable' && severity === 'critical';
 
 const notAgain = ({ run }: Removed): string =>
   `It is marked as removed. Don't run rmpeer again: see weave-console history show ${run}.`;

@@ -1,6 +1,7 @@
 import type { Severity } from '../cluster/describe.ts';
+import type { PeerId } from '../cluster/inventory.ts';
 import { memoize } from '../cluster/memoize.ts';
-import type { ConnectionFault } from '../cluster/peer-report.ts';
+import { type ConnectionFault, hasRing } from '../cluster/peer-report.ts';
 import { upgradeProgress } from '../cluster/release.ts';
 import { lists, targets } from '../cluster/rules/lists.ts';
 import { problems, type Rule, sentences } from '../cluster/rules/rule.ts';
@@ -19,7 +20,18 @@ import {
 } from '../cluster/rules/same.ts';
 import { adoptionObstacle } from '../cluster/startup-obstacles.ts';
 import { names } from '../text/words.ts';
-import { about, causesOf, cureBy, type FindingContext, type Found, linkErrorText } from './finding.ts';
+import {
+  about,
+  causesOf,
+  cureBy,
+  type FindingContext,
+  type Found,
+  inOrder,
+  linkErrorText,
+  which,
+} from './finding.ts';
+import { differInPassword } from './links.ts';
+import { movesOf } from './moved.ts';
 import { lacksFullList } from './startup.ts';
 
 /** The finding for a rule that fails. */
@@ -67,10 +79,27 @@ const alarms: readonly Alarm[] = [
   { rule: atBoot, id: 'unit-not-enabled', severity: 'warning', cure: 'align' },
 ];
 
+/** Peers that run without address data, although others have it: they have not joined the cluster. */
+const newcomers = (context: FindingContext): readonly PeerId[] =>
+  context.space.rings.length === 0 ? [] : which(context, ({ report }) => report !== null && !hasRing(report));
+
+/** The peers at fault for links whose ends run with different passwords. */
+const lockedOut = (context: FindingContext): readonly PeerId[] =>
+  inOrder(
+    context,
+    context.missingLinks.flatMap(({ ends, atFault }) => (differInPassword(context, ...ends) ? atFault : [])),
+  );
+
 const findingOf = (context: FindingContext, alarm: Alarm): readonly Found[] => {
   const { rule, id, severity, refused, cure } = alarm;
   const results = context.results.get(rule.id) ?? [];
-  const differing = problems(results).map(({ host }) => host);
+  const minority = problems(results).map(({ host }) => host);
+  const usual = results.flatMap(({ host, state }) => (state === 'ok' ? host : []));
+  // Newcomers don't outvote the cluster that they want to join, and no change may copy their files to it.
+  const fresh = minority.length > 0 && rule !== atBoot && rule !== passwordInUse ? newcomers(context) : [];
+  const isOutvoted =
+    usual.length > 0 && usual.every((id) => fresh.includes(id)) && !minority.some((id) => fresh.includes(id));
+  const differing = isOutvoted ? usual : minority;
   // `notUniform` tells these: a sync has no list to copy.
   const isOfLists = differing.length > 0 && (rule === lists || rule === targets);
   if (
@@ -81,9 +110,16 @@ const findingOf = (context: FindingContext, alarm: Alarm): readonly Found[] => {
     return [];
   const refusals = context.brokenLinks.filter(({ fault }) => fault === refused);
   const [example] = refusals;
-  const peers = differing.length > 0 ? differing : causesOf(context, refusals);
-  const level = example ? 'critical' : typeof severity === 'string' ? severity : severity(context);
-  const because = [...sentences(rule, results), ...(example ? [`${linkErrorText(example)}.`] : [])];
+  const shutOut = refused === 'password' ? lockedOut(context) : [];
+  const peers = [differing, shutOut].find(({ length }) => length > 0) ?? causesOf(context, refusals);
+  const isCut = example !== undefined || shutOut.length > 0;
+  const level = isCut ? 'critical' : typeof severity === 'string' ? severity : severity(context);
+  const isByPassword = isCut && refused === 'password' && differing.length === 0;
+  const because = [
+    ...sentences(rule, results),
+    ...(example ? [`${linkErrorText(example)}.`] : []),
+    ...(isByPassword && !example ? ['Weave runs there with another password than on the other peers.'] : []),
+  ];
   const upgrade = rule === versions && !example ? upgradeProgress(context.peers) : null;
   if (upgrade !== null)
     return about(peers, {
@@ -100,10 +136,12 @@ const findingOf = (context: FindingContext, alarm: Alarm): readonly Found[] => {
     severity: level,
     title: `${rule.headline ?? `${rule.subject} differs`} on ${names(peers)}${reason && !other ? `: ${reason}` : ''}`,
     because: because.join(' '),
-    remedy: rule.action,
+    remedy: isOutvoted
+      ? `Correct it on ${names(peers)} to match ${names(minority)}, then restart weave there.`
+      : rule.action,
     // With an old list in use, a restart only helps if the file is right.
     cure:
-      cure && (rule !== targets || level === 'info')
+      cure && !isOutvoted && (rule !== targets || level === 'info')
         ? cureBy(cure, cure === 'align' ? null : differing[0])
         : undefined,
   });
@@ -117,8 +155,11 @@ export const differences = memoize((context: FindingContext): readonly Found[] =
 });
 
 /** Peers that the config of this console doesn't have. */
-export const configOutdated = ({ missingInConfig, elsewhere, quorum }: FindingContext): Found | [] => {
-  const hosts = missingInConfig.hosts.filter((id) => !elsewhere.has(id));
+export const configOutdated = (context: FindingContext): Found | [] => {
+  const { missingInConfig, elsewhere, quorum } = context;
+  const hosts = missingInConfig.hosts.filter(
+    (id) => !elsewhere.has(id) && !movesOf(context).some(({ from }) => from === id),
+  );
   if (hosts.length === 0) return [];
   const { standing, connected, configured, majority } = quorum.mesh;
   const isShort = standing !== 'held' && missingInConfig.count > 0;

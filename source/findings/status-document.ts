@@ -21,7 +21,7 @@ export function statusDocument(view: ClusterView, { at, now, lock }: StatusOptio
       mesh: { configured, connected, majority, cliques: cliques.map((clique) => [...clique]) },
     },
     lock,
-    findings: findingsOf(view).map(({ cure: _, ...finding }) => ({
+    findings: findingsOf(view).map(({ cure: _, steps: _steps, ...finding }) => ({
       ...finding,
       peers: [...finding.peers],
       ...(finding.fix && { mend: finding.fix }),

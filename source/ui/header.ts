@@ -19,7 +19,10 @@ function lockPart({ lock: { view }, can, change, model }: ScreenInput): Part {
     if (run.lock.kind !== 'held') return { tone: 'critical', texts: [`LOCK ${run.lock.kind.toUpperCase()}`] };
     return { tone: 'strong', texts: ['CHANGE IN PROGRESS · you hold the lock', 'CHANGE IN PROGRESS'] };
   }
-  const part = holderPart(view);
+  // The change of this console is over, and its lock is being released.
+  const isReleasing =
+    run !== undefined && view?.kind === 'held' && (view.record === null || view.whose === 'this-console');
+  const part = holderPart(isReleasing ? null : view);
   if (can.change) return part;
   const [long, short = long] = part.texts;
   // SNAPSHOT says as much.
@@ -100,8 +103,14 @@ export function header(scene: ScreenInput): Line {
       .map(({ tone, texts }, at) => span(texts[Math.min(shorter[at] ?? 0, texts.length - 1)] ?? '', tone))
       .filter(({ text }) => text !== '')
       .flatMap((part, at) => [span(at === 0 ? ' ' : '   '), part]);
-  for (let round = 1; round <= 3; round += 1)
-    for (let at = parts.length - 1; at >= 0 && lineWidth(left()) > room; at -= 1) shorter[at] = round;
+  const shorten = (from: number, rounds: readonly number[]): void => {
+    for (const round of rounds)
+      for (let at = parts.length - 1; at >= from && lineWidth(left()) > room; at -= 1)
+        shorter[at] = Math.max(shorter[at] ?? 0, round);
+  };
+  // The name of a finding says more than the long form of the quorum.
+  if (parts[0] === healthPart) shorten(1, [1, 2]);
+  shorten(0, [1, 2, 3]);
   if (isSnapshot && lineWidth(left()) > room) age = { ...age, text: age.text.replace(/ .*/, '') };
   const shown = cutLine([name, ...left()], scene.columns - lineWidth([age]) - 2);
   const fill = ' '.repeat(Math.max(1, scene.columns - 1 - lineWidth([...shown, age])));

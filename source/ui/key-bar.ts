@@ -28,7 +28,9 @@ export function keyBar(
       span(key, 'strong'),
       span(` ${label}`),
     ]);
-  const isKept = (key: string) => kept.includes(key) || (key === 'q' && on === 'grid');
+  const lacksLinks = scene.model.view.missingLinks.length > 0;
+  const isKept = (key: string) =>
+    kept.includes(key) || (on === 'grid' && (key === 'q' || (key === 'm' && lacksLinks)));
   while (lineWidth(bar()) > scene.columns) {
     const last = [...shown.keys()].findLast((key) => !isKept(key));
     if (last === undefined) break;

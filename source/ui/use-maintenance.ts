@@ -5,7 +5,7 @@ import { needsSudo } from '../commands/command.ts';
 import { type ChangeRecord, withRecord } from '../maintenance/record/record.ts';
 import { isOnlyWatching } from '../maintenance/run/run-steps.ts';
 import { afterLogins } from '../session/logins.ts';
-import type { LockView } from '../session/maintenance/lock-view.ts';
+import { isOwned, type LockView } from '../session/maintenance/lock-view.ts';
 import {
   type ChangeRequest,
   type Maintenance,
@@ -82,11 +82,13 @@ export type Sources = {
   readonly questions: Questions | null;
   /** The last change of this cluster from this machine, before this console. */
   readonly lastRecord: ChangeRecord | null;
+  /** Reads the newest log of this cluster again: another console on this machine may have written it. */
+  readonly readLastRecord?: () => ChangeRecord | null;
 };
 
 /** Also checks the lock now and then, so that everybody sees who changes the cluster, and when it is free again. */
 export function useMaintenance(
-  { service, session, readLock, lastRecord, questions }: Sources,
+  { service, session, readLock, lastRecord, readLastRecord, questions }: Sources,
   onLockScreen: boolean,
 ): MaintenanceControls {
   const { state, current, set } = useLatest<MaintenanceState>({
@@ -170,9 +172,18 @@ export function useMaintenance(
         // Whatever happened to the lock meanwhile is newer.
         if (current().lock !== before) return;
         updateLock({ view });
+        const newest = isOwned(before.view) && !isOwned(view) ? readLastRecord?.() : null;
+        if (!newest) return;
+        const { earlier, change, planned } = current();
+        const shown = change?.snapshot().run;
+        if (shown?.id === newest.opened.run || (shown?.ended === null && planned === null)) return;
+        set({
+          ...current(),
+          earlier: [...earlier.filter(({ opened }) => opened.run !== newest.opened.run), newest],
+        });
       },
     };
-  }, [service, session, questions, readLock, current, set]);
+  }, [service, session, questions, readLock, readLastRecord, current, set]);
 
   useEffect(() => {
     if (onLockScreen) questions?.allowSudo();

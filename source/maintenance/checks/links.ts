@@ -1,7 +1,7 @@
 import type { PeerId } from '../../cluster/inventory.ts';
 import { partitionOf } from '../../cluster/links.ts';
 import { whoSees } from '../../cluster/owners.ts';
-import { areLinked, isLinked } from '../../cluster/peer-report.ts';
+import { areLinked, hasFault, isLinked } from '../../cluster/peer-report.ts';
 import { names, say } from '../../text/words.ts';
 import { block, type Check, check, mandatoryCheck, unknown, warn } from './check.ts';
 import { hostIn, present, removedName, whyNotRead } from './known-hosts.ts';
@@ -11,9 +11,12 @@ import { byOthers, byReports, notAnswering, peerCheck, reportsCheck, reportsOf }
 export const noPartition = (ids: readonly PeerId[]): Check =>
   reportsCheck(ids, 'no-partition', 'All peers see each other', (reports) => {
     const { state, parts } = partitionOf(reports);
-    return state === 'whole'
-      ? null
-      : `The cluster is partitioned: ${parts.map(names).join(' | ')}. Fix the network between them.`;
+    if (state === 'whole') return null;
+    const isByPassword =
+      reports.some(({ report }) => hasFault(report, 'password')) ||
+      new Set(reports.flatMap(({ report }) => report.encryption ?? [])).size > 1;
+    const advice = isByPassword ? 'They run with different passwords.' : 'Fix the network between them.';
+    return `The cluster is partitioned: ${parts.map(names).join(' | ')}. ${advice}`;
   });
 
 export const fullMesh = (ids: readonly PeerId[], level = warn): Check =>

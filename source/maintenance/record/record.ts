@@ -170,13 +170,17 @@ export const recordOf = memoize((log: Log): ChangeRecord | null => {
 
 export type LockNow = { readonly kind: string; readonly record?: LockRecord | null } | null;
 
-/** A log ends at its pause. Only the lock tells what became of the change since. */
+/** A log ends at its pause, or where its console was closed. Only the lock tells what became of the change since. */
 export const recordNow = (record: ChangeRecord, lock: LockNow): ChangeRecord => {
   const holder = lock?.record;
-  if (record.end !== 'paused' || (!holder && lock?.kind !== 'free')) return record;
+  const isLeft = record.end === 'paused' || record.end === 'open';
+  if (!isLeft || (!holder && lock?.kind !== 'free')) return record;
   const isSame = holder && holder.id === record.opened.lock;
   if (isSame && holder.epoch <= (record.epoch ?? holder.epoch)) return record;
-  const result = isSame ? `paused, then resumed by ${holder.who}` : results['moved-on'];
+  const how = record.end === 'paused' ? 'paused' : 'interrupted';
+  const result = isSame
+    ? `${how}, then resumed by ${holder.who}`
+    : results['moved-on'].replace('paused', how);
   return { ...record, end: 'moved-on', result, handover: undefined, resume: undefined };
 };
 

@@ -1,5 +1,7 @@
+import { displayName, stoppedPeers } from '../../cluster/describe.ts';
 import { needsNoResume } from '../../maintenance/run/run-steps.ts';
 import { hostName } from '../../maintenance/words/titles.ts';
+import { names } from '../../text/words.ts';
 import { whyWrong } from '../dialogs.ts';
 import type { KeyName } from '../keys.ts';
 import { dialogOf } from '../screen-input.ts';
@@ -56,6 +58,8 @@ const quit = (ui: Ui) => {
   if (!isOpen || (at.screen === 'dialog' && at.dialog.leaves)) return leave(ui);
   const { run, steps } = model;
   const running = run.phases[run.at]?.phase === 'running' ? (steps[run.at]?.on ?? null) : null;
+  const { view } = ui.session.snapshot();
+  const stopped = needsNoResume(run) ? [] : stoppedPeers(view).map((id) => displayName(view, id));
   ui.ask({
     about: [
       ...(running === null
@@ -64,6 +68,9 @@ const quit = (ui: Ui) => {
             `Leave while a command runs on ${hostName(run, running)}?`,
             'It goes on there. Whoever resumes checks first what came of it.',
           ]),
+      ...(stopped.length === 0
+        ? []
+        : [`Weave is stopped on ${names(stopped)}. Containers there have no network until it starts again.`]),
       needsNoResume(run)
         ? 'Nothing is half done: the lock is released.'
         : 'Anyone can resume it. Until then nobody can start another change.',

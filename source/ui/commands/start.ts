@@ -5,6 +5,7 @@ import type { PeerId } from '../../cluster/inventory.ts';
 import { polledLife } from '../../cluster/peer-state.ts';
 import { isWeaveAddress } from '../../commands/weave.ts';
 import { findingsOf } from '../../findings/index.ts';
+import { isPartition } from '../../findings/owners.ts';
 import { type ChangeKind, isOfName, procedures } from '../../maintenance/procedures/index.ts';
 import type { Wish } from '../../maintenance/procedures/upgrade-goal.ts';
 import { isOnlyWatching } from '../../maintenance/run/run-steps.ts';
@@ -184,7 +185,11 @@ export const startCommands: readonly Command[] = [
     keys: ['d'],
     on: ['grid', 'peer'],
     help: 'remove a peer',
-    label: ofPeer('remove', forRemoval),
+    label: (context) => {
+      const label = ofPeer('remove', forRemoval)(context);
+      // The finding of a split says to remove no peer, so the bar doesn't offer it. The plan tells why.
+      return typeof label === 'string' && findingsOf(context.scene.model.view).some(isPartition) ? '' : label;
+    },
     ...starts('remove-peer'),
   },
   {

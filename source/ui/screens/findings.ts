@@ -1,6 +1,7 @@
 import { displayName, nameOf } from '../../cluster/describe.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
-import type { Finding } from '../../findings/finding.ts';
+import { isBeingChecked } from '../../cluster/peer-state.ts';
+import { type Finding, remedyLines } from '../../findings/finding.ts';
 import { findingsOf } from '../../findings/index.ts';
 import { remedyNow } from '../../session/maintenance/lock-view.ts';
 import { age, plural } from '../../text/words.ts';
@@ -47,7 +48,7 @@ export function findingLines(
     ...between,
     ...labelled('  ', finding.because, columns),
     ...between,
-    ...paragraph(remedy, columns),
+    ...remedyLines(finding, remedy).flatMap((text) => paragraph(text, columns)),
     ...(finding.blocked && whyNotNow(scene) === null
       ? paragraph(`Blocked now: ${finding.blocked}`, columns)
       : []),
@@ -85,7 +86,16 @@ export function findingsScreen(scene: ScreenInput): Drawing {
   ]);
   return page(scene, 'findings', {
     title: findingCount(findings),
-    lines: findings.length === 0 ? [line(' Nothing is wrong.')] : lines,
+    lines:
+      findings.length === 0
+        ? [
+            line(
+              scene.model.view.peers.some(isBeingChecked)
+                ? ' Still checking the peers.'
+                : ' Nothing is wrong.',
+            ),
+          ]
+        : lines,
     name: plural(findings.length, 'finding'),
     target,
   });

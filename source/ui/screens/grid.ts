@@ -1,11 +1,13 @@
 import type { PeerView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, nameOf } from '../../cluster/describe.ts';
+import { describeJoining, joiningHost } from '../../cluster/joining.ts';
 import { findingsOf } from '../../findings/index.ts';
 import { minute } from '../../maintenance/words/record.ts';
 import { isOwned, lockLine } from '../../session/maintenance/lock-view.ts';
 import { plural } from '../../text/words.ts';
 import { drawBox, sideBySide, wideColumns } from '../box.ts';
 import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
+import { severityGlyph } from '../glyphs.ts';
 import { keyBar } from '../key-bar.ts';
 import { recordsOf, type ScreenInput } from '../screen-input.ts';
 import { cursorIndex, windowTop } from '../screens.ts';
@@ -40,11 +42,17 @@ function linksBeside({ model, columns }: ScreenInput): readonly Line[] {
   return [line('LINKS', 'strong'), line(text)];
 }
 
+/** The host that is being added, under the peers. */
+function joiningLines({ model: { view } }: ScreenInput): readonly Line[] {
+  const text = describeJoining(view);
+  return text === null ? [] : [line(`   ${severityGlyph.info} ${text}`, 'info')];
+}
+
 /** Hosts that could be added. A peer that was removed as dead has to be reset first. */
 function spareHosts({ model: { view }, columns }: ScreenInput): readonly Line[] {
   const spares = view.outside
     .map(({ peer }) => peer.address)
-    .filter((id) => !view.removed.some(({ address }) => address === id))
+    .filter((id) => id !== joiningHost(view)?.id && !view.removed.some(({ address }) => address === id))
     .map((id) => [...new Set([nameOf(view, id), id])].join(' '));
   if (spares.length === 0) return [];
   if (columns < wideColumns) return [line(` spare hosts   ${spares.join('   ')}`)];
@@ -67,7 +75,9 @@ function changeLine(scene: ScreenInput): Line {
   const { view } = scene.lock;
   if (scene.change?.run.ended === null) return blank;
   if (isOwned(view)) return line(` ▲ ${lockLine(view, (id) => nameOf(scene.model.view, id))}`, 'warning');
-  const last = recordsOf(scene).at(-1);
+  const last = recordsOf(scene)
+    .toSorted((a, b) => a.endedAt.localeCompare(b.endedAt))
+    .at(-1);
   return last === undefined
     ? blank
     : line(
@@ -106,7 +116,8 @@ export function gridScreen(scene: ScreenInput): Drawing {
   const found = findingBox(scene, Math.max(5, height - 2 - Math.min(8, peers.length)), at?.id ?? null);
   const box = found === null ? [] : [...drawBox(found, columns), blank];
   const top = sideBySide(box, box.length > 0 ? links : [], columns);
-  const left = height - 1 - top.length - table.title.length;
+  const joining = joiningLines(scene);
+  const left = height - 1 - top.length - table.title.length - joining.length;
   // A few lines are left for what is under the peers.
   const page = Math.max(1, Math.min(peers.length, left, Math.max(3, left - Math.min(4, spares.length + 2))));
   const first = windowTop(state.top, cursor, page, peers.length);
@@ -117,6 +128,7 @@ export function gridScreen(scene: ScreenInput): Drawing {
     ...table.title,
     ...shown.map((peer, index) => table.row(peer, first + index === cursor)),
     ...(more > 0 ? [line(`   ${plural(more, 'more peer')}`)] : []),
+    ...joining,
     ...(peers.length === 0 ? [line(none)] : []),
   ];
   const events = recentEvents(scene, Math.max(0, left - shown.length - (more > 0 ? 2 : 1)));

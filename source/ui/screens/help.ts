@@ -11,7 +11,7 @@ import { page } from './page.ts';
 
 const states: readonly (readonly [string, string])[] = [
   ['ready', 'running, with no fault of its own'],
-  ['degraded', 'running, with a fault of its own: a link or its addresses are missing'],
+  ['degraded', 'running, but it lacks links or addresses: see its finding'],
   ['not primed', 'running; weave prime was not run yet'],
   ['waiting', 'weave prime waits for more peers'],
   ['stopped', 'the host answers, weave is not running'],

@@ -1,5 +1,6 @@
 import { displayName } from '../../cluster/describe.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
+import { describeJoining } from '../../cluster/joining.ts';
 import { type LinkState, linkState } from '../../cluster/links.ts';
 import type { Model } from '../../session/model.ts';
 import { width } from '../../text/width.ts';
@@ -10,13 +11,13 @@ import type { ScreenOf } from '../screens.ts';
 import { blank, cell, indented, type Line, line, type Span, span } from '../spans.ts';
 import { page } from './page.ts';
 
-const [starting, broken] = [span('◐  ', 'warning'), span('✖  ', 'critical')];
+const [pending, broken] = [span('◐  ', 'warning'), span('✖  ', 'critical')];
 
 /** One direction of a link, as a cell of the table. */
 export const linkSign: Readonly<Record<LinkState, Span>> = {
   established: span('●  ', 'good'),
-  pending: starting,
-  connecting: starting,
+  pending,
+  connecting: pending,
   retrying: broken,
   failed: broken,
   none: broken,
@@ -25,7 +26,7 @@ export const linkSign: Readonly<Record<LinkState, Span>> = {
 
 export const linkLegend: Line = [
   span('● linked', 'good'),
-  span('  ◐ starting', 'warning'),
+  span('  ◐ pending', 'warning'),
   span('  ✖ no link', 'critical'),
   span('  ? unknown', 'info'),
 ];
@@ -98,9 +99,17 @@ export function linksScreen(scene: ScreenInput, at: ScreenOf<'links'>): Drawing 
   const maxLeft = Math.max(0, all - fits);
   const left = Math.min(at.left ?? 0, maxLeft);
   const table = linkTable(model, columns - 1, left).map(indented);
+  const joining = describeJoining(model.view);
   const drawn = page(scene, 'links', {
     title: maxLeft === 0 ? 'LINKS' : `LINKS   columns ${left + 1}-${left + fits} of ${all} (Left, Right)`,
-    lines: [...table, blank, [span(' '), ...linkLegend], blank, ...groupLines(scene)],
+    lines: [
+      ...table,
+      blank,
+      [span(' '), ...linkLegend],
+      blank,
+      ...groupLines(scene),
+      ...(joining === null ? [] : [line(` ${joining}`)]),
+    ],
     name: 'the links',
   });
   return { ...drawn, maxLeft };

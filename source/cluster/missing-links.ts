@@ -1,0 +1,56 @@
+import type { PeerId } from './inventory.ts';
+import type { ReportedLinks } from './links.ts';
+import { memoize } from './memoize.ts';
+import type { Reported } from './owners.ts';
+import { hasRing } from './peer-report.ts';
+
+export type Pair = readonly [PeerId, PeerId];
+
+/** A link between two answering peers that is not established at both ends. */
+export type MissingLink = {
+  readonly ends: Pair;
+  /** The ends that count as degraded: one if the fault can be put down to it, else both. */
+  readonly atFault: readonly PeerId[];
+};
+
+const unlinkedPairs = memoize((reported: ReadonlyMap<PeerId, ReportedLinks>): readonly Pair[] => {
+  const ids = [...reported.keys()];
+  const isUp = (from: PeerId, to: PeerId) => reported.get(from)?.states.get(to) === 'established';
+  const pairs: Pair[] = [];
+  for (const [at, a] of ids.entries())
+    for (const b of ids.slice(at + 1)) if (!isUp(a, b) || !isUp(b, a)) pairs.push([a, b]);
+  return pairs;
+});
+
+/**
+ * Finds the missing links, and who is at fault for each: the target of a running change, else the end that has not joined the
+ * cluster yet, else the end that lacks more links. A peer without a report has a state of its own, so its links are left out.
+ */
+export function findMissingLinks(
+  reports: readonly Reported[],
+  reported: ReadonlyMap<PeerId, ReportedLinks>,
+  target: PeerId | null,
+): readonly MissingLink[] {
+  const pairs = unlinkedPairs(reported);
+  if (pairs.length === 0) return [];
+  const lacking = Map.groupBy(pairs.flat(), (id) => id);
+  const unprimed = new Set(reports.flatMap(({ id, report }) => (hasRing(report) ? [] : id)));
+  const clues: readonly ((id: PeerId) => number)[] = [
+    (id) => Number(id === target),
+    (id) => Number(unprimed.has(id)),
+    (id) => lacking.get(id)?.length ?? 0,
+  ];
+  return pairs.map((ends) => {
+    const [a, b] = ends;
+    const clue = clues.find((of) => of(a) !== of(b));
+    return { ends, atFault: clue === undefined ? ends : [clue(a) > clue(b) ? a : b] };
+  });
+}
+
+const byEnds = memoize(
+  (links: readonly MissingLink[]) => new Map(links.map((link) => [link.ends.join(' '), link])),
+);
+
+/** The missing link between two peers, in either order. */
+export const linkBetween = (links: readonly MissingLink[], a: PeerId, b: PeerId): MissingLink | undefined =>
+  byEnds(links).get(`${a} ${b}`) ?? byEnds(links).get(`${b} ${a}`);

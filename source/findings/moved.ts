@@ -1,0 +1,107 @@
+import { hostPart, isIp } from '../cluster/address.ts';
+import { allHosts } from '../cluster/cluster-view.ts';
+import { hostsByEntry } from '../cluster/hosts-by-entry.ts';
+import type { PeerId } from '../cluster/inventory.ts';
+import { memoize } from '../cluster/memoize.ts';
+import { type ConnectionFault, entriesOf, faultOf, type PeerName } from '../cluster/peer-report.ts';
+import { peersOf } from '../cluster/startup.ts';
+import type { FindingContext, Found } from './finding.ts';
+
+/** A peer that is linked from another address than PEERS has for it. `host`: its entry in the config. */
+type Move = {
+  readonly name: PeerName;
+  readonly host: PeerId;
+  readonly nickname: string;
+  readonly from: string;
+  readonly to: string;
+  /** False if only elimination pairs the two addresses. */
+  readonly isSure: boolean;
+};
+
+/** With any other error, a weave answers at the address. */
+const NO_ANSWER: readonly (ConnectionFault | null)[] = [null, 'no-route', 'timeout', 'refused'];
+
+/** The addresses in PEERS that the peers dial in vain, and from which no link comes. */
+const deadAddresses = ({ reports, peers }: FindingContext): readonly string[] => {
+  const dead = new Set<string>();
+  for (const { report } of reports)
+    for (const row of report.connections)
+      if (row.state !== 'established' && row.state !== 'pending' && NO_ANSWER.includes(faultOf(row)))
+        if (row.state !== 'connecting') dead.add(hostPart(row.address));
+  if (dead.size === 0) return [];
+  for (const { report } of reports)
+    for (const { state, address } of report.connections)
+      if (state === 'established' || state === 'pending') dead.delete(hostPart(address));
+  const isListed = (address: string) =>
+    peers.some(({ facts, report }) => (peersOf(facts) ?? report?.targets)?.map(hostPart).includes(address));
+  return [...dead].filter((address) => isIp(address) && isListed(address));
+};
+
+/** The peers that have a link with a member, each with the address of its end. */
+const linkedPeers = ({ reports }: FindingContext) => {
+  const found = new Map<
+    PeerName,
+    { readonly name: PeerName; readonly nickname: string; readonly to: string }
+  >();
+  for (const { report } of reports)
+    for (const { state, peer, address } of report.connections)
+      if (state === 'established' && peer && !found.has(peer.name))
+        found.set(peer.name, { ...peer, to: hostPart(address) });
+  return [...found.values()];
+};
+
+export const movesOf = memoize((context: FindingContext): readonly Move[] => {
+  const { peers, spares, directory, reports, removed, change } = context;
+  const dead = change?.target ? [] : deadAddresses(context);
+  if (dead.length === 0) return [];
+  const linked = linkedPeers(context).filter(({ name }) => !removed.some((mark) => mark.name === name));
+  const hostOf = hostsByEntry(allHosts(context));
+  // A peer from the time before its move owns addresses, and a newcomer mostly doesn't.
+  const strangers = linked.filter(
+    (peer) =>
+      directory.byRef(peer) === null &&
+      reports.some(({ report }) => entriesOf(report).some(({ owner }) => owner === peer.name)),
+  );
+  const hasLostOwner = context.space.rings.some(({ shares }) => shares.some(({ known }) => !known));
+  return dead.flatMap((from): Move[] => {
+    const member = peers.find(({ id }) => id === hostOf(from));
+    if (member?.name) {
+      const now = linked.find(({ name }) => name === member.name && !directory.shared.has(name));
+      const isAway = member.id === from ? member.state === 'silent' : member.report !== null;
+      return now && isAway ? [{ ...now, host: member.id, from, isSure: true }] : [];
+    }
+    const [now, ...more] = strangers;
+    if (now === undefined || more.length > 0 || dead.length > 1 || hasLostOwner) return [];
+    const spare = spares.find(({ report }) => report?.name === now.name);
+    const host = member?.state === 'silent' ? member : member ? undefined : spare;
+    return host ? [{ ...now, host: host.id, from, isSure: false }] : [];
+  });
+});
+
+/** A host has a new IP address. It stays linked as long as it dials the others, but they can't dial it. */
+export const movedPeers = (context: FindingContext): readonly Found[] =>
+  movesOf(context).map(({ host, nickname, name, from, to, isSure }): Found => {
+    const who = nickname || name;
+    const isInConfig = context.peers.some(({ id, report }) => id === host && report !== null);
+    const isSpare = context.spares.some(({ id }) => id === host);
+    const replace = `${isSure ? 'Replace' : `If ${who} was at the old address, replace`} ${from} by ${to} in`;
+    return isInConfig || isSpare
+      ? {
+          id: isSpare ? 'not-in-peers' : 'list-drift',
+          severity: 'warning',
+          peers: [host],
+          isVerbatim: true,
+          title: `PEERS names ${from}, which is no peer, and lacks ${who}`,
+          because: `${who} is linked from ${to}, and no weave answers at ${from}.`,
+          remedy: `${replace} PEERS on all hosts.`,
+        }
+      : {
+          id: isSure ? 'unseen' : 'not-in-config',
+          severity: 'warning',
+          peers: [host],
+          isVerbatim: true,
+          title: `${who} is ${isSure ? '' : 'probably '}now at ${to}`,
+          because: `Nothing answers at ${from}, and ${who} is linked from ${to}.`,
+          remedy: `${replace} the config here, and in PEERS on all hosts.`,
+        };
+  });

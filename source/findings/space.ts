@@ -1,0 +1,32 @@
+import { names } from '../text/words.ts';
+import { about, type FindingContext, type Found, which } from './finding.ts';
+
+/** The share of the range from which it counts as nearly full. */
+const NEARLY_FULL = 0.9;
+/** Weave hands out neither the network address nor the broadcast address. */
+const RESERVED = 2;
+
+const FREE_SOME =
+  'Remove containers that are no longer needed. A larger --ipalloc-range needs a reset of all peers.';
+
+/** Containers wait for an address, or soon will. Peers that don't answer use addresses too, so the count is a lower limit. */
+export const outOfAddresses = (context: FindingContext): readonly Found[] => {
+  const { reports, space, clusters } = context;
+  const waiting = which(context, ({ ipam }) => ipam.phase === 'waiting-for-space');
+  const used = reports.reduce((sum, { report }) => sum + (report.ipam?.activeIps ?? 0), 0);
+  const usable = (space.rangeSize ?? 0) - RESERVED;
+  const isFull = clusters.length === 1 && usable > 0 && used >= usable * NEARLY_FULL;
+  const count = `${used} of ${usable} addresses in ${space.range} are in use.`;
+  if (waiting.length > 0)
+    return about(waiting, {
+      id: 'address-wait',
+      title: `Containers on ${names(waiting)} wait for an address`,
+      because: isFull ? count : 'Weave has no free address there, and no other peer has given it one yet.',
+      remedy: isFull
+        ? FREE_SOME
+        : 'If this stays, their subnet is full, or the peers with free addresses are unreachable: weave status ipam.',
+    });
+  if (!isFull) return [];
+  const title = `The address range is ${used < usable ? 'nearly ' : ''}full`;
+  return [{ id: 'range-full', severity: 'warning', peers: [], title, because: count, remedy: FREE_SOME }];
+};

@@ -1,0 +1,138 @@
+import { describePeer } from '../cluster/describe.ts';
+import type { PeerId } from '../cluster/inventory.ts';
+import { linkState } from '../cluster/links.ts';
+import type { MissingLink } from '../cluster/missing-links.ts';
+import { isBeingChecked, type PeerState } from '../cluster/peer-state.ts';
+import { firewallPorts, portOf } from '../cluster/weave-port.ts';
+import { names, say } from '../text/words.ts';
+import { about, type FindingContext, type Found, inOrder, memberOf, which } from './finding.ts';
+import { LINKS, missingText } from './links.ts';
+import { openUdp } from './udp.ts';
+
+/** Ids of findings that only repeat a row or a link, and so make no event. */
+export const SYMPTOMS: readonly string[] = ['link-missing', 'not-ready', 'being-changed'];
+
+const PRIMING = ['not-primed', 'awaiting-consensus', 'quorum-too-big', 'quorum-too-small'];
+
+const explainsLinks = ({ id, severity }: Found): boolean =>
+  LINKS.includes(id) || (severity === 'critical' && id !== 'all-owners-unreachable');
+
+const linksWithoutCause = (context: FindingContext, links: readonly MissingLink[]): readonly Found[] => {
+  const causes = inOrder(
+    context,
+    links.flatMap(({ atFault }) => atFault),
+  );
+  const isPending = (from: PeerId, to: PeerId) =>
+    linkState(memberOf(context, from) ?? { reported: null }, to) === 'pending';
+  const waitsForUdp = links.some(({ ends: [a, b] }) => isPending(a, b) || isPending(b, a));
+  return about(causes, {
+    id: 'link-missing',
+    title: missingText(context, links),
+    because: waitsForUdp
+      ? 'TCP connects, but no UDP heartbeat has come through yet.'
+      : 'Weave runs at both ends. The cause is not known yet.',
+    remedy: `A new link needs a few seconds. If this stays, open ${
+      waitsForUdp
+        ? openUdp(context, causes)
+        : `${firewallPorts(portOf(context, ...causes))} between these hosts`
+    }.`,
+  });
+};
+
+/** Weave itself says that it isn't ready, whatever its links are. */
+const notReady = (context: FindingContext): readonly Found[] => {
+  const degraded = context.peers.filter(({ id, state }) => state === 'degraded' && id !== context.changing);
+  const starting = degraded.flatMap(({ id, report }) => (report?.ready ? [] : id));
+  const bare = degraded.flatMap(({ id, report }) => (report?.ready && !report.ipam ? id : []));
+  return [
+    ...about(starting, {
+      id: 'not-ready',
+      title: `Weave is still starting on ${names(starting)}`,
+      because: 'Its report says that it is not ready.',
+      remedy: 'If this stays, read its log: docker logs weave.',
+    }),
+    ...about(bare, {
+      id: 'not-ready',
+      title: `${say(bare, 'allocates', 'allocate')} no addresses`,
+      because: 'Weave runs there without IP address allocation.',
+      remedy: 'Check --ipalloc-range in its launch options.',
+    }),
+  ];
+};
+
+const UNPRIMED = {
+  because: 'Weave runs there, and has no address data yet.',
+  remedy: 'A linked peer gets the data within seconds. If this stays, read its log: docker logs weave.',
+};
+
+/** What is said of a peer whose state no other finding explains. */
+const BY_STATE: Partial<Record<PeerState, Pick<Found, 'id' | 'because' | 'remedy'>>> = {
+  idle: { id: 'not-primed', ...UNPRIMED },
+  waiting: { id: 'awaiting-consensus', ...UNPRIMED },
+};
+
+const UNEXPLAINED = {
+  id: 'not-ready',
+  because: 'The cause is not known yet.',
+  remedy: 'Check the host, and the log of weave there: docker logs weave.',
+};
+
+const byState = (context: FindingContext, ids: readonly PeerId[]): readonly Found[] => {
+  const peers = context.peers.filter(({ id }) => ids.includes(id));
+  return [...Map.groupBy(peers, (peer) => describePeer(peer, context).text)].flatMap(([word, same]) =>
+    about(same, {
+      ...(BY_STATE[same[0]?.state ?? 'unseen'] ?? UNEXPLAINED),
+      title: `${names(same)}: ${word}`,
+    }),
+  );
+};
+
+/**
+ * Completes the findings, so that each peer that isn't ready is named by one. A peer joins the finding that explains its state.
+ * If there is none, its symptom is told at once: most causes take time to prove, and a single `status` has no time.
+ */
+export const withSymptoms = (context: FindingContext, found: readonly Found[]): readonly Found[] => {
+  const { changing, missingLinks } = context;
+  const unready = which(context, (peer) => peer.state !== 'ready' && !isBeingChecked(peer));
+  if (unready.length === 0) return found;
+  const causes = found.filter(explainsLinks);
+  const causeOf = ({ ends, atFault }: MissingLink) =>
+    causes.find(({ id, peers, culprits = peers }) =>
+      LINKS.includes(id)
+        ? atFault.every((end) => peers.includes(end))
+        : ends.some((end) => culprits.includes(end)),
+    );
+  const links = Map.groupBy(
+    missingLinks.filter(({ atFault }) => atFault.some((id) => id !== changing)),
+    causeOf,
+  );
+  const all = [...found, ...linksWithoutCause(context, links.get(undefined) ?? []), ...notReady(context)];
+
+  const named = new Set(all.flatMap(({ severity, peers }) => (severity === 'info' ? [] : peers)));
+  const unnamed = unready.filter((id) => !named.has(id));
+  const election = all.find(({ id }) => PRIMING.includes(id));
+  const explanationOf = (id: PeerId): Found | undefined => {
+    if (id === changing) return undefined;
+    if (election && (memberOf(context, id)?.state ?? 'unseen') in BY_STATE) return election;
+    return causes.find((cause) => links.get(cause)?.some(({ atFault }) => atFault.includes(id)));
+  };
+  const joining = Map.groupBy(unnamed, explanationOf);
+  const rest = joining.get(undefined) ?? [];
+  return [
+    ...all.map((one) => ({ ...one, peers: [...one.peers, ...(joining.get(one) ?? [])] })),
+    ...byState(
+      context,
+      rest.filter((id) => id !== changing),
+    ),
+    ...about(
+      rest.filter((id) => id === changing),
+      {
+        id: 'being-changed',
+        severity: 'info',
+        title: `A change is under way on ${changing}`,
+        because: 'The peer is not ready meanwhile.',
+        remedy: 'Wait until the change is finished.',
+      },
+    ),
+  ];
+};

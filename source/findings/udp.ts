@@ -1,0 +1,84 @@
+import type { Millis } from '../cluster/connection-problem.ts';
+import type { PeerId } from '../cluster/inventory.ts';
+import { linkBetween, type MissingLink, type Pair } from '../cluster/missing-links.ts';
+import { portOf, udpPorts } from '../cluster/weave-port.ts';
+import { names } from '../text/words.ts';
+import { about, type FindingContext, type Found, inOrder } from './finding.ts';
+import { pairsText } from './links.ts';
+
+/** A healthy link is pending for a second or two. */
+const PENDING: Millis = 20_000;
+/** Reports that were read so close together show the same moment. */
+const SAME_MOMENT: Millis = 1_000;
+
+/** The links over which UDP is known not to pass, each as the peer that says so and the other end. */
+const blockedPairs = (context: FindingContext): readonly Pair[] => {
+  const members = new Map(context.peers.map((peer) => [peer.id, peer]));
+  const stateOf = (from: PeerId, to: PeerId) => members.get(from)?.reported?.states.get(to);
+  // Heartbeats are confirmed over TCP, so a link with UDP in one direction is established at one end only.
+  const isOneWay = (from: PeerId, to: PeerId, at: Millis) =>
+    stateOf(to, from) === 'established' &&
+    Math.abs((members.get(to)?.host.poll?.at ?? 0) - at) <= SAME_MOMENT;
+  const pending = [...context.memory.pending].flatMap(([from, links]) =>
+    [...links].flatMap(([to, { since, last }]): Pair[] =>
+      stateOf(from, to) === 'pending' && (last - since >= PENDING || isOneWay(from, to, last))
+        ? [[from, to]]
+        : [],
+    ),
+  );
+  // After a cut network weave says the same, but then the peers don't see each other.
+  const given = context.brokenLinks.flatMap(({ fault, from, to }): Pair[] =>
+    fault === 'no-forwarders' && members.get(from)?.reported?.sees.has(to) ? [[from, to]] : [],
+  );
+  return [...pending, ...given].filter((pair) => !pair.some((id) => id === context.changing));
+};
+
+/** Whether both ends have a link to a third peer, through which weave routes their traffic. */
+const hasDetour = ({ peers, missingLinks }: FindingContext, { ends }: MissingLink): boolean =>
+  peers.some(({ id, reported }) =>
+    ends.every((end) => reported?.states.get(end) === 'established' && !linkBetween(missingLinks, id, end)),
+  );
+
+export const openUdp = (context: FindingContext, peers: readonly PeerId[]): string =>
+  `${udpPorts(portOf(context, ...peers))} between these hosts (and ESP if encrypted)`;
+
+/** Peers see each other by TCP, but container traffic doesn't pass. A host is named alone only if all its links fail. */
+export const udpBlocked = (context: FindingContext): readonly Found[] => {
+  const { missingLinks, reports } = context;
+  const known = blockedPairs(context).map(
+    ([from, to]): MissingLink => linkBetween(missingLinks, from, to) ?? { ends: [from, to], atFault: [to] },
+  );
+  if (known.length === 0) return [];
+  const causes = inOrder(
+    context,
+    known.flatMap(({ atFault }) => atFault),
+  );
+  // Weave replaces a blocked link every 60 s, so some links of the same host are in another state.
+  const alike = missingLinks.filter(({ atFault }) => atFault.every((id) => causes.includes(id)));
+  const links = [...new Set([...alike, ...known])];
+  const ends = Map.groupBy(
+    links.flatMap((link) => link.ends),
+    (id) => id,
+  );
+  const others = inOrder(context, ends.keys()).filter((id) => !causes.includes(id));
+  const isOfHosts =
+    links.length > 1 && causes.every((id) => (ends.get(id)?.length ?? 0) >= reports.length - 1);
+  const between =
+    links.length === 1
+      ? inOrder(context, ends.keys()).join(' and ')
+      : causes.length === 1
+        ? `${names(causes)} and ${names(others)}`
+        : null;
+  return about(causes, {
+    id: 'udp-blocked',
+    title: isOfHosts
+      ? `UDP is blocked on ${names(causes)}`
+      : between === null
+        ? `UDP is blocked: ${pairsText(context, links)}`
+        : `UDP between ${between} is blocked`,
+    because: links.every((link) => hasDetour(context, link))
+      ? 'TCP connects, but UDP heartbeats are lost. Traffic takes a detour through other peers.'
+      : "The links stay pending, so containers there can't reach others.",
+    remedy: `Open ${openUdp(context, causes)}.`,
+  });
+};
