@@ -50,6 +50,23 @@ export const differences = (before: ClusterView, after: ClusterView): readonly s
   ].map((line) => `  ${line}`);
 };
 
+/** The pauses between the comparisons of a new copy, in ms. Its peers need some seconds to notice what was broken. */
+const SETTLING = [2_000, 3_000, 4_000];
+
+/** Compares until nothing differs or the copy has had its time, and returns the last differences. */
+export const onceSettled = async (
+  compare: () => Promise<readonly string[]>,
+  wait: (delay: number) => Promise<unknown>,
+): Promise<readonly string[]> => {
+  let lines = await compare();
+  for (const delay of SETTLING) {
+    if (lines.length === 0) break;
+    await wait(delay);
+    lines = await compare();
+  }
+  return lines;
+};
+
 export const differencesSince = async (snapshot: Snapshot, view: ClusterView): Promise<readonly string[]> => {
   if (!snapshot.hosts.some(({ address }) => view.peers.some(({ id }) => id === address)))
     return ['The snapshot has none of these peers: it is anonymous, or of another cluster.'];

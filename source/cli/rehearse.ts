@@ -1,6 +1,7 @@
 import { existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { quote } from '../commands/quote.ts';
 import { isAddress } from '../disk/config-schema.ts';
 import { journalFolder, listJournals, loadJournal } from '../disk/journal.ts';
@@ -15,7 +16,7 @@ import { UsageProblem } from '../text/problem.ts';
 import { typedWords } from './change.ts';
 import { optionsNaming } from './choose-cluster.ts';
 import { withPoll } from './connect.ts';
-import { differences } from './differences.ts';
+import { differences, onceSettled } from './differences.ts';
 import { exitCode } from './exit-code.ts';
 import { readLock } from './lock.ts';
 import {
@@ -121,7 +122,10 @@ const rehearse = async ({
   const { demo, cluster } = await startRehearsal(real, options);
   try {
     const unlike = [
-      ...(await withPoll(cluster.inventory, (copy) => differences(real, copy))),
+      ...(await onceSettled(
+        () => withPoll(cluster.inventory, (copy) => differences(real, copy)),
+        (delay) => setTimeout(delay),
+      )),
       ...(isLocked(lock) ? ['  its lock is free'] : []),
     ];
     if (unlike.length > 0) {

@@ -34,11 +34,15 @@ export function findMissingLinks(
   const pairs = unlinkedPairs(reported);
   if (pairs.length === 0) return [];
   const lacking = Map.groupBy(pairs.flat(), (id) => id);
+  // One end's word is all there is about a link to a peer without a report. It can still tip the balance.
+  const linksToSilent = (id: PeerId) =>
+    reported.get(id)?.established.filter((to) => !reported.has(to)).length ?? 0;
+  const scores = new Map([...lacking].map(([id, { length }]) => [id, length - linksToSilent(id)]));
   const unprimed = new Set(reports.flatMap(({ id, report }) => (hasRing(report) ? [] : id)));
   const clues: readonly ((id: PeerId) => number)[] = [
     (id) => Number(id === target),
     (id) => Number(unprimed.has(id)),
-    (id) => lacking.get(id)?.length ?? 0,
+    (id) => scores.get(id) ?? 0,
   ];
   return pairs.map((ends) => {
     const [a, b] = ends;

@@ -85,7 +85,10 @@ function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): r
     const { tone, text } = describePeer(now, next);
     const error =
       state === 'silent' && old.state !== state && host.poll?.kind === 'silent' && host.poll.why.text;
-    if (is === 'ready' && text === 'degraded') texts.push({ tone: 'plain', text: 'running' });
+    // The reports of the other peers may still be from before its start.
+    const isLinked = now.links.established >= now.links.expected;
+    if (is === 'ready' && text === 'degraded')
+      texts.push(isLinked ? { tone: 'good', text: 'ready' } : { tone: 'plain', text: 'running' });
     else texts.push({ tone, text: error ? `${text}. ${withoutRetry(error)}` : text });
   }
   if (old.name !== null && name !== null && old.name !== name)

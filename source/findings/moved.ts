@@ -21,8 +21,12 @@ type Move = {
 /** With any other error, a weave answers at the address. */
 const NO_ANSWER: readonly (ConnectionFault | null)[] = [null, 'no-route', 'timeout', 'refused'];
 
+const isListed = ({ peers }: FindingContext, address: string): boolean =>
+  peers.some(({ facts, report }) => (peersOf(facts) ?? report?.targets)?.map(hostPart).includes(address));
+
 /** The addresses in PEERS that the peers dial in vain, and from which no link comes. */
-const deadAddresses = ({ reports, peers }: FindingContext): readonly string[] => {
+const deadAddresses = (context: FindingContext): readonly string[] => {
+  const { reports } = context;
   const dead = new Set<string>();
   for (const { report } of reports)
     for (const row of report.connections)
@@ -32,9 +36,7 @@ const deadAddresses = ({ reports, peers }: FindingContext): readonly string[] =>
   for (const { report } of reports)
     for (const { state, address } of report.connections)
       if (state === 'established' || state === 'pending') dead.delete(hostPart(address));
-  const isListed = (address: string) =>
-    peers.some(({ facts, report }) => (peersOf(facts) ?? report?.targets)?.map(hostPart).includes(address));
-  return [...dead].filter((address) => isIp(address) && isListed(address));
+  return [...dead].filter((address) => isIp(address) && isListed(context, address));
 };
 
 /** The peers that have a link with a member, each with the address of its end. */
@@ -51,7 +53,7 @@ const linkedPeers = ({ reports }: FindingContext) => {
 };
 
 export const movesOf = memoize((context: FindingContext): readonly Move[] => {
-  const { peers, spares, directory, reports, removed, change } = context;
+  const { peers, spares, directory, reports, removed, change, faults } = context;
   const dead = change?.target ? [] : deadAddresses(context);
   if (dead.length === 0) return [];
   const linked = linkedPeers(context).filter(({ name }) => !removed.some((mark) => mark.name === name));
@@ -72,6 +74,9 @@ export const movesOf = memoize((context: FindingContext): readonly Move[] => {
     }
     const [now, ...more] = strangers;
     if (now === undefined || more.length > 0 || dead.length > 1 || hasLostOwner) return [];
+    // A host that refuses is still there, and a listed stranger is just a peer that the config lacks.
+    const refuses = faults.some(({ address, fault }) => fault === 'refused' && hostPart(address) === from);
+    if (refuses || isListed(context, now.to)) return [];
     const spare = spares.find(({ report }) => report?.name === now.name);
     const host = member?.state === 'silent' ? member : member ? undefined : spare;
     return host ? [{ ...now, host: host.id, from, isSure: false }] : [];

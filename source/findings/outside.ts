@@ -5,6 +5,7 @@ import { hostsByEntry } from '../cluster/hosts-by-entry.ts';
 import type { PeerId } from '../cluster/inventory.ts';
 import { groupsBy } from '../cluster/majority.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../cluster/owners.ts';
+import { hasRing } from '../cluster/peer-report.ts';
 import { runsWeave } from '../cluster/peer-state.ts';
 import { lastMarks, NO_HOST, type Removed, type Returned } from '../cluster/removed.ts';
 import { peersOf } from '../cluster/startup.ts';
@@ -139,13 +140,20 @@ export const unknownPeers = (context: FindingContext): Found | [] => {
     return !isMember && !isSpare && !listed.includes(address ?? '') && !listed.includes(nickname);
   });
   if (found.length === 0) return [];
+  // Hosts that have not joined may outvote the PEERS of the only real peer in the config.
+  const named = new Set(
+    peers.flatMap(({ facts, report }) => (report && hasRing(report) && peersOf(facts)) || []),
+  );
+  const isNamed = found.every(({ address, nickname }) => named.has(address ?? '') || named.has(nickname));
   return {
     id: 'not-in-config',
-    severity: by === 'files' && listed.length === 0 && !hasNameless ? 'critical' : 'warning',
+    severity: by === 'files' && listed.length === 0 && !hasNameless && !isNamed ? 'critical' : 'warning',
     peers: [],
     title: `Unknown peer: ${found.map(({ name, nickname }) => nickname || name).join(' ')}`,
     because: `${found.map(describeUnknownPeer).join(', ')} is linked with the peers here, and not in the config.`,
-    remedy: 'Make no other change. Add it to the config, or stop weave there and disable its unit.',
+    remedy: isNamed
+      ? 'Add it to the config before any change: PEERS of a running peer names it.'
+      : 'Make no other change. Add it to the config, or stop weave there and disable its unit.',
   };
 };
 

@@ -1,5 +1,5 @@
 import type { PeerId } from '../cluster/inventory.ts';
-import { partitionOf } from '../cluster/links.ts';
+import { type LinkState, partitionOf } from '../cluster/links.ts';
 import { type OldName, oldNames } from '../cluster/old-names.ts';
 import { type LostOwner, lostOwners, whoSees } from '../cluster/owners.ts';
 import type { Removed } from '../cluster/removed.ts';
@@ -19,14 +19,20 @@ const shareOf = ({ space }: FindingContext, owners: readonly LostOwner[]): strin
  * Whether a part may only be about to join the others. After a start or a repair, reports of different age look like a
  * partition for some seconds.
  */
-const isJoining = ({ peers }: FindingContext, part: readonly PeerId[], main: readonly PeerId[]): boolean =>
-  peers.some(({ id, reported }) => {
-    const isInPart = part.includes(id);
-    const across = isInPart ? main : main.includes(id) ? part : [];
-    return across.some(
-      (to) => reported?.sees.has(to) || (isInPart && reported?.states.get(to) === 'connecting'),
+const isJoining = ({ peers }: FindingContext, part: readonly PeerId[], main: readonly PeerId[]): boolean => {
+  const across = (from: readonly PeerId[], to: readonly PeerId[]) =>
+    peers.flatMap(({ id, reported }) =>
+      reported && from.includes(id) ? to.map((end) => ({ reported, end })) : [],
     );
-  });
+  const [out, back] = [across(part, main), across(main, part)];
+  const isIn = (links: typeof out, states: readonly LinkState[]) =>
+    links.some(({ reported, end }) => states.includes(reported.states.get(end) ?? 'none'));
+  const sees = (links: typeof out) => links.some(({ reported, end }) => reported.sees.has(end));
+  if (sees(out)) return true;
+  // Across a cut, dials hang or fail. A peer that has just started has only made its first ones.
+  if (isIn(out, ['failed', 'retrying'])) return false;
+  return sees(back) || (isIn(out, ['connecting']) && !isIn(back, ['connecting']));
+};
 
 /** The network is cut between peers that run. */
 const partition = (context: FindingContext, cut: readonly LostOwner[]): readonly Found[] => {

@@ -7,7 +7,7 @@ import { firewallPorts, portOf } from '../cluster/weave-port.ts';
 import { names, say } from '../text/words.ts';
 import { about, type FindingContext, type Found, inOrder, memberOf, which } from './finding.ts';
 import { LINKS, missingText } from './links.ts';
-import { openUdp } from './udp.ts';
+import { detourOf, openUdp } from './udp.ts';
 
 /** Ids of findings that only repeat a row or a link, and so make no event. */
 export const SYMPTOMS: readonly string[] = ['link-missing', 'not-ready', 'being-changed'];
@@ -28,9 +28,7 @@ const linksWithoutCause = (context: FindingContext, links: readonly MissingLink[
   return about(causes, {
     id: 'link-missing',
     title: missingText(context, links),
-    because: waitsForUdp
-      ? 'TCP connects, but no UDP heartbeat has come through yet.'
-      : 'Weave runs at both ends. The cause is not known yet.',
+    because: `${waitsForUdp ? 'TCP connects, but no UDP heartbeat has come through yet.' : 'Weave runs at both ends. The cause is not known yet.'}${detourOf(context, links)}`,
     remedy: `A new link needs a few seconds. If this stays, open ${
       waitsForUdp
         ? openUdp(context, causes)
@@ -69,6 +67,11 @@ const UNPRIMED = {
 const BY_STATE: Partial<Record<PeerState, Pick<Found, 'id' | 'because' | 'remedy'>>> = {
   idle: { id: 'not-primed', ...UNPRIMED },
   waiting: { id: 'awaiting-consensus', ...UNPRIMED },
+  silent: {
+    id: 'unseen',
+    because: 'SSH fails, and no peer has a working link there.',
+    remedy: 'Check that the host is up, and the firewalls on the way.',
+  },
 };
 
 const UNEXPLAINED = {
@@ -82,7 +85,7 @@ const byState = (context: FindingContext, ids: readonly PeerId[]): readonly Foun
   return [...Map.groupBy(peers, (peer) => describePeer(peer, context).text)].flatMap(([word, same]) =>
     about(same, {
       ...(BY_STATE[same[0]?.state ?? 'unseen'] ?? UNEXPLAINED),
-      title: `${names(same)}: ${word}`,
+      title: word === 'down' ? `${say(same, 'is', 'are')} down` : `${names(same)}: ${word}`,
     }),
   );
 };
@@ -93,7 +96,10 @@ const byState = (context: FindingContext, ids: readonly PeerId[]): readonly Foun
  */
 export const withSymptoms = (context: FindingContext, found: readonly Found[]): readonly Found[] => {
   const { changing, missingLinks } = context;
-  const unready = which(context, (peer) => peer.state !== 'ready' && !isBeingChecked(peer));
+  const unready = which(
+    context,
+    (peer) => peer.state !== 'ready' && (peer.id === changing || !isBeingChecked(peer)),
+  );
   if (unready.length === 0) return found;
   const causes = found.filter(explainsLinks);
   const causeOf = ({ ends, atFault }: MissingLink) =>
@@ -113,7 +119,7 @@ export const withSymptoms = (context: FindingContext, found: readonly Found[]): 
   const election = all.find(({ id }) => PRIMING.includes(id));
   const explanationOf = (id: PeerId): Found | undefined => {
     if (id === changing) return undefined;
-    if (election && (memberOf(context, id)?.state ?? 'unseen') in BY_STATE) return election;
+    if (election && ['idle', 'waiting'].includes(memberOf(context, id)?.state ?? '')) return election;
     return causes.find((cause) => links.get(cause)?.some(({ atFault }) => atFault.includes(id)));
   };
   const joining = Map.groupBy(unnamed, explanationOf);

@@ -39,6 +39,10 @@ const hasDetour = ({ peers, missingLinks }: FindingContext, { ends }: MissingLin
     ends.every((end) => reported?.states.get(end) === 'established' && !linkBetween(missingLinks, id, end)),
   );
 
+/** Says so if weave routes around all of these links. */
+export const detourOf = (context: FindingContext, links: readonly MissingLink[]): string =>
+  links.every((link) => hasDetour(context, link)) ? ' Traffic takes a detour through other peers.' : '';
+
 export const openUdp = (context: FindingContext, peers: readonly PeerId[]): string =>
   `${udpPorts(portOf(context, ...peers))} between these hosts (and ESP if encrypted)`;
 
@@ -76,9 +80,7 @@ export const udpBlocked = (context: FindingContext): readonly Found[] => {
       : between === null
         ? `UDP is blocked: ${pairsText(context, links)}`
         : `UDP between ${between} is blocked`,
-    because: links.every((link) => hasDetour(context, link))
-      ? 'TCP connects, but UDP heartbeats are lost. Traffic takes a detour through other peers.'
-      : "The links stay pending, so containers there can't reach others.",
+    because: `TCP connects, but UDP heartbeats are lost.${detourOf(context, links) || " Containers there can't reach the others."}`,
     remedy: `Open ${openUdp(context, causes)}.`,
   });
 };

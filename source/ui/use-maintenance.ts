@@ -172,8 +172,9 @@ export function useMaintenance(
         // Whatever happened to the lock meanwhile is newer.
         if (current().lock !== before) return;
         updateLock({ view });
-        const newest = isOwned(before.view) && !isOwned(view) ? readLastRecord?.() : null;
-        if (!newest) return;
+        if (!isOwned(before.view) || isOwned(view)) return;
+        const newest = readLastRecord?.();
+        if (newest?.opened.lock !== before.view.record.id) return;
         const { earlier, change, planned } = current();
         const shown = change?.snapshot().run;
         if (shown?.id === newest.opened.run || (shown?.ended === null && planned === null)) return;

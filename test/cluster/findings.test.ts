@@ -34,6 +34,7 @@ import {
   others,
   ring,
 } from '../support/mesh.ts';
+import { contradictionIn } from '../support/verdict.ts';
 import {
   containerFacts,
   facts,
@@ -137,11 +138,10 @@ const missing = { file: file(null, { state: 'missing' }) };
 /** The link from the first peer to the third after some seconds. `p0 e20 -40`: pending, established, none. */
 const link = (states: string): ClusterView => {
   const at = new Map(states.split(' ').map((state) => [Number(state.slice(1)) * 1000, state[0]]));
-  const links = { p: [live(2, 'pending')], e: [live(2)], '-': [] };
-  return series(
-    (time) => mesh(3, { 0: { connections: [live(1), ...links[at.get(time) as 'p']] } }, time),
-    ...at.keys(),
-  );
+  const end = (to: number, time: number) => ({
+    connections: [live(1), ...{ p: [live(to, 'pending')], e: [live(to)], '-': [] }[at.get(time) as 'p']],
+  });
+  return series((time) => mesh(3, { 0: end(2, time), 2: end(0, time) }, time), ...at.keys());
 };
 
 /** The range of one peer belongs to another one in this version of the ring. */
@@ -368,6 +368,40 @@ const problems: Readonly<Record<string, ClusterView>> = {
     password('d2', 'd1'),
     password('d2', 'd1'),
   ),
+  'link-missing: one `Multiple connections` at the start': peers(3, {
+    0: { connections: [failed(1, 'duplicate', 'Multiple connections to B(b) added to A(a)'), live(2)] },
+  }),
+  'link-missing: a link without an error yet': peers(3, {
+    0: { connections: [{ ...live(1), state: 'connecting', info: '', peer: null }, live(2)] },
+  }),
+  'link-missing: an old error while weave dials again': peers(3, {
+    0: {
+      connections: [live(1), { ...failed(2, 'password', 'Unable to decrypt TCP msg'), state: 'retrying' }],
+    },
+  }),
+  'link-missing: pending for 19 s': link('p0 p19'),
+  'link-missing: a link that was up in between': link('p0 e20 p40 p50'),
+  'link-missing: a link that was away in between': link('p0 -20 p40 p50'),
+  'awaiting-consensus: the right quorum of 5': peers(5, {
+    0: waits(5, 3),
+    1: idle,
+    2: idle,
+    3: idle,
+    4: idle,
+  }),
+  'not-primed: one peer has no address data yet': peers(3, { 2: idle }),
+  'not-ready: weave is starting': peers(3, { 2: { ready: false } }),
+  'being-changed: a stopped target': buildView('c', withLook(hosts(3, { 2: stoppedHost }), 2, down), {
+    now: 1000,
+    change: { kind: 'restart-peer', target: address(2) },
+  }),
+  'address-wait: the range is full': peers(2, {
+    0: { ipam: { activeIps: 63 } },
+    1: { ipam: { activeIps: 63, pendingAllocates: 1 } },
+  }),
+  'address-wait: the range has room': peers(2, { 1: { ipam: { activeIps: 3, pendingAllocates: 1 } } }),
+  'range-full: 90% are in use': peers(2, { 0: { ipam: { activeIps: 60 } }, 1: { ipam: { activeIps: 54 } } }),
+  'udp-blocked: in one direction': peers(3, { 0: { connections: [live(1), live(2, 'pending')] } }),
   'udp-blocked: pending for a minute': link('p0 p30 p60'),
   'udp-blocked: while weave replaces the link': link('p0 p55 -57 p59 p61'),
   'udp-blocked: on one host': series(
@@ -545,9 +579,6 @@ const normal: Readonly<Record<string, ClusterView>> = {
   'a peer that can not connect to itself': peers(3, {
     0: { connections: [failed(0, 'ourself', 'cannot connect to ourself, retry: never'), live(1), live(2)] },
   }),
-  'one `Multiple connections` at the start': peers(3, {
-    0: { connections: [failed(1, 'duplicate', 'Multiple connections to B(b) added to A(a)'), live(2)] },
-  }),
   'a peer without addresses': peers(4, group([0, 1, 2, 3], { ipam: { entries: ring(3) } })),
   'ring data that is 16 s old': series(lagging, 0, 16_000),
   'a new owner that the old one knows': series(
@@ -564,12 +595,6 @@ const normal: Readonly<Record<string, ClusterView>> = {
       ],
     },
   }),
-  'a link without an error yet': peers(3, {
-    0: { connections: [{ ...live(1), state: 'connecting', info: '', peer: null }] },
-  }),
-  'a link that is pending for 59 s': link('p0 p59'),
-  'a link that was up in between': link('p0 e20 p40 p70'),
-  'a link that was away in between': link('p0 -20 p40 p70'),
   'a link that is up after a minute': link('p0 e70'),
   'PEERS with ports, in any order, without the own address': files(
     { file: file([address(2), address(1)]) },
@@ -581,7 +606,6 @@ const normal: Readonly<Record<string, ClusterView>> = {
   'targets that match no host': peers(2, { 0: { targets: ['x', 'y'] }, 1: { targets: ['x', 'y'] } }),
   'the same password': files(password('d1'), password('d1'), password('d1')),
   'one unreadable password': files(password('d1'), unreadable, password(null)),
-  'the right quorum of 5': peers(5, { 0: waits(5, 3), 1: idle, 2: idle, 3: idle, 4: idle }),
   'our own clock is wrong': view(hosts(3, {}, [600_000, 600_100, 599_900])),
   'one clock alone': view(hosts(1, {}, [600_000])),
   'units that may start at boot': files(
@@ -619,6 +643,13 @@ describe('findings', () => {
   it('are empty for what is normal', () => {
     expect(textOf(normal)).toBe(Object.keys(normal).join('\n'));
   });
+
+  it.each(Object.entries({ ...problems, ...normal }))(
+    'agree with header, rows and exit code: %s',
+    (_, built) => {
+      expect(contradictionIn(built)).toBeNull();
+    },
+  );
 
   it('that are dangerous are told during a change, but not the one that it fixes', () => {
     const apart = adding({ sees: [3], connections: [], ipam: { entries: ring(4).slice(3) } });
@@ -813,6 +844,7 @@ it('builds a view from any reports, with findings about known peers only', () =>
           for (const peer of peers) expect(all(4)).toContain(peer);
           expect(new Set(peers).size).toBe(peers.length);
         }
+        expect(contradictionIn(built)).toBeNull();
         const grouped = built.quorum.mesh.cliques.flat();
         expect(new Set(grouped).size).toBe(grouped.length);
         before = built;

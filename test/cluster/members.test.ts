@@ -97,14 +97,16 @@ describe('a running change', () => {
   const without = [h1, h3, h4, h5];
 
   it.each<readonly [string, HostState[]]>([
-    ['restart-peer', withLists(Array(5).fill(five), { stopped: [1] })],
+    ['restart-peer', withLook(hosts(5, { 1: stoppedHost }), 1, down)],
     ['restart-peer', withLook(hosts(5), 1, silent())],
     ['remove-peer', withLists([five, five, without, without, five], { stopped: [1] })],
-  ])('%s causes no findings about its target', (kind, hosts) => {
+  ])('%s causes only a note about its target', (kind, hosts) => {
     const about = (change: RunningChange | null) =>
       findingsOf(view(hosts, before, change)).filter(({ peers }) => peers.includes(h2));
     expect(about(null)).not.toEqual([]);
-    expect(about(change(kind))).toEqual([]);
+    expect(about(change(kind)).map(({ severity, id }) => `${severity} ${id}`)).toEqual([
+      'info being-changed',
+    ]);
   });
 
   it('keeps its target a member', () => {

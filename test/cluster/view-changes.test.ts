@@ -77,8 +77,8 @@ it.each<readonly [string, Hosts, Hosts, string]>([
 it.each<readonly [string, Hosts, Hosts, readonly string[]]>([
   ['nothing changed', mesh(3), mesh(3), []],
   ['the first polls are fine', [0, 1, 2].map((id) => watch(address(id), null)), mesh(3), []],
-  ['a link is lost', mesh(4), broken, ['warning -: Link lost: a–d', 'warning 10.0.0.4: d has no link to a']],
-  ['a link is back', broken, mesh(4), ['good -: Link up: a–d', 'good 10.0.0.4: Solved: d has no link to a']],
+  ['a link is lost', mesh(4), broken, ['warning -: Link lost: a–d', 'warning -: No link between a and d']],
+  ['a link is back', broken, mesh(4), ['good -: Link up: a–d', 'good -: Solved: No link between a and d']],
   ['a broken link has another error', broken, mesh(4, { 0: noLink('no-route'), ...otherEnd }), []],
   [
     'SSH fails',
@@ -214,5 +214,5 @@ it('tells a finding after 10 s, even if the two ends of a link never agree', () 
     previous = buildView('c', mesh(4, { 0: noLink('timeout') }), { now, previous });
     return viewChanges(before, previous).map(({ text }) => text);
   });
-  expect(told).toEqual([[], [], ['d has no link to a'], [], []]);
+  expect(told).toEqual([[], [], ['No link between a and d'], [], []]);
 });

@@ -8,6 +8,7 @@ import { History } from './invariants/history.ts';
 import { watchLinks } from './invariants/links.ts';
 import { morning } from './invariants/morning.ts';
 import { oneOwner } from './invariants/owners.ts';
+import { verdictAgrees } from './invariants/verdict.ts';
 import { Log } from './log.ts';
 import { Person } from './person.ts';
 import { people as names, type Schedule } from './schedule.ts';
@@ -37,6 +38,7 @@ export const playNight = async ({ seed, peers, events }: Schedule): Promise<Log>
     peersKept(hosts, history, log),
     onRecord(hosts, history, log),
     oneOwner(cluster, log),
+    verdictAgrees(log),
   ];
   let [calmAt, blindUntil, isMorning] = [dusk, 0, false];
 

@@ -33,6 +33,13 @@ export const plants = {
     right: 'newList(world, ids, id, entry)',
     wrong: 'newList(world, ids, id, entry).filter((one) => !awayNow(world, ids).includes(one))',
   },
+  // The header overlooks the symptom of a missing link, and waits for its cause.
+  'green-header': {
+    file: 'source/findings/index.ts',
+    right: "const open = findingsOf(view).filter(({ severity }) => severity !== 'info');",
+    wrong:
+      "const open = findingsOf(view).filter(({ severity, id }) => severity !== 'info' && id !== 'link-missing');",
+  },
 } satisfies Record<string, Plant>;
 
 export const planting = ({ file, right, wrong }: Plant): Plugin => {
