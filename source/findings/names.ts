@@ -50,7 +50,7 @@ export const nameCollisions = (context: FindingContext): readonly Found[] =>
     return {
       id: 'name-collision',
       severity: 'critical',
-      peers: [copy, ...peers.filter((id) => id !== copy)],
+      peers,
       title: `Same peer name: ${peers.length > 1 ? names(peers) : `${names(peers)} and another host`}`,
       because: `${isClone ? 'One is a clone: same machine-id.' : 'One is a clone, or has the same --name.'} Weave takes them for one peer (${name}).`,
       remedy: cloneRemedy(facts, where),

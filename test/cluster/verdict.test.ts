@@ -201,9 +201,8 @@ describe('a single look', () => {
     });
   });
 
-  it('names the clone with fewer links first, and gives each command a line', () => {
+  it('names the clone with fewer links, and gives each command a line', () => {
     const [finding] = findingsOf(view(mesh(3, { 0: { name: name(2), connections: [] } })));
-    expect(finding?.peers).toEqual([address(0), address(2)]);
     expect(finding && remedyLines(finding, finding.remedy)).toEqual([
       'Stop weave on a, run this there, then start it:',
       expect.stringMatching(/^ {2}rm -f [^;]*$/),

@@ -19,7 +19,7 @@ const searches: Record<keyof typeof plants, readonly [invariant: string, seed: n
   'repeated-step': ['confirmed', 1],
   'rmpeer-twice': ['rmpeer-once', 200],
   'short-list': ['peers-kept', 5],
-  'green-header': ['verdict', 1],
+  'green-header': ['verdict', 70],
 };
 
 const printedIn = (stdout: string): string => /--schedule '(.*)'$/m.exec(stdout)?.[1] ?? '';

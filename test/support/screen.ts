@@ -6,6 +6,7 @@ import type { Model } from '../../source/session/model.ts';
 import type { Questions } from '../../source/ssh/questions.ts';
 import { runConsole } from '../../source/ui/run.tsx';
 import type { Opening } from '../../source/ui/screens.ts';
+import type { Sources } from '../../source/ui/use-maintenance.ts';
 import { sampleSession } from './models.ts';
 
 /** A terminal's output end: everything written goes to the emulator and is kept. */
@@ -83,6 +84,7 @@ export type OpenOptions = {
   readonly faults?: Faults | null;
   readonly service?: MaintenanceService | null;
   readonly readLock?: MaintenanceService['lock'];
+  readonly readLastRecord?: Sources['readLastRecord'];
   readonly questions?: Questions | null;
   readonly screenReader?: boolean;
   readonly opening?: Opening;
@@ -100,6 +102,7 @@ export function openScreen({
   faults = null,
   service = null,
   readLock = service?.lock ?? (async () => ({ kind: 'free' })),
+  readLastRecord,
   questions = null,
   screenReader = false,
   opening,
@@ -129,6 +132,7 @@ export function openScreen({
     service,
     readLock,
     lastRecord: null,
+    readLastRecord,
     bell: true,
     opening,
     options: { ascii: false, color: true },

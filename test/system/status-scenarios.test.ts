@@ -29,6 +29,7 @@ const phase = (name: Expected['ipam']['phase']): Expected['ipam'] => ({
   known: null,
 });
 const five = (state: string) => Array<string>(5).fill(state);
+const twoApart = [...five('ready ready').slice(2), 'degraded ready', 'degraded ready'];
 const all = ['11 12 13 14 15'];
 const ready = phase('ready');
 const missed = ['11 12 13 14'];
@@ -60,7 +61,7 @@ const table: Readonly<Record<Exclude<ScenarioName, 'big'>, Expected>> = {
     connected: 2,
     groups: ['11 12'],
     states: ['waiting awaiting-consensus', 'idle idle', ...five('stopped unknown').slice(2)],
-    findings: ['warning tcp-refused: 13 14 15', 'warning awaiting-consensus: 11'],
+    findings: ['warning tcp-refused: 13 14 15', 'warning awaiting-consensus: 11 12'],
     fixes: ['restart-peer 13', 'restart-peer 13'],
     named: ['Prime is waiting: 2 of 3 needed peers up'],
   },
@@ -69,8 +70,8 @@ const table: Readonly<Record<Exclude<ScenarioName, 'big'>, Expected>> = {
     ipam: ready,
     connected: 3,
     groups: ['11 12 13', '14 15'],
-    states: five('degraded ready'),
-    findings: ['warning owner-unreachable: 14 15'],
+    states: twoApart,
+    findings: ['critical owner-unreachable: 14 15'],
     fixes: [],
     named: ['SPLIT: h1 h2 h3 | h4 h5'],
   },
@@ -123,7 +124,7 @@ const table: Readonly<Record<Exclude<ScenarioName, 'big'>, Expected>> = {
     ipam: phase('split'),
     connected: 3,
     groups: ['11 12 13', '14 15'],
-    states: five('degraded ready'),
+    states: twoApart,
     findings: ['critical seeded-apart: 11 12 13 14 15'],
     fixes: [],
     named: ['2 clusters: h1 h2 h3 | h4 h5'],
@@ -133,7 +134,8 @@ const table: Readonly<Record<Exclude<ScenarioName, 'big'>, Expected>> = {
     ipam: ready,
     connected: expect.any(Number) as number,
     groups: null,
-    states: five('degraded ready'),
+    // Weave keeps a link to one of the two clones at a time.
+    states: expect.arrayContaining(['degraded ready']) as string[],
     findings: expect.arrayContaining(['critical name-collision: 14 15']) as string[],
     named: ['Same peer name: h4 h5'],
   },

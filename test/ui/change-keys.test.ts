@@ -547,6 +547,39 @@ it.each(['done', 'paused'])('the question about leaving closes when its change i
   }),
 );
 
+it('the question about leaving says where weave is stopped', () =>
+  withConsole(async (at) => {
+    await toGroup(at);
+    at.screen.session.set(models.stopped());
+    await at.screen.press('q');
+    await at.sees(
+      'Leave with a change in progress?',
+      'Weave is stopped on c. Containers there have no network',
+    );
+  }));
+
+it('the header does not call the lock busy while this console releases it', () => {
+  let lock: LockView = { kind: 'free' };
+  return withConsole(
+    async (at) => {
+      const shows = (next: LockView, is: (text: string) => boolean) => {
+        lock = next;
+        const model = at.screen.session.snapshot();
+        at.screen.session.set({ ...model, now: model.now + 60_000 });
+        return at.screen.until(is);
+      };
+      await toGroup(at);
+      at.service.change().until('end', 'done');
+      await at.sees('Add h6: done');
+      await shows({ kind: 'free' }, (text) => text.includes('lock free'));
+      const releasing = { kind: 'held', whose: 'this-console', record: lockRecord, evidence: [] } as const;
+      await shows(releasing, (text) => !text.includes('lock free'));
+      expect(at.screen.text()).not.toContain('lock busy');
+    },
+    { over: { lock: async () => lock } },
+  );
+});
+
 it('a paused change follows what a colleague makes of it', () => {
   let lock: LockView = { kind: 'free' };
   return withConsole(

@@ -98,9 +98,11 @@ export function gridScreen(scene: ScreenInput): Drawing {
   const wide = columns >= wideColumns;
   const peers = shownPeers(scene);
   const ids = peers.map(({ id }) => id);
-  // Until a key is pressed, the cursor is on the peer with the worst problem.
+  // Until a key is pressed, the cursor is on the peer with the worst problem. Of several, on the one with the fewest links.
+  const linksOf = new Map(view.peers.map(({ id, links }) => [id, links.established]));
+  const byLinks = (a: string, b: string) => (linksOf.get(a) ?? 0) - (linksOf.get(b) ?? 0);
   const home = [
-    ...findingsOf(view).flatMap((finding) => finding.peers),
+    ...findingsOf(view).flatMap((finding) => finding.peers.toSorted(byLinks)),
     ...peers.flatMap(({ id, state: is }) =>
       ['silent', 'hung', 'stopped', 'garbled'].includes(is) ? id : [],
     ),
