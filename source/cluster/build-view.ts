@@ -7,6 +7,7 @@ import { endsDisagree, followPendingLinks, groupsOf, type ReportedLinks, reporte
 import { findMembers, isFresh } from './members.ts';
 import { memoize } from './memoize.ts';
 import { findMissingLinks } from './missing-links.ts';
+import { newcomersIn, notOutvoted } from './newcomers.ts';
 import { inOtherClusters } from './other-clusters.ts';
 import { answering, type Reported } from './owners.ts';
 import { buildPeerDirectory, type PeerDirectory } from './peer-directory.ts';
@@ -18,8 +19,8 @@ import { removedPeers, returnedPeers } from './removed.ts';
 import { type RingVersion, readAddressSpace, separateClusters } from './ring.ts';
 import { ringConflicts } from './ring-conflicts.ts';
 import { notInConfig } from './rules/lists.ts';
-import { clusterNow, problems } from './rules/rule.ts';
-import { atBoot, drifts, sameRules } from './rules/same.ts';
+import { clusterNow, problems, type Rule } from './rules/rule.ts';
+import { atBoot, drifts, passwordInUse, sameRules } from './rules/same.ts';
 import { trustedHosts } from './trusted-hosts.ts';
 
 type Options = {
@@ -31,6 +32,9 @@ type Options = {
 
 /** How long events wait for reports that agree. */
 const SETTLING: Millis = 10_000;
+
+/** Rules that judge each host by itself, not by the majority. */
+const BY_ITSELF: readonly Rule[] = [atBoot, passwordInUse];
 
 /** Makes the view of a cluster from the last polls and readings of its hosts. Runs at each refresh, so it must be fast. */
 export function buildView(
@@ -72,7 +76,10 @@ export function buildView(
   const cluster = clusterNow(stable, hostOf, passing);
   // Before there is a cluster, weave should start at boot nowhere.
   const rules = isFresh(ours) ? sameRules.filter((rule) => rule !== atBoot) : sameRules;
-  const results = new Map(rules.map((rule) => [rule.id, rule.check(cluster, directory.ids)]));
+  const newcomers = newcomersIn(reports);
+  const resultsOf = (rule: Rule) =>
+    notOutvoted(rule.check(cluster, directory.ids), BY_ITSELF.includes(rule) ? [] : newcomers);
+  const results = new Map(rules.map((rule) => [rule.id, resultsOf(rule)]));
   const missingInConfig = notInConfig(cluster, directory.ids);
 
   const missingLinks = findMissingLinks(reports, reported, target);

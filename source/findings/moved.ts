@@ -3,7 +3,15 @@ import { allHosts } from '../cluster/cluster-view.ts';
 import { hostsByEntry } from '../cluster/hosts-by-entry.ts';
 import type { PeerId } from '../cluster/inventory.ts';
 import { memoize } from '../cluster/memoize.ts';
-import { type ConnectionFault, entriesOf, faultOf, type PeerName } from '../cluster/peer-report.ts';
+import type { Reported } from '../cluster/owners.ts';
+import {
+  type Connection,
+  type ConnectionFault,
+  entriesOf,
+  faultOf,
+  type PeerName,
+  type PeerReport,
+} from '../cluster/peer-report.ts';
 import { peersOf } from '../cluster/startup.ts';
 import type { FindingContext, Found } from './finding.ts';
 
@@ -24,20 +32,22 @@ const NO_ANSWER: readonly (ConnectionFault | null)[] = [null, 'no-route', 'timeo
 const isListed = ({ peers }: FindingContext, address: string): boolean =>
   peers.some(({ facts, report }) => (peersOf(facts) ?? report?.targets)?.map(hostPart).includes(address));
 
-/** The addresses in PEERS that the peers dial in vain, and from which no link comes. */
-const deadAddresses = (context: FindingContext): readonly string[] => {
-  const { reports } = context;
-  const dead = new Set<string>();
-  for (const { report } of reports)
-    for (const row of report.connections)
-      if (row.state !== 'established' && row.state !== 'pending' && NO_ANSWER.includes(faultOf(row)))
-        if (row.state !== 'connecting') dead.add(hostPart(row.address));
+const isLive = ({ state }: Connection): boolean => state === 'established' || state === 'pending';
+
+const dialledInVain = memoize(({ connections }: PeerReport): readonly string[] =>
+  connections
+    .filter((row) => !isLive(row) && row.state !== 'connecting' && NO_ANSWER.includes(faultOf(row)))
+    .map(({ address }) => hostPart(address)),
+);
+
+/** The IP addresses that peers dial in vain, and from which no link comes. */
+const deadAddresses = memoize((reports: readonly Reported[]): readonly string[] => {
+  const dead = new Set(reports.flatMap(({ report }) => dialledInVain(report)));
   if (dead.size === 0) return [];
   for (const { report } of reports)
-    for (const { state, address } of report.connections)
-      if (state === 'established' || state === 'pending') dead.delete(hostPart(address));
-  return [...dead].filter((address) => isIp(address) && isListed(context, address));
-};
+    for (const row of report.connections) if (isLive(row)) dead.delete(hostPart(row.address));
+  return [...dead].filter(isIp);
+});
 
 /** The peers that have a link with a member, each with the address of its end. */
 const linkedPeers = ({ reports }: FindingContext) => {
@@ -54,7 +64,7 @@ const linkedPeers = ({ reports }: FindingContext) => {
 
 export const movesOf = memoize((context: FindingContext): readonly Move[] => {
   const { peers, spares, directory, reports, removed, change, faults } = context;
-  const dead = change?.target ? [] : deadAddresses(context);
+  const dead = change?.target ? [] : deadAddresses(reports).filter((address) => isListed(context, address));
   if (dead.length === 0) return [];
   const linked = linkedPeers(context).filter(({ name }) => !removed.some((mark) => mark.name === name));
   const hostOf = hostsByEntry(allHosts(context));

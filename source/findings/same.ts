@@ -1,7 +1,8 @@
 import type { Severity } from '../cluster/describe.ts';
 import type { PeerId } from '../cluster/inventory.ts';
 import { memoize } from '../cluster/memoize.ts';
-import { type ConnectionFault, hasRing } from '../cluster/peer-report.ts';
+import { newcomersIn } from '../cluster/newcomers.ts';
+import type { ConnectionFault } from '../cluster/peer-report.ts';
 import { upgradeProgress } from '../cluster/release.ts';
 import { lists, targets } from '../cluster/rules/lists.ts';
 import { problems, type Rule, sentences } from '../cluster/rules/rule.ts';
@@ -28,7 +29,6 @@ import {
   type Found,
   inOrder,
   linkErrorText,
-  which,
 } from './finding.ts';
 import { differInPassword } from './links.ts';
 import { movesOf } from './moved.ts';
@@ -79,10 +79,6 @@ const alarms: readonly Alarm[] = [
   { rule: atBoot, id: 'unit-not-enabled', severity: 'warning', cure: 'align' },
 ];
 
-/** Peers that run without address data, although others have it: they have not joined the cluster. */
-const newcomers = (context: FindingContext): readonly PeerId[] =>
-  context.space.rings.length === 0 ? [] : which(context, ({ report }) => report !== null && !hasRing(report));
-
 /** The peers at fault for links whose ends run with different passwords. */
 const lockedOut = (context: FindingContext): readonly PeerId[] =>
   inOrder(
@@ -93,13 +89,13 @@ const lockedOut = (context: FindingContext): readonly PeerId[] =>
 const findingOf = (context: FindingContext, alarm: Alarm): readonly Found[] => {
   const { rule, id, severity, refused, cure } = alarm;
   const results = context.results.get(rule.id) ?? [];
-  const minority = problems(results).map(({ host }) => host);
+  const differing = problems(results).map(({ host }) => host);
   const usual = results.flatMap(({ host, state }) => (state === 'ok' ? host : []));
-  // Newcomers don't outvote the cluster that they want to join, and no change may copy their files to it.
-  const fresh = minority.length > 0 && rule !== atBoot && rule !== passwordInUse ? newcomers(context) : [];
+  // A sync goes by the majority, so it is no cure where that has not joined the cluster yet.
+  const newcomers = rule === atBoot || rule === passwordInUse ? [] : newcomersIn(context.reports);
   const isOutvoted =
-    usual.length > 0 && usual.every((id) => fresh.includes(id)) && !minority.some((id) => fresh.includes(id));
-  const differing = isOutvoted ? usual : minority;
+    differing.length > usual.length && usual.length > 0 && differing.every((id) => newcomers.includes(id));
+  if (isOutvoted && rule === targets) return [];
   // `notUniform` tells these: a sync has no list to copy.
   const isOfLists = differing.length > 0 && (rule === lists || rule === targets);
   if (
@@ -137,7 +133,7 @@ const findingOf = (context: FindingContext, alarm: Alarm): readonly Found[] => {
     title: `${rule.headline ?? `${rule.subject} differs`} on ${names(peers)}${reason && !other ? `: ${reason}` : ''}`,
     because: because.join(' '),
     remedy: isOutvoted
-      ? `Correct it on ${names(peers)} to match ${names(minority)}, then restart weave there.`
+      ? `Correct it on ${names(peers)} to match ${names(usual)}, then restart weave there.`
       : rule.action,
     // With an old list in use, a restart only helps if the file is right.
     cure:

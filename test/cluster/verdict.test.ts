@@ -185,7 +185,9 @@ describe('a single look', () => {
   });
 
   it('blames fresh hosts with a wrong password, not the primed peer that they try to join', () => {
-    const findings = findingsOf(view(joiningInVain()));
+    const built = view(joiningInVain());
+    const findings = findingsOf(built);
+    expect(built.peers.map(({ drift }) => drift.includes('encryption'))).toEqual([false, true, true]);
     expect(findings[0]).toMatchObject({ id: 'password-mismatch', peers: [address(1), address(2)] });
     expect(findings.filter(({ id, cure }) => id === 'other-cluster' || cure?.kind === 'align')).toEqual([]);
   });
