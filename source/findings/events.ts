@@ -185,7 +185,7 @@ function findingChanges(previous: ClusterView, next: ClusterView): readonly View
   const news = added.filter(({ severity }) => !isFirst || severity === 'critical');
   const over = isFirst || knowsLess(previous, next) ? [] : ended.filter((finding) => isOver(finding, next));
   return [
-    ...news.flatMap((finding) => newFinding(finding, causesIn(previous), ended, next)),
+    ...news.flatMap((finding) => newFinding(finding, findingsOf(previous), ended, next)),
     ...over.map(({ peers, title }) => findingChange(peers, 'good', `Solved: ${title}`)),
   ];
 }

@@ -30,7 +30,15 @@ const isJoining = ({ peers }: FindingContext, part: readonly PeerId[], main: rea
   const sees = (links: typeof out) => links.some(({ reported, end }) => reported.sees.has(end));
   if (sees(out)) return true;
   // Across a cut, dials hang or fail. A peer that has just started has only made its first ones.
-  if (isIn(out, ['failed', 'retrying'])) return false;
+  if (isIn(out, ['retrying'])) return false;
+  // A dial is refused while the other weave has not started. If that sees this peer by now, the error is old.
+  if (isIn(out, ['failed']))
+    return (
+      sees(back) &&
+      out.every(({ reported, end }) =>
+        reported.faults.every(({ to, fault }) => to !== end || fault === 'refused'),
+      )
+    );
   return sees(back) || (isIn(out, ['connecting']) && !isIn(back, ['connecting']));
 };
 

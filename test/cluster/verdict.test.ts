@@ -192,6 +192,11 @@ describe('a single look', () => {
     expect(findings.filter(({ id, cure }) => id === 'other-cluster' || cure?.kind === 'align')).toEqual([]);
   });
 
+  it('sees no split in the old report of a peer that started before the others', () => {
+    const early = apart([4], (to) => failed(to, 'refused', 'connection refused'))[4];
+    expect(describeHealth(view(mesh(5, { 4: early ?? {} }))).tone).toBe('warning');
+  });
+
   it('calls a split a split, however long the names are', () => {
     const reports = Object.entries(apart([3, 4], noRoute)).map(([id, over]) => [
       id,
@@ -229,6 +234,18 @@ describe('second by second', () => {
     const views = follow(bench, 150);
     expect(views.flatMap(findingsOf).filter(({ title }) => !title.includes('h4'))).toEqual([]);
     expect(views.map(verdict).at(-1)).toEqual(['h4', 'warning: UDP is blocked on h4']);
+  });
+
+  it('a cut link makes no new event each time that weave dials again', () => {
+    const withRow = (row: Connection) =>
+      view(
+        mesh(
+          3,
+          linked(3, (from, to) => (from + to === 2 ? (from === 0 ? row : null) : undefined)),
+        ),
+      );
+    const [waiting, dialling] = [withRow(noRoute(2)), withRow(retrying(noRoute(2)))];
+    expect([...viewChanges(waiting, dialling), ...viewChanges(dialling, waiting)]).toEqual([]);
   });
 
   it('a silent partition raises no other red alarm than the split', () => {
