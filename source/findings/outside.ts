@@ -5,6 +5,7 @@ import { hostsByEntry } from '../cluster/hosts-by-entry.ts';
 import type { PeerId } from '../cluster/inventory.ts';
 import { groupsBy } from '../cluster/majority.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../cluster/owners.ts';
+import { hasRing } from '../cluster/peer-report.ts';
 import { runsWeave } from '../cluster/peer-state.ts';
 import { lastMarks, NO_HOST, type Removed, type Returned } from '../cluster/removed.ts';
 import { peersOf } from '../cluster/startup.ts';
@@ -20,6 +21,7 @@ import {
   STARTED_APART,
   which,
 } from './finding.ts';
+import { movesOf } from './moved.ts';
 
 /** A peer that was removed as dead runs again. Its old data makes it use addresses that belong to others now. */
 export const stalePeers = (context: FindingContext): readonly Found[] => {
@@ -82,10 +84,15 @@ export const addedApart = ({ spares, changing }: FindingContext): readonly Found
   );
 
 /** Weave runs on a host that is in no PEERS. */
-export const unlisted = ({ spares, removed, peers, changing }: FindingContext): readonly Found[] => {
+export const unlisted = (context: FindingContext): readonly Found[] => {
+  const { spares, removed, peers, changing } = context;
   // `stalePeers` has those that were removed, and `addedApart` the one that is being added.
   const running = spares.filter(
-    ({ id, host }) => id !== changing && runsWeave(host) && !removed.some(({ address }) => address === id),
+    ({ id, host }) =>
+      id !== changing &&
+      runsWeave(host) &&
+      !removed.some(({ address }) => address === id) &&
+      !movesOf(context).some((move) => move.host === id),
   );
   if (running.length === 0) return [];
   const nicknames = running.flatMap(({ host: { lastReport, lastReading } }) => [
@@ -117,6 +124,7 @@ export const unknownPeers = (context: FindingContext): Found | [] => {
     new Set([...peers.flatMap(({ name }) => name ?? []), ...removed.map(({ name }) => name)]),
   ).filter(({ name, nickname, address }) => {
     if (change?.kind === 'add-peer' && [address, nickname].includes(change.target)) return false;
+    if (movesOf(context).some((move) => move.name === name)) return false;
     // Without an address, it may be a member whose name is not known or was another one.
     const isMember =
       address === null
@@ -132,13 +140,20 @@ export const unknownPeers = (context: FindingContext): Found | [] => {
     return !isMember && !isSpare && !listed.includes(address ?? '') && !listed.includes(nickname);
   });
   if (found.length === 0) return [];
+  // Hosts that have not joined may outvote the PEERS of the only real peer in the config.
+  const named = new Set(
+    peers.flatMap(({ facts, report }) => (report && hasRing(report) && peersOf(facts)) || []),
+  );
+  const isNamed = found.every(({ address, nickname }) => named.has(address ?? '') || named.has(nickname));
   return {
     id: 'not-in-config',
-    severity: by === 'files' && listed.length === 0 && !hasNameless ? 'critical' : 'warning',
+    severity: by === 'files' && listed.length === 0 && !hasNameless && !isNamed ? 'critical' : 'warning',
     peers: [],
     title: `Unknown peer: ${found.map(({ name, nickname }) => nickname || name).join(' ')}`,
     because: `${found.map(describeUnknownPeer).join(', ')} is linked with the peers here, and not in the config.`,
-    remedy: 'Make no other change. Add it to the config, or stop weave there and disable its unit.',
+    remedy: isNamed
+      ? 'Add it to the config before any change: PEERS of a running peer names it.'
+      : 'Make no other change. Add it to the config, or stop weave there and disable its unit.',
   };
 };
 

@@ -1,10 +1,12 @@
-import { partitionOf } from '../cluster/links.ts';
+import type { PeerId } from '../cluster/inventory.ts';
+import { type LinkState, partitionOf } from '../cluster/links.ts';
 import { type OldName, oldNames } from '../cluster/old-names.ts';
 import { type LostOwner, lostOwners, whoSees } from '../cluster/owners.ts';
 import type { Removed } from '../cluster/removed.ts';
 import { portOf, udpPorts } from '../cluster/weave-port.ts';
 import { names } from '../text/words.ts';
 import { about, cureBy, type FindingContext, type Found, inOrder, memberOf, which } from './finding.ts';
+import { isRefused } from './links.ts';
 import { sharingNames } from './names.ts';
 
 const shareOf = ({ space }: FindingContext, owners: readonly LostOwner[]): string => {
@@ -13,24 +15,59 @@ const shareOf = ({ space }: FindingContext, owners: readonly LostOwner[]): strin
   return range ? `${Math.max(1, Math.round((size / range) * 100))}% of the addresses` : `${size} addresses`;
 };
 
+/**
+ * Whether a part may only be about to join the others. After a start or a repair, reports of different age look like a
+ * partition for some seconds.
+ */
+const isJoining = ({ peers }: FindingContext, part: readonly PeerId[], main: readonly PeerId[]): boolean => {
+  const across = (from: readonly PeerId[], to: readonly PeerId[]) =>
+    peers.flatMap(({ id, reported }) =>
+      reported && from.includes(id) ? to.map((end) => ({ reported, end })) : [],
+    );
+  const [out, back] = [across(part, main), across(main, part)];
+  const isIn = (links: typeof out, states: readonly LinkState[]) =>
+    links.some(({ reported, end }) => states.includes(reported.states.get(end) ?? 'none'));
+  const sees = (links: typeof out) => links.some(({ reported, end }) => reported.sees.has(end));
+  if (sees(out)) return true;
+  // Across a cut, dials hang or fail. A peer that has just started has only made its first ones.
+  if (isIn(out, ['retrying'])) return false;
+  // A dial is refused while the other weave has not started. If that sees this peer by now, the error is old.
+  if (isIn(out, ['failed']))
+    return (
+      sees(back) &&
+      out.every(({ reported, end }) =>
+        reported.faults.every(({ to, fault }) => to !== end || fault === 'refused'),
+      )
+    );
+  return sees(back) || (isIn(out, ['connecting']) && !isIn(back, ['connecting']));
+};
+
 /** The network is cut between peers that run. */
 const partition = (context: FindingContext, cut: readonly LostOwner[]): readonly Found[] => {
   const involved = new Set(cut.flatMap((owner) => [context.directory.byRef(owner), ...owner.by]));
   // Weave mixes up peers with the same name, which looks like a partition.
   const clones = sharingNames(context);
-  const parts = context.quorum.mesh.cliques
-    .filter((part) => part.some((id) => involved.has(id)))
-    .filter((part, index) => index === 0 || !part.every((id) => clones.has(id)));
+  const [main = [], ...rest] = context.quorum.mesh.cliques.filter((part) =>
+    part.some((id) => involved.has(id)),
+  );
+  const isCut = (part: readonly PeerId[]) =>
+    !part.every((id) => clones.has(id)) && !isRefused(context, part, main) && !isJoining(context, part, main);
+  const parts = [main, ...rest.filter(isCut)];
   const ids = parts.flat();
   if (partitionOf(context.reports.filter(({ id }) => ids.includes(id))).state !== 'split') return [];
   const port = portOf(context, ...ids);
   return about(parts.slice(1).flat(), {
     id: 'owner-unreachable',
+    severity: 'critical',
     title: `SPLIT: ${parts.map(names).join(' | ')}`,
     because: 'The network between them is down. Each part keeps handing out its own addresses.',
     remedy: `Fix the network (${port}/tcp, ${udpPorts(port)}), and wait two minutes. Remove no peer until then.`,
   });
 };
+
+/** Whether this is the finding of a partition. */
+export const isPartition = ({ id, severity }: Pick<Found, 'id' | 'severity'>): boolean =>
+  id === 'owner-unreachable' && severity === 'critical';
 
 const notAgain = ({ run }: Removed): string =>
   `It is marked as removed. Don't run rmpeer again: see weave-console history show ${run}.`;
