@@ -4,7 +4,6 @@ import { memoize } from '../cluster/memoize.ts';
 import { isRunning } from '../cluster/peer-state.ts';
 import { hasNoFullList } from '../cluster/rules/lists.ts';
 import { clusterNow } from '../cluster/rules/rule.ts';
-import { units } from '../cluster/rules/same.ts';
 import { shared } from '../cluster/start-obstacles.ts';
 import { launchOption, startupOf } from '../cluster/startup.ts';
 import {
@@ -15,16 +14,7 @@ import {
 } from '../cluster/startup-obstacles.ts';
 import { placeText } from '../cluster/unit-directives.ts';
 import { names } from '../text/words.ts';
-import {
-  about,
-  cureBy,
-  type FindingContext,
-  type Found,
-  fails,
-  type Member,
-  memberOf,
-  which,
-} from './finding.ts';
+import { about, cureBy, type FindingContext, type Found, type Member, memberOf, which } from './finding.ts';
 
 // Findings about the way in which the peers start weave.
 
@@ -131,7 +121,7 @@ export const launchedOtherwise = (context: FindingContext): readonly Found[] => 
       cure: cureBy('restart-peer', context.peers.some(hasUnit) ? byHand[0] : undefined),
     }),
     // If all units are the same, this is on purpose.
-    ...about(fails(context, units, restarting) ? restarting : [], {
+    ...about(restarting.length < context.peers.filter(hasUnit).length ? restarting : [], {
       ...restarts,
       title: `Automatic restarts of weave on ${names(restarting)}`,
       because: 'The unit has Restart=, unlike the others.',

@@ -165,7 +165,7 @@ it('shows the grid while ssh_config is slow for one host, and then that host, to
   }
 });
 
-it('only asks about the unknown host key of a host to add', async () => {
+it('asks about the unknown host key of a host to add, then opens its plan', async () => {
   const unknown = `Host ${spare?.address}\n UserKnownHostsFile none\n`;
   const home = sshHome(join(folder.path, 'new'), unknown + configWith(identity, knownHosts));
   const screen = openScreen(
@@ -174,8 +174,11 @@ it('only asks about the unknown host key of a host to add', async () => {
     home.env,
   );
   try {
-    await screen.until(/The checks go on after the login[\s\S]*Trust the host key/);
+    await screen.until(/Trust the host key/);
     expect(screen.raw()).not.toMatch(/not possible now|authorized_keys/);
+    await new Promise((thought) => setTimeout(thought, 900));
+    screen.type('y');
+    await screen.until(/Add (h4|127)/);
   } finally {
     screen.kill();
   }

@@ -2,7 +2,9 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Plugin } from 'esbuild';
 
-export type Plant = { readonly file: string; readonly right: string; readonly wrong: string };
+type Edit = { readonly file: string; readonly right: string; readonly wrong: string };
+/** `unguard`: switches off what would refuse the fault in the plan. */
+export type Plant = Edit & { readonly unguard?: Edit };
 
 /** Faults that the search must find. Each replaces one piece of the product's source in the bundle. */
 export const plants = {
@@ -32,6 +34,11 @@ export const plants = {
     file: 'source/maintenance/procedures/add-peer.ts',
     right: 'newList(world, ids, id, entry)',
     wrong: 'newList(world, ids, id, entry).filter((one) => !awayNow(world, ids).includes(one))',
+    unguard: {
+      file: 'source/maintenance/procedures/look-ahead.ts',
+      right: 'if (found.length === 0) return null;',
+      wrong: 'return null;',
+    },
   },
   // The header overlooks the symptom of a missing link, and waits for its cause.
   'green-header': {
@@ -42,7 +49,7 @@ export const plants = {
   },
 } satisfies Record<string, Plant>;
 
-export const planting = ({ file, right, wrong }: Plant): Plugin => {
+const editing = ({ file, right, wrong }: Edit): Plugin => {
   const path = resolve(import.meta.dirname, '../..', file);
   const parts = readFileSync(path, 'utf8').split(right);
   if (parts.length !== 2)
@@ -57,3 +64,5 @@ export const planting = ({ file, right, wrong }: Plant): Plugin => {
       ),
   };
 };
+
+export const planting = (plant: Plant): Plugin[] => [plant, plant.unguard ?? []].flat().map(editing);

@@ -20,7 +20,7 @@ export const withPlayers = async <T>(
       outExtension: { '.js': '.mjs' },
       // It would name each closure at run time.
       keepNames: false,
-      plugins: plant ? [planting(plant)] : [],
+      plugins: plant ? planting(plant) : [],
     });
     while (workers.length < count)
       workers.push(

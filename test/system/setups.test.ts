@@ -125,3 +125,22 @@ it('says in one sentence that it cannot change a weave that Kubernetes runs', as
   expect((await findings()).map(({ because }) => because)).toEqual([sentence]);
   for (const request of [add, remove, adopt]) expect((await plan(request)).text).toBe(sentence);
 });
+
+it.each([
+  ['password', 'WEAVE_PASSWORD=new', 'The file on h1 sets a password, the others run without one.'],
+  ['range', 'RANGE=10.50.0.0/16', `with the IP range 10.50.0.0/16, but the peers run with ${RANGE}.`],
+])('refuses to add a host with a %s that the peers do not run with', async (_, line, because) => {
+  const { machine, plan } = await siteWith({ ...guide, range: 'variable' });
+  for (const { files } of [h1, h2, h3].map(machine))
+    files.write(guide.file, `${files.read(guide.file)}${line}\n`, 0o600);
+  const planned = await plan(add);
+  expect(planned.isRefused).toBe(true);
+  expect(flat(planned)).toContain(because);
+});
+
+it('finds no difference between hosts that all name the first one', async () => {
+  const { view } = await siteWith({ ...guide, list: 'launch-line' }, (files) =>
+    inUnit((unit) => unit.replace(` ${h2} ${h3}`, ''))(files, 0),
+  );
+  expect((await view()).peers.flatMap(({ drift }) => drift)).toEqual([]);
+});

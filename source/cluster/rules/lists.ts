@@ -44,10 +44,13 @@ const compareLists = (cluster: Cluster, ids: readonly PeerId[], listOf: (host: H
   const all = keyOf(ids);
   const wanted = keys.includes(all) ? all : mostCommon(keys);
   const expected = wanted === null ? null : wanted.split(' ').filter((peer) => peer !== '');
+  // Such as hosts that all name only the first one.
+  const areAlike =
+    wanted !== all && new Set(lists.flatMap((list) => (list ? read(list).key : []))).size === 1;
   const results = ids.map((id, index) => {
     const key = keys[index] ?? null;
     if (key === null || expected === null) return unknown(id);
-    if (key === wanted) return ok(id);
+    if (key === wanted || areAlike) return ok(id);
     const own = key.split(' ');
     const lacks = expected.filter((peer) => !own.includes(peer));
     const extra = own.filter((peer) => peer !== '' && !expected.includes(peer));

@@ -2,7 +2,7 @@ import type { PeerId } from '../../cluster/inventory.ts';
 import { mostCommon } from '../../cluster/majority.ts';
 import { startupOf } from '../../cluster/startup.ts';
 import { say } from '../../text/words.ts';
-import { type Check, check, unknown, type World, warn } from './check.ts';
+import { type Check, check, type Issue, unknown, type World, warn } from './check.ts';
 import { hostIn } from './known-hosts.ts';
 import { reportsOf } from './reports.ts';
 
@@ -30,28 +30,40 @@ export const encryptionKept = (from: PeerId, members: readonly PeerId[]): Check 
         );
   });
 
+/** What keeps a weave that starts with the files of `id` from linking with the others. */
+const passwordIssue = (world: World, id: PeerId, others: readonly PeerId[]): Issue => {
+  const [theirs, ours] = [encrypt(world, others), willEncrypt(world, id)];
+  if (others.length === 0) return null;
+  if (theirs === null) return unknown('Whether the other peers encrypt is not known.');
+  if (ours === null) return null;
+  const advice = 'Correct the file first, or restart all peers together.';
+  if (ours !== theirs)
+    return `The file on ${id} sets ${ours ? 'a' : 'no'} password, the others run ${theirs ? 'with' : 'without'} one. ${advice}`;
+  // Digests can only be compared if one salt made them: that of the session's polling.
+  const polled = (one: PeerId) => {
+    const reading = hostIn(world, one).state?.reading;
+    return reading?.kind === 'facts' ? reading.facts : null;
+  };
+  const own = polled(id);
+  const file = (own && startupOf(own).password?.digest) ?? null;
+  const apart = others.filter((other) => {
+    const running = polled(other)?.file.runningPasswordDigest ?? null;
+    return ours && file !== null && running !== null && running !== file;
+  });
+  return apart.length === 0
+    ? null
+    : `The file on ${id} has another password than ${say(apart, 'runs', 'run')} with. ${advice}`;
+};
+
 /** For a peer that restarts alone: the others still run with the password that they were started with. */
 export const encryptsAsOthers = (id: PeerId, others: readonly PeerId[]): Check =>
-  check(`encrypts:${id}`, `${id} comes back with the password of the others`, (world) => {
-    const [theirs, ours] = [encrypt(world, others), willEncrypt(world, id)];
-    if (others.length === 0) return null;
-    if (theirs === null) return unknown('Whether the other peers encrypt is not known.');
-    if (ours === null) return null;
-    const advice = 'Correct the file first, or restart all peers together.';
-    if (ours !== theirs)
-      return `The file on ${id} sets ${ours ? 'a' : 'no'} password, the others run ${theirs ? 'with' : 'without'} one. ${advice}`;
-    // Digests can only be compared if one salt made them: that of the session's polling.
-    const polled = (one: PeerId) => {
-      const reading = hostIn(world, one).state?.reading;
-      return reading?.kind === 'facts' ? reading.facts : null;
-    };
-    const own = polled(id);
-    const file = (own && startupOf(own).password?.digest) ?? null;
-    const apart = others.filter((other) => {
-      const running = polled(other)?.file.runningPasswordDigest ?? null;
-      return ours && file !== null && running !== null && running !== file;
-    });
-    return apart.length === 0
-      ? null
-      : `The file on ${id} has another password than ${say(apart, 'runs', 'run')} with. ${advice}`;
+  check(`encrypts:${id}`, `${id} comes back with the password of the others`, (world) =>
+    passwordIssue(world, id, others),
+  );
+
+/** For a new host, which gets the files of `from`. */
+export const copyEncrypts = (from: (world: World) => PeerId | null, members: readonly PeerId[]): Check =>
+  check('copy-encrypts', 'The new host gets the password that the peers run with', (world) => {
+    const source = from(world);
+    return source === null ? null : passwordIssue(world, source, members);
   });

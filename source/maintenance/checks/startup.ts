@@ -1,4 +1,5 @@
 import { containerLaunch } from '../../cluster/adoption.ts';
+import { lastRange } from '../../cluster/cluster-view.ts';
 import type { HostFacts } from '../../cluster/host-facts.ts';
 import type { PeerId } from '../../cluster/inventory.ts';
 import { ownPath } from '../../cluster/layout.ts';
@@ -112,6 +113,19 @@ export const needsMet = (
     return lacks.length === 0
       ? null
       : `The unit of ${source} needs ${lacks.join(' and ')}, which ${id} doesn't have. Install the same there first.`;
+  });
+
+/** A new host with the files of `from` links only if they give it the range that the peers run with. */
+export const copyKeepsRange = (from: (world: World) => PeerId | null): Check =>
+  check('copy-keeps-range', 'The new host gets the IP range that the peers run with', (world) => {
+    const source = from(world);
+    const { facts } = hostIn(world, source ?? '');
+    const running = lastRange(world.view);
+    if (!facts?.setup?.directives || running === null || startupOf(facts).list.kind !== 'file') return null;
+    const next = launchOption(facts, 'ipalloc-range') ?? DEFAULT_RANGE;
+    return next === running || !/^[\d./]+$/.test(next)
+      ? null
+      : `The unit of ${source} starts weave with the IP range ${next}, but the peers run with ${running}. Give weave launch --ipalloc-range ${running} on all peers first.`;
   });
 
 /** The settings by which a peer is the same peer, and links with the others. */

@@ -9,6 +9,7 @@ import { healthy, sameRing, settled } from '../checks/addresses.ts';
 import { mandatory, type Notes, onlyInPlan, type World } from '../checks/check.ts';
 import { newHostFile } from '../checks/copied-files.ts';
 import { omitsItself } from '../checks/copies.ts';
+import { copyEncrypts } from '../checks/encryption.ts';
 import { filesEditable, firstList, leftToDo, listsOthers, sameLists } from '../checks/files.ts';
 import { addressPlain, hostsReached, readyForWeave } from '../checks/hosts.ts';
 import { awayNow, hostIn, hostsInList } from '../checks/known-hosts.ts';
@@ -18,7 +19,7 @@ import { everyoneAnswers, namesUnique, nothingPending, sameSettings } from '../c
 import { holds } from '../checks/reports.ts';
 import { canBeEnabled, unitLoaded, unitRuns } from '../checks/service.ts';
 import { willStillStart } from '../checks/start.ts';
-import { listInFile, needsMet, unitReadsList } from '../checks/startup.ts';
+import { copyKeepsRange, listInFile, needsMet, unitReadsList } from '../checks/startup.ts';
 import { launchesLike, unitsWork } from '../checks/unit-files.ts';
 import { fileStep, otherFileSteps } from './file-steps.ts';
 import { connectStep, listStep } from './list-steps.ts';
@@ -83,11 +84,14 @@ export const addPeer = (plan: Plan): Recipe => {
           listInFile(ids),
           sameLists(ids),
           holds(password, ids),
+          copyEncrypts(templateIn, ids),
           // Without the new host nothing else can be checked.
           ...readyForWeave([id], templateIn, ids, entryIn).map((one) =>
             one.id === 'host-reached' ? mandatory(one) : one,
           ),
-          ...(target.siteUnit ? [unitsWork([target])] : [needsMet(templateIn, id, isScript)]),
+          ...(target.siteUnit
+            ? [unitsWork([target])]
+            : [needsMet(templateIn, id, isScript), copyKeepsRange(templateIn)]),
           { ...onlyInPlan(ownValuesFit(templateIn, target, 'launch')), precedesLookAhead: true },
           newHostFile(null, id, target.environmentFile),
           filesEditable(ids),
