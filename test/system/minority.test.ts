@@ -149,7 +149,9 @@ describe('two peers, one of them dead', () => {
   it('are explained by `lock`', async () => {
     const { stdout, code } = await runCli(['lock', '--config', site.demo.configFile]);
     expect(stdout).toContain('Too few peers can be locked');
-    expect(stdout).toContain('weave-console remove-dead PEER, then o on the lock screen');
+    expect(stdout).toContain(
+      `weave-console remove-dead PEER --config ${site.demo.configFile}, then o on the lock screen`,
+    );
     expect(code).toBe(6);
   });
 });

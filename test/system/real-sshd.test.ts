@@ -12,6 +12,10 @@ import { byPeer, found, readStatus } from '../support/status.ts';
 const healthy = '03-primed-5of5/b-with-ips';
 const parted = '04-partition/p2-b-70s';
 
+/** The hosts are the machine that runs the test, which may have no systemd. */
+const alarms = (document: Parameters<typeof found>[0]) =>
+  found(document).filter((line) => !line.startsWith('info unsupported-setup'));
+
 describe.skipIf(noSshd !== null)(`recorded peers behind real sshds${noSshd ? ` (${noSshd})` : ''}`, () => {
   let first: RealSshd;
   /** Before the fifth peer alone. */
@@ -44,7 +48,7 @@ describe.skipIf(noSshd !== null)(`recorded peers behind real sshds${noSshd ? ` (
   describe('status', () => {
     it('reads a healthy cluster, and does not alarm for what these hosts lack', async () => {
       const { code, document } = await status(config());
-      expect(found(document)).toEqual([]);
+      expect(alarms(document)).toEqual([]);
       expect(code).toBe(0);
       expect(document.quorum.ipam.phase).toBe('ready');
       expect(document.quorum.mesh).toMatchObject({ configured: 5, connected: 5, majority: 3 });
@@ -59,11 +63,11 @@ describe.skipIf(noSshd !== null)(`recorded peers behind real sshds${noSshd ? ` (
 
     it.each([
       ['01-launched-idle', 3, ['warning not-primed: 11 12 13 14 15']],
-      [parted, 3, ['warning owner-unreachable: 14']],
+      [parted, 3, ['critical owner-unreachable: 14']],
     ])('reads %s', async (trace, expected, findings) => {
       for (const peer of peers) peer.serve(trace);
       const { code, document } = await status(config());
-      expect({ code, findings: found(document) }).toEqual({ code: expected, findings });
+      expect({ code, findings: alarms(document) }).toEqual({ code: expected, findings });
     });
 
     it('calls a peer hung whose port accepts and never answers, and one stopped whose port refuses', async () => {
@@ -78,7 +82,7 @@ describe.skipIf(noSshd !== null)(`recorded peers behind real sshds${noSshd ? ` (
         14: 'hung timeout weave',
         15: 'stopped refused weave',
       });
-      expect(found(document)).toContain('critical weaver-hangs: 14');
+      expect(alarms(document)).toContain('critical weaver-hangs: 14');
     });
 
     it('takes only so much from a host that answers without end, and still reads the others', async () => {
@@ -107,7 +111,7 @@ describe.skipIf(noSshd !== null)(`recorded peers behind real sshds${noSshd ? ` (
           `restrict,port-forwarding,${ports}${command} ${key.publicKey}`,
         ]);
       const { code, document } = await status(config({ identity: key.file }));
-      expect({ code, findings: found(document) }).toEqual({ code: 0, findings: [] });
+      expect({ code, findings: alarms(document) }).toEqual({ code: 0, findings: [] });
       for (const peer of document.peers)
         expect(peer).toMatchObject({ state: 'ready', reach: 'report', via: 'status-port', hostname });
     });
