@@ -46,7 +46,10 @@ it('tells the same as the cluster did', async () => {
   const live = await runCli(['status', '--config', demo.configFile]);
   const stored = await runCli(['status', '--snapshot', file('plain.json')]);
   const timeless = (text: string) =>
-    text.replace(/^Snapshot of .*\n|\d+ ?s\b| Next try in \d+ s\.|reason-otter|\(removed\)/g, '');
+    text.replace(
+      /^Snapshot of .*\n|\d+ ?s\b| Next try in \d+ s\.| --config \S+json|reason-otter|\(removed\)/g,
+      '',
+    );
   expect(live.stdout).toMatch(/anna@laptop[\s\S]*WEAVE_PASSWORD differs on h3/);
   expect(live.stdout).toMatch(/^h3 .* differs: password +2/m);
   expect([stored.code, timeless(stored.stdout)]).toEqual([live.code, timeless(live.stdout)]);
@@ -58,7 +61,7 @@ it('has no password, and no digest by which to guess one', () => {
   expect(text.match(/[0-9a-f]{32,}|(?<="sum )[^"]+/g)?.filter((digest) => !/^0+\d\d$/.test(digest))).toEqual(
     [],
   );
-  expect(new Set(text.match(/= password-digest \d+/g)).size).toBe(2);
+  expect(new Set(text.match(/= environment-secret WEAVE_PASSWORD \d+/g)).size).toBe(2);
   expect(statSync(file('plain.json')).mode & 0o777).toBe(0o600);
 });
 
