@@ -82,7 +82,7 @@ const sessions: readonly Session[] = [
   {
     size: [100, 25],
     demo: ['waiting-for-quorum'],
-    go: shows('prime-waits', /lock free[\s\S]*h3 +h4 +h5[\s\S]*h5 is stopped/, 'P'),
+    go: shows('prime-waits', /stopped on h3 h4 h5[\s\S]*h3 +h4 +h5[\s\S]*h5 is stopped/, 'P'),
   },
   {
     size: [100, 25],
