@@ -141,6 +141,13 @@ describe('logs', () => {
     expect(lastJournal(folder, 'prod')).toMatchObject([{ run: 'b' }]);
   });
 
+  it('give the last change of a cluster from behind 5,000 logs of another one', () => {
+    const folder = newFolder();
+    write(folder, 'wanted', 10, 'prod');
+    for (let n = 0; n < 5_000; n += 1) write(folder, `later-${n}`, 20, 'other');
+    expect(lastJournal(folder, 'prod')).toMatchObject([{ run: 'wanted' }]);
+  });
+
   it('name one that cannot be read, and go on with the others', () => {
     const folder = newFolder();
     write(folder, 'old', 21, 'prod');
