@@ -105,6 +105,8 @@ const changeTour = async (by: 'script' | 'model') => {
     weave.weaveWipe(peer),
     unit.unitStop(peer),
     unit.unitStart(peer),
+    weave.unitAndWeaveStop(peer),
+    unit.unitStart(peer),
     unit.unitDisable(peer),
     weave.weaveReset(peer),
   ])

@@ -67,6 +67,10 @@ export const changeScripts: Readonly<Record<string, Script>> = {
   'unit-disable': systemctl,
   'unit-start': systemctl,
   'unit-stop': systemctl,
+  'weave-stop': async (machine, [, , , unit = '']) => {
+    const stopped = await call(machine, 'systemctl', 'stop', '--', unit);
+    return stopped.code === 0 ? call(machine, 'weave', 'stop') : stopped;
+  },
   'weave-connect': weave,
   'weave-forget': weave,
   'weave-prime': (machine) =>
