@@ -152,7 +152,7 @@ const launchEdits = (
   ];
 };
 
-/** Deletes the variable from `Environment=`. */
+/** The edits that delete a variable from an `Environment=` line, so that only the environment file sets it. */
 const assignmentEdits = (directive: Directive, variable: string): readonly TextEdit[] => {
   const words = wordsIn(directive.value);
   const own = words.filter(({ text }) => text.startsWith(`${variable}=`));

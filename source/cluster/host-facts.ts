@@ -62,7 +62,10 @@ export type FileState = {
   readonly variable: string;
   /** That list in file order, without options of `weave launch`; null if the file doesn't set it. */
   readonly peers: readonly string[] | null;
-  /** All variables. Values that may be secret read `(removed)`; the list has only the options of `weave launch`. */
+  /**
+   * The variables of the file by name. A value that may be secret is replaced by `(removed)`.
+   * The variable with the list of peers keeps only its `weave launch` options here: the addresses are in `peers`.
+   */
   readonly settings: Readonly<Record<string, string>>;
   /** Salted digests of the removed values: only to compare hosts. */
   readonly hidden: Readonly<Record<string, string>>;

@@ -58,13 +58,16 @@ export type Jump = HostPort & {
 export const startSettings = ['unit', 'weave', 'environmentFile'] as const;
 export type StartSetting = (typeof startSettings)[number];
 
-/** What belongs to the unit of a host, besides its own file and the file with the list. Paths are without `root`. */
+/**
+ * The files and units that a host's weave unit uses, besides the unit file and the file with the list of peers.
+ * Paths are as the host sees them, without the `root` folder of a simulated host.
+ */
 export type Layout = {
   readonly hostname: string;
   /** The folder in which a simulated host keeps its files; empty for a real one. */
   readonly root: string;
   readonly hasUnit: boolean;
-  /** The drop-in that has the list of peers, if one has. */
+  /** The path of the systemd drop-in that contains the list of peers. Absent if the list is elsewhere. */
   readonly listIn?: string;
   readonly environmentFiles: readonly string[];
   /** Drop-ins, and targets of the site. */

@@ -119,7 +119,7 @@ const whileHarmless = (
   return end < 0 ? { words, isCut: false } : cutAfter(words.slice(0, end));
 };
 
-/** The arguments of `weave launch`. The value of a password is one known word, so the words after it are still shown. */
+/** The arguments of `weave launch` that may be shown. A password is exactly one word, so only that word is hidden. */
 const shownArguments = (all: readonly Word[]): ShownWords => {
   const words: string[] = [];
   const rest = all.values();

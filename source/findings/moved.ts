@@ -22,7 +22,7 @@ type Move = {
   readonly nickname: string;
   readonly from: string;
   readonly to: string;
-  /** False if only elimination pairs the two addresses. */
+  /** Whether the move is proven. If false, `from` and `to` were paired only because no other address fits. */
   readonly isSure: boolean;
 };
 
