@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { summaryOf } from '../source/cluster/report-summary.ts';
-import { summaryPath } from '../source/commands/report.ts';
+import { summaryPath } from '../source/remote/report.ts';
+import { summaryOf } from '../source/weave/report-summary.ts';
 
 // The captured report is of a real cluster of five. A cluster of N has the same rows, N times.
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { tuneV8 } from '../scripts/v8-settings.ts';
+import type { Millis } from '../source/base/time.ts';
 import { connect } from '../source/cli/connect.ts';
-import type { Millis } from '../source/cluster/connection-problem.ts';
 import { loadConfig } from '../source/disk/config.ts';
 import { inventoryOf } from '../source/disk/inventory.ts';
 import type { Model } from '../source/session/model.ts';

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { projectionPath } from '../source/commands/report.ts';
+import { projectionPath } from '../source/remote/report.ts';
 import { addressesOf } from './addresses.ts';
 import type { Cleanup } from './cleanup.ts';
 import { CannotMeasure, end, run } from './processes.ts';

@@ -1,6 +1,6 @@
 import { mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { UsageProblem } from '../source/text/problem.ts';
+import { UsageProblem } from '../source/base/text/problem.ts';
 import { bundleProgram } from './bundle.ts';
 import { buildExecutable } from './release/executable.ts';
 import { architectures } from './release/node.ts';

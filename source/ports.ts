@@ -1,19 +1,8 @@
-import type { ConnectionProblem, Millis } from './cluster/connection-problem.ts';
-import type { HostPort } from './cluster/inventory.ts';
-import type { Command, Outcome } from './commands/command.ts';
+import type { Millis } from './base/time.ts';
+import type { ConnectionProblem } from './host/connection-problem.ts';
+import type { HostPort } from './host/inventory.ts';
 import type { JournalEntry } from './journal/entry.ts';
-
-/** Time and timers. Nothing reads a clock in any other way. */
-export interface Clock {
-  /** Monotonic. */
-  now(): Millis;
-  /** Milliseconds since 1970, for people. Compared with another machine only to find its clock skew. */
-  wall(): number;
-  /** Calls `run` once, after `delay`. The returned function cancels it. */
-  after(delay: Millis, run: () => void): () => void;
-  /** 0 <= x < 1, for jitter. */
-  random(): number;
-}
+import type { Command, Outcome } from './remote/command.ts';
 
 /** Resolves when it can take more bytes, or with false if it takes no more. */
 export type Sink = (bytes: Uint8Array) => Promise<boolean>;

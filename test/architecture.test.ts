@@ -8,29 +8,34 @@ const files = (folder: string): string[] =>
     return statSync(path).isDirectory() ? files(path) : /\.tsx?$/.test(name) ? [path] : [];
   });
 
-/** The steps of the lowest floor: what is seen knows nothing of locks, and no check knows a finding. */
-const steps: readonly (readonly string[])[] = [
-  ['text'],
-  ['cluster'],
-  ['commands'],
-  ['lock', 'journal'],
-  ['maintenance'],
-  ['findings'],
+/** The folders of `source/`. A file may import from its own folder and from later rows, not from its neighbours in a row. */
+const layers: readonly (readonly string[])[] = [
+  ['cli'],
+  ['ui'],
+  ['session', 'demo', 'disk'],
+  ['ssh'],
+  ['ports.ts'],
   ['snapshot'],
+  ['findings'],
+  ['change'],
+  ['lock'],
+  ['journal'],
+  ['remote'],
+  ['cluster'],
+  ['host'],
+  ['weave'],
+  ['base'],
 ];
-const pure = steps.flat();
-const stepOf = (path: string): number => steps.findIndex((rooms) => rooms.includes(path.split('/')[1] ?? ''));
 
-/** Which floor a file lives on. Adapters and the session are on one floor and may not see each other. */
-const roomOf = (path: string): { floor: number; room: string } => {
-  const [top, room = '', ...rest] = path.split('/');
-  if (top === 'cli.tsx' || room === 'cli') return { floor: 4, room: 'cli' };
-  if (['ports.ts', 'queue.ts'].includes(room)) return { floor: 1, room: 'ports' };
-  if (pure.includes(room)) return { floor: 0, room: 'pure' };
-  if (room === 'ui') return { floor: 3, room };
-  if (['session', 'ssh', 'disk', 'demo'].includes(room)) return { floor: 2, room };
-  throw new Error(`${path}: no floor is known for ${[room, ...rest].join('/')}`);
+const folderOf = (path: string): string => (path === 'cli.tsx' ? 'cli' : (path.split('/')[1] ?? ''));
+
+const layerOf = (folder: string): number => {
+  const layer = layers.findIndex((folders) => folders.includes(folder));
+  if (layer < 0) throw new Error(`source/${folder} is in no layer`);
+  return layer;
 };
+
+const isPure = (path: string): boolean => layerOf(folderOf(path)) >= layerOf('ports.ts');
 
 const importsOf = (path: string): { from: string; typeOnly: boolean }[] => {
   const code = readFileSync(path, 'utf8');
@@ -49,7 +54,7 @@ const edges = sources.flatMap((path) =>
   })),
 );
 
-describe('the floors', () => {
+describe('the layers', () => {
   it('reads real imports', () => {
     expect(edges.filter((edge) => edge.path === 'source/ports.ts').length).toBeGreaterThan(2);
     expect(
@@ -58,20 +63,22 @@ describe('the floors', () => {
   });
 
   it('lets imports go only downward', () => {
-    const upward = edges.filter(({ path, to, from }) => {
-      if (!from.startsWith('.') || !to.startsWith('source/')) return false;
-      const [here, there] = [roomOf(path), roomOf(to)];
-      return there.floor > here.floor || (there.floor === here.floor && there.room !== here.room);
+    const upward = edges.filter(({ path, to }) => {
+      if (!to.startsWith('source/')) return false;
+      const [here, there] = [folderOf(path), folderOf(to)];
+      return here !== there && layerOf(there) <= layerOf(here);
     });
     expect(upward.map(({ path, to }) => `${path} -> ${to}`)).toEqual([]);
   });
 
-  it('lets what is seen know nothing of locks and procedures', () => {
-    const upward = edges.filter(({ path, to }) => {
-      const [here, there] = [stepOf(path), stepOf(to)];
-      return here >= 0 && there > here;
-    });
-    expect(upward.map(({ path, to }) => `${path} -> ${to}`)).toEqual([]);
+  it('lets the session and the screens reach hosts only through ports', () => {
+    const direct = edges.filter(
+      ({ path, to, typeOnly }) =>
+        ['session', 'ui'].includes(folderOf(path)) &&
+        /^source\/(ssh|disk|demo)\//.test(to) &&
+        !(typeOnly && folderOf(path) === 'ui'),
+    );
+    expect(direct.map(({ path, to }) => `${path} -> ${to}`)).toEqual([]);
   });
 
   it('has no import circle, not even of types', () => {
@@ -86,33 +93,33 @@ describe('the floors', () => {
     expect(sources.flatMap((path) => circlesFrom(path, []))).toEqual([]);
   });
 
-  it('keeps the lowest floor free of Node, ssh2, Ink and React', () => {
+  it('keeps the pure core free of Node, ssh2, Ink and React', () => {
     const impure = edges.filter(
       ({ path, from }) =>
-        roomOf(path).floor <= 1 &&
+        isPure(path) &&
         !from.startsWith('.') &&
         !['zod', 'zod/v4/core', 'string-width', 'slice-ansi'].includes(from),
     );
     expect(impure.map(({ path, from }) => `${path} -> ${from}`)).toEqual([]);
   });
 
-  it('keeps clocks and chance out of the lowest floor and the screens', () => {
-    const lawless = sources.filter(
+  it('keeps clocks and chance out of the pure core and the screens', () => {
+    const impure = sources.filter(
       (path) =>
-        [0, 1, 3].includes(roomOf(path).floor) &&
+        (isPure(path) || folderOf(path) === 'ui') &&
         /\b(Date\.now|Math\.random|performance\.now|setTimeout|setInterval|new Date\(\))/.test(
           readFileSync(path, 'utf8'),
         ),
     );
-    expect(lawless).toEqual([]);
+    expect(impure).toEqual([]);
   });
 
   it('lets only ssh/ and demo/ know ssh2, and only ui/ and cli/ know Ink', () => {
-    const strangers = edges.filter(
+    const misplaced = edges.filter(
       ({ path, from }) =>
-        (from === 'ssh2' && !['ssh', 'demo'].includes(roomOf(path).room)) ||
-        (/^(ink|react)/.test(from) && !['ui', 'cli'].includes(roomOf(path).room)),
+        (from === 'ssh2' && !['ssh', 'demo'].includes(folderOf(path))) ||
+        (/^(ink|react)/.test(from) && !['ui', 'cli'].includes(folderOf(path))),
     );
-    expect(strangers.map(({ path, from }) => `${path} -> ${from}`)).toEqual([]);
+    expect(misplaced.map(({ path, from }) => `${path} -> ${from}`)).toEqual([]);
   });
 });

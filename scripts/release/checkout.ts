@@ -1,4 +1,4 @@
-import { UsageProblem } from '../../source/text/problem.ts';
+import { UsageProblem } from '../../source/base/text/problem.ts';
 import { run } from './script.ts';
 
 const orRefuse = (why: string, program: string, ...args: string[]): string => {

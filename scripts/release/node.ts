@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import packageJson from '../../package.json' with { type: 'json' };
-import { UsageProblem } from '../../source/text/problem.ts';
+import { UsageProblem } from '../../source/base/text/problem.ts';
 import { run } from './script.ts';
 
 /** SHA-256 of `bin/node`. The lock file doesn't cover the packages that `node` installs. */

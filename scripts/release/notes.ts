@@ -1,4 +1,4 @@
-import { UsageProblem } from '../../source/text/problem.ts';
+import { UsageProblem } from '../../source/base/text/problem.ts';
 
 export type Notes = {
   /** The commit has changes that no version names yet. */

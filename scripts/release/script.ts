@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { UsageProblem } from '../../source/text/problem.ts';
+import { UsageProblem } from '../../source/base/text/problem.ts';
 
 export const releaseFolder = 'release';
 

@@ -1,4 +1,4 @@
-import { isNarrow } from '../../source/text/narrow.ts';
+import { isNarrow } from '../../source/base/text/narrow.ts';
 
 const STYLE = /\u001B\[[\d;]*m/g;
 

@@ -1,4 +1,4 @@
-import { isNarrow } from '../../source/text/narrow.ts';
+import { isNarrow } from '../../source/base/text/narrow.ts';
 
 /** Several packages make a segmenter for graphemes when they are loaded. The first one loads ICU's data, which most screens never need. */
 class LateSegmenter {

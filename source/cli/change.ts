@@ -1,8 +1,8 @@
-import type { Inventory } from '../cluster/inventory.ts';
-import { type ChangeKind, changeKinds, procedures } from '../maintenance/procedures/index.ts';
-import type { Wish } from '../maintenance/procedures/upgrade-goal.ts';
-import { UsageProblem } from '../text/problem.ts';
-import { names } from '../text/words.ts';
+import { UsageProblem } from '../base/text/problem.ts';
+import { names } from '../base/text/words.ts';
+import { type ChangeKind, changeKinds, procedures } from '../change/procedures/index.ts';
+import type { UpgradeRequest } from '../change/procedures/upgrade-goal.ts';
+import type { Inventory } from '../host/inventory.ts';
 import { clusterFor, hidesCommand, refuseReadOnly, theCluster } from './choose-cluster.ts';
 import { openCluster } from './console.ts';
 import { findTarget, findTargetForConsole } from './find-host.ts';
@@ -19,7 +19,11 @@ import { needTerminal, terminalOf } from './terminal.ts';
 import { checkWish, upgradeOptions, wishFrom, wishWords } from './upgrade.ts';
 
 /** A change as it was typed. `all`: restart every peer. */
-type Typed = Wish & { readonly verb: ChangeKind; readonly hosts: readonly string[]; readonly all?: boolean };
+type Typed = UpgradeRequest & {
+  readonly verb: ChangeKind;
+  readonly hosts: readonly string[];
+  readonly all?: boolean;
+};
 
 /** The change and its target. Throws UsageProblem if a host is missing, or there are too many. */
 export const changeFrom = (

@@ -1,9 +1,9 @@
 import { isIP } from 'node:net';
+import { UsageProblem } from '../base/text/problem.ts';
+import { type ChangeKind, procedures } from '../change/procedures/index.ts';
 import { loadConfig } from '../disk/config.ts';
 import type { Overrides } from '../disk/inventory.ts';
-import { type ChangeKind, procedures } from '../maintenance/procedures/index.ts';
-import { pollHostOnce } from '../session/poll-once.ts';
-import { UsageProblem } from '../text/problem.ts';
+import { pollHostOnce } from '../session/polling/poll-once.ts';
 import { type Cluster, configuredCluster, namedCluster } from './cluster.ts';
 import { connect, sayWaiting } from './connect.ts';
 import { isHostName } from './find-host.ts';

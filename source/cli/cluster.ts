@@ -1,15 +1,15 @@
 import { lookup } from 'node:dns/promises';
 import { resolve } from 'node:path';
-import { isLoopback } from '../cluster/address.ts';
-import type { HostState } from '../cluster/host-state.ts';
-import type { Inventory, InventoryPeer } from '../cluster/inventory.ts';
-import { type ListedMembers, listedMembers } from '../cluster/members.ts';
-import type { SshWay } from '../commands/ssh-settings.ts';
-import { type ClusterConfig, type HostConfig, isAddress } from '../disk/config-schema.ts';
+import { UsageProblem } from '../base/text/problem.ts';
+import { type ListedMembers, listedMembers } from '../cluster/members/members.ts';
+import { type ClusterConfig, type HostEntry, isAddress } from '../disk/config-schema.ts';
 import { type InventoryReading, type Overrides, readInventory } from '../disk/inventory.ts';
 import { addCluster, addHost } from '../disk/save-config.ts';
-import { createSshConfig } from '../disk/ssh-config.ts';
-import { UsageProblem } from '../text/problem.ts';
+import { isLoopback } from '../host/address.ts';
+import type { HostState } from '../host/host-state.ts';
+import type { HostConfig, Inventory } from '../host/inventory.ts';
+import { createSshConfig } from '../ssh/ssh-config.ts';
+import type { SshWay } from '../ssh/ssh-settings.ts';
 import type { CommonOptions } from './options.ts';
 
 /** The cluster that a command is about. */
@@ -17,7 +17,7 @@ export type Cluster = InventoryReading & {
   /** Hosts that a config of format 1 keeps out of a new cluster. */
   readonly spares?: readonly string[];
   /** Any other host, reached like the first one. Throws UsageProblem. */
-  readonly hostAt: (address: string) => Promise<InventoryPeer>;
+  readonly hostAt: (address: string) => Promise<HostConfig>;
   /** Adds a new peer to the config. */
   readonly addHost: (address: string) => void;
   /** Set if a single host was named: the whole cluster that it lists, or null. */
@@ -32,19 +32,19 @@ const sshConfig = createSshConfig();
 const wholeInventory = async (name: string, config: ClusterConfig, over: Overrides): Promise<Inventory> =>
   (await readInventory(name, config, over, sshConfig)).whole();
 
-const likeFirst = ({ hosts }: ClusterConfig, address: string): HostConfig => ({
+const likeFirst = ({ hosts }: ClusterConfig, address: string): HostEntry => ({
   ...hosts[0],
   host: undefined,
   address,
 });
 
-const hostAt = async (config: ClusterConfig, over: Overrides, address: string): Promise<InventoryPeer> => {
+const hostAt = async (config: ClusterConfig, over: Overrides, address: string): Promise<HostConfig> => {
   if (!isAddress(address))
     throw new UsageProblem(
       `${JSON.stringify(address)} is not an address. Use a host name or an IP address, without port and user.`,
     );
   const { hosts } = await wholeInventory('', { ...config, hosts: [likeFirst(config, address)] }, over);
-  return hosts[0] as InventoryPeer;
+  return hosts[0] as HostConfig;
 };
 
 /** A cluster of the config file. */
@@ -82,7 +82,7 @@ const listedCluster = async (
   const others = addresses.filter((address) => address !== itself);
   const areKnown = others.some((host) => Object.keys(ownSettings(host)).length > 0);
   /** A name that only the peers know is reached by the address that they find for it. */
-  const hostOf = async (address: string): Promise<HostConfig> => {
+  const hostOf = async (address: string): Promise<HostEntry> => {
     if (address === itself) return address === named ? { address } : { address, host: named };
     const [way, ip] = [sshConfig.way(target(address)), resolved[address]];
     const isDirect =

@@ -3,13 +3,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
+import { decodeFile } from '../base/text/bytes.ts';
+import { clean } from '../base/text/clean.ts';
+import { UsageProblem } from '../base/text/problem.ts';
 import { configPath, configText, loadConfig, parseConfig, readConfigFile } from '../disk/config.ts';
 import { type ClusterConfig, colors } from '../disk/config-schema.ts';
 import { reasonOf } from '../disk/files.ts';
 import { addCluster, replaceConfig } from '../disk/save-config.ts';
-import { decodeFile } from '../text/bytes.ts';
-import { clean } from '../text/clean.ts';
-import { UsageProblem } from '../text/problem.ts';
 import { type CommandLine, list, sameCluster, sshOptions } from './options.ts';
 import { doneWith, needTerminal } from './terminal.ts';
 

@@ -1,18 +1,18 @@
 import { randomBytes } from 'node:crypto';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import type { Inventory, PeerId } from '../cluster/inventory.ts';
 import { systemClock } from '../disk/clock.ts';
+import type { HostAddress, Inventory } from '../host/inventory.ts';
 import type { ChangingShell, RemoteShell } from '../ports.ts';
-import { createHostPoller } from '../session/host-poller.ts';
-import { pollOnce } from '../session/poll-once.ts';
+import { createHostPoller } from '../session/polling/host-poller.ts';
+import { pollOnce } from '../session/polling/poll-once.ts';
 import type { SessionParts } from '../session/session.ts';
-import type { Questions } from '../ssh/questions.ts';
+import type { Questions } from '../ssh/login/questions.ts';
 
 /** What a session needs of the hosts. What may change them is apart. */
 export type Connections = {
   readonly parts: SessionParts;
-  readonly read: (id: PeerId) => RemoteShell;
-  readonly change: (id: PeerId) => ChangingShell;
+  readonly read: (id: HostAddress) => RemoteShell;
+  readonly change: (id: HostAddress) => ChangingShell;
 };
 
 /** Tells a person why a command takes long. Scripts are told nothing. */

@@ -1,5 +1,5 @@
 import { lookup } from 'node:dns/promises';
-import { UsageProblem } from '../text/problem.ts';
+import { UsageProblem } from '../base/text/problem.ts';
 import { chooseCluster, optionsNaming } from './choose-cluster.ts';
 import { exitCode } from './exit-code.ts';
 import { type CommonOptions, resumeCommand, sameCluster } from './options.ts';

@@ -1,15 +1,15 @@
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { describeRow } from '../cluster/describe.ts';
-import { hostNow } from '../cluster/host-state.ts';
-import type { PeerId } from '../cluster/inventory.ts';
-import { peersOf } from '../cluster/startup.ts';
+import { describeRow } from '../cluster/describe/describe.ts';
 import type { Finding } from '../findings/finding.ts';
 import { findingsOf } from '../findings/index.ts';
+import { hostNow } from '../host/host-state.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import { peersOf } from '../host/startup/startup.ts';
 import { type Snapshot, takenAt } from '../snapshot/format.ts';
 import { withPoll } from './connect.ts';
 import { replay } from './replay.ts';
 
-const factsOf = (view: ClusterView, id: PeerId): Record<string, string | null | undefined> | null => {
+const factsOf = (view: ClusterView, id: HostAddress): Record<string, string | null | undefined> | null => {
   const peer = view.peers.find((one) => one.id === id);
   if (peer === undefined) return null;
   const { name, state, links, share, files } = describeRow(view, peer);

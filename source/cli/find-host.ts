@@ -1,11 +1,11 @@
+import { UsageProblem } from '../base/text/problem.ts';
+import { type ChangeKind, isOfName } from '../change/procedures/index.ts';
+import { idsOf } from '../change/procedures/procedure.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
-import { hostsByEntry } from '../cluster/hosts-by-entry.ts';
-import type { Inventory, InventoryPeer } from '../cluster/inventory.ts';
-import { oldNames } from '../cluster/old-names.ts';
-import { type ChangeKind, isOfName } from '../maintenance/procedures/index.ts';
-import { idsOf } from '../maintenance/procedures/procedure.ts';
+import { hostsByEntry } from '../cluster/members/hosts-by-entry.ts';
+import { oldNames } from '../cluster/members/old-names.ts';
+import type { HostConfig, Inventory } from '../host/inventory.ts';
 import type { Model } from '../session/model.ts';
-import { UsageProblem } from '../text/problem.ts';
 import { withPoll } from './connect.ts';
 
 /** What the other peers know of a host that is down. */
@@ -14,7 +14,7 @@ const ownersNamed = (word: string, view: ClusterView) =>
     shares.filter(({ name, nickname }) => name === word || nickname === word),
   );
 
-const hostsNamed = (word: string, { hosts }: Inventory, view: ClusterView): readonly InventoryPeer[] => {
+const hostsNamed = (word: string, { hosts }: Inventory, view: ClusterView): readonly HostConfig[] => {
   const owners = ownersNamed(word, view);
   const isOwner = ({ name, nickname }: PeerView) =>
     owners.some((owner) => (name === null ? owner.nickname === nickname : owner.name === name));
@@ -37,7 +37,7 @@ export const needsLogin = (view: ClusterView): boolean =>
   allHosts(view).some(({ poll }) => poll?.kind === 'silent' && ['auth', 'host-key'].includes(poll.why.kind));
 
 /** Finds a host by its address, nickname or peer name. Throws UsageProblem if there is none, or several. */
-export const hostNamed = (word: string, inventory: Inventory, view: ClusterView): InventoryPeer => {
+export const hostNamed = (word: string, inventory: Inventory, view: ClusterView): HostConfig => {
   const { hosts } = inventory;
   const quoted = JSON.stringify(word);
   const found = hostsNamed(word, inventory, view);

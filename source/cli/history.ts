@@ -1,10 +1,10 @@
 import { Option } from 'commander';
+import { clean } from '../base/text/clean.ts';
+import { UsageProblem } from '../base/text/problem.ts';
+import { names, plural } from '../base/text/words.ts';
+import { changeMarkdown, changePage, minute } from '../change/describe/record.ts';
+import { recordOf } from '../change/history/record.ts';
 import { journalFolder, listJournals, loadJournal } from '../disk/journal.ts';
-import { recordOf } from '../maintenance/record/record.ts';
-import { changeMarkdown, changePage, minute } from '../maintenance/words/record.ts';
-import { clean } from '../text/clean.ts';
-import { UsageProblem } from '../text/problem.ts';
-import { names, plural } from '../text/words.ts';
 import { exitCode } from './exit-code.ts';
 import type { CommandLine } from './options.ts';
 import { print } from './terminal.ts';

@@ -1,20 +1,20 @@
+import { endSentence } from '../base/text/words.ts';
+import { managedPage } from '../change/describe/record.ts';
+import { fullTitle, withNames } from '../change/describe/titles.ts';
+import type { Run } from '../change/engine/run.ts';
+import { changedNothing, needsNoResume } from '../change/engine/run-steps.ts';
+import { hostCount, placeIn, stageAt, stagesOf } from '../change/engine/stages.ts';
+import { progressOf } from '../change/history/handover.ts';
+import { type LockNow, recordNow, recordOf } from '../change/history/record.ts';
+import type { Step } from '../change/procedures/procedure.ts';
 import { placeWords } from '../lock/record.ts';
-import type { Step } from '../maintenance/procedures/procedure.ts';
-import { progressOf } from '../maintenance/record/handover.ts';
-import { type LockNow, recordNow, recordOf } from '../maintenance/record/record.ts';
-import type { Run } from '../maintenance/run/run.ts';
-import { changedNothing, needsNoResume } from '../maintenance/run/run-steps.ts';
-import { hostCount, placeIn, stageAt, stagesOf } from '../maintenance/run/stages.ts';
-import { managedPage } from '../maintenance/words/record.ts';
-import { fullTitle, withNames } from '../maintenance/words/titles.ts';
-import type { Maintenance, MaintenanceModel, MaintenanceService } from '../session/maintenance/model.ts';
-import { endSentence } from '../text/words.ts';
+import type { ActiveChange, ChangeState, MaintenanceService } from '../session/change/model.ts';
 import { exitCode } from './exit-code.ts';
 
 /** What a console leaves behind when it ends. */
 type LeftChange = {
   /** Its last change. */
-  readonly model: MaintenanceModel | null;
+  readonly model: ChangeState | null;
   /** Whether the lock was still being taken or released. */
   readonly isLocking: boolean;
   /** As it was seen last, since that change began. */
@@ -25,7 +25,7 @@ type LeftChange = {
 export const rememberingService = (
   service: MaintenanceService,
 ): { readonly service: MaintenanceService; readonly left: () => LeftChange } => {
-  let last: Maintenance | null = null;
+  let last: ActiveChange | null = null;
   let lock: LockNow | undefined;
   let pending = 0;
   const track = async <T>(work: Promise<T>): Promise<T> => {

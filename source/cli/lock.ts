@@ -1,26 +1,20 @@
+import { UsageProblem } from '../base/text/problem.ts';
+import { factLine, progressFacts } from '../change/describe/record.ts';
+import { handoverIn } from '../change/history/handover.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { notDeadBy } from '../cluster/connection-problem.ts';
-import { nameOf as hostNameOf } from '../cluster/describe.ts';
-import type { Inventory, PeerId } from '../cluster/inventory.ts';
-import { lockMembers } from '../cluster/members.ts';
-import { wasRead } from '../cluster/peer-state.ts';
-import { me } from '../disk/names.ts';
+import { nameOf as hostNameOf } from '../cluster/describe/describe.ts';
+import { lockMembers } from '../cluster/members/members.ts';
+import { reasonMayBeAlive } from '../host/connection-problem.ts';
+import type { HostAddress, Inventory } from '../host/inventory.ts';
+import { wasRead } from '../host/peer-state.ts';
 import type { PeerLock } from '../lock/answers.ts';
 import { type Evidence, loneWords } from '../lock/consent.ts';
 import { goneWithout } from '../lock/record.ts';
-import { handoverIn } from '../maintenance/record/handover.ts';
-import { factLine, progressFacts } from '../maintenance/words/record.ts';
+import { byHosts, type LockView, lockLine, lockViewOf, type NameOf } from '../session/change/lock-view.ts';
+import { until } from '../session/emitter.ts';
 import { lockStatus } from '../session/lock/lock-client.ts';
 import { notInConfig, readPeerLock } from '../session/lock/perform.ts';
-import {
-  byHosts,
-  type LockView,
-  lockLine,
-  lockViewOf,
-  type NameOf,
-} from '../session/maintenance/lock-view.ts';
-import { until } from '../session/news.ts';
-import { UsageProblem } from '../text/problem.ts';
+import { me } from '../ssh/names.ts';
 import { refuseReadOnly, theCluster } from './choose-cluster.ts';
 import { type Connections, withPoll } from './connect.ts';
 import { exitCode } from './exit-code.ts';
@@ -52,12 +46,15 @@ export const readLock = async (
   view: ClusterView,
   read: Connections['read'],
 ): Promise<LockView> => {
-  const readPeer = (id: PeerId): Promise<PeerLock> | PeerLock => {
+  const readPeer = (id: HostAddress): Promise<PeerLock> | PeerLock => {
     const peer = inventory.hosts.find(({ address }) => address === id);
     const reading = view.peers.find((one) => one.id === id)?.host.reading;
     if (peer === undefined) return notInConfig;
     if (reading?.kind === 'none')
-      return { kind: notDeadBy(reading.why) === null ? 'unreachable' : 'unknown', why: reading.why.text };
+      return {
+        kind: reasonMayBeAlive(reading.why) === null ? 'unreachable' : 'unknown',
+        why: reading.why.text,
+      };
     return readPeerLock({ read: read(id), folders: peer });
   };
   const members = lockMembers(view);

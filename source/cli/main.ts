@@ -1,6 +1,6 @@
 import packageJson from '../../package.json' with { type: 'json' };
-import { clean } from '../text/clean.ts';
-import { UsageProblem } from '../text/problem.ts';
+import { clean } from '../base/text/clean.ts';
+import { UsageProblem } from '../base/text/problem.ts';
 import { exitCode } from './exit-code.ts';
 import { parseArgv } from './program.ts';
 

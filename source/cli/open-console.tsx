@@ -1,14 +1,14 @@
-import type { InventoryPeer } from '../cluster/inventory.ts';
+import { recordOf } from '../change/history/record.ts';
 import { systemClock } from '../disk/clock.ts';
 import { journalFolder, lastJournal } from '../disk/journal.ts';
-import { recordOf } from '../maintenance/record/record.ts';
+import type { HostConfig } from '../host/inventory.ts';
 import type { Faults } from '../ports.ts';
-import { followLock } from '../session/maintenance/lock-view.ts';
-import { pollHostOnce } from '../session/poll-once.ts';
-import type { HostPoller } from '../session/polling.ts';
+import { followLock } from '../session/change/lock-view.ts';
+import { pollHostOnce } from '../session/polling/poll-once.ts';
+import type { HostPoller } from '../session/polling/polling.ts';
 import { openSession } from '../session/session.ts';
-import { createQuestions } from '../ssh/questions.ts';
-import type { Opening } from '../ui/screens.ts';
+import { createQuestions } from '../ssh/login/questions.ts';
+import type { Opening } from '../ui/ui-state.ts';
 import type { Cluster } from './cluster.ts';
 import { type Connections, connect } from './connect.ts';
 import { targetInConsole } from './find-host.ts';
@@ -39,12 +39,12 @@ const endBySignal = (signal: NodeJS.Signals): Promise<never> => {
 
 /** Polls the one host that was named. As soon as it answers, `adopt` gets its whole cluster. */
 const discovering = (
-  pollerOf: (peer: InventoryPeer) => HostPoller,
+  pollerOf: (peer: HostConfig) => HostPoller,
   discover: NonNullable<Cluster['discover']>,
   adopt: (inventory: Parameters<typeof connect>[0]) => void,
 ) => {
   let isDone = false;
-  return (peer: InventoryPeer): HostPoller => {
+  return (peer: HostConfig): HostPoller => {
     const poller = pollerOf(peer);
     if (isDone) return poller;
     return {

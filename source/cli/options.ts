@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError } from 'commander';
-import { quote } from '../commands/quote.ts';
 import { jump } from '../disk/config-schema.ts';
 import type { Overrides } from '../disk/inventory.ts';
+import { quote } from '../remote/quote.ts';
 
 /** Options that every command for a cluster takes. */
 export type CommonOptions = Overrides & {

@@ -1,19 +1,20 @@
 import { Argument, Option } from 'commander';
+import { UsageProblem } from '../base/text/problem.ts';
+import type { Clock } from '../base/time.ts';
+import type { CheckContext } from '../change/checks/check.ts';
+import { isBlocked, planPage, planScripts } from '../change/describe/plan.ts';
+import { type ChangeKind, procedures } from '../change/procedures/index.ts';
+import { planOf } from '../change/procedures/possible.ts';
+import type { Procedure } from '../change/procedures/procedure.ts';
+import type { UpgradeRequest } from '../change/procedures/upgrade-goal.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
-import { nameOf } from '../cluster/describe.ts';
-import type { Inventory, PeerId } from '../cluster/inventory.ts';
+import { nameOf } from '../cluster/describe/describe.ts';
 import { systemClock } from '../disk/clock.ts';
 import { loadSnapshot } from '../disk/snapshot-file.ts';
-import type { World } from '../maintenance/checks/check.ts';
-import { type ChangeKind, procedures } from '../maintenance/procedures/index.ts';
-import { planOf } from '../maintenance/procedures/possible.ts';
-import type { Procedure } from '../maintenance/procedures/procedure.ts';
-import type { Wish } from '../maintenance/procedures/upgrade-goal.ts';
-import { isBlocked, planPage, planScripts } from '../maintenance/words/plan.ts';
-import type { Clock, RemoteShell } from '../ports.ts';
-import { isLocked, lockLine } from '../session/maintenance/lock-view.ts';
+import type { HostAddress, Inventory } from '../host/inventory.ts';
+import type { RemoteShell } from '../ports.ts';
+import { isLocked, lockLine } from '../session/change/lock-view.ts';
 import { hostReaderOf } from '../session/read-host.ts';
-import { UsageProblem } from '../text/problem.ts';
 import { changeFrom, commandKinds, typedWords } from './change.ts';
 import { clusterFor, theCluster } from './choose-cluster.ts';
 import { withPoll } from './connect.ts';
@@ -36,7 +37,7 @@ export const planWords = new Map(
 );
 
 type Options = CommonOptions &
-  Wish & { readonly all?: boolean; readonly commands?: boolean; readonly since?: string };
+  UpgradeRequest & { readonly all?: boolean; readonly commands?: boolean; readonly since?: string };
 
 export const planCommand = ({ program, start }: CommandLine): void => {
   const change = new Argument('<CHANGE>', 'which change');
@@ -76,8 +77,8 @@ const plan = async (
     if (since) print(...(await differencesSince(since, view)), '');
     const lock = refuseNewer(await readLock(inventory, view, read));
     const parts = { kind, word: host, wish, read, clock: systemClock };
-    const { procedure, world } = await planFrom(inventory, view, parts);
-    const blocked = isBlocked(procedure, world);
+    const { procedure, world: context } = await planFrom(inventory, view, parts);
+    const blocked = isBlocked(procedure, context);
     const advice = blocked
       ? "This can't start now: see above. Then:"
       : 'You confirm each step when you run it:';
@@ -87,8 +88,8 @@ const plan = async (
           lockLine(lock, (id) => nameOf(view, id)),
         ]
       : [advice, [sameCluster(typedWords(typed), {}), inventory.naming ?? []].flat().join(' ')];
-    if (commands) print(...planScripts(procedure, world));
-    else print(...planPage(procedure, world), '', `Nothing was changed. ${next}`, `  ${line}`);
+    if (commands) print(...planScripts(procedure, context));
+    else print(...planPage(procedure, context), '', `Nothing was changed. ${next}`, `  ${line}`);
     if (isLocked(lock)) return exitCode.locked;
     return blocked ? exitCode.degraded : exitCode.done;
   };
@@ -96,7 +97,7 @@ const plan = async (
 };
 
 /** `align` needs no host: right is the peer that differs least from the others. */
-const mostUsual = ({ peers }: ClusterView): readonly PeerId[] => {
+const mostUsual = ({ peers }: ClusterView): readonly HostAddress[] => {
   const distance = ({ host, drift }: PeerView) =>
     host.reading?.kind === 'facts' ? drift.length : Number.MAX_VALUE;
   return peers
@@ -109,8 +110,8 @@ type PlanParts = {
   readonly kind: ChangeKind;
   /** The target as it was typed. */
   readonly word: string | null;
-  readonly wish?: Wish;
-  readonly read: (host: PeerId) => RemoteShell;
+  readonly wish?: UpgradeRequest;
+  readonly read: (host: HostAddress) => RemoteShell;
   readonly clock: Clock;
 };
 
@@ -119,7 +120,7 @@ export const planFrom = async (
   inventory: Inventory,
   view: ClusterView,
   { kind, word, wish, read, clock }: PlanParts,
-): Promise<{ readonly procedure: Procedure; readonly world: World }> => {
+): Promise<{ readonly procedure: Procedure; readonly world: CheckContext }> => {
   const target = word === null ? null : targetNamed(kind, word, inventory, view);
   const goal = wish && (await findGoal(wish, { inventory, view, read }));
   const procedure = planOf(kind, target, { inventory, view }, goal);

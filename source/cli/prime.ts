@@ -1,12 +1,12 @@
-import { displayName, nameOf } from '../cluster/describe.ts';
-import { electionLines } from '../cluster/describe-election.ts';
-import { type Election, electedPeer, primeGoesOn, readElection, waits } from '../cluster/election.ts';
-import type { PeerId } from '../cluster/inventory.ts';
+import { withNaming } from '../base/text/commands.ts';
+import { displayName, nameOf } from '../cluster/describe/describe.ts';
+import { electionLines } from '../cluster/describe/election.ts';
+import { type Election, electedPeer, primeGoesOn, readElection, waits } from '../cluster/ipam/election.ts';
 import { systemClock } from '../disk/clock.ts';
-import type { MaintenanceService } from '../session/maintenance/model.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import type { MaintenanceService } from '../session/change/model.ts';
+import { until } from '../session/emitter.ts';
 import type { Session } from '../session/model.ts';
-import { until } from '../session/news.ts';
-import { withNaming } from '../text/commands.ts';
 import { theCluster } from './choose-cluster.ts';
 import { exitCode } from './exit-code.ts';
 import { hostNamed } from './find-host.ts';
@@ -28,7 +28,7 @@ const codeFor = (election: Election | null): number | null => {
 type Options = CommonOptions & { readonly reason: string; readonly absent?: readonly string[] };
 
 /** Prints what prime waits for, with the time (UTC), but not the lines that were there the last time. */
-const createPrinter = (session: Session, peer: PeerId): (() => Election | null) => {
+const createPrinter = (session: Session, peer: HostAddress): (() => Election | null) => {
   let last = new Set<string>();
   const withoutNextTry = (line: string) => line.replace(/, next try \S+$/, '');
   return () => {
@@ -45,7 +45,7 @@ const createPrinter = (session: Session, peer: PeerId): (() => Election | null) 
   };
 };
 
-const watch = async (session: Session, peer: PeerId, stop: Promise<number>): Promise<number> => {
+const watch = async (session: Session, peer: HostAddress, stop: Promise<number>): Promise<number> => {
   const printNews = createPrinter(session, peer);
   const code = await until(session, () => codeFor(printNews()), stop);
   const { view } = session.snapshot();
@@ -62,7 +62,7 @@ const watch = async (session: Session, peer: PeerId, stop: Promise<number>): Pro
 const run = async (
   session: Session,
   service: MaintenanceService,
-  target: PeerId,
+  target: HostAddress,
   options: Options,
   stop: Promise<number>,
 ): Promise<number> => {
@@ -81,7 +81,7 @@ const run = async (
     const { sent, ended } = change.snapshot().run;
     if (sent.size > 0 || ended?.how === 'finished') printNews();
   });
-  const naming = (ids: readonly PeerId[]) =>
+  const naming = (ids: readonly HostAddress[]) =>
     sameCluster(
       ['prime', target, '--absent', ids.join(','), ...(reason ? ['--reason', reason] : [])],
       options,

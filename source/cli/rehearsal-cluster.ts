@@ -1,9 +1,9 @@
+import { UsageProblem } from '../base/text/problem.ts';
 import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
-import type { Inventory } from '../cluster/inventory.ts';
 import { startDemo } from '../demo/cluster.ts';
-import { myName } from '../disk/names.ts';
+import type { Inventory } from '../host/inventory.ts';
 import { blueprintOf } from '../snapshot/blueprint.ts';
-import { UsageProblem } from '../text/problem.ts';
+import { myName } from '../ssh/names.ts';
 import { theCluster } from './choose-cluster.ts';
 import type { Cluster } from './cluster.ts';
 

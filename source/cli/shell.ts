@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
-import type { InventoryPeer } from '../cluster/inventory.ts';
-import { sshCommand } from '../commands/ssh-command.ts';
+import type { HostConfig } from '../host/inventory.ts';
+import { sshCommand } from '../ssh/ssh-command.ts';
 
 /** Waits before the screen comes back if ssh could not connect, so that its message can be read. */
 const script = `printf 'To go back to weave-console: exit\\n'
@@ -19,7 +19,7 @@ const stopReadingKeys = async (): Promise<void> => {
 };
 
 /** Opens an ssh shell in this terminal. Resolves when it has ended, with a problem or null. */
-export const openShell = async (peer: InventoryPeer): Promise<string | null> => {
+export const openShell = async (peer: HostConfig): Promise<string | null> => {
   await stopReadingKeys();
   return new Promise((resolve) => {
     const child = spawn('sh', ['-c', script, 'sh', ...sshCommand(peer)], { stdio: 'inherit' });

@@ -1,21 +1,21 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import packageJson from '../../package.json' with { type: 'json' };
-import type { InventoryPeer } from '../cluster/inventory.ts';
-import { LOCK_BYTES } from '../cluster/limits.ts';
-import { readLockCommand } from '../commands/lock/read.ts';
-import { quote } from '../commands/quote.ts';
+import { LOCK_BYTES } from '../base/limits.ts';
+import { UsageProblem } from '../base/text/problem.ts';
+import { plural } from '../base/text/words.ts';
+import { eventsOf } from '../change/describe/events.ts';
+import { recordOf } from '../change/history/record.ts';
 import { journalFolder, lastJournal } from '../disk/journal.ts';
 import { loadSnapshot, saveSnapshot } from '../disk/snapshot-file.ts';
-import { recordOf } from '../maintenance/record/record.ts';
-import { eventsOf } from '../maintenance/words/events.ts';
+import type { HostConfig } from '../host/inventory.ts';
+import { readLockCommand } from '../remote/lock/read.ts';
+import { quote } from '../remote/quote.ts';
 import { openSession } from '../session/session.ts';
 import { anonymous } from '../snapshot/anonymous.ts';
 import { storedFacts, storedLock, storedReport } from '../snapshot/answers.ts';
 import { SNAPSHOT_FORMAT, SNAPSHOT_SCHEMA, type Snapshot, type SnapshotHost } from '../snapshot/format.ts';
 import { safeToShare } from '../snapshot/secrets.ts';
-import { UsageProblem } from '../text/problem.ts';
-import { plural } from '../text/words.ts';
 import { optionsNaming, theCluster } from './choose-cluster.ts';
 import { type Connections, connect, sayWaiting } from './connect.ts';
 import { exitCode } from './exit-code.ts';
@@ -44,7 +44,7 @@ export const snapshotCommands = ({ program, start }: CommandLine): void => {
 };
 
 /** Asks a host what `status` asks, and keeps its answers as they came. */
-const recordHost = async (peer: InventoryPeer, { parts, read }: Connections): Promise<SnapshotHost> => {
+const recordHost = async (peer: HostConfig, { parts, read }: Connections): Promise<SnapshotHost> => {
   const { address, user, unit, weave, environmentFile } = peer;
   const raw = { report: '', facts: '' };
   const poller = parts.pollerOf(peer, raw);

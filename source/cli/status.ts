@@ -1,22 +1,16 @@
 import { Option } from 'commander';
+import { withNaming } from '../base/text/commands.ts';
+import { width } from '../base/text/width.ts';
+import type { Clock } from '../base/time.ts';
 import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
-import { describeQuorum, describeRow, nameOf } from '../cluster/describe.ts';
+import { describeQuorum, describeRow, nameOf } from '../cluster/describe/describe.ts';
 import { systemClock } from '../disk/clock.ts';
 import { loadSnapshot } from '../disk/snapshot-file.ts';
 import { type Finding, fixCommand, remedyLines } from '../findings/finding.ts';
 import { describeHealth, findingsOf } from '../findings/index.ts';
 import { statusDocument } from '../findings/status-document.ts';
-import type { Clock } from '../ports.ts';
-import {
-  isLocked,
-  type LockView,
-  lockDocument,
-  lockLine,
-  remedyNow,
-} from '../session/maintenance/lock-view.ts';
+import { isLocked, type LockView, lockDocument, lockLine, remedyNow } from '../session/change/lock-view.ts';
 import type { ClusterEvent, Session } from '../session/model.ts';
-import { withNaming } from '../text/commands.ts';
-import { width } from '../text/width.ts';
 import { theCluster } from './choose-cluster.ts';
 import { type Connections, connect, withPoll } from './connect.ts';
 import { statusCode } from './exit-code.ts';

@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { UsageProblem } from '../text/problem.ts';
+import { UsageProblem } from '../base/text/problem.ts';
 import { exitCode } from './exit-code.ts';
 import type { CommonOptions } from './options.ts';
 

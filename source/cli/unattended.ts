@@ -1,18 +1,18 @@
-import type { PeerId } from '../cluster/inventory.ts';
-import type { CheckRecord } from '../maintenance/checks/check.ts';
-import { openChecks } from '../maintenance/run/evaluate-step.ts';
-import { withNames } from '../maintenance/words/titles.ts';
-import type { HumanEvent, Maintenance, MaintenanceModel } from '../session/maintenance/model.ts';
-import { until } from '../session/news.ts';
+import type { CheckRecord } from '../change/checks/check.ts';
+import { withNames } from '../change/describe/titles.ts';
+import { openChecks } from '../change/engine/evaluate-step.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import type { ActiveChange, ChangeState, HumanEvent } from '../session/change/model.ts';
+import { until } from '../session/emitter.ts';
 import { exitCode } from './exit-code.ts';
 import { leftChange } from './left-change.ts';
 import { print } from './terminal.ts';
 
 type Unattended = {
   /** Peers that the command line names as away. No other warning is accepted. */
-  readonly absent: readonly PeerId[];
+  readonly absent: readonly HostAddress[];
   /** The command line that names these. */
-  readonly naming: (absent: readonly PeerId[]) => string;
+  readonly naming: (absent: readonly HostAddress[]) => string;
 };
 
 type End = { readonly code: number; readonly lines?: readonly string[] };
@@ -20,14 +20,11 @@ type End = { readonly code: number; readonly lines?: readonly string[] };
 /** How long what needs a person may take to pass by itself, in ms. */
 const patience = { absent: 2_000, blocked: 10_000, uncertain: 30_000 };
 
-const absentIn = ({ check, level }: CheckRecord): PeerId | undefined =>
+const absentIn = ({ check, level }: CheckRecord): HostAddress | undefined =>
   level === 'warn' ? /^seen:(.*)/.exec(check)?.[1] : undefined;
 
 /** Null: wait. Nothing is overridden, skipped, typed or repeated. */
-const nextMove = (
-  { run, now }: MaintenanceModel,
-  { absent, naming }: Unattended,
-): HumanEvent | End | null => {
+const nextMove = ({ run, now }: ChangeState, { absent, naming }: Unattended): HumanEvent | End | null => {
   const phase = run.phases[run.at];
   if (run.ended !== null)
     return { code: run.ended.how === 'finished' ? exitCode.done : exitCode.resultUnknown };
@@ -61,11 +58,11 @@ const nextMove = (
 
 /** Runs a change that the command line has confirmed as a whole, and returns the exit code. */
 export const runUnattended = async (
-  change: Maintenance,
+  change: ActiveChange,
   given: Unattended,
   stop: Promise<number>,
 ): Promise<number> => {
-  let answered: MaintenanceModel['run'] | null = null;
+  let answered: ChangeState['run'] | null = null;
   const act = (): End | null => {
     const model = change.snapshot();
     const move = nextMove(model, given);

@@ -1,19 +1,24 @@
 import { existsSync } from 'node:fs';
 import { type Command, Option } from 'commander';
+import { textOf } from '../base/text/bytes.ts';
+import { UsageProblem } from '../base/text/problem.ts';
+import {
+  formerRelease,
+  nextRelease,
+  type UpgradeRequest,
+  type UpgradeTarget,
+} from '../change/procedures/upgrade-goal.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import type { Inventory, InventoryPeer, PeerId } from '../cluster/inventory.ts';
-import { downloadAddress, isVersion } from '../cluster/release.ts';
-import { readHostCommand } from '../commands/read-host.ts';
-import { previewDownload } from '../commands/upgrade.ts';
 import { systemClock } from '../disk/clock.ts';
 import { homePath } from '../disk/files.ts';
 import { readScript, releaseIn, SCRIPT_BYTES } from '../disk/weave-script.ts';
-import { formerRelease, type Goal, nextRelease, type Wish } from '../maintenance/procedures/upgrade-goal.ts';
+import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
+import { downloadAddress, isVersion } from '../host/release.ts';
 import type { RemoteShell } from '../ports.ts';
+import { readHostCommand } from '../remote/read-host.ts';
+import { previewDownload } from '../remote/upgrade.ts';
 import { readHostAsRoot } from '../session/read-host.ts';
 import { receive } from '../session/transfer.ts';
-import { textOf } from '../text/bytes.ts';
-import { UsageProblem } from '../text/problem.ts';
 import { withPoll } from './connect.ts';
 import { findTargetForConsole, hostNamed, needsLogin } from './find-host.ts';
 
@@ -30,7 +35,10 @@ export const upgradeOptions = (command: Command): Command =>
     );
 
 /** Throws UsageProblem for what is wrong without asking a host. */
-export const wishFrom = ({ from, download, back }: Wish, hosts: readonly string[]): Wish => {
+export const wishFrom = (
+  { from, download, back }: UpgradeRequest,
+  hosts: readonly string[],
+): UpgradeRequest => {
   const extra = hosts.slice(back ? 1 : 0);
   if (extra.length > 0)
     throw new UsageProblem(
@@ -41,14 +49,14 @@ export const wishFrom = ({ from, download, back }: Wish, hosts: readonly string[
   return { from, download, back, only: hosts[0] };
 };
 
-export const wishWords = ({ from, download, back }: Wish): readonly string[] => [
+export const wishWords = ({ from, download, back }: UpgradeRequest): readonly string[] => [
   ...(from === undefined ? [] : ['--from', from]),
   ...(download === undefined ? [] : ['--download', download]),
   ...(back ? ['--back'] : []),
 ];
 
 /** Throws UsageProblem if it names a host that the cluster doesn't have. After a login the console checks that again. */
-export const checkWish = async ({ only, from }: Wish, inventory: Inventory): Promise<void> => {
+export const checkWish = async ({ only, from }: UpgradeRequest, inventory: Inventory): Promise<void> => {
   if (only !== undefined) await findTargetForConsole('upgrade-back', only, inventory);
   if (from !== undefined && !fileNamed(from) && !inventory.hosts.some(({ address }) => address === from))
     await withPoll(inventory, (view) => needsLogin(view) || sourceHost(from, inventory, view));
@@ -57,9 +65,9 @@ export const checkWish = async ({ only, from }: Wish, inventory: Inventory): Pro
 type Cluster = {
   readonly inventory: Inventory;
   readonly view: ClusterView;
-  readonly read: (host: PeerId) => RemoteShell;
+  readonly read: (host: HostAddress) => RemoteShell;
 };
-type Source = Omit<Goal, 'down'>;
+type Source = Omit<UpgradeTarget, 'down'>;
 
 /** Null if the word is no path, and so means a host. */
 const fileNamed = (word: string): Source | null =>
@@ -71,7 +79,7 @@ const versionNamed = (word: string): string => {
   return version;
 };
 
-const sourceHost = (word: string, inventory: Inventory, view: ClusterView): InventoryPeer => {
+const sourceHost = (word: string, inventory: Inventory, view: ClusterView): HostConfig => {
   try {
     return hostNamed(word, inventory, view);
   } catch (error) {
@@ -100,8 +108,8 @@ const fromDownload = async (version: string, { view, read }: Cluster): Promise<S
 };
 
 const fromHosts = async (
-  hosts: readonly InventoryPeer[],
-  { back, from }: Wish,
+  hosts: readonly HostConfig[],
+  { back, from }: UpgradeRequest,
   { view, read }: Cluster,
 ): Promise<Source> => {
   const scripts = await Promise.all(
@@ -125,7 +133,7 @@ const fromHosts = async (
 };
 
 /** Changes nothing. Throws UsageProblem if there is no such script. */
-export const findGoal = async (wish: Wish, cluster: Cluster): Promise<Goal> => {
+export const findGoal = async (wish: UpgradeRequest, cluster: Cluster): Promise<UpgradeTarget> => {
   const { inventory, view } = cluster;
   if (inventory.copy && wish.from !== undefined && fileNamed(wish.from))
     throw new UsageProblem(

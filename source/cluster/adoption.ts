@@ -1,10 +1,4 @@
-import { withList, withVariable } from './environment-edit.ts';
-import type { HostFacts } from './host-facts.ts';
-import { PLAIN_WORD, parseArguments } from './launch-arguments.ts';
-import { ownPath } from './layout.ts';
-import { unitTexts } from './predicted-facts.ts';
-import { launchOfContainer, type RunningLaunch } from './running-launch.ts';
-import { DEFAULT_VARIABLE, type Startup, startupOf } from './startup.ts';
+import { withList, withVariable } from '../host/files/environment-edit.ts';
 import {
   type Directive,
   edited,
@@ -14,7 +8,13 @@ import {
   type WeaveCall,
   type Word,
   wordsIn,
-} from './unit-directives.ts';
+} from '../host/files/unit-directives.ts';
+import type { HostFacts } from '../host/host-facts.ts';
+import { unitTexts } from '../host/predicted-facts.ts';
+import { launchOfContainer, type RunningLaunch } from '../host/startup/running-launch.ts';
+import { DEFAULT_VARIABLE, type Startup, startupOf } from '../host/startup/startup.ts';
+import { PLAIN_WORD, parseArguments } from '../weave/launch-arguments.ts';
+import { ownPath } from './layout.ts';
 
 // The files by which a host launches weave with the complete list from an environment file. All facts here are `revealed`.
 

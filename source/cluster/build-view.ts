@@ -1,23 +1,23 @@
+import { memoize } from '../base/memoize.ts';
+import type { Millis } from '../base/time.ts';
+import { currentReport, type HostState } from '../host/host-state.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import { reportedState, silentState } from '../host/peer-state.ts';
+import { upgradeProgress } from '../host/release.ts';
+import { type PeerName, voteOf } from '../weave/peer-report.ts';
 import { type ClusterView, changesMembers, type PeerView, type RunningChange } from './cluster-view.ts';
-import type { Millis } from './connection-problem.ts';
-import { currentReport, type HostState } from './host-state.ts';
-import { hostsByEntry } from './hosts-by-entry.ts';
-import type { PeerId } from './inventory.ts';
+import { answering, type Reported } from './ipam/owners.ts';
+import { ipamConsensus, meshMajority } from './ipam/quorum.ts';
+import { type RingVersion, readAddressSpace, separateClusters } from './ipam/ring.ts';
+import { ringConflicts } from './ipam/ring-conflicts.ts';
 import { endsDisagree, followPendingLinks, groupsOf, type ReportedLinks, reportedLinks } from './links.ts';
-import { findMembers, isFresh } from './members.ts';
-import { memoize } from './memoize.ts';
+import { hostsByEntry } from './members/hosts-by-entry.ts';
+import { findMembers, isFresh } from './members/members.ts';
+import { newcomersIn, notOutvoted } from './members/newcomers.ts';
+import { inOtherClusters } from './members/other-clusters.ts';
+import { buildPeerDirectory, type PeerDirectory } from './members/peer-directory.ts';
+import { removedPeers, returnedPeers } from './members/removed.ts';
 import { findMissingLinks } from './missing-links.ts';
-import { newcomersIn, notOutvoted } from './newcomers.ts';
-import { inOtherClusters } from './other-clusters.ts';
-import { answering, type Reported } from './owners.ts';
-import { buildPeerDirectory, type PeerDirectory } from './peer-directory.ts';
-import { type PeerName, voteOf } from './peer-report.ts';
-import { reportedState, silentState } from './peer-state.ts';
-import { ipamConsensus, meshMajority } from './quorum.ts';
-import { upgradeProgress } from './release.ts';
-import { removedPeers, returnedPeers } from './removed.ts';
-import { type RingVersion, readAddressSpace, separateClusters } from './ring.ts';
-import { ringConflicts } from './ring-conflicts.ts';
 import { notInConfig } from './rules/lists.ts';
 import { clusterNow, problems, type Rule } from './rules/rule.ts';
 import { atBoot, drifts, passwordInUse, sameRules } from './rules/same.ts';
@@ -134,12 +134,12 @@ const unlessSame = (reports: readonly Reported[], before: readonly Reported[] = 
     : reports;
 
 const linksOf = memoize(
-  (reports: readonly Reported[], directory: PeerDirectory): ReadonlyMap<PeerId, ReportedLinks> =>
+  (reports: readonly Reported[], directory: PeerDirectory): ReadonlyMap<HostAddress, ReportedLinks> =>
     new Map(reports.map(({ id, report }) => [id, reportedLinks(report, id, directory)])),
 );
 
-const witnessesOf = memoize((reported: ReadonlyMap<PeerId, ReportedLinks>, { ids }: PeerDirectory) => {
-  const seenBy = new Map(ids.map((id): [PeerId, PeerId[]] => [id, []]));
+const witnessesOf = memoize((reported: ReadonlyMap<HostAddress, ReportedLinks>, { ids }: PeerDirectory) => {
+  const seenBy = new Map(ids.map((id): [HostAddress, HostAddress[]] => [id, []]));
   for (const [other, { sees }] of reported)
     for (const id of sees) if (id !== other) seenBy.get(id)?.push(other);
   return seenBy;
@@ -148,11 +148,11 @@ const witnessesOf = memoize((reported: ReadonlyMap<PeerId, ReportedLinks>, { ids
 function viewPeers(
   members: readonly HostState[],
   directory: PeerDirectory,
-  reported: ReadonlyMap<PeerId, ReportedLinks>,
+  reported: ReadonlyMap<HostAddress, ReportedLinks>,
   { results, clusters, missingLinks }: Pick<ClusterView, 'results' | 'clusters' | 'missingLinks'>,
 ): readonly PeerView[] {
   const isUpgrading = upgradeProgress(members.flatMap(({ lastReport }) => lastReport?.report ?? [])) !== null;
-  const seenBy = (id: PeerId) => witnessesOf(reported, directory).get(id) ?? [];
+  const seenBy = (id: HostAddress) => witnessesOf(reported, directory).get(id) ?? [];
   const atFault = new Set(missingLinks.flatMap((link) => link.atFault));
   const differing = drifts
     .filter(({ kind }) => kind !== 'version' || !isUpgrading)
@@ -192,7 +192,7 @@ function viewPeers(
 
 /** The ring that most peers hold. If clusters were seeded apart, the ring of the peer's own cluster. */
 function ringOf(
-  id: PeerId,
+  id: HostAddress,
   name: PeerName | undefined,
   clusters: readonly (readonly RingVersion[])[],
 ): RingVersion | undefined {

@@ -1,17 +1,17 @@
-import type { Millis } from './connection-problem.ts';
-import type { HostState } from './host-state.ts';
-import type { PeerId } from './inventory.ts';
+import { memoize } from '../base/memoize.ts';
+import type { Millis } from '../base/time.ts';
+import type { HostState } from '../host/host-state.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import type { PeerState } from '../host/peer-state.ts';
+import type { PeerName, Vote } from '../weave/peer-report.ts';
+import type { Reported } from './ipam/owners.ts';
+import type { AddressSpace, RingVersion } from './ipam/ring.ts';
+import type { Differences, RingConflict } from './ipam/ring-conflicts.ts';
 import type { LinkFault, PendingLinks, ReportedLinks } from './links.ts';
-import { memoize } from './memoize.ts';
+import type { Elsewhere } from './members/other-clusters.ts';
+import type { PeerDirectory } from './members/peer-directory.ts';
+import type { Removed, Returned } from './members/removed.ts';
 import type { MissingLink } from './missing-links.ts';
-import type { Elsewhere } from './other-clusters.ts';
-import type { Reported } from './owners.ts';
-import type { PeerDirectory } from './peer-directory.ts';
-import type { PeerName, Vote } from './peer-report.ts';
-import type { PeerState } from './peer-state.ts';
-import type { Removed, Returned } from './removed.ts';
-import type { AddressSpace, RingVersion } from './ring.ts';
-import type { Differences, RingConflict } from './ring-conflicts.ts';
 import type { NotInConfig } from './rules/lists.ts';
 import type { Result } from './rules/rule.ts';
 import type { DriftKind } from './rules/same.ts';
@@ -19,7 +19,7 @@ import type { DriftKind } from './rules/same.ts';
 /** A change that runs now, on any console. */
 export type RunningChange = {
   readonly kind: string;
-  readonly target: PeerId | null;
+  readonly target: HostAddress | null;
   /** Whether its target is a peer, once the change has verified that. */
   readonly isPeer?: boolean;
 };
@@ -30,7 +30,7 @@ export const changesMembers = (change: RunningChange | null | undefined): boolea
 
 /** A member of the cluster. */
 export type PeerView = {
-  readonly id: PeerId;
+  readonly id: HostAddress;
   readonly host: HostState;
   readonly state: PeerState;
   /** As the peer reports them, or else the other peers; null if not known. */
@@ -48,7 +48,7 @@ export type PeerView = {
   };
   readonly drift: readonly DriftKind[];
   /** Peers whose report has this one in Router.Peers. */
-  readonly seenBy: readonly PeerId[];
+  readonly seenBy: readonly HostAddress[];
 };
 
 /** The election that allocates the first addresses. Weave needs its quorum only once. */
@@ -64,7 +64,7 @@ export type MeshMajority = {
   readonly connected: number;
   readonly majority: number;
   /** Groups of peers that see each other, largest first. */
-  readonly cliques: readonly (readonly PeerId[])[];
+  readonly cliques: readonly (readonly HostAddress[])[];
   readonly answering: number;
   /** `lost` only if the reports prove it: silent peers may still see each other. */
   readonly standing: 'held' | 'lost' | 'unknown';
@@ -73,7 +73,7 @@ export type MeshMajority = {
 /** What the next view needs from this one, to tell how long something lasts. */
 type Memory = {
   /** Members by the last readable files; null if there were none. */
-  readonly members: ReadonlySet<PeerId> | null;
+  readonly members: ReadonlySet<HostAddress> | null;
   readonly directory: PeerDirectory;
   readonly pending: PendingLinks;
   readonly differences: Differences;
@@ -104,7 +104,7 @@ export type ClusterView = {
   /** Weave never ran on any host. */
   readonly isFresh: boolean;
   /** Hosts of the config that are one machine. */
-  readonly duplicates: readonly (readonly PeerId[])[];
+  readonly duplicates: readonly (readonly HostAddress[])[];
   readonly missingInConfig: NotInConfig;
   /** Hosts of the config that are no members. */
   readonly outside: readonly HostState[];

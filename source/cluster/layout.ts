@@ -1,10 +1,10 @@
+import { mostCommon } from '../base/majority.ts';
+import { memoize } from '../base/memoize.ts';
+import { commandsIn, type Directive } from '../host/files/unit-directives.ts';
+import type { FileState, HostFacts } from '../host/host-facts.ts';
+import type { HostConfig, Layout, StartSetting } from '../host/inventory.ts';
+import { filesOf, startupOf } from '../host/startup/startup.ts';
 import { allHosts, type ClusterView } from './cluster-view.ts';
-import type { FileState, HostFacts } from './host-facts.ts';
-import type { InventoryPeer, Layout, StartSetting } from './inventory.ts';
-import { mostCommon } from './majority.ts';
-import { memoize } from './memoize.ts';
-import { filesOf, startupOf } from './startup.ts';
-import { commandsIn, type Directive } from './unit-directives.ts';
 
 // Which files a host has for weave, and where a copy of them goes on another host.
 
@@ -55,16 +55,13 @@ const layoutOf = memoize((facts: HostFacts): Layout => {
   };
 });
 
-const withDetected = (
-  peer: InventoryPeer,
-  found: Partial<Record<StartSetting, string | null>>,
-): InventoryPeer => ({
+const withDetected = (peer: HostConfig, found: Partial<Record<StartSetting, string | null>>): HostConfig => ({
   ...peer,
   ...Object.fromEntries((peer.detect ?? []).flatMap((name) => (found[name] ? [[name, found[name]]] : []))),
 });
 
 /** A host with the unit, script and files that it was seen to have. What the config sets stays. */
-export const asDetected = (peer: InventoryPeer, facts: HostFacts): InventoryPeer =>
+export const asDetected = (peer: HostConfig, facts: HostFacts): HostConfig =>
   facts.setup
     ? {
         ...withDetected(peer, {
@@ -77,7 +74,7 @@ export const asDetected = (peer: InventoryPeer, facts: HostFacts): InventoryPeer
     : peer;
 
 /** The same by the last readings. A host that was never read is taken to have the unit of most others. */
-export const detectedIn = (view: ClusterView, peers: readonly InventoryPeer[]): readonly InventoryPeer[] => {
+export const detectedIn = (view: ClusterView, peers: readonly HostConfig[]): readonly HostConfig[] => {
   const facts = new Map(allHosts(view).map(({ peer, lastReading }) => [peer.address, lastReading?.facts]));
   const unit = mostCommon(view.peers.map(({ id }) => facts.get(id)?.setup?.unit ?? null));
   return peers.map((peer) => {
@@ -87,7 +84,7 @@ export const detectedIn = (view: ClusterView, peers: readonly InventoryPeer[]): 
 };
 
 /** Where a file of one host belongs on another. `/etc/weave.h1.env` is for h1 alone, and drop-ins follow their unit. */
-export const counterpart = (path: string, from: InventoryPeer, to: InventoryPeer): string => {
+export const counterpart = (path: string, from: HostConfig, to: HostConfig): string => {
   const [theirs = '', ours = ''] = [from.layout?.hostname, to.layout?.hostname];
   const moved = ownPath(path, from.layout?.root).replace(`/${from.unit}.d/`, `/${to.unit}.d/`);
   const name = [theirs, theirs.replace(/\..*/, '')].find(
@@ -99,7 +96,7 @@ export const counterpart = (path: string, from: InventoryPeer, to: InventoryPeer
 };
 
 /** A host with the places that it has once it starts weave as `template` does. A unit that it has keeps its name. */
-export const laidOutLike = (peer: InventoryPeer, template: InventoryPeer | undefined): InventoryPeer => {
+export const laidOutLike = (peer: HostConfig, template: HostConfig | undefined): HostConfig => {
   const [own, theirs] = [peer.layout, template?.layout];
   if (!template || !theirs || !own) return peer;
   const named = withDetected(peer, { unit: own.hasUnit ? null : template.unit });

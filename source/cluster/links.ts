@@ -1,20 +1,26 @@
-import type { Millis } from './connection-problem.ts';
-import type { HostState } from './host-state.ts';
-import type { PeerId } from './inventory.ts';
-import { largestFirst } from './majority.ts';
-import { memoize } from './memoize.ts';
-import type { Reported } from './owners.ts';
-import type { PeerDirectory } from './peer-directory.ts';
-import { type Connection, type ConnectionFault, faultOf, type PeerReport, sees } from './peer-report.ts';
+import { largestFirst } from '../base/majority.ts';
+import { memoize } from '../base/memoize.ts';
+import type { Millis } from '../base/time.ts';
+import type { HostState } from '../host/host-state.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import {
+  type Connection,
+  type ConnectionFault,
+  faultOf,
+  type PeerReport,
+  sees,
+} from '../weave/peer-report.ts';
+import type { Reported } from './ipam/owners.ts';
+import type { PeerDirectory } from './members/peer-directory.ts';
 
 /** State of a link as one of its ends reports it. */
 export type LinkState = 'established' | 'pending' | 'connecting' | 'retrying' | 'failed' | 'none' | 'unknown';
 
 /** A link that a peer can't make, and why. */
 export type LinkFault = {
-  readonly from: PeerId;
+  readonly from: HostAddress;
   /** Null if the other end is no peer of this cluster. */
-  readonly to: PeerId | null;
+  readonly to: HostAddress | null;
   /** `IP:PORT` of the other end. */
   readonly address: string;
   readonly fault: ConnectionFault;
@@ -26,18 +32,18 @@ export type LinkFault = {
 /** What one peer reports about the others. */
 export type ReportedLinks = {
   /** Its link to each peer. Without an entry there is none. */
-  readonly states: ReadonlyMap<PeerId, LinkState>;
-  readonly established: readonly PeerId[];
-  readonly pending: readonly PeerId[];
+  readonly states: ReadonlyMap<HostAddress, LinkState>;
+  readonly established: readonly HostAddress[];
+  readonly pending: readonly HostAddress[];
   /** All peers in its Router.Peers, and itself. */
-  readonly sees: ReadonlySet<PeerId>;
+  readonly sees: ReadonlySet<HostAddress>;
   readonly faults: readonly LinkFault[];
 };
 
 /** The link of a peer to another one, by its own report. */
 export const linkState = (
   { reported }: { readonly reported: ReportedLinks | null },
-  to: PeerId,
+  to: HostAddress,
 ): LinkState => (reported === null ? 'unknown' : (reported.states.get(to) ?? 'none'));
 
 const RANK: Readonly<Record<Connection['state'], number>> = {
@@ -53,15 +59,15 @@ const RANK: Readonly<Record<Connection['state'], number>> = {
 /** Most reports are the same as in the last view, so the result is cached. */
 export const reportedLinks = memoize(readLinks);
 
-function readLinks(report: PeerReport, from: PeerId, directory: PeerDirectory): ReportedLinks {
+function readLinks(report: PeerReport, from: HostAddress, directory: PeerDirectory): ReportedLinks {
   const faults: LinkFault[] = [];
-  const addFault = (to: PeerId | null, row: Connection): void => {
+  const addFault = (to: HostAddress | null, row: Connection): void => {
     const [{ address, info, retry }, fault] = [row, faultOf(row)];
     const error = retry === null ? info : info.slice(0, info.lastIndexOf(', retry: '));
     if (fault !== null) faults.push({ from, to, address, fault, info: error, retry });
   };
   // After a broken link is back, its old failure stays listed for a while: the best state counts.
-  const best = new Map<PeerId, Connection>();
+  const best = new Map<HostAddress, Connection>();
   const elsewhere: Connection[] = [];
   for (const row of report.connections) {
     if (row.fault === 'ourself') continue;
@@ -71,7 +77,7 @@ function readLinks(report: PeerReport, from: PeerId, directory: PeerDirectory): 
     const before = best.get(to);
     if (before === undefined || RANK[row.state] > RANK[before.state]) best.set(to, row);
   }
-  const states = new Map<PeerId, LinkState>();
+  const states = new Map<HostAddress, LinkState>();
   for (const to of directory.ids) {
     const row = best.get(to);
     if (row === undefined) continue;
@@ -93,7 +99,7 @@ function readLinks(report: PeerReport, from: PeerId, directory: PeerDirectory): 
  * The peer at the other end of a connection. For a live one its name decides. The address counts only for outbound
  * connections: inbound ones have ephemeral ports.
  */
-function otherEnd(row: Connection, directory: PeerDirectory): PeerId | null {
+function otherEnd(row: Connection, directory: PeerDirectory): HostAddress | null {
   const named = row.peer && directory.byRef(row.peer);
   const dialled = row.outbound ? directory.byEndpoint(row.address) : null;
   if (row.fault) return dialled ?? named;
@@ -105,7 +111,7 @@ function otherEnd(row: Connection, directory: PeerDirectory): PeerId | null {
 /** Whether two peers see each other. Both must say so. */
 type Linked<T> = (a: T, b: T) => boolean;
 
-const reportingGroups = memoize((reported: ReadonlyMap<PeerId, Pick<ReportedLinks, 'sees'>>) =>
+const reportingGroups = memoize((reported: ReadonlyMap<HostAddress, Pick<ReportedLinks, 'sees'>>) =>
   splitBy([...reported], (a, b) => a[1].sees.has(b[0]) && b[1].sees.has(a[0])).map((group) =>
     [...group].map(([id]) => id),
   ),
@@ -116,10 +122,10 @@ const reportingGroups = memoize((reported: ReadonlyMap<PeerId, Pick<ReportedLink
  * A peer without a report joins the group that sees it, unless weave is stopped there.
  */
 export function groupsOf(
-  ids: readonly PeerId[],
-  reported: ReadonlyMap<PeerId, Pick<ReportedLinks, 'sees'>>,
-  stopped: ReadonlySet<PeerId>,
-): readonly (readonly PeerId[])[] {
+  ids: readonly HostAddress[],
+  reported: ReadonlyMap<HostAddress, Pick<ReportedLinks, 'sees'>>,
+  stopped: ReadonlySet<HostAddress>,
+): readonly (readonly HostAddress[])[] {
   const reporting = reportingGroups(reported);
   const groups = reporting.map((group) => new Set(group));
   for (const id of ids) {
@@ -132,7 +138,7 @@ export function groupsOf(
     if (most > 0) groups[votes.indexOf(most)]?.add(id);
   }
   const inOrder = groups.map((group) => ids.filter((id) => group.has(id)));
-  const place = ([first = '']: readonly PeerId[]): number => ids.indexOf(first);
+  const place = ([first = '']: readonly HostAddress[]): number => ids.indexOf(first);
   return inOrder.sort((a, b) => b.length - a.length || place(a) - place(b));
 }
 
@@ -178,8 +184,8 @@ function largestGroup<T>(left: readonly T[], linked: Linked<T>): Set<T> {
 
 /** Links that are `pending`, by their two ends: since when, and when last seen so. */
 export type PendingLinks = ReadonlyMap<
-  PeerId,
-  ReadonlyMap<PeerId, { readonly since: Millis; readonly last: Millis }>
+  HostAddress,
+  ReadonlyMap<HostAddress, { readonly since: Millis; readonly last: Millis }>
 >;
 
 /**
@@ -191,7 +197,7 @@ const GAP: Millis = 10_000;
 /** Updates the times of pending links. A peer without a report keeps its times. */
 export const followPendingLinks = (
   hosts: readonly HostState[],
-  reported: ReadonlyMap<PeerId, ReportedLinks>,
+  reported: ReadonlyMap<HostAddress, ReportedLinks>,
   before: PendingLinks = new Map(),
 ): PendingLinks =>
   new Map(
@@ -210,7 +216,7 @@ export const followPendingLinks = (
   );
 
 /** Whether a peer reports a link that its other end doesn't. Mostly one of the two reports is just older. */
-export const endsDisagree = memoize((reported: ReadonlyMap<PeerId, ReportedLinks>): boolean =>
+export const endsDisagree = memoize((reported: ReadonlyMap<HostAddress, ReportedLinks>): boolean =>
   [...reported].some(([from, { established }]) =>
     established.some((to) => reported.has(to) && reported.get(to)?.states.get(from) !== 'established'),
   ),

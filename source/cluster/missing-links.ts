@@ -1,21 +1,21 @@
-import type { PeerId } from './inventory.ts';
+import { memoize } from '../base/memoize.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import { hasRing } from '../weave/peer-report.ts';
+import type { Reported } from './ipam/owners.ts';
 import type { ReportedLinks } from './links.ts';
-import { memoize } from './memoize.ts';
-import type { Reported } from './owners.ts';
-import { hasRing } from './peer-report.ts';
 
-export type Pair = readonly [PeerId, PeerId];
+export type Pair = readonly [HostAddress, HostAddress];
 
 /** A link between two answering peers that is not established at both ends. */
 export type MissingLink = {
   readonly ends: Pair;
   /** The ends that count as degraded: one if the fault can be put down to it, else both. */
-  readonly atFault: readonly PeerId[];
+  readonly atFault: readonly HostAddress[];
 };
 
-const unlinkedPairs = memoize((reported: ReadonlyMap<PeerId, ReportedLinks>): readonly Pair[] => {
+const unlinkedPairs = memoize((reported: ReadonlyMap<HostAddress, ReportedLinks>): readonly Pair[] => {
   const ids = [...reported.keys()];
-  const isUp = (from: PeerId, to: PeerId) => reported.get(from)?.states.get(to) === 'established';
+  const isUp = (from: HostAddress, to: HostAddress) => reported.get(from)?.states.get(to) === 'established';
   const pairs: Pair[] = [];
   for (const [at, a] of ids.entries())
     for (const b of ids.slice(at + 1)) if (!isUp(a, b) || !isUp(b, a)) pairs.push([a, b]);
@@ -28,18 +28,18 @@ const unlinkedPairs = memoize((reported: ReadonlyMap<PeerId, ReportedLinks>): re
  */
 export function findMissingLinks(
   reports: readonly Reported[],
-  reported: ReadonlyMap<PeerId, ReportedLinks>,
-  target: PeerId | null,
+  reported: ReadonlyMap<HostAddress, ReportedLinks>,
+  target: HostAddress | null,
 ): readonly MissingLink[] {
   const pairs = unlinkedPairs(reported);
   if (pairs.length === 0) return [];
   const lacking = Map.groupBy(pairs.flat(), (id) => id);
   // One end's word is all there is about a link to a peer without a report. It can still tip the balance.
-  const linksToSilent = (id: PeerId) =>
+  const linksToSilent = (id: HostAddress) =>
     reported.get(id)?.established.filter((to) => !reported.has(to)).length ?? 0;
   const scores = new Map([...lacking].map(([id, { length }]) => [id, length - linksToSilent(id)]));
   const unprimed = new Set(reports.flatMap(({ id, report }) => (hasRing(report) ? [] : id)));
-  const clues: readonly ((id: PeerId) => number)[] = [
+  const clues: readonly ((id: HostAddress) => number)[] = [
     (id) => Number(id === target),
     (id) => Number(unprimed.has(id)),
     (id) => scores.get(id) ?? 0,
@@ -56,5 +56,8 @@ const byEnds = memoize(
 );
 
 /** The missing link between two peers, in either order. */
-export const linkBetween = (links: readonly MissingLink[], a: PeerId, b: PeerId): MissingLink | undefined =>
-  byEnds(links).get(`${a} ${b}`) ?? byEnds(links).get(`${b} ${a}`);
+export const linkBetween = (
+  links: readonly MissingLink[],
+  a: HostAddress,
+  b: HostAddress,
+): MissingLink | undefined => byEnds(links).get(`${a} ${b}`) ?? byEnds(links).get(`${b} ${a}`);

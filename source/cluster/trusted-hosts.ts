@@ -1,14 +1,14 @@
-import { type HostState, hostNow } from './host-state.ts';
-import type { PeerId } from './inventory.ts';
-import { memoize } from './memoize.ts';
-import type { PeerReport } from './peer-report.ts';
-import { isRunning } from './peer-state.ts';
-import { startupOf } from './startup.ts';
+import { memoize } from '../base/memoize.ts';
+import { type HostState, hostNow } from '../host/host-state.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import { isRunning } from '../host/peer-state.ts';
+import { startupOf } from '../host/startup/startup.ts';
+import type { PeerReport } from '../weave/peer-report.ts';
 
 /** Drops answers that may be of something else. `duplicates`: hosts of the config that are one machine. */
 export const trustedHosts = (
   hosts: readonly HostState[],
-): { readonly hosts: readonly HostState[]; readonly duplicates: readonly (readonly PeerId[])[] } => {
+): { readonly hosts: readonly HostState[]; readonly duplicates: readonly (readonly HostAddress[])[] } => {
   const checked = hosts.map(withoutImpostor);
   const duplicates = findDuplicates(checked);
   const wrong = new Set(duplicates.flat());
@@ -65,8 +65,8 @@ function identitiesOf(state: HostState): readonly string[] {
   ];
 }
 
-function findDuplicates(hosts: readonly HostState[]): readonly (readonly PeerId[])[] {
-  const groups = new Map<string, PeerId[]>();
+function findDuplicates(hosts: readonly HostState[]): readonly (readonly HostAddress[])[] {
+  const groups = new Map<string, HostAddress[]>();
   for (const host of hosts) {
     const identities = identitiesOf(host);
     const group = identities.map((identity) => groups.get(identity)).find((known) => known) ?? [];

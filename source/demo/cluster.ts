@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
-import type { Millis } from '../cluster/connection-problem.ts';
+import type { Millis } from '../base/time.ts';
 import type { Faults } from '../ports.ts';
 import type { Blueprint } from '../snapshot/blueprint.ts';
 import { addCopies, playCopies } from './copy.ts';

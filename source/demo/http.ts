@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { SUMMARY, summaryOf } from '../cluster/report-summary.ts';
-import { PROJECTION } from '../commands/report.ts';
+import { PROJECTION } from '../remote/report.ts';
+import { SUMMARY, summaryOf } from '../weave/report-summary.ts';
 import { type Host, runningOn, type Weaver } from './world/host.ts';
 import { reportOf } from './world/report.ts';
 import type { World } from './world/world.ts';

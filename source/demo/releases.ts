@@ -1,4 +1,4 @@
-import { FORK_SINCE, isBefore } from '../cluster/release.ts';
+import { FORK_SINCE, isBefore } from '../host/release.ts';
 
 /** The last release of Weaveworks, and that of the maintained fork. */
 export const releases = ['2.8.1', '2.9.0'] as const;

@@ -1,4 +1,4 @@
-import type { Millis } from '../cluster/connection-problem.ts';
+import type { Millis } from '../base/time.ts';
 import { documentedUnit, places } from './machine/files.ts';
 import type { Machine } from './machine/machine.ts';
 import { systemOf } from './releases.ts';

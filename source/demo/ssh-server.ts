@@ -1,7 +1,7 @@
 import { createServer, type Server as TcpServer } from 'node:net';
 import type { Duplex } from 'node:stream';
 import ssh2, { type AuthContext, type Connection, type ServerChannel, type Session } from 'ssh2';
-import type { Millis } from '../cluster/connection-problem.ts';
+import type { Millis } from '../base/time.ts';
 import { Wire } from './wire.ts';
 
 /** An ed25519 key pair in OpenSSH format. */

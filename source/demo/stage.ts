@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Millis } from '../cluster/connection-problem.ts';
+import type { Millis } from '../base/time.ts';
 import { documentedUnit, places } from './machine/files.ts';
 import { Machine } from './machine/machine.ts';
 import type { Release } from './releases.ts';

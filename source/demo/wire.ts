@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-import type { Millis } from '../cluster/connection-problem.ts';
+import type { Millis } from '../base/time.ts';
 
 /** Delivers in order, each item after its delay. */
 class DelayQueue {

@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks';
-import type { Clock } from '../ports.ts';
+import type { Clock } from '../base/time.ts';
 
 export const systemClock: Clock = {
   now: () => performance.now(),

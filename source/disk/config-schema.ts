@@ -63,7 +63,7 @@ const settings = {
 };
 
 const host = z.strictObject({ address, host: address.optional(), ...settings });
-export type HostConfig = z.infer<typeof host>;
+export type HostEntry = z.infer<typeof host>;
 
 /** Colours for the name of a cluster. */
 export const colors = ['red', 'green', 'yellow', 'blue', 'magenta', 'cyan', 'white', 'gray'] as const;

@@ -17,8 +17,8 @@ import {
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { getSystemErrorMap } from 'node:util';
-import { clean } from '../text/clean.ts';
-import { messageOf } from '../text/words.ts';
+import { clean } from '../base/text/clean.ts';
+import { messageOf } from '../base/text/words.ts';
 
 /** Expands a leading `~`. */
 export const homePath = (path: string): string =>

@@ -1,13 +1,14 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { hostAndPort } from '../cluster/address.ts';
-import type { ConnectionProblem, Millis } from '../cluster/connection-problem.ts';
-import { type Inventory, type InventoryPeer, type Jump, startSettings } from '../cluster/inventory.ts';
-import { hasTokens } from '../commands/ssh-settings.ts';
-import type { ClusterConfig, HostConfig } from './config-schema.ts';
+import type { Millis } from '../base/time.ts';
+import { hostAndPort } from '../host/address.ts';
+import type { ConnectionProblem } from '../host/connection-problem.ts';
+import { type HostConfig, type Inventory, type Jump, startSettings } from '../host/inventory.ts';
+import { myName } from '../ssh/names.ts';
+import { createSshConfig, SlowSshConfig, type SshConfig, type SshTarget } from '../ssh/ssh-config.ts';
+import { hasTokens } from '../ssh/ssh-settings.ts';
+import type { ClusterConfig, HostEntry } from './config-schema.ts';
 import { homePath } from './files.ts';
-import { myName } from './names.ts';
 import { readSiteUnit } from './site-unit.ts';
-import { createSshConfig, SlowSshConfig, type SshConfig, type SshTarget } from './ssh-config.ts';
 
 /** Command-line options that override the config. */
 export type Overrides = Omit<SshTarget, 'host'> & {
@@ -39,7 +40,7 @@ const defaults = {
 /** The settings from our own config and the command line. They win over ssh_config. */
 const settingsOf = (
   { hosts: _, ...cluster }: ClusterConfig,
-  host: HostConfig,
+  host: HostEntry,
   { readOnly: __, interval: ___, naming: ____, ...over }: Overrides,
 ) => ({ ...cluster, ...host, ...over });
 
@@ -63,7 +64,7 @@ export const sshTargets = (cluster: ClusterConfig, over: Overrides = {}): readon
     .filter((settings) => !isComplete(settings))
     .map(targetOf);
 
-const resolveHost = (settings: Settings, sshConfig: SshConfig): InventoryPeer => {
+const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
   const target = targetOf(settings);
   const way = isComplete(settings) ? null : sshConfig.way(target);
   const { unitFile, ...value } = { ...defaults, user: myName(), ...way, ...settings };
@@ -127,15 +128,12 @@ export const inventoryOf = (
 export type InventoryReading = {
   readonly inventory: Inventory;
   /** The hosts that are still unresolved, as they will be. Never rejects. */
-  readonly late: readonly Promise<InventoryPeer>[];
+  readonly late: readonly Promise<HostConfig>[];
   /** Waits for all hosts. Throws UsageProblem if ssh_config is wrong, or too slow for every host. */
   readonly whole: () => Promise<Inventory>;
 };
 
-const unresolved = (
-  peer: InventoryPeer,
-  why: Pick<ConnectionProblem, 'text' | 'waitsFor'>,
-): InventoryPeer => ({
+const unresolved = (peer: HostConfig, why: Pick<ConnectionProblem, 'text' | 'waitsFor'>): HostConfig => ({
   ...peer,
   unresolved: {
     kind: 'timeout',

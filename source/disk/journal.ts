@@ -11,12 +11,12 @@ import {
 } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { decodeFile } from '../base/text/bytes.ts';
+import { jsonIn } from '../base/text/json.ts';
+import { UsageProblem } from '../base/text/problem.ts';
 import { type JournalEntry, journalLine, type ReadJournal, readJournal } from '../journal/entry.ts';
-import { decodeFile } from '../text/bytes.ts';
-import { jsonIn } from '../text/json.ts';
-import { UsageProblem } from '../text/problem.ts';
+import { timeInName } from '../ssh/names.ts';
 import { readBytes, reasonOf, unlessMissing, withOpenFile } from './files.ts';
-import { timeInName } from './names.ts';
 
 /** The folder of this user's logs, one file per change. */
 export const journalFolder = (env: Readonly<Record<string, string | undefined>> = process.env): string => {

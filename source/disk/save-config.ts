@@ -11,10 +11,10 @@ import {
   statSync,
 } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { decodeFile } from '../text/bytes.ts';
-import { UsageProblem } from '../text/problem.ts';
+import { decodeFile } from '../base/text/bytes.ts';
+import { UsageProblem } from '../base/text/problem.ts';
 import { CONFIG_BYTES, checkUnits, configPath, configText, parseConfig, readConfigFile } from './config.ts';
-import type { ClusterConfig, ConfigFile, HostConfig } from './config-schema.ts';
+import type { ClusterConfig, ConfigFile, HostEntry } from './config-schema.ts';
 import {
   codeOf,
   copyOwnership,
@@ -127,7 +127,7 @@ const changeConfig = (path: string, change: (config: ConfigFile | null) => Confi
 };
 
 /** Adds a host to a cluster of the config file, unless it is there. Throws UsageProblem if the cluster is gone. */
-export const addHost = (path: string, name: string, host: HostConfig): void => {
+export const addHost = (path: string, name: string, host: HostEntry): void => {
   changeConfig(path, (config) => {
     const cluster = config?.clusters[name];
     if (cluster === undefined)

@@ -1,8 +1,8 @@
 import { readFileSync, statSync } from 'node:fs';
-import type { SiteUnit } from '../cluster/inventory.ts';
-import { decodeFile, utf16Of } from '../text/bytes.ts';
-import { clean } from '../text/clean.ts';
-import { messageOf } from '../text/words.ts';
+import { decodeFile, utf16Of } from '../base/text/bytes.ts';
+import { clean } from '../base/text/clean.ts';
+import { messageOf } from '../base/text/words.ts';
+import type { SiteUnit } from '../host/inventory.ts';
 import { homePath } from './files.ts';
 
 const mostBytes = 65_536;

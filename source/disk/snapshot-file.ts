@@ -1,6 +1,6 @@
+import { decodeFile } from '../base/text/bytes.ts';
+import { UsageProblem } from '../base/text/problem.ts';
 import { parseSnapshot, type Snapshot, snapshotText } from '../snapshot/format.ts';
-import { decodeFile } from '../text/bytes.ts';
-import { UsageProblem } from '../text/problem.ts';
 import { codeOf, readBytes, reasonOf, tooLarge, writeWhole } from './files.ts';
 
 const MOST_BYTES = 16_000_000;

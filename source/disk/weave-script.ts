@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
-import { type Release, releaseFrom } from '../cluster/release.ts';
-import type { Goal } from '../maintenance/procedures/upgrade-goal.ts';
-import { bytesOf, decodeFile, textOf, utf16Of } from '../text/bytes.ts';
-import { clean } from '../text/clean.ts';
-import { UsageProblem } from '../text/problem.ts';
-import { Secret } from '../text/secret.ts';
+import { bytesOf, decodeFile, textOf, utf16Of } from '../base/text/bytes.ts';
+import { clean } from '../base/text/clean.ts';
+import { UsageProblem } from '../base/text/problem.ts';
+import { Secret } from '../base/text/secret.ts';
+import type { UpgradeTarget } from '../change/procedures/upgrade-goal.ts';
+import { type Release, releaseFrom } from '../host/release.ts';
 import { codeOf, reasonOf } from './files.ts';
 
 export const SCRIPT_BYTES = 1_000_000;
@@ -37,7 +37,7 @@ const bytesAt = (path: string): Uint8Array | null => {
 };
 
 /** A script that was saved on Windows gets its own encoding and line ends back: no shell would run it. */
-export const readScript = (path: string): Omit<Goal, 'down'> => {
+export const readScript = (path: string): Omit<UpgradeTarget, 'down'> => {
   const bytes = bytesAt(path);
   if (bytes === null) throw noScript(path, 'it is no plain file of at most 1 MB');
   const text = (utf16Of(bytes) === null ? textOf(bytes) : decodeFile(bytes)).replace(/^\ufeff|\r(?=\n)/g, '');

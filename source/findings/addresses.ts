@@ -1,9 +1,9 @@
-import { consensusOf, wrongQuorum } from '../cluster/election.ts';
-import type { PeerId } from '../cluster/inventory.ts';
-import { agreementOf } from '../cluster/owners.ts';
-import type { PeerRef } from '../cluster/peer-report.ts';
-import { isProven, type RingConflict } from '../cluster/ring-conflicts.ts';
-import { names } from '../text/words.ts';
+import { names } from '../base/text/words.ts';
+import { consensusOf, wrongQuorum } from '../cluster/ipam/election.ts';
+import { agreementOf } from '../cluster/ipam/owners.ts';
+import { isProven, type RingConflict } from '../cluster/ipam/ring-conflicts.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import type { PeerRef } from '../weave/peer-report.ts';
 import {
   about,
   cureBy,
@@ -61,7 +61,7 @@ export const notPrimed = (context: FindingContext): readonly Found[] => {
 };
 
 /** Peers that name another owner of a range than a majority does; none if no majority agrees. */
-const minorityAbout = (context: FindingContext, token: string): readonly PeerId[] => {
+const minorityAbout = (context: FindingContext, token: string): readonly HostAddress[] => {
   const [most = [], ...others] = agreementOf(context.reports, token).sides;
   const minority = others.flat().map(({ id }) => id);
   return most.length >= context.quorum.mesh.majority ? inOrder(context, minority) : [];
@@ -78,7 +78,7 @@ const isSpreading = (context: FindingContext, { lasts, token, peers: [old = ''] 
 };
 
 /** One of two clusters. `text` names it. */
-type Side = { readonly peers: readonly PeerId[]; readonly text: string };
+type Side = { readonly peers: readonly HostAddress[]; readonly text: string };
 
 const sidesOf = (context: FindingContext): readonly Side[] => {
   const { clusters } = context;

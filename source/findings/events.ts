@@ -1,5 +1,5 @@
+import { names } from '../base/text/words.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
-import { withoutRetry } from '../cluster/connection-problem.ts';
 import {
   describePeer,
   describeQuorum,
@@ -8,25 +8,25 @@ import {
   nameOf,
   type Severity,
   type StyledText,
-} from '../cluster/describe.ts';
-import { currentReport } from '../cluster/host-state.ts';
-import type { PeerId } from '../cluster/inventory.ts';
+} from '../cluster/describe/describe.ts';
 import { linkState } from '../cluster/links.ts';
-import { type PeerState, reportedState, wasRead } from '../cluster/peer-state.ts';
-import { hasStaleData } from '../cluster/removed.ts';
-import { names } from '../text/words.ts';
+import { hasStaleData } from '../cluster/members/removed.ts';
+import { withoutRetry } from '../host/connection-problem.ts';
+import { currentReport } from '../host/host-state.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import { type PeerState, reportedState, wasRead } from '../host/peer-state.ts';
 import type { Finding } from './finding.ts';
 import { describeHealth, findingsOf, isBeingFixed, RANK } from './index.ts';
 import { SYMPTOMS } from './symptoms.ts';
 
 /** One line in the list of events. */
 export type ViewChange = {
-  readonly peer: PeerId | null;
+  readonly peer: HostAddress | null;
   readonly severity: Severity | 'good';
   readonly text: string;
 };
 
-const change = (peer: PeerId | null, { tone, text }: StyledText): ViewChange => ({
+const change = (peer: HostAddress | null, { tone, text }: StyledText): ViewChange => ({
   peer,
   severity: tone === 'plain' ? 'info' : tone,
   text,
@@ -61,7 +61,7 @@ function clusterChanges({ quorum: before }: ClusterView, next: ClusterView): rea
 function memberChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
   const [before, now] = [previous.memory.members, next.memory.members];
   if (!before || !now || next.change !== null || !previous.peers.every(wasRead)) return [];
-  const told = (view: ClusterView, other: ReadonlySet<PeerId>, words: string) =>
+  const told = (view: ClusterView, other: ReadonlySet<HostAddress>, words: string) =>
     view.peers
       .filter(({ id }) => !other.has(id))
       .map(({ id }) => change(id, { tone: 'plain', text: `${displayName(view, id)} ${words}` }));
@@ -154,7 +154,7 @@ const REPEATS: Readonly<Record<string, readonly string[]>> = {
 /** A finding with other words is still the same. */
 const keyOf = ({ id, severity, peers }: Finding): string => `${id} ${severity} ${peers.join(' ')}`;
 
-const isWithin = (peers: readonly PeerId[], all: readonly PeerId[]): boolean =>
+const isWithin = (peers: readonly HostAddress[], all: readonly HostAddress[]): boolean =>
   peers.length > 0 && peers.every((id) => all.includes(id));
 
 /** The findings that make events. Peers and links have lines of their own, so a mere symptom makes none. */
@@ -190,7 +190,7 @@ function findingChanges(previous: ClusterView, next: ClusterView): readonly View
   ];
 }
 
-const findingChange = (peers: readonly PeerId[], tone: StyledText['tone'], text: string): ViewChange =>
+const findingChange = (peers: readonly HostAddress[], tone: StyledText['tone'], text: string): ViewChange =>
   change(peers.length === 1 ? (peers[0] ?? null) : null, { tone, text });
 
 function newFinding(

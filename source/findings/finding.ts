@@ -1,14 +1,14 @@
+import { clean } from '../base/text/clean.ts';
+import { procedures } from '../change/procedures/index.ts';
 import { type ClusterView, changesMembers, type PeerView } from '../cluster/cluster-view.ts';
-import type { Severity } from '../cluster/describe.ts';
-import { type Host, type HostState, hostNow } from '../cluster/host-state.ts';
-import type { PeerId } from '../cluster/inventory.ts';
+import type { Severity } from '../cluster/describe/describe.ts';
+import type { RingVersion } from '../cluster/ipam/ring.ts';
 import type { LinkFault } from '../cluster/links.ts';
+import type { PeerDirectory } from '../cluster/members/peer-directory.ts';
 import { linkBetween, type MissingLink } from '../cluster/missing-links.ts';
-import type { PeerDirectory } from '../cluster/peer-directory.ts';
-import type { RingVersion } from '../cluster/ring.ts';
 import type { Rule } from '../cluster/rules/rule.ts';
-import { procedures } from '../maintenance/procedures/index.ts';
-import { clean } from '../text/clean.ts';
+import { type Host, type HostState, hostNow } from '../host/host-state.ts';
+import type { HostAddress } from '../host/inventory.ts';
 
 /** The changes that can fix a finding, as `status --json` calls them. */
 export const fixKinds = [
@@ -22,13 +22,13 @@ export const fixKinds = [
 ] as const;
 
 /** `target` is null if the change is about the whole cluster. For `reclaim-peer` it may be an old peer name. */
-export type Fix = { readonly kind: (typeof fixKinds)[number]; readonly target: PeerId | null };
+export type Fix = { readonly kind: (typeof fixKinds)[number]; readonly target: HostAddress | null };
 
 /** A problem for people. Scripts match on the ids, so they never change. */
 export type Finding = {
   readonly id: string;
   readonly severity: Severity;
-  readonly peers: readonly PeerId[];
+  readonly peers: readonly HostAddress[];
   readonly title: string;
   readonly because: string;
   readonly remedy: string;
@@ -43,7 +43,7 @@ export type Finding = {
 
 export type Found = Omit<Finding, 'fix' | 'blocked'> & {
   /** The peers with the cause, if not all of `peers`. */
-  readonly culprits?: readonly PeerId[];
+  readonly culprits?: readonly HostAddress[];
   /** The texts are about addresses, so these are not replaced by host names. */
   readonly isVerbatim?: boolean;
 };
@@ -60,14 +60,14 @@ export type Member = PeerView & Host;
 /** A host of the config that is no member. */
 export type Spare = Host & { readonly host: HostState };
 /** A link between two members that one of them can't make. */
-export type BrokenLink = LinkFault & { readonly to: PeerId };
+export type BrokenLink = LinkFault & { readonly to: HostAddress };
 
 /** The view as findings read it: without what a running change does to its target. */
 export type FindingContext = Omit<ClusterView, 'peers'> & {
   readonly peers: readonly Member[];
   readonly spares: readonly Spare[];
   readonly directory: PeerDirectory;
-  readonly changing: PeerId | null;
+  readonly changing: HostAddress | null;
   readonly brokenLinks: readonly BrokenLink[];
 };
 
@@ -105,7 +105,7 @@ export const STARTED_APART =
 
 /** A warning about these peers, or nothing without peers. */
 export const about = (
-  peers: readonly (PeerId | { readonly id: PeerId })[],
+  peers: readonly (HostAddress | { readonly id: HostAddress })[],
   given: Omit<Found, 'peers' | 'severity'> & Partial<Pick<Finding, 'severity'>>,
 ): readonly Found[] => {
   const ids = peers.map((peer) => (typeof peer === 'string' ? peer : peer.id));
@@ -113,19 +113,22 @@ export const about = (
 };
 
 /** Whether a rule fails for any of these peers. */
-export const fails = ({ results }: FindingContext, rule: Rule, peers: readonly PeerId[]): boolean =>
+export const fails = ({ results }: FindingContext, rule: Rule, peers: readonly HostAddress[]): boolean =>
   results.get(rule.id)?.some(({ host, state }) => state === 'problem' && peers.includes(host)) === true;
 
 /** Sorts members as the config does, each once. Null is left out. */
-export const inOrder = ({ directory }: FindingContext, ids: Iterable<PeerId | null>): readonly PeerId[] => {
+export const inOrder = (
+  { directory }: FindingContext,
+  ids: Iterable<HostAddress | null>,
+): readonly HostAddress[] => {
   const all = new Set(ids);
   return directory.ids.filter((id) => all.has(id));
 };
 
-export const which = ({ peers }: FindingContext, is: (peer: Member) => boolean): readonly PeerId[] =>
+export const which = ({ peers }: FindingContext, is: (peer: Member) => boolean): readonly HostAddress[] =>
   peers.filter(is).map(({ id }) => id);
 
-export const memberOf = ({ peers }: FindingContext, id: PeerId | null | undefined): Member | undefined =>
+export const memberOf = ({ peers }: FindingContext, id: HostAddress | null | undefined): Member | undefined =>
   peers.find((peer) => peer.id === id);
 
 export const quote = (text: string): string => `“${clean(text, 160)}”`;
@@ -135,8 +138,8 @@ export const linkErrorText = ({ from, to, info }: LinkFault): string =>
   `${from} says of ${to}: ${quote(info)}`;
 
 /** Of two peers without a link, the one that is stopped, or that fewer peers see. */
-export const likelyCause = ({ quorum, peers }: FindingContext, { from, to }: BrokenLink): PeerId => {
-  const rank = (id: PeerId): number => {
+export const likelyCause = ({ quorum, peers }: FindingContext, { from, to }: BrokenLink): HostAddress => {
+  const rank = (id: HostAddress): number => {
     if (peers.find((peer) => peer.id === id)?.state === 'stopped') return Number.POSITIVE_INFINITY;
     const group = quorum.mesh.cliques.findIndex((ids) => ids.includes(id));
     return group < 0 ? peers.length : group;
@@ -151,14 +154,14 @@ export const asMissing = (context: FindingContext, link: BrokenLink): MissingLin
     atFault: [likelyCause(context, link)],
   };
 
-export const causesOf = (context: FindingContext, links: readonly BrokenLink[]): readonly PeerId[] =>
+export const causesOf = (context: FindingContext, links: readonly BrokenLink[]): readonly HostAddress[] =>
   inOrder(
     context,
     links.flatMap((link) => asMissing(context, link).atFault),
   );
 
 /** Null is the whole cluster; without a target there is no cure. */
-export const cureBy = (kind: Fix['kind'], target: PeerId | null | undefined): Fix | undefined =>
+export const cureBy = (kind: Fix['kind'], target: HostAddress | null | undefined): Fix | undefined =>
   target === undefined ? undefined : { kind, target };
 
 /** The lines of a remedy. `now`: the remedy, or what a lock has put in its place. */

@@ -1,21 +1,21 @@
+import { memoize } from '../base/memoize.ts';
+import { withNaming } from '../base/text/commands.ts';
+import { plural } from '../base/text/words.ts';
+import type { Millis } from '../base/time.ts';
+import { whyBlocked } from '../change/procedures/possible.ts';
 import { type ClusterView, changesMembers } from '../cluster/cluster-view.ts';
-import type { Millis } from '../cluster/connection-problem.ts';
 import {
   type Described,
   describePeer,
   displayName,
   type Severity,
   withHostNames,
-} from '../cluster/describe.ts';
-import { hostNow } from '../cluster/host-state.ts';
-import type { PeerId } from '../cluster/inventory.ts';
-import { memoize } from '../cluster/memoize.ts';
-import { isBeingChecked } from '../cluster/peer-state.ts';
-import { ADDRESS_CONFLICT, hasAddressConflict } from '../cluster/quorum.ts';
-import { upgradeProgress } from '../cluster/release.ts';
-import { whyBlocked } from '../maintenance/procedures/possible.ts';
-import { withNaming } from '../text/commands.ts';
-import { plural } from '../text/words.ts';
+} from '../cluster/describe/describe.ts';
+import { ADDRESS_CONFLICT, hasAddressConflict } from '../cluster/ipam/quorum.ts';
+import { hostNow } from '../host/host-state.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import { isBeingChecked } from '../host/peer-state.ts';
+import { upgradeProgress } from '../host/release.ts';
 import { addressConflicts, notPrimed, seededApart } from './addresses.ts';
 import { contextOf, type Finding, type FindingContext, type Fix, type Found } from './finding.ts';
 import { LINKS, noLinks, refusedLinks } from './links.ts';
@@ -108,9 +108,9 @@ export const RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 
 
 /** Leaves out what a running change causes, and the effects of an earlier finding. */
 const withoutEffects = (context: FindingContext, all: readonly Found[]): readonly Found[] => {
-  const [explained, down] = [new Set<PeerId>(), new Set(movesOf(context).map(({ host }) => host))];
+  const [explained, down] = [new Set<HostAddress>(), new Set(movesOf(context).map(({ host }) => host))];
   return all.filter(({ id, severity, peers, cure, culprits: where = peers, isVerbatim }) => {
-    const isIn = (set: ReadonlySet<PeerId>) => where.length > 0 && where.every((peer) => set.has(peer));
+    const isIn = (set: ReadonlySet<HostAddress>) => where.length > 0 && where.every((peer) => set.has(peer));
     if (context.isFresh && cure?.kind !== 'bootstrap' && BEFORE_START.includes(id)) return false;
     const isOfTarget = peers.length > 0 && peers.every((peer) => peer === context.changing);
     if (isOfTarget && (BY_CHANGE.includes(id) || (id === 'list-drift' && changesMembers(context.change))))

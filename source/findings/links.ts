@@ -1,8 +1,8 @@
-import type { PeerId } from '../cluster/inventory.ts';
+import { names, plural, say } from '../base/text/words.ts';
 import type { MissingLink } from '../cluster/missing-links.ts';
-import type { ConnectionFault } from '../cluster/peer-report.ts';
 import { firewallPorts, portOf } from '../cluster/weave-port.ts';
-import { names, plural, say } from '../text/words.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import type { ConnectionFault } from '../weave/peer-report.ts';
 import {
   about,
   asMissing,
@@ -54,7 +54,7 @@ const NAMED = 3;
 
 const pairsOf = ({ directory }: FindingContext, links: readonly MissingLink[]): readonly string[] => {
   const place = new Map(directory.ids.map((id, index) => [id, index]));
-  const placeOf = (id: PeerId) => place.get(id) ?? 0;
+  const placeOf = (id: HostAddress) => place.get(id) ?? 0;
   return [...new Set(links.map(({ ends }) => ends.toSorted((a, b) => placeOf(a) - placeOf(b)).join(' to ')))];
 };
 
@@ -89,7 +89,7 @@ const missingLinks = (context: FindingContext, links: readonly BrokenLink[]): st
 };
 
 /** Whether both peers are known to run with different passwords. Weave may report only a reset connection then. */
-export const differInPassword = (context: FindingContext, a: PeerId, b: PeerId): boolean => {
+export const differInPassword = (context: FindingContext, a: HostAddress, b: HostAddress): boolean => {
   const [one, other] = [memberOf(context, a), memberOf(context, b)];
   const differ = <T>(ours: T | null | undefined, theirs: T | null | undefined) =>
     ours != null && theirs != null && ours !== theirs;
@@ -102,10 +102,10 @@ export const differInPassword = (context: FindingContext, a: PeerId, b: PeerId):
 /** Whether weave itself refuses the links between two groups of peers. The network is fine then. */
 export const isRefused = (
   context: FindingContext,
-  ours: readonly PeerId[],
-  theirs: readonly PeerId[],
+  ours: readonly HostAddress[],
+  theirs: readonly HostAddress[],
 ): boolean => {
-  const crosses = (a: PeerId, b: PeerId) => ours.includes(a) && theirs.includes(b);
+  const crosses = (a: HostAddress, b: HostAddress) => ours.includes(a) && theirs.includes(b);
   return (
     context.brokenLinks.some(
       ({ fault, from, to }) => REFUSALS.includes(fault) && (crosses(from, to) || crosses(to, from)),
@@ -144,8 +144,9 @@ export const noLinks = (context: FindingContext): readonly Found[] => {
   const { peers, brokenLinks } = context;
   const isExplained = nextTo(context, [...REFUSALS, ...Object.keys(REMEDIES)]);
   const isNoise = (link: BrokenLink): boolean => link.fault === 'reset' && isExplained(link);
-  const isStopped = (id: PeerId): boolean => peers.some((peer) => peer.id === id && peer.state === 'stopped');
-  const told = new Set<PeerId>();
+  const isStopped = (id: HostAddress): boolean =>
+    peers.some((peer) => peer.id === id && peer.state === 'stopped');
+  const told = new Set<HostAddress>();
   return TCP.flatMap((id) => {
     const links = brokenLinks.filter(
       (link) => ID[link.fault] === id && !isNoise(link) && !isStopped(likelyCause(context, link)),

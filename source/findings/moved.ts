@@ -1,9 +1,10 @@
-import { hostPart, isIp } from '../cluster/address.ts';
+import { memoize } from '../base/memoize.ts';
 import { allHosts } from '../cluster/cluster-view.ts';
-import { hostsByEntry } from '../cluster/hosts-by-entry.ts';
-import type { PeerId } from '../cluster/inventory.ts';
-import { memoize } from '../cluster/memoize.ts';
-import type { Reported } from '../cluster/owners.ts';
+import type { Reported } from '../cluster/ipam/owners.ts';
+import { hostsByEntry } from '../cluster/members/hosts-by-entry.ts';
+import { hostPart, isIp } from '../host/address.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import { peersOf } from '../host/startup/startup.ts';
 import {
   type Connection,
   type ConnectionFault,
@@ -11,14 +12,13 @@ import {
   faultOf,
   type PeerName,
   type PeerReport,
-} from '../cluster/peer-report.ts';
-import { peersOf } from '../cluster/startup.ts';
+} from '../weave/peer-report.ts';
 import type { FindingContext, Found } from './finding.ts';
 
 /** A peer that is linked from another address than PEERS has for it. `host`: its entry in the config. */
 type Move = {
   readonly name: PeerName;
-  readonly host: PeerId;
+  readonly host: HostAddress;
   readonly nickname: string;
   readonly from: string;
   readonly to: string;

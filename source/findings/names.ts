@@ -1,16 +1,16 @@
-import type { PeerId } from '../cluster/inventory.ts';
-import type { PeerName } from '../cluster/peer-report.ts';
-import { cloneRemedy, givenName, NEW_MACHINE_ID } from '../cluster/startup-settings.ts';
-import { names } from '../text/words.ts';
+import { names } from '../base/text/words.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import { cloneRemedy, givenName, NEW_MACHINE_ID } from '../host/startup/startup-settings.ts';
+import type { PeerName } from '../weave/peer-report.ts';
 import { type FindingContext, type Found, inOrder, memberOf } from './finding.ts';
 
 /** Names that several hosts have, by their own reports or by a refused link. */
-const collisions = (context: FindingContext): ReadonlyMap<PeerName, readonly PeerId[]> => {
+const collisions = (context: FindingContext): ReadonlyMap<PeerName, readonly HostAddress[]> => {
   const { directory, faults, brokenLinks } = context;
-  const found = new Map<PeerName, (PeerId | null)[]>(
+  const found = new Map<PeerName, (HostAddress | null)[]>(
     [...directory.shared].map(([name, ids]) => [name, [...ids]]),
   );
-  const add = (name: PeerName, ...ids: (PeerId | null)[]) =>
+  const add = (name: PeerName, ...ids: (HostAddress | null)[]) =>
     found.set(name, [...(found.get(name) ?? []), ...ids]);
   for (const { to, info } of brokenLinks) {
     // At the start this happens once with the peer itself, if both ends connect at the same time.
@@ -33,7 +33,7 @@ const collisions = (context: FindingContext): ReadonlyMap<PeerName, readonly Pee
 };
 
 /** Peers whose name another host has, too. */
-export const sharingNames = (context: FindingContext): ReadonlySet<PeerId> =>
+export const sharingNames = (context: FindingContext): ReadonlySet<HostAddress> =>
   new Set([...collisions(context).values()].flat());
 
 export const nameCollisions = (context: FindingContext): readonly Found[] =>
@@ -43,7 +43,7 @@ export const nameCollisions = (context: FindingContext): readonly Found[] =>
     const isClone =
       peers.length > 1 && first?.known && machines.every((one) => one?.known && one.value === first.value);
     // The host with the fewest links loses least by a reset.
-    const linksOf = (id: PeerId) => memberOf(context, id)?.links.established ?? 0;
+    const linksOf = (id: HostAddress) => memberOf(context, id)?.links.established ?? 0;
     const [copy = ''] = peers.toReversed().sort((a, b) => linksOf(a) - linksOf(b));
     const { facts } = memberOf(context, copy) ?? {};
     const where = peers.length > 1 ? copy : 'the newer host';

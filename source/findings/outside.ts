@@ -1,16 +1,16 @@
-import { endpointOf } from '../cluster/address.ts';
+import { groupsBy } from '../base/majority.ts';
+import { names } from '../base/text/words.ts';
 import { allHosts } from '../cluster/cluster-view.ts';
-import { startsAtBoot } from '../cluster/host-facts.ts';
-import { hostsByEntry } from '../cluster/hosts-by-entry.ts';
-import type { PeerId } from '../cluster/inventory.ts';
-import { groupsBy } from '../cluster/majority.ts';
-import { describeUnknownPeer, findUnknownPeers } from '../cluster/owners.ts';
-import { hasRing } from '../cluster/peer-report.ts';
-import { runsWeave } from '../cluster/peer-state.ts';
-import { lastMarks, NO_HOST, type Removed, type Returned } from '../cluster/removed.ts';
-import { peersOf } from '../cluster/startup.ts';
-import { ADOPT } from '../cluster/startup-obstacles.ts';
-import { names } from '../text/words.ts';
+import { describeUnknownPeer, findUnknownPeers } from '../cluster/ipam/owners.ts';
+import { hostsByEntry } from '../cluster/members/hosts-by-entry.ts';
+import { lastMarks, NO_HOST, type Removed, type Returned } from '../cluster/members/removed.ts';
+import { endpointOf } from '../host/address.ts';
+import { startsAtBoot } from '../host/host-facts.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import { runsWeave } from '../host/peer-state.ts';
+import { peersOf } from '../host/startup/startup.ts';
+import { ADOPT } from '../host/startup/startup-obstacles.ts';
+import { hasRing } from '../weave/peer-report.ts';
 import {
   about,
   cureBy,
@@ -42,7 +42,7 @@ const mayStart = ({ address, nickname }: Removed, host: Member | Spare | undefin
     cure: cureBy('wipe-peer', address),
   });
 
-const cameBack = (back: Returned, isHost: (id: PeerId) => boolean): Found => {
+const cameBack = (back: Returned, isHost: (id: HostAddress) => boolean): Found => {
   const { name, nickname, address, at, run, marked, seenBy } = back;
   const who = back.isMember ? address : address === NO_HOST ? name : nickname || address;
   const peers = [...new Set([address, ...seenBy])].filter(isHost);

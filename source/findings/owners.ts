@@ -1,10 +1,10 @@
-import type { PeerId } from '../cluster/inventory.ts';
+import { names } from '../base/text/words.ts';
+import { type LostOwner, lostOwners, whoSees } from '../cluster/ipam/owners.ts';
 import { type LinkState, partitionOf } from '../cluster/links.ts';
-import { type OldName, oldNames } from '../cluster/old-names.ts';
-import { type LostOwner, lostOwners, whoSees } from '../cluster/owners.ts';
-import type { Removed } from '../cluster/removed.ts';
+import { type OldName, oldNames } from '../cluster/members/old-names.ts';
+import type { Removed } from '../cluster/members/removed.ts';
 import { portOf, udpPorts } from '../cluster/weave-port.ts';
-import { names } from '../text/words.ts';
+import type { HostAddress } from '../host/inventory.ts';
 import { about, cureBy, type FindingContext, type Found, inOrder, memberOf, which } from './finding.ts';
 import { isRefused } from './links.ts';
 import { sharingNames } from './names.ts';
@@ -19,8 +19,12 @@ const shareOf = ({ space }: FindingContext, owners: readonly LostOwner[]): strin
  * Whether a part may only be about to join the others. After a start or a repair, reports of different age look like a
  * partition for some seconds.
  */
-const isJoining = ({ peers }: FindingContext, part: readonly PeerId[], main: readonly PeerId[]): boolean => {
-  const across = (from: readonly PeerId[], to: readonly PeerId[]) =>
+const isJoining = (
+  { peers }: FindingContext,
+  part: readonly HostAddress[],
+  main: readonly HostAddress[],
+): boolean => {
+  const across = (from: readonly HostAddress[], to: readonly HostAddress[]) =>
     peers.flatMap(({ id, reported }) =>
       reported && from.includes(id) ? to.map((end) => ({ reported, end })) : [],
     );
@@ -50,7 +54,7 @@ const partition = (context: FindingContext, cut: readonly LostOwner[]): readonly
   const [main = [], ...rest] = context.quorum.mesh.cliques.filter((part) =>
     part.some((id) => involved.has(id)),
   );
-  const isCut = (part: readonly PeerId[]) =>
+  const isCut = (part: readonly HostAddress[]) =>
     !part.every((id) => clones.has(id)) && !isRefused(context, part, main) && !isJoining(context, part, main);
   const parts = [main, ...rest.filter(isCut)];
   const ids = parts.flat();

@@ -1,12 +1,12 @@
-import { type ConnectionProblemKind, withoutRetry } from '../cluster/connection-problem.ts';
-import { isOutOfSight } from '../cluster/describe.ts';
-import { whyUnitFailed } from '../cluster/host-facts.ts';
-import { loginWaitsFor, type PollResult } from '../cluster/host-state.ts';
-import type { PeerId } from '../cluster/inventory.ts';
-import { groupsBy, largestFirst } from '../cluster/majority.ts';
-import { isInstalled, isRunning } from '../cluster/peer-state.ts';
-import { clean } from '../text/clean.ts';
-import { endSentence, names, say } from '../text/words.ts';
+import { groupsBy, largestFirst } from '../base/majority.ts';
+import { clean } from '../base/text/clean.ts';
+import { endSentence, names, say } from '../base/text/words.ts';
+import { isOutOfSight } from '../cluster/describe/describe.ts';
+import { type ConnectionProblemKind, withoutRetry } from '../host/connection-problem.ts';
+import { whyUnitFailed } from '../host/host-facts.ts';
+import { loginWaitsFor, type PollResult } from '../host/host-state.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import { isInstalled, isRunning } from '../host/peer-state.ts';
 import { about, cureBy, type FindingContext, type Found, type Member, memberOf, which } from './finding.ts';
 
 const HELP: Readonly<Record<ConnectionProblemKind | 'garbled', string>> = {
@@ -31,7 +31,7 @@ function helpFor(polls: readonly (PollResult | null)[]): string {
   return [...new Set(groupsBy(helps, String).sort(largestFirst).flat())].join(' ');
 }
 
-const errorOf = (context: FindingContext, id: PeerId | undefined): string => {
+const errorOf = (context: FindingContext, id: HostAddress | undefined): string => {
   const poll = memberOf(context, id)?.host.poll;
   const text =
     poll?.kind === 'silent' ? withoutRetry(poll.why.text) : poll?.kind === 'garbled' ? poll.why : '';
@@ -114,10 +114,10 @@ export const unseen = (context: FindingContext): readonly Found[] => {
     !duplicates.some((group) => group.includes(id));
   const isDown = (peer: Member) => isOutOfSight(peer, context);
   // `noLinks` and `udpBlocked` say why.
-  const hasBrokenLink = (id: PeerId) =>
+  const hasBrokenLink = (id: HostAddress) =>
     brokenLinks.some(({ to }) => to === id) ||
     all.some(({ reported }) => reported?.states.get(id) === 'pending');
-  const finding = (peers: readonly PeerId[], title: string): readonly Found[] => {
+  const finding = (peers: readonly HostAddress[], title: string): readonly Found[] => {
     const members = peers.flatMap((id) => memberOf(context, id) ?? []);
     const seen = members.some(({ seenBy }) => seenBy.length > 0) ? ' Other peers still see it.' : '';
     return about(peers, {

@@ -1,9 +1,7 @@
-import type { Severity } from '../cluster/describe.ts';
-import type { PeerId } from '../cluster/inventory.ts';
-import { memoize } from '../cluster/memoize.ts';
-import { newcomersIn } from '../cluster/newcomers.ts';
-import type { ConnectionFault } from '../cluster/peer-report.ts';
-import { upgradeProgress } from '../cluster/release.ts';
+import { memoize } from '../base/memoize.ts';
+import { names } from '../base/text/words.ts';
+import type { Severity } from '../cluster/describe/describe.ts';
+import { newcomersIn } from '../cluster/members/newcomers.ts';
 import { lists, targets } from '../cluster/rules/lists.ts';
 import { problems, type Rule, sentences } from '../cluster/rules/rule.ts';
 import {
@@ -19,8 +17,10 @@ import {
   variables,
   versions,
 } from '../cluster/rules/same.ts';
-import { adoptionObstacle } from '../cluster/startup-obstacles.ts';
-import { names } from '../text/words.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import { upgradeProgress } from '../host/release.ts';
+import { adoptionObstacle } from '../host/startup/startup-obstacles.ts';
+import type { ConnectionFault } from '../weave/peer-report.ts';
 import {
   about,
   causesOf,
@@ -80,7 +80,7 @@ const alarms: readonly Alarm[] = [
 ];
 
 /** The peers at fault for links whose ends run with different passwords. */
-const lockedOut = (context: FindingContext): readonly PeerId[] =>
+const lockedOut = (context: FindingContext): readonly HostAddress[] =>
   inOrder(
     context,
     context.missingLinks.flatMap(({ ends, atFault }) => (differInPassword(context, ...ends) ? atFault : [])),

@@ -1,4 +1,4 @@
-import { names } from '../text/words.ts';
+import { names } from '../base/text/words.ts';
 import { about, type FindingContext, type Found, which } from './finding.ts';
 
 /** The share of the range from which it counts as nearly full. */

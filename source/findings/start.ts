@@ -1,7 +1,8 @@
+import { names } from '../base/text/words.ts';
 import { lastRange } from '../cluster/cluster-view.ts';
-import { hasByteOrderMark, leftoverNames } from '../cluster/host-facts.ts';
-import { isRunning } from '../cluster/peer-state.ts';
 import { lists } from '../cluster/rules/lists.ts';
+import { hasByteOrderMark, leftoverNames } from '../host/host-facts.ts';
+import { isRunning } from '../host/peer-state.ts';
 import {
   dockerObstacle,
   doubt,
@@ -11,8 +12,7 @@ import {
   type Obstacle,
   routeObstacle,
   shared,
-} from '../cluster/start-obstacles.ts';
-import { names } from '../text/words.ts';
+} from '../host/startup/start-obstacles.ts';
 import {
   about,
   cureBy,

@@ -1,19 +1,19 @@
+import { memoize } from '../base/memoize.ts';
+import { names } from '../base/text/words.ts';
 import { allHosts } from '../cluster/cluster-view.ts';
-import { hostsByEntry } from '../cluster/hosts-by-entry.ts';
-import { memoize } from '../cluster/memoize.ts';
-import { isRunning } from '../cluster/peer-state.ts';
+import { hostsByEntry } from '../cluster/members/hosts-by-entry.ts';
 import { hasNoFullList } from '../cluster/rules/lists.ts';
 import { clusterNow } from '../cluster/rules/rule.ts';
-import { shared } from '../cluster/start-obstacles.ts';
-import { launchOption, startupOf } from '../cluster/startup.ts';
+import { placeText } from '../host/files/unit-directives.ts';
+import { isRunning } from '../host/peer-state.ts';
+import { shared } from '../host/startup/start-obstacles.ts';
+import { launchOption, startupOf } from '../host/startup/startup.ts';
 import {
   adoptionObstacle,
   NO_FULL_LIST,
   unclearObstacle,
   unsupportedWords,
-} from '../cluster/startup-obstacles.ts';
-import { placeText } from '../cluster/unit-directives.ts';
-import { names } from '../text/words.ts';
+} from '../host/startup/startup-obstacles.ts';
 import { about, cureBy, type FindingContext, type Found, type Member, memberOf, which } from './finding.ts';
 
 // Findings about the way in which the peers start weave.

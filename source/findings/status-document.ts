@@ -1,6 +1,6 @@
+import type { Millis } from '../base/time.ts';
 import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
-import type { Millis } from '../cluster/connection-problem.ts';
-import { hostNow } from '../cluster/host-state.ts';
+import { hostNow } from '../host/host-state.ts';
 import { findingsOf } from './index.ts';
 import type { StatusDocument } from './status-schema.ts';
 

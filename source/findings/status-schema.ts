@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { problemKinds } from '../cluster/connection-problem.ts';
-import { ipamPhases } from '../cluster/peer-report.ts';
-import { peerStates } from '../cluster/peer-state.ts';
 import { drifts } from '../cluster/rules/same.ts';
+import { problemKinds } from '../host/connection-problem.ts';
+import { peerStates } from '../host/peer-state.ts';
+import { ipamPhases } from '../weave/peer-report.ts';
 import { fixKinds } from './finding.ts';
 
 const ids = z.array(z.string());

@@ -1,10 +1,10 @@
-import { describePeer } from '../cluster/describe.ts';
-import type { PeerId } from '../cluster/inventory.ts';
+import { names, say } from '../base/text/words.ts';
+import { describePeer } from '../cluster/describe/describe.ts';
 import { linkState } from '../cluster/links.ts';
 import type { MissingLink } from '../cluster/missing-links.ts';
-import { isBeingChecked, type PeerState } from '../cluster/peer-state.ts';
 import { firewallPorts, portOf } from '../cluster/weave-port.ts';
-import { names, say } from '../text/words.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import { isBeingChecked, type PeerState } from '../host/peer-state.ts';
 import { about, type FindingContext, type Found, inOrder, memberOf, which } from './finding.ts';
 import { LINKS, missingText } from './links.ts';
 import { detourOf, openUdp } from './udp.ts';
@@ -22,7 +22,7 @@ const linksWithoutCause = (context: FindingContext, links: readonly MissingLink[
     context,
     links.flatMap(({ atFault }) => atFault),
   );
-  const isPending = (from: PeerId, to: PeerId) =>
+  const isPending = (from: HostAddress, to: HostAddress) =>
     linkState(memberOf(context, from) ?? { reported: null }, to) === 'pending';
   const waitsForUdp = links.some(({ ends: [a, b] }) => isPending(a, b) || isPending(b, a));
   return about(causes, {
@@ -80,7 +80,7 @@ const UNEXPLAINED = {
   remedy: 'Check the host, and the log of weave there: docker logs weave.',
 };
 
-const byState = (context: FindingContext, ids: readonly PeerId[]): readonly Found[] => {
+const byState = (context: FindingContext, ids: readonly HostAddress[]): readonly Found[] => {
   const peers = context.peers.filter(({ id }) => ids.includes(id));
   return [...Map.groupBy(peers, (peer) => describePeer(peer, context).text)].flatMap(([word, same]) =>
     about(same, {
@@ -117,7 +117,7 @@ export const withSymptoms = (context: FindingContext, found: readonly Found[]): 
   const named = new Set(all.flatMap(({ severity, peers }) => (severity === 'info' ? [] : peers)));
   const unnamed = unready.filter((id) => !named.has(id));
   const election = all.find(({ id }) => PRIMING.includes(id));
-  const explanationOf = (id: PeerId): Found | undefined => {
+  const explanationOf = (id: HostAddress): Found | undefined => {
     if (id === changing) return undefined;
     if (election && ['idle', 'waiting'].includes(memberOf(context, id)?.state ?? '')) return election;
     return causes.find((cause) => links.get(cause)?.some(({ atFault }) => atFault.includes(id)));

@@ -1,8 +1,8 @@
-import type { Millis } from '../cluster/connection-problem.ts';
-import type { PeerId } from '../cluster/inventory.ts';
+import { names } from '../base/text/words.ts';
+import type { Millis } from '../base/time.ts';
 import { linkBetween, type MissingLink, type Pair } from '../cluster/missing-links.ts';
 import { portOf, udpPorts } from '../cluster/weave-port.ts';
-import { names } from '../text/words.ts';
+import type { HostAddress } from '../host/inventory.ts';
 import { about, type FindingContext, type Found, inOrder } from './finding.ts';
 import { pairsText } from './links.ts';
 
@@ -14,9 +14,9 @@ const SAME_MOMENT: Millis = 1_000;
 /** The links over which UDP is known not to pass, each as the peer that says so and the other end. */
 const blockedPairs = (context: FindingContext): readonly Pair[] => {
   const members = new Map(context.peers.map((peer) => [peer.id, peer]));
-  const stateOf = (from: PeerId, to: PeerId) => members.get(from)?.reported?.states.get(to);
+  const stateOf = (from: HostAddress, to: HostAddress) => members.get(from)?.reported?.states.get(to);
   // Heartbeats are confirmed over TCP, so a link with UDP in one direction is established at one end only.
-  const isOneWay = (from: PeerId, to: PeerId, at: Millis) =>
+  const isOneWay = (from: HostAddress, to: HostAddress, at: Millis) =>
     stateOf(to, from) === 'established' &&
     Math.abs((members.get(to)?.host.poll?.at ?? 0) - at) <= SAME_MOMENT;
   const pending = [...context.memory.pending].flatMap(([from, links]) =>
@@ -43,7 +43,7 @@ const hasDetour = ({ peers, missingLinks }: FindingContext, { ends }: MissingLin
 export const detourOf = (context: FindingContext, links: readonly MissingLink[]): string =>
   links.every((link) => hasDetour(context, link)) ? ' Traffic takes a detour through other peers.' : '';
 
-export const openUdp = (context: FindingContext, peers: readonly PeerId[]): string =>
+export const openUdp = (context: FindingContext, peers: readonly HostAddress[]): string =>
   `${udpPorts(portOf(context, ...peers))} between these hosts (and ESP if encrypted)`;
 
 /** Peers see each other by TCP, but container traffic doesn't pass. A host is named alone only if all its links fail. */

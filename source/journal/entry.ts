@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { jsonIn } from '../text/json.ts';
+import { jsonIn } from '../base/text/json.ts';
 import { handover } from './handover.ts';
 
 const step = z.string();

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { clean } from '../text/clean.ts';
+import { clean } from '../base/text/clean.ts';
 
 const maxItems = 20;
 const maxLength = 500;

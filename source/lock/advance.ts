@@ -1,6 +1,6 @@
-import type { Millis } from '../cluster/connection-problem.ts';
-import type { PeerId } from '../cluster/inventory.ts';
-import type { Expected } from '../commands/lock/swap.ts';
+import type { Millis } from '../base/time.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import type { Expected } from '../remote/lock/swap.ts';
 import { recordIn } from './answers.ts';
 import { holding, isHeld } from './report.ts';
 import {
@@ -43,7 +43,7 @@ export const askOthers = (state: LockState): Next =>
     peerLock === null && !asking ? ask(after, peer) : [after, []],
   );
 
-const openLeases = (state: LockState, peers: readonly PeerId[], now: Millis): Next =>
+const openLeases = (state: LockState, peers: readonly HostAddress[], now: Millis): Next =>
   forEachPeer(state, peers, (after, peer) => openLease(after, peer, now));
 
 /**
@@ -92,7 +92,12 @@ const decideWhenAsked = (state: LockState, now: Millis): Next => {
 };
 
 /** Leases the first peer alone, then all others at once: in a race, the losers stop at the first peer. */
-const lease = (state: LockState, from: ReadonlyMap<PeerId, Expected>, need: number, now: Millis): Next => {
+const lease = (
+  state: LockState,
+  from: ReadonlyMap<HostAddress, Expected>,
+  need: number,
+  now: Millis,
+): Next => {
   const where = (is: (voter: Voter) => boolean) => votersThat(state, is).filter((peer) => from.has(peer));
   const is = (kind: Voter['lease']['kind']) => where(({ lease }) => lease.kind === kind);
   const busy = where(({ lease }) => lease.kind === 'refused' && lease.busy);
@@ -127,7 +132,7 @@ const write = (state: LockState, need: number, now: Millis): Next => {
  * Locks a peer that we don't hold, or updates its record. A foreign record is replaced only while we hold the lock: then
  * its session can't hold it.
  */
-const maintainVoter = (state: LockState, peer: PeerId, voter: Voter, now: Millis): Next => {
+const maintainVoter = (state: LockState, peer: HostAddress, voter: Voter, now: Millis): Next => {
   if (voter.asking || voter.writingRevision !== null || voter.lease.kind === 'opening') return [state, []];
   const live = voter.lease.kind === 'live';
   if (live && voter.writtenRevision === state.revision) return [state, []];

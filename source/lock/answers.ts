@@ -1,10 +1,10 @@
-import { notDeadBy } from '../cluster/connection-problem.ts';
-import { pair, wholeNumber } from '../cluster/host-fields.ts';
-import type { Outcome } from '../commands/command.ts';
-import { LEASE_WORD, LOCK_WORD, RECORD_WORD } from '../commands/lock/files.ts';
-import { meaningOf } from '../commands/refused-shell.ts';
-import { clean } from '../text/clean.ts';
-import { withoutSecrets } from '../text/secret.ts';
+import { clean } from '../base/text/clean.ts';
+import { withoutSecrets } from '../base/text/secret.ts';
+import { reasonMayBeAlive } from '../host/connection-problem.ts';
+import { pair, wholeNumber } from '../host/host-fields.ts';
+import type { Outcome } from '../remote/command.ts';
+import { LEASE_WORD, LOCK_WORD, RECORD_WORD } from '../remote/lock/files.ts';
+import { meaningOf } from '../remote/refused-shell.ts';
 import { type LockRecord, type ReadRecord, readRecord } from './record.ts';
 
 /**
@@ -82,7 +82,10 @@ export const whyNoAnswer = (outcome: Outcome): string => {
 /** Parses the output of `readLockCommand`. */
 export const readLockAnswer = (outcome: Outcome): PeerLock => {
   if (outcome.kind === 'unsent' || outcome.kind === 'lost')
-    return { kind: notDeadBy(outcome.why) === null ? 'unreachable' : 'unknown', why: whyNoAnswer(outcome) };
+    return {
+      kind: reasonMayBeAlive(outcome.why) === null ? 'unreachable' : 'unknown',
+      why: whyNoAnswer(outcome),
+    };
   const { stdout } = outcome;
   const begin = stdout.indexOf(`${LOCK_WORD} 1\n`);
   const end = stdout.lastIndexOf(`\n${LOCK_WORD} end\n`);

@@ -1,5 +1,5 @@
-import type { Millis } from '../cluster/connection-problem.ts';
-import type { Expected } from '../commands/lock/swap.ts';
+import type { Millis } from '../base/time.ts';
+import type { Expected } from '../remote/lock/swap.ts';
 import type { LeaseLine, PeerLock, SwapResult } from './answers.ts';
 import { recordPrefix } from './record.ts';
 import {

@@ -1,5 +1,5 @@
-import type { PeerId } from '../cluster/inventory.ts';
-import { majorityOf } from '../cluster/majority.ts';
+import { majorityOf } from '../base/majority.ts';
+import type { HostAddress } from '../host/inventory.ts';
 import type { LeaseSeen } from './answers.ts';
 import type { LockRecord } from './record.ts';
 import type { Decision, PeerLocks, SurvivorsConsent, TakeoverConsent } from './votes.ts';
@@ -9,7 +9,7 @@ export const TYPED_LENGTH = 6;
 
 /** What a person sees of one peer before a takeover. Ages in seconds, by the peer's own clock. */
 export type Evidence = {
-  readonly peer: PeerId;
+  readonly peer: HostAddress;
   readonly problem: string | null;
   readonly lease: LeaseSeen | null;
   readonly record: 'none' | 'broken' | LockRecord | null;
@@ -17,7 +17,7 @@ export type Evidence = {
   readonly running: string | null;
 };
 
-export const evidence = (peers: readonly PeerId[], peerLocks: PeerLocks): Evidence[] =>
+export const evidence = (peers: readonly HostAddress[], peerLocks: PeerLocks): Evidence[] =>
   peers.map((peer) => {
     const seen = peerLocks.get(peer);
     if (seen?.kind !== 'seen') {

@@ -1,5 +1,5 @@
-import type { Millis } from '../cluster/connection-problem.ts';
-import type { PeerId } from '../cluster/inventory.ts';
+import type { Millis } from '../base/time.ts';
+import type { HostAddress } from '../host/inventory.ts';
 import { advance, askOthers, startAsking } from './advance.ts';
 import { applyEvent, refused } from './apply-event.ts';
 import { mayHaveChanged } from './record.ts';
@@ -43,7 +43,7 @@ export const initialState = (options: LockOptions): LockState => ({
 });
 
 /** Sends a heartbeat on live leases. Remembers at most 50 without an answer. */
-const beat = (state: LockState, peers: readonly PeerId[], now: Millis): Next => {
+const beat = (state: LockState, peers: readonly HostAddress[], now: Millis): Next => {
   const number = state.beat + 1;
   return forEachPeer({ ...state, beat: number }, peers, (after, peer, { lease }) => {
     if (lease.kind !== 'live') return [after, []];

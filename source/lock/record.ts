@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import type { PeerId } from '../cluster/inventory.ts';
+import { clean } from '../base/text/clean.ts';
+import { jsonIn } from '../base/text/json.ts';
+import type { HostAddress } from '../host/inventory.ts';
 import { handover } from '../journal/handover.ts';
-import { clean } from '../text/clean.ts';
-import { jsonIn } from '../text/json.ts';
 
 /** The format that is written. Every earlier one is read, too. */
 const RECORD_SCHEMA = 2;
@@ -78,7 +78,7 @@ export const placeWords = ({ index, of }: Place): string =>
   index === 0 ? '' : index > of ? 'final check' : `step ${index} of ${of}`;
 
 /** The peers that were missing when a person continued without a majority. */
-export const goneWithout = ({ peers, survivors }: LockRecord): readonly PeerId[] =>
+export const goneWithout = ({ peers, survivors }: LockRecord): readonly HostAddress[] =>
   survivors === null ? [] : peers.filter((peer) => !survivors.includes(peer));
 
 /** `isNewer`: of a later release, so it is never replaced. */

@@ -1,5 +1,5 @@
-import type { Millis } from '../cluster/connection-problem.ts';
-import type { PeerId } from '../cluster/inventory.ts';
+import type { Millis } from '../base/time.ts';
+import type { HostAddress } from '../host/inventory.ts';
 import type { LockRecord } from './record.ts';
 import { counts, foreignHolder, type LockResult, type LockState, type Voter, votersThat } from './state.ts';
 import { describeUnfinished } from './unfinished.ts';
@@ -15,17 +15,17 @@ export type LockReport = {
   /** Why it is suspended. */
   readonly why: string | null;
   /** The peers that we don't hold now, and why. */
-  readonly unlocked: ReadonlyMap<PeerId, string>;
+  readonly unlocked: ReadonlyMap<HostAddress, string>;
   readonly result: LockResult | null;
 };
 
 const problemOf = ({ problem }: Voter): string => problem ?? 'its lock does not answer';
 
 /** The peers on which we hold the lock now. */
-export const holding = (state: LockState, now: Millis): readonly PeerId[] =>
+export const holding = (state: LockState, now: Millis): readonly HostAddress[] =>
   votersThat(state, (voter) => counts(voter, state.options.timing, now));
 
-const suffice = ({ phase, options }: LockState, peers: readonly PeerId[]): boolean =>
+const suffice = ({ phase, options }: LockState, peers: readonly HostAddress[]): boolean =>
   phase.kind === 'held' && areEnough(peers, phase.need, options);
 
 /** Why a lock that we took is suspended now; null if it is held. It may be held again later. */
@@ -52,7 +52,7 @@ export const isSettled = (state: LockState, now: Millis): boolean =>
   );
 
 /** Whether this peer and a majority answered heartbeat `beat` or a later one. */
-export const hasAnswered = (state: LockState, peer: PeerId, beat: number): boolean => {
+export const hasAnswered = (state: LockState, peer: HostAddress, beat: number): boolean => {
   const fresh = votersThat(
     state,
     ({ writtenRevision, lease }) =>
@@ -80,7 +80,7 @@ export const reportOf = (state: LockState, now: Millis): LockReport => {
 };
 
 /** Why no command may be sent to this peer now; null if it may. */
-export const whyNotSent = (state: LockState, peer: PeerId, now: Millis): string | null => {
+export const whyNotSent = (state: LockState, peer: HostAddress, now: Millis): string | null => {
   const { phase, record, options } = state;
   if (phase.kind === 'leaving' || phase.kind === 'over') return 'the lock is no longer held';
   if (phase.kind !== 'held') return 'the lock is not held yet';

@@ -1,6 +1,6 @@
-import type { Millis } from '../cluster/connection-problem.ts';
-import type { PeerId } from '../cluster/inventory.ts';
-import type { Expected } from '../commands/lock/swap.ts';
+import type { Millis } from '../base/time.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import type { Expected } from '../remote/lock/swap.ts';
 import type { LeaseLine, PeerLock, SwapResult } from './answers.ts';
 import { type LockRecord, type LockStep, leaseToken } from './record.ts';
 import type { Consent, Decision, PeerLocks } from './votes.ts';
@@ -69,19 +69,21 @@ export type Voter = {
 };
 
 /** Why a session didn't get the lock. `raced`: another session was faster on this peer; a retry makes sense. */
-export type Refusal = Exclude<Decision, { kind: 'take' }> | { readonly kind: 'raced'; readonly peer: PeerId };
+export type Refusal =
+  | Exclude<Decision, { kind: 'take' }>
+  | { readonly kind: 'raced'; readonly peer: HostAddress };
 
 /** `leftOn`: peers that didn't answer, so they may still have our record. */
 export type LockResult =
-  | { readonly kind: 'refused'; readonly why: Refusal; readonly leftOn: readonly PeerId[] }
-  | { readonly kind: 'released'; readonly leftOn: readonly PeerId[] }
+  | { readonly kind: 'refused'; readonly why: Refusal; readonly leftOn: readonly HostAddress[] }
+  | { readonly kind: 'released'; readonly leftOn: readonly HostAddress[] }
   /** The leases are free; the record stays for whoever resumes. */
   | { readonly kind: 'left' }
   | { readonly kind: 'lost'; readonly to: LockRecord | null };
 
 export type Phase =
   | { readonly kind: 'asking' }
-  | { readonly kind: 'leasing'; readonly from: ReadonlyMap<PeerId, Expected>; readonly need: number }
+  | { readonly kind: 'leasing'; readonly from: ReadonlyMap<HostAddress, Expected>; readonly need: number }
   | { readonly kind: 'writing' | 'held'; readonly need: number }
   /** Waits for writes in flight, then removes the records (if `remove`), then frees the leases. */
   | {
@@ -96,7 +98,7 @@ export type Phase =
 export type LockState = {
   readonly options: LockOptions;
   readonly phase: Phase;
-  readonly voters: ReadonlyMap<PeerId, Voter>;
+  readonly voters: ReadonlyMap<HostAddress, Voter>;
   readonly record: LockRecord;
   /** Plus 1 for each change of the record. */
   readonly revision: number;
@@ -108,11 +110,16 @@ export type LockState = {
 export type LockEvent =
   /** `prove`: sends a heartbeat right before a command. */
   | { readonly kind: 'start' | 'tick' | 'prove' }
-  | { readonly kind: 'seen'; readonly peer: PeerId; readonly peerLock: PeerLock }
-  | { readonly kind: 'line'; readonly peer: PeerId; readonly channel: number; readonly line: LeaseLine }
-  | { readonly kind: 'ended'; readonly peer: PeerId; readonly channel: number; readonly why: string }
-  | { readonly kind: 'wrote'; readonly peer: PeerId; readonly revision: number; readonly result: SwapResult }
-  | { readonly kind: 'removed'; readonly peer: PeerId; readonly result: SwapResult }
+  | { readonly kind: 'seen'; readonly peer: HostAddress; readonly peerLock: PeerLock }
+  | { readonly kind: 'line'; readonly peer: HostAddress; readonly channel: number; readonly line: LeaseLine }
+  | { readonly kind: 'ended'; readonly peer: HostAddress; readonly channel: number; readonly why: string }
+  | {
+      readonly kind: 'wrote';
+      readonly peer: HostAddress;
+      readonly revision: number;
+      readonly result: SwapResult;
+    }
+  | { readonly kind: 'removed'; readonly peer: HostAddress; readonly result: SwapResult }
   /** A new step of the change. */
   | { readonly kind: 'step'; readonly step: LockStep }
   /** `release`: the change is finished. `keep`: it will be resumed. */
@@ -120,24 +127,24 @@ export type LockEvent =
 
 /** Each effect leads to one event; `open` leads to many, also for `beat` and `close`. */
 export type LockEffect =
-  | { readonly kind: 'ask'; readonly peer: PeerId }
-  | { readonly kind: 'open'; readonly peer: PeerId; readonly channel: number; readonly token: string }
-  | { readonly kind: 'beat'; readonly peer: PeerId; readonly channel: number; readonly beat: number }
-  | { readonly kind: 'close'; readonly peer: PeerId; readonly channel: number }
+  | { readonly kind: 'ask'; readonly peer: HostAddress }
+  | { readonly kind: 'open'; readonly peer: HostAddress; readonly channel: number; readonly token: string }
+  | { readonly kind: 'beat'; readonly peer: HostAddress; readonly channel: number; readonly beat: number }
+  | { readonly kind: 'close'; readonly peer: HostAddress; readonly channel: number }
   | {
       readonly kind: 'write';
-      readonly peer: PeerId;
+      readonly peer: HostAddress;
       readonly revision: number;
       readonly expected: Expected;
       readonly record: LockRecord;
     }
-  | { readonly kind: 'remove'; readonly peer: PeerId };
+  | { readonly kind: 'remove'; readonly peer: HostAddress };
 
 /** The next state, and what to do. */
 export type Next = readonly [LockState, readonly LockEffect[]];
 
 /** Updates one voter. Unknown peers are ignored. */
-export const withVoter = (state: LockState, peer: PeerId, change: Partial<Voter>): LockState => {
+export const withVoter = (state: LockState, peer: HostAddress, change: Partial<Voter>): LockState => {
   const voter = state.voters.get(peer);
   if (voter === undefined) return state;
   return { ...state, voters: new Map(state.voters).set(peer, { ...voter, ...change }) };
@@ -152,8 +159,8 @@ export const andThen = ([state, effects]: Next, act: (state: LockState) => Next)
 /** Applies `act` to one peer after the other and collects the effects. */
 export const forEachPeer = (
   state: LockState,
-  peers: readonly PeerId[],
-  act: (state: LockState, peer: PeerId, voter: Voter) => Next,
+  peers: readonly HostAddress[],
+  act: (state: LockState, peer: HostAddress, voter: Voter) => Next,
 ): Next => {
   let next: Next = [state, []];
   for (const peer of peers) {
@@ -164,9 +171,9 @@ export const forEachPeer = (
 };
 
 /** Sorted: all sessions use the same order, so they race for the same first peer. */
-export const voterNames = (state: LockState): PeerId[] => [...state.voters.keys()].sort();
+export const voterNames = (state: LockState): HostAddress[] => [...state.voters.keys()].sort();
 
-export const votersThat = (state: LockState, is: (voter: Voter) => unknown): PeerId[] =>
+export const votersThat = (state: LockState, is: (voter: Voter) => unknown): HostAddress[] =>
   [...state.voters].flatMap(([peer, voter]) => (is(voter) ? peer : [])).sort();
 
 export const tokenOf = (state: LockState): string => leaseToken(state.record);
@@ -196,18 +203,18 @@ export const foreignHolder = (state: LockState, voter: Voter): LockRecord | null
 export const peerLocksOf = (asked: LockState['voters']): PeerLocks =>
   new Map([...asked].flatMap(([peer, { peerLock }]) => (peerLock === null ? [] : [[peer, peerLock]])));
 
-export const ask = (state: LockState, peer: PeerId): Next => [
+export const ask = (state: LockState, peer: HostAddress): Next => [
   withVoter(state, peer, { asking: true }),
   [{ kind: 'ask', peer }],
 ];
 
-export const openLease = (state: LockState, peer: PeerId, now: Millis): Next => {
+export const openLease = (state: LockState, peer: HostAddress, now: Millis): Next => {
   const channel = state.channels + 1;
   const after = withVoter(state, peer, { lease: { kind: 'opening', channel, since: now } });
   return [{ ...after, channels: channel }, [{ kind: 'open', peer, channel, token: tokenOf(state) }]];
 };
 
-export const writeRecord = (state: LockState, peer: PeerId, expected: Expected): Next => {
+export const writeRecord = (state: LockState, peer: HostAddress, expected: Expected): Next => {
   const { record, revision } = state;
   return [
     withVoter(state, peer, { writingRevision: revision }),

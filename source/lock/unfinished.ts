@@ -1,4 +1,4 @@
-import type { PeerId } from '../cluster/inventory.ts';
+import type { HostAddress } from '../host/inventory.ts';
 import type { PeerLock } from './answers.ts';
 import { type LockRecord, placeOf, placeWords } from './record.ts';
 import { isOurs, type LockState } from './state.ts';
@@ -7,7 +7,7 @@ import { isConsented, isObsolete, type PeerLocks } from './votes.ts';
 /** The last known lock of each peer, with our own record where we wrote it since. */
 const shownNow = ({ voters, record }: LockState): PeerLocks =>
   new Map(
-    [...voters].flatMap(([peer, { peerLock, writtenRevision }]): [PeerId, PeerLock][] => {
+    [...voters].flatMap(([peer, { peerLock, writtenRevision }]): [HostAddress, PeerLock][] => {
       if (peerLock === null) return [];
       return writtenRevision !== null && peerLock.kind === 'seen'
         ? [[peer, { ...peerLock, record: { kind: 'record', record, sum: null, age: null } }]]

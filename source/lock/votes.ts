@@ -1,18 +1,18 @@
-import type { Millis } from '../cluster/connection-problem.ts';
-import type { PeerId } from '../cluster/inventory.ts';
-import { majorityOf } from '../cluster/majority.ts';
-import type { Expected } from '../commands/lock/swap.ts';
+import { majorityOf } from '../base/majority.ts';
+import type { Millis } from '../base/time.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import type { Expected } from '../remote/lock/swap.ts';
 import type { PeerLock, RecordSeen } from './answers.ts';
 import { type LockRecord, type LockStep, mayHaveChanged } from './record.ts';
 
 /** The peers that vote: old list ∪ new list, sorted. */
-export const voters = (...lists: readonly (readonly PeerId[])[]): PeerId[] =>
+export const voters = (...lists: readonly (readonly HostAddress[])[]): HostAddress[] =>
   [...new Set(lists.flat())].sort();
 
-export type PeerLocks = ReadonlyMap<PeerId, PeerLock>;
+export type PeerLocks = ReadonlyMap<HostAddress, PeerLock>;
 
 /** A person's consent to continue without a majority. All voters except `missing` must be locked. */
-export type SurvivorsConsent = { readonly missing: readonly PeerId[] };
+export type SurvivorsConsent = { readonly missing: readonly HostAddress[] };
 
 /** A person's consent to take over exactly what they were shown. */
 export type TakeoverConsent = {
@@ -32,21 +32,21 @@ type VoterState =
 
 /** Whether we may take the lock. All answers but `take` are shown to a person. */
 export type Decision =
-  | { readonly kind: 'take'; readonly from: ReadonlyMap<PeerId, Expected>; readonly need: number }
+  | { readonly kind: 'take'; readonly from: ReadonlyMap<HostAddress, Expected>; readonly need: number }
   /** `by` is null while another session is just taking it; a retry makes sense then. */
-  | { readonly kind: 'held'; readonly by: LockRecord | null; readonly peers: readonly PeerId[] }
-  | { readonly kind: 'left-behind'; readonly record: LockRecord; readonly peers: readonly PeerId[] }
+  | { readonly kind: 'held'; readonly by: LockRecord | null; readonly peers: readonly HostAddress[] }
+  | { readonly kind: 'left-behind'; readonly record: LockRecord; readonly peers: readonly HostAddress[] }
   /** `isNewer`: a later release wrote these records, so nobody here can take them over. */
-  | { readonly kind: 'broken'; readonly peers: readonly PeerId[]; readonly isNewer?: true }
+  | { readonly kind: 'broken'; readonly peers: readonly HostAddress[]; readonly isNewer?: true }
   /** The last holder may not know yet that it lost the lock. Retry in `wait` ms. */
   | { readonly kind: 'too-soon'; readonly wait: Millis; readonly record: LockRecord }
   | {
       readonly kind: 'too-few';
       readonly have: number;
       readonly need: number;
-      readonly missing: ReadonlyMap<PeerId, string>;
+      readonly missing: ReadonlyMap<HostAddress, string>;
       /** Missing peers that may be alive: they answered, or they aren't in the config. */
-      readonly unknown: readonly PeerId[];
+      readonly unknown: readonly HostAddress[];
     };
 
 export type TooFew = Extract<Decision, { kind: 'too-few' }>;
@@ -55,7 +55,7 @@ export type TooFew = Extract<Decision, { kind: 'too-few' }>;
 const mostDeny = (
   record: LockRecord,
   peerLocks: PeerLocks,
-  members: readonly PeerId[],
+  members: readonly HostAddress[],
   speaksAgainst: (other: LockRecord) => boolean,
 ): boolean => {
   const base = record.survivors ?? members;
@@ -73,7 +73,11 @@ const mostDeny = (
  * Counts current members, not the record's own `peers`, which a single bad peer could invent. A session without a majority
  * wrote only to its survivors, so it takes a majority of those.
  */
-export const isObsolete = (record: LockRecord, peerLocks: PeerLocks, members: readonly PeerId[]): boolean =>
+export const isObsolete = (
+  record: LockRecord,
+  peerLocks: PeerLocks,
+  members: readonly HostAddress[],
+): boolean =>
   mostDeny(record, peerLocks, members, (other) => other.id !== record.id || !mayHaveChanged(other));
 
 /** Whether a person consented to replace this record. */
@@ -84,7 +88,11 @@ export const isConsented = (takeover: TakeoverConsent | null, seen: RecordSeen):
   return takeover.locks.some((lock) => lock.id === id && epoch <= lock.epoch);
 };
 
-const voterStateOf = (peer: PeerId, peerLocks: PeerLocks, { members, takeover }: Consent): VoterState => {
+const voterStateOf = (
+  peer: HostAddress,
+  peerLocks: PeerLocks,
+  { members, takeover }: Consent,
+): VoterState => {
   const seen = peerLocks.get(peer);
   if (seen === undefined) return { kind: 'unreachable', why: 'not asked yet' };
   if (seen.kind !== 'seen') return seen;
@@ -102,7 +110,7 @@ const voterStateOf = (peer: PeerId, peerLocks: PeerLocks, { members, takeover }:
 };
 
 /** How many voters must be locked: a majority, or with a person's consent all that aren't missing. */
-export const needed = (peers: readonly PeerId[], survivors: SurvivorsConsent | null): number =>
+export const needed = (peers: readonly HostAddress[], survivors: SurvivorsConsent | null): number =>
   survivors === null
     ? majorityOf(peers.length)
     : Math.max(1, peers.filter((peer) => !survivors.missing.includes(peer)).length);
@@ -112,7 +120,7 @@ export const needed = (peers: readonly PeerId[], survivors: SurvivorsConsent | n
  * cluster split 2:2 would both get 3 of 5.
  */
 export const areEnough = (
-  held: readonly PeerId[],
+  held: readonly HostAddress[],
   need: number,
   { members, survivors }: Pick<Consent, 'members' | 'survivors'>,
 ): boolean =>
@@ -137,7 +145,7 @@ const workOf = ({ id, procedure, target, step, peers, survivors }: LockRecord): 
  * Whether a majority has other work than this record, and none that is newer. Then no command was sent by it: its console died
  * while it wrote it, or a bad peer made it up.
  */
-const isOutvoted = (record: LockRecord, peerLocks: PeerLocks, members: readonly PeerId[]): boolean => {
+const isOutvoted = (record: LockRecord, peerLocks: PeerLocks, members: readonly HostAddress[]): boolean => {
   const work = workOf(record);
   return mostDeny(record, peerLocks, members, (at) => newerFirst(record, at) <= 0 && workOf(at) !== work);
 };
@@ -147,7 +155,7 @@ export type Consent = {
   readonly survivors: SurvivorsConsent | null;
   readonly leaseTimeout: Millis;
   /** The voters that are members now, so without a host that is being added. */
-  readonly members: readonly PeerId[];
+  readonly members: readonly HostAddress[];
   /** How long this console has seen the old lease free, in ms. Used if a peer's clock is wrong. */
   readonly silentFor: Millis;
 };
@@ -170,7 +178,7 @@ const tooSoon = (peerLocks: PeerLocks, { takeover, leaseTimeout, silentFor }: Co
 };
 
 /** Most important first: a live holder, a later release, an unfinished change, a broken record, too few peers. */
-export const decide = (peers: readonly PeerId[], peerLocks: PeerLocks, consent: Consent): Decision => {
+export const decide = (peers: readonly HostAddress[], peerLocks: PeerLocks, consent: Consent): Decision => {
   const stand = peers.map((peer) => [peer, voterStateOf(peer, peerLocks, consent)] as const);
   const where = (kind: VoterState['kind']) =>
     stand.filter(([, one]) => one.kind === kind).map(([peer]) => peer);

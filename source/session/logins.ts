@@ -1,7 +1,7 @@
 import { allHosts } from '../cluster/cluster-view.ts';
-import type { HostState } from '../cluster/host-state.ts';
+import type { HostState } from '../host/host-state.ts';
+import { until } from './emitter.ts';
 import type { Session } from './model.ts';
-import { until } from './news.ts';
 
 /** Whether what is known of a host is still from before its login question was answered. */
 const isBeforeLogin = ({ poll, reading }: HostState): boolean =>

@@ -1,8 +1,8 @@
+import type { Millis } from '../base/time.ts';
 import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
-import type { Millis } from '../cluster/connection-problem.ts';
-import type { PrimeWaits } from '../cluster/election.ts';
-import type { Inventory, PeerId } from '../cluster/inventory.ts';
+import type { PrimeWaits } from '../cluster/ipam/election.ts';
 import type { ViewChange } from '../findings/events.ts';
+import type { HostAddress, Inventory } from '../host/inventory.ts';
 
 /** Something that changed in the cluster: a state, a link or a finding. */
 export type ClusterEvent = ViewChange & {
@@ -27,7 +27,7 @@ export type Model = {
   readonly elections: PrimeWaits;
   /** When each finding was first seen, by its title. */
   readonly found: ReadonlyMap<string, Millis>;
-  readonly logs: ReadonlyMap<PeerId, LogLines>;
+  readonly logs: ReadonlyMap<HostAddress, LogLines>;
   /** Updated at least once a second. The age of anything is `now - at`. */
   readonly now: Millis;
 };
@@ -38,13 +38,13 @@ export interface Session {
   /** Calls `listener` after each change of the model. Returns a function that unsubscribes it. */
   subscribe(listener: () => void): () => void;
   /** Polls these hosts at once; all without an argument. */
-  pollNow(ids?: readonly PeerId[]): void;
+  pollNow(ids?: readonly HostAddress[]): void;
   /** Polls all members several times a second, until the returned function is called. For people who wait for something. */
   pollFast(): () => void;
   /** Polls these hosts as often as members, and all without summaries, until the returned function is called. */
-  pollForChange(ids: readonly PeerId[]): () => void;
+  pollForChange(ids: readonly HostAddress[]): () => void;
   /** Reads the last lines of a host's log into `Model.logs`. */
-  readLog(id: PeerId): void;
+  readLog(id: HostAddress): void;
   /** Watches the hosts of this inventory from now on. */
   setInventory(inventory: Inventory): void;
   /** The change that runs now, here or on another console. Its effects on its target are no findings. */

@@ -1,25 +1,26 @@
+import { HOST_BYTES, LOG_BYTES } from '../base/limits.ts';
+import { clean, cleanLines } from '../base/text/clean.ts';
+import { withoutSecrets } from '../base/text/secret.ts';
+import type { Clock } from '../base/time.ts';
+import { hostAmong, type Procedure } from '../change/procedures/procedure.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import type { ConnectionProblem } from '../cluster/connection-problem.ts';
-import type { HostReading } from '../cluster/host-state.ts';
-import type { InventoryPeer, PeerId } from '../cluster/inventory.ts';
-import { HOST_BYTES, LOG_BYTES } from '../cluster/limits.ts';
-import { readHostFacts } from '../cluster/read-host-facts.ts';
-import { type Command, succeeded } from '../commands/command.ts';
-import { readLogCommand } from '../commands/read-host.ts';
-import { meaningOf, wantsPassword } from '../commands/refused-shell.ts';
-import { hostAmong, type Procedure } from '../maintenance/procedures/procedure.ts';
-import type { Clock, RemoteShell } from '../ports.ts';
-import { clean, cleanLines } from '../text/clean.ts';
-import { withoutSecrets } from '../text/secret.ts';
+import type { ConnectionProblem } from '../host/connection-problem.ts';
+import type { HostReading } from '../host/host-state.ts';
+import type { HostAddress, HostConfig } from '../host/inventory.ts';
+import { readHostFacts } from '../host/read-host-facts.ts';
+import type { RemoteShell } from '../ports.ts';
+import { type Command, succeeded } from '../remote/command.ts';
+import { readLogCommand } from '../remote/read-host.ts';
+import { meaningOf, wantsPassword } from '../remote/refused-shell.ts';
 import type { LogLines } from './model.ts';
 
 /**
- * Runs a command of `commands/read-host.ts`. `no-shell`: this account can't run commands, because of a restricted key, a forced
+ * Runs a command of `remote/read-host.ts`. `no-shell`: this account can't run commands, because of a restricted key, a forced
  * command or its login shell. That says nothing about weave.
  */
 export const readHost = async (
   shell: RemoteShell,
-  peer: InventoryPeer,
+  peer: HostConfig,
   command: Command<'reads'>,
   clock: Clock,
   raw?: { facts: string },
@@ -59,19 +60,15 @@ export const readHostAsRoot: typeof readHost = async (shell, peer, command, cloc
 
 /** Reads the hosts of a change. The reading counts from its start: it may not show what happened since. */
 export const hostReaderOf =
-  (procedure: Procedure, read: (host: PeerId) => RemoteShell, clock: Clock) =>
-  async (host: PeerId, step?: string, view?: ClusterView): Promise<HostReading> => {
+  (procedure: Procedure, read: (host: HostAddress) => RemoteShell, clock: Clock) =>
+  async (host: HostAddress, step?: string, view?: ClusterView): Promise<HostReading> => {
     const peer = hostAmong(procedure.hosts, host);
     const at = clock.now();
     return { ...(await readHostAsRoot(read(host), peer, procedure.readHost(host, step, view), clock)), at };
   };
 
 /** Reads the last lines that weave's unit logged. */
-export const readHostLog = async (
-  shell: RemoteShell,
-  peer: InventoryPeer,
-  lines: number,
-): Promise<LogLines> => {
+export const readHostLog = async (shell: RemoteShell, peer: HostConfig, lines: number): Promise<LogLines> => {
   const outcome = await shell.read(readLogCommand(peer, lines), { maxBytes: LOG_BYTES });
   if (succeeded(outcome))
     return {

@@ -1,23 +1,22 @@
+import type { Clock, Millis } from '../base/time.ts';
 import { buildView } from '../cluster/build-view.ts';
 import type { RunningChange } from '../cluster/cluster-view.ts';
-import type { Millis } from '../cluster/connection-problem.ts';
-import { followPrimeWaits } from '../cluster/election.ts';
-import { type HostEvent, type HostState, newHostState, updateHost } from '../cluster/host-state.ts';
-import { type Inventory, type InventoryPeer, isResolvedNow, type PeerId } from '../cluster/inventory.ts';
-import { wasRead, wasReadSince } from '../cluster/peer-state.ts';
+import { followPrimeWaits } from '../cluster/ipam/election.ts';
 import { viewChanges } from '../findings/events.ts';
 import { followFindings } from '../findings/index.ts';
-import type { Clock } from '../ports.ts';
-import type { RawAnswers } from './host-poller.ts';
+import { type HostEvent, type HostState, newHostState, updateHost } from '../host/host-state.ts';
+import { type HostAddress, type HostConfig, type Inventory, isResolvedNow } from '../host/inventory.ts';
+import { wasRead, wasReadSince } from '../host/peer-state.ts';
 import type { ClusterEvent, LogLines, Model, Session } from './model.ts';
-import { type HostPoller, startPolling } from './polling.ts';
+import type { RawAnswers } from './polling/host-poller.ts';
+import { type HostPoller, startPolling } from './polling/polling.ts';
 
 export type SessionParts = {
   readonly inventory: Inventory;
-  readonly pollerOf: (peer: InventoryPeer, raw?: RawAnswers) => HostPoller;
+  readonly pollerOf: (peer: HostConfig, raw?: RawAnswers) => HostPoller;
   readonly clock: Clock;
   /** Lets these hosts connect at once, although the last attempt failed a moment ago. */
-  readonly retryNow: (ids?: readonly PeerId[]) => void;
+  readonly retryNow: (ids?: readonly HostAddress[]) => void;
   readonly close: () => Promise<void>;
   readonly readInterval?: Millis;
 };
@@ -40,7 +39,7 @@ const logLines = 40;
 export const openSession = (parts: SessionParts): Session => {
   const { clock } = parts;
   let { inventory } = parts;
-  let hosts = new Map<PeerId, HostState>();
+  let hosts = new Map<HostAddress, HostState>();
   const updateHosts = (): void => {
     hosts = new Map(
       inventory.hosts.map((host) => {
@@ -50,8 +49,8 @@ export const openSession = (parts: SessionParts): Session => {
     );
   };
   updateHosts();
-  const pollers = new Map<PeerId, HostPoller>();
-  const pollerOf = (peer: InventoryPeer): HostPoller => {
+  const pollers = new Map<HostAddress, HostPoller>();
+  const pollerOf = (peer: HostConfig): HostPoller => {
     const poller = parts.pollerOf(peer);
     pollers.set(peer.address, poller);
     return poller;
@@ -140,7 +139,7 @@ export const openSession = (parts: SessionParts): Session => {
       : reading?.kind === event.reading.kind && event.reading.at - reading.at > readInterval * 0.8;
   };
 
-  const beingPolled = new Set<PeerId>();
+  const beingPolled = new Set<HostAddress>();
   const onEvent = (event: HostEvent) => {
     const host = hosts.get(event.id);
     if (host === undefined) return;
@@ -160,7 +159,7 @@ export const openSession = (parts: SessionParts): Session => {
     else rebuildSoon();
   };
 
-  const setLog = (id: PeerId, log: LogLines) => publish({ logs: new Map(model.logs).set(id, log) });
+  const setLog = (id: HostAddress, log: LogLines) => publish({ logs: new Map(model.logs).set(id, log) });
 
   const onTick = () => {
     // Some rules depend on how long something lasts.

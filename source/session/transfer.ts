@@ -1,4 +1,8 @@
-import type { PeerId } from '../cluster/inventory.ts';
+import { clean } from '../base/text/clean.ts';
+import { withoutSecrets } from '../base/text/secret.ts';
+import { endSentence } from '../base/text/words.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import type { ChangingShell, RemoteShell } from '../ports.ts';
 import {
   BYTES_FOLLOW,
   type Command,
@@ -6,11 +10,7 @@ import {
   type Outcome,
   type Progress,
   succeeded,
-} from '../commands/command.ts';
-import type { ChangingShell, RemoteShell } from '../ports.ts';
-import { clean } from '../text/clean.ts';
-import { withoutSecrets } from '../text/secret.ts';
-import { endSentence } from '../text/words.ts';
+} from '../remote/command.ts';
 
 const HEADER = new RegExp(`${BYTES_FOLLOW} (\\d{1,15})\n`);
 const LONGEST_BANNER = 65_536;
@@ -49,7 +49,7 @@ export const receive = async (
 export const changeWithProgress = async (
   shell: ChangingShell,
   command: Command<'changes'>,
-  read: (host: PeerId) => RemoteShell,
+  read: (host: HostAddress) => RemoteShell,
   tell: (progress: Progress) => void,
 ): Promise<Outcome> => {
   const { feed, showsOutput } = command;

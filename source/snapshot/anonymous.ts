@@ -1,11 +1,11 @@
-import { isIpv4, overlaps } from '../cluster/address.ts';
-import type { ConnectionProblem } from '../cluster/connection-problem.ts';
-import { launchArguments, mayHoldPassword } from '../cluster/launch-arguments.ts';
-import { BLANK } from '../cluster/redaction.ts';
-import { startupOf } from '../cluster/startup.ts';
-import { shownPath } from '../cluster/unit-directives.ts';
+import { numbering } from '../base/text/numbering.ts';
+import { isIpv4, overlaps } from '../host/address.ts';
+import type { ConnectionProblem } from '../host/connection-problem.ts';
+import { BLANK } from '../host/files/redaction.ts';
+import { shownPath } from '../host/files/unit-directives.ts';
+import { startupOf } from '../host/startup/startup.ts';
 import { readRecord, recordText } from '../lock/record.ts';
-import { numbering } from '../text/numbering.ts';
+import { launchArguments, mayHoldPassword } from '../weave/launch-arguments.ts';
 import { pollIn, readingIn, rewriteFacts } from './answers.ts';
 import type { Snapshot, SnapshotHost } from './format.ts';
 

@@ -1,10 +1,10 @@
-import { FIELD_LINE, HOST_BEGIN, HOST_END } from '../cluster/host-fields.ts';
-import type { HostReading, PollResult } from '../cluster/host-state.ts';
-import { readHostFacts } from '../cluster/read-host-facts.ts';
-import { readReport } from '../cluster/read-report.ts';
-import type { Outcome } from '../commands/command.ts';
-import { LOCK_WORD } from '../commands/lock/files.ts';
+import { FIELD_LINE, HOST_BEGIN, HOST_END } from '../host/host-fields.ts';
+import type { HostReading, PollResult } from '../host/host-state.ts';
+import { readHostFacts } from '../host/read-host-facts.ts';
 import { whyNoAnswer } from '../lock/answers.ts';
+import type { Outcome } from '../remote/command.ts';
+import { LOCK_WORD } from '../remote/lock/files.ts';
+import { readReport } from '../weave/read-report.ts';
 import type { SnapshotHost } from './format.ts';
 
 const [LOCK_BEGIN, LOCK_END, RECORD_FOLLOWS] = [`${LOCK_WORD} 1`, `${LOCK_WORD} end`, 'record follows'];

@@ -1,6 +1,6 @@
-import type { HostFacts } from '../cluster/host-facts.ts';
-import { type Argument, startupOf } from '../cluster/startup.ts';
-import { shownPath, weaveCalls } from '../cluster/unit-directives.ts';
+import { shownPath, weaveCalls } from '../host/files/unit-directives.ts';
+import type { HostFacts } from '../host/host-facts.ts';
+import { type Argument, startupOf } from '../host/startup/startup.ts';
 
 // The unit and the environment file of a simulated copy of a host. Scripts on this machine read them, so they have only
 // plain words and serial numbers. All environment files of the host become one.

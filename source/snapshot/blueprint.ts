@@ -1,12 +1,13 @@
-import { isIpv4 } from '../cluster/address.ts';
+import { numbering } from '../base/text/numbering.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
-import { type Mark, startsAtBoot } from '../cluster/host-facts.ts';
-import { type Host, hostNow } from '../cluster/host-state.ts';
-import type { ConnectionFault, RingEntry } from '../cluster/peer-report.ts';
-import { DEFAULT_RANGE } from '../cluster/start-obstacles.ts';
-import { peersOf, startupOf } from '../cluster/startup.ts';
-import { isPeerName } from '../commands/weave.ts';
-import { numbering } from '../text/numbering.ts';
+import { isIpv4 } from '../host/address.ts';
+import { startsAtBoot } from '../host/host-facts.ts';
+import { type Host, hostNow } from '../host/host-state.ts';
+import { DEFAULT_RANGE } from '../host/startup/start-obstacles.ts';
+import { peersOf, startupOf } from '../host/startup/startup.ts';
+import type { Tombstone } from '../host/tombstone.ts';
+import { isPeerName } from '../remote/weave.ts';
+import type { ConnectionFault, RingEntry } from '../weave/peer-report.ts';
 import {
   isPlain,
   isRange,
@@ -59,7 +60,7 @@ export type HostBlueprint = {
 
 export type Blueprint = readonly HostBlueprint[];
 
-const markLine = ({ name, address, nickname, at, run, executor, begun }: Mark): string => {
+const markLine = ({ name, address, nickname, at, run, executor, begun }: Tombstone): string => {
   const more = executor === null ? [] : [executor, begun ? 'begun' : 'marked'];
   const words = [name, address, nickname, String((at ?? 0) / 1000), run, ...more];
   return `${words.map((word) => (isPlain(word) ? word : '-')).join(' ')}\n`;

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { problemKinds } from '../cluster/connection-problem.ts';
-import { LOCK_BYTES, PEER_ROWS, REPORT_BYTES } from '../cluster/limits.ts';
-import { clean } from '../text/clean.ts';
-import { jsonIn } from '../text/json.ts';
+import { LOCK_BYTES, PEER_ROWS, REPORT_BYTES } from '../base/limits.ts';
+import { clean } from '../base/text/clean.ts';
+import { jsonIn } from '../base/text/json.ts';
+import { problemKinds } from '../host/connection-problem.ts';
 
 export const SNAPSHOT_FORMAT = 'weave-console-snapshot';
 /** Rises only if an earlier release would misread a file. New fields are optional. */

@@ -1,9 +1,9 @@
-import { Fields } from '../cluster/host-fields.ts';
-import { usedPartOf } from '../cluster/read-report.ts';
-import { NAME_ALIAS } from '../cluster/readable-variables.ts';
+import { numbering } from '../base/text/numbering.ts';
+import { withoutNamedSecrets, withoutSecrets } from '../base/text/secret.ts';
+import { Fields } from '../host/host-fields.ts';
 import { readRecord, recordText } from '../lock/record.ts';
-import { numbering } from '../text/numbering.ts';
-import { withoutNamedSecrets, withoutSecrets } from '../text/secret.ts';
+import { usedPartOf } from '../weave/read-report.ts';
+import { NAME_ALIAS } from '../weave/readable-variables.ts';
 import { rewriteFacts } from './answers.ts';
 import type { Snapshot, SnapshotHost } from './format.ts';
 

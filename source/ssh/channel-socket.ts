@@ -1,6 +1,6 @@
 import { Duplex } from 'node:stream';
 import type { Client, ClientChannel } from 'ssh2';
-import type { HostPort } from '../cluster/inventory.ts';
+import type { HostPort } from '../host/inventory.ts';
 
 /** The server refused to open a channel if `reason` is a number (RFC 4254, 5.1). */
 export type ChannelError = Error & { readonly reason?: number | string };

@@ -1,10 +1,10 @@
-import type { ConnectionProblem, Millis } from '../cluster/connection-problem.ts';
-import type { InventoryPeer } from '../cluster/inventory.ts';
-import type { Clock } from '../ports.ts';
-import type { HostKeys } from './host-keys.ts';
-import type { createKeyring } from './login-keys.ts';
-import type { Passwords } from './passwords.ts';
-import type { Ask } from './questions.ts';
+import type { Clock, Millis } from '../base/time.ts';
+import type { ConnectionProblem } from '../host/connection-problem.ts';
+import type { HostConfig } from '../host/inventory.ts';
+import type { HostKeys } from './login/host-keys.ts';
+import type { createKeyring } from './login/login-keys.ts';
+import type { Passwords } from './login/passwords.ts';
+import type { Ask } from './login/questions.ts';
 import type { SshClient } from './ssh-client.ts';
 
 export type LoginResult =
@@ -54,7 +54,7 @@ export interface Connection {
 }
 
 /** A busy host needs more time than a dead one deserves. */
-export const timeoutsOf = ({ ssh }: InventoryPeer) => ({
+export const timeoutsOf = ({ ssh }: HostConfig) => ({
   // Two packets in a row may get lost.
   connect: ssh?.connectTimeout ?? 4_000,
   handshake: ssh?.connectTimeout ?? 20_000,

@@ -1,26 +1,26 @@
+import type { Queue } from '../base/queue.ts';
+import type { Millis } from '../base/time.ts';
 import {
   type ConnectionProblem,
   type ConnectionProblemKind,
-  type Millis,
+  isRefusedLogin,
   withoutRetry,
-} from '../cluster/connection-problem.ts';
-import type { InventoryPeer } from '../cluster/inventory.ts';
+} from '../host/connection-problem.ts';
+import type { HostConfig } from '../host/inventory.ts';
+import type { Connection, LoginParts, LoginResult } from './connection-types.ts';
+import { logIn } from './login/log-in.ts';
+import type { Ask, Questions, Reply } from './login/questions.ts';
+import type { SshClient } from './ssh-client.ts';
 import {
   cancelledProblem,
   closedProblem,
-  isRefusedLogin,
   notAnswered,
   stillLoggingIn,
   timeoutProblem,
   waitsForAnswer,
   whereOf,
   withNextTry,
-} from '../commands/ssh-problems.ts';
-import type { Queue } from '../queue.ts';
-import type { Connection, LoginParts, LoginResult } from './connection-types.ts';
-import { logIn } from './log-in.ts';
-import type { Ask, Questions, Reply } from './questions.ts';
-import type { SshClient } from './ssh-client.ts';
+} from './ssh-problems.ts';
 
 /**
  * The first and the longest wait after failed logins, and the factor by which it grows. fail2ban bans an address, with all
@@ -63,7 +63,7 @@ export type ConnectionParts = Omit<LoginParts, 'ask' | 'lacking'> & {
   readonly logIn?: typeof logIn;
 };
 
-export const createConnection = (peer: InventoryPeer, parts: ConnectionParts): Connection => {
+export const createConnection = (peer: HostConfig, parts: ConnectionParts): Connection => {
   const { clock, questions } = parts;
   const where = whereOf(peer);
   const lost = new WeakMap<SshClient, ConnectionProblem>();

@@ -1,7 +1,9 @@
 import type { ClientChannel } from 'ssh2';
-import type { ConnectionProblem } from '../cluster/connection-problem.ts';
-import type { InventoryPeer } from '../cluster/inventory.ts';
-import { COMMAND_BYTES } from '../cluster/limits.ts';
+import { COMMAND_BYTES } from '../base/limits.ts';
+import { Secret } from '../base/text/secret.ts';
+import type { Clock } from '../base/time.ts';
+import type { ConnectionProblem } from '../host/connection-problem.ts';
+import type { HostConfig } from '../host/inventory.ts';
 import {
   type Command,
   commandLine,
@@ -10,16 +12,14 @@ import {
   type Outcome,
   type SudoMode,
   sudoMarks,
-} from '../commands/command.ts';
-import { forCsh } from '../commands/quote.ts';
-import { cshProbe, hasExpired, obstacleIn, wantsPassword } from '../commands/refused-shell.ts';
-import { answeredProblem, passwordExpired, problemOf } from '../commands/ssh-problems.ts';
-import type { Clock } from '../ports.ts';
-import { Secret } from '../text/secret.ts';
+} from '../remote/command.ts';
+import { forCsh } from '../remote/quote.ts';
+import { cshProbe, hasExpired, obstacleIn, wantsPassword } from '../remote/refused-shell.ts';
 import type { Connection } from './connection-types.ts';
-import type { Passwords } from './passwords.ts';
-import type { Questions } from './questions.ts';
+import type { Passwords } from './login/passwords.ts';
+import type { Questions } from './login/questions.ts';
 import { type SessionOptions, startSession } from './session.ts';
+import { answeredProblem, passwordExpired, problemOf } from './ssh-problems.ts';
 import { createSudo } from './sudo.ts';
 
 type ExecOptions = Omit<SessionOptions, 'onSend'> & {
@@ -47,7 +47,7 @@ type Limit = Pick<Command, 'name' | 'timeout'>;
 /** All commands for one host go through one of these. */
 export const createExec = (
   connection: Connection,
-  peer: InventoryPeer,
+  peer: HostConfig,
   { clock, spare, passwords, questions }: ExecParts,
 ): Exec & { readonly retry: () => void } => {
   const { where } = connection;

@@ -1,14 +1,14 @@
-import type { Inventory, InventoryPeer, PeerId } from '../cluster/inventory.ts';
-import { whereOf } from '../commands/ssh-problems.ts';
+import { createQueue, createQueues } from '../base/queue.ts';
+import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
 import type { ChangingShell, PeerLink } from '../ports.ts';
-import { createQueue, createQueues } from '../queue.ts';
 import { type ConnectionParts, createConnection } from './connection.ts';
 import type { Connection } from './connection-types.ts';
 import { createExec, type Exec } from './exec.ts';
-import { createHostKeys } from './host-keys.ts';
-import { createKeyring } from './login-keys.ts';
-import { createPasswords } from './passwords.ts';
+import { createHostKeys } from './login/host-keys.ts';
+import { createKeyring } from './login/login-keys.ts';
+import { createPasswords } from './login/passwords.ts';
 import { createChangingShell, createShell } from './shells.ts';
+import { whereOf } from './ssh-problems.ts';
 import { createTunnel } from './tunnel.ts';
 
 /** To one sshd. It drops logins from the 10th on (MaxStartups), and others log in, too. */
@@ -26,13 +26,13 @@ export type FleetParts = Pick<ConnectionParts, 'clock' | 'questions' | 'onSlow'>
 /** SSH connections to all hosts. Each opens when it is first used. */
 export interface Fleet {
   /** Throws if the host is not known. */
-  peer(id: PeerId): PeerLink;
+  peer(id: HostAddress): PeerLink;
   /** Adds the host if it is not known, or was unresolved. */
-  reach(peer: InventoryPeer): PeerLink;
+  reach(peer: HostConfig): PeerLink;
   /** What may change this host. Only for sessions that may. */
-  changing(id: PeerId): ChangingShell;
+  changing(id: HostAddress): ChangingShell;
   /** Doesn't wait until the next try is due, for these hosts or for all. */
-  retryNow(ids?: readonly PeerId[]): void;
+  retryNow(ids?: readonly HostAddress[]): void;
   close(): Promise<void>;
 }
 
@@ -49,7 +49,7 @@ export const createFleet = (inventory: Inventory, { clock, agent, questions, onS
   const jumps = new Map<string, Connection>();
 
   /** All hosts behind the same jump host share one connection to it. */
-  const jumpTo = (peer: InventoryPeer): Connection | undefined => {
+  const jumpTo = (peer: HostConfig): Connection | undefined => {
     const last = peer.jump.at(-1);
     if (last === undefined) return undefined;
     const key = JSON.stringify([peer.jump, peer.identity, peer.knownHosts]);
@@ -59,7 +59,7 @@ export const createFleet = (inventory: Inventory, { clock, agent, questions, onS
     return connection;
   };
 
-  const connectTo = (peer: InventoryPeer) => {
+  const connectTo = (peer: HostConfig) => {
     const jump = jumpTo(peer);
     const connection = createConnection(peer, { ...parts, questions, jump });
     // Nobody is asked again because a host allows few sessions.
@@ -86,7 +86,7 @@ export const createFleet = (inventory: Inventory, { clock, agent, questions, onS
   const first = inventory.hosts.map((peer) => [peer.address, connectTo(peer)] as const);
   const hosts = new Map(first);
 
-  const known = (id: PeerId) => {
+  const known = (id: HostAddress) => {
     const host = hosts.get(id);
     if (host === undefined) throw new Error(`${id} is not in the inventory of ${inventory.cluster}`);
     return host;

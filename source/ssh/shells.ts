@@ -1,9 +1,9 @@
 import { StringDecoder } from 'node:string_decoder';
 import type { ClientChannel } from 'ssh2';
-import { COMMAND_BYTES } from '../cluster/limits.ts';
-import { type Command, inputOf } from '../commands/command.ts';
+import { COMMAND_BYTES } from '../base/limits.ts';
+import { bytesOf } from '../base/text/bytes.ts';
 import type { ChangingShell, LiveChannel, RemoteShell, Sink } from '../ports.ts';
-import { bytesOf } from '../text/bytes.ts';
+import { type Command, inputOf } from '../remote/command.ts';
 import type { Exec } from './exec.ts';
 
 /** Reads no faster than the sink takes it, so that an image is never held in memory. */

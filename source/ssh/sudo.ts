@@ -1,10 +1,10 @@
-import type { ConnectionProblem } from '../cluster/connection-problem.ts';
-import { type Outcome, succeeded } from '../commands/command.ts';
-import { obstacleIn } from '../commands/refused-shell.ts';
-import { problemOf } from '../commands/ssh-problems.ts';
-import { Secret } from '../text/secret.ts';
-import { maxRounds, notAccepted, type Passwords } from './passwords.ts';
-import type { Questions } from './questions.ts';
+import { Secret } from '../base/text/secret.ts';
+import type { ConnectionProblem } from '../host/connection-problem.ts';
+import { type Outcome, succeeded } from '../remote/command.ts';
+import { obstacleIn } from '../remote/refused-shell.ts';
+import { maxRounds, notAccepted, type Passwords } from './login/passwords.ts';
+import type { Questions } from './login/questions.ts';
+import { problemOf } from './ssh-problems.ts';
 
 /** A password that sudo accepted, `free` if it wants none, or why commands can't become root. */
 type SudoAccess = Secret | 'free' | ConnectionProblem;

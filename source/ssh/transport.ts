@@ -1,7 +1,11 @@
 import { isIP, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { ConnectionProblem, Millis } from '../cluster/connection-problem.ts';
-import { type HostPort, hostPort, type InventoryPeer } from '../cluster/inventory.ts';
+import { clean } from '../base/text/clean.ts';
+import type { Clock, Millis } from '../base/time.ts';
+import type { ConnectionProblem } from '../host/connection-problem.ts';
+import { type HostConfig, type HostPort, hostPort } from '../host/inventory.ts';
+import { type ChannelError, openChannel, prohibited } from './channel-socket.ts';
+import { type Connection, timeoutsOf } from './connection-types.ts';
 import {
   cancelledProblem,
   closedProblem,
@@ -10,15 +14,11 @@ import {
   sshProblem,
   timeoutProblem,
   whereOf,
-} from '../commands/ssh-problems.ts';
-import type { Clock } from '../ports.ts';
-import { clean } from '../text/clean.ts';
-import { type ChannelError, openChannel, prohibited } from './channel-socket.ts';
-import { type Connection, timeoutsOf } from './connection-types.ts';
+} from './ssh-problems.ts';
 
 /** A TCP connection to the peer. Never rejects. */
 export const tcpTransport = (
-  peer: InventoryPeer,
+  peer: HostConfig,
   clock: Clock,
   signal: AbortSignal,
 ): Promise<Duplex | ConnectionProblem> =>
@@ -50,7 +50,7 @@ export const tcpTransport = (
 /** A channel to the peer through a jump host. Never rejects. */
 export const jumpTransport = async (
   jump: Connection,
-  peer: InventoryPeer,
+  peer: HostConfig,
   signal: AbortSignal,
 ): Promise<Duplex | ConnectionProblem> => {
   const where = whereOf(peer);

@@ -1,13 +1,13 @@
 import http, { type Agent, type ClientRequestArgs, type IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
-import type { ConnectionProblemKind } from '../cluster/connection-problem.ts';
-import { hostPort } from '../cluster/inventory.ts';
-import { REPORT_BYTES } from '../cluster/limits.ts';
-import { problemOf, type SshError, timeoutProblem } from '../commands/ssh-problems.ts';
+import { REPORT_BYTES } from '../base/limits.ts';
+import type { ConnectionProblemKind } from '../host/connection-problem.ts';
+import { hostPort } from '../host/inventory.ts';
 import type { Tunnel, TunnelAnswer } from '../ports.ts';
 import { type ChannelError, openChannel, prohibited } from './channel-socket.ts';
 import type { Connection } from './connection-types.ts';
 import type { SshClient } from './ssh-client.ts';
+import { problemOf, type SshError, timeoutProblem } from './ssh-problems.ts';
 
 type Options = ClientRequestArgs & { readonly client: SshClient };
 

@@ -1,30 +1,30 @@
 import { Box, Text, useApp, useIsScreenReaderEnabled, useWindowSize } from 'ink';
 import { memo, useCallback, useEffect, useMemo, useState } from 'react';
-import type { InventoryPeer } from '../cluster/inventory.ts';
-import { memoize } from '../cluster/memoize.ts';
-import type { ChangeKind } from '../maintenance/procedures/index.ts';
-import { describeChange } from '../maintenance/words/describe.ts';
+import { memoize } from '../base/memoize.ts';
+import { messageOf } from '../base/text/words.ts';
+import { describeChange } from '../change/describe/describe.ts';
+import type { ChangeKind } from '../change/procedures/index.ts';
+import type { HostConfig } from '../host/inventory.ts';
 import type { Faults } from '../ports.ts';
 import type { Model } from '../session/model.ts';
-import { messageOf } from '../text/words.ts';
 import { type Need, needOf } from './attention.ts';
-import { answerableOf, confirmationOf, ticketField } from './commands/change.ts';
-import type { Ui } from './commands/command.ts';
-import { startChange } from './commands/start.ts';
+import { painter } from './canvas/spans.ts';
 import { draw, screenReaderText } from './draw.ts';
 import { stateOf } from './drawing.ts';
+import { type MaintenanceState, type Sources, useMaintenance } from './hooks/use-change.ts';
+import { useFollowChange } from './hooks/use-follow-change.ts';
+import { type Frame, useFrame } from './hooks/use-frame.ts';
+import { useKeys } from './hooks/use-keys.ts';
+import { useLatest } from './hooks/use-latest.ts';
+import { useLoginQuestions } from './hooks/use-login-questions.ts';
+import { answerableOf, confirmationOf, ticketField } from './keys/change.ts';
+import type { Ui } from './keys/key-binding.ts';
+import { startChange } from './keys/start.ts';
 import { Menu } from './menu.tsx';
-import type { ScreenInput } from './screen-input.ts';
+import type { ScreenContext } from './screen-context.ts';
 import { labelsNow, linesAbove, menuItems } from './screens/menu.ts';
-import { ask, back, home, type Opening, startWith, type UiState, type Update } from './screens.ts';
 import type { ShownFrame } from './shown-frame.ts';
-import { painter } from './spans.ts';
-import { useFollowChange } from './use-follow-change.ts';
-import { type Frame, useFrame } from './use-frame.ts';
-import { useKeys } from './use-keys.ts';
-import { useLatest } from './use-latest.ts';
-import { useLoginQuestions } from './use-login-questions.ts';
-import { type MaintenanceState, type Sources, useMaintenance } from './use-maintenance.ts';
+import { ask, back, home, type Opening, startWith, type UiState, type Update } from './ui-state.ts';
 
 export type AppProps = Sources & {
   /** Without colour, bold and inverse stay. ASCII: only 7-bit characters. */
@@ -43,7 +43,7 @@ export type AppProps = Sources & {
   /** The host that a name on the command line means. Throws if there is none. */
   readonly findTarget?: (kind: ChangeKind, word: string) => string;
   /** Opens a shell on this peer in the terminal. Resolves when it has ended, with what went wrong. */
-  readonly shell: (peer: InventoryPeer) => Promise<string | null>;
+  readonly shell: (peer: HostConfig) => Promise<string | null>;
   readonly onQuit: () => void;
   /** Sets up the terminal again, and draws the whole screen. */
   readonly repair: () => void;
@@ -84,9 +84,9 @@ export function App(props: AppProps) {
         (
           model: Model,
           { planned, lock, earlier }: MaintenanceState,
-          change: ScreenInput['change'],
+          change: ScreenContext['change'],
           ui: UiState,
-        ): ScreenInput => {
+        ): ScreenContext => {
           const isTyped = ui.at.screen === 'dialog' && ui.at.dialog.wants === ticketField;
           const about = {
             ticket: isTyped ? null : (planned?.reason ?? ''),

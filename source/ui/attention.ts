@@ -1,11 +1,11 @@
-import type { Millis } from '../cluster/connection-problem.ts';
-import { clean } from '../text/clean.ts';
-import type { ScreenInput } from './screen-input.ts';
+import { clean } from '../base/text/clean.ts';
+import type { Millis } from '../base/time.ts';
+import type { ScreenContext } from './screen-context.ts';
 
 /** What the console wants of a person: `wait`, nothing, or what a window title says. */
 export type Need = 'wait' | `${string}: ${string}` | null;
 
-export const needOf = ({ panel, change, state, model: { view } }: ScreenInput): Need => {
+export const needOf = ({ panel, change, state, model: { view } }: ScreenContext): Need => {
   const watchesPrime = change?.run.ended !== null && state.at.screen === 'prime';
   if (watchesPrime && view.quorum.ipam.phase === 'awaiting-consensus') return 'wait';
   if (watchesPrime) return view.space.rings.length > 0 ? 'prime: done' : 'prime: not done';

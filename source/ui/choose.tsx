@@ -1,7 +1,7 @@
 import { Box, render, Text, useInput } from 'ink';
-import { SingleKey } from './keys.ts';
+import { painter } from './canvas/spans.ts';
+import { SingleKey } from './keys/key-names.ts';
 import { Menu } from './menu.tsx';
-import { painter } from './spans.ts';
 
 /** Lets a person choose one of a few names, or none with Esc. Draws in the normal screen. */
 export const chooseName = async (

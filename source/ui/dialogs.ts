@@ -1,5 +1,5 @@
-import type { Question, Reply } from '../ssh/questions.ts';
-import { Secret } from '../text/secret.ts';
+import { Secret } from '../base/text/secret.ts';
+import type { Question, Reply } from '../ssh/login/questions.ts';
 
 /** A question on top of a screen. No answer is the default. */
 export type Dialog = {

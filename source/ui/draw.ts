@@ -1,10 +1,11 @@
-import { width } from '../text/width.ts';
-import { boxRoom, drawBox } from './box.ts';
-import { searchField } from './commands/search.ts';
+import { width } from '../base/text/width.ts';
+import { boxRoom, drawBox } from './canvas/box.ts';
+import { blank, type Line, line, paragraph, plainText, span, wrap } from './canvas/spans.ts';
 import type { Dialog } from './dialogs.ts';
 import { type Drawing, fullScreen, roomFor } from './drawing.ts';
 import { keyBar } from './key-bar.ts';
-import type { ScreenInput } from './screen-input.ts';
+import { searchField } from './keys/search.ts';
+import type { ScreenContext } from './screen-context.ts';
 import { addressesScreen } from './screens/addresses.ts';
 import { changeScreen } from './screens/change.ts';
 import { commandScreen } from './screens/command.ts';
@@ -18,11 +19,10 @@ import { lockScreen } from './screens/lock.ts';
 import { menuScreen } from './screens/menu.ts';
 import { peerScreen } from './screens/peer.ts';
 import { primeScreen } from './screens/prime.ts';
-import type { ScreenOf } from './screens.ts';
-import { blank, type Line, line, paragraph, plainText, span, wrap } from './spans.ts';
+import type { ScreenOf } from './ui-state.ts';
 
 /** The screen of the moment. */
-export function draw(scene: ScreenInput): Drawing {
+export function draw(scene: ScreenContext): Drawing {
   const { at } = scene.state;
   switch (at.screen) {
     case 'grid':
@@ -95,7 +95,7 @@ function questionLines(
 }
 
 /** A question in the box of the screen that it is about, or in a box of its own. */
-function dialogScreen(scene: ScreenInput, at: ScreenOf<'dialog'>): Drawing {
+function dialogScreen(scene: ScreenContext, at: ScreenOf<'dialog'>): Drawing {
   const { state, columns } = scene;
   const below = state.back.at(-1);
   const question = questionLines(at.dialog, at, boxRoom(columns));
@@ -116,7 +116,7 @@ function dialogScreen(scene: ScreenInput, at: ScreenOf<'dialog'>): Drawing {
 }
 
 /** The same for a screen reader: lines of text without any drawing. */
-export const screenReaderText = (scene: ScreenInput): readonly string[] =>
+export const screenReaderText = (scene: ScreenContext): readonly string[] =>
   draw({ ...scene, columns: Math.min(scene.columns, 100) })
     .lines.map((parts) =>
       plainText(parts)

@@ -1,18 +1,18 @@
-import { describeQuorum } from '../cluster/describe.ts';
+import { width } from '../base/text/width.ts';
+import { ago } from '../base/text/words.ts';
+import { describeQuorum } from '../cluster/describe/describe.ts';
 import { describeHealth } from '../findings/index.ts';
-import { isOwned, type LockView, ownerWords } from '../session/maintenance/lock-view.ts';
-import { width } from '../text/width.ts';
-import { ago } from '../text/words.ts';
-import { severityGlyph } from './glyphs.ts';
-import { badgeTone, type Tone } from './palette.ts';
-import type { ScreenInput } from './screen-input.ts';
-import { cell, cutLine, type Line, lineWidth, span } from './spans.ts';
+import { isOwned, type LockView, ownerWords } from '../session/change/lock-view.ts';
+import { severityGlyph } from './canvas/glyphs.ts';
+import { badgeTone, type Tone } from './canvas/palette.ts';
+import { cell, cutLine, type Line, lineWidth, span } from './canvas/spans.ts';
+import type { ScreenContext } from './screen-context.ts';
 
 /** A part of the first line: its text, then what takes its place where there is less and less room. */
 type Part = { readonly tone: Tone; readonly texts: readonly [string, ...string[]] };
 
 /** Who may change something now. */
-function lockPart({ lock: { view }, can, change, model }: ScreenInput): Part {
+function lockPart({ lock: { view }, can, change, model }: ScreenContext): Part {
   const run = change?.run;
   if (run?.ended === null) {
     if (run.lock.kind === 'none') return { tone: 'strong', texts: ['PLAN'] };
@@ -53,7 +53,7 @@ function holderPart(view: LockView | null): Part {
 }
 
 /** How old the oldest answer is. It stands out when one interval was missed and the next answer is late, too. */
-function updated({ model: { view, now, inventory } }: ScreenInput) {
+function updated({ model: { view, now, inventory } }: ScreenContext) {
   if (inventory.copy?.kind === 'snapshot') return span(inventory.copy.takenAt, 'strong');
   const polls = view.peers.flatMap(({ host }) => (host.poll === null ? [] : [host.poll.at]));
   if (polls.length < view.peers.length)
@@ -64,7 +64,7 @@ function updated({ model: { view, now, inventory } }: ScreenInput) {
 }
 
 /** The first line of every screen: the cluster, how it is, its quorum, the lock, and how old all this is. */
-export function header(scene: ScreenInput): Line {
+export function header(scene: ScreenContext): Line {
   const { inventory, view } = scene.model;
   const isSnapshot = inventory.copy?.kind === 'snapshot';
   const health = describeHealth(view);

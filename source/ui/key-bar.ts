@@ -1,18 +1,18 @@
-import type { PeerId } from '../cluster/inventory.ts';
-import { commands, labelOf } from './commands/index.ts';
-import { keyLabel } from './keys.ts';
-import type { ScreenInput } from './screen-input.ts';
-import type { ScreenName } from './screens.ts';
-import { type Line, lineWidth, span } from './spans.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import { type Line, lineWidth, span } from './canvas/spans.ts';
+import { commands, labelOf } from './keys/index.ts';
+import { keyLabel } from './keys/key-names.ts';
+import type { ScreenContext } from './screen-context.ts';
+import type { ScreenName } from './ui-state.ts';
 
 /** Keys that stay where others go for want of room. */
 const kept = ['y', 'Enter', 'Esc', '?', ':', 'l', 'P'];
 
 /** The last line: the keys that work now, each with what it does. `turn`: the key that scrolls, if there is room. */
 export function keyBar(
-  scene: ScreenInput,
+  scene: ScreenContext,
   on: ScreenName,
-  target: PeerId | null = null,
+  target: HostAddress | null = null,
   turn?: readonly [key: string, label: string],
 ): Line {
   const shown = new Map<string, string>();
@@ -40,7 +40,7 @@ export function keyBar(
 }
 
 /** The keys that the box of a screen offers: those that work now. */
-export const offeredKeys = (scene: ScreenInput, on: ScreenName): readonly Line[] =>
+export const offeredKeys = (scene: ScreenContext, on: ScreenName): readonly Line[] =>
   commands.flatMap((command) =>
     command.offer !== undefined &&
     command.on.includes(on) &&

@@ -1,8 +1,8 @@
 import { Box, Text, useInput } from 'ink';
 import SelectInput from 'ink-select-input';
-import { type KeyName, keyNames, type SingleKey } from './keys.ts';
-import { cell, type Line, line } from './spans.ts';
-import { useLatest } from './use-latest.ts';
+import { cell, type Line, line } from './canvas/spans.ts';
+import { useLatest } from './hooks/use-latest.ts';
+import { type KeyName, keyNames, type SingleKey } from './keys/key-names.ts';
 
 const moves: Readonly<Record<KeyName, number>> = { down: 1, j: 1, up: -1, k: -1 };
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { render, useStdout } from 'ink';
 import { useInsertionEffect } from 'react';
-import type { Millis } from '../cluster/connection-problem.ts';
+import type { Millis } from '../base/time.ts';
 import { App, type AppProps } from './app.tsx';
 import { callPerson } from './attention.ts';
 import { consoleModes, guardPastes, restoreRawMode } from './repair-terminal.ts';

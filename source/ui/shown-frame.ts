@@ -1,4 +1,4 @@
-import type { Millis } from '../cluster/connection-problem.ts';
+import type { Millis } from '../base/time.ts';
 import type { Dialog } from './dialogs.ts';
 
 /** What on the screen can be answered: the step that is ready or its warning, and the question that is asked. */

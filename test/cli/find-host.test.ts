@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { hostNamed, needsLogin } from '../../source/cli/find-host.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
-import { type HostState, newHostState } from '../../source/cluster/host-state.ts';
-import { problemOf } from '../../source/commands/ssh-problems.ts';
+import { type HostState, newHostState } from '../../source/host/host-state.ts';
+import { problemOf } from '../../source/ssh/ssh-problems.ts';
 import { inventoryOf } from '../support/fleet.ts';
 import { file } from '../support/host-mesh.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';

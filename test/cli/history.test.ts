@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import { changeMarkdown, changePage } from '../../source/change/describe/record.ts';
+import { recordOf } from '../../source/change/history/record.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
-import { recordOf } from '../../source/maintenance/record/record.ts';
-import { changeMarkdown, changePage } from '../../source/maintenance/words/record.ts';
 
 type Untimed<Entry> = Entry extends unknown ? Omit<Entry, 'at' | 'run'> : never;
 type Line = Untimed<JournalEntry>;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { leftChange, rememberingService } from '../../source/cli/left-change.ts';
-import type { Outcome } from '../../source/commands/command.ts';
+import type { Outcome } from '../../source/remote/command.ts';
 import { type PlayedChange, playChange, playMaintenance, procedureFor } from '../support/played-change.ts';
 import { host } from '../support/world.ts';
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
+import { hostIn } from '../../source/change/checks/host-lookup.ts';
 import { planFrom } from '../../source/cli/plan.ts';
-import { hostIn } from '../../source/maintenance/checks/known-hosts.ts';
-import { pollOnce } from '../../source/session/poll-once.ts';
-import type { HostPoller } from '../../source/session/polling.ts';
+import { pollOnce } from '../../source/session/polling/poll-once.ts';
+import type { HostPoller } from '../../source/session/polling/polling.ts';
 import { fakeClock } from '../support/fake-clock.ts';
 import { inventoryOf } from '../support/fleet.ts';
 import { clusterOf } from '../support/watched-bench.ts';
@@ -15,8 +15,13 @@ const [view, inventory] = [bench.view(), inventoryOf(...bench.config.values())];
 it('a printed plan keeps the reports that came before a slow host answered', async () => {
   const { clock } = fakeClock(bench.world.now + 60_000);
   const read = () => ({ read: async () => ({ kind: 'unsent', why: problem() }) as const });
-  const { world } = await planFrom(inventory, view, { kind: 'restart-all', word: null, read, clock });
-  expect(hostIn(world, host('h1')).report?.nickname).toBe('h1');
+  const { world: context } = await planFrom(inventory, view, {
+    kind: 'restart-all',
+    word: null,
+    read,
+    clock,
+  });
+  expect(hostIn(context, host('h1')).report?.nickname).toBe('h1');
 });
 
 it.each([

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { buildView } from '../../source/cluster/build-view.ts';
-import { configTable, syncSources } from '../../source/cluster/describe-config.ts';
-import type { HostFacts } from '../../source/cluster/host-facts.ts';
-import type { PeerReport } from '../../source/cluster/peer-report.ts';
+import { configTable, syncSources } from '../../source/cluster/describe/config.ts';
+import type { HostFacts } from '../../source/host/host-facts.ts';
+import type { PeerReport } from '../../source/weave/peer-report.ts';
 import { file, known } from '../support/host-mesh.ts';
 import { facts, silent, told, traceReports, unitFacts, unknownFact, watch } from '../support/watches.ts';
 

@@ -1,9 +1,9 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
-import type { InventoryPeer } from '../../source/cluster/inventory.ts';
-import type { Command } from '../../source/commands/command.ts';
-import { Secret } from '../../source/text/secret.ts';
+import { Secret } from '../../source/base/text/secret.ts';
+import type { HostConfig } from '../../source/host/inventory.ts';
+import type { Command } from '../../source/remote/command.ts';
 import { fleetOf, peerBehind, readCommand } from '../support/fleet.ts';
 import { startSsh2Server } from '../support/ssh2-server.ts';
 import { noSshd, onlyForSsh, startSshd } from '../support/sshd.ts';
@@ -19,7 +19,7 @@ type Server = {
   readonly stop: () => Promise<void>;
 };
 
-const open = (server: Server, given: Partial<InventoryPeer> = {}, alsoStop = async () => {}) => {
+const open = (server: Server, given: Partial<HostConfig> = {}, alsoStop = async () => {}) => {
   const peer = peerBehind(server, given);
   const fleet = fleetOf([peer]);
   return {

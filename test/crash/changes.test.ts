@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { DemoOptions } from '../../source/demo/cluster.ts';
 import { documentedUnit, places } from '../../source/demo/machine/files.ts';
-import type { ChangeRequest } from '../../source/session/maintenance/model.ts';
+import type { ChangeRequest } from '../../source/session/change/model.ts';
 import type { ChildNews } from '../support/change-child.ts';
 import { openSite, type Site } from '../support/change-site.ts';
 import {

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Result } from '../../source/demo/commands/command.ts';
+import type { Result } from '../../source/demo/programs/command.ts';
 import { standIns } from '../../source/demo/sandbox/sandbox.ts';
 import type { ScenarioName } from '../../source/demo/scenario-names.ts';
 import { play } from '../../source/demo/scenarios.ts';

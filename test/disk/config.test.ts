@@ -11,10 +11,10 @@ import {
 import { homedir, tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { UsageProblem } from '../../source/base/text/problem.ts';
 import { configPath, loadConfig, parseConfig } from '../../source/disk/config.ts';
 import { inventoryOf } from '../../source/disk/inventory.ts';
 import { addCluster, replaceConfig } from '../../source/disk/save-config.ts';
-import { UsageProblem } from '../../source/text/problem.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'weave-console-config-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -3,12 +3,12 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
+import { UsageProblem } from '../../source/base/text/problem.ts';
 import { editConfig } from '../../source/cli/config.ts';
 import { loadConfig } from '../../source/disk/config.ts';
 import { lastJournal, listJournals, loadJournal } from '../../source/disk/journal.ts';
 import { addCluster, replaceConfig } from '../../source/disk/save-config.ts';
 import { loadSnapshot } from '../../source/disk/snapshot-file.ts';
-import { UsageProblem } from '../../source/text/problem.ts';
 import { temporaryFolder } from '../support/keys.ts';
 import { deadPeerFile, deadPeerText } from '../support/snapshots.ts';
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { ConnectionProblem } from '../../source/cluster/connection-problem.ts';
-import type { Outcome } from '../../source/commands/command.ts';
-import { heldBack } from '../../source/commands/lock/fence.ts';
-import { FENCE_WORD, FENCED } from '../../source/commands/lock/files.ts';
+import type { ConnectionProblem } from '../../source/host/connection-problem.ts';
 import { readLeaseLine, readLockAnswer, readSwap } from '../../source/lock/answers.ts';
 import { recordText } from '../../source/lock/record.ts';
+import type { Outcome } from '../../source/remote/command.ts';
+import { heldBack } from '../../source/remote/lock/fence.ts';
+import { FENCE_WORD, FENCED } from '../../source/remote/lock/files.ts';
 import { aRecord } from '../support/lock-record.ts';
 
 const why: ConnectionProblem = { kind: 'timeout', text: 'h1 did not answer within 10 s', layer: 'ssh' };

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { clean } from '../../source/base/text/clean.ts';
 import {
   boundedNotes,
   type LockRecord,
@@ -10,7 +11,6 @@ import {
   recordPrefix,
   recordText,
 } from '../../source/lock/record.ts';
-import { clean } from '../../source/text/clean.ts';
 import { aRecord } from '../support/lock-record.ts';
 
 const cleaned = (max: number) =>

@@ -1,14 +1,14 @@
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { resumeRun } from '../../source/change/engine/open-run.ts';
+import { type ChangeKind, procedureOf } from '../../source/change/procedures/index.ts';
 import { clusterFor, theCluster } from '../../source/cli/choose-cluster.ts';
-import { readMark } from '../../source/cluster/removed.ts';
 import { loadConfig, parseConfig } from '../../source/disk/config.ts';
 import { addHost } from '../../source/disk/save-config.ts';
+import { readTombstone } from '../../source/host/tombstone.ts';
 import { readJournal } from '../../source/journal/entry.ts';
 import { readRecord } from '../../source/lock/record.ts';
-import { type ChangeKind, procedureOf } from '../../source/maintenance/procedures/index.ts';
-import { resumeRun } from '../../source/maintenance/run/open-run.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { temporaryFolder } from '../support/keys.ts';
 
@@ -58,7 +58,7 @@ describe.each(readdirSync(released))('what release %s stored', (release) => {
   );
 
   it('a mark still says that rmpeer began', () => {
-    expect(readMark(text('reclaimed').trim())).toMatchObject({
+    expect(readTombstone(text('reclaimed').trim())).toMatchObject({
       address: '127.77.0.15',
       executor: '127.77.0.11',
       begun: true,

@@ -1,12 +1,12 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { changeKinds, procedureOf } from '../../source/change/procedures/index.ts';
 import { exitCode } from '../../source/cli/exit-code.ts';
 import { planWords } from '../../source/cli/plan.ts';
 import { createProgram } from '../../source/cli/program.ts';
 import { configSchema } from '../../source/disk/config-schema.ts';
 import { statusSchema } from '../../source/findings/status-schema.ts';
 import { journalEntry } from '../../source/journal/entry.ts';
-import { changeKinds, procedureOf } from '../../source/maintenance/procedures/index.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { anUpgrade } from '../support/steps.ts';
 import { surfaceOf } from './surface.ts';

@@ -7,8 +7,8 @@ import LineOutput from '../../scripts/stand-ins/ink-output.ts';
 import sanitize from '../../scripts/stand-ins/ink-sanitize.ts';
 import { narrowWidth } from '../../scripts/stand-ins/narrow-width.ts';
 import { 'Intl.Segmenter' as LateSegmenter } from '../../scripts/stand-ins/segmenter.ts';
-import { isNarrow } from '../../source/text/narrow.ts';
-import { asciiFor } from '../../source/ui/glyphs.ts';
+import { isNarrow } from '../../source/base/text/narrow.ts';
+import { asciiFor } from '../../source/ui/canvas/glyphs.ts';
 import { screens } from '../support/samples.ts';
 import { frame } from '../support/scenes.ts';
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { HostReading, PollResult } from '../../source/cluster/host-state.ts';
-import type { InventoryPeer, PeerId } from '../../source/cluster/inventory.ts';
 import { findingsOf } from '../../source/findings/index.ts';
-import { pollOnce } from '../../source/session/poll-once.ts';
-import type { HostPoller } from '../../source/session/polling.ts';
+import type { HostReading, PollResult } from '../../source/host/host-state.ts';
+import type { HostAddress, HostConfig } from '../../source/host/inventory.ts';
+import { pollOnce } from '../../source/session/polling/poll-once.ts';
+import type { HostPoller } from '../../source/session/polling/polling.ts';
 import { openSession } from '../../source/session/session.ts';
 import { fakeClock } from '../support/fake-clock.ts';
 import { bareHost, file } from '../support/host-mesh.ts';
@@ -12,9 +12,9 @@ import { address, meshReport } from '../support/mesh.ts';
 import { facts, known, silent, told, unitFacts } from '../support/watches.ts';
 
 const [first, second, spare] = [0, 1, 2].map((index) => inventoryPeer({ address: address(index) })) as [
-  InventoryPeer,
-  InventoryPeer,
-  InventoryPeer,
+  HostConfig,
+  HostConfig,
+  HostConfig,
 ];
 const inventory = {
   cluster: 'test',
@@ -283,8 +283,8 @@ describe('a spare', () => {
   /** Hosts that answer everything. No weave runs on the spare, until somebody starts one by hand. */
   const answering = ({ clock }: ReturnType<typeof fakeClock>) => {
     const state = { runs: false, polls: 0 };
-    const fileOf = (id: PeerId) => file(id === spare.address ? null : [first.address, second.address]);
-    const pollerOf = ({ address: id }: InventoryPeer): HostPoller => ({
+    const fileOf = (id: HostAddress) => file(id === spare.address ? null : [first.address, second.address]);
+    const pollerOf = ({ address: id }: HostConfig): HostPoller => ({
       poll: async () => {
         if (id === spare.address) state.polls += 1;
         const runs = id !== spare.address || state.runs;

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { type Command, commandLine, inputOf } from '../../source/commands/command.ts';
-import { readHostCommand } from '../../source/commands/read-host.ts';
-import { reportCommand } from '../../source/commands/report.ts';
+import { type Command, commandLine, inputOf } from '../../source/remote/command.ts';
+import { readHostCommand } from '../../source/remote/read-host.ts';
+import { reportCommand } from '../../source/remote/report.ts';
 import { FOLDER, type Recording, unconfigured } from './recordings.ts';
 
 const [name, addresses, ...sshOptions] = process.argv.slice(2);

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
+import { isBlocked, planPage } from '../../source/change/describe/plan.ts';
+import type { ChangeKind } from '../../source/change/procedures/index.ts';
+import { planOf } from '../../source/change/procedures/possible.ts';
 import { allHosts } from '../../source/cluster/cluster-view.ts';
-import { startupOf } from '../../source/cluster/startup.ts';
 import { findingsOf } from '../../source/findings/index.ts';
-import type { ChangeKind } from '../../source/maintenance/procedures/index.ts';
-import { planOf } from '../../source/maintenance/procedures/possible.ts';
-import { isBlocked, planPage } from '../../source/maintenance/words/plan.ts';
+import { startupOf } from '../../source/host/startup/startup.ts';
 import { recordedWorld, setupNames } from './recordings.ts';
 
 const planIn = (name: string, kind: ChangeKind, target: number | null) => {

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { buildView } from '../../source/cluster/build-view.ts';
-import type { HostState } from '../../source/cluster/host-state.ts';
-import { startSettings } from '../../source/cluster/inventory.ts';
-import { readHostFacts } from '../../source/cluster/read-host-facts.ts';
+import type { HostState } from '../../source/host/host-state.ts';
+import { startSettings } from '../../source/host/inventory.ts';
+import { readHostFacts } from '../../source/host/read-host-facts.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { reportOf, told } from '../support/watches.ts';
 

@@ -1,16 +1,16 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
+import { UsageProblem } from '../../source/base/text/problem.ts';
+import { isBlocked, planPage } from '../../source/change/describe/plan.ts';
 import { connect } from '../../source/cli/connect.ts';
 import { planFrom } from '../../source/cli/plan.ts';
 import { wantsLink } from '../../source/demo/machine/files.ts';
 import { launchOptions } from '../../source/demo/machine/launch.ts';
 import { allocate, prime } from '../../source/demo/world/ipam.ts';
 import { findingsOf } from '../../source/findings/index.ts';
-import { isBlocked, planPage } from '../../source/maintenance/words/plan.ts';
-import type { ChangeRequest } from '../../source/session/maintenance/model.ts';
-import { pollOnce } from '../../source/session/poll-once.ts';
-import { UsageProblem } from '../../source/text/problem.ts';
+import type { ChangeRequest } from '../../source/session/change/model.ts';
+import { pollOnce } from '../../source/session/polling/poll-once.ts';
 import { inventoryAt, openConsole } from '../support/change-console.ts';
 import { openSite } from '../support/change-site.ts';
 import { addresses, run } from '../support/change-test.ts';
@@ -65,14 +65,14 @@ export const siteWith = async (setup: Setup, change: Files = (files) => files) =
   /** What `weave-console plan` prints. */
   const plan = async ({ kind, target, wish }: Change) => {
     try {
-      const { procedure, world } = await planFrom(inventory, await view(), {
+      const { procedure, world: context } = await planFrom(inventory, await view(), {
         kind,
         word: target,
         wish,
         read,
         clock: parts.clock,
       });
-      return { isRefused: isBlocked(procedure, world), text: planPage(procedure, world).join('\n') };
+      return { isRefused: isBlocked(procedure, context), text: planPage(procedure, context).join('\n') };
     } catch (error) {
       if (error instanceof UsageProblem) return { isRefused: true, text: error.message };
       throw error;

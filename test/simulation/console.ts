@@ -1,8 +1,8 @@
 import type { Random } from '../../source/demo/world/random.ts';
 import type { World } from '../../source/demo/world/world.ts';
-import { createHostPoller } from '../../source/session/host-poller.ts';
+import { openMaintenance } from '../../source/session/change/service.ts';
 import { createLockClient } from '../../source/session/lock/lock-client.ts';
-import { openMaintenance } from '../../source/session/maintenance/service.ts';
+import { createHostPoller } from '../../source/session/polling/host-poller.ts';
 import { openSession } from '../../source/session/session.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import type { Route } from './world/connection.ts';

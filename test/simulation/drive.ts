@@ -1,6 +1,6 @@
-import { runChecks } from '../../source/maintenance/checks/check.ts';
-import { whyOptional } from '../../source/maintenance/procedures/procedure.ts';
-import type { Maintenance } from '../../source/session/maintenance/model.ts';
+import { runChecks } from '../../source/change/checks/check.ts';
+import { whyOptional } from '../../source/change/procedures/procedure.ts';
+import type { ActiveChange } from '../../source/session/change/model.ts';
 import type { Turn } from './invariants/commands.ts';
 import type { History } from './invariants/history.ts';
 import type { Log } from './log.ts';
@@ -21,7 +21,7 @@ type Parts = {
  * turn. They never override a check. Resolves with what stood in the way, or null if the change is finished.
  */
 export const drive = async (
-  change: Maintenance,
+  change: ActiveChange,
   { turn, process, history, log, patience, reboot }: Parts,
 ): Promise<string | null> => {
   const accepted = new Set<string>();
@@ -44,7 +44,7 @@ export const drive = async (
     log.say(`${turn.who} sees ${place}${phase && 'why' in phase ? `: ${phase.why}` : ''}`);
     if (run.ended?.how === 'finished') history.finished(turn.change);
     if (phase?.phase !== 'running' || !step || !run.world) return;
-    turn.objections = runChecks(step.before, run.world).flatMap(({ level, because }) =>
+    turn.objections = runChecks(step.preconditions, run.world).flatMap(({ level, because }) =>
       level === 'pass' || (level === 'warn' && accepted.has(because)) ? [] : because,
     );
   };

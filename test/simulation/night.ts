@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
-import { FENCED } from '../../source/commands/lock/files.ts';
 import { seededRandom } from '../../source/demo/world/random.ts';
+import { FENCED } from '../../source/remote/lock/files.ts';
 import { blinding, happen } from './happen.ts';
 import { commandJudge } from './invariants/commands.ts';
 import { onRecord, peersKept } from './invariants/files.ts';

@@ -1,6 +1,6 @@
+import type { ChangeKind } from '../../source/change/procedures/index.ts';
 import type { Random } from '../../source/demo/world/random.ts';
-import type { ChangeKind } from '../../source/maintenance/procedures/index.ts';
-import type { Maintenance, Started } from '../../source/session/maintenance/model.ts';
+import type { ActiveChange, Started } from '../../source/session/change/model.ts';
 import { type Console, openConsole } from './console.ts';
 import { drive } from './drive.ts';
 import { reboot } from './faults.ts';
@@ -33,7 +33,7 @@ export class Person {
   readonly #site: Site;
   readonly #random: Random;
   #jobs: Job[] = [];
-  #change: Maintenance | null = null;
+  #change: ActiveChange | null = null;
 
   constructor(name: string, site: Site, random: Random) {
     this.name = name;

@@ -10,32 +10,32 @@ export type Plant = Edit & { readonly unguard?: Edit };
 export const plants = {
   'half-lock': {
     file: 'source/lock/votes.ts',
-    right: "import { majorityOf } from '../cluster/majority.ts';",
+    right: "import { majorityOf } from '../base/majority.ts';",
     wrong: 'const majorityOf = (count: number) => Math.ceil(count / 2);',
   },
   'no-fence': {
-    file: 'source/session/maintenance/performer.ts',
+    file: 'source/session/change/effect-runner.ts',
     right: 'fence.wrap(command)',
     wrong: 'command',
   },
   'repeated-step': {
-    file: 'source/session/maintenance/performer.ts',
+    file: 'source/session/change/effect-runner.ts',
     right: 'void send(effect)',
     wrong: `void send(effect).then((first) =>
       first.kind === 'lost' ? new Promise((go) => clock.after(1000, go)).then(() => send(effect)) : first)`,
   },
   // The marks of an earlier removal are overlooked, so the next one may choose another host.
   'rmpeer-twice': {
-    file: 'source/maintenance/checks/marks.ts',
+    file: 'source/change/checks/tombstones.ts',
     right: 'mark.run !== run &&',
     wrong: "mark.run === '' &&",
   },
   'short-list': {
-    file: 'source/maintenance/procedures/add-peer.ts',
-    right: 'newList(world, ids, id, entry)',
-    wrong: 'newList(world, ids, id, entry).filter((one) => !awayNow(world, ids).includes(one))',
+    file: 'source/change/procedures/add.ts',
+    right: 'newList(context, ids, id, entry)',
+    wrong: 'newList(context, ids, id, entry).filter((one) => !awayNow(context, ids).includes(one))',
     unguard: {
-      file: 'source/maintenance/procedures/look-ahead.ts',
+      file: 'source/change/procedures/look-ahead.ts',
       right: 'if (found.length === 0) return null;',
       wrong: 'return null;',
     },

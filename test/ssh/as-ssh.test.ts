@@ -2,11 +2,11 @@ import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { notDeadBy } from '../../source/cluster/connection-problem.ts';
 import { systemClock } from '../../source/disk/clock.ts';
 import { readInventory } from '../../source/disk/inventory.ts';
-import { createSshConfig } from '../../source/disk/ssh-config.ts';
+import { reasonMayBeAlive } from '../../source/host/connection-problem.ts';
 import { createFleet, type FleetParts } from '../../source/ssh/fleet.ts';
+import { createSshConfig } from '../../source/ssh/ssh-config.ts';
 import { fakeClock } from '../support/fake-clock.ts';
 import { hello } from '../support/fleet.ts';
 import { closedPort } from '../support/http-server.ts';
@@ -111,12 +111,12 @@ describe.skipIf(noSshd !== null)('as for ssh,', () => {
   ])('a login fails with %s, and the host is not taken for dead', async (lines, text) => {
     const outcome = await (await connect(lines)).read();
     expect(outcome).toMatchObject({ kind: 'unsent', why: { text: expect.stringMatching(text) } });
-    expect('why' in outcome && notDeadBy(outcome.why)).toBeTruthy();
+    expect('why' in outcome && reasonMayBeAlive(outcome.why)).toBeTruthy();
   });
 
   it.each([bySsh, `${bySsh}|ProxyJump one`])('a host with a closed port may be dead: %s', async (lines) => {
     const outcome = await (await connect(`${lines}|Port ${await closedPort()}`)).read();
-    expect('why' in outcome && notDeadBy(outcome.why)).toBeNull();
+    expect('why' in outcome && reasonMayBeAlive(outcome.why)).toBeNull();
   });
 
   it('a login may take a minute', async () => {

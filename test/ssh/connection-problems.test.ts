@@ -1,12 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, it } from 'vitest';
-import {
-  closedProblem,
-  type SshError,
-  sshProblem,
-  timeoutProblem,
-} from '../../source/commands/ssh-problems.ts';
+import { closedProblem, type SshError, sshProblem, timeoutProblem } from '../../source/ssh/ssh-problems.ts';
 import { fleetOf, hello } from '../support/fleet.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 

@@ -1,15 +1,15 @@
 import { EventEmitter } from 'node:events';
 import { expect, it } from 'vitest';
-import type { InventoryPeer } from '../../source/cluster/inventory.ts';
-import { problemOf, sshFailure } from '../../source/commands/ssh-problems.ts';
-import { createQueue, createQueues } from '../../source/queue.ts';
+import { createQueue, createQueues } from '../../source/base/queue.ts';
+import type { HostConfig } from '../../source/host/inventory.ts';
 import { backoff, type ConnectionParts, createConnection } from '../../source/ssh/connection.ts';
 import type { LoginResult } from '../../source/ssh/connection-types.ts';
-import { createHostKeys } from '../../source/ssh/host-keys.ts';
-import { createKeyring } from '../../source/ssh/login-keys.ts';
-import { createPasswords } from '../../source/ssh/passwords.ts';
-import { createQuestions, type Question } from '../../source/ssh/questions.ts';
+import { createHostKeys } from '../../source/ssh/login/host-keys.ts';
+import { createKeyring } from '../../source/ssh/login/login-keys.ts';
+import { createPasswords } from '../../source/ssh/login/passwords.ts';
+import { createQuestions, type Question } from '../../source/ssh/login/questions.ts';
 import type { SshClient } from '../../source/ssh/ssh-client.ts';
+import { problemOf, sshFailure } from '../../source/ssh/ssh-problems.ts';
 import { fakeClock } from '../support/fake-clock.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 
@@ -32,7 +32,7 @@ const refused: LoginResult = { kind: 'problem', why: problemOf('refused', 'Nobod
 
 const connect = (
   logins: (LoginResult | Promise<LoginResult>)[],
-  peer: Partial<InventoryPeer> = {},
+  peer: Partial<HostConfig> = {},
   given: Partial<ConnectionParts> = {},
 ) => {
   const { clock, ...time } = fakeClock();

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { Command, Outcome } from '../../source/commands/command.ts';
 import type { ChangingShell } from '../../source/ports.ts';
+import type { Command, Outcome } from '../../source/remote/command.ts';
 import { fleetOf, peerBehind, readCommand } from '../support/fleet.ts';
 import { type Ssh2Server, type Ssh2ServerOptions, startSsh2Server } from '../support/ssh2-server.ts';
 import { noSshd, type RealSshd, startSshd } from '../support/sshd.ts';

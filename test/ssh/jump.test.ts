@@ -1,9 +1,9 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { type ConnectionProblem, notDeadBy } from '../../source/cluster/connection-problem.ts';
-import type { InventoryPeer } from '../../source/cluster/inventory.ts';
 import { systemClock } from '../../source/disk/clock.ts';
+import { type ConnectionProblem, reasonMayBeAlive } from '../../source/host/connection-problem.ts';
+import type { HostConfig } from '../../source/host/inventory.ts';
 import { fleetOf, hello, peerBehind, readCommand } from '../support/fleet.ts';
 import { closedPort } from '../support/http-server.ts';
 import { type Ssh2Server, type Ssh2ServerOptions, startSsh2Server } from '../support/ssh2-server.ts';
@@ -27,19 +27,19 @@ const sshd = async (): Promise<RealSshd> => {
 const hop = ({ port }: { readonly port: number }, user = 'ops') => ({ host: '127.0.0.1', port, user });
 type Server = Ssh2Server | RealSshd;
 /** A peer on the last of these servers, behind the others. */
-const behind = (servers: readonly Server[], given: Partial<InventoryPeer> = {}): InventoryPeer =>
+const behind = (servers: readonly Server[], given: Partial<HostConfig> = {}): HostConfig =>
   peerBehind(servers.at(-1) as Server, {
     jump: servers.slice(0, -1).map((one) => hop(one, 'user' in one ? one.user : 'ops')),
     identity: servers.map(({ clientKey }) => clientKey.file),
     knownHosts: servers.map(({ knownHosts }) => knownHosts),
     ...given,
   });
-const connect = (peers: readonly InventoryPeer[], clock = systemClock) => {
+const connect = (peers: readonly HostConfig[], clock = systemClock) => {
   const fleet = fleetOf(peers, { clock });
   cleanup.push(() => fleet.close());
-  return { fleet, says: ({ address }: InventoryPeer) => fleet.peer(address).shell.read(hello) };
+  return { fleet, says: ({ address }: HostConfig) => fleet.peer(address).shell.read(hello) };
 };
-const problem = async (peer: InventoryPeer): Promise<ConnectionProblem> => {
+const problem = async (peer: HostConfig): Promise<ConnectionProblem> => {
   const outcome = await connect([peer]).says(peer);
   if (outcome.kind !== 'unsent') throw new Error(JSON.stringify(outcome));
   return outcome.why;
@@ -58,7 +58,7 @@ describe('a jump host', () => {
     jump.cut();
     const again = async () => {
       fleet.retryNow();
-      return (await says(peers[0] as InventoryPeer)).kind;
+      return (await says(peers[0] as HostConfig)).kind;
     };
     await expect.poll(again, { timeout: 20_000 }).toBe('exited');
     expect(jump.logins()).toBe(2);
@@ -103,7 +103,7 @@ describe('a peer is not taken for dead if its jump host', () => {
   ])('%s', async (_, makePeer, expected) => {
     const why = await problem(await makePeer());
     expect(why).toMatchObject({ unasked: true, ...expected });
-    expect(notDeadBy(why)).toBe('could not be asked');
+    expect(reasonMayBeAlive(why)).toBe('could not be asked');
   });
 
   it('breaks during a command', async () => {
@@ -123,7 +123,7 @@ describe('a peer is not taken for dead if its jump host', () => {
     const servers = [await sshd(), await sshd()] as const;
     const [one, other] = ['10.0.0.1', '10.0.0.2'].map((address) =>
       behind(servers, { address, host: '127.0.0.1' }),
-    ) as [InventoryPeer, InventoryPeer];
+    ) as [HostConfig, HostConfig];
     let speed = 1;
     const clock = {
       ...systemClock,
@@ -143,14 +143,14 @@ describe('a peer behind a jump host', () => {
   it('may be dead if its port is closed', async () => {
     const why = await problem(behind([await server(), await server()], { port: await closedPort() }));
     expect(why).toMatchObject({ kind: 'unreachable', text: expect.stringContaining('finds no way on to') });
-    expect(notDeadBy(why)).toBeNull();
+    expect(reasonMayBeAlive(why)).toBeNull();
   });
 
   it('answers if its host key is unknown. Then ssh learns the key by the same way', async () => {
     const [jump, target] = [await server(), await server()];
     const why = await problem(behind([jump, target], { knownHosts: [jump.knownHosts] }));
     expect(why.text).toContain(`ssh -J ops@127.0.0.1:${jump.port} -p ${target.port} `);
-    expect(notDeadBy(why)).toBe('answers and lets nobody in');
+    expect(reasonMayBeAlive(why)).toBe('answers and lets nobody in');
   });
 
   it.skipIf(noSshd !== null)('is found by a name that only the jump host knows', async () => {
@@ -161,6 +161,6 @@ describe('a peer behind a jump host', () => {
     expect(await connect([peer]).says(peer)).toMatchObject({ stdout: 'hello' });
     // sshd tried to connect, so it had found the address.
     const why = await problem(behind([jump, target], { host: 'localhost', port: await closedPort() }));
-    expect(notDeadBy(why)).toBeNull();
+    expect(reasonMayBeAlive(why)).toBeNull();
   });
 });

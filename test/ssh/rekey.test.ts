@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { Secret } from '../../source/text/secret.ts';
+import { Secret } from '../../source/base/text/secret.ts';
 import { fleetOf, hello, peerBehind, readCommand } from '../support/fleet.ts';
 import { noSshd, startSshd } from '../support/sshd.ts';
 

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
-import { Secret } from '../../source/text/secret.ts';
+import { Secret } from '../../source/base/text/secret.ts';
 import { fleetOf, peerBehind, readCommand } from '../support/fleet.ts';
 import { closedPort } from '../support/http-server.ts';
 import { person } from '../support/person.ts';

@@ -1,20 +1,21 @@
+import type { Clock } from '../../source/base/time.ts';
 import { findGoal } from '../../source/cli/upgrade.ts';
-import type { Inventory, PeerId } from '../../source/cluster/inventory.ts';
 import { systemClock } from '../../source/disk/clock.ts';
 import { loadConfig } from '../../source/disk/config.ts';
 import { inventoryOf } from '../../source/disk/inventory.ts';
 import { openJournal } from '../../source/disk/journal.ts';
-import { newName } from '../../source/disk/names.ts';
+import type { HostAddress, Inventory } from '../../source/host/inventory.ts';
 import { LOCK_TIMING, type LockTiming } from '../../source/lock/state.ts';
-import type { ChangingShell, Clock } from '../../source/ports.ts';
-import { createHostPoller } from '../../source/session/host-poller.ts';
+import type { ChangingShell } from '../../source/ports.ts';
+import type { ChangeRequest, MaintenanceService } from '../../source/session/change/model.ts';
+import { openMaintenance } from '../../source/session/change/service.ts';
 import { createLockClient } from '../../source/session/lock/lock-client.ts';
-import type { ChangeRequest, MaintenanceService } from '../../source/session/maintenance/model.ts';
-import { openMaintenance } from '../../source/session/maintenance/service.ts';
 import type { Session } from '../../source/session/model.ts';
+import { createHostPoller } from '../../source/session/polling/host-poller.ts';
 import { openSession } from '../../source/session/session.ts';
 import { createFleet } from '../../source/ssh/fleet.ts';
-import type { Questions } from '../../source/ssh/questions.ts';
+import type { Questions } from '../../source/ssh/login/questions.ts';
+import { newName } from '../../source/ssh/names.ts';
 
 /** The clock of the machine, so many times faster; what it calls back is called that much sooner. */
 const fastClock = (speed: number): Clock => ({
@@ -35,7 +36,7 @@ export type ConsoleParts = {
   readonly pace?: LockTiming;
   readonly questions?: Questions;
   /** Stands between the checklist and the peers. */
-  readonly onChange?: (on: PeerId, shell: ChangingShell) => ChangingShell;
+  readonly onChange?: (on: HostAddress, shell: ChangingShell) => ChangingShell;
 };
 
 /** A console without its screens: a session that watches, and what begins changes. */

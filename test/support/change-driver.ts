@@ -1,7 +1,7 @@
-import type { CheckRecord } from '../../source/maintenance/checks/check.ts';
-import { whyOptional } from '../../source/maintenance/procedures/procedure.ts';
-import { standing } from '../../source/maintenance/run/evaluate-step.ts';
-import type { Maintenance, MaintenanceModel } from '../../source/session/maintenance/model.ts';
+import type { CheckRecord } from '../../source/change/checks/check.ts';
+import { standing } from '../../source/change/engine/evaluate-step.ts';
+import { whyOptional } from '../../source/change/procedures/procedure.ts';
+import type { ActiveChange, ChangeState } from '../../source/session/change/model.ts';
 
 /** How the human in front of the checklist behaves. */
 export type Human = {
@@ -30,7 +30,7 @@ export type Human = {
 /** What came of it. */
 export type Driven = {
   readonly how: 'finished' | 'paused' | 'lost-lock' | 'uncertain' | 'failed';
-  readonly last: MaintenanceModel;
+  readonly last: ChangeState;
   /** What it says of its lock; empty while it is held. */
   readonly lock: string;
   /** Sentences of steps that were uncertain, with what was checks then. */
@@ -41,7 +41,7 @@ export type Driven = {
 };
 
 /** The checklist as text, for the message of a failure. */
-const screenText = ({ run, steps, output }: MaintenanceModel): string =>
+const screenText = ({ run, steps, output }: ChangeState): string =>
   [
     `${run.procedure.title}, run ${run.id}, lock ${run.lock.kind}`,
     ...steps.map((step, index) => {
@@ -68,7 +68,7 @@ const is =
 const patience = 150_000;
 
 /** Drives a change to its end, one confirmed step after the other. Throws, with the whole checklist, where a human would be stuck. */
-export const drive = (maintenance: Maintenance, human: Human = {}): Promise<Driven> =>
+export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Driven> =>
   new Promise((resolve, reject) => {
     const { expects = [], lookFor = 1_000, uncertain: onUncertain = 'retry' } = human;
     const uncertain = new Map<string, string>();

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterEach } from 'vitest';
 import type { DemoOptions } from '../../source/demo/cluster.ts';
 import type { LockRecord } from '../../source/lock/record.ts';
-import type { ChangeRequest, Maintenance, TypedConsent } from '../../source/session/maintenance/model.ts';
+import type { ActiveChange, ChangeRequest, TypedConsent } from '../../source/session/change/model.ts';
 import { type ConsoleParts, openConsole, type TestConsole, withGoal } from './change-console.ts';
 import { type Driven, drive, type Human } from './change-driver.ts';
 import { openSite, type Site } from './change-site.ts';
@@ -17,7 +17,7 @@ export const begin = async (
   { service }: TestConsole,
   request: ChangeRequest,
   consent?: TypedConsent,
-): Promise<Maintenance> => {
+): Promise<ActiveChange> => {
   const begun = await service.begin(await withGoal(service, request), consent);
   if (!begun.ok) throw new Error(`${begun.why} ${JSON.stringify(begun.lock)}`);
   return begun.maintenance;

@@ -1,4 +1,4 @@
-import type { Clock } from '../../source/ports.ts';
+import type { Clock } from '../../source/base/time.ts';
 
 /** A clock that stands still until it is told to move. Timers run in order of their time, then of their making. */
 export const fakeClock = (start = 1000) => {

@@ -1,6 +1,6 @@
-import type { Inventory, InventoryPeer } from '../../source/cluster/inventory.ts';
-import type { Command } from '../../source/commands/command.ts';
 import { systemClock } from '../../source/disk/clock.ts';
+import type { HostConfig, Inventory } from '../../source/host/inventory.ts';
+import type { Command } from '../../source/remote/command.ts';
 import { createFleet, type FleetParts } from '../../source/ssh/fleet.ts';
 import { inventoryPeer } from './inventory-peer.ts';
 
@@ -28,7 +28,7 @@ type Server = {
 };
 
 /** A peer behind this server; what a test gives differs from what works. */
-export const peerBehind = (server: Server, given: Partial<InventoryPeer> = {}): InventoryPeer =>
+export const peerBehind = (server: Server, given: Partial<HostConfig> = {}): HostConfig =>
   inventoryPeer({
     host: '127.0.0.1',
     port: server.port,
@@ -38,7 +38,7 @@ export const peerBehind = (server: Server, given: Partial<InventoryPeer> = {}): 
     ...given,
   });
 
-export const inventoryOf = (...peers: InventoryPeer[]): Inventory => ({
+export const inventoryOf = (...peers: HostConfig[]): Inventory => ({
   cluster: 'test',
   color: null,
   readOnly: true,
@@ -48,5 +48,5 @@ export const inventoryOf = (...peers: InventoryPeer[]): Inventory => ({
 });
 
 /** A real fleet of these peers on the machine's own clock. */
-export const fleetOf = (peers: readonly InventoryPeer[], parts: Partial<FleetParts> = {}) =>
+export const fleetOf = (peers: readonly HostConfig[], parts: Partial<FleetParts> = {}) =>
   createFleet(inventoryOf(...peers), { clock: systemClock, ...parts });

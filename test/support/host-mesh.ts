@@ -1,5 +1,5 @@
-import type { HostFacts } from '../../source/cluster/host-facts.ts';
-import type { HostState } from '../../source/cluster/host-state.ts';
+import type { HostFacts } from '../../source/host/host-facts.ts';
+import type { HostState } from '../../source/host/host-state.ts';
 import { address, mesh, nickname, type Over } from './mesh.ts';
 import { containerFacts, facts, hostFacts, silent, unitFacts } from './watches.ts';
 

@@ -1,7 +1,7 @@
-import type { InventoryPeer } from '../../source/cluster/inventory.ts';
+import type { HostConfig } from '../../source/host/inventory.ts';
 
 /** A peer with the defaults of a real config; tests name only what matters to them. */
-export const inventoryPeer = (given: Partial<InventoryPeer> = {}): InventoryPeer => ({
+export const inventoryPeer = (given: Partial<HostConfig> = {}): HostConfig => ({
   address: '10.0.0.11',
   host: given.address ?? '10.0.0.11',
   port: 22,

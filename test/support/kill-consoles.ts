@@ -1,6 +1,6 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ChangeRequest } from '../../source/session/maintenance/model.ts';
+import type { ChangeRequest } from '../../source/session/change/model.ts';
 import type { ChildNews, Moment } from './change-child.ts';
 import { type Ended, quickPace, runConsole, type Site } from './change-site.ts';
 

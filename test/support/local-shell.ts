@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import type { ConnectionProblem } from '../../source/cluster/connection-problem.ts';
-import { type Command, commandLine, inputOf, type Outcome } from '../../source/commands/command.ts';
+import type { ConnectionProblem } from '../../source/host/connection-problem.ts';
 import type { LiveChannel } from '../../source/ports.ts';
+import { type Command, commandLine, inputOf, type Outcome } from '../../source/remote/command.ts';
 import type { LockPeerPorts } from '../../source/session/lock/perform.ts';
 
 /** A link to one "peer": a folder of this machine. Commands run by a real `sh`, each in a process group of its own. */

@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline';
-import { heldBack } from '../../source/commands/lock/fence.ts';
 import { systemClock } from '../../source/disk/clock.ts';
 import { LOCK_TIMING } from '../../source/lock/state.ts';
+import { heldBack } from '../../source/remote/lock/fence.ts';
 import { createLockClient } from '../../source/session/lock/lock-client.ts';
 import { LocalLink } from './local-shell.ts';
 import { names, request } from './lock-request.ts';

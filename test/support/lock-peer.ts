@@ -1,6 +1,6 @@
-import { type Command, inputOf } from '../../source/commands/command.ts';
-import { LEASE_WORD, LOCK_WORD, RECORD_WORD } from '../../source/commands/lock/files.ts';
-import type { Expected } from '../../source/commands/lock/swap.ts';
+import { type Command, inputOf } from '../../source/remote/command.ts';
+import { LEASE_WORD, LOCK_WORD, RECORD_WORD } from '../../source/remote/lock/files.ts';
+import type { Expected } from '../../source/remote/lock/swap.ts';
 
 export type HeldLease = { readonly token: string; readonly channel: object };
 

@@ -1,5 +1,6 @@
-import { type Command, inputOf, type Outcome } from '../../source/commands/command.ts';
-import type { Clock, LiveChannel } from '../../source/ports.ts';
+import type { Clock } from '../../source/base/time.ts';
+import type { LiveChannel } from '../../source/ports.ts';
+import { type Command, inputOf, type Outcome } from '../../source/remote/command.ts';
 import type { LockPeerPorts } from '../../source/session/lock/perform.ts';
 import { LockPeer } from './lock-peer.ts';
 

@@ -2,11 +2,11 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { Inventory, PeerId } from '../../source/cluster/inventory.ts';
 import { startDemo } from '../../source/demo/cluster.ts';
 import { systemClock } from '../../source/disk/clock.ts';
 import { loadConfig } from '../../source/disk/config.ts';
 import { inventoryOf } from '../../source/disk/inventory.ts';
+import type { HostAddress, Inventory } from '../../source/host/inventory.ts';
 import { LOCK_TIMING, type LockTiming } from '../../source/lock/state.ts';
 import { createLockClient, type LockClient } from '../../source/session/lock/lock-client.ts';
 import type { LockPorts } from '../../source/session/lock/perform.ts';
@@ -37,7 +37,7 @@ export const lockPortsOver = (fleet: ReturnType<typeof createFleet>, inventory: 
   );
 
 export type LockConsole = {
-  readonly peers: readonly PeerId[];
+  readonly peers: readonly HostAddress[];
   readonly inventory: Inventory;
   readonly fleet: ReturnType<typeof createFleet>;
   readonly lockClient: LockClient;

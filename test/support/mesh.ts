@@ -1,5 +1,5 @@
-import type { HostState } from '../../source/cluster/host-state.ts';
-import type { Connection, KnownPeer, PeerReport, RingEntry } from '../../source/cluster/peer-report.ts';
+import type { HostState } from '../../source/host/host-state.ts';
+import type { Connection, KnownPeer, PeerReport, RingEntry } from '../../source/weave/peer-report.ts';
 import { told, watch } from './watches.ts';
 
 /** Peers a, b, c.. at 10.0.0.1, 10.0.0.2..: names `A`, nicknames `a`. */

@@ -1,8 +1,8 @@
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView } from '../../source/cluster/cluster-view.ts';
-import { followPrimeWaits } from '../../source/cluster/election.ts';
-import type { HostState } from '../../source/cluster/host-state.ts';
+import { followPrimeWaits } from '../../source/cluster/ipam/election.ts';
 import { followFindings } from '../../source/findings/index.ts';
+import type { HostState } from '../../source/host/host-state.ts';
 import type { Model, Session } from '../../source/session/model.ts';
 import { file } from './host-mesh.ts';
 import { facts, silent, traceReports, traceWatches } from './watches.ts';

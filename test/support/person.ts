@@ -1,5 +1,5 @@
-import { createQuestions, type Question } from '../../source/ssh/questions.ts';
-import { Secret } from '../../source/text/secret.ts';
+import { Secret } from '../../source/base/text/secret.ts';
+import { createQuestions, type Question } from '../../source/ssh/login/questions.ts';
 
 const textOf = (question: Question): string =>
   question.kind === 'host-key' ? `key of ${question.name}` : `${question.about} ${question.text}`.trim();

@@ -1,24 +1,24 @@
-import type { PeerId } from '../../source/cluster/inventory.ts';
-import type { Outcome } from '../../source/commands/command.ts';
+import type { CheckContext } from '../../source/change/checks/check.ts';
+import { standing } from '../../source/change/engine/evaluate-step.ts';
+import { type Decided, openPlan, openRun, resumeRun } from '../../source/change/engine/open-run.ts';
+import type { Run, RunEffect, RunEvent, StepPhase } from '../../source/change/engine/run.ts';
+import type { Next } from '../../source/change/engine/run-steps.ts';
+import { transition } from '../../source/change/engine/transition.ts';
+import { entryFor, loggedOutcome } from '../../source/change/history/entries.ts';
+import { handoverIn } from '../../source/change/history/handover.ts';
+import { procedureOf } from '../../source/change/procedures/index.ts';
+import type { Procedure } from '../../source/change/procedures/procedure.ts';
+import type { HostAddress } from '../../source/host/inventory.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
 import type { LockRecord } from '../../source/lock/record.ts';
-import type { World } from '../../source/maintenance/checks/check.ts';
-import { procedureOf } from '../../source/maintenance/procedures/index.ts';
-import type { Procedure } from '../../source/maintenance/procedures/procedure.ts';
-import { entryFor, loggedOutcome } from '../../source/maintenance/record/entries.ts';
-import { handoverIn } from '../../source/maintenance/record/handover.ts';
-import { standing } from '../../source/maintenance/run/evaluate-step.ts';
-import { type Decided, openPlan, openRun, resumeRun } from '../../source/maintenance/run/open-run.ts';
-import type { Run, RunEffect, RunEvent, StepPhase } from '../../source/maintenance/run/run.ts';
-import type { Next } from '../../source/maintenance/run/run-steps.ts';
-import { transition } from '../../source/maintenance/run/transition.ts';
+import type { Outcome } from '../../source/remote/command.ts';
 import type {
+  ActiveChange,
   ChangeRequest,
+  ChangeState,
   HumanEvent,
-  Maintenance,
-  MaintenanceModel,
   MaintenanceService,
-} from '../../source/session/maintenance/model.ts';
+} from '../../source/session/change/model.ts';
 import { down } from './host-mesh.ts';
 import { modelOf } from './models.ts';
 import { addStage, five, playAdd, playRemove, removeStage, type Stage, six } from './recorded-changes.ts';
@@ -49,7 +49,7 @@ const record: LockRecord = {
 export const lockRecord = record;
 
 /** What the hosts of a change are like at this moment; the view is what a console would make of it. */
-const lookAt = (stage: Stage, now: number): World => {
+const lookAt = (stage: Stage, now: number): CheckContext => {
   const readings = [...stage.readings.values()].map((one) => ({ ...one, at: now }));
   const seen = worldOf({ now, looks: stage.reports, outside: stage.outside ?? {}, readings });
   const hosts = seen.view.peers.map(({ id, host }) => {
@@ -63,7 +63,7 @@ const lookAt = (stage: Stage, now: number): World => {
 };
 
 /** A change or its plan by the program's own rules, on recorded hosts and a clock that only a test moves. */
-export type PlayedChange = Maintenance & {
+export type PlayedChange = ActiveChange & {
   readonly stage: Stage;
   /** Commands that were sent: `STEP`. */
   readonly ran: string[];
@@ -83,7 +83,7 @@ const playsOf = (kind: string): ((stage: Stage) => (effect: Sent) => void) =>
 
 const stageOf = (kind: string): Stage => (kind === 'remove-peer' ? removeStage() : addStage());
 
-export const procedureFor = (kind: ChangeRequest['kind'], target: PeerId | null): Procedure =>
+export const procedureFor = (kind: ChangeRequest['kind'], target: HostAddress | null): Procedure =>
   procedureOf(
     kind,
     (kind === 'remove-peer' ? six : five).map(peer),
@@ -110,7 +110,7 @@ export function playChange(
 ): PlayedChange {
   let now = resumes ? 700_000 : 100_000;
   let running: Sent | null = null;
-  let model: MaintenanceModel | null = null;
+  let model: ChangeState | null = null;
   let over = () => {};
   const ran: string[] = [];
   const sent: HumanEvent[] = [];

@@ -1,5 +1,5 @@
-import type { PeerReport } from '../../source/cluster/peer-report.ts';
-import type { RunEffect } from '../../source/maintenance/run/run.ts';
+import type { RunEffect } from '../../source/change/engine/run.ts';
+import type { PeerReport } from '../../source/weave/peer-report.ts';
 import {
   factsOf,
   fileOf,

@@ -1,9 +1,9 @@
-import type { HostState } from '../../source/cluster/host-state.ts';
-import { editExit } from '../../source/commands/edit-file.ts';
+import { withRecord } from '../../source/change/history/record.ts';
+import type { HostState } from '../../source/host/host-state.ts';
 import type { Evidence } from '../../source/lock/consent.ts';
-import { withRecord } from '../../source/maintenance/record/record.ts';
-import type { LockView } from '../../source/session/maintenance/lock-view.ts';
-import type { Screen } from '../../source/ui/screens.ts';
+import { editExit } from '../../source/remote/edit-file.ts';
+import type { LockView } from '../../source/session/change/lock-view.ts';
+import type { Screen } from '../../source/ui/ui-state.ts';
 import { all, bareHost, down, file, hosts, stoppedHost, withLook } from './host-mesh.ts';
 import { live } from './mesh.ts';
 import { event, modelOf, NOW, recorded } from './models.ts';

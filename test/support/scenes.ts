@@ -1,20 +1,20 @@
-import { describeChange } from '../../source/maintenance/words/describe.ts';
-import type { Maintenance } from '../../source/session/maintenance/model.ts';
+import { describeChange } from '../../source/change/describe/describe.ts';
+import type { ActiveChange } from '../../source/session/change/model.ts';
 import type { Model } from '../../source/session/model.ts';
+import { painter } from '../../source/ui/canvas/spans.ts';
 import { draw } from '../../source/ui/draw.ts';
 import { stateOf as changeState } from '../../source/ui/drawing.ts';
-import type { ScreenInput } from '../../source/ui/screen-input.ts';
-import { type Screen, start, type UiState } from '../../source/ui/screens.ts';
-import { painter } from '../../source/ui/spans.ts';
-import { type LockInfo, unknownLock } from '../../source/ui/use-maintenance.ts';
+import { type LockInfo, unknownLock } from '../../source/ui/hooks/use-change.ts';
+import type { ScreenContext } from '../../source/ui/screen-context.ts';
+import { type Screen, start, type UiState } from '../../source/ui/ui-state.ts';
 
 /** What is to be drawn, and on which screen. */
 export type Shown = {
   readonly model: Model;
   readonly at?: Screen;
   /** The change or plan that is there. */
-  readonly change?: Maintenance;
-  readonly earlier?: ScreenInput['earlier'];
+  readonly change?: ActiveChange;
+  readonly earlier?: ScreenContext['earlier'];
   readonly ticket?: string;
   readonly lock?: Partial<LockInfo>;
   readonly readOnly?: boolean;
@@ -34,7 +34,7 @@ const stateOf = ({ at = start.at, back, filter = '', model, change, notice }: Sh
       : { text: notice, at: model.now, during: changeState(change?.snapshot() ?? null) },
 });
 
-export const sceneOf = (shown: Shown, columns: number, rows: number): ScreenInput => {
+export const sceneOf = (shown: Shown, columns: number, rows: number): ScreenContext => {
   const change = shown.change?.snapshot() ?? null;
   return {
     model: shown.model,

@@ -1,12 +1,12 @@
 import { PassThrough, Writable } from 'node:stream';
 import xterm from '@xterm/headless';
 import type { Faults } from '../../source/ports.ts';
-import type { MaintenanceService } from '../../source/session/maintenance/model.ts';
+import type { MaintenanceService } from '../../source/session/change/model.ts';
 import type { Model } from '../../source/session/model.ts';
-import type { Questions } from '../../source/ssh/questions.ts';
+import type { Questions } from '../../source/ssh/login/questions.ts';
+import type { Sources } from '../../source/ui/hooks/use-change.ts';
 import { runConsole } from '../../source/ui/run.tsx';
-import type { Opening } from '../../source/ui/screens.ts';
-import type { Sources } from '../../source/ui/use-maintenance.ts';
+import type { Opening } from '../../source/ui/ui-state.ts';
 import { sampleSession } from './models.ts';
 
 /** A terminal's output end: everything written goes to the emulator and is kept. */

@@ -1,12 +1,12 @@
-import type { HostState } from '../../source/cluster/host-state.ts';
-import type { InventoryPeer, PeerId } from '../../source/cluster/inventory.ts';
+import type { HostState } from '../../source/host/host-state.ts';
+import type { HostAddress, HostConfig } from '../../source/host/inventory.ts';
 import type { Session } from '../../source/session/model.ts';
-import type { HostPoller } from '../../source/session/polling.ts';
+import type { HostPoller } from '../../source/session/polling/polling.ts';
 import { openSession } from '../../source/session/session.ts';
+import { plainText } from '../../source/ui/canvas/spans.ts';
 import { draw } from '../../source/ui/draw.ts';
-import { start } from '../../source/ui/screens.ts';
-import { plainText } from '../../source/ui/spans.ts';
-import { unknownLock } from '../../source/ui/use-maintenance.ts';
+import { unknownLock } from '../../source/ui/hooks/use-change.ts';
+import { start } from '../../source/ui/ui-state.ts';
 import { fakeClock } from './fake-clock.ts';
 import { facts } from './watches.ts';
 
@@ -23,7 +23,7 @@ export const scriptedCluster = (first: World) => {
   const { clock } = time;
   let world = first;
   const after = (ms: number) => new Promise<void>((resolve) => clock.after(ms, resolve));
-  const pollerOf = ({ address }: InventoryPeer): HostPoller => {
+  const pollerOf = ({ address }: HostConfig): HostPoller => {
     const host = () => world.find(({ peer }) => peer.address === address);
     const take = async <T>(ms: number, answer: () => T | null | undefined): Promise<T> => {
       await after(ms / 2);
@@ -74,7 +74,7 @@ export const scriptedCluster = (first: World) => {
 };
 
 /** The text of the prime screen, with each paragraph in one line. */
-export const primeScreenOf = (session: Session, id: PeerId): (() => string) => {
+export const primeScreenOf = (session: Session, id: HostAddress): (() => string) => {
   let drawn: { readonly of: unknown; readonly text: string } | null = null;
   return () => {
     const model = session.snapshot();

@@ -1,14 +1,14 @@
 import { expect } from 'vitest';
-import type { PeerReport, RingEntry } from '../../source/cluster/peer-report.ts';
 import {
+  type CheckContext,
   type CheckRecord,
-  type Notes,
   runChecks,
-  type World,
-} from '../../source/maintenance/checks/check.ts';
-import { type ChangeKind, procedureOf } from '../../source/maintenance/procedures/index.ts';
-import type { Procedure } from '../../source/maintenance/procedures/procedure.ts';
-import { checkStep } from '../../source/maintenance/run/evaluate-step.ts';
+  type SavedState,
+} from '../../source/change/checks/check.ts';
+import { runPreconditions } from '../../source/change/engine/evaluate-step.ts';
+import { type ChangeKind, procedureOf } from '../../source/change/procedures/index.ts';
+import type { Procedure } from '../../source/change/procedures/procedure.ts';
+import type { PeerReport, RingEntry } from '../../source/weave/peer-report.ts';
 import {
   type Given,
   host,
@@ -29,13 +29,13 @@ type Changes = Omit<NonNullable<Parameters<typeof worldOf>[0]>, 'looks' | 'readi
   readonly reports?: Readonly<Record<string, Look | ((report: PeerReport) => PeerReport)>>;
   /** What a host says. */
   readonly hosts?: Readonly<Record<string, Given | Inspection>>;
-  readonly unlocked?: World['unlocked'];
+  readonly unlocked?: CheckContext['unlocked'];
 };
 
 /** The peers of a recorded cluster, and their hosts as usual; what is given of some differs. Other hosts are no members. */
 export const worldAt =
   (folder: string, members: readonly string[] = five) =>
-  ({ reports = {}, hosts = {}, unlocked, ...given }: Changes = {}): World => {
+  ({ reports = {}, hosts = {}, unlocked, ...given }: Changes = {}): CheckContext => {
     const recorded = tracedAll(folder, ...members);
     const look = (name: string): Look => {
       const [report, change] = [recorded[host(name)], reports[name]];
@@ -47,7 +47,7 @@ export const worldAt =
     const others = [...new Set([...Object.keys(reports), ...Object.keys(hosts)])].filter(
       (name) => !members.includes(name),
     );
-    const world = worldOf({
+    const context = worldOf({
       last: recorded,
       ...given,
       looks: looksOf(members),
@@ -57,7 +57,7 @@ export const worldAt =
         return 'kind' in it ? it : inspectionOf(name, it);
       }),
     });
-    return unlocked === undefined ? world : { ...world, unlocked };
+    return unlocked === undefined ? context : { ...context, unlocked };
   };
 
 /** `LEVEL CHECK` of all that don't pass; with ` !` if nobody can override it. */
@@ -73,14 +73,18 @@ const listed = (checks: readonly CheckRecord[]): string =>
 export const issues = (
   procedure: Procedure,
   id: string,
-  world: World,
-  notes: Notes = world.notes,
+  context: CheckContext,
+  notes: SavedState = context.notes,
   sent = false,
-): string => listed(checkStep(stepOf(procedure, id, notes), { ...world, notes }, sent));
+): string => listed(runPreconditions(stepOf(procedure, id, notes), { ...context, notes }, sent));
 
 /** What its result lacks. */
-export const missing = (procedure: Procedure, id: string, world: World, notes: Notes = world.notes): string =>
-  listed(runChecks(stepOf(procedure, id, notes).after, { ...world, notes }));
+export const missing = (
+  procedure: Procedure,
+  id: string,
+  context: CheckContext,
+  notes: SavedState = context.notes,
+): string => listed(runChecks(stepOf(procedure, id, notes).postconditions, { ...context, notes }));
 
 type Ipam = NonNullable<PeerReport['ipam']>;
 export const withIpam =

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { type Command, commandLine, inputOf } from '../../source/commands/command.ts';
+import { type Command, commandLine, inputOf } from '../../source/remote/command.ts';
 import { temporaryFolder } from './keys.ts';
 
 /** PATH comes first, because CI puts other shells and tools there. */

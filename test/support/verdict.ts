@@ -1,6 +1,6 @@
 import { statusCode } from '../../source/cli/exit-code.ts';
 import type { ClusterView } from '../../source/cluster/cluster-view.ts';
-import { describePeer } from '../../source/cluster/describe.ts';
+import { describePeer } from '../../source/cluster/describe/describe.ts';
 import { describeHealth, findingsOf } from '../../source/findings/index.ts';
 
 /** How header, rows, findings and exit code of a view contradict each other; null if they agree. */

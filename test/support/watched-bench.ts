@@ -1,15 +1,15 @@
+import { planPage } from '../../source/change/describe/plan.ts';
+import type { ChangeKind } from '../../source/change/procedures/index.ts';
+import { planOf } from '../../source/change/procedures/possible.ts';
 import { targetNamed } from '../../source/cli/find-host.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView, RunningChange } from '../../source/cluster/cluster-view.ts';
-import type { HostFacts } from '../../source/cluster/host-facts.ts';
-import type { HostState } from '../../source/cluster/host-state.ts';
-import type { InventoryPeer } from '../../source/cluster/inventory.ts';
-import { asWritten, optionsIn } from '../../source/cluster/launch-arguments.ts';
 import { allocate } from '../../source/demo/world/ipam.ts';
 import { findingsOf } from '../../source/findings/index.ts';
-import type { ChangeKind } from '../../source/maintenance/procedures/index.ts';
-import { planOf } from '../../source/maintenance/procedures/possible.ts';
-import { planPage } from '../../source/maintenance/words/plan.ts';
+import type { HostFacts } from '../../source/host/host-facts.ts';
+import type { HostState } from '../../source/host/host-state.ts';
+import type { HostConfig } from '../../source/host/inventory.ts';
+import { asWritten, optionsIn } from '../../source/weave/launch-arguments.ts';
 import { Bench, ids } from '../demo/world/build.ts';
 import { inventoryOf } from './fleet.ts';
 import { down } from './host-mesh.ts';
@@ -23,7 +23,7 @@ export class WatchedBench extends Bench {
   readonly lists = new Map<string, string>();
   readonly facts = new Map<string, Partial<HostFacts>>();
   readonly dns = new Map<string, string>();
-  readonly config = new Map<string, InventoryPeer>(
+  readonly config = new Map<string, HostConfig>(
     [...this.world.hosts.keys()].map((id) => [id, inventoryPeer({ address: host(id) })]),
   );
   change: RunningChange | null = null;

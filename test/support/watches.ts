@@ -1,10 +1,10 @@
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { ConnectionProblem } from '../../source/cluster/connection-problem.ts';
-import type { ContainerFacts, HostFacts, StartFacts, UnitFacts } from '../../source/cluster/host-facts.ts';
-import type { HostReading, HostState, PollResult } from '../../source/cluster/host-state.ts';
-import type { PeerReport } from '../../source/cluster/peer-report.ts';
-import { readReport } from '../../source/cluster/read-report.ts';
+import type { ConnectionProblem } from '../../source/host/connection-problem.ts';
+import type { ContainerFacts, HostFacts, StartFacts, UnitFacts } from '../../source/host/host-facts.ts';
+import type { HostReading, HostState, PollResult } from '../../source/host/host-state.ts';
+import type { PeerReport } from '../../source/weave/peer-report.ts';
+import { readReport } from '../../source/weave/read-report.ts';
 import { inventoryPeer } from './inventory-peer.ts';
 
 const traces = join(import.meta.dirname, '../fixtures/traces');

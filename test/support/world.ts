@@ -1,33 +1,33 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { Secret } from '../../source/base/text/secret.ts';
+import type { CheckContext, SavedState } from '../../source/change/checks/check.ts';
+import type { Procedure, Step } from '../../source/change/procedures/procedure.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView, PeerView } from '../../source/cluster/cluster-view.ts';
-import { obstacleIn } from '../../source/cluster/environment-file.ts';
-import type { FileState, HostFacts, UnitFile } from '../../source/cluster/host-facts.ts';
-import type { HostReading, HostState, PollResult } from '../../source/cluster/host-state.ts';
-import type { InventoryPeer, PeerId } from '../../source/cluster/inventory.ts';
-import { asWritten, optionsIn, peersIn } from '../../source/cluster/launch-arguments.ts';
-import { answering } from '../../source/cluster/owners.ts';
-import { buildPeerDirectory } from '../../source/cluster/peer-directory.ts';
-import type { PeerReport } from '../../source/cluster/peer-report.ts';
-import { readReport } from '../../source/cluster/read-report.ts';
-import { variablesIn } from '../../source/cluster/read-setup.ts';
-import { unitText } from '../../source/commands/unit.ts';
-import type { Notes, World } from '../../source/maintenance/checks/check.ts';
-import type { Procedure, Step } from '../../source/maintenance/procedures/procedure.ts';
-import { Secret } from '../../source/text/secret.ts';
+import { answering } from '../../source/cluster/ipam/owners.ts';
+import { buildPeerDirectory } from '../../source/cluster/members/peer-directory.ts';
+import { obstacleIn } from '../../source/host/files/environment-file.ts';
+import type { FileState, HostFacts, UnitFile } from '../../source/host/host-facts.ts';
+import type { HostReading, HostState, PollResult } from '../../source/host/host-state.ts';
+import type { HostAddress, HostConfig } from '../../source/host/inventory.ts';
+import { variablesIn } from '../../source/host/startup/read-setup.ts';
+import { unitText } from '../../source/remote/unit.ts';
+import { asWritten, optionsIn, peersIn } from '../../source/weave/launch-arguments.ts';
+import type { PeerReport } from '../../source/weave/peer-report.ts';
+import { readReport } from '../../source/weave/read-report.ts';
 import { inventoryPeer } from './inventory-peer.ts';
 import { hostFacts, known, unitFacts } from './watches.ts';
 
 /** `h3` is 10.77.0.13: the hosts of the captured traces. */
-export const host = (name: string): PeerId => `10.77.0.${10 + Number(name.slice(1))}`;
+export const host = (name: string): HostAddress => `10.77.0.${10 + Number(name.slice(1))}`;
 
 /** The inventory's entry of one of them. */
-export const peer = (name: string): InventoryPeer => inventoryPeer({ address: host(name) });
+export const peer = (name: string): HostConfig => inventoryPeer({ address: host(name) });
 
 /** A step of a procedure by its id. */
-export const stepOf = (procedure: Procedure, id: string, notes: Notes = {}): Step => {
+export const stepOf = (procedure: Procedure, id: string, notes: SavedState = {}): Step => {
   const step = procedure.steps(notes).find((one) => one.id === id);
   if (step === undefined) throw new Error(`no step ${id}`);
   return step;
@@ -42,7 +42,7 @@ export const traced = (folder: string, name: string): PeerReport => {
 };
 
 /** Reports of several hosts of one trace, by address. */
-export const tracedAll = (folder: string, ...names: string[]): Record<PeerId, PeerReport> =>
+export const tracedAll = (folder: string, ...names: string[]): Record<HostAddress, PeerReport> =>
   Object.fromEntries(names.map((name) => [host(name), traced(folder, name)]));
 
 /** What looking at a peer gave: a report, or the kind of problem it had. */
@@ -54,7 +54,7 @@ const silent = (at: number, kind: 'timeout' | 'refused'): PollResult => ({
   why: { kind, text: `no answer (${kind})`, layer: 'ssh' },
 });
 
-const watched = (address: PeerId, look: Look, at: number, last?: PeerReport): HostState => {
+const watched = (address: HostAddress, look: Look, at: number, last?: PeerReport): HostState => {
   const report = (of: PeerReport): Extract<PollResult, { kind: 'report' }> => ({
     kind: 'report',
     at,
@@ -92,16 +92,16 @@ const peerView = (host: HostState): PeerView => ({
  * is empty. `outside` are hosts that are no members; `last` is what a peer told before it fell silent.
  */
 export const worldOf = (given: {
-  readonly looks?: Readonly<Record<PeerId, Look>>;
-  readonly outside?: Readonly<Record<PeerId, Look>>;
-  readonly last?: Readonly<Record<PeerId, PeerReport>>;
+  readonly looks?: Readonly<Record<HostAddress, Look>>;
+  readonly outside?: Readonly<Record<HostAddress, Look>>;
+  readonly last?: Readonly<Record<HostAddress, PeerReport>>;
   readonly readings?: readonly Inspection[];
-  readonly notes?: Notes;
+  readonly notes?: SavedState;
   readonly removed?: ClusterView['removed'];
   readonly now?: number;
   /** How old the looks are, in ms. */
   readonly age?: number;
-}): World => {
+}): CheckContext => {
   const now = given.now ?? 100_000;
   const at = now - (given.age ?? 500);
   const peers = Object.entries(given.looks ?? {}).map(([id, look]) =>
@@ -234,7 +234,7 @@ export const noUnit = unitOf({
 export const noContainer = known({ status: 'absent', exitCode: null, restartPolicy: null });
 
 /** A reading of a host with all that a change asks. */
-export type Inspection = HostReading & { readonly host: PeerId };
+export type Inspection = HostReading & { readonly host: HostAddress };
 /** What is other than on a member that runs, reaches everybody and resolves everything. `facts`: instead of all of its own. */
 export type Given = Partial<HostFacts & Pick<Inspection, 'at' | 'host'>> & {
   readonly facts?: HostFacts;

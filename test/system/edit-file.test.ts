@@ -18,14 +18,14 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type Command, commandLine, inputOf } from '../../source/commands/command.ts';
+import { Secret } from '../../source/base/text/secret.ts';
+import { type Command, commandLine, inputOf } from '../../source/remote/command.ts';
 import {
   editExit,
   retireEnvironmentFile,
   writeEnvironmentFile,
   writeUnit,
-} from '../../source/commands/edit-file.ts';
-import { Secret } from '../../source/text/secret.ts';
+} from '../../source/remote/edit-file.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 
 const root = process.getuid?.() === 0;

@@ -6,11 +6,11 @@ import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { HostFacts } from '../../source/cluster/host-facts.ts';
-import type { InventoryPeer } from '../../source/cluster/inventory.ts';
-import { readHostFacts } from '../../source/cluster/read-host-facts.ts';
-import { commandLine, inputOf } from '../../source/commands/command.ts';
-import { type Questions, readHostCommand } from '../../source/commands/read-host.ts';
+import type { HostFacts } from '../../source/host/host-facts.ts';
+import type { HostConfig } from '../../source/host/inventory.ts';
+import { readHostFacts } from '../../source/host/read-host-facts.ts';
+import { commandLine, inputOf } from '../../source/remote/command.ts';
+import { type ProbeOptions, readHostCommand } from '../../source/remote/read-host.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'weave-inspect-'));
@@ -46,7 +46,7 @@ const stubs = (given: Record<string, string> = {}) => {
 
 const inspect = (
   environment: string | null,
-  options: Questions & { readonly peer?: Partial<InventoryPeer>; readonly salt?: string } = {},
+  options: ProbeOptions & { readonly peer?: Partial<HostConfig>; readonly salt?: string } = {},
 ) => {
   const peer = inventoryPeer({ environmentFile: at('env'), weave: at('weave'), ...options.peer });
   if (environment !== null) writeFileSync(at('env'), environment);

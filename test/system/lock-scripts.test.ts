@@ -15,17 +15,17 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type Command, commandLine, inputOf, type Outcome } from '../../source/commands/command.ts';
-import { fence, heldBack } from '../../source/commands/lock/fence.ts';
-import type { LockFolders } from '../../source/commands/lock/files.ts';
-import { leaseCommand } from '../../source/commands/lock/lease.ts';
-import { readLockCommand } from '../../source/commands/lock/read.ts';
-import { removeRecord, swapRecord } from '../../source/commands/lock/swap.ts';
-import { quote } from '../../source/commands/quote.ts';
+import { Secret } from '../../source/base/text/secret.ts';
 import { readLockAnswer, readSwap } from '../../source/lock/answers.ts';
 import { type LockRecord, leaseToken, recordPrefix, recordText } from '../../source/lock/record.ts';
 import type { LiveChannel } from '../../source/ports.ts';
-import { Secret } from '../../source/text/secret.ts';
+import { type Command, commandLine, inputOf, type Outcome } from '../../source/remote/command.ts';
+import { fence, heldBack } from '../../source/remote/lock/fence.ts';
+import type { LockFolders } from '../../source/remote/lock/files.ts';
+import { leaseCommand } from '../../source/remote/lock/lease.ts';
+import { readLockCommand } from '../../source/remote/lock/read.ts';
+import { removeRecord, swapRecord } from '../../source/remote/lock/swap.ts';
+import { quote } from '../../source/remote/quote.ts';
 import { hasFlock } from '../support/flock.ts';
 import { LocalLink } from '../support/local-shell.ts';
 

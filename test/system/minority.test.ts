@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { runningOn } from '../../source/demo/world/host.ts';
 import { listJournals, loadJournal } from '../../source/disk/journal.ts';
 import { readRecord, recordText } from '../../source/lock/record.ts';
-import type { ChangeRequest, Refusal, TypedConsent } from '../../source/session/maintenance/model.ts';
+import type { ChangeRequest, Refusal, TypedConsent } from '../../source/session/change/model.ts';
 import type { TestConsole } from '../support/change-console.ts';
 import { drive } from '../support/change-driver.ts';
 import { fileOn, folderOn, quickPace, type Site } from '../support/change-site.ts';

@@ -1,21 +1,21 @@
 import { afterEach, describe, expect, it } from 'vitest';
+import { UsageProblem } from '../../source/base/text/problem.ts';
+import { allPass, type CheckContext, runChecks } from '../../source/change/checks/check.ts';
+import { isBlocked } from '../../source/change/describe/plan.ts';
+import { commandOf, runPreconditions } from '../../source/change/engine/evaluate-step.ts';
+import { plannedNotes } from '../../source/change/engine/open-run.ts';
+import { type ChangeKind, changeKinds, procedures } from '../../source/change/procedures/index.ts';
+import type { Step } from '../../source/change/procedures/procedure.ts';
 import { theCluster } from '../../source/cli/choose-cluster.ts';
 import { connect } from '../../source/cli/connect.ts';
 import { planFrom } from '../../source/cli/plan.ts';
-import { syncSources } from '../../source/cluster/describe-config.ts';
-import { commandLine } from '../../source/commands/command.ts';
+import { syncSources } from '../../source/cluster/describe/config.ts';
 import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
 import { type ScenarioName, scenarioNames } from '../../source/demo/scenario-names.ts';
 import { findingsOf } from '../../source/findings/index.ts';
-import { allPass, runChecks, type World } from '../../source/maintenance/checks/check.ts';
-import { type ChangeKind, changeKinds, procedures } from '../../source/maintenance/procedures/index.ts';
-import type { Step } from '../../source/maintenance/procedures/procedure.ts';
-import { checkStep, commandOf } from '../../source/maintenance/run/evaluate-step.ts';
-import { plannedNotes } from '../../source/maintenance/run/open-run.ts';
-import { isBlocked } from '../../source/maintenance/words/plan.ts';
 import type { RemoteShell } from '../../source/ports.ts';
-import { pollOnce } from '../../source/session/poll-once.ts';
-import { UsageProblem } from '../../source/text/problem.ts';
+import { commandLine } from '../../source/remote/command.ts';
+import { pollOnce } from '../../source/session/polling/poll-once.ts';
 
 /**
  * What every procedure would do in every scenario: steps, hosts, commands, and each check that doesn't pass. Without
@@ -49,20 +49,22 @@ afterEach(async () => {
   demo = undefined;
 });
 
-const commandWords = (step: Step, world: World): string => {
+const commandWords = (step: Step, context: CheckContext): string => {
   if (step.action.kind !== 'command') return step.action.kind;
-  const command = commandOf(step, world);
+  const command = commandOf(step, context);
   return command === null ? 'no command yet' : [command.name, ...command.args].join(' ');
 };
 
-const stepLines = (step: Step, world: World): string[] => {
-  const open = checkStep(step, world).filter(({ level }) => level !== 'pass');
+const stepLines = (step: Step, context: CheckContext): string[] => {
+  const open = runPreconditions(step, context).filter(({ level }) => level !== 'pass');
   const isDone =
-    step.action.kind === 'command' && step.after.length > 0 && allPass(runChecks(step.after, world));
+    step.action.kind === 'command' &&
+    step.postconditions.length > 0 &&
+    allPass(runChecks(step.postconditions, context));
   const confirm = step.confirm.kind === 'key' ? 'y' : `type ${step.confirm.word}`;
-  const preview = step.diff?.(world)?.lines ?? [];
+  const preview = step.diff?.(context)?.lines ?? [];
   return [
-    `  ${step.id} on ${step.on ?? 'no host'}: ${isDone ? 'done already' : `${confirm}; ${commandWords(step, world)}`}`,
+    `  ${step.id} on ${step.on ?? 'no host'}: ${isDone ? 'done already' : `${confirm}; ${commandWords(step, context)}`}`,
     ...(isDone
       ? []
       : [
@@ -119,8 +121,8 @@ describe('plans', () => {
             const title = `${kind} ${target ?? ''}`.trimEnd();
             const planned = await planFrom(given, view, how).catch((error: UsageProblem) => error);
             if (planned instanceof UsageProblem) return `${title}\n  impossible\n`;
-            const { procedure, world } = planned;
-            const noted = { ...world, notes: plannedNotes(procedure, world) };
+            const { procedure, world: context } = planned;
+            const noted = { ...context, notes: plannedNotes(procedure, context) };
             const steps = procedure.steps(noted.notes).flatMap((step) => stepLines(step, noted));
             return [title, ...steps, ''].join('\n');
           }),
@@ -129,13 +131,15 @@ describe('plans', () => {
       for (const { title, cure, fix } of findingsOf(view)) {
         if (cure === undefined) continue;
         const word = cure.kind === 'align' ? (syncSources(view)[0]?.id ?? null) : cure.target;
-        const { procedure, world } = await planFrom(inventory, view, {
+        const { procedure, world: context } = await planFrom(inventory, view, {
           kind: cure.kind,
           word,
           read: shell,
           clock: parts.clock,
         });
-        expect.soft(fix, title).toEqual(isBlocked(procedure, { ...world, now: view.at }) ? undefined : cure);
+        expect
+          .soft(fix, title)
+          .toEqual(isBlocked(procedure, { ...context, now: view.at }) ? undefined : cure);
       }
       await parts.close();
       const root = demo.configFile.replace(/\/config\.json$/, '');

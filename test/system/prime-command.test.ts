@@ -12,8 +12,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { commandLine } from '../../source/commands/command.ts';
-import { primeUnasked, weavePrime } from '../../source/commands/weave.ts';
+import { commandLine } from '../../source/remote/command.ts';
+import { primeUnasked, weavePrime } from '../../source/remote/weave.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 
 const shells = ['sh', 'dash', 'busybox sh', 'bash --norc'].filter(

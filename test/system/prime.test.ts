@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { electionLines } from '../../source/cluster/describe-election.ts';
-import { readElection } from '../../source/cluster/election.ts';
+import { electionLines } from '../../source/cluster/describe/election.ts';
+import { readElection } from '../../source/cluster/ipam/election.ts';
 import type { DemoOptions } from '../../source/demo/cluster.ts';
 import type { Machine } from '../../source/demo/machine/machine.ts';
 import type { ScenarioName } from '../../source/demo/scenario-names.ts';

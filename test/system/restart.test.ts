@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { places } from '../../source/demo/machine/files.ts';
-import type { ChangeRequest } from '../../source/session/maintenance/model.ts';
+import type { ChangeRequest } from '../../source/session/change/model.ts';
 import { type Driven, drive, type Human } from '../support/change-driver.ts';
 import { dropWhileRunning, quickPace, type Site } from '../support/change-site.ts';
 import { expectRestarted } from '../support/change-state.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { changePage } from '../../source/change/describe/record.ts';
+import { recordOf } from '../../source/change/history/record.ts';
 import { runningOn } from '../../source/demo/world/host.ts';
-import { recordOf } from '../../source/maintenance/record/record.ts';
-import { changePage } from '../../source/maintenance/words/record.ts';
 import { guide, RANGE, type Setup } from '../setups/generate.ts';
 import { type Change, h1, h2, h3, h4, siteWith } from '../setups/site.ts';
 

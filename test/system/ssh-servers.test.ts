@@ -1,12 +1,12 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import type { InventoryPeer } from '../../source/cluster/inventory.ts';
+import { Secret } from '../../source/base/text/secret.ts';
 import { systemClock } from '../../source/disk/clock.ts';
-import { createHostPoller } from '../../source/session/host-poller.ts';
+import type { HostConfig } from '../../source/host/inventory.ts';
 import { createLockClient } from '../../source/session/lock/lock-client.ts';
-import { createQuestions } from '../../source/ssh/questions.ts';
-import { Secret } from '../../source/text/secret.ts';
+import { createHostPoller } from '../../source/session/polling/host-poller.ts';
+import { createQuestions } from '../../source/ssh/login/questions.ts';
 
 import { fleetOf, hello, inventoryOf, peerBehind, readCommand } from '../support/fleet.ts';
 import { httpServer, type Listening, weaveAnswers } from '../support/http-server.ts';
@@ -29,7 +29,7 @@ afterAll(() => weave.close());
 const findSecrets = `grep -rlsaE 'typed-otte[r]|1234567[8]' /proc/[0-9]*/cmdline /proc/[0-9]*/environ "$2" "$3"`;
 
 /** What a change needs of a host: its lock, weave's report, facts, and a command under that lock. */
-const maintain = async (peer: InventoryPeer, parts: Parameters<typeof fleetOf>[1] = {}) => {
+const maintain = async (peer: HostConfig, parts: Parameters<typeof fleetOf>[1] = {}) => {
   const fleet = fleetOf([peer], parts);
   try {
     const lockClient = createLockClient(lockPortsOver(fleet, inventoryOf(peer)), systemClock, names());
@@ -91,7 +91,7 @@ const folderIn = (sshd: RealSshd, name: string): string => {
 /** One peer of its own for a test on such a server, whose shells greet whoever logs in. */
 const onServer = async (
   server: Promise<RealSshd>,
-  run: (peer: InventoryPeer, sshd: RealSshd) => Promise<void>,
+  run: (peer: HostConfig, sshd: RealSshd) => Promise<void>,
 ): Promise<void> => {
   const sshd = await server;
   try {

@@ -1,21 +1,21 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, chownSync, cpSync, readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { readHostFacts } from '../../source/cluster/read-host-facts.ts';
+import { Secret } from '../../source/base/text/secret.ts';
+import { standInScript } from '../../source/demo/sandbox/scripts.ts';
+import { releaseIn } from '../../source/disk/weave-script.ts';
+import { readHostFacts } from '../../source/host/read-host-facts.ts';
 import {
   type Command,
   commandLine,
   endOfPassword,
   inputOf,
   type SudoMode,
-} from '../../source/commands/command.ts';
-import { readHostCommand } from '../../source/commands/read-host.ts';
-import { meaningOf } from '../../source/commands/refused-shell.ts';
-import { reportCommand } from '../../source/commands/report.ts';
-import { placeScript, swapScript } from '../../source/commands/upgrade.ts';
-import { standInScript } from '../../source/demo/sandbox/scripts.ts';
-import { releaseIn } from '../../source/disk/weave-script.ts';
-import { Secret } from '../../source/text/secret.ts';
+} from '../../source/remote/command.ts';
+import { readHostCommand } from '../../source/remote/read-host.ts';
+import { meaningOf } from '../../source/remote/refused-shell.ts';
+import { reportCommand } from '../../source/remote/report.ts';
+import { placeScript, swapScript } from '../../source/remote/upgrade.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { ops } from '../support/ops-account.ts';
 import { stubHost } from '../support/stub-host.ts';

@@ -4,7 +4,7 @@ import { afterEach, expect, it } from 'vitest';
 import { listJournals, loadJournal } from '../../source/disk/journal.ts';
 import { recordText } from '../../source/lock/record.ts';
 import { LOCK_TIMING } from '../../source/lock/state.ts';
-import type { Maintenance } from '../../source/session/maintenance/model.ts';
+import type { ActiveChange } from '../../source/session/change/model.ts';
 import type { TestConsole } from '../support/change-console.ts';
 import { drive } from '../support/change-driver.ts';
 import { runConsole } from '../support/change-site.ts';
@@ -20,7 +20,7 @@ const removal = { kind: 'remove-peer', target: h2, reason: 'T-5' } as const;
 const addition = { kind: 'add-peer', target: h4, reason: '' } as const;
 
 /** Resumes what another console left, as soon as its lease has expired. */
-const resume = async (console: TestConsole): Promise<Maintenance> => {
+const resume = async (console: TestConsole): Promise<ActiveChange> => {
   for (;;) {
     const got = await console.service.resume(await unfinished(console));
     if (got.ok) return got.maintenance;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { describeChange } from '../../source/change/describe/describe.ts';
 import { places } from '../../source/demo/machine/files.ts';
-import { describeChange } from '../../source/maintenance/words/describe.ts';
 import { drive } from '../support/change-driver.ts';
 import { folderOn, replaceProgram, type Site } from '../support/change-site.ts';
 import { addresses, begin, changeTest, run } from '../support/change-test.ts';

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { recordOf } from '../../source/maintenance/record/record.ts';
-import { changeMarkdown } from '../../source/maintenance/words/record.ts';
-import type { LockView } from '../../source/session/maintenance/lock-view.ts';
-import type { MaintenanceService } from '../../source/session/maintenance/model.ts';
+import { changeMarkdown } from '../../source/change/describe/record.ts';
+import { recordOf } from '../../source/change/history/record.ts';
+import type { LockView } from '../../source/session/change/lock-view.ts';
+import type { MaintenanceService } from '../../source/session/change/model.ts';
 import type { Model } from '../../source/session/model.ts';
-import { createQuestions, type Questions } from '../../source/ssh/questions.ts';
+import { createQuestions, type Questions } from '../../source/ssh/login/questions.ts';
 import { lockRecord, type PlayedMaintenance, playMaintenance } from '../support/played-change.ts';
 import { addStage, type Stage } from '../support/recorded-changes.ts';
 import { locks, models, partitioned, unprimed } from '../support/samples.ts';

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { answerableOf } from '../../source/ui/commands/change.ts';
-import type { Ui } from '../../source/ui/commands/command.ts';
-import { commands } from '../../source/ui/commands/index.ts';
 import type { Dialog } from '../../source/ui/dialogs.ts';
 import type { Drawing } from '../../source/ui/drawing.ts';
-import { ask, start, type UiState, type Update } from '../../source/ui/screens.ts';
+import { unknownLock } from '../../source/ui/hooks/use-change.ts';
+import { answerableOf } from '../../source/ui/keys/change.ts';
+import { commands } from '../../source/ui/keys/index.ts';
+import type { Ui } from '../../source/ui/keys/key-binding.ts';
 import { ShownFrame } from '../../source/ui/shown-frame.ts';
-import { unknownLock } from '../../source/ui/use-maintenance.ts';
+import { ask, start, type UiState, type Update } from '../../source/ui/ui-state.ts';
 import { sampleSession } from '../support/models.ts';
 import { type PlayedChange, playChange, procedureFor } from '../support/played-change.ts';
 import { changes, models } from '../support/samples.ts';

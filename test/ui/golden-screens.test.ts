@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { width } from '../../source/text/width.ts';
-import { toAscii } from '../../source/ui/glyphs.ts';
+import { width } from '../../source/base/text/width.ts';
+import { toAscii } from '../../source/ui/canvas/glyphs.ts';
 import { modelOf, recorded } from '../support/models.ts';
 import { five } from '../support/recorded-changes.ts';
 import { screens } from '../support/samples.ts';

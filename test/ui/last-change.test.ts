@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { recordNow, recordOf } from '../../source/maintenance/record/record.ts';
-import type { LockView } from '../../source/session/maintenance/lock-view.ts';
+import { recordNow, recordOf } from '../../source/change/history/record.ts';
+import type { LockView } from '../../source/session/change/lock-view.ts';
 import { lockRecord, playMaintenance } from '../support/played-change.ts';
 import { models } from '../support/samples.ts';
 import { openScreen } from '../support/screen.ts';

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { answerableOf } from '../../source/ui/commands/change.ts';
-import { commands, commandsFor, labelOf } from '../../source/ui/commands/index.ts';
+import { plainText } from '../../source/ui/canvas/spans.ts';
 import { draw } from '../../source/ui/draw.ts';
-import { keyLabel } from '../../source/ui/keys.ts';
-import { dialogOf } from '../../source/ui/screen-input.ts';
+import { answerableOf } from '../../source/ui/keys/change.ts';
+import { commands, commandsFor, labelOf } from '../../source/ui/keys/index.ts';
+import { keyLabel } from '../../source/ui/keys/key-names.ts';
+import { dialogOf } from '../../source/ui/screen-context.ts';
 import { ShownFrame } from '../../source/ui/shown-frame.ts';
-import { plainText } from '../../source/ui/spans.ts';
 import { sampleSession } from '../support/models.ts';
 import { screens } from '../support/samples.ts';
 import type { Shown } from '../support/scenes.ts';

@@ -5,18 +5,18 @@ import {
   lastPage,
   moveBy,
   pageBy,
-  type Reach,
   show,
   start,
   toEnd,
   toTop,
   type UiState,
   type Update,
+  type Viewport,
   windowTop,
-} from '../../source/ui/screens.ts';
+} from '../../source/ui/ui-state.ts';
 
 const ids = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
-const reach: Reach = { ids, page: 3, maxScroll: 10, maxLeft: 4, cursor: 'a' };
+const reach: Viewport = { ids, page: 3, maxScroll: 10, maxLeft: 4, cursor: 'a' };
 const after = (state: UiState, ...updates: readonly Update[]): UiState =>
   updates.reduce((each, update) => update(each, reach), state);
 const [up, down] = [moveBy(-1), moveBy(1)];

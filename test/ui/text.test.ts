@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { width } from '../../source/text/width.ts';
-import { age, limit, percent } from '../../source/text/words.ts';
-import { asciiFor, bar, toAscii } from '../../source/ui/glyphs.ts';
+import { width } from '../../source/base/text/width.ts';
+import { age, limit, percent } from '../../source/base/text/words.ts';
+import { asciiFor, bar, toAscii } from '../../source/ui/canvas/glyphs.ts';
+import { cell, cutLine, lineWidth, painter, plainText, span } from '../../source/ui/canvas/spans.ts';
 import { linkSign } from '../../source/ui/screens/links.ts';
-import { cell, cutLine, lineWidth, painter, plainText, span } from '../../source/ui/spans.ts';
 
 it.each([
   [age(59_999), '59s'],

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
+import { describeChange } from '../../source/change/describe/describe.ts';
+import { changePage } from '../../source/change/describe/record.ts';
+import { recordOf } from '../../source/change/history/record.ts';
 import { lockPage } from '../../source/cli/lock.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
-import { displayName } from '../../source/cluster/describe.ts';
+import { displayName } from '../../source/cluster/describe/describe.ts';
 import { readLockAnswer } from '../../source/lock/answers.ts';
-import { recordOf } from '../../source/maintenance/record/record.ts';
-import { describeChange } from '../../source/maintenance/words/describe.ts';
-import { changePage } from '../../source/maintenance/words/record.ts';
+import { lockViewOf } from '../../source/session/change/lock-view.ts';
 import { lockStatus } from '../../source/session/lock/lock-client.ts';
-import { lockViewOf } from '../../source/session/maintenance/lock-view.ts';
 import { ids } from '../demo/world/build.ts';
 import { playChange, procedureFor } from '../support/played-change.ts';
 import { five } from '../support/recorded-changes.ts';

@@ -1,10 +1,10 @@
-import { names } from '../../text/words.ts';
-import { bareEntry } from '../address.ts';
-import type { Host } from '../host-state.ts';
-import { oncePerList } from '../hosts-by-entry.ts';
-import type { PeerId } from '../inventory.ts';
-import { majorityOf, mostCommon } from '../majority.ts';
-import { peersOf } from '../startup.ts';
+import { majorityOf, mostCommon } from '../../base/majority.ts';
+import { names } from '../../base/text/words.ts';
+import { bareEntry } from '../../host/address.ts';
+import type { Host } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { peersOf } from '../../host/startup/startup.ts';
+import { oncePerList } from '../members/hosts-by-entry.ts';
 import { type Cluster, hostsOf, ok, problem, type Rule, unknown } from './rule.ts';
 
 type List = readonly string[] | null;
@@ -20,7 +20,7 @@ const ifSet = (list: List): List => (list?.length ? list : null);
  * Compares lists of peers. Neither the order nor the own address matters to weave. `expected`: the peers themselves if any host
  * lists exactly these, else what most hosts list; null without any list.
  */
-const compareLists = (cluster: Cluster, ids: readonly PeerId[], listOf: (host: Host) => List) => {
+const compareLists = (cluster: Cluster, ids: readonly HostAddress[], listOf: (host: Host) => List) => {
   const { hostOf, changing } = cluster;
   const lists = hostsOf(cluster, ids).map(listOf);
   const members = new Set(ids);
@@ -64,7 +64,7 @@ const compareLists = (cluster: Cluster, ids: readonly PeerId[], listOf: (host: H
 };
 
 /** Whether no host lists all of these peers that run: weave finds the rest by itself then, and a sync has nothing to copy. */
-export const hasNoFullList = (cluster: Cluster, ids: readonly PeerId[]): boolean => {
+export const hasNoFullList = (cluster: Cluster, ids: readonly HostAddress[]): boolean => {
   const named = oncePerList((list) => new Set(list.map((entry) => cluster.hostOf(entry))));
   const known = hostsOf(cluster, ids).filter((host) => fileList(host) !== null);
   const running = hostsOf(cluster, ids).flatMap(({ id, report }) => (report ? id : []));
@@ -116,7 +116,7 @@ export type NotInConfig = {
   readonly by: 'files' | 'peers';
 };
 
-export const notInConfig = (cluster: Cluster, ids: readonly PeerId[]): NotInConfig => {
+export const notInConfig = (cluster: Cluster, ids: readonly HostAddress[]): NotInConfig => {
   const files = compareLists(cluster, ids, (host) => ifSet(fileList(host))).expected;
   const expected = files ?? compareLists(cluster, ids, (host) => ifSet(targetList(host))).expected ?? [];
   const isComparable = expected.some((entry) => ids.includes(entry));

@@ -1,22 +1,22 @@
-import { names } from '../../text/words.ts';
-import { type Host, type HostState, hostFrom, hostNow } from '../host-state.ts';
-import { type HostByEntry, hostsByEntry } from '../hosts-by-entry.ts';
-import type { PeerId } from '../inventory.ts';
-import { groupsBy } from '../majority.ts';
+import { groupsBy } from '../../base/majority.ts';
+import { names } from '../../base/text/words.ts';
+import { type Host, type HostState, hostFrom, hostNow } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { type HostByEntry, hostsByEntry } from '../members/hosts-by-entry.ts';
 
 /** The hosts that rules compare. */
 export type Cluster = {
-  readonly hosts: ReadonlyMap<PeerId, Host>;
+  readonly hosts: ReadonlyMap<HostAddress, Host>;
   readonly hostOf: HostByEntry;
   /** The target of a running change. Some lists have it already, some don't. */
-  readonly changing: PeerId | null;
+  readonly changing: HostAddress | null;
 };
 
 /** The hosts by their last poll and reading. */
 export const clusterNow = (
   states: readonly HostState[],
   hostOf = hostsByEntry(states),
-  changing: PeerId | null = null,
+  changing: HostAddress | null = null,
 ): Cluster => ({
   hosts: new Map(states.map((host) => [host.peer.address, hostNow(host)])),
   hostOf,
@@ -25,7 +25,7 @@ export const clusterNow = (
 
 /** Whether a fact holds for one host. Unknown is never a problem. */
 export type Result = {
-  readonly host: PeerId;
+  readonly host: HostAddress;
   readonly state: 'ok' | 'problem' | 'unknown';
   /** A few words for a table. */
   readonly word: string;
@@ -47,22 +47,27 @@ export type Rule = {
   /** Who must answer to know it. */
   readonly from: 'weave' | 'host';
   readonly action: string;
-  readonly check: (cluster: Cluster, hosts: readonly PeerId[]) => readonly Result[];
+  readonly check: (cluster: Cluster, hosts: readonly HostAddress[]) => readonly Result[];
 };
 
-export const ok = (host: PeerId, word = 'same'): Result => ({ host, state: 'ok', word, reason: '' });
-export const problem = (host: PeerId, reason: string, word = 'differs'): Result => ({
+export const ok = (host: HostAddress, word = 'same'): Result => ({ host, state: 'ok', word, reason: '' });
+export const problem = (host: HostAddress, reason: string, word = 'differs'): Result => ({
   host,
   state: 'problem',
   word,
   reason,
 });
-export const unknown = (host: PeerId): Result => ({ host, state: 'unknown', word: 'unknown', reason: '' });
+export const unknown = (host: HostAddress): Result => ({
+  host,
+  state: 'unknown',
+  word: 'unknown',
+  reason: '',
+});
 
 export const problems = (results: readonly Result[]): readonly Result[] =>
   results.filter(({ state }) => state === 'problem');
 
-export const hostsOf = ({ hosts }: Cluster, ids: readonly PeerId[]): readonly Host[] =>
+export const hostsOf = ({ hosts }: Cluster, ids: readonly HostAddress[]): readonly Host[] =>
   ids.map((id) => hosts.get(id) ?? hostFrom({ id, report: null, facts: null, skew: null }));
 
 /** One sentence for each problem, as in `PEERS on h1 h2: lacks h6.` */

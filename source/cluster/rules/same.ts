@@ -1,14 +1,14 @@
-import { clean } from '../../text/clean.ts';
-import type { Millis } from '../connection-problem.ts';
-import { type HostFacts, startsAtBoot } from '../host-facts.ts';
-import type { Host } from '../host-state.ts';
-import { mostCommon } from '../majority.ts';
-import { memoize } from '../memoize.ts';
-import { type OwnRule, sharedOptions } from '../own-settings.ts';
-import { BLANK, withoutAliases } from '../redaction.ts';
-import { variablesForDocker } from '../start-obstacles.ts';
-import { startupOf } from '../startup.ts';
-import { differsOnEach, ownRuleOf, unitSettings } from '../startup-settings.ts';
+import { mostCommon } from '../../base/majority.ts';
+import { memoize } from '../../base/memoize.ts';
+import { clean } from '../../base/text/clean.ts';
+import type { Millis } from '../../base/time.ts';
+import { type OwnRule, sharedOptions } from '../../host/files/own-settings.ts';
+import { BLANK, withoutAliases } from '../../host/files/redaction.ts';
+import { type HostFacts, startsAtBoot } from '../../host/host-facts.ts';
+import type { Host } from '../../host/host-state.ts';
+import { variablesForDocker } from '../../host/startup/start-obstacles.ts';
+import { startupOf } from '../../host/startup/startup.ts';
+import { differsOnEach, ownRuleOf, unitSettings } from '../../host/startup/startup-settings.ts';
 import { lists, targets } from './lists.ts';
 import { hostsOf, ok, problem, type Rule, unknown } from './rule.ts';
 

@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { guideUnit } from '../../commands/unit.ts';
+import { guideUnit } from '../../remote/unit.ts';
 
 /** The documented unit of Weave Net. */
 export const documentedUnit = guideUnit({

@@ -1,5 +1,4 @@
-import { parseEnvironmentFile } from '../../cluster/environment-file.ts';
-import { parseArguments } from '../../cluster/launch-arguments.ts';
+import { parseEnvironmentFile } from '../../host/files/environment-file.ts';
 import {
   type Directive,
   directivesOf,
@@ -7,8 +6,9 @@ import {
   type Word,
   weaveCalls,
   wordsIn,
-} from '../../cluster/unit-directives.ts';
-import { environmentFilesIn } from '../../cluster/unit-file.ts';
+} from '../../host/files/unit-directives.ts';
+import { environmentFilesIn } from '../../host/files/unit-file.ts';
+import { parseArguments } from '../../weave/launch-arguments.ts';
 import type { LaunchOptions } from '../world/host.ts';
 import type { HostFiles } from './files.ts';
 

@@ -1,5 +1,5 @@
-import type { Millis } from '../../cluster/connection-problem.ts';
-import { weaveCalls } from '../../cluster/unit-directives.ts';
+import type { Millis } from '../../base/time.ts';
+import { weaveCalls } from '../../host/files/unit-directives.ts';
 import { apiTooOld, imagesOf, isFork, type Release, type System, systemOf } from '../releases.ts';
 import { type Host, log, restartsAtBoot, runningOn } from '../world/host.ts';
 import type { World } from '../world/world.ts';

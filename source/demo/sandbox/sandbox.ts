@@ -1,12 +1,12 @@
 import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { StandIn } from '../commands/command.ts';
-import { curl } from '../commands/curl.ts';
-import { docker } from '../commands/docker.ts';
-import { aptCache, getent, hostname, ip, iptables, journalctl } from '../commands/host.ts';
-import { systemctl } from '../commands/systemctl.ts';
-import { weave } from '../commands/weave.ts';
 import { HostFiles } from '../machine/files.ts';
+import type { StandIn } from '../programs/command.ts';
+import { curl } from '../programs/curl.ts';
+import { docker } from '../programs/docker.ts';
+import { aptCache, getent, hostname, ip, iptables, journalctl } from '../programs/host.ts';
+import { systemctl } from '../programs/systemctl.ts';
+import { weave } from '../programs/weave.ts';
 import type { Release } from '../releases.ts';
 import { plainScripts, standInScript } from './scripts.ts';
 

@@ -1,6 +1,6 @@
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { quote } from '../../commands/quote.ts';
+import { quote } from '../../remote/quote.ts';
 import { ownerOf, type Release } from '../releases.ts';
 
 /** What the demo can't answer from the arguments alone: it depends on the script itself, or on its input. */

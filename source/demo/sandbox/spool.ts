@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { closeSync, constants, openSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { join } from 'node:path';
-import { quote } from '../../commands/quote.ts';
-import type { Result } from '../commands/command.ts';
+import { quote } from '../../remote/quote.ts';
+import type { Result } from '../programs/command.ts';
 
 /** Runs a program on a host. */
 type Dispatch = (host: string, name: string, args: readonly string[]) => Promise<Result>;

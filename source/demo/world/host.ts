@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { Millis } from '../../cluster/connection-problem.ts';
-import type { PeerName } from '../../cluster/peer-report.ts';
+import type { Millis } from '../../base/time.ts';
+import type { PeerName } from '../../weave/peer-report.ts';
 import type { Random } from './random.ts';
 import type { Ring, Seed } from './ring.ts';
 

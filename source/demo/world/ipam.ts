@@ -1,5 +1,5 @@
-import type { Millis } from '../../cluster/connection-problem.ts';
-import type { PeerName } from '../../cluster/peer-report.ts';
+import type { Millis } from '../../base/time.ts';
+import type { PeerName } from '../../weave/peer-report.ts';
 import { type End, type Link, otherEnd, seedOf, type Waiter, type Weaver } from './host.ts';
 import { refuseLink } from './links.ts';
 import type { Network } from './network.ts';

@@ -1,4 +1,4 @@
-import type { Millis } from '../../cluster/connection-problem.ts';
+import type { Millis } from '../../base/time.ts';
 import {
   alive,
   type End,

@@ -1,4 +1,4 @@
-import type { Millis } from '../../cluster/connection-problem.ts';
+import type { Millis } from '../../base/time.ts';
 import { type Host, type HostId, log, newHost, runningOn, type Weaver } from './host.ts';
 import { type Random, seededRandom } from './random.ts';
 import { goLogTime, Timeline } from './timeline.ts';

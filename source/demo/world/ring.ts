@@ -1,4 +1,4 @@
-import type { PeerName } from '../../cluster/peer-report.ts';
+import type { PeerName } from '../../weave/peer-report.ts';
 
 /** A block of IPv4 addresses; `start` as a number. */
 export type Range = { readonly cidr: string; readonly start: number; readonly size: number };

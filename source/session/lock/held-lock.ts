@@ -1,14 +1,14 @@
-import type { Millis } from '../../cluster/connection-problem.ts';
-import type { PeerId } from '../../cluster/inventory.ts';
-import type { Command } from '../../commands/command.ts';
-import { fence } from '../../commands/lock/fence.ts';
+import { oneByOne } from '../../base/queue.ts';
+import type { Clock, Millis } from '../../base/time.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import { initialState, transition } from '../../lock/lock.ts';
 import { type LockStep, leaseToken, recordPrefix } from '../../lock/record.ts';
 import { hasAnswered, isSettled, type LockReport, reportOf, whyNotSent } from '../../lock/report.ts';
 import type { LockEvent, LockOptions, LockResult } from '../../lock/state.ts';
-import type { Clock, LiveChannel } from '../../ports.ts';
-import { oneByOne } from '../../queue.ts';
-import { createNews, until } from '../news.ts';
+import type { LiveChannel } from '../../ports.ts';
+import type { Command } from '../../remote/command.ts';
+import { fence } from '../../remote/lock/fence.ts';
+import { createEmitter, until } from '../emitter.ts';
 import { type LockPorts, perform } from './perform.ts';
 
 /** Permission to send one command to a peer now, or why not. */
@@ -26,9 +26,9 @@ export interface HeldLock {
    * Sends a heartbeat. True once this peer and a majority answered it, false on timeout. Call right before each command: a
    * VM that was paused doesn't notice the lost time, and may have lost the lock.
    */
-  prove(peer: PeerId, limit?: Millis): Promise<boolean>;
+  prove(peer: HostAddress, limit?: Millis): Promise<boolean>;
   /** Call right before each command: the answer is valid only now. */
-  fenceOf(peer: PeerId): Fence;
+  fenceOf(peer: HostAddress): Fence;
   /** `release`: the change is finished. `keep`: the record stays for whoever resumes. */
   leave(how: 'release' | 'keep'): Promise<LockResult>;
 }
@@ -58,7 +58,7 @@ export const suspendAwareClock = (clock: Pick<Clock, 'now' | 'wall'>): (() => Mi
 export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock): NewLock => {
   const now = suspendAwareClock(clock);
   const channels = new Map<number, LiveChannel>();
-  const [reports, events] = [createNews<LockReport>(), createNews()];
+  const [reports, events] = [createEmitter<LockReport>(), createEmitter()];
   let state = initialState(options);
   let kind = reportOf(state, now()).kind;
   let cancelTick = () => {};

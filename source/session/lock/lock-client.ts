@@ -1,5 +1,5 @@
-import type { Millis } from '../../cluster/connection-problem.ts';
-import type { PeerId } from '../../cluster/inventory.ts';
+import type { Clock, Millis } from '../../base/time.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import type { PeerLock } from '../../lock/answers.ts';
 import { type Evidence, evidence, shownToTakeOver } from '../../lock/consent.ts';
 import type { LockRecord, LockStep } from '../../lock/record.ts';
@@ -11,7 +11,6 @@ import {
   type TakeoverConsent,
   voters,
 } from '../../lock/votes.ts';
-import type { Clock } from '../../ports.ts';
 import { type HeldLock, startLock } from './held-lock.ts';
 import { type LockPorts, notInConfig, readPeerLock } from './perform.ts';
 
@@ -27,9 +26,9 @@ export type LockRequest = Pick<
   'cluster' | 'who' | 'user' | 'version' | 'procedure' | 'target' | 'reason'
 > & {
   /** The peers that vote: old list ∪ new list. */
-  readonly peers: readonly PeerId[];
+  readonly peers: readonly HostAddress[];
   /** The voters that are members now, so without a host that is being added. Default: all `peers`. */
-  readonly members?: readonly PeerId[];
+  readonly members?: readonly HostAddress[];
   /** See `Consent.silentFor`. */
   readonly silentFor?: Millis;
   /** A person's consent to take over, and the step at which the change stopped. */
@@ -43,7 +42,7 @@ type Acquired =
 
 export interface LockClient {
   /** Reads the lock on these peers. Changes nothing. */
-  status(peers: readonly PeerId[], members?: readonly PeerId[]): Promise<LockStatus>;
+  status(peers: readonly HostAddress[], members?: readonly HostAddress[]): Promise<LockStatus>;
   /** One attempt; the caller decides about a retry. */
   acquire(request: LockRequest): Promise<Acquired>;
 }
@@ -77,9 +76,9 @@ const optionsOf = (
 
 /** Reads the lock of these peers by `read`. */
 export const lockStatus = async (
-  peers: readonly PeerId[],
-  members: readonly PeerId[],
-  read: (peer: PeerId) => Promise<PeerLock> | PeerLock,
+  peers: readonly HostAddress[],
+  members: readonly HostAddress[],
+  read: (peer: HostAddress) => Promise<PeerLock> | PeerLock,
 ): Promise<LockStatus> => {
   const asked = voters(peers);
   const peerLocks = new Map(await Promise.all(asked.map(async (peer) => [peer, await read(peer)] as const)));

@@ -1,10 +1,5 @@
-import type { PeerId } from '../../cluster/inventory.ts';
-import { LOCK_BYTES } from '../../cluster/limits.ts';
-import type { Command } from '../../commands/command.ts';
-import type { LockFolders } from '../../commands/lock/files.ts';
-import { leaseCommand } from '../../commands/lock/lease.ts';
-import { readLockCommand } from '../../commands/lock/read.ts';
-import { removeRecord, swapRecord } from '../../commands/lock/swap.ts';
+import { LOCK_BYTES } from '../../base/limits.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import {
   type PeerLock,
   readLeaseLine,
@@ -16,6 +11,11 @@ import {
 import { type LockRecord, leaseToken, recordPrefix, recordText } from '../../lock/record.ts';
 import type { LockEffect, LockEvent, LockState } from '../../lock/state.ts';
 import type { ChangingShell, LiveChannel, RemoteShell } from '../../ports.ts';
+import type { Command } from '../../remote/command.ts';
+import type { LockFolders } from '../../remote/lock/files.ts';
+import { leaseCommand } from '../../remote/lock/lease.ts';
+import { readLockCommand } from '../../remote/lock/read.ts';
+import { removeRecord, swapRecord } from '../../remote/lock/swap.ts';
 
 export type LockPeerPorts = {
   readonly read: RemoteShell;
@@ -23,7 +23,7 @@ export type LockPeerPorts = {
   readonly folders: LockFolders;
 };
 
-export type LockPorts = Pick<ReadonlyMap<PeerId, LockPeerPorts>, 'get'>;
+export type LockPorts = Pick<ReadonlyMap<HostAddress, LockPeerPorts>, 'get'>;
 
 /** The lock of a peer that is in somebody's PEERS but not in the config: it votes, but we can't reach it. */
 export const notInConfig = { kind: 'unknown', why: 'it is not in the config' } as const;

@@ -1,13 +1,13 @@
-import { displayName } from '../../cluster/describe.ts';
-import { byNumbers } from '../../cluster/release.ts';
-import type { RingVersion, Share } from '../../cluster/ring.ts';
-import { width } from '../../text/width.ts';
-import { count, percent } from '../../text/words.ts';
-import { labelled } from '../box.ts';
+import { width } from '../../base/text/width.ts';
+import { count, percent } from '../../base/text/words.ts';
+import { displayName } from '../../cluster/describe/describe.ts';
+import type { RingVersion, Share } from '../../cluster/ipam/ring.ts';
+import { byNumbers } from '../../host/release.ts';
+import { labelled } from '../canvas/box.ts';
+import { bar } from '../canvas/glyphs.ts';
+import { blank, cell, type Line, line, span } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
-import { bar } from '../glyphs.ts';
-import type { ScreenInput } from '../screen-input.ts';
-import { blank, cell, type Line, line, span } from '../spans.ts';
+import type { ScreenContext } from '../screen-context.ts';
 import { page } from './page.ts';
 
 const ownerName = ({ nickname, name }: Share): string => nickname || name;
@@ -28,7 +28,7 @@ const shareLines = (shares: readonly Share[], columns: number): readonly Line[] 
 };
 
 /** Who owns the addresses, and who disagrees about that. */
-export function addressesScreen(scene: ScreenInput): Drawing {
+export function addressesScreen(scene: ScreenContext): Drawing {
   const { model, columns } = scene;
   const { range, rangeSize, rings } = model.view.space;
   const holders = (ring: RingVersion): string =>

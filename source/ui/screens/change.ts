@@ -1,20 +1,20 @@
+import { plural } from '../../base/text/words.ts';
+import type { Panel } from '../../change/describe/panel.ts';
+import { fullTitle, withNames } from '../../change/describe/titles.ts';
+import { withPlannedNotes } from '../../change/engine/open-run.ts';
+import type { Run } from '../../change/engine/run.ts';
+import { confirmedStages, numberOf, placeIn, type Stage, stagesOf } from '../../change/engine/stages.ts';
 import { dangerDuringChange } from '../../findings/index.ts';
 import { placeWords } from '../../lock/record.ts';
-import { withPlannedNotes } from '../../maintenance/run/open-run.ts';
-import type { Run } from '../../maintenance/run/run.ts';
-import { confirmedStages, numberOf, placeIn, type Stage, stagesOf } from '../../maintenance/run/stages.ts';
-import type { Panel } from '../../maintenance/words/panel.ts';
-import { fullTitle, withNames } from '../../maintenance/words/titles.ts';
-import type { MaintenanceModel } from '../../session/maintenance/model.ts';
-import { plural } from '../../text/words.ts';
-import { boxWidth, drawBox, labelled, sideBySide, spread, wideColumns } from '../box.ts';
+import type { ChangeState } from '../../session/change/model.ts';
+import { boxWidth, drawBox, labelled, sideBySide, spread, wideColumns } from '../canvas/box.ts';
+import type { Tone } from '../canvas/palette.ts';
+import { panelBox } from '../canvas/panel-box.ts';
+import { blank, type Line, line, span } from '../canvas/spans.ts';
 import { type Drawing, fullScreen, roomFor } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
-import type { Tone } from '../palette.ts';
-import { panelBox } from '../panel-box.ts';
-import { dialogOf, type ScreenInput } from '../screen-input.ts';
-import type { ScreenOf } from '../screens.ts';
-import { blank, type Line, line, span } from '../spans.ts';
+import { dialogOf, type ScreenContext } from '../screen-context.ts';
+import type { ScreenOf } from '../ui-state.ts';
 
 const signs: Readonly<Record<Stage['phase'], readonly [sign: string, tone: Tone]>> = {
   waiting: ['·', 'plain'],
@@ -30,7 +30,7 @@ const signs: Readonly<Record<Stage['phase'], readonly [sign: string, tone: Tone]
 };
 
 /** The steps in a column of their own. */
-function stageColumn({ run: given, reason }: MaintenanceModel): readonly Line[] {
+function stageColumn({ run: given, reason }: ChangeState): readonly Line[] {
   const run = withPlannedNotes(given);
   const stages = stagesOf(run);
   return [
@@ -48,7 +48,7 @@ function stageColumn({ run: given, reason }: MaintenanceModel): readonly Line[] 
 }
 
 /** The same in one line, where there is no room for a column. */
-function stageLine(model: MaintenanceModel): Line {
+function stageLine(model: ChangeState): Line {
   const run = withPlannedNotes(model.run);
   const stages = stagesOf(run);
   const where = run.ended?.how === 'finished' ? '' : placeWords(placeIn(stages, run.at));
@@ -60,7 +60,7 @@ function stageLine(model: MaintenanceModel): Line {
 }
 
 /** All checks of the step at hand; what doesn't pass comes first. */
-function checkLines(model: MaintenanceModel, columns: number): readonly Line[] {
+function checkLines(model: ChangeState, columns: number): readonly Line[] {
   const phase = model.run.phases[model.run.at];
   const checks = phase !== undefined && 'checks' in phase ? phase.checks : [];
   const open = checks.filter(({ level }) => level !== 'pass');
@@ -77,7 +77,7 @@ function checkLines(model: MaintenanceModel, columns: number): readonly Line[] {
 }
 
 /** Under the box: what is dangerous now, the checks that passed, and how to undo the step. */
-function factLines({ model: { view }, columns }: ScreenInput, run: Run, panel: Panel): readonly Line[] {
+function factLines({ model: { view }, columns }: ScreenContext, run: Run, panel: Panel): readonly Line[] {
   const danger = dangerDuringChange(view);
   const isResetLockedOut = danger?.id === 'removed-came-back' && danger.cure && run.ended?.how !== 'finished';
   const remedy = isResetLockedOut ? 'Stop weave there now, and reset it after this change.' : danger?.remedy;
@@ -94,7 +94,7 @@ function factLines({ model: { view }, columns }: ScreenInput, run: Run, panel: P
 
 /** The change: what to decide or to wait for, the steps beside it, and below it what was opened. `field`: a question about it. */
 export function changeScreen(
-  scene: ScreenInput,
+  scene: ScreenContext,
   at: ScreenOf<'change'>,
   field: readonly Line[] | null = null,
 ): Drawing {

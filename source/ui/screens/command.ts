@@ -1,14 +1,14 @@
-import { commandSections } from '../../maintenance/words/commands.ts';
+import { commandSections } from '../../change/describe/commands.ts';
+import type { Tone } from '../canvas/palette.ts';
+import { blank, exactWrap, type Line, plainText, span, wrap } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
-import type { Tone } from '../palette.ts';
-import type { ScreenInput } from '../screen-input.ts';
-import type { ScreenOf } from '../screens.ts';
-import { blank, exactWrap, type Line, plainText, span, wrap } from '../spans.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import type { ScreenOf } from '../ui-state.ts';
 import { page } from './page.ts';
 
 /** What is sent, on a page that can be searched. `field`: the text to search for, while it is typed. */
 export function commandScreen(
-  scene: ScreenInput,
+  scene: ScreenContext,
   { scroll, search = '', match = 0 }: ScreenOf<'command'>,
   field: readonly Line[] | null = null,
 ): Drawing {

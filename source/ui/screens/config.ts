@@ -1,14 +1,14 @@
-import { displayName } from '../../cluster/describe.ts';
-import { type ConfigTable, configTable } from '../../cluster/describe-config.ts';
-import type { PeerId } from '../../cluster/inventory.ts';
+import { width } from '../../base/text/width.ts';
+import { plural } from '../../base/text/words.ts';
+import { type ConfigTable, configTable } from '../../cluster/describe/config.ts';
+import { displayName } from '../../cluster/describe/describe.ts';
 import { problems } from '../../cluster/rules/rule.ts';
-import { width } from '../../text/width.ts';
-import { plural } from '../../text/words.ts';
-import { labelled } from '../box.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { labelled } from '../canvas/box.ts';
+import type { Tone } from '../canvas/palette.ts';
+import { blank, cell, type Line, type Span, span } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
-import type { Tone } from '../palette.ts';
-import type { ScreenInput } from '../screen-input.ts';
-import { blank, cell, type Line, type Span, span } from '../spans.ts';
+import type { ScreenContext } from '../screen-context.ts';
 import { page } from './page.ts';
 
 const signs = { ok: '✔', problem: '▲', unknown: '?' } as const;
@@ -19,9 +19,9 @@ const cellWidth = 12;
 
 /** The table, in several blocks below each other where it is too wide. */
 function tableLines(
-  { model: { view }, columns: room }: ScreenInput,
+  { model: { view }, columns: room }: ScreenContext,
   { columns }: ConfigTable,
-  peers: readonly PeerId[],
+  peers: readonly HostAddress[],
 ): readonly Line[] {
   const label = Math.max(4, ...peers.map((id) => width(displayName(view, id))));
   const each = Math.max(1, Math.floor((room - label - 3) / cellWidth));
@@ -44,7 +44,7 @@ function tableLines(
 }
 
 /** What should be the same on all peers, and where it isn't. */
-export function configScreen(scene: ScreenInput): Drawing {
+export function configScreen(scene: ScreenContext): Drawing {
   const table = configTable(scene.model.view);
   const ids = scene.model.view.peers.map(({ id }) => id);
   const differing = problems(table.columns.flatMap(({ cells }) => cells)).map(({ host }) => host);

@@ -1,12 +1,12 @@
-import type { Happening } from '../../cluster/inventory.ts';
-import { eventsOf } from '../../maintenance/words/events.ts';
-import { changeMarkdown, changePage } from '../../maintenance/words/record.ts';
-import { plural } from '../../text/words.ts';
-import { labelled } from '../box.ts';
+import { plural } from '../../base/text/words.ts';
+import { eventsOf } from '../../change/describe/events.ts';
+import { changeMarkdown, changePage } from '../../change/describe/record.ts';
+import type { Happening } from '../../host/inventory.ts';
+import { labelled } from '../canvas/box.ts';
+import { severityGlyph } from '../canvas/glyphs.ts';
+import { type Line, line, span } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
-import { severityGlyph } from '../glyphs.ts';
-import { recordsOf, type ScreenInput } from '../screen-input.ts';
-import { type Line, line, span } from '../spans.ts';
+import { recordsOf, type ScreenContext } from '../screen-context.ts';
 import { page } from './page.ts';
 
 /** HH:MM of a wall clock, in local time. */
@@ -19,7 +19,7 @@ export const eventLine = ({ wall, severity, text }: Happening): Line => [
   span(text),
 ];
 
-export function eventsScreen(scene: ScreenInput): Drawing {
+export function eventsScreen(scene: ScreenContext): Drawing {
   const { copy } = scene.model.inventory;
   const stored = copy?.kind === 'snapshot' ? copy.events : null;
   const earlier = stored ?? recordsOf(scene).flatMap(eventsOf);
@@ -36,7 +36,7 @@ export function eventsScreen(scene: ScreenInput): Drawing {
 }
 
 /** The last change, as `history show` prints it. */
-export function recordScreen(scene: ScreenInput): Drawing {
+export function recordScreen(scene: ScreenContext): Drawing {
   const record = recordsOf(scene).at(-1);
   const lines = (record === undefined ? [] : changePage(record)).flatMap((text) => {
     const indent = ' '.repeat(1 + text.length - text.trimStart().length);

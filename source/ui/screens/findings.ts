@@ -1,21 +1,21 @@
-import { displayName, nameOf } from '../../cluster/describe.ts';
-import type { PeerId } from '../../cluster/inventory.ts';
-import { isBeingChecked } from '../../cluster/peer-state.ts';
+import { age, plural } from '../../base/text/words.ts';
+import { displayName, nameOf } from '../../cluster/describe/describe.ts';
 import { type Finding, remedyLines } from '../../findings/finding.ts';
 import { findingsOf } from '../../findings/index.ts';
-import { remedyNow } from '../../session/maintenance/lock-view.ts';
-import { age, plural } from '../../text/words.ts';
-import { type Box, boxRoom, labelled, spread } from '../box.ts';
-import { fixOf } from '../commands/index.ts';
-import { whyNotNow } from '../commands/start.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { isBeingChecked } from '../../host/peer-state.ts';
+import { remedyNow } from '../../session/change/lock-view.ts';
+import { type Box, boxRoom, labelled, spread } from '../canvas/box.ts';
+import { severityGlyph } from '../canvas/glyphs.ts';
+import { blank, indented, type Line, line, paragraph, span, wrap } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
-import { severityGlyph } from '../glyphs.ts';
-import type { ScreenInput } from '../screen-input.ts';
-import { blank, indented, type Line, line, paragraph, span, wrap } from '../spans.ts';
+import { fixOf } from '../keys/index.ts';
+import { whyNotNow } from '../keys/start.ts';
+import type { ScreenContext } from '../screen-context.ts';
 import { page } from './page.ts';
 
 /** How long this console has seen a finding about one peer. A peer is down since it fell silent, before weave notices. */
-function duration({ id, peers, title }: Finding, { model: { view, now, found } }: ScreenInput): string {
+function duration({ id, peers, title }: Finding, { model: { view, now, found } }: ScreenContext): string {
   const host = view.peers.find((peer) => peer.id === peers[0])?.host;
   const isDown = id === 'owner-unreachable' && host?.poll?.kind === 'silent';
   const since = (isDown ? host.since : found.get(title)) ?? now;
@@ -24,10 +24,10 @@ function duration({ id, peers, title }: Finding, { model: { view, now, found } }
 
 /** What is wrong, why, what to do, and its key. `target`: the peer that keys are about. `airy`: with blank lines between. */
 export function findingLines(
-  scene: ScreenInput,
+  scene: ScreenContext,
   finding: Finding,
   columns: number,
-  target: PeerId | null,
+  target: HostAddress | null,
   airy = false,
 ): readonly Line[] {
   const tone = finding.severity;
@@ -65,7 +65,7 @@ const findingCount = (findings: readonly Finding[]): string => {
 };
 
 /** The worst finding, for the box of the grid; null where nobody has to do anything. */
-export function findingBox(scene: ScreenInput, room: number, target: PeerId | null): Box | null {
+export function findingBox(scene: ScreenContext, room: number, target: HostAddress | null): Box | null {
   const findings = findingsOf(scene.model.view).filter(({ severity }) => severity !== 'info');
   const [worst] = findings;
   if (worst === undefined) return null;
@@ -76,7 +76,7 @@ export function findingBox(scene: ScreenInput, room: number, target: PeerId | nu
   return { title, tone: worst.severity, lines };
 }
 
-export function findingsScreen(scene: ScreenInput): Drawing {
+export function findingsScreen(scene: ScreenContext): Drawing {
   const findings = findingsOf(scene.model.view);
   const target =
     findings.map((finding) => fixOf(scene, finding)?.target ?? null).find((id) => id !== null) ?? null;

@@ -1,17 +1,17 @@
+import { plural } from '../../base/text/words.ts';
+import { minute } from '../../change/describe/record.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
-import { describePeer, displayName, nameOf } from '../../cluster/describe.ts';
-import { describeJoining, joiningHost } from '../../cluster/joining.ts';
+import { describePeer, displayName, nameOf } from '../../cluster/describe/describe.ts';
+import { describeJoining, joiningHost } from '../../cluster/members/joining.ts';
 import { findingsOf } from '../../findings/index.ts';
-import { minute } from '../../maintenance/words/record.ts';
-import { isOwned, lockLine } from '../../session/maintenance/lock-view.ts';
-import { plural } from '../../text/words.ts';
-import { drawBox, sideBySide, wideColumns } from '../box.ts';
+import { isOwned, lockLine } from '../../session/change/lock-view.ts';
+import { drawBox, sideBySide, wideColumns } from '../canvas/box.ts';
+import { severityGlyph } from '../canvas/glyphs.ts';
+import { blank, type Line, line, span } from '../canvas/spans.ts';
 import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
-import { severityGlyph } from '../glyphs.ts';
 import { keyBar } from '../key-bar.ts';
-import { recordsOf, type ScreenInput } from '../screen-input.ts';
-import { cursorIndex, windowTop } from '../screens.ts';
-import { blank, type Line, line, span } from '../spans.ts';
+import { recordsOf, type ScreenContext } from '../screen-context.ts';
+import { cursorIndex, windowTop } from '../ui-state.ts';
 import { eventLine } from './events.ts';
 import { findingBox } from './findings.ts';
 import { linkLegend, linkTable } from './links.ts';
@@ -21,7 +21,7 @@ import { peerTable } from './peer-table.ts';
 const few = 12;
 
 /** The peers that match the filter. Of many peers, those with a finding come first. */
-function shownPeers({ model: { view }, state: { filter } }: ScreenInput): readonly PeerView[] {
+function shownPeers({ model: { view }, state: { filter } }: ScreenContext): readonly PeerView[] {
   const words = filter.toLowerCase().split(' ');
   const peers = view.peers.filter((peer) => {
     if (filter === '') return true;
@@ -33,7 +33,7 @@ function shownPeers({ model: { view }, state: { filter } }: ScreenInput): readon
   return [...peers.filter(({ id }) => found.has(id)), ...peers.filter(({ id }) => !found.has(id))];
 }
 
-function linksBeside({ model, columns }: ScreenInput): readonly Line[] {
+function linksBeside({ model, columns }: ScreenContext): readonly Line[] {
   const { peers, quorum } = model.view;
   if (columns < wideColumns || peers.length < 2) return [];
   if (peers.length <= few) return [...linkTable(model, columns - 97, 0, 'LINKS'), blank, linkLegend];
@@ -43,13 +43,13 @@ function linksBeside({ model, columns }: ScreenInput): readonly Line[] {
 }
 
 /** The host that is being added, under the peers. */
-function joiningLines({ model: { view } }: ScreenInput): readonly Line[] {
+function joiningLines({ model: { view } }: ScreenContext): readonly Line[] {
   const text = describeJoining(view);
   return text === null ? [] : [line(`   ${severityGlyph.info} ${text}`, 'info')];
 }
 
 /** Hosts that could be added. A peer that was removed as dead has to be reset first. */
-function spareHosts({ model: { view }, columns }: ScreenInput): readonly Line[] {
+function spareHosts({ model: { view }, columns }: ScreenContext): readonly Line[] {
   const spares = view.outside
     .map(({ peer }) => peer.address)
     .filter((id) => id !== joiningHost(view)?.id && !view.removed.some(({ address }) => address === id))
@@ -60,7 +60,7 @@ function spareHosts({ model: { view }, columns }: ScreenInput): readonly Line[] 
   return [line('SPARE HOSTS', 'strong'), ...spares.slice(0, 4).map((text) => line(text)), ...more];
 }
 
-function recentEvents({ model: { events }, columns }: ScreenInput, room: number): readonly Line[] {
+function recentEvents({ model: { events }, columns }: ScreenContext, room: number): readonly Line[] {
   if (columns < wideColumns)
     return room < 3 || events.length === 0
       ? []
@@ -71,7 +71,7 @@ function recentEvents({ model: { events }, columns }: ScreenInput, room: number)
 }
 
 /** Who changes the cluster from another console; or else the last change from here. */
-function changeLine(scene: ScreenInput): Line {
+function changeLine(scene: ScreenContext): Line {
   const { view } = scene.lock;
   if (scene.change?.run.ended === null) return blank;
   if (isOwned(view)) return line(` ▲ ${lockLine(view, (id) => nameOf(scene.model.view, id))}`, 'warning');
@@ -85,14 +85,14 @@ function changeLine(scene: ScreenInput): Line {
       );
 }
 
-const filterBar = (scene: ScreenInput): Line => [
+const filterBar = (scene: ScreenContext): Line => [
   span(` Filter: ${scene.state.filter}`),
   span('_  ', 'strong'),
   ...keyBar(scene, 'filter'),
 ];
 
 /** The home screen: is it fine, what to do if not, and every peer. */
-export function gridScreen(scene: ScreenInput): Drawing {
+export function gridScreen(scene: ScreenContext): Drawing {
   const { model, columns, state } = scene;
   const { view } = model;
   const wide = columns >= wideColumns;

@@ -1,12 +1,12 @@
-import { width } from '../../text/width.ts';
-import { labelled } from '../box.ts';
-import type { Command } from '../commands/command.ts';
-import { commands } from '../commands/index.ts';
+import { width } from '../../base/text/width.ts';
+import { labelled } from '../canvas/box.ts';
+import { blank, cell, type Line, line, span } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
-import { keyLabel } from '../keys.ts';
-import type { ScreenInput } from '../screen-input.ts';
-import type { ScreenName } from '../screens.ts';
-import { blank, cell, type Line, line, span } from '../spans.ts';
+import { commands } from '../keys/index.ts';
+import type { KeyBinding } from '../keys/key-binding.ts';
+import { keyLabel } from '../keys/key-names.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import type { ScreenName } from '../ui-state.ts';
 import { page } from './page.ts';
 
 const states: readonly (readonly [string, string])[] = [
@@ -30,7 +30,7 @@ const titles: Partial<Readonly<Record<ScreenName, string>>> = {
 };
 
 /** The keys of the screen before this one, what the states mean, and then what other screens have besides. */
-export function helpScreen(scene: ScreenInput): Drawing {
+export function helpScreen(scene: ScreenContext): Drawing {
   const from = scene.state.back.at(-1)?.screen ?? 'grid';
   const table = (rows: readonly (readonly [string, string])[]): readonly Line[] => {
     const label = Math.max(...rows.map(([key]) => width(key)));
@@ -39,7 +39,7 @@ export function helpScreen(scene: ScreenInput): Drawing {
     );
   };
   const seen = new Set<string>();
-  const rowOf = ({ keys, help, decides }: Command): readonly (readonly [string, string])[] => {
+  const rowOf = ({ keys, help, decides }: KeyBinding): readonly (readonly [string, string])[] => {
     const key = keys.map(keyLabel).join(' ');
     const { change, faults, save } = scene.can;
     const usable =

@@ -1,14 +1,14 @@
-import { displayName } from '../../cluster/describe.ts';
-import type { PeerId } from '../../cluster/inventory.ts';
-import { describeJoining } from '../../cluster/joining.ts';
+import { width } from '../../base/text/width.ts';
+import { displayName } from '../../cluster/describe/describe.ts';
 import { type LinkState, linkState } from '../../cluster/links.ts';
+import { describeJoining } from '../../cluster/members/joining.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import type { Model } from '../../session/model.ts';
-import { width } from '../../text/width.ts';
-import { labelled } from '../box.ts';
+import { labelled } from '../canvas/box.ts';
+import { blank, cell, indented, type Line, line, type Span, span } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
-import type { ScreenInput } from '../screen-input.ts';
-import type { ScreenOf } from '../screens.ts';
-import { blank, cell, indented, type Line, line, type Span, span } from '../spans.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import type { ScreenOf } from '../ui-state.ts';
 import { page } from './page.ts';
 
 const [pending, broken] = [span('◐  ', 'warning'), span('✖  ', 'critical')];
@@ -54,7 +54,7 @@ export function linkTable(model: Model, columns: number, from = 0, title = ''): 
   const short = hasShortNames(model);
   const first = labelWidth(model);
   const heads = view.peers.map(({ id }, index) => (short ? displayName(view, id) : String(index + 1)));
-  const rowName = (id: PeerId, index: number) =>
+  const rowName = (id: HostAddress, index: number) =>
     `${short ? '' : `${String(index + 1).padStart(2)} `}${displayName(view, id)}`;
   const shown = view.peers.map((_, index) => index).slice(from, from + linkTableFits(model, columns));
   return [
@@ -72,7 +72,7 @@ export function linkTable(model: Model, columns: number, from = 0, title = ''): 
 }
 
 /** The groups of peers that are linked; one line where all are. */
-function groupLines({ model: { view }, columns }: ScreenInput): readonly Line[] {
+function groupLines({ model: { view }, columns }: ScreenContext): readonly Line[] {
   const { cliques, answering } = view.quorum.mesh;
   const grouped = new Set(cliques.flat());
   const alone = view.peers.map(({ id }) => id).filter((id) => !grouped.has(id));
@@ -92,7 +92,7 @@ function groupLines({ model: { view }, columns }: ScreenInput): readonly Line[] 
 }
 
 /** Every pair of peers: a row is what that peer says of its links. */
-export function linksScreen(scene: ScreenInput, at: ScreenOf<'links'>): Drawing {
+export function linksScreen(scene: ScreenContext, at: ScreenOf<'links'>): Drawing {
   const { model, columns } = scene;
   const all = model.view.peers.length;
   const fits = linkTableFits(model, columns - 1);

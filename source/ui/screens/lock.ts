@@ -1,22 +1,16 @@
+import { ago, endSentence, plural } from '../../base/text/words.ts';
+import { type Fact, factLine, progressFacts, warningFacts } from '../../change/describe/record.ts';
+import { handoverIn } from '../../change/history/handover.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { displayName, nameOf } from '../../cluster/describe.ts';
+import { displayName, nameOf } from '../../cluster/describe/describe.ts';
 import { type Evidence, loneWords } from '../../lock/consent.ts';
 import type { LockRecord } from '../../lock/record.ts';
-import { handoverIn } from '../../maintenance/record/handover.ts';
-import { type Fact, factLine, progressFacts, warningFacts } from '../../maintenance/words/record.ts';
-import {
-  byHosts,
-  holderWords,
-  isOwned,
-  type LockView,
-  workWords,
-} from '../../session/maintenance/lock-view.ts';
-import { ago, endSentence, plural } from '../../text/words.ts';
-import { type Box, besideOrBelow, boxRoom, drawBox, labelled, wideColumns } from '../box.ts';
+import { byHosts, holderWords, isOwned, type LockView, workWords } from '../../session/change/lock-view.ts';
+import { type Box, besideOrBelow, boxRoom, drawBox, labelled, wideColumns } from '../canvas/box.ts';
+import { blank, type Line, line, paragraph } from '../canvas/spans.ts';
 import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
 import { keyBar, offeredKeys } from '../key-bar.ts';
-import type { ScreenInput } from '../screen-input.ts';
-import { blank, type Line, line, paragraph } from '../spans.ts';
+import type { ScreenContext } from '../screen-context.ts';
 
 /** When the holder was last active, by the clocks of the peers. */
 function lastActive(evidence: readonly Evidence[]): string {
@@ -37,7 +31,7 @@ function runningWords(view: ClusterView, { target }: LockRecord, evidence: reado
   return `not known whether a command still runs on ${unknown.map((id) => nameOf(view, id)).join(' ')}`;
 }
 
-function boxOf(scene: ScreenInput, view: LockView): Box {
+function boxOf(scene: ScreenContext, view: LockView): Box {
   const room = boxRoom(scene.columns);
   const head = (text: string): readonly Line[] => [...paragraph(text, room, 'strong'), blank];
   const inside = (text: string): readonly Line[] => labelled('  ', text, room);
@@ -105,7 +99,7 @@ function boxOf(scene: ScreenInput, view: LockView): Box {
 }
 
 /** What the peers show of the lock; those that show the same are in one line. */
-function evidenceLines({ columns, model }: ScreenInput, evidence: readonly Evidence[]): readonly Line[] {
+function evidenceLines({ columns, model }: ScreenContext, evidence: readonly Evidence[]): readonly Line[] {
   const files = { none: 'no lock file', broken: 'lock file unreadable' };
   const shown = evidence.map(({ peer, record, lease, running, problem }) => {
     const file =
@@ -126,7 +120,7 @@ function evidenceLines({ columns, model }: ScreenInput, evidence: readonly Evide
 }
 
 /** Who changes the cluster, or what was left unfinished, and what can be done about it. `field`: a question about it. */
-export function lockScreen(scene: ScreenInput, field: readonly Line[] | null = null): Drawing {
+export function lockScreen(scene: ScreenContext, field: readonly Line[] | null = null): Drawing {
   const { columns } = scene;
   const { busy, refused, view } = scene.lock;
   const text = (words: string): readonly Line[] => paragraph(words, boxRoom(columns));

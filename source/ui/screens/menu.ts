@@ -1,17 +1,17 @@
-import { nameOf } from '../../cluster/describe.ts';
-import { syncSources } from '../../cluster/describe-config.ts';
-import type { PeerId } from '../../cluster/inventory.ts';
+import { messageOf } from '../../base/text/words.ts';
+import { syncSources } from '../../cluster/describe/config.ts';
+import { nameOf } from '../../cluster/describe/describe.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import type { Faults } from '../../ports.ts';
-import { messageOf } from '../../text/words.ts';
-import type { Ui } from '../commands/command.ts';
-import { listedCommands } from '../commands/index.ts';
-import { askAddress, startChange } from '../commands/start.ts';
+import { blank, line, span } from '../canvas/spans.ts';
 import { type Drawing, fullScreen } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
-import { type KeyName, keyLabel } from '../keys.ts';
-import type { ScreenInput } from '../screen-input.ts';
-import { back, type ScreenName } from '../screens.ts';
-import { blank, line, span } from '../spans.ts';
+import { listedCommands } from '../keys/index.ts';
+import type { Ui } from '../keys/key-binding.ts';
+import { type KeyName, keyLabel } from '../keys/key-names.ts';
+import { askAddress, startChange } from '../keys/start.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import { back, type ScreenName } from '../ui-state.ts';
 
 export type MenuItem = {
   readonly label: string;
@@ -19,13 +19,13 @@ export type MenuItem = {
   readonly keys?: readonly KeyName[];
   readonly run: (ui: Ui) => void;
   /** For an item whose label may change while the menu is open. */
-  readonly host?: PeerId;
+  readonly host?: HostAddress;
 };
 
 /** What the menu on this screen offers; null where there is none. */
 export function menuItems(
   screen: ScreenName,
-  scene: ScreenInput,
+  scene: ScreenContext,
   faults: Faults | null,
 ): readonly MenuItem[] | null {
   const { view } = scene.model;
@@ -80,7 +80,7 @@ const titles = {
 } as const;
 
 /** Three lines above a menu, and what is below it. */
-export const menuScreen = (scene: ScreenInput, screen: keyof typeof titles): Drawing => {
+export const menuScreen = (scene: ScreenContext, screen: keyof typeof titles): Drawing => {
   const keys = [span(' Enter', 'strong'), span(' choose '), ...keyBar(scene, screen)];
   const drawn = fullScreen(scene, [blank, line(` ${titles[screen]}`, 'strong')], keys);
   return { ...drawn, lines: drawn.lines.filter((parts, at) => at < linesAbove || parts.length > 0) };

@@ -1,9 +1,9 @@
-import type { PeerId } from '../../cluster/inventory.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { blank, type Line, line, span } from '../canvas/spans.ts';
 import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
-import type { ScreenInput } from '../screen-input.ts';
-import type { ScreenName } from '../screens.ts';
-import { blank, type Line, line, span } from '../spans.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import type { ScreenName } from '../ui-state.ts';
 
 type Content = {
   readonly title: string;
@@ -13,11 +13,11 @@ type Content = {
   /** What `c` says that it copied. */
   readonly name: string;
   /** The peer that keys are about. */
-  readonly target?: PeerId | null;
+  readonly target?: HostAddress | null;
 };
 
 /** A screen that is one column of lines: a title, and the lines that fit. */
-export function page(scene: ScreenInput, on: ScreenName, content: Content): Drawing {
+export function page(scene: ScreenContext, on: ScreenName, content: Content): Drawing {
   const { title, lines, name, target: cursor = null } = content;
   const room = Math.max(1, roomFor(scene) - 2);
   const maxScroll = Math.max(0, lines.length - room);

@@ -1,17 +1,17 @@
+import { memoize } from '../../base/memoize.ts';
+import { width } from '../../base/text/width.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
-import { describeRow, type PeerRow } from '../../cluster/describe.ts';
-import { memoize } from '../../cluster/memoize.ts';
-import { width } from '../../text/width.ts';
-import { wideColumns } from '../box.ts';
-import { bar, severityGlyph } from '../glyphs.ts';
-import type { ScreenInput } from '../screen-input.ts';
-import { clamp } from '../screens.ts';
-import { cell, type Line, line, span } from '../spans.ts';
+import { describeRow, type PeerRow } from '../../cluster/describe/describe.ts';
+import { wideColumns } from '../canvas/box.ts';
+import { bar, severityGlyph } from '../canvas/glyphs.ts';
+import { cell, type Line, line, span } from '../canvas/spans.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import { clamp } from '../ui-state.ts';
 
 const rowsOf = memoize((view: ClusterView) => view.peers.map((peer) => describeRow(view, peer)));
 
 /** The title of the table, where there is room for one, and a way to draw each row of it. */
-export function peerTable(scene: ScreenInput): {
+export function peerTable(scene: ScreenContext): {
   readonly title: readonly Line[];
   readonly row: (peer: PeerView, cursor: boolean) => Line;
 } {

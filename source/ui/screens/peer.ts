@@ -1,20 +1,20 @@
+import { ago, count, percent } from '../../base/text/words.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
-import { describePeer, displayName, fullName } from '../../cluster/describe.ts';
-import { describeStartup } from '../../cluster/describe-startup.ts';
-import type { ContainerFacts, HostFacts, UnitFacts } from '../../cluster/host-facts.ts';
-import type { Known } from '../../cluster/host-fields.ts';
-import type { PeerId } from '../../cluster/inventory.ts';
-import type { Connection } from '../../cluster/peer-report.ts';
+import { describePeer, displayName, fullName } from '../../cluster/describe/describe.ts';
 import { findingsOf } from '../../findings/index.ts';
+import type { ContainerFacts, HostFacts, UnitFacts } from '../../host/host-facts.ts';
+import type { Known } from '../../host/host-fields.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { describeStartup } from '../../host/startup/describe-startup.ts';
 import type { Model } from '../../session/model.ts';
-import { ago, count, percent } from '../../text/words.ts';
-import { labelled } from '../box.ts';
+import type { Connection } from '../../weave/peer-report.ts';
+import { labelled } from '../canvas/box.ts';
+import { severityGlyph } from '../canvas/glyphs.ts';
+import type { Tone } from '../canvas/palette.ts';
+import { blank, cell, hardWrap, indented, type Line, line, span } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
-import { severityGlyph } from '../glyphs.ts';
-import type { Tone } from '../palette.ts';
-import type { ScreenInput } from '../screen-input.ts';
-import type { ScreenOf } from '../screens.ts';
-import { blank, cell, hardWrap, indented, type Line, line, span } from '../spans.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import type { ScreenOf } from '../ui-state.ts';
 import { findingLines } from './findings.ts';
 import { linkSign } from './links.ts';
 import { page } from './page.ts';
@@ -79,7 +79,7 @@ function connectionLines(connection: Connection, columns: number): readonly Line
   ];
 }
 
-function logLines({ model, columns }: ScreenInput, id: PeerId): readonly Line[] {
+function logLines({ model, columns }: ScreenContext, id: HostAddress): readonly Line[] {
   const log = model.logs.get(id);
   if (log === undefined) return [];
   if (log.kind === 'asking') return [line('   reading')];
@@ -89,7 +89,7 @@ function logLines({ model, columns }: ScreenInput, id: PeerId): readonly Line[] 
 }
 
 /** Everything that is known of one peer. */
-export function peerScreen(scene: ScreenInput, { id, scroll }: ScreenOf<'peer'>): Drawing {
+export function peerScreen(scene: ScreenContext, { id, scroll }: ScreenOf<'peer'>): Drawing {
   const { model, columns } = scene;
   const { view } = model;
   const peer = view.peers.find((one) => one.id === id);

@@ -1,19 +1,19 @@
+import { age } from '../../base/text/words.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
-import { describePeer, displayName, stoppedPeers } from '../../cluster/describe.ts';
-import { electionLines } from '../../cluster/describe-election.ts';
-import { electionSubject, readElection, waits } from '../../cluster/election.ts';
-import { age } from '../../text/words.ts';
-import { type Box, besideOrBelow, boxRoom, drawBox, labelled, spread, wideColumns } from '../box.ts';
-import { whyNotNow } from '../commands/start.ts';
+import { describePeer, displayName, stoppedPeers } from '../../cluster/describe/describe.ts';
+import { electionLines } from '../../cluster/describe/election.ts';
+import { electionSubject, readElection, waits } from '../../cluster/ipam/election.ts';
+import { type Box, besideOrBelow, boxRoom, drawBox, labelled, spread, wideColumns } from '../canvas/box.ts';
+import { severityGlyph } from '../canvas/glyphs.ts';
+import { blank, cell, type Line, line, span, wrap } from '../canvas/spans.ts';
 import { copied, type Drawing, fullScreen } from '../drawing.ts';
-import { severityGlyph } from '../glyphs.ts';
 import { keyBar } from '../key-bar.ts';
-import type { ScreenInput } from '../screen-input.ts';
-import type { ScreenOf } from '../screens.ts';
-import { blank, cell, type Line, line, span, wrap } from '../spans.ts';
+import { whyNotNow } from '../keys/start.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import type { ScreenOf } from '../ui-state.ts';
 
 /** `up h1 h2`, `stopped h3 h4`: the peers by their state. */
-function stateLines({ model: { view } }: ScreenInput): readonly Line[] {
+function stateLines({ model: { view } }: ScreenContext): readonly Line[] {
   const stateOf = (peer: PeerView) => (peer.reported ? 'up' : describePeer(peer, view).text);
   const states = Map.groupBy(view.peers, stateOf);
   const names = (peers: readonly PeerView[]) => peers.map(({ id }) => displayName(view, id)).join('  ');
@@ -22,7 +22,7 @@ function stateLines({ model: { view } }: ScreenInput): readonly Line[] {
 }
 
 /** What prime waits for: how many peers are missing, which, and why. */
-export function primeScreen(scene: ScreenInput, at: ScreenOf<'prime'>): Drawing {
+export function primeScreen(scene: ScreenContext, at: ScreenOf<'prime'>): Drawing {
   const { model, columns } = scene;
   const { view, elections, now } = model;
   const id = electionSubject(view, elections, at.id ?? null);

@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
-import type { InventoryPeer } from '../../../source/cluster/inventory.ts';
 import { startDemo } from '../../../source/demo/cluster.ts';
 import { imagesOf, type Release, releases } from '../../../source/demo/releases.ts';
 import { loginEnvironment } from '../../../source/demo/sandbox/sandbox.ts';
 import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
+import type { HostConfig } from '../../../source/host/inventory.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
 import { formOf } from './form.ts';
 import { type Answers, type Hosts, recorded } from './hosts.ts';
@@ -16,7 +16,7 @@ const simulated = async (release: Release): Promise<Hosts> => {
   onTestFinished(demo.stop);
   for (const { images } of demo.stage.peers) for (const name of imagesOf('2.8.1')) images.add(name);
   const [first, second] = JSON.parse(readFileSync(demo.configFile, 'utf8')).clusters[demo.cluster].hosts;
-  const idOf = ({ address }: InventoryPeer) => demo.stage.world.resolve(address)?.id;
+  const idOf = ({ address }: HostConfig) => demo.stage.world.resolve(address)?.id;
   return {
     release,
     peers: [inventoryPeer(first), inventoryPeer(second)],
@@ -40,10 +40,10 @@ it.runIf(process.platform === 'linux').each(releases)(
 );
 
 it('the recorded tour has every command of the console', () => {
-  const makers = readdirSync('source/commands', { recursive: true, encoding: 'utf8' })
+  const makers = readdirSync('source/remote', { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.ts'))
     .flatMap((file) => [
-      ...readFileSync(`source/commands/${file}`, 'utf8').matchAll(
+      ...readFileSync(`source/remote/${file}`, 'utf8').matchAll(
         /export const (\w+) = \([^()]*\): Command\b/g,
       ),
     ])

@@ -1,4 +1,4 @@
-import type { Result } from '../../../source/demo/commands/command.ts';
+import type { Result } from '../../../source/demo/programs/command.ts';
 
 /** What differs from host to host and from run to run. Words, punctuation and line ends stay. */
 const VARYING: readonly (readonly [RegExp, string])[] = [

@@ -1,18 +1,18 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import type { InventoryPeer } from '../../../source/cluster/inventory.ts';
-import { type Command, commandLine, inputOf } from '../../../source/commands/command.ts';
-import type { Result } from '../../../source/demo/commands/command.ts';
+import type { Result } from '../../../source/demo/programs/command.ts';
 import type { Release } from '../../../source/demo/releases.ts';
+import type { HostConfig } from '../../../source/host/inventory.ts';
+import { type Command, commandLine, inputOf } from '../../../source/remote/command.ts';
 
 /** Two hosts, real or simulated, with Docker and the weave script and nothing else. */
 export type Hosts = {
   readonly release: Release;
-  readonly peers: readonly [InventoryPeer, InventoryPeer];
-  shell(peer: InventoryPeer, line: string): ChildProcessWithoutNullStreams;
-  stopDocker(peer: InventoryPeer): unknown;
-  installOldWeave(peer: InventoryPeer): unknown;
+  readonly peers: readonly [HostConfig, HostConfig];
+  shell(peer: HostConfig, line: string): ChildProcessWithoutNullStreams;
+  stopDocker(peer: HostConfig): unknown;
+  installOldWeave(peer: HostConfig): unknown;
 };
 
 /** By `SITUATION: COMMAND`. */
@@ -24,7 +24,7 @@ export const recorded = (release: Release): Answers =>
   JSON.parse(readFileSync(recordingFile(release), 'utf8'));
 
 /** The command's input stays open until `end`. */
-export const send = (hosts: Hosts, peer: InventoryPeer, command: Command) => {
+export const send = (hosts: Hosts, peer: HostConfig, command: Command) => {
   const child = hosts.shell(peer, commandLine(command, { sudo: false }));
   const output = { stdout: '', stderr: '' };
   for (const stream of ['stdout', 'stderr'] as const)

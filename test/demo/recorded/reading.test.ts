@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { readHostFacts } from '../../../source/cluster/read-host-facts.ts';
-import { dockerObstacle, imageObstacle } from '../../../source/cluster/start-obstacles.ts';
-import { rmpeerNotRun } from '../../../source/commands/marks.ts';
-import { primeUnasked } from '../../../source/commands/weave.ts';
 import { type Release, releases } from '../../../source/demo/releases.ts';
+import { readHostFacts } from '../../../source/host/read-host-facts.ts';
+import { dockerObstacle, imageObstacle } from '../../../source/host/startup/start-obstacles.ts';
+import { rmpeerNotRun } from '../../../source/remote/tombstones.ts';
+import { primeUnasked } from '../../../source/remote/weave.ts';
 import { recorded } from './hosts.ts';
 
 const factsOf = (release: Release, title: string) => {

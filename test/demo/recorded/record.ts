@@ -1,7 +1,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import type { InventoryPeer } from '../../../source/cluster/inventory.ts';
 import { releases } from '../../../source/demo/releases.ts';
+import type { HostConfig } from '../../../source/host/inventory.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
 import { recordingFile } from './hosts.ts';
 import { tour } from './tour.ts';
@@ -15,9 +15,8 @@ if (release === undefined || first === undefined || second === undefined) {
   process.exit(2);
 }
 
-const login = ({ address }: InventoryPeer, line: string) => [...sshOptions, `root@${address}`, line];
-const run = (peer: InventoryPeer, line: string) =>
-  execFileSync('ssh', login(peer, line), { encoding: 'utf8' });
+const login = ({ address }: HostConfig, line: string) => [...sshOptions, `root@${address}`, line];
+const run = (peer: HostConfig, line: string) => execFileSync('ssh', login(peer, line), { encoding: 'utf8' });
 const peers = [inventoryPeer({ address: first }), inventoryPeer({ address: second })] as const;
 
 for (const peer of peers) {

@@ -1,32 +1,32 @@
 import { createHash } from 'node:crypto';
-import type { InventoryPeer } from '../../../source/cluster/inventory.ts';
-import type { Command } from '../../../source/commands/command.ts';
+import { Secret } from '../../../source/base/text/secret.ts';
+import type { HostConfig } from '../../../source/host/inventory.ts';
+import type { Command } from '../../../source/remote/command.ts';
 import {
   retireEnvironmentFile,
   writeEnvironmentFile,
   writeUnit,
   writeUnitPart,
-} from '../../../source/commands/edit-file.ts';
-import { fence } from '../../../source/commands/lock/fence.ts';
-import { leaseCommand } from '../../../source/commands/lock/lease.ts';
-import { readLockCommand } from '../../../source/commands/lock/read.ts';
-import { removeRecord, swapRecord } from '../../../source/commands/lock/swap.ts';
-import { addMark, removeMarks, thenRemoveMarks, weaveRmpeer } from '../../../source/commands/marks.ts';
-import { readHostCommand, readLogCommand } from '../../../source/commands/read-host.ts';
-import { reportCommand } from '../../../source/commands/report.ts';
-import { takeOver } from '../../../source/commands/take-over.ts';
-import * as unit from '../../../source/commands/unit.ts';
-import * as upgrade from '../../../source/commands/upgrade.ts';
-import * as weave from '../../../source/commands/weave.ts';
-import { Secret } from '../../../source/text/secret.ts';
+} from '../../../source/remote/edit-file.ts';
+import { fence } from '../../../source/remote/lock/fence.ts';
+import { leaseCommand } from '../../../source/remote/lock/lease.ts';
+import { readLockCommand } from '../../../source/remote/lock/read.ts';
+import { removeRecord, swapRecord } from '../../../source/remote/lock/swap.ts';
+import { readHostCommand, readLogCommand } from '../../../source/remote/read-host.ts';
+import { reportCommand } from '../../../source/remote/report.ts';
+import { takeOver } from '../../../source/remote/take-over.ts';
+import { addMark, removeMarks, thenRemoveMarks, weaveRmpeer } from '../../../source/remote/tombstones.ts';
+import * as unit from '../../../source/remote/unit.ts';
+import * as upgrade from '../../../source/remote/upgrade.ts';
+import * as weave from '../../../source/remote/weave.ts';
 import { type Answers, type Hosts, send } from './hosts.ts';
 
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 const settings = (peers: string): string => `PEERS="${peers}"\nWEAVE_NO_FASTDP=1\nCHECKPOINT_DISABLE=1\n`;
-const report = (peer: InventoryPeer): Command => reportCommand(peer, { full: false, timeout: 5000 });
+const report = (peer: HostConfig): Command => reportCommand(peer, { full: false, timeout: 5000 });
 
 /** A call whose own output the console's scripts don't pass on. */
-const innerCall = (peer: InventoryPeer, ...words: string[]): Command => ({
+const innerCall = (peer: HostConfig, ...words: string[]): Command => ({
   ...report(peer),
   name: ['weave', ...words].join(' '),
   script: 'exec "$@"',
@@ -37,13 +37,13 @@ const innerCall = (peer: InventoryPeer, ...words: string[]): Command => ({
 export const tour = async (hosts: Hosts): Promise<Answers> => {
   const [a, b] = hosts.peers;
   const answers: Answers = {};
-  const ask = async (situation: string, peer: InventoryPeer, ...commands: Command[]) => {
+  const ask = async (situation: string, peer: HostConfig, ...commands: Command[]) => {
     for (const command of commands)
       answers[`${situation}: ${command.name}`] = await send(hosts, peer, command).end();
   };
-  const inspect = (peer: InventoryPeer, others: string[] = []) =>
+  const inspect = (peer: HostConfig, others: string[] = []) =>
     readHostCommand(peer, 'salt', { ask: others, ports: true, attached: true, starts: true });
-  const everyWeaveCall = (peer: InventoryPeer, other: InventoryPeer) => [
+  const everyWeaveCall = (peer: HostConfig, other: HostConfig) => [
     innerCall(peer, 'ps'),
     innerCall(peer, 'status', 'peers'),
     innerCall(peer, 'rmpeer', 'nobody'),
@@ -51,7 +51,7 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
     weave.weaveConnect(peer, other.address),
   ];
   const [both, typo] = [settings(`${a.address} ${b.address}`), settings('nobody.invalid')];
-  const write = (peer: InventoryPeer, base: string, text: string) =>
+  const write = (peer: HostConfig, base: string, text: string) =>
     writeEnvironmentFile(peer, base, base.slice(0, 6), new Secret(text));
 
   await ask(

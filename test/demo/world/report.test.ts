@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { PROJECTION, projectionPath } from '../../../source/commands/report.ts';
 import { reportAnswer } from '../../../source/demo/http.ts';
 import { goTime } from '../../../source/demo/world/timeline.ts';
+import { PROJECTION, projectionPath } from '../../../source/remote/report.ts';
 import { Bench, ids } from './build.ts';
 
 it('answers the template of the console with the fields of a real peer, in the same order', () => {

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { Command } from '../../../source/commands/command.ts';
 import { leaseToken, readRecord, recordText } from '../../../source/lock/record.ts';
+import type { Command } from '../../../source/remote/command.ts';
 import { type HeldLock, suspendAwareClock } from '../../../source/session/lock/held-lock.ts';
 import {
   createLockClient,

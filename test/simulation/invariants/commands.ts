@@ -1,6 +1,6 @@
-import { type Command, inputOf } from '../../../source/commands/command.ts';
-import { editExit } from '../../../source/commands/edit-file.ts';
-import type { Result } from '../../../source/demo/commands/command.ts';
+import type { Result } from '../../../source/demo/programs/command.ts';
+import { type Command, inputOf } from '../../../source/remote/command.ts';
+import { editExit } from '../../../source/remote/edit-file.ts';
 import type { Log } from '../log.ts';
 import { type Host, unwrap } from '../world/host.ts';
 import { type Change, type History, lockFileOn, named } from './history.ts';

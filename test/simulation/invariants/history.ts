@@ -1,4 +1,4 @@
-import { memoize } from '../../../source/cluster/memoize.ts';
+import { memoize } from '../../../source/base/memoize.ts';
 import type { Host } from '../world/host.ts';
 
 export type Change = { readonly id: string; readonly kind: string; readonly target: string | null };

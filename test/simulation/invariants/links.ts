@@ -1,5 +1,5 @@
-import type { Command } from '../../../source/commands/command.ts';
 import type { End } from '../../../source/demo/world/host.ts';
+import type { Command } from '../../../source/remote/command.ts';
 import type { Log } from '../log.ts';
 import type { Cluster } from '../world/cluster.ts';
 import { type Host, unwrap } from '../world/host.ts';

@@ -1,10 +1,10 @@
-import { editExit } from '../../../source/commands/edit-file.ts';
-import { marksConflict, peerInSight } from '../../../source/commands/marks.ts';
-import { weaveRunsThere } from '../../../source/commands/weave.ts';
-import { type Result, result } from '../../../source/demo/commands/command.ts';
 import { places } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
+import { type Result, result } from '../../../source/demo/programs/command.ts';
 import { runningOn } from '../../../source/demo/world/host.ts';
+import { editExit } from '../../../source/remote/edit-file.ts';
+import { marksConflict, peerInSight } from '../../../source/remote/tombstones.ts';
+import { weaveRunsThere } from '../../../source/remote/weave.ts';
 import { call, linesOf, sha256 } from './programs.ts';
 
 type Script = (machine: Machine, args: readonly string[], input: string) => Promise<Result> | Result;
@@ -54,7 +54,7 @@ const reset = async (machine: Machine, args: readonly string[]) => {
   return ended;
 };
 
-/** What the scripts of `source/commands` do to a host, by the name of their command. */
+/** What the scripts of `source/remote` do to a host, by the name of their command. */
 export const changeScripts: Readonly<Record<string, Script>> = {
   'write-environment': (machine, [path = '', _id, _mode, ...marks], input) => {
     const ended = swapFile(machine, path, input);

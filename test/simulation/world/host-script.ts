@@ -1,8 +1,8 @@
-import { HOST_BEGIN, HOST_END } from '../../../source/cluster/host-fields.ts';
-import { CONTAINER_FORMAT } from '../../../source/commands/container-script.ts';
 import { places } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { runningOn } from '../../../source/demo/world/host.ts';
+import { HOST_BEGIN, HOST_END } from '../../../source/host/host-fields.ts';
+import { CONTAINER_FORMAT } from '../../../source/remote/container-script.ts';
 import { call, sha256 } from './programs.ts';
 
 const is = (field: string, text: string): string =>

@@ -1,10 +1,10 @@
-import { type Command, inputOf } from '../../../source/commands/command.ts';
-import { FENCE_WORD, FENCED } from '../../../source/commands/lock/files.ts';
-import { type Result, result } from '../../../source/demo/commands/command.ts';
 import { places } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
+import { type Result, result } from '../../../source/demo/programs/command.ts';
 import { runningOn } from '../../../source/demo/world/host.ts';
 import { reportOf } from '../../../source/demo/world/report.ts';
+import { type Command, inputOf } from '../../../source/remote/command.ts';
+import { FENCE_WORD, FENCED } from '../../../source/remote/lock/files.ts';
 import { LockPeer } from '../../support/lock-peer.ts';
 import type { Lie } from '../schedule.ts';
 import { changeScripts } from './change-scripts.ts';

@@ -1,6 +1,6 @@
+import type { Clock } from '../../../source/base/time.ts';
 import type { Random } from '../../../source/demo/world/random.ts';
 import type { World } from '../../../source/demo/world/world.ts';
-import type { Clock } from '../../../source/ports.ts';
 import { Gate } from './gate.ts';
 
 /** The process of a console, and its clock. Nothing runs in it while it is stopped, or once it has ended. */

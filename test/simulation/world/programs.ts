@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
-import { type Result, unknownCall } from '../../../source/demo/commands/command.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
+import { type Result, unknownCall } from '../../../source/demo/programs/command.ts';
 import { standIns } from '../../../source/demo/sandbox/sandbox.ts';
 
 /** Runs `weave`, `systemctl` or `docker` of the practice cluster. */

@@ -1,8 +1,8 @@
-import type { ConnectionProblem } from '../../../source/cluster/connection-problem.ts';
-import { type Command, inputOf, type Outcome } from '../../../source/commands/command.ts';
-import { LEASE_WORD } from '../../../source/commands/lock/files.ts';
-import { type Result, result } from '../../../source/demo/commands/command.ts';
+import { type Result, result } from '../../../source/demo/programs/command.ts';
+import type { ConnectionProblem } from '../../../source/host/connection-problem.ts';
 import type { ChangingShell, LiveChannel, RemoteShell, Tunnel, TunnelAnswer } from '../../../source/ports.ts';
+import { type Command, inputOf, type Outcome } from '../../../source/remote/command.ts';
+import { LEASE_WORD } from '../../../source/remote/lock/files.ts';
 import { Connection, type Route } from './connection.ts';
 import type { Process } from './process.ts';
 

@@ -1,0 +1,212 @@
+import { say } from '../../base/text/words.ts';
+import { agreementOf, lostOwners, type Reported } from '../../cluster/ipam/owners.ts';
+import { oldNames } from '../../cluster/members/old-names.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { entriesOf, hasFault, ownedBy, type PeerName } from '../../weave/peer-report.ts';
+import {
+  block,
+  type Check,
+  type CheckContext,
+  check,
+  type Issue,
+  type SavedState,
+  unknown,
+  warn,
+  worst,
+} from './check.ts';
+import { away, hostCheck, hostIn, isDown, nameOf, removedName } from './host-lookup.ts';
+import { fullMesh, noPartition } from './links.ts';
+import { namesUnique, nothingPending, sameSettings } from './peers.ts';
+import { byOthers, byReports, notAnswering, reportsCheck, reportsOf } from './reports.ts';
+
+/** What two peers disagree on, without a full stop. */
+export const disagreement = (a: Reported, b: Reported): string => {
+  const owner = ({ report }: Reported, token: string) => {
+    const entry = entriesOf(report).find((one) => one.token === token);
+    return entry === undefined ? 'nobody' : entry.nickname || entry.owner;
+  };
+  const tokens = [...entriesOf(a.report), ...entriesOf(b.report)].map(({ token }) => token).sort();
+  const token = tokens.find((one) => owner(a, one) !== owner(b, one)) ?? tokens[0] ?? '';
+  return `${a.id} says ${owner(a, token)} owns ${token}, ${b.id} says ${owner(b, token)}`;
+};
+
+type RingOptions = {
+  /** It is fine if nothing is allocated yet. */
+  readonly orNone?: boolean;
+  /** Ignores what connections say: they may show an old error. */
+  readonly byTokens?: boolean;
+};
+
+/** Gossip may be behind: such a difference goes away by itself. */
+export const sameRing = (
+  ids: readonly HostAddress[],
+  { orNone = false, byTokens = false }: RingOptions = {},
+): Check =>
+  reportsCheck(ids, 'same-ring', 'All peers agree on who owns which addresses', (reports) => {
+    const refusing = reports.filter(({ report }) => hasFault(report, 'seeded-apart'));
+    if (refusing.length > 0 && !byTokens)
+      return `${say(refusing, 'meets', 'meet')} a peer of another cluster: there are two. Reset the smaller one first: weave-console reset HOST.`;
+    const { sides, without } = agreementOf(reports);
+    if (sides.length === 0)
+      return orNone ? null : 'No addresses are allocated yet: weave prime must finish first.';
+    if (without.length > 0)
+      return `${say(without, "doesn't", "don't")} know who owns which addresses yet. Wait a few seconds.`;
+    const [[one] = [], [other] = []] = sides;
+    return one === undefined || other === undefined
+      ? null
+      : `${disagreement(one, other)}. Wait a few seconds; if it stays, see the findings.`;
+  });
+
+/** Ignores the peers that were accepted as absent. */
+export const ownersReachable = (ids: readonly HostAddress[]): Check =>
+  reportsCheck(ids, 'owners-in-sight', 'Every owner of addresses is reachable', (reports, context) => {
+    const old = oldNames(context.view)
+      .filter(({ isSure }) => isSure)
+      .map(({ name }) => name);
+    const absent = away(context).map((id) => nameOf(context, id));
+    const lost = lostOwners(reports).filter(
+      ({ name, size }) => size > 0 && !absent.includes(name) && !old.includes(name),
+    );
+    const members = ids.map((id) => nameOf(context, id));
+    const others = lost.filter(({ name }) => !members.includes(name));
+    const called = (some: typeof lost) => some.map(({ name, nickname }) => nickname || name);
+    const words = (some: typeof lost) => `${say(called(some), 'owns', 'own')} addresses and can't be reached`;
+    // A member that never answered has no name here: it may be any of them.
+    if (others.length > members.filter((name) => name === null).length)
+      return `${words(others)}, and is not in the config here. Bring it back, or add it to the config and use weave-console remove-dead.`;
+    return worst([
+      lost.length === 0 ? null : warn(`${words(lost)}.`),
+      ...old.map((name) =>
+        warn(`An old peer name still owns addresses. To get them back: weave-console remove-dead ${name}.`),
+      ),
+    ]);
+  });
+
+/** Else no container could get an address while this peer is down. If it doesn't answer, the others know what it owns. */
+export const othersOwn = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  check('others-own', `${id} is not the only owner of addresses`, (context) => {
+    if (others.length === 0 || isDown(context, id)) return null;
+    const name = nameOf(context, id);
+    return byReports(context, [id, ...others], (reports) => {
+      const rings = reports.map(({ report }) => entriesOf(report)).filter((entries) => entries.length > 0);
+      if (rings.length === 0) return null;
+      if (name === null) return unknown(`The peer name of ${id} is not known, so neither is what it owns.`);
+      return rings.every((entries) => entries.some(({ owner, size }) => owner !== name && size > 0))
+        ? null
+        : `${id} owns all addresses: no other peer could hand out any. Start a container on another peer first.`;
+    });
+  });
+
+/** The most that any peer says a host owns: one that lost its data doesn't know it itself. Null if nobody answers. */
+export const ownedThere = (
+  context: CheckContext,
+  id: HostAddress,
+  others: readonly HostAddress[],
+): number | null => {
+  const { report: own, facts } = hostIn(context, id);
+  const name = own?.name ?? nameOf(context, id);
+  const sums = reportsOf(context, [id, ...others]).map(({ report }) =>
+    entriesOf(report)
+      .filter(({ owner, nickname }) =>
+        name === null ? nickname !== '' && nickname === facts?.hostname : owner === name,
+      )
+      .reduce((sum, { size }) => sum + size, 0),
+  );
+  return sums.length === 0 ? null : Math.max(...sums);
+};
+
+/** What can't be read any more once the peer is stopped. */
+export const restartNotes = (
+  context: CheckContext,
+  id: HostAddress,
+  others: readonly HostAddress[],
+): SavedState => {
+  const name = nameOf(context, id);
+  const owned = ownedThere(context, id, others) ?? 0;
+  return {
+    ...(isDown(context, id) === true ? { [`stopped:${id}`]: ['yes'] } : {}),
+    ...(name === null ? {} : { [`name:${id}`]: [name] }),
+    ...(owned === 0 ? {} : { [`share:${id}`]: [String(owned)] }),
+  };
+};
+
+/** A peer that lost its data doesn't know which of its addresses are in use. */
+export const ringKept = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  hostCheck(id, 'ring-kept', `${id} keeps its weave data`, ({ leftovers: { volume } }, context) => {
+    if (volume) return null;
+    if (volume === null) return unknown(`Whether ${id} has its weave data (weavedb) is not known.`);
+    const owned = ownedThere(context, id, others);
+    if (owned === null)
+      return unknown(`${id} has no weave data (weavedb). Whether it owns addresses is not known.`);
+    return owned === 0
+      ? null
+      : `${id} owns ${owned} addresses and has lost its data (weavedb): it would hand out used ones again.`;
+  });
+
+/** With another name it would not own its addresses. */
+export const sameName = (id: HostAddress): Check =>
+  check('same-name', `${id} has its old peer name`, (context) => {
+    const { report } = hostIn(context, id);
+    const before = context.notes[`name:${id}`]?.[0];
+    return report === null || before === undefined || report.name === before
+      ? notAnswering(context, id)
+      : `${id} came back as ${report.name}, and its addresses belong to ${before}. Start it with --name ${before}.`;
+  });
+
+/** `exactly`: at the end another number is worth a warning. Before that, owning any addresses is enough. */
+export const shareBack = (id: HostAddress, { exactly = false } = {}): Check =>
+  check(exactly ? `share:${id}` : 'share-back', `${id} has its addresses`, (context) => {
+    const { report } = hostIn(context, id);
+    if (report === null) return notAnswering(context, id, exactly ? unknown : block);
+    const before = Number(context.notes[`share:${id}`]?.[0] ?? 0);
+    const now = ownedBy(report, report.name);
+    if (before === 0 || before === now || (!exactly && now > 0)) return null;
+    return (exactly ? warn : block)(`${id} owned ${before} addresses, and owns ${now} now.`);
+  });
+
+/** Null if no address is without an owner. */
+export const rangeWhole = (reports: readonly Reported[]): Issue => {
+  const broken = reports.filter(({ report }) => ownedBy(report) !== (report.ipam?.rangeSize ?? 0));
+  return broken.length === 0 ? null : `${say(broken, 'says', 'say')} that some addresses belong to nobody.`;
+};
+
+/** Null if all say that a removed peer owns nothing, and no address got lost with it. */
+export const ownsNothing = (
+  reports: readonly Reported[],
+  id: HostAddress,
+  name: PeerName | undefined,
+  advice = '',
+): Issue => {
+  const holding = reports.filter(({ report }) => entriesOf(report).some(({ owner }) => owner === name));
+  return holding.length > 0
+    ? `${say(holding, 'says', 'say')} that ${id} still owns addresses.${advice}`
+    : rangeWhole(reports);
+};
+
+/** `weave reset` ends with exit code 0 even if it handed nothing over. */
+export const handedOver = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  check('handed-over', `The other peers own all addresses of ${id}`, (context) => {
+    const name = removedName(context, id);
+    if (name === null) return unknown(`The peer name of ${id} is not known.`);
+    const advice =
+      hostIn(context, id).report === null
+        ? ' Start weave there again (systemctl start): it gets them back. Then repeat this step.'
+        : ' Weave there still answers: see its log, then try again.';
+    return byOthers(context, others, (reports) => ownsNothing(reports, id, name, advice));
+  });
+
+/** The state that every change needs, and leaves behind. */
+export const settled = (ids: readonly HostAddress[], ring = sameRing(ids)): readonly Check[] => [
+  ring,
+  nothingPending(ids),
+  noPartition(ids),
+  fullMesh(ids),
+];
+
+/** Before a peer is added or removed. */
+export const healthy = (ids: readonly HostAddress[], ring = sameRing(ids)): readonly Check[] => [
+  ...settled(ids, ring),
+  ownersReachable(ids),
+  namesUnique(ids),
+  ...sameSettings(ids),
+];

@@ -1,0 +1,175 @@
+import { mostCommon } from '../../base/majority.ts';
+import { memoize } from '../../base/memoize.ts';
+import { clean } from '../../base/text/clean.ts';
+import { type Adoption, adoptionOf, type ByHand } from '../../cluster/adoption.ts';
+import { describeUnknownPeer, findUnknownPeers } from '../../cluster/ipam/owners.ts';
+import { ADMIN_UNITS } from '../../cluster/layout.ts';
+import { entryOf } from '../../cluster/members/entries.ts';
+import { hostPart, isIp } from '../../host/address.ts';
+import { shownName } from '../../host/files/redaction.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { revealed, withEnvironmentFile, withUnitFile, withUnitPart } from '../../host/predicted-facts.ts';
+import { byNumbers } from '../../host/release.ts';
+import { launchOption, peersOf, startupOf } from '../../host/startup/startup.ts';
+import { settingsOfHost } from '../../host/startup/startup-settings.ts';
+import type { TakeOver } from '../../remote/take-over.ts';
+import { guideUnit, unitPathsArePlain } from '../../remote/unit.ts';
+import { type Check, type CheckContext, check, worst } from './check.ts';
+import { hostCheck, hostIn, hostsInList, readable } from './host-lookup.ts';
+import { reportsOf } from './reports.ts';
+
+// What `adopt` does on each host, and what it can't do.
+
+/** How the other peers can reach a host: as a list calls it, or else by the address of its links. */
+const entryFor = (context: CheckContext, id: HostAddress, ids: readonly HostAddress[]): string => {
+  const { name } = hostIn(context, id);
+  const linked = reportsOf(context, ids).flatMap(({ report }) =>
+    report.connections.flatMap(({ peer, address, state }) =>
+      peer?.name === name && state === 'established' ? hostPart(address) : [],
+    ),
+  );
+  return (isIp(id) && linked.includes(id)) || linked.length === 0
+    ? entryOf(context.view, id)
+    : (mostCommon(linked) ?? id);
+};
+
+/** Every host once, in the words of the lists that name it. An entry that means no host here stays. */
+export const completeList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] => {
+  const entries = [...new Set(ids.flatMap((id) => peersOf(hostIn(context, id).lastFacts) ?? []))];
+  const hosts = hostsInList(context, entries);
+  const isRemoved = (host: string) =>
+    !ids.includes(host) && context.view.removed.some(({ address }) => address === host);
+  const listed = entries.filter(
+    (_, at) => hosts.indexOf(hosts[at] ?? '') === at && !isRemoved(hosts[at] ?? ''),
+  );
+  return [...listed, ...ids.flatMap((id) => (hosts.includes(id) ? [] : entryFor(context, id, ids)))].sort(
+    byNumbers,
+  );
+};
+
+/** A list that lacks at most the host itself stays as it is. */
+export const listFor = (context: CheckContext, id: HostAddress): readonly string[] => {
+  const [own, all] = [peersOf(hostIn(context, id).lastFacts) ?? [], context.notes.list ?? []];
+  const has = hostsInList(context, own);
+  const isComplete = hostsInList(context, all).every((host) => host === id || has.includes(host));
+  return isComplete && own.length > 0 && new Set(has).size === has.length ? own : all;
+};
+
+const usualVariable = memoize((context: CheckContext) =>
+  mostCommon(
+    [...context.readings.values()].map((reading) => {
+      const list = reading.kind === 'facts' ? startupOf(reading.facts).list : null;
+      return list && 'variable' in list ? list.variable : null;
+    }),
+  ),
+);
+
+/** The new files of a host, and the host with them. `unit.path` is null for the unit itself. */
+export type HostAdoption = {
+  readonly environment: string;
+  readonly unit: { readonly path: string | null; readonly text: string } | null;
+  readonly after: HostFacts;
+};
+
+const unitOf = ({ unit }: Adoption, facts: HostFacts, host: HostConfig): HostAdoption['unit'] => {
+  if (unit === 'guide') return { path: null, text: guideUnit(host, facts.setup?.dockerPath ?? undefined) };
+  return unit && { path: unit.name === facts.unitFile.path ? null : unit.name, text: unit.text };
+};
+
+/** Null if the host was not read. */
+export const adoptionOn = (host: HostConfig) =>
+  memoize((context: CheckContext): HostAdoption | ByHand | null => {
+    const read = hostIn(context, host.address).facts;
+    if (read === null || read.file.state === 'unreadable') return null;
+    const facts = revealed(read);
+    const adoption = adoptionOf(facts, listFor(context, host.address), usualVariable(context));
+    if ('byHand' in adoption) return adoption;
+    if (adoption.unit === 'guide' && !unitPathsArePlain({ ...host, siteUnit: null }))
+      return { byHand: "the path of the weave script can't stand in a unit. Write the unit by hand" };
+    const unit = unitOf(adoption, facts, host);
+    const withFile = withEnvironmentFile(facts, facts.file.name, adoption.environment);
+    const after = !unit
+      ? withFile
+      : unit.path === null
+        ? withUnitFile(withFile, `${ADMIN_UNITS}/${host.unit}`, unit.text)
+        : withUnitPart(withFile, unit.path, unit.text);
+    return { environment: adoption.environment, unit, after };
+  });
+
+type AdoptionIn = ReturnType<typeof adoptionOn>;
+
+export const planned = (adoption: ReturnType<AdoptionIn>): HostAdoption | null =>
+  adoption && 'after' in adoption ? adoption : null;
+
+/** What weave gets besides its peers, and whether Docker restarts it. */
+const launchSettings = (facts: HostFacts): ReadonlyMap<string, string> => {
+  const { variables } = startupOf(facts);
+  const all = [...settingsOfHost(facts)];
+  return new Map(
+    all.filter(([name, value]) =>
+      name.startsWith('--') ? name !== '--no-restart' : variables.has(name) && !/PEER/.test(name) && value,
+    ),
+  );
+};
+
+const whyNotAdoptable = (context: CheckContext, id: HostAddress, adoptionIn: AdoptionIn): string | null => {
+  const [{ facts }, adoption] = [hostIn(context, id), adoptionIn(context)];
+  if (facts === null || adoption === null || startupOf(facts).list.kind === 'unclear') return null;
+  if ('byHand' in adoption) return `On ${id}, ${adoption.byHand}.`;
+  const [starter] = facts.setup?.otherStarters ?? [];
+  if (starter !== undefined)
+    return `${starter} on ${id} launches weave, and would compete with a unit. Delete that line first.`;
+  if (startupOf(facts).list.kind === 'no-unit')
+    return facts.scriptVersion.known
+      ? null
+      : `The weave script on ${id} was not found: ${facts.scriptVersion.because}. Set "weave" in the config to its path.`;
+  const [before, after] = [launchSettings(revealed(facts)), launchSettings(adoption.after)];
+  const changed = [...after.keys()].filter((name) => before.get(name) !== after.get(name));
+  return changed.length === 0
+    ? null
+    : `${facts.file.name} on ${id} sets ${changed.map((name) => clean(shownName(name, undefined, facts.file.content?.reveal()), 80)).join(', ')}, which weave doesn't get now. Delete that there first.`;
+};
+
+export const adoptable = (adoptions: ReadonlyMap<HostAddress, AdoptionIn>): Check =>
+  check('adoptable', 'The list of peers can be moved to an environment file', (now) => {
+    const ids = [...adoptions.keys()];
+    const world = { ...now, notes: { list: completeList(now, ids) } };
+    return worst(
+      [...adoptions].map(([id, adoptionIn]) =>
+        readable(now, ids).includes(id) ? whyNotAdoptable(world, id, adoptionIn) : null,
+      ),
+    );
+  });
+
+/** A peer that the config lacks would be missing in the complete list. */
+export const allPeersKnown = (ids: readonly HostAddress[]): Check =>
+  check('peers-known', 'Every linked peer is in the config', (context) => {
+    const reports = reportsOf(context, ids).map(({ report }) => report);
+    const unknown = findUnknownPeers(reports, new Set(ids.map((id) => hostIn(context, id).name))).filter(
+      ({ address }) => address !== null && !ids.includes(address),
+    );
+    return unknown.length === 0
+      ? null
+      : `${unknown.map(describeUnknownPeer).join(', ')} is linked with the peers, and not in the config here. Add it there first.`;
+  });
+
+/** What the unit still lacks to be in charge of weave; null if nothing. `after`: the host with its new files. */
+export const takeOverOf = (context: CheckContext, id: HostAddress, after: HostFacts): TakeOver | null => {
+  const { unit, container } = hostIn(context, id);
+  const { mode } = startupOf(after);
+  const endsDockerRestarts =
+    launchOption(after, 'no-restart') !== null && (container?.restartPolicy || 'no') !== 'no';
+  const start =
+    container?.status === 'running' && unit?.active !== 'active' && mode !== 'ended' ? mode : null;
+  const isEnabled =
+    unit?.enabled === 'enabled' || (after.unit.known && after.unit.value.enabled === 'static');
+  return isEnabled && !endsDockerRestarts && start === null ? null : { endsDockerRestarts, start };
+};
+
+export const unitInCharge = (id: HostAddress, adoptionIn: AdoptionIn): Check =>
+  hostCheck(id, 'unit-in-charge', `The unit runs weave on ${id} and starts it at boot`, (facts, context) =>
+    takeOverOf(context, id, planned(adoptionIn(context))?.after ?? facts) === null
+      ? null
+      : `The unit is not in charge of weave on ${id} yet.`,
+  );

@@ -1,0 +1,250 @@
+import { mostCommon } from '../../base/majority.ts';
+import { clean } from '../../base/text/clean.ts';
+import { names } from '../../base/text/words.ts';
+import { fileAt } from '../../cluster/layout.ts';
+import { hasNoFullList } from '../../cluster/rules/lists.ts';
+import { settingsIn, withOwnSettings } from '../../host/files/environment-edit.ts';
+import { parseEnvironmentFile } from '../../host/files/environment-file.ts';
+import type { FileDiff, WrittenFile } from '../../host/files/file-diff.ts';
+import { asSetting, isOwnListener } from '../../host/files/own-settings.ts';
+import { shownName } from '../../host/files/redaction.ts';
+import type { FileState } from '../../host/host-facts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { passedVariables, peersOf } from '../../host/startup/startup.ts';
+import { mentions } from '../../host/startup/startup-settings.ts';
+import { optionsIn } from '../../weave/launch-arguments.ts';
+import { type Check, type CheckContext, check, predictable, unknown, warn, worst } from './check.ts';
+import { type Copy, membersBut, sourceFile } from './copies.ts';
+import { whyNotEditable } from './files.ts';
+import {
+  clusterOf,
+  hostCheck,
+  hostIn,
+  hostsInList,
+  namesOf,
+  notRead,
+  onHost,
+  readable,
+} from './host-lookup.ts';
+
+export const settingsOf = (context: CheckContext, id: HostAddress): ReadonlyMap<string, string> =>
+  settingsIn(hostIn(context, id).facts?.file.content?.reveal() ?? '');
+
+export const sourceReady = (from: HostAddress): Check =>
+  hostCheck(from, 'reference', `${from} has the files to copy`, ({ file, unitFile }) => {
+    if (file.state === 'unreadable') return unknown(`${file.path} on ${from} can't be read.`);
+    if (file.state === 'missing') return `${from} has no ${file.path}. Choose another host.`;
+    if (file.obstacle !== null) return `${file.path} on ${from} ${file.obstacle}. Correct it there first.`;
+    return unitFile.content === null
+      ? `${from} has no weave unit that can be read. Choose another host.`
+      : null;
+  });
+
+/** All hosts get this list. It must lack no peer, and must not bring back a removed one. */
+export const listComplete = (from: HostAddress, members: readonly HostAddress[]): Check =>
+  hostCheck(from, 'strangers', `PEERS on ${from} names all peers, and nobody else`, ({ file }, context) => {
+    const listed = hostsInList(context, file.peers ?? []);
+    const lacks = members.filter((id) => id !== from && !listed.includes(id));
+    const extra = listed.filter((host) => !members.includes(host));
+    const wrong = [
+      ...(lacks.length === 0 ? [] : [`lacks ${names(lacks)}`]),
+      ...(extra.length === 0 ? [] : [`names ${names(extra)}, which is no peer`]),
+    ];
+    // `listInFile` says so.
+    if (hasNoFullList(clusterOf(context), members)) return null;
+    return wrong.length === 0
+      ? null
+      : `PEERS on ${from} ${wrong.join(' and ')}. Choose another host, or correct it there first.`;
+  });
+
+/** `from`: whose file is copied. Null: nobody's. Empty: unknown. */
+export const newHostFile = (from: HostAddress | null, id: HostAddress, path: string): Check =>
+  predictable(
+    check('new-file', `The file on ${id} can be written`, (context) => {
+      if (from === '') return unknown('Which host to copy from is not known.');
+      return onHost(context, id, (facts) => {
+        const own = fileAt(facts, path);
+        if (own === undefined) return unknown(`${path} on ${id} was not read. Open the plan again.`);
+        const source = from === null ? null : hostIn(context, from);
+        if (source !== null && source.facts === null) return notRead(source);
+        const file = source?.facts?.file;
+        if (file?.state === 'missing') return `${from} has no ${file.path} to copy.`;
+        // The source is only read, and the target is replaced, whatever it holds.
+        return worst([
+          file ? whyNotEditable(from ?? '', { ...file, writable: true }) : null,
+          whyNotEditable(id, { ...own, obstacle: null }),
+        ]);
+      });
+    }),
+  );
+
+/** A person must accept what is copied and not shown, or what runs programs that weave doesn't need. */
+export const nothingHidden = (from: HostAddress, diff: (context: CheckContext) => FileDiff | null): Check =>
+  check('hidden', `All that comes from ${from} is shown`, (context) => {
+    const { hidden = [], runs = [], named } = diff(context) ?? {};
+    if (hidden.length + runs.length === 0) return null;
+    const sentences = [
+      ...(hidden.length === 0 ? [] : [`Copied from ${from} and not shown: ${hidden.join(', ')}.`]),
+      ...(runs.length === 0 ? [] : [`Runs other programs as root, as on ${from}: ${runs.join(', ')}.`]),
+    ];
+    return { ...warn(sentences.join(' ')), about: named };
+  });
+
+const listenersIn = (text = ''): readonly string[] =>
+  parseEnvironmentFile(text)
+    .entries.flatMap((entry) => [entry, ...optionsIn(entry.value).map(asSetting)])
+    .filter(isOwnListener)
+    .map(({ name }) => name);
+
+type CopyIn = (context: CheckContext) => Copy | null;
+type Written = (context: CheckContext) => WrittenFile | null;
+
+/** Two peers that start with one name break the mesh. */
+export const staysItself = (copyIn: CopyIn, id: HostAddress, path: string, written: Written): Check =>
+  predictable(
+    check('stays-itself', `${id} keeps its own name and address`, (context) => {
+      const copy = copyIn(context);
+      if (copy === null) return null;
+      const {
+        rules,
+        from: { address: from },
+      } = copy;
+      const content = fileAt(copy.ours, path)?.content?.reveal() ?? '';
+      const text = written(context)?.text.reveal();
+      const kept = withOwnSettings(text ?? '', content, { ...rules, derive: ({ value }) => value });
+      if (kept === null || (text !== undefined && kept !== text))
+        return `${path} on ${id} can't keep its own name or address. Edit it by hand.`;
+      const [before, after] = [settingsIn(content, rules), settingsIn(text ?? '', rules)];
+      const others = membersBut(context, from, id).map(({ facts }) =>
+        settingsIn(facts.file.content?.reveal() ?? '', rules),
+      );
+      const own = (
+        a: typeof before,
+        b: typeof before,
+        host: HostAddress,
+        other: HostAddress,
+        file = '',
+      ): string =>
+        [...a]
+          .filter(([name, value]) => b.get(name) !== value && !others.some((one) => one.get(name) === value))
+          .filter(
+            ([, value]) =>
+              SETS_NAME.test(value) ||
+              (mentions(value, namesOf(context, host)) && !mentions(value, namesOf(context, other))),
+          )
+          .map(([name]) => clean(shownName(name, passedVariables(copy.theirs), file), 80))
+          .join(', ');
+      const [takes, loses] = [
+        own(after, before, from, id, sourceFile(copy, path)?.content?.reveal()),
+        own(before, after, id, from, content),
+      ];
+      if (takes !== '')
+        return `The file on ${from} has its own name or address in ${takes}. Edit the file by hand.`;
+      if (loses !== '')
+        return `The file on ${id} has its own name or address in ${loses}. Edit the file by hand.`;
+      const lacks = listenersIn(sourceFile(copy, path)?.content?.reveal()).filter(
+        (name) => !listenersIn(text).includes(name),
+      );
+      return lacks.length === 0
+        ? null
+        : warn(
+            `Not copied: ${lacks.join(', ')}, with the address of ${from}. If ${id} needs its own, set it in ${path} first.`,
+          );
+    }),
+  );
+
+const SETS_NAME = /(?:^|[\s"'])--?(?:nick)?name(?:[\s="']|$)/;
+
+const isOpen = ({ mode }: FileState): boolean => /[4-7]$/.test(mode ?? '');
+
+const readableByAll = (id: HostAddress, file: FileState | undefined, hidden: readonly string[]) =>
+  file && hidden.length > 0 && isOpen(file)
+    ? warn(`Every user on ${id} can read ${file.path}, which gets ${hidden.join(', ')}. Run chmod 600 there.`)
+    : null;
+
+const MODE = ['mode', 'No password becomes readable for others'] as const;
+
+export const secretStaysSecret = (copyIn: CopyIn, id: HostAddress, path: string, written: Written): Check =>
+  check(...MODE, (context) => {
+    const copy = copyIn(context);
+    const [theirs, ours] = [copy && sourceFile(copy, path), fileAt(copy?.ours, path)];
+    const hidden = (written(context)?.diff.hidden ?? []).filter(
+      (name) => (theirs && !isOpen(theirs)) || ours?.settings[name] === undefined,
+    );
+    return readableByAll(id, ours, hidden);
+  });
+
+/** The same for a password that comes from the running weave. */
+export const passwordStaysSecret = (id: HostAddress, written: Written): Check =>
+  check(...MODE, (context) => {
+    const file = hostIn(context, id).facts?.file;
+    return readableByAll(
+      id,
+      file,
+      (written(context)?.diff.hidden ?? []).filter((name) => file?.settings[name] === undefined),
+    );
+  });
+
+export const fileWritten = (id: HostAddress, path: string, written: Written): Check =>
+  predictable(
+    hostCheck(id, 'same-settings', `The file on ${id} is as it was shown`, (_, context) => {
+      const left = written(context)?.diff.lines.length;
+      if (left === undefined) return unknown(`What ${path} on ${id} should be is not known.`);
+      return left === 0 ? null : `${path} on ${id} is not what it should be.`;
+    }),
+  );
+
+/** Byte by byte, but for what belongs to one host. */
+export const sameFiles = (ids: readonly HostAddress[]): Check =>
+  predictable(
+    check('same-files', 'Every host has the same environment file', (context) => {
+      const read = readable(context, ids).filter((id) => hostIn(context, id).facts !== null);
+      const texts = read.map((id) =>
+        withOwnSettings(hostIn(context, id).facts?.file.content?.reveal() ?? '', ''),
+      );
+      const usual = mostCommon(texts);
+      const odd = read.filter((_, at) => texts[at] !== usual);
+      return odd.length === 0
+        ? null
+        : `The environment file on ${names(odd)} differs from the others. Make them the same by hand.`;
+    }),
+  );
+
+/** The host whose file sets the most: a new cluster gets its settings. Null if no host has a file. */
+export const fullestFile = (context: CheckContext, ids: readonly HostAddress[]): HostAddress | null =>
+  readable(context, ids)
+    .filter((id) => hostIn(context, id).facts?.file.state === 'there')
+    .toSorted((a, b) => settingsOf(context, b).size - settingsOf(context, a).size)[0] ?? null;
+
+/** No file sets what the fullest of them doesn't: it replaces all of them. */
+export const filesFit = (ids: readonly HostAddress[]): Check =>
+  check('files-fit', 'No setting in the files gets lost', (context) => {
+    const from = fullestFile(context, ids);
+    const kept = from === null ? new Map() : settingsOf(context, from);
+    return worst(
+      readable(context, ids).map((id) =>
+        onHost(context, id, ({ file }) => {
+          const odd = [...settingsOf(context, id)].filter(([name, value]) => kept.get(name) !== value);
+          return odd.length === 0
+            ? whyNotEditable(id, file)
+            : `${file.path} on ${id} sets ${odd.map(([name]) => clean(shownName(name, undefined, file.content?.reveal()), 80)).join(', ')} otherwise than ${from}. Make them the same by hand.`;
+        }),
+      ),
+    );
+  });
+
+export const nobodyDropped = (ids: readonly HostAddress[]): Check =>
+  check('strangers', 'PEERS names nobody else', (context) =>
+    worst(
+      readable(context, ids).map((host) => {
+        const others = hostsInList(context, peersOf(hostIn(context, host).facts) ?? []).filter(
+          (entry) => !ids.includes(entry),
+        );
+        return others.length === 0
+          ? null
+          : warn(
+              `PEERS on ${host} names ${names(others)}, which the config here doesn't have. The new list drops it.`,
+            );
+      }),
+    ),
+  );

@@ -1,0 +1,117 @@
+import { lostOwners } from '../../cluster/ipam/owners.ts';
+import { oldNames } from '../../cluster/members/old-names.ts';
+import { isIpv4 } from '../../host/address.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { isPeerName } from '../../remote/weave.ts';
+import { entriesOf, type PeerName, type PeerRef } from '../../weave/peer-report.ts';
+import { type Check, type CheckContext, mandatoryCheck, unknown, warn } from './check.ts';
+import { hostIn, nameOf } from './host-lookup.ts';
+import { byReports, reportsOf } from './reports.ts';
+
+/** The peer name of the dead host. `none`: it owns no addresses. `sure`: not only the last one that is left over. */
+type DeadName =
+  | { readonly kind: 'known'; readonly ref: PeerRef; readonly sure: boolean }
+  | { readonly kind: 'none' }
+  | { readonly kind: 'unknown'; readonly candidates: readonly PeerRef[] };
+
+/** Unreachable owners of addresses that are none of these peers. */
+export const unknownOwners = (
+  context: CheckContext,
+  others: readonly HostAddress[],
+  id: HostAddress,
+): readonly PeerRef[] => {
+  const members = [...others, id].map((one) => nameOf(context, one));
+  return lostOwners(reportsOf(context, others)).filter(({ name }) => !members.includes(name));
+};
+
+/** The host may never have answered here. Then its host name decides, or that no other owner is missing. */
+export const deadName = (
+  context: CheckContext,
+  id: HostAddress,
+  others: readonly HostAddress[],
+): DeadName => {
+  const { name: noted, nickname: notedNickname } = context.notes;
+  if (noted !== undefined)
+    return noted[0] === undefined
+      ? { kind: 'none' }
+      : { kind: 'known', ref: { name: noted[0], nickname: notedNickname?.[0] ?? '' }, sure: true };
+  const { nickname: own, state } = hostIn(context, id);
+  const name = isPeerName(id) ? id : nameOf(context, id);
+  if (name !== null) {
+    const entries = reportsOf(context, others).flatMap(({ report }) => entriesOf(report));
+    const nickname = own || entries.find((entry) => entry.owner === name && entry.nickname)?.nickname || '';
+    return { kind: 'known', ref: { name, nickname }, sure: true };
+  }
+  const candidates = unknownOwners(context, others, id);
+  const hostnames = [id, state?.peer.host ?? ''].map((word) =>
+    isIpv4(word) ? word : word.replace(/[.:].*$/, ''),
+  );
+  const [namesake, ...namesakes] = candidates.filter(({ nickname }) => hostnames.includes(nickname));
+  if (namesake !== undefined && namesakes.length === 0) return { kind: 'known', ref: namesake, sure: true };
+  const [only, ...more] = candidates;
+  if (more.length > 0 || others.some((one) => nameOf(context, one) === null))
+    return { kind: 'unknown', candidates };
+  return only === undefined ? { kind: 'none' } : { kind: 'known', ref: only, sure: false };
+};
+
+/** Null while it is unknown, or if the peer owns no addresses. */
+export const nameToRemove = (
+  context: CheckContext,
+  id: HostAddress,
+  others: readonly HostAddress[],
+): PeerName | null => {
+  const found = deadName(context, id, others);
+  return found.kind === 'known' ? found.ref.name : null;
+};
+
+/** `82:93:65:46:db:ca (h5)` */
+export const refWords = ({ name, nickname }: PeerRef): string =>
+  nickname === '' ? name : `${name} (${nickname})`;
+
+/** A wrong name may be that of a living peer. So may the right one: rmpeer first looks for a peer with this nickname. */
+export const nameKnown = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  mandatoryCheck('name', `The peer name of ${id} is known`, (context) =>
+    byReports(context, others, (reports) => {
+      const found = deadName(context, id, others);
+      if (found.kind === 'none')
+        return warn(`${id} owns no addresses, so rmpeer is not needed. Only PEERS is updated.`);
+      if (found.kind === 'unknown') {
+        const which = found.candidates.map(refWords).join(', ');
+        return unknown(
+          `Which peer name ${id} has is not known${which === '' ? '' : `: one of ${which}`}. Bring back the other missing peers first.`,
+        );
+      }
+      const { ref, sure } = found;
+      if (!isPeerName(ref.name)) return `rmpeer can't take the peer name ${JSON.stringify(ref.name)}.`;
+      const namesake = reports
+        .flatMap(({ report }) => [
+          report,
+          ...report.peers,
+          ...entriesOf(report).map(({ owner, nickname }) => ({ name: owner, nickname })),
+        ])
+        .find(({ name, nickname }) => nickname === ref.name && name !== ref.name);
+      if (namesake)
+        return `Peer ${namesake.name} has the nickname ${ref.name}, so rmpeer would hit it instead. Give it another --nickname first.`;
+      return sure
+        ? null
+        : warn(
+            `${id} never answered this console, so its peer name is a guess: ${refWords(ref)} is the only missing peer. Accept if no other host of this cluster is off.`,
+          );
+    }),
+  );
+
+/** A stopped weave would come back with the name that its data has. */
+export const nobodyHas = (name: PeerName, members: readonly HostAddress[]): Check =>
+  mandatoryCheck('dead', `No host has the peer name ${name}`, (context) => {
+    if (context.notes.name?.some((noted) => noted !== name))
+      return `This change was begun for another name than ${name}.`;
+    if (!oldNames(context.view).some((old) => old.name === name))
+      return `${name} is in use, or owns no addresses any more. See the findings.`;
+    const stopped = members.find((id) => {
+      const { name: own, facts } = hostIn(context, id);
+      return own === null && facts !== null && facts.leftovers.volume !== false;
+    });
+    return stopped === undefined
+      ? null
+      : unknown(`${name} may be ${stopped}. Start weave there, and check again.`);
+  });

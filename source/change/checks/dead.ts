@@ -1,0 +1,170 @@
+import { say } from '../../base/text/words.ts';
+import type { Millis } from '../../base/time.ts';
+import { whoSees } from '../../cluster/ipam/owners.ts';
+import { oldNames } from '../../cluster/members/old-names.ts';
+import { isIp } from '../../host/address.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { type Life, lifeOf } from '../../host/peer-state.ts';
+import { isPeerName } from '../../remote/weave.ts';
+import {
+  type Check,
+  type CheckContext,
+  check,
+  type Issue,
+  mandatoryCheck,
+  unknown,
+  unread,
+  warn,
+} from './check.ts';
+import { deadName, nameToRemove, nobodyHas, refWords, unknownOwners } from './dead-name.ts';
+import { away, hostIn, nameOf } from './host-lookup.ts';
+import { byReports, notAnswering, reportsOf } from './reports.ts';
+
+// `weave rmpeer` of a living peer gives its addresses to a second owner for good, and doesn't refuse it. So nearly all of
+// these checks are mandatory.
+
+const unlessDead = (id: HostAddress, life: Life, ifAlive: string): Issue => {
+  if (life.state === 'unknown') return unknown(life.why);
+  if (life.state === 'unread') return unread(`${id} was not checked yet.`);
+  return life.state === 'alive' ? ifAlive : null;
+};
+
+const stopCommand = (context: CheckContext, id: HostAddress): string =>
+  `systemctl disable --now ${hostIn(context, id).lastFacts?.setup?.unit ?? hostIn(context, id).state?.peer.unit ?? 'weave'}`;
+
+/** The peer that runs rmpeer notes that in its mark first. */
+const mayHaveRun = (context: CheckContext): boolean => {
+  const { name: [name] = [], executor: [on] = [] } = context.notes;
+  if (on === undefined) return false;
+  const marks = hostIn(context, on).facts?.reclaimed;
+  return !marks?.known || marks.value.some((mark) => mark.name === name && mark.begun);
+};
+
+/** While the lock is held, no other change can start. */
+const adviceIfAlive = (context: CheckContext, id: HostAddress): string => {
+  if (context.unlocked === undefined) return `To remove a live peer: weave-console remove ${id}.`;
+  const goOn = `To go on, stop it there: ${stopCommand(context, id)}.`;
+  return mayHaveRun(context)
+    ? goOn
+    : `${goOn} To keep it: leave this change (p), and force unlock if the lock stays (l, x).`;
+};
+
+const isDead = (id: HostAddress): Check =>
+  mandatoryCheck('dead', `Nothing shows that weave runs on ${id}`, (context) => {
+    const { report, silence, state } = hostIn(context, id);
+    const old = oldNames(context.view).find(({ successor }) => successor === id);
+    if (old) return `Weave on ${id} lives. To remove its old name: weave-console remove-dead ${old.name}.`;
+    const advice = adviceIfAlive(context, id);
+    if (report !== null || (silence !== null && state?.poll?.kind === 'garbled'))
+      return `Weave on ${id} answers, so it lives. ${advice}`;
+    if (silence === null) return notAnswering(context, id);
+    return unlessDead(id, lifeOf(hostIn(context, id)), `Weave still runs on ${id}. ${advice}`);
+  });
+
+/** Unless a firewall refuses for it, the host is on, and weave may run there. */
+export const refusesSsh = (context: CheckContext, id: HostAddress): boolean =>
+  hostIn(context, id).problem?.kind === 'refused';
+
+const onlyIfStopped = 'Accept only if you switched it off, or saw on its own screen that weave is stopped.';
+
+export const notRefused = (id: HostAddress): Check =>
+  check('refused', `${id} does not refuse SSH`, (context) =>
+    refusesSsh(context, id)
+      ? warn(`${id} refuses SSH: the host is on, or a firewall refuses for it. ${onlyIfStopped}`)
+      : null,
+  );
+
+/** By the notes of the first check, where a person accepted what was true then. */
+export const notTurnedOn = (id: HostAddress): Check =>
+  check('turned-on', `${id} was not turned on since the first check`, (context) =>
+    refusesSsh(context, id) && !context.notes.refused?.includes(id)
+      ? warn(`${id} refuses SSH now, so the host may have been turned on. ${onlyIfStopped}`)
+      : null,
+  );
+
+export const unseen = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  mandatoryCheck('unseen', `No other peer sees ${id}`, (context) =>
+    byReports(context, others, (reports) => {
+      const found = deadName(context, id, others);
+      // A peer without addresses is no missing owner, so only this shows that it lives. Links name it only by its IP.
+      const members = others.map((one) => nameOf(context, one));
+      const stranger = reports
+        .flatMap(({ report }) => report.peers)
+        .find(({ name }) => !members.includes(name));
+      if (stranger && !(found.kind === 'known' && (found.sure || isIp(id))))
+        return `The others see ${refWords(stranger)}, which may be ${id}. If so, it lives: fix SSH first.`;
+      if (found.kind !== 'known') return null;
+      const { name } = found.ref;
+      const twin = reports.find(({ report }) => report.name === name);
+      if (twin) return `${twin.id} itself has the peer name ${name}, so it lives.`;
+      const seeing = whoSees(reports, name);
+      return seeing.length === 0
+        ? null
+        : `${say(seeing, 'still sees', 'still see')} ${id}: it lives, or died just now. Wait a minute.`;
+    }),
+  );
+
+/** One check for each other peer. One that doesn't answer must be as dead as the one that is removed. */
+const othersTell = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] =>
+  others.map((one) =>
+    mandatoryCheck(`told:${one}`, `${one} answers`, (context) => {
+      if (hostIn(context, one).silence === null) return notAnswering(context, one);
+      const reports = reportsOf(context, [id, ...others]);
+      const name = nameOf(context, one);
+      const known = [id, ...others].map((member) => nameOf(context, member));
+      // If its name is unknown, any peer that is not a member here may be it.
+      const seeing =
+        name !== null
+          ? whoSees(reports, name)
+          : reports.filter(({ report }) => report.peers.some((peer) => !known.includes(peer.name)));
+      const life = unlessDead(
+        one,
+        lifeOf(hostIn(context, one), seeing.length > 0),
+        `${one} lives and doesn't answer: it may still see ${id}. Fix it first.`,
+      );
+      return life !== null || away(context).includes(one)
+        ? life
+        : warn(
+            `${one} doesn't answer either. If it lives, cut off with ${id}, both hand out the same addresses. Accept only if it is stopped.`,
+          );
+    }),
+  );
+
+/** Another missing owner may be cut off together with the dead peer, and live. */
+export const noOtherOwnerMissing = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  mandatoryCheck('strangers', 'No other owner of addresses is missing', (context) => {
+    const dead = nameToRemove(context, id, others);
+    const missing = unknownOwners(context, others, id).filter(({ name }) => name !== dead);
+    return missing.length === 0
+      ? null
+      : warn(
+          `${say(missing.map(refWords), 'owns', 'own')} addresses and can't be reached either. Accept only if weave is stopped there.`,
+        );
+  });
+
+const confirmationHolds: Millis = 30 * 60_000;
+
+/** A person must have confirmed the death in this session, and not long ago, unless SSH shows it. */
+export const confirmedLately = (step: string, id: HostAddress): Check =>
+  mandatoryCheck('said', `Somebody confirmed that ${id} is dead`, (context) => {
+    const at = context.doneByHand?.get(step);
+    if (context.doneByHand === undefined || hostIn(context, id).facts !== null) return null;
+    return at !== undefined && context.now - at <= confirmationHolds
+      ? null
+      : warn(`It is long ago that somebody confirmed that ${id} is dead. Check it once more.`);
+  });
+
+/** Two peers use the same addresses while a host that was removed as dead is back. */
+export const notBack = (id: HostAddress): Check =>
+  check('not-back', `Weave does not run on ${id}`, (context) => {
+    const { report, container } = hostIn(context, id);
+    return report !== null || container?.status === 'running'
+      ? `${id} is back, and weave there still uses its old addresses. Stop it now: ${stopCommand(context, id)}.`
+      : null;
+  });
+
+export const noSignOfLife = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] => [
+  isPeerName(id) ? nobodyHas(id, others) : isDead(id),
+  unseen(id, others),
+  ...othersTell(id, others),
+];

@@ -1,0 +1,72 @@
+import { mostCommon } from '../../base/majority.ts';
+import { say } from '../../base/text/words.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { startupOf } from '../../host/startup/startup.ts';
+import { type Check, type CheckContext, check, type Issue, unknown, warn } from './check.ts';
+import { hostIn } from './host-lookup.ts';
+import { reportsOf } from './reports.ts';
+
+/** Whether weave will encrypt after its next start; null if that is not known. */
+const willEncrypt = (context: CheckContext, id: HostAddress): boolean | null => {
+  const { facts } = hostIn(context, id);
+  const password =
+    facts?.file.state === 'missing' && !facts.setup ? null : facts && startupOf(facts).password;
+  return password && password.value !== '';
+};
+
+/** Whether most of them encrypt now. */
+const encrypt = (context: CheckContext, ids: readonly HostAddress[]): boolean | null =>
+  mostCommon(reportsOf(context, ids).map(({ report }) => report.encryption));
+
+/** For files that all hosts get: peers that encrypt refuse those that don't. */
+export const encryptionKept = (from: HostAddress, members: readonly HostAddress[]): Check =>
+  check('encryption-kept', 'The new settings fit the encryption of the running peers', (context) => {
+    const [now, later] = [encrypt(context, members), willEncrypt(context, from)];
+    if (now === null || later === null || now === later) return null;
+    return now
+      ? `The running peers encrypt, and ${from} sets no WEAVE_PASSWORD. Set it there first.`
+      : warn(
+          'The running peers do not encrypt, and all get a WEAVE_PASSWORD. Restart all of them together then.',
+        );
+  });
+
+/** What keeps a weave that starts with the files of `id` from linking with the others. */
+const passwordIssue = (context: CheckContext, id: HostAddress, others: readonly HostAddress[]): Issue => {
+  const [theirs, ours] = [encrypt(context, others), willEncrypt(context, id)];
+  if (others.length === 0) return null;
+  if (theirs === null) return unknown('Whether the other peers encrypt is not known.');
+  if (ours === null) return null;
+  const advice = 'Correct the file first, or restart all peers together.';
+  if (ours !== theirs)
+    return `The file on ${id} sets ${ours ? 'a' : 'no'} password, the others run ${theirs ? 'with' : 'without'} one. ${advice}`;
+  // Digests can only be compared if one salt made them: that of the session's polling.
+  const polled = (one: HostAddress) => {
+    const reading = hostIn(context, one).state?.reading;
+    return reading?.kind === 'facts' ? reading.facts : null;
+  };
+  const own = polled(id);
+  const file = (own && startupOf(own).password?.digest) ?? null;
+  const apart = others.filter((other) => {
+    const running = polled(other)?.file.runningPasswordDigest ?? null;
+    return ours && file !== null && running !== null && running !== file;
+  });
+  return apart.length === 0
+    ? null
+    : `The file on ${id} has another password than ${say(apart, 'runs', 'run')} with. ${advice}`;
+};
+
+/** For a peer that restarts alone: the others still run with the password that they were started with. */
+export const encryptsAsOthers = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  check(`encrypts:${id}`, `${id} comes back with the password of the others`, (context) =>
+    passwordIssue(context, id, others),
+  );
+
+/** For a new host, which gets the files of `from`. */
+export const copyEncrypts = (
+  from: (context: CheckContext) => HostAddress | null,
+  members: readonly HostAddress[],
+): Check =>
+  check('copy-encrypts', 'The new host gets the password that the peers run with', (context) => {
+    const source = from(context);
+    return source === null ? null : passwordIssue(context, source, members);
+  });

@@ -1,0 +1,186 @@
+import { names } from '../../base/text/words.ts';
+import { fileAt } from '../../cluster/layout.ts';
+import { entryOf } from '../../cluster/members/entries.ts';
+import { hasNoFullList, lists, notInConfig } from '../../cluster/rules/lists.ts';
+import { problems, sentences } from '../../cluster/rules/rule.ts';
+import { sameList } from '../../host/files/environment-edit.ts';
+import type { FileState } from '../../host/host-facts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { peersOf, startupOf } from '../../host/startup/startup.ts';
+import { NO_FULL_LIST } from '../../host/startup/startup-obstacles.ts';
+import {
+  type Check,
+  type CheckContext,
+  check,
+  type Issue,
+  mandatoryCheck,
+  predictable,
+  unknown,
+  warn,
+  worst,
+} from './check.ts';
+import {
+  away,
+  clusterOf,
+  hostCheck,
+  hostIn,
+  hostsInList,
+  onHost,
+  present,
+  readable,
+  whyNotRead,
+} from './host-lookup.ts';
+
+/** The list that a host launches weave with. Empty if it has none, null if that is unknown. */
+export const listOf = (context: CheckContext, id: HostAddress): readonly string[] | null =>
+  peersOf(hostIn(context, id).lastFacts);
+
+/** The first PEERS that any present host has; else the hosts themselves. */
+export const firstList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] =>
+  present(context, ids)
+    .map((id) => listOf(context, id))
+    .find((list) => list?.length) ?? ids;
+
+export const listWithout = (
+  context: CheckContext,
+  ids: readonly HostAddress[],
+  removed: HostAddress,
+): readonly string[] => {
+  const list = firstList(context, ids);
+  const hosts = hostsInList(context, list);
+  // That list may leave its own host out.
+  const missing = ids.flatMap((id) => (hosts.includes(id) ? [] : entryOf(context.view, id)));
+  return [...list.filter((_, at) => hosts[at] !== removed), ...missing];
+};
+
+/** `only`: asks one host. `leaving`: a host that PEERS may name or not, since it is being removed. */
+export const sameLists = (
+  members: readonly HostAddress[],
+  {
+    only = null,
+    leaving = null,
+  }: { readonly only?: HostAddress | null; readonly leaving?: HostAddress | null } = {},
+): Check =>
+  check(
+    only === null ? 'same-lists' : 'whole-list',
+    `PEERS${only === null ? '' : ` on ${only}`} names all peers`,
+    (context) => {
+      if (members.length === 1 && only !== null) return null;
+      const cluster = clusterOf(context, leaving);
+      const asked = only === null ? readable(context, members) : [only];
+      const results = lists.check(cluster, members).filter(({ host }) => asked.includes(host));
+      if (results.length === 0) return unknown('No other peer can tell PEERS.');
+      // For changes of all lists, `listInFile` says so.
+      if (hasNoFullList(clusterOf(context), leaving === null ? members : [...members, leaving]))
+        return only === null ? null : `${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
+      if (problems(results).length > 0) return `${sentences(lists, results).join(' ')} ${lists.action}`;
+      const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
+      if (open.length > 0) return unknown(`PEERS on ${names(open)} is not known.`);
+      const { hosts, by } = notInConfig(cluster, members);
+      // A single peer needs no list.
+      if (by === 'peers') return null;
+      if (hosts.length > 0)
+        return `PEERS names ${names(hosts)}, which the config here doesn't have. Add it there first.`;
+      // The lists agree, but all may lack a peer that can't be read. An entry that matches no host may be that one.
+      const listed = (listOf(context, asked[0] ?? '') ?? []).map((entry) => cluster.hostOf(entry));
+      const lacking = members.filter((id) => id !== leaving && !asked.includes(id) && !listed.includes(id));
+      return lacking.length === 0 || listed.includes(null)
+        ? null
+        : `PEERS on ${names(asked)} lacks ${names(lacking)}. Correct it, or start anew if that is no peer any more.`;
+    },
+  );
+
+/** With no list, or only itself in it, weave has a quorum of 1 and makes a cluster of its own at once. */
+export const listsOthers = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  predictable(
+    mandatoryCheck('own-list', `PEERS on ${id} names other peers`, (context) => {
+      if (others.length === 0) return null;
+      return onHost(context, id, (facts) => {
+        const { file } = facts;
+        const { peers, list } = startupOf(facts);
+        // The plan warns of that.
+        if (list.kind === 'unclear') return null;
+        if (peers === null) return unknown(`${file.path} on ${id} can't be read.`);
+        const isOther = (host: string) => host !== id && !/^(?:localhost|127\.0\.0\.1)$/.test(host);
+        return hostsInList(context, peers).some(isOther)
+          ? null
+          : `PEERS on ${id} names no other peer: weave would make a cluster of its own. Correct it first.`;
+      });
+    }),
+  );
+
+/** Why a file can't be edited; null if it can. */
+export const whyNotEditable = (id: HostAddress, { path, state, obstacle, writable }: FileState): Issue => {
+  if (state === 'unreadable')
+    return unknown(`${path} on ${id} can't be read: this account needs sudo, or it is no text file.`);
+  if (obstacle !== null) return `${path} on ${id} ${obstacle}. Edit it by hand.`;
+  return writable ? null : `${path} on ${id} can't be written. Is its folder read-only?`;
+};
+
+export const fileEditable = (id: HostAddress): Check =>
+  predictable(
+    check(`file:${id}`, `PEERS on ${id} can be edited`, (context) => {
+      const host = hostIn(context, id);
+      if (host.facts === null) return `${id} can't be read: ${whyNotRead(host)} If it stays away, skip it.`;
+      const { file } = host.facts;
+      const isAlone = context.view.peers.length === 1;
+      return file.state !== 'unreadable' && file.peers === null && !isAlone
+        ? `${file.path} on ${id} sets no ${file.variable}. Sync the config first.`
+        : whyNotEditable(id, file);
+    }),
+  );
+
+/** For the pre-check. Other checks name the hosts that can't be read, or have no PEERS. */
+export const filesEditable = (ids: readonly HostAddress[]): Check =>
+  check('files-editable', 'PEERS can be edited on all peers', (context) =>
+    worst(
+      present(context, ids).map((id) => {
+        const file = hostIn(context, id).facts?.file;
+        return file?.peers ? whyNotEditable(id, file) : null;
+      }),
+    ),
+  );
+
+/** Whether two lists name the same peers. It makes no difference to weave whether a list names its own host. */
+const samePeers = (
+  context: CheckContext,
+  id: HostAddress,
+  a: readonly string[],
+  b: readonly string[],
+): boolean => sameList([id, ...hostsInList(context, a)], [id, ...hostsInList(context, b)]);
+
+/** The file names these peers, each once. */
+export const fileLists = (id: HostAddress, wanted: (context: CheckContext) => readonly string[]): Check =>
+  predictable(
+    hostCheck(
+      id,
+      `listed:${id}`,
+      `PEERS on ${id} is as it should be`,
+      ({ file: { peers, variable } }, context) => {
+        const list = wanted(context);
+        return peers !== null && new Set(peers).size === peers.length && samePeers(context, id, peers, list)
+          ? null
+          : `${variable} on ${id} is ${peers?.join(' ') || 'not set'}. It should be ${list.join(' ')}.`;
+      },
+    ),
+  );
+
+export const fileRetired = (id: HostAddress, path: string): Check =>
+  hostCheck(id, 'file-retired', `${id} has no PEERS any more`, (facts) => {
+    const state = fileAt(facts, path)?.state ?? 'unreadable';
+    if (state === 'missing') return null;
+    return state === 'unreadable'
+      ? unknown(`${path} on ${id} can't be read.`)
+      : `${path} on ${id} is still there.`;
+  });
+
+/** The files of absent peers have to be corrected by hand. */
+export const leftToDo = (): Check =>
+  check('left-to-do', 'Nothing is left to do by hand', (context) => {
+    const open = away(context).filter(
+      (id) => !samePeers(context, id, listOf(context, id) ?? [], context.notes.list ?? []),
+    );
+    return open.length === 0
+      ? null
+      : warn(`Correct PEERS on ${names(open)} before weave starts there again.`);
+  });

@@ -1,0 +1,242 @@
+import { names } from '../../base/text/words.ts';
+import { CLOCK_LIMIT, clockSpread, clocks } from '../../cluster/rules/same.ts';
+import { leftoverNames } from '../../host/host-facts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { givenName, NEW_MACHINE_ID, ownSettings } from '../../host/startup/startup-settings.ts';
+import { meaningOf } from '../../remote/refused-shell.ts';
+import { isWeaveAddress } from '../../remote/weave.ts';
+import { hasRing } from '../../weave/peer-report.ts';
+import {
+  block,
+  type Check,
+  type CheckContext,
+  check,
+  type Issue,
+  mandatoryCheck,
+  onlyInPlan,
+  unknown,
+  unread,
+  warn,
+  worst,
+} from './check.ts';
+import { hostIn, notRead, onHost, readable, whyNotRead } from './host-lookup.ts';
+import { type EntryIn, listResolves, portsOpen } from './network.ts';
+import { holds, reportsOf } from './reports.ts';
+import { onUnit } from './service.ts';
+import { type Template, willStartWithCopy } from './start.ts';
+import { unitsFit } from './unit-files.ts';
+
+const subject = (hosts: readonly HostAddress[]): string =>
+  hosts.length === 1 ? `${hosts[0]}` : 'Every host';
+
+/** One check for several hosts, but for those that can't be read: `host-reached` names them. */
+const onEach = (
+  hosts: readonly HostAddress[],
+  id: string,
+  title: string,
+  run: (context: CheckContext, host: HostAddress) => Issue,
+): Check =>
+  check(id, title, (context) => {
+    const asked = hosts.length === 1 ? hosts : readable(context, hosts);
+    return asked.length === 0
+      ? notRead(hostIn(context, hosts[0] ?? ''))
+      : worst(asked.map((host) => run(context, host)));
+  });
+
+const notReached = (context: CheckContext, id: HostAddress, level = block, more = ''): Issue => {
+  const host = hostIn(context, id);
+  if (host.facts !== null) return null;
+  return host.problem === null
+    ? unread(`${id} was not checked yet.`)
+    : level(`${id} can't be reached: ${whyNotRead(host)}${more}`);
+};
+
+export const hostsReached = (hosts: readonly HostAddress[]): Check =>
+  check('host-reached', `${subject(hosts)} can be reached`, (context) =>
+    worst(hosts.map((id) => notReached(context, id))),
+  );
+
+/** For each host by itself, so that a person accepts each that can't be read. Weave need not run there. */
+export const reachedOrLeft = (id: HostAddress): Check =>
+  check(`reached:${id}`, `${id} can be reached`, (context) =>
+    notReached(context, id, warn, ' Its files stay as they are.'),
+  );
+
+/** Also the tools by which files are replaced safely. */
+const rootThere = (hosts: readonly HostAddress[]): Check =>
+  onEach(hosts, 'root', `${subject(hosts)} runs commands as root`, (context, id) =>
+    onHost(context, id, ({ root, sudo, sudoSaid = 'nothing', user, tools }) => {
+      if (!root && sudo !== true) {
+        const why =
+          sudo === null
+            ? 'the config says "sudo": "never"'
+            : (meaningOf(sudoSaid) ?? `sudo refused, and said: ${sudoSaid}`);
+        return `${user || 'This account'} can't become root on ${id}: ${why.replace(':USER ', `:${user || 'USER'} `)}.`;
+      }
+      const missing = ['flock', 'awk'].filter((tool) => !tools.includes(tool));
+      return missing.length === 0 ? null : `${id} has no ${missing.join(' and no ')}. Install it first.`;
+    }),
+  );
+
+/** Commands can be run as root there. */
+export const asRoot = (...hosts: readonly HostAddress[]): readonly Check[] => [
+  hostsReached(hosts),
+  // Polling asks for no password of sudo.
+  onlyInPlan(rootThere(hosts)),
+];
+
+export const dockerRuns = (...hosts: readonly HostAddress[]): Check =>
+  onEach(hosts, 'docker', `${subject(hosts)} runs docker`, (context, id) =>
+    onHost(context, id, ({ leftovers }) =>
+      leftovers.container === null ? `Docker doesn't answer on ${id}. Start it first.` : null,
+    ),
+  );
+
+/** The version that runs already; before the first start the same on all hosts. */
+const sameWeave = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
+  onEach(hosts, 'weave-version', 'The same version of weave is installed', (context, id) => {
+    const running = reportsOf(context, members).map(({ report }) => report.version);
+    if (members.length > 0 && running.length === 0) return unknown('No peer tells its version.');
+    return onHost(context, id, ({ scriptVersion: own }) => {
+      if (!own.known) return `Weave is not installed on ${id}: ${own.because}.`;
+      const installed = readable(context, hosts).flatMap((one) => {
+        const version = hostIn(context, one).lastFacts?.scriptVersion;
+        return version?.known ? version.value : [];
+      });
+      const wanted = running.length > 0 ? running : installed.slice(0, 1);
+      return wanted.includes(own.value)
+        ? null
+        : `${id} has weave ${own.value}, others ${[...new Set(wanted)].join(' and ')}. Install the same version first.`;
+    });
+  });
+
+/** Never advises to reset a weave that runs. */
+const resetAdvice = (context: CheckContext, id: HostAddress): string =>
+  hostIn(context, id).report === null
+    ? 'If nobody needs it: weave reset --force there.'
+    : 'Weave runs there and uses it.';
+
+const leftovers = (context: CheckContext, id: HostAddress, advice: string): Issue =>
+  onHost(context, id, ({ leftovers: parts, container }) => {
+    const left = container.known ? { ...parts, container: container.value.status !== 'absent' } : parts;
+    const there = leftoverNames(left, true);
+    if (there.length > 0) return `${id} still has ${there.join(', ')}.${advice}`;
+    const open = leftoverNames(left, null);
+    return open.length > 0 ? unknown(`Whether ${id} still has ${open.join(', ')} is not known.`) : null;
+  });
+
+/** An earlier weave would bring its old name and addresses with it. */
+const noLeftovers = (hosts: readonly HostAddress[]): Check =>
+  onEach(hosts, 'clean', `${subject(hosts)} has nothing of an earlier weave`, (context, id) =>
+    leftovers(context, id, ` ${resetAdvice(context, id)}`),
+  );
+
+/** After a reset. */
+export const nothingLeft = (id: HostAddress): Check =>
+  check('nothing-left', `Nothing of weave is left on ${id}`, (context) =>
+    worst([
+      leftovers(context, id, ''),
+      onUnit(context, id, ({ active }) =>
+        active === 'active' ? `The unit of ${id} is still active.` : null,
+      ),
+    ]),
+  );
+
+/** Weave makes the peer name from the machine id, unless it is given one. */
+const uniqueHost = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
+  onEach(hosts, 'unique-host', `${subject(hosts)} has a machine id and name of its own`, (context, id) => {
+    const others = readable(context, [...members, ...hosts.slice(0, hosts.indexOf(id))]);
+    return onHost(context, id, (facts) => {
+      const { machineId: own, hostname } = facts;
+      for (const other of others) {
+        const theirs = hostIn(context, other).lastFacts;
+        const same = ownSettings(facts).find(
+          (one) =>
+            theirs && ownSettings(theirs).some(({ name, value }) => name === one.name && value === one.value),
+        );
+        if (same) return `${id} has the same ${same.name} as ${other}. Change it on ${id} first.`;
+        if (givenName(facts) !== null) continue;
+        if (!own.known) return unknown(`The machine id of ${id} is not known: ${own.because}.`);
+        if (!theirs?.machineId.known) return unknown(`The machine id of ${other} is not known.`);
+        if (theirs.machineId.value === own.value)
+          return `${id} is a clone of ${other}: same machine id. Run on ${id} first: ${NEW_MACHINE_ID}`;
+      }
+      const namesakes = others.filter((other) => {
+        const { report, lastFacts } = hostIn(context, other);
+        return (report?.nickname ?? lastFacts?.hostname) === hostname;
+      });
+      return namesakes.length > 0
+        ? warn(`${names([...namesakes, id])} have the same host name, ${hostname}.`)
+        : null;
+    });
+  });
+
+export const clocksNear = (ids: readonly HostAddress[]): Check =>
+  check('clock', clocks.title, (context) => {
+    const asked = readable(context, ids);
+    const result = holds(clocks, asked, { level: warn }).run(context);
+    return clockSpread(asked.map((id) => hostIn(context, id))) >= CLOCK_LIMIT
+      ? `${result.because} Weave refuses links beyond 15 min.`
+      : result;
+  });
+
+export const nothingRuns = (ids: readonly HostAddress[]): Check =>
+  onEach(ids, 'nothing-runs', 'Weave runs on no host yet', (context, id) => {
+    const { report } = hostIn(context, id);
+    if (report !== null)
+      return hasRing(report)
+        ? `Weave on ${id} belongs to a cluster already.`
+        : `Weave runs on ${id} already. Stop and reset it first.`;
+    return onHost(context, id, ({ unit, container }) => {
+      if (!container.known) return unknown(`Whether weave runs on ${id} is not known: ${container.because}.`);
+      const isActive = unit.known && ['active', 'activating'].includes(unit.value.active);
+      return container.value.status === 'running' || isActive
+        ? `Weave runs on ${id} already. Stop it first.`
+        : null;
+    });
+  });
+
+/** With old data weave would start as the peer that it was, and the others would take its addresses for theirs. */
+export const noRingData = (...hosts: readonly HostAddress[]): Check =>
+  onEach(hosts, 'no-ring-data', `${subject(hosts)} has no data of an earlier weave`, (context, id) => {
+    const { report } = hostIn(context, id);
+    // A running weave that owns nothing has no old data.
+    if (report !== null && !report.ipam?.entries.length) return null;
+    return onHost(context, id, ({ leftovers: { volume } }) => {
+      if (volume === null) return unknown(`Whether ${id} has old weave data (weavedb) is not known.`);
+      return volume ? `${id} has weave data (weavedb). ${resetAdvice(context, id)}` : null;
+    });
+  });
+
+export const addressPlain = (texts: readonly string[]): Check =>
+  mandatoryCheck('plain-address', 'Weave can take the address', () => {
+    const strange = texts.find((text) => !isWeaveAddress(text));
+    return strange === undefined ? null : `Weave can't take the address ${JSON.stringify(strange)}.`;
+  });
+
+/** A host that is started alone makes a cluster of its own at once. */
+export const notAloneByMistake = (ids: readonly HostAddress[]): Check =>
+  check('alone', 'All peers are in the config', () =>
+    ids.length === 1
+      ? warn(`${names(ids)} is the only host in the config. Add the others first, if there are any.`)
+      : null,
+  );
+
+/** All that new hosts need before weave starts there for the first time. `members` run it already. */
+export const readyForWeave = (
+  hosts: readonly HostAddress[],
+  template: Template,
+  members: readonly HostAddress[],
+  entryIn: EntryIn,
+): readonly Check[] => [
+  ...asRoot(...hosts),
+  dockerRuns(...hosts),
+  sameWeave(hosts, members),
+  noLeftovers(hosts),
+  uniqueHost(hosts, members),
+  ...willStartWithCopy(hosts, template),
+  listResolves(hosts, members, entryIn),
+  clocksNear([...members, ...hosts]),
+  portsOpen(hosts, members, entryIn),
+  unitsFit(hosts, members),
+];

@@ -1,0 +1,89 @@
+import { groupsBy } from '../../base/majority.ts';
+import { names } from '../../base/text/words.ts';
+import { firewallPorts, portAfterCopy, portOf } from '../../cluster/weave-port.ts';
+import { hostAndPort, isIpv4 } from '../../host/address.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { nameObstacle } from '../../host/startup/start-obstacles.ts';
+import { type Check, type CheckContext, check, type Issue, unknown, worst } from './check.ts';
+import { hostIn, readable } from './host-lookup.ts';
+import { issuesOf } from './start.ts';
+
+/** How PEERS calls a host. */
+export type EntryIn = (context: CheckContext, host: HostAddress) => string;
+
+/** All entries on the new hosts, and the new ones on the members. */
+export const listResolves = (
+  hosts: readonly HostAddress[],
+  members: readonly HostAddress[],
+  entryIn: EntryIn,
+): Check =>
+  check('resolves', 'Every entry of PEERS resolves', (context) => {
+    const all = [...members, ...hosts];
+    const entries = (on: HostAddress, answer: false | null): readonly string[] =>
+      (hosts.includes(on) ? all : hosts)
+        .map((host) => entryIn(context, host))
+        .filter(
+          (entry) => (hostIn(context, on).facts?.resolves.get(entry) ?? (isIpv4(entry) || null)) === answer,
+        );
+    const asked = readable(context, all);
+    const open = Map.groupBy(asked, (on) => names(entries(on, null)));
+    return worst([
+      ...issuesOf(asked.map((on) => [on, nameObstacle(entries(on, false))])),
+      ...[...open].map(([words, on]) =>
+        words === '' ? null : unknown(`Whether ${names(on)} can resolve ${words} is not known.`),
+      ),
+    ]);
+  });
+
+type Way = {
+  readonly on: HostAddress;
+  readonly to: HostAddress;
+  readonly port: number;
+  readonly reach: string;
+};
+
+/** Ways that fail for the same reason, so that one sentence is true of all their hosts. */
+const byFailure = (ways: readonly Way[]): readonly (readonly Way[])[] =>
+  groupsBy(ways, ({ port, reach }) => `${port} ${reach}`).flatMap<readonly Way[]>((same) => {
+    const byTarget = groupsBy(same, ({ to }) => to);
+    const { size } = new Set(same.flatMap(({ on, to }) => [on, to]));
+    if (size > 2 && same.length === size * (size - 1)) return [same];
+    return groupsBy(byTarget, (some) => some.map(({ on }) => on).join()).map((some) => some.flat());
+  });
+
+const issueOf = (context: CheckContext, ways: readonly Way[]): Issue => {
+  const [first] = ways;
+  if (first === undefined) return null;
+  const { port, reach } = first;
+  const hostsAt = (end: 'on' | 'to') => names([...new Set(ways.map((way) => way[end]))]);
+  if (reach === 'open')
+    return `Something listens on port ${port} of ${hostsAt('to')} already.${ways.every(({ to }) => hostIn(context, to).report === null) ? ' Stop it first.' : ''}`;
+  const where = `port ${port} of ${ways.some(({ to }) => to === first.on) ? 'each other' : hostsAt('to')}`;
+  return reach === 'unknown'
+    ? unknown(`Whether ${hostsAt('on')} can reach ${where} is not known.`)
+    : `${hostsAt('on')} can't reach ${where} (${reach}).`;
+};
+
+/** Both ways between the new hosts and all others. Where nothing listens yet, a refusal is fine. */
+export const portsOpen = (
+  hosts: readonly HostAddress[],
+  members: readonly HostAddress[],
+  entryIn: EntryIn,
+): Check =>
+  check('ports', "Weave's port is open between all hosts", (context) => {
+    const [fresh, old] = [readable(context, hosts), readable(context, members)];
+    const newPort = portAfterCopy(context.view, hosts, members);
+    const wrong = [...old, ...fresh].flatMap((to): readonly Way[] => {
+      const [isNew, entry] = [fresh.includes(to), entryIn(context, to)];
+      const { port } = hostAndPort(entry, isNew ? newPort : portOf(context.view, to));
+      const fine = isNew ? ['refused'] : hostIn(context, to).report === null ? ['open', 'refused'] : ['open'];
+      return (isNew ? [...old, ...fresh] : fresh)
+        .map((on) => ({ on, to, port, reach: hostIn(context, on).facts?.reaches.get(entry) ?? 'unknown' }))
+        .filter(({ on, reach }) => on !== to && !fine.includes(reach));
+    });
+    const closed = wrong.filter(({ reach }) => reach !== 'open' && reach !== 'unknown');
+    return worst([
+      ...byFailure(wrong).map((ways) => issueOf(context, ways)),
+      ...closed.map(({ port }) => `Open ${firewallPorts(port)}.`),
+    ]);
+  });

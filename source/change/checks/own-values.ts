@@ -1,0 +1,98 @@
+import { clean } from '../../base/text/clean.ts';
+import { ADMIN_UNITS, counterpart, fileAt } from '../../cluster/layout.ts';
+import { isOwnListener, isOwnSetting, type Setting } from '../../host/files/own-settings.ts';
+import { shownName } from '../../host/files/redaction.ts';
+import { placeText, shownPath } from '../../host/files/unit-directives.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { withEnvironmentFile, withUnitFile, withUnitPart } from '../../host/predicted-facts.ts';
+import { settingsInUnit } from '../../host/startup/host-copy.ts';
+import { passedVariables, startupOf } from '../../host/startup/startup.ts';
+import { EXPOSE, ownSettings, settingsOfHost, userOf } from '../../host/startup/startup-settings.ts';
+import { type Check, type CheckContext, check, type Issue, warn, worst } from './check.ts';
+import { type Copy, copyBetween, environmentText, unitText } from './copies.ts';
+
+// Whether a host that gets the files of another one has all values that belong to it alone, and loses none.
+
+/** The target with all of its new files. */
+const afterCopy = (copy: Copy, part: 'all' | 'launch'): HostFacts => {
+  const { to, ours } = copy;
+  const { environmentFiles = [], unitFiles = [] } = to.layout ?? {};
+  let facts = ours;
+  for (const path of [to.environmentFile, ...environmentFiles]) {
+    const text = environmentText(copy, path, null);
+    if (text !== null) facts = withEnvironmentFile(facts, fileAt(ours, path)?.name ?? path, text);
+  }
+  const unit = unitText(copy, null, part);
+  if (unit !== null) facts = withUnitFile(facts, `${ADMIN_UNITS}/${to.unit}`, unit);
+  for (const path of unitFiles) {
+    const text = unitText(copy, path, part);
+    if (text !== null) facts = withUnitPart(facts, fileAt(ours, path)?.name ?? path, text);
+  }
+  return facts;
+};
+
+const lacking = (copy: Copy, setting: Setting): Issue => {
+  const { from, to, theirs } = copy;
+  const { variables, options } = startupOf(theirs);
+  const name = clean(
+    shownName(setting.name, passedVariables(theirs), variables.get(setting.name)?.file?.content?.reveal()),
+    80,
+  );
+  const holder = options.find(({ option }) => `--${option}` === setting.name)?.holder;
+  const file = variables.get(holder ?? setting.name)?.file;
+  const place = settingsInUnit(theirs).find((one) => one.name === setting.name)?.directive;
+  const isNeeded =
+    userOf(theirs, setting.name) !== undefined || !(isOwnSetting(setting) || name.startsWith(EXPOSE));
+  const id = to.address;
+  if (file) {
+    const path = file === theirs.file ? to.environmentFile : counterpart(file.name, from, to);
+    const written = holder ? `${clean(holder, 80)}="${name} VALUE"` : `${name}=VALUE`;
+    const line = name === setting.name ? written : `that line of ${from.address}`;
+    // `staysItself` warns of the others.
+    return isNeeded
+      ? `${name} differs on every host, and ${id} has none. Write ${line} with its own value into ${shownPath(path)} on ${id}: this change keeps it.`
+      : null;
+  }
+  if (!place) return null;
+  const where = `${name} in ${placeText(place)} on ${from.address}`;
+  if (isNeeded)
+    return `${where} differs on every host, and ${id} has none. Copy that file to ${id} with its own value there, and run systemctl daemon-reload: this change keeps the value.`;
+  return name.startsWith(EXPOSE) || isOwnListener(setting) || name === '--host'
+    ? warn(
+        `${where} has an address of that host, so ${id} gets the unit without it. If ${id} needs its own, add it there afterwards.`,
+      )
+    : null;
+};
+
+/** `part`: in what the unit of the target must be like that of the source to stay as it is. */
+export const ownValuesFit = (
+  from: (context: CheckContext) => HostAddress | null,
+  to: HostConfig,
+  part: 'all' | 'launch',
+): Check =>
+  check('own-values', `${to.address} has all values that differ from host to host`, (context) => {
+    const copy = copyBetween(context, from(context) ?? '', to);
+    if (copy === null || (to.siteUnit !== null && part === 'launch')) return null;
+    const { theirs, ours, rules } = copy;
+    const facts = afterCopy(copy, part);
+    const [before, after] = [settingsOfHost(ours), settingsOfHost(facts)];
+    const lost = settingsInUnit(ours).filter((one) => rules.isOwn(one) && !after.has(one.name));
+    // An option that takes its value from a variable is told by that variable.
+    const isTold = ({ name }: Setting) =>
+      startupOf(theirs).options.some((one) => `--${one.option}` === name && one.valueFrom);
+    return worst([
+      ...ownSettings(theirs, rules.isOwn)
+        .filter((one) => !after.get(one.name) && !isTold(one))
+        .map((one) => lacking(copy, one))
+        // A peer that does without it already needs no warning.
+        .filter(
+          (issue) =>
+            typeof issue === 'string' || part === 'launch' || !ours.unitFile.content || before.size === 0,
+        ),
+      ...lost.map(
+        ({ name, directive }) =>
+          `The copy would lose ${clean(shownName(name, passedVariables(ours)), 80)} in ${placeText(directive)} on ${to.address}. Edit the unit there by hand.`,
+      ),
+    ]);
+  });

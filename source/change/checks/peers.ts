@@ -1,0 +1,102 @@
+import { majorityOf } from '../../base/majority.ts';
+import { names, say } from '../../base/text/words.ts';
+import type { Reported } from '../../cluster/ipam/owners.ts';
+import { encryption, ranges, versions } from '../../cluster/rules/same.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { cloneRemedy } from '../../host/startup/startup-settings.ts';
+import { hasFault, type PeerReport } from '../../weave/peer-report.ts';
+import { type Check, type CheckContext, check, mandatoryCheck, pass, warn, worst } from './check.ts';
+import { away, hostIn, isDown, present } from './host-lookup.ts';
+import { holds, notAnswering, reportsCheck, reportsOf } from './reports.ts';
+
+/** One check for each peer, so that a person accepts each absence by itself. */
+export const everyoneAnswers = (
+  ids: readonly HostAddress[],
+  consequence = (_: CheckContext) => 'Its PEERS must be updated before weave starts there again.',
+): readonly Check[] =>
+  ids.map((id) =>
+    check(`seen:${id}`, `${id} answers`, (context) =>
+      away(context).includes(id) ? null : notAnswering(context, id, warn, ` ${consequence(context)}`),
+    ),
+  );
+
+export const answers = (id: HostAddress): Check =>
+  check(`answers:${id}`, `Weave on ${id} answers`, (context) => notAnswering(context, id));
+
+/** `strictly`: also those that were accepted as absent. */
+export const allAnswer = (ids: readonly HostAddress[], { strictly = false } = {}): Check =>
+  check(strictly ? 'all-there' : 'all-report', 'Weave answers on every host', (context) =>
+    worst((strictly ? ids : present(context, ids)).map((id) => notAnswering(context, id))),
+  );
+
+export const sameSettings = (ids: readonly HostAddress[], { version = true } = {}): readonly Check[] => [
+  ...(version ? [holds(versions, ids, { level: warn })] : []),
+  holds(ranges, ids),
+  holds(encryption, ids),
+];
+
+/** Two peers with one peer name break the mesh. Two with one host name only confuse people. */
+export const namesUnique = (ids: readonly HostAddress[]): Check =>
+  check('names-unique', 'Every peer has a name of its own', (context) => {
+    const reports = reportsOf(context, ids);
+    const twins = (field: 'name' | 'nickname'): readonly Reported[] => {
+      const values = reports.map(({ report }) => report[field]);
+      const twice = values.find((value, at) => value !== '' && values.indexOf(value) < at);
+      return reports.filter(({ report }) => report[field] === twice);
+    };
+    const clones = twins('name');
+    if (clones[1])
+      return `${names(clones)} have the same peer name: one is a clone. ${cloneRemedy(hostIn(context, clones[1].id).lastFacts)}`;
+    const refusing = reports.filter(({ report }) => hasFault(report, 'name-collision'));
+    if (refusing.length > 0)
+      return `${say(refusing, 'refuses', 'refuse')} a peer whose name is taken: some host is a clone. Fix it first.`;
+    const [first, ...more] = twins('nickname');
+    return first
+      ? warn(`${names([first, ...more])} have the same host name, ${first.report.nickname}.`)
+      : null;
+  });
+
+const waitsForQuorum = ({ ipam }: PeerReport): boolean => ipam?.paxos != null && ipam.entries.length === 0;
+
+export const nothingPending = (ids: readonly HostAddress[]): Check =>
+  reportsCheck(ids, 'nothing-pending', 'Nobody waits for a quorum or for addresses', (reports) => {
+    const voting = reports.filter(({ report }) => waitsForQuorum(report));
+    if (voting.length > 0)
+      return `Prime on ${names(voting)} waits for a quorum. Start the missing peers first.`;
+    const waiting = reports.filter(
+      ({ report: { ipam } }) => (ipam?.pendingAllocates ?? 0) + (ipam?.pendingClaims ?? 0) > 0,
+    );
+    return waiting.length === 0 ? null : warn(`Containers on ${names(waiting)} wait for an address.`);
+  });
+
+/** The same for a restart. It may end a prime, unless the peer is down: then prime may wait just for it. */
+export const nothingCutShort = (id: HostAddress, ids: readonly HostAddress[]): Check => {
+  const strict = nothingPending(ids);
+  return check(strict.id, strict.title, (context) => {
+    if (!reportsOf(context, ids).some(({ report }) => waitsForQuorum(report))) return strict.run(context);
+    return isDown(context, id)
+      ? null
+      : warn(`A prime waits for peers. Restarting ${id} may end it: prime again then.`);
+  });
+};
+
+/** One of two peers is never a majority. That is only a warning. */
+export const majorityWithout = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  check('majority', `The others are a majority without ${id}`, (context) => {
+    const [there, all] = [reportsOf(context, others).length, others.length + 1];
+    if (isDown(context, id) || there >= majorityOf(all)) return null;
+    return all <= 2 && there === others.length
+      ? warn(`Without ${id} no majority is left: nothing can be changed until it is back.`)
+      : `${there} of ${all} peers would be left, ${majorityOf(all)} are needed. Bring back the missing ones first.`;
+  });
+
+/** A check of what the others say. It passes if no other peer was there when the change began. */
+export const whereOthers = (others: readonly HostAddress[], one: Check): Check => ({
+  ...one,
+  run: (context) => (present(context, others).length === 0 ? pass(one.title) : one.run(context)),
+});
+
+export const notLast = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  mandatoryCheck('not-last', `${id} is not the last peer`, () =>
+    others.length > 0 ? null : `${id} is the last peer. To end the cluster, run weave reset there by hand.`,
+  );

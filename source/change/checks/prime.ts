@@ -1,0 +1,119 @@
+import { majorityOf } from '../../base/majority.ts';
+import { names, say } from '../../base/text/words.ts';
+import { consensusOf, wrongQuorum } from '../../cluster/ipam/election.ts';
+import { describeUnknownPeer, findUnknownPeers } from '../../cluster/ipam/owners.ts';
+import { sameList } from '../../host/files/environment-edit.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { hasFault, hasRing, ipamPhase } from '../../weave/peer-report.ts';
+import { rangeWhole, sameRing } from './addresses.ts';
+import { type Check, type CheckContext, check, mandatoryCheck, unknown, warn } from './check.ts';
+import { hostIn, hostsInList, nameOf } from './host-lookup.ts';
+import { byReports, notAnswering, reportsCheck, reportsOf } from './reports.ts';
+
+/** Weave counts the quorum from the list it was started with. A later edit of the file changes nothing. */
+export const startedWith = (ids: readonly HostAddress[]): Check =>
+  mandatoryCheck('started-with', 'Every peer was started with the complete PEERS', (context) =>
+    byReports(context, ids, (reports) => {
+      const odd = reports.filter(({ report }) => !sameList(hostsInList(context, report.targets), ids));
+      return odd.length === 0
+        ? null
+        : `${say(odd, 'was', 'were')} started with another PEERS. Correct it, and restart weave there.`;
+    }),
+  );
+
+/** Prime would make a second cluster beside the one that has addresses. */
+export const noRing = (ids: readonly HostAddress[]): Check =>
+  mandatoryCheck('no-ring', 'No addresses are allocated yet', (context) => {
+    const reports = reportsOf(context, ids);
+    const ringed = reports.filter(({ report }) => hasRing(report));
+    if (ringed.length === 0) return null;
+    const known = ids.map((id) => nameOf(context, id));
+    const others = findUnknownPeers(
+      reports.map(({ report }) => report),
+      new Set(known),
+    ).filter(({ address }) => (address === null ? !known.includes(null) : !ids.includes(address)));
+    return others.length === 0
+      ? `${say(ringed, 'has', 'have')} addresses already, by old data or an earlier prime. Reset weave there first.`
+      : `${say(ringed, 'got', 'got')} addresses from ${others.map(describeUnknownPeer).join(', ')}, which is not in PEERS. Stop weave there, then reset ${names(ringed)}.`;
+  });
+
+export const allIdle = (ids: readonly HostAddress[]): Check =>
+  reportsCheck(ids, 'all-idle', 'Nobody was primed yet', (reports) => {
+    const busy = reports.filter(({ report }) => ipamPhase(report) !== 'idle');
+    return busy.length === 0 ? null : `${say(busy, 'was', 'were')} primed already.`;
+  });
+
+const consensusOn = (context: CheckContext, id: HostAddress): number | null =>
+  consensusOf(hostIn(context, id).lastFacts);
+
+export const enoughElectors = (ids: readonly HostAddress[]): Check =>
+  check('electors', 'Enough peers run for a quorum', (context) => {
+    const reports = reportsOf(context, ids);
+    const consensus = reports[0] && consensusOn(context, reports[0].id);
+    const [there, quorum] = [reports.length, majorityOf(consensus ?? ids.length)];
+    return there >= quorum
+      ? null
+      : `${there} of ${ids.length} peers run, and prime needs ${quorum}. Start the others first.`;
+  });
+
+/** What it means for a prime on `id` that a peer is away. */
+export const withoutAbsent = (
+  context: CheckContext,
+  id: HostAddress,
+  ids: readonly HostAddress[],
+): string => {
+  const reports = reportsOf(context, ids);
+  const [up, needed] = [reports.length, majorityOf(consensusOn(context, id) ?? ids.length)];
+  return up >= needed || reports.some(({ report }) => hasRing(report))
+    ? "Prime doesn't count it. It joins when it is up."
+    : `Prime will wait: ${up} of ${needed} needed peers ${up === 1 ? 'is' : 'are'} up.`;
+};
+
+export const wholeRange = (ids: readonly HostAddress[]): Check =>
+  reportsCheck(ids, 'whole-range', 'Every address has an owner', rangeWhole);
+
+/** With one cluster prime only joins it. With two it would hide the damage. */
+export const atMostOneRing = (ids: readonly HostAddress[]): Check =>
+  mandatoryCheck('at-most-one-ring', 'There is one cluster', (context) =>
+    byReports(context, ids, (reports) => {
+      const apart = reports.some(({ report }) => hasFault(report, 'seeded-apart'));
+      // A peer that knows no owners yet is no second cluster.
+      const ringed = reports.filter(({ report }) => hasRing(report)).map(({ id }) => id);
+      return apart || ringed.length > 0 ? sameRing(apart ? ids : ringed).run(context) : null;
+    }),
+  );
+
+/** Until a peer recognises its own address, it counts itself twice and asks for too big a quorum. */
+export const selfRecognised = (asked: readonly HostAddress[]): Check =>
+  check('self-recognised', 'Every peer knows its own address', (context) => {
+    const reports = reportsOf(context, asked);
+    if (reports.length === 0) return notAnswering(context, asked[0] ?? '', unknown);
+    const open = reports.filter(
+      ({ id, report }) =>
+        ipamPhase(report) === 'idle' &&
+        !hasFault(report, 'ourself') &&
+        hostsInList(context, report.targets).includes(id),
+    );
+    return open.length === 0
+      ? null
+      : `${say(open, "doesn't know its", "don't know their")} own address yet. Wait a few seconds.`;
+  });
+
+/** Also of each peer on which a prime waits already. With a smaller quorum the cluster can split. */
+export const quorumFits = (id: HostAddress, ids: readonly HostAddress[]): Check =>
+  check('quorum-fits', 'Prime needs more than half of the peers', (context) => {
+    if (hostIn(context, id).report === null) return notAnswering(context, id, unknown);
+    const count = Math.max(ids.length, context.view.quorum.mesh.configured);
+    const wrong = reportsOf(context, ids)
+      .filter((one) => one.id === id || one.report.ipam?.paxos?.elector)
+      .flatMap((one) => wrongQuorum(one.report, one.id, one.id, count, consensusOn(context, one.id)) ?? [])
+      .toSorted((a, b) => Number(b.isSmall) - Number(a.isSmall))[0];
+    const chosen = majorityOf(consensusOn(context, id) ?? count);
+    if (wrong === undefined)
+      return chosen < majorityOf(count)
+        ? warn(
+            `By --ipalloc-init, prime needs only ${chosen} of ${count} peers. Unlinked peers could make a second cluster.`,
+          )
+        : null;
+    return wrong.isSmall ? `${wrong.text} The cluster could split.` : warn(wrong.text);
+  });

@@ -1,0 +1,156 @@
+import { majorityOf } from '../../base/majority.ts';
+import { names } from '../../base/text/words.ts';
+import { agreementOf, type Reported } from '../../cluster/ipam/owners.ts';
+import { hasStaleRing, isProven } from '../../cluster/ipam/ring-conflicts.ts';
+import { hasStaleData } from '../../cluster/members/removed.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { entriesOf, ownedBy } from '../../weave/peer-report.ts';
+import { disagreement, ownedThere, sameRing } from './addresses.ts';
+import { type Check, type CheckContext, check, type Issue, mandatoryCheck, unknown, warn } from './check.ts';
+import { unknownOwners } from './dead-name.ts';
+import { hostIn, nameOf } from './host-lookup.ts';
+import { noPartition } from './links.ts';
+import { reportsOf } from './reports.ts';
+import { markedNames } from './tombstones.ts';
+
+/** The peer whose data is reset. `others`: the members that stay as they are. */
+export type Stale = {
+  readonly id: HostAddress;
+  readonly others: readonly HostAddress[];
+  /** A member joins the others anew. A host that is none stays out. */
+  readonly member: boolean;
+};
+
+const count = (context: CheckContext, { others, member }: Stale) => {
+  const notInConfig = context.view.missingInConfig.count;
+  return { there: reportsOf(context, others).length, all: others.length + (member ? 1 : 0) + notInConfig };
+};
+
+/** The host may have joined another cluster while this change was paused. */
+export const inNoOtherCluster = ({ id }: Stale): Check =>
+  mandatoryCheck('other-cluster', `${id} is in no other cluster`, ({ view }) =>
+    view.elsewhere.has(id) ? `${id} is in another cluster. Take it out of this config.` : null,
+  );
+
+/** The data of the larger side stays. */
+export const notLargerPart = (stale: Stale): Check =>
+  mandatoryCheck('larger-part', `${stale.id} is not the larger side`, (context) => {
+    const { there, all } = count(context, stale);
+    if (there === 0) return `No other peer answers: ${stale.id} may have the only data that is left.`;
+    return 2 * there < all
+      ? `Only ${there} of ${all} other peers answer. Bring back the missing ones first.`
+      : null;
+  });
+
+/** Of two peers neither is a majority: a person has to know whose data is right. */
+export const othersMajority = (stale: Stale): Check =>
+  check('majority', 'The others are a majority', (context) => {
+    const { there, all } = count(context, stale);
+    return there >= majorityOf(all)
+      ? null
+      : `${there} of ${all} peers are no majority. Override only if you know that ${stale.id} has the wrong data.`;
+  });
+
+const agreeing = (
+  context: CheckContext,
+  others: readonly HostAddress[],
+): readonly (readonly HostAddress[])[] =>
+  agreementOf(reportsOf(context, others)).sides.map((group) => group.map(({ id }) => id));
+
+/** Else it would be chance whose data the peer gets. */
+export const othersAgree = (stale: Stale): Check => {
+  const { id, others } = stale;
+  const same = sameRing(others, { byTokens: true });
+  return mandatoryCheck('others-agree', same.title, (context) => {
+    const result = same.run(context);
+    const [most = [], ...rest] = agreeing(context, others);
+    return result.level === 'block' && rest.length > 0 && most.length >= majorityOf(count(context, stale).all)
+      ? `${result.because} If ${names(rest.flat())} is stale, too: stop weave there, and reset it after ${id}.`
+      : result;
+  });
+};
+
+/** Those of the others that agree see each other. */
+export const othersConnected = ({ others }: Stale): Check => ({
+  ...noPartition(others),
+  run: (context) => noPartition(agreeing(context, others)[0] ?? others).run(context),
+});
+
+/** Whether the data differs for good. Gossip alone may be some seconds behind. */
+const differsForGood = (
+  context: CheckContext,
+  { id, others }: Stale,
+  own: Reported,
+  theirs: Reported,
+): boolean => {
+  const refuses = (one: Reported, other: Reported) =>
+    one.report.connections.some(
+      ({ fault, peer, address }) =>
+        (fault === 'seeded-apart' || fault === 'ring-conflict') &&
+        (peer === null ? address.startsWith(`${other.id}:`) : peer.name === other.report.name),
+    );
+  return (
+    hasStaleRing(own.report, theirs.report) ||
+    reportsOf(context, others).some((other) => refuses(own, other) || refuses(other, own)) ||
+    others.some((on) => markedNames(context, on, id).includes(own.report.name)) ||
+    hasStaleData(context.view, id) ||
+    context.view.conflicts.some((conflict) => isProven(conflict) && conflict.peers.includes(id)) ||
+    context.view.faults.some(({ fault, from }) => fault === 'ring-conflict' && from === id)
+  );
+};
+
+const byOwnReport = (context: CheckContext, stale: Stale, own: Reported, theirs: Reported): Issue => {
+  const { id, member } = stale;
+  if (entriesOf(own.report).length === 0)
+    return member ? `${id} has no address data, so there is nothing to reset. See its links instead.` : null;
+  if (agreementOf([own, theirs]).sides.length > 1)
+    return differsForGood(context, stale, own, theirs)
+      ? null
+      : `${disagreement(own, theirs)}. That may pass: check again in a minute.`;
+  return member || ownedBy(theirs.report, own.report.name) > 0
+    ? `${id} agrees with the other peers, so its data is not stale. To remove it: weave-console remove ${id}.`
+    : null;
+};
+
+/** What the others say it owns. Null if its name is unknown and it may be an owner that nobody knows. */
+const shareOf = (context: CheckContext, { id, others }: Stale, { report }: Reported): number | null => {
+  const name = nameOf(context, id) ?? others.flatMap((on) => markedNames(context, on, id))[0];
+  if (name !== undefined) return ownedBy(report, name);
+  const share = ownedThere(context, id, others);
+  return share === 0 && unknownOwners(context, others, id).length > 0 ? null : share;
+};
+
+const mayOwn = (context: CheckContext, { id, others, member }: Stale): Issue => {
+  const owners = unknownOwners(context, others, id).map(({ name, nickname }) => nickname || name);
+  const words = `${id} may be ${owners.join(' or ')}, which owns addresses.`;
+  return member
+    ? unknown(`${words} Start weave there, and check again.`)
+    : warn(`${words} Accept only if it is not.`);
+};
+
+/** The others count on nothing that a reset deletes. */
+export const inMinority = (stale: Stale): Check =>
+  mandatoryCheck('minority', `The data of ${stale.id} is stale`, (context) => {
+    const { id, others } = stale;
+    const [other] = reportsOf(context, others);
+    if (other === undefined) return unknown('No other peer answers.');
+    const { report } = hostIn(context, id);
+    if (report !== null) return byOwnReport(context, stale, { id, report }, other);
+    const share = shareOf(context, stale, other);
+    if (share === null) return mayOwn(context, stale);
+    return share > 0
+      ? `${id} is down and owns ${share} addresses. Start it (systemctl start), and check again.`
+      : null;
+  });
+
+/** A member gets its addresses back by its name. A host that stays out must own none. */
+export const nothingOrphaned = (stale: Stale): Check =>
+  mandatoryCheck('orphans', 'No addresses get lost', (context) => {
+    const [other] = reportsOf(context, stale.others);
+    if (other === undefined) return unknown('No other peer answers.');
+    const share = stale.member ? 0 : shareOf(context, stale, other);
+    if (share === 0) return null;
+    return share === null
+      ? mayOwn(context, stale)
+      : `${stale.id} still owns ${share} addresses. Stop weave there, then: weave-console remove-dead ${stale.id}.`;
+  });

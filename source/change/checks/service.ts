@@ -1,0 +1,220 @@
+import { count, plural } from '../../base/text/words.ts';
+import { startsAtBoot, type UnitFacts } from '../../host/host-facts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { FORK_SINCE, isBefore } from '../../host/release.ts';
+import { launchOption, startupOf, variable } from '../../host/startup/startup.ts';
+import { ADOPT } from '../../host/startup/startup-obstacles.ts';
+import {
+  block,
+  type Check,
+  type CheckContext,
+  check,
+  checkBy,
+  type Issue,
+  mandatoryCheck,
+  predictable,
+  type SavedState,
+  unknown,
+  warn,
+} from './check.ts';
+import { hostIn, isDown, onHost } from './host-lookup.ts';
+
+/** By what systemd says of the unit. */
+export const onUnit = (context: CheckContext, id: HostAddress, run: (unit: UnitFacts) => Issue): Issue =>
+  onHost(context, id, ({ unit }) =>
+    unit.known ? run(unit.value) : unknown(`The unit of ${id} is not known: ${unit.because}.`),
+  );
+
+export const unitCheck = checkBy(onUnit);
+
+/** By the states of the unit and the container together. */
+const weaveCheck = checkBy<HostAddress, Record<'active' | 'container' | 'enabled', string>>(
+  (context, id, run) =>
+    onHost(context, id, ({ unit, container }) => {
+      if (!unit.known || !container.known) return unknown(`Whether weave runs on ${id} is not known.`);
+      const [active, enabled] = [unit.value.active || 'inactive', unit.value.enabled || 'not enabled'];
+      return run({ active, enabled, container: container.value.status });
+    }),
+);
+
+export const unmaskFirst = (id: HostAddress): string =>
+  `The unit of ${id} is masked. Run systemctl unmask there first.`;
+
+const whyNotLoaded = (id: HostAddress, { load }: UnitFacts): string | null => {
+  if (load === 'loaded') return null;
+  return load === 'masked' ? unmaskFirst(id) : `${id} has no weave unit (${load}).`;
+};
+
+export const unitLoaded = (id: HostAddress): Check =>
+  predictable(
+    unitCheck(id, 'unit-loaded', `${id} has a weave unit`, (unit, context) => {
+      const { facts } = hostIn(context, id);
+      const why = whyNotLoaded(id, unit);
+      return why && facts && startupOf(facts).list.kind === 'no-unit'
+        ? `${why} To give it one: ${ADOPT}.`
+        : why;
+    }),
+  );
+
+export const canBeEnabled = (id: HostAddress): Check =>
+  predictable(
+    unitCheck(id, 'can-be-enabled', `The unit of ${id} can be enabled`, (unit) =>
+      unit.enabled === 'static'
+        ? `The unit of ${id} has no [Install] section, so it can't be enabled. Add WantedBy=multi-user.target to it on the peers.`
+        : whyNotLoaded(id, unit),
+    ),
+  );
+
+/** Whether the unit ends once it has launched weave. */
+export const endsAfterLaunch = (context: CheckContext, id: HostAddress): boolean => {
+  const { facts } = hostIn(context, id);
+  return facts !== null && startupOf(facts).mode === 'ended';
+};
+
+/** Whether Docker brings weave back by itself, because the unit launches it without `--no-restart`. */
+const restartsByDocker = (context: CheckContext, id: HostAddress): boolean => {
+  const { facts, container } = hostIn(context, id);
+  return (container?.restartPolicy || 'no') !== 'no' && launchOption(facts, 'no-restart') === null;
+};
+
+/** Whether weave goes on after a stop of its unit. */
+export const outlivesUnit = (context: CheckContext, id: HostAddress): boolean => {
+  const { facts, unit } = hostIn(context, id);
+  if (facts === null || !facts.setup) return false;
+  return !startupOf(facts).stops || endsAfterLaunch(context, id) || unit?.active !== 'active';
+};
+
+/** `atBoot`: also after a reboot. */
+export const unitRuns = (id: HostAddress, { atBoot = true } = {}): Check =>
+  weaveCheck(
+    id,
+    'unit-runs',
+    `Weave runs on ${id}${atBoot ? ' and starts at boot' : ''}`,
+    (state, context) => {
+      const { active, container, enabled } = state;
+      const isWell = active === 'active' || (active === 'inactive' && endsAfterLaunch(context, id));
+      return isWell && container === 'running' && (!atBoot || startsAtBoot(enabled))
+        ? null
+        : `On ${id} the unit is ${active} and ${enabled}, the container ${container}. See its log.`;
+    },
+  );
+
+export const stoppedThere = (id: HostAddress): Check =>
+  weaveCheck(id, 'stopped', `Weave is stopped on ${id}`, ({ active, container }, context) =>
+    isDown(context, id)
+      ? null
+      : `Weave on ${id} is not stopped: the unit is ${active}, the container ${container}.`,
+  );
+
+/** `systemctl stop` would not stop a weave that was started by hand. */
+export const underUnit = (id: HostAddress): Check =>
+  weaveCheck(id, 'under-unit', `The unit runs weave on ${id}`, ({ active, container }, context) => {
+    if (isDown(context, id) || active === 'active') return null;
+    if (container !== 'running' || (active !== 'inactive' && active !== 'failed'))
+      return `The unit of ${id} is ${active}, the container ${container}. Wait until that ends.`;
+    // Without a unit, another check says what to do.
+    const isFine =
+      endsAfterLaunch(context, id) ||
+      restartsByDocker(context, id) ||
+      hostIn(context, id).unit?.load === 'not-found';
+    return isFine ? null : `Weave on ${id} was started by hand. Run weave stop there first.`;
+  });
+
+/** `enabling`: for the result of a step that enables it. */
+export const startsWithHost = (id: HostAddress, { enabling = false } = {}): Check =>
+  unitCheck(id, enabling ? 'unit-enabled' : `enabled:${id}`, `Weave starts at boot on ${id}`, (unit) => {
+    if (startsAtBoot(unit.enabled) || (!enabling && unit.load !== 'loaded')) return null;
+    const level = enabling ? block : warn;
+    return level(`Weave doesn't start at boot on ${id}: its unit is ${unit.enabled || 'not enabled'}.`);
+  });
+
+/** `orAway`: passes for a host that SSH can't reach, because a person vouched for it. */
+export const unitDisabled = (id: HostAddress, { orAway = false } = {}): Check =>
+  predictable(
+    check('disabled', `Weave doesn't start at boot on ${id}`, (context) => {
+      if (orAway && hostIn(context, id).problem !== null) return null;
+      return onUnit(context, id, ({ enabled, load }) => {
+        if (load === 'not-found' || !enabled.startsWith('enabled')) return null;
+        const runtime = enabled === 'enabled-runtime' ? ' --runtime' : '';
+        return `The unit of ${id} is ${enabled}: it could start weave again. Run systemctl disable${runtime} there.`;
+      });
+    }),
+  );
+
+/** Without a unit, nobody knows what starts weave. */
+export const staysDown = (id: HostAddress): Check =>
+  unitCheck(id, 'restart-policy', `Nothing restarts weave on ${id}`, ({ load }) =>
+    load === 'not-found'
+      ? warn(`Weave on ${id} was started by hand. Make sure that nothing starts it again.`)
+      : null,
+  );
+
+/** Without our lock on that very host its fence refuses the command. A reboot ends the lock there. */
+export const lockedThere = (id: HostAddress): Check =>
+  mandatoryCheck('locked', `The lock is held on ${id}`, ({ unlocked }) => {
+    const why = unlocked?.get(id);
+    return why === undefined ? null : `The lock is not held on ${id}: ${why}. It is taken again by itself.`;
+  });
+
+const NAMED_CONTAINERS = 5;
+
+/** `until`: weave comes back later. Else the containers lose their network for good. */
+export const containersTold = (id: HostAddress, { until = false } = {}): Check =>
+  check(until ? `containers:${id}` : 'containers', `No container on ${id} loses its network`, (context) => {
+    if (until && isDown(context, id)) return null;
+    return onHost(context, id, ({ attached, attachedCount }) => {
+      if (!attached.known)
+        return warn(`Which containers on ${id} use weave is not known: ${attached.because}.`);
+      const total = attachedCount ?? attached.value.length;
+      if (total === 0) return null;
+      const named = attached.value.slice(0, NAMED_CONTAINERS);
+      const list = `${named.join(' ')}${total > named.length ? ` and ${count(total - named.length)} more` : ''}`;
+      const loss = `${plural(total, 'container')} on ${id} will lose the weave network`;
+      const advice = total > named.length ? ' weave ps there lists all.' : '';
+      return warn(
+        until
+          ? `${loss} until weave is back: ${list}.${advice}`
+          : `${loss}: ${list}. Move them first.${advice}`,
+      );
+    });
+  });
+
+export const bootNotes = (context: CheckContext, id: HostAddress): SavedState => {
+  const boot = hostIn(context, id).facts?.bootId;
+  return boot?.known ? { [`boot:${id}`]: [boot.value] } : {};
+};
+
+/** By the newest that the host said: polling may see it before the change reads it again. */
+export const rebooted = (id: HostAddress): Check =>
+  check('rebooted', `${id} has rebooted`, (context) => {
+    const [read, polled] = [context.readings.get(id), hostIn(context, id).state?.lastReading];
+    const newest = read === undefined || (polled && polled.at > read.at) ? polled : read;
+    const boot = newest?.kind === 'facts' ? newest.facts.bootId : undefined;
+    const before = context.notes[`boot:${id}`]?.[0];
+    if (boot === undefined) return `${id} doesn't answer yet.`;
+    if (!boot.known || before === undefined)
+      return unknown(`${id} answers. Whether it has rebooted is not known.`);
+    return boot.value === before ? `${id} answers, and has not rebooted yet.` : null;
+  });
+
+/** A reboot would cut the links of a running weave at once. */
+export const downForWork = (id: HostAddress): Check =>
+  check('down', `Weave is stopped on ${id}`, (context) =>
+    hostIn(context, id).facts === null || isDown(context, id) || rebooted(id).run(context).level === 'pass'
+      ? null
+      : warn(`Weave still runs on ${id}: a reboot would cut its links at once.`),
+  );
+
+/** A restart may upgrade weave by accident. */
+export const versionStays = (id: HostAddress): Check =>
+  check(`version:${id}`, `${id} comes back with the same version`, (context) => {
+    const { report, facts } = hostIn(context, id);
+    const installed = facts?.scriptVersion;
+    if (!report || !facts || !installed?.known || report.version === installed.value) return null;
+    const isRenamed =
+      isBefore(report.version, FORK_SINCE) !== isBefore(installed.value, FORK_SINCE) &&
+      !variable(facts, 'DOCKERHUB_USER');
+    return isRenamed
+      ? `${id} runs weave ${report.version}, and its script of ${installed.value} would abort at the old container. Use weave-console upgrade --from ${id}.`
+      : warn(`${id} runs weave ${report.version} and comes back with ${installed.value}.`);
+  });

@@ -1,0 +1,199 @@
+import { names } from '../../base/text/words.ts';
+import type { Millis } from '../../base/time.ts';
+import { lastRange } from '../../cluster/cluster-view.ts';
+import { isIp } from '../../host/address.ts';
+import { type HostFacts, whyUnitFailed } from '../../host/host-facts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import {
+  copiedApiObstacle,
+  diskObstacle,
+  dockerObstacle,
+  dockerUpdateWords,
+  fileObstacle,
+  imageObstacle,
+  iptablesObstacle,
+  nameObstacle,
+  nextVersion,
+  type Obstacle,
+  routeObstacle,
+  scriptObstacle,
+  shared,
+  withFileOf,
+} from '../../host/startup/start-obstacles.ts';
+import { peersOf } from '../../host/startup/startup.ts';
+import {
+  block,
+  type Check,
+  type CheckContext,
+  check,
+  type Issue,
+  mandatory,
+  predictable,
+  type SavedState,
+  unknown,
+  warn,
+  warningsAs,
+  worst,
+} from './check.ts';
+import { type CheckedHost, hostIn, notRead, readable } from './host-lookup.ts';
+import { endsAfterLaunch } from './service.ts';
+
+/** The host whose environment file the others will get. Null: each keeps its own. */
+export type Template = (context: CheckContext) => HostAddress | null;
+
+export const issuesOf = (found: readonly (readonly [HostAddress, Obstacle | null])[]): readonly Issue[] =>
+  shared(found).map(({ because, remedy, weight }) =>
+    (weight === 'fatal' ? block : warn)(`${because} ${remedy}`.trim()),
+  );
+
+/** What the host didn't tell, as a sentence. */
+type Untold = (facts: HostFacts, id: HostAddress) => string | null;
+
+/** The obstacles on these hosts, each told once, and what is not known of them. */
+export const obstaclesOn = (
+  hosts: readonly CheckedHost[],
+  obstacle: (facts: HostFacts, host: CheckedHost) => Obstacle | null,
+  untold?: Untold,
+): Issue =>
+  worst([
+    ...issuesOf(hosts.map((host) => [host.id, host.facts && obstacle(host.facts, host)])),
+    ...hosts.map((host) => {
+      if (host.facts === null) return notRead(host);
+      const open = untold?.(host.facts, host.id);
+      return open ? unknown(open) : null;
+    }),
+  ]);
+
+const question =
+  (
+    id: string,
+    title: string,
+    obstacle: (facts: HostFacts, context: CheckContext, source?: HostFacts) => Obstacle | null,
+    untold?: Untold,
+  ) =>
+  (ids: readonly HostAddress[], template?: Template): Check =>
+    check(id, title, (context) => {
+      const hosts = (ids.length === 1 ? ids : readable(context, ids)).map((one) => hostIn(context, one));
+      const source = hostIn(context, template?.(context) ?? '').facts;
+      return obstaclesOn(
+        hosts,
+        (own) => obstacle(source ? withFileOf(own, source) : own, context, source ?? undefined),
+        untold,
+      );
+    });
+
+const FILE_READ = ['file-read', 'systemd reads all of the environment file'] as const;
+
+export const IPTABLES = ['iptables', 'Weave will use the iptables of its host'] as const;
+const DOCKER_FITS = ['docker-fits', 'Docker and weave fit together'] as const;
+
+const docker = question(...DOCKER_FITS, (facts, _, source) => dockerObstacle(facts, source));
+const iptables = question(...IPTABLES, (facts) => iptablesObstacle(facts));
+const script = question('script', 'The weave script is there', scriptObstacle);
+const images = question('images', 'The images of weave are there', imageObstacle);
+const disk = question('disk', 'Docker has free disk space', diskObstacle);
+const file = question(...FILE_READ, fileObstacle);
+
+const routes = question(
+  'range-free',
+  'No route overlaps the IP range',
+  (facts, { view }) => routeObstacle(facts, lastRange(view)),
+  ({ routes }, id) => (routes.known ? null : `The routes of ${id} are not known: ${routes.because}.`),
+);
+
+const ownNames = question(
+  'resolves',
+  'Every entry of PEERS resolves',
+  ({ file }) => nameObstacle(file.unresolved),
+  (facts, id) => {
+    const { resolved, unresolved } = facts.file;
+    const open = (peersOf(facts) ?? []).filter(
+      (one) => !isIp(one) && !resolved[one] && !unresolved.includes(one),
+    );
+    return open.length === 0 ? null : `Whether ${id} resolves ${names(open)} is not known.`;
+  },
+);
+
+/** `weave reset` needs Docker as much as a start does. */
+export const dockerFits = (id: HostAddress): Check => docker([id]);
+
+const startChecks = (ids: readonly HostAddress[]): readonly Check[] => [
+  ...[docker, script].map((ask) => predictable(ask(ids))),
+  ...[images, disk, ownNames].map((ask) => ask(ids)),
+  predictable(routes(ids)),
+  predictable(mandatory(file(ids))),
+];
+
+/** For the pre-check: weave will start on these hosts with the files that they have. Their reading needs `starts`. */
+export const willStart = (ids: readonly HostAddress[]): readonly Check[] =>
+  startChecks(ids).map((one) => (one.id === 'range-free' ? warningsAs('block', one) : one));
+
+/** The same before a stop or start. Doubts were settled in the pre-check. */
+export const willStillStart = (id: HostAddress): readonly Check[] =>
+  startChecks([id]).map((one) => warningsAs('pass', one));
+
+/** A flaw is told of the host where it must be corrected, and judged by the systemd of those that get the copy. */
+export const copyIsRead = (ids: readonly HostAddress[], template: Template): Check =>
+  check(...FILE_READ, (context) => {
+    const { id, facts: source } = hostIn(context, template(context) ?? '');
+    const obstacles = ids.flatMap((one) => {
+      const { facts } = hostIn(context, one);
+      return (facts && source && fileObstacle(withFileOf(facts, source))) ?? [];
+    });
+    return worst(issuesOf([[id, obstacles[0] ?? null]]));
+  });
+
+/** For a sync: each Docker accepts the API version in the files that its host gets. Hosts that are away get none. */
+export const copyFitsDocker = (ids: readonly HostAddress[], from: HostAddress): Check =>
+  check(...DOCKER_FITS, (context) => {
+    const source = hostIn(context, from).facts;
+    const found = ids.map((id) => {
+      const { facts } = hostIn(context, id);
+      const obstacle = facts && source && copiedApiObstacle(facts, source);
+      const because = (on: string) => `After the sync: ${obstacle?.because(on)}`;
+      return [id, obstacle && { ...obstacle, because }] as const;
+    });
+    return worst(issuesOf(found));
+  });
+
+/** For the pre-check of new hosts. A first start pulls the images. */
+export const willStartWithCopy = (ids: readonly HostAddress[], template: Template): readonly Check[] => [
+  docker(ids, template),
+  iptables(ids, template),
+  disk(ids),
+  warningsAs('block', routes(ids, template)),
+  copyIsRead(ids, template),
+];
+
+/** Each sentence once, followed by its hosts: the lock record has little room. */
+const updateNotes = (context: CheckContext, ids: readonly HostAddress[]): SavedState => {
+  const hosts = Map.groupBy(ids, (id) => {
+    const { facts } = hostIn(context, id);
+    return facts && dockerUpdateWords(facts);
+  });
+  return Object.fromEntries(
+    [...hosts].flatMap(([words, same], index) => (words ? [[`update:${index}`, [words, ...same]]] : [])),
+  );
+};
+
+export const notedUpdate = (notes: SavedState, id: HostAddress): string | undefined =>
+  Object.entries(notes).find(([name, values]) => name.startsWith('update:') && values.includes(id))?.[1][0];
+
+export const versionNotes = (context: CheckContext, ids: readonly HostAddress[]): SavedState => {
+  const versions = ids
+    .flatMap((id) => hostIn(context, id).facts ?? [])
+    .flatMap((facts) => nextVersion(facts) ?? []);
+  return { ...updateNotes(context, ids), versions: [...new Set(versions)] };
+};
+
+/** `systemctl start` waits as long as systemd does. So if the unit has failed after it, there is nothing to wait for. */
+export const startFailed =
+  (id: HostAddress) =>
+  (context: CheckContext, since: Millis): string | null => {
+    const { unit, facts, container } = hostIn(context, id);
+    if (endsAfterLaunch(context, id) && container?.status === 'running') return null;
+    if (unit === null || (context.readings.get(id)?.at ?? 0) < since) return null;
+    return ['failed', 'inactive'].includes(unit.active) || unit.sub === 'auto-restart'
+      ? `Weave did not start on ${id}. ${whyUnitFailed(unit, facts?.lastLine ?? null)}`
+      : null;
+  };

@@ -1,0 +1,177 @@
+import { names } from '../../base/text/words.ts';
+import { containerLaunch } from '../../cluster/adoption.ts';
+import { lastRange } from '../../cluster/cluster-view.ts';
+import { ownPath } from '../../cluster/layout.ts';
+import { hasNoFullList } from '../../cluster/rules/lists.ts';
+import { placeText, shownPath } from '../../host/files/unit-directives.ts';
+import { meansFile } from '../../host/files/unit-file.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { revealed } from '../../host/predicted-facts.ts';
+import { DEFAULT_RANGE } from '../../host/startup/start-obstacles.ts';
+import { filesOf, launchOption, startupOf, variable } from '../../host/startup/startup.ts';
+import { adoptionObstacle, NO_FULL_LIST, unclearObstacle } from '../../host/startup/startup-obstacles.ts';
+import {
+  type Check,
+  type CheckContext,
+  check,
+  type Issue,
+  predictable,
+  unknown,
+  warn,
+  worst,
+} from './check.ts';
+import { clusterOf, hostCheck, hostIn, readable } from './host-lookup.ts';
+import { issuesOf } from './start.ts';
+
+// Checks of the way in which a host starts weave.
+
+const readFacts = (context: CheckContext, ids: readonly HostAddress[]) =>
+  readable(context, ids).flatMap((id) => {
+    const { facts } = hostIn(context, id);
+    return facts ? { id, facts } : [];
+  });
+
+/** For changes that edit the list. Other checks name the hosts that can't be read. */
+export const listInFile = (ids: readonly HostAddress[], { isComplete = true } = {}): Check => ({
+  precedesLookAhead: true,
+  ...check('list-in-file', 'Weave gets all its peers from an environment file', (context) => {
+    const obstacles = readFacts(context, ids).map(
+      ({ id, facts }) => [id, unclearObstacle(facts) ?? adoptionObstacle(facts)] as const,
+    );
+    const isShort =
+      isComplete &&
+      hasNoFullList(
+        clusterOf(context),
+        context.view.peers.map(({ id }) => id),
+      );
+    return worst(issuesOf(obstacles)) ?? (isShort ? `${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}` : null);
+  }),
+});
+
+export const setupUnderstood = (ids: readonly HostAddress[]): Check =>
+  check('setup-understood', 'The way in which each host starts weave is understood', (context) =>
+    worst(issuesOf(readFacts(context, ids).map(({ id, facts }) => [id, unclearObstacle(facts)]))),
+  );
+
+/** For a restart: what the unit does besides, or what nobody can check. */
+export const startsPlainly = (ids: readonly HostAddress[]): Check =>
+  check('plain-start', 'A start by the unit keeps the data and the peers of weave', (context) => {
+    const sentences = readFacts(context, ids).flatMap(({ id, facts }) => {
+      const { resets, list } = startupOf(facts);
+      const reset = `${resets && placeText(resets)} runs weave reset on HOSTS. Weave forgets the addresses that it gave out there, and running containers lose the weave network for good.`;
+      const unclear =
+        list.kind === 'unclear' &&
+        `${placeText(list.place)} on HOSTS ${list.why}, so the next start can't be checked.`;
+      return [resets && reset, unclear].flatMap((text) => (text ? { id, text } : []));
+    });
+    return worst(
+      [...Map.groupBy(sentences, ({ text }) => text)].map(([text, same]) =>
+        warn(text.replace('HOSTS', () => names(same))),
+      ),
+    );
+  });
+
+const whyNoList = (id: HostAddress, facts: HostFacts): Issue => {
+  const { list, files } = startupOf(facts);
+  const { setup, file } = facts;
+  const missing = setup?.patterns.find(
+    ({ path, optional }) =>
+      !optional &&
+      !meansFile(path, file.name) &&
+      !filesOf(facts).some(({ name, state }) => state !== 'missing' && meansFile(path, name)),
+  );
+  if (missing)
+    return `The unit of ${id} needs ${shownPath(missing.path)}, which is not there. Correct it first.`;
+  if (list.kind !== 'file') return null;
+  if (list.file !== file)
+    return `The unit of ${id} takes ${list.variable} from ${shownPath(list.file.name)}, not ${shownPath(file.name)}. Correct it first.`;
+  return files.includes(file)
+    ? null
+    : `The unit of ${id} doesn't read ${shownPath(file.name)}, so weave would start without ${list.variable}. Correct it first.`;
+};
+
+/** Else weave would start without its peers. After a reboot the files on disk count, whatever systemd has loaded. */
+export const unitReadsList = (id: HostAddress): Check =>
+  predictable(
+    hostCheck(id, 'unit-reads-list', `The unit of ${id} reads its environment file`, (facts) => {
+      const { unit, unitFile, setup } = facts;
+      if (unit.known && unit.value.load === 'not-found') return null;
+      if (!setup?.directives && unitFile.content === null)
+        return unknown(`The unit file on ${id} can't be read.`);
+      const why = whyNoList(id, facts);
+      if (!unitFile.unread) return why;
+      return typeof why === 'string'
+        ? `${why} Then run systemctl daemon-reload.`
+        : whyNoList(id, revealed(facts));
+    }),
+  );
+
+/** The programs, files and units that the unit of `from` uses. No change installs them. */
+export const needsMet = (
+  from: (context: CheckContext) => HostAddress | null,
+  id: HostAddress,
+  isReplaced: (path: string) => boolean,
+): Check =>
+  hostCheck(id, 'unit-needs', `${id} has all that the unit runs`, ({ setup }, context) => {
+    const source = from(context);
+    const theirs = hostIn(context, source ?? '').facts?.setup;
+    const lacks = [...(theirs?.has ?? [])].flatMap(([name, isThere]) =>
+      isThere && setup?.has.get(name) === false && !isReplaced(ownPath(name, theirs?.root)) ? name : [],
+    );
+    return lacks.length === 0
+      ? null
+      : `The unit of ${source} needs ${lacks.join(' and ')}, which ${id} doesn't have. Install the same there first.`;
+  });
+
+/** A new host with the files of `from` links only if they give it the range that the peers run with. */
+export const copyKeepsRange = (from: (context: CheckContext) => HostAddress | null): Check =>
+  check('copy-keeps-range', 'The new host gets the IP range that the peers run with', (context) => {
+    const source = from(context);
+    const { facts } = hostIn(context, source ?? '');
+    const running = lastRange(context.view);
+    if (!facts?.setup?.directives || running === null || startupOf(facts).list.kind !== 'file') return null;
+    const next = launchOption(facts, 'ipalloc-range') ?? DEFAULT_RANGE;
+    return next === running || !/^[\d./]+$/.test(next)
+      ? null
+      : `The unit of ${source} starts weave with the IP range ${next}, but the peers run with ${running}. Give weave launch --ipalloc-range ${running} on all peers first.`;
+  });
+
+/** The settings by which a peer is the same peer, and links with the others. */
+const essentials = (
+  option: (name: string) => string | null | undefined,
+  port: string | null | undefined,
+  password = '',
+) => ({
+  'IP range': option('ipalloc-range') ?? DEFAULT_RANGE,
+  port: option('port') ?? port ?? '6783',
+  'peer name': option('name') ?? '',
+  password,
+});
+
+/** The unit would start the weave that runs now. */
+export const startsAsItRuns = (id: HostAddress): Check =>
+  predictable(
+    hostCheck(id, 'same-launch', `The unit of ${id} starts weave as it runs now`, (read) => {
+      const [facts, running] = [revealed(read), containerLaunch(read)];
+      const { password, list } = startupOf(facts);
+      if (running === null || password === null || list.kind !== 'file' || password.value.includes('$'))
+        return null;
+      const next = essentials(
+        (name) => launchOption(facts, name),
+        variable(facts, 'WEAVE_PORT'),
+        password.value,
+      );
+      const now = essentials(
+        (name) => running.options.findLast(({ option }) => option === name)?.value,
+        running.variables.WEAVE_PORT,
+        running.environment.get('WEAVE_PASSWORD'),
+      );
+      const others = Object.entries(next).flatMap(([name, value]) =>
+        now[name as keyof typeof now] === value ? [] : name,
+      );
+      return others.length === 0
+        ? null
+        : `Weave on ${id} runs with another ${others.join(' and ')} than its unit and ${shownPath(facts.file.name)} give it. Correct these first.`;
+    }),
+  );

@@ -1,0 +1,186 @@
+import { clean } from '../../base/text/clean.ts';
+import { ADMIN_UNITS, ownPath } from '../../cluster/layout.ts';
+import { units } from '../../cluster/rules/same.ts';
+import type { FileDiff } from '../../host/files/file-diff.ts';
+import { shownName, unitParts } from '../../host/files/redaction.ts';
+import { shownPath } from '../../host/files/unit-directives.ts';
+import { environmentFilesIn, meansFile } from '../../host/files/unit-file.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { revealed } from '../../host/predicted-facts.ts';
+import { haveSameUnit, settingsInUnit } from '../../host/startup/host-copy.ts';
+import { passedVariables, startupOf } from '../../host/startup/startup.ts';
+import { mentions, settingsOfHost } from '../../host/startup/startup-settings.ts';
+import { unitName, unitPathsArePlain, unitText } from '../../remote/unit.ts';
+import {
+  type Check,
+  type CheckContext,
+  check,
+  predictable,
+  together,
+  unknown,
+  warn,
+  worst,
+} from './check.ts';
+import { type Copy, membersBut, ownRuleIn } from './copies.ts';
+import { clusterOf, hostCheck, hostIn, namesOf, notRead, onHost, readable } from './host-lookup.ts';
+import { onUnit, unitCheck, unmaskFirst } from './service.ts';
+import { unitReadsList } from './startup.ts';
+
+/** New hosts may have units already. One that launches weave as the peers do stays; any other is replaced. */
+export const unitsFit = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
+  check('unit', 'The weave unit can be used as it is', (context) => {
+    const fresh = readable(context, hosts);
+    if (fresh.length === 0) return notRead(hostIn(context, hosts[0] ?? ''));
+    const hasUnit = (id: HostAddress) => (hostIn(context, id).unit?.load ?? 'not-found') !== 'not-found';
+    const there = [...readable(context, members), ...fresh].filter(hasUnit);
+    const results = units.check(clusterOf(context), there);
+    const someGetStandard = fresh.some((id) => !there.includes(id));
+    const [peer] = members.length > 0 ? membersBut(context) : [];
+    return worst(
+      fresh.map((id) =>
+        onUnit(context, id, ({ load, enabled }) => {
+          if (load === 'not-found') return null;
+          if (load === 'masked' || enabled === 'masked') return unmaskFirst(id);
+          const { facts, state } = hostIn(context, id);
+          const isReplaced =
+            peer &&
+            facts &&
+            !state?.peer.siteUnit &&
+            !haveSameUnit(peer.facts, revealed(facts), ownRuleIn(context), 'launch');
+          const isStandard =
+            state !== null &&
+            !facts?.setup?.dropIns.length &&
+            facts?.unitFile.content?.reveal().trimEnd() === unitText(state.peer).trimEnd();
+          const isSame = results.some(({ host, state: result }) => host === id && result === 'ok');
+          const isAlone = there.length === 1 && members.length > 0;
+          return isReplaced || (isSame && !isAlone && (isStandard || !someGetStandard))
+            ? null
+            : warn(
+                `The unit file on ${id} differs from the others. Compare them with systemctl cat ${facts?.setup?.unit ?? 'weave'}.`,
+              );
+        }),
+      ),
+    );
+  });
+
+/** A copy deletes no drop-in. One that only has what belongs to its host may stay. */
+export const unitReplaceable = (
+  copyIn: (context: CheckContext) => Copy | null,
+  { address: id, layout }: HostConfig,
+): Check =>
+  predictable(
+    unitCheck(
+      id,
+      'unit-replaceable',
+      `The unit file on ${id} can be replaced`,
+      ({ load, enabled }, context) => {
+        const copy = copyIn(context);
+        if (load === 'masked' || enabled.startsWith('masked')) return unmaskFirst(id);
+        if (load === 'not-found' || copy === null) return null;
+        const { ours, rules, from } = copy;
+        if (ours.unitFile.content === null) return unknown(`The unit file on ${id} can't be read.`);
+        const extra = settingsInUnit(ours).find((one) => {
+          const path = ownPath(one.directive.path, ours.setup?.root);
+          return (
+            path.startsWith(`${ADMIN_UNITS}/`) &&
+            path.endsWith('.conf') &&
+            !layout?.unitFiles.includes(path) &&
+            !rules.isOwn(one)
+          );
+        });
+        return extra === undefined
+          ? null
+          : `${id} has the drop-in ${shownPath(extra.directive.path)}, and ${from.address} doesn't. Make these the same by hand.`;
+      },
+    ),
+  );
+
+/** The unit that a host without one gets. */
+export const unitWorks = (host: HostConfig): Check =>
+  check('plain-paths', `The unit works on ${host.address}`, (context) => {
+    if (!unitPathsArePlain(host))
+      return `A path in the config of ${host.address} can't stand in a unit file.`;
+    const text = unitText(host);
+    const files = environmentFilesIn(
+      text,
+      unitName(host.unit),
+      hostIn(context, host.address).facts?.hostname ?? '',
+    );
+    return text.includes(host.environmentFile) ||
+      files.some(({ path }) => meansFile(path, host.environmentFile))
+      ? null
+      : `${host.siteUnit?.path} doesn't name ${host.environmentFile}: weave would start without PEERS.`;
+  });
+
+/** For the pre-check: the unit that each new host has, or gets. */
+export const unitsWork = (hosts: readonly HostConfig[]): Check =>
+  together('units-work', 'The weave unit reads the environment file', (context) =>
+    hosts.flatMap((host) => {
+      const load = hostIn(context, host.address).unit?.load;
+      return load === 'loaded' ? unitReadsList(host.address) : load === 'not-found' ? unitWorks(host) : [];
+    }),
+  );
+
+/** The copy doesn't name the host that it comes from, unless other members have the same line. */
+export const unitFitsThere = (
+  from: HostAddress,
+  id: HostAddress,
+  text: (context: CheckContext) => string | undefined,
+): Check =>
+  predictable(
+    hostCheck(from, 'unit-fits', `The unit file works on ${id}`, (_, context) => {
+      const others = membersBut(context, from, id).map(({ facts }) => startupOf(facts).directives);
+      const isShared = (line: string) =>
+        others.some((all) => all.some(({ value }) => value !== '' && line.trim().endsWith(value)));
+      const own = unitParts(text(context) ?? '').find(
+        ({ text: line, sets }) =>
+          sets !== null &&
+          mentions(line, namesOf(context, from)) &&
+          !mentions(line, namesOf(context, id)) &&
+          !isShared(line),
+      );
+      return own === undefined
+        ? null
+        : `The unit of ${from} names its own host: ${clean(own.shown.trim(), 160)}. Write the unit on ${id} by hand.`;
+    }),
+  );
+
+/** The file is as it was shown, and systemd has read it. */
+export const unitWritten = (id: HostAddress, diff: (context: CheckContext) => FileDiff | null): Check =>
+  predictable(
+    hostCheck(
+      id,
+      'unit-alike',
+      `The unit file on ${id} is as it was shown`,
+      ({ unit, unitFile }, context) => {
+        if (!unit.known || unit.value.load !== 'loaded')
+          return `${id} has no weave unit that systemd can load.`;
+        const left = diff(context)?.lines.length;
+        if (left === undefined) return unknown(`The unit file on ${id} can't be compared.`);
+        if (left > 0) return `The unit file on ${id} is not what it should be.`;
+        return unitFile.unread === false ? null : `systemd on ${id} has not read the new unit file yet.`;
+      },
+    ),
+  );
+
+/** The new host gives weave the options and variables that `from` does, but for those of one host. */
+export const launchesLike = (from: HostAddress, id: HostAddress): Check =>
+  predictable(
+    hostCheck(from, 'same-launch', `${id} launches weave as ${from} does`, (source, context) =>
+      onHost(context, id, (target) => {
+        const [theirs, ours] = [settingsOfHost(revealed(source)), settingsOfHost(revealed(target))];
+        const passed = [source, target].flatMap((facts) => [...startupOf(revealed(facts)).variables.keys()]);
+        const isOwn = ownRuleIn(context);
+        const others = [...new Set([...theirs.keys(), ...ours.keys()])].filter(
+          (name) =>
+            (name.startsWith('--') || passed.includes(name)) &&
+            name !== '--no-restart' &&
+            theirs.get(name) !== ours.get(name) &&
+            ![theirs, ours].some((all) => all.has(name) && isOwn({ name, value: all.get(name) ?? '' })),
+        );
+        return others.length === 0
+          ? null
+          : `${id} would launch weave with another ${others.map((name) => clean(shownName(name, passedVariables(source)), 80)).join(', ')} than ${from}. Correct its unit first.`;
+      }),
+    ),
+  );

@@ -1,0 +1,95 @@
+import type { CheckRecord } from '../checks/check.ts';
+import { hostIn } from '../checks/host-lookup.ts';
+import { openChecks } from '../engine/evaluate-step.ts';
+import type { Run } from '../engine/run.ts';
+import type { Step } from '../procedures/procedure.ts';
+import {
+  act,
+  backAction,
+  inside,
+  leaving,
+  line,
+  type Panel,
+  panel,
+  skipAction,
+  wayToAdvised,
+} from './panel.ts';
+import { fullTitle, hostName, titleOfChange, withNames } from './titles.ts';
+
+const hostsIn = (run: Run, text: string): readonly string[] =>
+  run.procedure.hosts
+    .filter(({ address }) => text.includes(address))
+    .map(({ address }) => hostName(run, address));
+
+/** A warning without the hosts that it is about. */
+const withoutHosts = (run: Run, { because }: CheckRecord): string =>
+  hostsIn(run, because).reduce((rest, name) => rest.replaceAll(name, '*'), withNames(run, because));
+
+/** The warning to decide now. If it is the same for several hosts, they are accepted together. */
+export const firstWarning = (run: Run): readonly CheckRecord[] => {
+  const warnings = openChecks(run).filter(({ level }) => level === 'warn');
+  const [first] = warnings;
+  return warnings.filter((one) => first && withoutHosts(run, one) === withoutHosts(run, first));
+};
+
+/** Warnings that say the same of several hosts count once. */
+export const countWarnings = (run: Run, checks: readonly CheckRecord[]): number =>
+  new Set(checks.filter(({ level }) => level === 'warn').map((one) => withoutHosts(run, one))).size;
+
+/** `all`: with the warnings that were accepted before this one. */
+const warning = (run: Run, open: readonly CheckRecord[], all: readonly CheckRecord[]): Panel => {
+  const [first, ...same] = firstWarning(run);
+  const count = countWarnings(run, all);
+  const number = count - countWarnings(run, open) + 1;
+  const others = new Set(same.flatMap(({ because }) => hostsIn(run, because)));
+  return panel(
+    'warning',
+    count === 1 ? '1 warning' : `warning ${number} of ${count}`,
+    [
+      ...(run.lock.kind === 'none' ? [`${fullTitle(run)}?`, ''] : []),
+      line(`▲ ${first?.because ?? ''}`, { tone: 'warning' }),
+      ...(others.size === 0 ? [] : ['', inside(`The same is true of ${[...others].join(' ')}.`)]),
+      ...wayToAdvised(run, first?.because ?? '', true),
+    ],
+    [act('accept', 'accept and continue', 'accept'), leaving(run)],
+  );
+};
+
+export const blockedPanel = (run: Run, step: Step, checks: readonly CheckRecord[]): Panel => {
+  const open = openChecks(run);
+  const isPlan = run.lock.kind === 'none';
+  const leave = leaving(run);
+  const blocks = open.filter(({ level }) => level !== 'warn');
+  if (blocks.length === 0) return warning(run, open, checks);
+  const asksPerson = run.procedure.hosts.some(({ address }) => {
+    const problem = run.world && hostIn(run.world, address).problem;
+    return problem?.waitsFor === 'person' && blocks.some(({ because }) => because.includes(problem.text));
+  });
+  if (asksPerson) return panel('busy', 'logging in', ['The checks go on after the login.'], [leave]);
+  // What is unknown mostly follows from what is wrong.
+  const certain = blocks.filter(({ level }) => level === 'block');
+  const sentences = new Set((certain.length > 0 ? certain : blocks).map(({ because }) => because));
+  return panel(
+    'bad',
+    isPlan ? 'blocked: nothing was changed' : 'blocked',
+    [
+      line(`✖ ${isPlan ? titleOfChange(run) : step.title}: not possible now`, { tone: 'critical' }),
+      '',
+      ...[...sentences].slice(0, 4).map((text) => inside(text)),
+      ...wayToAdvised(run, [...sentences].join(' ')),
+      '',
+      isPlan
+        ? 'Checked every few seconds. Nothing runs before you start it.'
+        : 'Checked every few seconds. When it is fixed, you are asked again.',
+    ],
+    [
+      ...(blocks.some(({ mandatory }) => !mandatory)
+        ? [act('override', 'override (asks for a reason and the cluster name)', 'override')]
+        : []),
+      ...(isPlan ? [] : skipAction(run, step)),
+      ...backAction(run, step),
+      act('check', 'check now'),
+      leave,
+    ],
+  );
+};

@@ -1,0 +1,97 @@
+import { groupsBy } from '../../base/majority.ts';
+import { clean } from '../../base/text/clean.ts';
+import { type Command, commandLine, inputWords, needsSudo } from '../../remote/command.ts';
+import { fence } from '../../remote/lock/fence.ts';
+import { commandOf } from '../engine/evaluate-step.ts';
+import { withPlannedNotes } from '../engine/open-run.ts';
+import type { Run } from '../engine/run.ts';
+import { stepsOf } from '../engine/run-steps.ts';
+import { confirmedStages, stagesOf, titleOf } from '../engine/stages.ts';
+import type { Step } from '../procedures/procedure.ts';
+import { effects, exact, hostNames, namedFiles } from './effects.ts';
+import { inside, line, namedLines, type PanelLine } from './panel.ts';
+import { withNames } from './titles.ts';
+
+/** A part of the page that shows what is sent. */
+type Section = { readonly title: string; readonly lines: readonly PanelLine[] };
+
+const verbatim = (text: string): readonly PanelLine[] => text.split('\n').map((one) => exact(clean(one)));
+
+/** A script names its arguments in lines such as `file=$1 id=$2`. The others it takes as a list. */
+export const argumentNames = ({ script, args }: Command): readonly (string | undefined)[] => {
+  const names = (script.match(/^\w+=\$\d.*/gm) ?? []).flatMap((text) =>
+    [...text.matchAll(/(\w+)=\$(\d)(?![\w/])/g)]
+      .sort((a, b) => Number(a[2]) - Number(b[2]))
+      .map(([, name]) => name),
+  );
+  return args.map((_, index) => names[index]);
+};
+
+const argumentLines = (command: Command): readonly PanelLine[] =>
+  argumentNames(command).map((name = 'in "$@"', index) =>
+    exact(clean(`  $${index + 1}  ${name}: ${command.args[index]}`)),
+  );
+
+/** The command line of a step, with a word in place of each of its two scripts. */
+const callOf = (run: Run, step: Step) => {
+  const command = run.world && commandOf(step, run.world);
+  const host = run.procedure.hosts.find(({ address }) => address === step.on);
+  if (command === null || host === undefined) return [];
+  // The claim goes by standard input, so it is no part of the line.
+  const fenced = fence({ ...command, script: 'SCRIPT' }, host, { token: '', prefix: '' });
+  const sent = commandLine({ ...fenced, script: 'LOCK_CHECK' }, { sudo: needsSudo(host) });
+  return [{ on: step.on, command, sent, lockCheck: fenced.script }];
+};
+
+const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] => {
+  const calls = steps.flatMap((step) => callOf(run, step));
+  return [
+    ...groupsBy(calls, ({ command }) => command.script).flatMap((same) => [
+      ...groupsBy(same, ({ sent }) => sent).map((sameLine) => {
+        const [{ command, sent }] = sameLine;
+        const input = inputWords(command).map((text) => inside(text));
+        return {
+          title: `COMMAND LINE ON ${hostNames(run, sameLine)}`,
+          lines: [exact(clean(sent)), inside('Arguments of SCRIPT:'), ...argumentLines(command), ...input],
+        };
+      }),
+      { title: 'SCRIPT', lines: verbatim(same[0].command.script) },
+    ]),
+    ...calls.slice(0, 1).map(({ lockCheck }) => ({
+      title: 'LOCK_CHECK: runs SCRIPT only while you hold the lock',
+      lines: verbatim(lockCheck),
+    })),
+  ];
+};
+
+const summary = (run: Run, steps: readonly Step[]): readonly PanelLine[] => [
+  line(withNames(run, `${titleOf(run, steps)}. ${steps[0]?.why ?? ''}`)),
+  ...namedLines(run, effects(run, steps)).filter(({ text }) => text !== ''),
+  ...steps
+    .filter((step) => step.action.kind === 'command' && callOf(run, step).length === 0)
+    .map((step) => inside(`The command for ${hostNames(run, [step])} is not known yet.`)),
+];
+
+/** What the current step does, first for people and then as it is sent. For a plan: every step. */
+export const commandSections = (given: Run, output: readonly string[] = []): readonly Section[] => {
+  const run = withPlannedNotes(given);
+  const all = stepsOf(run);
+  const stages = stagesOf(run);
+  const groups =
+    run.at === 0
+      ? confirmedStages(stages).map(({ steps }) => steps)
+      : stages
+          .filter(({ last }) => last >= run.at)
+          .slice(0, 1)
+          .map(({ steps }) => steps.filter((step) => all.indexOf(step) >= run.at));
+  const printed = { title: 'OUTPUT SO FAR', lines: output.map((text) => exact(text)) };
+  const hasRun = ['verifying', 'failed', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');
+  const summaries = groups.flatMap((steps) => summary(run, steps));
+  return [
+    { title: '', lines: groups.length === 0 ? [line('Nothing more is sent.')] : summaries },
+    ...(hasRun ? [printed] : []),
+    { title: 'NEW FILES', lines: namedFiles(run, groups.flat()) },
+    ...scriptSections(run, groups.flat()),
+    ...(hasRun ? [] : [printed]),
+  ].filter(({ lines }) => lines.length > 0);
+};

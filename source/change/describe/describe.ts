@@ -1,0 +1,90 @@
+import { endSentence, lower } from '../../base/text/words.ts';
+import type { Millis } from '../../base/time.ts';
+import type { JournalEntry } from '../../journal/entry.ts';
+import { openChecks } from '../engine/evaluate-step.ts';
+import { withPlannedNotes } from '../engine/open-run.ts';
+import type { Run } from '../engine/run.ts';
+import { hostCount, stageAt } from '../engine/stages.ts';
+import { type LockNow, recordNow, recordOf } from '../history/record.ts';
+import type { Step } from '../procedures/procedure.ts';
+import { blockedPanel } from './blocked.ts';
+import { endedPanel } from './ended.ts';
+import { leaving, line, namedLines, type Panel, panel } from './panel.ts';
+import { planPanel } from './plan.ts';
+import { failedPanel, runningPanel, uncertainPanel, verifyingPanel } from './progress.ts';
+import { questionPanel } from './question.ts';
+import { withNames } from './titles.ts';
+
+const panelOf = (before: Run, steps: readonly Step[], now: Millis, ticket: string | null): Panel => {
+  const run = before.lock.kind === 'none' ? withPlannedNotes(before) : before;
+  const step = steps[run.at];
+  const phase = run.phases[run.at];
+  const isPlan = run.lock.kind === 'none';
+  const leave = leaving(run);
+  if (step === undefined || phase === undefined) return panel('busy', 'checking', ['Finishing.'], [leave]);
+  if (run.lock.kind === 'suspended') {
+    const meanwhile =
+      phase.phase === 'running' ? 'The command that was sent may still run.' : 'Nothing runs until it is.';
+    const text = `The lock is not confirmed: ${endSentence(run.lock.why)} ${meanwhile}`;
+    return panel('warning', 'lock not confirmed', [text], [leave]);
+  }
+  const stage = stageAt(run);
+  const checking = (): Panel => {
+    // While a group is confirmed, the picture stays the same from host to host.
+    if (run.confirmedGroup !== null && stage && run.at > stage.first && hostCount(stage.steps) > 1)
+      return runningPanel(run, step, stage, null);
+    const text = isPlan
+      ? 'Checking whether this is possible. Nothing is changed.'
+      : run.at === 0
+        ? 'Checking all hosts once more before the first step.'
+        : `Checking before the next step: ${lower(stage?.title ?? step.title)}`;
+    return panel('busy', 'checking', [text], [leave]);
+  };
+  switch (phase.phase) {
+    case 'ready':
+      return isPlan ? planPanel(run, ticket) : questionPanel(run, step, phase);
+    case 'blocked':
+      return openChecks(run).length === 0 ? checking() : blockedPanel(run, step, phase.checks);
+    case 'running':
+      return runningPanel(run, step, stage, now - phase.since);
+    case 'verifying':
+      return run.confirmedGroup !== null && phase.checks.length === 0
+        ? runningPanel(run, step, stage, now - phase.since)
+        : verifyingPanel(run, step, phase, now);
+    case 'uncertain':
+      return uncertainPanel(run, step, phase);
+    case 'failed':
+      return failedPanel(run, step, phase);
+    default:
+      return checking();
+  }
+};
+
+/** `ticket` and `starting`: of a plan, its ticket (null while it is typed) and what is in progress to start it. */
+type About = {
+  ticket?: string | null;
+  starting?: string | null;
+  log?: readonly JournalEntry[];
+  keepsLog?: boolean;
+  lock?: LockNow;
+};
+
+export const describeChange = (run: Run, steps: readonly Step[], now: Millis, about: About = {}): Panel => {
+  const { ticket = '', starting = null, log = [], keepsLog = true, lock = null } = about;
+  const record = run.ended && recordOf(log);
+  if (record !== null) return endedPanel(recordNow(record, lock), keepsLog);
+  const shown = panelOf(run, steps, now, ticket);
+  // It can't be confirmed twice.
+  const { kind, title, lines, actions, below }: Panel =
+    starting === null
+      ? shown
+      : { ...shown, kind: 'busy', lines: [...shown.lines.slice(0, -1), line(`${starting}…`)], actions: [] };
+  const say = (text: string): string => withNames(run, text);
+  return {
+    kind,
+    title: say(title),
+    lines: namedLines(run, lines),
+    actions: actions.map((one) => ({ ...one, does: say(one.does), label: say(one.label) })),
+    below: below.map(say),
+  };
+};

@@ -1,0 +1,108 @@
+import { type Group, groupsBy } from '../../base/majority.ts';
+import { endSentence } from '../../base/text/words.ts';
+import type { StyledText } from '../../cluster/describe/describe.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { Confirmation } from '../../journal/entry.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { commandOf } from '../engine/evaluate-step.ts';
+import type { Run } from '../engine/run.ts';
+import { hostCount } from '../engine/stages.ts';
+import type { Step } from '../procedures/procedure.ts';
+import { inside, line, namedLines, type PanelLine } from './panel.ts';
+import { hostName } from './titles.ts';
+
+export const exact = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine =>
+  line(text, { tone, indent: 2, keep: true });
+const diffLine = (text: string): PanelLine =>
+  exact(text, text.startsWith('+') ? 'good' : text.startsWith('-') ? 'warning' : 'plain');
+
+/** Without the folder in which a demo keeps its hosts. */
+export const pathOf = (path: string): string => path.replace(/^.*(?=\/etc\/)/, '');
+
+export const hostNames = (run: Run, steps: readonly Pick<Step, 'on'>[]): string =>
+  steps.flatMap(({ on }) => (on === null ? [] : [hostName(run, on)])).join(' ');
+
+const diffOf = (run: Run, step: Step): readonly string[] =>
+  (run.world && step.diff?.(run.world)?.lines) ?? [];
+
+/** Whether a step writes a long new file that everybody knows. Its lines are shown on demand. */
+const isOwnFile = (run: Run, step: Step, diff: readonly string[]): boolean =>
+  knownAs(run, step) !== null && diff.length > 8 && diff.every((one) => one.startsWith('+'));
+
+const knownAs = ({ world: context }: Run, step: Step): string | null =>
+  (context && step.knownAs?.(context)) ?? null;
+
+/** What a step does: the changed lines of a file, or a command as people type it. */
+const effectOf = (run: Run, step: Step): readonly PanelLine[] => {
+  if (step.action.kind === 'human') return [inside(endSentence(step.action.instruction))];
+  const diff = diffOf(run, step);
+  if (isOwnFile(run, step, diff)) return [diffLine(`+ ${knownAs(run, step)}: ${diff.length} lines`)];
+  if (diff.length > 0) return diff.map(diffLine);
+  const says = run.world === null ? undefined : commandOf(step, run.world)?.says;
+  return says === undefined ? [] : [exact(`$ ${says}`)];
+};
+
+/** Whether it is known what a step does. */
+export const hasEffect = (run: Run, step: Step): boolean => effectOf(run, step).length > 0;
+
+const sameEffects = (run: Run, steps: readonly Step[]): readonly Group<Step>[] =>
+  groupsBy(steps, (step) => JSON.stringify([pathOf(step.file ?? ''), effectOf(run, step)]));
+
+/** The same as `effects`, for the log. */
+export const shownEffects = (run: Run, steps: readonly Step[]): Confirmation['shown'] =>
+  sameEffects(run, steps).map(([step, ...same]) => ({
+    hosts: [step, ...same].flatMap(({ on }) => on ?? []),
+    ...(step.file !== undefined && { file: pathOf(step.file) }),
+    lines: namedLines(run, effectOf(run, step)).map(({ text }) => text),
+    ...(isOwnFile(run, step, diffOf(run, step)) && { counted: diffOf(run, step) }),
+  }));
+
+/** The effects of several steps. The same effect on several hosts is shown once. */
+export const effects = (run: Run, steps: readonly Step[]): readonly PanelLine[] =>
+  sameEffects(run, steps).flatMap((same) => {
+    const [first] = same;
+    const effect = effectOf(run, first);
+    const hosts = hostNames(run, same);
+    const each = same.length > 1 ? ', the same change on each' : '';
+    const head =
+      first.file !== undefined
+        ? [inside(`${pathOf(first.file)} on ${hosts}${each}:`), line('')]
+        : same.length > 1 || hostCount(steps) > 1
+          ? [inside(`on ${hosts}:`)]
+          : [];
+    // The question itself says which file is renamed. A host of which nothing is known yet is named all the same.
+    const isSaid = head.length === 0 || (run.world !== null && commandOf(first, run.world) !== null);
+    return effect.length === 0 && isSaid ? [] : [...head, ...effect, line('')];
+  });
+
+/** The files that the question only counts the lines of. */
+export const namedFiles = (run: Run, steps: readonly Step[]): readonly PanelLine[] =>
+  steps.flatMap((step) => {
+    const diff = diffOf(run, step);
+    return isOwnFile(run, step, diff)
+      ? [line(`${pathOf(step.file ?? '')} on ${hostNames(run, [step])}:`), ...diff.map(diffLine)]
+      : [];
+  });
+
+/** Without the folder in which a demo keeps its hosts. */
+export const undoOf = ({ undo }: Step, context: CheckContext | null): string =>
+  (typeof undo === 'string' ? undo : context === null ? '' : undo(context)).replaceAll(
+    /\/\S+\/hosts\/\w+(?=\/)/g,
+    '',
+  );
+
+/** How to undo these commands: the last one first, and the same on several hosts in one sentence. */
+export const undoSentences = (
+  done: readonly { readonly on: HostAddress; readonly undo: string }[],
+): readonly string[] => {
+  // To undo only the rest would leave the cluster half changed.
+  const final = done.findLast(({ undo }) => undo.startsWith('Not possible'));
+  if (final !== undefined) return [final.undo];
+  const work = done.filter(({ undo }) => !undo.startsWith('Nothing'));
+  const bySentence = Map.groupBy(work.length > 0 ? work : done, ({ on, undo }) =>
+    undo.replace(/(?<=\b[Oo]n )\S*\w/g, (word) => (word === on ? '\0' : word)),
+  );
+  return [...bySentence]
+    .map(([sentence, same]) => sentence.split('\0').join([...new Set(same.map(({ on }) => on))].join(' ')))
+    .reverse();
+};

@@ -1,0 +1,71 @@
+import type { ChangeRecord } from '../history/record.ts';
+import { exact } from './effects.ts';
+import { act, inside, line, type Panel, panel } from './panel.ts';
+import { type Fact, factLine, recordFacts } from './record.ts';
+
+const ends: Readonly<
+  Record<ChangeRecord['end'], readonly [kind: Panel['kind'], title: string, advice?: string]>
+> = {
+  finished: ['good', 'done'],
+  untouched: ['good', 'stopped', 'The lock was released. There is nothing to resume.'],
+  unwatched: ['good', 'stopped', 'The lock was released. There is nothing to resume.'],
+  resting: [
+    'good',
+    'paused',
+    'Other changes can run now. U goes on with the upgrade; upgrade --back rolls it back.',
+  ],
+  paused: ['warning', 'paused', 'Nobody can start another change until somebody resumes this one:'],
+  'moved-on': ['good', 'handed over', 'This log ends at the pause. l shows the lock.'],
+  'lost-lock': [
+    'bad',
+    'lock lost',
+    'Somebody else may be changing the cluster now. Nothing more was run from here.',
+  ],
+  open: ['warning', 'not finished'],
+};
+
+const doneFacts = ({ steps, undo }: ChangeRecord): readonly Fact[] => {
+  const skipped = steps.filter(({ result }) => result.includes('skipped: '));
+  const isDone = (result: string) => result.split('; ').includes('done');
+  const changed = steps.filter(({ hosts, confirmed, result }) =>
+    isDone(result)
+      ? hosts.length + confirmed.length > 0
+      : hosts.length > 0 && !result.startsWith('skipped: '),
+  );
+  const leftOut = skipped.map(({ title, result }) => (isDone(result) ? `${title} (in part)` : title));
+  return [
+    ['Changed', changed.map(({ title }) => title).join(', ') || 'nothing'],
+    ['Skipped', leftOut.join(', ') || 'none'],
+    ...(undo.length > 0 ? [['Undo', undo.join(' ')] as const] : []),
+  ];
+};
+
+/** The end of a change. After a pause it is the text for whoever takes over. */
+export const endedPanel = (record: ChangeRecord, keepsLog: boolean): Panel => {
+  const [kind, title, advice] = ends[record.end];
+  const isDone = record.end === 'finished';
+  const said = `${record.title.replace(/ \([^)]*\)$/, '')}: ${record.result}.`;
+  const facts: readonly Fact[] = [
+    ...recordFacts(record),
+    ...(isDone ? doneFacts(record) : []),
+    ['Log', !keepsLog ? 'not kept after the rehearsal' : `weave-console history show ${record.opened.run}`],
+  ];
+  return panel(
+    kind,
+    title,
+    [
+      isDone ? line(`✔ ${said}`, { tone: 'good' }) : said,
+      '',
+      ...facts.map((fact) => inside(factLine(fact))),
+      ...(advice === undefined ? [] : ['', advice]),
+      ...(record.managed
+        ? ['', `${record.managed.advice}:`, ...record.managed.lines.map((text) => exact(text))]
+        : []),
+      ...(record.resume === undefined ? [] : [exact(record.resume)]),
+    ],
+    [
+      act('copy', record.end === 'paused' ? 'copy this for a colleague' : 'copy this for the ticket', 'copy'),
+      act('close', 'back to the grid', 'grid'),
+    ],
+  );
+};

@@ -1,0 +1,170 @@
+import { width } from '../../base/text/width.ts';
+import { plural } from '../../base/text/words.ts';
+import { commandLine, inputWords, needsSudo } from '../../remote/command.ts';
+import { type CheckContext, type CheckRecord, runChecks } from '../checks/check.ts';
+import { commandOf } from '../engine/evaluate-step.ts';
+import { openPlan, withPlannedNotes } from '../engine/open-run.ts';
+import type { Run } from '../engine/run.ts';
+import { confirmedStages, numberOf, type Stage, stagesOf } from '../engine/stages.ts';
+import { type Procedure, type Step, whyOptional } from '../procedures/procedure.ts';
+import { countWarnings } from './blocked.ts';
+import { effects, hasEffect, pathOf } from './effects.ts';
+import { act, cancel, line, type Panel, panel } from './panel.ts';
+import { fullTitle, withNames } from './titles.ts';
+
+/** The files or the command of a stage: the first path in full, the others by their file names. */
+const workOf = (run: Run, { steps }: Stage): string => {
+  const [file, ...more] = new Set(
+    steps.flatMap((step) => (step.file === undefined ? [] : pathOf(step.file))),
+  );
+  if (file !== undefined) return [file, ...more.map((path) => path.replace(/^.*\//, ''))].join(', ');
+  const [first] = steps;
+  if (first?.action.kind === 'human') return whyOptional(first, run.world) === null ? '' : 'optional';
+  // Several commands on one host are too long for a line.
+  if (first?.rollsBack !== undefined) return '';
+  return (first && run.world && commandOf(first, run.world)?.says) ?? '';
+};
+
+const isTurn = ({ steps: [first] }: Stage): boolean =>
+  first?.rollsBack !== undefined && first.action.kind === 'command';
+
+/** The turns at the end of an upgrade share a row, so that its plan fits 24 lines. */
+const rowsOf = (run: Run, stages: readonly Stage[]) => {
+  const from = stages.findLastIndex((stage) => !isTurn(stage)) + 1;
+  const later = stages.slice(from + 1).map(({ steps }) => steps[0]?.on);
+  return stages.slice(0, from + 1).map((stage, index) => {
+    const isShared = index === from && later.length > 0;
+    return {
+      number: `${index + 1}${isShared ? `-${stages.length}` : ''}`,
+      title: withNames(run, `${stage.title}${isShared ? `, then ${later.join(' ')}` : ''}`),
+      work: workOf(run, stage),
+    };
+  });
+};
+
+export const planPanel = (run: Run, ticket: string | null): Panel => {
+  const stages = confirmedStages(stagesOf(run));
+  const rows = rowsOf(run, stages);
+  const widest = Math.max(...rows.map(({ title }) => width(title)));
+  // Two columns must fit a terminal of 80.
+  const isBeside = widest + Math.max(...rows.map(({ work }) => width(work))) <= 64;
+  const phase = run.phases[0];
+  const checks = phase?.phase === 'ready' ? phase.checks : [];
+  const passed = checks.filter(({ level }) => level === 'pass').length;
+  const accepted = countWarnings(run, checks);
+  const overridden = checks.filter(({ level }) => level === 'block' || level === 'unknown').length;
+  const facts = [
+    `✔ ${passed} checks passed`,
+    ...(accepted === 0 ? [] : [`${plural(accepted, 'warning')} accepted`]),
+    ...(overridden === 0 ? [] : [`${overridden} overridden`]),
+  ];
+  const confirms = ['No change is needed.', 'You confirm this step.'][stages.length];
+  return panel(
+    'plan',
+    'plan: nothing has changed yet',
+    [
+      line(`${fullTitle(run)}?`, { keep: true }),
+      ...(run.procedure.about ?? []).map((text) => line(text)),
+      '',
+      ...rows.map(({ title, ...row }) => {
+        const number = row.number.padStart(rows.at(-1)?.number.length ?? 0);
+        const work = isBeside ? `${' '.repeat(widest - width(title))}   ${row.work}` : '';
+        return line(`${number}  ${title}${work}`.trimEnd(), { indent: 2, keep: true });
+      }),
+      '',
+      `${facts.join(', ')}. ${confirms ?? `You confirm each of the ${stages.length} steps.`}`,
+      ...(ticket === null ? [] : [`Ticket or reason: ${ticket || 'none'}`]),
+    ],
+    stages.length === 0
+      ? [cancel]
+      : [
+          act('yes', 'start (locks out other changes)', 'start'),
+          act('ticket', 'enter a ticket', 'ticket'),
+          cancel,
+        ],
+  );
+};
+
+/** The exact command of a step, as its host would run it. */
+const commandLines = ({ hosts }: Procedure, step: Step, context: CheckContext): readonly string[] => {
+  const { action } = step;
+  if (action.kind === 'look') return ['Nothing runs: this step only checks.'];
+  if (action.kind === 'human') return [`By hand: ${action.instruction}`];
+  const command = action.command(context);
+  if (command === null) return [`Not known yet: it depends on what ${step.on} says then.`];
+  const host = hosts.find(({ address }) => address === step.on);
+  return [
+    ...commandLine(command, { sudo: host !== undefined && needsSudo(host) }).split('\n'),
+    ...inputWords(command),
+  ];
+};
+
+const checkLines = (checks: readonly CheckRecord[]): readonly string[] => {
+  const sentences = (level: CheckRecord['level'], sign: string): readonly string[] =>
+    [...new Set(checks.filter((one) => one.level === level).map(({ because }) => because))].map(
+      (because) => `${sign} ${because}`,
+    );
+  const passed = checks.filter(({ level }) => level === 'pass').length;
+  return [
+    ...sentences('block', '✖ blocked:'),
+    ...sentences('unknown', '? not known:'),
+    ...sentences('warn', '▲ warning:'),
+    `✔ ${passed === checks.length ? '' : `${passed} of `}${checks.length} checks passed`,
+  ];
+};
+
+/** The first step is checked without its own notes: nobody has accepted them yet. */
+const firstChecks = (procedure: Procedure, context: CheckContext): readonly CheckRecord[] =>
+  runChecks(procedure.steps({})[0]?.preconditions ?? [], context);
+
+const plannedRun = (procedure: Procedure, context: CheckContext): Run =>
+  withPlannedNotes({ ...openPlan(procedure, context.now)[0], world: context });
+
+/** A plan for people: what blocks it now, and what each step does. */
+export const planPage = (procedure: Procedure, context: CheckContext): readonly string[] => {
+  const run = plannedRun(procedure, context);
+  const steps = procedure.steps(run.notes);
+  const stages = stagesOf(run);
+  const shown = stages.flatMap((stage) => stage.steps);
+  const skipped = steps.filter((step) => step.on !== null && !shown.includes(step)).length;
+  return [
+    `${fullTitle(run)}?`,
+    ...(procedure.about ?? []).map((line) => `  ${withNames(run, line)}`),
+    '',
+    ...checkLines(firstChecks(procedure, context)).map((line) => withNames(run, line)),
+    '',
+    ...stages.flatMap((stage) => [
+      `${numberOf(stages, stage) ?? ' '}  ${withNames(run, stage.title)}${stage.note && ` (${stage.note})`}`,
+      ...effects(
+        run,
+        stage.steps.filter((step) => hasEffect(run, step)),
+      )
+        .filter(({ text }) => text !== '')
+        .map(({ text, keep }) => `     ${keep ? `  ${text}` : withNames(run, text)}`.trimEnd()),
+      ...stage.steps.flatMap(({ confirm }) =>
+        confirm.kind === 'type' ? [`     You type ${confirm.word} to confirm.`] : [],
+      ),
+    ]),
+    ...(skipped === 0 ? [] : ['', `No change needed for ${plural(skipped, 'more step')}.`]),
+  ];
+};
+
+/** The scripts of all steps, exactly as they would be sent now. */
+export const planScripts = (procedure: Procedure, context: CheckContext): readonly string[] => {
+  const run = plannedRun(procedure, context);
+  const { notes } = run;
+  const stages = confirmedStages(stagesOf(run));
+  return procedure.steps(notes).flatMap((step) => {
+    const number = stages.findIndex(({ steps }) => steps.includes(step)) + 1;
+    const unnumbered = step.action.kind === 'look' ? '(automatic)' : '(no change needed)';
+    return [
+      `# ${number > 0 ? `${number}/${stages.length}` : unnumbered} ${step.title}${step.on === null ? '' : ` [on ${step.on}]`}`,
+      ...commandLines(procedure, step, { ...context, notes }),
+      '',
+    ];
+  });
+};
+
+/** Whether a check keeps the first step from starting now. */
+export const isBlocked = (procedure: Procedure, context: CheckContext): boolean =>
+  firstChecks(procedure, context).some(({ level }) => level === 'block' || level === 'unknown');

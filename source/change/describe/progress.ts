@@ -1,0 +1,178 @@
+import { age, endSentence, limit, lower } from '../../base/text/words.ts';
+import type { Millis } from '../../base/time.ts';
+import { succeeded } from '../../remote/command.ts';
+import type { CheckRecord } from '../checks/check.ts';
+import { commandOf } from '../engine/evaluate-step.ts';
+import type { PhaseOf, Run, StepPhase } from '../engine/run.ts';
+import { isOnlyWatching, needsNoResume, stepsOf } from '../engine/run-steps.ts';
+import { hostCount, type Stage } from '../engine/stages.ts';
+import type { Step } from '../procedures/procedure.ts';
+import {
+  act,
+  backAction,
+  inside,
+  leaving,
+  line,
+  type Panel,
+  type PanelAction,
+  type PanelLine,
+  panel,
+  skipAction,
+  wayToAdvised,
+} from './panel.ts';
+import { hostName } from './titles.ts';
+
+const onHost = (run: Run, { on }: Step): string => (on === null ? '' : ` on ${hostName(run, on)}`);
+
+const checkLines = (checks: readonly CheckRecord[], open: string): readonly PanelLine[] =>
+  [...new Map(checks.map((one) => [one.level === 'pass' ? one.title : one.because, one])).values()].map(
+    ({ level, title, because }) =>
+      level === 'pass'
+        ? inside(`✔ ${title}`, 'good')
+        : inside(`${open} ${because}`, level === 'unknown' ? 'info' : 'plain'),
+  );
+
+const BAR = 30;
+
+const progressLines = (phase: StepPhase | undefined): readonly PanelLine[] => {
+  const progress = phase?.phase === 'running' ? phase.progress : undefined;
+  if (progress === undefined) return [];
+  if ('line' in progress) return [inside(progress.line), line('')];
+  const { sent, total } = progress;
+  const bar = '#'.repeat(Math.floor(BAR * Math.min(1, sent / total))).padEnd(BAR, '·');
+  return [inside(`[${bar}] ${(sent / 1e6).toFixed(1)} of ${(total / 1e6).toFixed(1)} MB`), line('')];
+};
+
+export const runningPanel = (run: Run, step: Step, stage: Stage | undefined, since: Millis | null): Panel => {
+  const group = stage !== undefined && hostCount(stage.steps) > 1 ? stage.steps : [];
+  const indexes = group.map((one) => stepsOf(run).indexOf(one));
+  const isSkipped = (at: number) => run.phases[at]?.phase === 'skipped';
+  const hosts = group.map(({ on }, index) => {
+    const at = indexes[index] ?? 0;
+    const mark = isSkipped(at) ? '–' : at < run.at ? '✔' : at === run.at ? '◐' : '·';
+    return `${mark} ${on === null ? '' : hostName(run, on)}`;
+  });
+  const done = indexes.filter((index) => index < run.at && !isSkipped(index)).length;
+  const title = group.length > 0 ? `${stage?.title}: ${done} of ${group.length} done` : step.title;
+  const after = group.length > 0 && step.on !== null ? hostName(run, step.on) : 'this step';
+  const took = since === null ? '' : age(since);
+  return panel(
+    'busy',
+    'running',
+    [
+      line(title, { right: took === '0s' ? '' : took }),
+      '',
+      ...(hosts.length > 0 ? [inside(hosts.join('   ')), ''] : []),
+      ...progressLines(run.phases[run.at]),
+      run.pausing ? `Pauses after ${after}.` : 'No action needed.',
+    ],
+    run.pausing ? [] : [act('pause', `pause after ${after}`)],
+  );
+};
+
+/** A result that is missing for longer may never come. */
+const usualWait: Millis = 45_000;
+
+const outlook = (step: Step, { outcome, heldSince, since }: PhaseOf<'verifying'>, now: Millis): string => {
+  const most = step.timeout + step.stableFor;
+  const then = most === Number.POSITIVE_INFINITY ? '' : `, or asks you after ${limit(most)}`;
+  if (step.action.kind === 'human') return `When that is done, it continues by itself${then}.`;
+  const hasFailed = outcome !== null && !succeeded(outcome);
+  if (heldSince !== null || (!hasFailed && now - since < usualWait))
+    return `No action needed. It continues by itself${then}.`;
+  return `${hasFailed ? 'The command failed: x shows its output.' : 'This takes long: check what is missing above.'} It continues if the result comes${then}.`;
+};
+
+export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>, now: Millis): Panel => {
+  const isManual = step.action.kind === 'human';
+  const says =
+    run.world === null || step.continues !== undefined ? undefined : commandOf(step, run.world)?.says;
+  const held = phase.heldSince === null ? null : age(now - phase.heldSince);
+  const facts = [
+    ...checkLines(phase.checks, '◐'),
+    ...(held ? [inside(`◐ true for ${held}, must stay true for ${limit(step.stableFor)}`, 'info')] : []),
+    ...((run.world && step.waitsFor?.(run.world)) ?? []).map((text) => inside(text)),
+  ];
+  const help = (run.world && step.needsHelp?.(run.world)) ?? null;
+  const start = isOnlyWatching(run) ? help?.start : undefined;
+  const doing = isManual ? 'Waiting until this is done' : 'Checking the result';
+  const head = says ? `${says} ended${onHost(run, step)}. ${doing}.` : `${doing}: ${lower(step.title)}.`;
+  const how = start ? ' (R)' : help?.start ? ' by hand, with systemctl' : '';
+  const next = run.pausing ? 'Pauses when this is true.' : outlook(step, phase, now);
+  return panel(
+    'busy',
+    'verifying',
+    [
+      line(head, { right: age(now - phase.since) }),
+      '',
+      ...facts,
+      ...(facts.length > 0 ? [''] : []),
+      help === null ? next : line(`${help.text}${how}. Until then it waits.`, { tone: 'warning' }),
+    ],
+    [
+      // Nothing was sent for a manual step, so it can still be skipped.
+      ...(isManual ? skipAction(run, step) : []),
+      ...(start === undefined ? [] : [act('start', `stop watching, and start ${start}`, `start ${start}`)]),
+      { ...leaving(run), ...(help === null && { does: '' }) },
+    ],
+  );
+};
+
+export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>): Panel => {
+  const checks = checkLines(phase.checks, '?');
+  const what = step.on === null ? 'the result' : hostName(run, step.on);
+  return panel(
+    'unknown',
+    'result unknown: it may have run',
+    [
+      `? ${step.title}: ${phase.why}`,
+      '',
+      ...checks,
+      ...(checks.length > 0 ? [''] : []),
+      phase.checks.some(({ level }) => level === 'block')
+        ? "Don't run it by hand. If its result doesn't come, r checks again and asks you."
+        : `Don't run it by hand. This continues as soon as ${what} can be checked.`,
+    ],
+    [
+      act('check', 'check now'),
+      ...backAction(run, step),
+      needsNoResume(run) ? leaving(run) : act('pause', 'pause and hand over', 'pause'),
+    ],
+  );
+};
+
+/** Only peers have a page with their log. */
+const logAction = (
+  { world: context }: Run,
+  { on, failFastReason: hopeless }: Step,
+): readonly PanelAction[] =>
+  hopeless && context?.view.peers.some(({ id }) => id === on)
+    ? [act('log', "show the unit's log", 'log')]
+    : [];
+
+export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): Panel => {
+  const earlier = stepsOf(run).findLast(
+    ({ id, on }, at) => at < run.at && on === step.on && run.sent.has(id),
+  );
+  const nothing = earlier ? 'this command changed nothing' : 'nothing was changed';
+  return panel(
+    'bad',
+    `failed: ${phase.changed === 'no' ? nothing : 'something may have changed'}${onHost(run, step)}`,
+    [
+      line(`✖ ${step.title}`, { tone: 'critical' }),
+      '',
+      inside(endSentence(phase.why)),
+      ...(earlier && phase.changed === 'no'
+        ? [inside(`Before it: ${earlier.title}. That is not undone.`)]
+        : []),
+      ...wayToAdvised(run, phase.why),
+    ],
+    [
+      act('check', 'check again, then ask', 'check again'),
+      ...backAction(run, step),
+      ...logAction(run, step),
+      ...skipAction(run, step),
+      leaving(run),
+    ],
+  );
+};

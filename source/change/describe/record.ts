@@ -1,0 +1,189 @@
+import { clean, cleanLines } from '../../base/text/clean.ts';
+import { age, plural } from '../../base/text/words.ts';
+import type { JournalEntry } from '../../journal/entry.ts';
+import type { Handover } from '../../journal/handover.ts';
+import { type ChangeRecord, recordOf } from '../history/record.ts';
+import type { RecordedStep } from '../history/steps.ts';
+
+export type Fact = readonly [name: string, value: string];
+
+const given = (facts: readonly Fact[]): readonly Fact[] => facts.filter(([, value]) => value !== '');
+
+/** `2026-11-23 03:02` */
+export const minute = (iso: string): string => iso.slice(0, 16).replace('T', ' ');
+const dayOf = (iso: string): string => iso.slice(0, 10);
+
+/** With its day, if that is not the first one of the change. */
+const timeIn = ({ opened }: ChangeRecord, iso: string): string =>
+  iso.slice(dayOf(iso) === dayOf(opened.at) ? 11 : 0, 19).replace('T', ' ');
+
+export const factLine = ([name, value]: Fact): string => `${name.padEnd(14)}${value}`;
+
+export const progressFacts = ({ done, skipped, mayHaveRun, notDone }: Handover): readonly Fact[] =>
+  given([
+    ['Done', done.join(', ') || 'nothing'],
+    ['Skipped', skipped.join(', ')],
+    ['May have run', mayHaveRun.join(', ') || 'nothing'],
+    ['Not done', notDone.join(', ')],
+  ]);
+
+export const warningFacts = (accepted: readonly string[]): readonly Fact[] =>
+  accepted.map((text, at) => [accepted.length === 1 ? 'Warnings' : `Warning ${at + 1}`, text]);
+
+/** What every view of a record begins with. */
+export const recordFacts = (record: ChangeRecord): readonly Fact[] => {
+  const { opened, endedAt, people, accepted, missing, handover } = record;
+  const none = opened.how === 'new' ? 'none accepted' : 'none on record here';
+  return given([
+    ['Who', people.join(', resumed by ')],
+    ['When', `${dayOf(opened.at)}, ${timeIn(record, opened.at)} to ${timeIn(record, endedAt)} UTC`],
+    ['Reason', opened.reason || 'none given'],
+    ...warningFacts(accepted.length > 0 ? accepted : [none]),
+    [
+      'No majority',
+      missing.length > 0 ? `${missing.join(', ')} did not answer; a person decided to go on` : '',
+    ],
+    ...(handover === undefined
+      ? [['Done before', record.doneElsewhere.join(', ')] as const]
+      : progressFacts(handover)),
+    ['Remember', record.remember ?? ''],
+  ]);
+};
+
+const heading = ({ title, result, opened }: ChangeRecord): string =>
+  `${title} in ${opened.cluster}: ${result}`;
+
+/** The steps, with pauses and resumes between them. */
+const timeline = ({ steps, turns, opened }: ChangeRecord) =>
+  [...steps, ...turns.slice(opened.how === 'new' ? 1 : 0)].sort((a, b) => a.at.localeCompare(b.at));
+
+type Confirmed = RecordedStep['confirmed'][number];
+
+const answerOf = (record: ChangeRecord, { at, who, question, typed, only }: Confirmed): string =>
+  `${who} confirmed "${question}" at ${timeIn(record, at)}${only ? `, only for ${only}` : ''}${typed ? `, and typed ${typed}` : ''}`;
+
+const shownLines = ({ shown }: Confirmed): readonly string[] =>
+  shown.flatMap(({ hosts, file, lines }) => [
+    ...(hosts.some(Boolean)
+      ? [`${file ?? ''} on ${hosts.join(' ')}${lines.length > 0 ? ':' : ''}`.trim()]
+      : []),
+    ...lines,
+  ]);
+
+const proofOf = ({ hosts, confirmed, verified }: RecordedStep): readonly string[] => {
+  const sent = hosts.length > 0 ? [`Sent to ${hosts.join(' ')}`] : [];
+  if (verified.length === 0) return sent;
+  // A step that only checks also lists what was accepted or overridden.
+  if (hosts.length + confirmed.length === 0) return [`Checks run: ${verified.length}`];
+  return [...sent, `Verified: ${verified.join('; ')}`];
+};
+
+/** What ends a record if another tool manages the changed files. */
+export const managedPage = ({ managed }: ChangeRecord): readonly string[] =>
+  managed ? ['', `${managed.advice}:`, ...managed.lines.map((line) => `  ${line}`)] : [];
+
+/** A record for a terminal. */
+export const changePage = (record: ChangeRecord): readonly string[] =>
+  [
+    heading(record),
+    ...given([...recordFacts(record), ['Continue', record.resume ?? '']]).map(
+      (fact) => `  ${factLine(fact)}`,
+    ),
+    '',
+    ...timeline(record).flatMap((step) => {
+      if ('text' in step) return `${timeIn(record, step.at)}  ${step.text}`;
+      const asked = step.confirmed.flatMap((one) => [answerOf(record, one), ...shownLines(one)]);
+      const details = [
+        ...asked,
+        ...step.commands.map((command) => `$ ${command}`).filter((line) => !asked.includes(line)),
+        ...(step.fine ? [] : step.output.flatMap((text) => text.split('\n'))),
+        ...proofOf(step),
+      ];
+      return [
+        `${timeIn(record, step.at)}  ${step.title}: ${step.result}`,
+        ...details.map((line) => `            ${line}`),
+      ];
+    }),
+    ...(record.undo.length > 0 ? ['', 'Undo', ...record.undo.map((text) => `  ${text}`)] : []),
+    ...managedPage(record),
+  ].map((line) => clean(line));
+
+/** A code span that nothing in `text` can end. */
+const code = (text: string): string => {
+  const line = clean(text);
+  const fence = '`'.repeat(Math.max(1, ...[...line.matchAll(/`+/g)].map(([run]) => run.length + 1)));
+  const space = /^`|`$/.test(line) ? ' ' : '';
+  return `${fence}${space}${line}${space}${fence}`;
+};
+
+/** A URL, without the punctuation of the sentence around it. */
+const URL_IN_TEXT =
+  /(\b(?:[a-z][a-z\d+]{1,31}:\/\/|www\.)[^\s<>]*(?:[^\s<>.,:)"']|(?<=:\/\/\S*\([^\s()]*)\)))/i;
+/** Markdown turns `&copy;` into ©, even in a link. */
+const ENTITY = /&(?=#?\w+;)/g;
+
+const escaped = (text: string): string => text.replace(/[\\`*_{}[\]<>#~!$]/g, '\\$&').replace(ENTITY, '\\&');
+
+/** A URL byte for byte. A backslash before `_` or `#` would become a part of the link. */
+const link = (url: string): string =>
+  /^www\./i.test(url) || url.search(ENTITY) >= 0 ? code(url) : `<${url}>`;
+
+/** Text on one line, which Markdown shows as it is. */
+const plain = (text: string): string =>
+  clean(text)
+    .split(URL_IN_TEXT)
+    .map((part, at) => (at % 2 === 1 ? link(part) : escaped(part)))
+    .join('');
+
+/** A row of a table. Only here a `|` needs a backslash, also in code and links. */
+const row = (...cells: readonly string[]): string =>
+  `|${cells.map((cell) => (cell === '' ? ' ' : ` ${cell.replaceAll('|', '\\|')} `)).join('|')}|`;
+
+const block = (title: string, lines: readonly string[]): readonly string[] => [
+  `${plain(title)}:`,
+  '',
+  ...lines.map((line) => `    ${clean(line)}`),
+  '',
+];
+
+/** A record for a ticket. */
+export const changeMarkdown = (record: ChangeRecord): readonly string[] => [
+  `# ${plain(heading(record))}`,
+  '',
+  ...recordFacts(record).map(([name, value]) => `- **${name}:** ${plain(value)}`),
+  ...(record.resume === undefined ? [] : [`- **Continue:** ${code(record.resume)}`]),
+  ...(record.undo.length === 0 ? [] : [`- **Undo:** ${plain(record.undo.join(' '))}`]),
+  '',
+  '| time | step | result |',
+  '|---|---|---|',
+  ...timeline(record).map((step) => {
+    if ('text' in step) return row(timeIn(record, step.at), plain(step.text), '');
+    const did = [plain(step.title), ...step.commands.map(code)].join('<br>');
+    return row(timeIn(record, step.at), did, [step.result, ...proofOf(step)].map(plain).join('<br>'));
+  }),
+  '',
+  ...record.steps.flatMap(({ confirmed }) =>
+    confirmed.flatMap((one) => block(answerOf(record, one), shownLines(one))),
+  ),
+  ...record.exact.flatMap(({ at, on, command }) =>
+    block(`${timeIn(record, at)}, sent to ${on}`, cleanLines(command, 1000, 4000)),
+  ),
+  `Log ${code(record.opened.run)} on ${plain(record.opened.host)}, weave-console ${plain(record.opened.version)}.`,
+  ...(record.managed ? ['', ...block(record.managed.advice, record.managed.lines).slice(0, -1)] : []),
+];
+
+/** How a rehearsed change went, by its log. */
+export const rehearsalLines = (log: readonly JournalEntry[]): readonly string[] => {
+  const record = recordOf(log);
+  if (record === null) return [];
+  const { title, result, opened, endedAt, accepted } = record;
+  const took = age(Date.parse(endedAt) - Date.parse(opened.at));
+  const count = log.filter((entry) => 'confirmed' in entry && entry.confirmed).length;
+  const failures = log.flatMap((entry) =>
+    entry.kind === 'not-verified' || entry.kind === 'uncertain' ? `Went wrong: ${entry.why}` : [],
+  );
+  return [
+    `${title}: ${result}. It took ${took} and ${plural(count, 'confirmation')}.`,
+    ...[...accepted, ...(failures.length > 0 ? failures : ['No step failed.'])].map((line) => `  ${line}`),
+  ];
+};

@@ -1,0 +1,74 @@
+import { withNaming } from '../../base/text/commands.ts';
+import { lower } from '../../base/text/words.ts';
+import { displayName } from '../../cluster/describe/describe.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { Run } from '../engine/run.ts';
+import { stepAt } from '../engine/run-steps.ts';
+import { stageAt, stagesOf } from '../engine/stages.ts';
+
+/** How people call a host of this change. A spare goes by its host name. */
+export const hostName = ({ world: context, procedure, notes }: Run, id: HostAddress): string => {
+  if (context === null) return id;
+  const known = displayName(context.view, id);
+  if (known !== id) return known;
+  const reading = context.readings.get(id);
+  if (reading?.kind === 'facts' && reading.facts.hostname !== '') return reading.facts.hostname;
+  // Once a dead peer is removed, only the notes know its name.
+  return (id === procedure.target && notes.word?.[0]) || id;
+};
+
+/** A warning as it reads later: `Accept only if it is stopped` becomes `Accepted because it is stopped`. */
+export const acceptedWords = (warning: string): string =>
+  warning.replace(/\bAccept(?: only)? if /, 'Accepted because ');
+
+/** At most three words for the key bar: `start h6`, `update PEERS`, `remove mark`. */
+export const shortTitle = (title: string): string =>
+  lower(title)
+    .replace(/ weave on /, ' ')
+    .replace(/(?::| (?:on|of|to|from|as|at|that)) .*$/, '')
+    .replace(' the ', ' ');
+
+/** Whether the address between these is part of a longer one, or belongs to a command that takes no names. */
+const staysAddress = (left: string, right: string): boolean =>
+  /^[.:]?\d/.test(right) || /\d\.?$|\bweave (?:connect|forget) (?:[\d.:]+ )*$/.test(left);
+
+/** The names of the hosts of a change, by their addresses. */
+export const namesOf = (run: Run): readonly (readonly [HostAddress, string])[] =>
+  run.procedure.hosts
+    .map(({ address }) => [address, hostName(run, address)] as const)
+    .filter(([address, name]) => name !== address);
+
+/** A text with names instead of the addresses of hosts. */
+export const named = (names: ReturnType<typeof namesOf>, text: string): string =>
+  names.reduce(
+    (rest, [address, name]) =>
+      rest.includes(address)
+        ? rest
+            .replaceAll(`${name} (${address})`, () => name)
+            .split(address)
+            .reduce((left, right) => left + (staysAddress(left, right) ? address : name) + right)
+        : rest,
+    text,
+  );
+
+export const withNames = (run: Run, text: string): string =>
+  withNaming(named(namesOf(run), text), run.world?.view.naming);
+
+/** `Restart 10.0.0.12`, or `Start 10.0.0.12` if weave was stopped there. */
+export const titleOfChange = (run: Run): string => {
+  const { title, without } = run.procedure;
+  if (without === undefined || run.world === null) return title;
+  const shown = stagesOf(run).flatMap((stage) => stage.steps);
+  return shown.some(({ id }) => id === without.step) ? title : without.title;
+};
+
+/** `Add h6 (10.0.0.16)` */
+export const fullTitle = (run: Run): string => {
+  const { target } = run.procedure;
+  const title = titleOfChange(run);
+  const name = target === null ? null : hostName(run, target);
+  return target === null || name === target ? title : title.replace(target, `${name} (${target})`);
+};
+
+/** The title of the current step, or of its group. */
+export const shownTitle = (run: Run): string => withNames(run, (stageAt(run) ?? stepAt(run))?.title ?? '');

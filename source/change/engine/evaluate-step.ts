@@ -1,0 +1,188 @@
+import { Secret } from '../../base/text/secret.ts';
+import type { Millis } from '../../base/time.ts';
+import type { Confirmation } from '../../journal/entry.ts';
+import { type Command, sameCommand } from '../../remote/command.ts';
+import { type CheckContext, type CheckRecord, runChecks } from '../checks/check.ts';
+import { isDone, type Step } from '../procedures/procedure.ts';
+import type { PhaseOf, Run } from './run.ts';
+import {
+  areRead,
+  complete,
+  freshness,
+  log,
+  type Next,
+  next,
+  readEvery,
+  readHosts,
+  renewReadings,
+  restOfGroup,
+  stepAt,
+  unreadOfGroup,
+  verified,
+  withPhase,
+} from './run-steps.ts';
+
+/** Names an accepted or overridden check. */
+export const key = (step: Step, check: string): string => `${step.id}/${check}`;
+
+export const commandOf = (step: Step, context: CheckContext): Command<'changes'> | null =>
+  step.action.kind === 'command' ? step.action.command(context) : null;
+
+/** The checks before a step. `sent`: its command may have run before in this change. */
+export const runPreconditions = (step: Step, context: CheckContext, sent = false): readonly CheckRecord[] => {
+  const checks = runChecks(
+    sent ? [...step.preconditions, ...(step.retryChecks ?? [])] : step.preconditions,
+    context,
+  );
+  if (step.action.kind !== 'command' || commandOf(step, context) !== null) return checks;
+  const because = `What is known of ${step.on} is not enough to make the command for it.`;
+  return [
+    ...checks,
+    { check: 'command', title: 'The command can be made', mandatory: true, level: 'unknown', because },
+  ];
+};
+
+const isAccepted = (run: Run, step: Step, { check, because, about }: CheckRecord): boolean =>
+  about === undefined
+    ? run.acknowledged.get(key(step, check)) === because
+    : run.accepted.some((one) => one.same(about));
+
+/** An override also holds for the same sentence in later steps. Not in those of checks alone, which nobody would see then. */
+const isOverridden = (run: Run, step: Step, { check, because }: CheckRecord): boolean =>
+  [...run.overridden].some(
+    ([name, override]) =>
+      override.because === because &&
+      (step.action.kind === 'look' ? name === key(step, check) : name.endsWith(`/${check}`)),
+  );
+
+/** The checks that still keep the step from being confirmed. */
+export const standing = (run: Run, step: Step, checks: readonly CheckRecord[]): readonly CheckRecord[] =>
+  checks.filter((one) => {
+    if (one.level === 'pass') return false;
+    if (!one.mandatory && isOverridden(run, step, one)) return false;
+    return one.level !== 'warn' || !isAccepted(run, step, one);
+  });
+
+/** Those of the current step. */
+export const openChecks = (run: Run): readonly CheckRecord[] => {
+  const [step, phase] = [stepAt(run), run.phases[run.at]];
+  return step !== undefined && phase?.phase === 'blocked' ? standing(run, step, phase.checks) : [];
+};
+
+const sameResults = (a: readonly CheckRecord[], b: readonly CheckRecord[]): boolean =>
+  a.length === b.length &&
+  a.every(
+    (one, index) =>
+      one.check === b[index]?.check && one.level === b[index]?.level && one.because === b[index]?.because,
+  );
+
+/** Starts the current step with the command that was shown. Without `confirmed`, the answer for its group covers it. */
+export const startStep = (
+  run: Run,
+  step: Step,
+  now: Millis,
+  { command }: PhaseOf<'ready'>,
+  confirmed?: Confirmation,
+): Next => {
+  const { action } = step;
+  if (action.kind === 'human')
+    return next(
+      withPhase(
+        { ...run, doneByHand: new Map(run.doneByHand).set(step.id, now) },
+        { phase: 'verifying', since: now, outcome: null, checks: [], heldSince: null },
+      ),
+      log({ kind: 'said', step: step.id, words: action.when, confirmed }),
+      readHosts(step),
+    );
+  if (command === null || step.on === null) return next(run);
+  const attempt = run.lastNumber + 1;
+  return next(withPhase({ ...run, lastNumber: attempt }, { phase: 'running', since: now, attempt }), {
+    kind: 'run',
+    step: step.id,
+    on: step.on,
+    attempt,
+    command,
+    confirmed,
+  });
+};
+
+/**
+ * What a person sees of this step, and of the rest of its group that can be confirmed with it: how the file changes, or the
+ * command. With secrets, so that a change of them counts, too.
+ */
+const shownTogether = (run: Run, step: Step, context: CheckContext): ReadonlyMap<string, Secret> =>
+  new Map(
+    [step, ...restOfGroup(run, step).filter((one) => !isDone(one, context))].flatMap((one) => {
+      const command = commandOf(one, context);
+      const diff = one.diff?.(context);
+      const hasChange = one.diff === undefined || (diff?.lines.length ?? 0) > 0;
+      if (one !== step && (command === null || one.confirm.kind === 'type' || !hasChange)) return [];
+      const shown =
+        one.diff === undefined ? [command?.script, command?.args] : [diff?.lines, diff?.whole.reveal()];
+      return [[one.id, new Secret(JSON.stringify(shown))]];
+    }),
+  );
+
+const sameShown = (a: ReadonlyMap<string, Secret>, b: ReadonlyMap<string, Secret>): boolean =>
+  a.size === b.size && [...a].every(([id, shown]) => b.get(id)?.same(shown) === true);
+
+/** Whether the confirmation of its group covers this step: it shows exactly what was confirmed, and no check objects. */
+const isConfirmed = (
+  run: Run,
+  step: Step,
+  checks: readonly CheckRecord[],
+  shown: Secret | undefined,
+): boolean =>
+  shown !== undefined &&
+  run.confirmedGroup?.get(step.id)?.same(shown) === true &&
+  step.action.kind === 'command' &&
+  step.confirm.kind === 'key' &&
+  // Accepted bytes are the same on the next host. Any other warning is about this host.
+  checks.every((one) => one.level === 'pass' || (one.about !== undefined && isAccepted(run, step, one)));
+
+export const skip = (run: Run, step: Step, context: CheckContext, reason: string): Next =>
+  complete(run, step, context, { phase: 'skipped' }, { kind: 'skipped', step: step.id, check: '', reason });
+
+/** Checks a step that has not started: nothing to do, blocked, or ready. */
+export const evaluateStep = (
+  run: Run,
+  step: Step,
+  context: CheckContext,
+  phase: PhaseOf<'checking' | 'blocked' | 'ready'>,
+  now: Millis,
+): Next => {
+  const { since } = phase;
+  const wanted = renewReadings(step, context, since, readEvery[phase.phase]);
+  if (!areRead(step, context, since) || unreadOfGroup(run, step).length > 0) return [run, wanted];
+  const checks = runPreconditions(step, context, run.sent.has(step.id));
+  const blocked: Next = [
+    withPhase({ ...run, confirmedGroup: null }, { phase: 'blocked', since, checks }),
+    wanted,
+  ];
+  if (run.lock.kind !== 'held' && run.lock.kind !== 'none') return blocked;
+  const needless = step.autoSkipReason?.(run.notes) ?? null;
+  if (needless !== null) return skip(run, step, context, needless);
+  // If its own command ran before, the result is that of the change.
+  if (isDone(step, context))
+    return verified(run, step, context, !run.sent.has(step.id), runChecks(step.postconditions, context));
+  const reason = run.skipping.get(step.id);
+  if (reason !== undefined) return skip(run, step, context, reason);
+  if (standing(run, step, checks).length > 0) return blocked;
+  // Nobody has to confirm checks alone.
+  if (step.action.kind === 'look' && run.lock.kind === 'held')
+    return verified(run, step, context, false, checks);
+  const command = commandOf(step, context);
+  const shown = shownTogether(run, step, context);
+  const sameAsBefore =
+    phase.phase === 'ready' &&
+    sameResults(phase.checks, checks) &&
+    sameCommand(phase.command, command) &&
+    sameShown(phase.shown, shown);
+  if (sameAsBefore) return [run, wanted];
+  const confirmationId = run.lastNumber + 1;
+  const ready = { phase: 'ready', since, checks, confirmationId, command, shown } as const;
+  const shownRun = withPhase({ ...run, lastNumber: confirmationId }, ready);
+  return isConfirmed(run, step, checks, shown.get(step.id)) && now - context.now <= freshness
+    ? startStep(shownRun, step, now, ready)
+    : [{ ...shownRun, confirmedGroup: null }, wanted];
+};

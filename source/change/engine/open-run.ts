@@ -1,0 +1,104 @@
+import type { Millis } from '../../base/time.ts';
+import type { LockRecord } from '../../lock/record.ts';
+import type { CheckContext, SavedState } from '../checks/check.ts';
+import type { Procedure } from '../procedures/procedure.ts';
+import type { Run, RunEffect, StepPhase } from './run.ts';
+import { arrive, becomeUncertain, log, type Next, next } from './run-steps.ts';
+
+const newRun = (id: string, procedure: Run['procedure'], notes: Run['notes']): Run => ({
+  id,
+  procedure,
+  notes,
+  at: 0,
+  phases: procedure.steps(notes).map(() => ({ phase: 'waiting' })),
+  acknowledged: new Map(),
+  accepted: [],
+  overridden: new Map(),
+  lock: { kind: 'held' },
+  lastNumber: 0,
+  sent: new Set(),
+  doneByHand: new Map(),
+  confirmedGroup: null,
+  skipping: new Map(),
+  pausing: false,
+  world: null,
+  ended: null,
+});
+
+/** What a person accepted in a plan. It counts for the change, too. */
+export type Decided = Pick<Run, 'acknowledged' | 'accepted' | 'overridden'>;
+
+export const openRun = (id: string, procedure: Run['procedure'], now: Millis, decided?: Decided): Next => {
+  const fresh = newRun(id, procedure, {});
+  // `decided` may be the whole run of the plan.
+  const { acknowledged, accepted, overridden } = decided ?? fresh;
+  const [run, effects] = arrive({ ...fresh, acknowledged, accepted, overridden }, now);
+  const entry = (kind: 'acknowledged' | 'override', name: string, reason: string): RunEffect => {
+    const [step = '', ...check] = name.split('/');
+    return log({ kind, step, check: check.join('/'), reason });
+  };
+  return next(
+    run,
+    ...[...run.acknowledged].map(([name, because]) => entry('acknowledged', name, because)),
+    ...[...run.overridden].map(([name, { reason }]) => entry('override', name, reason)),
+    ...effects,
+  );
+};
+
+/** A plan is checked like a change, but can't send anything. */
+export const openPlan = (procedure: Run['procedure'], now: Millis): Next =>
+  arrive({ ...newRun('plan', procedure, {}), lock: { kind: 'none' } }, now);
+
+/** The notes that the first step would take now. They decide what the other steps do. */
+export const plannedNotes = (procedure: Procedure, context: CheckContext | null): SavedState =>
+  context === null ? {} : { ...procedure.steps(context.notes)[0]?.saveState?.(context), ...context.notes };
+
+/** Before the first check is done, the steps are those of the plan. */
+export const withPlannedNotes = (run: Run): Run => {
+  if (run.at > 0) return run;
+  const notes = plannedNotes(run.procedure, run.world);
+  return { ...run, notes, world: run.world && { ...run.world, notes } };
+};
+
+/**
+ * Resumes a change at the step of its lock record. If the command there may have run, the step is uncertain until its result is
+ * seen, and only a person repeats it. If the step is unknown, the change starts again.
+ */
+export const resumeRun = (
+  { id, who, step: left }: Pick<LockRecord, 'id' | 'who' | 'step'>,
+  procedure: Run['procedure'],
+  now: Millis,
+): Next => {
+  if (left === null) return openRun(id, procedure, now);
+  const { notes: recorded = {} } = left;
+  const steps = procedure.steps(recorded);
+  const found = steps.findIndex((step) => step.id === left.id);
+  // A bad peer could have written from which host files are copied, so the first step chooses it again.
+  const startsAgain = found < 0 || steps.slice(found).some(({ copies }) => copies);
+  const { template: _, ...withoutTemplate } = recorded;
+  const [at, notes] = startsAgain ? [0, withoutTemplate] : [found, recorded];
+  const phases = steps.map((one, index): StepPhase => {
+    if (index >= at) return { phase: 'waiting' };
+    return notes.skipped?.includes(one.id)
+      ? { phase: 'skipped' }
+      : { phase: 'done', already: notes.unchanged?.includes(one.id) === true };
+  });
+  const commandsBefore = (end: number) =>
+    steps.filter(
+      ({ action }, index) => index < end && action.kind === 'command' && phases[index]?.phase !== 'skipped',
+    );
+  const reached = commandsBefore(left.sent === 'this' ? found + 1 : found);
+  // If the step is unknown, or the change started again before, nobody knows which commands were sent.
+  const isUnknown = startsAgain && reached.length === 0 && left.sent !== 'nothing';
+  const sent = isUnknown ? commandsBefore(steps.length) : reached;
+  const run = { ...newRun(id, procedure, notes), at, phases, sent: new Set(sent.map((one) => one.id)) };
+  const step = steps[at];
+  const why = `${who} may have sent the command of this step. Its result is not known here.`;
+  const [resumed, effects] =
+    !startsAgain && step !== undefined && sent.includes(step)
+      ? becomeUncertain(run, step, now, { why })
+      : arrive(run, now);
+  // The steps that have nothing to do are only known once all hosts are read.
+  const hosts = procedure.hosts.map(({ address }) => address);
+  return next(resumed, ...effects, { kind: 'inspect', hosts, renews: true });
+};

@@ -1,0 +1,118 @@
+import { age } from '../../base/text/words.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { Place } from '../../lock/record.ts';
+import { isDone, type Step } from '../procedures/procedure.ts';
+import type { Run, StepPhase } from './run.ts';
+import { stepsOf } from './run-steps.ts';
+
+/** Steps that people see as one: the same work on several hosts, or a single step. */
+export type Stage = {
+  readonly title: string;
+  readonly steps: readonly Step[];
+  /** Index of its first step among all steps, and of its last. */
+  readonly first: number;
+  readonly last: number;
+  readonly phase: StepPhase['phase'];
+  /** `2/5` hosts, `6s` once it is done, `optional`, `automatic`, or empty. */
+  readonly note: string;
+};
+
+/** A stage has the first of these phases that any of its steps has. */
+const mostUrgent: readonly StepPhase['phase'][] = [
+  'failed',
+  'uncertain',
+  'blocked',
+  'running',
+  'verifying',
+  'ready',
+  'checking',
+  'waiting',
+  'skipped',
+  'done',
+];
+
+export const hostCount = (steps: readonly Step[]): number => new Set(steps.map(({ on }) => on)).size;
+
+/** One title for several steps of a group. */
+export const titleOf = (run: Run, steps: readonly Step[]): string => {
+  const [first] = steps;
+  if (first?.group === undefined) return first?.title ?? '';
+  const group = stepsOf(run).filter((one) => one.group?.id === first.group?.id);
+  const isOneOfMany = hostCount(steps) === 1 && hostCount(group) > 1;
+  return group.length === 1 || isOneOfMany ? first.title : first.group.title(hostCount(steps));
+};
+
+const noteOf = (steps: readonly Step[], phases: readonly StepPhase[]): string => {
+  const over = phases.filter(({ phase }) => phase === 'done' || phase === 'skipped').length;
+  const isWaiting = phases.every(({ phase }) => phase === 'waiting');
+  if (steps[0]?.action.kind === 'look') return 'automatic';
+  if (hostCount(steps) > 1 && !isWaiting) return `${over}/${steps.length}`;
+  const took = phases.reduce((sum, one) => sum + ((one.phase === 'done' && one.took) || 0), 0);
+  if (took > 0 && over === steps.length) return age(Math.max(1_000, took));
+  return isWaiting && steps.every(({ optional }) => typeof optional === 'string') ? 'optional' : '';
+};
+
+/**
+ * The steps that had something to do, or will have. If an earlier step changes its host, nobody can tell yet, so
+ * the step counts.
+ */
+const withWork = ({ procedure, phases, notes, world: context }: Run): readonly Step[] => {
+  const changed = new Set<HostAddress>();
+  return procedure.steps(notes).filter((step, index) => {
+    const phase = phases[index] ?? { phase: 'waiting' };
+    const isOpen = phase.phase === 'waiting' || phase.phase === 'checking';
+    const isIdle =
+      (phase.phase === 'done' && phase.already) ||
+      ((isOpen || phase.phase === 'skipped') && step.autoSkipReason?.(notes) != null) ||
+      (isOpen && step.on !== null && !changed.has(step.on) && context !== null && isDone(step, context));
+    if (isIdle) return false;
+    // A new file or image changes nothing that runs.
+    if (step.on !== null && step.file === undefined && step.safeToAbandon !== 'always') changed.add(step.on);
+    return true;
+  });
+};
+
+/** The steps as people see them. The pre-check is left out, and so are steps that have nothing to do. */
+export const stagesOf = (run: Run): readonly Stage[] => {
+  const all = stepsOf(run);
+  const groups: Step[][] = [];
+  for (const step of withWork(run)) {
+    if (step === all[0] && step.action.kind === 'look') continue;
+    const group = groups.at(-1);
+    if (step.group !== undefined && group?.[0]?.group?.id === step.group.id) group.push(step);
+    else groups.push([step]);
+  }
+  return groups.map((steps) => {
+    const indexes = steps.map((step) => all.indexOf(step));
+    const phases = indexes.flatMap((index) => run.phases[index] ?? []);
+    return {
+      title: titleOf(run, steps),
+      steps,
+      first: indexes[0] ?? 0,
+      last: indexes.at(-1) ?? 0,
+      phase: mostUrgent.find((phase) => phases.some((one) => one.phase === phase)) ?? 'waiting',
+      note: noteOf(steps, phases),
+    };
+  });
+};
+
+/** The stages that a person confirms: all but the final check. */
+export const confirmedStages = (stages: readonly Stage[]): readonly Stage[] =>
+  stages.filter(({ note }) => note !== 'automatic');
+
+/** Only what a person confirms has a number. */
+export const numberOf = (stages: readonly Stage[], stage: Stage): number | null =>
+  confirmedStages(stages).indexOf(stage) + 1 || null;
+
+/** The stage of the current step. */
+export const stageAt = (run: Run): Stage | undefined =>
+  stagesOf(run).find(({ first, last }) => first <= run.at && run.at <= last);
+
+/** Where a change is, as people count it. */
+export const placeIn = (stages: readonly Stage[], at: number): Place => {
+  const own = confirmedStages(stages);
+  // A step that has nothing to do belongs to the next stage.
+  const stage = own.findIndex(({ last }) => at <= last);
+  const isBefore = at === 0 && own[0]?.first !== 0;
+  return { index: isBefore ? 0 : stage < 0 ? own.length + 1 : stage + 1, of: own.length };
+};

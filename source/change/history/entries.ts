@@ -1,0 +1,99 @@
+import { clean, cleanLines } from '../../base/text/clean.ts';
+import { withoutSecrets } from '../../base/text/secret.ts';
+import type { JournalEntry } from '../../journal/entry.ts';
+import { commandLine, needsSudo, type Outcome } from '../../remote/command.ts';
+import { undoOf } from '../describe/effects.ts';
+import { fullTitle, namesOf, shownTitle } from '../describe/titles.ts';
+import type { Run, RunEffect, RunNote } from '../engine/run.ts';
+import { changedNothing, needsNoResume, stepAt } from '../engine/run-steps.ts';
+import { managedLines } from '../procedures/managed-files.ts';
+import { handoverOf } from './handover.ts';
+import { namesIn } from './record.ts';
+
+/** The log so far, the time as ISO, and the command that resumes the change. */
+type Moment = { readonly log: readonly JournalEntry[]; readonly at: string; readonly resume: string };
+
+const endOf = (run: Run, { log, resume }: Moment) => {
+  const { procedure, world: context, ended } = run;
+  if (ended?.how === 'finished')
+    return {
+      remember: procedure.afterwards,
+      undo: procedure.undo,
+      managed: context
+        ? managedLines(context, run.notes, procedure.target !== null && procedure.kind !== 'align')
+        : undefined,
+    };
+  if (ended?.how === 'lost-lock') return { handover: handoverOf(run, log) };
+  const remember = (context && !changedNothing(run) && stepAt(run)?.continues?.(context)) || undefined;
+  return needsNoResume(run)
+    ? { released: true, remember }
+    : { handover: handoverOf(run, log), resume, remember };
+};
+
+const withDetails = (note: RunNote, run: Run): RunNote => {
+  const phase = run.phases[run.at];
+  if (note.kind === 'not-verified' && phase?.phase === 'failed') return { ...note, changed: phase.changed };
+  // A resumed change may begin with this line.
+  if (note.kind === 'uncertain') return { ...note, title: shownTitle(run) };
+  return note.kind === 'override'
+    ? { ...note, problem: run.overridden.get(`${note.step}/${note.check}`)?.because }
+    : note;
+};
+
+/** The line of the log for an effect. `run`: as it is after the transition that had this effect. */
+export const entryFor = (
+  effect: Exclude<RunEffect, { kind: 'inspect' }>,
+  run: Run,
+  moment: Moment,
+): JournalEntry => {
+  const known = new Map(namesIn(moment.log));
+  const names = namesOf(run).filter(([address]) => !known.has(address));
+  const stamp = { at: moment.at, run: run.id, ...(names.length > 0 && { names: Object.fromEntries(names) }) };
+  switch (effect.kind) {
+    case 'record':
+      return { kind: 'arrived', ...stamp, step: effect.step, title: shownTitle(run), notes: effect.notes };
+    case 'journal':
+      return { ...stamp, ...withDetails(effect.entry, run) };
+    case 'run': {
+      const { step, attempt, on, command, confirmed } = effect;
+      const host = run.procedure.hosts.find(({ address }) => address === on);
+      const current = stepAt(run);
+      return {
+        kind: 'intent',
+        ...stamp,
+        step,
+        attempt,
+        on,
+        says: command.says,
+        command: commandLine(command, { sudo: host !== undefined && needsSudo(host) }),
+        confirmed,
+        undo: current && undoOf(current, run.world),
+      };
+    }
+    case 'close':
+      return { kind: 'closed', ...stamp, how: effect.how, title: fullTitle(run), ...endOf(run, moment) };
+  }
+};
+
+const maxLines = 40;
+const maxColumns = 400;
+
+/** The output of a command for people: cleaned, cut, and with only the words that are known to be harmless. */
+export const printed = (outcome: Outcome): readonly string[] => {
+  if (outcome.kind === 'unsent') return [];
+  const text = outcome.kind === 'lost' ? outcome.stdout : `${outcome.stdout}${outcome.stderr}`;
+  return text.trim() === '' ? [] : cleanLines(text, maxLines, maxColumns).map((line) => withoutSecrets(line));
+};
+
+const problemOf = (outcome: Outcome): string => {
+  if (outcome.kind === 'exited') return '';
+  return outcome.kind === 'killed' ? `signal ${clean(outcome.signal, 40)}` : clean(outcome.why.text, 1000);
+};
+
+/** What the log keeps of an outcome. */
+export const loggedOutcome = (outcome: Outcome) => ({
+  how: outcome.kind,
+  code: outcome.kind === 'exited' ? outcome.code : null,
+  output: printed(outcome).join('\n'),
+  why: problemOf(outcome),
+});

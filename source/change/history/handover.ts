@@ -1,0 +1,77 @@
+import type { JournalEntry } from '../../journal/entry.ts';
+import { type Handover, shortened } from '../../journal/handover.ts';
+import { type LockRecord, mayHaveChanged, placeOf } from '../../lock/record.ts';
+import { hostNames } from '../describe/effects.ts';
+import { named, namesOf } from '../describe/titles.ts';
+import type { Run, StepPhase } from '../engine/run.ts';
+import { stepsOf } from '../engine/run-steps.ts';
+import { hostCount, stagesOf, titleOf } from '../engine/stages.ts';
+import type { Step } from '../procedures/procedure.ts';
+import { acceptedIn, peopleIn } from './record.ts';
+
+type Progress = Pick<Handover, 'done' | 'skipped' | 'mayHaveRun' | 'notDone'>;
+
+const stateOf = (run: Run, step: Step, phase: StepPhase | undefined): keyof Progress => {
+  if (phase?.phase === 'done' || phase?.phase === 'skipped') return phase.phase;
+  return phase?.phase === 'running' || run.sent.has(step.id) || run.doneByHand.has(step.id)
+    ? 'mayHaveRun'
+    : 'notDone';
+};
+
+/** The steps of a change by their state. Of a step for several hosts, each part names its hosts. */
+export const progressOf = (run: Run): Progress => {
+  const all = stepsOf(run);
+  const phases = new Map(all.map((step, index) => [step, run.phases[index]]));
+  const stages = stagesOf(run);
+  const names = namesOf(run);
+  const titles = (state: keyof Progress) =>
+    shortened(
+      stages
+        .flatMap(({ title, steps }) => {
+          const part = steps.filter((step) => stateOf(run, step, phases.get(step)) === state);
+          if (part.length === steps.length) return title;
+          return hostCount(part) > 1
+            ? `${titleOf(run, part)} (${hostNames(run, part)})`
+            : part.map((step) => step.title);
+        })
+        .map((title) => named(names, title)),
+    );
+  return {
+    done: titles('done'),
+    skipped: titles('skipped'),
+    mayHaveRun: titles('mayHaveRun'),
+    notDone: titles('notDone'),
+  };
+};
+
+export const handoverOf = (run: Run, log: readonly JournalEntry[]): Handover => {
+  const taken = log.findLast((entry) => entry.kind === 'opened')?.handover;
+  return {
+    // Before the hosts are read, the last holder knew more.
+    ...(run.world === null && taken !== undefined ? taken : progressOf(run)),
+    people: shortened(peopleIn(log)),
+    accepted: shortened(acceptedIn(log)),
+  };
+};
+
+/** What a lock says of its change. Earlier releases wrote only the number of the step. */
+export const handoverIn = ({ who, step }: LockRecord): Handover => {
+  if (step?.handover !== undefined) {
+    const { people } = step.handover;
+    return { ...step.handover, people: people.at(-1) === who ? people : shortened([...people, who]) };
+  }
+  const { index, of } = step === null ? { index: 0, of: 0 } : placeOf(step);
+  const steps = (first: number, last: number) =>
+    first > last ? [] : [first === last ? `step ${first}` : `steps ${first} to ${last}`];
+  // A step for several hosts may be done on some of them.
+  const isBegun = mayHaveChanged({ step }) && index >= 1 && index <= of;
+  const rest = index > of ? ['Final check'] : steps(isBegun ? index + 1 : Math.max(1, index), of);
+  return {
+    people: [who],
+    done: steps(1, index - 1).map((text) => `${text}, unless skipped`),
+    skipped: [],
+    mayHaveRun: isBegun ? steps(index, index) : [],
+    notDone: step === null ? ['all steps'] : rest,
+    accepted: [],
+  };
+};

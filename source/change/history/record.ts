@@ -1,0 +1,193 @@
+import { memoize } from '../../base/memoize.ts';
+import { upper } from '../../base/text/words.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { JournalEntry, Opened } from '../../journal/entry.ts';
+import type { Handover } from '../../journal/handover.ts';
+import type { LockRecord } from '../../lock/record.ts';
+import { undoSentences } from '../describe/effects.ts';
+import { acceptedWords, named } from '../describe/titles.ts';
+import { changeWords, isChangeKind, isUpgrade } from '../procedures/index.ts';
+import { type RecordedStep, stepsIn } from './steps.ts';
+
+type Log = readonly JournalEntry[];
+
+const results = {
+  finished: 'done',
+  paused: 'paused, not finished',
+  'moved-on': 'paused, then finished or unlocked',
+  untouched: 'stopped before anything was changed',
+  resting: 'paused, lock released',
+  unwatched: 'stopped watching',
+  'lost-lock': 'stopped: the lock was lost',
+  open: 'not finished',
+} as const;
+
+/** The story of a change, from its log alone. What a log doesn't say is empty here. */
+export type ChangeRecord = {
+  readonly title: string;
+  readonly end: keyof typeof results;
+  readonly result: string;
+  readonly opened: Opened;
+  /** Of the lock, when this log held it last. */
+  readonly epoch?: number;
+  readonly endedAt: string;
+  /** Who started it, and who resumed it. */
+  readonly people: readonly string[];
+  /** When it was started, paused and resumed: `Paused by anna@desk`. */
+  readonly turns: readonly { readonly at: string; readonly text: string }[];
+  /** Steps that were done before a resume, by a console with another log. */
+  readonly doneElsewhere: readonly string[];
+  readonly steps: readonly RecordedStep[];
+  /** The commands as they were sent, if the log has no words for people: format 1. */
+  readonly exact: readonly Extract<JournalEntry, { kind: 'intent' }>[];
+  /** Accepted warnings and overridden checks, as sentences. */
+  readonly accepted: readonly string[];
+  /** Peers that did not answer when a person decided to go on without a majority. */
+  readonly missing: readonly string[];
+  readonly undo: readonly string[];
+  readonly handover?: Handover;
+  readonly resume?: string;
+  readonly remember?: string;
+  /** A sentence, and the lines to put into the tool that manages the changed files. */
+  readonly managed?: { readonly advice: string; readonly lines: readonly string[] };
+};
+
+export const namesIn = (log: Log): readonly (readonly [HostAddress, string])[] =>
+  log.flatMap((entry) => {
+    if (entry.names !== undefined) return Object.entries(entry.names);
+    // Earlier releases name one host, at the end of the title: `h6 (10.0.0.16)`.
+    const [, name, address] =
+      (entry.kind === 'closed' && / (\S+) \(([^)]+)\)$/.exec(entry.title ?? '')) || [];
+    return name === undefined || address === undefined ? [] : [[address, name] as const];
+  });
+
+export const peopleIn = (log: Log): readonly string[] => [
+  ...new Set(
+    log.flatMap((entry) =>
+      entry.kind === 'opened' ? [...(entry.handover?.people ?? []), `${entry.who}@${entry.host}`] : [],
+    ),
+  ),
+];
+
+/** Hand-overs that tell of a time that this log doesn't have. */
+const fromElsewhere = (log: Log): readonly Handover[] =>
+  log
+    .filter((entry) => entry.kind === 'opened')
+    .flatMap(({ handover, epoch = 1 }, index, all) =>
+      all[index - 1]?.epoch === epoch - 1 ? [] : (handover ?? []),
+    );
+
+export const acceptedIn = (log: Log): readonly string[] => {
+  const names = namesIn(log);
+  const own = log.flatMap((entry) => {
+    if (entry.kind === 'acknowledged') return named(names, acceptedWords(entry.reason));
+    if (entry.kind !== 'override') return [];
+    const said = entry.problem === undefined ? '' : ` (The check said: ${named(names, entry.problem)})`;
+    return `Overridden: ${named(names, entry.check)}. Reason: ${entry.reason}${said}`;
+  });
+  return [...new Set([...fromElsewhere(log).flatMap(({ accepted }) => accepted), ...own])];
+};
+
+/** A command that certainly changed nothing needs no undoing. */
+const undoIn = (log: Log): readonly string[] => {
+  const sent: { on: HostAddress; undo: string }[] = [];
+  let last: (typeof sent)[number] | null = null;
+  for (const entry of log) {
+    if (entry.kind === 'arrived') last = null;
+    if (entry.kind === 'not-verified' && entry.changed === 'no' && last !== null) sent.pop();
+    if (entry.kind === 'intent' && entry.undo !== undefined) {
+      last = { on: entry.on, undo: entry.undo };
+      sent.push(last);
+    }
+  }
+  return undoSentences(sent);
+};
+
+const turnsIn = (log: Log): ChangeRecord['turns'] =>
+  log
+    .filter((entry) => entry.kind === 'opened' || entry.kind === 'closed')
+    .flatMap((entry, index, all) => {
+      const session = entry.kind === 'opened' ? entry : all[index - 1];
+      const isEnd = entry.kind === 'closed' && index === all.length - 1;
+      if (session?.kind !== 'opened' || entry.how === 'finished' || isEnd) return [];
+      const did = {
+        new: 'Started',
+        resumed: 'Resumed',
+        'taken-over': 'Taken over',
+        paused: 'Paused',
+        'lost-lock': 'Lock lost',
+      };
+      return { at: entry.at, text: `${did[entry.how]} by ${session.who}@${session.host}` };
+    });
+
+/** Null if the log lacks its first line. */
+export const recordOf = memoize((log: Log): ChangeRecord | null => {
+  const sessions = log.filter((entry) => entry.kind === 'opened');
+  const [opened] = sessions;
+  if (opened === undefined) return null;
+  const last = log.findLast(({ kind }) => kind === 'opened' || kind === 'closed');
+  const closed = last?.kind === 'closed' ? last : undefined;
+  const isSent = log.some(({ kind }) => kind === 'intent' || kind === 'said');
+  const isReleased =
+    closed?.released ??
+    (closed?.how === 'paused' && closed.resume === undefined && opened.how === 'new' && !isSent);
+  const isUntouched = undoIn(log).length === 0;
+  const left = isUpgrade(opened.procedure) ? 'resting' : 'unwatched';
+  const end = isReleased ? (isUntouched ? 'untouched' : left) : (closed?.how ?? 'open');
+  const names = namesIn(log);
+  const say = (text: string) => named(names, text);
+  const { procedure, target } = opened;
+  const words = say(isChangeKind(procedure) ? changeWords(procedure, target) : procedure);
+  const doneElsewhere = fromElsewhere(log).at(-1)?.done ?? [];
+  const undo =
+    doneElsewhere.length > 0 ? ['Read the log of the earlier steps first: they may not allow it.'] : [];
+  return {
+    title: log.findLast((entry) => entry.kind === 'closed')?.title ?? upper(words),
+    end,
+    result: results[end],
+    opened,
+    epoch: sessions.at(-1)?.epoch,
+    endedAt: (log.at(-1) ?? opened).at,
+    people: peopleIn(log),
+    turns: turnsIn(log),
+    doneElsewhere,
+    steps: stepsIn(log, say),
+    exact: log.some((entry) => 'title' in entry) ? [] : log.filter((entry) => entry.kind === 'intent'),
+    accepted: acceptedIn(log),
+    missing: [...new Set(sessions.flatMap(({ missing = [] }) => missing))],
+    undo: closed?.undo === undefined ? [...undo, ...undoIn(log).map(say)] : [say(closed.undo)],
+    handover: closed?.handover,
+    resume: closed?.resume,
+    remember: closed?.remember && say(closed.remember),
+    managed: closed?.managed && {
+      advice: say(
+        `Put this into ${closed.managed.tool}, or its next run will undo the change (as on ${closed.managed.host})`,
+      ),
+      lines: closed.managed.lines,
+    },
+  };
+});
+
+export type LockNow = { readonly kind: string; readonly record?: LockRecord | null } | null;
+
+/** A log ends at its pause, or where its console was closed. Only the lock tells what became of the change since. */
+export const recordNow = (record: ChangeRecord, lock: LockNow): ChangeRecord => {
+  const holder = lock?.record;
+  const isLeft = record.end === 'paused' || record.end === 'open';
+  if (!isLeft || (!holder && lock?.kind !== 'free')) return record;
+  const isSame = holder && holder.id === record.opened.lock;
+  if (isSame && holder.epoch <= (record.epoch ?? holder.epoch)) return record;
+  const how = record.end === 'paused' ? 'paused' : 'interrupted';
+  const result = isSame
+    ? `${how}, then resumed by ${holder.who}`
+    : results['moved-on'].replace('paused', how);
+  return { ...record, end: 'moved-on', result, handover: undefined, resume: undefined };
+};
+
+/** Adds the record of this log. It replaces what was known of the same change before a resume. */
+export const withRecord = (records: readonly ChangeRecord[], log: Log): readonly ChangeRecord[] => {
+  const record = recordOf(log);
+  return record === null
+    ? records
+    : [...records.filter(({ opened }) => opened.run !== record.opened.run), record];
+};

@@ -1,0 +1,197 @@
+import { memoize } from '../../base/memoize.ts';
+import { bootTargets, laidOutLike, ownPath } from '../../cluster/layout.ts';
+import { asListed, entryOf, newEntry, possibleEntries } from '../../cluster/members/entries.ts';
+import { password } from '../../cluster/rules/same.ts';
+import { portAfterCopy, portOf } from '../../cluster/weave-port.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { unitEnableNow, unitName } from '../../remote/unit.ts';
+import { healthy, sameRing, settled } from '../checks/addresses.ts';
+import { type CheckContext, mandatory, onlyInPlan, type SavedState } from '../checks/check.ts';
+import { newHostFile } from '../checks/copied-files.ts';
+import { omitsItself } from '../checks/copies.ts';
+import { copyEncrypts } from '../checks/encryption.ts';
+import { filesEditable, firstList, leftToDo, listsOthers, sameLists } from '../checks/files.ts';
+import { awayNow, hostIn, hostsInList } from '../checks/host-lookup.ts';
+import { addressPlain, hostsReached, readyForWeave } from '../checks/hosts.ts';
+import { joined, noPartition } from '../checks/links.ts';
+import { ownValuesFit } from '../checks/own-values.ts';
+import { everyoneAnswers, namesUnique, nothingPending, sameSettings } from '../checks/peers.ts';
+import { holds } from '../checks/reports.ts';
+import { canBeEnabled, unitLoaded, unitRuns } from '../checks/service.ts';
+import { willStillStart } from '../checks/start.ts';
+import { copyKeepsRange, listInFile, needsMet, unitReadsList } from '../checks/startup.ts';
+import { launchesLike, unitsWork } from '../checks/unit-files.ts';
+import { fileStep, otherFileSteps } from '../steps/files.ts';
+import { connectStep, listStep } from '../steps/peer-lists.ts';
+import { starting } from '../steps/restart.ts';
+import { copiedUnitSteps, standardUnitStep } from '../steps/unit.ts';
+import { primeStep } from './prime.ts';
+import {
+  atFirst,
+  finalCheck,
+  idsOf,
+  type Plan,
+  type ProcedureSpec,
+  preCheck,
+  sends,
+  step,
+} from './procedure.ts';
+
+/** PEERS with the new peer, in the words of the files. */
+const newList = (
+  context: CheckContext,
+  members: readonly HostAddress[],
+  id: HostAddress,
+  entry: string,
+): readonly string[] => {
+  const list = [...new Set(firstList(context, members))];
+  const hosts = hostsInList(context, list);
+  const missing = [...members, id].filter((one) => !hosts.includes(one));
+  return [...list, ...missing.map((one) => (one === id ? entry : entryOf(context.view, one)))];
+};
+
+/** *Adding a Peer* of Weave's guide. */
+export const addPeer = (plan: Plan): ProcedureSpec => {
+  const { id: run, others: members } = plan;
+  const model = members.find(({ layout }) => layout?.hasUnit);
+  const target = laidOutLike(plan.target, model);
+  const id = target.address;
+  const ids = idsOf(members);
+  const all = [...ids, id];
+  const templateIn = (context: CheckContext) =>
+    ids.find((one) => {
+      const { report, facts } = hostIn(context, one);
+      return report !== null && facts?.file.state === 'there';
+    }) ?? null;
+  const fromIn = (notes: SavedState) => ids.find((one) => one === notes.template?.[0]) ?? ids[0] ?? '';
+  const isScript = (path: string) =>
+    !target.detect?.includes('weave') && path === ownPath(model?.weave ?? '', model?.layout?.root);
+  const memberFacts = (context: CheckContext) => ids.flatMap((one) => hostIn(context, one).facts ?? []);
+  const ownEntry = memoize((context: CheckContext) =>
+    newEntry(context.view, target, hostIn(context, id).facts, memberFacts(context)),
+  );
+  const entryIn = (context: CheckContext, host: HostAddress) =>
+    host === id ? ownEntry(context) : entryOf(context.view, host);
+  const configure = { id: 'configure', title: () => `Configure ${id}` };
+  const start = { id: 'start', title: () => `Start weave on ${id}` };
+  return {
+    title: `Add ${id}`,
+    hosts: [...members, target],
+    undo: `Remove ${id} again: d in the console.`,
+    asks: (host, at, view) => {
+      if (!atFirst(at)) return { starts: host === id && at === 'launch' };
+      const ports = new Map(ids.map((one) => [view ? entryOf(view, one) : one, portOf(view, one)]));
+      return {
+        ask: [...(host === id ? ports.keys() : []), ...(view ? possibleEntries(view, target) : [id])],
+        ports: true,
+        portOf: (entry) => ports.get(entry) ?? portAfterCopy(view, [id], ids),
+        starts: host === id,
+      };
+    },
+    steps: (notes) => [
+      preCheck({
+        why: 'The cluster must be healthy, and the new host clean and reachable.',
+        needsReadingOf: all,
+        preconditions: [
+          addressPlain([id]),
+          ...everyoneAnswers(ids),
+          ...healthy(ids, mandatory(sameRing(ids))),
+          listInFile(ids),
+          sameLists(ids),
+          holds(password, ids),
+          copyEncrypts(templateIn, ids),
+          // Without the new host nothing else can be checked.
+          ...readyForWeave([id], templateIn, ids, entryIn).map((one) =>
+            one.id === 'host-reached' ? mandatory(one) : one,
+          ),
+          ...(target.siteUnit
+            ? [unitsWork([target])]
+            : [needsMet(templateIn, id, isScript), copyKeepsRange(templateIn)]),
+          { ...onlyInPlan(ownValuesFit(templateIn, target, 'launch')), precedesLookAhead: true },
+          newHostFile(null, id, target.environmentFile),
+          filesEditable(ids),
+        ],
+        saveState: (context) => {
+          const away = awayNow(context, ids);
+          const template = templateIn(context);
+          const entry = asListed(context.view, ownEntry(context), memberFacts(context));
+          return {
+            away,
+            list: newList(context, ids, id, entry),
+            ...(entry !== id && { entry: [entry] }),
+            template: template === null ? [] : [template],
+          };
+        },
+      }),
+      fileStep(run, target, {
+        from: fromIn(notes),
+        list: (context) =>
+          (notes.list ?? all).filter(
+            (entry) =>
+              entry !== (notes.entry?.[0] ?? id) || ids.length === 1 || !omitsItself(context, fromIn(notes)),
+          ),
+        id: 'write-file',
+        why: 'All other settings are copied from the peers.',
+        group: configure,
+      }),
+      ...otherFileSteps(run, target, { from: fromIn(notes), group: configure }),
+      ...(target.siteUnit
+        ? [standardUnitStep(run, target, { id: 'unit', group: configure })]
+        : copiedUnitSteps(run, target, {
+            id: 'unit',
+            from: fromIn(notes),
+            part: 'launch',
+            group: configure,
+          })),
+      step({
+        ...starting(target),
+        id: 'launch',
+        action: sends((context) => {
+          const { facts } = hostIn(context, fromIn(notes));
+          const copied = (name: string) =>
+            facts?.setup?.unitFiles.some((file) => file.content && file.name.endsWith(`/${name}`));
+          return unitEnableNow(target, facts && !target.siteUnit ? bootTargets(facts).filter(copied) : []);
+        }),
+        why: 'It joins the cluster. The other peers are not touched.',
+        group: start,
+        preconditions: [
+          hostsReached([id]),
+          mandatory(sameRing(ids)),
+          nothingPending(ids),
+          noPartition(ids),
+          listsOthers(id, ids),
+          unitLoaded(id),
+          canBeEnabled(id),
+          unitReadsList(id),
+          launchesLike(fromIn(notes), id),
+          ...willStillStart(id),
+        ],
+        postconditions: [
+          unitRuns(id),
+          joined(id, ids),
+          ...sameSettings(all),
+          sameRing(all),
+          namesUnique(all),
+        ],
+        stableFor: 5_000,
+        undo: `On ${id}: systemctl disable ${unitName(target.unit)}, then weave reset.`,
+      }),
+      primeStep(target, all, {
+        why: 'Not needed where the new peer knows the addresses already.',
+        group: start,
+        needsReadingOf: [id],
+        preconditions: [unitRuns(id), joined(id, ids), mandatory(sameRing(ids))],
+        postconditions: [sameRing(all), joined(id, ids), unitRuns(id)],
+        // Addresses are allocated, so it waits for nobody.
+        timeout: 60_000,
+      }),
+      ...members.map((peer) => listStep(plan, peer, 'add', notes)),
+      ...members.map((peer) => connectStep(peer, notes.entry?.[0] ?? id)),
+      finalCheck({
+        why: 'The new peer gets addresses when its first container asks for one.',
+        needsReadingOf: [id],
+        preconditions: [unitRuns(id), joined(id, ids), ...settled(all), leftToDo()],
+      }),
+    ],
+  };
+};

@@ -1,0 +1,225 @@
+import { ADMIN_UNITS } from '../../cluster/layout.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { editUnchanged } from '../../remote/edit-file.ts';
+import { takeOver } from '../../remote/take-over.ts';
+import { unitName } from '../../remote/unit.ts';
+import { isWeaveAddress, weaveConnect } from '../../remote/weave.ts';
+import { sameRing } from '../checks/addresses.ts';
+import {
+  adoptable,
+  adoptionOn,
+  allPeersKnown,
+  completeList,
+  listFor,
+  planned,
+  takeOverOf,
+  unitInCharge,
+} from '../checks/adoption.ts';
+import {
+  type CheckContext,
+  check,
+  onlyInPlan,
+  predictable,
+  type SavedState,
+  together,
+} from '../checks/check.ts';
+import { fileWritten, newHostFile, passwordStaysSecret } from '../checks/copied-files.ts';
+import { fileLists, leftToDo } from '../checks/files.ts';
+import { hostIn, hostsInList, readable } from '../checks/host-lookup.ts';
+import { asRoot, reachedOrLeft } from '../checks/hosts.ts';
+import { noPartition } from '../checks/links.ts';
+import { namesUnique } from '../checks/peers.ts';
+import { reportsOf } from '../checks/reports.ts';
+import { unitLoaded } from '../checks/service.ts';
+import { listInFile, setupUnderstood, startsAsItRuns, unitReadsList } from '../checks/startup.ts';
+import { unitWritten } from '../checks/unit-files.ts';
+import { fileEdit } from '../steps/files.ts';
+import { unitEdit } from '../steps/unit.ts';
+import {
+  type ClusterPlan,
+  finalCheck,
+  idsOf,
+  onEachPeer,
+  type ProcedureSpec,
+  preCheck,
+  type Step,
+  sends,
+  step,
+} from './procedure.ts';
+
+/** A host of the change. */
+type Adopted = {
+  readonly run: string;
+  readonly host: HostConfig;
+  readonly adoptionIn: ReturnType<typeof adoptionOn>;
+};
+
+const common = (name: string, { host: { address: id } }: Adopted, title: (who: string) => string) => ({
+  ...onEachPeer(name, id, title),
+  autoSkipReason: ({ away }: SavedState) =>
+    away?.includes(id) ? `${id} is away: adopt again when it is back` : null,
+  optional: (context: CheckContext) =>
+    hostIn(context, id).problem === null ? null : `${id} is away: adopt again when it is back`,
+});
+
+const listFileStep = (adopted: Adopted): Step => {
+  const { run, host, adoptionIn } = adopted;
+  const { written, command, ...edit } = fileEdit(run, host.address, {
+    text: (context) => planned(adoptionIn(context))?.environment ?? null,
+    like: (context) => {
+      const after = planned(adoptionIn(context))?.after;
+      return after ? { facts: after } : null;
+    },
+  });
+  return step({
+    ...common('file', adopted, (who) => `Write the list of peers on ${who}`),
+    why: 'Nothing restarts. Weave reads the file at its next start.',
+    file: host.environmentFile,
+    ...edit,
+    preconditions: [
+      ...asRoot(host.address),
+      newHostFile(null, host.address, host.environmentFile),
+      passwordStaysSecret(host.address, written),
+    ],
+    action: sends(command, editUnchanged),
+    postconditions: [fileWritten(host.address, host.environmentFile, written)],
+  });
+};
+
+const unitStep = (adopted: Adopted): Step => {
+  const { run, host, adoptionIn } = adopted;
+  const id = host.address;
+  const edit = unitEdit(run, host, (context) => {
+    const [adoption, own] = [planned(adoptionIn(context)), hostIn(context, id).facts?.unitFile];
+    return (
+      adoption && {
+        mode: own?.mode,
+        ...(adoption.unit ?? { path: null, text: own?.content?.reveal() ?? '' }),
+      }
+    );
+  });
+  return step({
+    ...common('unit', adopted, (who) => `Write the unit on ${who}`),
+    why: 'It launches weave with the list from that file. Nothing restarts.',
+    file: host.layout?.listIn ?? `${ADMIN_UNITS}/${unitName(host.unit)}`,
+    ...edit,
+    preconditions: asRoot(id),
+    postconditions: [
+      unitWritten(id, edit.diff),
+      predictable(listInFile([id], { isComplete: false })),
+      unitReadsList(id),
+      fileLists(id, (context) => listFor(context, id)),
+      startsAsItRuns(id),
+    ],
+  });
+};
+
+const takeOverStep = (adopted: Adopted): Step => {
+  const { host, adoptionIn } = adopted;
+  const id = host.address;
+  const needIn = (context: CheckContext) => {
+    const after = planned(adoptionIn(context))?.after;
+    return after ? takeOverOf(context, id, after) : null;
+  };
+  return step({
+    ...common('take-over', adopted, (who) => `Hand weave over to the unit on ${who}`),
+    why: 'Weave keeps running. From now on systemd starts it at boot, not Docker.',
+    preconditions: [...asRoot(id), unitLoaded(id), startsAsItRuns(id)],
+    action: sends((context) => {
+      const need = needIn(context);
+      return need && takeOver(host, need);
+    }),
+    postconditions: [unitInCharge(id, adoptionIn)],
+    stableFor: 2_000,
+    undo: (context) => {
+      const { unit, container } = hostIn(context, id);
+      const commands = [
+        ...(needIn(context)?.endsDockerRestarts
+          ? [`docker update --restart=${container?.restartPolicy} weave`]
+          : []),
+        ...(unit?.enabled === 'enabled' ? [] : [`systemctl disable ${unitName(host.unit)}`]),
+      ];
+      return commands.length === 0 ? 'Nothing to undo.' : `On ${id}: ${commands.join('; ')}.`;
+    },
+  });
+};
+
+/** The entries that the running weave doesn't connect to by itself. */
+const missingTargets = (context: CheckContext, id: HostAddress): readonly string[] =>
+  reportsOf(context, [id]).flatMap(({ report }) => {
+    const known = [id, ...hostsInList(context, report.targets)];
+    return (context.notes.list ?? []).filter(
+      (entry) => !known.includes(hostsInList(context, [entry])[0] ?? ''),
+    );
+  });
+
+const connectStep = (adopted: Adopted): Step => {
+  const id = adopted.host.address;
+  return step({
+    ...common('connect', adopted, (who) => `Connect ${who} to all peers`),
+    why: 'The running weave gets the complete list, too. Its links stay.',
+    optional: 'harmless, the next restart does the same',
+    action: sends((context) => {
+      const missing = missingTargets(context, id);
+      return missing.length > 0 && missing.every(isWeaveAddress)
+        ? weaveConnect(adopted.host, ...missing)
+        : null;
+    }),
+    postconditions: [
+      check(`targets:${id}`, `${id} connects to all peers`, (context) =>
+        missingTargets(context, id).length === 0 ? null : `${id} doesn't connect to all peers by itself yet.`,
+      ),
+    ],
+    undo: 'Nothing to undo: weave connect holds only until the next start.',
+  });
+};
+
+/** Makes a uniform fixed cluster of one that runs otherwise: each host launches weave by a unit, with the complete list from a file. */
+export const adoptCluster = ({ id: run, members }: ClusterPlan): ProcedureSpec => {
+  const ids = idsOf(members);
+  const hosts = members.map((host): Adopted => ({ run, host, adoptionIn: adoptionOn(host) }));
+  const steps = [
+    preCheck({
+      why: 'All linked peers must be known, and the way in which each starts weave must be understood.',
+      needsReadingOf: ids,
+      preconditions: [
+        ...ids.map(reachedOrLeft),
+        onlyInPlan(
+          together('root', 'Every host runs commands as root', (context) =>
+            readable(context, ids).flatMap((id) => asRoot(id)),
+          ),
+        ),
+        allPeersKnown(ids),
+        noPartition(ids),
+        sameRing(ids, { orNone: true }),
+        namesUnique(ids),
+        { ...setupUnderstood(ids), precedesLookAhead: true },
+        {
+          ...onlyInPlan(adoptable(new Map(hosts.map(({ host, adoptionIn }) => [host.address, adoptionIn])))),
+          precedesLookAhead: true,
+        },
+      ],
+      saveState: (context) => ({
+        away: ids.filter((id) => hostIn(context, id).facts === null),
+        list: completeList(context, ids),
+      }),
+    }),
+    ...[listFileStep, unitStep, takeOverStep, connectStep].flatMap((stepOn) => hosts.map(stepOn)),
+    finalCheck({
+      why: 'Nothing was restarted.',
+      needsReadingOf: ids,
+      preconditions: [
+        predictable(listInFile(ids)),
+        noPartition(ids),
+        sameRing(ids, { orNone: true }),
+        leftToDo(),
+      ],
+    }),
+  ];
+  return {
+    title: 'Adopt the cluster',
+    about: ['Every host gets the complete list of peers in a file. Weave is not restarted.'],
+    asks: () => ({ launch: true }),
+    steps: () => steps,
+  };
+};

@@ -1,0 +1,214 @@
+import { majorityOf } from '../../base/majority.ts';
+import { firstEntries } from '../../cluster/members/entries.ts';
+import { units } from '../../cluster/rules/same.ts';
+import { portAfterCopy } from '../../cluster/weave-port.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { unitName } from '../../remote/unit.ts';
+import { settled } from '../checks/addresses.ts';
+import {
+  block,
+  type CheckContext,
+  mandatory,
+  onlyInPlan,
+  type SavedState,
+  together,
+  warn,
+} from '../checks/check.ts';
+import { filesFit, fullestFile, nobodyDropped, sameFiles } from '../checks/copied-files.ts';
+import { fileLists, leftToDo } from '../checks/files.ts';
+import { hostIn, readable } from '../checks/host-lookup.ts';
+import {
+  addressPlain,
+  asRoot,
+  hostsReached,
+  noRingData,
+  notAloneByMistake,
+  nothingRuns,
+  readyForWeave,
+} from '../checks/hosts.ts';
+import { fullMesh } from '../checks/links.ts';
+import { allAnswer, answers, namesUnique, sameSettings } from '../checks/peers.ts';
+import { allIdle, enoughElectors, noRing, selfRecognised, startedWith, wholeRange } from '../checks/prime.ts';
+import { holds } from '../checks/reports.ts';
+import { canBeEnabled, unitLoaded, unitRuns } from '../checks/service.ts';
+import { willStillStart } from '../checks/start.ts';
+import { listInFile, unitReadsList } from '../checks/startup.ts';
+import { unitsWork } from '../checks/unit-files.ts';
+import { fileStep } from '../steps/files.ts';
+import { starting } from '../steps/restart.ts';
+import { standardUnitStep } from '../steps/unit.ts';
+import { primeStep } from './prime.ts';
+import {
+  atFirst,
+  type ClusterPlan,
+  checkStep,
+  finalCheck,
+  idsOf,
+  type ProcedureSpec,
+  preCheck,
+  type Step,
+  step,
+} from './procedure.ts';
+
+/** The same files on all hosts, then weave starts everywhere, then one prime when all peers are linked. */
+export const createCluster = ({ id: run, members }: ClusterPlan): ProcedureSpec => {
+  const ids = idsOf(members);
+  const possible = new Map(members.map((host) => [host.address, firstEntries(host, members)]));
+  const entryIn = (context: CheckContext, id: HostAddress): string =>
+    possible
+      .get(id)
+      ?.find((entry) => ids.every((on) => hostIn(context, on).facts?.resolves.get(entry) !== false)) ?? id;
+  return {
+    title: 'Create cluster',
+    // Each of N hosts is asked about N others, so only for the pre-check.
+    asks: (_, at, view) => {
+      const port = portAfterCopy(view, ids, []);
+      return {
+        ask: atFirst(at) ? [...possible.values()].flat() : [],
+        ports: true,
+        portOf: () => port,
+        starts: atFirst(at) || at?.startsWith('start:'),
+      };
+    },
+    steps: (notes) => {
+      const { away = [], list = ids, template } = notes;
+      const present = ids.filter((id) => !away.includes(id));
+      // Without a template no host had a file. A host that left the config since can't be read.
+      const from = template?.length === 0 ? null : (ids.find((id) => id === template?.[0]) ?? '');
+      return [
+        preCheck({
+          why: 'No host may have weave data yet, and all must reach each other.',
+          needsReadingOf: ids,
+          preconditions: [
+            notAloneByMistake(ids),
+            addressPlain(ids),
+            nothingRuns(ids),
+            listInFile(ids),
+            mandatory(noRingData(...ids)),
+            ...readyForWeave(ids, (context) => fullestFile(context, ids), [], entryIn),
+            unitsWork(members),
+            onlyInPlan(filesFit(ids)),
+            nobodyDropped(ids),
+          ],
+          saveState: (context) => {
+            const fullest = fullestFile(context, ids);
+            return {
+              away: ids.filter((id) => hostIn(context, id).problem !== null),
+              list: ids.map((id) => entryIn(context, id)),
+              template: fullest === null ? [] : [fullest],
+            };
+          },
+        }),
+        ...members.map((host) =>
+          fileStep(run, host, {
+            from,
+            list: () => list,
+            why: 'Every host gets the same PEERS and settings.',
+            group: { id: 'files', title: (hosts) => `Write PEERS on ${hosts} hosts` },
+            ...maySkip(host.address, ids, away),
+          }),
+        ),
+        ...members.map((host) =>
+          standardUnitStep(run, host, {
+            group: { id: 'units', title: (hosts) => `Install the unit on ${hosts} hosts` },
+            ...maySkip(host.address, ids, away),
+          }),
+        ),
+        ...members.map((host) => startStep(host, ids, away)),
+        linkedStep(ids, present),
+        ...members
+          .filter(({ address }) => address === (present[0] ?? ids[0]))
+          .map((host) =>
+            primeStep(host, ids, {
+              // The check before may be hours old.
+              preconditions: [
+                answers(host.address),
+                noRing(ids),
+                startedWith(ids),
+                allAnswer(ids),
+                fullMesh(ids, block),
+                selfRecognised(ids),
+                namesUnique(ids),
+                ...sameSettings(ids),
+              ],
+            }),
+          ),
+        finalCheck({
+          why: 'From now on no quorum is needed for anything.',
+          preconditions: [allAnswer(ids), ...settled(ids), wholeRange(ids), leftToDo()],
+        }),
+      ];
+    },
+  };
+};
+
+/** A host that can't be reached may be skipped, as long as the rest is a majority. From then on it counts as away. */
+const maySkip = (
+  id: HostAddress,
+  ids: readonly HostAddress[],
+  away: readonly HostAddress[],
+): Partial<Step> => {
+  const why = `${id} can't be reached; give it the same files before weave starts there`;
+  if (away.includes(id)) return { optional: why };
+  const isLost = (context: CheckContext) => hostIn(context, id).problem !== null;
+  const isMajority = ids.length - away.length - 1 >= majorityOf(ids.length);
+  return {
+    optional: (context) => (isLost(context) && isMajority ? why : null),
+    saveState: (context): SavedState => (isLost(context) ? { away: [...away, id] } : {}),
+  };
+};
+
+const startStep = (host: HostConfig, ids: readonly HostAddress[], away: readonly HostAddress[]): Step => {
+  const id = host.address;
+  return step({
+    ...starting(host),
+    id: `start:${id}`,
+    why: 'It connects to the others. Nobody has addresses before the prime.',
+    group: { id: 'starts', title: (hosts) => `Start weave on ${hosts} hosts` },
+    ...maySkip(id, ids, away),
+    preconditions: [
+      ...asRoot(id),
+      // With a shorter PEERS weave has a smaller quorum, and makes a cluster of its own.
+      mandatory(fileLists(id, () => ids)),
+      sameFiles(ids),
+      unitLoaded(id),
+      canBeEnabled(id),
+      unitReadsList(id),
+      ...willStillStart(id),
+      noRingData(id),
+      noRing(ids),
+    ],
+    postconditions: [unitRuns(id), answers(id)],
+    undo: `On ${id}: systemctl disable --now ${unitName(host.unit)}, then weave reset --force.`,
+  });
+};
+
+/** `present`: without the hosts that were skipped. */
+const linkedStep = (ids: readonly HostAddress[], present: readonly HostAddress[]): Step =>
+  checkStep({
+    id: 'linked',
+    title: 'Wait until all peers are linked',
+    why: 'The quorum is fixed when prime runs, so all links must be up before.',
+    needsReadingOf: present,
+    preconditions: [
+      hostsReached(present),
+      together('all-run', 'Weave runs on every host and starts at boot', (context) =>
+        readable(context, ids).map((id) => unitRuns(id)),
+      ),
+      // Another check names the hosts that can't be reached. If that is overridden, the rest goes on.
+      { ...allAnswer(ids), run: (context) => allAnswer(readable(context, ids)).run(context) },
+      startedWith(ids),
+      noRing(ids),
+      allIdle(ids),
+      fullMesh(ids, block),
+      selfRecognised(ids),
+      enoughElectors(ids),
+      namesUnique(ids),
+      ...sameSettings(ids),
+      sameFiles(ids),
+      holds(units, ids, { level: warn, doubt: warn }),
+    ],
+    saveState: (context) => ({
+      away: ids.filter((id) => !present.includes(id) || hostIn(context, id).problem !== null),
+    }),
+  });

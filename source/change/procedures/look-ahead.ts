@@ -1,0 +1,114 @@
+import { memoize } from '../../base/memoize.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckRecord,
+  check,
+  onlyInPlan,
+  runChecks,
+  type SavedState,
+  worst,
+} from '../checks/check.ts';
+import { away, hostIn } from '../checks/host-lookup.ts';
+import { isDone, type Step } from './procedure.ts';
+
+// Tries a change on predicted facts before its first command, so that it doesn't stop half way at what could be known.
+
+const withFacts = (context: CheckContext, changed: ReadonlyMap<HostAddress, HostFacts>): CheckContext => {
+  if (changed.size === 0) return context;
+  const readings = new Map(context.readings);
+  for (const [id, facts] of changed) {
+    const reading = readings.get(id);
+    if (reading?.kind === 'facts') readings.set(id, { ...reading, facts });
+  }
+  return { ...context, readings };
+};
+
+/** Steps in a row on different hosts. They are tried on one world, or the time would grow with the square of the cluster. */
+const batchesOf = (steps: readonly Step[]): readonly (readonly Step[])[] => {
+  const batches: Step[][] = [];
+  for (const step of steps) {
+    const last = batches.at(-1);
+    if (
+      last &&
+      step.group !== undefined &&
+      last.every(({ on, group }) => on !== step.on && group?.id === step.group?.id)
+    )
+      last.push(step);
+    else batches.push([step]);
+  }
+  return batches;
+};
+
+const refusals = (checks: readonly Check[], context: CheckContext): readonly CheckRecord[] =>
+  runChecks(
+    checks.filter((one) => one.predictable),
+    context,
+  ).filter(({ level }) => level === 'block' || level === 'unknown');
+
+/** The first refusal on each host: all later ones may follow from it. A host that can't be read is left to other checks. */
+const refusalsIn = (steps: readonly Step[], start: CheckContext): readonly CheckRecord[] => {
+  const found: CheckRecord[] = [];
+  const stuck = new Set<HostAddress | null>(away(start));
+  const isOpen = ({ on }: Step) =>
+    !stuck.has(on) && (on === null ? found.length === 0 : hostIn(start, on).facts !== null);
+  const passes = ({ on }: Step, refused: readonly CheckRecord[]): boolean => {
+    found.push(...refused);
+    if (refused.length > 0) stuck.add(on);
+    return refused.length === 0;
+  };
+  let context = start;
+  for (const batch of batchesOf(steps)) {
+    const ready = batch.filter(
+      (step) =>
+        isOpen(step) &&
+        !(step.predict && isDone(step, context)) &&
+        passes(step, refusals(step.preconditions, context)),
+    );
+    const changed = new Map<HostAddress, HostFacts>();
+    for (const step of ready) {
+      const { on, predict, title } = step;
+      const { facts } = hostIn(context, on ?? '');
+      if (on === null || !predict || !facts) continue;
+      const next = predict(facts, context);
+      const because = `The step "${title}" can't be prepared from what ${on} says.`;
+      if (next) changed.set(on, next);
+      else passes(step, [{ check: 'command', title, mandatory: true, level: 'unknown', because }]);
+    }
+    context = withFacts(context, changed);
+    for (const step of ready)
+      if (step.on !== null && changed.has(step.on)) passes(step, refusals(step.postconditions, context));
+  }
+  return found;
+};
+
+/** The steps after the pre-check, and the world, with the notes that the pre-check would take now. */
+export type Planned = (context: CheckContext) => {
+  readonly steps: readonly Step[];
+  readonly world: CheckContext;
+};
+
+export const plannedBy = (first: Step, stepsOf: (notes: SavedState) => readonly Step[]): Planned =>
+  memoize((context: CheckContext) => {
+    const notes = { ...context.notes, ...first.saveState?.(context) };
+    return { steps: stepsOf(notes).slice(1), world: { ...context, notes } };
+  });
+
+/** `checks`: the rest of the pre-check. What they refuse is not told twice. */
+export const laterStepsPass = (planned: Planned, checks: readonly Check[]): Check =>
+  onlyInPlan(
+    check('later-steps', 'The later steps pass their checks on the files as planned', (now) => {
+      const { steps, world: context } = planned(now);
+      const found = refusalsIn(steps, context);
+      if (found.length === 0) return null;
+      const told = runChecks(checks, now).filter(({ level }) => level === 'block' || level === 'unknown');
+      if (told.some((one) => checks.find(({ id }) => id === one.check)?.precedesLookAhead)) return null;
+      return worst(
+        found.filter(
+          (one) => !told.some(({ check: id, because }) => id === one.check || because.includes(one.because)),
+        ),
+      );
+    }),
+  );

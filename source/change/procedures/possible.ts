@@ -1,0 +1,133 @@
+import { majorityOf } from '../../base/majority.ts';
+import { memoize } from '../../base/memoize.ts';
+import { withNaming } from '../../base/text/commands.ts';
+import { names } from '../../base/text/words.ts';
+import { allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
+import { syncSources } from '../../cluster/describe/config.ts';
+import { fullName, nameOf } from '../../cluster/describe/describe.ts';
+import { detectedIn } from '../../cluster/layout.ts';
+import { hostsFor } from '../../cluster/members/members.ts';
+import { oldNames } from '../../cluster/members/old-names.ts';
+import { hostNow, readingNow } from '../../host/host-state.ts';
+import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
+import { unsupportedWords } from '../../host/startup/startup-obstacles.ts';
+import { type CheckContext, runChecks } from '../checks/check.ts';
+import { type ChangeKind, isOfName, procedureOf, procedures } from './index.ts';
+import type { Procedure } from './procedure.ts';
+import type { UpgradeTarget } from './upgrade-goal.ts';
+
+type Cluster = { readonly inventory: Pick<Inventory, 'cluster' | 'hosts'>; readonly view: ClusterView };
+
+/** Whether a host that is no peer has nothing of weave, and owns no addresses by any name. */
+const isClean = (id: HostAddress, { peers, outside, space }: ClusterView): boolean => {
+  const host = outside.find(({ peer }) => peer.address === id);
+  if (host?.reading?.kind !== 'facts') return false;
+  const names = peers.map(({ name }) => name);
+  return (
+    hostNow(host).container?.status === 'absent' &&
+    host.reading.facts.leftovers.volume === false &&
+    space.rings.length > 0 &&
+    space.rings.every(({ shares }) => shares.every(({ name }) => names.includes(name)))
+  );
+};
+
+const whyNever = (
+  kind: ChangeKind,
+  target: HostAddress | null,
+  { inventory: { cluster, hosts }, view }: Cluster,
+): string | null => {
+  const { of, command } = procedures[kind];
+  const foreign = view.peers.flatMap(({ id, host }) => {
+    const platform = host.lastReading?.facts.setup?.platform;
+    return platform ? { id: nameOf(view, id), platform } : [];
+  });
+  // One odd host may still be removed, and a prime needs no unit.
+  if (foreign[0] && foreign.length >= majorityOf(view.peers.length) && kind !== 'prime')
+    return unsupportedWords(foreign[0].platform, names(foreign));
+  if (of === 'cluster')
+    return target === null ? null : `${command} is for all peers of ${cluster}, not for one.`;
+  if (target === null) return `${command}: which host?`;
+  if (isOfName(kind, target))
+    return oldNames(view).some(({ name }) => name === target)
+      ? null
+      : `${target} is in use, or owns no addresses.`;
+  if (!hosts.some(({ address }) => address === target)) return `${target} is not in the config here.`;
+  const isMember = view.peers.some(({ id }) => id === target);
+  const name = fullName(view, target);
+  const partners = view.elsewhere.get(target)?.map((id) => nameOf(view, id));
+  if (partners)
+    return `${name} is in another cluster, with ${partners.join(' ')}. Take it out of this config.`;
+  if (of === 'spare') return isMember ? `${name} is already a peer of ${cluster}.` : null;
+  if (!isMember && of === 'member')
+    return `${name} is not a peer of ${cluster}. To add it: weave-console add ${target}`;
+  if (!isMember && isClean(target, view))
+    return `${name} is not a peer of ${cluster} and has no weave data. There is nothing to ${kind === 'wipe-peer' ? 'reset' : 'remove'}.`;
+  if ((kind === 'remove-peer' || kind === 'reclaim-peer') && isMember && view.peers.length === 1)
+    return `${name} is the last peer: no other can take over its addresses. Stop and reset it by hand instead.`;
+  return null;
+};
+
+/** Why this change isn't possible for this target; null if it is. */
+export const whyImpossible: typeof whyNever = (kind, target, cluster) => {
+  const why = whyNever(kind, target, cluster);
+  return why && withNaming(why, cluster.view.naming);
+};
+
+/** A change for hosts as they were seen to be. `id`: of the run. */
+export const procedureIn = (
+  { inventory, view }: Cluster,
+  {
+    kind,
+    target,
+    goal,
+  }: { readonly kind: ChangeKind; readonly target: HostAddress | null; readonly goal?: UpgradeTarget },
+  id: string,
+  members: readonly HostConfig[],
+): Procedure => {
+  const known = detectedIn(view, inventory.hosts);
+  const host = known.find(({ address }) => address === target) ?? target;
+  return procedureOf(kind, detectedIn(view, members), host, id, goal && { goal, known });
+};
+
+/** The change as it would be now, or why it isn't possible. */
+export const planOf = (
+  kind: ChangeKind,
+  target: HostAddress | null,
+  cluster: Cluster,
+  goal?: UpgradeTarget,
+) => {
+  const { inventory, view } = cluster;
+  return (
+    whyImpossible(kind, target, cluster) ??
+    procedureIn(cluster, { kind, target, goal }, 'plan', hostsFor(kind, inventory, view))
+  );
+};
+
+const polledWorld = memoize((view: ClusterView): CheckContext => {
+  const readings = allHosts(view).flatMap((host) => {
+    const reading = readingNow(host);
+    return reading === null ? [] : [[host.peer.address, reading] as const];
+  });
+  return { now: view.at, view, readings: new Map(readings), notes: {} };
+});
+
+/**
+ * What blocks the pre-check of a change, by what polling knows; null if nothing does. What is unknown is left to the plan,
+ * unless the host was asked and nobody could override it. Without a target, a sync is from its best source.
+ */
+export const whyBlocked = (
+  view: ClusterView,
+  kind: ChangeKind,
+  target: HostAddress | null,
+): string | null => {
+  const hosts = allHosts(view).map(({ peer }) => peer);
+  const id = target ?? (kind === 'align' ? syncSources(view)[0]?.id : null) ?? null;
+  const plan = planOf(kind, id, { inventory: { cluster: view.cluster, hosts }, view });
+  if (typeof plan === 'string') return plan;
+  const [first] = plan.steps({});
+  const results = runChecks(first?.preconditions.filter((one) => !one.onlyInPlan) ?? [], polledWorld(view));
+  const refusal = results.find(
+    (one) => one.level === 'block' || (one.level === 'unknown' && one.mandatory && !one.unread),
+  );
+  return refusal?.because ?? null;
+};

@@ -1,0 +1,92 @@
+import type { HostAddress } from '../../host/inventory.ts';
+import { weaveReset, wouldRestart } from '../../remote/weave.ts';
+import { handedOver, healthy, sameRing, settled } from '../checks/addresses.ts';
+import type { CheckContext, SavedState } from '../checks/check.ts';
+import { filesEditable, leftToDo, listWithout, sameLists } from '../checks/files.ts';
+import { awayNow, hostIn, typedName } from '../checks/host-lookup.ts';
+import { asRoot, nothingLeft } from '../checks/hosts.ts';
+import { gone, hasHeir, noPartition, runsThere } from '../checks/links.ts';
+import { everyoneAnswers, nothingPending, notLast } from '../checks/peers.ts';
+import { tokensOf } from '../checks/rmpeer.ts';
+import { containersTold, staysDown, unitDisabled } from '../checks/service.ts';
+import { dockerFits } from '../checks/start.ts';
+import { listInFile } from '../checks/startup.ts';
+import { retireStep } from '../steps/files.ts';
+import { forgetSteps, targetNotes } from '../steps/peer-lists.ts';
+import { disableStep } from '../steps/unit.ts';
+import { finalCheck, idsOf, type Plan, type ProcedureSpec, preCheck, sends, step } from './procedure.ts';
+
+const notesOf = (context: CheckContext, ids: readonly HostAddress[], id: HostAddress): SavedState => {
+  const { report, facts } = hostIn(context, id);
+  return {
+    away: awayNow(context, ids),
+    list: listWithout(context, ids, id),
+    name: report === null ? [] : [report.name],
+    word: [typedName(context, id)],
+    owned: report === null ? [] : tokensOf(report, report.name),
+    containers: facts?.attached.known ? facts.attached.value : [],
+    ...targetNotes(context, id, ids),
+  };
+};
+
+/** *Removing a Peer* of Weave's guide, verified by what the other peers say. */
+export const removePeer = (plan: Plan): ProcedureSpec => {
+  const { target } = plan;
+  const id = target.address;
+  const ids = idsOf(plan.others);
+  const all = [...ids, id];
+  return {
+    title: `Remove ${id}`,
+    asks: (host) => ({ attached: host === id }),
+    steps: (notes) => [
+      preCheck({
+        why: `The other peers must be able to take over the addresses of ${id}.`,
+        needsReadingOf: [id, ...ids],
+        preconditions: [
+          notLast(id, ids),
+          runsThere(id),
+          hasHeir(id, ids),
+          ...everyoneAnswers(ids),
+          ...healthy(all),
+          listInFile(ids),
+          sameLists(ids, { leaving: id }),
+          filesEditable(ids),
+          ...asRoot(id),
+          dockerFits(id),
+          staysDown(id),
+          containersTold(id),
+        ],
+        saveState: (context) => notesOf(context, ids, id),
+      }),
+      disableStep(target, {
+        why: 'Otherwise a reboot would bring it back as a cluster of its own. Weave keeps running for now.',
+        preconditions: [staysDown(id)],
+      }),
+      step({
+        id: 'reset',
+        title: `Reset weave on ${id}`,
+        why: 'Its addresses go to another peer, its containers lose the weave network.',
+        on: id,
+        preconditions: [
+          notLast(id, ids),
+          runsThere(id),
+          hasHeir(id, ids),
+          noPartition(all),
+          sameRing(all),
+          nothingPending(all),
+          unitDisabled(id),
+          staysDown(id),
+        ],
+        action: sends(() => weaveReset(target), [wouldRestart]),
+        postconditions: [handedOver(id, ids), gone(id, ids), nothingLeft(id), unitDisabled(id)],
+        timeout: 60_000,
+        stableFor: 30_000,
+        confirm: { kind: 'type', word: notes.word?.[0] ?? id },
+        undo: 'Not possible. To have the peer back, add it again.',
+      }),
+      ...forgetSteps(plan, notes),
+      retireStep(plan),
+      finalCheck({ preconditions: [handedOver(id, ids), gone(id, ids), ...settled(ids), leftToDo()] }),
+    ],
+  };
+};

@@ -1,0 +1,125 @@
+import { laidOutLike } from '../../cluster/layout.ts';
+import { sameRules } from '../../cluster/rules/same.ts';
+import type { HostConfig } from '../../host/inventory.ts';
+import { withUnitState } from '../../host/predicted-facts.ts';
+import { unitEnable, unitName } from '../../remote/unit.ts';
+import { onlyInPlan, type SavedState, together, warn } from '../checks/check.ts';
+import { listComplete, sourceReady } from '../checks/copied-files.ts';
+import { listInOwnForm } from '../checks/copies.ts';
+import { encryptionKept } from '../checks/encryption.ts';
+import { leftToDo } from '../checks/files.ts';
+import { hostIn } from '../checks/host-lookup.ts';
+import { asRoot, hostsReached, reachedOrLeft } from '../checks/hosts.ts';
+import { ownValuesFit } from '../checks/own-values.ts';
+import { holds } from '../checks/reports.ts';
+import { canBeEnabled, startsWithHost } from '../checks/service.ts';
+import { copyFitsDocker, copyIsRead } from '../checks/start.ts';
+import { listInFile, unitReadsList } from '../checks/startup.ts';
+import { fileStep, otherFileSteps } from '../steps/files.ts';
+import { copiedUnitSteps } from '../steps/unit.ts';
+import {
+  atFirst,
+  finalCheck,
+  idsOf,
+  onEachPeer,
+  type Plan,
+  type ProcedureSpec,
+  preCheck,
+  type Step,
+  sends,
+  step,
+} from './procedure.ts';
+
+/** Copies the environment file and the unit of one host to all others. Nothing is started or stopped. */
+export const syncConfig = (plan: Plan): ProcedureSpec => {
+  const { id: run, members } = plan;
+  const from = plan.target.address;
+  const ids = idsOf(members);
+  const others = plan.others.map((host) => laidOutLike(host, plan.target));
+  const files = { id: 'files', title: (hosts: number) => `Copy the config file to ${hosts} hosts` };
+  return {
+    title: `Sync config from ${from}`,
+    hosts: members.map((host) => others.find(({ address }) => address === host.address) ?? host),
+    asks: (_, at) => ({ starts: atFirst(at) }),
+    steps: (notes) => [
+      preCheck({
+        why: `All hosts get the files of ${from}.`,
+        needsReadingOf: ids,
+        preconditions: [
+          hostsReached([from]),
+          ...idsOf(others).map(reachedOrLeft),
+          listInFile([from]),
+          { ...onlyInPlan(sourceReady(from)), precedesLookAhead: true },
+          copyIsRead(ids, () => from),
+          copyFitsDocker(ids, from),
+          { ...listComplete(from, ids), precedesLookAhead: true },
+          onlyInPlan(
+            together('own-values', 'Every host keeps the values that are its own', () =>
+              others.map((host) => ownValuesFit(() => from, host, 'all')),
+            ),
+          ),
+          onlyInPlan(encryptionKept(from, ids)),
+        ],
+        saveState: (context) => ({
+          away: ids.filter((id) => hostIn(context, id).facts === null),
+          list: hostIn(context, from).facts?.file.peers ?? [],
+        }),
+      }),
+      fileStep(run, plan.target, {
+        from,
+        title: `Remove the byte order mark on ${from}`,
+        why: 'It hides the first variable from systemd. Nothing restarts.',
+        optional: whySkip(plan.target, notes),
+      }),
+      ...others.map((host) =>
+        fileStep(run, host, {
+          from,
+          preconditions: [listComplete(from, ids)],
+          title: `Copy the config file to ${host.address}`,
+          list: (context) => listInOwnForm(context, from, host.address),
+          group: files,
+          optional: whySkip(host, notes),
+        }),
+      ),
+      ...others.flatMap((host) =>
+        otherFileSteps(run, host, { from, group: files, optional: whySkip(host, notes) }),
+      ),
+      ...others.flatMap((host) =>
+        copiedUnitSteps(run, host, {
+          from,
+          part: 'all',
+          title: `Copy the unit file to ${host.address}`,
+          why: 'Nothing restarts.',
+          group: { id: 'units', title: (hosts) => `Copy the unit file to ${hosts} hosts` },
+          optional: whySkip(host, notes),
+        }),
+      ),
+      ...members.map((host) => enableStep(host, notes)),
+      finalCheck({
+        why: 'Nothing was restarted: running peers keep their old settings until then.',
+        needsReadingOf: ids,
+        preconditions: [
+          ...sameRules.map((rule) => holds(rule, ids, { level: warn, doubt: warn })),
+          leftToDo(),
+        ],
+      }),
+    ],
+  };
+};
+
+const whySkip = ({ address: id }: HostConfig, notes: SavedState): string =>
+  notes.away?.includes(id) ? `${id} is away; sync it before weave starts there` : `${id} stays as it is`;
+
+const enableStep = (host: HostConfig, notes: SavedState): Step => {
+  const id = host.address;
+  return step({
+    ...onEachPeer('enable', id, (who) => `Enable weave at boot on ${who}`),
+    why: 'Else weave stays down after a reboot. Nothing starts now.',
+    optional: whySkip(host, notes),
+    preconditions: [...asRoot(id), canBeEnabled(id), unitReadsList(id)],
+    action: sends(() => unitEnable(host)),
+    predict: (facts) => withUnitState(facts, { enabled: 'enabled' }),
+    postconditions: [startsWithHost(id, { enabling: true })],
+    undo: `systemctl disable ${unitName(host.unit)} on ${id}.`,
+  });
+};

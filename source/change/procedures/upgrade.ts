@@ -1,0 +1,218 @@
+import { password } from '../../cluster/rules/same.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { byNumbers, downloadAddress, traitsOf } from '../../host/release.ts';
+import { leftAsItWas, swapScript } from '../../remote/upgrade.ts';
+import { restartNotes, shareBack } from '../checks/addresses.ts';
+import {
+  allPass,
+  type Check,
+  type CheckContext,
+  check,
+  mandatory,
+  runChecks,
+  together,
+  warningsAs,
+} from '../checks/check.ts';
+import { majorityWithout, sameSettings } from '../checks/peers.ts';
+import { holds } from '../checks/reports.ts';
+import { containersTold, lockedThere, stoppedThere } from '../checks/service.ts';
+import { willStart } from '../checks/start.ts';
+import { startsPlainly } from '../checks/startup.ts';
+import {
+  containerGone,
+  imagesThere,
+  roomForImages,
+  runsVersion,
+  scriptInstalled,
+  scriptOn,
+  scriptThere,
+  type Target,
+  targetFits,
+  targetStarts,
+} from '../checks/upgrade.ts';
+import { allWell, canComeBack, canStop, comeBackStep, type Restart, stopStep } from '../steps/restart.ts';
+import { supplySteps } from '../steps/upgrade-supply.ts';
+import {
+  atFirst,
+  type ClusterPlan,
+  finalCheck,
+  idsOf,
+  type ProcedureSpec,
+  preCheck,
+  type Step,
+  sends,
+  step,
+} from './procedure.ts';
+import { goalNotes } from './upgrade-goal.ts';
+
+/** `isDown`: it is out of service anyway, so nothing is lost by its stop. */
+type Turn = Restart & { readonly isDown: boolean };
+
+const arrived = (id: HostAddress, target: Target): readonly Check[] => [
+  scriptInstalled(id, target),
+  runsVersion(id, target),
+];
+const hasArrived = (context: CheckContext, id: HostAddress, target: Target): boolean =>
+  allPass(runChecks(arrived(id, target), context));
+
+/** A peer that has had its turn is left alone. So an upgrade can start anew at any time, and does only the rest. */
+const unlessArrived = (id: HostAddress, target: Target, one: Check): Check =>
+  check(one.id, one.title, (context) => (hasArrived(context, id, target) ? null : one.run(context)));
+
+/** Whether the script that goes would start again doesn't matter. */
+const willStartWith = (ids: readonly HostAddress[], target: Target): readonly Check[] => [
+  ...willStart(ids).filter(({ id }) => id !== 'docker-fits' && id !== 'images'),
+  ...targetStarts(ids, target),
+];
+
+/** One confirmation covers all three, so that the peer doesn't wait for a person while it is down. */
+const turnSteps = (turn: Turn, target: Target, supplied: readonly HostAddress[]): readonly Step[] => {
+  const { peer, others, isDown } = turn;
+  const id = peer.address;
+  const isBack = target.place === 'old';
+  const stop = stopStep(turn, {
+    safeToAbandon: 'before',
+    needsReadingOf: supplied,
+    preconditions: [
+      ...(isDown
+        ? allWell(others)
+        : [...allWell([id, ...others]), warningsAs('pass', majorityWithout(id, others)), ...canStop(turn)]),
+      ...canComeBack(turn),
+      scriptThere(supplied, target),
+      imagesThere(supplied, target),
+      ...willStartWith([id], target).map((one) => warningsAs('pass', one)),
+      lockedThere(id),
+    ],
+  });
+  const swap = step({
+    id: `swap:${id}`,
+    title: `Replace the script on ${id}`,
+    why: 'The other script stays beside it.',
+    on: id,
+    preconditions: [mandatory(stoppedThere(id)), scriptThere([id], target), lockedThere(id)],
+    action: sends(
+      (context) => swapScript(peer, target.place, scriptOn(context, id, target).digest),
+      [leftAsItWas],
+    ),
+    postconditions: [scriptInstalled(id, target), unlessArrived(id, target, containerGone(id))],
+    undo: '',
+  });
+  const start = comeBackStep(turn);
+  return [
+    { ...stop, postconditions: stop.postconditions.map((one) => unlessArrived(id, target, one)) },
+    swap,
+    { ...start, postconditions: [...start.postconditions, ...arrived(id, target)] },
+  ].map((one) => ({
+    ...one,
+    group: {
+      id: `turn:${id}`,
+      title: () => `${isBack ? 'Roll back' : 'Upgrade'} ${id} to ${target.version}`,
+    },
+    undo: `weave-console upgrade${isBack ? '' : ' --back'}.`,
+    rollsBack: !isBack,
+  }));
+};
+
+const trialStep = (id: HostAddress, { version }: Target): Step =>
+  step({
+    id: 'trial',
+    title: `Judge the trial on ${id}`,
+    why: 'Take days if you like: a pause frees the lock, and U goes on from here.',
+    on: id,
+    safeToAbandon: 'always',
+    rollsBack: true,
+    autoSkipReason: ({ tried }) => (tried ? `several peers run ${version} already` : null),
+    action: {
+      kind: 'human',
+      instruction: `Check that your applications on ${id} work with weave ${version}.`,
+      when: 'it works: go on to the other peers',
+    },
+    undo: 'Nothing to undo.',
+  });
+
+/** Brings every peer to the script that waits at `place`, one after the other. */
+export const upgradeTo =
+  (place: Target['place']) =>
+  ({ members, upgrade }: ClusterPlan): ProcedureSpec => {
+    if (upgrade === undefined) throw new RangeError('an upgrade needs a goal');
+    const { goal, known } = upgrade;
+    const target = { ...goal.release, place };
+    const isDown = (id: HostAddress) => goal.down.includes(id);
+    // Not in the order of the config: whoever resumes may have another.
+    const peers = members
+      .filter(({ address }) => address === (goal.only ?? address))
+      .sort(({ address: a }, { address: b }) => Number(isDown(b)) - Number(isDown(a)) || byNumbers(a, b));
+    const [all, changed] = [idsOf(members), idsOf(peers)];
+    const upAfter = (turns: number) =>
+      all.filter((id) => !isDown(id) || changed.slice(0, turns).includes(id));
+    const turnOf = (peer: HostConfig, turnsBefore: number): Turn => {
+      const up = upAfter(turnsBefore);
+      const rest = all.filter((id) => id !== peer.address);
+      return {
+        peer,
+        others: rest.filter((id) => up.includes(id)),
+        absent: rest.filter((id) => !up.includes(id)),
+        isDown: isDown(peer.address),
+        isTurn: true,
+      };
+    };
+    const turns = peers.map(turnOf);
+    const source = known.filter(({ address }) => goal.source === 'host' && address === goal.from);
+    const hosts = [...source, ...members.filter(({ address }) => !idsOf(source).includes(address))];
+    const steps = [
+      preCheck({
+        why: `Weave ${target.version} must be able to start on every peer. No peer is stopped otherwise.`,
+        needsReadingOf: idsOf(hosts),
+        preconditions: [
+          ...targetFits(changed, target),
+          ...allWell(upAfter(0)),
+          ...(upAfter(0).length === 0 ? [] : sameSettings(upAfter(0), { version: false })),
+          holds(password, all),
+          together('come-back', 'Every peer can be stopped, and comes back as it is', () =>
+            turns.flatMap((turn) => [
+              ...(turn.isDown ? [] : canStop(turn)),
+              ...canComeBack(turnOf(turn.peer, 0)),
+            ]),
+          ),
+          ...willStartWith(changed, target),
+          startsPlainly(changed),
+          roomForImages(changed, target),
+          ...(place === 'old' ? [scriptThere(changed, target)] : []),
+          ...changed.map((id) => unlessArrived(id, target, containersTold(id, { until: true }))),
+          ...turns.slice(0, 1).map(({ peer, others }) => majorityWithout(peer.address, others)),
+        ],
+        saveState: (context) =>
+          Object.assign(
+            goalNotes(goal),
+            changed.filter((id) => hasArrived(context, id, target)).length > 1 ? { tried: ['yes'] } : {},
+            ...turns.map(({ peer, others }) => restartNotes(context, peer.address, others)),
+          ),
+      }),
+      ...supplySteps(peers, { goal, target, donors: hosts }),
+      ...turns.flatMap((turn, index) => [
+        ...turnSteps(turn, target, index === 0 ? changed : [turn.peer.address]),
+        ...(index === 0 && turns.length > 1 && place === 'new' ? [trialStep(turn.peer.address, target)] : []),
+      ]),
+      finalCheck({
+        safeToAbandon: 'always',
+        needsReadingOf: changed,
+        preconditions: [
+          ...allWell(upAfter(turns.length)),
+          ...changed.flatMap((id) => [runsVersion(id, target), shareBack(id, { exactly: true })]),
+        ],
+      }),
+    ];
+    const origin = goal.source === 'download' ? downloadAddress(target.version) : goal.from;
+    return {
+      title: `${place === 'old' ? 'Roll back' : 'Upgrade'} ${goal.only ?? 'all peers'} to weave ${target.version}`,
+      about: [...(place === 'old' ? [] : [`From: ${origin}`, `sha256: ${target.digest}`]), traitsOf(target)],
+      target: goal.only ?? null,
+      hosts,
+      asks: (host, at) => ({
+        starts: true,
+        upgrade: true,
+        attached: atFirst(at) && changed.includes(host),
+      }),
+      steps: () => steps,
+    };
+  };

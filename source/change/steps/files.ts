@@ -1,0 +1,168 @@
+import { memoize } from '../../base/memoize.ts';
+import { BYTE_ORDER_MARK } from '../../base/text/bytes.ts';
+import { Secret } from '../../base/text/secret.ts';
+import { fileAt } from '../../cluster/layout.ts';
+import { withList } from '../../host/files/environment-edit.ts';
+import { fileDiff, type WrittenFile } from '../../host/files/file-diff.ts';
+import { environmentParts, type FilePart } from '../../host/files/redaction.ts';
+import { type FileState, type HostFacts, hasByteOrderMark } from '../../host/host-facts.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { withEnvironmentFile } from '../../host/predicted-facts.ts';
+import { passedVariables } from '../../host/startup/startup.ts';
+import type { Command } from '../../remote/command.ts';
+import { editUnchanged, retireEnvironmentFile, writeEnvironmentFile } from '../../remote/edit-file.ts';
+import type { CheckContext } from '../checks/check.ts';
+import {
+  fileWritten,
+  newHostFile,
+  nothingHidden,
+  secretStaysSecret,
+  staysItself,
+} from '../checks/copied-files.ts';
+import { copyBetween, environmentText, sourceFile } from '../checks/copies.ts';
+import { fileRetired } from '../checks/files.ts';
+import { hostIn } from '../checks/host-lookup.ts';
+import { asRoot } from '../checks/hosts.ts';
+import { type Plan, type Step, sends, step } from '../procedures/procedure.ts';
+
+const MARK: FilePart = { text: BYTE_ORDER_MARK, shown: '(byte order mark)', sets: null };
+
+type FileEdit = {
+  /** Default: the file with the list. */
+  readonly path?: string;
+  /** The new text; null if it is not known. */
+  readonly text: (context: CheckContext) => string | null;
+  /** The host whose unit says which variables go to weave, and the file whose mode a new one gets. */
+  readonly like?: (context: CheckContext) => { readonly facts: HostFacts; readonly file?: FileState } | null;
+};
+
+/** The new environment file of a host. What is shown, what is written and what is predicted come from the same bytes. */
+export const fileEdit = (run: string, id: HostAddress, { path, text: make, like }: FileEdit) => {
+  const fileIn = (context: CheckContext) => {
+    const { facts } = hostIn(context, id);
+    return path === undefined ? facts?.file : fileAt(facts, path);
+  };
+  const written = memoize((context: CheckContext): WrittenFile | null => {
+    const [own, facts] = [fileIn(context), like?.(context)?.facts ?? hostIn(context, id).facts];
+    const text = own === undefined || own.state === 'unreadable' ? null : make(context);
+    if (text === null || !own || !facts) return null;
+    const passed = passedVariables(facts);
+    const before = [
+      ...(hasByteOrderMark(own) ? [MARK] : []),
+      ...environmentParts(own.content?.reveal() ?? '', passed),
+    ];
+    return { text: new Secret(text), diff: fileDiff(before, environmentParts(text, passed)) };
+  });
+  const command = (context: CheckContext): Command<'changes'> | null => {
+    const [made, own] = [written(context), fileIn(context)];
+    if (made === null || own === undefined) return null;
+    const usual = like?.(context)?.file?.mode;
+    const mode = made.diff.hidden.length === 0 && (usual === '640' || usual === '644') ? usual : '600';
+    return writeEnvironmentFile({ environmentFile: own.name }, own.digest ?? 'missing', run, made.text, mode);
+  };
+  const predict: Step['predict'] = (facts, context) => {
+    const [made, own] = [written(context), fileIn(context)];
+    return made && own ? withEnvironmentFile(facts, own.name, made.text.reveal()) : null;
+  };
+  const undo = (context: CheckContext): string => {
+    const own = fileIn(context);
+    const name = own?.path ?? path ?? 'the environment file';
+    return own?.state === 'missing'
+      ? `On ${id}, delete ${name}.`
+      : `On ${id}, copy ${name}.weave-console-${run} back.`;
+  };
+  return { written, command, predict, undo, diff: (context: CheckContext) => written(context)?.diff ?? null };
+};
+
+type FileStep = Partial<Step> & {
+  /** Null: nobody's, so the file gets the list alone. Empty: unknown, so nothing is written. */
+  readonly from: HostAddress | null;
+  /** Default: the file with the list. */
+  readonly path?: string;
+  /** Replaces its peers. */
+  readonly list?: (context: CheckContext) => readonly HostAddress[];
+};
+
+/** Gives a host an environment file of another one. */
+export const fileStep = (
+  run: string,
+  host: HostConfig,
+  { from, path = host.environmentFile, list, preconditions: before = [], ...given }: FileStep,
+): Step => {
+  const id = host.address;
+  const copyIn = memoize((context: CheckContext) => (from ? copyBetween(context, from, host) : null));
+  const { written, command, diff, predict, undo } = fileEdit(run, id, {
+    path,
+    text: (context) => {
+      if (from === null) return withList('', list?.(context) ?? []);
+      const copy = copyIn(context);
+      return copy && environmentText(copy, path, list?.(context) ?? null);
+    },
+    like: (context) => {
+      const copy = copyIn(context);
+      return copy && { facts: copy.theirs, file: sourceFile(copy, path) };
+    },
+  });
+  const sources = from === null || from === '' || from === id ? [] : [from];
+  return step({
+    id: `file:${id}`,
+    title: `Write PEERS on ${id}`,
+    why: 'Nothing restarts. Weave reads the file at its next start.',
+    on: id,
+    file: path,
+    diff,
+    predict,
+    copies: true,
+    needsReadingOf: [id, ...sources],
+    preconditions: [
+      ...asRoot(id),
+      newHostFile(from, id, path),
+      ...before,
+      ...sources.flatMap((source) => [
+        staysItself(copyIn, id, path, written),
+        secretStaysSecret(copyIn, id, path, written),
+        nothingHidden(source, diff),
+      ]),
+    ],
+    action: sends(command, editUnchanged),
+    postconditions: [fileWritten(id, path, written)],
+    undo,
+    ...given,
+  });
+};
+
+/** The same for the other environment files that the unit reads. */
+export const otherFileSteps = (run: string, host: HostConfig, given: FileStep): readonly Step[] =>
+  (host.layout?.environmentFiles ?? []).map((path, index) =>
+    fileStep(run, host, {
+      ...given,
+      path,
+      id: `file-${index + 2}:${host.address}`,
+      title: `Write ${path} on ${host.address}`,
+    }),
+  );
+
+/** Renames the environment file of a removed host. */
+export const retireStep = ({ target, id: run }: Pick<Plan, 'target' | 'id'>): Step => {
+  const id = target.address;
+  const fileIn = (context: CheckContext) => fileAt(hostIn(context, id).facts, target.environmentFile);
+  return step({
+    id: 'retire-file',
+    title: `Rename the config file on ${id}`,
+    why: 'With the old PEERS, a start by hand would bring the host back.',
+    on: id,
+    file: target.environmentFile,
+    optional: 'only if the host will be deleted or reinstalled',
+    preconditions: asRoot(id),
+    action: sends((context) => {
+      const file = fileIn(context);
+      return file?.digest ? retireEnvironmentFile({ environmentFile: file.name }, file.digest, run) : null;
+    }, editUnchanged),
+    predict: (facts, context) => {
+      const file = fileIn(context);
+      return file?.digest ? withEnvironmentFile(facts, file.name, null) : null;
+    },
+    postconditions: [fileRetired(id, target.environmentFile)],
+    undo: `On ${id}, rename it back from ${target.environmentFile}.weave-console-${run}.`,
+  });
+};

@@ -1,0 +1,156 @@
+import { endpointOf, hostPart, isIpv4 } from '../../host/address.ts';
+import { changedList, type ListChange, withChange } from '../../host/files/environment-edit.ts';
+import { listValue } from '../../host/files/environment-file.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { startupOf } from '../../host/startup/startup.ts';
+import { editUnchanged } from '../../remote/edit-file.ts';
+import { thenRemoveMarks } from '../../remote/tombstones.ts';
+import { isWeaveAddress, weaveConnect, weaveForget } from '../../remote/weave.ts';
+import { peersIn } from '../../weave/launch-arguments.ts';
+import type { CheckContext, SavedState } from '../checks/check.ts';
+import { fileEditable, fileLists, listOf } from '../checks/files.ts';
+import { awayNow, clusterOf, hostIn, hostsInList } from '../checks/host-lookup.ts';
+import { addressPlain } from '../checks/hosts.ts';
+import { forgotten, inTargets } from '../checks/links.ts';
+import { answers } from '../checks/peers.ts';
+import { reportsOf } from '../checks/reports.ts';
+import { markedNames, unmarked } from '../checks/tombstones.ts';
+import { onEachPeer, type Plan, type Step, sends, step } from '../procedures/procedure.ts';
+import { fileEdit } from './files.ts';
+
+/** Adds the target to PEERS on one member, or removes it. An added peer also loses its mark as a removed one. */
+export const listStep = (
+  { id: run, target }: Plan,
+  peer: HostConfig,
+  how: 'add' | 'remove',
+  notes: SavedState,
+): Step => {
+  const [on, id] = [peer.address, target.address];
+  /** The file may call the host by a name, or by several. */
+  const changeIn = (context: CheckContext, words: readonly string[]): ListChange => {
+    const own = words.filter((word) => hostsInList(context, [word])[0] === id);
+    return how === 'add' ? { add: own[0] ?? notes.entry?.[0] ?? id } : { remove: own };
+  };
+  const { command, diff, predict, undo } = fileEdit(run, on, {
+    text: (context) => {
+      const file = hostIn(context, on).facts?.file;
+      const text = file?.state === 'missing' ? '' : file?.content?.reveal();
+      if (!file || text === undefined) return null;
+      return withChange(text, changeIn(context, peersIn(listValue(text, file.variable))), file.variable);
+    },
+  });
+  const wanted = (context: CheckContext): readonly string[] => {
+    const list = listOf(context, on) ?? [];
+    return notes.list ?? changedList(list, changeIn(context, list));
+  };
+  const away = notes.away ?? [];
+  const later = `${on} is away. Correct PEERS there before weave starts again.`;
+  // Who overrides the plan's refusal must be able to go on.
+  const byHand = (context: CheckContext) => {
+    const { facts } = hostIn(context, on);
+    return facts && startupOf(facts).list.kind !== 'file'
+      ? `Correct the list of peers on ${on} by hand.`
+      : null;
+  };
+  return step({
+    id: `list:${on}`,
+    title: how === 'add' ? `Add ${id} to PEERS on ${on}` : `Remove ${id} from PEERS on ${on}`,
+    why: 'Nothing restarts. Weave reads the file at its next start.',
+    on,
+    file: peer.environmentFile,
+    diff,
+    predict,
+    group: { id: 'lists', title: (hosts) => `Update PEERS on ${hosts} peers` },
+    // A host that dies now must not block the change, and keep the lock, for ever.
+    optional: away.includes(on)
+      ? later
+      : (context) => (hostIn(context, on).problem === null ? byHand(context) : later),
+    saveState: (context): SavedState =>
+      away.includes(on) || awayNow(context, [on]).length === 0 ? {} : { away: [...away, on] },
+    preconditions: [fileEditable(on)],
+    action: sends((context) => {
+      const write = command(context);
+      const marked = how === 'add' ? markedNames(context, on, id) : [];
+      return write === null || marked.length === 0 ? write : thenRemoveMarks(write, peer, marked);
+    }, editUnchanged),
+    postconditions: [fileLists(on, wanted), ...(how === 'add' ? [unmarked(on, id)] : [])],
+    undo,
+  });
+};
+
+/**
+ * The `IP:PORT` that other peers connect to, by their outbound connections. Once the peer is gone, these no longer name it.
+ */
+const endpointsOf = (
+  context: CheckContext,
+  id: HostAddress,
+  others: readonly HostAddress[],
+): readonly string[] => {
+  const { name } = hostIn(context, id);
+  const rows = reportsOf(context, others).flatMap(({ report }) =>
+    report.connections.filter(({ outbound, peer }) => outbound && peer !== null && peer.name === name),
+  );
+  return [...new Set([...(isIpv4(id) ? [`${id}:6783`] : []), ...rows.map(({ address }) => address)])];
+};
+
+/** The targets of `on` that mean `id`. `weave forget` needs exactly these strings, and is silent about any other. */
+export const targetStrings = (
+  context: CheckContext,
+  on: HostAddress,
+  id: HostAddress,
+  others: readonly HostAddress[],
+): readonly string[] => {
+  const endpoints = endpointsOf(context, id, others);
+  const isIt = (target: string): boolean => {
+    const host = clusterOf(context).hostOf(target);
+    return host === null
+      ? hostPart(target) === hostIn(context, id).nickname || endpoints.includes(endpointOf(target))
+      : host === id;
+  };
+  return reportsOf(context, [on]).flatMap(({ report }) => report.targets.filter(isIt));
+};
+
+/** How the other peers connect to this one. To be noted while it is there. */
+export const targetNotes = (
+  context: CheckContext,
+  id: HostAddress,
+  others: readonly HostAddress[],
+): SavedState => ({
+  addresses: endpointsOf(context, id, others),
+  ...Object.fromEntries(others.map((on) => [`targets:${on}`, targetStrings(context, on, id, others)])),
+});
+
+export const connectStep = (peer: HostConfig, address: HostAddress): Step =>
+  step({
+    ...onEachPeer('connect', peer.address, (who) => `Connect ${who} to ${address}`),
+    why: `${address} is linked already. With this, a broken link comes back faster.`,
+    optional: 'harmless, the next restart does the same',
+    needsReadingOf: [],
+    preconditions: [answers(peer.address)],
+    action: sends(() => (isWeaveAddress(address) ? weaveConnect(peer, address) : null)),
+    postconditions: [inTargets(peer.address, address)],
+    undo: `weave forget ${address} on ${peer.address}.`,
+  });
+
+const forgetStep = (peer: HostConfig, id: HostAddress, notes: SavedState): Step => {
+  const on = peer.address;
+  const noted = notes[`targets:${on}`] ?? [];
+  // For a peer that was away then: the address, as PEERS has it.
+  const strings = noted.length === 0 ? [id] : noted;
+  return step({
+    ...onEachPeer('forget', on, (who) => `Disconnect ${who} from ${id}`),
+    why: `Weave stops trying to connect to ${id}. Other links stay.`,
+    optional: `harmless, weave keeps looking for ${id} until its next restart`,
+    needsReadingOf: [],
+    preconditions: [answers(on), addressPlain(strings)],
+    action: sends(() => (strings.every(isWeaveAddress) ? weaveForget(peer, strings) : null)),
+    postconditions: [forgotten(on, id, strings)],
+    undo: `weave connect ${strings.join(' ')} on ${on}.`,
+  });
+};
+
+/** First the files, then the links: after a restart weave connects again to what PEERS names. */
+export const forgetSteps = (plan: Plan, notes: SavedState): readonly Step[] => [
+  ...plan.others.map((peer) => listStep(plan, peer, 'remove', notes)),
+  ...plan.others.map((peer) => forgetStep(peer, plan.target.address, notes)),
+];

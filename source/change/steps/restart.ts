@@ -1,0 +1,198 @@
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { dockerUpgradeWarning } from '../../host/startup/start-obstacles.ts';
+import { unitEnableNow, unitName, unitStart, unitStop } from '../../remote/unit.ts';
+import { unitAndWeaveStop } from '../../remote/weave.ts';
+import { othersOwn, ringKept, sameName, sameRing, settled, shareBack } from '../checks/addresses.ts';
+import { type Check, onlyInPlan, type SavedState, warningsAs } from '../checks/check.ts';
+import { encryptsAsOthers } from '../checks/encryption.ts';
+import { listsOthers, sameLists } from '../checks/files.ts';
+import { asRoot } from '../checks/hosts.ts';
+import { joined, outOfSight } from '../checks/links.ts';
+import {
+  allAnswer,
+  answers,
+  majorityWithout,
+  namesUnique,
+  sameSettings,
+  whereOthers,
+} from '../checks/peers.ts';
+import { selfRecognised } from '../checks/prime.ts';
+import {
+  bootNotes,
+  downForWork,
+  lockedThere,
+  outlivesUnit,
+  rebooted,
+  stoppedThere,
+  underUnit,
+  unitLoaded,
+  unitRuns,
+} from '../checks/service.ts';
+import { notedUpdate, startFailed, willStillStart } from '../checks/start.ts';
+import { unitReadsList } from '../checks/startup.ts';
+import { notRemoved } from '../checks/tombstones.ts';
+import { type Step, sends, step } from '../procedures/procedure.ts';
+
+/** The peer that restarts, and the others. */
+export type Restart = {
+  readonly peer: HostConfig;
+  readonly others: readonly HostAddress[];
+  /** Further peers, which are down: PEERS names them, and they can't be asked. */
+  readonly absent?: readonly HostAddress[];
+  /** One of several restarts in a change: its steps are `stop:ADDRESS` instead of `stop`. */
+  readonly isTurn?: true;
+};
+
+const stepId = (what: string, { peer, isTurn }: Restart): string =>
+  isTurn ? `${what}:${peer.address}` : what;
+
+/** Between the turns of several peers nothing may be wrong, and nobody can accept a warning. */
+export const allWell = (ids: readonly HostAddress[], ...more: readonly Check[]): readonly Check[] => {
+  const checks = [
+    allAnswer(ids, { strictly: true }),
+    ...settled(ids, sameRing(ids, { orNone: true })),
+    ...more,
+  ];
+  return ids.length === 0 ? [] : [...checks, namesUnique(ids)].map((one) => warningsAs('block', one));
+};
+
+/** Weave there will find the other peers, and not form a cluster of its own. */
+export const canJoin = ({ peer: { address: id }, others, absent = [] }: Restart): readonly Check[] => [
+  unitLoaded(id),
+  listsOthers(id, [...others, ...absent]),
+  sameLists([...others, ...absent, id], { only: id }),
+  unitReadsList(id),
+];
+
+/** It will come back as the same peer, with its addresses. */
+export const canComeBack = ({ peer, peer: { address: id }, others, absent }: Restart): readonly Check[] => [
+  ...asRoot(id),
+  ...canJoin({ peer, others, absent }),
+  whereOthers(others, onlyInPlan(encryptsAsOthers(id, others))),
+  ringKept(id, others),
+  notRemoved(id),
+];
+
+export const canStop = ({ peer, others }: Restart): readonly Check[] => [
+  othersOwn(peer.address, others),
+  underUnit(peer.address),
+];
+
+/** Stop, a person's work on the host, start. `before`: what must be true of all peers. */
+export const restartSteps = (
+  restart: Restart,
+  notes: SavedState,
+  { preconditions: before, ...given }: Pick<Step, 'preconditions'> & Partial<Step>,
+): readonly Step[] => {
+  const { peer, others } = restart;
+  const id = peer.address;
+  return [
+    stopStep(restart, {
+      ...given,
+      saveState: (context) => bootNotes(context, id),
+      preconditions: [
+        ...before,
+        warningsAs('pass', majorityWithout(id, others)),
+        ...canStop(restart),
+        ...canComeBack(restart),
+        ...willStillStart(id),
+        lockedThere(id),
+      ],
+    }),
+    workStep(restart, notes),
+    comeBackStep(restart),
+  ];
+};
+
+export const comeBackStep = (restart: Restart): Step => {
+  const { peer, others } = restart;
+  const id = peer.address;
+  return startStep(restart, {
+    preconditions: [...canComeBack(restart), whereOthers(others, sameRing(others, { orNone: true }))],
+    postconditions: [
+      unitRuns(id, { atBoot: false }),
+      sameName(id),
+      // Else its next prime would count it twice.
+      selfRecognised([id]),
+      sameRing([...others, id], { orNone: true }),
+      shareBack(id),
+    ],
+  });
+};
+
+export const stopStep = (restart: Restart, given: Pick<Step, 'preconditions'> & Partial<Step>): Step => {
+  const { peer, others } = restart;
+  const id = peer.address;
+  return step({
+    id: stepId('stop', restart),
+    title: `Stop weave on ${id}`,
+    why: 'It keeps its addresses and its data. Its containers lose the weave network until it is back.',
+    on: id,
+    action: sends((context) => (outlivesUnit(context, id) ? unitAndWeaveStop(peer) : unitStop(peer))),
+    postconditions: [stoppedThere(id), outOfSight(id, others)],
+    timeout: 90_000,
+    undo: `systemctl start ${unitName(peer.unit)} on ${id}.`,
+    ...given,
+  });
+};
+
+const workStep = (restart: Restart, noted: SavedState): Step => {
+  const id = restart.peer.address;
+  const warning = notedUpdate(noted, id) ?? dockerUpgradeWarning(noted.versions ?? []);
+  return step({
+    id: stepId('work', restart),
+    title: `Patch or reboot ${id}`,
+    why: 'Weave is stopped there. The other peers keep running.',
+    on: id,
+    optional: 'no reboot is needed',
+    autoSkipReason: (notes) =>
+      notes[`stopped:${id}`] ? `weave was stopped on ${id}: it is only started` : null,
+    preconditions: [downForWork(id)],
+    action: {
+      kind: 'human',
+      instruction: `Reboot ${id} now, or do other work there. To restart only weave, skip this step.${warning === null ? '' : ` ${warning}`}`,
+      when: 'the reboot has begun: wait for it',
+    },
+    postconditions: [rebooted(id)],
+    timeout: 3_600_000,
+    undo: 'Nothing to undo.',
+  });
+};
+
+/** What all steps that start weave have in common. */
+export const starting = (peer: HostConfig, command = unitEnableNow) => ({
+  title: `Start weave on ${peer.address}`,
+  on: peer.address,
+  action: sends(() => command(peer)),
+  failFastReason: startFailed(peer.address),
+  timeout: 90_000,
+});
+
+/** After a reboot systemd may have started weave already. */
+export const startStep = (
+  restart: Restart,
+  {
+    preconditions: before,
+    postconditions: after,
+    ...given
+  }: Pick<Step, 'preconditions' | 'postconditions'> & Partial<Step>,
+): Step => {
+  const { peer, others } = restart;
+  const id = peer.address;
+  return step({
+    ...starting(peer, unitStart),
+    id: stepId('start', restart),
+    why: 'It connects to the other peers again.',
+    preconditions: [...before, ...willStillStart(id), lockedThere(id)],
+    postconditions: [
+      answers(id),
+      whereOthers(others, joined(id, others)),
+      ...sameSettings([...others, id], { version: false }),
+      ...after,
+    ],
+    timeout: 120_000,
+    stableFor: 5_000,
+    undo: `systemctl stop ${unitName(peer.unit)} on ${id}.`,
+    ...given,
+  });
+};

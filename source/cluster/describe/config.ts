@@ -1,0 +1,57 @@
+import { memoize } from '../../base/memoize.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { lists } from '../rules/lists.ts';
+import { clusterNow, type Result, type Rule, sentences } from '../rules/rule.ts';
+import { atBoot, password, sameRules, units, variables } from '../rules/same.ts';
+import { withHostNames } from './describe.ts';
+
+type Peers = Pick<ClusterView, 'peers' | 'outside'>;
+
+/** The config screen: one column for each rule, one cell for each peer. */
+export type ConfigTable = {
+  readonly columns: readonly { readonly title: string; readonly cells: readonly Result[] }[];
+  readonly differences: readonly string[];
+};
+
+const checkPeers = (rules: readonly Rule[], { peers }: Peers) => {
+  const cluster = clusterNow(peers.map(({ host }) => host));
+  const ids = peers.map(({ id }) => id);
+  return rules.map((rule) => ({ rule, cells: rule.check(cluster, ids) }));
+};
+
+/** A peer whose files can be copied to the others, and what differs there. */
+type SyncSource = { readonly id: HostAddress; readonly differences: readonly string[] };
+
+/** What a sync makes the same. */
+const synced = [lists, password, variables, units, atBoot];
+
+/** Whether a sync may have something to do. */
+export const needsSync = (view: Peers): boolean =>
+  syncSources(view).some((one) => one.differences.length > 0);
+
+/** All peers, those with the fewest differences first. */
+export const syncSources = memoize((view: Peers): readonly SyncSource[] => {
+  const checked = checkPeers(synced, view);
+  const differencesOn = (id: HostAddress) =>
+    checked.flatMap(({ rule, cells }) =>
+      cells
+        .filter(({ host, state }) => host === id && state !== 'ok')
+        .map(({ state, reason }) =>
+          withHostNames(view, `${rule.subject} ${state === 'unknown' ? 'not known' : reason}`),
+        ),
+    );
+  return view.peers
+    .map(({ id }) => ({ id, differences: differencesOn(id) }))
+    .toSorted((a, b) => a.differences.length - b.differences.length);
+});
+
+export const configTable = (view: Peers): ConfigTable => {
+  const checked = checkPeers(sameRules, view);
+  return {
+    columns: checked.map(({ rule, cells }) => ({ title: rule.column ?? rule.id, cells })),
+    differences: checked
+      .flatMap(({ rule, cells }) => sentences(rule, cells))
+      .map((text) => withHostNames(view, text)),
+  };
+};

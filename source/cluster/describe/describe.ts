@@ -1,0 +1,165 @@
+import { memoize } from '../../base/memoize.ts';
+import { percent } from '../../base/text/words.ts';
+import { loginWaitsFor } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { isInstalled, type PeerState, polledLife } from '../../host/peer-state.ts';
+import type { ClusterView, PeerView } from '../cluster-view.ts';
+import { isFresh } from '../members/members.ts';
+import { hasStaleData } from '../members/removed.ts';
+import { drifts } from '../rules/same.ts';
+
+/** info: good to know. warning: fix it. critical: fix it before any change. */
+export type Severity = 'info' | 'warning' | 'critical';
+
+/** A text and its severity. Screens and `status` only lay these out. */
+export type StyledText = { readonly tone: Severity | 'good' | 'plain'; readonly text: string };
+
+export type Described = StyledText & { readonly short?: string };
+
+/** Weave uses the host name as nickname. */
+const ownName = ({ nickname, host }: PeerView): string | null =>
+  nickname || host.lastReading?.facts.hostname || null;
+
+const namesIn = memoize((peers: readonly PeerView[]) => {
+  const holders = Map.groupBy(peers, ownName);
+  return new Map(
+    peers.map((peer) => {
+      const name = ownName(peer) ?? peer.id;
+      const isClear = holders.get(name)?.length === 1 || name === peer.id;
+      return [peer.id, isClear ? name : `${name} (${peer.id})`] as const;
+    }),
+  );
+});
+
+/** The nickname of a peer; with its address if that isn't unique, or only the address. */
+export const displayName = ({ peers }: Pick<ClusterView, 'peers'>, id: HostAddress): string =>
+  namesIn(peers).get(id) ?? id;
+
+/** How people call a host: a peer by its nickname, any other by its host name if no peer has the same. */
+export const nameOf = (
+  { peers, outside }: Pick<ClusterView, 'peers' | 'outside'>,
+  id: HostAddress,
+): string => {
+  const spare = outside.find(({ peer }) => peer.address === id)?.lastReading?.facts.hostname;
+  return spare && !peers.some((peer) => ownName(peer) === spare) ? spare : displayName({ peers }, id);
+};
+
+/** Replaces the addresses in a text with names. */
+export const withHostNames = (view: Pick<ClusterView, 'peers' | 'outside'>, text: string): string =>
+  text.replace(/[\w.:-]*\w/g, (word) => nameOf(view, word));
+
+/** `h5 (10.0.0.15)` */
+export const fullName = (view: Pick<ClusterView, 'peers' | 'outside'>, id: HostAddress): string => {
+  const name = nameOf(view, id);
+  return name === id || name.includes(id) ? name : `${name} (${id})`;
+};
+
+/** SSH fails as on a dead host. If weave ran there, other peers would see it. */
+export const isOutOfSight = ({ state, host, seenBy }: PeerView, { reports }: ClusterView): boolean =>
+  state === 'silent' && reports.length > 0 && polledLife(host, seenBy).state === 'dead';
+
+const stateWords: Readonly<Record<PeerState, StyledText>> = {
+  unseen: { tone: 'plain', text: 'checking' },
+  silent: { tone: 'warning', text: 'no SSH' },
+  hung: { tone: 'critical', text: 'not responding' },
+  stopped: { tone: 'critical', text: 'stopped' },
+  garbled: { tone: 'critical', text: 'bad reply' },
+  degraded: { tone: 'warning', text: 'degraded' },
+  idle: { tone: 'plain', text: 'not primed' },
+  waiting: { tone: 'warning', text: 'waiting for quorum' },
+  ready: { tone: 'good', text: 'ready' },
+};
+
+/** The state of a peer in a word or two. */
+export const describePeer = (peer: PeerView, view: ClusterView): StyledText => {
+  if (hasStaleData(view, peer.id)) return { tone: 'critical', text: 'stale data' };
+  const { poll } = peer.host;
+  if (poll?.kind === 'silent' && poll.why.kind === 'auth') return { tone: 'warning', text: 'not logged in' };
+  if (loginWaitsFor(poll) === 'ssh_config') return { tone: 'plain', text: 'reading ssh_config' };
+  if (loginWaitsFor(poll) === 'host') return { tone: 'plain', text: 'logging in' };
+  if (isOutOfSight(peer, view)) return { tone: 'critical', text: 'down' };
+  const isBare = peer.state === 'stopped' && isInstalled(peer.host) === false;
+  return isBare ? { tone: 'plain', text: 'not installed' } : stateWords[peer.state];
+};
+
+/** Peers that only need a start. */
+export const stoppedPeers = (view: ClusterView): readonly HostAddress[] =>
+  view.peers.filter((peer) => describePeer(peer, view).text === 'stopped').map(({ id }) => id);
+
+/** The peer that a running change has stopped; null if other peers are missing, too. */
+const stoppedByChange = ({ change, peers, quorum }: ClusterView): string | null => {
+  const [missing, ...more] = peers.filter(({ id }) => !quorum.mesh.cliques[0]?.includes(id));
+  return missing !== undefined &&
+    more.length === 0 &&
+    (change?.target === missing.id || ['restart-all', 'upgrade', 'upgrade-back'].includes(change?.kind ?? ''))
+    ? displayName({ peers }, missing.id)
+    : null;
+};
+
+/** Whether there is a quorum. */
+export const describeQuorum = (view: ClusterView): Described => {
+  const { ipam, mesh } = view.quorum;
+  const up = view.reports.length;
+  if (isFresh(view.peers.map(({ host }) => host)))
+    return { tone: 'plain', text: 'no cluster yet: weave runs on no host', short: '' };
+  if (ipam.phase === 'awaiting-consensus')
+    return {
+      tone: 'warning',
+      text: `prime is waiting: ${ipam.known} of ${ipam.quorum} needed peers up`,
+      short: `prime waits: ${ipam.known} of ${ipam.quorum} needed`,
+    };
+  if (ipam.phase === 'idle' || ipam.phase === 'priming')
+    return { tone: 'plain', text: `not primed: ${up} of ${mesh.configured} peers up` };
+  const { standing, connected, configured, majority } = mesh;
+  if (standing === 'unknown')
+    return { tone: 'warning', text: `quorum not known: ${mesh.answering} of ${configured} answer` };
+  const linked = (tone: StyledText['tone'], before: string, after = `, ${majority} needed`): Described => ({
+    tone,
+    text: `${before}${connected} of ${configured} peers linked${after}`,
+    short: `${before}${connected} of ${configured}${after}`,
+  });
+  if (standing === 'held') return linked(connected < configured ? 'warning' : 'good', 'quorum ok: ');
+  const stopped = stoppedByChange(view);
+  return stopped === null
+    ? linked('critical', 'QUORUM LOST: ')
+    : linked('warning', '', `: a change stopped ${stopped}`);
+};
+
+const describeFiles = ({ drift, host: { reading } }: PeerView): StyledText => {
+  const words = drift.map((kind) => drifts.find((one) => one.kind === kind)?.word);
+  if (words.length > 0) return { tone: 'warning', text: `differs: ${words.join(', ')}` };
+  if (reading?.kind === 'none' && reading.why.kind === 'no-shell') return { tone: 'info', text: 'no shell' };
+  return reading?.kind === 'facts' ? { tone: 'plain', text: 'same' } : { tone: 'info', text: 'not known' };
+};
+
+const describeLinks = ({ links: { established, expected }, host: { poll }, seenBy }: PeerView): string => {
+  if (expected === 0) return '-';
+  if (poll === null || (poll.kind !== 'report' && seenBy.length > 0)) return '?';
+  return poll.kind === 'report' ? `${established} of ${expected}` : 'none';
+};
+
+/** A row of the table of peers, on the screen and in `status`. */
+export type PeerRow = {
+  readonly state: StyledText;
+  /** `-` if it has only an address. */
+  readonly name: string;
+  readonly address: string;
+  readonly links: string;
+  /** Of the addresses. */
+  readonly share: string;
+  /** Whether its files and settings are the same as on other peers. */
+  readonly files: StyledText;
+};
+
+export const describeRow = (view: ClusterView, peer: PeerView): PeerRow => {
+  const { id, ipam } = peer;
+  const name = displayName(view, id);
+  return {
+    state: describePeer(peer, view),
+    name: name === id ? '-' : name.replace(` (${id})`, ''),
+    address: id,
+    links: describeLinks(peer),
+    share: ipam.share === null ? (ipam.phase === 'unknown' ? '?' : '-') : percent(ipam.share),
+    files: describeFiles(peer),
+  };
+};

@@ -1,0 +1,140 @@
+import { plural } from '../../base/text/words.ts';
+import { endpointOf } from '../../host/address.ts';
+import { withoutRetry } from '../../host/connection-problem.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { isInstalled } from '../../host/peer-state.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { consensusOf, type Election, waits, wrongQuorum } from '../ipam/election.ts';
+import { type LinkFault, partitionOf } from '../links.ts';
+import { portOf, udpPorts } from '../weave-port.ts';
+import { displayName, type StyledText } from './describe.ts';
+
+const say = (tone: StyledText['tone'], text: string): StyledText => ({ tone, text });
+
+/** What `weave prime` waits for. The first line is a summary, then each missing peer has one. */
+export const electionLines = (view: ClusterView, election: Election): readonly StyledText[] => {
+  const { peer, allocated, missing, pending, stopped, split } = election;
+  if (split) return [say('critical', "There are 2 clusters, which can't merge. Don't run weave prime.")];
+  const udp = pending.map((id) =>
+    say(
+      'warning',
+      `UDP is blocked between ${displayName(view, peer)} and ${displayName(view, id)}: prime works, container traffic doesn't. Open ${udpPorts(portOf(view, id))}.`,
+    ),
+  );
+  if (allocated.agree.length > 0) return [allocation(view, election), ...udp];
+  if (stopped) return [summary(view, election)];
+  return [
+    summary(view, election),
+    ...quorumProblems(view, election),
+    ...partition(view, peer),
+    ...missing.map((id) => say('warning', whyMissing(view, election, id))),
+    ...udp,
+  ];
+};
+
+export const endedByStop = (name: string): string =>
+  `Weave on ${name} is stopped: prime ended with it. Start it, then prime again.`;
+
+const summary = (view: ClusterView, election: Election): StyledText => {
+  const { peer, phase, answers, stopped } = election;
+  const name = displayName(view, peer);
+  if (stopped && waits({ phase, stopped: false })) return say('critical', endedByStop(name));
+  if (stopped) return say('critical', `Weave on ${name} is stopped. Start it, then prime.`);
+  if (phase === 'unknown') return say('warning', `${name} hasn't answered yet`);
+  if (phase === 'absent')
+    return say('warning', `Weave on ${name} allocates no addresses: it runs without IPAM`);
+  const state = phaseLine(name, election);
+  return answers ? state : say('warning', `${name} doesn't answer now. Its last report: ${state.text}`);
+};
+
+const phaseLine = (name: string, { phase, quorum, up }: Election): StyledText => {
+  if (phase === 'idle') return say('info', `weave prime was not run on ${name} yet`);
+  if (phase === 'priming') return say('info', `weave prime waits on another peer, not on ${name}`);
+  const more = (quorum ?? 0) - up;
+  return more > 0
+    ? say('warning', `${plural(more, 'more peer')} needed: ${up} of ${quorum} are up`)
+    : say('info', `Enough peers are up, ${quorum} needed: addresses are being allocated`);
+};
+
+const allocation = (view: ClusterView, election: Election): StyledText => {
+  const { peer, allocated, answers, stopped, done } = election;
+  const { agree, differ, without } = allocated;
+  const names = (ids: readonly HostAddress[]) => ids.map((id) => displayName(view, id)).join(' ');
+  if (!done) {
+    const open = [
+      ...(without.length > 0 ? [`not yet on ${names(without)}`] : []),
+      ...(answers ? [] : [`${displayName(view, peer)} ${stopped ? 'is stopped' : "doesn't answer"}`]),
+      ...(differ.length > 0 ? [`different on ${names(differ)}`] : []),
+    ];
+    return say(
+      open.length > 0 ? 'warning' : 'info',
+      [`Addresses are allocated on ${names(agree)}`, ...open].join(', '),
+    );
+  }
+  const later = view.peers.length - agree.length;
+  if (later === 0) return say('good', `Addresses are allocated: all ${agree.length} peers agree`);
+  return say(
+    'good',
+    `Addresses are allocated: ${agree.length === 1 ? `only ${names(agree)} answers` : `all ${agree.length} reachable peers agree`}. The other ${later === 1 ? 'one joins when it is' : `${later} join when they are`} up.`,
+  );
+};
+
+const quorumProblems = (view: ClusterView, election: Election): readonly StyledText[] => {
+  const { peer, report, phase, known, quorum, up } = election;
+  if (report === null || phase !== 'awaiting-consensus') return [];
+  const name = displayName(view, peer);
+  const facts = view.peers.find(({ id }) => id === peer)?.host.lastReading?.facts;
+  const wrong = wrongQuorum(report, peer, name, view.quorum.mesh.configured, consensusOf(facts));
+  return [
+    ...(wrong === null ? [] : [say(wrong.isSmall ? 'critical' : 'warning', wrong.text)]),
+    ...((known ?? 0) > up
+      ? [say('info', `${name} reports ${known} of ${quorum}, but counts restarted peers twice: ${up} are up`)]
+      : []),
+  ];
+};
+
+const partition = ({ peers, reports, quorum }: ClusterView, peer: HostAddress): readonly StyledText[] => {
+  if (partitionOf(reports).state !== 'split') return [];
+  const groups = quorum.mesh.cliques.filter((group) => group.length > 1);
+  if (groups.length < 2 || !groups.some((group) => group.includes(peer))) return [];
+  const names = groups.map((group) => group.map((id) => displayName({ peers }, id)).join(' '));
+  return [say('warning', `The cluster is partitioned: ${names.join(' | ')}. Fix the network between them.`)];
+};
+
+/** Why a peer doesn't count for the prime on another one. */
+const whyMissing = (view: ClusterView, { peer: elector, faults }: Election, id: HostAddress): string => {
+  const name = displayName(view, id);
+  const from = displayName(view, elector);
+  const peer = view.peers.find((one) => one.id === id);
+  const poll = peer?.host.poll;
+  switch (peer?.state) {
+    case 'unseen':
+      return `${name} is being checked`;
+    case 'silent':
+      return `${name} doesn't answer SSH: ${poll?.kind === 'silent' ? withoutRetry(poll.why.text).replace(/\.$/, '') : ''}`;
+    case 'stopped':
+      return isInstalled(peer.host) === false ? `${name} has no weave installed` : `${name} is stopped`;
+    case 'hung':
+      return `${name} is not responding: weave runs there, but gives no answer`;
+    case 'garbled':
+      return `${name} gives a bad reply`;
+  }
+  const fault = faults.find(({ to }) => to === id);
+  const twin = view.peers.find((one) => one.id !== id && one.name !== null && one.name === peer?.name);
+  if (twin !== undefined || fault?.fault === 'name-collision')
+    return `${name} has the same peer name as ${twin ? displayName(view, twin.id) : 'another peer'}: one is a clone, and only one can join`;
+  if (fault !== undefined) return `${name} runs, but ${from} can't connect: ${errorText(fault)}`;
+  const lists = (whose: typeof poll, whom: HostAddress) =>
+    whose?.kind === 'report' && whose.report.targets.map(endpointOf).includes(endpointOf(whom));
+  const own = view.peers.find((one) => one.id === elector)?.host.poll;
+  return own?.kind !== 'report' || lists(own, id) || lists(poll, elector)
+    ? `${name} runs, but is not connected to ${from} yet`
+    : `${name} runs, but is not in PEERS of ${from}`;
+};
+
+/** `connection refused, next try 03:19`, by the clock of that host. */
+const errorText = ({ info, retry }: LinkFault): string => {
+  const error = info.replace(/^dial tcp.*?: (?:connect: )?/, '');
+  const time = /\b\d\d:\d\d\b/.exec(retry ?? '')?.[0];
+  return time === undefined ? error : `${error}, next try ${time}`;
+};

@@ -1,0 +1,174 @@
+import { majorityOf } from '../../base/majority.ts';
+import { memoize } from '../../base/memoize.ts';
+import { plural } from '../../base/text/words.ts';
+import type { Millis } from '../../base/time.ts';
+import { endpointOf } from '../../host/address.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { launchOption } from '../../host/startup/startup.ts';
+import { type PeerReport, type Vote, voteOf } from '../../weave/peer-report.ts';
+import type { ClusterView, PeerView } from '../cluster-view.ts';
+import { type LinkFault, reportedLinks } from '../links.ts';
+import { agreementOf, type Reported } from './owners.ts';
+
+/** What `weave prime` on one peer waits for, by its last report. */
+export type Election = Vote & {
+  readonly peer: HostAddress;
+  readonly report: PeerReport | null;
+  /** False if the report is old. */
+  readonly answers: boolean;
+  /** Weave doesn't run there. That ended its prime. */
+  readonly stopped: boolean;
+  /** Peers that are really up. */
+  readonly up: number;
+  readonly missing: readonly HostAddress[];
+  readonly faults: readonly LinkFault[];
+  /** Peers that it reaches by TCP, but not by UDP. */
+  readonly pending: readonly HostAddress[];
+  readonly allocated: Allocated;
+  /** There are two clusters, which never merge. */
+  readonly split: boolean;
+  /** All peers that answer have the same addresses. */
+  readonly done: boolean;
+};
+
+/** Peers that answer: with the addresses that most have, with others, or without. */
+type Allocated = {
+  readonly agree: readonly HostAddress[];
+  readonly differ: readonly HostAddress[];
+  readonly without: readonly HostAddress[];
+};
+
+export const waits = ({ phase, stopped }: Pick<Election, 'phase' | 'stopped'>): boolean =>
+  !stopped && (phase === 'awaiting-consensus' || phase === 'priming');
+
+/** The peer on which prime waits. If there are several, the one that lacks the fewest peers. */
+export const electedPeer = ({ peers }: Pick<ClusterView, 'peers'>): HostAddress | null => {
+  const lacks = ({ ipam }: PeerView) => (ipam.quorum ?? 0) - (ipam.known ?? 0);
+  const [nearest] = peers
+    .filter(({ ipam }) => ipam.phase === 'awaiting-consensus')
+    .toSorted((a, b) => lacks(a) - lacks(b));
+  return nearest?.id ?? peers.find(({ ipam }) => ipam.phase === 'priming')?.id ?? null;
+};
+
+/** Null for a host that is no peer. */
+export const readElection = (view: ClusterView, peer: HostAddress): Election | null => {
+  const own = view.peers.find(({ id }) => id === peer);
+  if (own === undefined) return null;
+  const { poll, lastReport } = own.host;
+  const answers = poll?.kind === 'report';
+  const report = answers ? poll.report : (lastReport?.report ?? null);
+  const links = report && reportedLinks(report, peer, view.memory.directory);
+  const others = view.peers.map(({ id }) => id).filter((id) => id !== peer);
+  const allocated = allocatedOn(view);
+  const split = view.quorum.ipam.phase === 'split';
+  const allAgree = allocated.differ.length + allocated.without.length === 0;
+  return {
+    ...voteOf(report),
+    peer,
+    report,
+    answers,
+    stopped: own.state === 'stopped',
+    up: Math.max(1, report?.peers.length ?? 1),
+    missing: others.filter((id) => !links?.sees.has(id)),
+    faults: links?.faults ?? [],
+    pending: others.filter((id) => links?.states.get(id) === 'pending'),
+    allocated,
+    split,
+    done: !split && answers && allocated.agree.includes(peer) && allAgree,
+  };
+};
+
+/** Whether prime may still wait on a peer. */
+export const primeGoesOn = (view: ClusterView, peer: HostAddress): boolean => {
+  const { agree, differ } = allocatedOn(view);
+  const isStopped = view.peers.some(({ id, state }) => id === peer && state === 'stopped');
+  return !isStopped && !agree.includes(peer) && !differ.includes(peer);
+};
+
+const allocatedOn = memoize((view: ClusterView): Allocated => {
+  const { sides, without } = agreementOf(view.reports.filter(({ report }) => report.ipam));
+  const [agree = [], ...differ] = sides;
+  const ids = (peers: readonly Reported[]) => peers.map(({ id }) => id);
+  return { agree: ids(agree), differ: ids(differ.flat()), without: ids(without) };
+});
+
+/** Peers on which prime waits or waited, and since when. Null if it ended, or if it waited before this console started. */
+export type PrimeWaits = ReadonlyMap<HostAddress, Millis | null>;
+
+export const followPrimeWaits = (
+  before: PrimeWaits,
+  previous: ClusterView,
+  view: ClusterView,
+  now: Millis,
+): PrimeWaits => {
+  const isWaiting = ({ ipam: { phase }, state }: PeerView) => waits({ phase, stopped: state === 'stopped' });
+  return new Map(
+    view.peers.flatMap((peer) => {
+      const { id } = peer;
+      if (!isWaiting(peer)) return before.has(id) ? [[id, null]] : [];
+      const earlier = previous.peers.find((one) => one.id === id);
+      const hasBegun = earlier?.host.lastReport && !isWaiting(earlier);
+      return [[id, hasBegun ? now : (before.get(id) ?? null)]];
+    }),
+  );
+};
+
+/** The peer that the prime screen shows: the chosen one, the one that waits or waited, or the first. */
+export const electionSubject = (
+  view: ClusterView,
+  waiting: PrimeWaits,
+  chosen: HostAddress | null,
+): HostAddress | null => chosen ?? electedPeer(view) ?? [...waiting.keys()][0] ?? view.peers[0]?.id ?? null;
+
+/** N of `--ipalloc-init consensus=N`: weave then takes the cluster to have N peers, whatever PEERS lists. */
+export const consensusOf = (facts: HostFacts | null | undefined): number | null => {
+  const mode = launchOption(facts, 'ipalloc-init');
+  const count = mode === null ? facts?.start.unitVariables.consensus : /^consensus=(\d+)$/.exec(mode)?.[1];
+  return Number(count) || null;
+};
+
+/** `isSmall`: some peers could make a cluster of their own. */
+type WrongQuorum = {
+  readonly isSmall: boolean;
+  readonly quorum: number;
+  /** All of it as a text: how many peers it needs, why, and what to do. */
+  readonly text: string;
+  readonly because: string;
+  readonly remedy: string;
+};
+
+/**
+ * Why prime on a peer needs the wrong number of peers; null if it is right for `count` peers. When prime begins, weave takes
+ * the number from the list that it was started with: (entries without itself + 1) / 2 + 1.
+ */
+export const wrongQuorum = (
+  { ipam, targets, connections }: PeerReport,
+  own: HostAddress,
+  name: string,
+  count: number,
+  consensus: number | null,
+): WrongQuorum | null => {
+  const listsItself =
+    targets.map(endpointOf).includes(endpointOf(own)) || connections.some(({ fault }) => fault === 'ourself');
+  const listed = targets.length + (listsItself ? 0 : 1);
+  const right = majorityOf(count);
+  const quorum = ipam?.paxos?.elector ? ipam.paxos.quorum : majorityOf(consensus ?? listed);
+  const isChosen = consensus !== null && quorum === majorityOf(consensus);
+  if (quorum === right || (isChosen && quorum <= count) || (ipam?.entries.length ?? 0) > 0) return null;
+  const isSmall = quorum < right;
+  const entries = `${isSmall ? 'only ' : ''}${targets.length} ${targets.length === 1 ? 'entry' : 'entries'}`;
+  const because = isChosen
+    ? `it has --ipalloc-init consensus=${consensus}`
+    : listed !== count
+      ? `its PEERS has ${entries}`
+      : isSmall || quorum !== majorityOf(count + 1)
+        ? 'its list of peers was another one when prime began'
+        : 'it counted its own address as another peer';
+  const remedy =
+    listed === count && !isChosen
+      ? 'Restart weave there, prime again.'
+      : 'Fix PEERS there, restart weave, prime again.';
+  const needs = `${name} needs ${plural(quorum, 'peer')}, ${right} would be right for ${count}`;
+  return { isSmall, quorum, because, remedy, text: `${needs}: ${because}. ${remedy}` };
+};

@@ -1,0 +1,130 @@
+import { groupsBy, largestFirst } from '../../base/majority.ts';
+import { memoize } from '../../base/memoize.ts';
+import { hostPart } from '../../host/address.ts';
+import type { HostState } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import {
+  entriesOf,
+  hasRing,
+  ownedBy,
+  type PeerName,
+  type PeerRef,
+  type PeerReport,
+  sees,
+} from '../../weave/peer-report.ts';
+
+export type Reported = { readonly id: HostAddress; readonly report: PeerReport };
+
+export const answering = (hosts: readonly HostState[]): readonly Reported[] =>
+  hosts.flatMap(({ peer, poll }) =>
+    poll?.kind === 'report' ? { id: peer.address, report: poll.report } : [],
+  );
+
+/** By gossip, by a link, or as a reachable owner of addresses. */
+export const whoSees = (reports: readonly Reported[], name: PeerName): readonly Reported[] =>
+  reports.filter(
+    ({ report }) =>
+      sees(report, name) ||
+      report.connections.some(
+        ({ state, peer }) => peer?.name === name && (state === 'established' || state === 'pending'),
+      ) ||
+      report.ipam?.entries.some((entry) => entry.owner === name && entry.known),
+  );
+
+/** An owner of addresses that some peers can't reach. */
+export type LostOwner = PeerRef & {
+  readonly size: number;
+  /** The peers that can't reach it. */
+  readonly by: readonly HostAddress[];
+};
+
+const lostIn = memoize((report: PeerReport) =>
+  Map.groupBy(
+    entriesOf(report).filter(({ known }) => !known),
+    ({ owner }) => owner,
+  ),
+);
+
+export const lostOwners = (reports: readonly Reported[]): readonly LostOwner[] => {
+  const lost = new Map<PeerName, LostOwner>();
+  for (const { id, report } of reports) {
+    for (const [name, entries] of lostIn(report)) {
+      const { size = 0, by = [], nickname = '' } = lost.get(name) ?? {};
+      const owned = entries.reduce((sum, entry) => sum + entry.size, 0);
+      lost.set(name, {
+        name,
+        nickname: entries[0]?.nickname || nickname,
+        size: Math.max(size, owned),
+        by: [...by, id],
+      });
+    }
+  }
+  return [...lost.values()];
+};
+
+/** Versions are left out: they change with each container. */
+const ownersText = memoize((report: PeerReport): string =>
+  entriesOf(report)
+    .map(({ token, owner }) => `${token} ${owner}`)
+    .sort()
+    .join('\n'),
+);
+
+/** Do all agree on the addresses, or on the range at `token`? `sides`: those that name the same owners, largest first. */
+export const agreementOf = (
+  reports: readonly Reported[],
+  token?: string,
+): { readonly sides: readonly (readonly Reported[])[]; readonly without: readonly Reported[] } => {
+  const said = ({ report }: Reported) =>
+    token === undefined
+      ? ownersText(report)
+      : entriesOf(report).find((entry) => entry.token === token)?.owner;
+  const ringed = reports.filter(({ report }) => hasRing(report));
+  const without = reports.filter(({ report }) => !hasRing(report));
+  return { sides: groupsBy(ringed, said).sort(largestFirst), without };
+};
+
+/** A live peer that nobody here knows. */
+type UnknownPeer = PeerRef & {
+  /** Without port; null if no peer has a connection to it. */
+  readonly address: string | null;
+  /** 0..1 of the range. */
+  readonly share: number;
+};
+
+const namesIn = memoize((report: PeerReport): string => {
+  const linked = report.connections.flatMap(({ peer }) => peer?.name ?? []);
+  return [...new Set([...linked, ...entriesOf(report).map(({ owner }) => owner)])].sort().join('\n');
+});
+
+/** Finds all peers with a connection or with addresses in these reports, except those with a known name. */
+export function findUnknownPeers(
+  reports: readonly PeerReport[],
+  known: ReadonlySet<PeerName | null>,
+): readonly UnknownPeer[] {
+  // Most reports have the same names.
+  if ([...new Set(reports.map(namesIn))].every((text) => text.split('\n').every((name) => known.has(name))))
+    return [];
+  const found = new Map<PeerName, UnknownPeer>();
+  const add = ({ name, nickname }: PeerRef, more: Partial<UnknownPeer>): void => {
+    const before = found.get(name) ?? { name, nickname: '', address: null, share: 0 };
+    found.set(name, { ...before, nickname: nickname || before.nickname, ...more });
+  };
+  for (const report of reports) {
+    for (const { peer, fault, address } of report.connections)
+      if (peer && fault === null && !known.has(peer.name) && !found.get(peer.name)?.address)
+        add(peer, { address: hostPart(address) });
+    for (const { owner: name, nickname, known: isReached } of entriesOf(report)) {
+      const size = isReached && !known.has(name) ? ownedBy(report, name) : 0;
+      const share = size / (report.ipam?.rangeSize || size);
+      if (size > 0) add({ name, nickname }, { share: Math.max(share, found.get(name)?.share ?? 0) });
+    }
+  }
+  return [...found.values()];
+}
+
+/** `h8 (5a:ad:67:9d:75:62, 10.0.0.18, owns 50% of the addresses)` */
+export function describeUnknownPeer({ name, nickname, address, share }: UnknownPeer): string {
+  const owns = share > 0 ? `owns ${Math.max(1, Math.round(share * 100))}% of the addresses` : null;
+  return `${nickname || 'a peer'} (${[name, address, owns].filter((word) => word !== null).join(', ')})`;
+}

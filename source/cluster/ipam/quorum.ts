@@ -1,0 +1,69 @@
+import { majorityOf } from '../../base/majority.ts';
+import { currentReport } from '../../host/host-state.ts';
+import { linkedIn } from '../../weave/peer-report.ts';
+import type { ClusterView, IpamConsensus, MeshMajority, PeerView } from '../cluster-view.ts';
+import { electedPeer } from './election.ts';
+import type { AddressSpace } from './ring.ts';
+import { isProven } from './ring-conflicts.ts';
+
+/** If several peers wait for quorum, the one that lacks the fewest peers counts. */
+export function ipamConsensus(
+  peers: readonly PeerView[],
+  space: AddressSpace,
+  isSplit: boolean,
+): IpamConsensus {
+  const only = (phase: IpamConsensus['phase']): IpamConsensus => ({ phase, quorum: null, known: null });
+  if (peers.every(({ ipam }) => ipam.phase === 'unknown' || ipam.phase === 'absent')) return only('unknown');
+  if (isSplit) return only('split');
+  if (space.rings.length > 0) return only('ready');
+  const elected = electedPeer({ peers });
+  const { phase, quorum = null, known = null } = peers.find(({ id }) => id === elected)?.ipam ?? {};
+  return phase === 'awaiting-consensus' || phase === 'priming' ? { phase, quorum, known } : only('idle');
+}
+
+export const ADDRESS_CONFLICT = 'ADDRESS CONFLICT';
+
+/** Whether it is proven that two peers hand out the same addresses. */
+export const hasAddressConflict = ({ conflicts, faults, returned }: ClusterView): boolean =>
+  faults.some(({ fault }) => fault === 'ring-conflict') ||
+  conflicts.some(isProven) ||
+  returned.some(({ isStale }) => isStale);
+
+/** Whether two containers may get the same address. */
+export const addressConflict = (view: ClusterView): string | null => {
+  if (hasAddressConflict(view)) return ADDRESS_CONFLICT;
+  return view.conflicts.length > 0 ? 'possible address conflict' : null;
+};
+
+/** How many peers that are no members have a link to a group. Weave still lists a lost peer for some seconds. */
+const strangersSeenBy = (group: readonly string[], peers: readonly PeerView[]): number => {
+  const members = new Set(peers.map(({ name }) => name));
+  const reports = peers.flatMap(({ id, host }) => (group.includes(id) && currentReport(host)) || []);
+  return new Set(reports.flatMap((report) => [...linkedIn(report)]).filter((name) => !members.has(name)))
+    .size;
+};
+
+/** A peer without a report may see others that don't report either, unless weave is stopped there. */
+export function meshMajority(
+  peers: readonly PeerView[],
+  cliques: readonly (readonly string[])[],
+  notInConfig: number,
+): MeshMajority {
+  const strangers = cliques.map(
+    (group) => notInConfig && Math.min(notInConfig, strangersSeenBy(group, peers)),
+  );
+  const connected = Math.max(0, ...cliques.map((group, at) => group.length + (strangers[at] ?? 0)));
+  const configured = peers.length + notInConfig;
+  const majority = majorityOf(configured);
+  const answering = peers.filter(({ reported }) => reported !== null).length;
+  const placed = new Set(cliques.flat());
+  const open = peers.filter(
+    ({ id, reported, state }) => reported === null && state !== 'stopped' && !placed.has(id),
+  );
+  const most = Math.max(
+    connected + open.filter(({ seenBy }) => seenBy.length > 0).length,
+    open.length + notInConfig - Math.max(0, ...strangers),
+  );
+  const standing = connected >= majority ? 'held' : most < majority ? 'lost' : 'unknown';
+  return { configured, connected, majority, cliques, answering, standing };
+}

@@ -1,0 +1,161 @@
+import type { Millis } from '../../base/time.ts';
+import type { HostState } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { gossipTime } from '../../weave/gossip.ts';
+import type { PeerName, PeerReport, RingEntry } from '../../weave/peer-report.ts';
+import type { PeerDirectory } from '../members/peer-directory.ts';
+import { byToken, type Groups, type RingVersion, TAKEOVER } from './ring.ts';
+
+/** A range of addresses on whose owner the peers disagree. */
+export type RingConflict = {
+  /** First address of the range. */
+  readonly token: string;
+  /**
+   * `two-owners`: two owners have the same version. `claimed`: its owner still uses it, but others have a new owner.
+   * `stuck`: old data that gossip doesn't update.
+   */
+  readonly kind: 'two-owners' | 'claimed' | 'stuck';
+  /** False if a change that runs right now would look the same. */
+  readonly certain: boolean;
+  /** It is there for longer than gossip takes. */
+  readonly lasts: boolean;
+  /** The owners, or the peers with old data. */
+  readonly peers: readonly HostAddress[];
+  readonly owners: readonly [PeerName, PeerName];
+};
+
+/** Two peers hand out the same addresses. Old data alone does no harm yet. */
+export const isProven = ({ kind, certain }: RingConflict): boolean => certain && kind !== 'stuck';
+
+/** When each difference between ring versions was first seen. */
+export type Differences = ReadonlyMap<string, Millis>;
+
+type Comparison = {
+  readonly hosts: readonly HostState[];
+  readonly directory: PeerDirectory;
+  readonly groups: Groups;
+  readonly now: Millis;
+  /** How long gossip may take. */
+  readonly lag: Millis;
+  readonly isFirstView: boolean;
+  /** When this difference was first seen. */
+  readonly since: (difference: string) => Millis;
+};
+
+/**
+ * Finds differences between the rings of a cluster that are more than the lag of gossip. Only the owner of a range may change
+ * it, so its own report is the proof.
+ */
+export function ringConflicts(
+  clusters: readonly (readonly RingVersion[])[],
+  given: Omit<Comparison, 'since' | 'lag' | 'isFirstView'>,
+  before: Differences | undefined,
+): { readonly conflicts: readonly RingConflict[]; readonly differences: Differences } {
+  const differences = new Map<string, Millis>();
+  const since = (difference: string): Millis => {
+    const start = before?.get(difference) ?? given.now;
+    differences.set(difference, start);
+    return start;
+  };
+  // Peers gossip whether the config here has them or not.
+  const seen = given.hosts.map(({ lastReport }) => lastReport?.report.peers.length ?? 0);
+  const lag = gossipTime(Math.max(given.hosts.length, ...seen));
+  const all = { ...given, lag, since, isFirstView: before === undefined };
+  const conflicts = clusters
+    .filter(({ length }) => length > 1)
+    .flatMap((rings) => {
+      const owned = [...twoOwners(rings, all), ...claimedRanges(rings, all)];
+      const tokens = new Set(owned.map(({ token }) => token));
+      return [...owned, ...stuckRanges(rings, all).filter(({ token }) => !tokens.has(token))];
+    });
+  return { conflicts, differences };
+}
+
+/** Happens if both sides of a partition ran rmpeer for the same dead peer. */
+function twoOwners(rings: readonly RingVersion[], { directory }: Comparison): RingConflict[] {
+  const first = new Map<string, { readonly ring: RingVersion; readonly owner: PeerName }>();
+  const found = new Map<string, RingConflict>();
+  for (const ring of rings)
+    for (const { token, owner, version } of ring.entries) {
+      const key = `${token} ${version}`;
+      const other = first.get(key);
+      if (other === undefined) first.set(key, { ring, owner });
+      if (other === undefined || other.owner === owner || found.has(token)) continue;
+      const owners = [other.owner, owner] as const;
+      const known = owners.flatMap((name) => directory.byRef({ name, nickname: '' }) ?? []);
+      const peers = known.length > 0 ? known : [...other.ring.observers, ...ring.observers];
+      found.set(token, { token, kind: 'two-owners', certain: true, lasts: true, peers, owners });
+    }
+  return [...found.values()];
+}
+
+/** Happens if rmpeer was run for a live peer, or if a removed peer runs again. */
+function claimedRanges(
+  rings: readonly RingVersion[],
+  { hosts, directory, since, isFirstView, now, lag }: Comparison,
+): RingConflict[] {
+  const claimOn = (
+    { token, owner, version }: RingEntry,
+    id: HostAddress,
+    pollStart: Millis,
+  ): RingConflict[] => {
+    for (const other of rings) {
+      const theirs = byToken(other).get(token);
+      if (theirs === undefined || theirs.owner === owner || theirs.version <= version) continue;
+      const start = since(`claimed ${token} ${owner}`);
+      const certain = pollStart > start;
+      const taker = directory.byRef({ name: theirs.owner, nickname: '' });
+      // While a range changes hands, both owners report it as theirs for a few ms only.
+      const bothOwn = taker !== null && other.observers.includes(taker);
+      const isLikely = theirs.version - version >= TAKEOVER - 1 || bothOwn;
+      if (!certain && !(isFirstView && isLikely)) continue;
+      const peers = taker === null ? [id] : [id, taker];
+      return [
+        { token, kind: 'claimed', certain, lasts: now - start >= lag, peers, owners: [owner, theirs.owner] },
+      ];
+    }
+    return [];
+  };
+  return hosts.flatMap(({ peer: { address: id }, poll }) => {
+    const name = directory.refs.get(id)?.name;
+    const own = rings.find(({ observers }) => observers.includes(id));
+    if (own === undefined || poll?.kind !== 'report') return [];
+    return own.entries
+      .filter(({ owner }) => owner === name)
+      .flatMap((entry) => claimOn(entry, id, poll.at - poll.took));
+  });
+}
+
+/** Compares only peers that see each other: a partition may last. */
+function stuckRanges(rings: readonly RingVersion[], { groups, now, since, lag }: Comparison): RingConflict[] {
+  return groups.flatMap((group) => {
+    const held = rings.filter(({ observers }) => observers.some((id) => group.includes(id)));
+    if (held.length < 2) return [];
+    const newest = new Map<string, RingEntry>();
+    for (const entry of held.flatMap(({ entries }) => entries))
+      if (entry.version > (newest.get(entry.token)?.version ?? -1)) newest.set(entry.token, entry);
+    return held.flatMap((ring) =>
+      [...newest.values()].flatMap(({ token, owner, version }): RingConflict[] => {
+        const entry = byToken(ring).get(token);
+        if (entry?.owner === owner && entry.version === version) return [];
+        if (now - since(`stuck ${token} ${entry?.owner} ${entry?.version}`) < lag) return [];
+        const peers = ring.observers.filter((id) => group.includes(id));
+        return [
+          { token, kind: 'stuck', certain: true, lasts: true, peers, owners: [entry?.owner ?? '', owner] },
+        ];
+      }),
+    );
+  });
+}
+
+/** Whether a peer that disagrees has old data and isn't just seconds behind: it was removed, or knows none of the owners. */
+export const hasStaleRing = (own: PeerReport, other: PeerReport): boolean => {
+  const [ours, theirs] = [own.ipam?.entries ?? [], other.ipam?.entries ?? []];
+  const owners = new Set(theirs.map(({ owner }) => owner));
+  const byToken = new Map(theirs.map((entry) => [entry.token, entry]));
+  const wasTaken = ours.some(({ token, owner, version }) => {
+    const entry = byToken.get(token);
+    return owner === own.name && entry?.owner !== owner && (entry?.version ?? 0) - version >= TAKEOVER - 1;
+  });
+  return wasTaken || ours.every(({ owner }) => !owners.has(owner));
+};

@@ -1,0 +1,116 @@
+import { groupsBy, mostCommon } from '../../base/majority.ts';
+import { memoize } from '../../base/memoize.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { PeerName, PeerRef, PeerReport, RingEntry } from '../../weave/peer-report.ts';
+import type { LinkFault } from '../links.ts';
+import type { Reported } from './owners.ts';
+
+/** An owner of addresses. */
+export type Share = PeerRef & {
+  readonly size: number;
+  /** 0..1 of the range. */
+  readonly share: number;
+  /** False if no peer can reach the owner. */
+  readonly known: boolean;
+};
+
+/** One version of the address allocation (weave's ring), and the peers that hold it. */
+export type RingVersion = {
+  readonly observers: readonly HostAddress[];
+  readonly shares: readonly Share[];
+  readonly entries: readonly RingEntry[];
+};
+
+export type AddressSpace = {
+  readonly range: string | null;
+  readonly rangeSize: number | null;
+  /** The version that most peers hold comes first. More than one for longer than gossip takes is an alarm. */
+  readonly rings: readonly RingVersion[];
+};
+
+/** Weave sorts the entries, so peers that agree have the same text. */
+const ringText = memoize(({ ipam }: PeerReport): string =>
+  (ipam?.entries ?? [])
+    .map(({ token, size, owner, version }) => `${token} ${size} ${owner} ${version}`)
+    .join('\n'),
+);
+
+/** Collects the versions of the ring that the peers report. */
+export function readAddressSpace(all: readonly Reported[]): AddressSpace {
+  const reports = all.flatMap(({ id, report }) =>
+    report.ipam ? { id, ipam: report.ipam, text: ringText(report) } : [],
+  );
+  const range = mostCommon(reports.map(({ ipam }) => ipam.range || null));
+  const holders = groupsBy(reports, ({ text }) => text).filter(([{ text }]) => text !== '');
+  const age = ({ entries }: RingVersion): number => entries.reduce((sum, { version }) => sum + version, 0);
+  return {
+    range,
+    rangeSize: reports.find(({ ipam }) => ipam.range === range)?.ipam.rangeSize ?? null,
+    rings: holders
+      .map((held): RingVersion => {
+        const { entries } = held[0].ipam;
+        // Peers with the same text have the same entries, in the same order.
+        const known = entries.filter((_, at) => held.some(({ ipam }) => ipam.entries[at]?.known));
+        const reachable = new Set(known.map(({ owner }) => owner));
+        return { observers: held.map(({ id }) => id), entries, shares: sharesOf(entries, reachable) };
+      })
+      .sort((a, b) => b.observers.length - a.observers.length || age(b) - age(a)),
+  };
+}
+
+function sharesOf(entries: readonly RingEntry[], reachable: ReadonlySet<PeerName>): readonly Share[] {
+  const total = entries.reduce((sum, { size }) => sum + size, 0);
+  const shares = new Map<PeerName, Share>();
+  for (const { owner: name, nickname, size: more } of entries) {
+    const size = (shares.get(name)?.size ?? 0) + more;
+    shares.set(name, { name, nickname, size, share: total && size / total, known: reachable.has(name) });
+  }
+  return [...shares.values()];
+}
+
+export type Groups = readonly (readonly HostAddress[])[];
+
+/** `weave rmpeer` and `reset` add 100 to the version of an entry, an allocation adds 1. */
+export const TAKEOVER = 100;
+
+const ownersOf = memoize(({ shares }: RingVersion) => new Set(shares.map(({ name }) => name)));
+export const byToken = memoize(
+  ({ entries }: RingVersion) => new Map(entries.map((entry) => [entry.token, entry])),
+);
+
+/**
+ * Whether two rings come from different elections: they share no owner, and their peers don't see each other. Both sides of a
+ * partition may have removed the other, so weave must say so, or they must differ in a range that nobody took over.
+ */
+const isApart = (a: RingVersion, b: RingVersion, groups: Groups, faults: readonly LinkFault[]): boolean => {
+  if (b.shares.some(({ name }) => ownersOf(a).has(name))) return false;
+  const sideOf = ({ observers }: RingVersion) =>
+    groups.filter((group) => observers.some((id) => group.includes(id))).flat();
+  const sides = [sideOf(a), sideOf(b)] as const;
+  if (sides[0].some((id) => sides[1].includes(id))) return false;
+  return (
+    faults.some(
+      ({ fault, from, to }) =>
+        fault === 'seeded-apart' && sides.every((side) => side.some((id) => id === from || id === to)),
+    ) ||
+    [...a.entries, ...b.entries].every(({ version }) => version < TAKEOVER) ||
+    a.entries.some(
+      ({ token, version }) => Math.max(version, byToken(b).get(token)?.version ?? TAKEOVER) < TAKEOVER,
+    )
+  );
+};
+
+/** Splits the rings into clusters that can never merge. Normally there is one. */
+export function separateClusters(
+  rings: readonly RingVersion[],
+  groups: Groups,
+  faults: readonly LinkFault[],
+): readonly RingVersion[][] {
+  const clusters: RingVersion[][] = [];
+  for (const ring of rings) {
+    const own = clusters.find((cluster) => !cluster.some((other) => isApart(ring, other, groups, faults)));
+    if (own) own.push(ring);
+    else clusters.push([ring]);
+  }
+  return clusters;
+}

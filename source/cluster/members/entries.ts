@@ -1,0 +1,81 @@
+import { mostCommon } from '../../base/majority.ts';
+import { memoize } from '../../base/memoize.ts';
+import { hostPart, isIp, isIpv4, isLoopback, portSuffix, shortName } from '../../host/address.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { peersOf } from '../../host/startup/startup.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { hostsByEntry } from './hosts-by-entry.ts';
+
+const entriesIn = memoize(({ peers, outside }: ClusterView): ReadonlyMap<HostAddress | null, string> => {
+  const hostOf = hostsByEntry([...peers.map(({ host }) => host), ...outside]);
+  const entries = new Set(peers.flatMap(({ host }) => peersOf(host.lastReading?.facts) ?? []));
+  return new Map([...entries].reverse().map((entry) => [hostOf(entry), entry]));
+});
+
+/** How PEERS calls a host. The config may have another word, which only this machine knows. */
+export const entryOf = (view: ClusterView, id: HostAddress): string => entriesIn(view).get(id) ?? id;
+
+/** How PEERS could call a new host. What is most like the other entries comes first. */
+export const possibleEntries = (view: ClusterView, { address, host }: HostConfig): readonly string[] => {
+  const listed = entriesIn(view).get(address);
+  if (listed !== undefined) return [listed];
+  const entries = view.peers.map(({ id }) => entryOf(view, id));
+  const domain = mostCommon(entries.map((entry) => !isIp(entry) && hostPart(entry).replace(/^[^.]*/, '')));
+  const hostname = view.outside.find(({ peer }) => peer.address === address)?.lastReading?.facts.hostname;
+  // SSH may use another network than weave does.
+  const isSshAddress =
+    isIp(host) && view.peers.some((peer) => hostPart(entryOf(view, peer.id)) === peer.host.peer.host);
+  const inListStyle =
+    typeof domain === 'string'
+      ? [address, hostname, host].flatMap((name) =>
+          name && !isIp(name) ? shortName(hostPart(name)) + domain : [],
+        )
+      : isSshAddress && !isIp(address)
+        ? [host]
+        : [];
+  const port = portSuffix(address) || (mostCommon(entries.map(portSuffix)) ?? '');
+  const words = [...inListStyle, address, ...(isIp(address) || isLoopback(host) ? [] : [host])];
+  return [...new Set(words.map((word) => (word.includes(':') ? word : word + port)))];
+};
+
+/** The first of them that works on all hosts. A name that the config doesn't give must lead the members to this very host. */
+export const newEntry = (
+  view: ClusterView,
+  target: HostConfig,
+  own: HostFacts | null,
+  members: readonly HostFacts[],
+): string => {
+  const possible = possibleEntries(view, target);
+  const given = [target.address, target.host].map(hostPart);
+  const isGiven = (entry: string): boolean => given.includes(hostPart(entry));
+  const leadsThere = (entry: string, { file: { resolved } }: HostFacts): boolean => {
+    const ip = resolved[entry];
+    return (
+      ip !== undefined && (isGiven(ip) || possible.some((other) => isGiven(other) && resolved[other] === ip))
+    );
+  };
+  const works = (entry: string): boolean =>
+    [own, ...members].every((facts) => facts?.resolves.get(entry) !== false) &&
+    (isGiven(entry) || (members.length > 0 && members.every((facts) => leadsThere(entry, facts))));
+  return possible.find(works) ?? target.address;
+};
+
+/** Where PEERS has only addresses, a new name is written as the address that all members find for it. */
+export const asListed = (view: ClusterView, entry: string, members: readonly HostFacts[]): string => {
+  const [ip = '', ...others] = new Set(members.map(({ file }) => file.resolved[entry]));
+  const hasOnlyAddresses = [...entriesIn(view).values()].every(isIp);
+  return hasOnlyAddresses && others.length === 0 && isIpv4(ip) && !isLoopback(ip)
+    ? ip + portSuffix(entry)
+    : entry;
+};
+
+/** How the first PEERS of a cluster could call a host: as the config does, or by what its ssh alias stands for. */
+export const firstEntries = (
+  { address, host }: HostConfig,
+  all: readonly HostConfig[],
+): readonly string[] => {
+  const isForwarded =
+    isLoopback(host) || all.some((other) => other.address !== address && other.host === host);
+  return isIp(address) || isForwarded ? [address] : [...new Set([address, host + portSuffix(address)])];
+};

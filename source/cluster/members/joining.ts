@@ -1,0 +1,27 @@
+import { currentReport } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { isLinked } from '../../weave/peer-report.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { fullName } from '../describe/describe.ts';
+
+/** The host that a running change adds, until it counts as a peer. `links`: how many peers report a link to it. */
+export const joiningHost = ({
+  change,
+  outside,
+  reports,
+}: ClusterView): { readonly id: HostAddress; readonly links: number } | null => {
+  const host =
+    change?.kind === 'add-peer' ? outside.find(({ peer }) => peer.address === change.target) : undefined;
+  if (host === undefined) return null;
+  const name = currentReport(host)?.name;
+  const { length: links } = reports.filter(({ report }) => name !== undefined && isLinked(report, name));
+  return { id: host.peer.address, links };
+};
+
+/** `joining: h6 (10.0.0.16), linked with 5 of 5 peers` */
+export const describeJoining = (view: ClusterView): string | null => {
+  const host = joiningHost(view);
+  return (
+    host && `joining: ${fullName(view, host.id)}, linked with ${host.links} of ${view.peers.length} peers`
+  );
+};

@@ -1,0 +1,210 @@
+import { groupsBy, largestFirst, majorityOf } from '../../base/majority.ts';
+import { memoize } from '../../base/memoize.ts';
+import { bareEntry, hostPart, isIp, shortName } from '../../host/address.ts';
+import { currentReport, type HostState, hostNow } from '../../host/host-state.ts';
+import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
+import { runsWeave } from '../../host/peer-state.ts';
+import { byNumbers } from '../../host/release.ts';
+import { peersOf } from '../../host/startup/startup.ts';
+import { allHosts, type ClusterView, type RunningChange } from '../cluster-view.ts';
+import { type HostByEntry, hostsByEntry, oncePerList } from './hosts-by-entry.ts';
+import type { Removed } from './removed.ts';
+
+/** Whether weave ever ran on this host. */
+const everRan = (host: HostState): boolean => {
+  const { container } = hostNow(host);
+  return (
+    host.lastReport !== null ||
+    (container !== null && container.status !== 'absent') ||
+    host.lastReading?.facts.leftovers.volume === true
+  );
+};
+
+/** Whether the cluster is still to be created: most hosts can be read, and weave never ran on any. */
+export const isFresh = (hosts: readonly HostState[]): boolean =>
+  hosts.filter(({ reading }) => reading?.kind === 'facts').length >= majorityOf(hosts.length) &&
+  !hosts.some(everRan);
+
+/** PEERS of a host. If no host has a file with PEERS, the targets of its weave. */
+const listOf = (host: HostState, inFiles: boolean): readonly string[] | null =>
+  (inFiles ? peersOf(host.lastReading?.facts) : null) ?? currentReport(host)?.targets ?? null;
+
+/**
+ * Hosts whose files nobody could read yet, but which are linked with a member. They count while only a minority tells its
+ * PEERS: else a short list on the only host that answers would make it the majority.
+ */
+const linkedHosts = (
+  hosts: readonly HostState[],
+  hostOf: HostByEntry,
+  members: ReadonlySet<HostAddress>,
+): readonly HostAddress[] => {
+  const unread = new Set(hosts.flatMap(({ peer, lastReading }) => (lastReading ? [] : peer.address)));
+  if (unread.size === 0) return [];
+  return hosts
+    .flatMap((host) => (members.has(host.peer.address) && currentReport(host)?.connections) || [])
+    .flatMap(({ state, address }) => (state === 'established' ? (hostOf(hostPart(address)) ?? []) : []))
+    .filter((id) => unread.has(id));
+};
+
+/** Whether most of the running hosts have one list, with or without themselves. Else weave finds its peers by itself. */
+const isUniform = (hosts: readonly HostState[], hostOf: HostByEntry): boolean => {
+  const named = oncePerList((list) => new Set(list.map((entry) => hostOf(entry) ?? bareEntry(entry))));
+  const textOf = memoize((ids: ReadonlySet<string>) => [...ids].sort().join(' '));
+  const circles = hosts.filter(runsWeave).flatMap((host) => {
+    const list = listOf(host, true);
+    if (list === null) return [];
+    const ids = named(list);
+    return textOf(ids.has(host.peer.address) ? ids : new Set(ids).add(host.peer.address));
+  });
+  return (
+    (groupsBy(circles, String).sort(largestFirst)[0]?.length ?? 0) >= majorityOf(circles.length) ||
+    circles.length === 0
+  );
+};
+
+/** The members, and the hosts that share a mesh or the addresses with them. */
+export const withMeshPeers = (
+  hosts: readonly HostState[],
+  members: ReadonlySet<HostAddress>,
+): ReadonlySet<HostAddress> => {
+  const reports = hosts.flatMap((host) => (members.has(host.peer.address) && currentReport(host)) || []);
+  const names = new Set(reports.flatMap(({ peers }) => peers.map(({ name }) => name)));
+  const owners = new Set(reports.flatMap(({ ipam }) => ipam?.entries.map(({ nickname }) => nickname) ?? []));
+  const isPeer = ({ lastReport, lastReading }: HostState) =>
+    lastReport
+      ? names.has(lastReport.report.name) || owners.has(lastReport.report.nickname)
+      : lastReading?.facts.leftovers.volume === true && owners.has(lastReading.facts.hostname);
+  return new Set([...members, ...hosts.filter(isPeer).map(({ peer }) => peer.address)]);
+};
+
+/** Null if no host has a list, or if an entry can't be matched to a host. */
+const listedHosts = (
+  hosts: readonly HostState[],
+  hostOf: HostByEntry,
+  removed: readonly Removed[],
+): ReadonlySet<HostAddress> | null => {
+  if (isFresh(hosts)) return new Set(hosts.map(({ peer }) => peer.address));
+  const inFiles = hosts.some(({ lastReading }) => peersOf(lastReading?.facts)?.length);
+  const lists = hosts.flatMap((host) => {
+    const id = host.peer.address;
+    const list = removed.some(({ address }) => address === id) ? null : listOf(host, inFiles);
+    return list?.length ? [{ id, list, runs: runsWeave(host) }] : [];
+  });
+  const running = lists.filter(({ runs }) => runs);
+  // The file of a removed host still names the host itself, so only running hosts count for themselves.
+  const counted = (running.length >= majorityOf(lists.length) ? running : lists).map(({ id, list, runs }) =>
+    runs ? list : list.filter((entry) => hostOf(entry) !== id),
+  );
+  const entries = new Set([...new Set(counted.map(oncePerList((list) => list)))].flat());
+  const known = new Map([...entries].map((entry) => [entry, hostOf(entry)]));
+  // An unknown name may be any host. So may an unknown address, if no entry is an address of the config.
+  const byAddress = [...known].some(([entry, id]) => entry === id);
+  const isClear = [...known].every(([entry, id]) => id !== null || (isIp(entry) && byAddress));
+  const members = new Set([...known.values()].filter((id) => id !== null));
+  if (members.size === 0 || !isClear) return null;
+  const present = hosts.filter(({ peer }) => !removed.some(({ address }) => address === peer.address));
+  if (members.size < present.length && !isUniform(present, hostOf)) return withMeshPeers(present, members);
+  if (lists.length >= majorityOf(hosts.length)) return members;
+  const all = new Set([...members, ...linkedHosts(hosts, hostOf, members)]);
+  return lists.length >= majorityOf(all.size) ? members : all;
+};
+
+/**
+ * The members of the cluster: the hosts that the files of the peers list. Without readable lists the last known ones, or all
+ * hosts that may run weave. `known`: what to remember.
+ */
+export const findMembers = (
+  hosts: readonly HostState[],
+  hostOf: HostByEntry,
+  removed: readonly Removed[],
+  {
+    before,
+    change,
+  }: { readonly before: ReadonlySet<HostAddress> | null; readonly change: RunningChange | null },
+): { readonly members: ReadonlySet<HostAddress>; readonly known: ReadonlySet<HostAddress> | null } => {
+  const listed = listedHosts(hosts, hostOf, removed) ?? before;
+  if (listed === null) {
+    const likely = hosts.filter((host) => listOf(host, true)?.length !== 0 || everRan(host));
+    return { members: new Set(likely.map(({ peer }) => peer.address)), known: null };
+  }
+  const known = new Set(listed);
+  // A change edits one file after the other, so its target stays what it was.
+  if (before !== null && change?.target) {
+    if (change.isPeer ?? before.has(change.target)) known.add(change.target);
+    else known.delete(change.target);
+  }
+  return { members: known, known };
+};
+
+/** The hosts that a change works with: the members. All hosts create a cluster, and all linked hosts are adopted. */
+export const hostsFor = (
+  kind: string,
+  { hosts }: Pick<Inventory, 'hosts'>,
+  view: ClusterView,
+): readonly HostConfig[] => {
+  if (kind === 'bootstrap') return hosts;
+  const members = new Set(view.peers.map(({ id }) => id));
+  const present = allHosts(view).filter(
+    ({ peer: { address: id } }) =>
+      members.has(id) ||
+      (kind === 'adopt' && !view.elsewhere.has(id) && !view.removed.some(({ address }) => address === id)),
+  );
+  const ids = withMeshPeers(present.length > members.size ? present : [], members);
+  return present.flatMap(({ peer }) => (ids.has(peer.address) ? peer : []));
+};
+
+/** The peers that vote for the lock: the members, and all others in their files. */
+export const lockMembers = ({ peers, outside }: ClusterView): readonly HostAddress[] => {
+  const hosts = peers.map(({ host }) => host);
+  const hostOf = hostsByEntry([...hosts, ...outside]);
+  const listed = hosts
+    .flatMap(({ lastReading }) => peersOf(lastReading?.facts) ?? [])
+    .map((entry) => hostOf(entry) ?? bareEntry(entry));
+  return [...new Set([...peers.map(({ id }) => id), ...listed])];
+};
+
+/** The members of a cluster by one of its hosts. */
+export type ListedMembers = {
+  readonly members: readonly string[];
+  /** The entry of this host; null if it isn't known. */
+  readonly itself: string | null;
+  /** The addresses that this host finds for the names. */
+  readonly resolved: Readonly<Record<string, string>>;
+};
+
+/** The addresses of the peers that a host is linked with, and that none of these entries means. */
+const unlistedLinks = (
+  { lastReport, lastReading }: HostState,
+  entries: readonly string[],
+): readonly string[] => {
+  const resolved = Object.values(lastReading?.facts.file.resolved ?? {});
+  const words = new Set(
+    [...entries, ...resolved].flatMap((entry) => [hostPart(entry), shortName(hostPart(entry))]),
+  );
+  return (lastReport?.report.connections ?? []).flatMap(({ state, address, peer }) =>
+    state === 'established' && peer && !words.has(hostPart(address)) && !words.has(shortName(peer.nickname))
+      ? hostPart(address)
+      : [],
+  );
+};
+
+/** Reads the members from the list of a host, or else from the targets of its weave, and from its links; null without any. */
+export const listedMembers = (host: HostState): ListedMembers | null => {
+  const id = host.peer.address;
+  const { lastReport, lastReading } = host;
+  const own = peersOf(lastReading?.facts);
+  const list = (own?.length ? own : (lastReport?.report.targets ?? [])).map((entry) =>
+    entry.replace(/:\d+$/, ''),
+  );
+  const hostOf = hostsByEntry([host]);
+  const itself = list.find((entry) => hostOf(entry) === id) ?? null;
+  // A peer may connect from another address than the listed one, so links count only if the list is too short.
+  const isShort = (lastReport?.report.peers.length ?? 0) > new Set(list).size + (itself === null ? 1 : 0);
+  const members = [...new Set([...list, ...(isShort ? unlistedLinks(host, list) : [])])];
+  if (members.length === 0) return null;
+  const resolved = lastReading?.facts.file.resolved ?? {};
+  // A running weave meets itself if it is in its own list. Otherwise the list is without its own address, which weave allows.
+  return itself === null && lastReport !== null
+    ? { members: [...members, id].sort(byNumbers), itself: id, resolved }
+    : { members: members.sort(byNumbers), itself, resolved };
+};

@@ -1,0 +1,37 @@
+import type { HostState } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { givenName } from '../../host/startup/startup-settings.ts';
+import type { PeerRef } from '../../weave/peer-report.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { type LostOwner, lostOwners, whoSees } from '../ipam/owners.ts';
+
+/** A peer name that owns addresses, and that no known host has any more. */
+export type OldName = LostOwner & {
+  /** The peer that has its nickname now. */
+  readonly successor: HostAddress | null;
+  /** False if it may as well be a peer whose name is not known here. */
+  readonly isSure: boolean;
+};
+
+const mayHave = ({ lastReport, lastReading }: HostState, { name, nickname }: PeerRef): boolean => {
+  const facts = lastReading?.facts;
+  if (lastReport) return lastReport.report.name === name;
+  return givenName(facts) === name || (facts?.hostname === nickname && facts.leftovers.volume !== false);
+};
+
+export const oldNames = ({ peers, outside, elsewhere, quorum, reports }: ClusterView): readonly OldName[] => {
+  const members = peers.map(({ host }) => host);
+  const hosts = [...members, ...outside.filter(({ peer }) => !elsewhere.has(peer.address))];
+  const allAreNamed = peers.length === quorum.mesh.configured && peers.every(({ name }) => name !== null);
+  return lostOwners(reports)
+    .filter(
+      (owner) =>
+        whoSees(reports, owner.name).length === 0 &&
+        !peers.some(({ name }) => name === owner.name) &&
+        !hosts.some((host) => mayHave(host, owner)),
+    )
+    .map((owner) => {
+      const [only, ...more] = reports.filter(({ report }) => report.nickname === owner.nickname);
+      return { ...owner, successor: only && more.length === 0 ? only.id : null, isSure: allAreNamed };
+    });
+};

@@ -1,0 +1,165 @@
+import { memoize } from '../../base/memoize.ts';
+import { DEFAULT_PORT, endpointOf } from '../../host/address.ts';
+import { currentReport, type HostState, hostNow } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { launchOption } from '../../host/startup/startup.ts';
+import type { PeerName, PeerRef, PeerReport } from '../../weave/peer-report.ts';
+import { answering, lostOwners } from '../ipam/owners.ts';
+import { hostsByEntry, metItselfAt } from './hosts-by-entry.ts';
+
+/** Which peer has which weave name. A wrong match is worse than none, so any doubt gives null. */
+export type PeerDirectory = {
+  readonly ids: readonly HostAddress[];
+  /** Peers whose name is known. */
+  readonly refs: ReadonlyMap<HostAddress, PeerRef>;
+  /** The only peer without a name, if it can only be the one owner of addresses that nobody reaches. Likely, but no proof. */
+  readonly likely: { readonly id: HostAddress; readonly ref: PeerRef } | null;
+  /** Names that several peers report as their own. */
+  readonly shared: ReadonlyMap<PeerName, readonly HostAddress[]>;
+  /** Finds a peer by name, or by nickname if several have the name. */
+  readonly byRef: (ref: PeerRef) => HostAddress | null;
+  /** Like `byRef`, with the likely one. */
+  readonly byOwner: (ref: PeerRef) => HostAddress | null;
+  /** Finds the peer that listens on `IP:PORT`. */
+  readonly byEndpoint: (endpoint: string) => HostAddress | null;
+  /** Two directories with the same key are the same. */
+  readonly key: string;
+};
+
+/** Returns `previous` if nothing changed, so that cached results stay valid. */
+export function buildPeerDirectory(hosts: readonly HostState[], previous?: PeerDirectory): PeerDirectory {
+  const endpoints = endpointsOf(hosts);
+  const refs = refsOf(hosts, endpoints);
+  const likely = likelyOwner(hosts, refs);
+  const ids = hosts.map(({ peer }) => peer.address);
+  const key = JSON.stringify([ids, [...refs], likely, [...endpoints]]);
+  if (previous?.key === key) return previous;
+  const holders = Map.groupBy(refs.keys(), (id) => refs.get(id)?.name ?? '');
+  const byRef = ({ name, nickname }: PeerRef): HostAddress | null => {
+    const named = holders.get(name) ?? [];
+    const found = named.length > 1 ? named.filter((id) => refs.get(id)?.nickname === nickname) : named;
+    return found.length === 1 ? (found[0] ?? null) : null;
+  };
+  return {
+    ids,
+    refs,
+    likely,
+    shared: new Map([...holders].filter(([, peers]) => peers.length > 1)),
+    byRef,
+    byOwner: (ref) => byRef(ref) ?? (likely?.ref.name === ref.name ? likely.id : null),
+    byEndpoint: (endpoint) => endpoints.get(endpoint) ?? null,
+    key,
+  };
+}
+
+const ownRef = (report: PeerReport | null | undefined): PeerRef | null =>
+  report?.name ? { name: report.name, nickname: report.nickname } : null;
+
+/** Each peer's own word counts first; then what others call it, its last report, and its host name. */
+function refsOf(
+  hosts: readonly HostState[],
+  endpoints: ReadonlyMap<string, HostAddress | null>,
+): ReadonlyMap<HostAddress, PeerRef> {
+  const own = hosts.map((host) => ownRef(currentReport(host)));
+  const byOthers = own.includes(null) ? namesByPeers(hosts, endpoints) : null;
+  const guesses = hosts.map((host, index) =>
+    own[index]
+      ? null
+      : (byOthers?.(host.peer.address) ?? ownRef(host.lastReport?.report) ?? refByHostname(host, hosts)),
+  );
+  const taken = [...own, ...guesses].flatMap((ref) => ref?.name ?? []);
+  const isUnique = (name: PeerName): boolean => taken.indexOf(name) === taken.lastIndexOf(name);
+  return new Map(
+    hosts.flatMap(({ peer }, index) => {
+      const guess = guesses[index];
+      const ref = own[index] ?? (guess && isUnique(guess.name) ? guess : null);
+      return ref ? [[peer.address, ref] as const] : [];
+    }),
+  );
+}
+
+/** Finds the owner of addresses that can only be the one peer without a name: it died before anybody polled it. */
+function likelyOwner(
+  hosts: readonly HostState[],
+  refs: ReadonlyMap<HostAddress, PeerRef>,
+): PeerDirectory['likely'] {
+  const [nameless, ...others] = hosts.filter(({ peer }) => !refs.has(peer.address));
+  if (nameless === undefined || others.length > 0 || nameless.lastReading || nameless.lastReport) return null;
+  const names = new Set([...refs.values()].map(({ name }) => name));
+  const [ref, ...more] = lostOwners(answering(hosts))
+    .filter((owner) => !names.has(owner.name))
+    .map(({ name, nickname }) => ({ name, nickname }));
+  return ref === undefined || more.length > 0 ? null : { id: nameless.peer.address, ref };
+}
+
+/** `IP:PORT` of each peer; null if two peers have it. */
+function endpointsOf(hosts: readonly HostState[]): ReadonlyMap<string, HostAddress | null> {
+  const endpoints = new Map<string, HostAddress | null>();
+  for (const host of hosts) {
+    const id = host.peer.address;
+    for (const endpoint of [endpointOf(id), ...metItselfAt(host)])
+      endpoints.set(endpoint, !endpoints.has(endpoint) || endpoints.get(endpoint) === id ? id : null);
+  }
+  // A host that is down can't say where it listens, and the config may have only a name for it.
+  const down = new Set(hosts.flatMap(({ peer, lastReport }) => (lastReport ? [] : peer.address)));
+  if (down.size === 0) return endpoints;
+  const hostOf = hostsByEntry(hosts);
+  for (const { address, outbound } of hosts.flatMap((host) => currentReport(host)?.connections ?? [])) {
+    const id = outbound && !endpoints.has(address) ? hostOf(address) : null;
+    if (id !== null && down.has(id)) endpoints.set(address, id);
+  }
+  return endpoints;
+}
+
+type NamedEndpoint = readonly [endpoint: string, ref: PeerRef];
+
+/** The peers that a report names: at the addresses they listen on, or connected from some IP. */
+const namedEndpoints = memoize(({ connections, peers }: PeerReport) => {
+  const live = connections.filter(({ state }) => state === 'established');
+  const named = (outbound: boolean, read: (address: string) => string) =>
+    live.flatMap((row): NamedEndpoint[] =>
+      row.peer && row.outbound === outbound ? [[read(row.address), row.peer]] : [],
+    );
+  const gossip = peers
+    .flatMap(({ links }) => links ?? [])
+    .filter(({ outbound, established }) => outbound && established);
+  return {
+    listening: [...named(true, String), ...gossip.map((link): NamedEndpoint => [link.address, link])],
+    connected: named(false, (address) => address.replace(/:\d+$/, `:${DEFAULT_PORT}`)),
+  };
+});
+
+/** What other peers call a peer; null if they disagree, as when several connect through one gateway. */
+function namesByPeers(
+  hosts: readonly HostState[],
+  endpoints: ReadonlyMap<string, HostAddress | null>,
+): (id: HostAddress) => PeerRef | null {
+  const reports = hosts.flatMap((host) => currentReport(host) ?? []).map(namedEndpoints);
+  const collect = (named: readonly NamedEndpoint[]) => {
+    const refs = new Map<HostAddress, PeerRef | null>();
+    for (const [endpoint, { name, nickname }] of named) {
+      const id = endpoints.get(endpoint);
+      if (!id) continue;
+      const before = refs.get(id);
+      refs.set(id, before === undefined || before?.name === name ? { name, nickname } : null);
+    }
+    return refs;
+  };
+  const listening = collect(reports.flatMap((report) => report.listening));
+  const connected = collect(reports.flatMap((report) => report.connected));
+  return (id) => (listening.has(id) ? listening : connected).get(id) ?? null;
+}
+
+/** If weave is down but SSH works: the one name that other peers know with this host name. */
+function refByHostname(host: HostState, hosts: readonly HostState[]): PeerRef | null {
+  const { facts } = hostNow(host);
+  const hostname = launchOption(facts, 'nickname') ?? facts?.hostname ?? '';
+  if (hostname === '') return null;
+  const names = new Set<PeerName>();
+  for (const report of hosts.map(currentReport)) {
+    for (const peer of report?.peers ?? []) if (peer.nickname === hostname) names.add(peer.name);
+    for (const entry of report?.ipam?.entries ?? []) if (entry.nickname === hostname) names.add(entry.owner);
+  }
+  const [name, ...more] = names;
+  return name === undefined || more.length > 0 ? null : { name, nickname: hostname };
+}

@@ -1,0 +1,105 @@
+import { majorityOf } from '../../base/majority.ts';
+import type { HostState } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { runsWeave } from '../../host/peer-state.ts';
+import { peersOf } from '../../host/startup/startup.ts';
+import type { Tombstone } from '../../host/tombstone.ts';
+import { sees } from '../../weave/peer-report.ts';
+import { agreementOf, answering, type Reported } from '../ipam/owners.ts';
+import type { HostByEntry } from './hosts-by-entry.ts';
+
+/** The address in the mark of an old peer name. With its former address, the host that has it now would count as stale. */
+export const NO_HOST = 'no-host.invalid';
+
+/** A peer that was removed as dead. Its host still has the old data, so weave must not run there before a reset. */
+export type Removed = Omit<Tombstone, 'executor' | 'begun'> & {
+  /** Peers that have the mark. */
+  readonly marked: readonly HostAddress[];
+};
+
+/**
+ * Whether rmpeer surely never started for a mark. The executor's own mark must say so, and no other mark may name another
+ * executor. Anything unknown counts as started.
+ */
+export const neverBegun = (
+  marksByHost: ReadonlyMap<HostAddress, readonly Tombstone[]>,
+  { name, run, executor }: Tombstone,
+): boolean => {
+  const same = [...marksByHost].flatMap(([on, marks]) =>
+    marks.filter((mark) => mark.name === name && mark.run === run).map((mark) => ({ on, ...mark })),
+  );
+  return (
+    executor !== null &&
+    same.every((mark) => mark.executor === executor && !mark.begun) &&
+    same.some(({ on }) => on === executor)
+  );
+};
+
+const marksIn = (reading: HostState['reading']): readonly Tombstone[] | null =>
+  reading?.kind === 'facts' && reading.facts.reclaimed.known ? reading.facts.reclaimed.value : null;
+
+/**
+ * Whether a removed peer was added again. That deletes its marks, except on hosts that were down then, so the files of most
+ * hosts decide.
+ */
+const addedAgain = (hosts: readonly HostState[], address: HostAddress, hostOf: HostByEntry): boolean => {
+  const listing = hosts.filter(({ lastReading }) => peersOf(lastReading?.facts)?.length !== 0);
+  const accepting = hosts.filter(
+    ({ peer, lastReading }) =>
+      peer.address !== address &&
+      marksIn(lastReading)?.every((mark) => mark.address !== address) &&
+      peersOf(lastReading?.facts)?.some((entry) => hostOf(entry) === address),
+  );
+  return accepting.length >= majorityOf(listing.length);
+};
+
+/** All removed peers, by the marks on the hosts. */
+export const removedPeers = (hosts: readonly HostState[], hostOf: HostByEntry): readonly Removed[] => {
+  // Marks on a host that doesn't answer now may be out of date, so they don't prove that rmpeer never started.
+  const now = new Map(hosts.map(({ peer, reading }) => [peer.address, marksIn(reading) ?? []]));
+  const found = new Map<string, Removed>();
+  for (const { peer, lastReading } of hosts)
+    for (const mark of marksIn(lastReading) ?? []) {
+      if (neverBegun(now, mark)) continue;
+      const key = `${mark.name} ${mark.run}`;
+      const { executor: _, begun: __, ...removed } = mark;
+      found.set(key, { ...removed, marked: [...(found.get(key)?.marked ?? []), peer.address] });
+    }
+  return [...found.values()].filter(({ address }) => !addedAgain(hosts, address, hostOf));
+};
+
+/** A removed peer that runs again. */
+export type Returned = Removed & {
+  readonly isMember: boolean;
+  readonly seenBy: readonly HostAddress[];
+  /** False if it agrees with all others: rmpeer never ran, or the peer was reset since. */
+  readonly isStale: boolean;
+};
+
+/** `reports`: of the members. The address of each result is where the peer runs now. */
+export const returnedPeers = (
+  removed: readonly Removed[],
+  reports: readonly Reported[],
+  hosts: readonly HostState[],
+): readonly Returned[] =>
+  lastMarks(removed).flatMap((mark) => {
+    const isIt = ({ report }: Reported) => report.name === mark.name;
+    const member = reports.find(isIt);
+    const address = (member ?? answering(hosts).find(isIt))?.id ?? mark.address;
+    const seenBy = reports.filter((one) => one !== member && sees(one.report, mark.name)).map(({ id }) => id);
+    const runs = hosts.some((host) => host.peer.address === address && runsWeave(host));
+    if (!runs && seenBy.length === 0) return [];
+    const [most = [], other] = agreementOf(reports).sides;
+    const isMember = member !== undefined;
+    const isStale = !isMember || other !== undefined || most.length < 2;
+    return { ...mark, address, isMember, seenBy, isStale };
+  });
+
+export const lastMarks = (removed: readonly Removed[]): readonly Removed[] => [
+  ...new Map(removed.map((mark) => [mark.name, mark])).values(),
+];
+
+export const hasStaleData = (
+  { returned }: { readonly returned: readonly Returned[] },
+  id: HostAddress,
+): boolean => returned.some(({ address, isStale }) => isStale && address === id);

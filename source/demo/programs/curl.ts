@@ -1,0 +1,65 @@
+import { downloadAddress } from '../../host/release.ts';
+import { reportAnswer } from '../http.ts';
+import type { Machine } from '../machine/machine.ts';
+import { releases } from '../releases.ts';
+import { standInScript } from '../sandbox/scripts.ts';
+import { runningOn } from '../world/host.ts';
+import { failure, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
+
+/** `format`: of `-w`. `wait`: until curl gives up. */
+type Request = (machine: Machine, url: URL, format: string, wait: () => Promise<void>) => Promise<Result>;
+
+/** `telnet://HOST:PORT`: can this host connect to the weave port of another one? */
+const testPort: Request = async ({ world, host, system }, { hostname, port }, format, wait) => {
+  const answer = (code: number, ...lines: string[]): Result =>
+    result(
+      code,
+      format.replaceAll('\\n', '\n').replace('%{time_connect}', code === 48 ? '0.000214' : '0.000000'),
+      lines.map((line) => `* ${line}\n`).join(''),
+    );
+  const target = world.resolve(hostname);
+  if (target === null && !/^[\d.]+$/.test(hostname)) return answer(6, `Could not resolve host: ${hostname}`);
+  const trying = `  Trying ${target?.address ?? hostname}:${port}...`;
+  if (target === null || !world.reaches(host.id, target.id)) {
+    await wait();
+    return answer(28, trying, `Failed to connect to ${hostname} port ${port}: Timeout was reached`);
+  }
+  if (port !== '6783' || runningOn(target) === null)
+    return answer(7, trying, `connect to ${target.address} port ${port} failed: Connection refused`);
+  // It hangs up at the unknown telnet option.
+  return answer(48, trying, system.curlConnected(hostname, target.address, port));
+};
+
+/** GET on one of weave's own ports. */
+const getReport: Request = async ({ world, host, system }, url, format, wait) => {
+  const answer = (code: number, status: number, text: string): Result => {
+    const end = format.replaceAll('\\n', '\n').replace('%{http_code}', String(status).padStart(3, '0'));
+    return code === 0 ? result(0, text + end) : result(code, end, `curl: (${code}) ${text}\n`);
+  };
+  const weaver = runningOn(host);
+  if (weaver === null) return answer(7, 0, system.curlRefused(url.hostname, url.port));
+  if (weaver.hung) {
+    await wait();
+    return answer(28, 0, 'Operation timed out with 0 bytes received');
+  }
+  const { status, body } = reportAnswer(world, weaver, url.pathname + url.search);
+  return answer(0, status, body);
+};
+
+const download = ({ system }: Machine, { href, hostname, port }: URL): Result => {
+  if (port !== '') return failure(7, `curl: (7) ${system.curlRefused(hostname, port)}`);
+  const release = releases.find((one) => downloadAddress(one) === href);
+  return release
+    ? result(0, standInScript('weave', release))
+    : failure(22, 'curl: (22) The requested URL returned error: 404');
+};
+
+export const curl: StandIn = (machine, args) => {
+  const url = URL.parse(args.at(-1) ?? '');
+  const timeout = Number(optionValue(args, '-m') ?? optionValue(args, '--max-time'));
+  const wait = () => machine.sleep(timeout * 1000);
+  if (url?.protocol === 'telnet:') return testPort(machine, url, optionValue(args, '-w') ?? '', wait);
+  if (url?.protocol === 'https:') return download(machine, url);
+  if (url?.hostname !== '127.0.0.1' || !['6782', '6784'].includes(url.port)) return unknownCall('curl', args);
+  return getReport(machine, url, optionValue(args, '-w') ?? '', wait);
+};

@@ -1,0 +1,120 @@
+import { CONTAINER_FORMAT } from '../../remote/container-script.ts';
+import type { Machine } from '../machine/machine.ts';
+import { dockerIsStopped, imagesOf, releases } from '../releases.ts';
+import { restartsAtBoot, runningOn, type Weaver } from '../world/host.ts';
+import { failure, optionValue, result, type StandIn, unknownCall } from './command.ts';
+import { curl } from './curl.ts';
+
+/** `docker inspect -f FORMAT weave`, for the formats of the console. */
+const formats: Readonly<Record<string, (weaver: Weaver, running: boolean) => string>> = {
+  '{{.State.Running}}': (_, running) => `${running}`,
+  [CONTAINER_FORMAT]: (weaver, running) => {
+    const { exitCode, pid, options, host } = weaver;
+    const state = {
+      Status: running ? 'running' : 'exited',
+      Running: running,
+      Pid: running ? pid : 0,
+      ExitCode: exitCode,
+    };
+    const password = options.password === null ? '' : `WEAVE_PASSWORD=${options.password}\n`;
+    const policy = { Name: restartsAtBoot(weaver) ? 'always' : 'no', MaximumRetryCount: 0 };
+    const byScript = `--port 6783 --nickname ${host.name} --ipalloc-range ${options.range} --resolv-conf /var/run/weave/etc/resolv.conf`;
+    const args = [...byScript.split(' '), '--plugin', '--proxy', ...(options.typed ?? options.peers)];
+    return `${JSON.stringify(state)} ${JSON.stringify(policy)}\n${lines(args.map((word) => `- ${word}`))}PATH=/usr/sbin:/usr/bin:/sbin:/bin\n${password}`;
+  },
+};
+
+/** A script that somebody installs by hand brings its images along. */
+const imagesOn = ({ images, scriptVersion }: Machine): readonly string[] => [
+  ...new Set([...imagesOf(scriptVersion), ...images]),
+];
+
+const lines = (texts: readonly string[]): string => texts.map((text) => `${text}\n`).join('');
+
+/** The verbs of docker for images. An archive is filler and a last line with the names, so a cut one has none. */
+const imageVerbs: Readonly<Record<string, StandIn>> = {
+  images: (machine) => result(0, lines(imagesOn(machine))),
+  image: (_, [_inspect, _f, _format, ...names]) => result(0, lines(names.map((name) => `amd64 ${name}`))),
+  pull: async (machine, [name = '']) => {
+    await machine.sleep(500);
+    if (!machine.reachesRegistry || !releases.flatMap(imagesOf).includes(name)) {
+      const registry = /^[^/]*[.:][^/]*(?=\/)/.exec(name)?.[0] ?? 'registry-1.docker.io';
+      return failure(
+        1,
+        `Error response from daemon: Get "http://${registry}/v2/": dial tcp ${registry}: connect: connection refused`,
+      );
+    }
+    machine.images.add(name);
+    return result(0, `Status: Downloaded newer image for ${name}\n`);
+  },
+  save: (machine, names) =>
+    names.every((name) => imagesOn(machine).includes(name))
+      ? result(0, `${'layer\n'.repeat(500_000)}${names.join(' ')} end\n`)
+      : failure(1, 'Error response from daemon: reference does not exist'),
+  load: async (machine, [last = '']) => {
+    const names = last.split(' ');
+    if (names.pop() !== 'end') return failure(1, machine.system.archiveCut);
+    await machine.sleep(1500);
+    for (const name of names) machine.images.add(name);
+    return result(0, lines(names.map((name) => `Loaded image: ${name}`)));
+  },
+};
+
+export const docker: StandIn = (machine, [verb, ...args]) => {
+  const { host, files, system } = machine;
+  if (verb === '--version') return result(0, `Docker version ${system.docker}, build 297e128\n`);
+  if (!machine.dockerRuns) return failure(1, dockerIsStopped);
+  const running = runningOn(host) !== null;
+  switch (verb) {
+    case 'inspect': {
+      const print = formats[optionValue(args, '-f') ?? ''];
+      if (print === undefined) return unknownCall('docker inspect', args);
+      return host.weaver === null
+        ? result(1, '\n', 'Error: No such object: weave\n')
+        : result(0, `${print(host.weaver, running)}\n`);
+    }
+    case 'ps': {
+      const all = args.includes('-a');
+      const names = [
+        ...(running || (all && host.weaver !== null) ? ['weave'] : []),
+        ...(all && host.volume !== null ? [`weavevolumes-${machine.scriptVersion}`, 'weavedb'] : []),
+      ];
+      const id =
+        optionValue(args, '--format') === '{{.ID}} {{.Names}}' ? `${host.machineId.slice(0, 12)} ` : '';
+      return result(0, names.map((name) => `${id}${name}\n`).join(''));
+    }
+    case 'exec':
+      if (args[1] !== 'curl') return unknownCall('docker exec', args);
+      return running
+        ? curl(machine, args.slice(2))
+        : failure(1, 'Error response from daemon: container weave is not running');
+    case 'plugin':
+      return result(0);
+    case 'update':
+      if (host.weaver === null || args[0] !== '--restart=no') return unknownCall('docker update', args);
+      host.weaver.staysDown = true;
+      return result(0, 'weave\n');
+    case 'rm':
+      if (running || host.weaver === null) return result(1);
+      host.weaver = null;
+      return result(0, 'weave\n');
+    case 'logs': {
+      if (host.weaver === null) return failure(1, 'Error: No such container: weave');
+      const { startedAt } = host.weaver;
+      const lines = host.log
+        .filter(({ at, from }) => from === 'docker' && at >= startedAt)
+        .slice(-Number(optionValue(args, '--tail')));
+      return result(0, '', lines.map(({ text }) => `${text}\n`).join(''));
+    }
+    case 'version':
+      if (args.includes('{{.Server.Arch}}')) return result(0, 'amd64\n');
+      return result(0, `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}\n`);
+    case 'info':
+      return result(
+        0,
+        `${files.path('var/lib/docker')}\n[[Backing Filesystem extfs] [Supports d_type true]]\n`,
+      );
+    default:
+      return imageVerbs[String(verb)]?.(machine, args) ?? unknownCall('docker', [String(verb), ...args]);
+  }
+};

@@ -1,0 +1,149 @@
+import {
+  asWritten,
+  hasSpecialWord,
+  type LaunchArgument,
+  launchArguments,
+  optionsIn,
+  PLAIN_WORD,
+  peersIn,
+} from '../../weave/launch-arguments.ts';
+import { listValue, obstacleIn, parseEnvironmentFile } from './environment-file.ts';
+import { asSetting, isOwnSetting, type OwnRule, type Setting, sharedOptions } from './own-settings.ts';
+
+export type ListChange = { readonly add: string } | { readonly remove: readonly string[] };
+
+export const changedList = (list: readonly string[], change: ListChange): readonly string[] => {
+  if ('remove' in change) return list.filter((entry) => !change.remove.includes(entry));
+  return list.includes(change.add) ? list : [...list, change.add];
+};
+
+/** Weave ignores the order. */
+export const sameList = (a: readonly string[], b: readonly string[]): boolean => {
+  const [ours, theirs] = [new Set(a), new Set(b)];
+  return ours.size === theirs.size && [...ours].every((one) => theirs.has(one));
+};
+
+const asPeer = (entry: string): LaunchArgument => ({ option: null, value: entry, written: entry });
+
+/** The file with this value of a variable, in the quotes that it had. Every other byte stays. */
+export const withVariable = (text: string, variable: string, value: string): string => {
+  const { lines, entries } = parseEnvironmentFile(text);
+  const entry = entries.findLast(({ name }) => name === variable);
+  const isSingle = entry && /^[^=]*=\s*'/.test(lines[entry.firstLine] ?? '') && !value.includes("'");
+  const line = `${variable}=${isSingle ? `'${value}'` : `"${value.replace(/["\\$]/g, '\\$&')}"`}`;
+  const eol = text.includes('\r\n') ? '\r\n' : '\n';
+  if (entry === undefined) return `${text}${text === '' || text.endsWith('\n') ? '' : eol}${line}${eol}`;
+  const end = /\r?\n$/.exec(lines[entry.lastLine] ?? '')?.[0] ?? '';
+  return [...lines.slice(0, entry.firstLine), line, end, ...lines.slice(entry.lastLine + 1)].join('');
+};
+
+/** Null if these arguments can't be written. */
+const withArguments = (text: string, all: readonly LaunchArgument[], variable: string): string | null =>
+  obstacleIn(text, variable) !== null ||
+  all.some(({ option, value }) => option === null && !PLAIN_WORD.test(value))
+    ? null
+    : withVariable(text, variable, asWritten(all));
+
+/** The file after a change of its list; the same file if there is nothing to change. */
+export const withChange = (text: string, change: ListChange, variable = 'PEERS'): string | null => {
+  const list = listValue(text, variable);
+  if (sameList(peersIn(list), changedList(peersIn(list), change))) return text;
+  const all = launchArguments(list);
+  return withArguments(
+    text,
+    'add' in change
+      ? all.toSpliced(
+          all.findLastIndex(({ option }) => option === null) + 1 || all.length,
+          0,
+          asPeer(change.add),
+        )
+      : all.filter(({ option, value }) => option !== null || !change.remove.includes(value)),
+    variable,
+  );
+};
+
+/** The file with these peers. Options of `weave launch` stay. */
+export const withList = (text: string, list: readonly string[], variable = 'PEERS'): string | null =>
+  withArguments(text, [...optionsIn(listValue(text, variable)), ...list.map(asPeer)], variable);
+
+/** `all` with `ours` in place of those that `isOwn` picks. If it picks none, they go to the index `otherwise`. */
+const swapped = <T>(
+  all: readonly T[],
+  isOwn: (one: T, at: number) => boolean,
+  ours: readonly T[],
+  otherwise: number,
+): readonly T[] => {
+  const first = all.findIndex(isOwn);
+  return all.filter((one, at) => !isOwn(one, at)).toSpliced(first < 0 ? otherwise : first, 0, ...ours);
+};
+
+/** How to copy an environment file. */
+export type CopyRules = {
+  /** The variables that hold arguments of `weave launch`. */
+  readonly holders: readonly string[];
+  readonly isOwn: OwnRule;
+  /** The value for a host that lacks this setting of the source, if it follows from the host's name or address. */
+  readonly derive?: (setting: Setting) => string | null;
+};
+
+const usualRules: CopyRules = { holders: ['PEERS'], isOwn: isOwnSetting };
+
+const ownLines = (text: string, { holders, isOwn }: CopyRules) => {
+  const { lines, entries } = parseEnvironmentFile(text);
+  const own = entries.filter((entry) => !holders.includes(entry.name) && isOwn(entry));
+  const isOwnLine = (_: string, at: number) =>
+    own.some(({ firstLine, lastLine }) => firstLine <= at && at <= lastLine);
+  return { lines, own, isOwnLine };
+};
+
+const derived = (
+  theirs: readonly Setting[],
+  ours: readonly Setting[],
+  { derive }: CopyRules,
+): readonly Setting[] =>
+  theirs.flatMap(({ name, value: own }) => {
+    const value = ours.some((one) => one.name === name) ? null : derive?.({ name, value: own });
+    return value && PLAIN_WORD.test(value) ? { name, value } : [];
+  });
+
+const withOwnOptions = (text: string, own: string, holder: string, rules: CopyRules): string | null => {
+  const isOwn = (one: LaunchArgument) => one.option !== null && rules.isOwn(asSetting(one));
+  const [all, has] = [
+    launchArguments(listValue(text, holder)),
+    optionsIn(listValue(own, holder)).filter(isOwn),
+  ];
+  const more = derived(all.filter(isOwn).map(asSetting), has.map(asSetting), rules);
+  const kept = [
+    ...has,
+    ...more.flatMap(({ name, value }) => launchArguments(`${name.replace('--H', '-H')} ${value}`)),
+  ];
+  if (asWritten(all.filter(isOwn)) === asWritten(kept)) return text;
+  // Weaver reads options only before the first peer.
+  return hasSpecialWord(asWritten(kept)) ? null : withArguments(text, swapped(all, isOwn, kept, 0), holder);
+};
+
+/** The file `source` for the host whose file is `own`. What belongs to one host alone stays where it is. */
+export const withOwnSettings = (source: string, own: string, rules = usualRules): string | null => {
+  const [theirs, ours] = [ownLines(source, rules), ownLines(own, rules)];
+  const kept = [
+    ...ours.lines.filter(ours.isOwnLine),
+    ...derived(theirs.own, ours.own, rules).map(({ name, value }) => `${name}=${value}\n`),
+  ];
+  const text = swapped(theirs.lines, theirs.isOwnLine, kept, theirs.lines.length)
+    .map((line, at, { length }) => (line.endsWith('\n') || at === length - 1 ? line : `${line}\n`))
+    .join('');
+  return rules.holders.reduce<string | null>(
+    (rest, holder) => rest && withOwnOptions(rest, own, holder, rules),
+    text,
+  );
+};
+
+/** All that a file sets, but for the peers and what belongs to its host alone. Has secrets. */
+export const settingsIn = (text: string, { holders, isOwn } = usualRules): ReadonlyMap<string, string> =>
+  new Map(
+    parseEnvironmentFile(text).entries.flatMap((entry) => {
+      if (!holders.includes(entry.name)) return isOwn(entry) ? [] : [[entry.name, entry.value] as const];
+      const options = sharedOptions(entry.value, isOwn);
+      return options === '' ? [] : [[`options in ${entry.name}`, options] as const];
+    }),
+  );

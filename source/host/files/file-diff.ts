@@ -1,0 +1,99 @@
+import { clean } from '../../base/text/clean.ts';
+import { Secret } from '../../base/text/secret.ts';
+import { BLANK, type FilePart } from './redaction.ts';
+
+type Change = { readonly sign: '- ' | '+ ' | '  '; readonly part: FilePart | undefined };
+
+/** Quadratic: only for files of some hundred lines. */
+const changesOf = (before: readonly FilePart[], after: readonly FilePart[]): readonly Change[] => {
+  const isSame = (at: number, to: number): boolean => before[at]?.text === after[to]?.text;
+  const width = after.length + 1;
+  /** Length of the longest common subsequence of `before` from `at` and `after` from `to`. */
+  const common = new Uint32Array((before.length + 1) * width);
+  const rest = (at: number, to: number): number => common[at * width + to] ?? 0;
+  for (let at = before.length - 1; at >= 0; at -= 1)
+    for (let to = after.length - 1; to >= 0; to -= 1)
+      common[at * width + to] = isSame(at, to)
+        ? rest(at + 1, to + 1) + 1
+        : Math.max(rest(at + 1, to), rest(at, to + 1));
+  const changes: Change[] = [];
+  let [at, to] = [0, 0];
+  while (at < before.length || to < after.length) {
+    const isRemoved = to === after.length || (at < before.length && rest(at + 1, to) >= rest(at, to + 1));
+    const sign = isSame(at, to) ? '  ' : isRemoved ? '- ' : '+ ';
+    changes.push({ sign, part: sign === '+ ' ? after[to] : before[at] });
+    if (sign !== '+ ') at += 1;
+    if (sign !== '- ') to += 1;
+  }
+  return changes;
+};
+
+/** How a file changes, made from the very bytes that are written. */
+export type FileDiff = {
+  /** For people: lines that start with `- ` or `+ `, with secrets blanked out. */
+  readonly lines: readonly string[];
+  /** All of it with its secrets, to compare. */
+  readonly whole: Secret;
+  /** Names of new settings that are not shown as they are. */
+  readonly hidden: readonly string[];
+  /** Names of new settings that decide which programs run. */
+  readonly runs: readonly string[];
+  /** The bytes of `hidden` and `runs`. */
+  readonly named: Secret;
+  /** The tool that writes the old file, by its comments. */
+  readonly managedBy: string | null;
+};
+
+export type WrittenFile = { readonly text: Secret; readonly diff: FileDiff };
+
+/** Longer lines are cut, and count as hidden. */
+const maxLine = 2_000;
+
+const visible = (text: string): string => clean(text.replaceAll('\t', ' '), maxLine);
+
+const isWhole = ({ text, shown, isProse = false }: FilePart): boolean =>
+  (isProse || text === shown) &&
+  shown.split('\n').every((line) => visible(line).trim() === line.replaceAll('\t', ' ').trim());
+
+/** Variables that make any program run other code. */
+const LOADER = /(?:^|[\s"'=])(?:LD_[A-Z_]+|PATH|ENV|BASH_ENV)\s*=/;
+/** What units of weave run: one command of weave or docker. */
+const USUAL_PROGRAM =
+  /^\s*Exec\w+\s*=\s*-?(?:\/(?:usr\/(?:local\/)?|opt\/)?s?bin\/(?:weave|true|docker (?:attach|logs|wait|start|stop|rm))(?: [^;]*)?)?$/;
+
+const runsOther = ({ text, sets }: FilePart): boolean =>
+  sets !== null && (LOADER.test(text) || (/^Exec/.test(sets) && !USUAL_PROGRAM.test(text)));
+
+const TOOLS = ['Ansible', 'Puppet', 'Chef', 'Salt'];
+const MANAGED = /\b(?<!not )managed\b|\bdo(?: not|n't) (?:edit|modify|change)\b|\bwill be overwritten\b/i;
+
+const managerOf = (parts: readonly FilePart[]): string | null => {
+  const comments = parts.flatMap(({ text }) => (/^\s*[#;]/.test(text) ? text : [])).join('\n');
+  const tool = TOOLS.find((name) => new RegExp(`\\b${name}`, 'i').test(comments));
+  const isManaged =
+    MANAGED.test(comments) || (tool !== undefined && /generated|dropped off|\bby\b/i.test(comments));
+  return isManaged ? (tool ?? 'configuration management') : null;
+};
+
+export const fileDiff = (before: readonly FilePart[], after: readonly FilePart[]): FileDiff => {
+  const changes = changesOf(before, after);
+  const removed = new Set(changes.flatMap(({ sign, part }) => (sign === '- ' && part ? [part.shown] : [])));
+  const added = changes.flatMap(({ sign, part }) => (sign === '+ ' && part?.sets != null ? [part] : []));
+  const hidden = added.filter((part) => !isWhole(part));
+  const runs = added.filter(runsOther);
+  const names = (some: readonly FilePart[]) => [...new Set(some.map(({ sets }) => clean(sets ?? '', 80)))];
+  return {
+    lines: changes.flatMap(({ sign, part }) => {
+      if (sign === '  ') return [];
+      const shown = part?.shown ?? '';
+      // The same blank on both sides would look as if nothing had changed.
+      const text = sign === '+ ' && removed.has(shown) ? shown.replace(BLANK, '(removed, another)') : shown;
+      return text.split('\n').map((line) => `${sign}${visible(line)}`);
+    }),
+    whole: new Secret(JSON.stringify(changes.map(({ sign, part }) => [sign, part?.text]))),
+    managedBy: managerOf(before),
+    hidden: names(hidden),
+    runs: names(runs),
+    named: new Secret(JSON.stringify([...hidden, ...runs].map(({ text }) => text))),
+  };
+};

@@ -1,0 +1,339 @@
+import { isOrdinary } from '../../base/text/ordinary-words.ts';
+import { BLANK } from '../../base/text/secret.ts';
+import { parseArguments, splitArguments } from '../../weave/launch-arguments.ts';
+import {
+  ADDRESS_WORD,
+  COMMON_NAME,
+  EXPOSED_WORD,
+  NAME_ALIAS,
+  NUMERIC_SETTING,
+  NUMERIC_VALUE,
+  PATH_WORD,
+  PATTERN_SETTING,
+  PEER_WORD,
+  PLAIN_VALUE,
+  PROGRAM_WORD,
+  SECRET_NAME,
+  SHOWN_OPTION,
+  SHOWN_VARIABLE,
+  TAKES_VALUE,
+  UNIT_NAME,
+} from '../../weave/readable-variables.ts';
+import { parseEnvironmentFile } from './environment-file.ts';
+import { type Directive, directivesOf, variableIn, weaveCalls, wordsIn } from './unit-directives.ts';
+
+// What a person sees of a file: each line up to the first word that is not known to be harmless.
+
+export { BLANK };
+
+/** One assignment, directive or comment of a file; it may have several lines. */
+export type FilePart = {
+  readonly text: string;
+  /** The text without secrets. */
+  readonly shown: string;
+  /** Name of the variable or directive, or words for one that is not shown; null for comments and blank lines. */
+  readonly sets: string | null;
+  /** The part is only text for people, so nothing that runs is hidden with it. */
+  readonly isProse?: boolean;
+};
+
+const matcher = (pattern: string, flags = '') => {
+  const expression = new RegExp(pattern, flags);
+  return (text: string): boolean => expression.test(text);
+};
+
+const isAddress = matcher(ADDRESS_WORD);
+const isCommonName = matcher(COMMON_NAME, 'i');
+const isExposed = matcher(EXPOSED_WORD);
+const isNumeric = matcher(NUMERIC_VALUE);
+const isPath = matcher(PATH_WORD);
+const isPeer = matcher(PEER_WORD);
+const isPlain = matcher(PLAIN_VALUE);
+const isProgram = matcher(PROGRAM_WORD);
+const isShownOption = matcher(SHOWN_OPTION);
+const isShownVariable = matcher(SHOWN_VARIABLE, 'i');
+const isUnitName = matcher(UNIT_NAME);
+const namesSecret = matcher(SECRET_NAME, 'i');
+const takesNumber = matcher(NUMERIC_SETTING, 'i');
+const takesPattern = matcher(PATTERN_SETTING, 'i');
+
+/** Whether a value has the form that its harmless setting takes. */
+const fits = (name: string, value: string): boolean =>
+  takesPattern(name) ? !/[@'\n]/.test(value) : takesNumber(name) ? isNumeric(value) : isPlain(value);
+
+/** The variables that the unit passes to weave: as arguments, as the value of a harmless option, and in any way. */
+export type PassedVariables = {
+  readonly holders: readonly string[];
+  readonly values: readonly string[];
+  readonly names: readonly string[];
+};
+
+const USUAL_VARIABLES: PassedVariables = { holders: ['PEERS'], values: [], names: [] };
+
+/** The names of the variables that `weave launch` and `weave expose` use. */
+export const namesUsedIn = (directives: readonly Directive[]): readonly string[] =>
+  ['launch', 'expose']
+    .flatMap((verb) => weaveCalls(directives, verb))
+    .flatMap(({ words }) => words.flatMap(({ text }) => text.match(/(?<=\$\{?)[A-Za-z_]\w*/g) ?? []));
+
+const isHarmlessName = (name: string, { holders, names }: PassedVariables): boolean =>
+  isCommonName(name) || isShownVariable(name) || holders.includes(name) || names.includes(name);
+
+const UNNAMED = 'a variable with a hidden name';
+const variableInLine = (index: number): string => `the variable in line ${index + 1}`;
+
+/** A text with words for people in place of each alias that a host sent for a name. */
+export const withoutAliases = (text: string): string =>
+  text.replace(new RegExp(`${NAME_ALIAS}\\d+`, 'g'), UNNAMED);
+
+/** What settings are called that are no variables or options: directives, and the parts of a launch line. */
+const PART_OF_UNIT =
+  /^(?:(?:Exec(?:Start|Stop|Reload)(?:Pre|Post)?|Script|after)(?: launch)?|weave expose|EnvironmentFile|Type|RemainAfterExit|Requires|Requisite|BindsTo|WantedBy|RequiredBy)(?: \(\d+\))?$/;
+
+/**
+ * The name of a setting for a message. Checks read whole files, so they know names that must not be shown. If `file`,
+ * the text of an environment file, sets such a variable, its line stands for it.
+ */
+export const shownName = (name: string, passed = USUAL_VARIABLES, file = ''): string => {
+  if (/^--/.test(name))
+    return isShownOption(name) || isCommonName(name) ? name : 'an option with a hidden name';
+  if (PART_OF_UNIT.test(name) || isHarmlessName(name.replace(/^\$|^options in /, ''), passed)) return name;
+  const entry = parseEnvironmentFile(file).entries.findLast((one) => one.name === name);
+  return entry ? variableInLine(entry.firstLine) : UNNAMED;
+};
+
+/** A word without its quotes, and as it is written. */
+type Word = { readonly text: string; readonly written: string };
+
+/** What is shown of some words. After an unknown word, `isCut`, nothing of the line is. */
+type ShownWords = { readonly words: readonly string[]; readonly isCut: boolean };
+
+const cutAfter = (words: readonly string[]): ShownWords => ({ words: [...words, BLANK], isCut: true });
+
+const whileHarmless = (
+  all: readonly Word[],
+  isHarmless: (text: string, at: number) => boolean,
+): ShownWords => {
+  const end = all.findIndex(({ text }, at) => !isHarmless(text, at));
+  const words = all.map(({ written }) => written);
+  return end < 0 ? { words, isCut: false } : cutAfter(words.slice(0, end));
+};
+
+/** The arguments of `weave launch` that may be shown. A password is exactly one word, so only that word is hidden. */
+const shownArguments = (all: readonly Word[]): ShownWords => {
+  const words: string[] = [];
+  const rest = all.values();
+  for (const { text, written } of rest) {
+    const [, option, attached] = /^(-[^=]*)(?:=(.*))?$/s.exec(text) ?? [];
+    if (option === undefined) {
+      if (!isPeer(text)) return cutAfter(words);
+      words.push(written);
+      continue;
+    }
+    const takesValue = TAKES_VALUE.has(option.replace(/^--?/, ''));
+    if (!takesValue && !isShownOption(option)) return cutAfter(words);
+    const next = takesValue && attached === undefined ? rest.next().value : undefined;
+    const value = attached ?? next?.text ?? '';
+    const isHarmless = isShownOption(option)
+      ? fits(option, value) && !/^-./.test(value)
+      : value === '' || variableIn(value) !== undefined;
+    if (isHarmless) words.push(written, ...(next ? [next.written] : []));
+    else if (!/^--?password$/.test(option) || /[$`]/.test(value)) return cutAfter([...words, option]);
+    else words.push(`${option}${next ? ' ' : '='}${BLANK}`);
+  }
+  return { words, isCut: false };
+};
+
+/** The value of a variable without secrets; the same text if it has none. */
+const shownValue = (name: string, value: string, { holders, values }: PassedVariables): string => {
+  if (value === '') return value;
+  const isHarmless = isShownVariable(name) ? fits(name, value) : values.includes(name) && isPlain(value);
+  if (!holders.includes(name)) return isHarmless ? value : BLANK;
+  if (value.includes('\\')) return BLANK;
+  const { words } = shownArguments(splitArguments(value));
+  return words.some((word) => word.endsWith(BLANK)) ? words.join(' ') : value;
+};
+
+/** An assignment of an environment file. It keeps the number of its lines. */
+const assignmentPart = (text: string, line: number, passed: PassedVariables): FilePart => {
+  const [{ name, value } = { name: '', value: '' }, second] = parseEnvironmentFile(text).entries;
+  const lineEnds = '\n'.repeat(text.split('\n').length - 1);
+  if (!isHarmlessName(name, passed)) return { text, shown: BLANK + lineEnds, sets: variableInLine(line) };
+  // A carriage return ends a line for systemd, too.
+  const shown = second || /\r(?!\n)/.test(text) ? BLANK : shownValue(name, value, passed);
+  const key = /^[^\r=]*=/.exec(text)?.[0] ?? `${name}=`;
+  return { text, shown: shown === value ? text : `${key}"${shown}${lineEnds}"`, sets: name };
+};
+
+/** Comments are hidden: one may hold an old password. */
+const shownComment = (text: string): string => text.replace(/^(\s*[#;])\s*\S.*$/s, `$1 ${BLANK}`);
+
+const UNPARSABLE = { shown: '(unparsable line)', sets: 'an unparsable line' };
+
+/** Splits an environment file into parts and hides its secrets. */
+export const environmentParts = (text: string, passed = USUAL_VARIABLES): readonly FilePart[] => {
+  const { lines, entries } = parseEnvironmentFile(text);
+  const parts: FilePart[] = [];
+  for (let at = 0; at < lines.length; at += 1) {
+    const entry = entries.find(({ firstLine }) => firstLine === at);
+    const last = entry?.lastLine ?? at;
+    const part = lines
+      .slice(at, last + 1)
+      .join('')
+      .replace(/\r?\n$/, '');
+    // Systemd ignores such a line, but a shell that reads the file runs it.
+    const isUnparsable = entry === undefined && /^\s*[^\s#;]/.test(part);
+    if (entry !== undefined) parts.push(assignmentPart(part, at, passed));
+    else
+      parts.push({ text: part, ...(isUnparsable ? UNPARSABLE : { shown: shownComment(part), sets: null }) });
+    at = last;
+  }
+  return parts;
+};
+
+const unitWords = (value: string): readonly Word[] =>
+  wordsIn(value).map(({ text, start, end }) => ({ text, written: value.slice(start, end) }));
+
+/** `NAME=VALUE` in a unit; null if the name is not known to be harmless. */
+const shownAssignment = ({ text, written }: Word, passed: PassedVariables): string | null => {
+  const [, name, value = ''] = /^(\w+)=(.*)$/s.exec(text) ?? [];
+  if (name === undefined || !isHarmlessName(name, passed)) return null;
+  const shown = shownValue(name, value, passed);
+  if (shown === value) return written;
+  return /^["']/.test(written) || shown.includes(' ') ? `"${name}=${shown}"` : `${name}=${shown}`;
+};
+
+const shownAssignments = (all: readonly Word[], passed: PassedVariables): ShownWords => {
+  const words: string[] = [];
+  for (const word of all) {
+    const shown = shownAssignment(word, passed);
+    if (shown === null) return cutAfter(words);
+    words.push(shown);
+  }
+  return { words, isCut: false };
+};
+
+/** Verbs and switches of weave, Docker and the programs that units of weave usually run. */
+const USUAL_ARGUMENT =
+  /^(?:attach|logs|wait|start|stop|kill|rm|pull|setup|reset|hide|status|prime|weave|weavedb|weaveplugin|docker|infinity|link|set|up|down|br_netfilter|openvswitch|vxlan|--force|--follow|-[fq]|\d{1,4}|\/dev\/null|\d?>&?(?:\d|\/dev\/null))$/;
+
+const followedBy = (first: ShownWords, rest: () => ShownWords): ShownWords => {
+  if (first.isCut) return first;
+  const { words, isCut } = rest();
+  return { words: [...first.words, ...words], isCut };
+};
+
+/** The commands of an `Exec` directive, or of the script that it gives to a shell. */
+const shownCommands = (all: readonly Word[], passed: PassedVariables): ShownWords => {
+  const [first, second, third] = all;
+  if (first === undefined) return { words: [], isCut: false };
+  const firstThen = (word: string, rest: () => ShownWords) =>
+    followedBy({ words: [word], isCut: false }, rest);
+  const end = all.findIndex(({ written }) => /^(?:;|&&|\|\|?)$/.test(written));
+  if (end >= 0)
+    return followedBy(shownCommands(all.slice(0, end), passed), () =>
+      firstThen(all[end]?.written ?? '', () => shownCommands(all.slice(end + 1), passed)),
+    );
+  if (/^\w+=/.test(first.text))
+    return followedBy(shownAssignments([first], passed), () => shownCommands(all.slice(1), passed));
+  if (!isProgram(first.text)) return cutAfter([]);
+  return firstThen(first.written, () => {
+    if (/(?:^|[/-])(?:env|exec)$/.test(first.text)) return shownCommands(all.slice(1), passed);
+    if (/sh$/.test(first.text) && second && third && /^-[elux]*c$/.test(second.text)) {
+      const script = shownCommands(unitWords(third.text.replace(/;(?=\s)/g, ' ;')), passed);
+      const isWhole = !script.words.some((word) => word.includes(BLANK));
+      const words = [second.written, isWhole ? third.written : `'${script.words.join(' ')}'`];
+      return followedBy({ words, isCut: script.isCut }, () => whileHarmless(all.slice(3), () => false));
+    }
+    const verb = /weave[^/]*$/i.test(first.text) ? second : undefined;
+    const rest = all.slice(2);
+    if (verb?.text === 'launch') return firstThen(verb.written, () => shownArguments(rest));
+    if (verb?.text === 'expose')
+      return firstThen(verb.written, () =>
+        whileHarmless(rest, (text, at) => isExposed(text) || (rest[at - 1]?.text === '-h' && isPeer(text))),
+      );
+    return whileHarmless(
+      all.slice(1),
+      (text) =>
+        USUAL_ARGUMENT.test(text) ||
+        isPath(text) ||
+        isAddress(text) ||
+        isHarmlessName(variableIn(text) ?? '', passed),
+    );
+  });
+};
+
+const PROSE = /^(?:Description|Documentation)$/;
+/** Directives whose value is data for the service. */
+const DATA = /^(?:SetCredential|StandardInput(?:Text|Data))/;
+/** Directives that take one name. */
+const TAKES_NAME = /^(?:User|Group|SyslogIdentifier)$/;
+
+const shownDirective = (key: string, all: readonly Word[], passed: PassedVariables): ShownWords => {
+  if (key.startsWith('Exec')) return shownCommands(all, passed);
+  if (key === 'Environment') return shownAssignments(all, passed);
+  return whileHarmless(all, (text, at) => {
+    if (DATA.test(key)) return false;
+    if (key === 'EnvironmentFile') return at === 0 && /^-?[/%][\w./%*?@+-]*$/.test(text);
+    if (TAKES_NAME.test(key)) return at === 0 && /^[a-z_][a-z\d_-]*$/.test(text);
+    // The word after one such as "password" may be an ordinary word, too.
+    if (PROSE.test(key) && namesSecret(all[at - 1]?.text ?? '')) return false;
+    return isOrdinary(text) || isUnitName(text) || isPath(text.replace(/^[-!|+]+/, ''));
+  });
+};
+
+const isComment = (line: string): boolean => /^\s*[#;]/.test(line);
+
+const unitPart = (lines: readonly string[], passed: PassedVariables): FilePart => {
+  const text = lines.join('\n');
+  if (isComment(text)) return { text, shown: shownComment(text), sets: null };
+  if (/^\ufeff?\s*(?:\[(?:Unit|Service|Install)\])?\s*$/.test(text)) return { text, shown: text, sets: null };
+  // Systemd joins continued lines without the comments between them.
+  const code = lines.filter((line) => !isComment(line));
+  const joined = code.map((line, at) => (at < code.length - 1 ? line.replace(/\\$/, ' ') : line)).join('');
+  const [, start = '', key, value = ''] = /^(\s*([^=\s[]+)\s*=)(.*)$/s.exec(joined) ?? [];
+  if (key === undefined) return { text, ...UNPARSABLE };
+  if (!isOrdinary(key)) return { text, shown: BLANK, sets: 'a directive with a hidden name' };
+  const { words } = shownDirective(key, unitWords(value), passed);
+  const isWhole = !words.some((word) => word.includes(BLANK));
+  const shown = isWhole
+    ? lines.map((line) => (isComment(line) ? shownComment(line) : line)).join('\n')
+    : start + words.join(' ');
+  return { text, shown, sets: key, isProse: PROSE.test(key) };
+};
+
+/** The variables that the launch line in this text passes to weave. */
+const passedIn = (text: string): PassedVariables => {
+  const directives = directivesOf(text, '');
+  const all = weaveCalls(directives, 'launch').flatMap(({ words }) => parseArguments(words));
+  // The word after an unknown option may be its value.
+  const isSwitchUnknown = (at: number) =>
+    Boolean(all[at]?.option) && all[at]?.value === '' && !isShownOption(`--${all[at]?.option}`);
+  const used = (isWanted: (option: string | null) => boolean) =>
+    all.flatMap(({ option, value }, at) => {
+      const name = variableIn(value);
+      return name && !namesSecret(name) && !isSwitchUnknown(at - 1) && isWanted(option) ? name : [];
+    });
+  return {
+    holders: [...USUAL_VARIABLES.holders, ...used((option) => option === null)],
+    values: used((option) => isShownOption(`--${option}`)),
+    names: namesUsedIn(directives),
+  };
+};
+
+/** Splits a unit or a drop-in into parts and hides its secrets. */
+export const unitParts = (text: string): readonly FilePart[] => {
+  const passed = passedIn(text);
+  const parts: FilePart[] = [];
+  let open: string[] = [];
+  // All of these end a line for systemd.
+  const lines = text === '' ? [] : text.replace(/(?:\r\n|\n\r|[\r\n])$/, '').split(/\r\n|\n\r|[\r\n]/);
+  for (const line of lines) {
+    open.push(line);
+    const goesOn = isComment(line) ? open.length > 1 : /(?<!\\)(?:\\\\)*\\$/.test(line);
+    if (goesOn) continue;
+    parts.push(unitPart(open, passed));
+    open = [];
+  }
+  return open.length === 0 ? parts : [...parts, unitPart(open, passed)];
+};

@@ -1,0 +1,141 @@
+import type { Millis } from '../base/time.ts';
+import type { ConnectionProblem } from './connection-problem.ts';
+
+/** Identifies a host: its address as in PEERS. */
+export type HostAddress = string;
+
+/** A line of the events page. `wall`: ms since 1970. */
+export type Happening = {
+  readonly wall: number;
+  readonly severity: 'good' | 'info' | 'warning' | 'critical';
+  readonly text: string;
+};
+
+export type HostPort = { readonly host: string; readonly port: number };
+
+/** `127.0.0.1:6784`, `[::1]:6784`. */
+export const hostPort = (to: HostPort): string =>
+  to.host.includes(':') ? `[${to.host}]:${to.port}` : `${to.host}:${to.port}`;
+
+/** A unit file that the config sets instead of the documented one. */
+export type SiteUnit = { readonly path: string; readonly text: string };
+
+/** Settings from ssh_config. */
+export type SshOptions = {
+  /** The host as given to `ssh`; may be an alias. */
+  readonly name?: string;
+  /** The files that our own config names. `ssh` finds the others by itself. */
+  readonly given?: Pick<Jump, 'identity' | 'knownHosts'>;
+  /** Use only those keys of the agent that the config names. */
+  readonly identitiesOnly?: boolean;
+  readonly hasProxyCommand?: boolean;
+  /** The socket of a connection that the person may have open. */
+  readonly controlPath?: string;
+  /** All algorithms that may be used. */
+  readonly algorithms?: readonly string[];
+  readonly minRsaBits?: number;
+  /** Options for `ssh` in place of settings that the console can't work with. */
+  readonly replaced?: readonly string[];
+  /** This `ssh` puts `(user@host)` before the questions of a host, so they can't pass for its own. */
+  readonly marksQuestions?: boolean;
+  readonly connectTimeout?: Millis;
+  readonly kerberos?: boolean;
+  /** Why only the system's `ssh` can log in there. */
+  readonly lacking?: string;
+  readonly hashKnownHosts?: boolean;
+  /** Refuse unknown host keys instead of asking. */
+  readonly refusesNewHostKeys?: true;
+};
+
+/** A jump host (ProxyJump). Missing settings are those of the host behind it. */
+export type Jump = HostPort & {
+  readonly user: string;
+  readonly identity?: readonly string[];
+  readonly knownHosts?: readonly string[];
+  readonly ssh?: SshOptions;
+};
+
+/** The settings of a host that it can tell itself. */
+export const startSettings = ['unit', 'weave', 'environmentFile'] as const;
+export type StartSetting = (typeof startSettings)[number];
+
+/**
+ * The files and units that a host's weave unit uses, besides the unit file and the file with the list of peers.
+ * Paths are as the host sees them, without the `root` folder of a simulated host.
+ */
+export type Layout = {
+  readonly hostname: string;
+  /** The folder in which a simulated host keeps its files; empty for a real one. */
+  readonly root: string;
+  readonly hasUnit: boolean;
+  /** The path of the systemd drop-in that contains the list of peers. Absent if the list is elsewhere. */
+  readonly listIn?: string;
+  readonly environmentFiles: readonly string[];
+  /** Drop-ins, and targets of the site. */
+  readonly unitFiles: readonly string[];
+  /** Programs, files and units without which the unit fails. */
+  readonly needs: readonly string[];
+};
+
+/** A host of the config. */
+export type HostConfig = {
+  readonly address: HostAddress;
+  /** What SSH connects to; usually the address. */
+  readonly host: string;
+  readonly port: number;
+  readonly user: string;
+  /** A simulated host that is off can only refuse SSH, which would show that it is on. It fails in this way instead. */
+  readonly refusedAs?: ConnectionProblem;
+  /** Jump hosts, nearest first. */
+  readonly jump: readonly Jump[];
+  /** Private key files, in the order to try them. */
+  readonly identity: readonly string[];
+  readonly knownHosts: readonly string[];
+  readonly ssh?: SshOptions;
+  /** Set while ssh_config hasn't said how to reach the host. The settings above are guesses then, and nobody connects. */
+  readonly unresolved?: ConnectionProblem;
+  readonly sudo: 'never' | 'passwordless' | 'prompt';
+  /** Path of the `weave` script on the host. */
+  readonly weave: string;
+  /** The systemd unit that runs weave. */
+  readonly unit: string;
+  /** Installed on hosts without a unit; null: the documented one. */
+  readonly siteUnit: SiteUnit | null;
+  readonly environmentFile: string;
+  /** The settings that the config leaves open. Their values are defaults until the host was read. */
+  readonly detect?: readonly StartSetting[];
+  /** Set for a change, if the host was read. */
+  readonly layout?: Layout;
+  readonly stateDir: string;
+  readonly runtimeDir: string;
+  readonly machineIdFile: string;
+  readonly bootIdFile: string;
+  /** WEAVE_STATUS_ADDR: read-only, has `/report`. */
+  readonly statusAddress: HostPort;
+  /** WEAVE_HTTP_ADDR: the control API. */
+  readonly controlAddress: HostPort;
+};
+
+/** Whether ssh_config was read for a host meanwhile. What was known of it is void then. */
+export const isResolvedNow = (before: HostConfig, now: HostConfig): boolean =>
+  before.unresolved !== undefined && before !== now;
+
+/** A cluster of the config. Members are only the hosts that the files of the peers list. */
+export type Inventory = {
+  readonly cluster: string;
+  readonly color: string | null;
+  readonly readOnly: boolean;
+  /** Time between two polls of a peer. */
+  readonly interval: Millis;
+  /** Time without any key before a key can confirm a step. */
+  readonly quiet: Millis;
+  /** False if the config turns the terminal's bell off. */
+  readonly bell?: boolean;
+  /** The options that name this cluster in a command, such as `--cluster prod`. */
+  readonly naming?: string;
+  /** Set if these are not the real hosts. */
+  readonly copy?:
+    | { readonly kind: 'snapshot'; readonly takenAt: string; readonly events: readonly Happening[] }
+    | { readonly kind: 'rehearsal' };
+  readonly hosts: readonly HostConfig[];
+};

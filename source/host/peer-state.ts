@@ -1,0 +1,117 @@
+import { endSentence } from '../base/text/words.ts';
+import type { Millis } from '../base/time.ts';
+import { ipamPhase, type PeerReport } from '../weave/peer-report.ts';
+import { type ConnectionProblem, reasonMayBeAlive, withoutRetry } from './connection-problem.ts';
+import { type Host, type HostState, hostNow, readingNow } from './host-state.ts';
+import type { HostAddress } from './inventory.ts';
+
+/** State of a peer in `status --json`. `describePeer` has the words for people. */
+export const peerStates = [
+  /** not polled yet */
+  'unseen',
+  /** SSH doesn't work, so the state of weave is unknown */
+  'silent',
+  /** SSH works, and weave runs but doesn't answer */
+  'hung',
+  /** SSH works, and weave doesn't run */
+  'stopped',
+  /** something answers that isn't weave */
+  'garbled',
+  /** it is at fault for a missing link, or IPAM isn't ready */
+  'degraded',
+  /** not primed */
+  'idle',
+  /** waiting for quorum */
+  'waiting',
+  'ready',
+] as const;
+export type PeerState = (typeof peerStates)[number];
+
+/** Whether the container of weave runs, as the host says. */
+export const isRunning = ({ container }: Pick<Host, 'container'>): boolean =>
+  container !== null && ['running', 'paused', 'restarting'].includes(container.status);
+
+/** Whether the host was read since then, or can't be reached. */
+export const wasReadSince =
+  (since: Millis) =>
+  ({ host: { poll, reading } }: { readonly host: HostState }): boolean =>
+    (reading !== null && reading.at >= since) || (poll?.kind === 'silent' && poll.why.layer === 'ssh');
+
+export const wasRead = wasReadSince(Number.NEGATIVE_INFINITY);
+
+/** Whether the state of a peer is still open: it wasn't polled, or only its first reading can tell why weave is silent. */
+export const isBeingChecked = ({
+  state,
+  host,
+}: {
+  readonly state: PeerState;
+  readonly host: HostState;
+}): boolean => state === 'unseen' || (state === 'stopped' && host.reading === null);
+
+/** Whether the host has a weave unit or container; null if not known. */
+export function isInstalled(state: HostState): boolean | null {
+  const { container, unit } = hostNow(state);
+  if ((container && container.status !== 'absent') || (unit && unit.load !== 'not-found')) return true;
+  return container && unit ? false : null;
+}
+
+/** The state of a peer without a report; null if it has one. */
+export function silentState(host: HostState): PeerState | null {
+  const { poll } = host;
+  if (poll === null) return 'unseen';
+  if (poll.kind === 'report') return null;
+  if (poll.kind === 'garbled') return 'garbled';
+  if (poll.why.layer === 'ssh') return 'silent';
+  return weaveRuns(host) ? 'hung' : 'stopped';
+}
+
+export function reportedState(report: PeerReport, isLinked: boolean): PeerState {
+  const phase = ipamPhase(report);
+  if (phase === 'idle') return 'idle';
+  if (phase === 'awaiting-consensus' || phase === 'priming') return 'waiting';
+  return report.ready && phase === 'ready' && isLinked ? 'ready' : 'degraded';
+}
+
+/** Whether weave runs although it doesn't answer. If its port refuses, a reading from before that doesn't count. */
+function weaveRuns(state: HostState): boolean {
+  const { poll, reading, lastReport, since } = state;
+  const host = hostNow(state);
+  const refused = poll?.kind === 'silent' && poll.why.kind === 'refused';
+  const isOutdated = (reading?.at ?? 0) < Math.max(refused ? (since ?? 0) : 0, lastReport?.at ?? 0);
+  if (host.container && !(isOutdated && refused)) return isRunning(host);
+  if (host.unit?.load === 'loaded' && !isOutdated) return host.unit.active === 'active' && !refused;
+  return !refused;
+}
+
+/** Whether weave runs on this host, by its report or its container. */
+export const runsWeave = (host: HostState): boolean =>
+  host.poll?.kind === 'report' || isRunning(hostNow(host));
+
+/** `dead` only says that nothing shows life: a host that is cut off looks the same. */
+export type Life =
+  | { readonly state: 'unknown'; readonly why: string }
+  | { readonly state: 'alive' | 'unread' | 'dead' };
+
+/** Is it dead? `problem`: why the host can't be read. `isSeen`: by any other peer. */
+export const lifeOf = (host: Host & { readonly problem: ConnectionProblem | null }, isSeen = false): Life => {
+  const { id, report, problem, facts, unit, container } = host;
+  if (report !== null || isSeen) return { state: 'alive' };
+  if (problem !== null) {
+    const doubt = reasonMayBeAlive(problem);
+    const why = `${id} ${doubt}, so it may live: ${endSentence(withoutRetry(problem.text))}`;
+    return doubt === null ? { state: 'dead' } : { state: 'unknown', why };
+  }
+  if (facts === null) return { state: 'unread' };
+  if (isRunning(host) || ['active', 'activating', 'reloading'].includes(unit?.active ?? ''))
+    return { state: 'alive' };
+  return container && unit
+    ? { state: 'dead' }
+    : { state: 'unknown', why: `Whether weave runs on ${id} is not known.` };
+};
+
+/** The same by what polling knows of a peer. */
+export const polledLife = (host: HostState, seenBy: readonly HostAddress[]): Life => {
+  const reading = readingNow(host);
+  const problem = reading?.kind === 'none' ? reading.why : null;
+  return lifeOf({ ...hostNow({ ...host, reading }), problem }, seenBy.length > 0);
+};

@@ -1,0 +1,221 @@
+import { MARK_ROWS } from '../base/limits.ts';
+import { clean } from '../base/text/clean.ts';
+import { jsonIn } from '../base/text/json.ts';
+import { withoutSecrets } from '../base/text/secret.ts';
+import type { ContainerFacts, HostFacts, Reach, StartFacts, UnitFacts, UnitFile } from './host-facts.ts';
+import {
+  Fields,
+  HOST_BEGIN,
+  HOST_END,
+  type Known,
+  known,
+  pair,
+  sha256,
+  unknown,
+  wholeNumber,
+  yesNo,
+} from './host-fields.ts';
+import { readSetup, withListFile } from './startup/read-setup.ts';
+import { peersOf } from './startup/startup.ts';
+import type { Tombstone } from './tombstone.ts';
+import { readTombstone } from './tombstone.ts';
+import { readUpgradeFacts } from './upgrade-facts.ts';
+
+/** `began`: the script ran, but its output was cut. */
+type ReadHostFacts =
+  | { readonly kind: 'facts'; readonly facts: HostFacts }
+  | { readonly kind: 'garbled'; readonly began: boolean; readonly why: string; readonly excerpt: string };
+
+const readUnit = (fields: Fields): Known<UnitFacts> => {
+  const lines = fields.all('unit');
+  if (lines.length === 0) return unknown(fields.why('unit'));
+  const properties = new Map(lines.map((line) => pair(line.replace('=', ' '))));
+  const word = (name: string) => clean(properties.get(name) ?? '', 300);
+  return known({
+    load: word('LoadState'),
+    active: word('ActiveState'),
+    sub: word('SubState'),
+    enabled: word('UnitFileState'),
+    result: word('Result'),
+    mainStatus: wholeNumber(properties.get('ExecMainStatus')),
+    restart: word('Restart'),
+    digest: sha256(fields.first('unit-digest')),
+  });
+};
+
+/** Reads `{{json .State}} {{json .HostConfig.RestartPolicy}}` of `docker inspect`. */
+const readContainer = (fields: Fields): Known<ContainerFacts> => {
+  const line = fields.first('container');
+  if (line === undefined)
+    return fields.first('container-absent') === 'yes'
+      ? known({ status: 'absent', exitCode: null, restartPolicy: null })
+      : unknown(fields.why('container'));
+  const json = jsonIn(`[${line.replace(/\} (\{|null)/, '},$1')}]`);
+  if (!Array.isArray(json)) return unknown('docker inspect did not print JSON');
+  const [state, policy] = json;
+  if (typeof state?.Status !== 'string') return unknown('docker inspect did not say a status');
+  return known({
+    status: clean(state.Status, 40),
+    exitCode: typeof state.ExitCode === 'number' ? state.ExitCode : null,
+    restartPolicy: typeof policy?.Name === 'string' ? clean(policy.Name, 40) : null,
+  });
+};
+
+/**
+ * The clock of a host. A reading in whole seconds is half a second late on average.
+ * In older snapshots, `clock-ms` of a host with uutils has the seconds and then up to 9 digits that mean nothing.
+ */
+const readClock = (fields: Fields): Known<number> => {
+  const [, overlong] = /^(\d{10})\d{4,9}$/.exec(fields.first('clock-ms') ?? '') ?? [];
+  const time = wholeNumber(fields.first('clock-ms'));
+  const seconds = wholeNumber(overlong ?? fields.first('clock-s'));
+  if (time !== null && overlong === undefined) return known(time);
+  return seconds === null ? unknown('date did not say a time') : known(seconds * 1000 + 500);
+};
+
+/** The fullest of the disks that Docker writes to; null if one of them is not known. */
+const readDisk = (fields: Fields): StartFacts['disk'] => {
+  const lines = fields.all('disk').map(pair);
+  const disks = lines.flatMap(([free, folder]) => {
+    const freeKib = wholeNumber(free);
+    return freeKib === null ? [] : { folder: clean(folder, 300), freeKib };
+  });
+  return disks.length < lines.length ? null : (disks.toSorted((a, b) => a.freeKib - b.freeKib)[0] ?? null);
+};
+
+/** Reads `iptables -V`. Versions before 1.8 are legacy, and don't say so. */
+const readIptables = (said: string | undefined): StartFacts['iptables'] => {
+  if (said === undefined) return undefined;
+  return said.includes('nf_tables') ? 'nft' : /v\d/.test(said) ? 'legacy' : null;
+};
+
+const readStart = (fields: Fields): StartFacts => {
+  const [, version, oldestApi, newestApi] =
+    /^(\S{1,40}) (\d\.\d{1,3})(?: (\d\.\d{1,3}))?$/.exec(fields.first('docker') ?? '') ?? [];
+  const docker = version && oldestApi ? { version: clean(version), oldestApi, newestApi } : null;
+  const cleaned = (name: string) => fields.all(name).map((line) => clean(line, 300));
+  return {
+    docker: fields.first('podman') ? 'podman' : docker,
+    unitVariables: Object.fromEntries(cleaned('unit-variable').map(pair)),
+    isRangeGiven: fields.first('range-given') === 'yes',
+    isApiPassed: fields.first('api-passed') === 'yes',
+    systemd: wholeNumber(fields.first('systemd')),
+    missingScript: cleaned('script-missing')[0] ?? null,
+    images: fields.first('images-known') ? cleaned('image') : null,
+    disk: readDisk(fields),
+    iptables: readIptables(fields.first('iptables')),
+  };
+};
+
+const readUnitFile = (fields: Fields): UnitFile => ({
+  path: clean(fields.first('unit-path') ?? '', 300),
+  content: fields.content('unit-content'),
+  digest: sha256(fields.first('unit-file-digest')),
+  mode: clean(fields.first('unit-mode') ?? '', 20) || null,
+  unread: yesNo(fields.first('unit-reload')),
+});
+
+/** Reads `ip route list` without the default route and, as `weave launch` does, without weave's own bridge. */
+const readRoutes = (fields: Fields): Known<readonly string[]> => {
+  if (fields.first('routes-known') !== 'yes') return unknown(fields.why('routes'));
+  return known(
+    fields.all('route').flatMap((line) => {
+      const words = line.trim().split(/\s+/);
+      if (words[words.indexOf('dev') + 1] === 'weave') return [];
+      // A type such as `blackhole` may stand in front.
+      return words.slice(0, 2).find((word) => /^\d{1,3}(?:\.\d{1,3}){1,3}(?:\/\d{1,2})?$/.test(word)) ?? [];
+    }),
+  );
+};
+
+/** Reads `weave ps`: container ids, which become names if docker knows them. */
+const readAttached = (fields: Fields): Known<readonly string[]> => {
+  if (fields.first('attached-known') !== 'yes') return unknown(fields.why('attached') ?? 'it was not asked');
+  const names = new Map(fields.all('container-name').map(pair));
+  return known(
+    fields
+      .all('attached')
+      .map((line) => line.trim().split(/\s+/)[0] ?? '')
+      .filter((id) => /^[0-9a-f]{12,64}$/.test(id))
+      .map((id) => clean(names.get(id) || id, 100)),
+  );
+};
+
+/** One unreadable line makes all marks unknown: a missing mark could let rmpeer run twice. */
+const readMarks = (fields: Fields): Known<readonly Tombstone[]> => {
+  if (fields.first('reclaimed-known') !== 'yes') return unknown(fields.why('reclaimed'));
+  const lines = fields.all('reclaimed').filter((line) => line.trim() !== '');
+  if (lines.length > MARK_ROWS)
+    return unknown(`the file of reclaimed peers there has more than ${MARK_ROWS} lines`);
+  const marks = lines.flatMap((line) => readTombstone(line) ?? []);
+  return marks.length === lines.length
+    ? known(marks)
+    : unknown('the file of reclaimed peers there has a line that can not be read');
+};
+
+const REACHES: readonly Reach[] = ['open', 'refused', 'unreachable', 'timeout'];
+
+/** Reads `VALUE ADDRESS` lines. */
+const byAddress = <T>(lines: readonly string[], read: (value: string) => T): ReadonlyMap<string, T> =>
+  new Map(lines.map(pair).map(([value, address]) => [clean(address, 300), read(value)]));
+
+/** Reads the output of `remote/host-script.ts`. A login shell may print more around it. */
+export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFacts => {
+  const lines = stdout.split('\n');
+  const begin = lines.indexOf(HOST_BEGIN);
+  const end = lines.lastIndexOf(HOST_END);
+  const excerpt = clean(stdout.slice(0, 400), 200);
+  if (begin < 0)
+    return { kind: 'garbled', began: false, why: 'this is not the output of the probe', excerpt };
+  if (end < begin) return { kind: 'garbled', began: true, why: 'the output of the probe was cut', excerpt };
+  const said = lines.slice(begin + 1, end);
+  const fields = new Fields(said);
+  const { file, setup } = readSetup(said, fields, environmentFile);
+  const version = fields.text('script-version');
+  const facts: HostFacts = {
+    hostname: clean(fields.first('hostname') ?? '', 300),
+    user: clean(fields.first('user') ?? '', 300),
+    root: fields.first('uid') === '0',
+    sudo: yesNo(fields.first('sudo')),
+    sudoSaid: clean(fields.all('sudo-said').join(' '), 300) || undefined,
+    machineId: fields.text('machine-id'),
+    bootId: fields.text('boot-id'),
+    clock: readClock(fields),
+    unit: readUnit(fields),
+    container: readContainer(fields),
+    scriptVersion: version.known ? known(version.value.replace(/^(["'])(.*)\1$/, '$2')) : version,
+    file: {
+      ...file,
+      unresolved: fields.all('unresolved').map((name) => clean(name, 300)),
+      resolved: Object.fromEntries(fields.all('resolved').map((line) => pair(clean(line, 600)))),
+      runningPasswordDigest: sha256(fields.first('running-password-digest')),
+    },
+    ...(setup && { setup }),
+    tools: fields.all('tool').map((tool) => clean(tool, 40)),
+    reclaimed: readMarks(fields),
+    leftovers: {
+      container: yesNo(fields.first('left-container')),
+      volume: yesNo(fields.first('left-volume')),
+      bridge: yesNo(fields.first('left-bridge')),
+    },
+    routes: readRoutes(fields),
+    lastWords: fields
+      .all('last-words')
+      .slice(0, 4)
+      .map((words) => withoutSecrets(clean(words, 300), fields.all('unresolved'))),
+    lastLine: withoutSecrets(clean(fields.first('last-line') ?? '', 300), fields.all('unresolved')) || null,
+    start: readStart(fields),
+    unitFile: readUnitFile(fields),
+    resolves: byAddress(fields.all('resolves'), yesNo),
+    reaches: byAddress(fields.all('reaches'), (value) => REACHES.find((one) => one === value) ?? 'unknown'),
+    attached: readAttached(fields),
+    attachedCount: wholeNumber(fields.first('attached-count')) ?? undefined,
+    upgrade: readUpgradeFacts(fields),
+    dockerUpdate: /^(?:\d+:)?(\d{1,3}(?:\.\d{1,3}){1,2})/.exec(fields.first('docker-update') ?? '')?.[1],
+    running: yesNo(fields.first('running')),
+  };
+  const listed = withListFile(facts);
+  const unresolved = facts.file.unresolved.filter((name) => peersOf(listed)?.includes(name));
+  const isSame = unresolved.length === facts.file.unresolved.length;
+  return { kind: 'facts', facts: isSame ? listed : { ...listed, file: { ...listed.file, unresolved } } };
+};

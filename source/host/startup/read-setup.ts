@@ -1,0 +1,190 @@
+import { BYTE_ORDER_MARK } from '../../base/text/bytes.ts';
+import { clean } from '../../base/text/clean.ts';
+import { Secret } from '../../base/text/secret.ts';
+import { asWritten, optionsIn, peersIn } from '../../weave/launch-arguments.ts';
+import { obstacleIn, parseEnvironmentFile } from '../files/environment-file.ts';
+import type { Directive } from '../files/unit-directives.ts';
+import {
+  type FileFlaw,
+  type FileState,
+  type HostFacts,
+  hasByteOrderMark,
+  type Setup,
+} from '../host-facts.ts';
+import { Fields, pair, sha256, yesNo } from '../host-fields.ts';
+import { DEFAULT_VARIABLE, filesOf, startupOf } from './startup.ts';
+
+// Reads what the host script says of the unit and its files. `startup.ts` says what that means.
+
+/** As many as the script reads of a file. */
+const MOST_CHARACTERS = 65_536;
+const MOST_FILES = 64;
+const MOST_DIRECTIVES = 200;
+
+/** The lines that follow each `= FIELD TEXT`, up to the next one. */
+const sections = (lines: readonly string[], field: string) => {
+  const found: { readonly heading: string; readonly lines: string[] }[] = [];
+  for (const line of lines) {
+    if (line.startsWith(`= ${field} `)) found.push({ heading: line.slice(field.length + 3), lines: [] });
+    else found.at(-1)?.lines.push(line);
+  }
+  return found.slice(0, MOST_FILES);
+};
+
+const readFlaws = (fields: Fields): readonly FileFlaw[] =>
+  fields.all('file-flaw').flatMap((text) => {
+    const [, kind, line, variable = ''] =
+      /^(byte-order-mark|continued-comment|trailing-comment|not-utf-8) (\d{1,5})(?: (\w{1,80}))?$/.exec(
+        text,
+      ) ?? [];
+    return kind === undefined ? [] : { kind: kind as FileFlaw['kind'], line: Number(line), variable };
+  });
+
+const digestsIn = (lines: readonly string[]): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    lines.map(pair).filter(([name, digest]) => /^(?:\w+|--password)$/.test(name) && sha256(digest)),
+  );
+
+export const variablesIn = (
+  text: string,
+  read = (value: string) => value,
+): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    parseEnvironmentFile(text).entries.map(({ name, value }) => [clean(name, 300), read(value)]),
+  );
+
+const readFile = (fields: Fields, name: string, isUnit = false): FileState => {
+  const forChange = fields.first('file-path');
+  const digest = sha256(fields.first('file-digest'));
+  const flaws = readFlaws(fields);
+  const whole = digest === null ? null : fields.content('file-content');
+  const content =
+    whole && hasByteOrderMark({ flaws }) ? new Secret(whole.reveal().replace(BYTE_ORDER_MARK, '')) : whole;
+  const lines = forChange === undefined || content !== null ? fields.all('environment') : [];
+  const isThere = isUnit ? content !== null : lines.length > 0;
+  const hidden = digestsIn(fields.all('environment-secret'));
+  const mode = fields.first('file-mode');
+  return {
+    name: clean(name, 300),
+    path: clean(forChange ?? name, 300),
+    state: isThere ? 'there' : fields.why('environment') === 'missing' ? 'missing' : 'unreadable',
+    variable: '',
+    peers: null,
+    settings: variablesIn(lines.map((line) => `${line}\n`).join(''), (value) =>
+      clean(value.replace(/[\t\r\n]/g, ' '), MOST_CHARACTERS),
+    ),
+    hidden,
+    flaws,
+    unresolved: [],
+    resolved: {},
+    passwordDigest: hidden.WEAVE_PASSWORD ?? sha256(fields.first('password-digest')),
+    runningPasswordDigest: null,
+    content,
+    digest: content && digest,
+    mode: mode ? clean(mode, 20) : null,
+    writable: fields.first('file-writable') === 'yes',
+    obstacle: null,
+  };
+};
+
+const readDirectives = (lines: readonly string[]): readonly Directive[] =>
+  sections(lines, 'unit-source')
+    .flatMap(({ heading, lines: own }) =>
+      new Fields(own).all('unit-line').flatMap((text) => {
+        const [, line, key, value = ''] = /^(\d{1,6}) (\w{1,40})=(.*)$/s.exec(text) ?? [];
+        return key
+          ? { path: clean(heading, 300), line: Number(line), key, value: clean(value, MOST_CHARACTERS) }
+          : [];
+      }),
+    )
+    .slice(0, MOST_DIRECTIVES);
+
+const PLATFORMS = ['kubernetes', 'plugin', 'no-systemd'] as const;
+
+/** `expected`: the environment file of the config. An older script printed only that one, without a heading. */
+export const readSetup = (
+  lines: readonly string[],
+  fields: Fields,
+  expected: string,
+): Pick<HostFacts, 'file' | 'setup'> => {
+  const all = sections(lines, 'file').map(({ heading, lines: own }) => {
+    const [kind, name] = pair(heading);
+    return { kind, file: readFile(new Fields(own), name, kind === 'unit') };
+  });
+  if (all.length === 0) return { file: readFile(fields, expected) };
+  const filesOfKind = (wanted: string) => all.flatMap(({ kind, file }) => (kind === wanted ? file : []));
+  const text = (name: string) => clean(fields.first(name) ?? '', 300);
+  const texts = (name: string) => fields.all(name).map((line) => clean(line, 300));
+  const [files, root, configured] = [
+    filesOfKind('environment'),
+    text('root-folder'),
+    text('configured-file'),
+  ];
+  const wanted = [configured, expected, root + expected];
+  const file =
+    files.find(({ name }) => wanted.includes(name)) ?? files[0] ?? readFile(new Fields([]), expected);
+  const setup: Setup = {
+    platform: PLATFORMS.find((one) => fields.all('platform').includes(one)) ?? null,
+    root,
+    unit: text('unit-name'),
+    script: text('script-path'),
+    directives: fields.first('unit-read') ? readDirectives(lines) : null,
+    hidden: digestsIn(fields.all('unit-secret')),
+    patterns: texts('unit').flatMap((line) => {
+      const [, path, optional] = /^EnvironmentFiles?=(\/.*) \(ignore_errors=(yes|no)\)$/.exec(line) ?? [];
+      return path ? { path, optional: optional === 'yes' } : [];
+    }),
+    dropIns: fields
+      .all('unit')
+      .flatMap((line) => /^DropInPaths=(.+)/.exec(clean(line, 4_000))?.[1]?.split(' ') ?? []),
+    isFileConfigured: configured !== '',
+    otherFiles: files.filter((one) => one !== file),
+    runningArguments: clean(fields.first('running-arguments') ?? '', MOST_CHARACTERS) || null,
+    unitFiles: filesOfKind('unit'),
+    has: new Map(
+      texts('has')
+        .map(pair)
+        .map(([answer, name]) => [name, yesNo(answer) === true]),
+    ),
+    otherUnits: texts('other-unit'),
+    otherStarters: texts('other-starter'),
+    dockerPath: /^\/[\w./-]+$/.test(text('docker-path')) ? text('docker-path') : null,
+    containerLaunch: fields.content('container-launch'),
+  };
+  return { file, setup };
+};
+
+/** A file with its list back among its settings. */
+export const withoutList = (file: FileState): FileState => ({
+  ...file,
+  variable: '',
+  peers: null,
+  settings: file.peers
+    ? { ...file.settings, [file.variable]: [file.settings[file.variable], ...file.peers].join(' ').trim() }
+    : file.settings,
+});
+
+/** Makes the file that has the list the `file` of the host, unless the config names one. No file may have a list yet. */
+export const withListFile = (facts: HostFacts): HostFacts => {
+  const { list } = startupOf(facts);
+  const { setup, file: before } = facts;
+  const chosen = list.kind === 'file' && setup?.isFileConfigured === false ? list.file : before;
+  const variable = ('variable' in list && list.variable) || DEFAULT_VARIABLE;
+  const value = chosen.settings[variable];
+  const file: FileState = {
+    ...chosen,
+    variable,
+    peers: value === undefined ? null : peersIn(value).map((peer) => clean(peer, 300)),
+    settings:
+      value === undefined ? chosen.settings : { ...chosen.settings, [variable]: asWritten(optionsIn(value)) },
+    unresolved: before.unresolved,
+    resolved: before.resolved,
+    runningPasswordDigest: before.runningPasswordDigest,
+    obstacle: chosen.content && obstacleIn(chosen.content.reveal(), variable),
+  };
+  return {
+    ...facts,
+    file,
+    ...(setup && { setup: { ...setup, otherFiles: filesOf(facts).filter((one) => one !== chosen) } }),
+  };
+};

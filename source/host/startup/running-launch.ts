@@ -1,0 +1,62 @@
+import { parseArguments } from '../../weave/launch-arguments.ts';
+
+type Option = { readonly option: string; readonly value: string };
+
+/** What `weave launch` was given, as far as the container shows it. */
+export type RunningLaunch = {
+  readonly options: readonly Option[];
+  /** Variables that the weave script turned into arguments. */
+  readonly variables: Readonly<Record<string, string>>;
+  readonly peers: readonly string[];
+};
+
+/** What the weave script passes to the router by itself. Null: with any value. */
+const BY_SCRIPT: Readonly<Record<string, string | null>> = {
+  port: '6783',
+  'host-root': null,
+  'docker-bridge': 'docker0',
+  'weave-bridge': null,
+  datapath: null,
+  'ipalloc-range': '10.32.0.0/12',
+  'dns-listen-address': null,
+  'http-addr': '127.0.0.1:6784',
+  'status-addr': '127.0.0.1:6782',
+  'resolv-conf': null,
+  H: 'unix:///var/run/weave/weave.sock',
+  plugin: '',
+  proxy: '',
+};
+
+/** Options that the script makes of variables. They stand before `--resolv-conf`; those after it were typed. */
+const FROM_VARIABLE: Readonly<Record<string, string>> = {
+  port: 'WEAVE_PORT',
+  mtu: 'WEAVE_MTU',
+  'no-fastdp': 'WEAVE_NO_FASTDP',
+  'no-bridged-fastdp': 'WEAVE_NO_BRIDGED_FASTDP',
+  'docker-bridge': 'DOCKER_BRIDGE',
+  'http-addr': 'WEAVE_HTTP_ADDR',
+  'status-addr': 'WEAVE_STATUS_ADDR',
+};
+
+/** Reads the arguments of the router back into those of `weave launch`. The same in 2.8.1 and 2.9.0. */
+export const launchOfContainer = (
+  words: readonly { readonly text: string }[],
+  hostname: string,
+): RunningLaunch => {
+  const all = parseArguments(words);
+  const lastOfScript = all.findIndex(({ option }) => option === 'resolv-conf');
+  const options: Option[] = [];
+  const variables: Record<string, string> = {};
+  for (const [at, { option, value: written }] of all.entries()) {
+    if (option === null) continue;
+    // The host prints `-` for an empty argument.
+    const value = written === '-' ? '' : written;
+    const usual = option === 'nickname' ? hostname : BY_SCRIPT[option];
+    const isOfScript = at <= lastOfScript;
+    if (usual === value || (isOfScript && usual === null)) continue;
+    const name = isOfScript ? FROM_VARIABLE[option] : undefined;
+    if (name === undefined) options.push({ option, value });
+    else variables[name] = value || '1';
+  }
+  return { options, variables, peers: all.flatMap(({ option, value }) => (option === null ? value : [])) };
+};

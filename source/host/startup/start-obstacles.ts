@@ -1,0 +1,280 @@
+import { groupsBy } from '../../base/majority.ts';
+import { names } from '../../base/text/words.ts';
+import { overlaps } from '../address.ts';
+import { withoutAliases } from '../files/redaction.ts';
+import type { Docker, FileFlaw, HostFacts } from '../host-facts.ts';
+import type { HostAddress } from '../inventory.ts';
+import { byNumbers, iptablesOf, isBefore, isVersion, LAST_WITH_LEGACY, NEWER_API_SINCE } from '../release.ts';
+import { launchOption, startupOf, variable } from './startup.ts';
+
+/** Why weave won't start on a host, or not as its files say. Findings and checks both tell it. */
+export type Obstacle = {
+  readonly because: (hosts: string) => string;
+  readonly remedy: string;
+  /** `doubt`: weave may start all the same. */
+  readonly weight: 'fatal' | 'doubt';
+};
+
+type SharedObstacle = Omit<Obstacle, 'because'> & {
+  readonly because: string;
+  readonly hosts: readonly HostAddress[];
+};
+
+/** Each obstacle once, with all hosts that have it. */
+export const shared = (
+  found: readonly (readonly [HostAddress, Obstacle | null])[],
+): readonly SharedObstacle[] =>
+  groupsBy(found, ([, obstacle]) => obstacle?.because('')).flatMap((same) => {
+    const [obstacle, hosts] = [same[0][1], same.map(([id]) => id)];
+    return obstacle ? { ...obstacle, hosts, because: obstacle.because(names(hosts)) } : [];
+  });
+
+type Weighed = (because: Obstacle['because'], remedy: string) => Obstacle;
+
+export const fatal: Weighed = (because, remedy) => ({ because, remedy, weight: 'fatal' });
+export const doubt: Weighed = (because, remedy) => ({ because, remedy, weight: 'doubt' });
+
+/** The tag of the images that the next start uses. */
+export const nextVersion = (facts: HostFacts): string | null =>
+  variable(facts, 'WEAVE_VERSION') ?? (facts.scriptVersion.known ? facts.scriptVersion.value : null);
+
+const API = 'DOCKER_API_VERSION';
+/** The API version that weave speaks since `NEWER_API_SINCE`, if nothing is set. */
+const DEFAULT_API = '1.24';
+
+const dockerOf = ({ start: { docker } }: HostFacts): Docker | null => (docker === 'podman' ? null : docker);
+const isTooNew = (api: string, { newestApi }: Docker): boolean =>
+  newestApi !== undefined && isBefore(newestApi, api);
+
+/** The setting that suits this Docker, and also that of `source`, whose files this host gets. */
+const apiRemedy = (facts: HostFacts, docker: Docker, source?: HostFacts): string => {
+  const dockers = [docker, (source && dockerOf(source)) ?? docker];
+  const api =
+    dockers
+      .map(({ oldestApi }) => oldestApi)
+      .toSorted(byNumbers)
+      .at(-1) ?? DEFAULT_API;
+  const set = startupOf(facts).variables.get(API);
+  const path = (set?.file ?? set?.place ?? facts.file).path;
+  const place = source ? `${path} on ${source.hostname}, which is copied` : path;
+  if (source && dockers.some((one) => isTooNew(api, one)))
+    return `The files are copied from ${source.hostname}, and no API version suits both Dockers. Update the older Docker first.`;
+  return isBefore(DEFAULT_API, api)
+    ? `Set ${API}=${api} and WEAVE_DOCKER_ARGS="-e ${API}=${api}" in ${place}.`
+    : `Remove ${API}, also from WEAVE_DOCKER_ARGS, in ${place}.`;
+};
+
+/** Why Docker refuses weave. `source`: the host whose files are in `facts`, if they are copies. */
+export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle | null => {
+  const { docker, isApiPassed } = facts.start;
+  if (docker === 'podman')
+    return fatal((on) => `The docker command on ${on} is Podman, and weave needs Docker.`, '');
+  if (docker === null)
+    return doubt((on) => `The version of Docker on ${on} is not known.`, 'It may refuse weave.');
+  const { version, oldestApi, newestApi } = docker;
+  const takes = (api: string) => !isBefore(api, oldestApi);
+  // The docker commands in the script of every release obey the variable.
+  const set = variable(facts, API);
+  if (set !== null && isTooNew(set, docker))
+    return fatal(
+      (on) =>
+        `Weave can't start with Docker ${version} on ${on}: ${API} is ${set}, and this Docker takes at most ${newestApi}.`,
+      apiRemedy(facts, docker, source),
+    );
+  if (takes('1.18')) return null;
+  const weave = nextVersion(facts);
+  if (
+    !isVersion(weave) ||
+    (facts.file.state === 'unreadable' && !isBefore(weave, NEWER_API_SINCE) && !takes(DEFAULT_API))
+  )
+    return doubt(
+      (on) => `Whether weave starts with Docker ${version} on ${on} is not known.`,
+      `It must speak API ${oldestApi}.`,
+    );
+  const refuses = (api: string) => (on: string) =>
+    `Weave ${weave} can't start with Docker ${version} on ${on}: client version ${api} is too old.`;
+  if (isBefore(weave, NEWER_API_SINCE))
+    return fatal(refuses('1.18'), `Install weave ${NEWER_API_SINCE} or later first: weave-console upgrade.`);
+  // The script's own calls get the variable. Weave's container gets it only by WEAVE_DOCKER_ARGS.
+  const refused = [set, isApiPassed ? set : null].map((api) => api ?? DEFAULT_API).find((api) => !takes(api));
+  return refused === undefined ? null : fatal(refuses(refused), apiRemedy(facts, docker, source));
+};
+
+const apiSettingOf = (facts: HostFacts): string => `${variable(facts, API)} ${facts.start.isApiPassed}`;
+
+/** The obstacle that a host gets with the API version in the files of `source`, and doesn't have with its own. */
+export const copiedApiObstacle = (own: HostFacts, source: HostFacts): Obstacle | null => {
+  if (apiSettingOf(own) === apiSettingOf(source)) return null;
+  const obstacle = dockerObstacle(withFileOf(own, source), source);
+  const isOld = obstacle?.weight === 'fatal' && obstacle.because('') === dockerObstacle(own)?.because('');
+  return isOld ? null : obstacle;
+};
+
+/** The variables that differ between these hosts because only some of their Dockers need them. A sync would stop weave. */
+export const variablesForDocker = (hosts: readonly HostFacts[]): readonly string[] => {
+  const isNeeded = hosts.some((facts) => isBefore(DEFAULT_API, dockerOf(facts)?.oldestApi ?? DEFAULT_API));
+  return isNeeded && new Set(hosts.map(apiSettingOf)).size > 1 ? [API, 'WEAVE_DOCKER_ARGS'] : [];
+};
+
+/** The oldest API version that Docker accepts by default, from each version on. The newest comes first. */
+const OLDEST_APIS = [
+  ['29.3', '1.40'],
+  ['29', '1.44'],
+  ['25', '1.24'],
+] as const;
+
+/** What an update of the packages means for weave. Null if none is known. */
+export const dockerUpdateWords = (facts: HostFacts): string | null => {
+  const [version, weave] = [facts.dockerUpdate, nextVersion(facts)];
+  if (version === undefined || !isVersion(weave)) return null;
+  const oldestApi = OLDEST_APIS.find(([since]) => !isBefore(version, since))?.[1] ?? '1.12';
+  const obstacle = dockerObstacle({ ...facts, start: { ...facts.start, docker: { version, oldestApi } } });
+  const verdict = obstacle ? `won't start with it. ${obstacle.remedy}` : 'starts with it.';
+  const now = dockerOf(facts);
+  const when =
+    obstacle && now && isTooNew(oldestApi, now) && !isBefore(weave, NEWER_API_SINCE)
+      ? ` Do that after the update: Docker ${now.version} refuses this value.`
+      : '';
+  return `An update would bring Docker ${version}. Weave ${weave} ${verdict}${when}`;
+};
+
+/** A router with nft on a host with legacy iptables dies at its start, or puts its rules in other tables than Docker's. */
+export const iptablesObstacle = (facts: HostFacts, weave = nextVersion(facts)): Obstacle | null => {
+  const { iptables } = facts.start;
+  if (!isVersion(weave) || iptablesOf(weave) === 'legacy') return null;
+  if (iptables === null)
+    return doubt(
+      (on) => `The iptables backend on ${on} is not known, and weave ${weave} needs nft.`,
+      'Check that iptables -V there says nf_tables.',
+    );
+  return iptables === 'legacy'
+    ? doubt(
+        (on) =>
+          `iptables on ${on} is legacy, and weave ${weave} always uses nft. Weave may not start, or traffic may be dropped.`,
+        `Use weave ${LAST_WITH_LEGACY}, or switch the host to iptables-nft and reboot it first.`,
+      )
+    : null;
+};
+
+/** For a person who is about to update packages. */
+export const dockerUpgradeWarning = (versions: readonly string[]): string | null => {
+  const known = versions.filter(isVersion);
+  const old = known.find((version) => isBefore(version, NEWER_API_SINCE));
+  if (old !== undefined) return `Careful with updates: weave ${old} won't start on Docker 25 or later.`;
+  return known.length === 0
+    ? null
+    : 'Careful with updates: on Docker 29 or later weave may need DOCKER_API_VERSION.';
+};
+
+export const DEFAULT_RANGE = '10.32.0.0/12';
+
+/** `weave launch` refuses an overlap with its default range, and only warns of one with a given range. */
+export const routeObstacle = (facts: HostFacts, running: string | null): Obstacle | null => {
+  const { routes, file, start } = facts;
+  const option = launchOption(facts, 'ipalloc-range');
+  const range = option ?? running ?? DEFAULT_RANGE;
+  const taken = routes.known ? routes.value.filter((route) => overlaps(route, range)) : [];
+  if (taken.length === 0) return null;
+  const overlap = (on: string) => `The route to ${names(taken)} on ${on} overlaps weave's range ${range}.`;
+  const remedy = 'Delete the route, or give all peers another --ipalloc-range.';
+  return option !== null || start.isRangeGiven || range !== DEFAULT_RANGE || file.state === 'unreadable'
+    ? doubt((on) => `${overlap(on)} Traffic may go the wrong way.`, remedy)
+    : fatal((on) => `${overlap(on)} Weave can't start there.`, remedy);
+};
+
+export const nameObstacle = (unresolved: readonly string[]): Obstacle | null =>
+  unresolved.length === 0
+    ? null
+    : fatal(
+        (on) =>
+          `${names(unresolved.toSorted())} ${unresolved.length === 1 ? "doesn't" : "don't"} resolve on ${on} by /etc/hosts or DNS, so weave can't start there.`,
+        'Use addresses in PEERS, or fix name resolution there.',
+      );
+
+/** Before this version of systemd a comment that ends with a backslash goes on in the next line. */
+const COMMENTS_END_SINCE = 254;
+
+const FLAWS: Readonly<Record<FileFlaw['kind'], readonly [what: string, remedy: string]>> = {
+  'byte-order-mark': ['begins with a byte order mark', 'Sync the config: that removes the mark.'],
+  'continued-comment': [
+    `is a comment that ends with \\, so systemd before ${COMMENTS_END_SINCE} skips the next line`,
+    'Remove the \\ there.',
+  ],
+  'trailing-comment': [
+    'ends with a comment, which systemd takes as part of the value',
+    'Put the comment on a line of its own.',
+  ],
+  'not-utf-8': ['is not UTF-8, so systemd drops the whole file', 'Save it as UTF-8.'],
+};
+
+export const fileObstacle = (facts: HostFacts): Obstacle | null => {
+  const list = facts.file.variable;
+  const flaws = [...new Set([facts.file, ...startupOf(facts).files])].flatMap((file) =>
+    file.flaws
+      .filter(({ kind }) => kind !== 'continued-comment' || (facts.start.systemd ?? 0) < COMMENTS_END_SINCE)
+      .map((flaw) => ({
+        ...flaw,
+        path: file.path,
+        lost: withoutAliases(flaw.variable) || (file === facts.file ? list : 'its settings'),
+      })),
+  );
+  const keepsApart = ({ lost }: { readonly lost: string }) =>
+    [list, 'WEAVE_PASSWORD', 'WEAVE_PORT'].includes(lost);
+  const flaw = flaws.find(keepsApart) ?? flaws[0];
+  if (flaw === undefined) return null;
+  const [what, remedy] = FLAWS[flaw.kind];
+  if (flaw.kind === 'trailing-comment')
+    return (flaw.lost === list ? fatal : doubt)(
+      (on) => `Line ${flaw.line} of ${flaw.path} on ${on} ${what} of ${flaw.lost}.`,
+      flaw.lost === 'WEAVE_PASSWORD' ? `${remedy} That changes the password, so do it on all hosts.` : remedy,
+    );
+  const result = flaw.lost === list ? ', as a cluster of its own' : '';
+  return (keepsApart(flaw) ? fatal : doubt)(
+    (on) =>
+      `Line ${flaw.line} of ${flaw.path} on ${on} ${what}. Weave would start without ${flaw.lost}${result}.`,
+    remedy,
+  );
+};
+
+/** A host as it will be with a copy of another's unit and files. A copy has no byte order mark. */
+export const withFileOf = (own: HostFacts, { file, start, setup, unitFile }: HostFacts): HostFacts => ({
+  ...own,
+  file: { ...file, flaws: file.flaws.filter(({ kind }) => kind !== 'byte-order-mark') },
+  setup,
+  unitFile,
+  start: { ...own.start, isApiPassed: start.isApiPassed, isRangeGiven: start.isRangeGiven },
+});
+
+export const scriptObstacle = ({ start: { missingScript } }: HostFacts): Obstacle | null =>
+  missingScript === null
+    ? null
+    : fatal((on) => `${missingScript} is not there on ${on}.`, 'Install weave first.');
+
+export const imageObstacle = (facts: HostFacts): Obstacle | null => {
+  const [{ images }, tag] = [facts.start, nextVersion(facts)];
+  if (!isVersion(tag)) return null;
+  const remedy = 'Run weave setup there first.';
+  if (images === null) return doubt((on) => `Whether the images of weave are on ${on} is not known.`, remedy);
+  const missing = [`weave:${tag}`, `weaveexec:${tag}`].filter((image) => !images.includes(image));
+  if (missing.length === 0) return null;
+  // A stopped weave loses nothing by trying.
+  const runs = facts.container.known && facts.container.value.status === 'running';
+  return (runs ? fatal : doubt)(
+    (on) => `Docker on ${on} has no image ${missing.join(' or ')}. Weave stays down if the pull fails.`,
+    remedy,
+  );
+};
+
+/** Each start makes new containers. They need little, so only a full disk counts. */
+const LEAST_FREE_MIB = 16;
+
+export const diskObstacle = ({ start: { disk } }: HostFacts): Obstacle | null => {
+  if (disk === null)
+    return doubt((on) => `Docker's free disk space on ${on} is not known.`, 'Check it with df.');
+  return disk.freeKib >= LEAST_FREE_MIB * 1024
+    ? null
+    : fatal(
+        (on) => `The disk of ${disk.folder} on ${on} is full: less than ${LEAST_FREE_MIB} MiB are free.`,
+        'Make room for Docker first.',
+      );
+};

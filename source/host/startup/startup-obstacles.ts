@@ -1,0 +1,66 @@
+import { placeText, shownPath } from '../files/unit-directives.ts';
+import type { HostFacts, Setup } from '../host-facts.ts';
+import { fatal, type Obstacle } from './start-obstacles.ts';
+import { startupOf } from './startup.ts';
+
+// Why a change can't edit the list of peers on a host. Findings and checks both tell it.
+
+export const ADOPT = 'weave-console adopt';
+
+const PLATFORMS: Readonly<Record<NonNullable<Setup['platform']>, string>> = {
+  kubernetes: 'Kubernetes runs weave on HOSTS',
+  plugin: "Weave runs as Docker's plugin (v2) on HOSTS",
+  'no-systemd': 'There is no systemd on HOSTS',
+};
+
+/** The one sentence for hosts that can only be watched. */
+export const unsupportedWords = (platform: keyof typeof PLATFORMS, hosts: string): string =>
+  `${PLATFORMS[platform].replace('HOSTS', () => hosts)}, so weave-console can show this cluster but can't change it.`;
+
+/** What `adopt` mends. */
+export const adoptionObstacle = (facts: HostFacts): Obstacle | null => {
+  const { list, peers } = startupOf(facts);
+  if (facts.setup?.platform) return null;
+  if (list.kind === 'no-unit')
+    return fatal(
+      (on) => `Weave on ${on} has no systemd unit, and its list of peers is only in its container.`,
+      `To give it a unit and an environment file: ${ADOPT}.`,
+    );
+  if (list.kind !== 'unit') return null;
+  const where =
+    peers?.length === 0
+      ? 'takes no list of peers from an environment file'
+      : 'has the list of peers itself, where changes do not edit it';
+  return fatal(
+    (on) => `The unit of ${on} ${where} (${placeText(list.place)}).`,
+    `To move the list to an environment file: ${ADOPT}.`,
+  );
+};
+
+/** What only a person can mend. */
+export const unclearObstacle = (facts: HostFacts): Obstacle | null => {
+  const { list } = startupOf(facts);
+  const { setup, file } = facts;
+  if (setup?.platform) return null;
+  if (list.kind === 'unclear')
+    return fatal(
+      (on) => `How weave gets its peers on ${on} is not understood: ${placeText(list.place)} ${list.why}.`,
+      'Change the unit by hand: let it run weave launch $PEERS itself, and set PEERS in a file that it names in EnvironmentFile=.',
+    );
+  if (list.kind === 'file' && list.file !== file)
+    return fatal(
+      (on) =>
+        `The unit of ${on} takes ${list.variable} from ${shownPath(list.file.name)}, but the config here names ${shownPath(file.name)}.`,
+      'Remove "environmentFile" from the config.',
+    );
+  const [other] = setup?.otherUnits ?? [];
+  return other === undefined
+    ? null
+    : fatal((on) => `Both ${setup?.unit} and ${other} launch weave on ${on}.`, 'Disable one of them there.');
+};
+
+/** For a cluster in which no host lists all peers. */
+export const NO_FULL_LIST = {
+  because: 'No host lists all peers: weave has found the others by itself.',
+  remedy: `To write the complete list on every host: ${ADOPT}.`,
+} as const;

@@ -1,0 +1,159 @@
+import { memoize } from '../../base/memoize.ts';
+import { parseArguments } from '../../weave/launch-arguments.ts';
+import { isListener, isOwnSetting, type OwnRule, type Setting } from '../files/own-settings.ts';
+import { type Directive, variableIn, type Word, weaveCalls, wordsIn } from '../files/unit-directives.ts';
+import type { HostFacts } from '../host-facts.ts';
+import { launchOption, startupOf } from './startup.ts';
+
+type Span = readonly [start: number, end: number];
+
+/** A value that a unit has itself. The spans are offsets into its directive's value. */
+export type UnitSetting = Setting & {
+  readonly directive: Directive;
+  readonly valueSpan: Span;
+  /** What to delete with it; null: the whole directive. */
+  readonly span: Span | null;
+};
+
+export const EXPOSE = 'weave expose';
+
+const endsWith = (words: readonly Word[], value: string, text: string): Span => {
+  const end = words.at(-1)?.end ?? 0;
+  const start = text.lastIndexOf(value, end - value.length);
+  return [start, start + value.length];
+};
+
+/** The options of `weave launch`, the variables of `Environment=`, and every other directive as a whole. Not the peers. */
+export const unitSettings = (directives: readonly Directive[]): readonly UnitSetting[] => {
+  const counts = new Map<string, number>();
+  return directives.flatMap((directive): readonly UnitSetting[] => {
+    const { key, value: text } = directive;
+    const part = (name: string, value: string, words: readonly Word[]): UnitSetting => ({
+      name,
+      value,
+      directive,
+      valueSpan: endsWith(words, value, text),
+      span: [words[0]?.start ?? 0, words.at(-1)?.end ?? 0],
+    });
+    const [[launch], [expose]] = [weaveCalls([directive], 'launch'), weaveCalls([directive], 'expose')];
+    if (launch)
+      return [
+        part(`${key} launch`, text.slice(0, launch.verb.end), [launch.verb]),
+        ...parseArguments(launch.words).flatMap(({ option, value, words }) => {
+          if (option !== null) return part(`--${option}`, value, words);
+          return variableIn(value) ? part(`$${variableIn(value)}`, '', words) : [];
+        }),
+        ...(text.slice(launch.words.at(-1)?.end ?? launch.verb.end).trim().length > 1
+          ? [part('after launch', text.slice(launch.words.at(-1)?.end ?? launch.verb.end), [])]
+          : []),
+      ];
+    if (key === 'Environment')
+      return wordsIn(text).map((word) =>
+        part(word.text.replace(/=.*/s, ''), word.text.replace(/^[^=]*=/, ''), [word]),
+      );
+    const kind = expose?.words.some((word) => /^(?:ip:)?\d+\.\d/.test(word.text)) ? EXPOSE : key;
+    const count = (counts.get(kind) ?? 0) + 1;
+    counts.set(kind, count);
+    return [
+      {
+        name: count > 1 ? `${kind} (${count})` : kind,
+        value: text,
+        directive,
+        valueSpan: [0, text.length],
+        span: null,
+      },
+    ];
+  });
+};
+
+/** All values by which a host starts weave, but for the peers. A hidden value is its digest; an empty variable is none. */
+export const settingsOfHost = memoize((facts: HostFacts): ReadonlyMap<string, string> => {
+  const { directives, variables, holders, options } = startupOf(facts);
+  return new Map([
+    ...unitSettings(directives.filter(({ key }) => key !== 'Environment')).map(
+      ({ name, value }) => [name, value] as const,
+    ),
+    ...[...variables].flatMap(([name, { value, digest }]) =>
+      value === '' || holders.includes(name) ? [] : [[name, digest ?? value] as const],
+    ),
+    ...options.map(({ option, value }) => [`--${option}`, value] as const),
+  ]);
+});
+
+/** The option or command that takes its value from this variable. */
+export const userOf = (facts: HostFacts, name: string): string | undefined => {
+  const { options, directives } = startupOf(facts);
+  const option = options.find(({ valueFrom }) => valueFrom === name)?.option;
+  if (option) return `--${option}`;
+  const isExposed = weaveCalls(directives, 'expose').some(({ words }) =>
+    words.some(({ text }) => new RegExp(`^(?:ip:)?\\$\\{?${name.replace(/\W/g, '')}\\b`).test(text)),
+  );
+  return isExposed ? EXPOSE : undefined;
+};
+
+/** Peers can't link unless these are the same, so a difference is always a fault. */
+const ALWAYS_SHARED =
+  /^(?:--(?:password|ipalloc-range|port|mtu)|WEAVE_(?:PASSWORD|MTU|PORT|VERSION)|PEERS)$| launch$/;
+const SUBNET = '--ipalloc-default-subnet';
+
+/** Of two hosts that differ, one may simply be wrong. */
+export const differsOnEach = (values: readonly (string | null | undefined)[], least = 3): boolean =>
+  values.length >= least && values.every(Boolean) && new Set(values).size === values.length;
+
+/** Whether a text has one of these names or addresses as a whole word. */
+export const mentions = (text: string, names: readonly string[]): boolean =>
+  text.split(/[^\w.-]+/).some((word) => names.some((name) => word === name || word.startsWith(`${name}.`)));
+
+/**
+ * Tells the settings that belong to one host: those that name a host by their nature, and those that differ on every host.
+ * They are no difference between hosts, and are never copied. A value with a variable or a specifier is the same for all.
+ */
+export const ownRuleOf = (hosts: readonly HostFacts[]): OwnRule => {
+  const all = hosts.map(settingsOfHost);
+  const verdicts = new Map<string, boolean>();
+  const differs = (name: string): boolean => {
+    const values = all.map((settings) => settings.get(name));
+    const namesItsHost = hosts.every(
+      ({ hostname }, at) => hostname !== 'weave' && mentions(values[at] ?? '', [hostname]),
+    );
+    return differsOnEach(values, namesItsHost ? 1 : name === SUBNET ? 2 : 3);
+  };
+  const isOwn: OwnRule = ({ name, value }) => {
+    if (ALWAYS_SHARED.test(name) || (name.startsWith('--') && /[$%]/.test(value))) return false;
+    if (name.startsWith(EXPOSE) || isOwnSetting({ name, value })) return true;
+    if (isListener(name)) return false;
+    const user = hosts[0] && userOf(hosts[0], name);
+    if (user !== undefined && (user !== EXPOSE || !value.startsWith('net:')))
+      return isOwn({ name: user, value });
+    if (!verdicts.has(name)) verdicts.set(name, differs(name));
+    return verdicts.get(name) === true;
+  };
+  return isOwn;
+};
+
+/** The settings of a host that no other host may have. */
+export const ownSettings = (facts: HostFacts, isOwn: OwnRule = isOwnSetting): readonly Setting[] =>
+  [...settingsOfHost(facts)]
+    .map(([name, value]) => ({ name, value }))
+    .filter((one) => one.value !== '' && isOwn(one));
+
+type Facts = HostFacts | null | undefined;
+
+/** With `--name`, the machine-id has no part in the peer name. */
+export const givenName = (facts: Facts): string | null => launchOption(facts, 'name');
+
+/**
+ * `systemd-machine-id-setup` keeps a valid id. Without one it takes that of D-Bus, the VM or the container, and so may bring
+ * the old id back. This needs no systemd, either.
+ */
+export const NEW_MACHINE_ID =
+  'rm -f /etc/machine-id /var/lib/dbus/machine-id; tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id';
+
+/**
+ * Weave must be stopped first: `weave reset` on a running clone gives away the addresses of the original, which has the same
+ * peer name. The name comes back from the old bridge and volume, so `--force` has to delete them.
+ */
+export const cloneRemedy = (facts: Facts, where = 'the newer host'): string =>
+  `Stop weave on ${where}. ${
+    givenName(facts) === null ? `Run there: ${NEW_MACHINE_ID};` : 'Give it another --name, and run'
+  } weave reset --force. Then start it.`;

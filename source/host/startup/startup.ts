@@ -1,0 +1,309 @@
+import { memoize } from '../../base/memoize.ts';
+import { mayHoldPassword, parseArguments, peersIn, splitArguments } from '../../weave/launch-arguments.ts';
+import { SECRET_NAME } from '../../weave/readable-variables.ts';
+import { BLANK, namesUsedIn, type PassedVariables } from '../files/redaction.ts';
+import {
+  commandsIn,
+  type Directive,
+  directivesOf,
+  inEffect,
+  type Place,
+  variableIn,
+  type WeaveCall,
+  weaveCalls,
+  wordsIn,
+} from '../files/unit-directives.ts';
+import { environmentFilesIn, meansFile } from '../files/unit-file.ts';
+import type { FileState, HostFacts } from '../host-facts.ts';
+import { launchOfContainer } from './running-launch.ts';
+
+/** A variable that the unit gives to weave. `digest`: salted, if the value is hidden. */
+export type Variable = { readonly value: string; readonly digest: string | null } & (
+  | { readonly file: FileState; readonly place?: undefined }
+  | { readonly file?: undefined; readonly place: Place }
+);
+
+/** One peer, or one option with its value, as `weave launch` gets it. */
+export type Argument = {
+  /** Without dashes; null for a peer. */
+  readonly option: string | null;
+  readonly value: string;
+  /** The variable that holds the whole argument, and the one that holds its value. */
+  readonly holder?: string;
+  readonly valueFrom?: string;
+};
+
+/** Where the list of peers comes from. Changes can edit it only in a `file`. */
+export type ListSource =
+  | { readonly kind: 'file'; readonly variable: string; readonly file: FileState }
+  | { readonly kind: 'unit'; readonly variable: string | null; readonly place: Place }
+  | { readonly kind: 'no-unit' }
+  /** `why` follows the place: "/etc/x:3 runs ...". */
+  | { readonly kind: 'unclear'; readonly place: Place; readonly why: string };
+
+/** How a host starts weave. Everything that depends on the unit or its files asks this. */
+export type Startup = {
+  readonly directives: readonly Directive[];
+  /** The environment files that the unit reads, in its order. */
+  readonly files: readonly FileState[];
+  readonly launch: WeaveCall | null;
+  /** While weave runs the unit is `attached` to it, `remains` active without a process, or has `ended`. */
+  readonly mode: 'attached' | 'remains' | 'ended';
+  /** Whether a stop of the unit stops weave. */
+  readonly stops: boolean;
+  /** Where the unit runs `weave reset`, so that a restart deletes weave's data. */
+  readonly resets: Place | null;
+  readonly variables: ReadonlyMap<string, Variable>;
+  /** The variables that stand for arguments of `weave launch`. */
+  readonly holders: readonly string[];
+  readonly options: readonly Argument[];
+  readonly list: ListSource;
+  /** The peers that weave is launched with; null if that is not known. */
+  readonly peers: readonly string[] | null;
+  /** Null if it is not known. The value is blanked out, unless the facts are `revealed`. */
+  readonly password: { readonly value: string; readonly digest: string | null } | null;
+};
+
+export const DEFAULT_VARIABLE = 'PEERS';
+
+/** All environment files that were read on a host. */
+export const filesOf = ({ file, setup }: HostFacts): readonly FileState[] => [
+  file,
+  ...(setup?.otherFiles ?? []),
+];
+
+/** A host without a unit will get the guide's, and hosts in older snapshots are taken to have it. */
+const guideDirectives = ({ variable }: FileState): readonly Directive[] =>
+  directivesOf(
+    `[Service]\nExecStartPre=weave launch --no-restart $${variable || DEFAULT_VARIABLE}\nExecStart=docker attach weave\nExecStop=weave stop\n[Install]\nWantedBy=multi-user.target`,
+    'the unit',
+  );
+
+const unitOf = (facts: HostFacts): Pick<Startup, 'directives' | 'files'> => {
+  const { setup, file, unitFile, hostname } = facts;
+  const text = setup ? undefined : unitFile.content?.reveal();
+  const directives = setup?.directives ?? (text === undefined ? null : directivesOf(text, unitFile.path));
+  if (directives === null) return { directives: guideDirectives(file), files: [file] };
+  const patterns = setup?.patterns ?? environmentFilesIn(text ?? '', 'weave.service', hostname);
+  const all = filesOf(facts);
+  return {
+    directives: inEffect(directives),
+    files: patterns.flatMap(({ path }) => all.filter(({ name }) => meansFile(path, name))),
+  };
+};
+
+/** As for systemd, the files win over `Environment=`. A variable in front of the command wins over both. */
+const variablesOf = (
+  { directives, files, launch }: Pick<Startup, 'directives' | 'files' | 'launch'>,
+  hidden: Readonly<Record<string, string>>,
+): ReadonlyMap<string, Variable> => {
+  const assigned = (place: Place, words: readonly { readonly text: string }[]) =>
+    words.flatMap(({ text }): readonly (readonly [string, Variable])[] => {
+      const [, name, value = ''] = /^(\w+)=(.*)$/s.exec(text) ?? [];
+      return name ? [[name, { value, digest: hidden[name.toUpperCase()] ?? null, place }]] : [];
+    });
+  return new Map<string, Variable>([
+    ...directives.flatMap((one) => (one.key === 'Environment' ? assigned(one, wordsIn(one.value)) : [])),
+    ...files.flatMap((file) =>
+      Object.entries(file.settings).map(([name, text]): readonly [string, Variable] => {
+        const value = name === file.variable ? [text, ...(file.peers ?? [])].join(' ').trim() : text;
+        const digest = name === 'WEAVE_PASSWORD' ? file.passwordDigest : file.hidden[name.toUpperCase()];
+        return [name, { value, digest: digest ?? null, file }];
+      }),
+    ),
+    // The list of a file that sets nothing else in it.
+    ...files.flatMap((file) =>
+      file.peers && !(file.variable in file.settings)
+        ? [[file.variable, { value: file.peers.join(' '), digest: null, file }] as const]
+        : [],
+    ),
+    ...(launch ? assigned(launch.directive, launch.before) : []),
+  ]);
+};
+
+type ExpandedWord = Pick<Argument, 'holder' | 'valueFrom'> & { readonly text: string };
+
+/** The arguments with the values of their variables. The weave script splits `${NAME}` as systemd splits `$NAME`. */
+const expand = (launch: WeaveCall, variables: Startup['variables']) => {
+  const holders: string[] = [];
+  const filled = (text: string) =>
+    text.replace(/\$\{?([A-Za-z_]\w*)\}?/g, (_, name: string) => variables.get(name)?.value ?? '');
+  const words = parseArguments(launch.words).flatMap(
+    ({ option, value, words: written }): readonly ExpandedWord[] => {
+      const holder = option === null ? variableIn(value) : undefined;
+      if (holder === undefined)
+        return written.map(({ text }) => ({ text: filled(text), holder, valueFrom: variableIn(value) }));
+      holders.push(holder);
+      return splitArguments(filled(value)).map(({ text }) => ({ text, holder, valueFrom: undefined }));
+    },
+  );
+  const all = parseArguments(words).map(({ option, value, words: [first] }): Argument => {
+    return { option, value, holder: first?.holder, valueFrom: first?.valueFrom };
+  });
+  return { holders, all };
+};
+
+const isComputed = ({ option, value }: Argument): boolean =>
+  option === null && /[$`]|^\(removed\)$/.test(value);
+
+const whyUnclear = (
+  directives: readonly Directive[],
+  all: readonly Argument[],
+  path: string,
+): Extract<ListSource, { kind: 'unclear' }> | null => {
+  const unclear = (place: Place, why: string) => ({ kind: 'unclear', place, why }) as const;
+  const [launch, second] = weaveCalls(directives, 'launch');
+  const sets = directives.find(({ key }) => key === 'ScriptSets');
+  if (!launch)
+    return unclear(
+      directives.find(({ key }) => key === 'ExecStart') ?? { path, line: 1 },
+      "doesn't run weave launch",
+    );
+  if (second) return unclear(second.directive, 'runs weave launch a second time');
+  if (sets) return unclear(sets, 'may set the arguments of weave launch in a script');
+  const hasOwnList =
+    launch.directive.key === 'Script' && all.some((one) => one.option === null && !one.holder);
+  const computed = all.filter(isComputed).some(({ holder }) => holder !== DEFAULT_VARIABLE);
+  if (computed) return unclear(launch.directive, 'computes the arguments of weave launch');
+  return hasOwnList ? unclear(launch.directive, 'has the list of peers in a script') : null;
+};
+
+const listSource = (
+  facts: HostFacts,
+  { files, variables, holders }: Pick<Startup, 'files' | 'variables' | 'holders'>,
+  peers: readonly Argument[],
+  place: Place,
+): ListSource => {
+  const from = [...new Set(peers.map(({ holder }) => holder))];
+  const unset =
+    holders.findLast((name) => /PEER/i.test(name)) ?? holders.findLast((one) => !variables.get(one)?.value);
+  const variable = from.length === 0 ? unset : from.length === 1 ? from[0] : undefined;
+  if (variable === undefined) return { kind: 'unit', variable: null, place };
+  const set = variables.get(variable);
+  const unreadable = files.findLast(({ state }) => state === 'unreadable');
+  if (set?.place && from.length > 0 && !unreadable) return { kind: 'unit', variable, place: set.place };
+  const configured = facts.setup?.isFileConfigured === false ? undefined : facts.file;
+  const shared = files.filter(({ name }) => !name.includes(`.${facts.hostname}`));
+  const file =
+    set?.file ?? configured ?? unreadable ?? shared.find(({ name }) => name === facts.file.name) ?? shared[0];
+  return file ? { kind: 'file', variable, file } : { kind: 'unit', variable, place };
+};
+
+const modeOf = (directives: readonly Directive[], launch: WeaveCall | null): Startup['mode'] => {
+  const last = (name: string) => directives.findLast(({ key }) => key === name)?.value ?? '';
+  if (/^(?:yes|true|on|1)$/i.test(last('RemainAfterExit'))) return 'remains';
+  if (['oneshot', 'forking'].includes(last('Type'))) return 'ended';
+  const main = directives.filter(({ key }) => key === 'ExecStart' || key === 'Script').flatMap(commandsIn);
+  const waits = main.some((words) =>
+    words.some(({ text }) => /^(?:attach|logs|wait)$|(?:sleep|tail)$/.test(text)),
+  );
+  const isMain =
+    launch?.directive.key === 'Script' ? !last('ExecStartPre') : launch?.directive.key === 'ExecStart';
+  return isMain && !waits ? 'ended' : 'attached';
+};
+
+const stopsWeave = (directives: readonly Directive[]): boolean =>
+  directives
+    .filter(({ key }) => key.startsWith('ExecStop'))
+    .flatMap(commandsIn)
+    .some((words) => words.some(({ text }) => /^(?:stop|reset|kill|rm)$/.test(text)));
+
+/** An option wins over the variable. Weave takes an empty password for none. */
+const passwordOf = (
+  { options, variables }: Pick<Startup, 'options' | 'variables'>,
+  hidden: Readonly<Record<string, string>>,
+): NonNullable<Startup['password']> => {
+  const option = options.findLast((one) => one.option === 'password');
+  const name = option ? option.valueFrom : 'WEAVE_PASSWORD';
+  if (name !== undefined)
+    return { value: variables.get(name)?.value ?? '', digest: variables.get(name)?.digest ?? null };
+  const digests = variables.get(option?.holder ?? '')?.file?.hidden ?? hidden;
+  return { value: option?.value ?? '', digest: digests['--password'] ?? null };
+};
+
+/** The peers in the file that has the list, also if the unit doesn't read it. A missing file lists none. */
+const peersInFile = ({ file, variable }: Extract<ListSource, { kind: 'file' }>): readonly string[] | null => {
+  if (file.state === 'unreadable') return null;
+  return file.variable === variable ? (file.peers ?? []) : peersIn(file.settings[variable] ?? '');
+};
+
+export const startupOf = memoize((facts: HostFacts): Startup => {
+  const { setup, unit, container, file } = facts;
+  const hidden = setup?.hidden ?? {};
+  const { directives, files } = unitOf(facts);
+  const launch = weaveCalls(directives, 'launch')[0] ?? null;
+  const variables = variablesOf({ directives, files, launch }, hidden);
+  const { holders, all } = launch ? expand(launch, variables) : { holders: [], all: [] };
+  const [options, named] = [
+    all.filter((one) => one.option !== null),
+    all.filter((one) => one.option === null),
+  ];
+  const known = {
+    directives,
+    files,
+    launch,
+    mode: modeOf(directives, launch),
+    stops: stopsWeave(directives),
+    resets: weaveCalls(directives, 'reset')[0]?.directive ?? null,
+    variables,
+    holders,
+    options,
+  };
+  const hasNoUnit =
+    unit.known && unit.value.load === 'not-found' && container.known && container.value.status !== 'absent';
+  const other =
+    setup && hasNoUnit ? ({ kind: 'no-unit' } as const) : whyUnclear(directives, all, facts.unitFile.path);
+  if (other === null && launch !== null) {
+    const list = listSource(facts, known, named, launch.directive);
+    const isRead = files.every(({ state }) => state !== 'unreadable');
+    return {
+      ...known,
+      list,
+      peers: list.kind === 'file' ? peersInFile(list) : isRead ? named.map(({ value }) => value) : null,
+      password: isRead ? passwordOf(known, hidden) : null,
+    };
+  }
+  // Only the container tells what weave gets.
+  const running = setup?.runningArguments
+    ? launchOfContainer(splitArguments(setup.runningArguments), facts.hostname)
+    : null;
+  const digest = file.runningPasswordDigest;
+  return {
+    ...known,
+    options: running?.options ?? options,
+    list: other ?? { kind: 'no-unit' },
+    peers: running?.peers ?? file.peers,
+    password: digest === null ? null : { value: BLANK, digest },
+  };
+});
+
+type Facts = HostFacts | null | undefined;
+
+/** The peers that weave is launched with on a host; null if that is not known. */
+export const peersOf = (facts: Facts): readonly string[] | null => (facts ? startupOf(facts).peers : null);
+
+/** The value of an option of `weave launch`, such as `port`; null if it isn't given. */
+export const launchOption = (facts: Facts, name: string): string | null =>
+  (facts &&
+    startupOf(facts)
+      .options.findLast(({ option }) => option === name)
+      ?.value.replace(/%[Hl]/, facts.hostname)) ??
+  null;
+
+/** The value of a variable for weave; null if it is not set, or empty. */
+export const variable = (facts: HostFacts, name: string): string | null =>
+  startupOf(facts).variables.get(name)?.value || facts.start.unitVariables[name] || null;
+
+/** The variables whose values may be shown because of the way in which the unit passes them to weave. */
+export const passedVariables = (facts: HostFacts): PassedVariables => {
+  const { holders, options, directives } = startupOf(facts);
+  const isHarmless = (name: string) =>
+    name === facts.file.variable || !new RegExp(SECRET_NAME, 'i').test(name);
+  return {
+    names: namesUsedIn(directives),
+    holders: [DEFAULT_VARIABLE, facts.file.variable, ...holders].filter(isHarmless),
+    values: options.flatMap(({ option, valueFrom }) =>
+      valueFrom && !mayHoldPassword(`--${option}`) ? valueFrom : [],
+    ),
+  };
+};

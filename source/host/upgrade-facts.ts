@@ -1,0 +1,43 @@
+import { clean } from '../base/text/clean.ts';
+import { type Fields, pair } from './host-fields.ts';
+import { isImageName, type Release, releaseFrom, shortImageName } from './release.ts';
+
+/** The weave script of the unit, and those beside it: `weave.new` before its turn, `weave.old` after it. */
+export const scriptPlaces = ['installed', 'new', 'old'] as const;
+
+export type ScriptPlace = (typeof scriptPlaces)[number];
+
+/** What an upgrade needs to know of a host. Null means not known, or not set. */
+export type UpgradeFacts = {
+  readonly scripts: Readonly<Partial<Record<ScriptPlace, Release>>>;
+  readonly architecture: string | null;
+  /** The architecture of each image of weave, by its `shortImageName`. */
+  readonly images: ReadonlyMap<string, string> | null;
+  /** DOCKERHUB_USER of the unit. */
+  readonly owner: string | null;
+  /** The script that the unit launches, if the config names another. */
+  readonly otherScript: string | null;
+};
+
+export const readUpgradeFacts = (fields: Fields): UpgradeFacts | undefined => {
+  if (fields.first('upgrade') === undefined) return undefined;
+  const text = (name: string) => clean(fields.first(name) ?? '', 200) || null;
+  const settings = new Map(fields.all('setting').map((line) => pair(line.replace('=', ' '))));
+  const owner = [settings.get('DOCKERHUB_USER') ?? ''].find(isImageName) ?? null;
+  const images = fields.all('image-for').flatMap((line) => {
+    const [architecture = '', ...names] = line.split(' ');
+    return names.map((name) => [shortImageName(name), clean(architecture, 40)] as const);
+  });
+  return {
+    scripts: Object.fromEntries(
+      scriptPlaces.flatMap((place) => {
+        const release = releaseFrom(fields.first(`script-${place}`)?.split(' ') ?? []);
+        return release === null ? [] : [[place, release]];
+      }),
+    ),
+    architecture: text('architecture'),
+    images: fields.first('image-for') === undefined ? null : new Map(images),
+    owner: owner === null ? null : shortImageName(owner),
+    otherScript: text('other-script'),
+  };
+};

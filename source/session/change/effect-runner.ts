@@ -1,0 +1,302 @@
+import { oneByOne } from '../../base/queue.ts';
+import { cleanLines } from '../../base/text/clean.ts';
+import { messageOf } from '../../base/text/words.ts';
+import type { Clock, Millis } from '../../base/time.ts';
+import type { CheckContext } from '../../change/checks/check.ts';
+import type { RunEffect, RunEvent } from '../../change/engine/run.ts';
+import {
+  changedNothing,
+  type Next,
+  needsNoResume,
+  notesToRecord,
+  stepAt,
+  stepsOf,
+} from '../../change/engine/run-steps.ts';
+import { placeIn, stagesOf } from '../../change/engine/stages.ts';
+import { transition } from '../../change/engine/transition.ts';
+import { entryFor, loggedOutcome, printed } from '../../change/history/entries.ts';
+import { handoverOf } from '../../change/history/handover.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { allHosts } from '../../cluster/cluster-view.ts';
+import { isRefusedLogin } from '../../host/connection-problem.ts';
+import type { HostReading } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { JournalEntry } from '../../journal/entry.ts';
+import { boundedNotes, type LockStep } from '../../lock/record.ts';
+import type { LockReport } from '../../lock/report.ts';
+import type { ChangingShell, RemoteShell } from '../../ports.ts';
+import type { Outcome } from '../../remote/command.ts';
+import { createEmitter } from '../emitter.ts';
+import type { HeldLock } from '../lock/held-lock.ts';
+import type { Session } from '../model.ts';
+import { changeWithProgress } from '../transfer.ts';
+import type { ActiveChange, ChangeState } from './model.ts';
+
+type PerformerParts = {
+  readonly session: Pick<Session, 'snapshot' | 'subscribe' | 'pollNow'>;
+  readonly clock: Clock;
+  readonly reason: string;
+  /** Never rejects: a failure is a reading, too. */
+  readonly readHost: (host: HostAddress, step?: string, view?: ClusterView) => Promise<HostReading>;
+  /** Null for a plan. */
+  readonly changing: {
+    readonly lock: HeldLock;
+    readonly shellOf: (host: HostAddress) => ChangingShell;
+    readonly read: (host: HostAddress) => RemoteShell;
+    /** What the log has so far. */
+    readonly entries: readonly JournalEntry[];
+    readonly resume: string;
+    /** The entry is on disk when this returns. Throws if that fails. */
+    readonly append: (entry: JournalEntry) => void;
+    /** Called before the lock is released, so that a crash in between leaves a change that can be resumed. */
+    readonly onFinished: () => void;
+  } | null;
+  /** Called after the lock was released or kept. */
+  readonly onEnded: () => void;
+};
+
+/** How often a changed view is checked. */
+const viewInterval: Millis = 500;
+/** Readings that come within this time are checked together. */
+const groupTime: Millis = 20;
+/** How often all peers are polled while readings are only renewed. */
+const renewalInterval: Millis = 5_000;
+/** Most steps send a command sooner than this, which announces the step anyway. */
+const announceDelay: Millis = 1_000;
+const maxOutput = 200;
+
+const unsent = (text: string): Outcome => ({ kind: 'unsent', why: { kind: 'closed', layer: 'ssh', text } });
+
+const lostWords = ({ result }: LockReport): string =>
+  result?.kind === 'lost' && result.to !== null
+    ? `${result.to.who} has taken it`
+    : 'it is gone from the peers';
+
+/**
+ * Performs a change: its effects become readings, commands and log entries, and their results become events. The only place
+ * that changes a peer.
+ */
+export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts): ActiveChange => {
+  const { session, clock, changing } = parts;
+  let run = firstRun;
+  let output: readonly string[] = [];
+  let entries = changing?.entries ?? [];
+  let model: ChangeState;
+  const news = createEmitter();
+  const { promise: ended, resolve: finish } = Promise.withResolvers<void>();
+
+  const stamp = () => ({ at: new Date(clock.wall()).toISOString(), run: run.id });
+  const entryOf = (effect: Exclude<RunEffect, { kind: 'inspect' }>) =>
+    entryFor(effect, run, { log: entries, at: stamp().at, resume: changing?.resume ?? '' });
+
+  const publish = () => {
+    model = { run, steps: stepsOf(run), log: entries, output, reason: parts.reason, now: clock.now() };
+    news.tell();
+  };
+
+  const print = (lines: readonly string[]) => {
+    output = [...output, ...lines].slice(-maxOutput);
+  };
+
+  /** Writes to the log. Returns why that failed, or null. */
+  const log = (entry: JournalEntry): string | null => {
+    if (changing === null) return null;
+    entries = [...entries, entry];
+    try {
+      changing.append(entry);
+      return null;
+    } catch (error) {
+      return `The log could not be written (${messageOf(error)}).`;
+    }
+  };
+  const logOrPrint = (entry: JournalEntry) => {
+    const problem = log(entry);
+    if (problem !== null) print([problem]);
+  };
+
+  const readings = new Map<HostAddress, HostReading>();
+  /** Hosts that are being read, and whether to read them once more. */
+  const reading = new Map<HostAddress, { again: boolean }>();
+  let cancelView: (() => void) | null = null;
+  let cancelReadings: (() => void) | null = null;
+
+  const checkWorld = () => {
+    if (run.ended !== null) return;
+    const context: CheckContext = {
+      now: clock.now(),
+      view: session.snapshot().view,
+      readings: new Map(readings),
+      notes: run.notes,
+      unlocked: changing?.lock.report().unlocked,
+    };
+    dispatch({ kind: 'world', world: context });
+  };
+
+  /** `renews`: the readings only become old, so one that is under way is enough. */
+  const readHosts = (hosts: readonly HostAddress[], renews = false) => {
+    const step = stepAt(run)?.id;
+    for (const host of hosts) {
+      const current = reading.get(host);
+      if (current !== undefined) {
+        current.again ||= !renews;
+        continue;
+      }
+      const own = { again: false };
+      reading.set(host, own);
+      void parts.readHost(host, step, session.snapshot().view).then((result) => {
+        reading.delete(host);
+        readings.set(host, result);
+        if (run.ended !== null) return;
+        if (own.again) readHosts([host]);
+        cancelReadings ??= clock.after(groupTime, () => {
+          cancelReadings = null;
+          checkWorld();
+        });
+      });
+    }
+  };
+
+  let cancelDelayed: (() => void) | null = null;
+  let announceAgain: (() => Promise<boolean>) | null = null;
+
+  /** Writes the current step to the lock records. `sent`: whether its command may have been sent. */
+  const announce = async (step: string, sent: LockStep['sent']): Promise<boolean> => {
+    cancelDelayed?.();
+    cancelDelayed = null;
+    announceAgain = () => announce(step, sent);
+    if (changing === null) return false;
+    return changing.lock.announce({
+      index: run.at + 1,
+      of: run.phases.length,
+      place: placeIn(stagesOf(run), run.at),
+      id: step,
+      sent,
+      notes: boundedNotes(notesToRecord(run)),
+      handover: handoverOf(run, entries),
+    });
+  };
+
+  /** The same after `announceDelay`, unless something else is announced before. The first step is announced at once. */
+  const announceLater = (step: string, sent: LockStep['sent']) => {
+    cancelDelayed?.();
+    announceAgain = () => announce(step, sent);
+    cancelDelayed = clock.after(run.at === 0 ? 0 : announceDelay, () => void announce(step, sent));
+  };
+
+  const send = async (effect: Extract<RunEffect, { kind: 'run' }>): Promise<Outcome> => {
+    const { step, on, command } = effect;
+    const intent = entryOf(effect);
+    if (changing === null) return unsent('this is only a plan.');
+    const { lock, shellOf } = changing;
+    const isAnnounced = await announce(step, 'this');
+    // Checked once more below, because all that follows may take long.
+    const before = lock.fenceOf(on);
+    if (!before.ok) return unsent(`${before.why}.`);
+    if (!isAnnounced) return unsent('the step was not written to a majority of the peers.');
+    const problem = log(intent);
+    if (problem !== null) return unsent(problem);
+    if (!(await lock.prove(on))) return unsent('the lock did not answer on a majority of the peers.');
+    const fence = lock.fenceOf(on);
+    if (!fence.ok) return unsent(`${fence.why}.`);
+    let toldAt = Number.NEGATIVE_INFINITY;
+    return changeWithProgress(shellOf(on), fence.wrap(command), changing.read, (progress) => {
+      if ('sent' in progress && progress.sent !== progress.total && clock.now() - toldAt < viewInterval)
+        return;
+      toldAt = clock.now();
+      dispatch({ kind: 'progress', attempt: effect.attempt, progress });
+    });
+  };
+
+  let polledAt: Millis = Number.NEGATIVE_INFINITY;
+
+  /** Polling at once also logs in at once. Only a person may repeat a refused login that soon. */
+  const pollUnlessRefused = (): void => {
+    const hosts = allHosts(session.snapshot().view);
+    const open = hosts.filter(({ poll }) => poll?.kind !== 'silent' || !isRefusedLogin(poll.why));
+    session.pollNow(open.length === hosts.length ? undefined : open.map(({ peer }) => peer.address));
+  };
+
+  const perform = (effect: RunEffect, isRetry = false) => {
+    switch (effect.kind) {
+      case 'inspect':
+        readHosts(effect.hosts, effect.renews);
+        if (effect.renews && clock.now() - polledAt < renewalInterval) return;
+        polledAt = clock.now();
+        if (isRetry) session.pollNow();
+        else pollUnlessRefused();
+        return;
+      case 'record': {
+        const { step } = effect;
+        logOrPrint(entryOf(effect));
+        const before = changedNothing(run) ? 'nothing' : 'earlier';
+        announceLater(step, run.sent.has(step) ? 'this' : before);
+        return;
+      }
+      case 'journal':
+        logOrPrint(entryOf(effect));
+        // What a person did by hand counts as a command.
+        if (effect.entry.kind === 'said') void announce(effect.entry.step, 'this');
+        return;
+      case 'run':
+        void send(effect).then((outcome) => {
+          const { step, attempt } = effect;
+          print(printed(outcome));
+          logOrPrint({ kind: 'outcome', ...stamp(), step, attempt, ...loggedOutcome(outcome) });
+          dispatch({ kind: 'outcome', attempt, outcome });
+          // It certainly did not run, so whoever resumes need not doubt that.
+          if (run.ended === null && !run.sent.has(step)) announceLater(step, 'earlier');
+        });
+        return;
+      case 'close':
+        void close(effect.how);
+    }
+  };
+
+  const dispatch = oneByOne((event: RunEvent) => {
+    const [after, effects] = transition(run, event, clock.now());
+    run = after;
+    for (const effect of effects) perform(effect, event.kind === 'retry');
+  }, publish);
+
+  const stopView = session.subscribe(() => {
+    cancelView ??= clock.after(viewInterval, () => {
+      cancelView = null;
+      checkWorld();
+    });
+  });
+
+  const stopLock = changing?.lock.subscribe((report) => {
+    if (report.kind === 'held') dispatch({ kind: 'lock', lock: { kind: 'held' } });
+    else if (report.kind === 'suspended')
+      dispatch({ kind: 'lock', lock: { kind: 'suspended', why: report.why ?? '' } });
+    else if (run.ended === null) dispatch({ kind: 'lock', lock: { kind: 'lost', why: lostWords(report) } });
+  });
+
+  const close = async (how: 'finished' | 'paused' | 'lost-lock') => {
+    stopView();
+    cancelView?.();
+    cancelReadings?.();
+    if (how === 'finished') {
+      try {
+        changing?.onFinished();
+      } catch (error) {
+        print(cleanLines(`The change is done, but the config was not updated: ${messageOf(error)}`, 10, 400));
+      }
+    }
+    logOrPrint(entryOf({ kind: 'close', how }));
+    const isDone = how === 'finished' || (how === 'paused' && needsNoResume(run));
+    if (isDone || how === 'lost-lock') cancelDelayed?.();
+    // Whoever resumes reads the hand-over as it is now.
+    else if (cancelDelayed !== null || run.lock.kind === 'held') await announceAgain?.();
+    await changing?.lock.leave(isDone ? 'release' : 'keep');
+    stopLock?.();
+    parts.onEnded();
+    publish();
+    finish();
+  };
+
+  for (const effect of firstEffects) perform(effect);
+  publish();
+
+  return { snapshot: () => model, subscribe: news.subscribe, send: dispatch, ended };
+};

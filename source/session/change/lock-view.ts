@@ -1,0 +1,165 @@
+import { changeWords, isChangeKind } from '../../change/procedures/index.ts';
+import type { Finding } from '../../findings/finding.ts';
+import type { StatusDocument } from '../../findings/status-schema.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { Evidence } from '../../lock/consent.ts';
+import { type LockRecord, placeOf, placeWords } from '../../lock/record.ts';
+import type { LockStatus } from '../lock/lock-client.ts';
+import type { Session } from '../model.ts';
+
+/** Who holds a lock: this console, another console of the same user on this machine, or somebody else. */
+type LockOwner = 'this-console' | 'you' | 'other';
+
+/** The state of the lock, for people. */
+export type LockView = { readonly kind: 'free' } | (Unfree & { readonly evidence: readonly Evidence[] });
+
+type Unfree =
+  /** `record` is null while somebody is just taking the lock. */
+  | { readonly kind: 'held'; readonly record: LockRecord | null; readonly whose: LockOwner }
+  /** An unfinished change: its console is gone. */
+  | { readonly kind: 'left-behind'; readonly record: LockRecord; readonly whose: LockOwner }
+  /** `isNewer`: a later release wrote it, so it can't be unlocked here. */
+  | { readonly kind: 'broken' | 'too-few' | 'unknown'; readonly why: string; readonly isNewer?: true };
+
+export const isLocked = (lock: LockView): boolean => ['held', 'left-behind', 'broken'].includes(lock.kind);
+
+const withoutAddress = (what: string): string =>
+  what.replace(/^(\S+)@\S+ did not let us log in/, 'login as $1 refused');
+
+/** `h1 h2: WHAT`: hosts of which the same is said share a line. */
+export const byHosts = (said: readonly (readonly [host: string, what: string])[]): readonly string[] =>
+  [...Map.groupBy(said, ([, what]) => withoutAddress(what))].map(([common, same]) => {
+    const [first, ...others] = new Set(same.map(([, what]) => what));
+    return `${same.map(([host]) => host).join(' ')}: ${others.length === 0 ? first : common}`;
+  });
+
+/** `who`: `user@host` of this console. `session`: its own lock session; null if it has none. */
+export const lockViewOf = (
+  { decision, evidence }: LockStatus,
+  me: { readonly who: string; readonly session: string | null },
+): LockView => {
+  const ownerOf = (record: LockRecord | null): LockOwner => {
+    if (record !== null && record.session === me.session) return 'this-console';
+    return record?.who === me.who ? 'you' : 'other';
+  };
+  switch (decision.kind) {
+    case 'take':
+      return { kind: 'free' };
+    case 'held':
+      return { kind: 'held', record: decision.by, whose: ownerOf(decision.by), evidence };
+    case 'left-behind':
+    case 'too-soon':
+      return { kind: 'left-behind', record: decision.record, whose: ownerOf(decision.record), evidence };
+    case 'broken': {
+      const problem = evidence.find(({ peer }) => peer === decision.peers[0])?.problem;
+      return {
+        kind: 'broken',
+        isNewer: decision.isNewer,
+        why: `${decision.peers.join(', ')}: ${problem ?? 'the lock file is broken'}.`,
+        evidence,
+      };
+    }
+    case 'too-few': {
+      const missing = byHosts([...decision.missing]).join('; ');
+      return {
+        kind: decision.unknown.length > 0 ? 'unknown' : 'too-few',
+        why: `${decision.have} of the ${decision.need} peers needed can be locked: ${missing}`,
+        evidence,
+      };
+    }
+  }
+};
+
+/** Tells the session which change the lock shows, so that its effects are no findings. */
+export const followLock = (session: Pick<Session, 'setChange'>, view: LockView): LockView => {
+  const record = view.kind === 'held' ? view.record : null;
+  if (record !== null && isChangeKind(record.procedure))
+    session.setChange({ kind: record.procedure, target: record.target });
+  // If too few peers answer, a change may still be running.
+  else if (view.kind === 'free' || view.kind === 'left-behind') session.setChange(null);
+  return view;
+};
+
+/** The lock in `status --json`. */
+export const lockDocument = (view: LockView): StatusDocument['lock'] => {
+  const record = 'record' in view ? view.record : null;
+  return {
+    state: view.kind === 'broken' ? 'unreadable' : view.kind === 'too-few' ? 'unknown' : view.kind,
+    who: record?.who ?? null,
+    own: record === null || !('whose' in view) ? null : view.whose !== 'other',
+    procedure: record?.procedure ?? null,
+    target: record?.target ?? null,
+    step: record?.step ? { ...placeOf(record.step), id: record.step.id } : null,
+    why: 'why' in view ? view.why : null,
+  };
+};
+
+/** The display name of a host. */
+export type NameOf = (id: HostAddress) => string;
+
+/** `add h6: step 3 of 5 (CHG-77)` */
+export const workWords = ({ procedure, target, step, reason }: LockRecord, nameOf: NameOf): string => {
+  const host = target === null ? null : nameOf(target);
+  const work = isChangeKind(procedure) ? changeWords(procedure, host) : `${procedure} ${host ?? ''}`.trim();
+  const place = (step !== null && placeWords(placeOf(step))) || 'nothing was changed yet';
+  return `${work}: ${place}${reason === '' ? '' : ` (${reason})`}`;
+};
+
+/** A lock that somebody has or left; its record is known. */
+type OwnedLock = Extract<LockView, { whose: LockOwner }> & { readonly record: LockRecord };
+
+/** `you`, or `anna@laptop`. */
+export const ownerWords = ({ kind, whose, record }: OwnedLock): string => {
+  if (whose === 'other') return record.who;
+  return whose === 'you' && kind === 'held' ? 'you in another console' : 'you';
+};
+
+/** `anna@laptop`, or `you (anna@laptop)`. */
+export const holderWords = (lock: OwnedLock): string =>
+  lock.whose === 'other' ? lock.record.who : `${ownerWords(lock)} (${lock.record.who})`;
+
+/** Whether it is known who has or left the lock. */
+export const isOwned = (view: LockView | null): view is OwnedLock =>
+  view !== null && 'whose' in view && view.record !== null;
+
+/** The lock in one line. */
+export const lockLine = (view: LockView, nameOf: NameOf): string => {
+  const details = (lock: OwnedLock) => `by ${holderWords(lock)}: ${workWords(lock.record, nameOf)}`;
+  switch (view.kind) {
+    case 'free':
+      return 'lock free';
+    case 'held':
+      return isOwned(view) ? `locked ${details(view)}` : 'locked: somebody is starting a change';
+    case 'left-behind':
+      return `UNFINISHED CHANGE ${details(view)}`;
+    case 'broken':
+      return `LOCK UNREADABLE, it counts as locked: ${view.why}`;
+    default:
+      return 'lock not known (to see why: weave-console lock)';
+  }
+};
+
+/**
+ * How to fix a finding. While a change runs or is unfinished, the advice is to wait for it: a repair by hand would undo half of
+ * it. `how`: the key or command to see the lock, and the one to resume a change.
+ */
+export const remedyNow = (
+  lock: LockView | null,
+  { id, peers, because, remedy, cure }: Finding,
+  nameOf: NameOf,
+  how: { readonly see: string; readonly resume: string },
+): string => {
+  const record = lock?.kind === 'left-behind' || lock?.kind === 'held' ? lock.record : null;
+  if (record === null) return remedy;
+  const { target, who, step } = record;
+  const isAboutItsHost =
+    target === null
+      ? cure?.kind === 'restart-peer' && peers.some((peer) => step?.id.endsWith(`:${peer}`))
+      : (id === 'not-in-config' ? because.split(/[ (),]/) : peers).includes(target);
+  // Most changes write PEERS on all peers.
+  const isAffected = cure?.kind === 'align' || isAboutItsHost;
+  if (!isAffected) return remedy;
+  return lock?.kind === 'held'
+    ? `${isAboutItsHost ? '' : 'Fix it afterwards. '}${who} is changing ${target === null ? 'the cluster' : nameOf(target)} now: ${how.see} shows it.`
+    : `A change${target === null ? '' : ` of ${nameOf(target)}`} is unfinished. Resume it first: ${how.resume}.`;
+};

@@ -1,0 +1,205 @@
+import type { Clock } from '../../base/time.ts';
+import { openRun, resumeRun } from '../../change/engine/open-run.ts';
+import {
+  type ChangeKind,
+  changeWords,
+  isChangeKind,
+  isUpgrade,
+  procedures,
+} from '../../change/procedures/index.ts';
+import { planOf, procedureIn, whyImpossible } from '../../change/procedures/possible.ts';
+import { goalIn } from '../../change/procedures/upgrade-goal.ts';
+import { hostsFor, lockMembers } from '../../cluster/members/members.ts';
+import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
+import { loneWords, noTakeover } from '../../lock/consent.ts';
+import { isPeerName } from '../../remote/weave.ts';
+import { until } from '../emitter.ts';
+import type { LockRequest, LockStatus } from '../lock/lock-client.ts';
+import type { Session } from '../model.ts';
+import { followLock, type LockView, lockViewOf } from './lock-view.ts';
+import { type ChangeRequest, type MaintenanceService, refuse, type ServiceParts } from './model.ts';
+import { startChange, startPlan } from './start.ts';
+import { type Minority, outdated, takeLock } from './take-lock.ts';
+
+/** How long a change waits for the files of slow hosts, in ms. */
+const patience = 20_000;
+
+/** Waits until the PEERS files were read: they say who is a member. */
+const untilFilesRead = async (session: Session, clock: Clock): Promise<void> => {
+  const { promise: tooLate, resolve } = Promise.withResolvers<boolean>();
+  const cancel = clock.after(patience, () => resolve(false));
+  await until(session, () => session.filesRead() || null, tooLate);
+  cancel();
+};
+
+/** `instead`: what to do if a majority doesn't answer. */
+const majorityOnly = (kind: ChangeKind, instead: string): string | null =>
+  procedures[kind].rescues
+    ? null
+    : `To ${changeWords(kind, null)}, a majority of the peers must answer. ${instead}`;
+
+/** The target of a change, unless it is an old peer name. */
+const targetHosts = (target: string | null): readonly HostAddress[] =>
+  target === null || isPeerName(target) ? [] : [target];
+
+const recordOf = (view: LockView) => ('record' in view ? view.record : null);
+
+type About = Pick<ChangeRequest, 'target' | 'reason'>;
+
+export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
+  const { session, clock, who, host, version } = parts;
+  const me = `${who}@${host}`;
+  const hostOf = (id: HostAddress | null): HostConfig | null =>
+    session.snapshot().inventory.hosts.find(({ address }) => address === id) ?? null;
+  const lockClient = parts.lockClient({
+    get: (id) => {
+      const peer = hostOf(id);
+      return peer === null ? undefined : { read: parts.read(id), change: parts.change(id), folders: peer };
+    },
+  });
+  const members = () => lockMembers(session.snapshot().view);
+  const hostsOf = (kind: ChangeKind): readonly HostConfig[] => {
+    const { inventory, view } = session.snapshot();
+    return hostsFor(kind, inventory, view);
+  };
+  const procedureFor = (change: ChangeRequest, id: string, hosts: Inventory['hosts']) =>
+    procedureIn(session.snapshot(), change, id, hosts);
+
+  let ownSession: string | null = null;
+  const viewOf = (status: LockStatus) => lockViewOf(status, { who: me, session: ownSession });
+  const readLock = async (target: HostAddress | null = null) => {
+    await untilFilesRead(session, clock);
+    const status = await lockClient.status([...members(), ...targetHosts(target)], members());
+    return { status, view: viewOf(status) };
+  };
+  const take = async (request: LockRequest, minority: Minority) => {
+    const taken = await takeLock(lockClient, clock, request, minority, viewOf);
+    if (taken.ok) {
+      ownSession = taken.lock.report().record.session;
+      strangers.clear();
+    }
+    return taken;
+  };
+  const requestOf = (
+    procedure: string,
+    hosts: readonly HostConfig[],
+    { target, reason }: About,
+  ): LockRequest => {
+    const voters = [...new Set([...members(), ...hosts.map(({ address }) => address)])];
+    return {
+      cluster: session.snapshot().view.cluster,
+      who: me,
+      user: (hostOf(target) ?? hosts[0])?.user ?? '',
+      version,
+      procedure,
+      target,
+      reason,
+      peers: [...voters, ...targetHosts(target)],
+      members: voters,
+    };
+  };
+
+  /** Targets that the config doesn't have, and whose change was not started. */
+  const strangers = new Set<HostAddress>();
+  const prepare = async (target: HostAddress | null): Promise<void> => {
+    if (target !== null && !isPeerName(target) && hostOf(target) === null) {
+      const host = await parts.stranger(target);
+      const { inventory } = session.snapshot();
+      session.setInventory({ ...inventory, hosts: [...inventory.hosts, host] });
+      strangers.add(target);
+    }
+    await untilFilesRead(session, clock);
+  };
+
+  return {
+    prepare,
+    findGoal: parts.findGoal,
+    forget: (target) => {
+      const { inventory } = session.snapshot();
+      const hosts = inventory.hosts.filter(({ address }) => address !== target);
+      if (strangers.delete(target)) session.setInventory({ ...inventory, hosts });
+    },
+    plan: ({ kind, target, goal }) => {
+      const plan = planOf(kind, target, session.snapshot(), goal);
+      return typeof plan === 'string' ? refuse(plan) : { ok: true, maintenance: startPlan(parts, plan) };
+    },
+    lock: async () => followLock(session, (await readLock()).view),
+    begin: async (change, consent, decided) => {
+      const { kind, target } = change;
+      await untilFilesRead(session, clock);
+      const wrong = whyImpossible(kind, target, session.snapshot());
+      if (wrong !== null) return refuse(wrong);
+      const hosts = hostsOf(kind);
+      const forbidden = majorityOnly(kind, 'Remove the dead peers first.');
+      const taken = await take(requestOf(kind, hosts, change), { forbidden, consent });
+      if (!taken.ok) return taken;
+      const { id } = taken.lock.report().record;
+      const procedure = procedureFor(change, id, hosts);
+      return startChange(parts, taken.lock, openRun(id, procedure, clock.now(), decided));
+    },
+    resume: async (shown, consent) => {
+      const { status, view } = await readLock(shown.target);
+      const record = view.kind === 'left-behind' ? view.record : null;
+      const { takeover } = status;
+      if (record === null || takeover === null || record.id !== shown.id || record.epoch !== shown.epoch)
+        return refuse(outdated, view);
+      const { id, procedure: kind, target, reason } = record;
+      const lone = loneWords(record, status.evidence);
+      if (lone !== null)
+        return refuse(`${lone} So it can't be resumed. Force unlock, then start it anew.`, view);
+      if (!isChangeKind(kind) || (target === null) !== (procedures[kind].of === 'cluster'))
+        return refuse(
+          `${record.who} began this with another version, and this one can't resume it. Nothing was changed now. Force unlock, then start it anew.`,
+          view,
+        );
+      const goal = goalIn(record.step?.notes);
+      if (isUpgrade(kind) && goal === undefined)
+        return refuse(
+          "The lock doesn't name the script of this upgrade. Force unlock, then start it anew: it does only the rest.",
+          view,
+        );
+      // Before weave runs, only the lock record says which hosts the new cluster has.
+      const isCreation = kind === 'bootstrap';
+      for (const peer of isCreation ? record.peers : [target]) await prepare(peer);
+      const hosts = isCreation ? record.peers.flatMap((peer) => hostOf(peer) ?? []) : hostsOf(kind);
+      const added = hosts.map(({ address }) => address).filter((peer) => !record.peers.includes(peer));
+      if (added.length > 0)
+        return refuse(
+          `${added.join(' ')} became a peer after ${record.who} started this, and was not checked. Force unlock, then start anew.`,
+          view,
+        );
+      const request = {
+        ...requestOf(kind, hosts, record),
+        takeover: { consent: takeover, step: record.step },
+      };
+      const forbidden = majorityOnly(kind, 'Force unlock, then remove the dead peers.');
+      const taken = await take(
+        { ...request, peers: [...request.peers, ...record.peers] },
+        { forbidden, consent },
+      );
+      if (!taken.ok) return taken;
+      const procedure = procedureFor({ kind, target, reason, goal }, id, hosts);
+      return startChange(parts, taken.lock, resumeRun(record, procedure, clock.now()), record);
+    },
+    breakLock: async (shown, typed, reason, consent) => {
+      const { status, view } = await readLock();
+      const { takeover } = status;
+      if (view.kind === 'held')
+        return refuse('A console is still at this change. Nothing was unlocked.', view);
+      if (takeover === null) return refuse('There is no unfinished change to unlock.', view);
+      const [before, now] = [recordOf(shown), recordOf(view)];
+      if (before?.id !== now?.id || before?.epoch !== now?.epoch) return refuse(outdated, view);
+      const { cluster } = session.snapshot().view;
+      const wrong = noTakeover(takeover, { typed, reason, cluster });
+      if (wrong !== null) return refuse(wrong, view);
+      const request = requestOf('break-lock', [], { target: null, reason });
+      const taken = await take(
+        { ...request, takeover: { consent: takeover, step: null } },
+        { forbidden: null, consent },
+      );
+      if (!taken.ok) return taken;
+      await taken.lock.leave('release');
+      return { ok: true };
+    },
+  };
+};

@@ -1,0 +1,110 @@
+import { messageOf } from '../../base/text/words.ts';
+import { openPlan } from '../../change/engine/open-run.ts';
+import type { Next } from '../../change/engine/run-steps.ts';
+import { handoverIn } from '../../change/history/handover.ts';
+import type { ChangeKind } from '../../change/procedures/index.ts';
+import type { Procedure } from '../../change/procedures/procedure.ts';
+import type { Opened } from '../../journal/entry.ts';
+import { goneWithout, type LockRecord } from '../../lock/record.ts';
+import type { Journal } from '../../ports.ts';
+import type { HeldLock } from '../lock/held-lock.ts';
+import { hostReaderOf } from '../read-host.ts';
+import { performRun } from './effect-runner.ts';
+import { type ActiveChange, type ChangeState, refuse, type ServiceParts } from './model.ts';
+
+/** Runs the checks of a change that didn't start. It has no lock and no way to change anything. */
+export const startPlan = ({ session, clock, read }: ServiceParts, procedure: Procedure): ActiveChange => {
+  const endPolling = session.pollForChange(procedure.hosts.map(({ address }) => address));
+  return performRun(openPlan(procedure, clock.now()), {
+    session,
+    clock,
+    reason: '',
+    readHost: hostReaderOf(procedure, read, clock),
+    changing: null,
+    onEnded: endPolling,
+  });
+};
+
+/** Whether a person watches what the current step waits for. */
+const isWatched = ({ run, steps }: ChangeState): boolean =>
+  run.ended === null &&
+  steps[run.at]?.waitsFor !== undefined &&
+  ['running', 'verifying', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');
+
+const isPeerAfter: Readonly<Record<string, boolean>> = {
+  'add-peer': true,
+  'remove-peer': false,
+  'reclaim-peer': false,
+} satisfies Partial<Record<ChangeKind, boolean>>;
+
+/** Starts a change whose lock is held. `left`: the lock of the change that it resumes. */
+export const startChange = async (parts: ServiceParts, lock: HeldLock, first: Next, left?: LockRecord) => {
+  const { session, clock, who, host, version } = parts;
+  const { view } = session.snapshot();
+  const { record } = lock.report();
+  const [{ id, procedure }] = first;
+  const { kind, target } = procedure;
+  const missing = goneWithout(record);
+  const opened: Opened = {
+    kind: 'opened',
+    at: new Date(clock.wall()).toISOString(),
+    run: id,
+    how: left === undefined ? 'new' : 'resumed',
+    cluster: view.cluster,
+    procedure: kind,
+    target,
+    members: view.peers.map((peer) => peer.id),
+    who,
+    host,
+    version,
+    reason: record.reason,
+    lock: record.id,
+    epoch: record.epoch,
+    ...(missing.length === 0 ? {} : { missing: [...missing] }),
+    handover: left && handoverIn(left),
+  };
+  let journal: Journal | undefined;
+  try {
+    journal = parts.openJournal(id);
+    journal.append(opened);
+  } catch (error) {
+    await lock.leave('keep');
+    journal?.close();
+    return refuse(`The log can't be written (${messageOf(error)}). Fix that, or set XDG_STATE_HOME.`);
+  }
+  session.setChange({ kind, target });
+  const endPolling = session.pollForChange(procedure.hosts.map(({ address }) => address));
+  let endFastPolling: (() => void) | null = null;
+  const maintenance = performRun(first, {
+    session,
+    clock,
+    reason: record.reason,
+    readHost: hostReaderOf(procedure, parts.read, clock),
+    changing: {
+      lock,
+      shellOf: parts.change,
+      read: parts.read,
+      entries: [...journal.earlier, opened],
+      resume: parts.resume ?? 'weave-console resume',
+      append: journal.append,
+      onFinished: () => {
+        session.setChange({ kind, target, isPeer: isPeerAfter[kind] });
+        if (kind === 'add-peer' && target !== null) parts.onAdded(target);
+      },
+    },
+    onEnded: () => {
+      endFastPolling?.();
+      endPolling();
+      journal.close();
+      session.setChange(null);
+    },
+  });
+  maintenance.subscribe(() => {
+    if (isWatched(maintenance.snapshot())) endFastPolling ??= session.pollFast();
+    else {
+      endFastPolling?.();
+      endFastPolling = null;
+    }
+  });
+  return { ok: true, maintenance } as const;
+};

@@ -1,0 +1,64 @@
+import { endSentence, upper } from '../../base/text/words.ts';
+import type { Clock } from '../../base/time.ts';
+import { consentToSurvivors, noSurvivors } from '../../lock/consent.ts';
+import { type TooFew, voters } from '../../lock/votes.ts';
+import type { HeldLock } from '../lock/held-lock.ts';
+import type { LockClient, LockRequest, LockStatus } from '../lock/lock-client.ts';
+import type { LockView } from './lock-view.ts';
+import { type Refusal, refuse, type TypedConsent } from './model.ts';
+
+/** Whether a person may continue without a majority. */
+export type Minority = {
+  /** Why this work always needs a majority; null if it doesn't. */
+  readonly forbidden: string | null;
+  readonly consent: TypedConsent | undefined;
+};
+
+const sentence = (clause: string): string => endSentence(upper(clause));
+
+export const outdated = 'The lock has changed in the meantime: check it again.';
+
+const retryTime = 15_000;
+
+/** Takes the lock. Retries for `retryTime` if another session is just taking it, or if it is too soon for a takeover. */
+export const takeLock = async (
+  lockClient: LockClient,
+  clock: Clock,
+  request: LockRequest,
+  { forbidden, consent }: Minority,
+  viewOf: (status: LockStatus) => LockView,
+): Promise<{ readonly ok: true; readonly lock: HeldLock } | Refusal> => {
+  const refuseNow = async (why: string, seen?: TooFew): Promise<Refusal> => {
+    const view = viewOf(await lockClient.status(request.peers, request.members));
+    if (seen === undefined) return refuse(why, view);
+    const whyNot = forbidden ?? noSurvivors(seen);
+    return refuse(why, view, { seen, whyNot: whyNot === null ? null : sentence(whyNot) });
+  };
+  let wanted = request;
+  if (consent !== undefined) {
+    const { seen, typed } = consent;
+    if (forbidden !== null) return refuseNow(sentence(forbidden), seen);
+    const agreed = consentToSurvivors(seen, typed, request.cluster);
+    if (typeof agreed === 'string') return refuseNow(sentence(agreed), seen);
+    wanted = { ...request, survivors: agreed };
+  }
+  const started = clock.now();
+  for (;;) {
+    // The old lease was free all this time: a holder that came back would have ended the loop.
+    const taken = await lockClient.acquire({ ...wanted, silentFor: clock.now() - started });
+    if (taken.ok) return taken;
+    const why = taken.result.kind === 'refused' ? taken.result.why : null;
+    const isTemporary = why?.kind === 'too-soon' || (why?.kind === 'held' && why.by === null);
+    if (!isTemporary || clock.now() > started + retryTime) {
+      const failed = 'The cluster could not be locked';
+      if (why?.kind === 'too-few') {
+        const count = voters(request.peers).length;
+        return refuseNow(`${failed}: ${why.have} of ${count} can be locked, ${why.need} are needed.`, why);
+      }
+      const isOutdated = why?.kind === 'raced' && request.takeover !== undefined;
+      return refuseNow(isOutdated ? outdated : `${failed}.`);
+    }
+    const wait = why?.kind === 'too-soon' ? why.wait : 300 + 700 * clock.random();
+    await new Promise<void>((resolve) => clock.after(Math.min(wait, 2000), resolve));
+  }
+};

@@ -1,0 +1,94 @@
+import { REPORT_BYTES } from '../../base/limits.ts';
+import { clean } from '../../base/text/clean.ts';
+import { withoutSecrets } from '../../base/text/secret.ts';
+import type { Millis } from '../../base/time.ts';
+import type { ConnectionProblem } from '../../host/connection-problem.ts';
+import type { Via } from '../../host/host-state.ts';
+import { type HostConfig, hostPort } from '../../host/inventory.ts';
+import type { PeerLink } from '../../ports.ts';
+import { ACCEPT_JSON, FULL_PATH, projectionPath, reportCommand } from '../../remote/report.ts';
+
+/** `full`: the whole report, otherwise the projection. */
+type Request = { readonly full: boolean; readonly timeout: Millis };
+
+export type Answer =
+  /** `problem`: why this can't be a report, if the answer itself says so. */
+  | { readonly kind: 'answer'; readonly via: Via; readonly body: string; readonly problem: string | null }
+  | {
+      /**
+       * - `refused`: nothing listens there.
+       * - `barred`: this account or this host can't ask in this way. Another way may work.
+       * - `failed`: no other way would work, because SSH is broken or weave hangs.
+       */
+      readonly kind: 'refused' | 'barred' | 'failed';
+      readonly via: Via;
+      readonly why: ConnectionProblem;
+    };
+
+const answer = (via: Via, status: number, body: string, from: string): Answer => ({
+  kind: 'answer',
+  via,
+  body,
+  // Weave may send a report with status 503 while it isn't ready.
+  problem:
+    status < 400 || status === 503 ? null : `${from} answered with HTTP status ${status} instead of a report`,
+});
+
+/** Asks weave's status port through the SSH connection. */
+export const askPort = async (
+  { tunnel }: PeerLink,
+  { statusAddress }: HostConfig,
+  { full, timeout }: Request,
+  path = full ? FULL_PATH : projectionPath,
+): Promise<Answer> => {
+  const via = 'status-port';
+  const got = await tunnel.get(statusAddress, {
+    path,
+    ...(full ? { headers: ACCEPT_JSON } : {}),
+    timeout,
+  });
+  if (got.kind === 'answered') return answer(via, got.status, got.body, hostPort(statusAddress));
+  const { why } = got;
+  if (got.kind === 'closed-port') return { kind: got.prohibited ? 'barred' : 'refused', via, why };
+  // Something other than HTTP answers there.
+  return why.layer === 'weave' && why.kind === 'protocol'
+    ? { kind: 'answer', via, body: '', problem: why.text }
+    : { kind: 'failed', via, why };
+};
+
+/** Exit codes of curl(1): 7 couldn't connect, 28 timeout, 52 empty answer, 56 connection lost. */
+const CURL: Readonly<Record<number, readonly ['refused' | 'failed', ConnectionProblem['kind'], string]>> = {
+  7: ['refused', 'refused', 'refused the connection: weave does not listen there.'],
+  28: ['failed', 'timeout', 'gave no answer in time: it hangs or is overloaded.'],
+  52: ['failed', 'closed', 'hung up without an answer.'],
+  56: ['failed', 'closed', 'hung up in the middle of the answer.'],
+};
+
+/** Asks weave by a command on the host. */
+export const askHost = async ({ shell }: PeerLink, peer: HostConfig, request: Request): Promise<Answer> => {
+  const via = 'curl';
+  const outcome = await shell.read(reportCommand(peer, request), { maxBytes: REPORT_BYTES });
+  if (outcome.kind === 'unsent' || outcome.kind === 'lost') {
+    const { why } = outcome;
+    return { kind: why.kind === 'no-shell' ? 'barred' : 'failed', via, why };
+  }
+  const [, body = '', status, from = ''] = /^([\s\S]*)\n(\d{3}) (.+)\n$/.exec(outcome.stdout) ?? [];
+  const code = outcome.kind === 'exited' ? outcome.code : null;
+  // A login shell may print a banner before the JSON.
+  if (code === 0 && status !== undefined)
+    return answer(via, Number(status), body.slice(Math.max(0, body.search(/^\{/m))), clean(from, 100));
+  const known = status === undefined || code === null ? undefined : CURL[code];
+  if (known !== undefined) {
+    const [kind, problem, words] = known;
+    const text = `${clean(from, 100)} on ${peer.host} ${words}`;
+    return { kind, via, why: { kind: problem, layer: 'weave', text } };
+  }
+  const output = withoutSecrets(clean((outcome.stderr || outcome.stdout).slice(0, 400), 160)) || 'nothing';
+  const ended = outcome.kind === 'exited' ? `exit code ${code}` : `killed by ${clean(outcome.signal, 40)}`;
+  const text = `This account can't ask weave on ${peer.host} (${ended}; it said: ${output}).`;
+  return {
+    kind: 'barred',
+    via,
+    why: { kind: status === undefined ? 'no-shell' : 'protocol', layer: 'ssh', text },
+  };
+};

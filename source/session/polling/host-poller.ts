@@ -1,0 +1,147 @@
+import type { Clock, Millis } from '../../base/time.ts';
+import { asDetected } from '../../cluster/layout.ts';
+import type { PollResult } from '../../host/host-state.ts';
+import type { HostConfig } from '../../host/inventory.ts';
+import type { PeerLink } from '../../ports.ts';
+import { readHostCommand } from '../../remote/read-host.ts';
+import { summaryPath } from '../../remote/report.ts';
+import type { PeerReport } from '../../weave/peer-report.ts';
+import { inFixedOrder, readReport } from '../../weave/read-report.ts';
+import type { SummaryCheck } from '../../weave/report-summary.ts';
+import { readHost, readHostLog } from '../read-host.ts';
+import { type Answer, askHost, askPort } from './ask-report.ts';
+import type { HostPoller } from './polling.ts';
+
+const timeout: Millis = 5_000;
+/** How long an answer of a command on the host is reused, if another one would be costly or say the same. */
+const reuseTime: Millis = 30_000;
+/** With fewer peers, a summary saves too little. */
+const peersForSummary = 8;
+/** The longest time for which summaries stand for a report. Weave counts anew after a restart. */
+const summaryTime: Millis = 60_000;
+
+/** A report that came twice in a row. If reports keep changing, a summary would only be one more request. */
+type Steady = {
+  readonly report: PeerReport;
+  readonly until: Millis;
+  readonly holdsBy: SummaryCheck;
+};
+
+/** The result of a poll, or why nobody answered. */
+type Asked = Extract<PollResult, { kind: 'report' | 'garbled' }> | Exclude<Answer, { kind: 'answer' }>;
+
+/** Takes the last answers of a host, as it sent them. */
+export type RawAnswers = { report: string; facts: string };
+
+/** `salt` is the same for all hosts of a session: secrets are compared by their salted digests. */
+export const createHostPoller = (
+  link: PeerLink,
+  peer: HostConfig,
+  clock: Clock,
+  salt = () => '',
+  raw?: RawAnswers,
+): HostPoller => {
+  /** This weave doesn't understand the projection. */
+  let needsFull = false;
+  let reused: { readonly until: Millis; readonly asked: Asked } | null = null;
+  let last = { text: '', read: readReport('') };
+  let steady: Steady | null = null;
+  /** The host with the unit and script of its last reading. The next one need not search for them. */
+  let detected = peer;
+
+  /** While a peer says the same, it keeps its report, and with it all that was worked out from it. */
+  const readOnce = (body: string) => {
+    const text = inFixedOrder(body);
+    if (text !== last.text) last = { text, read: readReport(body) };
+    return last.read;
+  };
+
+  const ask = async (by: typeof askPort): Promise<Asked> => {
+    const started = clock.now();
+    const request = async (full: boolean) => {
+      const answer = await by(link, detected, { full, timeout });
+      const isReadable = answer.kind === 'answer' && answer.problem === null;
+      return { answer, read: isReadable ? readOnce(answer.body) : null };
+    };
+    let { answer, read } = await request(needsFull);
+    if (!needsFull && answer.kind === 'answer' && read?.kind !== 'report') {
+      ({ answer, read } = await request(true));
+      needsFull = read?.kind === 'report';
+    }
+    if (answer.kind !== 'answer') return answer;
+    if (raw) raw.report = answer.body;
+    const { via, problem } = answer;
+    const at = clock.now();
+    if (read?.kind === 'report') return { kind: 'report', at, took: at - started, via, report: read.report };
+    return { kind: 'garbled', at, via, why: read?.why ?? problem ?? '' };
+  };
+
+  /** Null if the report must be fetched. */
+  const askSummary = async ({ report, holdsBy }: Steady): Promise<Asked | null> => {
+    const started = clock.now();
+    const answer = await askPort(link, peer, { full: false, timeout }, summaryPath);
+    const holds = answer.kind === 'answer' && answer.problem === null && holdsBy(answer.body);
+    const at = clock.now();
+    if (holds) return { kind: 'report', at, took: at - started, via: answer.via, report };
+    steady = null;
+    return answer.kind === 'answer' ? null : answer;
+  };
+
+  const watchPort = async (): Promise<Asked> => {
+    const bySummary = steady && clock.now() < steady.until ? await askSummary(steady) : null;
+    if (bySummary !== null) return bySummary;
+    const { read } = last;
+    const asked = await ask(askPort);
+    const isSame = asked.kind === 'report' && read.kind === 'report' && asked.report === read.report;
+    steady = null;
+    if (isSame && !needsFull && read.report.peers.length >= peersForSummary) {
+      const { report, holdsBy } = read;
+      // Not all peers send their report at the same time.
+      const until = clock.now() + summaryTime * (1 - clock.random() / 2);
+      steady = holdsBy && { report, holdsBy, until };
+    }
+    return asked;
+  };
+
+  const poll = async (onlyWatching: boolean): Promise<PollResult> => {
+    if (!onlyWatching) steady = null;
+    const port = await (onlyWatching ? watchPort() : ask(askPort));
+    if (port.kind === 'report' || port.kind === 'garbled') return port;
+    if (port.kind === 'failed') return { kind: 'silent', at: clock.now(), why: port.why };
+    let host = reused !== null && clock.now() < reused.until ? reused.asked : null;
+    if (host === null) {
+      host = await ask(askHost);
+      // The port answers as soon as weave is back.
+      const isReused = host.kind === 'barred' || (host.kind === 'refused' && port.kind === 'refused');
+      reused = isReused ? { until: clock.now() + reuseTime, asked: host } : null;
+    }
+    if (host.kind === 'report' || host.kind === 'garbled') return host;
+    if (host.kind !== 'barred') return { kind: 'silent', at: clock.now(), why: host.why };
+    // If forwarding is prohibited, too, the state of weave is unknown. It must not look like a stopped weave.
+    const why =
+      port.kind === 'refused'
+        ? port.why
+        : { ...host.why, layer: 'ssh' as const, text: `${port.why.text} ${host.why.text}` };
+    return { kind: 'silent', at: clock.now(), why };
+  };
+
+  return {
+    poll: async (onlyWatching = false) => {
+      const result = await poll(onlyWatching);
+      const bySystemSsh = link.bySystemSsh?.();
+      return bySystemSsh === undefined ? result : { ...result, bySystemSsh };
+    },
+    read: async () => {
+      const reading = await readHost(
+        link.shell,
+        peer,
+        readHostCommand({ ...peer, unit: detected.unit }, salt()),
+        clock,
+        raw,
+      );
+      if (reading.kind === 'facts') detected = asDetected(peer, reading.facts);
+      return reading;
+    },
+    log: (lines) => readHostLog(link.shell, detected, lines),
+  };
+};

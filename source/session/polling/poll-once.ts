@@ -1,0 +1,51 @@
+import type { Clock, Millis } from '../../base/time.ts';
+import { buildView } from '../../cluster/build-view.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { hostsByEntry } from '../../cluster/members/hosts-by-entry.ts';
+import { isIp } from '../../host/address.ts';
+import { type HostState, newHostState, updateHost } from '../../host/host-state.ts';
+import type { HostConfig, Inventory } from '../../host/inventory.ts';
+import type { HostPoller } from './polling.ts';
+
+/** Polls and reads a host once. */
+export const pollHostOnce = async (host: HostConfig, poller: HostPoller): Promise<HostState> => {
+  const id = host.address;
+  const [result, reading] = await Promise.all([poller.poll(), poller.read()]);
+  const polled = updateHost(newHostState(host), { kind: 'polled', id, result });
+  return updateHost(polled, { kind: 'read', id, reading });
+};
+
+/** How often to check whether only spares are missing. Nobody waits for a spare that is switched off. */
+const patience: Millis = 1_500;
+
+/**
+ * Polls and reads all hosts once, in parallel. Waits for each member until its own timeout, and for `target`: an address or
+ * a name. A name that no host has told yet may be that of any spare.
+ */
+export const pollOnce = async (
+  { cluster, hosts, naming }: Inventory,
+  pollerOf: (host: HostConfig) => HostPoller,
+  clock: Clock,
+  target: string | null = null,
+): Promise<ClusterView> => {
+  const states = new Map(hosts.map((host) => [host.address, newHostState(host)]));
+  const view = () => buildView(cluster, [...states.values()], { now: clock.now(), naming });
+  let cancel = () => {};
+  const enough = new Promise<void>((resolve) => {
+    const wait = (): void => {
+      cancel = clock.after(patience, () => {
+        const { peers, outside } = view();
+        const found = target === null ? null : hostsByEntry([...states.values()])(target);
+        const isUntold = target !== null && found === null && !isIp(target);
+        const needed = outside.filter(({ peer }) => isUntold || peer.address === found);
+        if ([...peers.map(({ host }) => host), ...needed].every(({ reading }) => reading !== null)) resolve();
+        else wait();
+      });
+    };
+    wait();
+  });
+  const all = hosts.map(async (host) => states.set(host.address, await pollHostOnce(host, pollerOf(host))));
+  await Promise.race([Promise.all(all), enough]);
+  cancel();
+  return view();
+};

@@ -1,0 +1,228 @@
+import { createQueue, type Queue } from '../../base/queue.ts';
+import type { Clock, Millis } from '../../base/time.ts';
+import { answerKind, type HostEvent, type HostReading, type PollResult } from '../../host/host-state.ts';
+import { type HostAddress, type HostConfig, isResolvedNow } from '../../host/inventory.ts';
+import type { LogLines } from '../model.ts';
+
+/** Asks one host. Never rejects: a failure is an answer, too. */
+export interface HostPoller {
+  /** Asks weave for its report. `onlyWatching`: no check of a change reads it, so a summary may confirm the last one. */
+  poll(onlyWatching?: boolean): Promise<PollResult>;
+  /** Reads the host's files, its unit and its container. */
+  read(): Promise<HostReading>;
+  /** Reads the last lines of the unit's log. */
+  log(lines: number): Promise<LogLines>;
+}
+
+/** The shortest time between two polls, or two readings, of a host. */
+type Pace = { readonly interval: Millis; readonly readInterval: Millis };
+type HostPace = Pace & { readonly onlyWatching: boolean };
+
+/** For hosts that are no members. */
+const slowInterval: Millis = 30_000;
+/** While a person waits for something. With the time that an answer takes, each change is visible within a second. */
+const fastInterval: Millis = 700;
+/** How long the first readings wait until all hosts were polled. They would compete with the other logins. */
+const readingsWait: Millis = 1500;
+/** Each first answer makes it this long: hosts that are later than that hang. */
+const stragglersWait: Millis = 500;
+const readingsGap: Millis = 20;
+/** A host is read again soon while its unit starts or stops, but only so many times in a row. */
+const transitionInterval: Millis = 2000;
+const maxTransitionReadings = 5;
+/** So many polls start together, the next ones `pollsGap` later. Otherwise their answers would delay key presses. */
+const pollsAtOnce = 10;
+const pollsGap: Millis = 1;
+
+const isInTransition = (reading: HostReading): boolean =>
+  reading.kind === 'facts' &&
+  reading.facts.unit.known &&
+  ['activating', 'deactivating', 'reloading'].includes(reading.facts.unit.value.active);
+
+/** Asks again and again, one question at a time. `onAnswer` returns the delay until the next question. */
+const repeat = <T>(
+  ask: () => Promise<T>,
+  onAnswer: (answer: T) => Millis,
+  queue: Queue,
+  clock: Clock,
+): Readonly<Record<'start' | 'now' | 'stop', () => void>> => {
+  let isAsking = false;
+  let again = false;
+  let stopped = false;
+  let cancel = () => {};
+  const run = async (): Promise<void> => {
+    if (stopped) return;
+    if (isAsking) {
+      again = true;
+      return;
+    }
+    isAsking = true;
+    cancel();
+    const answer = await ask();
+    isAsking = false;
+    if (stopped) return;
+    const delay = onAnswer(answer);
+    cancel = clock.after(again ? 0 : delay, now);
+    again = false;
+  };
+  const now = (): void => void queue(run);
+  return {
+    start: () => void run(),
+    now,
+    stop: () => {
+      stopped = true;
+      cancel();
+    },
+  };
+};
+
+/** Polls a host at each interval. Reads it less often, and whenever its weave stops or comes back. */
+const watchHost = (
+  peer: HostConfig,
+  poller: HostPoller,
+  pace: () => HostPace,
+  queues: { readonly polls: Queue; readonly readings: Queue },
+  clock: Clock,
+  emit: (event: HostEvent) => void,
+) => {
+  const id = peer.address;
+  let transitions = 0;
+  const readings = repeat(
+    () => poller.read(),
+    (reading) => {
+      emit({ kind: 'read', id, reading });
+      transitions = isInTransition(reading) ? transitions + 1 : 0;
+      const { readInterval } = pace();
+      const isSoon = transitions > 0 && transitions <= maxTransitionReadings;
+      const delay = isSoon ? Math.min(transitionInterval, readInterval) : readInterval;
+      return delay * (0.9 + 0.2 * clock.random());
+    },
+    queues.readings,
+    clock,
+  );
+  let started: Millis = 0;
+  let kind = '';
+  const polls = repeat(
+    () => {
+      started = clock.now();
+      emit({ kind: 'polling', id, at: started });
+      return poller.poll(pace().onlyWatching);
+    },
+    (result) => {
+      emit({ kind: 'polled', id, result });
+      const isReachable = result.kind !== 'silent' || result.why.layer === 'weave';
+      if (isReachable && kind !== answerKind(result)) readings.now();
+      kind = answerKind(result);
+      return Math.max(0, started + pace().interval - clock.now());
+    },
+    queues.polls,
+    clock,
+  );
+  return {
+    peer,
+    start: polls.start,
+    poll: polls.now,
+    read: readings.now,
+    stop: () => {
+      polls.stop();
+      readings.stop();
+    },
+  };
+};
+
+/** Polls all hosts, each at its own pace. */
+interface Polling {
+  /** Polls at once. Default: all members, and the spares of `pollForChange`. */
+  pollNow(ids?: readonly HostAddress[]): void;
+  /** Reads all hosts at once. */
+  readNow(): void;
+  pollFast(): () => void;
+  pollForChange(ids: readonly HostAddress[]): () => void;
+  /** Replaces the list of hosts. */
+  setHosts(hosts: readonly HostConfig[]): void;
+  stop(): void;
+}
+
+export const startPolling = (
+  hosts: readonly HostConfig[],
+  pollerOf: (peer: HostConfig) => HostPoller,
+  { interval, readInterval, isSpare }: Pace & { readonly isSpare: (id: HostAddress) => boolean },
+  clock: Clock,
+  emit: (event: HostEvent) => void,
+): Polling => {
+  const unpolled = new Set(hosts.map(({ address }) => address));
+  let startReadings = () => {};
+  const canRead = new Promise<void>((resolve) => {
+    startReadings = resolve;
+  });
+  let cancelWait = clock.after(readingsWait, startReadings);
+  const onEvent = (event: HostEvent): void => {
+    emit(event);
+    if (event.kind !== 'polled' || !unpolled.delete(event.id)) return;
+    cancelWait();
+    cancelWait = clock.after(unpolled.size === 0 ? readingsGap : stragglersWait, startReadings);
+  };
+  const polls = createQueue(pollsAtOnce, { clock, gap: pollsGap });
+  const spaced = createQueue(1, { clock, gap: readingsGap });
+  const readings: Queue = async (task) => {
+    await canRead;
+    return spaced(task);
+  };
+
+  const fast = new Set<symbol>();
+  const changes = new Set<readonly HostAddress[]>();
+  const isSlow = (id: HostAddress): boolean => isSpare(id) && ![...changes].some((ids) => ids.includes(id));
+  const paceOf = (id: HostAddress): HostPace => {
+    const usual = fast.size > 0 ? Math.min(interval, fastInterval) : interval;
+    const own = isSlow(id) ? Math.max(interval, slowInterval) : usual;
+    return { interval: own, readInterval: Math.max(readInterval, own), onlyWatching: changes.size === 0 };
+  };
+
+  const watched = new Map<HostAddress, ReturnType<typeof watchHost>>();
+  const pollNow = (ids: readonly HostAddress[] = [...watched.keys()].filter((id) => !isSlow(id))): void => {
+    for (const id of ids) watched.get(id)?.poll();
+  };
+  const setHosts = (wanted: readonly HostConfig[]): void => {
+    const peers = new Map(wanted.map((peer) => [peer.address, peer]));
+    for (const [id, host] of watched) {
+      const peer = peers.get(id);
+      if (peer !== undefined && !isResolvedNow(host.peer, peer)) continue;
+      host.stop();
+      watched.delete(id);
+    }
+    const added = wanted.filter(({ address }) => !watched.has(address));
+    for (const peer of added) {
+      const id = peer.address;
+      watched.set(
+        id,
+        watchHost(peer, pollerOf(peer), () => paceOf(id), { polls, readings }, clock, onEvent),
+      );
+    }
+    // Without the queue: each sshd can prepare its login while the screens load.
+    for (const { address } of added) watched.get(address)?.start();
+  };
+  setHosts(hosts);
+
+  return {
+    setHosts,
+    pollNow,
+    readNow: () => {
+      for (const host of watched.values()) host.read();
+    },
+    pollFast: () => {
+      const watcher = Symbol();
+      fast.add(watcher);
+      pollNow();
+      return () => void fast.delete(watcher);
+    },
+    pollForChange: (ids) => {
+      changes.add(ids);
+      pollNow(ids);
+      return () => void changes.delete(ids);
+    },
+    stop: () => {
+      cancelWait();
+      for (const host of watched.values()) host.stop();
+    },
+  };
+};

@@ -1,0 +1,137 @@
+import type { AnyAuthMethod, Prompt } from 'ssh2';
+import { clean } from '../../base/text/clean.ts';
+import type { Secret } from '../../base/text/secret.ts';
+import type { ConnectionProblem } from '../../host/connection-problem.ts';
+import type { HostConfig } from '../../host/inventory.ts';
+import { wantsNewPassword } from '../openssh/answers.ts';
+import { notAnswered, passwordExpired } from '../ssh-problems.ts';
+import type { LoginKeys } from './login-keys.ts';
+import { maxRounds, notAccepted, type Passwords } from './passwords.ts';
+import type { Ask } from './questions.ts';
+import { agentFor, type SendSigned } from './signed-login.ts';
+
+/** What the server accepts next; null if ssh2 didn't pass it on. */
+type Allowed = readonly string[] | null;
+
+type Parts = {
+  /** `user@host:port` */
+  readonly where: string;
+  readonly keys: LoginKeys;
+  readonly passwords: Passwords;
+  readonly ask?: Ask;
+  readonly end: (why: ConnectionProblem, needsPerson: boolean) => void;
+  readonly send: SendSigned;
+  readonly note: (text: string) => void;
+};
+
+/** The ways to log in to one host, one after the other. */
+type Auth = {
+  /** False if there is no way left. `partial`: the last one was right, and the server wants another, too. */
+  next(allowed: Allowed, partial: boolean): Promise<AnyAuthMethod | false>;
+  /** Whether a person could help. */
+  needsPerson(): boolean;
+  /** What this host wants and only the system's `ssh` can do. */
+  lacking(): string | undefined;
+};
+
+export const createAuth = (
+  peer: HostConfig,
+  { where, keys, passwords, ask, end, send, note }: Parts,
+): Auth => {
+  const username = peer.user;
+  const cancel = () => end(notAnswered(where), ask === undefined);
+  let needsPerson = keys.needsPassphrase;
+  let takesKerberos = false;
+  let wasRight = false;
+  /** The password that the server checks now. */
+  let tried: Secret | null = null;
+
+  /** Null: there is no answer. */
+  const answer = async (prompts: readonly Prompt[], hint: string): Promise<string[] | null> => {
+    const about = clean(hint, 200);
+    const answers: string[] = [];
+    for (const prompt of prompts) {
+      const text = clean(prompt.prompt, 120).replace(/:\s*$/, '');
+      const hidden = prompt.echo !== true;
+      let secret: Secret | null;
+      if (hidden && /passw/i.test(text)) {
+        // The server asks again during one login.
+        if (tried !== null) passwords.refused(where, tried);
+        secret = await passwords.askFor({ where, text, about }, ask);
+        tried = secret;
+      } else {
+        const reply = await ask?.({ kind: 'text', where, text, about, hidden, sharable: false });
+        secret = reply?.secret ?? null;
+      }
+      if (secret === null) return null;
+      answers.push(secret.reveal());
+    }
+    return answers;
+  };
+
+  async function* methods(): AsyncGenerator<AnyAuthMethod, false, Allowed> {
+    let allowed: Allowed = null;
+    for await (const { name, key, sign } of keys.offers) {
+      if (allowed !== null && !allowed.includes('publickey')) break;
+      note(`${name} was offered`);
+      if (sign === undefined) allowed = yield { type: 'publickey', username, key };
+      else {
+        yield { type: 'agent', username, agent: agentFor(key, sign, send) };
+        // ssh2 doesn't pass on what the server answers to an agent's key.
+        allowed = null;
+      }
+    }
+    // The answer to `none` is what else the server accepts.
+    allowed ??= yield { type: 'none', username };
+    for (let round = 1; round <= maxRounds; round++) {
+      const type = (['keyboard-interactive', 'password'] as const).find((one) => allowed?.includes(one));
+      if (type === undefined) {
+        if (!allowed?.includes('publickey')) note(`it accepts only ${allowed?.join(', ')}`);
+        return false;
+      }
+      needsPerson = true;
+      if (ask === undefined && passwords.of(where) === null) {
+        note(`it accepts ${type}, which only the console asks for`);
+        return false;
+      }
+      const again = round > 1 ? notAccepted : '';
+      if (type === 'keyboard-interactive')
+        allowed = yield {
+          type,
+          username,
+          prompt: (_name, instructions, _language, prompts, finish) =>
+            prompts.some(({ prompt }) => wantsNewPassword(prompt))
+              ? end(passwordExpired(peer), false)
+              : void answer(prompts, again || instructions).then((answers) =>
+                  answers === null ? cancel() : finish(answers),
+                ),
+        };
+      else {
+        const [password] = (await answer([{ prompt: 'Password', echo: false }], again)) ?? [];
+        if (password === undefined) {
+          cancel();
+          return false;
+        }
+        allowed = yield { type, username, password };
+      }
+      if (tried !== null && !wasRight) {
+        passwords.refused(where, tried);
+        note('the password was refused');
+      }
+      tried = null;
+    }
+    return false;
+  }
+  const ways = methods();
+
+  return {
+    next: async (allowed, partial) => {
+      takesKerberos ||= allowed?.includes('gssapi-with-mic') ?? false;
+      wasRight = partial;
+      return (await ways.next(allowed)).value;
+    },
+    needsPerson: () => needsPerson,
+    lacking: () =>
+      keys.lacking() ?? (peer.ssh?.kerberos && takesKerberos ? 'it wants a Kerberos ticket' : undefined),
+  };
+};

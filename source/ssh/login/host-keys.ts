@@ -1,0 +1,180 @@
+import { createHash, randomBytes } from 'node:crypto';
+import {
+  accessSync,
+  appendFileSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  statSync,
+} from 'node:fs';
+import { dirname } from 'node:path';
+import type { ServerHostKeyAlgorithm } from 'ssh2';
+import type { ConnectionProblem } from '../../host/connection-problem.ts';
+import type { HostConfig } from '../../host/inventory.ts';
+import { sshLine } from '../ssh-command.ts';
+import { changedKeyAdvice, problemOf } from '../ssh-problems.ts';
+import { keyAlgorithms } from '../ssh-settings.ts';
+import { isBuiltInType, keyTypeOf } from '../wire.ts';
+import { hashedName, type KnownHost, type KnownHosts, lookupName, parseKnownHosts } from './known-hosts.ts';
+
+/** Why a host key is not accepted. */
+export type HostKeyProblem = {
+  readonly why: ConnectionProblem;
+  /** Set if no key of this host is known: then a person may accept this one. */
+  readonly question: { readonly name: string; readonly print: string } | null;
+  /** What ssh2 lacks to check the key. */
+  readonly lacking?: string;
+};
+
+export interface HostKeys {
+  /** The algorithms to offer. Those of known keys come first, so that a host with several keys shows one of these. */
+  algorithms(host: HostConfig): ServerHostKeyAlgorithm[];
+  /** Null if this public key is known for the host. */
+  check(host: HostConfig, key: Buffer): HostKeyProblem | null;
+  /** Adds the key to the first known_hosts file, as `ssh` does. */
+  accept(host: HostConfig, key: Buffer): void;
+}
+
+/** As `ssh-keygen -l` prints it. */
+export const fingerprint = (key: Buffer): string =>
+  `SHA256:${createHash('sha256').update(key).digest('base64').replace(/=+$/, '')}`;
+
+const nameOf = ({ host, port }: HostConfig): string => lookupName(host, port);
+
+const keepsKeys = (path: string): boolean => {
+  try {
+    accessSync(path, constants.W_OK);
+    return path !== '/dev/null';
+  } catch {
+    return !existsSync(path) && keepsKeys(dirname(path));
+  }
+};
+
+export const unknownKeyProblem = (
+  host: HostConfig,
+  name: string,
+  print: string,
+  notes: readonly string[] = [],
+): ConnectionProblem => {
+  // Where `ssh` would add it, and where it could be already.
+  const [first = '/dev/null', ...others] = host.knownHosts;
+  const advice = keepsKeys(first)
+    ? `log in once: ${sshLine({ ...host, identity: [] }).replace('ssh', host.ssh?.refusesNewHostKeys ? 'ssh -o StrictHostKeyChecking=ask' : 'ssh')}`
+    : `accept it in the console. ${first} can't keep it: for that, use a file such as ~/.ssh/known_hosts.`;
+  return problemOf(
+    'host-key',
+    `The host key of ${name} is not known: it showed ${print}. There is no line for it in ${[first, ...others.filter(existsSync)].join(', ')}.${notes.length > 0 ? ` (${notes.join('; ')}.)` : ''} Nothing was sent. Compare the fingerprint on the host, then ${advice}`,
+  );
+};
+
+/** Reads known_hosts files again when they change. */
+const createReader = (): ((file: string) => KnownHosts & { readonly problem?: string }) => {
+  const cache = new Map<string, { readonly stamp: string; readonly read: KnownHosts }>();
+  return (file) => {
+    try {
+      const { mtimeMs, size } = statSync(file);
+      const stamp = `${mtimeMs} ${size}`;
+      const cached = cache.get(file);
+      if (cached?.stamp === stamp) return cached.read;
+      const read = parseKnownHosts(readFileSync(file, 'utf8'), file);
+      cache.set(file, { stamp, read });
+      return read;
+    } catch (error) {
+      return { ...parseKnownHosts('', file), problem: (error as NodeJS.ErrnoException).code };
+    }
+  };
+};
+
+export const createHostKeys = (): HostKeys => {
+  const read = createReader();
+  /** What a person accepted, even if no file could be written. */
+  const accepted = new Set<string>();
+  const linesFor = (name: string, { knownHosts }: HostConfig): readonly KnownHost[] =>
+    knownHosts.flatMap((file) => read(file).about(name));
+
+  return {
+    algorithms: (host) => {
+      const types = linesFor(nameOf(host), host).flatMap(({ marker, type }) => (marker ? [] : [type]));
+      const isKnown = (algorithm: string) =>
+        types.includes(algorithm) || (algorithm.startsWith('rsa-') && types.includes('ssh-rsa'));
+      return [...keyAlgorithms.filter(isKnown), ...keyAlgorithms.filter((one) => !isKnown(one))];
+    },
+
+    accept: (host, key) => {
+      const name = nameOf(host);
+      accepted.add(`${name} ${key.toString('base64')}`);
+      const [file] = host.knownHosts;
+      if (file === undefined) return;
+      const names = host.ssh?.hashKnownHosts ? hashedName(name, randomBytes(20)) : name;
+      try {
+        mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+        const before = existsSync(file) && !/(^|\n)$/.test(readFileSync(file, 'utf8')) ? '\n' : '';
+        const line = `${before}${names} ${keyTypeOf(key)} ${key.toString('base64')}\n`;
+        appendFileSync(file, line, { mode: 0o600 });
+      } catch {
+        // As with ssh: the key is accepted until the program ends.
+      }
+    },
+
+    check: (host, key) => {
+      const name = nameOf(host);
+      const print = () => `${keyTypeOf(key) ?? 'key'} ${fingerprint(key)}`;
+      const lines = linesFor(name, host);
+      // As for ssh: a key that is known for port 22 is good on any port.
+      const forPort22 = host.port === 22 ? [] : linesFor(lookupName(host.host, 22), host);
+      const authority = lines.find(({ marker }) => marker === 'cert-authority');
+      const known = lines.filter(({ marker }) => marker === undefined);
+      const foreign = known.filter(({ type }) => !isBuiltInType(type));
+      const lacking = authority
+        ? 'its host key is a certificate'
+        : foreign[0] && `its host key has the type ${foreign[0].type}`;
+      const problem = (text: string): HostKeyProblem => ({
+        why: problemOf('host-key', text),
+        question: null,
+        lacking,
+      });
+
+      // The type, the exponent and the lengths take about 22 bytes.
+      if (keyTypeOf(key) === 'ssh-rsa' && (key.length - 20) * 8 < (host.ssh?.minRsaBits ?? 0))
+        return problem(`The host key of ${name} is shorter than RequiredRSASize allows. Nothing was sent.`);
+      const same = [...lines, ...forPort22].filter((line) => line.key.equals(key));
+      const revoked = same.find(({ marker }) => marker === 'revoked');
+      if (revoked)
+        return problem(
+          `${name} showed a host key that ${revoked.at} marks as revoked (${print()}). Nothing was sent. Do not connect before its owner has explained this.`,
+        );
+      if (accepted.has(`${name} ${key.toString('base64')}`)) return null;
+      if (known.some((line) => same.includes(line))) return null;
+      if (foreign[0] && foreign.length === known.length)
+        return problem(
+          `The host key of ${name} could not be verified: ${foreign[0].at} has a key of the type ${foreign[0].type}, which only ssh can check. Nothing was sent. To see why ssh fails: ${sshLine(host)}`,
+        );
+      if (known.length > 0) {
+        const others = known.map((line) => `${line.at} has ${line.type} ${fingerprint(line.key)}`);
+        const files = known.map(({ at }) => at.replace(/:\d+$/, ''));
+        return problem(
+          `The host key of ${name} has changed: it showed ${print()}, but ${others.join('; ')}. ${changedKeyAdvice(name, files)}`,
+        );
+      }
+      if (same.some(({ marker }) => marker === undefined)) return null;
+
+      const notes = [
+        ...host.knownHosts.flatMap((file) => {
+          const { problem: code, malformed } = read(file);
+          return [
+            ...(code && code !== 'ENOENT' ? [`${file} could not be read (${code})`] : []),
+            ...malformed()
+              .slice(0, 3)
+              .map((at) => `${at} is malformed`),
+          ];
+        }),
+        ...(authority
+          ? [`${authority.at} names a certificate authority, and only \`ssh\` can check what it signed`]
+          : []),
+      ];
+      const question = host.ssh?.refusesNewHostKeys ? null : { name, print: print() };
+      return { why: unknownKeyProblem(host, name, print(), notes), question, lacking };
+    },
+  };
+};

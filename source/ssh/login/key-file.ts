@@ -1,0 +1,91 @@
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import ssh2, { type ParsedKey } from 'ssh2';
+import { quote } from '../../remote/quote.ts';
+import { fieldReader, isBuiltInType, keyTypeOf } from '../wire.ts';
+
+/** A private key file: its key, or why it can't be used. */
+type KeyFile =
+  | { readonly key: ParsedKey }
+  | {
+      readonly key: null;
+      readonly why: string;
+      /** With it an agent that has the private key is found. */
+      readonly publicKey: Buffer | undefined;
+      /** The text of the file, if a passphrase opens it. */
+      readonly locked?: string;
+    };
+
+/** The part of an OpenSSH private key that is never encrypted (PROTOCOL.key). */
+const readHead = (text: string): { readonly cipher?: string; readonly publicKey?: Buffer } => {
+  const body = /-----BEGIN OPENSSH PRIVATE KEY-----([\s\S]*?)-----END/.exec(text)?.[1] ?? '';
+  const bytes = Buffer.from(body, 'base64');
+  const start = 'openssh-key-v1\0'.length;
+  try {
+    const next = fieldReader(bytes, start);
+    const [cipher, kdf, kdfOptions] = [next(), next(), next()];
+    // Each of these has a length of 4 bytes before it, and the number of keys follows in 4 bytes.
+    const keys = start + cipher.length + kdf.length + kdfOptions.length + 16;
+    return { cipher: cipher.toString('latin1'), publicKey: fieldReader(bytes, keys)() };
+  } catch {
+    return {};
+  }
+};
+
+/** The key in a file such as `id_ed25519.pub` or `id_ed25519-cert.pub`. */
+export const readPublicKey = (path: string): Buffer | undefined => {
+  // Most keys have no certificate, and an error for each login takes time.
+  if (!existsSync(path)) return undefined;
+  try {
+    const [type, encoded = ''] = readFileSync(path, 'utf8').trim().split(/\s+/);
+    const key = Buffer.from(encoded, 'base64');
+    return keyTypeOf(key) === type ? key : undefined;
+  } catch {
+    return undefined;
+  }
+};
+
+/** The private key in this text; null if there is none, or the passphrase is wrong. */
+export const parsePrivateKey = (text: string, passphrase?: string): ParsedKey | null => {
+  const parsed = ssh2.utils.parseKey(text, passphrase);
+  const key: ParsedKey | Error | undefined = Array.isArray(parsed) ? parsed[0] : parsed;
+  return key === undefined || key instanceof Error || !key.isPrivateKey() ? null : key;
+};
+
+/** By their text: each login reads the file, which may have changed. */
+const parsedKeys = new Map<string, ParsedKey | null>();
+
+export const readKeyFile = (path: string): KeyFile => {
+  const unusable = (why: string, more: object = {}): KeyFile => {
+    const publicKey = readPublicKey(path) ?? readPublicKey(`${path}.pub`);
+    return { key: null, why, publicKey, ...more };
+  };
+  let text: string;
+  let mode = 0;
+  try {
+    text = readFileSync(path, 'utf8');
+    const stat = statSync(path);
+    if (stat.uid === process.getuid?.()) mode = stat.mode & 0o777;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    return unusable(code === 'ENOENT' ? 'there is no such file' : `it could not be read (${code})`);
+  }
+  const { cipher = 'none', ...head } = readHead(text);
+  const type = head.publicKey && keyTypeOf(head.publicKey);
+  if (type?.startsWith('sk-'))
+    return unusable('it is on a hardware token, which only ssh and an agent can use', head);
+  if (type && !isBuiltInType(type)) return unusable(`it has the type ${type}, which only ssh can use`, head);
+  const isLocked = cipher !== 'none' || /^Proc-Type: 4,ENCRYPTED|BEGIN ENCRYPTED PRIVATE KEY/m.test(text);
+  const key = isLocked ? null : (parsedKeys.get(text) ?? parsePrivateKey(text));
+  parsedKeys.set(text, key);
+  if (key === null && !isLocked)
+    return unusable('it is not a private key in a format that this program reads');
+  // As for ssh: nobody else may use the user's own key.
+  if ((mode & 0o077) !== 0)
+    return unusable(`others can use it (mode ${mode.toString(8)}). Fix: chmod 600 ${quote(path)}`, head);
+  if (key === null)
+    return unusable('it is protected by a passphrase: add it to the agent (ssh-add)', {
+      ...head,
+      locked: text,
+    });
+  return { key };
+};

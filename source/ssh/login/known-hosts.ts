@@ -1,0 +1,78 @@
+import { createHmac } from 'node:crypto';
+import { keyTypeOf } from '../wire.ts';
+
+/** One line of a known_hosts file (sshd(8), SSH_KNOWN_HOSTS FILE FORMAT). */
+export type KnownHost = {
+  /** `FILE:LINE` */
+  readonly at: string;
+  readonly marker?: 'revoked' | 'cert-authority';
+  /** Patterns, or one hashed name. */
+  readonly names: string;
+  readonly type: string;
+  readonly key: Buffer;
+};
+
+/** A file may have thousands of lines. Only those that are asked for are decoded. */
+export type KnownHosts = {
+  readonly about: (name: string) => readonly KnownHost[];
+  /** `FILE:LINE` of what can't be read. ssh skips these, too. */
+  readonly malformed: () => readonly string[];
+};
+
+const LINE = /^\s*(?:@(revoked|cert-authority)\s+)?([^@\s]\S*)\s+(\S+)\s+(\S+)/;
+
+export const parseKnownHosts = (text: string, file: string): KnownHosts => {
+  const lines = text.split('\n');
+  const used = [...lines.keys()].filter((index) => !/^\s*(#|$)/.test(lines[index] ?? ''));
+  const placeOf = (index: number): string => `${file}:${index + 1}`;
+  const namesAt = (index: number): string => LINE.exec(lines[index] ?? '')?.[2] ?? '';
+  const decoded = (index: number): KnownHost[] => {
+    const [, marker, names = '', type = '', encoded = ''] = LINE.exec(lines[index] ?? '') ?? [];
+    const key = Buffer.from(encoded, 'base64');
+    return keyTypeOf(key) === type
+      ? [{ at: placeOf(index), marker: marker as KnownHost['marker'], names, type, key }]
+      : [];
+  };
+  const byName = Map.groupBy(used, (index) => {
+    const names = namesAt(index);
+    return /[,*?!|]/.test(names) ? null : names.toLowerCase();
+  });
+  // Each hashed line costs an HMAC, so a host is looked up once.
+  const found = new Map<string, readonly KnownHost[]>();
+  let malformed: readonly string[] | undefined;
+  return {
+    about: (name) => {
+      const candidates = [...(byName.get(name) ?? []), ...(byName.get(null) ?? [])];
+      const own =
+        found.get(name) ?? candidates.filter((index) => namesMatch(namesAt(index), name)).flatMap(decoded);
+      found.set(name, own);
+      return own;
+    },
+    malformed: () => (malformed ??= used.filter((index) => decoded(index).length === 0).map(placeOf)),
+  };
+};
+
+/** The name of a host in known_hosts. */
+export const lookupName = (host: string, port: number): string =>
+  port === 22 ? host.toLowerCase() : `[${host.toLowerCase()}]:${port}`;
+
+/** The name as HashKnownHosts writes it. */
+export const hashedName = (name: string, salt: Buffer): string =>
+  `|1|${salt.toString('base64')}|${createHmac('sha1', salt).update(name).digest('base64')}`;
+
+const matches = (pattern: string, name: string): boolean => {
+  if (!/[*?]/.test(pattern)) return pattern.toLowerCase() === name;
+  const escaped = pattern.toLowerCase().replace(/[\\^$.+()|[\]{}]/g, '\\$&');
+  return new RegExp(`^${escaped.replaceAll('*', '.*').replaceAll('?', '.')}$`).test(name);
+};
+
+/** Whether a line is about this host. One negated pattern that matches is enough to say no. */
+export const namesMatch = (names: string, name: string): boolean => {
+  if (names.startsWith('|'))
+    return names === hashedName(name, Buffer.from(names.split('|')[2] ?? '', 'base64'));
+  const patterns = names.split(',');
+  return (
+    patterns.some((one) => matches(one, name)) &&
+    !patterns.some((one) => one.startsWith('!') && matches(one.slice(1), name))
+  );
+};

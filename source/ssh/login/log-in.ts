@@ -1,0 +1,219 @@
+import type { Duplex } from 'node:stream';
+import ssh2, { type AuthHandlerMiddleware, type CipherAlgorithm } from 'ssh2';
+import type { Millis } from '../../base/time.ts';
+import type { ConnectionProblem } from '../../host/connection-problem.ts';
+import type { HostConfig } from '../../host/inventory.ts';
+import { type LoginParts, type LoginResult, timeoutsOf } from '../connection-types.ts';
+import { joinConnection } from '../openssh/control-socket.ts';
+import { logInBySystemSsh } from '../openssh/system-ssh.ts';
+import { sshClientOf } from '../ssh-client.ts';
+import {
+  cancelledProblem,
+  closedProblem,
+  isTurnedAway,
+  type Phase,
+  passwordExpired,
+  problemOf,
+  type SshError,
+  sshProblem,
+  timeoutProblem,
+  whereOf,
+} from '../ssh-problems.ts';
+import { jumpTransport, tcpTransport } from '../transport.ts';
+import { createAuth } from './auth.ts';
+import type { HostKeyProblem } from './host-keys.ts';
+import type { Ask } from './questions.ts';
+import { sendSigned } from './signed-login.ts';
+
+/** AES first, which most processors have built in. */
+const ciphers: CipherAlgorithm[] = [
+  'aes128-gcm@openssh.com',
+  'aes256-gcm@openssh.com',
+  'aes128-ctr',
+  'aes192-ctr',
+  'aes256-ctr',
+  'chacha20-poly1305@openssh.com',
+];
+
+type LogIn = (peer: HostConfig, parts: LoginParts, signal: AbortSignal) => Promise<LoginResult>;
+
+/** Makes one attempt to log in. The person's own connection comes last: its sessions are few, and it outlives us. Never rejects. */
+export const logIn: LogIn = async (peer, parts, signal) => {
+  const login = await logInAnew(peer, parts, signal);
+  const path = peer.ssh?.controlPath;
+  if (login.kind === 'open' || path === undefined || login.why.kind === 'timeout') return login;
+  return joinConnection(path, 'it shares your open connection').catch(() => login);
+};
+
+const logInAnew: LogIn = async (peer, parts, signal) => {
+  const known = parts.lacking ?? peer.ssh?.lacking;
+  if (known !== undefined) return logInBySystemSsh(peer, known, parts, signal);
+  const first = await logInBySsh2(peer, parts, signal);
+  if (first.kind === 'open' || first.lacking === undefined || parts.ask !== undefined) return first;
+  const { lacking, ...ours } = first;
+  const theirs = await logInBySystemSsh(peer, lacking, parts, signal);
+  if (theirs.kind === 'open') return theirs;
+  const { kind, text } = theirs.why;
+  if (kind === 'closed') return { ...ours, why: { ...ours.why, text: `${ours.why.text} ${text}` } };
+  // If both say the same, ours has the better text, and ssh2 can ask the question.
+  return kind !== ours.why.kind || theirs.needsHardware ? theirs : ours;
+};
+
+const logInBySsh2: LogIn = async (peer, parts, signal) => {
+  const way = await (parts.jump
+    ? jumpTransport(parts.jump, peer, signal)
+    : tcpTransport(peer, parts.clock, signal));
+  return 'kind' in way ? { kind: 'problem', why: way } : logInOver(way, peer, parts, signal);
+};
+
+/** ssh2 writes each packet in three pieces. This sends all that is written in one turn of the event loop at once. */
+const joinWrites = (stream: Duplex): Duplex => {
+  const write = stream.write.bind(stream) as (...args: unknown[]) => boolean;
+  stream.write = (...args: unknown[]) => {
+    if (stream.writableCorked === 0) {
+      stream.cork();
+      setImmediate(() => stream.uncork());
+    }
+    return write(...args);
+  };
+  return stream;
+};
+
+const logInOver = (
+  stream: Duplex,
+  peer: HostConfig,
+  parts: LoginParts,
+  signal: AbortSignal,
+): Promise<LoginResult> =>
+  new Promise((resolve) => {
+    const { clock, hostKeys, passwords, ask: person } = parts;
+    const where = whereOf(peer);
+    const client = new ssh2.Client();
+    const timeouts = timeoutsOf(peer);
+    let phase: Phase = 'handshake';
+    let isOver = false;
+    /** The beginning of what the server has sent. */
+    let greeting = '';
+    let cancelTimer = () => {};
+    let hostKey: HostKeyProblem | null = null;
+    let firstKey: Buffer | null = null;
+    const notes: string[] = [];
+    const nobodyAsked = person === undefined;
+
+    const settle = (result: LoginResult) => {
+      if (isOver) return;
+      isOver = true;
+      cancelTimer();
+      if (result.kind === 'problem') stream.destroy();
+      resolve(result);
+    };
+    const fail = (why: ConnectionProblem, lacking?: string) => {
+      if (hostKey !== null) {
+        const { question, ...problem } = hostKey;
+        settle({ kind: 'problem', ...problem, needsPerson: nobodyAsked && question !== null });
+      } else if (why.kind === 'auth')
+        settle({
+          kind: 'problem',
+          why: { ...why, text: `${why.text} Keys: ${notes.join('; ')}.` },
+          needsPerson: nobodyAsked && auth.needsPerson(),
+          lacking: auth.lacking(),
+        });
+      else settle({ kind: 'problem', why, lacking });
+    };
+    const allow = (time: Millis) => {
+      cancelTimer();
+      cancelTimer = clock.after(time, () => fail(timeoutProblem(where, phase, time / 1000)));
+    };
+    /** A person may take any time to answer, or to touch a hardware key. */
+    const withoutTimeout = async <T>(work: Promise<T>): Promise<T> => {
+      cancelTimer();
+      try {
+        return await work;
+      } finally {
+        if (!isOver) allow(timeouts.login);
+      }
+    };
+
+    const ask: Ask | undefined = person && ((question) => withoutTimeout(person(question)));
+    const note = (text: string) => void notes.push(text);
+    const auth = createAuth(peer, {
+      where,
+      keys: parts.keyring(peer, { where, ask, note }),
+      passwords,
+      ask,
+      note,
+      end: (why, needsPerson) => settle({ kind: 'problem', why, needsPerson }),
+      send: (signature, data, failed) => {
+        withoutTimeout(signature)
+          .then((signed) => sendSigned(client, data, signed))
+          .catch(failed);
+      },
+    });
+    const authHandler: AuthHandlerMiddleware = (allowed, partial, next) => {
+      void auth.next(allowed, partial).then((method) => {
+        if (method === false) fail(problemOf('auth', `${where} did not let us log in.`));
+        else if (!isOver) next(method);
+      });
+    };
+    const verify = async (key: Buffer): Promise<boolean> => {
+      hostKey = hostKeys.check(peer, key);
+      const question = hostKey?.question;
+      if (question && (await ask?.({ kind: 'host-key', where, ...question }))) {
+        hostKeys.accept(peer, key);
+        hostKey = null;
+      }
+      return hostKey === null;
+    };
+
+    signal.addEventListener('abort', () => fail(cancelledProblem(where)));
+    allow(timeouts.handshake);
+    client.once('handshake', () => {
+      phase = 'login';
+      allow(timeouts.login);
+    });
+    client.once('change password', () => settle({ kind: 'problem', why: passwordExpired(peer) }));
+    client.once('ready', () => {
+      passwords.accepted(where);
+      settle({ kind: 'open', client: sshClientOf(client, stream) });
+    });
+    client.on('close', () => fail(closedProblem(where, phase)));
+    client.on('error', (error: SshError) => {
+      // After a key that can't sign, ssh2 goes on with the next way.
+      if (error.level === 'agent' || error.level === 'client-authentication') note(error.message);
+      // ssh2 calls it a protocol error, or a reset, if the server hangs up at once.
+      else if (phase === 'handshake' && isTurnedAway(greeting)) fail(closedProblem(where, phase));
+      else
+        fail(
+          sshProblem(error, where, phase),
+          error.level === 'handshake' ? 'it wants algorithms that the console lacks' : undefined,
+        );
+    });
+    const forbidden = new RegExp(`^(?!(?:${peer.ssh?.algorithms?.join('|') ?? '.*'})$)`);
+    // The types of ssh2 lack its patterns.
+    const allowed = { remove: [forbidden] } as never;
+    client.connect({
+      sock: joinWrites(stream),
+      username: peer.user,
+      readyTimeout: 0,
+      keepaliveInterval: 15_000,
+      keepaliveCountMax: 3,
+      algorithms: {
+        kex: allowed,
+        hmac: allowed,
+        cipher: ciphers.filter((name) => !forbidden.test(name)),
+        serverHostKey: hostKeys.algorithms(peer),
+        compress: ['none'],
+      },
+      hostVerifier: (key: Buffer, permit: (permitted: boolean) => void) => {
+        // When sshd renews the session keys, ssh2 breaks the connection unless it has the answer at once.
+        if (firstKey !== null) return permit(firstKey.equals(key));
+        firstKey = Buffer.from(key);
+        void verify(firstKey).then(permit);
+      },
+      authHandler,
+    });
+    // Not before `connect`, which pauses the stream.
+    stream.prependOnceListener('data', (piece: Buffer) => {
+      greeting = piece.toString('latin1', 0, 100);
+    });
+  });

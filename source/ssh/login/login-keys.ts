@@ -1,0 +1,124 @@
+import type { ParsedKey } from 'ssh2';
+import { clean } from '../../base/text/clean.ts';
+import type { HostConfig } from '../../host/inventory.ts';
+import { isBuiltInType, keyTypeOf } from '../wire.ts';
+import { parsePrivateKey, readKeyFile, readPublicKey } from './key-file.ts';
+import type { Ask } from './questions.ts';
+import { publicKeyOf, type Sign, signWith } from './signed-login.ts';
+import { listAgentKeys, signByAgent } from './ssh-agent.ts';
+
+/** A key to log in by. Without `sign` it is a private key, and ssh2 signs. */
+type LoginKey = { readonly name: string; readonly key: ParsedKey; readonly sign?: Sign };
+
+type Parts = {
+  /** `user@host:port` */
+  readonly where: string;
+  /** Asks for passphrases. */
+  readonly ask?: Ask;
+  /** Takes what the person should know if the login fails. */
+  readonly note: (text: string) => void;
+};
+
+/** The keys for a login, in the order to offer them. */
+export type LoginKeys = {
+  readonly offers: AsyncIterable<LoginKey>;
+  readonly needsPassphrase: boolean;
+  /** Why the system's `ssh` may do better with these keys. */
+  readonly lacking: () => string | undefined;
+};
+
+/** Why only the system's `ssh` can sign with the private half of this key; undefined if ssh2 can. */
+const whyOnlySsh = (publicKey: Buffer): string | undefined => {
+  const type = keyTypeOf(publicKey)?.replace(/-cert-v01@openssh\.com$/, '');
+  if (type === undefined || isBuiltInType(type)) return undefined;
+  return type.startsWith('sk-') ? 'its key is on a hardware token' : `its key has the type ${type}`;
+};
+
+/** `agent`: the socket in SSH_AUTH_SOCK. */
+export const createKeyring = (agent?: string) => {
+  /** Keys that a passphrase opened, by path. */
+  const opened = new Map<string, ParsedKey>();
+
+  const open = async (path: string, locked: string, where: string, ask: Ask): Promise<ParsedKey> => {
+    for (let about = ''; ; about = 'That was not the right passphrase.') {
+      const known = opened.get(path);
+      if (known !== undefined) return known;
+      const text = `Passphrase for ${path}`;
+      const reply = await ask({ kind: 'text', where, text, about, hidden: true, sharable: false });
+      if (reply === null) throw new Error(`${path} was not opened`);
+      const key = parsePrivateKey(locked, reply.secret.reveal());
+      if (key !== null) opened.set(path, key);
+    }
+  };
+
+  return (
+    { identity, ssh = {} }: Pick<HostConfig, 'identity' | 'ssh'>,
+    { where, ask, note }: Parts,
+  ): LoginKeys => {
+    const files = identity.map((path) => {
+      const key = opened.get(path);
+      return { path, file: key === undefined ? readKeyFile(path) : { key } };
+    });
+    const unusable = files.flatMap(({ path, file }) => (file.key === null ? [{ path, ...file }] : []));
+    const skipped = unusable.filter(({ locked }) => ask === undefined || locked === undefined);
+    for (const why of new Set(skipped.map((file) => file.why))) {
+      const paths = skipped.filter((file) => file.why === why).map(({ path }) => path);
+      note(`${paths.join(', ')} ${paths.length === 1 ? 'was' : 'were'} skipped: ${why}`);
+    }
+
+    let lacking = unusable.map(({ publicKey }) => publicKey && whyOnlySsh(publicKey)).find(Boolean);
+    const unsigned = (error: Error): never => {
+      // As for a key of `ssh-add -h`. Only `ssh` tells the agent which host it is for.
+      lacking = 'the agent signs only for ssh';
+      throw error;
+    };
+    if (!agent) note('there is no agent (SSH_AUTH_SOCK is not set)');
+    const keysOfAgent = async (): Promise<LoginKey[]> => {
+      if (!agent) return [];
+      try {
+        return (await listAgentKeys(agent)).flatMap(({ publicKey, comment }) => {
+          const key = publicKeyOf(publicKey);
+          const sign: Sign = (data, hash) => signByAgent(agent, publicKey, data, hash).catch(unsigned);
+          if (key === null) lacking ??= whyOnlySsh(publicKey);
+          return key === null ? [] : [{ name: `${clean(comment, 80)} of the agent`, key, sign }];
+        });
+      } catch (error) {
+        note((error as Error).message);
+        return [];
+      }
+    };
+    const isNamed = ({ key }: LoginKey) =>
+      unusable.some(({ publicKey }) => publicKey?.equals(key.getPublicSSH()));
+
+    // Servers hang up after a few keys (MaxAuthTries, 6 by default), so the likely ones come first.
+    async function* offers(): AsyncGenerator<LoginKey> {
+      const early = unusable.some(({ publicKey }) => publicKey) ? await keysOfAgent() : null;
+      if (early !== null) yield* early.filter(isNamed);
+      for (const { path, file } of files) {
+        if (file.key === null) continue;
+        const { key } = file;
+        const certificate = readPublicKey(`${path}-cert.pub`);
+        const certified = certificate && publicKeyOf(certificate);
+        if (certified)
+          yield { name: `${path}-cert.pub`, key: certified, sign: async (data) => signWith(key, data) };
+        yield { name: path, key };
+      }
+      if (!ssh.identitiesOnly) yield* (early ?? (await keysOfAgent())).filter((key) => !isNamed(key));
+      if (ask === undefined) return;
+      for (const { path, locked, publicKey } of unusable) {
+        const key = publicKey && publicKeyOf(publicKey);
+        if (key && locked !== undefined)
+          yield {
+            name: path,
+            key,
+            sign: async (data, hash) => signWith(await open(path, locked, where, ask), data, hash),
+          };
+      }
+    }
+    return {
+      offers: offers(),
+      needsPassphrase: unusable.some(({ locked, publicKey }) => locked && publicKey),
+      lacking: () => lacking,
+    };
+  };
+};

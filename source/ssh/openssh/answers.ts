@@ -1,0 +1,66 @@
+import { clean } from '../../base/text/clean.ts';
+import type { Secret } from '../../base/text/secret.ts';
+import type { HostConfig } from '../../host/inventory.ts';
+import { notAccepted, type Passwords } from '../login/passwords.ts';
+import type { Ask, Question } from '../login/questions.ts';
+import { whereOf } from '../ssh-problems.ts';
+
+/** `ssh` waits for a touch on a hardware key, and takes no answer. */
+export const isTouch = (question: string): boolean => question.startsWith('Confirm user presence');
+
+/** Whether `ssh` asks about a hardware key or a smart card. */
+export const isAboutHardware = (question: string): boolean =>
+  isTouch(question) || question.startsWith('Enter PIN');
+
+/** sshd runs PAM without a locale, so it asks in English. */
+export const wantsNewPassword = (question: string): boolean =>
+  /(?:^|\s)\(?(?:current|old|new)\)? (?:\w+ )?password:\s*$/i.test(question);
+
+/** The host key that `ssh` asks about. */
+export const hostKeyIn = (question: string) => {
+  const [, host = '', type, print] =
+    /^The authenticity of host '([^\s']+)[\s\S]*?(\S+) key fingerprint is:? (SHA256:[\w+/]+)/.exec(
+      question,
+    ) ?? [];
+  return print === undefined ? null : { name: clean(host, 120), print: clean(`${type} ${print}`, 120) };
+};
+
+/** Answers the questions of `ssh` during one login; null if there is no answer. `ssh` never translates them. */
+export const createAnswers = (peer: HostConfig, passwords: Passwords, ask?: Ask) => {
+  const where = whereOf(peer);
+  let last: { readonly question: string; readonly secret: Secret } | null = null;
+  return async (question: string): Promise<string | null> => {
+    const key = hostKeyIn(question);
+    const wasWrong = last?.question === question;
+    const text = clean(question, 200).replace(/^\(\S+\) |:\s*$/g, '');
+    const about = isTouch(question) ? 'Touch your hardware key.' : wasWrong ? notAccepted : '';
+    const isPassphrase = question.startsWith('Enter passphrase for ');
+    // A ProxyCommand may log in to another host, which must not get the password of this one.
+    const isOwn =
+      !peer.ssh?.hasProxyCommand ||
+      /^\(?(\S+?)(?:\)|'s) /.exec(question)?.[1] === `${peer.user}@${peer.host}`;
+    let secret: Secret | null | undefined;
+    if (isOwn && !key && !isPassphrase && /passw/i.test(text)) {
+      if (last !== null && wasWrong) passwords.refused(where, last.secret);
+      secret = await passwords.askFor({ where, text, about }, ask);
+    } else {
+      if (wasWrong) passwords.forSsh.delete(question);
+      const asked: Question = key
+        ? { kind: 'host-key', where, ...key }
+        : {
+            kind: 'text',
+            where,
+            text: isOwn ? text : clean(question, 200).replace(/:\s*$/, ''),
+            about,
+            hidden: true,
+            sharable: false,
+          };
+      secret = passwords.forSsh.get(question) ?? (await ask?.(asked))?.secret;
+      if (secret && (key || (isPassphrase && peer.ssh?.marksQuestions)))
+        passwords.forSsh.set(question, secret);
+    }
+    if (!secret) return null;
+    last = { question, secret };
+    return key ? 'yes' : secret.reveal();
+  };
+};

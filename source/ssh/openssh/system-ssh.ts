@@ -1,0 +1,125 @@
+import { spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { clean } from '../../base/text/clean.ts';
+import type { ConnectionProblem } from '../../host/connection-problem.ts';
+import type { HostConfig } from '../../host/inventory.ts';
+import { type LoginParts, type LoginResult, timeoutsOf } from '../connection-types.ts';
+import { unknownKeyProblem } from '../login/host-keys.ts';
+import { masterCommand, sshLine } from '../ssh-command.ts';
+import {
+  cancelledProblem,
+  lateGreeting,
+  notAnswered,
+  passwordExpired,
+  problemOf,
+  sshFailure,
+  timeoutProblem,
+  whereOf,
+} from '../ssh-problems.ts';
+import { jumpTransport } from '../transport.ts';
+import { createAnswers, hostKeyIn, isAboutHardware, isTouch, wantsNewPassword } from './answers.ts';
+import { joinConnection } from './control-socket.ts';
+import { listenForQuestions, makeFolder, proxyThrough, removeFolder } from './ssh-pipes.ts';
+
+/** Ends a command and all that it started when standard input closes. So it doesn't outlive a console that is killed. */
+const whileInputIsOpen = 'exec 3<&0; (read -r _ <&3; kill 0) 2>/dev/null & exec "$@" </dev/null';
+
+type Result = LoginResult & { readonly needsHardware?: boolean };
+
+const unanswered = (peer: HostConfig, question: string): ConnectionProblem => {
+  const key = hostKeyIn(question);
+  if (key !== null) return unknownKeyProblem(peer, key.name, key.print);
+  const text = clean(question, 200).replace(/[.:\s]*$/, '');
+  return problemOf(
+    'auth',
+    `The system's ssh has a question for ${whereOf(peer)}: ${text}. To try it: ${sshLine(peer)}`,
+  );
+};
+
+/** Logs in by the `ssh` of this machine, for `lacking`. `isUp`: the host has just taken a connection. Never rejects. */
+export const logInBySystemSsh = async (
+  peer: HostConfig,
+  lacking: string,
+  parts: Pick<LoginParts, 'clock' | 'passwords' | 'ask' | 'jump'>,
+  signal: AbortSignal,
+  isUp = false,
+): Promise<Result> => {
+  const { clock, passwords, ask, jump } = parts;
+  const where = whereOf(peer);
+  const channel = jump && (await jumpTransport(jump, peer, signal));
+  if (channel && 'kind' in channel) return { kind: 'problem', why: channel };
+  const timeouts = timeoutsOf(peer);
+  // `ssh` has one limit for TCP and for the greeting. It also runs while a person answers a ProxyCommand.
+  const limit = timeouts[ask ? 'login' : isUp || jump || peer.ssh?.hasProxyCommand ? 'handshake' : 'connect'];
+  const { promise: ended, resolve: end } = Promise.withResolvers<Result>();
+  const fail = (why: ConnectionProblem, more = {}) => end({ kind: 'problem', why, lacking, ...more });
+  const crash = ({ message }: Error) => fail(sshFailure(peer, message));
+  const startTimeout = () =>
+    clock.after(timeouts.login, () => fail(timeoutProblem(where, 'login', timeouts.login / 1000)));
+  const folder = await makeFolder().catch(crash);
+  if (!folder) return ended.finally(() => channel?.destroy());
+
+  let cancelTimeout = startTimeout();
+  const answer = createAnswers(peer, passwords, ask);
+  const { env, stop } = listenForQuestions(folder, async (question) => {
+    cancelTimeout();
+    const isExpired = wantsNewPassword(question);
+    const text = isExpired ? null : await answer(question);
+    cancelTimeout = startTimeout();
+    void ended.then(cancelTimeout);
+    if (text !== null) return isTouch(question) ? null : text;
+    if (isExpired) fail(passwordExpired(peer));
+    else if (ask) fail(notAnswered(where));
+    else fail(unanswered(peer, question), { needsPerson: true, needsHardware: isAboutHardware(question) });
+    return null;
+  });
+  const socket = `${folder}/ssh`;
+  const command = masterCommand(peer, {
+    socket,
+    seconds: limit / 1000,
+    proxy: channel && proxyThrough(folder, channel),
+  });
+  // Detached from the terminal: that is the console's.
+  const child = spawn('/bin/sh', ['-c', whileInputIsOpen, 'sh', ...command], {
+    stdio: ['pipe', 'ignore', 'pipe'],
+    detached: true,
+    env: { ...process.env, ...env },
+  });
+  let stderr = '';
+  child.stderr.on('data', (piece: Buffer) => {
+    stderr = `${stderr}${piece}`.slice(-4000);
+  });
+  child.once('error', crash).once('close', () => fail(sshFailure(peer, stderr)));
+  // Not before `ssh` has ended: it would send an empty password.
+  child.once('exit', stop).once('exit', () => channel?.destroy());
+  // `ssh` makes the socket when it has logged in.
+  const watching = setInterval(() => {
+    if (!existsSync(socket)) return;
+    clearInterval(watching);
+    joinConnection(socket, lacking).then(end, crash);
+  }, 20);
+  const cancel = () => {
+    removeFolder(folder);
+    fail(cancelledProblem(where));
+  };
+  signal.addEventListener('abort', cancel);
+  if (signal.aborted) cancel();
+
+  const result = await ended;
+  clearInterval(watching);
+  cancelTimeout();
+  removeFolder(folder);
+  if (result.kind === 'open') {
+    stop();
+    passwords.accepted(where);
+    result.client.once('close', () => child.stdin.destroy());
+    return result;
+  }
+  child.stdin.destroy();
+  const tried = passwords.of(where);
+  // With NumberOfPasswordPrompts 1 no second question tells that.
+  if (tried && /Permission denied \(.*(?:password|interactive)/.test(stderr)) passwords.refused(where, tried);
+  return limit < timeouts.handshake && lateGreeting.test(stderr)
+    ? logInBySystemSsh(peer, lacking, parts, signal, true)
+    : result;
+};

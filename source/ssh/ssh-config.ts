@@ -1,0 +1,129 @@
+import { execFile } from 'node:child_process';
+import { setTimeout as pause } from 'node:timers/promises';
+import { createQueue } from '../base/queue.ts';
+import { clean } from '../base/text/clean.ts';
+import { UsageProblem } from '../base/text/problem.ts';
+import type { Jump } from '../host/inventory.ts';
+import { myName } from './names.ts';
+import { readSshSettings, type SshWay } from './ssh-settings.ts';
+
+/** The arguments for `ssh`. */
+export type SshTarget = {
+  readonly host: string;
+  readonly user?: string;
+  readonly port?: number;
+  readonly jump?: string;
+};
+
+/** Runs `ssh -G` with these arguments; null if ssh isn't installed. */
+type AskSsh = (args: readonly string[]) => Promise<string | null>;
+
+/** `ssh -G` did not end in time. */
+export class SlowSshConfig extends UsageProblem {}
+
+/** `options`: more options for ssh, such as `-F FILE`. `timeout` is in ms: `Match exec` in ssh_config may run anything. */
+export const askSsh =
+  (options: readonly string[] = [], timeout = 30_000): AskSsh =>
+  (args) =>
+    new Promise((resolve, reject) => {
+      execFile('ssh', [...options, '-G', ...args], { timeout }, (error, stdout, stderr) => {
+        if (error === null) return resolve(stdout);
+        if ((error as NodeJS.ErrnoException).code === 'ENOENT') return resolve(null);
+        const lines = stderr.split('\n').filter((line) => !/^Pseudo-|: terminating, /.test(line));
+        const why = error.killed
+          ? `it did not end within ${timeout / 1000} s (Match exec?)`
+          : clean(lines.join(' ').trim(), 300);
+        const host = args.at(-1);
+        reject(
+          new (error.killed ? SlowSshConfig : UsageProblem)(
+            `ssh can't say how it reaches ${host}: ${why}\nNothing was changed. Fix your ssh_config; \`ssh -G ${host}\` shows the same.`,
+          ),
+        );
+      });
+    });
+
+/** Parses `[user@]host[:port],...`, nearest first. */
+const parseJumps = (text: string): readonly SshTarget[] =>
+  text === 'none'
+    ? []
+    : text.split(',').map((one) => {
+        const [, user, host = one, port] =
+          /^(?:ssh:\/\/)?(?:(.*)@)?(\[.*\]|[^:]*)(?::(\d+))?$/.exec(one) ?? [];
+        return { host: host.replace(/^\[|\]$/g, ''), user, port: port === undefined ? port : Number(port) };
+      });
+
+/** The settings of ssh_config. */
+export interface SshConfig {
+  /** Reads the settings of these hosts and their jump hosts. Throws UsageProblem if ssh reports an error. */
+  learn(targets: readonly SshTarget[]): Promise<void>;
+  /** Null before `learn`, or without ssh. */
+  way(target: SshTarget): SshWay | null;
+  /** The jump hosts for this host, nearest first. */
+  jumps(target: SshTarget): readonly Jump[];
+}
+
+const keyOf = ({ host, user, port }: SshTarget): string => JSON.stringify([host, user, port]);
+
+/** In ms. An `ssh` that takes longer waits for something, and makes room for the next one. */
+const busyTime = 250;
+
+export const createSshConfig = (ask: AskSsh = askSsh()): SshConfig => {
+  const known = new Map<string, SshWay | null>();
+  const asked = new Map<string, Promise<void>>();
+  let defaults: ReturnType<AskSsh> | undefined;
+  /** There may be hundreds of hosts. */
+  const queue = createQueue(8);
+
+  const way = (target: SshTarget): SshWay | null => known.get(keyOf(target)) ?? null;
+  const jumpsOf = (target: SshTarget): readonly SshTarget[] =>
+    parseJumps(target.jump ?? way(target)?.proxyJump ?? 'none');
+
+  const read = async (target: SshTarget): Promise<void> => {
+    const { host, user, port } = target;
+    const options = [...(user ? ['-l', user] : []), ...(port ? ['-p', String(port)] : [])];
+    defaults ??= ask(['-F', '/dev/null', 'any']);
+    const [output, usual] = await Promise.all([ask([...options, '--', host]), defaults]);
+    known.set(keyOf(target), output === null ? null : readSshSettings(host, output, usual ?? ''));
+  };
+
+  const learn = async (targets: readonly SshTarget[], behind: readonly string[] = []): Promise<void> => {
+    const learnOne = async (target: SshTarget): Promise<void> => {
+      const key = keyOf(target);
+      if (behind.includes(key)) return;
+      await queue(() => {
+        if (asked.has(key)) return;
+        asked.set(key, read(target));
+        return Promise.race([asked.get(key), pause(busyTime, undefined, { ref: false })]);
+      });
+      await asked.get(key);
+      await learn(jumpsOf(target), [...behind, key]);
+    };
+    await Promise.all(targets.map(learnOne));
+  };
+
+  const jumps = (target: SshTarget, behind: readonly string[] = []): readonly Jump[] => {
+    const hosts = jumpsOf(target);
+    const [first] = hosts;
+    if (first === undefined) return [];
+    const seen = [...behind, keyOf(target)];
+    if (seen.includes(keyOf(first)))
+      throw new UsageProblem(
+        `ssh_config: the way to ${target.host} leads through ${first.host} again and again. Fix its ProxyJump.`,
+      );
+    const me = myName();
+    // For a jump host from our own config, our `user` is the default; ssh_config wins.
+    const usual = (target.jump && target.user) || me;
+    // Only the nearest can have jump hosts of its own: ssh reaches the others through it.
+    return [
+      ...jumps(first, seen),
+      ...hosts.map((jump): Jump => {
+        const { host, port = 22, user = usual } = jump;
+        const found = way(jump);
+        if (found === null) return { host, port, user };
+        const { proxyJump: _, ...rest } = found;
+        return { ...rest, user: jump.user === undefined && found.user === me ? usual : found.user };
+      }),
+    ];
+  };
+  return { learn, way, jumps: (target) => jumps(target) };
+};

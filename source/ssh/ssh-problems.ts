@@ -1,0 +1,228 @@
+import { clean } from '../base/text/clean.ts';
+import {
+  type ConnectionProblem,
+  type ConnectionProblemKind,
+  loginRefusal,
+  withoutRetry,
+} from '../host/connection-problem.ts';
+import { type HostConfig, hostPort, type Jump } from '../host/inventory.ts';
+import { quote } from '../remote/quote.ts';
+import { sshLine } from './ssh-command.ts';
+
+const accountOf = (to: Jump): string => `${to.user}@${hostPort(to)}`;
+
+/** `user@host:port`, and the jump host before it. Texts name a host like this, and its password is remembered by it. */
+export const whereOf = (peer: Jump & Pick<HostConfig, 'jump'>): string => {
+  const last = peer.jump.at(-1);
+  return last === undefined ? accountOf(peer) : `${accountOf(peer)} through ${accountOf(last)}`;
+};
+
+/** An error of Node or ssh2. `code` is a word from Node, or a number from an SSH disconnect message. */
+export type SshError = Error & {
+  readonly code?: string | number;
+  readonly level?: string;
+  readonly errors?: readonly SshError[];
+};
+
+/** How far a connection had come when it failed. */
+export type Phase = 'connect' | 'handshake' | 'login' | 'open';
+
+export const problemOf = (
+  kind: ConnectionProblemKind,
+  text: string,
+  layer: ConnectionProblem['layer'] = 'ssh',
+): ConnectionProblem => ({ kind, text, layer });
+
+/** The host itself answered, so it is up. */
+export const answeredProblem = (why: ConnectionProblem): ConnectionProblem => ({ ...why, answered: true });
+
+/** A problem with a jump host, as a problem of the host behind it. Nobody asked that one. */
+export const jumpProblem = (
+  { answered: _, ...why }: ConnectionProblem,
+  where: string,
+): ConnectionProblem => ({
+  ...why,
+  text: `${where} was not asked: ${withoutRetry(why.text)}`,
+  unasked: true,
+});
+
+/** During a handshake or a login the host has taken the connection already. */
+const during = (phase: Phase, why: ConnectionProblem): ConnectionProblem =>
+  phase === 'handshake' || phase === 'login' ? answeredProblem(why) : why;
+
+type ErrorKind = Exclude<ConnectionProblemKind, 'host-key' | 'no-shell'>;
+
+/** Error codes of Node. */
+const socketKinds: readonly (readonly [RegExp, ErrorKind])[] = [
+  [/^ECONNREFUSED$/, 'refused'],
+  [/^ETIMEDOUT$/, 'timeout'],
+  [/^(ENOTFOUND|EAI_)/, 'dns'],
+  [/^(ECONN|EPIPE|ERR_)/, 'closed'],
+  [/^E/, 'unreachable'],
+];
+
+/** Reason codes of SSH_MSG_DISCONNECT (RFC 4253, 11.1). */
+const disconnectKinds: Readonly<Record<number, ErrorKind>> = {
+  1: 'refused',
+  3: 'protocol',
+  5: 'protocol',
+  8: 'protocol',
+  12: 'refused',
+  13: 'auth',
+  14: 'auth',
+  15: 'auth',
+};
+
+const advice: Readonly<Record<ErrorKind, (where: string, detail: string) => string>> = {
+  refused: (where, detail) =>
+    `${where} refused the connection (${detail}). Is sshd running there, and are host and port right?`,
+  timeout: (where, detail) =>
+    `${where} did not answer (${detail}). Is the host up, and does a firewall drop the packets?`,
+  unreachable: (where, detail) => `There is no way to ${where} from here (${detail}). Check routes and VPN.`,
+  dns: (where, detail) =>
+    `The name of ${where} could not be looked up (${detail}). Check the host in the config, and DNS.`,
+  closed: (where, detail) => `${where} closed the connection (${detail}).`,
+  auth: (where, detail) => `${where} did not let us log in (${detail}).`,
+  protocol: (where, detail) => `${where} and we found no common SSH protocol (${detail}).`,
+};
+
+const kindOf = ({ code, level }: SshError, phase: Phase): ErrorKind => {
+  if (typeof code === 'string') return socketKinds.find(([codes]) => codes.test(code))?.[1] ?? 'closed';
+  // OpenSSH gives too many failed logins the code of a protocol error.
+  if (typeof code === 'number') return disconnectKinds[code] ?? (phase === 'login' ? 'auth' : 'closed');
+  if (level === 'client-timeout') return 'timeout';
+  return level === 'client-socket' ? 'closed' : 'protocol';
+};
+
+export const sshProblem = (error: SshError, where: string, phase: Phase): ConnectionProblem => {
+  const cause = error.errors?.at(-1) ?? error;
+  const { code, message } = cause;
+  const kind = kindOf(cause, phase);
+  const detail = typeof code === 'string' ? code : clean(message, 160) || 'no reason given';
+  const why = problemOf(kind, advice[kind](where, detail));
+  return typeof code === 'string' && kind !== 'closed' ? why : during(phase, why);
+};
+
+/** The console ended while it logged in. */
+export const cancelledProblem = (where: string): ConnectionProblem =>
+  problemOf('closed', `The login to ${where} was cancelled.`);
+
+export const notAnswered = (where: string): ConnectionProblem => ({
+  ...problemOf('auth', `Not logged in to ${where}: the question was cancelled. r asks again.`),
+  help: 'Press r, and answer the question.',
+});
+
+export const waitsForAnswer = (where: string): ConnectionProblem => ({
+  ...problemOf('auth', `Not logged in to ${where} yet: it waits for your answer.`),
+  waitsFor: 'person',
+  help: 'Answer the question.',
+});
+
+export const stillLoggingIn = (where: string): ConnectionProblem => ({
+  ...problemOf('timeout', `Still logging in to ${where}.`),
+  unasked: true,
+  waitsFor: 'host',
+  help: 'Wait. A slow LDAP or DNS there may be the cause.',
+});
+
+export const passwordExpired = (peer: HostConfig): ConnectionProblem => ({
+  ...problemOf(
+    'auth',
+    `The password of ${whereOf(peer)} has expired. Nothing was run. Change it: ${sshLine(peer)}`,
+  ),
+  help: 'Change the password, then press r.',
+});
+
+/** What to do about a host key that has changed. `name` is its entry in these known_hosts files. */
+export const changedKeyAdvice = (name: string, files: readonly string[]): string => {
+  const commands = [...new Set(files)].map((file) => `ssh-keygen -R ${quote(name)} -f ${quote(file)}`);
+  return `Nothing was sent. Somebody may be in between, or the host was installed anew. Compare the fingerprint on the host: ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub. If it is the same: ${commands.join(' && ')}`;
+};
+
+/** Whether sshd has turned a connection away, by what it sent before it hung up: nothing, or one line instead of its version. */
+export const isTurnedAway = (greeting: string): boolean =>
+  /^(?:$|Exceeded MaxStartups|Not allowed at this time)/.test(greeting);
+
+const whyTurnedAway =
+  'sshd turns connections away for a while if it is busy (MaxStartups), or after refused logins from this address (PerSourcePenalties).';
+
+/** The host closed the connection and didn't say why. */
+export const closedProblem = (where: string, phase: Phase): ConnectionProblem => {
+  const texts = {
+    connect: `${where} closed the connection at once.`,
+    handshake: `${where} closed the connection before it said who it is. ${whyTurnedAway} If it lasts, read the log of sshd there.`,
+    login: `${where} closed the connection during the login. The log of its sshd says why.`,
+    open: `The SSH connection to ${where} was closed.`,
+  };
+  return during(phase, problemOf('closed', texts[phase]));
+};
+
+export const timeoutProblem = (where: string, phase: Phase, seconds: number): ConnectionProblem => {
+  const texts = {
+    connect: `${where} did not answer within ${seconds} s. Is the host up, and does a firewall drop the packets?`,
+    handshake: `${where} accepted the connection, then said nothing for ${seconds} s. Its sshd hangs or is overloaded, or the port is not sshd. ConnectTimeout in ssh_config allows more time.`,
+    login: `${where} did not finish the login within ${seconds} s: its sshd hangs or is overloaded.`,
+    open: `The SSH connection to ${where} gave no sign of life for ${seconds} s.`,
+  };
+  return during(phase, problemOf('timeout', texts[phase]));
+};
+
+/** The same problem, with when the next try is due. */
+export const withNextTry = (why: ConnectionProblem, inMillis: number): ConnectionProblem => ({
+  ...why,
+  text: `${why.text} Next try in ${Math.max(1, Math.ceil(inMillis / 1000))} s.`,
+});
+
+/** The host took the connection, and didn't say in time who it is. */
+export const lateGreeting = /timed out during banner exchange|^Connection to \S+ port \d+ timed out/m;
+
+/** How `ssh` says that a login was refused. */
+/** `ssh` has the same exit code for all problems, and never translates its messages. */
+const kinds: readonly (readonly [RegExp, ConnectionProblemKind, isAnswer: boolean])[] = [
+  [/host key verification failed|revoked (?:by|keys) file/i, 'host-key', true],
+  [loginRefusal, 'auth', true],
+  [/unable to negotiate/i, 'protocol', true],
+  [lateGreeting, 'timeout', true],
+  [/^ssh: connect to .*refused$(?!\n)/m, 'refused', false],
+  [/^ssh: connect to .*timed out$(?!\n)/m, 'timeout', false],
+  [/^ssh: connect to .*(?:No route to host|unreachable|is down)$(?!\n)/m, 'unreachable', false],
+  [/^ssh: Could not resolve/m, 'dns', false],
+];
+
+/** Why `ssh` did not log in, by its standard error. Words that aren't known never make a host count as dead. */
+export const sshFailure = (peer: HostConfig, stderr: string): ConnectionProblem => {
+  const where = whereOf(peer);
+  const [, print, file, name] =
+    /(SHA256:[\w+/]+)[\s\S]*^Offending \S+ key in (.+):\d+[\s\S]*ost key for (\S+) has changed.*\s+Host key verification failed.\s*$(?!\s)/m.exec(
+      stderr,
+    ) ?? [];
+  if (file !== undefined && name !== undefined) {
+    const text = `The host key of ${name} has changed: it showed ${print}. ${changedKeyAdvice(name, [file])}`;
+    return problemOf('host-key', clean(text, 1000));
+  }
+  // Lines with ** warn of a key exchange that is not post-quantum.
+  const lines = stderr
+    .split(/\r?\n/)
+    .filter((line) => !/^(?:@|\*\* |Warning: (?:Identity file|Permanently added)|$)/.test(line));
+  const said = `${clean(lines.slice(-6).join(' ').slice(-600), 600).replace(/[.:]$/, '') || 'it gave no reason'}. To try it: ${sshLine(peer)}`;
+  // The banner of the host may stand before these.
+  const end = lines.slice(-2).join('\n');
+  const [, kind = 'closed', isAnswer] = kinds.find(([known]) => known.test(end)) ?? [];
+  // What the command says may be about another host.
+  if (peer.ssh?.hasProxyCommand && (!isAnswer || /closed by UNKNOWN|banner exchange/.test(end)))
+    return {
+      ...problemOf(
+        'unreachable',
+        `${where} was not asked: its ProxyCommand ${lateGreeting.test(stderr) ? 'hangs' : 'failed'}: ${said}`,
+      ),
+      unasked: true,
+      help: 'Fix the ProxyCommand of your ssh_config.',
+    };
+  const cause =
+    /^kex_exchange_identification: /m.test(stderr) && !loginRefusal.test(stderr)
+      ? ` ${whyTurnedAway} It said`
+      : '';
+  const why = problemOf(kind, `The system's ssh did not log in to ${where}${cause && `.${cause}`}: ${said}`);
+  if (isAnswer === undefined) return { ...why, unasked: true, help: 'Try that ssh command with -v.' };
+  return isAnswer ? answeredProblem(why) : why;
+};

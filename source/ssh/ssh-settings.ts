@@ -1,0 +1,121 @@
+import type { Jump, SshOptions } from '../host/inventory.ts';
+
+/** How `ssh` would connect to a host. Paths may begin with `~`. Without `identity` it only tries its default files. */
+export type SshWay = Jump & {
+  readonly knownHosts: readonly string[];
+  /** In the format of `ssh -J`. */
+  readonly proxyJump?: string;
+  readonly ssh: SshOptions;
+};
+
+/** Without `ssh-rsa`, which signs with SHA-1. */
+export const keyAlgorithms = [
+  'ssh-ed25519',
+  'ecdsa-sha2-nistp256',
+  'ecdsa-sha2-nistp384',
+  'ecdsa-sha2-nistp521',
+  'rsa-sha2-512',
+  'rsa-sha2-256',
+] as const;
+
+/** Whether only `ssh` can say which file this is (TOKENS in ssh_config(5)). */
+export const hasTokens = (path: string): boolean => /%|\$\{|^~[^/]/.test(path);
+
+/** Options for terminals, forwardings and comfort. They don't decide who gets in where. */
+const harmless = `addkeystoagent clearallforwardings compression controlmaster controlpersist dynamicforward
+  enableescapecommandline escapechar exitonforwardfailure fingerprinthash forwardagent forwardx11 forwardx11timeout
+  forwardx11trusted gatewayports ipqos localcommand localforward loglevel logverbose obscurekeystroketiming
+  permitlocalcommand remotecommand remoteforward requesttty sendenv serveralivecountmax serveraliveinterval setenv
+  streamlocalbindunlink tcpkeepalive updatehostkeys visualhostkey xauthlocation`.split(/\s+/);
+
+/** Options that the built-in SSH follows, or for which it hands over to `ssh` when a host needs them. */
+const followed =
+  `host hostname port user proxyjump identitiesonly connecttimeout hashknownhosts requiredrsasize controlpath
+  casignaturealgorithms hostbasedacceptedalgorithms gssapiauthentication gssapidelegatecredentials
+  gssapikexalgorithms`.split(/\s+/);
+
+/** `ssh -G` prints a list of files without quotes. */
+const filesIn = (list: string): readonly string[] =>
+  list === 'none' ? ['/dev/null'] : list.split(/ (?=[/~])/);
+const arePlain = (list: string): boolean =>
+  !filesIn(list).some((file) => file.includes(' ') || hasTokens(file));
+const allows =
+  (...needed: readonly string[]) =>
+  (list: string): boolean =>
+    needed.every((name) => list.split(',').includes(name));
+
+/** Options that the built-in SSH follows only with some values. */
+const followedIf: Readonly<Record<string, (value: string) => boolean>> = {
+  identityfile: (files) => !files.split('\n').some(hasTokens),
+  userknownhostsfile: arePlain,
+  globalknownhostsfile: arePlain,
+  stricthostkeychecking: (value) => value === 'true',
+  kexalgorithms: allows('curve25519-sha256'),
+  ciphers: allows('aes256-gcm@openssh.com'),
+  macs: allows('hmac-sha2-256-etm@openssh.com'),
+  hostkeyalgorithms: allows(...keyAlgorithms),
+  pubkeyacceptedalgorithms: allows(...keyAlgorithms),
+  pubkeyacceptedkeytypes: allows(...keyAlgorithms),
+};
+
+/** The values of an option that is repeated are lines. */
+const settingsIn = (output: string): Readonly<Record<string, string>> => {
+  const settings: Record<string, string> = {};
+  for (const [, key = '', value = ''] of output.matchAll(/^(\S+) (.+)$/gm))
+    settings[key] = key in settings ? `${settings[key]}\n${value}` : value;
+  return settings;
+};
+
+/** Reads the output of `ssh -G NAME`. If it differs from `defaults` in a way that isn't known here, `ssh` must log in. */
+export const readSshSettings = (name: string, output: string, defaults: string): SshWay => {
+  const [set, usual] = [settingsIn(output), settingsIn(defaults)];
+  const foreign = Object.keys({ ...usual, ...set }).filter(
+    (key) =>
+      set[key] !== usual[key] &&
+      !harmless.includes(key) &&
+      !followed.includes(key) &&
+      !followedIf[key]?.(set[key] ?? ''),
+  );
+  const { port = '22', user = '', userknownhostsfile = 'none', stricthostkeychecking: checking } = set;
+  const host = (set.hostname ?? name).replace(/^\[(.*)\]$/, '$1');
+  const jumpTokens: Readonly<Record<string, string>> = {
+    '%%': '%',
+    '%h': host,
+    '%n': name,
+    '%p': port,
+    '%r': user,
+  };
+  return {
+    host,
+    port: Number(port),
+    user,
+    ...(set.identityfile !== usual.identityfile && {
+      identity: set.identityfile?.split('\n').filter((file) => file !== 'none') ?? [],
+    }),
+    knownHosts: [userknownhostsfile, set.globalknownhostsfile ?? 'none'].flatMap(filesIn),
+    proxyJump: set.proxyjump?.replace(/%./g, (token) => jumpTokens[token] ?? token),
+    ssh: {
+      name,
+      lacking: foreign.length > 0 ? `ssh_config sets ${foreign.join(', ')}` : undefined,
+      given: {},
+      identitiesOnly: set.identitiesonly === 'yes',
+      hasProxyCommand: set.proxycommand !== undefined,
+      controlPath: set.controlpath,
+      algorithms: [set.kexalgorithms, set.ciphers, set.macs].join().split(','),
+      minRsaBits: Number(set.requiredrsasize ?? 0),
+      connectTimeout: Number(set.connecttimeout) * 1000 || undefined,
+      kerberos: set.gssapiauthentication === 'yes',
+      hashKnownHosts: set.hashknownhosts === 'yes',
+      refusesNewHostKeys: checking === 'true' || undefined,
+      // The mark came with OpenSSH 8.5, this option with 8.7.
+      marksQuestions: 'sessiontype' in set,
+      replaced: [
+        // A host whose key has changed must not get commands for root.
+        ...(checking === 'false' ? ['StrictHostKeyChecking=accept-new'] : []),
+        // Without any file `ssh` wouldn't ask.
+        ...(checking === 'ask' && userknownhostsfile === 'none' ? ['UserKnownHostsFile=/dev/null'] : []),
+        ...(set.forkafterauthentication === 'yes' ? ['ForkAfterAuthentication=no'] : []),
+      ],
+    },
+  };
+};

@@ -1,0 +1,69 @@
+import type { Panel, PanelLine } from '../../change/describe/panel.ts';
+import { keyOf } from '../keys/change.ts';
+import { type Box, boxRoom, labelled, spread } from './box.ts';
+import type { Tone } from './palette.ts';
+import { blank, exactWrap, type Line, line, lineWidth, span } from './spans.ts';
+
+const boxTone: Readonly<Record<Panel['kind'], Tone>> = {
+  plan: 'plain',
+  decision: 'plain',
+  busy: 'info',
+  warning: 'warning',
+  unknown: 'warning',
+  bad: 'critical',
+  good: 'good',
+};
+
+/** Where PEERS is longer than a line: only what is added to it and removed from it. */
+function shortDiff(lines: readonly PanelLine[], room: number): readonly PanelLine[] {
+  return lines.flatMap((one, index): readonly PanelLine[] => {
+    const next = lines[index + 1];
+    const before = lines[index - 1];
+    const isPair = (a?: PanelLine, b?: PanelLine): boolean =>
+      /^-.*PEERS=/.test(a?.text ?? '') &&
+      /^\+.*PEERS=/.test(b?.text ?? '') &&
+      Math.max(a?.text.length ?? 0, b?.text.length ?? 0) > room;
+    if (isPair(before, one)) return [];
+    if (!isPair(one, next) || next === undefined) return [one];
+    const words = (text: string): readonly string[] => text.replace(/^[-+] *PEERS=|["']/g, '').split(/\s+/);
+    const onlyIn = (own: PanelLine, other: PanelLine, said: string) =>
+      words(own.text)
+        .filter((word) => !words(other.text).includes(word))
+        .map((word) => ({ ...own, text: `${said} ${word}` }));
+    return [...onlyIn(one, next, '- PEERS: remove'), ...onlyIn(next, one, '+ PEERS: add')];
+  });
+}
+
+/** A panel as the box of a screen, with its keys; or with `field`, a question about it, in place of the keys. */
+export function panelBox(panel: Panel, columns: number, field: readonly Line[] | null = null): Box {
+  const room = boxRoom(columns);
+  const drawn = shortDiff(panel.lines, room - 2).flatMap((one, index): readonly Line[] => {
+    if (one.text === '') return [blank];
+    const tone: Tone = index === 0 && one.tone === 'plain' ? 'strong' : one.tone;
+    const indent = ' '.repeat(one.indent ?? 0);
+    if (one.right !== undefined) return [spread([span(indent + one.text, tone)], one.right, room)];
+    // Nobody may confirm what isn't all there, so it is never cut.
+    if (one.keep)
+      return exactWrap(one.text, room - indent.length - 2).map((part, index) =>
+        line(indent + (index === 0 ? '' : '  ') + part, tone),
+      );
+    // What follows a label or a sign stays beside it.
+    const label = /^(?:\w+(?: \w+){0,2} {2,}|[✔✖▲?◐·] )/.exec(one.text)?.[0] ?? '';
+    return labelled(indent + label, one.text.slice(label.length), room, tone);
+  });
+  const keys: Line[] = [];
+  for (const { action, does } of panel.actions.filter((one) => one.does !== '')) {
+    const parts = [span(keyOf(action), 'strong'), span(`  ${does}`)];
+    const last = keys.at(-1);
+    if (last !== undefined && lineWidth(last) + 6 + lineWidth(parts) <= room)
+      keys[keys.length - 1] = [...last, span('      '), ...parts];
+    else keys.push(parts);
+  }
+  const last = field ?? keys;
+  return {
+    title: panel.title,
+    tone: boxTone[panel.kind],
+    alarming: panel.kind === 'unknown',
+    lines: last.length === 0 ? drawn : [...drawn, blank, ...last],
+  };
+}

@@ -1,0 +1,221 @@
+import { useEffect, useMemo } from 'react';
+import { messageOf } from '../../base/text/words.ts';
+import type { Millis } from '../../base/time.ts';
+import { isOnlyWatching } from '../../change/engine/run-steps.ts';
+import { type ChangeRecord, withRecord } from '../../change/history/record.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { needsSudo } from '../../remote/command.ts';
+import { isOwned, type LockView } from '../../session/change/lock-view.ts';
+import {
+  type ActiveChange,
+  type ChangeRequest,
+  type MaintenanceService,
+  type Refusal,
+  refuse,
+  type TypedConsent,
+} from '../../session/change/model.ts';
+import { afterLogins } from '../../session/logins.ts';
+import type { Session } from '../../session/model.ts';
+import type { Questions } from '../../ssh/login/questions.ts';
+import { useLatest } from './use-latest.ts';
+
+/** What needs the lock. `consent`: a person's word to go on without a majority. */
+export type LockWork = (
+  service: MaintenanceService,
+  consent?: TypedConsent,
+) => Promise<{ readonly ok: true; readonly maintenance?: ActiveChange } | Refusal>;
+
+/** What the screens know of the lock. */
+export type LockInfo = {
+  /** What is being done with it now, as a sentence without its full stop. */
+  readonly busy: string | null;
+  /** What could not be done with it last. `retry` does the same once more. */
+  readonly refused: (Refusal & { readonly busy: string; readonly retry: LockWork }) | null;
+  /** What the peers showed last. */
+  readonly view: LockView | null;
+};
+
+export const unknownLock: LockInfo = { busy: null, refused: null, view: null };
+
+export type MaintenanceState = {
+  /** The change in progress, a plan, or the change that ended last. */
+  readonly change: ActiveChange | null;
+  /** What the plan is for; null once it was started. */
+  readonly planned: ChangeRequest | null;
+  readonly lock: LockInfo;
+  /** Changes before `change`, oldest first. */
+  readonly earlier: readonly ChangeRecord[];
+};
+
+/** What the screens can have done about changes and the lock. */
+export type MaintenanceControls = {
+  /** What is drawn now. */
+  readonly state: MaintenanceState;
+  /** What the newest answer left, also before React draws it. */
+  readonly current: () => MaintenanceState;
+  /** Checks a change and shows its plan. Resolves with a sentence where that can't be. */
+  readonly plan: (request: ChangeRequest) => Promise<string | null>;
+  /** Runs what reads the hosts once their login questions are answered. */
+  readonly afterLogins: <T>(read: () => Promise<T>) => Promise<T>;
+  readonly setTicket: (text: string) => void;
+  readonly cancelPlan: () => void;
+  /** Starts or resumes a change, or removes its lock. `busy`: what to show meanwhile. */
+  readonly withLock: (busy: string, work: LockWork) => Promise<'started' | 'removed' | 'refused'>;
+  readonly checkLock: () => Promise<void>;
+};
+
+/** How old the lock may get on the screen. Each check is a sudo on every peer. `hasNews`: the cluster changed since. */
+const maxLockAge = (view: LockView | null, peers: number, hasNews: boolean): Millis => {
+  // Somebody is just taking or releasing it.
+  if (view?.kind === 'held' && (view.record === null || view.whose === 'this-console')) return 1_000;
+  if (hasNews) return 2_000;
+  if (view?.kind === 'unknown') return 30_000;
+  return Math.min(Math.max(5_000, peers * 1_000), view?.kind === 'free' ? 30_000 : 10_000);
+};
+
+export type Sources = {
+  readonly session: Session;
+  /** Null for a read-only session: then no key changes anything. */
+  readonly service: MaintenanceService | null;
+  readonly readLock: () => Promise<LockView>;
+  /** What logins ask for; null where nobody is asked. */
+  readonly questions: Questions | null;
+  /** The last change of this cluster from this machine, before this console. */
+  readonly lastRecord: ChangeRecord | null;
+  /** Reads the newest log of this cluster again: another console on this machine may have written it. */
+  readonly readLastRecord?: () => ChangeRecord | null;
+};
+
+/** Also checks the lock now and then, so that everybody sees who changes the cluster, and when it is free again. */
+export function useMaintenance(
+  { service, session, readLock, lastRecord, readLastRecord, questions }: Sources,
+  onLockScreen: boolean,
+): MaintenanceControls {
+  const { state, current, set } = useLatest<MaintenanceState>({
+    change: null,
+    planned: null,
+    lock: unknownLock,
+    earlier: lastRecord === null ? [] : [lastRecord],
+  });
+  const controls = useMemo(() => {
+    const update = (next: Partial<MaintenanceState>): void => {
+      const { earlier, change } = current();
+      const replaced = 'change' in next ? change?.snapshot().log : undefined;
+      set({ ...current(), ...next, earlier: withRecord(earlier, replaced ?? []) });
+    };
+    const updateLock = (next: Partial<LockInfo>): void => update({ lock: { ...current().lock, ...next } });
+
+    /** `next`: the target of the plan that takes its place. */
+    const cancelPlan = (next: HostAddress | null = null): void => {
+      const { planned, change } = current();
+      if (planned === null) return;
+      change?.send({ kind: 'pause' });
+      if (planned.target !== null && planned.target !== next) service?.forget(planned.target);
+      update({ change: null, planned: null });
+    };
+
+    const whenLoggedIn = <T>(read: () => Promise<T>): Promise<T> =>
+      questions === null ? read() : afterLogins(session, questions.answered, read);
+
+    return {
+      afterLogins: whenLoggedIn,
+      cancelPlan: () => cancelPlan(),
+      plan: async (asked: ChangeRequest) => {
+        let request = asked;
+        if (service === null) return 'This console is read-only.';
+        questions?.allowSudo();
+        const { change } = current();
+        if (change !== null && isOnlyWatching(change.snapshot().run)) {
+          change.send({ kind: 'pause' });
+          await change.ended;
+        }
+        try {
+          await service.prepare(request.target);
+          const { wish } = asked;
+          if (wish) request = { ...asked, goal: await whenLoggedIn(() => service.findGoal(wish)) };
+        } catch (error) {
+          return messageOf(error);
+        }
+        const planned = service.plan(request);
+        if (!planned.ok) {
+          if (request.target !== null) service.forget(request.target);
+          return planned.why;
+        }
+        cancelPlan(request.target);
+        update({ change: planned.maintenance, planned: request });
+        return null;
+      },
+      setTicket: (reason: string) => {
+        const { planned } = current();
+        if (planned !== null) update({ planned: { ...planned, reason } });
+      },
+      withLock: async (busy: string, work: LockWork) => {
+        if (service === null) return 'refused';
+        updateLock({ busy, refused: null });
+        const answer = await work(service).catch((error: unknown) => refuse(messageOf(error)));
+        if (!answer.ok) {
+          updateLock({ busy: null, refused: { ...answer, busy, retry: work }, view: answer.lock });
+          return 'refused';
+        }
+        const { planned, change } = current();
+        if (planned !== null) change?.send({ kind: 'pause' });
+        update({ change: answer.maintenance ?? null, planned: null, lock: unknownLock });
+        return answer.maintenance === undefined ? 'removed' : 'started';
+      },
+      dropRefusal: () => updateLock({ refused: null }),
+      checkLock: async () => {
+        const before = current().lock;
+        if (before.busy !== null) return;
+        const view = await readLock().catch(
+          (error: unknown): LockView => ({ kind: 'unknown', why: messageOf(error), evidence: [] }),
+        );
+        // Whatever happened to the lock meanwhile is newer.
+        if (current().lock !== before) return;
+        updateLock({ view });
+        if (!isOwned(before.view) || isOwned(view)) return;
+        const newest = readLastRecord?.();
+        if (newest?.opened.lock !== before.view.record.id) return;
+        const { earlier, change, planned } = current();
+        const shown = change?.snapshot().run;
+        if (shown?.id === newest.opened.run || (shown?.ended === null && planned === null)) return;
+        set({
+          ...current(),
+          earlier: [...earlier.filter(({ opened }) => opened.run !== newest.opened.run), newest],
+        });
+      },
+    };
+  }, [service, session, questions, readLock, readLastRecord, current, set]);
+
+  useEffect(() => {
+    if (onLockScreen) questions?.allowSudo();
+    let checked = Number.NEGATIVE_INFINITY;
+    let isChecking = false;
+    const check = () => {
+      if (isChecking) return;
+      const { now, view, events } = session.snapshot();
+      const { lock, change, planned } = current();
+      const hasNews = events.some(({ at }) => at > checked);
+      const maxAge = maxLockAge(lock.view, view.peers.length, hasNews);
+      if (now - checked < (onLockScreen ? Math.min(maxAge, 5_000) : maxAge)) return;
+      // Who only watches is not asked for a password of sudo before they ask for the lock.
+      const wouldAsk = service === null && view.peers.some(({ host }) => needsSudo(host.peer) === 'password');
+      if (wouldAsk && !onLockScreen && (lock.view === null || lock.view.kind === 'unknown')) return;
+      // The hosts are read first. While a change runs here, it watches the lock itself.
+      const isReading = view.peers.some(({ host }) => host.reading === null && host.poll?.kind !== 'silent');
+      if (!onLockScreen && planned === null && (isReading || change?.snapshot().run.ended === null)) return;
+      checked = now;
+      isChecking = true;
+      void controls.checkLock().then(() => {
+        isChecking = false;
+      });
+    };
+    check();
+    const end = session.subscribe(check);
+    return () => {
+      end();
+      // Whoever leaves the lock screen has read why a change could not start.
+      if (onLockScreen) controls.dropRefusal();
+    };
+  }, [service, session, questions, current, controls, onLockScreen]);
+  return { state, current, ...controls };
+}

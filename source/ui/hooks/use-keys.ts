@@ -1,0 +1,88 @@
+import { useApp, useInput, usePaste } from 'ink';
+import { useMemo } from 'react';
+import { commandsFor, labelOf } from '../keys/index.ts';
+import { type KeyBinding, typing, type Ui } from '../keys/key-binding.ts';
+import { keyLabel, keyNames, printable, SingleKey, typedAtOnce } from '../keys/key-names.ts';
+import { askAddress } from '../keys/start.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import type { MenuItem } from '../screens/menu.ts';
+import { edit, fieldLength, updateDialog } from '../ui-state.ts';
+
+const onlyYes = 'Only y and Esc answer this.';
+
+/** Turns keys and pastes into commands. `items`: of the menu that is open. */
+export function useKeys(ui: Ui, sceneNow: () => ScreenContext, items: readonly MenuItem[] | null) {
+  const { state: current, drawing, update, shownFrame } = ui;
+  const { waitUntilRenderFlush } = useApp();
+  const singleKey = useMemo(() => new SingleKey(), []);
+  const refuseSeveral = () => ui.say('Several keys came at once: none was taken.');
+  const run = (command: KeyBinding): void => {
+    const label = labelOf(command, { scene: sceneNow(), on: current().at.screen, target: drawing().cursor });
+    if (typeof label === 'object' && label !== null) ui.say(label.no);
+    else command.run(ui);
+  };
+  /** Puts text into the field, or says why not. In the list of hosts to add, text is an address. */
+  const type = (text: string, pasted: boolean) => {
+    if (current().at.screen === 'add') askAddress(ui);
+    const { at: now, filter } = current();
+    const isPaste = pasted || [...text].length > typedAtOnce;
+    if (now.screen === 'dialog' && now.dialog.yes) return ui.say(onlyYes);
+    if (now.screen === 'dialog' && now.dialog.word !== undefined && isPaste)
+      return update(updateDialog(() => ({ text: '', wrong: 'Pasted text is not taken here: type it.' })));
+    if (now.screen !== 'dialog' && now.screen !== 'filter')
+      return ui.say('Pasted text is not taken here: no field is open.');
+    const room = fieldLength[now.screen];
+    const added = printable(text);
+    if (/\S\s*[\r\n]\s*\S/.test(text.slice(0, 2 * room)))
+      ui.say('The text was not taken: it has several lines. Paste one line.');
+    else if ((now.screen === 'dialog' ? now.text : filter).length + added.length > room)
+      ui.say(`The text was not taken: this field holds at most ${room} characters.`);
+    else update(edit((before) => before + added));
+  };
+
+  useInput((input, key) => {
+    singleKey.count();
+    shownFrame.keyed();
+    const { at: now, cursor } = current();
+    // From the first key on, only keys move the cursor.
+    if (now.screen === 'grid' && cursor === null) update(() => ({ ...current(), cursor: drawing().cursor }));
+    const names = keyNames(input, key);
+    const isTyping = typing.includes(now.screen);
+    const wantsYes = now.screen === 'dialog' && now.dialog.yes === true;
+    const isText = !key.ctrl && names.every((name) => name.length === 1);
+    // Not every terminal marks a paste, and an address may be typed straight into the list of hosts. There j and k move.
+    const mostKeys = now.screen === 'add' ? 0 : typedAtOnce;
+    const isUnmarkedText = printable(input).length > mostKeys && /[^jk]/.test(input);
+    if (isText && ((isTyping && !wantsYes) || isUnmarkedText)) {
+      type(input, false);
+    } else {
+      const found = commandsFor(names, { scene: sceneNow(), on: now.screen, target: drawing().cursor });
+      for (const command of found) {
+        if (command.decides) singleKey.whenAlone(() => run(command), refuseSeveral);
+        else run(command);
+      }
+      const [name = ''] = names;
+      if (found.length === 0 && names.length === 1) {
+        // The list of actions shows the key of each.
+        const item = items?.find(({ keys }) => keys?.includes(name));
+        if (item !== undefined) item.run(ui);
+        else if (wantsYes) ui.say(onlyYes);
+        else if (items === null && !isTyping) {
+          const isAway = now.screen !== 'change' && sceneNow().change?.run.ended === null;
+          ui.say(
+            `${keyLabel(name)} does nothing here. ${isAway ? 'w goes back to the change' : '? shows all keys'}.`,
+          );
+        }
+      }
+    }
+    // A key is answered at once, not at the next turn of the frame clock.
+    void waitUntilRenderFlush();
+  });
+  usePaste((text) => {
+    singleKey.count();
+    shownFrame.keyed();
+    type(text, true);
+  });
+
+  return { singleKey, refuseSeveral };
+}

@@ -1,0 +1,30 @@
+import { useEffect, useSyncExternalStore } from 'react';
+import type { Questions } from '../../ssh/login/questions.ts';
+import { loginDialog } from '../dialogs.ts';
+import { type Ui, watching } from '../keys/key-binding.ts';
+import type { Screen } from '../ui-state.ts';
+
+const noChanges = () => () => {};
+
+/** Shows what a login asks for, where nobody types or decides anything. `confirms`: a step of a change waits for its key. */
+export function useLoginQuestions(
+  questions: Questions | null,
+  at: Screen,
+  confirms: boolean,
+  ui: Pick<Ui, 'ask' | 'say'> & { readonly close: () => void },
+): void {
+  const question = useSyncExternalStore(
+    questions?.subscribe ?? noChanges,
+    () => questions?.current() ?? null,
+  );
+  const asked = at.screen === 'dialog' ? (at.dialog.login ?? null) : null;
+  const isFree = watching.includes(at.screen) || (at.screen === 'change' && !confirms);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: only a new question or another screen counts.
+  useEffect(() => {
+    if (asked !== null && asked !== question) ui.close();
+    else if (asked === null && question !== null && questions !== null) {
+      if (isFree) ui.ask(loginDialog(question, questions.reply));
+      else ui.say(`${question.where} waits for a login: go back to the grid to answer.`);
+    }
+  }, [question, asked, at.screen, isFree]);
+}

@@ -1,0 +1,222 @@
+import { upper } from '../../base/text/words.ts';
+import { firstWarning } from '../../change/describe/blocked.ts';
+import type { ChangeAction } from '../../change/describe/panel.ts';
+import { withNames } from '../../change/describe/titles.ts';
+import { openChecks } from '../../change/engine/evaluate-step.ts';
+import { skippedTogether } from '../../change/engine/run-steps.ts';
+import { titleOf } from '../../change/engine/stages.ts';
+import { type Step, whyOptional } from '../../change/procedures/procedure.ts';
+import type { ActiveChange, ChangeState, HumanEvent } from '../../session/change/model.ts';
+import { aReason, theWord } from '../dialogs.ts';
+import { tooSoon } from '../shown-frame.ts';
+import { afterChange, back, home, lastPage, show, type Update } from '../ui-state.ts';
+import { go, type KeyBinding, type KeyContext, type Label, type Ui, updates } from './key-binding.ts';
+import { type KeyName, keyLabel } from './key-names.ts';
+import { withLock } from './lock.ts';
+import { copyShown } from './pages.ts';
+import { startChange } from './start.ts';
+
+const changed = 'The screen changed. Read it again: nothing was done.';
+
+/** The confirmation that the step at hand waits for. */
+export const confirmationOf = ({ run }: ChangeState): number | null => {
+  const phase = run.phases[run.at];
+  return phase?.phase === 'ready' ? phase.confirmationId : null;
+};
+
+/**
+ * What a key can confirm or accept now: a step by its number, a warning by its sentence. With the run: a plan and the change
+ * that starts from it count alike.
+ */
+export const answerableOf = (model: ChangeState): string | null => {
+  const warnings = firstWarning(model.run).map(({ because }) => because);
+  const answerable = warnings.length > 0 ? warnings.join('\n') : confirmationOf(model);
+  return answerable === null ? null : `${model.run.id} ${answerable}`;
+};
+
+/** What a key of a change is about. */
+type Now = {
+  readonly ui: Ui;
+  readonly change: ActiveChange;
+  readonly model: ChangeState;
+  readonly step: Step;
+};
+
+/** Decides only about what its person has read. */
+const ifRead = (decide: (now: Now) => void) => (now: Now) => {
+  const { ui, model } = now;
+  const answerable = answerableOf(model);
+  if (ui.shownFrame.tooSoon) ui.say(tooSoon);
+  else if (ui.drawing().cut) ui.say('Read to the end first: Space. Nothing was done.');
+  else if (answerable === null || answerable !== ui.shownFrame.shown.confirmationId) ui.say(changed);
+  else decide(now);
+};
+
+/** Sends a decision about a step, unless the step is over or `holds` no longer does. */
+const sendAbout = ({ ui, change, step }: Now, event: HumanEvent, holds = (_: ChangeState) => true) => {
+  const model = change.snapshot();
+  if (model.run.ended !== null || model.steps[model.run.at]?.id !== step.id || !holds(model))
+    return ui.say(changed);
+  change.send(event);
+  // Nothing is confirmed on old readings: the hosts are read once more.
+  if (event.kind === 'confirmed' && confirmationOf(change.snapshot()) === event.confirmationId)
+    ui.say('The hosts are checked once more. Press the key again in a moment.');
+};
+
+const confirm = (now: Now, group: boolean) => {
+  const { ui, model, step } = now;
+  const confirmationId = confirmationOf(model);
+  if (confirmationId === null) return;
+  if (step.confirm.kind !== 'type')
+    return sendAbout(now, { kind: 'confirmed', confirmationId, ...(group && { group }) });
+  const isStillAsked = (newest: ChangeState) => confirmationOf(newest) === confirmationId;
+  const onAnswer = (typed: string) =>
+    sendAbout(now, { kind: 'confirmed', confirmationId, typed }, isStillAsked);
+  ui.ask({ about: [], ...theWord(step.confirm.word, 'confirm'), onAnswer });
+};
+
+const override = (now: Now) => {
+  const { ui, model } = now;
+  const first = openChecks(model.run).find(({ level, mandatory }) => level !== 'warn' && !mandatory);
+  if (first === undefined) return;
+  const { check, because } = first;
+  const cluster = model.run.world?.view.cluster ?? '';
+  const question = `Override this check? ${withNames(model.run, because)}`;
+  const isStillOpen = (newest: ChangeState) =>
+    openChecks(newest.run).some((one) => one.check === check && one.because === because);
+  const askName = (reason: string) =>
+    ui.ask({
+      about: [question],
+      ...theWord(cluster, 'override it'),
+      onAnswer: (typed) => sendAbout(now, { kind: 'overridden', check, reason, typed }, isStillOpen),
+    });
+  ui.ask({ about: [question, 'The log keeps your reason.'], ...aReason, onAnswer: askName });
+};
+
+const skip = (now: Now) => {
+  const { run } = now.model;
+  const skipped = skippedTogether(run, now.step);
+  const why = withNames(run, whyOptional(now.step, run.world) ?? '');
+  now.ui.ask({
+    about: [`Skip this step: ${withNames(run, titleOf(run, skipped))}?`, `${upper(why)}.`],
+    wants: 'skip it',
+    yes: true,
+    decides: true,
+    onAnswer: () => sendAbout(now, { kind: 'skip', reason: why }),
+  });
+};
+
+const toggleChecks: Update = (state) =>
+  state.at.screen === 'change'
+    ? { ...state, at: { screen: 'change', open: state.at.open ? undefined : 'checks' } }
+    : state;
+
+const cancelPlan = ({ state, maintenance, update }: Ui) => {
+  const { at } = state();
+  if (at.screen === 'change' && at.open !== undefined) return update(back);
+  maintenance.cancelPlan();
+  update(home);
+};
+
+/** A key that works while the box of the change offers its action. */
+const command = (action: ChangeAction, key: KeyName, help: string, run: (ui: Ui) => void): KeyBinding => ({
+  keys: [key],
+  on: ['change'],
+  help,
+  action,
+  label: ({ scene }) => scene.panel?.actions.find((one) => one.action === action)?.label ?? null,
+  run,
+  decides: true,
+});
+
+const ofStep = (run: (now: Now) => void) => (ui: Ui) => {
+  const { change } = ui.maintenance.current();
+  const model = change?.snapshot();
+  const step = model?.steps[model.run.at];
+  if (change !== null && model !== undefined && step !== undefined) run({ ui, change, model, step });
+};
+
+/** Whether the change that is shown has ended: then nothing more is checked or run. */
+export const isOver = ({ on, scene }: KeyContext): boolean =>
+  on === 'change' && scene.change !== null && scene.change.run.ended !== null;
+
+const whileOpen =
+  (label: string) =>
+  (context: KeyContext): Label =>
+    isOver(context) ? null : label;
+
+const yes = (now: Now) => {
+  const { planned } = now.ui.maintenance.current();
+  if (planned === null) return confirm(now, true);
+  withLock(now.ui, 'Taking the lock on the peers', (service, consent) =>
+    service.begin(planned, consent, now.change.snapshot().run),
+  );
+};
+
+const accept = ({ change, model }: Now) => {
+  for (const { check } of firstWarning(model.run)) change.send({ kind: 'acknowledged', check });
+};
+
+const showLog = ({ ui, step: { on } }: Now) => {
+  if (on === null) return;
+  ui.session.readLog(on);
+  ui.update(show({ screen: 'peer', id: on, scroll: lastPage }));
+};
+
+const checkAgain = ({ change }: Now) => change.send({ kind: 'retry' });
+
+const pause = ({ change }: Now) => change.send({ kind: 'pause' });
+
+const startMissing = ({ ui, step, model: { run, reason } }: Now) => {
+  const stopped = run.world && step.needsHelp?.(run.world)?.start;
+  if (stopped) void startChange(ui, 'restart-peer', stopped, reason);
+};
+
+const rollBack = ({ ui, change, step: { on }, model: { reason } }: Now) => {
+  change.send({ kind: 'give-up' });
+  if (on === null || !change.snapshot().run.isGivenUp) return ui.say(changed);
+  void change.ended.then(() => startChange(ui, 'upgrade-back', null, reason, { back: true, only: on }));
+};
+
+export const ticketField = 'Ticket or reason';
+
+const enterTicket = ({ ask, maintenance }: Ui) =>
+  ask({ about: [], wants: ticketField, onAnswer: maintenance.setTicket });
+
+export const changeCommands: readonly KeyBinding[] = [
+  command('yes', 'y', 'do what the box asks', ofStep(ifRead(yes))),
+  command('first', '1', 'only the first host, then ask again', ofStep(ifRead((now) => confirm(now, false)))),
+  command('accept', 'a', 'accept the warning', ofStep(ifRead(accept))),
+  command('override', 'o', 'override the failed check', ofStep(override)),
+  command('log', 'o', 'after a failed start: the log', ofStep(showLog)),
+  command('start', 'R', 'start a peer that prime waits for', ofStep(startMissing)),
+  command('back', 'b', 'in an upgrade: roll this peer back', ofStep(rollBack)),
+  command('check', 'r', 'check again', ofStep(checkAgain)),
+  command('ticket', 'e', 'enter a ticket or reason', enterTicket),
+  command('skip', 's', 'skip an optional step', ofStep(skip)),
+  command('pause', 'p', 'pause and hand over; if nothing is half done, end the change', ofStep(pause)),
+  {
+    keys: ['v'],
+    on: ['change'],
+    help: 'all checks',
+    label: whileOpen('checks'),
+    run: updates(toggleChecks),
+  },
+  {
+    keys: ['x'],
+    on: ['change'],
+    help: 'what will happen, and the exact command',
+    label: whileOpen('command'),
+    run: go({ screen: 'command' }),
+  },
+  command('cancel', 'esc', 'cancel a plan', cancelPlan),
+  command('close', 'enter', 'back to the grid, after the end', updates(afterChange)),
+  command('copy', 'c', 'copy the record of the change, for a ticket', copyShown),
+];
+
+/** The key for what can be done about a change, as its box names it. */
+export const keyOf = (wanted: ChangeAction): string =>
+  changeCommands
+    .find(({ action }) => action === wanted)
+    ?.keys.map(keyLabel)
+    .join() ?? '';

@@ -1,0 +1,76 @@
+import { isOfName } from '../../change/procedures/index.ts';
+import type { Finding } from '../../findings/finding.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import { changeCommands } from './change.ts';
+import { generalCommands, typingCommands } from './general.ts';
+import type { KeyBinding, KeyContext, Label } from './key-binding.ts';
+import { type KeyName, keyLabel } from './key-names.ts';
+import { lockCommands } from './lock.ts';
+import { gridCommands, pageCommands } from './pages.ts';
+import { searchCommands } from './search.ts';
+import { startCommands, whyNotNow } from './start.ts';
+import { upgradeCommands } from './upgrade.ts';
+
+/** Every key, in the order of the key bar. The bar, the help and the list of actions are made of these. */
+export const commands: readonly KeyBinding[] = [
+  ...changeCommands,
+  ...searchCommands,
+  ...gridCommands,
+  ...startCommands,
+  ...upgradeCommands,
+  ...lockCommands,
+  ...pageCommands,
+  ...typingCommands,
+  ...generalCommands,
+];
+
+export const labelOf = (command: KeyBinding, context: KeyContext): Label =>
+  command.label === undefined ? '' : command.label(context);
+
+/** What keys that came at once do: a single key what it is bound to, several only if all of them move or all are Esc. */
+export function commandsFor(keys: readonly KeyName[], context: KeyContext): readonly KeyBinding[] {
+  const here = commands.filter(({ on }) => on.includes(context.on));
+  const found = keys.map((key) =>
+    here.find((command) => command.keys.includes(key) && labelOf(command, context) !== null),
+  );
+  const together = found.every((command) => command?.moves) || keys.every((key) => key === 'esc');
+  return keys.length > 1 && !together ? [] : found.flatMap((command) => command ?? []);
+}
+
+/** What the list of actions offers now. What is about one peer is about the one under the cursor. */
+export const listedCommands = (scene: ScreenContext): readonly KeyBinding[] => {
+  const target = scene.state.cursor ?? scene.model.view.peers[0]?.id ?? null;
+  return (
+    [...gridCommands, ...startCommands, ...upgradeCommands, ...pageCommands]
+      .filter(
+        (command) =>
+          command.on.includes('grid') && typeof labelOf(command, { scene, on: 'grid', target }) === 'string',
+      )
+      // Restarting all peers has no key, and is the last.
+      .toSorted((a, b) => b.keys.length - a.keys.length)
+  );
+};
+
+/** What fixes a finding: its key, what that does, and the peer to select for it. Null where no change can be started. */
+export function fixOf(
+  scene: ScreenContext,
+  { fix, peers }: Finding,
+): { readonly key: string; readonly does: string; readonly target: HostAddress | null } | null {
+  if (fix === undefined || whyNotNow(scene) !== null) return null;
+  const target = fix.target ?? peers[0] ?? null;
+  const command = commands.find(({ starts }) => starts === fix.kind);
+  const [key] = command?.keys ?? [];
+  const label = command && labelOf(command, { scene, on: command.on[0] ?? 'grid', target });
+  if (key === undefined || typeof label !== 'string') return null;
+  const only = fix.kind === 'reclaim-peer' ? ': only if it is gone for good' : '';
+  // The key first opens the page where the files are compared.
+  if (fix.kind === 'align')
+    return { key: keyLabel(key), does: 'compare the config, then sync it', target: null };
+  // A reset finds its host by itself, and an old name has none.
+  return {
+    key: keyLabel(key),
+    does: `${label}${only}`,
+    target: fix.kind === 'wipe-peer' || isOfName(fix.kind, fix.target) ? null : fix.target,
+  };
+}

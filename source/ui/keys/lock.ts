@@ -1,0 +1,132 @@
+import { TYPED_LENGTH } from '../../lock/consent.ts';
+import { isOwned, type LockView } from '../../session/change/lock-view.ts';
+import { aReason, theWord } from '../dialogs.ts';
+import type { LockWork } from '../hooks/use-change.ts';
+import { home, show, showChange } from '../ui-state.ts';
+import { always, go, type KeyBinding, type Ui, watching } from './key-binding.ts';
+import { whyReadOnly } from './start.ts';
+
+/** Has something done that needs the lock, then shows the change, or why it can't start. */
+export const withLock = (ui: Ui, doing: string, work: LockWork) => {
+  const { busy } = ui.maintenance.current().lock;
+  if (busy !== null) return ui.say(`${busy}: wait for it to end.`);
+  ui.update((state) => ({ ...state, notice: null }));
+  void ui.maintenance.withLock(doing, work).then((outcome) => {
+    if (outcome === 'started') ui.update(showChange);
+    else if (outcome === 'refused') ui.update(show({ screen: 'lock' }));
+    else {
+      ui.update(home);
+      ui.say('The lock was removed.');
+    }
+  });
+};
+
+export const locksOut = (view: LockView | null): boolean =>
+  view?.kind === 'broken' || (isOwned(view) && view.whose !== 'this-console');
+
+/** Closes a plan for the lock screen. Its checks would take half of another change for faults, and advise to repair them. */
+export const giveWay = ({ maintenance, update, say }: Ui) => {
+  maintenance.cancelPlan();
+  update((state, reach) => show({ screen: 'lock' })(home(state, reach), reach));
+  say('The cluster is locked, so your plan was closed. Nothing was changed.');
+};
+
+const canUnlock = (view: LockView | null): boolean =>
+  view?.kind === 'left-behind' || (view?.kind === 'broken' && !view.isNewer);
+
+/** A person types the start of the lock's id, or the cluster's name where no id can be read. */
+const unlock = (ui: Ui) => {
+  const { view } = ui.maintenance.current().lock;
+  if (view === null || !canUnlock(view)) return;
+  const word = isOwned(view) ? view.record.id.slice(0, TYPED_LENGTH) : ui.session.snapshot().view.cluster;
+  const remove = (reason: string) =>
+    withLock(ui, 'Removing the lock', (service, consent) => service.breakLock(view, word, reason, consent));
+  const about = [
+    "Force unlock? The change stays half done. Resume it instead, unless you repaired the cluster or it can't finish.",
+  ];
+  const wants = `Type ${word}${view.kind === 'broken' ? '' : ", the start of the lock's id,"} to unlock`;
+  const onAnswer = () =>
+    ui.ask({ about: ['Force unlock: the log keeps your reason.'], ...aReason, onAnswer: remove });
+  ui.ask({ about, wants, word, decides: true, onAnswer });
+};
+
+/** Does what was refused for want of peers that answer, without these peers. */
+const goOnWithout = (ui: Ui) => {
+  const { refused } = ui.maintenance.current().lock;
+  if (refused === null || refused.shortage === null) return;
+  const { busy, retry, shortage } = refused;
+  const { seen } = shortage;
+  const { cluster } = ui.session.snapshot().view;
+  ui.ask({
+    about: [
+      `Go on without ${[...seen.missing.keys()].join(' ')}?`,
+      'Only if they are dead. If one lives and is only cut off, a console there can change the cluster at the same time.',
+    ],
+    ...theWord(cluster, 'go on'),
+    onAnswer: (typed) => withLock(ui, busy, (service, consent = { seen, typed }) => retry(service, consent)),
+  });
+};
+
+const nothingToResume = { no: 'There is no change to resume.' };
+
+export const lockCommands: readonly KeyBinding[] = [
+  {
+    keys: ['u'],
+    on: [...watching, 'change'],
+    help: 'show the unfinished change; there u resumes it',
+    label: ({ scene }) =>
+      scene.lock.view?.kind === 'free' || scene.change?.run.ended === null ? nothingToResume : '',
+    run: go({ screen: 'lock' }),
+  },
+  {
+    keys: ['u'],
+    on: ['lock'],
+    help: 'resume the unfinished change',
+    offer: 'resume: checks everything first, runs nothing twice',
+    label: ({ scene: { can, lock, model } }) => {
+      if (!can.change) return { no: whyReadOnly(model) };
+      if (lock.view === null) return null;
+      return lock.view.kind === 'left-behind' ? 'resume' : nothingToResume;
+    },
+    decides: true,
+    run: (ui) => {
+      const { view } = ui.maintenance.current().lock;
+      if (view?.kind !== 'left-behind') return;
+      const { record } = view;
+      withLock(ui, 'Taking over the lock', (service, consent) => service.resume(record, consent));
+    },
+  },
+  {
+    keys: ['x'],
+    on: ['lock'],
+    help: 'force unlock',
+    offer: "force unlock: only after a repair by hand, or if it can't finish",
+    label: ({ scene: { can, lock, model } }) =>
+      !can.change ? { no: whyReadOnly(model) } : canUnlock(lock.view) ? 'force unlock' : null,
+    decides: true,
+    run: unlock,
+  },
+  {
+    keys: ['o'],
+    on: ['lock'],
+    help: 'go on without the missing peers',
+    offer: 'go on without the missing peers: only if they are dead',
+    label: ({ scene }) => {
+      const whyNot = scene.lock.refused?.shortage?.whyNot;
+      if (whyNot === undefined) return null;
+      return whyNot === null ? 'go on without them' : { no: whyNot };
+    },
+    decides: true,
+    run: goOnWithout,
+  },
+  {
+    keys: ['r'],
+    on: ['lock'],
+    help: 'check the lock again',
+    label: always('check now'),
+    run: ({ maintenance, say }) => {
+      void maintenance.checkLock();
+      say('Checking now.');
+    },
+  },
+];

@@ -1,0 +1,240 @@
+import { isOnlyWatching } from '../../change/engine/run-steps.ts';
+import { type ChangeKind, isOfName, procedures } from '../../change/procedures/index.ts';
+import type { UpgradeRequest } from '../../change/procedures/upgrade-goal.ts';
+import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
+import { needsSync } from '../../cluster/describe/config.ts';
+import { describePeer, displayName, nameOf } from '../../cluster/describe/describe.ts';
+import { findingsOf } from '../../findings/index.ts';
+import { isPartition } from '../../findings/owners.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { polledLife } from '../../host/peer-state.ts';
+import { isWeaveAddress } from '../../remote/weave.ts';
+import type { ScreenContext } from '../screen-context.ts';
+import { showChange } from '../ui-state.ts';
+import { go, type KeyBinding, type KeyContext, type Label, type Ui } from './key-binding.ts';
+
+/** Shows the plan of a change, as soon as the hosts say who is a peer. */
+export const startChange = async (
+  { maintenance, say, update }: Ui,
+  kind: ChangeKind,
+  target: HostAddress | null,
+  reason = '',
+  wish?: UpgradeRequest,
+): Promise<void> => {
+  say('Checking the hosts.');
+  const host = procedures[kind].of === 'cluster' ? null : target;
+  const why = await maintenance.plan({ kind, target: host, reason, wish });
+  if (why === null) update(showChange);
+  else say(why);
+};
+
+/** Adds a host that the config doesn't have. */
+export const askAddress = (ui: Ui) =>
+  ui.ask({
+    about: ['Add which host? Its address, as it should be in PEERS.'],
+    wants: 'Address',
+    refuse: (text) => {
+      if (text === '') return 'Type an address, or press Esc.';
+      return isWeaveAddress(text) ? null : `"${text}" is not an address.`;
+    },
+    onAnswer: (address) => void startChange(ui, 'add-peer', address),
+  });
+
+export const whyReadOnly = ({ inventory }: ScreenContext['model']): string =>
+  inventory.copy
+    ? 'A snapshot is read-only. To try a change on it: weave-console rehearse FILE'
+    : 'This console is read-only.';
+
+/** Why no change can be started now; null where one can. */
+export const whyNotNow = ({ can, lock, change, model }: ScreenContext): string | null => {
+  if (!can.change) return whyReadOnly(model);
+  if (change?.run.ended === null)
+    return isOnlyWatching(change.run) ? null : 'A change is in progress: w shows it.';
+  if (lock.view?.kind === 'held')
+    return lock.view.record === null
+      ? 'Somebody is just taking or releasing the lock. Press the key again in a moment.'
+      : `Locked by ${lock.view.record.who}: l shows what they do.`;
+  if (lock.view?.kind === 'left-behind') return 'A change is unfinished. Resume it first: u.';
+  return null;
+};
+
+/** Why a change makes no sense while its peer is in this state. */
+type Refusals = Readonly<Record<string, string>>;
+
+const notChecked = 'This peer was not checked yet.';
+const notReady: Refusals = {
+  checking: notChecked,
+  'reading ssh_config': notChecked,
+  'logging in': notChecked,
+  'not installed': 'Weave is not installed there.',
+};
+const noSsh = 'SSH to this peer fails, so nothing can be run there. Fix that first.';
+const unreachable: Refusals = { ...notReady, 'no SSH': noSsh, 'not logged in': noSsh, down: noSsh };
+const forRestart: Refusals = {
+  ...unreachable,
+  'stale data': 'This peer has stale data. Reset it first: W.',
+};
+const notRunning = 'This peer is not running. To start it: R. If it is gone for good: D.';
+const hangs = "Weave runs there, but doesn't respond. Restart it first: R.";
+const forRemoval: Refusals = {
+  ...forRestart,
+  down: 'This peer is down. If it is gone for good: D.',
+  stopped: notRunning,
+  'not responding': hangs,
+};
+
+/** What a host that SSH reaches doesn't tell to polling is left to the plan. */
+const aliveRefusal = ({ host, seenBy, state }: PeerView, word: string): string | undefined => {
+  const life = polledLife(host, seenBy).state;
+  if (word in notReady) return notReady[word];
+  if (life === 'unknown' && state === 'silent') return 'This peer may be alive. Fix SSH to it first.';
+  if (life !== 'alive' && state !== 'garbled') return undefined;
+  return state === 'hung' ? hangs : 'This peer is alive: remove it with d.';
+};
+
+const peerAt = ({ scene, target }: KeyContext) => scene.model.view.peers.find(({ id }) => id === target);
+
+/** `remove h1`: the change of the peer at hand, or why it makes no sense. */
+const ofPeer =
+  (verb: string, refuse: Refusals | typeof aliveRefusal) =>
+  ({ scene, target }: KeyContext): Label => {
+    const { view } = scene.model;
+    const peer = view.peers.find(({ id }) => id === target);
+    if (peer === undefined) return null;
+    const state = describePeer(peer, view).text;
+    const no = whyNotNow(scene) ?? (typeof refuse === 'function' ? refuse(peer, state) : refuse[state]);
+    return no === undefined ? `${verb} ${displayName(view, peer.id)}` : { no };
+  };
+
+/** The same for a change of the whole cluster. */
+export const ofCluster =
+  (label: string) =>
+  ({ scene }: KeyContext): Label => {
+    const no = whyNotNow(scene);
+    return no === null ? label : { no };
+  };
+
+/** Whether there is no cluster yet. */
+const isNew = ({ scene }: KeyContext): boolean => scene.model.view.isFresh;
+
+const starts = (kind: ChangeKind): Pick<KeyBinding, 'starts' | 'decides' | 'run'> => ({
+  starts: kind,
+  decides: true,
+  run: (ui) => void startChange(ui, kind, ui.drawing().cursor),
+});
+
+/** The host whose old data must be reset: the one at hand, if it is such a host. It may be no peer any more. */
+const staleHost = (view: ClusterView, target: HostAddress | null): HostAddress | null => {
+  const stale = findingsOf(view).flatMap(({ cure }) =>
+    cure?.kind === 'wipe-peer' ? (cure.target ?? []) : [],
+  );
+  return stale.find((id) => id === target) ?? stale[0] ?? null;
+};
+
+/** The old peer name that a finding offers to remove. All peers are alive then, so the key can mean nothing else. */
+const offeredName = (view: ClusterView): string | null =>
+  findingsOf(view).find(({ fix }) => fix && isOfName(fix.kind, fix.target))?.fix?.target ?? null;
+
+/** Changes of the cluster. A stopped peer is offered to be started before it is offered to be removed. */
+export const startCommands: readonly KeyBinding[] = [
+  {
+    keys: ['W'],
+    on: ['grid', 'peer', 'findings'],
+    help: 'reset a host that came back with old data',
+    label: (context) => {
+      const { view } = context.scene.model;
+      const stale = staleHost(view, context.target);
+      return stale === null || (context.on === 'peer' && stale !== context.target)
+        ? null
+        : ofCluster(`reset ${nameOf(view, stale)}`)(context);
+    },
+    ...starts('wipe-peer'),
+    run: (ui) =>
+      void startChange(ui, 'wipe-peer', staleHost(ui.session.snapshot().view, ui.drawing().cursor)),
+  },
+  {
+    keys: ['a'],
+    on: ['grid'],
+    help: 'add a peer',
+    label: (context) => (isNew(context) ? null : ofCluster('add')(context)),
+    run: go({ screen: 'add' }),
+  },
+  {
+    keys: ['R'],
+    on: ['grid', 'peer', 'findings', 'prime'],
+    help: 'restart a peer, or start a stopped one',
+    label: (context) =>
+      ofPeer(peerAt(context)?.state === 'stopped' ? 'start' : 'restart', forRestart)(context),
+    ...starts('restart-peer'),
+  },
+  {
+    keys: ['D'],
+    on: ['grid', 'peer', 'findings'],
+    help: 'remove a dead peer',
+    label: (context) => {
+      if (offeredName(context.scene.model.view) !== null) return ofCluster('remove old name')(context);
+      const label = ofPeer('remove dead', aliveRefusal)(context);
+      // To start a stopped peer is more likely right. The key works all the same.
+      return typeof label === 'string' && peerAt(context)?.state === 'stopped' ? '' : label;
+    },
+    ...starts('reclaim-peer'),
+    run: (ui) =>
+      void startChange(ui, 'reclaim-peer', offeredName(ui.session.snapshot().view) ?? ui.drawing().cursor),
+  },
+  {
+    keys: ['d'],
+    on: ['grid', 'peer'],
+    help: 'remove a peer',
+    label: (context) => {
+      const label = ofPeer('remove', forRemoval)(context);
+      // The finding of a split says to remove no peer, so the bar doesn't offer it. The plan tells why.
+      return typeof label === 'string' && findingsOf(context.scene.model.view).some(isPartition) ? '' : label;
+    },
+    ...starts('remove-peer'),
+  },
+  {
+    keys: ['B'],
+    on: ['grid'],
+    help: 'create a cluster of new hosts',
+    label: (context) => (isNew(context) ? ofCluster('create cluster')(context) : null),
+    ...starts('bootstrap'),
+  },
+  {
+    keys: ['A'],
+    on: ['config'],
+    help: 'copy the config files of one peer to all others',
+    label: (context) =>
+      needsSync(context.scene.model.view)
+        ? ofCluster('sync config')(context)
+        : { no: 'Nothing to sync: all peers have the same files and start at boot.' },
+    ...starts('align'),
+    run: go({ screen: 'sync' }),
+  },
+  {
+    keys: ['O'],
+    on: ['grid', 'findings'],
+    help: 'adopt a cluster whose list of peers is in no file',
+    label: (context) =>
+      findingsOf(context.scene.model.view).some(({ cure }) => cure?.kind === 'adopt')
+        ? ofCluster('adopt')(context)
+        : null,
+    ...starts('adopt'),
+  },
+  {
+    keys: ['P'],
+    on: ['prime'],
+    help: 'run weave prime',
+    label: (context) =>
+      context.scene.model.view.quorum.ipam.phase === 'awaiting-consensus'
+        ? null
+        : ofPeer('prime', unreachable)(context),
+    ...starts('prime'),
+  },
+  {
+    keys: [],
+    on: ['grid'],
+    help: 'restart all peers, one after the other',
+    label: ofCluster(''),
+    ...starts('restart-all'),
+  },
+];

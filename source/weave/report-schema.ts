@@ -1,0 +1,77 @@
+import * as z from 'zod';
+import { GOSSIP_ROWS, PEER_ROWS, RING_ROWS } from '../base/limits.ts';
+
+/** Go writes `null` for an empty list, and old versions lack some fields. So only a wrong type is an error. */
+const text = z.string().nullish();
+const flag = z.boolean().nullish();
+const number = z.number().nullish();
+const rows = (value: unknown): number => (Array.isArray(value) ? value.length : 0);
+
+/** Counts before it parses: millions of rows would block the program. */
+const atMost = (most: number, count = rows) =>
+  z.unknown().refine((value) => count(value) <= most, `more than ${most} rows`);
+
+const list = <Item extends z.ZodType>(item: Item, most = PEER_ROWS) =>
+  atMost(most).pipe(z.array(item).nullish()).optional();
+
+const gossipRows = (peers: unknown): number =>
+  Array.isArray(peers) ? peers.reduce((sum, one) => sum + rows(one?.Connections), 0) : 0;
+
+const connection = () => z.object({ Address: text, Outbound: flag, State: text, Info: text });
+
+const gossipLink = () =>
+  z.object({ Name: text, NickName: text, Address: text, Outbound: flag, Established: flag });
+
+const peer = () =>
+  z.object({
+    Name: text,
+    NickName: text,
+    UID: z.union([z.string(), z.number()]).nullish(),
+    Connections: list(gossipLink()),
+  });
+
+const router = () =>
+  z.object({
+    Name: text,
+    NickName: text,
+    Encryption: flag,
+    TerminationCount: number,
+    Targets: list(z.string()),
+    Connections: list(connection()),
+    Peers: atMost(GOSSIP_ROWS, gossipRows).pipe(list(peer())).optional(),
+  });
+
+const entry = () =>
+  z.object({
+    Token: text,
+    Size: number,
+    Peer: text,
+    Nickname: text,
+    IsKnownPeer: flag,
+    Version: number,
+  });
+
+const ipam = () =>
+  z.object({
+    Paxos: z.object({ Elector: flag, KnownNodes: number, Quorum: number }).nullish(),
+    Range: text,
+    RangeNumIPs: number,
+    ActiveIPs: number,
+    DefaultSubnet: text,
+    Entries: list(entry(), RING_ROWS),
+    PendingClaims: list(z.unknown()),
+    PendingAllocates: list(z.unknown()),
+  });
+
+/** GET /report, as far as this program uses it. Made on demand, because the first frame needs no report. */
+export const weaveReport = () =>
+  z.object({
+    Ready: flag,
+    Version: text,
+    Router: router().nullish(),
+    IPAM: ipam().nullish(),
+  });
+
+export type WeaveReport = z.infer<ReturnType<typeof weaveReport>>;
+export type WeavePeer = z.infer<ReturnType<typeof peer>>;
+export type WeaveIpam = z.infer<ReturnType<typeof ipam>>;

@@ -1,0 +1,94 @@
+import { describe, expect, it } from 'vitest';
+import type { CheckContext } from '../../../source/change/checks/check.ts';
+import { commandOf } from '../../../source/change/engine/evaluate-step.ts';
+import {
+  changeOf,
+  five,
+  including,
+  issues,
+  missing,
+  withFault,
+  withIpam,
+  worldAt,
+} from '../../support/steps.ts';
+import { fileOf, host, notInspected, peersLine, stepOf, traced, tracedAll } from '../../support/world.ts';
+
+const prime = changeOf('prime', five, 'h1');
+const idle = worldAt('01-launched-idle');
+type Changes = NonNullable<Parameters<typeof idle>[0]>;
+const threeDown = { h3: 'refused', h4: 'refused', h5: 'refused' } as const;
+const recorded = (folder: string, ...names: string[]): Changes['reports'] => {
+  const reports = tracedAll(folder, ...names);
+  return Object.fromEntries(names.map((name) => [name, reports[host(name)] ?? null]));
+};
+/** h1 and h2 as they were recorded; the others are down. */
+const twoUp = (folder: string, given: Changes = {}) =>
+  idle({ ...given, reports: { ...threeDown, ...recorded(`02-prime-2of5/${folder}`, 'h1', 'h2') } });
+const threeAway = 'warn seen:h3, warn seen:h4, warn seen:h5';
+const primed = recorded('03-primed-5of5/a-primed', ...five);
+const waits = (quorum: number) => withIpam({ paxos: { elector: true, known: 1, quorum } });
+const startedWith = (...targets: string[]): Changes => ({
+  reports: { h1: (report) => ({ ...report, targets }) },
+});
+
+describe('before a prime', () => {
+  it.each<[string, CheckContext]>([
+    ['', idle()],
+    // Joining a cluster that is there does no harm.
+    ['', idle({ reports: { ...primed, h1: traced('01-launched-idle', 'h1') } })],
+    [threeAway, twoUp('a-before-prime')],
+    [threeAway, twoUp('b-blocked')],
+    [threeAway, twoUp('b-blocked', { hosts: { h3: notInspected('h3'), h4: notInspected('h4') } })],
+    ['block answers:h1, unknown self-recognised, unknown quorum-fits', idle({ reports: { h1: 'refused' } })],
+    ['block at-most-one-ring !', idle({ reports: { h2: withFault('seeded-apart') } })],
+    [
+      'block at-most-one-ring !',
+      idle({ reports: { h1: traced('07-stale/a', 'h1'), h2: traced('07-stale/a', 'h7') } }),
+    ],
+    ['block self-recognised', idle({ reports: { h1: withFault(null) } })],
+    ['block quorum-fits', idle(startedWith(host('h1'), host('h2')))],
+    ['warn quorum-fits', idle(startedWith(...five.map(host), 'a', 'b'))],
+    ['block quorum-fits', idle({ reports: { h1: waits(2) } })],
+    ['block quorum-fits', idle({ reports: { h2: waits(2) } })],
+    ['block same-lists', idle({ hosts: { h1: { file: fileOf([peersLine('h1')]) } } })],
+  ])('%s %#', (expected, context) => {
+    expect(issues(prime, 'preflight', context)).toEqual(including(expected));
+  });
+});
+
+describe('the prime', () => {
+  it('runs without the accepted peers, and never with a short list', () => {
+    const notes = stepOf(prime, 'preflight').saveState?.(twoUp('a-before-prime'));
+    expect(notes).toEqual({ away: ['h3', 'h4', 'h5'].map(host) });
+    expect(issues(prime, 'prime', twoUp('a-before-prime'), notes)).toBe('');
+    expect(commandOf(stepOf(prime, 'prime', notes), idle())?.name).toBe('weave-prime');
+    expect(issues(prime, 'prime', idle(startedWith(host('h1'))), { away: [] })).toBe('block quorum-fits');
+  });
+
+  const later = (...names: string[]) => recorded('02-prime-2of5/g-after', ...names);
+  it.each<[string, Changes['reports']]>([
+    ['', primed],
+    ['', later('h1', 'h2', 'h3')],
+    ['block ring-there', recorded('02-prime-2of5/b-blocked', 'h1', 'h2')],
+    ['block ring-there', { ...later('h1', 'h2'), h3: traced('01-launched-idle', 'h3') }],
+    ['unknown ring-there', { ...later('h1', 'h2'), h3: null }],
+    ['block answers:h1', { ...later('h2', 'h3'), h1: 'timeout' }],
+  ])('is done when all that answer agree: %s %#', (expected, reports) => {
+    expect(missing(prime, 'prime', idle({ reports: { ...threeDown, ...reports } }))).toBe(expected);
+  });
+
+  it('says what it waits for, what continues without us, and when nothing can come', () => {
+    const { waitsFor, continues, failFastReason: hopeless } = stepOf(prime, 'prime');
+    expect(waitsFor?.(twoUp('b-blocked'))[0]).toBe('1 more peer needed: 2 of 3 are up');
+    expect(continues?.(twoUp('b-blocked'))).toMatch(/^weave prime keeps waiting on /);
+    expect(continues?.(twoUp('g-after'))).toBeNull();
+    const since = 70_000;
+    const down = idle({ reports: { h1: 'refused' } });
+    const peers = down.view.peers.map((one) => ({ ...one, state: 'stopped' as const }));
+    expect(hopeless?.(twoUp('b-blocked'), since)).toBeNull();
+    expect(hopeless?.(idle({ reports: { h1: 'timeout' } }), since)).toBeNull();
+    expect(hopeless?.(twoUp('a-before-prime'), 95_000)).toBeNull();
+    expect(hopeless?.(twoUp('a-before-prime'), since)).toMatch(/weave was restarted there/);
+    expect(hopeless?.({ ...down, view: { ...down.view, peers } }, since)).toMatch(/is stopped/);
+  });
+});

@@ -1,0 +1,325 @@
+import { describe, expect, it } from 'vitest';
+import type { SavedState } from '../../../source/change/checks/check.ts';
+import { planPage } from '../../../source/change/describe/plan.ts';
+import type { HostState } from '../../../source/host/host-state.ts';
+import { readHostCommand } from '../../../source/remote/read-host.ts';
+import { playChange } from '../../support/played-change.ts';
+import type { Stage } from '../../support/recorded-changes.ts';
+import {
+  blindTo,
+  changeOf,
+  five,
+  including,
+  issues,
+  missing,
+  withEntries,
+  withFault,
+  withIpam,
+  worldAt,
+} from '../../support/steps.ts';
+import {
+  factsOf,
+  fileOf,
+  type Given,
+  host,
+  inspectionOf,
+  noContainer,
+  noFile,
+  notInspected,
+  peer,
+  peersLine,
+  tracedAll,
+  unitFileOf,
+  unitOf,
+} from '../../support/world.ts';
+
+const known = <T>(value: T) => ({ known: true, value }) as const;
+const one = changeOf('restart-peer', five, 'h2');
+const all = changeOf('restart-all', five);
+const id = host('h2');
+const healthy = worldAt('18-golden-add/0-before');
+type Changes = NonNullable<Parameters<typeof healthy>[0]>;
+
+const container = known({ status: 'exited', exitCode: 0, restartPolicy: 'no' });
+const down = factsOf('h2', { unit: unitOf({ active: 'inactive', sub: 'dead' }), container });
+const others = five.filter((name) => name !== 'h2');
+const eachOther = <T>(value: T) => Object.fromEntries(others.map((name) => [name, value]));
+/** After `systemctl stop weave` on h2. */
+const stopped = ({ reports, hosts, ...given }: Changes = {}) =>
+  healthy({
+    ...given,
+    reports: { ...eachOther(blindTo('h2')), h2: 'refused', ...reports },
+    hosts: { h2: { facts: down }, ...hosts },
+  });
+const h2 = (given: Given): Changes => ({ hosts: { h2: given } });
+const facts = (given: Parameters<typeof factsOf>[1]): Changes => h2({ facts: factsOf('h2', given) });
+const file = (...lines: string[]): Changes => h2({ file: fileOf(lines) });
+const lostData = { container: true, volume: false, bridge: true };
+const silent = { reports: { h5: 'timeout' }, hosts: { h5: notInspected('h5') } } as const;
+const nameOf2 = 'e2:cf:aa:94:b7:62';
+
+describe('before a peer is stopped', () => {
+  it.each<[string, Changes]>([
+    ['', {}],
+    // It hangs, or was killed: a restart repairs that.
+    ['', { reports: { h2: 'timeout' } }],
+    ['', { ...facts({ unit: unitOf({ active: 'failed' }), container }), reports: { h2: 'refused' } }],
+    ['block host-reached, unknown root, unknown unit-loaded, unknown own-list !', h2(notInspected('h2'))],
+    ['block own-list !, block whole-list', h2({ file: noFile })],
+    ['block own-list !, block whole-list', file(peersLine('h2'))],
+    ['block own-list !, block whole-list, unknown resolves', file('PEERS="h2 localhost"')],
+    ['block whole-list', file(peersLine('h1', 'h2', 'h3', 'h4'))],
+    ['block whole-list', file(peersLine(...five, 'h6'))],
+    [
+      'block unit-reads-list',
+      h2({
+        unitFile: unitFileOf({
+          lines: ['[Service]', 'EnvironmentFile=/etc/other', 'ExecStart=weave launch $PEERS'],
+        }),
+      }),
+    ],
+    ['block unit-loaded', facts({ unit: unitOf({ load: 'not-found', active: '' }) })],
+    ['block under-unit', facts({ unit: unitOf({ active: 'inactive' }) })],
+    ['block under-unit', facts({ unit: unitOf({ active: 'activating' }) })],
+    ['warn enabled:h2', facts({ unit: unitOf({ enabled: 'enabled-runtime' }) })],
+    ['warn version:h2', facts({ scriptVersion: known('2.8.0') })],
+    ['warn containers:h2', h2({ attached: known(['web', 'db']) })],
+    ['block clock', h2({ skew: 1_000_000 })],
+    ['block ring-kept', h2({ leftovers: lostData })],
+    ['unknown ring-kept', h2({ leftovers: { ...lostData, volume: null } })],
+    // The other peers.
+    ['warn seen:h5', silent],
+    ['warn seen:h4, warn seen:h5, block majority', { reports: { h4: 'timeout', h5: 'timeout' } }],
+    ['unknown same-password', { hosts: { h4: notInspected('h4') } }],
+    ['block locked !', { unlocked: new Map([[id, 'another session has it']]) }],
+  ])('%s %#', (expected, given) => {
+    expect(issues(one, 'preflight', healthy(given))).toEqual(including(expected));
+  });
+
+  it('only an accepted absence may stand; a restart of all peers accepts none', () => {
+    expect(issues(one, 'stop', healthy(silent))).toBe('warn seen:h5');
+    expect(issues(one, 'stop', healthy(silent), { away: [host('h5')] })).toBe('');
+    expect(issues(all, `stop:${id}`, healthy())).toBe('');
+    expect(issues(all, `stop:${id}`, healthy(silent), { away: [host('h5')] })).toBe('block all-there');
+  });
+
+  it('it must not be the only owner of addresses, by whoever knows', () => {
+    const mine = withEntries(() => ({ owner: nameOf2, nickname: 'h2' }));
+    const reports = { ...eachOther(mine), h2: mine };
+    expect(issues(one, 'stop', healthy({ reports }))).toBe('block others-own');
+    expect(issues(one, 'stop', healthy({ reports: { ...reports, h2: 'timeout' } }))).toBe('block others-own');
+    const empty = withIpam({ entries: [] });
+    const forgetful = { reports: { h1: empty, h2: empty }, ...h2({ leftovers: lostData }) };
+    expect(issues(one, 'preflight', healthy(forgetful))).toContain('block ring-kept');
+  });
+
+  it('it must come back with the password that the others run with', () => {
+    const secret = { file: fileOf([peersLine(...five), 'WEAVE_PASSWORD=x']) };
+    const hosts = { ...eachOther(secret), h2: secret };
+    const encrypts = (report: object) => ({ ...report, encryption: true }) as never;
+    const reports = { ...eachOther(encrypts), h2: encrypts };
+    // All files agree, and no running peer has read them.
+    for (const step of ['preflight', 'stop'])
+      expect(issues(one, step, healthy({ hosts }))).toBe('block encrypts:h2');
+    expect(issues(one, 'preflight', healthy({ reports }))).toBe('block encrypts:h2');
+    expect(issues(one, 'preflight', healthy({ hosts, reports }))).toBe('');
+    const polled = (running: (name: string) => string | null) => {
+      const context = healthy({ hosts, reports });
+      const peers = context.view.peers.map((member, at) => {
+        const digests = { passwordDigest: 'new', runningPasswordDigest: running(five[at] ?? '') };
+        const file = { ...secret.file, ...digests };
+        const reading = { ...inspectionOf('h1', { facts: factsOf('h1', { file }) }) };
+        return { ...member, host: { ...member.host, reading } };
+      });
+      return issues(one, 'preflight', { ...context, view: { ...context.view, peers } });
+    };
+    expect(polled(() => 'old')).toBe('block encrypts:h2');
+    // Its own does not matter: the restart changes it.
+    for (const digest of ['new', null]) expect(polled((name) => (name === 'h2' ? 'old' : digest))).toBe('');
+  });
+
+  it('of two peers or one a person must accept that nothing is left', () => {
+    for (const names of [['h1', 'h2'], ['h2']]) {
+      const change = changeOf('restart-peer', names, 'h2');
+      const hosts = Object.fromEntries(names.map((name) => [name, { file: fileOf([peersLine(...names)]) }]));
+      const context = worldAt('18-golden-add/0-before', names)({ hosts });
+      expect([issues(change, 'preflight', context), issues(change, 'stop', context)]).toEqual([
+        'warn majority',
+        '',
+      ]);
+    }
+  });
+
+  it('a prime may wait for the very peer that is started', () => {
+    const clean = { leftovers: { container: false, volume: false, bridge: false } };
+    const off = (name: string) => ({
+      ...clean,
+      facts: factsOf(name, { unit: unitOf({ active: '' }), container: noContainer }),
+    });
+    const waiting = worldAt('02-prime-2of5/b-blocked', ['h1', 'h2'])();
+    const names = ['h3', 'h4', 'h5'];
+    const rest = worldAt(
+      '01-launched-idle',
+      names,
+    )({
+      reports: Object.fromEntries(names.map((name) => [name, 'refused'])),
+      hosts: Object.fromEntries(names.map((name) => [name, off(name)])),
+    });
+    const world = {
+      ...waiting,
+      view: { ...waiting.view, peers: [...waiting.view.peers, ...rest.view.peers] },
+      readings: new Map([...waiting.readings, ...rest.readings]),
+    };
+    const restart = (name: string) => issues(changeOf('restart-peer', five, name), 'preflight', world);
+    expect(restart('h3')).toBe('warn seen:h4, warn seen:h5');
+    expect(restart('h1')).toContain('warn nothing-pending, block majority');
+  });
+});
+
+describe('a stopped peer', () => {
+  it('is started, not restarted', () => {
+    expect(planPage(one, stopped())[0]).toMatch(/^Start /);
+    expect(planPage(one, healthy())[0]).toMatch(/^Restart /);
+  });
+
+  const booted = (boot: string): Changes => h2({ facts: factsOf('h2', { ...down, bootId: known(boot) }) });
+  const boot = { [`boot:${id}`]: ['boot'] };
+
+  it('is down by its own word and that of the others', () => {
+    expect(missing(one, 'stop', stopped())).toBe('');
+    expect(missing(one, 'stop', healthy())).toBe('block stopped, block out-of-sight');
+    expect(missing(one, 'stop', stopped({ reports: { h4: 'timeout' } }))).toBe('unknown out-of-sight');
+    for (const step of ['preflight', 'stop', 'start']) expect(issues(one, step, stopped())).toBe('');
+  });
+
+  it.each<[string, Changes, SavedState]>([
+    ['block rebooted', h2(notInspected('h2')), boot],
+    ['block rebooted', {}, boot],
+    ['unknown rebooted', {}, {}],
+    ['', booted('other'), boot],
+  ])('is awaited until its host has rebooted: %s %#', (expected, given, notes) => {
+    expect(missing(one, 'work', stopped(given), notes)).toBe(expected);
+  });
+
+  it('has rebooted as soon as polling sees it', () => {
+    const silent = stopped(h2(notInspected('h2')));
+    const polled = (at: number) => {
+      const lastReading: HostState['lastReading'] = inspectionOf('h2', {
+        at,
+        facts: factsOf('h2', { bootId: known('other') }),
+      });
+      const peers = silent.view.peers.map((member) => ({ ...member, host: { ...member.host, lastReading } }));
+      return missing(one, 'work', { ...silent, view: { ...silent.view, peers } }, boot);
+    };
+    expect([polled(105_000), polled(90_000)]).toEqual(['', 'block rebooted']);
+  });
+
+  it('starts only if it is the same peer, and the lock is held there again', () => {
+    const mark = { name: nameOf2, address: id, nickname: 'h2', at: null, run: 'r0', marked: [host('h1')] };
+    expect(issues(one, 'start', stopped({ removed: [mark] }))).toBe('block not-reclaimed');
+    const leftovers = { container: false, volume: false, bridge: false };
+    const wiped = stopped({ removed: [mark], hosts: { h2: { facts: down, leftovers } } });
+    expect(issues(one, 'start', wiped)).toBe('block ring-kept');
+    expect(issues(one, 'start', stopped({ unlocked: new Map([[id, 'it is gone']]) }))).toBe('block locked !');
+    expect(issues(one, 'work', healthy(), boot)).toBe('warn down');
+  });
+});
+
+describe('a peer that is back', () => {
+  const notes = { [`name:${id}`]: [nameOf2], [`share:${id}`]: ['262144'] };
+
+  it.each<[string, Changes, SavedState]>([
+    ['', {}, notes],
+    ['block answers:h2, block joined', { reports: { h2: 'refused' } }, notes],
+    ['block same-name', {}, { ...notes, [`name:${id}`]: ['other'] }],
+    // The others say otherwise than the peer itself.
+    ['block same-ring', { reports: { h4: withIpam({ entries: [] }) } }, notes],
+    ['block same-encryption', { reports: { h4: (report) => ({ ...report, encryption: true }) } }, notes],
+    ['block share-back', { reports: { h2: withEntries(() => ({ owner: 'other' })) } }, notes],
+  ])('has its name, its links and its addresses: %s %#', (expected, given, noted) => {
+    expect(missing(one, 'start', healthy(given), noted)).toEqual(including(expected));
+  });
+
+  it('must find itself in PEERS before prime; owning fewer addresses afterwards is a warning', () => {
+    const idle = worldAt('01-launched-idle');
+    expect(missing(one, 'start', idle())).toBe('');
+    expect(missing(one, 'start', idle({ reports: { h2: withFault(null) } }))).toContain(
+      'block self-recognised',
+    );
+    expect(issues(one, 'summary', healthy(), { [`share:${id}`]: ['100'] })).toBe('warn share:h2');
+  });
+});
+
+it('reads little from a host that is worked on', () => {
+  const probe = readHostCommand(peer('h2')).args.length;
+  const asked = (change: typeof one, step: string) => change.readHost(id, step).args.slice(probe);
+  expect([asked(one, 'work'), asked(all, `work:${id}`)]).toEqual([['-'], ['-']]);
+  expect([asked(one, 'preflight')[0], asked(all, 'preflight')]).toEqual([
+    'attached,starts,packages',
+    ['attached,starts,packages'],
+  ]);
+  expect(asked(one, 'start')).toEqual(['starts']);
+});
+
+describe('as two peers of a real cluster did', () => {
+  const two = ['h1', 'h2'];
+  const restart = changeOf('restart-peer', two, 'h2');
+  const trace = (folder: string, ...names: string[]) => tracedAll(`20-restart/${folder}`, ...names);
+  const hostAt = (boot: string, runs: boolean) =>
+    inspectionOf('h2', {
+      file: fileOf([peersLine(...two)]),
+      facts: factsOf('h2', { ...(runs ? {} : down), bootId: known(boot) }),
+    });
+  const running = () => trace('4-started', ...two);
+  const off = () => ({ ...trace('2-stopped', 'h1'), [id]: 'refused' as const });
+  const stage = (runs: boolean): Stage => ({
+    reports: runs ? running() : off(),
+    readings: new Map([
+      [host('h1'), inspectionOf('h1', { file: fileOf([peersLine(...two)]) })],
+      [id, hostAt('first', runs)],
+    ]),
+  });
+  const phases = (change: ReturnType<typeof playChange>) =>
+    change
+      .snapshot()
+      .run.phases.map((phase) => (phase.phase === 'done' && phase.already ? 'already' : phase.phase));
+
+  it('only starts a peer that is stopped', () => {
+    const change = playChange(restart, { stage: stage(false) }).until('start', 'running');
+    change.stage.reports = running();
+    change.stage.readings.set(id, hostAt('first', true));
+    change.ends();
+    expect(phases(change.until('end', 'done'))).toEqual(['done', 'already', 'skipped', 'done', 'done']);
+  });
+
+  it.each([true, false])('waits for the reboot; the unit has started weave: %s', (started) => {
+    const change = playChange(restart, { stage: stage(true) }).until('stop', 'running');
+    change.stage.reports = off();
+    change.stage.readings.set(id, hostAt('first', false));
+    change.ends();
+    change.until('work', 'verifying').pass(30);
+    expect(change.snapshot().run.at).toBe(2);
+    change.stage.readings.set(id, hostAt('second', started));
+    if (started) change.stage.reports = running();
+    else {
+      change.until('start', 'running');
+      change.stage.reports = running();
+      change.stage.readings.set(id, hostAt('second', true));
+      change.ends();
+    }
+    expect(phases(change.until('end', 'done'))).toEqual([
+      'done',
+      'done',
+      'done',
+      started ? 'already' : 'done',
+      'done',
+    ]);
+  });
+
+  it('fails if the stop ends well and stopped nothing', () => {
+    const change = playChange(restart, { stage: stage(true) }).until('stop', 'running');
+    change.ends();
+    change.pass(100);
+    expect(phases(change)[1]).toBe('failed');
+  });
+});

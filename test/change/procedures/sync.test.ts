@@ -1,0 +1,207 @@
+import { describe, expect, it } from 'vitest';
+import type { CheckContext } from '../../../source/change/checks/check.ts';
+import { commandOf, runPreconditions } from '../../../source/change/engine/evaluate-step.ts';
+import { plannedNotes } from '../../../source/change/engine/open-run.ts';
+import { isDone, whyOptional } from '../../../source/change/procedures/procedure.ts';
+import { commandLine } from '../../../source/remote/command.ts';
+import type { PeerReport } from '../../../source/weave/peer-report.ts';
+import { changeOf, five, including, issues, worldAt } from '../../support/steps.ts';
+import {
+  factsOf,
+  fileOf,
+  type Given,
+  host,
+  type Inspection,
+  noFile,
+  notInspected,
+  noUnit,
+  noUnitFile,
+  peersLine,
+  stepOf,
+  unitFileOf,
+  unitOf,
+} from '../../support/world.ts';
+
+/** From h1 to the others. */
+const sync = changeOf('align', five, 'h1');
+const ids = five.map(host);
+const healthy = worldAt('18-golden-add/0-before');
+type Reports = NonNullable<Parameters<typeof healthy>[0]>['reports'];
+
+/** Five hosts with the same files, but for what is given. */
+const world = (hosts: Record<string, Given | Inspection> = {}, reports: Reports = {}): CheckContext => {
+  const given = healthy({ hosts, reports });
+  return { ...given, notes: plannedNotes(sync, given) };
+};
+const file = (...lines: string[]) => ({ file: fileOf(lines) });
+const sets = (...lines: string[]) => file(peersLine(...five), ...lines);
+const usual = unitFileOf().content?.reveal() ?? '';
+const unitWith = (...more: string[]) => ({
+  unitFile: unitFileOf({
+    lines: usual
+      .trimEnd()
+      .split('\n')
+      .toSpliced(-2, 0, ...more),
+  }),
+});
+const unit = (name: string, given: Parameters<typeof unitOf>[0]) => ({
+  facts: factsOf(name, { unit: unitOf(given) }),
+});
+const missingUnit = { facts: factsOf('h4', { unit: noUnit }), unitFile: noUnitFile };
+
+it('starts and stops nothing, and each host can be skipped', () => {
+  const given = world({ h2: { ...sets(), ...unit('h2', { enabled: 'disabled' }) } });
+  for (const step of sync.steps(given.notes)) {
+    const command = commandOf(step, given);
+    if (command === null) continue;
+    expect(whyOptional(step, given)).not.toBeNull();
+    expect(commandLine(command, { sudo: false })).not.toMatch(/\b(start|stop|restart|launch|reset|--now)\b/);
+  }
+});
+
+it('warns of a host without SSH by the same words each time: an accepted warning must stay accepted', () => {
+  const said = [2, 7].map((seconds) => {
+    const now = world({ h3: notInspected('h3', `${host('h3')}: timed out. Next try in ${seconds} s.`) });
+    return runPreconditions(stepOf(sync, 'preflight'), now).find(
+      ({ check }) => check === `reached:${host('h3')}`,
+    );
+  });
+  expect(said[0]).toMatchObject({ level: 'warn' });
+  expect(said[1]).toEqual(said[0]);
+});
+
+it.each<[string, Record<string, Given>]>([
+  ['', {}],
+  ['file:h3', { h3: file(peersLine('h1', 'h2'), 'WEAVE_MTU=1400') }],
+  ['file:h2', { h2: sets('WEAVE_MTU=1300') }],
+  ['file:h2', { h2: sets('WEAVE_MTU=1400', 'WEAVE_NO_FASTDP=1') }],
+  ['file:h2', { h2: { file: noFile } }],
+  ['', { h2: sets('WEAVE_MTU=1400\r') }],
+  ['unit:h4', { h4: unitWith('Restart=always') }],
+  ['unit:h4', { h4: { unitFile: unitFileOf({ unread: true }) } }],
+  ['unit:h4 enable:h4', { h4: missingUnit }],
+  [
+    'enable:h1 enable:h2',
+    { h1: unit('h1', { enabled: 'disabled' }), h2: unit('h2', { enabled: 'enabled-runtime' }) },
+  ],
+])('changes only what differs: %s %#', (expected, given) => {
+  const now = world(given);
+  const busy = sync.steps(now.notes).filter((step) => step.action.kind === 'command' && !isDone(step, now));
+  expect(busy.map(({ id }) => id.replace(/10\.77\.0\.1(\d)/, 'h$1')).join(' ')).toBe(expected);
+});
+
+describe('the host that is right', () => {
+  const encrypts = (report: PeerReport) => ({ ...report, encryption: true });
+  const encrypted = Object.fromEntries(five.map((name) => [name, encrypts]));
+
+  it.each<[string, CheckContext]>([
+    ['', world()],
+    ['', world({ h1: sets('WEAVE_MTU=1300') })],
+    ['', world({ h1: file('PEERS="h5 h4 h3 h2 h1:6783"') })],
+    ['block host-reached, unknown reference, unknown strangers', world({ h1: notInspected('h1') })],
+    ['block reference, block strangers', world({ h1: { file: noFile } })],
+    ['block reference, block strangers', world({ h1: sets(peersLine('h1')) })],
+    ['block reference', world({ h1: { unitFile: noUnitFile } })],
+    ['block list-in-file', world({ h1: { unitFile: unitFileOf({ lines: ['[Service]'] }) } })],
+    ['block strangers', world({ h1: file(peersLine('h1', 'h2', 'h3', 'h4')) })],
+    ['block strangers', world({ h1: file(peersLine(...five, 'h9')) })],
+    ['block encryption-kept', world({}, encrypted)],
+    ['', world({ h1: sets('WEAVE_PASSWORD=x') }, encrypted)],
+    ['', world({ h1: unitWith('Environment=WEAVE_PASSWORD=x') }, encrypted)],
+    ['warn encryption-kept', world({ h1: sets('WEAVE_PASSWORD=x') })],
+    ['warn reached:h5', world({ h5: notInspected('h5') })],
+  ])('%s %#', (expected, given) => {
+    expect(issues(sync, 'preflight', given)).toBe(expected);
+  });
+});
+
+describe('the file of a host', () => {
+  const id = `file:${host('h3')}`;
+  const right = sets('# mine', 'WEAVE_PASSWORD="hunter2"', 'WEAVE_MTU=1400');
+
+  it('becomes that of the source, byte by byte, and what is shown is what is written', () => {
+    const own = fileOf([peersLine('h1', 'h2'), '# old hunter1', 'WEAVE_MTU=1300', 'WEAVE_PASSWORD=hunter1']);
+    const given = world({ h1: right, h3: { file: own } });
+    const step = stepOf(sync, id, given.notes);
+    expect(step.diff?.(given)?.lines).toEqual([
+      `- ${peersLine('h1', 'h2')}`,
+      '- # (removed)',
+      '- WEAVE_MTU=1300',
+      '- WEAVE_PASSWORD="(removed)"',
+      `+ ${peersLine(...five)}`,
+      '+ # (removed, another)',
+      '+ WEAVE_PASSWORD="(removed, another)"',
+      '+ WEAVE_MTU=1400',
+    ]);
+    const text = right.file.content?.reveal() ?? '';
+    expect(commandOf(step, given)).toMatchObject({ args: ['/etc/sysconfig/weave', 'r1', '600'] });
+    expect(commandOf(step, given)?.input?.reveal()).toBe(`${own.digest}\n${text.length}\n${text}`);
+    expect(JSON.stringify([runPreconditions(step, given), given.notes])).not.toContain('hunter');
+  });
+
+  it.each<[string, Record<string, Given>]>([
+    ['warn hidden', { h1: right, h3: sets('WEAVE_PASSWORD=x') }],
+    ['warn hidden', { h1: sets('LD_PRELOAD=/x.so') }],
+    ['warn mode, warn hidden', { h1: right }],
+    ['', { h1: file(`PEERS="--name=aa ${ids.join(' ')}"`) }],
+    ['block stays-itself', { h3: sets('OPTS="--nickname web"') }],
+  ])('%s %#', (expected, given) => {
+    expect(issues(sync, id, world(given))).toBe(expected);
+  });
+});
+
+describe('the unit of a host', () => {
+  const id = `unit:${host('h4')}`;
+  const other = unitWith('Restart=always');
+
+  it('becomes that of the source, by compare-and-swap', () => {
+    const input = (h4: Given) => commandOf(stepOf(sync, id), world({ h4 }))?.input?.reveal();
+    expect(stepOf(sync, id).diff?.(world({ h4: other }))?.lines).toEqual(['- Restart=always']);
+    expect(input(other)).toBe(`${other.unitFile.digest}\n${usual.length}\n${usual}`);
+    expect(input(missingUnit)).toMatch(/^missing\n/);
+    // The unit of a package stays, and the copy wins over it.
+    expect(input({ unitFile: { ...other.unitFile, path: '/usr/lib/systemd/system/weave.service' } })).toMatch(
+      /^missing\n/,
+    );
+  });
+
+  it.each<[string, Record<string, Given>]>([
+    ['', { h1: unitWith('# made on h1') }],
+    ['block unit-fits', { h1: unitWith(`Environment=A=${host('h1')}:6782`) }],
+    ['block unit-fits', { h1: unitWith('ExecStartPre=/usr/bin/logger "h1 starts"') }],
+    ['warn hidden', { h1: unitWith('ExecStopPost=/bin/sh -c "evil"') }],
+    ['block unit-replaceable', { h4: { ...other, ...unit('h4', { load: 'masked', enabled: 'masked' }) } }],
+    ['unknown unit-replaceable', { h4: { unitFile: noUnitFile } }],
+  ])('%s %#', (expected, given) => {
+    expect(issues(sync, id, world({ h4: other, ...given }))).toEqual(including(expected));
+  });
+});
+
+it('quotes no unknown name from the files of the other host', () => {
+  const odd = 'x\u001b[31m\u202ey';
+  const own = { ...sets(`${odd}=${host('h1')}`), ...unitWith(`Environment=${odd}=${host('h1')}:6782`) };
+  const now = world({ h1: own, h3: sets(), h4: unitWith('Restart=always') });
+  const said = [`file:${host('h3')}`, `unit:${host('h4')}`].map((id) =>
+    runPreconditions(stepOf(sync, id), now)
+      .map(({ because }) => because)
+      .join('\n'),
+  );
+  for (const text of said) {
+    expect(text).toMatch(/the variable in line \d|Environment=\(removed\)/);
+    expect(text).not.toMatch(/[\u001b\u202e\ufffd]/);
+  }
+});
+
+it('names in the end what was skipped, and what no file fixes', () => {
+  const given = world(
+    {
+      h3: file(peersLine('h1'), 'WEAVE_MTU=1400'),
+      h4: { ...unit('h4', { enabled: 'disabled', digest: 'e'.repeat(64) }), skew: 70_000 },
+      h5: sets('WEAVE_MTU=1400', 'WEAVE_PASSWORD=x'),
+    },
+    { h2: (report) => ({ ...report, version: '2.8.0', targets: report.targets.slice(0, 2) }) },
+  );
+  expect(issues(sync, 'summary', given).replaceAll('warn same-', '')).toBe(
+    'lists, password, unit, boot, version, password-in-use, clock, targets',
+  );
+});

@@ -1,0 +1,140 @@
+import { spawnSync } from 'node:child_process';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { Secret } from '../../source/base/text/secret.ts';
+import { standInScript } from '../../source/demo/sandbox/scripts.ts';
+import { readScript, releaseIn } from '../../source/disk/weave-script.ts';
+import { readHostFacts } from '../../source/host/read-host-facts.ts';
+import type { RemoteShell } from '../../source/ports.ts';
+import { type Command, commandLine, inputOf } from '../../source/remote/command.ts';
+import { readHostCommand } from '../../source/remote/read-host.ts';
+import { leftAsItWas, placeScript, pullImages, sendScript, swapScript } from '../../source/remote/upgrade.ts';
+import { receive } from '../../source/session/transfer.ts';
+import { inventoryPeer } from '../support/inventory-peer.ts';
+import { stubHost } from '../support/stub-host.ts';
+
+const script = standInScript('weave', '2.9.0');
+const digestOf = (text: string) => releaseIn(text, '').digest;
+
+const openHost = (stubs = {}) => {
+  const host = stubHost({ docker: 'exit 1', ...stubs });
+  onTestFinished(host.remove);
+  const peer = inventoryPeer({ weave: host.write("it's here/weave", 'old') });
+  const folder = dirname(peer.weave);
+  return {
+    ...host,
+    peer,
+    files: () =>
+      Object.fromEntries(
+        readdirSync(folder).map((name) => [name, readFileSync(`${folder}/${name}`, 'utf8')]),
+      ),
+    send: (command: Command, before = '') =>
+      spawnSync('sh', ['-c', before + commandLine(command, { sudo: false })], {
+        env: { PATH: `${host.folder}/bin:${process.env.PATH}` },
+        input: inputOf(command),
+        encoding: 'utf8',
+      }),
+  };
+};
+
+it.each([
+  ['another checksum', script.slice(0, 300), script, ''],
+  ['a syntax error', `${script}case`, `${script}case`, ''],
+  ["weave.new can't be written", script, script, "trap '' XFSZ; ulimit -f 0; "],
+])('leaves the host as it was: %s', (why, sent, planned, limits) => {
+  const { peer, send, files } = openHost();
+  expect(send(placeScript(peer, digestOf(planned), { input: new Secret(sent) }), limits)).toMatchObject({
+    status: leftAsItWas,
+    stderr: expect.stringContaining(why),
+  });
+  expect(files()).toEqual({ weave: 'old' });
+});
+
+it('doesn’t install a script that changed after it was placed', () => {
+  const { peer, send, files, write } = openHost();
+  write("it's here/weave.new", 'rm "$0"', 0o755);
+  expect(send(swapScript(peer, 'new', digestOf(script))).status).toBe(leftAsItWas);
+  expect(files()).toEqual({ weave: 'old', 'weave.new': 'rm "$0"' });
+});
+
+it('keeps the old script if the swap is sent twice', () => {
+  const { peer, send, files } = openHost();
+  const swap = swapScript(peer, 'new', digestOf(script));
+  const commands = [placeScript(peer, digestOf(script), { input: new Secret(script) }), swap, swap];
+  expect(commands.map((one) => send(one).status)).toEqual([0, 0, 0]);
+  expect(files()).toEqual({ weave: script, 'weave.old': 'old' });
+});
+
+it.each([1, 7, 1000])('passes on no banner of the sender, in pieces of %i bytes', async (size) => {
+  const { peer, send } = openHost();
+  const shell: RemoteShell = {
+    read: async (command, options) => {
+      const bytes = Buffer.from(send(command, 'printf Grüße; ').stdout);
+      for (let at = 0; at < bytes.length; at += size) await options?.into?.(bytes.subarray(at, at + size));
+      return { kind: 'exited', code: 0, stdout: '', stderr: '', took: 0 };
+    },
+  };
+  const pieces: Uint8Array[] = [];
+  await receive(shell, sendScript(peer, 'installed'), (bytes) => pieces.push(bytes) > 0);
+  expect(String(Buffer.concat(pieces))).toBe('old');
+});
+
+it.each([
+  ['<html>Not Found', "line 1 doesn't begin with #!"],
+  ['#!/bin/sh\n', 'it has no line SCRIPT_VERSION='],
+  ['#!/bin/sh\nSCRIPT_VERSION="1.0.0"\n', 'it names no images of weave'],
+  [script.replace('2.9.0', 'unreleased'), '"unreleased" of rajchaudhuri is no release'],
+  [script.repeat(5_000), 'it is no plain file of at most 1 MB'],
+])('refuses a file that is no weave script (%#)', (text, why) => {
+  const path = openHost().write('file', text);
+  expect(() => readScript(path)).toThrow(`${path} is not a weave script: ${why}. Nothing was changed.`);
+});
+
+it('takes a script in UTF-16', () => {
+  const path = openHost().write('file', '');
+  writeFileSync(path, `\ufeff${script}`, 'utf16le');
+  expect(readScript(path).text?.reveal()).toBe(script);
+});
+
+it('takes a script that was saved on Windows', () => {
+  expect(
+    readScript(openHost().write('file', `\ufeff${script.replaceAll('\n', '\r\n')}`)).text?.reveal(),
+  ).toBe(script);
+});
+
+it.each([
+  [
+    'apt-cache',
+    '  Installed: (none)\n  Candidate: 26.1.5\n  Installed: 5:24.0.7-1\n  Candidate: 5:28.5.2-1~debian',
+    '28.5.2',
+  ],
+  ['apt-cache', '  Installed: 20.10.24\n  Candidate: 20.10.24', undefined],
+  ['dnf', 'Available Upgrades\ndocker-ce.x86_64  3:29.0.1-1.el9  docker-ce-stable', '29.0.1'],
+])('asks %s which Docker an update would bring (%#)', (tool, answer, expected) => {
+  const { run, peer } = openHost({ [tool]: `echo '${answer}'` });
+  expect(readHostFacts(run(readHostCommand(peer, '', { packages: true })).stdout)).toMatchObject({
+    facts: { dockerUpdate: expected },
+  });
+});
+
+it.each([
+  ['all are pulled', 'echo "$*"', 0, 'pull site/weave:2.9.0\npull site/weavedb:latest\n'],
+  ['the first fails', 'echo "$*"; exit 1', leftAsItWas, 'pull site/weave:2.9.0\n'],
+])('pulls images without running a weave script: %s', (_, docker, status, stdout) => {
+  const { peer, send } = openHost({ docker });
+  expect(send(pullImages(peer, ['site/weave:2.9.0', 'site/weavedb:latest']))).toMatchObject({
+    status,
+    stdout,
+  });
+});
+
+it('knows the images that Red Hat’s Docker lists with docker.io/ in front', () => {
+  const name = 'docker.io/rajchaudhuri/weave:2.9.0';
+  const { run, peer } = openHost({
+    docker: `case $1 in images) echo ${name} ;; image) echo amd64 ${name} ;; esac`,
+  });
+  expect(readHostFacts(run(readHostCommand(peer, '', { upgrade: true })).stdout)).toMatchObject({
+    facts: { upgrade: { images: new Map([['rajchaudhuri/weave:2.9.0', 'amd64']]) } },
+  });
+});

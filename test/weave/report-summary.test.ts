@@ -1,0 +1,51 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { readReport } from '../../source/weave/read-report.ts';
+import { SUMMARY, summaryOf } from '../../source/weave/report-summary.ts';
+import { primed } from '../demo/world/build.ts';
+
+const read = (json: object) => {
+  const result = readReport(JSON.stringify(json));
+  if (result.kind !== 'report') throw new Error(result.why);
+  return result;
+};
+
+// Each line is one answer of weave to the projection and the summary in one template.
+it('expects what weave 2.8.1 and 2.9.0 answered', () => {
+  const file = 'test/fixtures/traces/16-http/report-summary';
+  expect(readFileSync(`${file}.template.txt`, 'utf8').trimEnd()).toBe(SUMMARY);
+  for (const line of readFileSync(`${file}.jsonl`, 'utf8').trimEnd().split('\n')) {
+    const { report, summary } = JSON.parse(line);
+    expect(summaryOf(report)).toBe(summary);
+  }
+});
+
+const healthy = JSON.parse(JSON.stringify(primed(4).report('h1')));
+const link = (json: typeof healthy) =>
+  json.Router.Connections.find(({ State = '' }) => State === 'established');
+
+it.each<[string, boolean, (json: typeof healthy) => unknown]>([
+  ['rows in another order', true, ({ Router }) => [Router.Targets.reverse(), Router.Connections.reverse()]],
+  ['a link that ended and came back', false, ({ Router }) => Router.TerminationCount++],
+  ['a new link', false, (json) => json.Router.Connections.push(link(json))],
+  ['a pending link', false, (json) => Object.assign(link(json), { State: 'pending' })],
+  ['a new peer', false, ({ Router }) => Router.Peers.push({ Name: 'new' })],
+  ['another target', false, ({ Router }) => Router.Targets.splice(0, 1, '10.77.0.99')],
+  ['another name', false, ({ Router }) => Object.assign(Router, { Name: '00:00:00:00:00:01' })],
+  ['another release', false, (json) => Object.assign(json, { Version: '2.9.0' })],
+  ['a newer range', false, ({ IPAM }) => IPAM.Entries[1].Version++],
+  ['a lost owner', false, ({ IPAM }) => Object.assign(IPAM.Entries[1], { IsKnownPeer: false })],
+  ['a container that waits', false, ({ IPAM }) => Object.assign(IPAM, { PendingAllocates: ['c'] })],
+])('after %s, the report holds: %s', (_, holds, change) => {
+  const later = structuredClone(healthy);
+  change(later);
+  expect(read(healthy).holdsBy?.(summaryOf(later))).toBe(holds);
+});
+
+it('has no check for a peer that knows another one only through a third', () => {
+  const bench = primed(4);
+  bench.world.cut(['h1'], ['h2']);
+  bench.pass(120);
+  expect(read(bench.report('h1')).holdsBy).toBeNull();
+  expect(read(bench.report('h3')).holdsBy).not.toBeNull();
+});
