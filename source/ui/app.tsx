@@ -17,7 +17,7 @@ import { type Frame, useFrame } from './hooks/use-frame.ts';
 import { useKeys } from './hooks/use-keys.ts';
 import { useLatest } from './hooks/use-latest.ts';
 import { useLoginQuestions } from './hooks/use-login-questions.ts';
-import { answerableOf, confirmationOf, ticketField } from './keys/change.ts';
+import { answerableOf, confirmationOf } from './keys/change.ts';
 import type { Ui } from './keys/key-binding.ts';
 import { startChange } from './keys/start.ts';
 import { Menu } from './menu.tsx';
@@ -87,7 +87,7 @@ export function App(props: AppProps) {
           change: ScreenContext['change'],
           ui: UiState,
         ): ScreenContext => {
-          const isTyped = ui.at.screen === 'dialog' && ui.at.dialog.wants === ticketField;
+          const isTyped = ui.at.screen === 'dialog' && ui.at.dialog.purpose === 'ticket';
           const about = {
             ticket: isTyped ? null : (planned?.reason ?? ''),
             log: change?.log,

@@ -7,6 +7,8 @@ export type Dialog = {
   readonly about: readonly string[];
   /** What to type; or what `y` does. */
   readonly wants: string;
+  /** Identifies the dialogs that the screen below them draws in a special way. */
+  readonly purpose?: 'ticket' | 'search';
   /** `y` answers it, and nothing is typed. */
   readonly yes?: true;
   /** Only this word answers it, and it must be typed: pasting it would prove nothing. */

@@ -4,7 +4,6 @@ import { blank, type Line, line, paragraph, plainText, span, wrap } from './canv
 import type { Dialog } from './dialogs.ts';
 import { type Drawing, fullScreen, roomFor } from './drawing.ts';
 import { keyBar } from './key-bar.ts';
-import { searchField } from './keys/search.ts';
 import type { ScreenContext } from './screen-context.ts';
 import { addressesScreen } from './screens/addresses.ts';
 import { changeScreen } from './screens/change.ts';
@@ -102,7 +101,7 @@ function dialogScreen(scene: ScreenContext, at: ScreenOf<'dialog'>): Drawing {
   if (below?.screen === 'change' && scene.panel !== null) return changeScreen(scene, below, question);
   if (below?.screen === 'lock') return lockScreen(scene, question);
   const isLogin = at.dialog.login !== undefined;
-  if (below?.screen === 'command' && at.dialog.wants === searchField)
+  if (below?.screen === 'command' && at.dialog.purpose === 'search')
     return commandScreen(scene, below, question);
   const title = isLogin ? 'log in' : 'your decision';
   const room = roomFor(scene) - 1;

@@ -58,7 +58,17 @@ export const fullName = (view: Pick<ClusterView, 'peers' | 'outside'>, id: HostA
 export const isOutOfSight = ({ state, host, seenBy }: PeerView, { reports }: ClusterView): boolean =>
   state === 'silent' && reports.length > 0 && polledLife(host, seenBy).state === 'dead';
 
-const stateWords: Readonly<Record<PeerState, StyledText>> = {
+/** The status of a peer as people see it: its `PeerState`, or a more exact one where the cause is known. */
+export type PeerStatus =
+  | PeerState
+  | 'stale-data'
+  | 'login-failed'
+  | 'reading-ssh-config'
+  | 'logging-in'
+  | 'down'
+  | 'not-installed';
+
+const stateWords: Readonly<Record<PeerStatus, StyledText>> = {
   unseen: { tone: 'plain', text: 'checking' },
   silent: { tone: 'warning', text: 'no SSH' },
   hung: { tone: 'critical', text: 'not responding' },
@@ -68,23 +78,32 @@ const stateWords: Readonly<Record<PeerState, StyledText>> = {
   idle: { tone: 'plain', text: 'not primed' },
   waiting: { tone: 'warning', text: 'waiting for quorum' },
   ready: { tone: 'good', text: 'ready' },
+  'stale-data': { tone: 'critical', text: 'stale data' },
+  'login-failed': { tone: 'warning', text: 'not logged in' },
+  'reading-ssh-config': { tone: 'plain', text: 'reading ssh_config' },
+  'logging-in': { tone: 'plain', text: 'logging in' },
+  down: { tone: 'critical', text: 'down' },
+  'not-installed': { tone: 'plain', text: 'not installed' },
+};
+
+/** Returns the status of a peer. Logic compares this value, never the text of `describePeer`. */
+export const peerStatus = (peer: PeerView, view: ClusterView): PeerStatus => {
+  if (hasStaleData(view, peer.id)) return 'stale-data';
+  const { poll } = peer.host;
+  if (poll?.kind === 'silent' && poll.why.kind === 'auth') return 'login-failed';
+  if (loginWaitsFor(poll) === 'ssh_config') return 'reading-ssh-config';
+  if (loginWaitsFor(poll) === 'host') return 'logging-in';
+  if (isOutOfSight(peer, view)) return 'down';
+  return peer.state === 'stopped' && isInstalled(peer.host) === false ? 'not-installed' : peer.state;
 };
 
 /** The state of a peer in a word or two. */
-export const describePeer = (peer: PeerView, view: ClusterView): StyledText => {
-  if (hasStaleData(view, peer.id)) return { tone: 'critical', text: 'stale data' };
-  const { poll } = peer.host;
-  if (poll?.kind === 'silent' && poll.why.kind === 'auth') return { tone: 'warning', text: 'not logged in' };
-  if (loginWaitsFor(poll) === 'ssh_config') return { tone: 'plain', text: 'reading ssh_config' };
-  if (loginWaitsFor(poll) === 'host') return { tone: 'plain', text: 'logging in' };
-  if (isOutOfSight(peer, view)) return { tone: 'critical', text: 'down' };
-  const isBare = peer.state === 'stopped' && isInstalled(peer.host) === false;
-  return isBare ? { tone: 'plain', text: 'not installed' } : stateWords[peer.state];
-};
+export const describePeer = (peer: PeerView, view: ClusterView): StyledText =>
+  stateWords[peerStatus(peer, view)];
 
 /** Peers that only need a start. */
 export const stoppedPeers = (view: ClusterView): readonly HostAddress[] =>
-  view.peers.filter((peer) => describePeer(peer, view).text === 'stopped').map(({ id }) => id);
+  view.peers.filter((peer) => peerStatus(peer, view) === 'stopped').map(({ id }) => id);
 
 /** The peer that a running change has stopped; null if other peers are missing, too. */
 const stoppedByChange = ({ change, peers, quorum }: ClusterView): string | null => {

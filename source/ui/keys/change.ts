@@ -178,10 +178,8 @@ const rollBack = ({ ui, change, step: { on }, model: { reason } }: Now) => {
   void change.ended.then(() => startChange(ui, 'upgrade-back', null, reason, { back: true, only: on }));
 };
 
-export const ticketField = 'Ticket or reason';
-
 const enterTicket = ({ ask, maintenance }: Ui) =>
-  ask({ about: [], wants: ticketField, onAnswer: maintenance.setTicket });
+  ask({ about: [], wants: 'Ticket or reason', purpose: 'ticket', onAnswer: maintenance.setTicket });
 
 export const changeCommands: readonly KeyBinding[] = [
   command('yes', 'y', 'do what the box asks', ofStep(ifRead(yes))),

@@ -12,12 +12,11 @@ const matchBy =
     return { ...state, at: { ...state.at, match, scroll: Math.max(0, (matches[match] ?? 0) - 2) } };
   };
 
-export const searchField = 'Search';
-
 const search = ({ ask, update }: Ui) =>
   ask({
     about: [],
-    wants: searchField,
+    wants: 'Search',
+    purpose: 'search',
     onAnswer: (text) => {
       update((state) => ({ ...state, at: { screen: 'command', scroll: state.at.scroll, search: text } }));
       update(matchBy(0));

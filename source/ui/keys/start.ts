@@ -3,7 +3,7 @@ import { type ChangeKind, isOfName, procedures } from '../../change/procedures/i
 import type { UpgradeRequest } from '../../change/procedures/upgrade-goal.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
 import { needsSync } from '../../cluster/describe/config.ts';
-import { describePeer, displayName, nameOf } from '../../cluster/describe/describe.ts';
+import { displayName, nameOf, type PeerStatus, peerStatus } from '../../cluster/describe/describe.ts';
 import { findingsOf } from '../../findings/index.ts';
 import { isPartition } from '../../findings/owners.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -58,21 +58,21 @@ export const whyNotNow = ({ can, lock, change, model }: ScreenContext): string |
   return null;
 };
 
-/** Why a change makes no sense while its peer is in this state. */
-type Refusals = Readonly<Record<string, string>>;
+/** Why a change makes no sense while its peer has this status. */
+type Refusals = Readonly<Partial<Record<PeerStatus, string>>>;
 
 const notChecked = 'This peer was not checked yet.';
 const notReady: Refusals = {
-  checking: notChecked,
-  'reading ssh_config': notChecked,
-  'logging in': notChecked,
-  'not installed': 'Weave is not installed there.',
+  unseen: notChecked,
+  'reading-ssh-config': notChecked,
+  'logging-in': notChecked,
+  'not-installed': 'Weave is not installed there.',
 };
 const noSsh = 'SSH to this peer fails, so nothing can be run there. Fix that first.';
-const unreachable: Refusals = { ...notReady, 'no SSH': noSsh, 'not logged in': noSsh, down: noSsh };
+const unreachable: Refusals = { ...notReady, silent: noSsh, 'login-failed': noSsh, down: noSsh };
 const forRestart: Refusals = {
   ...unreachable,
-  'stale data': 'This peer has stale data. Reset it first: W.',
+  'stale-data': 'This peer has stale data. Reset it first: W.',
 };
 const notRunning = 'This peer is not running. To start it: R. If it is gone for good: D.';
 const hangs = "Weave runs there, but doesn't respond. Restart it first: R.";
@@ -80,13 +80,13 @@ const forRemoval: Refusals = {
   ...forRestart,
   down: 'This peer is down. If it is gone for good: D.',
   stopped: notRunning,
-  'not responding': hangs,
+  hung: hangs,
 };
 
 /** What a host that SSH reaches doesn't tell to polling is left to the plan. */
-const aliveRefusal = ({ host, seenBy, state }: PeerView, word: string): string | undefined => {
+const aliveRefusal = ({ host, seenBy, state }: PeerView, status: PeerStatus): string | undefined => {
   const life = polledLife(host, seenBy).state;
-  if (word in notReady) return notReady[word];
+  if (status in notReady) return notReady[status];
   if (life === 'unknown' && state === 'silent') return 'This peer may be alive. Fix SSH to it first.';
   if (life !== 'alive' && state !== 'garbled') return undefined;
   return state === 'hung' ? hangs : 'This peer is alive: remove it with d.';
@@ -101,8 +101,8 @@ const ofPeer =
     const { view } = scene.model;
     const peer = view.peers.find(({ id }) => id === target);
     if (peer === undefined) return null;
-    const state = describePeer(peer, view).text;
-    const no = whyNotNow(scene) ?? (typeof refuse === 'function' ? refuse(peer, state) : refuse[state]);
+    const status = peerStatus(peer, view);
+    const no = whyNotNow(scene) ?? (typeof refuse === 'function' ? refuse(peer, status) : refuse[status]);
     return no === undefined ? `${verb} ${displayName(view, peer.id)}` : { no };
   };
 
