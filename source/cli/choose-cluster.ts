@@ -105,16 +105,17 @@ export const clusterFor = async (
   addresses: readonly string[],
   cluster: Cluster,
 ): Promise<Cluster> => {
+  const { scope, members } = procedures[kind];
   const [first] = addresses;
   if (first === undefined)
-    return kind === 'bootstrap' ? only(cluster, (address) => !cluster.spares?.includes(address)) : cluster;
-  if (kind === 'add-peer') {
+    return members === 'new' ? only(cluster, (address) => !cluster.spares?.includes(address)) : cluster;
+  if (scope === 'spare') {
     const wider = await withHost(cluster, first);
     // Else a host of the config would count twice: by its address, and by its name.
     const isKnown = wider !== cluster && isIP(first) === 0 && (await isHostName(first, cluster.inventory));
     return isKnown ? cluster : wider;
   }
-  if (kind !== 'bootstrap') return cluster;
+  if (members !== 'new') return cluster;
   let whole = cluster;
   for (const address of addresses) whole = await withHost(whole, address);
   return only(whole, (address) => addresses.includes(address));

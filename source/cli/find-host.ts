@@ -1,6 +1,6 @@
 import { UsageProblem } from '../base/text/problem.ts';
-import { type ChangeKind, isOfName } from '../change/procedures/index.ts';
-import { idsOf } from '../change/procedures/procedure.ts';
+import { type ChangeKind, targetsOldName } from '../change/procedures/index.ts';
+import { idsOf } from '../change/steps/step.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
 import { hostsByEntry } from '../cluster/members/hosts-by-entry.ts';
 import { oldNames } from '../cluster/members/old-names.ts';
@@ -67,7 +67,7 @@ export const targetNamed = (
 ): string => {
   const old = oldNames(view).filter(
     ({ name, nickname, isSure }) =>
-      isOfName(kind, name) && (name === word.toLowerCase() || (isSure && nickname === word)),
+      targetsOldName(kind, name) && (name === word.toLowerCase() || (isSure && nickname === word)),
   );
   const [only, ...more] =
     old.some(({ name, isSure }) => isSure && name === word) || hostsNamed(word, inventory, view).length === 0

@@ -6,7 +6,7 @@ import { changedNothing, needsNoResume } from '../change/engine/run-steps.ts';
 import { hostCount, placeIn, stageAt, stagesOf } from '../change/engine/stages.ts';
 import { progressOf } from '../change/history/handover.ts';
 import { type LockNow, recordNow, recordOf } from '../change/history/record.ts';
-import type { Step } from '../change/procedures/procedure.ts';
+import type { Step } from '../change/steps/step.ts';
 import { placeWords } from '../lock/record.ts';
 import type { ActiveChange, ChangeState, MaintenanceService } from '../session/change/model.ts';
 import { exitCode } from './exit-code.ts';
@@ -116,7 +116,7 @@ export const leftChange = (
   const stages = stagesOf(run);
   const { done, notDone } = progressOf(run);
   const place = placeWords(placeIn(stages, run.at));
-  const stillRuns = (run.world && step?.continues?.(run.world)) ?? null;
+  const stillRuns = (run.context && step?.continues?.(run.context)) ?? null;
 
   const lines = [`${fullTitle(run)}: not finished.`];
   const add = (line: string) => lines.push(withNames(run, line));

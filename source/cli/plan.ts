@@ -3,10 +3,12 @@ import { UsageProblem } from '../base/text/problem.ts';
 import type { Clock } from '../base/time.ts';
 import type { CheckContext } from '../change/checks/check.ts';
 import { isBlocked, planPage, planScripts } from '../change/describe/plan.ts';
-import { type ChangeKind, procedures } from '../change/procedures/index.ts';
-import { planOf } from '../change/procedures/possible.ts';
-import type { Procedure } from '../change/procedures/procedure.ts';
-import type { UpgradeRequest } from '../change/procedures/upgrade-goal.ts';
+import type { Arguments } from '../change/params.ts';
+import { planOf } from '../change/planning.ts';
+import type { Procedure } from '../change/procedure.ts';
+import { type ChangeKind, changeKinds, procedures } from '../change/procedures/index.ts';
+import { restartAllPeers } from '../change/procedures/restart-all.ts';
+import { syncConfig } from '../change/procedures/sync.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
 import { nameOf } from '../cluster/describe/describe.ts';
 import { systemClock } from '../disk/clock.ts';
@@ -15,7 +17,15 @@ import type { HostAddress, Inventory } from '../host/inventory.ts';
 import type { RemoteShell } from '../ports.ts';
 import { isLocked, lockLine } from '../session/change/lock-view.ts';
 import { hostReaderOf } from '../session/read-host.ts';
-import { changeFrom, commandKinds, typedWords } from './change.ts';
+import {
+  addDeclaredOptions,
+  commandKinds,
+  declaredOptions,
+  kindsOfCommand,
+  parseChange,
+  targetWord,
+  typedWords,
+} from './change-arguments.ts';
 import { clusterFor, theCluster } from './choose-cluster.ts';
 import { withPoll } from './connect.ts';
 import { differencesSince } from './differences.ts';
@@ -23,35 +33,42 @@ import { exitCode } from './exit-code.ts';
 import { targetNamed } from './find-host.ts';
 import { readLock, refuseNewer } from './lock.ts';
 import { type CommandLine, type CommonOptions, clusterOptions, sameCluster } from './options.ts';
+import { resolveParams } from './resolve-params.ts';
 import { print } from './terminal.ts';
-import { findGoal, upgradeOptions, wishFrom, wishWords } from './upgrade.ts';
 
 const names = commandKinds.map((kind) => procedures[kind].command);
 
 /** The changes by their names and former names. */
 export const planWords = new Map(
   commandKinds.flatMap((kind) => {
-    const { command, formerly = command } = procedures[kind];
-    return [command, formerly].map((word) => [word, kind] as const);
+    const { command, alias = command } = procedures[kind];
+    return [command, alias].map((word) => [word, kind] as const);
   }),
 );
 
-type Options = CommonOptions &
-  UpgradeRequest & { readonly all?: boolean; readonly commands?: boolean; readonly since?: string };
+type Options = CommonOptions & { readonly commands?: boolean; readonly since?: string };
 
 export const planCommand = ({ program, start }: CommandLine): void => {
   const change = new Argument('<CHANGE>', 'which change');
   // Only for completion: former names are accepted, too.
   change.argChoices = names;
-  upgradeOptions(clusterOptions(program.command('plan')))
+  addDeclaredOptions(clusterOptions(program.command('plan')), changeKinds)
     .description('print what a change would do; changes nothing')
     .addArgument(change)
-    .argument('[HOST...]', 'address or name')
-    .option('--all', 'with restart: every peer')
+    .argument('[HOST...]', 'address or name, or the arguments of that change')
     .option('--commands', 'the scripts exactly as they are sent')
     .addOption(new Option('--since <FILE>', 'also what differs from this snapshot').conflicts('commands'))
     .addHelpText('after', '\nExit code 3: a check blocks the change now. 6: the cluster is locked.')
     .action((word: string, hosts: string[], options: Options) => start(plan, { ...options, word, hosts }));
+};
+
+/** Throws UsageProblem for an option of another change. Earlier releases ignored `--all` there, so that still works. */
+const refuseForeignOptions = (verb: ChangeKind, options: object): void => {
+  const own = declaredOptions(kindsOfCommand(verb));
+  for (const kind of changeKinds.filter((one) => one !== restartAllPeers.kind))
+    for (const [key, { syntax }] of declaredOptions([kind]))
+      if (key in options && !own.has(key))
+        throw new UsageProblem(`${syntax.split(' ')[0]} is only for ${procedures[kind].command}.`);
 };
 
 const plan = async (
@@ -61,23 +78,23 @@ const plan = async (
   const verb = planWords.get(word);
   if (verb === undefined)
     throw new UsageProblem(`There is no change "${word}". There is: ${names.join(', ')}.`);
-  const [misplaced] = verb === 'upgrade' ? [] : wishWords(options);
-  if (misplaced !== undefined) throw new UsageProblem(`${misplaced} is only for upgrade.`);
-  const wish = verb === 'upgrade' ? wishFrom(options, options.hosts) : undefined;
+  refuseForeignOptions(verb, options);
+  const parsed = parseChange(verb, options.hosts, options);
   const since = options.since === undefined ? null : loadSnapshot(options.since);
   const known = await theCluster(options);
   const hosts =
-    word === 'align' && options.hosts.length === 0
+    word === syncConfig.alias && options.hosts.length === 0
       ? await withPoll(known.inventory, mostUsual)
-      : options.hosts;
-  const typed = { ...options, verb, hosts };
-  const { kind, host } = changeFrom(typed, known.inventory);
+      : parsed.hosts;
+  const typed = { ...parsed, hosts };
+  const { kind, args } = typed;
+  const host = targetWord(typed, known.inventory);
   const { inventory } = await clusterFor(kind, hosts, known);
   const printPlan = async (view: ClusterView, read: PlanParts['read']) => {
     if (since) print(...(await differencesSince(since, view)), '');
     const lock = refuseNewer(await readLock(inventory, view, read));
-    const parts = { kind, word: host, wish, read, clock: systemClock };
-    const { procedure, world: context } = await planFrom(inventory, view, parts);
+    const parts = { kind, word: host, args, read, clock: systemClock };
+    const { procedure, context } = await planFrom(inventory, view, parts);
     const blocked = isBlocked(procedure, context);
     const advice = blocked
       ? "This can't start now: see above. Then:"
@@ -110,7 +127,7 @@ type PlanParts = {
   readonly kind: ChangeKind;
   /** The target as it was typed. */
   readonly word: string | null;
-  readonly wish?: UpgradeRequest;
+  readonly args?: Arguments;
   readonly read: (host: HostAddress) => RemoteShell;
   readonly clock: Clock;
 };
@@ -119,19 +136,19 @@ type PlanParts = {
 export const planFrom = async (
   inventory: Inventory,
   view: ClusterView,
-  { kind, word, wish, read, clock }: PlanParts,
-): Promise<{ readonly procedure: Procedure; readonly world: CheckContext }> => {
+  { kind, word, args, read, clock }: PlanParts,
+): Promise<{ readonly procedure: Procedure; readonly context: CheckContext }> => {
   const target = word === null ? null : targetNamed(kind, word, inventory, view);
-  const goal = wish && (await findGoal(wish, { inventory, view, read }));
-  const procedure = planOf(kind, target, { inventory, view }, goal);
+  const params = await resolveParams(kind, args, { inventory, view, read });
+  const procedure = planOf(kind, target, { inventory, view }, params);
   if (typeof procedure === 'string') throw new UsageProblem(procedure);
   const readOne = hostReaderOf(procedure, read, clock);
   const readings = new Map(
     await Promise.all(
-      procedure.hosts.map(async ({ address }) => [address, await readOne(address, undefined, view)] as const),
+      procedure.hosts.map(async ({ address }) => [address, await readOne(address, { view })] as const),
     ),
   );
   // Each host is polled once. The wait for a slow one must not make the reports of the others too old.
   const now = Math.min(clock.now(), ...allHosts(view).flatMap(({ poll }) => poll?.at ?? []));
-  return { procedure, world: { now, view, readings, notes: {} } };
+  return { procedure, context: { now, view, readings, notes: procedure.initialState } };
 };

@@ -1,4 +1,5 @@
 import { withNaming } from '../base/text/commands.ts';
+import { primePeer } from '../change/procedures/prime.ts';
 import { displayName, nameOf } from '../cluster/describe/describe.ts';
 import { electionLines } from '../cluster/describe/election.ts';
 import { type Election, electedPeer, primeGoesOn, readElection, waits } from '../cluster/ipam/election.ts';
@@ -69,7 +70,7 @@ const run = async (
   const { inventory, view } = session.snapshot();
   const { reason } = options;
   const absent = (options.absent ?? []).map((word) => hostNamed(word, inventory, view).address);
-  const begun = await service.begin({ kind: 'prime', target, reason });
+  const begun = await service.begin({ kind: primePeer.kind, target, reason });
   if (!begun.ok) {
     const page = begun.lock && lockPage(refuseNewer(begun.lock), (id) => nameOf(view, id), options);
     print(`${begun.why} Nothing was changed.`, ...(page ?? []));

@@ -4,8 +4,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { UsageProblem } from '../base/text/problem.ts';
 import { rehearsalLines } from '../change/describe/record.ts';
-import { isChangeKind } from '../change/procedures/index.ts';
-import { goalIn } from '../change/procedures/upgrade-goal.ts';
+import { isChangeKind, procedures } from '../change/procedures/index.ts';
 import { isAddress } from '../disk/config-schema.ts';
 import { journalFolder, listJournals, loadJournal } from '../disk/journal.ts';
 import { loadSnapshot, saveSnapshot } from '../disk/snapshot-file.ts';
@@ -13,7 +12,7 @@ import type { JournalEntry } from '../journal/entry.ts';
 import { quote } from '../remote/quote.ts';
 import { isLocked } from '../session/change/lock-view.ts';
 import type { Snapshot } from '../snapshot/format.ts';
-import { typedWords } from './change.ts';
+import { typedWords } from './change-arguments.ts';
 import { optionsNaming } from './choose-cluster.ts';
 import { withPoll } from './connect.ts';
 import { differences, onceSettled } from './differences.ts';
@@ -63,16 +62,14 @@ const keep = (snapshot: Snapshot): string => {
 
 /** The change of a log, as it is typed. */
 const wordsOf = (log: readonly JournalEntry[]): readonly string[] => {
-  const { procedure: verb = '', target } = log.find((entry) => entry.kind === 'opened') ?? {};
-  if (!isChangeKind(verb)) return [];
-  const goal =
-    verb === 'upgrade' ? goalIn(log.findLast((entry) => entry.kind === 'arrived')?.notes) : undefined;
+  const { procedure: kind = '', target } = log.find((entry) => entry.kind === 'opened') ?? {};
+  if (!isChangeKind(kind)) return [];
+  const { scope, params } = procedures[kind];
+  const saved = log.findLast((entry) => entry.kind === 'arrived')?.notes ?? {};
   return typedWords({
-    verb,
-    hosts: target ? [target] : [],
-    all: verb === 'restart-all',
-    back: verb === 'upgrade-back',
-    ...(goal?.source === 'download' ? { download: goal.release.version } : { from: goal?.from }),
+    kind,
+    hosts: target && scope !== 'cluster' ? [target] : [],
+    args: params?.toArguments(saved) ?? {},
   });
 };
 

@@ -12,7 +12,7 @@ import { openSession } from '../session/session.ts';
 import { me, newName } from '../ssh/names.ts';
 import type { Cluster } from './cluster.ts';
 import { type Connections, connect } from './connect.ts';
-import { findGoal } from './upgrade.ts';
+import { resolveParams } from './resolve-params.ts';
 
 /** How long to wait for slow hosts once every peer was polled, in ms. */
 const hostTimeout = 5000;
@@ -49,7 +49,7 @@ export const maintenanceServiceOf = (
     lockClient: (ports) => createLockClient(ports, systemClock, newName),
     read,
     change,
-    findGoal: (wish) => findGoal(wish, { ...session.snapshot(), read }),
+    resolveParams: (kind, args) => resolveParams(kind, args, { ...session.snapshot(), read }),
     stranger: hostAt,
     openJournal: (run) => openJournal(journalFolder(), run),
     ...me(),

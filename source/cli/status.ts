@@ -2,6 +2,8 @@ import { Option } from 'commander';
 import { withNaming } from '../base/text/commands.ts';
 import { width } from '../base/text/width.ts';
 import type { Clock } from '../base/time.ts';
+import { addPeer } from '../change/procedures/add.ts';
+import { runningChange } from '../change/procedures/index.ts';
 import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
 import { describeQuorum, describeRow, nameOf } from '../cluster/describe/describe.ts';
 import { systemClock } from '../disk/clock.ts';
@@ -104,8 +106,8 @@ const json = (view: ClusterView, lock: LockView, clock: Clock, space?: number): 
 
 /** A host that is being added is no unknown peer. What other changes do is real, and stays in the status. */
 const addIn = (lock: LockView): RunningChange | null =>
-  lock.kind === 'held' && lock.record?.procedure === 'add-peer'
-    ? { kind: 'add-peer', target: lock.record.target }
+  lock.kind === 'held' && lock.record?.procedure === addPeer.kind
+    ? runningChange(addPeer.kind, lock.record.target)
     : null;
 
 const printStatus = (connections: Connections, asJson: boolean): Promise<number> =>

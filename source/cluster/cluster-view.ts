@@ -19,6 +19,8 @@ import type { DriftKind } from './rules/same.ts';
 /** A change that runs now, on any console. */
 export type RunningChange = {
   readonly kind: string;
+  /** What it does to its target, or to all peers in turn. */
+  readonly effect?: 'adds' | 'removes' | 'resets' | 'restarts-all';
   readonly target: HostAddress | null;
   /** Whether its target is a peer, once the change has verified that. */
   readonly isPeer?: boolean;
@@ -26,7 +28,7 @@ export type RunningChange = {
 
 /** Whether a change makes its target join or leave. The files of the peers then disagree about it for a while. */
 export const changesMembers = (change: RunningChange | null | undefined): boolean =>
-  ['add-peer', 'remove-peer', 'reclaim-peer', 'wipe-peer'].includes(change?.kind ?? '');
+  change?.effect !== undefined && change.effect !== 'restarts-all';
 
 /** A member of the cluster. */
 export type PeerView = {

@@ -4,7 +4,6 @@ import { bytesOf, decodeFile, textOf, utf16Of } from '../base/text/bytes.ts';
 import { clean } from '../base/text/clean.ts';
 import { UsageProblem } from '../base/text/problem.ts';
 import { Secret } from '../base/text/secret.ts';
-import type { UpgradeTarget } from '../change/procedures/upgrade-goal.ts';
 import { type Release, releaseFrom } from '../host/release.ts';
 import { codeOf, reasonOf } from './files.ts';
 
@@ -37,14 +36,13 @@ const bytesAt = (path: string): Uint8Array | null => {
 };
 
 /** A script that was saved on Windows gets its own encoding and line ends back: no shell would run it. */
-export const readScript = (path: string): Omit<UpgradeTarget, 'down'> => {
+export const readScript = (path: string): { release: Release; path: string; text: Secret } => {
   const bytes = bytesAt(path);
   if (bytes === null) throw noScript(path, 'it is no plain file of at most 1 MB');
   const text = (utf16Of(bytes) === null ? textOf(bytes) : decodeFile(bytes)).replace(/^\ufeff|\r(?=\n)/g, '');
   return {
     release: releaseIn(text, path),
-    source: 'file',
-    from: clean(path, 200),
+    path: clean(path, 200),
     text: new Secret(text),
   };
 };

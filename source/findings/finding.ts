@@ -80,7 +80,7 @@ const isAtRest = ({ state, host }: PeerView): boolean =>
 export const contextOf = (view: ClusterView): FindingContext => {
   const { change, outside, elsewhere, space, faults } = view;
   const changing = change?.target ?? null;
-  const isApart = (host: HostState) => change?.kind === 'add-peer' && hasOwnRing(host, space.rings);
+  const isApart = (host: HostState) => change?.effect === 'adds' && hasOwnRing(host, space.rings);
   return {
     ...view,
     changing,

@@ -2,7 +2,7 @@ import { memoize } from '../base/memoize.ts';
 import { withNaming } from '../base/text/commands.ts';
 import { plural } from '../base/text/words.ts';
 import type { Millis } from '../base/time.ts';
-import { whyBlocked } from '../change/procedures/possible.ts';
+import { whyBlocked } from '../change/planning.ts';
 import { type ClusterView, changesMembers } from '../cluster/cluster-view.ts';
 import {
   type Described,

@@ -123,7 +123,7 @@ export const unknownPeers = (context: FindingContext): Found | [] => {
     peers.flatMap(({ report }) => report ?? []),
     new Set([...peers.flatMap(({ name }) => name ?? []), ...removed.map(({ name }) => name)]),
   ).filter(({ name, nickname, address }) => {
-    if (change?.kind === 'add-peer' && [address, nickname].includes(change.target)) return false;
+    if (change?.effect === 'adds' && [address, nickname].includes(change.target)) return false;
     if (movesOf(context).some((move) => move.name === name)) return false;
     // Without an address, it may be a member whose name is not known or was another one.
     const isMember =

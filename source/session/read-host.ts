@@ -2,8 +2,8 @@ import { HOST_BYTES, LOG_BYTES } from '../base/limits.ts';
 import { clean, cleanLines } from '../base/text/clean.ts';
 import { withoutSecrets } from '../base/text/secret.ts';
 import type { Clock } from '../base/time.ts';
-import { hostAmong, type Procedure } from '../change/procedures/procedure.ts';
-import type { ClusterView } from '../cluster/cluster-view.ts';
+import type { Procedure, ReadPosition } from '../change/procedure.ts';
+import { hostAmong } from '../change/steps/step.ts';
 import type { ConnectionProblem } from '../host/connection-problem.ts';
 import type { HostReading } from '../host/host-state.ts';
 import type { HostAddress, HostConfig } from '../host/inventory.ts';
@@ -61,10 +61,10 @@ export const readHostAsRoot: typeof readHost = async (shell, peer, command, cloc
 /** Reads the hosts of a change. The reading counts from its start: it may not show what happened since. */
 export const hostReaderOf =
   (procedure: Procedure, read: (host: HostAddress) => RemoteShell, clock: Clock) =>
-  async (host: HostAddress, step?: string, view?: ClusterView): Promise<HostReading> => {
+  async (host: HostAddress, position?: ReadPosition): Promise<HostReading> => {
     const peer = hostAmong(procedure.hosts, host);
     const at = clock.now();
-    return { ...(await readHostAsRoot(read(host), peer, procedure.readHost(host, step, view), clock)), at };
+    return { ...(await readHostAsRoot(read(host), peer, procedure.readHost(host, position), clock)), at };
   };
 
 /** Reads the last lines that weave's unit logged. */

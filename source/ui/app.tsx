@@ -183,14 +183,14 @@ export function App(props: AppProps) {
   // biome-ignore lint/correctness/useExhaustiveDependencies: what the command line asked for is done once.
   useEffect(() => {
     if (props.opening?.request === undefined) return;
-    const { kind, target, reason, wish } = props.opening.request;
+    const { kind, target, reason, args } = props.opening.request;
     const open = async () => {
       ui.say('Checking the hosts.');
       const host = await maintenance.afterLogins(async () => {
         await service?.prepare(null);
         return target && (props.findTarget?.(kind, target) ?? target);
       });
-      await startChange(ui, kind, host, reason, wish);
+      await startChange(ui, kind, host, reason, args);
     };
     void open()
       .catch((error: unknown) => ui.say(messageOf(error)))

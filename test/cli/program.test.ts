@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { changeFrom } from '../../source/cli/change.ts';
+import type { ChangeKind } from '../../source/change/procedures/index.ts';
+import { parseChange, targetWord } from '../../source/cli/change-arguments.ts';
 import { sameCluster } from '../../source/cli/options.ts';
 import { parseArgv } from '../../source/cli/program.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
@@ -105,7 +106,10 @@ it('prints a command with the options that lead to the same cluster', () => {
 
 it('finds the change that is meant, and says which host is missing or too many', () => {
   const inventory = { hosts: ['10.0.0.1', '10.0.0.2'].map((address) => inventoryPeer({ address })) };
-  const change = (typed: Parameters<typeof changeFrom>[0]) => changeFrom(typed, inventory);
+  const change = ({ verb, hosts, ...options }: { verb: ChangeKind; hosts: string[]; all?: true }) => {
+    const typed = parseChange(verb, hosts, options);
+    return { kind: typed.kind, host: targetWord(typed, inventory) };
+  };
   expect(change({ verb: 'restart-peer', hosts: [], all: true })).toEqual({ kind: 'restart-all', host: null });
   expect(change({ verb: 'restart-peer', hosts: ['h1'] })).toEqual({ kind: 'restart-peer', host: 'h1' });
   expect(change({ verb: 'bootstrap', hosts: ['h1', 'h2'] })).toEqual({ kind: 'bootstrap', host: null });

@@ -18,7 +18,12 @@ it.each<[string, string, string | null, Record<string, string[]>]>([
   ['restart --all', 'restart-all', null, {}],
   ['upgrade --download 2.9.0', 'upgrade', null, goal(['download', ''])],
   ["upgrade --from './new weave'", 'upgrade', null, goal(['file', './new weave'])],
-  ['upgrade --back 10.0.0.2', 'upgrade-back', '10.0.0.2', goal(['host', '10.0.0.1'])],
+  [
+    'upgrade --back 10.0.0.2',
+    'upgrade-back',
+    '10.0.0.2',
+    { ...goal(['host', '10.0.0.1']), only: ['10.0.0.2'] },
+  ],
 ])('ends a rehearsal with: plan %s', (words, procedure, target, notes) => {
   const own = log.map((entry): JournalEntry => {
     if (entry.kind === 'opened') return { ...entry, procedure, target };

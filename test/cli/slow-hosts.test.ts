@@ -15,7 +15,7 @@ const [view, inventory] = [bench.view(), inventoryOf(...bench.config.values())];
 it('a printed plan keeps the reports that came before a slow host answered', async () => {
   const { clock } = fakeClock(bench.world.now + 60_000);
   const read = () => ({ read: async () => ({ kind: 'unsent', why: problem() }) as const });
-  const { world: context } = await planFrom(inventory, view, {
+  const { context } = await planFrom(inventory, view, {
     kind: 'restart-all',
     word: null,
     read,

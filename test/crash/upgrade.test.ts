@@ -17,7 +17,7 @@ it('an upgrade ends complete if a console is killed in each step, and only the f
   const steps = [`place:${h1}`, `pull:${h1}`, `copy:${h2}`, `stop:${h1}`, `swap:${h1}`, `start:${h1}`];
   const { killed, end } = await killConsoles(
     site,
-    { kind: 'upgrade', target: null, reason: '', wish: { from } },
+    { kind: 'upgrade', target: null, reason: '', args: { from } },
     pointsOf(steps, ['running']),
     { expects: ['majority'], onNews: () => rmSync(from, { force: true }) },
   );

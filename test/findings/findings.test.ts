@@ -217,7 +217,7 @@ const adding = (over: Over): ClusterView => {
   const known = group([0, 1, 2], { ipam: { entries: ring(3) } });
   return buildView('c', hosts(4, lists, [], { ...known, 3: over }), {
     now: 1000,
-    change: { kind: 'add-peer', target: address(3) },
+    change: { kind: 'add-peer', effect: 'adds' as const, target: address(3) },
   });
 };
 
@@ -657,13 +657,19 @@ describe('findings', () => {
     const conflict = series((at) => takenTwice(true, [104, 106], at), 0, 45_000);
     expect(dangerDuringChange(conflict)).toBeDefined();
     expect(
-      dangerDuringChange({ ...conflict, change: { kind: 'wipe-peer', target: address(3) } }),
+      dangerDuringChange({
+        ...conflict,
+        change: { kind: 'wipe-peer', effect: 'resets' as const, target: address(3) },
+      }),
     ).toBeUndefined();
   });
 
   it('leave out an unknown peer only while somebody adds that one', () => {
     const whileAdding = (target: string) =>
-      findingsOf({ ...view(withUnknown(three)), change: { kind: 'add-peer', target } }).map(({ id }) => id);
+      findingsOf({
+        ...view(withUnknown(three)),
+        change: { kind: 'add-peer', effect: 'adds' as const, target },
+      }).map(({ id }) => id);
     expect(whileAdding(address(3))).toEqual([]);
     expect(whileAdding(address(4))).toEqual(['not-in-config']);
   });

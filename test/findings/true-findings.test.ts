@@ -99,7 +99,8 @@ it('finds nothing in 12 busy peers for five minutes, with an add in the middle',
   const found = new Set<string>();
   let longestLag = 0;
   for (let turn = 0; turn < 100; turn += 1) {
-    bench.change = turn >= 50 && turn < 64 ? { kind: 'add-peer', target: host('h13') } : null;
+    bench.change =
+      turn >= 50 && turn < 64 ? { kind: 'add-peer', effect: 'adds' as const, target: host('h13') } : null;
     if (turn === 50) bench.start(['h13'], list);
     if (turn > 50 && turn <= 62) {
       bench.lists.set(`h${turn - 50}`, list);

@@ -298,7 +298,11 @@ describe('a running change', () => {
   it('shows the host that it adds as joining', () => {
     const lists = Object.fromEntries(all(4).map((_, id) => [id, { file: file(all(id < 3 ? 3 : 4)) }]));
     const before = view(hosts(3));
-    const built = view(hosts(4, lists), before, { kind: 'add-peer', target: address(3) });
+    const built = view(hosts(4, lists), before, {
+      kind: 'add-peer',
+      effect: 'adds' as const,
+      target: address(3),
+    });
     expect(describeJoining(built)).toBe('joining: d (10.0.0.4), linked with 3 of 3 peers');
   });
 });

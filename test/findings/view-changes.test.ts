@@ -125,7 +125,7 @@ it.each<readonly [string, Hosts, Hosts, readonly string[]]>([
 
 it('raises no alarm for what a change does to its own peer', () => {
   const target = address(3);
-  const change = { kind: 'remove-peer', target };
+  const change = { kind: 'remove-peer', effect: 'removes' as const, target };
   const after = buildView(
     'c',
     withPoll(
@@ -160,7 +160,7 @@ it('warns of nothing while peers come back one by one', () => {
 it('does not call a peer back because a change hides its findings', () => {
   const rest = every(3, (id) => ({ sees: [0, 1, 2], connections: others(id, 3).map((to) => live(to)) }));
   const hosts = withPoll(mesh(4, rest), silent(), 3);
-  const change = { kind: 'reclaim-peer', target: address(3) };
+  const change = { kind: 'reclaim-peer', effect: 'removes' as const, target: address(3) };
   expect(viewChanges(view(hosts), buildView('c', hosts, { now: 1000, change }))).toEqual([]);
 });
 

@@ -1,8 +1,9 @@
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { buildProcedure } from '../../source/change/build-procedure.ts';
 import { resumeRun } from '../../source/change/engine/open-run.ts';
-import { type ChangeKind, procedureOf } from '../../source/change/procedures/index.ts';
+import { type ChangeKind, procedures } from '../../source/change/procedures/index.ts';
 import { clusterFor, theCluster } from '../../source/cli/choose-cluster.ts';
 import { loadConfig, parseConfig } from '../../source/disk/config.ts';
 import { addHost } from '../../source/disk/save-config.ts';
@@ -49,7 +50,7 @@ describe.each(readdirSync(released))('what release %s stored', (release) => {
       const target = inventoryPeer({ address: record.target ?? '' });
       const [run] = resumeRun(
         record,
-        procedureOf(record.procedure as ChangeKind, hosts, target, record.id),
+        buildProcedure(procedures[record.procedure as ChangeKind], hosts, target, record.id),
         0,
       );
       expect(run.procedure.steps(run.notes)[run.at]?.id).toBe(record.step?.id);

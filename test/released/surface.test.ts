@@ -1,6 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { changeKinds, procedureOf } from '../../source/change/procedures/index.ts';
+import { buildProcedure } from '../../source/change/build-procedure.ts';
+import { changeKinds, procedures } from '../../source/change/procedures/index.ts';
 import { exitCode } from '../../source/cli/exit-code.ts';
 import { planWords } from '../../source/cli/plan.ts';
 import { createProgram } from '../../source/cli/program.ts';
@@ -8,7 +9,7 @@ import { configSchema } from '../../source/disk/config-schema.ts';
 import { statusSchema } from '../../source/findings/status-schema.ts';
 import { journalEntry } from '../../source/journal/entry.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
-import { anUpgrade } from '../support/steps.ts';
+import { exampleParams } from '../support/steps.ts';
 import { surfaceOf } from './surface.ts';
 
 const released = 'test/fixtures/released';
@@ -22,7 +23,7 @@ const today = surfaceOf({
   schemas: { config: configSchema, status: statusSchema, log: journalEntry },
   exitCodes: Object.values(exitCode),
   steps: changeKinds.flatMap((kind) =>
-    procedureOf(kind, members, target, 'run', anUpgrade)
+    buildProcedure(procedures[kind], members, target, 'run', exampleParams(kind))
       .steps({})
       .map(({ id }) => `${kind} ${id}`),
   ),

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { isBlocked, planPage } from '../../source/change/describe/plan.ts';
+import { planOf } from '../../source/change/planning.ts';
 import type { ChangeKind } from '../../source/change/procedures/index.ts';
-import { planOf } from '../../source/change/procedures/possible.ts';
 import { allHosts } from '../../source/cluster/cluster-view.ts';
 import { findingsOf } from '../../source/findings/index.ts';
 import { startupOf } from '../../source/host/startup/startup.ts';

@@ -63,12 +63,12 @@ export const siteWith = async (setup: Setup, change: Files = (files) => files) =
   const view = () => pollOnce(inventory, parts.pollerOf, parts.clock, h4);
 
   /** What `weave-console plan` prints. */
-  const plan = async ({ kind, target, wish }: Change) => {
+  const plan = async ({ kind, target, args }: Change) => {
     try {
-      const { procedure, world: context } = await planFrom(inventory, await view(), {
+      const { procedure, context } = await planFrom(inventory, await view(), {
         kind,
         word: target,
-        wish,
+        args,
         read,
         clock: parts.clock,
       });

@@ -51,7 +51,7 @@ export const openConsole = (
     read: ssh,
     change: ssh,
     stranger: notSimulated,
-    findGoal: notSimulated,
+    resolveParams: notSimulated,
     openJournal: () => ({ earlier: [], append: () => {}, close: () => {} }),
     who,
     host: 'desk',

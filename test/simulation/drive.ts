@@ -1,5 +1,5 @@
 import { runChecks } from '../../source/change/checks/check.ts';
-import { whyOptional } from '../../source/change/procedures/procedure.ts';
+import { whyOptional } from '../../source/change/steps/step.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
 import type { Turn } from './invariants/commands.ts';
 import type { History } from './invariants/history.ts';
@@ -43,8 +43,8 @@ export const drive = async (
     [place, since] = [now, process.now()];
     log.say(`${turn.who} sees ${place}${phase && 'why' in phase ? `: ${phase.why}` : ''}`);
     if (run.ended?.how === 'finished') history.finished(turn.change);
-    if (phase?.phase !== 'running' || !step || !run.world) return;
-    turn.objections = runChecks(step.preconditions, run.world).flatMap(({ level, because }) =>
+    if (phase?.phase !== 'running' || !step || !run.context) return;
+    turn.objections = runChecks(step.preconditions, run.context).flatMap(({ level, because }) =>
       level === 'pass' || (level === 'warn' && accepted.has(because)) ? [] : because,
     );
   };
@@ -92,7 +92,7 @@ export const drive = async (
     }
     const why = () => `${place}: ${open.map(({ because }) => because).join(' ')}`;
     const isUnderWay = ['checking', 'running', 'verifying'].includes(phase.phase) || run.lock.kind !== 'held';
-    if (!isUnderWay && waited > 3_000 && whyOptional(step, run.world) !== null) {
+    if (!isUnderWay && waited > 3_000 && whyOptional(step, run.context) !== null) {
       log.count('people', 'skipped');
       log.say(`${turn.who} skips ${why()}`);
       return skip();

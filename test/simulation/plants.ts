@@ -35,7 +35,7 @@ export const plants = {
     right: 'newList(context, ids, id, entry)',
     wrong: 'newList(context, ids, id, entry).filter((one) => !awayNow(context, ids).includes(one))',
     unguard: {
-      file: 'source/change/procedures/look-ahead.ts',
+      file: 'source/change/steps/look-ahead.ts',
       right: 'if (found.length === 0) return null;',
       wrong: 'return null;',
     },

@@ -1,5 +1,6 @@
 import type { Clock } from '../../source/base/time.ts';
-import { findGoal } from '../../source/cli/upgrade.ts';
+import { procedures } from '../../source/change/procedures/index.ts';
+import { resolveParams } from '../../source/cli/resolve-params.ts';
 import { systemClock } from '../../source/disk/clock.ts';
 import { loadConfig } from '../../source/disk/config.ts';
 import { inventoryOf } from '../../source/disk/inventory.ts';
@@ -50,9 +51,9 @@ export const withGoal = async (
   service: MaintenanceService,
   request: ChangeRequest,
 ): Promise<ChangeRequest> => {
-  if (request.wish === undefined) return request;
+  if (procedures[request.kind].params === undefined) return request;
   await service.prepare(null);
-  return { ...request, goal: await service.findGoal(request.wish) };
+  return { ...request, params: await service.resolveParams(request.kind, request.args) };
 };
 
 /** The inventory of the one cluster of a config file. */
@@ -86,7 +87,8 @@ export const openConsole = (parts: ConsoleParts): TestConsole => {
     lockClient: (ports) => createLockClient(ports, systemClock, newName, pace),
     read: (id) => fleet.peer(id).shell,
     change: (id) => parts.onChange?.(id, fleet.changing(id)) ?? fleet.changing(id),
-    findGoal: (wish) => findGoal(wish, { ...session.snapshot(), read: (id) => fleet.peer(id).shell }),
+    resolveParams: (kind, args) =>
+      resolveParams(kind, args, { ...session.snapshot(), read: (id) => fleet.peer(id).shell }),
     openJournal: (run) => openJournal(parts.journal, run),
     who: parts.who,
     host: 'desk',

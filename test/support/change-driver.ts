@@ -1,6 +1,6 @@
 import type { CheckRecord } from '../../source/change/checks/check.ts';
 import { standing } from '../../source/change/engine/evaluate-step.ts';
-import { whyOptional } from '../../source/change/procedures/procedure.ts';
+import { whyOptional } from '../../source/change/steps/step.ts';
 import type { ActiveChange, ChangeState } from '../../source/session/change/model.ts';
 
 /** How the human in front of the checklist behaves. */
@@ -55,7 +55,7 @@ const screenText = ({ run, steps, output }: ChangeState): string =>
       ].join('\n');
     }),
     ...output.slice(-10).map((line) => `  | ${line}`),
-    ...[...(run.world?.unlocked ?? [])].map(([peer, why]) => `  not locked ${peer}: ${why}`),
+    ...[...(run.context?.unlocked ?? [])].map(([peer, why]) => `  not locked ${peer}: ${why}`),
   ].join('\n');
 
 /** Whether a check has this id, or is the one of a host by that name. */
@@ -129,7 +129,7 @@ export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Dri
             if (stuck) fail('It was never confirmed.');
             return;
           }
-          if (whyOptional(step, run.world) !== null && human.skips?.test(step.id)) {
+          if (whyOptional(step, run.context) !== null && human.skips?.test(step.id)) {
             maintenance.send({ kind: 'skip', reason: 'not today' });
             return;
           }
@@ -147,10 +147,10 @@ export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Dri
             fail('It is blocked.');
             return;
           }
-          if (whyOptional(step, run.world) !== null && human.skips?.test(step.id)) {
+          if (whyOptional(step, run.context) !== null && human.skips?.test(step.id)) {
             maintenance.send({ kind: 'skip', reason: 'not today' });
           } else if (first !== undefined && human.overrides?.some((one) => is(one)(first))) {
-            const typed = run.world?.view.cluster ?? '';
+            const typed = run.context?.view.cluster ?? '';
             maintenance.send({ kind: 'overridden', check: first.check, reason: 'seen by eye', typed });
           } else if (first?.level === 'warn') {
             if (!expects.some((one) => is(one)(first))) {

@@ -1,3 +1,4 @@
+import { buildProcedure } from '../../source/change/build-procedure.ts';
 import type { CheckContext } from '../../source/change/checks/check.ts';
 import { standing } from '../../source/change/engine/evaluate-step.ts';
 import { type Decided, openPlan, openRun, resumeRun } from '../../source/change/engine/open-run.ts';
@@ -6,8 +7,8 @@ import type { Next } from '../../source/change/engine/run-steps.ts';
 import { transition } from '../../source/change/engine/transition.ts';
 import { entryFor, loggedOutcome } from '../../source/change/history/entries.ts';
 import { handoverIn } from '../../source/change/history/handover.ts';
-import { procedureOf } from '../../source/change/procedures/index.ts';
-import type { Procedure } from '../../source/change/procedures/procedure.ts';
+import type { Procedure } from '../../source/change/procedure.ts';
+import { procedures } from '../../source/change/procedures/index.ts';
 import type { HostAddress } from '../../source/host/inventory.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
 import type { LockRecord } from '../../source/lock/record.ts';
@@ -84,8 +85,8 @@ const playsOf = (kind: string): ((stage: Stage) => (effect: Sent) => void) =>
 const stageOf = (kind: string): Stage => (kind === 'remove-peer' ? removeStage() : addStage());
 
 export const procedureFor = (kind: ChangeRequest['kind'], target: HostAddress | null): Procedure =>
-  procedureOf(
-    kind,
+  buildProcedure(
+    procedures[kind],
     (kind === 'remove-peer' ? six : five).map(peer),
     target === null ? null : peer(`h${target.slice(-1)}`),
     'fae146',
@@ -178,7 +179,7 @@ export function playChange(
     pass: (seconds = 1) => {
       for (let second = 0; second < seconds; second += 1) {
         now += 1_000;
-        tell({ kind: 'world', world: lookAt(stage, now) });
+        tell({ kind: 'context', context: lookAt(stage, now) });
       }
     },
     ends: (outcome = done) => {
@@ -269,7 +270,7 @@ export function playMaintenance(
       return last;
     },
     prepare: over.prepare ?? (async () => {}),
-    findGoal: () => Promise.reject(new Error('No upgrade is played.')),
+    resolveParams: () => Promise.reject(new Error('No upgrade is played.')),
     forget: () => {},
     plan: noted('plan', over.plan ?? ((request) => open(request, { plan: true }))),
     lock: over.lock ?? (async () => ({ kind: 'free' })),

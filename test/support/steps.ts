@@ -1,13 +1,12 @@
 import { expect } from 'vitest';
-import {
-  type CheckContext,
-  type CheckRecord,
-  runChecks,
-  type SavedState,
-} from '../../source/change/checks/check.ts';
+import { buildProcedure } from '../../source/change/build-procedure.ts';
+import { type CheckContext, type CheckRecord, runChecks } from '../../source/change/checks/check.ts';
 import { runPreconditions } from '../../source/change/engine/evaluate-step.ts';
-import { type ChangeKind, procedureOf } from '../../source/change/procedures/index.ts';
-import type { Procedure } from '../../source/change/procedures/procedure.ts';
+import type { Lookups, StoredParams } from '../../source/change/params.ts';
+import type { Procedure } from '../../source/change/procedure.ts';
+import { type ChangeKind, procedures } from '../../source/change/procedures/index.ts';
+import { storeUpgradeTarget } from '../../source/change/procedures/upgrade-params.ts';
+import type { SavedState } from '../../source/change/saved-state.ts';
 import type { PeerReport, RingEntry } from '../../source/weave/peer-report.ts';
 import {
   type Given,
@@ -115,22 +114,43 @@ export const blindTo =
     connections: report.connections.filter(({ peer }) => !nicknames.includes(peer?.nickname ?? '')),
   });
 
-export const anUpgrade = {
-  goal: {
-    release: { version: '2.9.0', digest: 'b'.repeat(64), owner: 'rajchaudhuri' },
-    source: 'download',
-    from: '',
-    down: [],
-  },
-  known: [],
-} as const;
+const anUpgrade = storeUpgradeTarget({
+  release: { version: '2.9.0', digest: 'b'.repeat(64), owner: 'rajchaudhuri' },
+  source: 'download',
+  from: '',
+  down: [],
+});
+
+/** Parameters for a procedure. Only an upgrade needs to look something up; the others get their declared example. */
+export const exampleParams = (kind: ChangeKind) => {
+  const { params, command } = procedures[kind];
+  return {
+    params:
+      command === 'upgrade'
+        ? anUpgrade
+        : (params?.resolve(params.example, {} as Lookups) as StoredParams | undefined),
+  };
+};
+
+/** The arguments of the command that reads a host for this step. */
+export const readArguments = (procedure: Procedure, address: string, id?: string): readonly string[] =>
+  procedure.readHost(address, {
+    at: id === undefined ? 0 : procedure.steps({}).findIndex((step) => step.id === id),
+  }).args;
 
 /** A change of these members; `target` may be one of them or not. */
 export const changeOf = (
   kind: ChangeKind,
   members: readonly string[],
   target: string | null = null,
-): Procedure => procedureOf(kind, members.map(peer), target === null ? null : peer(target), 'r1', anUpgrade);
+): Procedure =>
+  buildProcedure(
+    procedures[kind],
+    members.map(peer),
+    target === null ? null : peer(target),
+    'r1',
+    exampleParams(kind),
+  );
 
 /** These issues, and perhaps more; none if there are none here. */
 export const including = (expected: string): unknown =>

@@ -1,6 +1,6 @@
 import { planPage } from '../../source/change/describe/plan.ts';
+import { planOf } from '../../source/change/planning.ts';
 import type { ChangeKind } from '../../source/change/procedures/index.ts';
-import { planOf } from '../../source/change/procedures/possible.ts';
 import { targetNamed } from '../../source/cli/find-host.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView, RunningChange } from '../../source/cluster/cluster-view.ts';
@@ -99,8 +99,7 @@ export class WatchedBench extends Bench {
     const readings = [...this.config]
       .filter(([, peer]) => procedure.hosts.some(({ address }) => address === peer.address))
       .map(
-        ([id, { address }]) =>
-          [address, this.#read(id, procedure.readHost(address, undefined, view).args)] as const,
+        ([id, { address }]) => [address, this.#read(id, procedure.readHost(address, { view }).args)] as const,
       );
     return planPage(procedure, { now: this.world.now, view, readings: new Map(readings), notes: {} }).join(
       '\n',

@@ -5,7 +5,7 @@ import { isBlocked } from '../../source/change/describe/plan.ts';
 import { commandOf, runPreconditions } from '../../source/change/engine/evaluate-step.ts';
 import { plannedNotes } from '../../source/change/engine/open-run.ts';
 import { type ChangeKind, changeKinds, procedures } from '../../source/change/procedures/index.ts';
-import type { Step } from '../../source/change/procedures/procedure.ts';
+import type { Step } from '../../source/change/steps/step.ts';
 import { theCluster } from '../../source/cli/choose-cluster.ts';
 import { connect } from '../../source/cli/connect.ts';
 import { planFrom } from '../../source/cli/plan.ts';
@@ -32,15 +32,11 @@ const targets = new Map<ChangeKind, string | null>([
   ['align', '127.77.0.11'],
   ['bootstrap', null],
 ]);
-const wishes = new Map([
-  ['upgrade', { download: '2.9.0' }],
-  ['upgrade-back', { back: true }],
-]);
 const plans = [
   ...targets,
   ...changeKinds
     .filter((kind) => !targets.has(kind))
-    .map((kind) => [kind, procedures[kind].of === 'cluster' ? null : '127.77.0.13'] as const),
+    .map((kind) => [kind, procedures[kind].scope === 'cluster' ? null : '127.77.0.13'] as const),
 ];
 
 let demo: DemoCluster | undefined;
@@ -114,14 +110,20 @@ describe('plans', () => {
             ([, target]) => target === null || inventory.hosts.some(({ address }) => address === target),
           )
           .map(async ([kind, target]) => {
-            const how = { kind, word: target, wish: wishes.get(kind), read: shell, clock: parts.clock };
+            const how = {
+              kind,
+              word: target,
+              args: procedures[kind].params?.example,
+              read: shell,
+              clock: parts.clock,
+            };
             // As `create` with their names: the spares stay what they are.
             const five = { ...inventory, hosts: inventory.hosts.slice(0, 5) };
             const given = kind === 'bootstrap' ? five : inventory;
             const title = `${kind} ${target ?? ''}`.trimEnd();
             const planned = await planFrom(given, view, how).catch((error: UsageProblem) => error);
             if (planned instanceof UsageProblem) return `${title}\n  impossible\n`;
-            const { procedure, world: context } = planned;
+            const { procedure, context } = planned;
             const noted = { ...context, notes: plannedNotes(procedure, context) };
             const steps = procedure.steps(noted.notes).flatMap((step) => stepLines(step, noted));
             return [title, ...steps, ''].join('\n');
@@ -131,7 +133,7 @@ describe('plans', () => {
       for (const { title, cure, fix } of findingsOf(view)) {
         if (cure === undefined) continue;
         const word = cure.kind === 'align' ? (syncSources(view)[0]?.id ?? null) : cure.target;
-        const { procedure, world: context } = await planFrom(inventory, view, {
+        const { procedure, context } = await planFrom(inventory, view, {
           kind: cure.kind,
           word,
           read: shell,

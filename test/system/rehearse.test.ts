@@ -6,8 +6,8 @@ import { withPoll } from '../../source/cli/connect.ts';
 import { differences } from '../../source/cli/differences.ts';
 import { startRehearsal } from '../../source/cli/rehearsal-cluster.ts';
 import { replay } from '../../source/cli/replay.ts';
+import { resolveParams } from '../../source/cli/resolve-params.ts';
 import { takeSnapshot } from '../../source/cli/snapshot.ts';
-import { findGoal } from '../../source/cli/upgrade.ts';
 import { startDemo } from '../../source/demo/cluster.ts';
 import { places } from '../../source/demo/machine/files.ts';
 import { findingsOf } from '../../source/findings/index.ts';
@@ -105,9 +105,9 @@ it('takes no path, command or address to connect to from a snapshot', async () =
   expect(inventory.hosts.filter(({ host }) => !host.startsWith('127.'))).toEqual([]);
   await expect(cluster.hostAt('127.77.0.99')).rejects.toThrow('--spare 127.77.0.99');
   const { read } = replay(snapshotOf(text));
-  await expect(findGoal({ from: files.path('bin/weave') }, { inventory, view: real, read })).rejects.toThrow(
-    'would run on this machine',
-  );
+  await expect(
+    resolveParams('upgrade', { from: files.path('bin/weave') }, { inventory, view: real, read }),
+  ).rejects.toThrow('would run on this machine');
   const [{ address, port } = { address: '', port: 0 }] = demo.peers;
   const connects = (bash: string) =>
     spawnSync(bash, ['-c', `exec 3<>/dev/tcp/${address}/${port}`]).status === 0;

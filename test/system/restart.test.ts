@@ -28,7 +28,7 @@ const runAndWatchLock = async (
     const { run } = change.snapshot();
     if (run.ended !== null) return;
     add(locks, run.lock.kind);
-    const unlocked = run.world?.unlocked;
+    const unlocked = run.context?.unlocked;
     if (unlocked !== undefined && request.target !== null)
       add(onTarget, unlocked.has(request.target) ? 'not held' : 'held');
   });

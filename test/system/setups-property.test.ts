@@ -13,7 +13,7 @@ const others: readonly Change[] = [
   { kind: 'restart-peer', target: h2 },
   { kind: 'align', target: h1 },
   { kind: 'reclaim-peer', target: h2 },
-  { kind: 'upgrade', target: null, wish: { download: '2.9.0' } },
+  { kind: 'upgrade', target: null, args: { download: '2.9.0' } },
   { kind: 'restart-all', target: null },
   { kind: 'wipe-peer', target: h2 },
   { kind: 'prime', target: h1 },

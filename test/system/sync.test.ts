@@ -79,7 +79,7 @@ describe('syncing the config', () => {
       onReady: (step) => {
         if (step !== `unit:${h3}`) return;
         const { run, steps } = change.snapshot();
-        const preview = (run.world && steps[run.at]?.diff?.(run.world)?.lines) ?? [];
+        const preview = (run.context && steps[run.at]?.diff?.(run.context)?.lines) ?? [];
         shown = preview.filter((line) => !line.startsWith('  '));
         lie();
       },

@@ -7,8 +7,8 @@ import { addresses, begin, changeTest, run } from '../support/change-test.ts';
 
 const { openSite, openConsole } = changeTest();
 const [h1 = '', h2 = ''] = addresses(2);
-const upgrade = { kind: 'upgrade', target: null, reason: '', wish: { download: '2.9.0' } } as const;
-const back = { ...upgrade, kind: 'upgrade-back', wish: { back: true } } as const;
+const upgrade = { kind: 'upgrade', target: null, reason: '', args: { download: '2.9.0' } } as const;
+const back = { ...upgrade, kind: 'upgrade-back', args: {} } as const;
 const expects = ['majority'];
 const oldWeave = () => openSite({ scenario: 'old-weave', peers: 2 });
 const versions = ({ demo }: Site) =>
@@ -29,7 +29,7 @@ describe('an upgrade', () => {
     expect(versions(site)).toEqual(['2.9.0', '2.8.1']);
     expect((await anna.service.lock()).kind).toBe('free');
 
-    await run(anna, { ...upgrade, wish: {} }, { expects });
+    await run(anna, { ...upgrade, args: {} }, { expects });
     expect(versions(site)).toEqual(['2.9.0', '2.9.0']);
     expect(site.done).toEqual(
       [h1, h2].flatMap((on) => ['stop', 'start'].map((verb) => `${on} systemctl ${verb} -- weave.service`)),
@@ -52,7 +52,7 @@ describe('an upgrade', () => {
     files.write(places.environmentFile, settings);
     change.send({ kind: 'give-up' });
     await change.ended;
-    await run(anna, { ...back, wish: { back: true, only: h1 } });
+    await run(anna, { ...back, args: { peer: h1 } });
     expect(versions(site)).toEqual(['2.8.1', '2.8.1']);
     expect(folderOn(site, h1, 'bin').filter((name) => name.startsWith('weave'))).toEqual([
       'weave',

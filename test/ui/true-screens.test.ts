@@ -62,7 +62,7 @@ it.each([undefined, false])(
   'counts a removed peer until the change has verified that it is gone: %s',
   (isPeer) => {
     const { view, now } = models.six();
-    const change = { kind: 'remove-peer', target: host('h3'), isPeer };
+    const change = { kind: 'remove-peer', effect: 'removes' as const, target: host('h3'), isPeer };
     const after = buildView(
       'prod',
       view.peers.map((peer) => peer.host),

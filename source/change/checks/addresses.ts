@@ -3,13 +3,15 @@ import { agreementOf, lostOwners, type Reported } from '../../cluster/ipam/owner
 import { oldNames } from '../../cluster/members/old-names.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { entriesOf, hasFault, ownedBy, type PeerName } from '../../weave/peer-report.ts';
+import type { SavedState } from '../saved-state.ts';
+import { hostState } from '../saved-state.ts';
 import {
   block,
   type Check,
   type CheckContext,
   check,
   type Issue,
-  type SavedState,
+  reading,
   unknown,
   warn,
   worst,
@@ -84,18 +86,21 @@ export const ownersReachable = (ids: readonly HostAddress[]): Check =>
 
 /** Else no container could get an address while this peer is down. If it doesn't answer, the others know what it owns. */
 export const othersOwn = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  check('others-own', `${id} is not the only owner of addresses`, (context) => {
-    if (others.length === 0 || isDown(context, id)) return null;
-    const name = nameOf(context, id);
-    return byReports(context, [id, ...others], (reports) => {
-      const rings = reports.map(({ report }) => entriesOf(report)).filter((entries) => entries.length > 0);
-      if (rings.length === 0) return null;
-      if (name === null) return unknown(`The peer name of ${id} is not known, so neither is what it owns.`);
-      return rings.every((entries) => entries.some(({ owner, size }) => owner !== name && size > 0))
-        ? null
-        : `${id} owns all addresses: no other peer could hand out any. Start a container on another peer first.`;
-    });
-  });
+  reading(
+    [id],
+    check('others-own', `${id} is not the only owner of addresses`, (context) => {
+      if (others.length === 0 || isDown(context, id)) return null;
+      const name = nameOf(context, id);
+      return byReports(context, [id, ...others], (reports) => {
+        const rings = reports.map(({ report }) => entriesOf(report)).filter((entries) => entries.length > 0);
+        if (rings.length === 0) return null;
+        if (name === null) return unknown(`The peer name of ${id} is not known, so neither is what it owns.`);
+        return rings.every((entries) => entries.some(({ owner, size }) => owner !== name && size > 0))
+          ? null
+          : `${id} owns all addresses: no other peer could hand out any. Start a container on another peer first.`;
+      });
+    }),
+  );
 
 /** The most that any peer says a host owns: one that lost its data doesn't know it itself. Null if nobody answers. */
 export const ownedThere = (
@@ -123,11 +128,14 @@ export const restartNotes = (
 ): SavedState => {
   const name = nameOf(context, id);
   const owned = ownedThere(context, id, others) ?? 0;
-  return {
-    ...(isDown(context, id) === true ? { [`stopped:${id}`]: ['yes'] } : {}),
-    ...(name === null ? {} : { [`name:${id}`]: [name] }),
-    ...(owned === 0 ? {} : { [`share:${id}`]: [String(owned)] }),
-  };
+  return hostState.write(
+    {
+      wasStopped: isDown(context, id) || undefined,
+      peerName: name ?? undefined,
+      addressCount: owned || undefined,
+    },
+    id,
+  );
 };
 
 /** A peer that lost its data doesn't know which of its addresses are in use. */
@@ -147,7 +155,7 @@ export const ringKept = (id: HostAddress, others: readonly HostAddress[]): Check
 export const sameName = (id: HostAddress): Check =>
   check('same-name', `${id} has its old peer name`, (context) => {
     const { report } = hostIn(context, id);
-    const before = context.notes[`name:${id}`]?.[0];
+    const before = hostState.read(context.notes, id).peerName ?? undefined;
     return report === null || before === undefined || report.name === before
       ? notAnswering(context, id)
       : `${id} came back as ${report.name}, and its addresses belong to ${before}. Start it with --name ${before}.`;
@@ -158,7 +166,7 @@ export const shareBack = (id: HostAddress, { exactly = false } = {}): Check =>
   check(exactly ? `share:${id}` : 'share-back', `${id} has its addresses`, (context) => {
     const { report } = hostIn(context, id);
     if (report === null) return notAnswering(context, id, exactly ? unknown : block);
-    const before = Number(context.notes[`share:${id}`]?.[0] ?? 0);
+    const before = hostState.read(context.notes, id).addressCount ?? 0;
     const now = ownedBy(report, report.name);
     if (before === 0 || before === now || (!exactly && now > 0)) return null;
     return (exactly ? warn : block)(`${id} owned ${before} addresses, and owns ${now} now.`);

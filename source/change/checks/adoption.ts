@@ -15,7 +15,8 @@ import { launchOption, peersOf, startupOf } from '../../host/startup/startup.ts'
 import { settingsOfHost } from '../../host/startup/startup-settings.ts';
 import type { TakeOver } from '../../remote/take-over.ts';
 import { guideUnit, unitPathsArePlain } from '../../remote/unit.ts';
-import { type Check, type CheckContext, check, worst } from './check.ts';
+import { changeState } from '../saved-state.ts';
+import { type Check, type CheckContext, check, readsOn, withReads, worst } from './check.ts';
 import { hostCheck, hostIn, hostsInList, readable } from './host-lookup.ts';
 import { reportsOf } from './reports.ts';
 
@@ -50,7 +51,10 @@ export const completeList = (context: CheckContext, ids: readonly HostAddress[])
 
 /** A list that lacks at most the host itself stays as it is. */
 export const listFor = (context: CheckContext, id: HostAddress): readonly string[] => {
-  const [own, all] = [peersOf(hostIn(context, id).lastFacts) ?? [], context.notes.list ?? []];
+  const [own, all] = [
+    peersOf(hostIn(context, id).lastFacts) ?? [],
+    changeState.read(context.notes).peerList ?? [],
+  ];
   const has = hostsInList(context, own);
   const isComplete = hostsInList(context, all).every((host) => host === id || has.includes(host));
   return isComplete && own.length > 0 && new Set(has).size === has.length ? own : all;
@@ -132,15 +136,18 @@ const whyNotAdoptable = (context: CheckContext, id: HostAddress, adoptionIn: Ado
 };
 
 export const adoptable = (adoptions: ReadonlyMap<HostAddress, AdoptionIn>): Check =>
-  check('adoptable', 'The list of peers can be moved to an environment file', (now) => {
-    const ids = [...adoptions.keys()];
-    const world = { ...now, notes: { list: completeList(now, ids) } };
-    return worst(
-      [...adoptions].map(([id, adoptionIn]) =>
-        readable(now, ids).includes(id) ? whyNotAdoptable(world, id, adoptionIn) : null,
-      ),
-    );
-  });
+  withReads(
+    readsOn([...adoptions.keys()], 'launch'),
+    check('adoptable', 'The list of peers can be moved to an environment file', (now) => {
+      const ids = [...adoptions.keys()];
+      const context = { ...now, notes: changeState.write({ peerList: completeList(now, ids) }) };
+      return worst(
+        [...adoptions].map(([id, adoptionIn]) =>
+          readable(now, ids).includes(id) ? whyNotAdoptable(context, id, adoptionIn) : null,
+        ),
+      );
+    }),
+  );
 
 /** A peer that the config lacks would be missing in the complete list. */
 export const allPeersKnown = (ids: readonly HostAddress[]): Check =>
@@ -168,8 +175,11 @@ export const takeOverOf = (context: CheckContext, id: HostAddress, after: HostFa
 };
 
 export const unitInCharge = (id: HostAddress, adoptionIn: AdoptionIn): Check =>
-  hostCheck(id, 'unit-in-charge', `The unit runs weave on ${id} and starts it at boot`, (facts, context) =>
-    takeOverOf(context, id, planned(adoptionIn(context))?.after ?? facts) === null
-      ? null
-      : `The unit is not in charge of weave on ${id} yet.`,
+  withReads(
+    readsOn([id], 'launch'),
+    hostCheck(id, 'unit-in-charge', `The unit runs weave on ${id} and starts it at boot`, (facts, context) =>
+      takeOverOf(context, id, planned(adoptionIn(context))?.after ?? facts) === null
+        ? null
+        : `The unit is not in charge of weave on ${id} yet.`,
+    ),
   );

@@ -3,9 +3,8 @@ import type { Millis } from '../../base/time.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { HostReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-
-/** What a procedure notes because nobody can read it later, e.g. which addresses a peer owned. */
-export type SavedState = Readonly<Record<string, readonly string[]>>;
+import type { ProbeOptions } from '../../remote/read-host.ts';
+import type { SavedState } from '../saved-state.ts';
 
 /** All that checks go by. They read hosts through `hostIn` of `known-hosts.ts`. */
 export type CheckContext = {
@@ -33,6 +32,19 @@ type CheckResult = {
   readonly unread?: true;
 };
 
+/** A fact that a host reports only on request, because reading it is slow or reveals secrets. */
+export type ExtraFact = Exclude<keyof ProbeOptions, 'ask' | 'ports' | 'portOf'>;
+
+/** One host that a check reads, and what it needs from there besides the usual facts. */
+export type HostRead = {
+  readonly host: HostAddress;
+  readonly extraFacts?: readonly ExtraFact[];
+  /** The entries of PEERS that the host must resolve and connect to, with the port of each. */
+  readonly entries?: (view: ClusterView | undefined) => ReadonlyMap<string, number>;
+  /** Set if the last reading is good enough, so that the host is not read again for this check. */
+  readonly mayBeOld?: true;
+};
+
 /** A condition before a step, or for its result. */
 export type Check = {
   readonly id: string;
@@ -46,6 +58,8 @@ export type Check = {
   readonly predictable?: true;
   /** If it refuses, the later steps would only refuse for the same cause. */
   readonly precedesLookAhead?: true;
+  /** The hosts that are read before it runs. Weave's reports need no entry, because they are polled all the time. */
+  readonly reads?: readonly HostRead[];
   readonly run: (context: CheckContext) => CheckResult;
 };
 
@@ -73,16 +87,37 @@ export const check = (id: string, title: string, run: (context: CheckContext) =>
   run: (context) => asResult(run(context) ?? pass(title)),
 });
 
+/** Adds reads to a check. */
+export const withReads = (reads: readonly HostRead[], one: Check): Check => ({
+  ...one,
+  reads: [...(one.reads ?? []), ...reads],
+});
+
+/** Returns a read of each of these hosts, with these extra facts. */
+export const readsOn = (
+  hosts: readonly HostAddress[],
+  ...extraFacts: readonly ExtraFact[]
+): readonly HostRead[] => hosts.map((host) => (extraFacts.length === 0 ? { host } : { host, extraFacts }));
+
+/** Declares that a check reads the usual facts of these hosts. */
+export const reading = (hosts: readonly HostAddress[], one: Check): Check => withReads(readsOn(hosts), one);
+
 export const mandatory = (one: Check): Check => ({ ...one, mandatory: true });
 export const onlyInPlan = (one: Check): Check => ({ ...one, onlyInPlan: true });
 export const predictable = (one: Check): Check => ({ ...one, predictable: true });
 export const mandatoryCheck: typeof check = (...given) => mandatory(check(...given));
 
-/** Makes checks of one kind of fact. `read` has the answer for where that fact is not known. */
+/** Makes checks of one kind of fact. `read` answers where that fact is not known, and `hostsOf` names the hosts to read. */
 export const checkBy =
-  <Whom, Fact>(read: (context: CheckContext, whom: Whom, run: (fact: Fact) => Issue) => Issue) =>
+  <Whom, Fact>(
+    read: (context: CheckContext, whom: Whom, run: (fact: Fact) => Issue) => Issue,
+    hostsOf: (whom: Whom) => readonly HostAddress[] = () => [],
+  ) =>
   (whom: Whom, id: string, title: string, run: (fact: Fact, context: CheckContext) => Issue): Check =>
-    check(id, title, (context) => read(context, whom, (fact) => run(fact, context)));
+    reading(
+      hostsOf(whom),
+      check(id, title, (context) => read(context, whom, (fact) => run(fact, context))),
+    );
 
 /** The same check, with its warnings as another level. */
 export const warningsAs = (level: 'pass' | 'block', one: Check): Check => ({
@@ -110,12 +145,18 @@ export const worst = (issues: readonly Issue[]): CheckResult | null => {
   return { ...first, because: shown.join(' ') };
 };
 
-/** The checks of several hosts as one. */
+/** Combines checks into one that has their worst result. If a function chooses them, declare their reads with `reading`. */
 export const together = (
   id: string,
   title: string,
-  checks: (context: CheckContext) => readonly Check[],
-): Check => check(id, title, (context) => worst(checks(context).map((one) => one.run(context))));
+  checks: readonly Check[] | ((context: CheckContext) => readonly Check[]),
+): Check =>
+  withReads(
+    typeof checks === 'function' ? [] : checks.flatMap(({ reads = [] }) => reads),
+    check(id, title, (context) =>
+      worst((typeof checks === 'function' ? checks(context) : checks).map((one) => one.run(context))),
+    ),
+  );
 
 export const runChecks = (checks: readonly Check[], context: CheckContext): readonly CheckRecord[] =>
   checks.map((one) => ({

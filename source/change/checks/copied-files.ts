@@ -13,7 +13,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { passedVariables, peersOf } from '../../host/startup/startup.ts';
 import { mentions } from '../../host/startup/startup-settings.ts';
 import { optionsIn } from '../../weave/launch-arguments.ts';
-import { type Check, type CheckContext, check, predictable, unknown, warn, worst } from './check.ts';
+import { type Check, type CheckContext, check, predictable, reading, unknown, warn, worst } from './check.ts';
 import { type Copy, membersBut, sourceFile } from './copies.ts';
 import { whyNotEditable } from './files.ts';
 import {
@@ -59,23 +59,26 @@ export const listComplete = (from: HostAddress, members: readonly HostAddress[])
 
 /** `from`: whose file is copied. Null: nobody's. Empty: unknown. */
 export const newHostFile = (from: HostAddress | null, id: HostAddress, path: string): Check =>
-  predictable(
-    check('new-file', `The file on ${id} can be written`, (context) => {
-      if (from === '') return unknown('Which host to copy from is not known.');
-      return onHost(context, id, (facts) => {
-        const own = fileAt(facts, path);
-        if (own === undefined) return unknown(`${path} on ${id} was not read. Open the plan again.`);
-        const source = from === null ? null : hostIn(context, from);
-        if (source !== null && source.facts === null) return notRead(source);
-        const file = source?.facts?.file;
-        if (file?.state === 'missing') return `${from} has no ${file.path} to copy.`;
-        // The source is only read, and the target is replaced, whatever it holds.
-        return worst([
-          file ? whyNotEditable(from ?? '', { ...file, writable: true }) : null,
-          whyNotEditable(id, { ...own, obstacle: null }),
-        ]);
-      });
-    }),
+  reading(
+    from ? [id, from] : [id],
+    predictable(
+      check('new-file', `The file on ${id} can be written`, (context) => {
+        if (from === '') return unknown('Which host to copy from is not known.');
+        return onHost(context, id, (facts) => {
+          const own = fileAt(facts, path);
+          if (own === undefined) return unknown(`${path} on ${id} was not read. Open the plan again.`);
+          const source = from === null ? null : hostIn(context, from);
+          if (source !== null && source.facts === null) return notRead(source);
+          const file = source?.facts?.file;
+          if (file?.state === 'missing') return `${from} has no ${file.path} to copy.`;
+          // The source is only read, and the target is replaced, whatever it holds.
+          return worst([
+            file ? whyNotEditable(from ?? '', { ...file, writable: true }) : null,
+            whyNotEditable(id, { ...own, obstacle: null }),
+          ]);
+        });
+      }),
+    ),
   );
 
 /** A person must accept what is copied and not shown, or what runs programs that weave doesn't need. */
@@ -218,33 +221,39 @@ export const fullestFile = (context: CheckContext, ids: readonly HostAddress[]):
 
 /** No file sets what the fullest of them doesn't: it replaces all of them. */
 export const filesFit = (ids: readonly HostAddress[]): Check =>
-  check('files-fit', 'No setting in the files gets lost', (context) => {
-    const from = fullestFile(context, ids);
-    const kept = from === null ? new Map() : settingsOf(context, from);
-    return worst(
-      readable(context, ids).map((id) =>
-        onHost(context, id, ({ file }) => {
-          const odd = [...settingsOf(context, id)].filter(([name, value]) => kept.get(name) !== value);
-          return odd.length === 0
-            ? whyNotEditable(id, file)
-            : `${file.path} on ${id} sets ${odd.map(([name]) => clean(shownName(name, undefined, file.content?.reveal()), 80)).join(', ')} otherwise than ${from}. Make them the same by hand.`;
-        }),
-      ),
-    );
-  });
+  reading(
+    ids,
+    check('files-fit', 'No setting in the files gets lost', (context) => {
+      const from = fullestFile(context, ids);
+      const kept = from === null ? new Map() : settingsOf(context, from);
+      return worst(
+        readable(context, ids).map((id) =>
+          onHost(context, id, ({ file }) => {
+            const odd = [...settingsOf(context, id)].filter(([name, value]) => kept.get(name) !== value);
+            return odd.length === 0
+              ? whyNotEditable(id, file)
+              : `${file.path} on ${id} sets ${odd.map(([name]) => clean(shownName(name, undefined, file.content?.reveal()), 80)).join(', ')} otherwise than ${from}. Make them the same by hand.`;
+          }),
+        ),
+      );
+    }),
+  );
 
 export const nobodyDropped = (ids: readonly HostAddress[]): Check =>
-  check('strangers', 'PEERS names nobody else', (context) =>
-    worst(
-      readable(context, ids).map((host) => {
-        const others = hostsInList(context, peersOf(hostIn(context, host).facts) ?? []).filter(
-          (entry) => !ids.includes(entry),
-        );
-        return others.length === 0
-          ? null
-          : warn(
-              `PEERS on ${host} names ${names(others)}, which the config here doesn't have. The new list drops it.`,
-            );
-      }),
+  reading(
+    ids,
+    check('strangers', 'PEERS names nobody else', (context) =>
+      worst(
+        readable(context, ids).map((host) => {
+          const others = hostsInList(context, peersOf(hostIn(context, host).facts) ?? []).filter(
+            (entry) => !ids.includes(entry),
+          );
+          return others.length === 0
+            ? null
+            : warn(
+                `PEERS on ${host} names ${names(others)}, which the config here doesn't have. The new list drops it.`,
+              );
+        }),
+      ),
     ),
   );

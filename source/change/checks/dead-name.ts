@@ -4,7 +4,8 @@ import { isIpv4 } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isPeerName } from '../../remote/weave.ts';
 import { entriesOf, type PeerName, type PeerRef } from '../../weave/peer-report.ts';
-import { type Check, type CheckContext, mandatoryCheck, unknown, warn } from './check.ts';
+import { removalState } from '../saved-state.ts';
+import { type Check, type CheckContext, mandatoryCheck, reading, unknown, warn } from './check.ts';
 import { hostIn, nameOf } from './host-lookup.ts';
 import { byReports, reportsOf } from './reports.ts';
 
@@ -30,11 +31,11 @@ export const deadName = (
   id: HostAddress,
   others: readonly HostAddress[],
 ): DeadName => {
-  const { name: noted, nickname: notedNickname } = context.notes;
+  const { peerName: noted, nickname: notedNickname } = removalState.read(context.notes);
   if (noted !== undefined)
-    return noted[0] === undefined
+    return noted === null
       ? { kind: 'none' }
-      : { kind: 'known', ref: { name: noted[0], nickname: notedNickname?.[0] ?? '' }, sure: true };
+      : { kind: 'known', ref: { name: noted, nickname: notedNickname ?? '' }, sure: true };
   const { nickname: own, state } = hostIn(context, id);
   const name = isPeerName(id) ? id : nameOf(context, id);
   if (name !== null) {
@@ -102,16 +103,19 @@ export const nameKnown = (id: HostAddress, others: readonly HostAddress[]): Chec
 
 /** A stopped weave would come back with the name that its data has. */
 export const nobodyHas = (name: PeerName, members: readonly HostAddress[]): Check =>
-  mandatoryCheck('dead', `No host has the peer name ${name}`, (context) => {
-    if (context.notes.name?.some((noted) => noted !== name))
-      return `This change was begun for another name than ${name}.`;
-    if (!oldNames(context.view).some((old) => old.name === name))
-      return `${name} is in use, or owns no addresses any more. See the findings.`;
-    const stopped = members.find((id) => {
-      const { name: own, facts } = hostIn(context, id);
-      return own === null && facts !== null && facts.leftovers.volume !== false;
-    });
-    return stopped === undefined
-      ? null
-      : unknown(`${name} may be ${stopped}. Start weave there, and check again.`);
-  });
+  reading(
+    members,
+    mandatoryCheck('dead', `No host has the peer name ${name}`, (context) => {
+      if ((removalState.read(context.notes).peerName ?? name) !== name)
+        return `This change was begun for another name than ${name}.`;
+      if (!oldNames(context.view).some((old) => old.name === name))
+        return `${name} is in use, or owns no addresses any more. See the findings.`;
+      const stopped = members.find((id) => {
+        const { name: own, facts } = hostIn(context, id);
+        return own === null && facts !== null && facts.leftovers.volume !== false;
+      });
+      return stopped === undefined
+        ? null
+        : unknown(`${name} may be ${stopped}. Start weave there, and check again.`);
+    }),
+  );

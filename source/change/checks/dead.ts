@@ -6,12 +6,14 @@ import { isIp } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type Life, lifeOf } from '../../host/peer-state.ts';
 import { isPeerName } from '../../remote/weave.ts';
+import { removalState } from '../saved-state.ts';
 import {
   type Check,
   type CheckContext,
   check,
   type Issue,
   mandatoryCheck,
+  reading,
   unknown,
   unread,
   warn,
@@ -34,8 +36,8 @@ const stopCommand = (context: CheckContext, id: HostAddress): string =>
 
 /** The peer that runs rmpeer notes that in its mark first. */
 const mayHaveRun = (context: CheckContext): boolean => {
-  const { name: [name] = [], executor: [on] = [] } = context.notes;
-  if (on === undefined) return false;
+  const { peerName: name, executor: on = null } = removalState.read(context.notes);
+  if (on === null) return false;
   const marks = hostIn(context, on).facts?.reclaimed;
   return !marks?.known || marks.value.some((mark) => mark.name === name && mark.begun);
 };
@@ -50,16 +52,19 @@ const adviceIfAlive = (context: CheckContext, id: HostAddress): string => {
 };
 
 const isDead = (id: HostAddress): Check =>
-  mandatoryCheck('dead', `Nothing shows that weave runs on ${id}`, (context) => {
-    const { report, silence, state } = hostIn(context, id);
-    const old = oldNames(context.view).find(({ successor }) => successor === id);
-    if (old) return `Weave on ${id} lives. To remove its old name: weave-console remove-dead ${old.name}.`;
-    const advice = adviceIfAlive(context, id);
-    if (report !== null || (silence !== null && state?.poll?.kind === 'garbled'))
-      return `Weave on ${id} answers, so it lives. ${advice}`;
-    if (silence === null) return notAnswering(context, id);
-    return unlessDead(id, lifeOf(hostIn(context, id)), `Weave still runs on ${id}. ${advice}`);
-  });
+  reading(
+    [id],
+    mandatoryCheck('dead', `Nothing shows that weave runs on ${id}`, (context) => {
+      const { report, silence, state } = hostIn(context, id);
+      const old = oldNames(context.view).find(({ successor }) => successor === id);
+      if (old) return `Weave on ${id} lives. To remove its old name: weave-console remove-dead ${old.name}.`;
+      const advice = adviceIfAlive(context, id);
+      if (report !== null || (silence !== null && state?.poll?.kind === 'garbled'))
+        return `Weave on ${id} answers, so it lives. ${advice}`;
+      if (silence === null) return notAnswering(context, id);
+      return unlessDead(id, lifeOf(hostIn(context, id)), `Weave still runs on ${id}. ${advice}`);
+    }),
+  );
 
 /** Unless a firewall refuses for it, the host is on, and weave may run there. */
 export const refusesSsh = (context: CheckContext, id: HostAddress): boolean =>
@@ -68,18 +73,24 @@ export const refusesSsh = (context: CheckContext, id: HostAddress): boolean =>
 const onlyIfStopped = 'Accept only if you switched it off, or saw on its own screen that weave is stopped.';
 
 export const notRefused = (id: HostAddress): Check =>
-  check('refused', `${id} does not refuse SSH`, (context) =>
-    refusesSsh(context, id)
-      ? warn(`${id} refuses SSH: the host is on, or a firewall refuses for it. ${onlyIfStopped}`)
-      : null,
+  reading(
+    [id],
+    check('refused', `${id} does not refuse SSH`, (context) =>
+      refusesSsh(context, id)
+        ? warn(`${id} refuses SSH: the host is on, or a firewall refuses for it. ${onlyIfStopped}`)
+        : null,
+    ),
   );
 
 /** By the notes of the first check, where a person accepted what was true then. */
 export const notTurnedOn = (id: HostAddress): Check =>
-  check('turned-on', `${id} was not turned on since the first check`, (context) =>
-    refusesSsh(context, id) && !context.notes.refused?.includes(id)
-      ? warn(`${id} refuses SSH now, so the host may have been turned on. ${onlyIfStopped}`)
-      : null,
+  reading(
+    [id],
+    check('turned-on', `${id} was not turned on since the first check`, (context) =>
+      refusesSsh(context, id) && !removalState.read(context.notes).refusedSsh?.includes(id)
+        ? warn(`${id} refuses SSH now, so the host may have been turned on. ${onlyIfStopped}`)
+        : null,
+    ),
   );
 
 export const unseen = (id: HostAddress, others: readonly HostAddress[]): Check =>
@@ -107,27 +118,30 @@ export const unseen = (id: HostAddress, others: readonly HostAddress[]): Check =
 /** One check for each other peer. One that doesn't answer must be as dead as the one that is removed. */
 const othersTell = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] =>
   others.map((one) =>
-    mandatoryCheck(`told:${one}`, `${one} answers`, (context) => {
-      if (hostIn(context, one).silence === null) return notAnswering(context, one);
-      const reports = reportsOf(context, [id, ...others]);
-      const name = nameOf(context, one);
-      const known = [id, ...others].map((member) => nameOf(context, member));
-      // If its name is unknown, any peer that is not a member here may be it.
-      const seeing =
-        name !== null
-          ? whoSees(reports, name)
-          : reports.filter(({ report }) => report.peers.some((peer) => !known.includes(peer.name)));
-      const life = unlessDead(
-        one,
-        lifeOf(hostIn(context, one), seeing.length > 0),
-        `${one} lives and doesn't answer: it may still see ${id}. Fix it first.`,
-      );
-      return life !== null || away(context).includes(one)
-        ? life
-        : warn(
-            `${one} doesn't answer either. If it lives, cut off with ${id}, both hand out the same addresses. Accept only if it is stopped.`,
-          );
-    }),
+    reading(
+      [one],
+      mandatoryCheck(`told:${one}`, `${one} answers`, (context) => {
+        if (hostIn(context, one).silence === null) return notAnswering(context, one);
+        const reports = reportsOf(context, [id, ...others]);
+        const name = nameOf(context, one);
+        const known = [id, ...others].map((member) => nameOf(context, member));
+        // If its name is unknown, any peer that is not a member here may be it.
+        const seeing =
+          name !== null
+            ? whoSees(reports, name)
+            : reports.filter(({ report }) => report.peers.some((peer) => !known.includes(peer.name)));
+        const life = unlessDead(
+          one,
+          lifeOf(hostIn(context, one), seeing.length > 0),
+          `${one} lives and doesn't answer: it may still see ${id}. Fix it first.`,
+        );
+        return life !== null || away(context).includes(one)
+          ? life
+          : warn(
+              `${one} doesn't answer either. If it lives, cut off with ${id}, both hand out the same addresses. Accept only if it is stopped.`,
+            );
+      }),
+    ),
   );
 
 /** Another missing owner may be cut off together with the dead peer, and live. */
@@ -145,9 +159,9 @@ export const noOtherOwnerMissing = (id: HostAddress, others: readonly HostAddres
 const confirmationHolds: Millis = 30 * 60_000;
 
 /** A person must have confirmed the death in this session, and not long ago, unless SSH shows it. */
-export const confirmedLately = (step: string, id: HostAddress): Check =>
+export const confirmedLately = (step: { readonly id: string }, id: HostAddress): Check =>
   mandatoryCheck('said', `Somebody confirmed that ${id} is dead`, (context) => {
-    const at = context.doneByHand?.get(step);
+    const at = context.doneByHand?.get(step.id);
     if (context.doneByHand === undefined || hostIn(context, id).facts !== null) return null;
     return at !== undefined && context.now - at <= confirmationHolds
       ? null
@@ -156,12 +170,15 @@ export const confirmedLately = (step: string, id: HostAddress): Check =>
 
 /** Two peers use the same addresses while a host that was removed as dead is back. */
 export const notBack = (id: HostAddress): Check =>
-  check('not-back', `Weave does not run on ${id}`, (context) => {
-    const { report, container } = hostIn(context, id);
-    return report !== null || container?.status === 'running'
-      ? `${id} is back, and weave there still uses its old addresses. Stop it now: ${stopCommand(context, id)}.`
-      : null;
-  });
+  reading(
+    [id],
+    check('not-back', `Weave does not run on ${id}`, (context) => {
+      const { report, container } = hostIn(context, id);
+      return report !== null || container?.status === 'running'
+        ? `${id} is back, and weave there still uses its old addresses. Stop it now: ${stopCommand(context, id)}.`
+        : null;
+    }),
+  );
 
 export const noSignOfLife = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] => [
   isPeerName(id) ? nobodyHas(id, others) : isDead(id),

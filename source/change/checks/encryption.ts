@@ -2,7 +2,7 @@ import { mostCommon } from '../../base/majority.ts';
 import { say } from '../../base/text/words.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { startupOf } from '../../host/startup/startup.ts';
-import { type Check, type CheckContext, check, type Issue, unknown, warn } from './check.ts';
+import { type Check, type CheckContext, check, type Issue, reading, unknown, warn } from './check.ts';
 import { hostIn } from './host-lookup.ts';
 import { reportsOf } from './reports.ts';
 
@@ -20,15 +20,18 @@ const encrypt = (context: CheckContext, ids: readonly HostAddress[]): boolean | 
 
 /** For files that all hosts get: peers that encrypt refuse those that don't. */
 export const encryptionKept = (from: HostAddress, members: readonly HostAddress[]): Check =>
-  check('encryption-kept', 'The new settings fit the encryption of the running peers', (context) => {
-    const [now, later] = [encrypt(context, members), willEncrypt(context, from)];
-    if (now === null || later === null || now === later) return null;
-    return now
-      ? `The running peers encrypt, and ${from} sets no WEAVE_PASSWORD. Set it there first.`
-      : warn(
-          'The running peers do not encrypt, and all get a WEAVE_PASSWORD. Restart all of them together then.',
-        );
-  });
+  reading(
+    [from],
+    check('encryption-kept', 'The new settings fit the encryption of the running peers', (context) => {
+      const [now, later] = [encrypt(context, members), willEncrypt(context, from)];
+      if (now === null || later === null || now === later) return null;
+      return now
+        ? `The running peers encrypt, and ${from} sets no WEAVE_PASSWORD. Set it there first.`
+        : warn(
+            'The running peers do not encrypt, and all get a WEAVE_PASSWORD. Restart all of them together then.',
+          );
+    }),
+  );
 
 /** What keeps a weave that starts with the files of `id` from linking with the others. */
 const passwordIssue = (context: CheckContext, id: HostAddress, others: readonly HostAddress[]): Issue => {
@@ -57,8 +60,11 @@ const passwordIssue = (context: CheckContext, id: HostAddress, others: readonly 
 
 /** For a peer that restarts alone: the others still run with the password that they were started with. */
 export const encryptsAsOthers = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  check(`encrypts:${id}`, `${id} comes back with the password of the others`, (context) =>
-    passwordIssue(context, id, others),
+  reading(
+    [id],
+    check(`encrypts:${id}`, `${id} comes back with the password of the others`, (context) =>
+      passwordIssue(context, id, others),
+    ),
   );
 
 /** For a new host, which gets the files of `from`. */

@@ -8,6 +8,7 @@ import type { FileState } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { peersOf, startupOf } from '../../host/startup/startup.ts';
 import { NO_FULL_LIST } from '../../host/startup/startup-obstacles.ts';
+import { changeState } from '../saved-state.ts';
 import {
   type Check,
   type CheckContext,
@@ -15,6 +16,7 @@ import {
   type Issue,
   mandatoryCheck,
   predictable,
+  reading,
   unknown,
   warn,
   worst,
@@ -61,52 +63,58 @@ export const sameLists = (
     leaving = null,
   }: { readonly only?: HostAddress | null; readonly leaving?: HostAddress | null } = {},
 ): Check =>
-  check(
-    only === null ? 'same-lists' : 'whole-list',
-    `PEERS${only === null ? '' : ` on ${only}`} names all peers`,
-    (context) => {
-      if (members.length === 1 && only !== null) return null;
-      const cluster = clusterOf(context, leaving);
-      const asked = only === null ? readable(context, members) : [only];
-      const results = lists.check(cluster, members).filter(({ host }) => asked.includes(host));
-      if (results.length === 0) return unknown('No other peer can tell PEERS.');
-      // For changes of all lists, `listInFile` says so.
-      if (hasNoFullList(clusterOf(context), leaving === null ? members : [...members, leaving]))
-        return only === null ? null : `${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
-      if (problems(results).length > 0) return `${sentences(lists, results).join(' ')} ${lists.action}`;
-      const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
-      if (open.length > 0) return unknown(`PEERS on ${names(open)} is not known.`);
-      const { hosts, by } = notInConfig(cluster, members);
-      // A single peer needs no list.
-      if (by === 'peers') return null;
-      if (hosts.length > 0)
-        return `PEERS names ${names(hosts)}, which the config here doesn't have. Add it there first.`;
-      // The lists agree, but all may lack a peer that can't be read. An entry that matches no host may be that one.
-      const listed = (listOf(context, asked[0] ?? '') ?? []).map((entry) => cluster.hostOf(entry));
-      const lacking = members.filter((id) => id !== leaving && !asked.includes(id) && !listed.includes(id));
-      return lacking.length === 0 || listed.includes(null)
-        ? null
-        : `PEERS on ${names(asked)} lacks ${names(lacking)}. Correct it, or start anew if that is no peer any more.`;
-    },
+  reading(
+    only === null ? members : [only],
+    check(
+      only === null ? 'same-lists' : 'whole-list',
+      `PEERS${only === null ? '' : ` on ${only}`} names all peers`,
+      (context) => {
+        if (members.length === 1 && only !== null) return null;
+        const cluster = clusterOf(context, leaving);
+        const asked = only === null ? readable(context, members) : [only];
+        const results = lists.check(cluster, members).filter(({ host }) => asked.includes(host));
+        if (results.length === 0) return unknown('No other peer can tell PEERS.');
+        // For changes of all lists, `listInFile` says so.
+        if (hasNoFullList(clusterOf(context), leaving === null ? members : [...members, leaving]))
+          return only === null ? null : `${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
+        if (problems(results).length > 0) return `${sentences(lists, results).join(' ')} ${lists.action}`;
+        const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
+        if (open.length > 0) return unknown(`PEERS on ${names(open)} is not known.`);
+        const { hosts, by } = notInConfig(cluster, members);
+        // A single peer needs no list.
+        if (by === 'peers') return null;
+        if (hosts.length > 0)
+          return `PEERS names ${names(hosts)}, which the config here doesn't have. Add it there first.`;
+        // The lists agree, but all may lack a peer that can't be read. An entry that matches no host may be that one.
+        const listed = (listOf(context, asked[0] ?? '') ?? []).map((entry) => cluster.hostOf(entry));
+        const lacking = members.filter((id) => id !== leaving && !asked.includes(id) && !listed.includes(id));
+        return lacking.length === 0 || listed.includes(null)
+          ? null
+          : `PEERS on ${names(asked)} lacks ${names(lacking)}. Correct it, or start anew if that is no peer any more.`;
+      },
+    ),
   );
 
 /** With no list, or only itself in it, weave has a quorum of 1 and makes a cluster of its own at once. */
 export const listsOthers = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  predictable(
-    mandatoryCheck('own-list', `PEERS on ${id} names other peers`, (context) => {
-      if (others.length === 0) return null;
-      return onHost(context, id, (facts) => {
-        const { file } = facts;
-        const { peers, list } = startupOf(facts);
-        // The plan warns of that.
-        if (list.kind === 'unclear') return null;
-        if (peers === null) return unknown(`${file.path} on ${id} can't be read.`);
-        const isOther = (host: string) => host !== id && !/^(?:localhost|127\.0\.0\.1)$/.test(host);
-        return hostsInList(context, peers).some(isOther)
-          ? null
-          : `PEERS on ${id} names no other peer: weave would make a cluster of its own. Correct it first.`;
-      });
-    }),
+  reading(
+    [id],
+    predictable(
+      mandatoryCheck('own-list', `PEERS on ${id} names other peers`, (context) => {
+        if (others.length === 0) return null;
+        return onHost(context, id, (facts) => {
+          const { file } = facts;
+          const { peers, list } = startupOf(facts);
+          // The plan warns of that.
+          if (list.kind === 'unclear') return null;
+          if (peers === null) return unknown(`${file.path} on ${id} can't be read.`);
+          const isOther = (host: string) => host !== id && !/^(?:localhost|127\.0\.0\.1)$/.test(host);
+          return hostsInList(context, peers).some(isOther)
+            ? null
+            : `PEERS on ${id} names no other peer: weave would make a cluster of its own. Correct it first.`;
+        });
+      }),
+    ),
   );
 
 /** Why a file can't be edited; null if it can. */
@@ -118,26 +126,32 @@ export const whyNotEditable = (id: HostAddress, { path, state, obstacle, writabl
 };
 
 export const fileEditable = (id: HostAddress): Check =>
-  predictable(
-    check(`file:${id}`, `PEERS on ${id} can be edited`, (context) => {
-      const host = hostIn(context, id);
-      if (host.facts === null) return `${id} can't be read: ${whyNotRead(host)} If it stays away, skip it.`;
-      const { file } = host.facts;
-      const isAlone = context.view.peers.length === 1;
-      return file.state !== 'unreadable' && file.peers === null && !isAlone
-        ? `${file.path} on ${id} sets no ${file.variable}. Sync the config first.`
-        : whyNotEditable(id, file);
-    }),
+  reading(
+    [id],
+    predictable(
+      check(`file:${id}`, `PEERS on ${id} can be edited`, (context) => {
+        const host = hostIn(context, id);
+        if (host.facts === null) return `${id} can't be read: ${whyNotRead(host)} If it stays away, skip it.`;
+        const { file } = host.facts;
+        const isAlone = context.view.peers.length === 1;
+        return file.state !== 'unreadable' && file.peers === null && !isAlone
+          ? `${file.path} on ${id} sets no ${file.variable}. Sync the config first.`
+          : whyNotEditable(id, file);
+      }),
+    ),
   );
 
 /** For the pre-check. Other checks name the hosts that can't be read, or have no PEERS. */
 export const filesEditable = (ids: readonly HostAddress[]): Check =>
-  check('files-editable', 'PEERS can be edited on all peers', (context) =>
-    worst(
-      present(context, ids).map((id) => {
-        const file = hostIn(context, id).facts?.file;
-        return file?.peers ? whyNotEditable(id, file) : null;
-      }),
+  reading(
+    ids,
+    check('files-editable', 'PEERS can be edited on all peers', (context) =>
+      worst(
+        present(context, ids).map((id) => {
+          const file = hostIn(context, id).facts?.file;
+          return file?.peers ? whyNotEditable(id, file) : null;
+        }),
+      ),
     ),
   );
 
@@ -178,7 +192,8 @@ export const fileRetired = (id: HostAddress, path: string): Check =>
 export const leftToDo = (): Check =>
   check('left-to-do', 'Nothing is left to do by hand', (context) => {
     const open = away(context).filter(
-      (id) => !samePeers(context, id, listOf(context, id) ?? [], context.notes.list ?? []),
+      (id) =>
+        !samePeers(context, id, listOf(context, id) ?? [], changeState.read(context.notes).peerList ?? []),
     );
     return open.length === 0
       ? null

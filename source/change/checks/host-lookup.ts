@@ -14,6 +14,7 @@ import type { HostFacts } from '../../host/host-facts.ts';
 import { type Host, type HostState, hostFrom } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
+import { changeState, hostState, removalState } from '../saved-state.ts';
 import { type CheckContext, checkBy, type Issue, unknown, unread } from './check.ts';
 
 /** Checks ignore older reports. */
@@ -111,7 +112,7 @@ export const onHost = (context: CheckContext, id: HostAddress, run: (facts: Host
   return host.facts === null ? notRead(host) : run(host.facts);
 };
 
-export const hostCheck = checkBy(onHost);
+export const hostCheck = checkBy(onHost, (id) => [id]);
 
 /** Whether neither the unit nor the container runs there, by what the host itself says. Null if that is unknown. */
 export const isDown = (context: CheckContext, id: HostAddress): boolean | null => {
@@ -143,14 +144,15 @@ export const typedName = (context: CheckContext, id: HostAddress, own?: string):
 
 /** The peer name that a host had when the change began; else the last one that is known. */
 export const nameOf = (context: CheckContext, id: HostAddress): PeerName | null =>
-  context.notes[`name:${id}`]?.[0] ?? hostIn(context, id).name;
+  hostState.read(context.notes, id).peerName ?? hostIn(context, id).name;
 
 /** The same for the peer that is removed: its name is noted by itself. */
 export const removedName = (context: CheckContext, id: HostAddress): PeerName | null =>
-  context.notes.name?.[0] ?? nameOf(context, id);
+  removalState.read(context.notes).peerName ?? nameOf(context, id);
 
 /** The peers that were accepted as absent. */
-export const away = (context: CheckContext): readonly HostAddress[] => context.notes.away ?? [];
+export const away = (context: CheckContext): readonly HostAddress[] =>
+  changeState.read(context.notes).absentPeers ?? [];
 
 /** Those that were never away. If all were at some time, those that are back. */
 export const present = (context: CheckContext, ids: readonly HostAddress[]): readonly HostAddress[] => {

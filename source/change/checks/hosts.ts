@@ -12,15 +12,18 @@ import {
   type CheckContext,
   check,
   type Issue,
+  mandatory,
   mandatoryCheck,
   onlyInPlan,
+  reading,
   unknown,
   unread,
   warn,
   worst,
 } from './check.ts';
 import { hostIn, notRead, onHost, readable, whyNotRead } from './host-lookup.ts';
-import { type EntryIn, listResolves, portsOpen } from './network.ts';
+import type { PeerEntries } from './network.ts';
+import { listResolves, portsOpen } from './network.ts';
 import { holds, reportsOf } from './reports.ts';
 import { onUnit } from './service.ts';
 import { type Template, willStartWithCopy } from './start.ts';
@@ -36,12 +39,15 @@ const onEach = (
   title: string,
   run: (context: CheckContext, host: HostAddress) => Issue,
 ): Check =>
-  check(id, title, (context) => {
-    const asked = hosts.length === 1 ? hosts : readable(context, hosts);
-    return asked.length === 0
-      ? notRead(hostIn(context, hosts[0] ?? ''))
-      : worst(asked.map((host) => run(context, host)));
-  });
+  reading(
+    hosts,
+    check(id, title, (context) => {
+      const asked = hosts.length === 1 ? hosts : readable(context, hosts);
+      return asked.length === 0
+        ? notRead(hostIn(context, hosts[0] ?? ''))
+        : worst(asked.map((host) => run(context, host)));
+    }),
+  );
 
 const notReached = (context: CheckContext, id: HostAddress, level = block, more = ''): Issue => {
   const host = hostIn(context, id);
@@ -52,14 +58,20 @@ const notReached = (context: CheckContext, id: HostAddress, level = block, more 
 };
 
 export const hostsReached = (hosts: readonly HostAddress[]): Check =>
-  check('host-reached', `${subject(hosts)} can be reached`, (context) =>
-    worst(hosts.map((id) => notReached(context, id))),
+  reading(
+    hosts,
+    check('host-reached', `${subject(hosts)} can be reached`, (context) =>
+      worst(hosts.map((id) => notReached(context, id))),
+    ),
   );
 
 /** For each host by itself, so that a person accepts each that can't be read. Weave need not run there. */
 export const reachedOrLeft = (id: HostAddress): Check =>
-  check(`reached:${id}`, `${id} can be reached`, (context) =>
-    notReached(context, id, warn, ' Its files stay as they are.'),
+  reading(
+    [id],
+    check(`reached:${id}`, `${id} can be reached`, (context) =>
+      notReached(context, id, warn, ' Its files stay as they are.'),
+    ),
   );
 
 /** Also the tools by which files are replaced safely. */
@@ -133,13 +145,16 @@ const noLeftovers = (hosts: readonly HostAddress[]): Check =>
 
 /** After a reset. */
 export const nothingLeft = (id: HostAddress): Check =>
-  check('nothing-left', `Nothing of weave is left on ${id}`, (context) =>
-    worst([
-      leftovers(context, id, ''),
-      onUnit(context, id, ({ active }) =>
-        active === 'active' ? `The unit of ${id} is still active.` : null,
-      ),
-    ]),
+  reading(
+    [id],
+    check('nothing-left', `Nothing of weave is left on ${id}`, (context) =>
+      worst([
+        leftovers(context, id, ''),
+        onUnit(context, id, ({ active }) =>
+          active === 'active' ? `The unit of ${id} is still active.` : null,
+        ),
+      ]),
+    ),
   );
 
 /** Weave makes the peer name from the machine id, unless it is given one. */
@@ -172,13 +187,16 @@ const uniqueHost = (hosts: readonly HostAddress[], members: readonly HostAddress
   });
 
 export const clocksNear = (ids: readonly HostAddress[]): Check =>
-  check('clock', clocks.title, (context) => {
-    const asked = readable(context, ids);
-    const result = holds(clocks, asked, { level: warn }).run(context);
-    return clockSpread(asked.map((id) => hostIn(context, id))) >= CLOCK_LIMIT
-      ? `${result.because} Weave refuses links beyond 15 min.`
-      : result;
-  });
+  reading(
+    ids,
+    check('clock', clocks.title, (context) => {
+      const asked = readable(context, ids);
+      const result = holds(clocks, asked, { level: warn }).run(context);
+      return clockSpread(asked.map((id) => hostIn(context, id))) >= CLOCK_LIMIT
+        ? `${result.because} Weave refuses links beyond 15 min.`
+        : result;
+    }),
+  );
 
 export const nothingRuns = (ids: readonly HostAddress[]): Check =>
   onEach(ids, 'nothing-runs', 'Weave runs on no host yet', (context, id) => {
@@ -227,16 +245,18 @@ export const readyForWeave = (
   hosts: readonly HostAddress[],
   template: Template,
   members: readonly HostAddress[],
-  entryIn: EntryIn,
+  entries: PeerEntries,
 ): readonly Check[] => [
-  ...asRoot(...hosts),
+  // Nothing else can be checked without the new host. A new cluster can do without a minority of its hosts.
+  members.length > 0 ? mandatory(hostsReached(hosts)) : hostsReached(hosts),
+  onlyInPlan(rootThere(hosts)),
   dockerRuns(...hosts),
   sameWeave(hosts, members),
   noLeftovers(hosts),
   uniqueHost(hosts, members),
   ...willStartWithCopy(hosts, template),
-  listResolves(hosts, members, entryIn),
+  listResolves(hosts, members, entries),
   clocksNear([...members, ...hosts]),
-  portsOpen(hosts, members, entryIn),
+  portsOpen(hosts, members, entries),
   unitsFit(hosts, members),
 ];

@@ -3,7 +3,8 @@ import { whoSees } from '../../cluster/ipam/owners.ts';
 import { partitionOf } from '../../cluster/links.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { areLinked, hasFault, isLinked } from '../../weave/peer-report.ts';
-import { block, type Check, check, mandatoryCheck, unknown, warn } from './check.ts';
+import { removalState } from '../saved-state.ts';
+import { block, type Check, check, mandatoryCheck, reading, unknown, warn } from './check.ts';
 import { hostIn, present, removedName, whyNotRead } from './host-lookup.ts';
 import { whereOthers } from './peers.ts';
 import { byOthers, byReports, notAnswering, peerCheck, reportsCheck, reportsOf } from './reports.ts';
@@ -63,22 +64,25 @@ export const joined = (id: HostAddress, others: readonly HostAddress[]): Check =
 
 /** Reset of a stopped peer refuses, and of a dead one loses its addresses. */
 export const runsThere = (id: HostAddress): Check =>
-  check('runs', `Weave runs on ${id}`, (context) => {
-    const { problem, lastFacts, name } = hostIn(context, id);
-    if (problem !== null) {
-      const members = context.view.peers.filter((peer) => peer.id !== id).map((peer) => peer.id);
-      const seeing = name === null ? [] : whoSees(reportsOf(context, members), name);
-      const advice =
-        seeing.length === 0
-          ? `If the host is dead for good: weave-console remove-dead ${id}.`
-          : `${say(seeing, 'still sees', 'still see')} it, so it lives: fix SSH first.`;
-      return `${id} can't be reached: ${whyNotRead(hostIn(context, id))} ${advice}`;
-    }
-    const container = lastFacts?.container;
-    return container?.known && container.value.status !== 'running'
-      ? `Weave is stopped on ${id}. Start it first (systemctl start), so that it can hand its addresses over.`
-      : notAnswering(context, id, block, ' Fix or restart it first (systemctl restart).');
-  });
+  reading(
+    [id],
+    check('runs', `Weave runs on ${id}`, (context) => {
+      const { problem, lastFacts, name } = hostIn(context, id);
+      if (problem !== null) {
+        const members = context.view.peers.filter((peer) => peer.id !== id).map((peer) => peer.id);
+        const seeing = name === null ? [] : whoSees(reportsOf(context, members), name);
+        const advice =
+          seeing.length === 0
+            ? `If the host is dead for good: weave-console remove-dead ${id}.`
+            : `${say(seeing, 'still sees', 'still see')} it, so it lives: fix SSH first.`;
+        return `${id} can't be reached: ${whyNotRead(hostIn(context, id))} ${advice}`;
+      }
+      const container = lastFacts?.container;
+      return container?.known && container.value.status !== 'running'
+        ? `Weave is stopped on ${id}. Start it first (systemctl start), so that it can hand its addresses over.`
+        : notAnswering(context, id, block, ' Fix or restart it first (systemctl restart).');
+    }),
+  );
 
 /** Else its addresses are lost with it. */
 export const hasHeir = (id: HostAddress, others: readonly HostAddress[]): Check =>
@@ -104,7 +108,8 @@ export const forgotten = (on: HostAddress, id: HostAddress, strings: readonly st
     const name = removedName(context, id);
     const row = report.connections.find(
       ({ outbound, address, peer }) =>
-        peer?.name === name || (outbound && (context.notes.addresses ?? []).includes(address)),
+        peer?.name === name ||
+        (outbound && (removalState.read(context.notes).endpoints ?? []).includes(address)),
     );
     return row === undefined ? null : `${on} still has a connection to ${id} (${row.state}).`;
   });

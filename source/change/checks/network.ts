@@ -1,39 +1,52 @@
 import { groupsBy } from '../../base/majority.ts';
 import { names } from '../../base/text/words.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { firewallPorts, portAfterCopy, portOf } from '../../cluster/weave-port.ts';
 import { hostAndPort, isIpv4 } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { nameObstacle } from '../../host/startup/start-obstacles.ts';
-import { type Check, type CheckContext, check, type Issue, unknown, worst } from './check.ts';
+import type { HostRead } from './check.ts';
+import { type Check, type CheckContext, check, type Issue, unknown, withReads, worst } from './check.ts';
 import { hostIn, readable } from './host-lookup.ts';
 import { issuesOf } from './start.ts';
 
-/** How PEERS calls a host. */
-export type EntryIn = (context: CheckContext, host: HostAddress) => string;
+/** The entries by which PEERS will name the hosts of a change. */
+export type PeerEntries = {
+  /** Returns the entry that was chosen for a host. */
+  readonly chosen: (context: CheckContext, host: HostAddress) => string;
+  /** Returns the entries that the host `on` must try so that they can be chosen and checked, with the port of each. */
+  readonly candidates: (on: HostAddress, view: ClusterView | undefined) => ReadonlyMap<string, number>;
+};
+
+const entryReads = (hosts: readonly HostAddress[], { candidates }: PeerEntries): readonly HostRead[] =>
+  hosts.map((host) => ({ host, entries: (view) => candidates(host, view) }));
 
 /** All entries on the new hosts, and the new ones on the members. */
 export const listResolves = (
   hosts: readonly HostAddress[],
   members: readonly HostAddress[],
-  entryIn: EntryIn,
+  peerEntries: PeerEntries,
 ): Check =>
-  check('resolves', 'Every entry of PEERS resolves', (context) => {
-    const all = [...members, ...hosts];
-    const entries = (on: HostAddress, answer: false | null): readonly string[] =>
-      (hosts.includes(on) ? all : hosts)
-        .map((host) => entryIn(context, host))
-        .filter(
-          (entry) => (hostIn(context, on).facts?.resolves.get(entry) ?? (isIpv4(entry) || null)) === answer,
-        );
-    const asked = readable(context, all);
-    const open = Map.groupBy(asked, (on) => names(entries(on, null)));
-    return worst([
-      ...issuesOf(asked.map((on) => [on, nameObstacle(entries(on, false))])),
-      ...[...open].map(([words, on]) =>
-        words === '' ? null : unknown(`Whether ${names(on)} can resolve ${words} is not known.`),
-      ),
-    ]);
-  });
+  withReads(
+    entryReads([...members, ...hosts], peerEntries),
+    check('resolves', 'Every entry of PEERS resolves', (context) => {
+      const all = [...members, ...hosts];
+      const entries = (on: HostAddress, answer: false | null): readonly string[] =>
+        (hosts.includes(on) ? all : hosts)
+          .map((host) => peerEntries.chosen(context, host))
+          .filter(
+            (entry) => (hostIn(context, on).facts?.resolves.get(entry) ?? (isIpv4(entry) || null)) === answer,
+          );
+      const asked = readable(context, all);
+      const open = Map.groupBy(asked, (on) => names(entries(on, null)));
+      return worst([
+        ...issuesOf(asked.map((on) => [on, nameObstacle(entries(on, false))])),
+        ...[...open].map(([words, on]) =>
+          words === '' ? null : unknown(`Whether ${names(on)} can resolve ${words} is not known.`),
+        ),
+      ]);
+    }),
+  );
 
 type Way = {
   readonly on: HostAddress;
@@ -68,22 +81,29 @@ const issueOf = (context: CheckContext, ways: readonly Way[]): Issue => {
 export const portsOpen = (
   hosts: readonly HostAddress[],
   members: readonly HostAddress[],
-  entryIn: EntryIn,
+  peerEntries: PeerEntries,
 ): Check =>
-  check('ports', "Weave's port is open between all hosts", (context) => {
-    const [fresh, old] = [readable(context, hosts), readable(context, members)];
-    const newPort = portAfterCopy(context.view, hosts, members);
-    const wrong = [...old, ...fresh].flatMap((to): readonly Way[] => {
-      const [isNew, entry] = [fresh.includes(to), entryIn(context, to)];
-      const { port } = hostAndPort(entry, isNew ? newPort : portOf(context.view, to));
-      const fine = isNew ? ['refused'] : hostIn(context, to).report === null ? ['open', 'refused'] : ['open'];
-      return (isNew ? [...old, ...fresh] : fresh)
-        .map((on) => ({ on, to, port, reach: hostIn(context, on).facts?.reaches.get(entry) ?? 'unknown' }))
-        .filter(({ on, reach }) => on !== to && !fine.includes(reach));
-    });
-    const closed = wrong.filter(({ reach }) => reach !== 'open' && reach !== 'unknown');
-    return worst([
-      ...byFailure(wrong).map((ways) => issueOf(context, ways)),
-      ...closed.map(({ port }) => `Open ${firewallPorts(port)}.`),
-    ]);
-  });
+  withReads(
+    entryReads([...members, ...hosts], peerEntries),
+    check('ports', "Weave's port is open between all hosts", (context) => {
+      const [fresh, old] = [readable(context, hosts), readable(context, members)];
+      const newPort = portAfterCopy(context.view, hosts, members);
+      const wrong = [...old, ...fresh].flatMap((to): readonly Way[] => {
+        const [isNew, entry] = [fresh.includes(to), peerEntries.chosen(context, to)];
+        const { port } = hostAndPort(entry, isNew ? newPort : portOf(context.view, to));
+        const fine = isNew
+          ? ['refused']
+          : hostIn(context, to).report === null
+            ? ['open', 'refused']
+            : ['open'];
+        return (isNew ? [...old, ...fresh] : fresh)
+          .map((on) => ({ on, to, port, reach: hostIn(context, on).facts?.reaches.get(entry) ?? 'unknown' }))
+          .filter(({ on, reach }) => on !== to && !fine.includes(reach));
+      });
+      const closed = wrong.filter(({ reach }) => reach !== 'open' && reach !== 'unknown');
+      return worst([
+        ...byFailure(wrong).map((ways) => issueOf(context, ways)),
+        ...closed.map(({ port }) => `Open ${firewallPorts(port)}.`),
+      ]);
+    }),
+  );

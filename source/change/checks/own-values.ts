@@ -9,7 +9,7 @@ import { withEnvironmentFile, withUnitFile, withUnitPart } from '../../host/pred
 import { settingsInUnit } from '../../host/startup/host-copy.ts';
 import { passedVariables, startupOf } from '../../host/startup/startup.ts';
 import { EXPOSE, ownSettings, settingsOfHost, userOf } from '../../host/startup/startup-settings.ts';
-import { type Check, type CheckContext, check, type Issue, warn, worst } from './check.ts';
+import { type Check, type CheckContext, check, type Issue, reading, warn, worst } from './check.ts';
 import { type Copy, copyBetween, environmentText, unitText } from './copies.ts';
 
 // Whether a host that gets the files of another one has all values that belong to it alone, and loses none.
@@ -71,28 +71,31 @@ export const ownValuesFit = (
   to: HostConfig,
   part: 'all' | 'launch',
 ): Check =>
-  check('own-values', `${to.address} has all values that differ from host to host`, (context) => {
-    const copy = copyBetween(context, from(context) ?? '', to);
-    if (copy === null || (to.siteUnit !== null && part === 'launch')) return null;
-    const { theirs, ours, rules } = copy;
-    const facts = afterCopy(copy, part);
-    const [before, after] = [settingsOfHost(ours), settingsOfHost(facts)];
-    const lost = settingsInUnit(ours).filter((one) => rules.isOwn(one) && !after.has(one.name));
-    // An option that takes its value from a variable is told by that variable.
-    const isTold = ({ name }: Setting) =>
-      startupOf(theirs).options.some((one) => `--${one.option}` === name && one.valueFrom);
-    return worst([
-      ...ownSettings(theirs, rules.isOwn)
-        .filter((one) => !after.get(one.name) && !isTold(one))
-        .map((one) => lacking(copy, one))
-        // A peer that does without it already needs no warning.
-        .filter(
-          (issue) =>
-            typeof issue === 'string' || part === 'launch' || !ours.unitFile.content || before.size === 0,
+  reading(
+    [to.address],
+    check('own-values', `${to.address} has all values that differ from host to host`, (context) => {
+      const copy = copyBetween(context, from(context) ?? '', to);
+      if (copy === null || (to.siteUnit !== null && part === 'launch')) return null;
+      const { theirs, ours, rules } = copy;
+      const facts = afterCopy(copy, part);
+      const [before, after] = [settingsOfHost(ours), settingsOfHost(facts)];
+      const lost = settingsInUnit(ours).filter((one) => rules.isOwn(one) && !after.has(one.name));
+      // An option that takes its value from a variable is told by that variable.
+      const isTold = ({ name }: Setting) =>
+        startupOf(theirs).options.some((one) => `--${one.option}` === name && one.valueFrom);
+      return worst([
+        ...ownSettings(theirs, rules.isOwn)
+          .filter((one) => !after.get(one.name) && !isTold(one))
+          .map((one) => lacking(copy, one))
+          // A peer that does without it already needs no warning.
+          .filter(
+            (issue) =>
+              typeof issue === 'string' || part === 'launch' || !ours.unitFile.content || before.size === 0,
+          ),
+        ...lost.map(
+          ({ name, directive }) =>
+            `The copy would lose ${clean(shownName(name, passedVariables(ours)), 80)} in ${placeText(directive)} on ${to.address}. Edit the unit there by hand.`,
         ),
-      ...lost.map(
-        ({ name, directive }) =>
-          `The copy would lose ${clean(shownName(name, passedVariables(ours)), 80)} in ${placeText(directive)} on ${to.address}. Edit the unit there by hand.`,
-      ),
-    ]);
-  });
+      ]);
+    }),
+  );

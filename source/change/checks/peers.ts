@@ -5,7 +5,7 @@ import { encryption, ranges, versions } from '../../cluster/rules/same.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { cloneRemedy } from '../../host/startup/startup-settings.ts';
 import { hasFault, type PeerReport } from '../../weave/peer-report.ts';
-import { type Check, type CheckContext, check, mandatoryCheck, pass, warn, worst } from './check.ts';
+import { type Check, type CheckContext, check, mandatoryCheck, pass, reading, warn, worst } from './check.ts';
 import { away, hostIn, isDown, present } from './host-lookup.ts';
 import { holds, notAnswering, reportsCheck, reportsOf } from './reports.ts';
 
@@ -72,23 +72,29 @@ export const nothingPending = (ids: readonly HostAddress[]): Check =>
 /** The same for a restart. It may end a prime, unless the peer is down: then prime may wait just for it. */
 export const nothingCutShort = (id: HostAddress, ids: readonly HostAddress[]): Check => {
   const strict = nothingPending(ids);
-  return check(strict.id, strict.title, (context) => {
-    if (!reportsOf(context, ids).some(({ report }) => waitsForQuorum(report))) return strict.run(context);
-    return isDown(context, id)
-      ? null
-      : warn(`A prime waits for peers. Restarting ${id} may end it: prime again then.`);
-  });
+  return reading(
+    [id],
+    check(strict.id, strict.title, (context) => {
+      if (!reportsOf(context, ids).some(({ report }) => waitsForQuorum(report))) return strict.run(context);
+      return isDown(context, id)
+        ? null
+        : warn(`A prime waits for peers. Restarting ${id} may end it: prime again then.`);
+    }),
+  );
 };
 
 /** One of two peers is never a majority. That is only a warning. */
 export const majorityWithout = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  check('majority', `The others are a majority without ${id}`, (context) => {
-    const [there, all] = [reportsOf(context, others).length, others.length + 1];
-    if (isDown(context, id) || there >= majorityOf(all)) return null;
-    return all <= 2 && there === others.length
-      ? warn(`Without ${id} no majority is left: nothing can be changed until it is back.`)
-      : `${there} of ${all} peers would be left, ${majorityOf(all)} are needed. Bring back the missing ones first.`;
-  });
+  reading(
+    [id],
+    check('majority', `The others are a majority without ${id}`, (context) => {
+      const [there, all] = [reportsOf(context, others).length, others.length + 1];
+      if (isDown(context, id) || there >= majorityOf(all)) return null;
+      return all <= 2 && there === others.length
+        ? warn(`Without ${id} no majority is left: nothing can be changed until it is back.`)
+        : `${there} of ${all} peers would be left, ${majorityOf(all)} are needed. Bring back the missing ones first.`;
+    }),
+  );
 
 /** A check of what the others say. It passes if no other peer was there when the change began. */
 export const whereOthers = (others: readonly HostAddress[], one: Check): Check => ({

@@ -9,6 +9,7 @@ import {
   check,
   checkBy,
   type Issue,
+  reading,
   unknown,
   unread,
 } from './check.ts';
@@ -67,16 +68,19 @@ export const holds = (
   ids: readonly HostAddress[],
   { level = block, doubt = unknown }: { readonly level?: typeof block; readonly doubt?: typeof block } = {},
 ): Check =>
-  check(`same-${rule.id}`, rule.title, (context) => {
-    const answering = reportsOf(context, ids).map(({ id }) => id);
-    const could = rule.from === 'weave' ? answering : [...readable(context, ids), ...answering];
-    const asked = ids.filter((id) => could.includes(id));
-    if (asked.length === 0)
-      return unknown(rule.from === 'weave' ? 'No peer answers.' : 'No host can be read.');
-    const results = rule.check(clusterOf(context), asked);
-    if (problems(results).length > 0) return level(`${sentences(rule, results).join(' ')} ${rule.action}`);
-    const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
-    return open.length === 0 || (rule.from === 'weave' && open.length < results.length)
-      ? null
-      : doubt(`${rule.subject} on ${names(open)} is not known.`);
-  });
+  reading(
+    rule.from === 'host' ? ids : [],
+    check(`same-${rule.id}`, rule.title, (context) => {
+      const answering = reportsOf(context, ids).map(({ id }) => id);
+      const could = rule.from === 'weave' ? answering : [...readable(context, ids), ...answering];
+      const asked = ids.filter((id) => could.includes(id));
+      if (asked.length === 0)
+        return unknown(rule.from === 'weave' ? 'No peer answers.' : 'No host can be read.');
+      const results = rule.check(clusterOf(context), asked);
+      if (problems(results).length > 0) return level(`${sentences(rule, results).join(' ')} ${rule.action}`);
+      const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
+      return open.length === 0 || (rule.from === 'weave' && open.length < results.length)
+        ? null
+        : doubt(`${rule.subject} on ${names(open)} is not known.`);
+    }),
+  );

@@ -10,8 +10,17 @@ import {
   type PeerName,
   type PeerReport,
 } from '../../weave/peer-report.ts';
+import { removalState } from '../saved-state.ts';
 import { disagreement, ownsNothing, sameRing } from './addresses.ts';
-import { type Check, type CheckContext, check, mandatory, mandatoryCheck, unknown } from './check.ts';
+import {
+  type Check,
+  type CheckContext,
+  check,
+  mandatory,
+  mandatoryCheck,
+  reading,
+  unknown,
+} from './check.ts';
 import { noOtherOwnerMissing, noSignOfLife } from './dead.ts';
 import { nameKnown, nameToRemove } from './dead-name.ts';
 import { hostIn, nameOf } from './host-lookup.ts';
@@ -29,7 +38,10 @@ export const tokensOf = (report: PeerReport, name: PeerName): readonly string[] 
 
 /** How many addresses the dead peer owned, by the notes. */
 export const notedSize = ({ notes }: Pick<CheckContext, 'notes'>): number =>
-  (notes.owned ?? []).reduce((sum, token) => sum + Number(token.split(' ')[1] ?? 0), 0);
+  (removalState.read(notes).ownedRanges ?? []).reduce(
+    (sum, token) => sum + Number(token.split(' ')[1] ?? 0),
+    0,
+  );
 
 /** The peer that runs rmpeer: the first that answers and is linked with another, or that is alone. */
 export const chosenExecutor = (context: CheckContext, others: readonly HostAddress[]): HostAddress | null => {
@@ -38,7 +50,7 @@ export const chosenExecutor = (context: CheckContext, others: readonly HostAddre
     (one) =>
       reports.length === 1 || reports.some((other) => other !== one && areLinked(one.report, other.report)),
   );
-  return context.notes.executor?.[0] ?? fit?.id ?? null;
+  return removalState.read(context.notes).executor ?? fit?.id ?? null;
 };
 
 /** rmpeer never runs on another peer instead. */
@@ -88,12 +100,12 @@ export const inRing = (id: HostAddress, others: readonly HostAddress[]): Check =
 /** The peer that ran rmpeer owns now what the dead one did. */
 export const takenOver = (id: HostAddress, others: readonly HostAddress[]): Check =>
   check('taken-over', `The other peers own all addresses of ${id}`, (context) => {
-    const { name, owned = [], executor } = context.notes;
+    const { peerName: name, ownedRanges: owned = [], executor } = removalState.read(context.notes);
     if (name === undefined) return unknown(`The peer name of ${id} is not known.`);
-    const on = executor?.[0] ?? '';
+    const on = executor ?? '';
     const heir = nameOf(context, on);
     return byOthers(context, others, (reports) => {
-      const wrong = ownsNothing(reports, id, name[0]);
+      const wrong = ownsNothing(reports, id, name ?? undefined);
       if (wrong !== null) return wrong;
       const elsewhere = reports.filter(({ report }) =>
         owned.some((noted) => {
@@ -112,18 +124,22 @@ export const takenOver = (id: HostAddress, others: readonly HostAddress[]): Chec
 
 /** Before a second attempt: the first one ended, and nothing has changed. */
 export const didNothing = (others: readonly HostAddress[]): Check =>
-  mandatoryCheck('did-nothing', 'The rmpeer that was sent before did nothing', (context) => {
-    const [[name], [on = '']] = [context.notes.name ?? [], context.notes.executor ?? []];
-    const { report, facts } = hostIn(context, on);
-    if (name === undefined || report === null || facts === null || facts.running === null)
-      return unknown(`rmpeer may have run on ${on}, which can't be checked now. It is not sent again.`);
-    if (facts.running) return `The rmpeer that was sent before still runs on ${on}.`;
-    const noted = [...(context.notes.owned ?? [])].sort().join();
-    const changed = reportsOf(context, others).filter((one) => tokensOf(one.report, name).join() !== noted);
-    return changed.length === 0
-      ? null
-      : `rmpeer was sent before, and changed something by ${names(changed)}. It is not sent again.`;
-  });
+  reading(
+    others,
+    mandatoryCheck('did-nothing', 'The rmpeer that was sent before did nothing', (context) => {
+      const { peerName: name = null, executor, ownedRanges = [] } = removalState.read(context.notes);
+      const on = executor ?? '';
+      const { report, facts } = hostIn(context, on);
+      if (name === null || report === null || facts === null || facts.running === null)
+        return unknown(`rmpeer may have run on ${on}, which can't be checked now. It is not sent again.`);
+      if (facts.running) return `The rmpeer that was sent before still runs on ${on}.`;
+      const noted = [...ownedRanges].sort().join();
+      const changed = reportsOf(context, others).filter((one) => tokensOf(one.report, name).join() !== noted);
+      return changed.length === 0
+        ? null
+        : `rmpeer was sent before, and changed something by ${names(changed)}. It is not sent again.`;
+    }),
+  );
 
 /** All that must be true when rmpeer is sent. `id`: a host, or an old peer name. `run`: the id of this change. */
 export const safeToRemove = (

@@ -4,6 +4,8 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { FORK_SINCE, isBefore } from '../../host/release.ts';
 import { launchOption, startupOf, variable } from '../../host/startup/startup.ts';
 import { ADOPT } from '../../host/startup/startup-obstacles.ts';
+import type { SavedState } from '../saved-state.ts';
+import { hostState } from '../saved-state.ts';
 import {
   block,
   type Check,
@@ -13,9 +15,11 @@ import {
   type Issue,
   mandatoryCheck,
   predictable,
-  type SavedState,
+  reading,
+  readsOn,
   unknown,
   warn,
+  withReads,
 } from './check.ts';
 import { hostIn, isDown, onHost } from './host-lookup.ts';
 
@@ -25,7 +29,7 @@ export const onUnit = (context: CheckContext, id: HostAddress, run: (unit: UnitF
     unit.known ? run(unit.value) : unknown(`The unit of ${id} is not known: ${unit.because}.`),
   );
 
-export const unitCheck = checkBy(onUnit);
+export const unitCheck = checkBy(onUnit, (id) => [id]);
 
 /** By the states of the unit and the container together. */
 const weaveCheck = checkBy<HostAddress, Record<'active' | 'container' | 'enabled', string>>(
@@ -35,6 +39,7 @@ const weaveCheck = checkBy<HostAddress, Record<'active' | 'container' | 'enabled
       const [active, enabled] = [unit.value.active || 'inactive', unit.value.enabled || 'not enabled'];
       return run({ active, enabled, container: container.value.status });
     }),
+  (id) => [id],
 );
 
 export const unmaskFirst = (id: HostAddress): string =>
@@ -130,15 +135,18 @@ export const startsWithHost = (id: HostAddress, { enabling = false } = {}): Chec
 
 /** `orAway`: passes for a host that SSH can't reach, because a person vouched for it. */
 export const unitDisabled = (id: HostAddress, { orAway = false } = {}): Check =>
-  predictable(
-    check('disabled', `Weave doesn't start at boot on ${id}`, (context) => {
-      if (orAway && hostIn(context, id).problem !== null) return null;
-      return onUnit(context, id, ({ enabled, load }) => {
-        if (load === 'not-found' || !enabled.startsWith('enabled')) return null;
-        const runtime = enabled === 'enabled-runtime' ? ' --runtime' : '';
-        return `The unit of ${id} is ${enabled}: it could start weave again. Run systemctl disable${runtime} there.`;
-      });
-    }),
+  reading(
+    [id],
+    predictable(
+      check('disabled', `Weave doesn't start at boot on ${id}`, (context) => {
+        if (orAway && hostIn(context, id).problem !== null) return null;
+        return onUnit(context, id, ({ enabled, load }) => {
+          if (load === 'not-found' || !enabled.startsWith('enabled')) return null;
+          const runtime = enabled === 'enabled-runtime' ? ' --runtime' : '';
+          return `The unit of ${id} is ${enabled}: it could start weave again. Run systemctl disable${runtime} there.`;
+        });
+      }),
+    ),
   );
 
 /** Without a unit, nobody knows what starts weave. */
@@ -160,61 +168,73 @@ const NAMED_CONTAINERS = 5;
 
 /** `until`: weave comes back later. Else the containers lose their network for good. */
 export const containersTold = (id: HostAddress, { until = false } = {}): Check =>
-  check(until ? `containers:${id}` : 'containers', `No container on ${id} loses its network`, (context) => {
-    if (until && isDown(context, id)) return null;
-    return onHost(context, id, ({ attached, attachedCount }) => {
-      if (!attached.known)
-        return warn(`Which containers on ${id} use weave is not known: ${attached.because}.`);
-      const total = attachedCount ?? attached.value.length;
-      if (total === 0) return null;
-      const named = attached.value.slice(0, NAMED_CONTAINERS);
-      const list = `${named.join(' ')}${total > named.length ? ` and ${count(total - named.length)} more` : ''}`;
-      const loss = `${plural(total, 'container')} on ${id} will lose the weave network`;
-      const advice = total > named.length ? ' weave ps there lists all.' : '';
-      return warn(
-        until
-          ? `${loss} until weave is back: ${list}.${advice}`
-          : `${loss}: ${list}. Move them first.${advice}`,
-      );
-    });
-  });
+  withReads(
+    readsOn([id], 'attached'),
+    check(until ? `containers:${id}` : 'containers', `No container on ${id} loses its network`, (context) => {
+      if (until && isDown(context, id)) return null;
+      return onHost(context, id, ({ attached, attachedCount }) => {
+        if (!attached.known)
+          return warn(`Which containers on ${id} use weave is not known: ${attached.because}.`);
+        const total = attachedCount ?? attached.value.length;
+        if (total === 0) return null;
+        const named = attached.value.slice(0, NAMED_CONTAINERS);
+        const list = `${named.join(' ')}${total > named.length ? ` and ${count(total - named.length)} more` : ''}`;
+        const loss = `${plural(total, 'container')} on ${id} will lose the weave network`;
+        const advice = total > named.length ? ' weave ps there lists all.' : '';
+        return warn(
+          until
+            ? `${loss} until weave is back: ${list}.${advice}`
+            : `${loss}: ${list}. Move them first.${advice}`,
+        );
+      });
+    }),
+  );
 
 export const bootNotes = (context: CheckContext, id: HostAddress): SavedState => {
   const boot = hostIn(context, id).facts?.bootId;
-  return boot?.known ? { [`boot:${id}`]: [boot.value] } : {};
+  return boot?.known ? hostState.write({ bootId: boot.value }, id) : {};
 };
 
 /** By the newest that the host said: polling may see it before the change reads it again. */
 export const rebooted = (id: HostAddress): Check =>
-  check('rebooted', `${id} has rebooted`, (context) => {
-    const [read, polled] = [context.readings.get(id), hostIn(context, id).state?.lastReading];
-    const newest = read === undefined || (polled && polled.at > read.at) ? polled : read;
-    const boot = newest?.kind === 'facts' ? newest.facts.bootId : undefined;
-    const before = context.notes[`boot:${id}`]?.[0];
-    if (boot === undefined) return `${id} doesn't answer yet.`;
-    if (!boot.known || before === undefined)
-      return unknown(`${id} answers. Whether it has rebooted is not known.`);
-    return boot.value === before ? `${id} answers, and has not rebooted yet.` : null;
-  });
+  reading(
+    [id],
+    check('rebooted', `${id} has rebooted`, (context) => {
+      const [read, polled] = [context.readings.get(id), hostIn(context, id).state?.lastReading];
+      const newest = read === undefined || (polled && polled.at > read.at) ? polled : read;
+      const boot = newest?.kind === 'facts' ? newest.facts.bootId : undefined;
+      const before = hostState.read(context.notes, id).bootId ?? undefined;
+      if (boot === undefined) return `${id} doesn't answer yet.`;
+      if (!boot.known || before === undefined)
+        return unknown(`${id} answers. Whether it has rebooted is not known.`);
+      return boot.value === before ? `${id} answers, and has not rebooted yet.` : null;
+    }),
+  );
 
 /** A reboot would cut the links of a running weave at once. */
 export const downForWork = (id: HostAddress): Check =>
-  check('down', `Weave is stopped on ${id}`, (context) =>
-    hostIn(context, id).facts === null || isDown(context, id) || rebooted(id).run(context).level === 'pass'
-      ? null
-      : warn(`Weave still runs on ${id}: a reboot would cut its links at once.`),
+  reading(
+    [id],
+    check('down', `Weave is stopped on ${id}`, (context) =>
+      hostIn(context, id).facts === null || isDown(context, id) || rebooted(id).run(context).level === 'pass'
+        ? null
+        : warn(`Weave still runs on ${id}: a reboot would cut its links at once.`),
+    ),
   );
 
 /** A restart may upgrade weave by accident. */
 export const versionStays = (id: HostAddress): Check =>
-  check(`version:${id}`, `${id} comes back with the same version`, (context) => {
-    const { report, facts } = hostIn(context, id);
-    const installed = facts?.scriptVersion;
-    if (!report || !facts || !installed?.known || report.version === installed.value) return null;
-    const isRenamed =
-      isBefore(report.version, FORK_SINCE) !== isBefore(installed.value, FORK_SINCE) &&
-      !variable(facts, 'DOCKERHUB_USER');
-    return isRenamed
-      ? `${id} runs weave ${report.version}, and its script of ${installed.value} would abort at the old container. Use weave-console upgrade --from ${id}.`
-      : warn(`${id} runs weave ${report.version} and comes back with ${installed.value}.`);
-  });
+  reading(
+    [id],
+    check(`version:${id}`, `${id} comes back with the same version`, (context) => {
+      const { report, facts } = hostIn(context, id);
+      const installed = facts?.scriptVersion;
+      if (!report || !facts || !installed?.known || report.version === installed.value) return null;
+      const isRenamed =
+        isBefore(report.version, FORK_SINCE) !== isBefore(installed.value, FORK_SINCE) &&
+        !variable(facts, 'DOCKERHUB_USER');
+      return isRenamed
+        ? `${id} runs weave ${report.version}, and its script of ${installed.value} would abort at the old container. Use weave-console upgrade --from ${id}.`
+        : warn(`${id} runs weave ${report.version} and comes back with ${installed.value}.`);
+    }),
+  );

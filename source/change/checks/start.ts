@@ -21,6 +21,8 @@ import {
   withFileOf,
 } from '../../host/startup/start-obstacles.ts';
 import { peersOf } from '../../host/startup/startup.ts';
+import type { SavedState } from '../saved-state.ts';
+import { changeState } from '../saved-state.ts';
 import {
   block,
   type Check,
@@ -29,10 +31,11 @@ import {
   type Issue,
   mandatory,
   predictable,
-  type SavedState,
+  readsOn,
   unknown,
   warn,
   warningsAs,
+  withReads,
   worst,
 } from './check.ts';
 import { type CheckedHost, hostIn, notRead, readable } from './host-lookup.ts';
@@ -72,15 +75,18 @@ const question =
     untold?: Untold,
   ) =>
   (ids: readonly HostAddress[], template?: Template): Check =>
-    check(id, title, (context) => {
-      const hosts = (ids.length === 1 ? ids : readable(context, ids)).map((one) => hostIn(context, one));
-      const source = hostIn(context, template?.(context) ?? '').facts;
-      return obstaclesOn(
-        hosts,
-        (own) => obstacle(source ? withFileOf(own, source) : own, context, source ?? undefined),
-        untold,
-      );
-    });
+    withReads(
+      readsOn(ids, 'starts'),
+      check(id, title, (context) => {
+        const hosts = (ids.length === 1 ? ids : readable(context, ids)).map((one) => hostIn(context, one));
+        const source = hostIn(context, template?.(context) ?? '').facts;
+        return obstaclesOn(
+          hosts,
+          (own) => obstacle(source ? withFileOf(own, source) : own, context, source ?? undefined),
+          untold,
+        );
+      }),
+    );
 
 const FILE_READ = ['file-read', 'systemd reads all of the environment file'] as const;
 
@@ -115,46 +121,69 @@ const ownNames = question(
 );
 
 /** `weave reset` needs Docker as much as a start does. */
-export const dockerFits = (id: HostAddress): Check => docker([id]);
+export const dockerFits = (id: HostAddress): Check => ({ ...docker([id]), reads: readsOn([id]) });
 
-const startChecks = (ids: readonly HostAddress[]): readonly Check[] => [
-  ...[docker, script].map((ask) => predictable(ask(ids))),
-  ...[images, disk, ownNames].map((ask) => ask(ids)),
-  predictable(routes(ids)),
+/** The checks that don't depend on the version that will start. `routeCheck` decides how much a doubtful route weighs. */
+const hostAllowsStart = (ids: readonly HostAddress[], routeCheck: Check): readonly Check[] => [
+  disk(ids),
+  ownNames(ids),
+  predictable(routeCheck),
   predictable(mandatory(file(ids))),
 ];
 
-/** For the pre-check: weave will start on these hosts with the files that they have. Their reading needs `starts`. */
-export const willStart = (ids: readonly HostAddress[]): readonly Check[] =>
-  startChecks(ids).map((one) => (one.id === 'range-free' ? warningsAs('block', one) : one));
+const installedVersionStarts = (ids: readonly HostAddress[]): readonly Check[] => [
+  predictable(docker(ids)),
+  predictable(script(ids)),
+  images(ids),
+];
 
-/** The same before a stop or start. Doubts were settled in the pre-check. */
+/** Checks for the pre-check that weave will start on these hosts with the files that they have. */
+export const willStart = (ids: readonly HostAddress[]): readonly Check[] => [
+  ...installedVersionStarts(ids),
+  ...hostAllowsStart(ids, warningsAs('block', routes(ids))),
+];
+
+/** Checks the same for an upgrade, where it doesn't matter whether the installed version would start again. */
+export const willStartAnyVersion = (ids: readonly HostAddress[]): readonly Check[] => [
+  predictable(script(ids)),
+  ...hostAllowsStart(ids, warningsAs('block', routes(ids))),
+];
+
+/** Checks again before a stop or start that weave will start. Warnings pass, because the pre-check has settled them. */
 export const willStillStart = (id: HostAddress): readonly Check[] =>
-  startChecks([id]).map((one) => warningsAs('pass', one));
+  [...installedVersionStarts([id]), ...hostAllowsStart([id], routes([id]))].map((one) =>
+    warningsAs('pass', one),
+  );
 
 /** A flaw is told of the host where it must be corrected, and judged by the systemd of those that get the copy. */
 export const copyIsRead = (ids: readonly HostAddress[], template: Template): Check =>
-  check(...FILE_READ, (context) => {
-    const { id, facts: source } = hostIn(context, template(context) ?? '');
-    const obstacles = ids.flatMap((one) => {
-      const { facts } = hostIn(context, one);
-      return (facts && source && fileObstacle(withFileOf(facts, source))) ?? [];
-    });
-    return worst(issuesOf([[id, obstacles[0] ?? null]]));
-  });
+  withReads(
+    readsOn(ids, 'starts'),
+    check(...FILE_READ, (context) => {
+      const { id, facts: source } = hostIn(context, template(context) ?? '');
+      const obstacles = ids.flatMap((one) => {
+        const { facts } = hostIn(context, one);
+        return (facts && source && fileObstacle(withFileOf(facts, source))) ?? [];
+      });
+      return worst(issuesOf([[id, obstacles[0] ?? null]]));
+    }),
+  );
 
 /** For a sync: each Docker accepts the API version in the files that its host gets. Hosts that are away get none. */
 export const copyFitsDocker = (ids: readonly HostAddress[], from: HostAddress): Check =>
-  check(...DOCKER_FITS, (context) => {
-    const source = hostIn(context, from).facts;
-    const found = ids.map((id) => {
-      const { facts } = hostIn(context, id);
-      const obstacle = facts && source && copiedApiObstacle(facts, source);
-      const because = (on: string) => `After the sync: ${obstacle?.because(on)}`;
-      return [id, obstacle && { ...obstacle, because }] as const;
-    });
-    return worst(issuesOf(found));
-  });
+  withReads(
+    readsOn(ids, 'starts'),
+    check(...DOCKER_FITS, (context) => {
+      const source = hostIn(context, from).facts;
+      const found = ids.map((id) => {
+        const { facts } = hostIn(context, id);
+        const obstacle = facts && source && copiedApiObstacle(facts, source);
+        const because = (on: string) => `After the sync: ${obstacle?.because(on)}`;
+        return [id, obstacle && { ...obstacle, because }] as const;
+      });
+      return worst(issuesOf(found));
+    }),
+  );
 
 /** For the pre-check of new hosts. A first start pulls the images. */
 export const willStartWithCopy = (ids: readonly HostAddress[], template: Template): readonly Check[] => [
@@ -183,7 +212,7 @@ export const versionNotes = (context: CheckContext, ids: readonly HostAddress[])
   const versions = ids
     .flatMap((id) => hostIn(context, id).facts ?? [])
     .flatMap((facts) => nextVersion(facts) ?? []);
-  return { ...updateNotes(context, ids), versions: [...new Set(versions)] };
+  return { ...updateNotes(context, ids), ...changeState.write({ nextVersions: [...new Set(versions)] }) };
 };
 
 /** `systemctl start` waits as long as systemd does. So if the unit has failed after it, there is nothing to wait for. */

@@ -17,8 +17,11 @@ import {
   check,
   type Issue,
   predictable,
+  reading,
+  readsOn,
   unknown,
   warn,
+  withReads,
   worst,
 } from './check.ts';
 import { clusterOf, hostCheck, hostIn, readable } from './host-lookup.ts';
@@ -35,6 +38,7 @@ const readFacts = (context: CheckContext, ids: readonly HostAddress[]) =>
 /** For changes that edit the list. Other checks name the hosts that can't be read. */
 export const listInFile = (ids: readonly HostAddress[], { isComplete = true } = {}): Check => ({
   precedesLookAhead: true,
+  reads: readsOn(ids),
   ...check('list-in-file', 'Weave gets all its peers from an environment file', (context) => {
     const obstacles = readFacts(context, ids).map(
       ({ id, facts }) => [id, unclearObstacle(facts) ?? adoptionObstacle(facts)] as const,
@@ -50,27 +54,33 @@ export const listInFile = (ids: readonly HostAddress[], { isComplete = true } = 
 });
 
 export const setupUnderstood = (ids: readonly HostAddress[]): Check =>
-  check('setup-understood', 'The way in which each host starts weave is understood', (context) =>
-    worst(issuesOf(readFacts(context, ids).map(({ id, facts }) => [id, unclearObstacle(facts)]))),
+  reading(
+    ids,
+    check('setup-understood', 'The way in which each host starts weave is understood', (context) =>
+      worst(issuesOf(readFacts(context, ids).map(({ id, facts }) => [id, unclearObstacle(facts)]))),
+    ),
   );
 
 /** For a restart: what the unit does besides, or what nobody can check. */
 export const startsPlainly = (ids: readonly HostAddress[]): Check =>
-  check('plain-start', 'A start by the unit keeps the data and the peers of weave', (context) => {
-    const sentences = readFacts(context, ids).flatMap(({ id, facts }) => {
-      const { resets, list } = startupOf(facts);
-      const reset = `${resets && placeText(resets)} runs weave reset on HOSTS. Weave forgets the addresses that it gave out there, and running containers lose the weave network for good.`;
-      const unclear =
-        list.kind === 'unclear' &&
-        `${placeText(list.place)} on HOSTS ${list.why}, so the next start can't be checked.`;
-      return [resets && reset, unclear].flatMap((text) => (text ? { id, text } : []));
-    });
-    return worst(
-      [...Map.groupBy(sentences, ({ text }) => text)].map(([text, same]) =>
-        warn(text.replace('HOSTS', () => names(same))),
-      ),
-    );
-  });
+  reading(
+    ids,
+    check('plain-start', 'A start by the unit keeps the data and the peers of weave', (context) => {
+      const sentences = readFacts(context, ids).flatMap(({ id, facts }) => {
+        const { resets, list } = startupOf(facts);
+        const reset = `${resets && placeText(resets)} runs weave reset on HOSTS. Weave forgets the addresses that it gave out there, and running containers lose the weave network for good.`;
+        const unclear =
+          list.kind === 'unclear' &&
+          `${placeText(list.place)} on HOSTS ${list.why}, so the next start can't be checked.`;
+        return [resets && reset, unclear].flatMap((text) => (text ? { id, text } : []));
+      });
+      return worst(
+        [...Map.groupBy(sentences, ({ text }) => text)].map(([text, same]) =>
+          warn(text.replace('HOSTS', () => names(same))),
+        ),
+      );
+    }),
+  );
 
 const whyNoList = (id: HostAddress, facts: HostFacts): Issue => {
   const { list, files } = startupOf(facts);
@@ -151,27 +161,30 @@ const essentials = (
 
 /** The unit would start the weave that runs now. */
 export const startsAsItRuns = (id: HostAddress): Check =>
-  predictable(
-    hostCheck(id, 'same-launch', `The unit of ${id} starts weave as it runs now`, (read) => {
-      const [facts, running] = [revealed(read), containerLaunch(read)];
-      const { password, list } = startupOf(facts);
-      if (running === null || password === null || list.kind !== 'file' || password.value.includes('$'))
-        return null;
-      const next = essentials(
-        (name) => launchOption(facts, name),
-        variable(facts, 'WEAVE_PORT'),
-        password.value,
-      );
-      const now = essentials(
-        (name) => running.options.findLast(({ option }) => option === name)?.value,
-        running.variables.WEAVE_PORT,
-        running.environment.get('WEAVE_PASSWORD'),
-      );
-      const others = Object.entries(next).flatMap(([name, value]) =>
-        now[name as keyof typeof now] === value ? [] : name,
-      );
-      return others.length === 0
-        ? null
-        : `Weave on ${id} runs with another ${others.join(' and ')} than its unit and ${shownPath(facts.file.name)} give it. Correct these first.`;
-    }),
+  withReads(
+    readsOn([id], 'launch'),
+    predictable(
+      hostCheck(id, 'same-launch', `The unit of ${id} starts weave as it runs now`, (read) => {
+        const [facts, running] = [revealed(read), containerLaunch(read)];
+        const { password, list } = startupOf(facts);
+        if (running === null || password === null || list.kind !== 'file' || password.value.includes('$'))
+          return null;
+        const next = essentials(
+          (name) => launchOption(facts, name),
+          variable(facts, 'WEAVE_PORT'),
+          password.value,
+        );
+        const now = essentials(
+          (name) => running.options.findLast(({ option }) => option === name)?.value,
+          running.variables.WEAVE_PORT,
+          running.environment.get('WEAVE_PASSWORD'),
+        );
+        const others = Object.entries(next).flatMap(([name, value]) =>
+          now[name as keyof typeof now] === value ? [] : name,
+        );
+        return others.length === 0
+          ? null
+          : `Weave on ${id} runs with another ${others.join(' and ')} than its unit and ${shownPath(facts.file.name)} give it. Correct these first.`;
+      }),
+    ),
   );

@@ -16,6 +16,7 @@ import {
   type CheckContext,
   check,
   predictable,
+  reading,
   together,
   unknown,
   warn,
@@ -28,40 +29,43 @@ import { unitReadsList } from './startup.ts';
 
 /** New hosts may have units already. One that launches weave as the peers do stays; any other is replaced. */
 export const unitsFit = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
-  check('unit', 'The weave unit can be used as it is', (context) => {
-    const fresh = readable(context, hosts);
-    if (fresh.length === 0) return notRead(hostIn(context, hosts[0] ?? ''));
-    const hasUnit = (id: HostAddress) => (hostIn(context, id).unit?.load ?? 'not-found') !== 'not-found';
-    const there = [...readable(context, members), ...fresh].filter(hasUnit);
-    const results = units.check(clusterOf(context), there);
-    const someGetStandard = fresh.some((id) => !there.includes(id));
-    const [peer] = members.length > 0 ? membersBut(context) : [];
-    return worst(
-      fresh.map((id) =>
-        onUnit(context, id, ({ load, enabled }) => {
-          if (load === 'not-found') return null;
-          if (load === 'masked' || enabled === 'masked') return unmaskFirst(id);
-          const { facts, state } = hostIn(context, id);
-          const isReplaced =
-            peer &&
-            facts &&
-            !state?.peer.siteUnit &&
-            !haveSameUnit(peer.facts, revealed(facts), ownRuleIn(context), 'launch');
-          const isStandard =
-            state !== null &&
-            !facts?.setup?.dropIns.length &&
-            facts?.unitFile.content?.reveal().trimEnd() === unitText(state.peer).trimEnd();
-          const isSame = results.some(({ host, state: result }) => host === id && result === 'ok');
-          const isAlone = there.length === 1 && members.length > 0;
-          return isReplaced || (isSame && !isAlone && (isStandard || !someGetStandard))
-            ? null
-            : warn(
-                `The unit file on ${id} differs from the others. Compare them with systemctl cat ${facts?.setup?.unit ?? 'weave'}.`,
-              );
-        }),
-      ),
-    );
-  });
+  reading(
+    [...members, ...hosts],
+    check('unit', 'The weave unit can be used as it is', (context) => {
+      const fresh = readable(context, hosts);
+      if (fresh.length === 0) return notRead(hostIn(context, hosts[0] ?? ''));
+      const hasUnit = (id: HostAddress) => (hostIn(context, id).unit?.load ?? 'not-found') !== 'not-found';
+      const there = [...readable(context, members), ...fresh].filter(hasUnit);
+      const results = units.check(clusterOf(context), there);
+      const someGetStandard = fresh.some((id) => !there.includes(id));
+      const [peer] = members.length > 0 ? membersBut(context) : [];
+      return worst(
+        fresh.map((id) =>
+          onUnit(context, id, ({ load, enabled }) => {
+            if (load === 'not-found') return null;
+            if (load === 'masked' || enabled === 'masked') return unmaskFirst(id);
+            const { facts, state } = hostIn(context, id);
+            const isReplaced =
+              peer &&
+              facts &&
+              !state?.peer.siteUnit &&
+              !haveSameUnit(peer.facts, revealed(facts), ownRuleIn(context), 'launch');
+            const isStandard =
+              state !== null &&
+              !facts?.setup?.dropIns.length &&
+              facts?.unitFile.content?.reveal().trimEnd() === unitText(state.peer).trimEnd();
+            const isSame = results.some(({ host, state: result }) => host === id && result === 'ok');
+            const isAlone = there.length === 1 && members.length > 0;
+            return isReplaced || (isSame && !isAlone && (isStandard || !someGetStandard))
+              ? null
+              : warn(
+                  `The unit file on ${id} differs from the others. Compare them with systemctl cat ${facts?.setup?.unit ?? 'weave'}.`,
+                );
+          }),
+        ),
+      );
+    }),
+  );
 
 /** A copy deletes no drop-in. One that only has what belongs to its host may stay. */
 export const unitReplaceable = (
@@ -97,28 +101,34 @@ export const unitReplaceable = (
 
 /** The unit that a host without one gets. */
 export const unitWorks = (host: HostConfig): Check =>
-  check('plain-paths', `The unit works on ${host.address}`, (context) => {
-    if (!unitPathsArePlain(host))
-      return `A path in the config of ${host.address} can't stand in a unit file.`;
-    const text = unitText(host);
-    const files = environmentFilesIn(
-      text,
-      unitName(host.unit),
-      hostIn(context, host.address).facts?.hostname ?? '',
-    );
-    return text.includes(host.environmentFile) ||
-      files.some(({ path }) => meansFile(path, host.environmentFile))
-      ? null
-      : `${host.siteUnit?.path} doesn't name ${host.environmentFile}: weave would start without PEERS.`;
-  });
+  reading(
+    [host.address],
+    check('plain-paths', `The unit works on ${host.address}`, (context) => {
+      if (!unitPathsArePlain(host))
+        return `A path in the config of ${host.address} can't stand in a unit file.`;
+      const text = unitText(host);
+      const files = environmentFilesIn(
+        text,
+        unitName(host.unit),
+        hostIn(context, host.address).facts?.hostname ?? '',
+      );
+      return text.includes(host.environmentFile) ||
+        files.some(({ path }) => meansFile(path, host.environmentFile))
+        ? null
+        : `${host.siteUnit?.path} doesn't name ${host.environmentFile}: weave would start without PEERS.`;
+    }),
+  );
 
 /** For the pre-check: the unit that each new host has, or gets. */
 export const unitsWork = (hosts: readonly HostConfig[]): Check =>
-  together('units-work', 'The weave unit reads the environment file', (context) =>
-    hosts.flatMap((host) => {
-      const load = hostIn(context, host.address).unit?.load;
-      return load === 'loaded' ? unitReadsList(host.address) : load === 'not-found' ? unitWorks(host) : [];
-    }),
+  reading(
+    hosts.map(({ address }) => address),
+    together('units-work', 'The weave unit reads the environment file', (context) =>
+      hosts.flatMap((host) => {
+        const load = hostIn(context, host.address).unit?.load;
+        return load === 'loaded' ? unitReadsList(host.address) : load === 'not-found' ? unitWorks(host) : [];
+      }),
+    ),
   );
 
 /** The copy doesn't name the host that it comes from, unless other members have the same line. */
@@ -166,8 +176,8 @@ export const unitWritten = (id: HostAddress, diff: (context: CheckContext) => Fi
 /** The new host gives weave the options and variables that `from` does, but for those of one host. */
 export const launchesLike = (from: HostAddress, id: HostAddress): Check =>
   predictable(
-    hostCheck(from, 'same-launch', `${id} launches weave as ${from} does`, (source, context) =>
-      onHost(context, id, (target) => {
+    hostCheck(id, 'same-launch', `${id} launches weave as ${from} does`, (target, context) =>
+      onHost(context, from, (source) => {
         const [theirs, ours] = [settingsOfHost(revealed(source)), settingsOfHost(revealed(target))];
         const passed = [source, target].flatMap((facts) => [...startupOf(revealed(facts)).variables.keys()]);
         const isOwn = ownRuleIn(context);

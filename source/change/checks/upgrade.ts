@@ -12,7 +12,18 @@ import {
 } from '../../host/startup/start-obstacles.ts';
 import { variable } from '../../host/startup/startup.ts';
 import { type ScriptPlace, scriptPlaces, type UpgradeFacts } from '../../host/upgrade-facts.ts';
-import { block, type Check, type CheckContext, check, mandatory, unknown, warn } from './check.ts';
+import {
+  block,
+  type Check,
+  type CheckContext,
+  check,
+  mandatory,
+  reading,
+  readsOn,
+  unknown,
+  warn,
+  withReads,
+} from './check.ts';
 import { hostIn } from './host-lookup.ts';
 import { peerCheck } from './reports.ts';
 import { IPTABLES, obstaclesOn } from './start.ts';
@@ -61,14 +72,17 @@ const onEach = (
   ids: readonly HostAddress[],
   obstacle: (own: UpgradeFacts, facts: HostFacts, running: string | undefined) => Obstacle | null,
 ): Check =>
-  check(id, title, (context) =>
-    obstaclesOn(
-      ids.map((one) => hostIn(context, one)),
-      (facts, { report }) =>
-        isTold(facts.upgrade)
-          ? obstacle(facts.upgrade, facts, report?.version ?? facts.upgrade.scripts.installed?.version)
-          : null,
-      ({ upgrade }, on) => (isTold(upgrade) ? null : `Docker on ${on} doesn't list its images.`),
+  withReads(
+    readsOn(ids, 'starts', 'upgrade'),
+    check(id, title, (context) =>
+      obstaclesOn(
+        ids.map((one) => hostIn(context, one)),
+        (facts, { report }) =>
+          isTold(facts.upgrade)
+            ? obstacle(facts.upgrade, facts, report?.version ?? facts.upgrade.scripts.installed?.version)
+            : null,
+        ({ upgrade }, on) => (isTold(upgrade) ? null : `Docker on ${on} doesn't list its images.`),
+      ),
     ),
   );
 
@@ -91,13 +105,16 @@ export const scriptInstalled = (id: HostAddress, target: Target): Check =>
   );
 
 export const containerGone = (id: HostAddress): Check =>
-  check('container-gone', `The stopped container is gone on ${id}`, (context) => {
-    const { container } = hostIn(context, id);
-    if (container === null) return unknown(`Whether the container weave is still on ${id} is not known.`);
-    return container.status === 'absent'
-      ? null
-      : `The container weave is still on ${id}. Run docker rm weave there to see why.`;
-  });
+  reading(
+    [id],
+    check('container-gone', `The stopped container is gone on ${id}`, (context) => {
+      const { container } = hostIn(context, id);
+      if (container === null) return unknown(`Whether the container weave is still on ${id} is not known.`);
+      return container.status === 'absent'
+        ? null
+        : `The container weave is still on ${id}. Run docker rm weave there to see why.`;
+    }),
+  );
 
 export const imagesThere = (ids: readonly HostAddress[], target: Target): Check =>
   mandatory(

@@ -2,7 +2,7 @@ import type { CheckRecord } from '../checks/check.ts';
 import { hostIn } from '../checks/host-lookup.ts';
 import { openChecks } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
-import type { Step } from '../procedures/procedure.ts';
+import type { Step } from '../steps/step.ts';
 import {
   act,
   backAction,
@@ -62,7 +62,7 @@ export const blockedPanel = (run: Run, step: Step, checks: readonly CheckRecord[
   const blocks = open.filter(({ level }) => level !== 'warn');
   if (blocks.length === 0) return warning(run, open, checks);
   const asksPerson = run.procedure.hosts.some(({ address }) => {
-    const problem = run.world && hostIn(run.world, address).problem;
+    const problem = run.context && hostIn(run.context, address).problem;
     return problem?.waitsFor === 'person' && blocks.some(({ because }) => because.includes(problem.text));
   });
   if (asksPerson) return panel('busy', 'logging in', ['The checks go on after the login.'], [leave]);

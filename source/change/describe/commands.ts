@@ -7,7 +7,7 @@ import { withPlannedNotes } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
 import { stepsOf } from '../engine/run-steps.ts';
 import { confirmedStages, stagesOf, titleOf } from '../engine/stages.ts';
-import type { Step } from '../procedures/procedure.ts';
+import type { Step } from '../steps/step.ts';
 import { effects, exact, hostNames, namedFiles } from './effects.ts';
 import { inside, line, namedLines, type PanelLine } from './panel.ts';
 import { withNames } from './titles.ts';
@@ -34,7 +34,7 @@ const argumentLines = (command: Command): readonly PanelLine[] =>
 
 /** The command line of a step, with a word in place of each of its two scripts. */
 const callOf = (run: Run, step: Step) => {
-  const command = run.world && commandOf(step, run.world);
+  const command = run.context && commandOf(step, run.context);
   const host = run.procedure.hosts.find(({ address }) => address === step.on);
   if (command === null || host === undefined) return [];
   // The claim goes by standard input, so it is no part of the line.

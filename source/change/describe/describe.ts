@@ -6,7 +6,7 @@ import { withPlannedNotes } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
 import { hostCount, stageAt } from '../engine/stages.ts';
 import { type LockNow, recordNow, recordOf } from '../history/record.ts';
-import type { Step } from '../procedures/procedure.ts';
+import type { Step } from '../steps/step.ts';
 import { blockedPanel } from './blocked.ts';
 import { endedPanel } from './ended.ts';
 import { leaving, line, namedLines, type Panel, panel } from './panel.ts';

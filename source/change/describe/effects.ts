@@ -7,7 +7,8 @@ import type { CheckContext } from '../checks/check.ts';
 import { commandOf } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
 import { hostCount } from '../engine/stages.ts';
-import type { Step } from '../procedures/procedure.ts';
+import type { Step } from '../steps/step.ts';
+import { undoKind } from '../steps/step.ts';
 import { inside, line, namedLines, type PanelLine } from './panel.ts';
 import { hostName } from './titles.ts';
 
@@ -23,14 +24,13 @@ export const hostNames = (run: Run, steps: readonly Pick<Step, 'on'>[]): string 
   steps.flatMap(({ on }) => (on === null ? [] : [hostName(run, on)])).join(' ');
 
 const diffOf = (run: Run, step: Step): readonly string[] =>
-  (run.world && step.diff?.(run.world)?.lines) ?? [];
+  (run.context && step.diff?.(run.context)?.lines) ?? [];
 
 /** Whether a step writes a long new file that everybody knows. Its lines are shown on demand. */
 const isOwnFile = (run: Run, step: Step, diff: readonly string[]): boolean =>
   knownAs(run, step) !== null && diff.length > 8 && diff.every((one) => one.startsWith('+'));
 
-const knownAs = ({ world: context }: Run, step: Step): string | null =>
-  (context && step.knownAs?.(context)) ?? null;
+const knownAs = ({ context }: Run, step: Step): string | null => (context && step.knownAs?.(context)) ?? null;
 
 /** What a step does: the changed lines of a file, or a command as people type it. */
 const effectOf = (run: Run, step: Step): readonly PanelLine[] => {
@@ -38,7 +38,7 @@ const effectOf = (run: Run, step: Step): readonly PanelLine[] => {
   const diff = diffOf(run, step);
   if (isOwnFile(run, step, diff)) return [diffLine(`+ ${knownAs(run, step)}: ${diff.length} lines`)];
   if (diff.length > 0) return diff.map(diffLine);
-  const says = run.world === null ? undefined : commandOf(step, run.world)?.says;
+  const says = run.context === null ? undefined : commandOf(step, run.context)?.says;
   return says === undefined ? [] : [exact(`$ ${says}`)];
 };
 
@@ -71,7 +71,7 @@ export const effects = (run: Run, steps: readonly Step[]): readonly PanelLine[] 
           ? [inside(`on ${hosts}:`)]
           : [];
     // The question itself says which file is renamed. A host of which nothing is known yet is named all the same.
-    const isSaid = head.length === 0 || (run.world !== null && commandOf(first, run.world) !== null);
+    const isSaid = head.length === 0 || (run.context !== null && commandOf(first, run.context) !== null);
     return effect.length === 0 && isSaid ? [] : [...head, ...effect, line('')];
   });
 
@@ -96,9 +96,9 @@ export const undoSentences = (
   done: readonly { readonly on: HostAddress; readonly undo: string }[],
 ): readonly string[] => {
   // To undo only the rest would leave the cluster half changed.
-  const final = done.findLast(({ undo }) => undo.startsWith('Not possible'));
+  const final = done.findLast(({ undo }) => undoKind(undo) === 'impossible');
   if (final !== undefined) return [final.undo];
-  const work = done.filter(({ undo }) => !undo.startsWith('Nothing'));
+  const work = done.filter(({ undo }) => undoKind(undo) !== 'none');
   const bySentence = Map.groupBy(work.length > 0 ? work : done, ({ on, undo }) =>
     undo.replace(/(?<=\b[Oo]n )\S*\w/g, (word) => (word === on ? '\0' : word)),
   );

@@ -25,14 +25,12 @@ const ends: Readonly<
 };
 
 const doneFacts = ({ steps, undo }: ChangeRecord): readonly Fact[] => {
-  const skipped = steps.filter(({ result }) => result.includes('skipped: '));
-  const isDone = (result: string) => result.split('; ').includes('done');
-  const changed = steps.filter(({ hosts, confirmed, result }) =>
-    isDone(result)
-      ? hosts.length + confirmed.length > 0
-      : hosts.length > 0 && !result.startsWith('skipped: '),
+  const changed = steps.filter(({ hosts, confirmed, wasDone, wasSkipped }) =>
+    wasDone ? hosts.length + confirmed.length > 0 : hosts.length > 0 && !wasSkipped,
   );
-  const leftOut = skipped.map(({ title, result }) => (isDone(result) ? `${title} (in part)` : title));
+  const leftOut = steps
+    .filter(({ wasSkipped }) => wasSkipped)
+    .map(({ title, wasDone }) => (wasDone ? `${title} (in part)` : title));
   return [
     ['Changed', changed.map(({ title }) => title).join(', ') || 'nothing'],
     ['Skipped', leftOut.join(', ') || 'none'],

@@ -7,7 +7,7 @@ import {
   needsNoResume,
   skippedTogether,
 } from '../engine/run-steps.ts';
-import { type Step, whyOptional } from '../procedures/procedure.ts';
+import { type Step, whyOptional } from '../steps/step.ts';
 import { hostName, withNames } from './titles.ts';
 
 /** One line of a panel. `keep`: a command or a line of a file. It is never wrapped. */
@@ -96,7 +96,7 @@ export const cancel = act('cancel', 'cancel');
 
 /** The action to skip a step, if that is possible: `skip h1` where the question is about more hosts than it can skip. */
 export const skipAction = (run: Run, step: Step, many = false): readonly PanelAction[] => {
-  const why = whyOptional(step, run.world);
+  const why = whyOptional(step, run.context);
   const who = many && skippedTogether(run, step).length === 1 ? ` ${hostName(run, step.on ?? '')}` : '';
   return why === null ? [] : [act('skip', `skip${who}: ${why}`, 'skip')];
 };

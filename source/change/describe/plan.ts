@@ -6,7 +6,8 @@ import { commandOf } from '../engine/evaluate-step.ts';
 import { openPlan, withPlannedNotes } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
 import { confirmedStages, numberOf, type Stage, stagesOf } from '../engine/stages.ts';
-import { type Procedure, type Step, whyOptional } from '../procedures/procedure.ts';
+import type { Procedure } from '../procedure.ts';
+import { type Step, whyOptional } from '../steps/step.ts';
 import { countWarnings } from './blocked.ts';
 import { effects, hasEffect, pathOf } from './effects.ts';
 import { act, cancel, line, type Panel, panel } from './panel.ts';
@@ -19,10 +20,10 @@ const workOf = (run: Run, { steps }: Stage): string => {
   );
   if (file !== undefined) return [file, ...more.map((path) => path.replace(/^.*\//, ''))].join(', ');
   const [first] = steps;
-  if (first?.action.kind === 'human') return whyOptional(first, run.world) === null ? '' : 'optional';
+  if (first?.action.kind === 'human') return whyOptional(first, run.context) === null ? '' : 'optional';
   // Several commands on one host are too long for a line.
   if (first?.rollsBack !== undefined) return '';
-  return (first && run.world && commandOf(first, run.world)?.says) ?? '';
+  return (first && run.context && commandOf(first, run.context)?.says) ?? '';
 };
 
 const isTurn = ({ steps: [first] }: Stage): boolean =>
@@ -88,7 +89,7 @@ export const planPanel = (run: Run, ticket: string | null): Panel => {
 /** The exact command of a step, as its host would run it. */
 const commandLines = ({ hosts }: Procedure, step: Step, context: CheckContext): readonly string[] => {
   const { action } = step;
-  if (action.kind === 'look') return ['Nothing runs: this step only checks.'];
+  if (action.kind === 'check-only') return ['Nothing runs: this step only checks.'];
   if (action.kind === 'human') return [`By hand: ${action.instruction}`];
   const command = action.command(context);
   if (command === null) return [`Not known yet: it depends on what ${step.on} says then.`];
@@ -115,10 +116,10 @@ const checkLines = (checks: readonly CheckRecord[]): readonly string[] => {
 
 /** The first step is checked without its own notes: nobody has accepted them yet. */
 const firstChecks = (procedure: Procedure, context: CheckContext): readonly CheckRecord[] =>
-  runChecks(procedure.steps({})[0]?.preconditions ?? [], context);
+  runChecks(procedure.steps(procedure.initialState)[0]?.preconditions ?? [], context);
 
 const plannedRun = (procedure: Procedure, context: CheckContext): Run =>
-  withPlannedNotes({ ...openPlan(procedure, context.now)[0], world: context });
+  withPlannedNotes({ ...openPlan(procedure, context.now)[0], context });
 
 /** A plan for people: what blocks it now, and what each step does. */
 export const planPage = (procedure: Procedure, context: CheckContext): readonly string[] => {
@@ -156,7 +157,7 @@ export const planScripts = (procedure: Procedure, context: CheckContext): readon
   const stages = confirmedStages(stagesOf(run));
   return procedure.steps(notes).flatMap((step) => {
     const number = stages.findIndex(({ steps }) => steps.includes(step)) + 1;
-    const unnumbered = step.action.kind === 'look' ? '(automatic)' : '(no change needed)';
+    const unnumbered = step.action.kind === 'check-only' ? '(automatic)' : '(no change needed)';
     return [
       `# ${number > 0 ? `${number}/${stages.length}` : unnumbered} ${step.title}${step.on === null ? '' : ` [on ${step.on}]`}`,
       ...commandLines(procedure, step, { ...context, notes }),

@@ -6,7 +6,7 @@ import { commandOf } from '../engine/evaluate-step.ts';
 import type { PhaseOf, Run, StepPhase } from '../engine/run.ts';
 import { isOnlyWatching, needsNoResume, stepsOf } from '../engine/run-steps.ts';
 import { hostCount, type Stage } from '../engine/stages.ts';
-import type { Step } from '../procedures/procedure.ts';
+import type { Step } from '../steps/step.ts';
 import {
   act,
   backAction,
@@ -86,14 +86,14 @@ const outlook = (step: Step, { outcome, heldSince, since }: PhaseOf<'verifying'>
 export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>, now: Millis): Panel => {
   const isManual = step.action.kind === 'human';
   const says =
-    run.world === null || step.continues !== undefined ? undefined : commandOf(step, run.world)?.says;
+    run.context === null || step.continues !== undefined ? undefined : commandOf(step, run.context)?.says;
   const held = phase.heldSince === null ? null : age(now - phase.heldSince);
   const facts = [
     ...checkLines(phase.checks, '◐'),
     ...(held ? [inside(`◐ true for ${held}, must stay true for ${limit(step.stableFor)}`, 'info')] : []),
-    ...((run.world && step.waitsFor?.(run.world)) ?? []).map((text) => inside(text)),
+    ...((run.context && step.waitsFor?.(run.context)) ?? []).map((text) => inside(text)),
   ];
-  const help = (run.world && step.needsHelp?.(run.world)) ?? null;
+  const help = (run.context && step.needsHelp?.(run.context)) ?? null;
   const start = isOnlyWatching(run) ? help?.start : undefined;
   const doing = isManual ? 'Waiting until this is done' : 'Checking the result';
   const head = says ? `${says} ended${onHost(run, step)}. ${doing}.` : `${doing}: ${lower(step.title)}.`;
@@ -142,10 +142,7 @@ export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>
 };
 
 /** Only peers have a page with their log. */
-const logAction = (
-  { world: context }: Run,
-  { on, failFastReason: hopeless }: Step,
-): readonly PanelAction[] =>
+const logAction = ({ context }: Run, { on, failFastReason: hopeless }: Step): readonly PanelAction[] =>
   hopeless && context?.view.peers.some(({ id }) => id === on)
     ? [act('log', "show the unit's log", 'log')]
     : [];

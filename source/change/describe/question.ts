@@ -3,7 +3,7 @@ import type { Confirmation } from '../../journal/entry.ts';
 import type { PhaseOf, Run } from '../engine/run.ts';
 import { stepsOf } from '../engine/run-steps.ts';
 import { hostCount, titleOf } from '../engine/stages.ts';
-import type { Step } from '../procedures/procedure.ts';
+import type { Step } from '../steps/step.ts';
 import { effects, shownEffects, undoOf, undoSentences } from './effects.ts';
 import { act, backAction, inside, leaving, type Panel, panel, skipAction } from './panel.ts';
 import { hostName, shortTitle, withNames } from './titles.ts';
@@ -30,7 +30,7 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): Panel => {
   const many = hostCount(group) > 1;
   const host = hostName(run, step.on ?? '');
   const title = titleOf(run, group);
-  const undo = undoSentences(group.map((one) => ({ on: one.on ?? '', undo: undoOf(one, run.world) })));
+  const undo = undoSentences(group.map((one) => ({ on: one.on ?? '', undo: undoOf(one, run.context) })));
   const weight = step.action.kind === 'human' ? 'only you can check this' : "can't be undone";
   return panel(
     'decision',

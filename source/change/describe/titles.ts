@@ -3,18 +3,19 @@ import { lower } from '../../base/text/words.ts';
 import { displayName } from '../../cluster/describe/describe.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Run } from '../engine/run.ts';
-import { stepAt } from '../engine/run-steps.ts';
+import { stepAt, stepsOf } from '../engine/run-steps.ts';
 import { stageAt, stagesOf } from '../engine/stages.ts';
+import { changeState } from '../saved-state.ts';
 
 /** How people call a host of this change. A spare goes by its host name. */
-export const hostName = ({ world: context, procedure, notes }: Run, id: HostAddress): string => {
+export const hostName = ({ context, procedure, notes }: Run, id: HostAddress): string => {
   if (context === null) return id;
   const known = displayName(context.view, id);
   if (known !== id) return known;
   const reading = context.readings.get(id);
   if (reading?.kind === 'facts' && reading.facts.hostname !== '') return reading.facts.hostname;
   // Once a dead peer is removed, only the notes know its name.
-  return (id === procedure.target && notes.word?.[0]) || id;
+  return (id === procedure.target && changeState.read(notes).confirmWord) || id;
 };
 
 /** A warning as it reads later: `Accept only if it is stopped` becomes `Accepted because it is stopped`. */
@@ -52,14 +53,16 @@ export const named = (names: ReturnType<typeof namesOf>, text: string): string =
   );
 
 export const withNames = (run: Run, text: string): string =>
-  withNaming(named(namesOf(run), text), run.world?.view.naming);
+  withNaming(named(namesOf(run), text), run.context?.view.naming);
 
 /** `Restart 10.0.0.12`, or `Start 10.0.0.12` if weave was stopped there. */
 export const titleOfChange = (run: Run): string => {
-  const { title, without } = run.procedure;
-  if (without === undefined || run.world === null) return title;
-  const shown = stagesOf(run).flatMap((stage) => stage.steps);
-  return shown.some(({ id }) => id === without.step) ? title : without.title;
+  const { title } = run.procedure;
+  const decisive = stepsOf(run).find((step) => step.changeTitleIfIdle !== undefined);
+  if (decisive === undefined || run.context === null) return title;
+  return stagesOf(run).some(({ steps }) => steps.includes(decisive))
+    ? title
+    : (decisive.changeTitleIfIdle ?? title);
 };
 
 /** `Add h6 (10.0.0.16)` */

@@ -3,7 +3,7 @@ import type { Millis } from '../../base/time.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { type Command, sameCommand } from '../../remote/command.ts';
 import { type CheckContext, type CheckRecord, runChecks } from '../checks/check.ts';
-import { isDone, type Step } from '../procedures/procedure.ts';
+import { isDone, type Step } from '../steps/step.ts';
 import type { PhaseOf, Run } from './run.ts';
 import {
   areRead,
@@ -52,7 +52,7 @@ const isOverridden = (run: Run, step: Step, { check, because }: CheckRecord): bo
   [...run.overridden].some(
     ([name, override]) =>
       override.because === because &&
-      (step.action.kind === 'look' ? name === key(step, check) : name.endsWith(`/${check}`)),
+      (step.action.kind === 'check-only' ? name === key(step, check) : name.endsWith(`/${check}`)),
   );
 
 /** The checks that still keep the step from being confirmed. */
@@ -169,7 +169,7 @@ export const evaluateStep = (
   if (reason !== undefined) return skip(run, step, context, reason);
   if (standing(run, step, checks).length > 0) return blocked;
   // Nobody has to confirm checks alone.
-  if (step.action.kind === 'look' && run.lock.kind === 'held')
+  if (step.action.kind === 'check-only' && run.lock.kind === 'held')
     return verified(run, step, context, false, checks);
   const command = commandOf(step, context);
   const shown = shownTogether(run, step, context);

@@ -1,7 +1,9 @@
 import type { Millis } from '../../base/time.ts';
 import type { LockRecord } from '../../lock/record.ts';
-import type { CheckContext, SavedState } from '../checks/check.ts';
-import type { Procedure } from '../procedures/procedure.ts';
+import type { CheckContext } from '../checks/check.ts';
+import type { Procedure } from '../procedure.ts';
+import type { SavedState } from '../saved-state.ts';
+import { changeState, withoutFields } from '../saved-state.ts';
 import type { Run, RunEffect, StepPhase } from './run.ts';
 import { arrive, becomeUncertain, log, type Next, next } from './run-steps.ts';
 
@@ -21,7 +23,7 @@ const newRun = (id: string, procedure: Run['procedure'], notes: Run['notes']): R
   confirmedGroup: null,
   skipping: new Map(),
   pausing: false,
-  world: null,
+  context: null,
   ended: null,
 });
 
@@ -29,7 +31,7 @@ const newRun = (id: string, procedure: Run['procedure'], notes: Run['notes']): R
 export type Decided = Pick<Run, 'acknowledged' | 'accepted' | 'overridden'>;
 
 export const openRun = (id: string, procedure: Run['procedure'], now: Millis, decided?: Decided): Next => {
-  const fresh = newRun(id, procedure, {});
+  const fresh = newRun(id, procedure, procedure.initialState);
   // `decided` may be the whole run of the plan.
   const { acknowledged, accepted, overridden } = decided ?? fresh;
   const [run, effects] = arrive({ ...fresh, acknowledged, accepted, overridden }, now);
@@ -47,7 +49,7 @@ export const openRun = (id: string, procedure: Run['procedure'], now: Millis, de
 
 /** A plan is checked like a change, but can't send anything. */
 export const openPlan = (procedure: Run['procedure'], now: Millis): Next =>
-  arrive({ ...newRun('plan', procedure, {}), lock: { kind: 'none' } }, now);
+  arrive({ ...newRun('plan', procedure, procedure.initialState), lock: { kind: 'none' } }, now);
 
 /** The notes that the first step would take now. They decide what the other steps do. */
 export const plannedNotes = (procedure: Procedure, context: CheckContext | null): SavedState =>
@@ -56,8 +58,8 @@ export const plannedNotes = (procedure: Procedure, context: CheckContext | null)
 /** Before the first check is done, the steps are those of the plan. */
 export const withPlannedNotes = (run: Run): Run => {
   if (run.at > 0) return run;
-  const notes = plannedNotes(run.procedure, run.world);
-  return { ...run, notes, world: run.world && { ...run.world, notes } };
+  const notes = plannedNotes(run.procedure, run.context);
+  return { ...run, notes, context: run.context && { ...run.context, notes } };
 };
 
 /**
@@ -75,13 +77,14 @@ export const resumeRun = (
   const found = steps.findIndex((step) => step.id === left.id);
   // A bad peer could have written from which host files are copied, so the first step chooses it again.
   const startsAgain = found < 0 || steps.slice(found).some(({ copies }) => copies);
-  const { template: _, ...withoutTemplate } = recorded;
+  const withoutTemplate = withoutFields(recorded, changeState.write({ copySource: null }));
+  const { skippedSteps, unchangedSteps } = changeState.read(recorded);
   const [at, notes] = startsAgain ? [0, withoutTemplate] : [found, recorded];
   const phases = steps.map((one, index): StepPhase => {
     if (index >= at) return { phase: 'waiting' };
-    return notes.skipped?.includes(one.id)
+    return skippedSteps?.includes(one.id)
       ? { phase: 'skipped' }
-      : { phase: 'done', already: notes.unchanged?.includes(one.id) === true };
+      : { phase: 'done', already: unchangedSteps?.includes(one.id) === true };
   });
   const commandsBefore = (end: number) =>
     steps.filter(

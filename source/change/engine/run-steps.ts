@@ -1,13 +1,16 @@
 import type { Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { CheckContext, CheckRecord, SavedState } from '../checks/check.ts';
-import { type Step, whyOptional } from '../procedures/procedure.ts';
+import type { CheckContext, CheckRecord } from '../checks/check.ts';
+import type { SavedState } from '../saved-state.ts';
+import { changeState } from '../saved-state.ts';
+import { hostsToRead } from '../steps/reads.ts';
+import { type Step, whyOptional } from '../steps/step.ts';
 import type { Run, RunEffect, RunNote, StepPhase } from './run.ts';
 
 /** The next state of a run, and what has to be done. */
 export type Next = readonly [Run, readonly RunEffect[]];
 
-/** A step can't start if the world is older, in ms. */
+/** A step can't start if the context is older, in ms. */
 export const freshness: Millis = 10_000;
 
 /** The same for the readings of its hosts. They are renewed well before that. */
@@ -23,7 +26,7 @@ export const readEvery = {
 };
 
 export const next = (run: Run, ...effects: readonly RunEffect[]): Next => [run, effects];
-export const readHosts = ({ needsReadingOf: hosts }: Step): RunEffect => ({ kind: 'inspect', hosts });
+export const readHosts = (step: Step): RunEffect => ({ kind: 'inspect', hosts: hostsToRead(step) });
 export const log = (entry: RunNote): RunEffect => ({ kind: 'journal', entry });
 
 export const withPhase = (run: Run, phase: StepPhase): Run => ({
@@ -37,7 +40,7 @@ export const stepAt = (run: Run): Step | undefined => stepsOf(run)[run.at];
 
 /** Whether all hosts of this step were read since then. A failed reading counts. */
 export const areRead = (step: Step, { readings }: CheckContext, since: Millis): boolean =>
-  step.needsReadingOf.every((host) => (readings.get(host)?.at ?? Number.NEGATIVE_INFINITY) >= since);
+  hostsToRead(step).every((host) => (readings.get(host)?.at ?? Number.NEGATIVE_INFINITY) >= since);
 
 /** The steps that can be confirmed together with this one: the rest of its group whose command was never sent. */
 export const restOfGroup = (run: Run, step: Step): readonly Step[] =>
@@ -49,15 +52,15 @@ export const restOfGroup = (run: Run, step: Step): readonly Step[] =>
 export const skippedTogether = (run: Run, step: Step): readonly Step[] => {
   const phase = run.phases[run.at];
   const asked = stepsOf(run).filter(({ id }) => phase?.phase === 'ready' && phase.shown.has(id));
-  return asked.length > 0 && asked.every((one) => whyOptional(one, run.world) !== null) ? asked : [step];
+  return asked.length > 0 && asked.every((one) => whyOptional(one, run.context) !== null) ? asked : [step];
 };
 
 /** After a resume the hosts of the group are unread, and one question needs them all. */
 export const unreadOfGroup = (run: Run, step: Step): readonly HostAddress[] => [
   ...new Set(
     restOfGroup(run, step)
-      .flatMap(({ needsReadingOf }) => needsReadingOf)
-      .filter((host) => !run.world?.readings.has(host) && !step.needsReadingOf.includes(host)),
+      .flatMap((one) => hostsToRead(one))
+      .filter((host) => !run.context?.readings.has(host) && !hostsToRead(step).includes(host)),
   ),
 ];
 
@@ -68,7 +71,7 @@ export const renewReadings = (
   since: Millis,
   every: Millis,
 ): readonly RunEffect[] => {
-  const hosts = step.needsReadingOf.filter(
+  const hosts = hostsToRead(step).filter(
     (host) => now - Math.max(readings.get(host)?.at ?? since, since) >= every,
   );
   return hosts.length > 0 ? [{ kind: 'inspect', hosts, renews: true }] : [];
@@ -82,15 +85,18 @@ export const end = (run: Run, now: Millis, how: NonNullable<Run['ended']>['how']
  * sees the same steps.
  */
 export const notesToRecord = ({ procedure, phases, notes }: Run): SavedState => {
-  const note = (name: string, is: (phase: StepPhase | undefined) => boolean): SavedState => {
+  const before = changeState.read(notes);
+  const idsWhere = (is: (phase: StepPhase | undefined) => boolean, old: readonly string[] | undefined) => {
     const ids = procedure.steps(notes).flatMap(({ id }, index) => (is(phases[index]) ? [id] : []));
-    // A change that started again may have old ones in its notes.
-    return ids.length === 0 && notes[name] === undefined ? {} : { [name]: ids };
+    // A change that started again may have saved old ids, which must be replaced.
+    return ids.length === 0 && old === undefined ? undefined : ids;
   };
   return {
     ...notes,
-    ...note('unchanged', (phase) => phase?.phase === 'done' && phase.already),
-    ...note('skipped', (phase) => phase?.phase === 'skipped'),
+    ...changeState.write({
+      unchangedSteps: idsWhere((phase) => phase?.phase === 'done' && phase.already, before.unchangedSteps),
+      skippedSteps: idsWhere((phase) => phase?.phase === 'skipped', before.skippedSteps),
+    }),
   };
 };
 
@@ -102,7 +108,7 @@ export const arrive = (run: Run, now: Millis): Next => {
   return next(
     { ...withPhase(run, { phase: 'checking', since: now }), confirmedGroup },
     { kind: 'record', step: step.id, notes: notesToRecord(run) },
-    { kind: 'inspect', hosts: [...step.needsReadingOf, ...unreadOfGroup(run, step)] },
+    { kind: 'inspect', hosts: [...hostsToRead(step), ...unreadOfGroup(run, step)] },
   );
 };
 
@@ -175,7 +181,9 @@ export const changedNothing = (run: Run): boolean =>
   stepsOf(run).every(({ action }, index) => {
     const phase = run.phases[index] ?? { phase: 'waiting' };
     return (
-      action.kind === 'look' || notStarted.includes(phase.phase) || (phase.phase === 'done' && phase.already)
+      action.kind === 'check-only' ||
+      notStarted.includes(phase.phase) ||
+      (phase.phase === 'done' && phase.already)
     );
   });
 

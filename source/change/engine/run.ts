@@ -3,8 +3,9 @@ import type { Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
 import type { Command, Outcome, Progress } from '../../remote/command.ts';
-import type { CheckContext, CheckRecord, SavedState } from '../checks/check.ts';
-import type { Procedure } from '../procedures/procedure.ts';
+import type { CheckContext, CheckRecord } from '../checks/check.ts';
+import type { Procedure } from '../procedure.ts';
+import type { SavedState } from '../saved-state.ts';
 
 /** Since when a step is in its phase, and what its checks said last. */
 type Checked<Name> = {
@@ -85,12 +86,12 @@ export type Run = {
   readonly pausing: boolean;
   /** It ends for a rollback, which needs the lock. */
   readonly isGivenUp?: true;
-  readonly world: CheckContext | null;
+  readonly context: CheckContext | null;
   readonly ended: { readonly at: Millis; readonly how: 'finished' | 'paused' | 'lost-lock' } | null;
 };
 
 export type RunEvent =
-  | { readonly kind: 'world'; readonly world: CheckContext }
+  | { readonly kind: 'context'; readonly context: CheckContext }
   | {
       readonly kind: 'confirmed';
       readonly confirmationId: number;

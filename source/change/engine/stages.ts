@@ -1,7 +1,7 @@
 import { age } from '../../base/text/words.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Place } from '../../lock/record.ts';
-import { isDone, type Step } from '../procedures/procedure.ts';
+import { isDone, type Step } from '../steps/step.ts';
 import type { Run, StepPhase } from './run.ts';
 import { stepsOf } from './run-steps.ts';
 
@@ -45,7 +45,7 @@ export const titleOf = (run: Run, steps: readonly Step[]): string => {
 const noteOf = (steps: readonly Step[], phases: readonly StepPhase[]): string => {
   const over = phases.filter(({ phase }) => phase === 'done' || phase === 'skipped').length;
   const isWaiting = phases.every(({ phase }) => phase === 'waiting');
-  if (steps[0]?.action.kind === 'look') return 'automatic';
+  if (steps[0]?.action.kind === 'check-only') return 'automatic';
   if (hostCount(steps) > 1 && !isWaiting) return `${over}/${steps.length}`;
   const took = phases.reduce((sum, one) => sum + ((one.phase === 'done' && one.took) || 0), 0);
   if (took > 0 && over === steps.length) return age(Math.max(1_000, took));
@@ -56,7 +56,7 @@ const noteOf = (steps: readonly Step[], phases: readonly StepPhase[]): string =>
  * The steps that had something to do, or will have. If an earlier step changes its host, nobody can tell yet, so
  * the step counts.
  */
-const withWork = ({ procedure, phases, notes, world: context }: Run): readonly Step[] => {
+const withWork = ({ procedure, phases, notes, context }: Run): readonly Step[] => {
   const changed = new Set<HostAddress>();
   return procedure.steps(notes).filter((step, index) => {
     const phase = phases[index] ?? { phase: 'waiting' };
@@ -77,7 +77,7 @@ export const stagesOf = (run: Run): readonly Stage[] => {
   const all = stepsOf(run);
   const groups: Step[][] = [];
   for (const step of withWork(run)) {
-    if (step === all[0] && step.action.kind === 'look') continue;
+    if (step === all[0] && step.action.kind === 'check-only') continue;
     const group = groups.at(-1);
     if (step.group !== undefined && group?.[0]?.group?.id === step.group.id) group.push(step);
     else groups.push([step]);
@@ -98,7 +98,7 @@ export const stagesOf = (run: Run): readonly Stage[] => {
 
 /** The stages that a person confirms: all but the final check. */
 export const confirmedStages = (stages: readonly Stage[]): readonly Stage[] =>
-  stages.filter(({ note }) => note !== 'automatic');
+  stages.filter(({ steps }) => steps[0]?.action.kind !== 'check-only');
 
 /** Only what a person confirms has a number. */
 export const numberOf = (stages: readonly Stage[], stage: Stage): number | null =>

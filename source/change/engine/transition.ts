@@ -1,7 +1,7 @@
 import type { Millis } from '../../base/time.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { confirmationFor } from '../describe/question.ts';
-import { type Step, whyOptional } from '../procedures/procedure.ts';
+import { type Step, whyOptional } from '../steps/step.ts';
 import { evaluateStep, key, skip, startStep } from './evaluate-step.ts';
 import type { EventOf, LockState, Run, RunEvent, RunNote } from './run.ts';
 import {
@@ -21,21 +21,21 @@ import {
 } from './run-steps.ts';
 import { onOutcome, recheckUncertain, verify } from './verify.ts';
 
-const onWorld = (before: Run, step: Step, given: CheckContext, now: Millis): Next => {
-  if (before.world !== null && given.now < before.world.now) return next(before);
-  const gap = before.world === null ? 0 : given.now - before.world.now;
-  const world = { ...given, notes: before.notes, doneByHand: before.doneByHand };
-  const run = { ...before, world };
+const onContext = (before: Run, step: Step, given: CheckContext, now: Millis): Next => {
+  if (before.context !== null && given.now < before.context.now) return next(before);
+  const gap = before.context === null ? 0 : given.now - before.context.now;
+  const context = { ...given, notes: before.notes, doneByHand: before.doneByHand };
+  const run = { ...before, context };
   const phase = run.phases[run.at];
   switch (phase?.phase) {
     case 'checking':
     case 'blocked':
     case 'ready':
-      return evaluateStep(run, step, world, phase, now);
+      return evaluateStep(run, step, context, phase, now);
     case 'verifying':
-      return verify(run, step, world, phase, gap);
+      return verify(run, step, context, phase, gap);
     case 'uncertain':
-      return recheckUncertain(run, step, world, phase);
+      return recheckUncertain(run, step, context, phase);
     default:
       return next(run);
   }
@@ -44,9 +44,9 @@ const onWorld = (before: Run, step: Step, given: CheckContext, now: Millis): Nex
 const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Millis): Next => {
   const phase = run.phases[run.at];
   if (phase?.phase !== 'ready' || phase.confirmationId !== event.confirmationId) return next(run);
-  if (run.lock.kind !== 'held' || run.world === null || now - run.world.now > freshness) return next(run);
+  if (run.lock.kind !== 'held' || run.context === null || now - run.context.now > freshness) return next(run);
   if (step.confirm.kind === 'type' && event.typed !== step.confirm.word) return next(run);
-  const old = renewReadings(step, { ...run.world, now }, phase.since, readingFreshness);
+  const old = renewReadings(step, { ...run.context, now }, phase.since, readingFreshness);
   if (old.length > 0) return [run, old];
   const confirmedGroup = event.group === true && step.confirm.kind === 'key' ? phase.shown : null;
   const confirmed = confirmationFor(run, step, phase, confirmedGroup !== null);
@@ -55,7 +55,7 @@ const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Mil
 
 /** Writes to the journal what has changed, and checks the step again. */
 const recheck = (run: Run, step: Step, entry: RunNote, now: Millis): Next => {
-  const [after, effects] = run.world === null ? next(run) : onWorld(run, step, run.world, now);
+  const [after, effects] = run.context === null ? next(run) : onContext(run, step, run.context, now);
   return next(after, log(entry), ...effects);
 };
 
@@ -63,7 +63,7 @@ const onAcknowledged = (run: Run, step: Step, check: string, now: Millis): Next 
   const phase = run.phases[run.at];
   const checks = phase?.phase === 'blocked' || phase?.phase === 'ready' ? phase.checks : [];
   const warning = checks.find((one) => one.check === check && one.level === 'warn');
-  if (warning === undefined || run.world === null) return next(run);
+  if (warning === undefined || run.context === null) return next(run);
   const { because: reason, about } = warning;
   const acknowledged = new Map(run.acknowledged).set(key(step, check), reason);
   const accepted = about === undefined ? run.accepted : [...run.accepted, about];
@@ -73,13 +73,13 @@ const onAcknowledged = (run: Run, step: Step, check: string, now: Millis): Next 
 
 const onOverridden = (run: Run, step: Step, event: EventOf<'overridden'>, now: Millis): Next => {
   const phase = run.phases[run.at];
-  if (phase?.phase !== 'blocked' || run.world === null) return next(run);
+  if (phase?.phase !== 'blocked' || run.context === null) return next(run);
   const { check } = event;
   const found = phase.checks.find((one) => one.check === check);
   const reason = event.reason.trim();
   if (found === undefined || found.mandatory || found.level === 'pass' || found.level === 'warn')
     return next(run);
-  if (reason === '' || event.typed !== run.world.view.cluster) return next(run);
+  if (reason === '' || event.typed !== run.context.view.cluster) return next(run);
   const overridden = new Map(run.overridden).set(key(step, check), { because: found.because, reason });
   return recheck({ ...run, overridden }, step, { kind: 'override', step: step.id, check, reason }, now);
 };
@@ -87,12 +87,12 @@ const onOverridden = (run: Run, step: Step, event: EventOf<'overridden'>, now: M
 const onSkip = (run: Run, step: Step, given: string, now: Millis): Next => {
   const phase = run.phases[run.at]?.phase;
   const reason = given.trim();
-  if (reason === '' || run.world === null || run.lock.kind !== 'held') return next(run);
-  if (whyOptional(step, run.world) === null) return next(run);
+  if (reason === '' || run.context === null || run.lock.kind !== 'held') return next(run);
+  if (whyOptional(step, run.context) === null) return next(run);
   // A manual step may be skipped while it is waited for: nothing was sent.
   if (phase === 'running' || (phase === 'verifying' && step.action.kind !== 'human')) return next(run);
   const skipping = new Map(skippedTogether(run, step).map(({ id }) => [id, reason]));
-  return skip({ ...run, confirmedGroup: null, skipping }, step, { ...run.world, now }, reason);
+  return skip({ ...run, confirmedGroup: null, skipping }, step, { ...run.context, now }, reason);
 };
 
 const onRetry = (run: Run, step: Step, now: Millis): Next => {
@@ -121,8 +121,8 @@ export const transition = (run: Run, event: RunEvent, now: Millis): Next => {
   const step = stepAt(run);
   if (run.ended !== null || step === undefined) return next(run);
   switch (event.kind) {
-    case 'world':
-      return onWorld(run, step, event.world, now);
+    case 'context':
+      return onContext(run, step, event.context, now);
     case 'confirmed':
       return onConfirmed(run, step, event, now);
     case 'outcome':

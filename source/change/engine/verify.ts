@@ -5,7 +5,7 @@ import { type Outcome, succeeded } from '../../remote/command.ts';
 import { heldBack } from '../../remote/lock/fence.ts';
 import { FENCED } from '../../remote/lock/files.ts';
 import { allPass, type CheckContext, runChecks } from '../checks/check.ts';
-import type { Step } from '../procedures/procedure.ts';
+import type { Step } from '../steps/step.ts';
 import { skip } from './evaluate-step.ts';
 import type { EventOf, PhaseOf, Run } from './run.ts';
 import {
@@ -76,8 +76,8 @@ const afterCommand = (before: Run, step: Step, outcome: Outcome, began: Millis, 
   if (outcome.kind === 'lost') return becomeUncertain(run, step, now, { why: outcome.why.text });
   const skipsAt =
     step.action.kind === 'command' && run.lock.kind === 'held' ? step.action.skipsAt : undefined;
-  if (outcome.kind === 'exited' && outcome.code === skipsAt && run.world !== null)
-    return skip(run, step, { ...run.world, now }, errorOf(outcome) || 'it failed');
+  if (outcome.kind === 'exited' && outcome.code === skipsAt && run.context !== null)
+    return skip(run, step, { ...run.context, now }, errorOf(outcome) || 'it failed');
   const isClean = succeeded(outcome);
   const nothing =
     isClean && step.action.kind === 'command' ? step.action.didNothing?.(outcome.stdout) : undefined;
@@ -117,7 +117,7 @@ export const verify = (
   step: Step,
   context: CheckContext,
   phase: PhaseOf<'verifying'>,
-  /** The time since the world before this one. */
+  /** The time since the context before this one. */
   gap: Millis,
 ): Next => {
   const { now } = context;

@@ -6,7 +6,8 @@ import { undoOf } from '../describe/effects.ts';
 import { fullTitle, namesOf, shownTitle } from '../describe/titles.ts';
 import type { Run, RunEffect, RunNote } from '../engine/run.ts';
 import { changedNothing, needsNoResume, stepAt } from '../engine/run-steps.ts';
-import { managedLines } from '../procedures/managed-files.ts';
+import { findProcedure } from '../procedures/index.ts';
+import { managedLines } from '../steps/managed-files.ts';
 import { handoverOf } from './handover.ts';
 import { namesIn } from './record.ts';
 
@@ -14,13 +15,17 @@ import { namesIn } from './record.ts';
 type Moment = { readonly log: readonly JournalEntry[]; readonly at: string; readonly resume: string };
 
 const endOf = (run: Run, { log, resume }: Moment) => {
-  const { procedure, world: context, ended } = run;
+  const { procedure, context, ended } = run;
   if (ended?.how === 'finished')
     return {
       remember: procedure.afterwards,
       undo: procedure.undo,
       managed: context
-        ? managedLines(context, run.notes, procedure.target !== null && procedure.kind !== 'align')
+        ? managedLines(
+            context,
+            run.notes,
+            ['adds', 'removes'].includes(findProcedure(procedure.kind)?.effect ?? ''),
+          )
         : undefined,
     };
   if (ended?.how === 'lost-lock') return { handover: handoverOf(run, log) };
@@ -67,7 +72,7 @@ export const entryFor = (
         says: command.says,
         command: commandLine(command, { sudo: host !== undefined && needsSudo(host) }),
         confirmed,
-        undo: current && undoOf(current, run.world),
+        undo: current && undoOf(current, run.context),
       };
     }
     case 'close':

@@ -6,7 +6,7 @@ import { named, namesOf } from '../describe/titles.ts';
 import type { Run, StepPhase } from '../engine/run.ts';
 import { stepsOf } from '../engine/run-steps.ts';
 import { hostCount, stagesOf, titleOf } from '../engine/stages.ts';
-import type { Step } from '../procedures/procedure.ts';
+import type { Step } from '../steps/step.ts';
 import { acceptedIn, peopleIn } from './record.ts';
 
 type Progress = Pick<Handover, 'done' | 'skipped' | 'mayHaveRun' | 'notDone'>;
@@ -48,7 +48,7 @@ export const handoverOf = (run: Run, log: readonly JournalEntry[]): Handover => 
   const taken = log.findLast((entry) => entry.kind === 'opened')?.handover;
   return {
     // Before the hosts are read, the last holder knew more.
-    ...(run.world === null && taken !== undefined ? taken : progressOf(run)),
+    ...(run.context === null && taken !== undefined ? taken : progressOf(run)),
     people: shortened(peopleIn(log)),
     accepted: shortened(acceptedIn(log)),
   };

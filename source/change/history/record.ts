@@ -6,7 +6,7 @@ import type { Handover } from '../../journal/handover.ts';
 import type { LockRecord } from '../../lock/record.ts';
 import { undoSentences } from '../describe/effects.ts';
 import { acceptedWords, named } from '../describe/titles.ts';
-import { changeWords, isChangeKind, isUpgrade } from '../procedures/index.ts';
+import { changeWords, findProcedure, isChangeKind } from '../procedures/index.ts';
 import { type RecordedStep, stepsIn } from './steps.ts';
 
 type Log = readonly JournalEntry[];
@@ -132,7 +132,7 @@ export const recordOf = memoize((log: Log): ChangeRecord | null => {
     closed?.released ??
     (closed?.how === 'paused' && closed.resume === undefined && opened.how === 'new' && !isSent);
   const isUntouched = undoIn(log).length === 0;
-  const left = isUpgrade(opened.procedure) ? 'resting' : 'unwatched';
+  const left = findProcedure(opened.procedure)?.isIncremental ? 'resting' : 'unwatched';
   const end = isReleased ? (isUntouched ? 'untouched' : left) : (closed?.how ?? 'open');
   const names = namesIn(log);
   const say = (text: string) => named(names, text);

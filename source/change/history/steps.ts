@@ -1,4 +1,5 @@
 import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
+import { FINAL_CHECK_ID } from '../steps/step.ts';
 
 /** One step of a change on record. The same work on several hosts is one step. */
 export type RecordedStep = {
@@ -6,6 +7,9 @@ export type RecordedStep = {
   readonly result: string;
   /** It succeeded, or was skipped on purpose. */
   readonly fine: boolean;
+  /** Whether its result was verified, and whether it was skipped, on at least one host. */
+  readonly wasDone: boolean;
+  readonly wasSkipped: boolean;
   /** When it got this result, ISO. */
   readonly at: string;
   /** Where its commands were sent. */
@@ -46,7 +50,9 @@ const resultOf = (entry: JournalEntry): { readonly text: string; readonly fine: 
 const stepOf = (title: string, entries: readonly Signed[], say: (text: string) => string): RecordedStep => {
   const results = entries.flatMap((entry) => {
     const result = resultOf(entry);
-    return result === null || !('step' in entry) ? [] : [{ ...result, step: entry.step, at: entry.at }];
+    return result === null || !('step' in entry)
+      ? []
+      : [{ ...result, entry, step: entry.step, at: entry.at }];
   });
   const latest = new Map(results.map((result) => [result.step, result]));
   const texts = new Set([...latest.values()].map(({ text }) => text));
@@ -63,8 +69,12 @@ const stepOf = (title: string, entries: readonly Signed[], say: (text: string) =
     title,
     result:
       say([...texts].map((text) => (isOpen && text === 'done' ? 'partly done' : text)).join('; ')) ||
-      (entries.some((entry) => 'step' in entry && entry.step === 'summary') ? 'not passed' : 'not started'),
+      (entries.some((entry) => 'step' in entry && entry.step === FINAL_CHECK_ID)
+        ? 'not passed'
+        : 'not started'),
     fine: !isOpen && [...latest.values()].every(({ fine }) => fine),
+    wasDone: !isOpen && [...latest.values()].some(({ entry }) => entry.kind === 'verified' && !entry.already),
+    wasSkipped: [...latest.values()].some(({ entry }) => entry.kind === 'skipped'),
     at: (results.at(-1) ?? entries[0])?.at ?? '',
     hosts: [...new Set(sent.map(({ on }) => say(on)))],
     confirmed: entries.flatMap((entry) => {

@@ -6,7 +6,7 @@ import { portAfterCopy, portOf } from '../../cluster/weave-port.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { unitEnableNow, unitName } from '../../remote/unit.ts';
 import { healthy, sameRing, settled } from '../checks/addresses.ts';
-import { type CheckContext, mandatory, onlyInPlan, type SavedState } from '../checks/check.ts';
+import { type CheckContext, mandatory, onlyInPlan } from '../checks/check.ts';
 import { newHostFile } from '../checks/copied-files.ts';
 import { omitsItself } from '../checks/copies.ts';
 import { copyEncrypts } from '../checks/encryption.ts';
@@ -14,6 +14,7 @@ import { filesEditable, firstList, leftToDo, listsOthers, sameLists } from '../c
 import { awayNow, hostIn, hostsInList } from '../checks/host-lookup.ts';
 import { addressPlain, hostsReached, readyForWeave } from '../checks/hosts.ts';
 import { joined, noPartition } from '../checks/links.ts';
+import type { PeerEntries } from '../checks/network.ts';
 import { ownValuesFit } from '../checks/own-values.ts';
 import { everyoneAnswers, namesUnique, nothingPending, sameSettings } from '../checks/peers.ts';
 import { holds } from '../checks/reports.ts';
@@ -21,21 +22,16 @@ import { canBeEnabled, unitLoaded, unitRuns } from '../checks/service.ts';
 import { willStillStart } from '../checks/start.ts';
 import { copyKeepsRange, listInFile, needsMet, unitReadsList } from '../checks/startup.ts';
 import { launchesLike, unitsWork } from '../checks/unit-files.ts';
+import type { Checklist, TargetedInput } from '../procedure.ts';
+import { defineProcedure } from '../procedure.ts';
+import type { SavedState } from '../saved-state.ts';
+import { changeState } from '../saved-state.ts';
 import { fileStep, otherFileSteps } from '../steps/files.ts';
-import { connectStep, listStep } from '../steps/peer-lists.ts';
+import { connectStep, updatePeerLists } from '../steps/peer-lists.ts';
+import { primeStep } from '../steps/prime.ts';
 import { starting } from '../steps/restart.ts';
+import { finalCheck, idsOf, preCheck, sends, step } from '../steps/step.ts';
 import { copiedUnitSteps, standardUnitStep } from '../steps/unit.ts';
-import { primeStep } from './prime.ts';
-import {
-  atFirst,
-  finalCheck,
-  idsOf,
-  type Plan,
-  type ProcedureSpec,
-  preCheck,
-  sends,
-  step,
-} from './procedure.ts';
 
 /** PEERS with the new peer, in the words of the files. */
 const newList = (
@@ -50,8 +46,7 @@ const newList = (
   return [...list, ...missing.map((one) => (one === id ? entry : entryOf(context.view, one)))];
 };
 
-/** *Adding a Peer* of Weave's guide. */
-export const addPeer = (plan: Plan): ProcedureSpec => {
+const buildChecklist = (plan: TargetedInput): Checklist => {
   const { id: run, others: members } = plan;
   const model = members.find(({ layout }) => layout?.hasUnit);
   const target = laidOutLike(plan.target, model);
@@ -63,35 +58,31 @@ export const addPeer = (plan: Plan): ProcedureSpec => {
       const { report, facts } = hostIn(context, one);
       return report !== null && facts?.file.state === 'there';
     }) ?? null;
-  const fromIn = (notes: SavedState) => ids.find((one) => one === notes.template?.[0]) ?? ids[0] ?? '';
+  const fromIn = (notes: SavedState) =>
+    ids.find((one) => one === changeState.read(notes).copySource) ?? ids[0] ?? '';
   const isScript = (path: string) =>
     !target.detect?.includes('weave') && path === ownPath(model?.weave ?? '', model?.layout?.root);
   const memberFacts = (context: CheckContext) => ids.flatMap((one) => hostIn(context, one).facts ?? []);
   const ownEntry = memoize((context: CheckContext) =>
     newEntry(context.view, target, hostIn(context, id).facts, memberFacts(context)),
   );
-  const entryIn = (context: CheckContext, host: HostAddress) =>
-    host === id ? ownEntry(context) : entryOf(context.view, host);
+  const entries: PeerEntries = {
+    chosen: (context, host) => (host === id ? ownEntry(context) : entryOf(context.view, host)),
+    candidates: (on, view) => {
+      const ofPeers = new Map(ids.map((one) => [view ? entryOf(view, one) : one, portOf(view, one)]));
+      const asked = [...(on === id ? ofPeers.keys() : []), ...(view ? possibleEntries(view, target) : [id])];
+      return new Map(asked.map((entry) => [entry, ofPeers.get(entry) ?? portAfterCopy(view, [id], ids)]));
+    },
+  };
   const configure = { id: 'configure', title: () => `Configure ${id}` };
   const start = { id: 'start', title: () => `Start weave on ${id}` };
   return {
     title: `Add ${id}`,
     hosts: [...members, target],
     undo: `Remove ${id} again: d in the console.`,
-    asks: (host, at, view) => {
-      if (!atFirst(at)) return { starts: host === id && at === 'launch' };
-      const ports = new Map(ids.map((one) => [view ? entryOf(view, one) : one, portOf(view, one)]));
-      return {
-        ask: [...(host === id ? ports.keys() : []), ...(view ? possibleEntries(view, target) : [id])],
-        ports: true,
-        portOf: (entry) => ports.get(entry) ?? portAfterCopy(view, [id], ids),
-        starts: host === id,
-      };
-    },
     steps: (notes) => [
       preCheck({
         why: 'The cluster must be healthy, and the new host clean and reachable.',
-        needsReadingOf: all,
         preconditions: [
           addressPlain([id]),
           ...everyoneAnswers(ids),
@@ -100,10 +91,7 @@ export const addPeer = (plan: Plan): ProcedureSpec => {
           sameLists(ids),
           holds(password, ids),
           copyEncrypts(templateIn, ids),
-          // Without the new host nothing else can be checked.
-          ...readyForWeave([id], templateIn, ids, entryIn).map((one) =>
-            one.id === 'host-reached' ? mandatory(one) : one,
-          ),
+          ...readyForWeave([id], templateIn, ids, entries),
           ...(target.siteUnit
             ? [unitsWork([target])]
             : [needsMet(templateIn, id, isScript), copyKeepsRange(templateIn)]),
@@ -112,23 +100,23 @@ export const addPeer = (plan: Plan): ProcedureSpec => {
           filesEditable(ids),
         ],
         saveState: (context) => {
-          const away = awayNow(context, ids);
-          const template = templateIn(context);
           const entry = asListed(context.view, ownEntry(context), memberFacts(context));
-          return {
-            away,
-            list: newList(context, ids, id, entry),
-            ...(entry !== id && { entry: [entry] }),
-            template: template === null ? [] : [template],
-          };
+          return changeState.write({
+            absentPeers: awayNow(context, ids),
+            peerList: newList(context, ids, id, entry),
+            newEntry: entry === id ? undefined : entry,
+            copySource: templateIn(context),
+          });
         },
       }),
       fileStep(run, target, {
         from: fromIn(notes),
         list: (context) =>
-          (notes.list ?? all).filter(
+          (changeState.read(notes).peerList ?? all).filter(
             (entry) =>
-              entry !== (notes.entry?.[0] ?? id) || ids.length === 1 || !omitsItself(context, fromIn(notes)),
+              entry !== (changeState.read(notes).newEntry ?? id) ||
+              ids.length === 1 ||
+              !omitsItself(context, fromIn(notes)),
           ),
         id: 'write-file',
         why: 'All other settings are copied from the peers.',
@@ -179,19 +167,28 @@ export const addPeer = (plan: Plan): ProcedureSpec => {
       primeStep(target, all, {
         why: 'Not needed where the new peer knows the addresses already.',
         group: start,
-        needsReadingOf: [id],
         preconditions: [unitRuns(id), joined(id, ids), mandatory(sameRing(ids))],
         postconditions: [sameRing(all), joined(id, ids), unitRuns(id)],
         // Addresses are allocated, so it waits for nobody.
         timeout: 60_000,
       }),
-      ...members.map((peer) => listStep(plan, peer, 'add', notes)),
-      ...members.map((peer) => connectStep(peer, notes.entry?.[0] ?? id)),
+      ...updatePeerLists(plan, 'add', notes),
+      ...members.map((peer) => connectStep(peer, changeState.read(notes).newEntry ?? id)),
       finalCheck({
         why: 'The new peer gets addresses when its first container asks for one.',
-        needsReadingOf: [id],
         preconditions: [unitRuns(id), joined(id, ids), ...settled(all), leftToDo()],
       }),
     ],
   };
 };
+
+/** Adds a host to the cluster, as *Adding a Peer* in Weave's guide describes. */
+export const addPeer = defineProcedure({
+  kind: 'add-peer',
+  command: 'add',
+  description: 'add a host to the cluster',
+  scope: 'spare',
+  key: { name: 'a' },
+  effect: 'adds',
+  build: buildChecklist,
+});

@@ -15,14 +15,7 @@ import {
   takeOverOf,
   unitInCharge,
 } from '../checks/adoption.ts';
-import {
-  type CheckContext,
-  check,
-  onlyInPlan,
-  predictable,
-  type SavedState,
-  together,
-} from '../checks/check.ts';
+import { type CheckContext, check, onlyInPlan, predictable, together } from '../checks/check.ts';
 import { fileWritten, newHostFile, passwordStaysSecret } from '../checks/copied-files.ts';
 import { fileLists, leftToDo } from '../checks/files.ts';
 import { hostIn, hostsInList, readable } from '../checks/host-lookup.ts';
@@ -33,19 +26,22 @@ import { reportsOf } from '../checks/reports.ts';
 import { unitLoaded } from '../checks/service.ts';
 import { listInFile, setupUnderstood, startsAsItRuns, unitReadsList } from '../checks/startup.ts';
 import { unitWritten } from '../checks/unit-files.ts';
+import type { Checklist, ProcedureInput } from '../procedure.ts';
+import { defineProcedure } from '../procedure.ts';
+import type { SavedState } from '../saved-state.ts';
+import { changeState } from '../saved-state.ts';
 import { fileEdit } from '../steps/files.ts';
-import { unitEdit } from '../steps/unit.ts';
 import {
-  type ClusterPlan,
   finalCheck,
   idsOf,
+  nothingToUndo,
   onEachPeer,
-  type ProcedureSpec,
   preCheck,
   type Step,
   sends,
   step,
-} from './procedure.ts';
+} from '../steps/step.ts';
+import { unitEdit } from '../steps/unit.ts';
 
 /** A host of the change. */
 type Adopted = {
@@ -56,8 +52,8 @@ type Adopted = {
 
 const common = (name: string, { host: { address: id } }: Adopted, title: (who: string) => string) => ({
   ...onEachPeer(name, id, title),
-  autoSkipReason: ({ away }: SavedState) =>
-    away?.includes(id) ? `${id} is away: adopt again when it is back` : null,
+  autoSkipReason: (notes: SavedState) =>
+    changeState.read(notes).absentPeers?.includes(id) ? `${id} is away: adopt again when it is back` : null,
   optional: (context: CheckContext) =>
     hostIn(context, id).problem === null ? null : `${id} is away: adopt again when it is back`,
 });
@@ -139,7 +135,7 @@ const takeOverStep = (adopted: Adopted): Step => {
           : []),
         ...(unit?.enabled === 'enabled' ? [] : [`systemctl disable ${unitName(host.unit)}`]),
       ];
-      return commands.length === 0 ? 'Nothing to undo.' : `On ${id}: ${commands.join('; ')}.`;
+      return commands.length === 0 ? nothingToUndo() : `On ${id}: ${commands.join('; ')}.`;
     },
   });
 };
@@ -148,7 +144,7 @@ const takeOverStep = (adopted: Adopted): Step => {
 const missingTargets = (context: CheckContext, id: HostAddress): readonly string[] =>
   reportsOf(context, [id]).flatMap(({ report }) => {
     const known = [id, ...hostsInList(context, report.targets)];
-    return (context.notes.list ?? []).filter(
+    return (changeState.read(context.notes).peerList ?? []).filter(
       (entry) => !known.includes(hostsInList(context, [entry])[0] ?? ''),
     );
   });
@@ -170,18 +166,16 @@ const connectStep = (adopted: Adopted): Step => {
         missingTargets(context, id).length === 0 ? null : `${id} doesn't connect to all peers by itself yet.`,
       ),
     ],
-    undo: 'Nothing to undo: weave connect holds only until the next start.',
+    undo: nothingToUndo('weave connect holds only until the next start'),
   });
 };
 
-/** Makes a uniform fixed cluster of one that runs otherwise: each host launches weave by a unit, with the complete list from a file. */
-export const adoptCluster = ({ id: run, members }: ClusterPlan): ProcedureSpec => {
+const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
   const ids = idsOf(members);
   const hosts = members.map((host): Adopted => ({ run, host, adoptionIn: adoptionOn(host) }));
   const steps = [
     preCheck({
       why: 'All linked peers must be known, and the way in which each starts weave must be understood.',
-      needsReadingOf: ids,
       preconditions: [
         ...ids.map(reachedOrLeft),
         onlyInPlan(
@@ -199,15 +193,15 @@ export const adoptCluster = ({ id: run, members }: ClusterPlan): ProcedureSpec =
           precedesLookAhead: true,
         },
       ],
-      saveState: (context) => ({
-        away: ids.filter((id) => hostIn(context, id).facts === null),
-        list: completeList(context, ids),
-      }),
+      saveState: (context) =>
+        changeState.write({
+          absentPeers: ids.filter((id) => hostIn(context, id).facts === null),
+          peerList: completeList(context, ids),
+        }),
     }),
     ...[listFileStep, unitStep, takeOverStep, connectStep].flatMap((stepOn) => hosts.map(stepOn)),
     finalCheck({
       why: 'Nothing was restarted.',
-      needsReadingOf: ids,
       preconditions: [
         predictable(listInFile(ids)),
         noPartition(ids),
@@ -219,7 +213,19 @@ export const adoptCluster = ({ id: run, members }: ClusterPlan): ProcedureSpec =
   return {
     title: 'Adopt the cluster',
     about: ['Every host gets the complete list of peers in a file. Weave is not restarted.'],
-    asks: () => ({ launch: true }),
     steps: () => steps,
   };
 };
+
+/** Makes a cluster uniform: afterwards a unit launches weave on each host, with the complete list of peers from a file. */
+export const adoptCluster = defineProcedure({
+  kind: 'adopt',
+  command: 'adopt',
+  description: 'move the list of peers to a file, so that changes can edit it',
+  phrase: () => 'adopt the cluster',
+  scope: 'cluster',
+  key: { name: 'O' },
+  yieldsToCluster: true,
+  members: 'linked',
+  build: buildChecklist,
+});

@@ -5,15 +5,7 @@ import { portAfterCopy } from '../../cluster/weave-port.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitName } from '../../remote/unit.ts';
 import { settled } from '../checks/addresses.ts';
-import {
-  block,
-  type CheckContext,
-  mandatory,
-  onlyInPlan,
-  type SavedState,
-  together,
-  warn,
-} from '../checks/check.ts';
+import { block, type CheckContext, mandatory, onlyInPlan, readsOn, together, warn } from '../checks/check.ts';
 import { filesFit, fullestFile, nobodyDropped, sameFiles } from '../checks/copied-files.ts';
 import { fileLists, leftToDo } from '../checks/files.ts';
 import { hostIn, readable } from '../checks/host-lookup.ts';
@@ -27,6 +19,7 @@ import {
   readyForWeave,
 } from '../checks/hosts.ts';
 import { fullMesh } from '../checks/links.ts';
+import type { PeerEntries } from '../checks/network.ts';
 import { allAnswer, answers, namesUnique, sameSettings } from '../checks/peers.ts';
 import { allIdle, enoughElectors, noRing, selfRecognised, startedWith, wholeRange } from '../checks/prime.ts';
 import { holds } from '../checks/reports.ts';
@@ -34,70 +27,57 @@ import { canBeEnabled, unitLoaded, unitRuns } from '../checks/service.ts';
 import { willStillStart } from '../checks/start.ts';
 import { listInFile, unitReadsList } from '../checks/startup.ts';
 import { unitsWork } from '../checks/unit-files.ts';
+import type { Checklist, ProcedureInput } from '../procedure.ts';
+import { defineProcedure } from '../procedure.ts';
+import type { SavedState } from '../saved-state.ts';
+import { changeState } from '../saved-state.ts';
 import { fileStep } from '../steps/files.ts';
+import { primeStep } from '../steps/prime.ts';
 import { starting } from '../steps/restart.ts';
+import { checkStep, finalCheck, idsOf, preCheck, type Step, step } from '../steps/step.ts';
 import { standardUnitStep } from '../steps/unit.ts';
-import { primeStep } from './prime.ts';
-import {
-  atFirst,
-  type ClusterPlan,
-  checkStep,
-  finalCheck,
-  idsOf,
-  type ProcedureSpec,
-  preCheck,
-  type Step,
-  step,
-} from './procedure.ts';
 
-/** The same files on all hosts, then weave starts everywhere, then one prime when all peers are linked. */
-export const createCluster = ({ id: run, members }: ClusterPlan): ProcedureSpec => {
+const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
   const ids = idsOf(members);
   const possible = new Map(members.map((host) => [host.address, firstEntries(host, members)]));
   const entryIn = (context: CheckContext, id: HostAddress): string =>
     possible
       .get(id)
       ?.find((entry) => ids.every((on) => hostIn(context, on).facts?.resolves.get(entry) !== false)) ?? id;
+  const entries: PeerEntries = {
+    chosen: entryIn,
+    candidates: (_, view) => {
+      const port = portAfterCopy(view, ids, []);
+      return new Map([...possible.values()].flat().map((entry) => [entry, port]));
+    },
+  };
   return {
     title: 'Create cluster',
-    // Each of N hosts is asked about N others, so only for the pre-check.
-    asks: (_, at, view) => {
-      const port = portAfterCopy(view, ids, []);
-      return {
-        ask: atFirst(at) ? [...possible.values()].flat() : [],
-        ports: true,
-        portOf: () => port,
-        starts: atFirst(at) || at?.startsWith('start:'),
-      };
-    },
     steps: (notes) => {
-      const { away = [], list = ids, template } = notes;
+      const { absentPeers: away = [], peerList: list = ids, copySource } = changeState.read(notes);
       const present = ids.filter((id) => !away.includes(id));
       // Without a template no host had a file. A host that left the config since can't be read.
-      const from = template?.length === 0 ? null : (ids.find((id) => id === template?.[0]) ?? '');
+      const from = copySource === null ? null : (ids.find((id) => id === copySource) ?? '');
       return [
         preCheck({
           why: 'No host may have weave data yet, and all must reach each other.',
-          needsReadingOf: ids,
           preconditions: [
             notAloneByMistake(ids),
             addressPlain(ids),
             nothingRuns(ids),
             listInFile(ids),
             mandatory(noRingData(...ids)),
-            ...readyForWeave(ids, (context) => fullestFile(context, ids), [], entryIn),
+            ...readyForWeave(ids, (context) => fullestFile(context, ids), [], entries),
             unitsWork(members),
             onlyInPlan(filesFit(ids)),
             nobodyDropped(ids),
           ],
-          saveState: (context) => {
-            const fullest = fullestFile(context, ids);
-            return {
-              away: ids.filter((id) => hostIn(context, id).problem !== null),
-              list: ids.map((id) => entryIn(context, id)),
-              template: fullest === null ? [] : [fullest],
-            };
-          },
+          saveState: (context) =>
+            changeState.write({
+              absentPeers: ids.filter((id) => hostIn(context, id).problem !== null),
+              peerList: ids.map((id) => entryIn(context, id)),
+              copySource: fullestFile(context, ids),
+            }),
         }),
         ...members.map((host) =>
           fileStep(run, host, {
@@ -154,7 +134,8 @@ const maySkip = (
   const isMajority = ids.length - away.length - 1 >= majorityOf(ids.length);
   return {
     optional: (context) => (isLost(context) && isMajority ? why : null),
-    saveState: (context): SavedState => (isLost(context) ? { away: [...away, id] } : {}),
+    saveState: (context): SavedState =>
+      isLost(context) ? changeState.write({ absentPeers: [...away, id] }) : {},
   };
 };
 
@@ -189,7 +170,6 @@ const linkedStep = (ids: readonly HostAddress[], present: readonly HostAddress[]
     id: 'linked',
     title: 'Wait until all peers are linked',
     why: 'The quorum is fixed when prime runs, so all links must be up before.',
-    needsReadingOf: present,
     preconditions: [
       hostsReached(present),
       together('all-run', 'Weave runs on every host and starts at boot', (context) =>
@@ -206,9 +186,23 @@ const linkedStep = (ids: readonly HostAddress[], present: readonly HostAddress[]
       namesUnique(ids),
       ...sameSettings(ids),
       sameFiles(ids),
-      holds(units, ids, { level: warn, doubt: warn }),
+      { ...holds(units, ids, { level: warn, doubt: warn }), reads: readsOn(present) },
     ],
-    saveState: (context) => ({
-      away: ids.filter((id) => !present.includes(id) || hostIn(context, id).problem !== null),
-    }),
+    saveState: (context) =>
+      changeState.write({
+        absentPeers: ids.filter((id) => !present.includes(id) || hostIn(context, id).problem !== null),
+      }),
   });
+
+/** Creates a cluster: all hosts get the same files, weave starts everywhere, and one peer is primed when all are linked. */
+export const createCluster = defineProcedure({
+  kind: 'bootstrap',
+  command: 'create',
+  alias: 'bootstrap',
+  description: 'create a cluster on new hosts',
+  phrase: () => 'create the cluster',
+  scope: 'cluster',
+  key: { name: 'B' },
+  members: 'new',
+  build: buildChecklist,
+});

@@ -1,108 +1,17 @@
-import { names } from '../../base/text/words.ts';
-import { displayName, stoppedPeers } from '../../cluster/describe/describe.ts';
-import { electionLines, endedByStop } from '../../cluster/describe/election.ts';
-import { primeGoesOn, readElection } from '../../cluster/ipam/election.ts';
 import { password } from '../../cluster/rules/same.ts';
-import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { primeUnasked, weavePrime } from '../../remote/weave.ts';
-import { entriesOf, ipamPhase } from '../../weave/peer-report.ts';
-import { sameRing } from '../checks/addresses.ts';
-import { type Check, type CheckContext, check, unknown, warningsAs } from '../checks/check.ts';
+import { warningsAs } from '../checks/check.ts';
 import { sameLists } from '../checks/files.ts';
-import { awayNow, hostIn } from '../checks/host-lookup.ts';
+import { awayNow } from '../checks/host-lookup.ts';
 import { answers, everyoneAnswers, namesUnique, sameSettings } from '../checks/peers.ts';
 import { atMostOneRing, quorumFits, selfRecognised, withoutAbsent } from '../checks/prime.ts';
-import { holds, reportsOf } from '../checks/reports.ts';
-import {
-  finalCheck,
-  idsOf,
-  type Plan,
-  type ProcedureSpec,
-  preCheck,
-  type Step,
-  sends,
-  step,
-} from './procedure.ts';
+import { holds } from '../checks/reports.ts';
+import type { Checklist, TargetedInput } from '../procedure.ts';
+import { defineProcedure } from '../procedure.ts';
+import { changeState } from '../saved-state.ts';
+import { primeStep, ringThere } from '../steps/prime.ts';
+import { finalCheck, idsOf, preCheck } from '../steps/step.ts';
 
-const ringThere = (ids: readonly HostAddress[]): Check =>
-  check('ring-there', 'Addresses are allocated, and all reachable peers agree', (context) => {
-    const open = ids.filter((id) => {
-      const { report, silence } = hostIn(context, id);
-      return report === null && silence === null;
-    });
-    if (open.length > 0) return unknown(`Still checking ${names(open)}.`);
-    const reports = reportsOf(context, ids);
-    return reports.length > 0 && reports.every(({ report }) => entriesOf(report).length === 0)
-      ? 'Addresses are not allocated yet.'
-      : sameRing(ids).run(context);
-  });
-
-/** A report shows the end of a prime only if it is this much newer than its start. */
-const startTime = 20_000;
-
-/** Prime ends when weave on its host is stopped or restarted. */
-const whyEnded = (context: CheckContext, id: HostAddress, since: number): string | null => {
-  const poll = hostIn(context, id).state?.poll;
-  if (!poll || poll.at < since + startTime) return null;
-  const name = displayName(context.view, id);
-  if (poll.kind === 'report' && ipamPhase(poll.report) === 'idle')
-    return `weave prime no longer waits on ${name}: weave was restarted there. Prime again.`;
-  return context.view.peers.find((peer) => peer.id === id)?.state === 'stopped' ? endedByStop(name) : null;
-};
-
-const helpFor =
-  (id: HostAddress): Step['needsHelp'] =>
-  ({ view }) => {
-    const election = readElection(view, id);
-    if (election === null) return null;
-    const { allocated, missing, quorum, up } = election;
-    const repair = { text: 'Fix what is listed above' };
-    if (election.split || !election.answers || election.phase === 'absent') return repair;
-    const isCutOff = Object.values(allocated).some((ids) => ids.some((one) => missing.includes(one)));
-    if (allocated.agree.length > 0) return isCutOff && !election.done ? repair : null;
-    const lacking = (quorum ?? 0) - up;
-    if (lacking <= 0) return null;
-    const stopped = stoppedPeers(view);
-    if (stopped.length === 0) return repair;
-    const which =
-      lacking === 1
-        ? stopped.join(' or ')
-        : `${lacking < stopped.length ? `${lacking} of ` : ''}${stopped.join(' ')}`;
-    return { text: `Start ${which}`, start: stopped[0] };
-  };
-
-/** Runs `weave prime` on `target` and waits until all of `ids` that answer have the addresses. */
-export const primeStep = (
-  target: HostConfig,
-  ids: readonly HostAddress[],
-  given: Partial<Step> = {},
-): Step => {
-  const id = target.address;
-  return step({
-    id: 'prime',
-    title: `Prime ${id}`,
-    why: 'Allocates the addresses, once. It waits until more than half of the peers are up.',
-    on: id,
-    needsReadingOf: [],
-    preconditions: [answers(id)],
-    action: sends(() => weavePrime(target), primeUnasked),
-    postconditions: [answers(id), ringThere(ids)],
-    timeout: Number.POSITIVE_INFINITY,
-    undo: 'Nothing to undo. Priming again does no harm.',
-    waitsFor: ({ view }) => {
-      const election = readElection(view, id);
-      return election === null ? [] : electionLines(view, election).map(({ text }) => text);
-    },
-    needsHelp: helpFor(id),
-    failFastReason: (context, since) => whyEnded(context, id, since),
-    continues: ({ view }) =>
-      primeGoesOn(view, id) ? `weave prime keeps waiting on ${displayName(view, id)}.` : null,
-    ...given,
-  });
-};
-
-/** Runs `weave prime` on a peer, and waits until all peers that answer have the same addresses. */
-export const primePeer = ({ members, target, others }: Plan): ProcedureSpec => {
+const buildChecklist = ({ members, target, others }: TargetedInput): Checklist => {
   const [id, ids] = [target.address, idsOf(members)];
   const ready = [answers(id), atMostOneRing(ids)];
   return {
@@ -111,7 +20,6 @@ export const primePeer = ({ members, target, others }: Plan): ProcedureSpec => {
     steps: () => [
       preCheck({
         why: 'Changes nothing. Addresses are allocated once: peers with a wrong PEERS list would form a second cluster.',
-        needsReadingOf: ids,
         preconditions: [
           ...ready,
           ...everyoneAnswers(idsOf(others), (context) => withoutAbsent(context, id, ids)),
@@ -122,7 +30,7 @@ export const primePeer = ({ members, target, others }: Plan): ProcedureSpec => {
           selfRecognised([id]),
           quorumFits(id, ids),
         ],
-        saveState: (context) => ({ away: awayNow(context, ids) }),
+        saveState: (context) => changeState.write({ absentPeers: awayNow(context, ids) }),
       }),
       // Weave may have been restarted since, with another list.
       primeStep(target, ids, {
@@ -130,9 +38,19 @@ export const primePeer = ({ members, target, others }: Plan): ProcedureSpec => {
       }),
       finalCheck({
         why: 'Changes nothing. A peer may own no addresses until its first container starts.',
-        needsReadingOf: [],
         preconditions: [answers(id), ringThere(ids), namesUnique(ids)],
       }),
     ],
   };
 };
+
+/** Runs `weave prime` on a peer, and waits until all peers that answer agree on the addresses. */
+export const primePeer = defineProcedure({
+  kind: 'prime',
+  command: 'prime',
+  description: 'run weave prime on a peer, or show what it waits for',
+  scope: 'member',
+  key: { name: 'P' },
+  worksOnAnyPlatform: true,
+  build: buildChecklist,
+});

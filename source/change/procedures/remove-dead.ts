@@ -1,31 +1,21 @@
-import type { HostAddress } from '../../host/inventory.ts';
-import { isPeerName } from '../../remote/weave.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
 import { settled } from '../checks/addresses.ts';
-import type { SavedState } from '../checks/check.ts';
-import { noSignOfLife, notBack, notRefused, refusesSsh, unseen } from '../checks/dead.ts';
+import { notBack, notRefused, refusesSsh, unseen } from '../checks/dead.ts';
 import { leftToDo, listWithout, sameLists } from '../checks/files.ts';
 import { fullMesh } from '../checks/links.ts';
 import { namesUnique, notLast, sameSettings } from '../checks/peers.ts';
 import { safeToRemove, takenOver } from '../checks/rmpeer.ts';
 import { lockedThere, unitDisabled } from '../checks/service.ts';
 import { listInFile } from '../checks/startup.ts';
+import type { Checklist, ProcedureInput, TargetedInput } from '../procedure.ts';
+import { defineProcedure } from '../procedure.ts';
+import { changeState, removalState } from '../saved-state.ts';
 import { forgetSteps, targetNotes } from '../steps/peer-lists.ts';
-import { markStep, removalNotes, rmpeerStep } from '../steps/rmpeer.ts';
+import { evidenceStep, markStep, removalNotes, rmpeerStep } from '../steps/rmpeer.ts';
+import { finalCheck, idsOf, preCheck } from '../steps/step.ts';
 import { disableStep } from '../steps/unit.ts';
-import {
-  type ClusterPlan,
-  checkStep,
-  finalCheck,
-  idsOf,
-  type Plan,
-  type ProcedureSpec,
-  preCheck,
-  type Step,
-} from './procedure.ts';
 
-/** One of the other peers runs `weave rmpeer`, once, and gets the addresses of the dead peer. */
-export const removeDeadPeer = (plan: Plan): ProcedureSpec => {
+const buildChecklist = (plan: TargetedInput): Checklist => {
   const { target, others } = plan;
   const id = target.address;
   const ids = idsOf(others);
@@ -36,7 +26,6 @@ export const removeDeadPeer = (plan: Plan): ProcedureSpec => {
     steps: (notes) => [
       preCheck({
         why: `Nobody may see ${id} any more, and all other peers must agree on its addresses.`,
-        needsReadingOf: [id, ...ids],
         preconditions: [
           notLast(id, ids),
           ...safeToRemove(id, ids, plan.id),
@@ -49,8 +38,8 @@ export const removeDeadPeer = (plan: Plan): ProcedureSpec => {
         ],
         saveState: (context) => ({
           ...removalNotes(context, ids, id),
-          refused: refusesSsh(context, id) ? [id] : [],
-          list: listWithout(context, ids, id),
+          ...removalState.write({ refusedSsh: refusesSsh(context, id) ? [id] : [] }),
+          ...changeState.write({ peerList: listWithout(context, ids, id) }),
           ...targetNotes(context, id, ids),
         }),
       }),
@@ -73,7 +62,6 @@ export const removeDeadPeer = (plan: Plan): ProcedureSpec => {
       }),
       finalCheck({
         why: `If ${id} ever comes back, reset it first: weave-console reset ${id}.`,
-        needsReadingOf: [id],
         preconditions: [
           takenOver(id, ids),
           unseen(id, ids),
@@ -87,29 +75,8 @@ export const removeDeadPeer = (plan: Plan): ProcedureSpec => {
   };
 };
 
-/** Only a person can tell a dead host from one that is cut off. */
-const evidenceStep = (id: HostAddress, ids: readonly HostAddress[], notes: SavedState): Step => {
-  const isName = isPeerName(id);
-  const instruction = isName
-    ? `Check that the former ${notes.nickname?.[0] ?? 'peer'} was deleted or reinstalled. Neither its weave nor its containers may ever run again.`
-    : `Check ${[id, ...(notes.away ?? [])].join(' and ')} by console or power, not by network. Weave must be stopped, stay stopped, and be reset before it ever starts again.`;
-  return checkStep({
-    id: 'evidence',
-    title: `Confirm that ${id} is ${isName ? 'gone' : 'dead'}`,
-    why: `A ${isName ? 'machine' : 'host'} that is only cut off looks the same from here. If weave lives there, two peers hand out the same addresses.`,
-    needsReadingOf: isName ? ids : [id, ...ids],
-    preconditions: noSignOfLife(id, ids),
-    confirm: { kind: 'type', word: isName ? id : (notes.word?.[0] ?? id) },
-    action: {
-      kind: 'human',
-      instruction,
-      when: `${isName ? 'it is gone' : 'weave there is stopped'} for good`,
-    },
-  });
-};
-
 /** Takes back the addresses of a peer name that no host has any more. PEERS, links and units stay as they are. */
-export const removeOldName = ({ id: run, members }: ClusterPlan, name: PeerName): ProcedureSpec => {
+const buildForOldName = ({ id: run, members }: ProcedureInput, name: PeerName): Checklist => {
   const ids = idsOf(members);
   const removal = { run, id: name, others: members };
   return {
@@ -117,7 +84,6 @@ export const removeOldName = ({ id: run, members }: ClusterPlan, name: PeerName)
     steps: (notes) => [
       preCheck({
         why: 'No peer may have or see this name, and all must agree on its addresses.',
-        needsReadingOf: ids,
         preconditions: [...safeToRemove(name, ids, run), fullMesh(ids), namesUnique(ids), sameLists(ids)],
         saveState: (context) => removalNotes(context, ids, name),
       }),
@@ -128,3 +94,18 @@ export const removeOldName = ({ id: run, members }: ClusterPlan, name: PeerName)
     ],
   };
 };
+
+/** Removes a dead peer: one of the other peers runs `weave rmpeer`, once, and gets its addresses. */
+export const removeDeadPeer = defineProcedure({
+  kind: 'reclaim-peer',
+  command: 'remove-dead',
+  alias: 'reclaim',
+  description: 'remove a dead peer; the others take over its addresses',
+  phrase: (host) => (host === null ? 'remove a dead peer' : `remove dead peer ${host}`),
+  scope: 'host',
+  key: { name: 'D' },
+  effect: 'removes',
+  runsWithoutMajority: true,
+  buildForOldName,
+  build: buildChecklist,
+});

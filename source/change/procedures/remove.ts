@@ -1,7 +1,7 @@
 import type { HostAddress } from '../../host/inventory.ts';
 import { weaveReset, wouldRestart } from '../../remote/weave.ts';
 import { handedOver, healthy, sameRing, settled } from '../checks/addresses.ts';
-import type { CheckContext, SavedState } from '../checks/check.ts';
+import type { CheckContext } from '../checks/check.ts';
 import { filesEditable, leftToDo, listWithout, sameLists } from '../checks/files.ts';
 import { awayNow, hostIn, typedName } from '../checks/host-lookup.ts';
 import { asRoot, nothingLeft } from '../checks/hosts.ts';
@@ -11,37 +11,42 @@ import { tokensOf } from '../checks/rmpeer.ts';
 import { containersTold, staysDown, unitDisabled } from '../checks/service.ts';
 import { dockerFits } from '../checks/start.ts';
 import { listInFile } from '../checks/startup.ts';
+import type { Checklist, TargetedInput } from '../procedure.ts';
+import { defineProcedure } from '../procedure.ts';
+import type { SavedState } from '../saved-state.ts';
+import { changeState, removalState } from '../saved-state.ts';
 import { retireStep } from '../steps/files.ts';
 import { forgetSteps, targetNotes } from '../steps/peer-lists.ts';
+import { cannotUndo, finalCheck, idsOf, preCheck, sends, step } from '../steps/step.ts';
 import { disableStep } from '../steps/unit.ts';
-import { finalCheck, idsOf, type Plan, type ProcedureSpec, preCheck, sends, step } from './procedure.ts';
 
 const notesOf = (context: CheckContext, ids: readonly HostAddress[], id: HostAddress): SavedState => {
   const { report, facts } = hostIn(context, id);
   return {
-    away: awayNow(context, ids),
-    list: listWithout(context, ids, id),
-    name: report === null ? [] : [report.name],
-    word: [typedName(context, id)],
-    owned: report === null ? [] : tokensOf(report, report.name),
-    containers: facts?.attached.known ? facts.attached.value : [],
+    ...changeState.write({
+      absentPeers: awayNow(context, ids),
+      peerList: listWithout(context, ids, id),
+      confirmWord: typedName(context, id),
+    }),
+    ...removalState.write({
+      peerName: report?.name ?? null,
+      ownedRanges: report === null ? [] : tokensOf(report, report.name),
+      containers: facts?.attached.known ? facts.attached.value : [],
+    }),
     ...targetNotes(context, id, ids),
   };
 };
 
-/** *Removing a Peer* of Weave's guide, verified by what the other peers say. */
-export const removePeer = (plan: Plan): ProcedureSpec => {
+const buildChecklist = (plan: TargetedInput): Checklist => {
   const { target } = plan;
   const id = target.address;
   const ids = idsOf(plan.others);
   const all = [...ids, id];
   return {
     title: `Remove ${id}`,
-    asks: (host) => ({ attached: host === id }),
     steps: (notes) => [
       preCheck({
         why: `The other peers must be able to take over the addresses of ${id}.`,
-        needsReadingOf: [id, ...ids],
         preconditions: [
           notLast(id, ids),
           runsThere(id),
@@ -81,8 +86,8 @@ export const removePeer = (plan: Plan): ProcedureSpec => {
         postconditions: [handedOver(id, ids), gone(id, ids), nothingLeft(id), unitDisabled(id)],
         timeout: 60_000,
         stableFor: 30_000,
-        confirm: { kind: 'type', word: notes.word?.[0] ?? id },
-        undo: 'Not possible. To have the peer back, add it again.',
+        confirm: { kind: 'type', word: changeState.read(notes).confirmWord ?? id },
+        undo: cannotUndo('To have the peer back, add it again.'),
       }),
       ...forgetSteps(plan, notes),
       retireStep(plan),
@@ -90,3 +95,14 @@ export const removePeer = (plan: Plan): ProcedureSpec => {
     ],
   };
 };
+
+/** Removes a running peer, as *Removing a Peer* in Weave's guide describes. The other peers verify each result. */
+export const removePeer = defineProcedure({
+  kind: 'remove-peer',
+  command: 'remove',
+  description: 'remove a running peer',
+  scope: 'host',
+  key: { name: 'd' },
+  effect: 'removes',
+  build: buildChecklist,
+});

@@ -31,24 +31,25 @@ import {
 } from '../checks/service.ts';
 import { dockerFits, willStart, willStillStart } from '../checks/start.ts';
 import { markedNames, unmarked } from '../checks/tombstones.ts';
+import type { Checklist, TargetedInput } from '../procedure.ts';
+import { defineProcedure } from '../procedure.ts';
+import { changeState, hostState } from '../saved-state.ts';
 import { retireStep } from '../steps/files.ts';
 import { canJoin, starting, startStep, stopStep } from '../steps/restart.ts';
-import { disableStep } from '../steps/unit.ts';
 import {
-  atFirst,
+  cannotUndo,
   finalCheck,
   idsOf,
+  nothingToUndo,
   onEachPeer,
-  type Plan,
-  type ProcedureSpec,
   preCheck,
   type Step,
   sends,
   step,
-} from './procedure.ts';
+} from '../steps/step.ts';
+import { disableStep } from '../steps/unit.ts';
 
-/** Deletes the stale data of a peer. A member joins anew; a removed host that came back stays out. */
-export const resetPeer = (plan: Plan): ProcedureSpec => {
+const buildChecklist = (plan: TargetedInput): Checklist => {
   const { members, target, others: rest } = plan;
   const id = target.address;
   const others = idsOf(rest);
@@ -64,14 +65,9 @@ export const resetPeer = (plan: Plan): ProcedureSpec => {
   const sameOwners = sameRing(all, { byTokens: true });
   return {
     title: `Reset stale peer ${id}`,
-    asks: (host, at) => ({
-      starts: host === id && member,
-      attached: host === id && atFirst(at),
-    }),
     steps: (notes) => [
       preCheck({
         why: `The other peers must agree, and ${id} must differ from them.`,
-        needsReadingOf: all,
         preconditions: [
           ...soundOthers,
           othersMajority(stale),
@@ -94,8 +90,10 @@ export const resetPeer = (plan: Plan): ProcedureSpec => {
           containersTold(id),
         ],
         saveState: (context) => ({
-          away: awayNow(context, others),
-          word: [typedName(context, id)],
+          ...changeState.write({
+            absentPeers: awayNow(context, others),
+            confirmWord: typedName(context, id),
+          }),
           ...restartNotes(context, id, others),
         }),
       }),
@@ -126,8 +124,8 @@ export const resetPeer = (plan: Plan): ProcedureSpec => {
         action: sends(() => weaveWipe(target), [weaveRunsThere, wouldRestart]),
         postconditions: [nothingLeft(id)],
         timeout: 60_000,
-        confirm: { kind: 'type', word: notes.word?.[0] ?? id },
-        undo: 'Not possible.',
+        confirm: { kind: 'type', word: changeState.read(notes).confirmWord ?? id },
+        undo: cannotUndo(),
       }),
       member
         ? startStep(restart, {
@@ -141,7 +139,6 @@ export const resetPeer = (plan: Plan): ProcedureSpec => {
         : retireStep(plan),
       ...rest.map((peer) => unmarkStep(peer, id)),
       finalCheck({
-        needsReadingOf: [id],
         preconditions: member
           ? [unitRuns(id), joined(id, others), ...settled(all, sameOwners), ownersReachable(all)]
           : [
@@ -166,11 +163,24 @@ const unmarkStep = (peer: HostConfig, id: HostAddress): Step => {
     optional: `a peer with the mark keeps warning of ${id}`,
     preconditions: [...asRoot(on), lockedThere(on)],
     action: sends((context) => {
-      const noted = (context.notes[`name:${id}`] ?? []).filter(isPeerName);
+      const noted = [hostState.read(context.notes, id).peerName ?? ''].filter(isPeerName);
       const names = [...new Set([...markedNames(context, on, id), ...noted])];
       return names.length === 0 ? null : removeMarks(peer, names);
     }, marksUnchanged),
     postconditions: [unmarked(on, id)],
-    undo: 'Nothing to undo: the mark is only a warning.',
+    undo: nothingToUndo('the mark is only a warning'),
   });
 };
+
+/** Deletes the stale data of a peer. A member then joins again, and a removed host that came back stays out. */
+export const resetPeer = defineProcedure({
+  kind: 'wipe-peer',
+  command: 'reset',
+  alias: 'wipe',
+  description: 'reset a peer that came back with old data',
+  scope: 'host',
+  key: { name: 'W' },
+  effect: 'resets',
+  runsWithoutMajority: true,
+  build: buildChecklist,
+});

@@ -1,7 +1,6 @@
 import { password, variables } from '../../cluster/rules/same.ts';
-import { othersOwn, ownersReachable, restartNotes, sameRing, shareBack } from '../checks/addresses.ts';
-import { type SavedState, together, warn } from '../checks/check.ts';
-import { encryptsAsOthers } from '../checks/encryption.ts';
+import { othersOwn, restartNotes, sameRing, shareBack } from '../checks/addresses.ts';
+import { warn } from '../checks/check.ts';
 import { awayNow } from '../checks/host-lookup.ts';
 import { clocksNear } from '../checks/hosts.ts';
 import { fullMesh, joined, noPartition } from '../checks/links.ts';
@@ -14,29 +13,18 @@ import {
   whereOthers,
 } from '../checks/peers.ts';
 import { holds } from '../checks/reports.ts';
-import {
-  containersTold,
-  lockedThere,
-  startsWithHost,
-  underUnit,
-  unitRuns,
-  versionStays,
-} from '../checks/service.ts';
+import { lockedThere, startsWithHost, underUnit, unitRuns } from '../checks/service.ts';
 import { versionNotes, willStart } from '../checks/start.ts';
 import { startsPlainly } from '../checks/startup.ts';
-import { allWell, canComeBack, canStop, type Restart, restartSteps } from '../steps/restart.ts';
-import {
-  atFirst,
-  type ClusterPlan,
-  finalCheck,
-  idsOf,
-  type Plan,
-  type ProcedureSpec,
-  preCheck,
-} from './procedure.ts';
+import type { Checklist, TargetedInput } from '../procedure.ts';
+import { defineProcedure } from '../procedure.ts';
+import type { SavedState } from '../saved-state.ts';
+import { changeState } from '../saved-state.ts';
+import { canComeBack, restartSteps } from '../steps/restart.ts';
+import { restartWarnings } from '../steps/rolling-restart.ts';
+import { finalCheck, idsOf, nothingToUndo, preCheck } from '../steps/step.ts';
 
-/** Also starts a stopped peer. */
-export const restartPeer = (plan: Plan): ProcedureSpec => {
+const buildChecklist = (plan: TargetedInput): Checklist => {
   const { members, target } = plan;
   const id = target.address;
   const [all, others] = [idsOf(members), idsOf(plan.others)];
@@ -48,7 +36,6 @@ export const restartPeer = (plan: Plan): ProcedureSpec => {
   const steps = (notes: SavedState) => [
     preCheck({
       why: `The other peers must do without ${id}, and it must be able to come back.`,
-      needsReadingOf: all,
       preconditions: [
         ...canComeBack(restart),
         ...willStart([id]),
@@ -68,19 +55,19 @@ export const restartPeer = (plan: Plan): ProcedureSpec => {
         // Weave reads its file at this start. Another port, say, would cut it off.
         holds(variables, all, { level: warn, doubt: warn }),
         clocksNear(all),
-        startsWithHost(id),
-        versionStays(id),
-        containersTold(id, { until: true }),
+        ...restartWarnings(id),
       ],
       saveState: (context) => ({
-        away: awayNow(context, others),
+        ...changeState.write({ absentPeers: awayNow(context, others) }),
         ...restartNotes(context, id, others),
         ...versionNotes(context, [id]),
       }),
     }),
-    ...restartSteps(restart, notes, { preconditions: [...present, connected, agree] }),
+    ...restartSteps(restart, notes, {
+      preconditions: [...present, connected, agree],
+      changeTitleIfIdle: `Start ${id}`,
+    }),
     finalCheck({
-      needsReadingOf: [id],
       preconditions: [
         unitRuns(id, { atBoot: false }),
         whereOthers(others, joined(id, others)),
@@ -96,69 +83,18 @@ export const restartPeer = (plan: Plan): ProcedureSpec => {
   ];
   return {
     title: `Restart ${id}`,
-    undo: 'Nothing to undo.',
-    without: { step: 'stop', title: `Start ${id}` },
-    asks: (host, at) => ({
-      // During the work, which may take an hour, only its boot id matters.
-      starts: host === id && at !== 'work',
-      attached: host === id && atFirst(at),
-      packages: host === id && atFirst(at),
-    }),
+    undo: nothingToUndo(),
     steps,
   };
 };
 
-/** Restarts every peer, one after the other. No peer stops before the last one is back and all is well. */
-export const restartAll = ({ members }: ClusterPlan): ProcedureSpec => {
-  const all = idsOf(members);
-  const turns = members.map(
-    (peer): Restart => ({ peer, others: all.filter((id) => id !== peer.address), isTurn: true }),
-  );
-  const well = allWell(all, ownersReachable(all));
-  const steps = (notes: SavedState) => [
-    preCheck({
-      why: 'All peers must be up and agree. No peer is stopped otherwise.',
-      needsReadingOf: all,
-      preconditions: [
-        ...well,
-        ...sameSettings(all),
-        holds(password, all),
-        ...turns.map(({ peer, others }) => encryptsAsOthers(peer.address, others)),
-        together('come-back', 'Every peer can be stopped, and comes back as it is', () =>
-          turns
-            .flatMap((turn) => [...canStop(turn), ...canComeBack(turn)])
-            .filter(({ id }) => !id.startsWith('encrypts:')),
-        ),
-        ...willStart(all),
-        startsPlainly(all),
-        ...all.flatMap((id) => [startsWithHost(id), versionStays(id), containersTold(id, { until: true })]),
-        ...turns.slice(0, 1).map(({ peer, others }) => majorityWithout(peer.address, others)),
-      ],
-      saveState: (context) =>
-        Object.assign(
-          { away: awayNow(context, all), ...versionNotes(context, all) },
-          ...turns.map(({ peer, others }) => restartNotes(context, peer.address, others)),
-        ),
-    }),
-    ...turns.flatMap((turn) =>
-      restartSteps(turn, notes, {
-        optional: `${turn.peer.address} is not restarted; skip its other steps, too`,
-        preconditions: well,
-      }),
-    ),
-    finalCheck({
-      needsReadingOf: all,
-      preconditions: [...well, ...sameSettings(all), ...all.map((id) => shareBack(id, { exactly: true }))],
-    }),
-  ];
-  return {
-    title: 'Restart all peers',
-    undo: 'Nothing to undo.',
-    asks: (_, at) => ({
-      starts: !at?.startsWith('work:'),
-      attached: atFirst(at),
-      packages: atFirst(at),
-    }),
-    steps,
-  };
-};
+/** Restarts one peer, with a pause for work on its host, or starts a stopped one. */
+export const restartPeer = defineProcedure({
+  kind: 'restart-peer',
+  command: 'restart',
+  description: 'restart a peer, or start a stopped one',
+  scope: 'member',
+  key: { name: 'R' },
+  runsWithoutMajority: true,
+  build: buildChecklist,
+});

@@ -1,9 +1,10 @@
+import { syncSources } from '../../cluster/describe/config.ts';
 import { laidOutLike } from '../../cluster/layout.ts';
 import { sameRules } from '../../cluster/rules/same.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { withUnitState } from '../../host/predicted-facts.ts';
 import { unitEnable, unitName } from '../../remote/unit.ts';
-import { onlyInPlan, type SavedState, together, warn } from '../checks/check.ts';
+import { onlyInPlan, together, warn } from '../checks/check.ts';
 import { listComplete, sourceReady } from '../checks/copied-files.ts';
 import { listInOwnForm } from '../checks/copies.ts';
 import { encryptionKept } from '../checks/encryption.ts';
@@ -15,23 +16,15 @@ import { holds } from '../checks/reports.ts';
 import { canBeEnabled, startsWithHost } from '../checks/service.ts';
 import { copyFitsDocker, copyIsRead } from '../checks/start.ts';
 import { listInFile, unitReadsList } from '../checks/startup.ts';
+import type { Checklist, TargetedInput } from '../procedure.ts';
+import { defineProcedure } from '../procedure.ts';
+import type { SavedState } from '../saved-state.ts';
+import { changeState } from '../saved-state.ts';
 import { fileStep, otherFileSteps } from '../steps/files.ts';
+import { finalCheck, idsOf, onEachPeer, preCheck, type Step, sends, step } from '../steps/step.ts';
 import { copiedUnitSteps } from '../steps/unit.ts';
-import {
-  atFirst,
-  finalCheck,
-  idsOf,
-  onEachPeer,
-  type Plan,
-  type ProcedureSpec,
-  preCheck,
-  type Step,
-  sends,
-  step,
-} from './procedure.ts';
 
-/** Copies the environment file and the unit of one host to all others. Nothing is started or stopped. */
-export const syncConfig = (plan: Plan): ProcedureSpec => {
+const buildChecklist = (plan: TargetedInput): Checklist => {
   const { id: run, members } = plan;
   const from = plan.target.address;
   const ids = idsOf(members);
@@ -40,11 +33,9 @@ export const syncConfig = (plan: Plan): ProcedureSpec => {
   return {
     title: `Sync config from ${from}`,
     hosts: members.map((host) => others.find(({ address }) => address === host.address) ?? host),
-    asks: (_, at) => ({ starts: atFirst(at) }),
     steps: (notes) => [
       preCheck({
         why: `All hosts get the files of ${from}.`,
-        needsReadingOf: ids,
         preconditions: [
           hostsReached([from]),
           ...idsOf(others).map(reachedOrLeft),
@@ -54,16 +45,19 @@ export const syncConfig = (plan: Plan): ProcedureSpec => {
           copyFitsDocker(ids, from),
           { ...listComplete(from, ids), precedesLookAhead: true },
           onlyInPlan(
-            together('own-values', 'Every host keeps the values that are its own', () =>
+            together(
+              'own-values',
+              'Every host keeps the values that are its own',
               others.map((host) => ownValuesFit(() => from, host, 'all')),
             ),
           ),
           onlyInPlan(encryptionKept(from, ids)),
         ],
-        saveState: (context) => ({
-          away: ids.filter((id) => hostIn(context, id).facts === null),
-          list: hostIn(context, from).facts?.file.peers ?? [],
-        }),
+        saveState: (context) =>
+          changeState.write({
+            absentPeers: ids.filter((id) => hostIn(context, id).facts === null),
+            peerList: hostIn(context, from).facts?.file.peers ?? [],
+          }),
       }),
       fileStep(run, plan.target, {
         from,
@@ -97,7 +91,6 @@ export const syncConfig = (plan: Plan): ProcedureSpec => {
       ...members.map((host) => enableStep(host, notes)),
       finalCheck({
         why: 'Nothing was restarted: running peers keep their old settings until then.',
-        needsReadingOf: ids,
         preconditions: [
           ...sameRules.map((rule) => holds(rule, ids, { level: warn, doubt: warn })),
           leftToDo(),
@@ -108,7 +101,9 @@ export const syncConfig = (plan: Plan): ProcedureSpec => {
 };
 
 const whySkip = ({ address: id }: HostConfig, notes: SavedState): string =>
-  notes.away?.includes(id) ? `${id} is away; sync it before weave starts there` : `${id} stays as it is`;
+  changeState.read(notes).absentPeers?.includes(id)
+    ? `${id} is away; sync it before weave starts there`
+    : `${id} stays as it is`;
 
 const enableStep = (host: HostConfig, notes: SavedState): Step => {
   const id = host.address;
@@ -123,3 +118,17 @@ const enableStep = (host: HostConfig, notes: SavedState): Step => {
     undo: `systemctl disable ${unitName(host.unit)} on ${id}.`,
   });
 };
+
+/** Copies the environment file and the unit of one peer to all others. Nothing is started or stopped. */
+export const syncConfig = defineProcedure({
+  kind: 'align',
+  command: 'sync',
+  alias: 'align',
+  description: 'copy the config files of one peer to all others',
+  phrase: (host) => (host === null ? 'sync the config' : `sync the config from ${host}`),
+  scope: 'member',
+  targetQuestion: 'which host is right?',
+  defaultTarget: (view) => syncSources(view)[0]?.id,
+  key: { name: 'A' },
+  build: buildChecklist,
+});

@@ -1,6 +1,6 @@
 import { password } from '../../cluster/rules/same.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { byNumbers, downloadAddress, traitsOf } from '../../host/release.ts';
+import { byNumbers, downloadAddress, traitsOf, upgradeProgress } from '../../host/release.ts';
 import { leftAsItWas, swapScript } from '../../remote/upgrade.ts';
 import { restartNotes, shareBack } from '../checks/addresses.ts';
 import {
@@ -9,14 +9,16 @@ import {
   type CheckContext,
   check,
   mandatory,
+  readsOn,
   runChecks,
   together,
   warningsAs,
+  withReads,
 } from '../checks/check.ts';
 import { majorityWithout, sameSettings } from '../checks/peers.ts';
 import { holds } from '../checks/reports.ts';
 import { containersTold, lockedThere, stoppedThere } from '../checks/service.ts';
-import { willStart } from '../checks/start.ts';
+import { willStartAnyVersion } from '../checks/start.ts';
 import { startsPlainly } from '../checks/startup.ts';
 import {
   containerGone,
@@ -30,20 +32,17 @@ import {
   targetFits,
   targetStarts,
 } from '../checks/upgrade.ts';
+import type { Checklist, ProcedureInput } from '../procedure.ts';
+import { defineProcedure } from '../procedure.ts';
+import { defineState, flagField } from '../saved-state.ts';
 import { allWell, canComeBack, canStop, comeBackStep, type Restart, stopStep } from '../steps/restart.ts';
+import { finalCheck, idsOf, nothingToUndo, preCheck, type Step, sends, step } from '../steps/step.ts';
 import { supplySteps } from '../steps/upgrade-supply.ts';
-import {
-  atFirst,
-  type ClusterPlan,
-  finalCheck,
-  idsOf,
-  type ProcedureSpec,
-  preCheck,
-  type Step,
-  sends,
-  step,
-} from './procedure.ts';
-import { goalNotes } from './upgrade-goal.ts';
+import type { UpgradeTarget } from './upgrade-params.ts';
+import { rollbackParams, upgradeParams } from './upgrade-params.ts';
+
+/** `wasTried`: several peers ran the new version at the pre-check, so nobody is asked to judge a trial. */
+const upgradeState = defineState({ wasTried: flagField('tried') });
 
 /** `isDown`: it is out of service anyway, so nothing is lost by its stop. */
 type Turn = Restart & { readonly isDown: boolean };
@@ -57,11 +56,14 @@ const hasArrived = (context: CheckContext, id: HostAddress, target: Target): boo
 
 /** A peer that has had its turn is left alone. So an upgrade can start anew at any time, and does only the rest. */
 const unlessArrived = (id: HostAddress, target: Target, one: Check): Check =>
-  check(one.id, one.title, (context) => (hasArrived(context, id, target) ? null : one.run(context)));
+  withReads(
+    [...(one.reads ?? []), ...readsOn([id], 'upgrade')],
+    check(one.id, one.title, (context) => (hasArrived(context, id, target) ? null : one.run(context))),
+  );
 
 /** Whether the script that goes would start again doesn't matter. */
 const willStartWith = (ids: readonly HostAddress[], target: Target): readonly Check[] => [
-  ...willStart(ids).filter(({ id }) => id !== 'docker-fits' && id !== 'images'),
+  ...willStartAnyVersion(ids),
   ...targetStarts(ids, target),
 ];
 
@@ -72,7 +74,6 @@ const turnSteps = (turn: Turn, target: Target, supplied: readonly HostAddress[])
   const isBack = target.place === 'old';
   const stop = stopStep(turn, {
     safeToAbandon: 'before',
-    needsReadingOf: supplied,
     preconditions: [
       ...(isDown
         ? allWell(others)
@@ -121,21 +122,20 @@ const trialStep = (id: HostAddress, { version }: Target): Step =>
     on: id,
     safeToAbandon: 'always',
     rollsBack: true,
-    autoSkipReason: ({ tried }) => (tried ? `several peers run ${version} already` : null),
+    autoSkipReason: (notes) =>
+      upgradeState.read(notes).wasTried ? `several peers run ${version} already` : null,
     action: {
       kind: 'human',
       instruction: `Check that your applications on ${id} work with weave ${version}.`,
       when: 'it works: go on to the other peers',
     },
-    undo: 'Nothing to undo.',
+    undo: nothingToUndo(),
   });
 
 /** Brings every peer to the script that waits at `place`, one after the other. */
-export const upgradeTo =
+const checklistFor =
   (place: Target['place']) =>
-  ({ members, upgrade }: ClusterPlan): ProcedureSpec => {
-    if (upgrade === undefined) throw new RangeError('an upgrade needs a goal');
-    const { goal, known } = upgrade;
+  ({ members, knownHosts: known, params: goal }: ProcedureInput<UpgradeTarget>): Checklist => {
     const target = { ...goal.release, place };
     const isDown = (id: HostAddress) => goal.down.includes(id);
     // Not in the order of the config: whoever resumes may have another.
@@ -162,13 +162,14 @@ export const upgradeTo =
     const steps = [
       preCheck({
         why: `Weave ${target.version} must be able to start on every peer. No peer is stopped otherwise.`,
-        needsReadingOf: idsOf(hosts),
         preconditions: [
           ...targetFits(changed, target),
           ...allWell(upAfter(0)),
           ...(upAfter(0).length === 0 ? [] : sameSettings(upAfter(0), { version: false })),
           holds(password, all),
-          together('come-back', 'Every peer can be stopped, and comes back as it is', () =>
+          together(
+            'come-back',
+            'Every peer can be stopped, and comes back as it is',
             turns.flatMap((turn) => [
               ...(turn.isDown ? [] : canStop(turn)),
               ...canComeBack(turnOf(turn.peer, 0)),
@@ -183,8 +184,10 @@ export const upgradeTo =
         ],
         saveState: (context) =>
           Object.assign(
-            goalNotes(goal),
-            changed.filter((id) => hasArrived(context, id, target)).length > 1 ? { tried: ['yes'] } : {},
+            {},
+            changed.filter((id) => hasArrived(context, id, target)).length > 1
+              ? upgradeState.write({ wasTried: true })
+              : {},
             ...turns.map(({ peer, others }) => restartNotes(context, peer.address, others)),
           ),
       }),
@@ -195,7 +198,6 @@ export const upgradeTo =
       ]),
       finalCheck({
         safeToAbandon: 'always',
-        needsReadingOf: changed,
         preconditions: [
           ...allWell(upAfter(turns.length)),
           ...changed.flatMap((id) => [runsVersion(id, target), shareBack(id, { exactly: true })]),
@@ -208,11 +210,38 @@ export const upgradeTo =
       about: [...(place === 'old' ? [] : [`From: ${origin}`, `sha256: ${target.digest}`]), traitsOf(target)],
       target: goal.only ?? null,
       hosts,
-      asks: (host, at) => ({
-        starts: true,
-        upgrade: true,
-        attached: atFirst(at) && changed.includes(host),
-      }),
       steps: () => steps,
     };
   };
+
+/** Upgrades weave on all peers, one after the other, with a trial on the first. */
+export const upgradeWeave = defineProcedure({
+  kind: 'upgrade',
+  command: 'upgrade',
+  description: 'upgrade weave, one peer after the other',
+  phrase: () => 'upgrade weave',
+  scope: 'cluster',
+  params: upgradeParams,
+  key: { name: 'U', isOffered: ({ peers }) => upgradeProgress(peers) !== null },
+  effect: 'restarts-all',
+  isIncremental: true,
+  build: checklistFor('new'),
+});
+
+/** Rolls an upgrade back, on all peers or on one: the same steps with the script `weave.old`. */
+export const rollBackUpgrade = defineProcedure({
+  kind: 'upgrade-back',
+  command: 'upgrade',
+  variant: {
+    flag: 'back',
+    description: 'roll an upgrade back, on all peers or on one',
+    conflicts: ['from', 'download'],
+  },
+  description: 'roll an upgrade back',
+  phrase: () => 'roll back the upgrade',
+  scope: 'cluster',
+  params: rollbackParams,
+  effect: 'restarts-all',
+  isIncremental: true,
+  build: checklistFor('old'),
+});

@@ -20,10 +20,11 @@ import {
   staysItself,
 } from '../checks/copied-files.ts';
 import { copyBetween, environmentText, sourceFile } from '../checks/copies.ts';
-import { fileRetired } from '../checks/files.ts';
+import { fileEditable, fileRetired } from '../checks/files.ts';
 import { hostIn } from '../checks/host-lookup.ts';
 import { asRoot } from '../checks/hosts.ts';
-import { type Plan, type Step, sends, step } from '../procedures/procedure.ts';
+import type { TargetedInput } from '../procedure.ts';
+import { onEachPeer, type Step, sends, step } from './step.ts';
 
 const MARK: FilePart = { text: BYTE_ORDER_MARK, shown: '(byte order mark)', sets: null };
 
@@ -113,7 +114,6 @@ export const fileStep = (
     diff,
     predict,
     copies: true,
-    needsReadingOf: [id, ...sources],
     preconditions: [
       ...asRoot(id),
       newHostFile(from, id, path),
@@ -143,7 +143,7 @@ export const otherFileSteps = (run: string, host: HostConfig, given: FileStep): 
   );
 
 /** Renames the environment file of a removed host. */
-export const retireStep = ({ target, id: run }: Pick<Plan, 'target' | 'id'>): Step => {
+export const retireStep = ({ target, id: run }: Pick<TargetedInput, 'target' | 'id'>): Step => {
   const id = target.address;
   const fileIn = (context: CheckContext) => fileAt(hostIn(context, id).facts, target.environmentFile);
   return step({
@@ -164,5 +164,40 @@ export const retireStep = ({ target, id: run }: Pick<Plan, 'target' | 'id'>): St
     },
     postconditions: [fileRetired(id, target.environmentFile)],
     undo: `On ${id}, rename it back from ${target.environmentFile}.weave-console-${run}.`,
+  });
+};
+
+/**
+ * Returns the step that edits the environment file of one peer. `edit` gets the file's text and returns the new text, and must leave
+ * an edited file as it is. Steps with the same `name` are confirmed together, with the diff shown.
+ */
+export const editEnvironmentFile = (
+  run: string,
+  peer: HostConfig,
+  {
+    name,
+    title,
+    edit,
+  }: {
+    readonly name: string;
+    readonly title: (hosts: string) => string;
+    readonly edit: (text: string) => string;
+  },
+): Step => {
+  const id = peer.address;
+  const { written, command, ...effects } = fileEdit(run, id, {
+    text: (context) => {
+      const text = hostIn(context, id).facts?.file.content?.reveal();
+      return text === undefined ? null : edit(text);
+    },
+  });
+  return step({
+    ...onEachPeer(name, id, title),
+    why: 'Nothing restarts. Weave reads the file at its next start.',
+    file: peer.environmentFile,
+    ...effects,
+    preconditions: [...asRoot(id), fileEditable(id)],
+    action: sends(command, editUnchanged),
+    postconditions: [fileWritten(id, peer.environmentFile, written)],
   });
 };

@@ -7,7 +7,7 @@ import { editUnchanged } from '../../remote/edit-file.ts';
 import { thenRemoveMarks } from '../../remote/tombstones.ts';
 import { isWeaveAddress, weaveConnect, weaveForget } from '../../remote/weave.ts';
 import { peersIn } from '../../weave/launch-arguments.ts';
-import type { CheckContext, SavedState } from '../checks/check.ts';
+import type { CheckContext } from '../checks/check.ts';
 import { fileEditable, fileLists, listOf } from '../checks/files.ts';
 import { awayNow, clusterOf, hostIn, hostsInList } from '../checks/host-lookup.ts';
 import { addressPlain } from '../checks/hosts.ts';
@@ -15,21 +15,25 @@ import { forgotten, inTargets } from '../checks/links.ts';
 import { answers } from '../checks/peers.ts';
 import { reportsOf } from '../checks/reports.ts';
 import { markedNames, unmarked } from '../checks/tombstones.ts';
-import { onEachPeer, type Plan, type Step, sends, step } from '../procedures/procedure.ts';
+import type { TargetedInput } from '../procedure.ts';
+import type { SavedState } from '../saved-state.ts';
+import { changeState, hostState, removalState } from '../saved-state.ts';
 import { fileEdit } from './files.ts';
+import { onEachPeer, type Step, sends, step } from './step.ts';
 
 /** Adds the target to PEERS on one member, or removes it. An added peer also loses its mark as a removed one. */
-export const listStep = (
-  { id: run, target }: Plan,
+const listStep = (
+  { id: run, target }: TargetedInput,
   peer: HostConfig,
   how: 'add' | 'remove',
   notes: SavedState,
 ): Step => {
   const [on, id] = [peer.address, target.address];
+  const { newEntry, peerList, absentPeers: away = [] } = changeState.read(notes);
   /** The file may call the host by a name, or by several. */
   const changeIn = (context: CheckContext, words: readonly string[]): ListChange => {
     const own = words.filter((word) => hostsInList(context, [word])[0] === id);
-    return how === 'add' ? { add: own[0] ?? notes.entry?.[0] ?? id } : { remove: own };
+    return how === 'add' ? { add: own[0] ?? newEntry ?? id } : { remove: own };
   };
   const { command, diff, predict, undo } = fileEdit(run, on, {
     text: (context) => {
@@ -41,9 +45,8 @@ export const listStep = (
   });
   const wanted = (context: CheckContext): readonly string[] => {
     const list = listOf(context, on) ?? [];
-    return notes.list ?? changedList(list, changeIn(context, list));
+    return peerList ?? changedList(list, changeIn(context, list));
   };
-  const away = notes.away ?? [];
   const later = `${on} is away. Correct PEERS there before weave starts again.`;
   // Who overrides the plan's refusal must be able to go on.
   const byHand = (context: CheckContext) => {
@@ -66,7 +69,9 @@ export const listStep = (
       ? later
       : (context) => (hostIn(context, on).problem === null ? byHand(context) : later),
     saveState: (context): SavedState =>
-      away.includes(on) || awayNow(context, [on]).length === 0 ? {} : { away: [...away, on] },
+      away.includes(on) || awayNow(context, [on]).length === 0
+        ? {}
+        : changeState.write({ absentPeers: [...away, on] }),
     preconditions: [fileEditable(on)],
     action: sends((context) => {
       const write = command(context);
@@ -77,6 +82,13 @@ export const listStep = (
     undo,
   });
 };
+
+/** Returns the steps that add the target to PEERS on all other peers, or remove it. A person confirms them together. */
+export const updatePeerLists = (
+  input: TargetedInput,
+  how: 'add' | 'remove',
+  notes: SavedState,
+): readonly Step[] => input.others.map((peer) => listStep(input, peer, how, notes));
 
 /**
  * The `IP:PORT` that other peers connect to, by their outbound connections. Once the peer is gone, these no longer name it.
@@ -115,17 +127,17 @@ export const targetNotes = (
   context: CheckContext,
   id: HostAddress,
   others: readonly HostAddress[],
-): SavedState => ({
-  addresses: endpointsOf(context, id, others),
-  ...Object.fromEntries(others.map((on) => [`targets:${on}`, targetStrings(context, on, id, others)])),
-});
+): SavedState =>
+  Object.assign(
+    removalState.write({ endpoints: endpointsOf(context, id, others) }),
+    ...others.map((on) => hostState.write({ targetsToForget: targetStrings(context, on, id, others) }, on)),
+  );
 
 export const connectStep = (peer: HostConfig, address: HostAddress): Step =>
   step({
     ...onEachPeer('connect', peer.address, (who) => `Connect ${who} to ${address}`),
     why: `${address} is linked already. With this, a broken link comes back faster.`,
     optional: 'harmless, the next restart does the same',
-    needsReadingOf: [],
     preconditions: [answers(peer.address)],
     action: sends(() => (isWeaveAddress(address) ? weaveConnect(peer, address) : null)),
     postconditions: [inTargets(peer.address, address)],
@@ -134,14 +146,13 @@ export const connectStep = (peer: HostConfig, address: HostAddress): Step =>
 
 const forgetStep = (peer: HostConfig, id: HostAddress, notes: SavedState): Step => {
   const on = peer.address;
-  const noted = notes[`targets:${on}`] ?? [];
+  const noted = hostState.read(notes, on).targetsToForget ?? [];
   // For a peer that was away then: the address, as PEERS has it.
   const strings = noted.length === 0 ? [id] : noted;
   return step({
     ...onEachPeer('forget', on, (who) => `Disconnect ${who} from ${id}`),
     why: `Weave stops trying to connect to ${id}. Other links stay.`,
     optional: `harmless, weave keeps looking for ${id} until its next restart`,
-    needsReadingOf: [],
     preconditions: [answers(on), addressPlain(strings)],
     action: sends(() => (strings.every(isWeaveAddress) ? weaveForget(peer, strings) : null)),
     postconditions: [forgotten(on, id, strings)],
@@ -150,7 +161,7 @@ const forgetStep = (peer: HostConfig, id: HostAddress, notes: SavedState): Step 
 };
 
 /** First the files, then the links: after a restart weave connects again to what PEERS names. */
-export const forgetSteps = (plan: Plan, notes: SavedState): readonly Step[] => [
-  ...plan.others.map((peer) => listStep(plan, peer, 'remove', notes)),
+export const forgetSteps = (plan: TargetedInput, notes: SavedState): readonly Step[] => [
+  ...updatePeerLists(plan, 'remove', notes),
   ...plan.others.map((peer) => forgetStep(peer, plan.target.address, notes)),
 ];

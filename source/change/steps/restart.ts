@@ -3,7 +3,7 @@ import { dockerUpgradeWarning } from '../../host/startup/start-obstacles.ts';
 import { unitEnableNow, unitName, unitStart, unitStop } from '../../remote/unit.ts';
 import { unitAndWeaveStop } from '../../remote/weave.ts';
 import { othersOwn, ringKept, sameName, sameRing, settled, shareBack } from '../checks/addresses.ts';
-import { type Check, onlyInPlan, type SavedState, warningsAs } from '../checks/check.ts';
+import { type Check, onlyInPlan, warningsAs } from '../checks/check.ts';
 import { encryptsAsOthers } from '../checks/encryption.ts';
 import { listsOthers, sameLists } from '../checks/files.ts';
 import { asRoot } from '../checks/hosts.ts';
@@ -31,7 +31,9 @@ import {
 import { notedUpdate, startFailed, willStillStart } from '../checks/start.ts';
 import { unitReadsList } from '../checks/startup.ts';
 import { notRemoved } from '../checks/tombstones.ts';
-import { type Step, sends, step } from '../procedures/procedure.ts';
+import type { SavedState } from '../saved-state.ts';
+import { changeState, hostState } from '../saved-state.ts';
+import { nothingToUndo, type Step, sends, step } from './step.ts';
 
 /** The peer that restarts, and the others. */
 export type Restart = {
@@ -64,11 +66,14 @@ export const canJoin = ({ peer: { address: id }, others, absent = [] }: Restart)
   unitReadsList(id),
 ];
 
-/** It will come back as the same peer, with its addresses. */
-export const canComeBack = ({ peer, peer: { address: id }, others, absent }: Restart): readonly Check[] => [
+/** Checks that the peer will come back as the same peer, with its addresses. `password: false` leaves out the check of its password. */
+export const canComeBack = (
+  { peer, peer: { address: id }, others, absent }: Restart,
+  { password = true } = {},
+): readonly Check[] => [
   ...asRoot(id),
   ...canJoin({ peer, others, absent }),
-  whereOthers(others, onlyInPlan(encryptsAsOthers(id, others))),
+  ...(password ? [whereOthers(others, onlyInPlan(encryptsAsOthers(id, others)))] : []),
   ringKept(id, others),
   notRemoved(id),
 ];
@@ -82,7 +87,11 @@ export const canStop = ({ peer, others }: Restart): readonly Check[] => [
 export const restartSteps = (
   restart: Restart,
   notes: SavedState,
-  { preconditions: before, ...given }: Pick<Step, 'preconditions'> & Partial<Step>,
+  {
+    preconditions: before,
+    pauseForReboot = true,
+    ...given
+  }: Pick<Step, 'preconditions'> & Partial<Step> & { readonly pauseForReboot?: boolean },
 ): readonly Step[] => {
   const { peer, others } = restart;
   const id = peer.address;
@@ -99,7 +108,7 @@ export const restartSteps = (
         lockedThere(id),
       ],
     }),
-    workStep(restart, notes),
+    ...(pauseForReboot ? [workStep(restart, notes)] : []),
     comeBackStep(restart),
   ];
 };
@@ -138,7 +147,7 @@ export const stopStep = (restart: Restart, given: Pick<Step, 'preconditions'> & 
 
 const workStep = (restart: Restart, noted: SavedState): Step => {
   const id = restart.peer.address;
-  const warning = notedUpdate(noted, id) ?? dockerUpgradeWarning(noted.versions ?? []);
+  const warning = notedUpdate(noted, id) ?? dockerUpgradeWarning(changeState.read(noted).nextVersions ?? []);
   return step({
     id: stepId('work', restart),
     title: `Patch or reboot ${id}`,
@@ -146,7 +155,7 @@ const workStep = (restart: Restart, noted: SavedState): Step => {
     on: id,
     optional: 'no reboot is needed',
     autoSkipReason: (notes) =>
-      notes[`stopped:${id}`] ? `weave was stopped on ${id}: it is only started` : null,
+      hostState.read(notes, id).wasStopped ? `weave was stopped on ${id}: it is only started` : null,
     preconditions: [downForWork(id)],
     action: {
       kind: 'human',
@@ -155,7 +164,7 @@ const workStep = (restart: Restart, noted: SavedState): Step => {
     },
     postconditions: [rebooted(id)],
     timeout: 3_600_000,
-    undo: 'Nothing to undo.',
+    undo: nothingToUndo(),
   });
 };
 

@@ -2,8 +2,8 @@ import { NO_HOST } from '../../cluster/members/removed.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { addMark, marksUnchanged, rmpeerNotRun, weaveRmpeer } from '../../remote/tombstones.ts';
 import { isPeerName, isWeaveAddress } from '../../remote/weave.ts';
-import type { CheckContext, SavedState } from '../checks/check.ts';
-import { confirmedLately, notTurnedOn } from '../checks/dead.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { confirmedLately, noSignOfLife, notTurnedOn } from '../checks/dead.ts';
 import { deadName } from '../checks/dead-name.ts';
 import { sameLists } from '../checks/files.ts';
 import { awayNow, hostIn, typedName } from '../checks/host-lookup.ts';
@@ -19,7 +19,9 @@ import {
 } from '../checks/rmpeer.ts';
 import { unitDisabled } from '../checks/service.ts';
 import { earlierEnded, marked } from '../checks/tombstones.ts';
-import { idsOf, onEachPeer, type Step, sends, step } from '../procedures/procedure.ts';
+import type { SavedState } from '../saved-state.ts';
+import { changeState, removalState } from '../saved-state.ts';
+import { cannotUndo, checkStep, idsOf, onEachPeer, type Step, sends, step } from './step.ts';
 
 /** `id`: the dead host, or an old peer name that no host has. */
 type Removal = {
@@ -38,34 +40,68 @@ export const removalNotes = (
   const executor = chosenExecutor(context, ids);
   const report = executor === null ? null : hostIn(context, executor).report;
   return {
-    away: awayNow(context, ids),
-    name: name === null ? [] : [name],
-    nickname: nickname === '' ? [] : [nickname],
-    word: [isPeerName(id) ? id : typedName(context, id, nickname)],
-    executor: executor === null ? [] : [executor],
-    owned: name === null || report === null ? [] : tokensOf(report, name),
+    ...changeState.write({
+      absentPeers: awayNow(context, ids),
+      confirmWord: isPeerName(id) ? id : typedName(context, id, nickname),
+    }),
+    ...removalState.write({
+      peerName: name,
+      nickname: nickname || null,
+      executor,
+      ownedRanges: name === null || report === null ? [] : tokensOf(report, name),
+    }),
   };
+};
+
+const evidence = { id: 'evidence' };
+
+/** Only a person can tell a dead host from one that is cut off. */
+export const evidenceStep = (id: HostAddress, ids: readonly HostAddress[], notes: SavedState): Step => {
+  const { absentPeers = [], confirmWord } = changeState.read(notes);
+  const isName = isPeerName(id);
+  const instruction = isName
+    ? `Check that the former ${removalState.read(notes).nickname ?? 'peer'} was deleted or reinstalled. Neither its weave nor its containers may ever run again.`
+    : `Check ${[id, ...absentPeers].join(' and ')} by console or power, not by network. Weave must be stopped, stay stopped, and be reset before it ever starts again.`;
+  return checkStep({
+    ...evidence,
+    title: `Confirm that ${id} is ${isName ? 'gone' : 'dead'}`,
+    why: `A ${isName ? 'machine' : 'host'} that is only cut off looks the same from here. If weave lives there, two peers hand out the same addresses.`,
+    preconditions: noSignOfLife(id, ids),
+    confirm: { kind: 'type', word: isName ? id : (confirmWord ?? id) },
+    action: {
+      kind: 'human',
+      instruction,
+      when: `${isName ? 'it is gone' : 'weave there is stopped'} for good`,
+    },
+  });
 };
 
 export const markStep = ({ run, id }: Removal, peer: HostConfig, notes: SavedState): Step => {
   const on = peer.address;
-  const { away = [] } = notes;
+  const { absentPeers: away = [] } = changeState.read(notes);
   // The peer that runs rmpeer can't be skipped: no other one does it instead.
   const hasDied = (context: CheckContext) =>
-    hostIn(context, on).problem !== null && on !== notes.executor?.[0] && !away.includes(on);
+    hostIn(context, on).problem !== null && on !== removalState.read(notes).executor && !away.includes(on);
   return step({
     ...onEachPeer('mark', on, (who) => `Mark ${id} as removed on ${who}`),
     why: 'So that nobody removes it twice, and all see it if it comes back.',
     optional: away.includes(on)
       ? `${on} is away`
       : (context) => (hasDied(context) ? `only if weave on ${on} is dead, too: check its console` : null),
-    saveState: (context): SavedState => (hasDied(context) ? { away: [...away, on] } : {}),
+    saveState: (context): SavedState =>
+      hasDied(context) ? changeState.write({ absentPeers: [...away, on] }) : {},
     preconditions: asRoot(on),
     action: sends((context) => {
-      const { name: [name] = [], executor: [executor] = [], nickname: [nickname = ''] = [] } = context.notes;
-      return name === undefined || !isPeerName(name) || executor === undefined || !isWeaveAddress(executor)
+      const { peerName: name, executor, nickname } = removalState.read(context.notes);
+      return !name || !isPeerName(name) || !executor || !isWeaveAddress(executor)
         ? null
-        : addMark(peer, { name, address: isPeerName(id) ? NO_HOST : id, nickname, run, executor });
+        : addMark(peer, {
+            name,
+            address: isPeerName(id) ? NO_HOST : id,
+            nickname: nickname ?? '',
+            run,
+            executor,
+          });
     }, marksUnchanged),
     postconditions: [marked(on, run)],
     undo: `Delete its line in ${peer.stateDir}/reclaimed on ${on}, but only if rmpeer did not run.`,
@@ -75,32 +111,33 @@ export const markStep = ({ run, id }: Removal, peer: HostConfig, notes: SavedSta
 export const rmpeerStep = ({ run, id, others }: Removal, notes: SavedState): Step => {
   const deadHost = isPeerName(id) ? [] : [id];
   const ids = idsOf(others);
-  const on = notes.executor?.[0] ?? ids[0] ?? id;
+  const on = removalState.read(notes).executor ?? ids[0] ?? id;
   const executor = others.find(({ address }) => address === on);
   return step({
     id: 'rmpeer',
     title: `Reclaim ${id}'s addresses`,
     why: `${on} gets them. rmpeer runs once, and on no other host.`,
     on,
-    needsReadingOf: [...deadHost, ...ids],
     preconditions: [
       ...safeToRemove(id, ids, run),
       ...deadHost.map(notTurnedOn),
-      confirmedLately('evidence', id),
+      confirmedLately(evidence, id),
       // Whoever resumed this may know fewer peers, and would not ask the others.
       sameLists(ids, { leaving: id }),
       inRing(id, ids),
       ...deadHost.map((host) => unitDisabled(host, { orAway: true })),
       ...asRoot(on),
-      ...ids.filter((one) => !notes.away?.includes(one)).map((one) => marked(one, run)),
+      ...ids
+        .filter((one) => !changeState.read(notes).absentPeers?.includes(one))
+        .map((one) => marked(one, run)),
       earlierEnded(id, ids, run),
     ],
     retryChecks: [didNothing(ids)],
     action: {
       kind: 'command',
       command: (context) => {
-        const [name] = context.notes.name ?? [];
-        return executor === undefined || !isWeaveAddress(on) || name === undefined || !isPeerName(name)
+        const name = removalState.read(context.notes).peerName;
+        return executor === undefined || !isWeaveAddress(on) || !name || !isPeerName(name)
           ? null
           : weaveRmpeer(executor, { name, run });
       },
@@ -114,7 +151,7 @@ export const rmpeerStep = ({ run, id, others }: Removal, notes: SavedState): Ste
     postconditions: [takenOver(id, ids)],
     timeout: 60_000,
     stableFor: 15_000,
-    confirm: { kind: 'type', word: notes.word?.[0] ?? id },
-    undo: `Not possible. If ${id} ever comes back, reset it before weave starts there.`,
+    confirm: { kind: 'type', word: changeState.read(notes).confirmWord ?? id },
+    undo: cannotUndo(`If ${id} ever comes back, reset it before weave starts there.`),
   });
 };

@@ -15,7 +15,7 @@ import { hostIn } from '../checks/host-lookup.ts';
 import { asRoot } from '../checks/hosts.ts';
 import { unitDisabled, unitLoaded } from '../checks/service.ts';
 import { unitFitsThere, unitReplaceable, unitWorks, unitWritten } from '../checks/unit-files.ts';
-import { type Step, sends, step } from '../procedures/procedure.ts';
+import { type Step, sends, step } from './step.ts';
 
 /** The new text of a unit, or of its drop-in or target `path`. `mode`: that of the file that it is made from. */
 export type UnitChange = {
@@ -139,7 +139,6 @@ const copyStep = (
     ...edit,
     knownAs: (context) => (isStandard(changeIn(context)?.text, host) ? STANDARD : null),
     copies: true,
-    needsReadingOf: [id, from],
     preconditions: [
       ...asRoot(id),
       ...(path === null ? [unitReplaceable(copyIn, host)] : []),

@@ -8,7 +8,8 @@ import {
   sendImages,
   sendScript,
 } from '../../remote/upgrade.ts';
-import { type CheckContext, mandatoryCheck } from '../checks/check.ts';
+import type { HostRead } from '../checks/check.ts';
+import { type CheckContext, mandatoryCheck, readsOn, withReads } from '../checks/check.ts';
 import { hostIn } from '../checks/host-lookup.ts';
 import { lockedThere } from '../checks/service.ts';
 import {
@@ -22,8 +23,8 @@ import {
   scriptThere,
   type Target,
 } from '../checks/upgrade.ts';
-import { idsOf, onEachPeer, type Step, sends, step } from '../procedures/procedure.ts';
-import type { UpgradeTarget } from '../procedures/upgrade-goal.ts';
+import type { UpgradeTarget } from '../procedures/upgrade-params.ts';
+import { idsOf, nothingToUndo, onEachPeer, type Step, sends, step } from './step.ts';
 
 /** `donors`: hosts that may have the script or the images. */
 type Supply = {
@@ -44,6 +45,9 @@ const liveFirst = (context: CheckContext, hosts: readonly HostConfig[]): readonl
 const common = (id: string, title: string, { address }: HostConfig) =>
   ({ ...onEachPeer(id, address, (who) => `${title} ${who}`), safeToAbandon: 'always' }) as const;
 
+const donorReads = (donors: readonly HostConfig[], age: Pick<HostRead, 'mayBeOld'>): readonly HostRead[] =>
+  readsOn(idsOf(donors), 'upgrade').map((read) => ({ ...read, ...age }));
+
 const placeStep = (peer: HostConfig, { goal, target, donors }: Supply): Step => {
   const command = (context: CheckContext) => {
     if (goal.source === 'download')
@@ -63,19 +67,22 @@ const placeStep = (peer: HostConfig, { goal, target, donors }: Supply): Step => 
     why: `It waits beside the old one. It is kept only with sha256 ${target.digest}.`,
     preconditions: [
       lockedThere(peer.address),
-      mandatoryCheck('script-source', 'The new script is at hand', (context) =>
-        command(context)
-          ? null
-          : `No host that answers has the script from ${goal.from}. Pause, then start anew with upgrade --from.`,
+      withReads(
+        donorReads(donors, { mayBeOld: true }),
+        mandatoryCheck('script-source', 'The new script is at hand', (context) =>
+          command(context)
+            ? null
+            : `No host that answers has the script from ${goal.from}. Pause, then start anew with upgrade --from.`,
+        ),
       ),
     ],
     action: sends(command, [leftAsItWas]),
     postconditions: [scriptThere([peer.address], target)],
-    undo: 'Nothing to undo: weave.new is not in use.',
+    undo: nothingToUndo('weave.new is not in use'),
   });
 };
 
-const unused = 'Nothing to undo: the images are not in use.';
+const unused = nothingToUndo('the images are not in use');
 
 const pullStep = (peer: HostConfig, { target }: Supply): Step =>
   step({
@@ -113,16 +120,19 @@ const copyStep = (peer: HostConfig, { target, donors }: Supply, index: number): 
   return step({
     ...common('copy', 'Copy missing images to', peer),
     why: 'They pass through this console, from a host that has them. Weave keeps running.',
-    needsReadingOf: index === 0 ? idsOf(donors) : [id],
     preconditions: [
       lockedThere(id),
       roomForImages([id], target),
-      mandatoryCheck('image-source', 'A host has the images', (context) => {
-        const own = factsOf(context, id);
-        return !own || command(context)
-          ? null
-          : `No host has ${imagesFor(own, target).join(', ')} for ${own.architecture}. Bring them to ${id} with docker load.`;
-      }),
+      // Reading every donor for every peer would take time by the square of the cluster's size.
+      withReads(
+        donorReads(donors, index === 0 ? {} : { mayBeOld: true }),
+        mandatoryCheck('image-source', 'A host has the images', (context) => {
+          const own = factsOf(context, id);
+          return !own || command(context)
+            ? null
+            : `No host has ${imagesFor(own, target).join(', ')} for ${own.architecture}. Bring them to ${id} with docker load.`;
+        }),
+      ),
     ],
     action: sends(command, [leftAsItWas]),
     postconditions: [imagesThere([id], target)],

@@ -110,7 +110,7 @@ const stoppedByChange = ({ change, peers, quorum }: ClusterView): string | null 
   const [missing, ...more] = peers.filter(({ id }) => !quorum.mesh.cliques[0]?.includes(id));
   return missing !== undefined &&
     more.length === 0 &&
-    (change?.target === missing.id || ['restart-all', 'upgrade', 'upgrade-back'].includes(change?.kind ?? ''))
+    (change?.target === missing.id || change?.effect === 'restarts-all')
     ? displayName({ peers }, missing.id)
     : null;
 };

@@ -11,7 +11,7 @@ export const joiningHost = ({
   reports,
 }: ClusterView): { readonly id: HostAddress; readonly links: number } | null => {
   const host =
-    change?.kind === 'add-peer' ? outside.find(({ peer }) => peer.address === change.target) : undefined;
+    change?.effect === 'adds' ? outside.find(({ peer }) => peer.address === change.target) : undefined;
   if (host === undefined) return null;
   const name = currentReport(host)?.name;
   const { length: links } = reports.filter(({ report }) => name !== undefined && isLinked(report, name));

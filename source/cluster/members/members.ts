@@ -136,18 +136,23 @@ export const findMembers = (
   return { members: known, known };
 };
 
+/** The hosts that a change works with instead of the peers: all hosts of a `new` cluster, or all that are `linked` to a peer. */
+export type MemberSelection = 'new' | 'linked';
+
 /** The hosts that a change works with: the members. All hosts create a cluster, and all linked hosts are adopted. */
 export const hostsFor = (
-  kind: string,
+  selection: MemberSelection | undefined,
   { hosts }: Pick<Inventory, 'hosts'>,
   view: ClusterView,
 ): readonly HostConfig[] => {
-  if (kind === 'bootstrap') return hosts;
+  if (selection === 'new') return hosts;
   const members = new Set(view.peers.map(({ id }) => id));
   const present = allHosts(view).filter(
     ({ peer: { address: id } }) =>
       members.has(id) ||
-      (kind === 'adopt' && !view.elsewhere.has(id) && !view.removed.some(({ address }) => address === id)),
+      (selection === 'linked' &&
+        !view.elsewhere.has(id) &&
+        !view.removed.some(({ address }) => address === id)),
   );
   const ids = withMeshPeers(present.length > members.size ? present : [], members);
   return present.flatMap(({ peer }) => (ids.has(peer.address) ? peer : []));

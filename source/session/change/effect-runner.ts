@@ -9,14 +9,13 @@ import {
   type Next,
   needsNoResume,
   notesToRecord,
-  stepAt,
   stepsOf,
 } from '../../change/engine/run-steps.ts';
 import { placeIn, stagesOf } from '../../change/engine/stages.ts';
 import { transition } from '../../change/engine/transition.ts';
 import { entryFor, loggedOutcome, printed } from '../../change/history/entries.ts';
 import { handoverOf } from '../../change/history/handover.ts';
-import type { ClusterView } from '../../cluster/cluster-view.ts';
+import type { ReadPosition } from '../../change/procedure.ts';
 import { allHosts } from '../../cluster/cluster-view.ts';
 import { isRefusedLogin } from '../../host/connection-problem.ts';
 import type { HostReading } from '../../host/host-state.ts';
@@ -32,12 +31,12 @@ import type { Session } from '../model.ts';
 import { changeWithProgress } from '../transfer.ts';
 import type { ActiveChange, ChangeState } from './model.ts';
 
-type PerformerParts = {
+type EffectRunnerParts = {
   readonly session: Pick<Session, 'snapshot' | 'subscribe' | 'pollNow'>;
   readonly clock: Clock;
   readonly reason: string;
   /** Never rejects: a failure is a reading, too. */
-  readonly readHost: (host: HostAddress, step?: string, view?: ClusterView) => Promise<HostReading>;
+  readonly readHost: (host: HostAddress, position: ReadPosition) => Promise<HostReading>;
   /** Null for a plan. */
   readonly changing: {
     readonly lock: HeldLock;
@@ -76,7 +75,7 @@ const lostWords = ({ result }: LockReport): string =>
  * Performs a change: its effects become readings, commands and log entries, and their results become events. The only place
  * that changes a peer.
  */
-export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts): ActiveChange => {
+export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerParts): ActiveChange => {
   const { session, clock, changing } = parts;
   let run = firstRun;
   let output: readonly string[] = [];
@@ -120,7 +119,7 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
   let cancelView: (() => void) | null = null;
   let cancelReadings: (() => void) | null = null;
 
-  const checkWorld = () => {
+  const runChecksNow = () => {
     if (run.ended !== null) return;
     const context: CheckContext = {
       now: clock.now(),
@@ -129,12 +128,11 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
       notes: run.notes,
       unlocked: changing?.lock.report().unlocked,
     };
-    dispatch({ kind: 'world', world: context });
+    dispatch({ kind: 'context', context });
   };
 
   /** `renews`: the readings only become old, so one that is under way is enough. */
   const readHosts = (hosts: readonly HostAddress[], renews = false) => {
-    const step = stepAt(run)?.id;
     for (const host of hosts) {
       const current = reading.get(host);
       if (current !== undefined) {
@@ -143,16 +141,18 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
       }
       const own = { again: false };
       reading.set(host, own);
-      void parts.readHost(host, step, session.snapshot().view).then((result) => {
-        reading.delete(host);
-        readings.set(host, result);
-        if (run.ended !== null) return;
-        if (own.again) readHosts([host]);
-        cancelReadings ??= clock.after(groupTime, () => {
-          cancelReadings = null;
-          checkWorld();
+      void parts
+        .readHost(host, { at: run.at, saved: run.notes, view: session.snapshot().view })
+        .then((result) => {
+          reading.delete(host);
+          readings.set(host, result);
+          if (run.ended !== null) return;
+          if (own.again) readHosts([host]);
+          cancelReadings ??= clock.after(groupTime, () => {
+            cancelReadings = null;
+            runChecksNow();
+          });
         });
-      });
     }
   };
 
@@ -261,7 +261,7 @@ export const performRun = ([firstRun, firstEffects]: Next, parts: PerformerParts
   const stopView = session.subscribe(() => {
     cancelView ??= clock.after(viewInterval, () => {
       cancelView = null;
-      checkWorld();
+      runChecksNow();
     });
   });
 

@@ -1,4 +1,7 @@
-import { changeWords, isChangeKind } from '../../change/procedures/index.ts';
+import { changeWords, isChangeKind, runningChange } from '../../change/procedures/index.ts';
+import { restartPeer } from '../../change/procedures/restart.ts';
+import { syncConfig } from '../../change/procedures/sync.ts';
+import { isStepOn } from '../../change/steps/step.ts';
 import type { Finding } from '../../findings/finding.ts';
 import type { StatusDocument } from '../../findings/status-schema.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -74,7 +77,7 @@ export const lockViewOf = (
 export const followLock = (session: Pick<Session, 'setChange'>, view: LockView): LockView => {
   const record = view.kind === 'held' ? view.record : null;
   if (record !== null && isChangeKind(record.procedure))
-    session.setChange({ kind: record.procedure, target: record.target });
+    session.setChange(runningChange(record.procedure, record.target));
   // If too few peers answer, a change may still be running.
   else if (view.kind === 'free' || view.kind === 'left-behind') session.setChange(null);
   return view;
@@ -154,10 +157,10 @@ export const remedyNow = (
   const { target, who, step } = record;
   const isAboutItsHost =
     target === null
-      ? cure?.kind === 'restart-peer' && peers.some((peer) => step?.id.endsWith(`:${peer}`))
+      ? cure?.kind === restartPeer.kind && peers.some((peer) => step !== null && isStepOn(step.id, peer))
       : (id === 'not-in-config' ? because.split(/[ (),]/) : peers).includes(target);
   // Most changes write PEERS on all peers.
-  const isAffected = cure?.kind === 'align' || isAboutItsHost;
+  const isAffected = cure?.kind === syncConfig.kind || isAboutItsHost;
   if (!isAffected) return remedy;
   return lock?.kind === 'held'
     ? `${isAboutItsHost ? '' : 'Fix it afterwards. '}${who} is changing ${target === null ? 'the cluster' : nameOf(target)} now: ${how.see} shows it.`

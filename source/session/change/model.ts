@@ -1,9 +1,9 @@
 import type { Clock, Millis } from '../../base/time.ts';
 import type { Decided } from '../../change/engine/open-run.ts';
 import type { Run, RunEvent } from '../../change/engine/run.ts';
+import type { Arguments, StoredParams } from '../../change/params.ts';
 import type { ChangeKind } from '../../change/procedures/index.ts';
-import type { Step } from '../../change/procedures/procedure.ts';
-import type { UpgradeRequest, UpgradeTarget } from '../../change/procedures/upgrade-goal.ts';
+import type { Step } from '../../change/steps/step.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import type { LockRecord } from '../../lock/record.ts';
@@ -48,9 +48,9 @@ export type ChangeRequest = {
   readonly target: HostAddress | null;
   /** Ticket or reason; may be empty. */
   readonly reason: string;
-  /** For an upgrade: what was asked for, and what `findGoal` made of it. */
-  readonly wish?: UpgradeRequest;
-  readonly goal?: UpgradeTarget;
+  /** The arguments as they were typed, and the parameters that `resolveParams` made of them. */
+  readonly args?: Arguments;
+  readonly params?: StoredParams;
 };
 
 /** Too few peers can be locked. `whyNot`: why a person can't continue without a majority; null if they can. */
@@ -81,8 +81,8 @@ export interface MaintenanceService {
   prepare(target: HostAddress | null): Promise<void>;
   /** Stops watching a target that `prepare` added, if its change was not started. */
   forget(target: HostAddress): void;
-  /** Finds the script for an upgrade. Rejects if there is none. */
-  findGoal(wish: UpgradeRequest): Promise<UpgradeTarget>;
+  /** Turns the arguments of a change into its parameters. Rejects if they are wrong. */
+  resolveParams(kind: ChangeKind, args?: Arguments): Promise<StoredParams | undefined>;
   /** Runs the checks of a change without starting it. Locks and changes nothing. */
   plan(request: ChangeRequest): Started;
   lock(): Promise<LockView>;
@@ -107,7 +107,7 @@ export type ServiceParts = {
   readonly change: (id: HostAddress) => ChangingShell;
   /** Finds out how to reach a host that isn't in the config. Rejects if that is no address. */
   readonly stranger: (address: string) => Promise<HostConfig>;
-  readonly findGoal: MaintenanceService['findGoal'];
+  readonly resolveParams: MaintenanceService['resolveParams'];
   readonly openJournal: (run: string) => Journal;
   /** The user of this machine, and its name. */
   readonly who: string;

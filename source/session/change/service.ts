@@ -1,14 +1,7 @@
 import type { Clock } from '../../base/time.ts';
 import { openRun, resumeRun } from '../../change/engine/open-run.ts';
-import {
-  type ChangeKind,
-  changeWords,
-  isChangeKind,
-  isUpgrade,
-  procedures,
-} from '../../change/procedures/index.ts';
-import { planOf, procedureIn, whyImpossible } from '../../change/procedures/possible.ts';
-import { goalIn } from '../../change/procedures/upgrade-goal.ts';
+import { planOf, procedureIn, whyImpossible } from '../../change/planning.ts';
+import { type ChangeKind, changeWords, isChangeKind, procedures } from '../../change/procedures/index.ts';
 import { hostsFor, lockMembers } from '../../cluster/members/members.ts';
 import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
 import { loneWords, noTakeover } from '../../lock/consent.ts';
@@ -34,7 +27,7 @@ const untilFilesRead = async (session: Session, clock: Clock): Promise<void> => 
 
 /** `instead`: what to do if a majority doesn't answer. */
 const majorityOnly = (kind: ChangeKind, instead: string): string | null =>
-  procedures[kind].rescues
+  procedures[kind].runsWithoutMajority
     ? null
     : `To ${changeWords(kind, null)}, a majority of the peers must answer. ${instead}`;
 
@@ -60,7 +53,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
   const members = () => lockMembers(session.snapshot().view);
   const hostsOf = (kind: ChangeKind): readonly HostConfig[] => {
     const { inventory, view } = session.snapshot();
-    return hostsFor(kind, inventory, view);
+    return hostsFor(procedures[kind].members, inventory, view);
   };
   const procedureFor = (change: ChangeRequest, id: string, hosts: Inventory['hosts']) =>
     procedureIn(session.snapshot(), change, id, hosts);
@@ -113,14 +106,14 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
 
   return {
     prepare,
-    findGoal: parts.findGoal,
+    resolveParams: parts.resolveParams,
     forget: (target) => {
       const { inventory } = session.snapshot();
       const hosts = inventory.hosts.filter(({ address }) => address !== target);
       if (strangers.delete(target)) session.setInventory({ ...inventory, hosts });
     },
-    plan: ({ kind, target, goal }) => {
-      const plan = planOf(kind, target, session.snapshot(), goal);
+    plan: ({ kind, target, params }) => {
+      const plan = planOf(kind, target, session.snapshot(), params);
       return typeof plan === 'string' ? refuse(plan) : { ok: true, maintenance: startPlan(parts, plan) };
     },
     lock: async () => followLock(session, (await readLock()).view),
@@ -147,19 +140,19 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       const lone = loneWords(record, status.evidence);
       if (lone !== null)
         return refuse(`${lone} So it can't be resumed. Force unlock, then start it anew.`, view);
-      if (!isChangeKind(kind) || (target === null) !== (procedures[kind].of === 'cluster'))
+      if (!isChangeKind(kind) || (target === null) !== (procedures[kind].scope === 'cluster'))
         return refuse(
           `${record.who} began this with another version, and this one can't resume it. Nothing was changed now. Force unlock, then start it anew.`,
           view,
         );
-      const goal = goalIn(record.step?.notes);
-      if (isUpgrade(kind) && goal === undefined)
+      const params = { saved: record.step?.notes ?? {} };
+      if (procedures[kind].params && procedures[kind].params.restore(params) === undefined)
         return refuse(
-          "The lock doesn't name the script of this upgrade. Force unlock, then start it anew: it does only the rest.",
+          `The lock doesn't have the arguments of this ${procedures[kind].command}, so it can't be resumed. Force unlock, then start it anew.`,
           view,
         );
       // Before weave runs, only the lock record says which hosts the new cluster has.
-      const isCreation = kind === 'bootstrap';
+      const isCreation = procedures[kind].members === 'new';
       for (const peer of isCreation ? record.peers : [target]) await prepare(peer);
       const hosts = isCreation ? record.peers.flatMap((peer) => hostOf(peer) ?? []) : hostsOf(kind);
       const added = hosts.map(({ address }) => address).filter((peer) => !record.peers.includes(peer));
@@ -178,7 +171,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
         { forbidden, consent },
       );
       if (!taken.ok) return taken;
-      const procedure = procedureFor({ kind, target, reason, goal }, id, hosts);
+      const procedure = procedureFor({ kind, target, reason, params }, id, hosts);
       return startChange(parts, taken.lock, resumeRun(record, procedure, clock.now()), record);
     },
     breakLock: async (shown, typed, reason, consent) => {

@@ -2,20 +2,20 @@ import { messageOf } from '../../base/text/words.ts';
 import { openPlan } from '../../change/engine/open-run.ts';
 import type { Next } from '../../change/engine/run-steps.ts';
 import { handoverIn } from '../../change/history/handover.ts';
-import type { ChangeKind } from '../../change/procedures/index.ts';
-import type { Procedure } from '../../change/procedures/procedure.ts';
+import type { Procedure } from '../../change/procedure.ts';
+import { runningChange } from '../../change/procedures/index.ts';
 import type { Opened } from '../../journal/entry.ts';
 import { goneWithout, type LockRecord } from '../../lock/record.ts';
 import type { Journal } from '../../ports.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import { hostReaderOf } from '../read-host.ts';
-import { performRun } from './effect-runner.ts';
+import { runEffects } from './effect-runner.ts';
 import { type ActiveChange, type ChangeState, refuse, type ServiceParts } from './model.ts';
 
 /** Runs the checks of a change that didn't start. It has no lock and no way to change anything. */
 export const startPlan = ({ session, clock, read }: ServiceParts, procedure: Procedure): ActiveChange => {
   const endPolling = session.pollForChange(procedure.hosts.map(({ address }) => address));
-  return performRun(openPlan(procedure, clock.now()), {
+  return runEffects(openPlan(procedure, clock.now()), {
     session,
     clock,
     reason: '',
@@ -30,12 +30,6 @@ const isWatched = ({ run, steps }: ChangeState): boolean =>
   run.ended === null &&
   steps[run.at]?.waitsFor !== undefined &&
   ['running', 'verifying', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');
-
-const isPeerAfter: Readonly<Record<string, boolean>> = {
-  'add-peer': true,
-  'remove-peer': false,
-  'reclaim-peer': false,
-} satisfies Partial<Record<ChangeKind, boolean>>;
 
 /** Starts a change whose lock is held. `left`: the lock of the change that it resumes. */
 export const startChange = async (parts: ServiceParts, lock: HeldLock, first: Next, left?: LockRecord) => {
@@ -72,10 +66,12 @@ export const startChange = async (parts: ServiceParts, lock: HeldLock, first: Ne
     journal?.close();
     return refuse(`The log can't be written (${messageOf(error)}). Fix that, or set XDG_STATE_HOME.`);
   }
-  session.setChange({ kind, target });
+  const running = runningChange(kind, target);
+  const changesMembership = running.effect === 'adds' || running.effect === 'removes';
+  session.setChange(running);
   const endPolling = session.pollForChange(procedure.hosts.map(({ address }) => address));
   let endFastPolling: (() => void) | null = null;
-  const maintenance = performRun(first, {
+  const maintenance = runEffects(first, {
     session,
     clock,
     reason: record.reason,
@@ -88,8 +84,8 @@ export const startChange = async (parts: ServiceParts, lock: HeldLock, first: Ne
       resume: parts.resume ?? 'weave-console resume',
       append: journal.append,
       onFinished: () => {
-        session.setChange({ kind, target, isPeer: isPeerAfter[kind] });
-        if (kind === 'add-peer' && target !== null) parts.onAdded(target);
+        session.setChange({ ...running, isPeer: changesMembership ? running.effect === 'adds' : undefined });
+        if (running.effect === 'adds' && target !== null) parts.onAdded(target);
       },
     },
     onEnded: () => {

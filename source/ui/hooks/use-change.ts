@@ -3,6 +3,7 @@ import { messageOf } from '../../base/text/words.ts';
 import type { Millis } from '../../base/time.ts';
 import { isOnlyWatching } from '../../change/engine/run-steps.ts';
 import { type ChangeRecord, withRecord } from '../../change/history/record.ts';
+import { procedures } from '../../change/procedures/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { needsSudo } from '../../remote/command.ts';
 import { isOwned, type LockView } from '../../session/change/lock-view.ts';
@@ -131,8 +132,9 @@ export function useMaintenance(
         }
         try {
           await service.prepare(request.target);
-          const { wish } = asked;
-          if (wish) request = { ...asked, goal: await whenLoggedIn(() => service.findGoal(wish)) };
+          const { kind, args } = asked;
+          if (procedures[kind].params)
+            request = { ...asked, params: await whenLoggedIn(() => service.resolveParams(kind, args)) };
         } catch (error) {
           return messageOf(error);
         }

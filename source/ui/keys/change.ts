@@ -5,7 +5,9 @@ import { withNames } from '../../change/describe/titles.ts';
 import { openChecks } from '../../change/engine/evaluate-step.ts';
 import { skippedTogether } from '../../change/engine/run-steps.ts';
 import { titleOf } from '../../change/engine/stages.ts';
-import { type Step, whyOptional } from '../../change/procedures/procedure.ts';
+import { restartPeer } from '../../change/procedures/restart.ts';
+import { rollBackUpgrade } from '../../change/procedures/upgrade.ts';
+import { type Step, whyOptional } from '../../change/steps/step.ts';
 import type { ActiveChange, ChangeState, HumanEvent } from '../../session/change/model.ts';
 import { aReason, theWord } from '../dialogs.ts';
 import { tooSoon } from '../shown-frame.ts';
@@ -80,7 +82,7 @@ const override = (now: Now) => {
   const first = openChecks(model.run).find(({ level, mandatory }) => level !== 'warn' && !mandatory);
   if (first === undefined) return;
   const { check, because } = first;
-  const cluster = model.run.world?.view.cluster ?? '';
+  const cluster = model.run.context?.view.cluster ?? '';
   const question = `Override this check? ${withNames(model.run, because)}`;
   const isStillOpen = (newest: ChangeState) =>
     openChecks(newest.run).some((one) => one.check === check && one.because === because);
@@ -96,7 +98,7 @@ const override = (now: Now) => {
 const skip = (now: Now) => {
   const { run } = now.model;
   const skipped = skippedTogether(run, now.step);
-  const why = withNames(run, whyOptional(now.step, run.world) ?? '');
+  const why = withNames(run, whyOptional(now.step, run.context) ?? '');
   now.ui.ask({
     about: [`Skip this step: ${withNames(run, titleOf(run, skipped))}?`, `${upper(why)}.`],
     wants: 'skip it',
@@ -168,14 +170,14 @@ const checkAgain = ({ change }: Now) => change.send({ kind: 'retry' });
 const pause = ({ change }: Now) => change.send({ kind: 'pause' });
 
 const startMissing = ({ ui, step, model: { run, reason } }: Now) => {
-  const stopped = run.world && step.needsHelp?.(run.world)?.start;
-  if (stopped) void startChange(ui, 'restart-peer', stopped, reason);
+  const stopped = run.context && step.needsHelp?.(run.context)?.start;
+  if (stopped) void startChange(ui, restartPeer.kind, stopped, reason);
 };
 
 const rollBack = ({ ui, change, step: { on }, model: { reason } }: Now) => {
   change.send({ kind: 'give-up' });
   if (on === null || !change.snapshot().run.isGivenUp) return ui.say(changed);
-  void change.ended.then(() => startChange(ui, 'upgrade-back', null, reason, { back: true, only: on }));
+  void change.ended.then(() => startChange(ui, rollBackUpgrade.kind, null, reason, { peer: on }));
 };
 
 const enterTicket = ({ ask, maintenance }: Ui) =>

@@ -1,4 +1,7 @@
-import { isOfName } from '../../change/procedures/index.ts';
+import { targetsOldName } from '../../change/procedures/index.ts';
+import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
+import { resetPeer } from '../../change/procedures/reset.ts';
+import { syncConfig } from '../../change/procedures/sync.ts';
 import type { Finding } from '../../findings/finding.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ScreenContext } from '../screen-context.ts';
@@ -10,7 +13,6 @@ import { lockCommands } from './lock.ts';
 import { gridCommands, pageCommands } from './pages.ts';
 import { searchCommands } from './search.ts';
 import { startCommands, whyNotNow } from './start.ts';
-import { upgradeCommands } from './upgrade.ts';
 
 /** Every key, in the order of the key bar. The bar, the help and the list of actions are made of these. */
 export const commands: readonly KeyBinding[] = [
@@ -18,7 +20,6 @@ export const commands: readonly KeyBinding[] = [
   ...searchCommands,
   ...gridCommands,
   ...startCommands,
-  ...upgradeCommands,
   ...lockCommands,
   ...pageCommands,
   ...typingCommands,
@@ -42,7 +43,7 @@ export function commandsFor(keys: readonly KeyName[], context: KeyContext): read
 export const listedCommands = (scene: ScreenContext): readonly KeyBinding[] => {
   const target = scene.state.cursor ?? scene.model.view.peers[0]?.id ?? null;
   return (
-    [...gridCommands, ...startCommands, ...upgradeCommands, ...pageCommands]
+    [...gridCommands, ...startCommands, ...pageCommands]
       .filter(
         (command) =>
           command.on.includes('grid') && typeof labelOf(command, { scene, on: 'grid', target }) === 'string',
@@ -63,14 +64,14 @@ export function fixOf(
   const [key] = command?.keys ?? [];
   const label = command && labelOf(command, { scene, on: command.on[0] ?? 'grid', target });
   if (key === undefined || typeof label !== 'string') return null;
-  const only = fix.kind === 'reclaim-peer' ? ': only if it is gone for good' : '';
+  const only = fix.kind === removeDeadPeer.kind ? ': only if it is gone for good' : '';
   // The key first opens the page where the files are compared.
-  if (fix.kind === 'align')
+  if (fix.kind === syncConfig.kind)
     return { key: keyLabel(key), does: 'compare the config, then sync it', target: null };
   // A reset finds its host by itself, and an old name has none.
   return {
     key: keyLabel(key),
     does: `${label}${only}`,
-    target: fix.kind === 'wipe-peer' || isOfName(fix.kind, fix.target) ? null : fix.target,
+    target: fix.kind === resetPeer.kind || targetsOldName(fix.kind, fix.target) ? null : fix.target,
   };
 }

@@ -1,6 +1,18 @@
+import { upper } from '../../base/text/words.ts';
 import { isOnlyWatching } from '../../change/engine/run-steps.ts';
-import { type ChangeKind, isOfName, procedures } from '../../change/procedures/index.ts';
-import type { UpgradeRequest } from '../../change/procedures/upgrade-goal.ts';
+import type { Arguments, ParamsSpec } from '../../change/params.ts';
+import { assignWords, positionalSpecs } from '../../change/params.ts';
+import type { ProcedureSpec } from '../../change/procedure.ts';
+import { addPeer } from '../../change/procedures/add.ts';
+import { adoptCluster } from '../../change/procedures/adopt.ts';
+import { createCluster } from '../../change/procedures/create.ts';
+import { type ChangeKind, changeKinds, procedures, targetsOldName } from '../../change/procedures/index.ts';
+import { primePeer } from '../../change/procedures/prime.ts';
+import { removePeer } from '../../change/procedures/remove.ts';
+import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
+import { resetPeer } from '../../change/procedures/reset.ts';
+import { restartPeer } from '../../change/procedures/restart.ts';
+import { syncConfig } from '../../change/procedures/sync.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
 import { needsSync } from '../../cluster/describe/config.ts';
 import { displayName, nameOf, type PeerStatus, peerStatus } from '../../cluster/describe/describe.ts';
@@ -12,6 +24,7 @@ import { isWeaveAddress } from '../../remote/weave.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { showChange } from '../ui-state.ts';
 import { go, type KeyBinding, type KeyContext, type Label, type Ui } from './key-binding.ts';
+import type { KeyName } from './key-names.ts';
 
 /** Shows the plan of a change, as soon as the hosts say who is a peer. */
 export const startChange = async (
@@ -19,11 +32,11 @@ export const startChange = async (
   kind: ChangeKind,
   target: HostAddress | null,
   reason = '',
-  wish?: UpgradeRequest,
+  args?: Arguments,
 ): Promise<void> => {
   say('Checking the hosts.');
-  const host = procedures[kind].of === 'cluster' ? null : target;
-  const why = await maintenance.plan({ kind, target: host, reason, wish });
+  const host = procedures[kind].scope === 'cluster' ? null : target;
+  const why = await maintenance.plan({ kind, target: host, reason, args });
   if (why === null) update(showChange);
   else say(why);
 };
@@ -37,7 +50,7 @@ export const askAddress = (ui: Ui) =>
       if (text === '') return 'Type an address, or press Esc.';
       return isWeaveAddress(text) ? null : `"${text}" is not an address.`;
     },
-    onAnswer: (address) => void startChange(ui, 'add-peer', address),
+    onAnswer: (address) => void startChange(ui, addPeer.kind, address),
   });
 
 export const whyReadOnly = ({ inventory }: ScreenContext['model']): string =>
@@ -117,7 +130,10 @@ export const ofCluster =
 /** Whether there is no cluster yet. */
 const isNew = ({ scene }: KeyContext): boolean => scene.model.view.isFresh;
 
-const starts = (kind: ChangeKind): Pick<KeyBinding, 'starts' | 'decides' | 'run'> => ({
+const keysOf = (kind: ChangeKind): readonly KeyName[] => [procedures[kind].key?.name ?? []].flat();
+
+const starts = (kind: ChangeKind): Pick<KeyBinding, 'keys' | 'starts' | 'decides' | 'run'> => ({
+  keys: keysOf(kind),
   starts: kind,
   decides: true,
   run: (ui) => void startChange(ui, kind, ui.drawing().cursor),
@@ -126,19 +142,18 @@ const starts = (kind: ChangeKind): Pick<KeyBinding, 'starts' | 'decides' | 'run'
 /** The host whose old data must be reset: the one at hand, if it is such a host. It may be no peer any more. */
 const staleHost = (view: ClusterView, target: HostAddress | null): HostAddress | null => {
   const stale = findingsOf(view).flatMap(({ cure }) =>
-    cure?.kind === 'wipe-peer' ? (cure.target ?? []) : [],
+    cure?.kind === resetPeer.kind ? (cure.target ?? []) : [],
   );
   return stale.find((id) => id === target) ?? stale[0] ?? null;
 };
 
 /** The old peer name that a finding offers to remove. All peers are alive then, so the key can mean nothing else. */
 const offeredName = (view: ClusterView): string | null =>
-  findingsOf(view).find(({ fix }) => fix && isOfName(fix.kind, fix.target))?.fix?.target ?? null;
+  findingsOf(view).find(({ fix }) => fix && targetsOldName(fix.kind, fix.target))?.fix?.target ?? null;
 
-/** Changes of the cluster. A stopped peer is offered to be started before it is offered to be removed. */
-export const startCommands: readonly KeyBinding[] = [
+/** The keys whose label or target depends on the cluster's state. Starting a stopped peer is offered before removing it. */
+const specialKeys: readonly KeyBinding[] = [
   {
-    keys: ['W'],
     on: ['grid', 'peer', 'findings'],
     help: 'reset a host that came back with old data',
     label: (context) => {
@@ -148,27 +163,25 @@ export const startCommands: readonly KeyBinding[] = [
         ? null
         : ofCluster(`reset ${nameOf(view, stale)}`)(context);
     },
-    ...starts('wipe-peer'),
+    ...starts(resetPeer.kind),
     run: (ui) =>
-      void startChange(ui, 'wipe-peer', staleHost(ui.session.snapshot().view, ui.drawing().cursor)),
+      void startChange(ui, resetPeer.kind, staleHost(ui.session.snapshot().view, ui.drawing().cursor)),
   },
   {
-    keys: ['a'],
+    keys: keysOf(addPeer.kind),
     on: ['grid'],
     help: 'add a peer',
     label: (context) => (isNew(context) ? null : ofCluster('add')(context)),
     run: go({ screen: 'add' }),
   },
   {
-    keys: ['R'],
     on: ['grid', 'peer', 'findings', 'prime'],
     help: 'restart a peer, or start a stopped one',
     label: (context) =>
       ofPeer(peerAt(context)?.state === 'stopped' ? 'start' : 'restart', forRestart)(context),
-    ...starts('restart-peer'),
+    ...starts(restartPeer.kind),
   },
   {
-    keys: ['D'],
     on: ['grid', 'peer', 'findings'],
     help: 'remove a dead peer',
     label: (context) => {
@@ -177,12 +190,15 @@ export const startCommands: readonly KeyBinding[] = [
       // To start a stopped peer is more likely right. The key works all the same.
       return typeof label === 'string' && peerAt(context)?.state === 'stopped' ? '' : label;
     },
-    ...starts('reclaim-peer'),
+    ...starts(removeDeadPeer.kind),
     run: (ui) =>
-      void startChange(ui, 'reclaim-peer', offeredName(ui.session.snapshot().view) ?? ui.drawing().cursor),
+      void startChange(
+        ui,
+        removeDeadPeer.kind,
+        offeredName(ui.session.snapshot().view) ?? ui.drawing().cursor,
+      ),
   },
   {
-    keys: ['d'],
     on: ['grid', 'peer'],
     help: 'remove a peer',
     label: (context) => {
@@ -190,51 +206,93 @@ export const startCommands: readonly KeyBinding[] = [
       // The finding of a split says to remove no peer, so the bar doesn't offer it. The plan tells why.
       return typeof label === 'string' && findingsOf(context.scene.model.view).some(isPartition) ? '' : label;
     },
-    ...starts('remove-peer'),
+    ...starts(removePeer.kind),
   },
   {
-    keys: ['B'],
     on: ['grid'],
     help: 'create a cluster of new hosts',
     label: (context) => (isNew(context) ? ofCluster('create cluster')(context) : null),
-    ...starts('bootstrap'),
+    ...starts(createCluster.kind),
   },
   {
-    keys: ['A'],
     on: ['config'],
     help: 'copy the config files of one peer to all others',
     label: (context) =>
       needsSync(context.scene.model.view)
         ? ofCluster('sync config')(context)
         : { no: 'Nothing to sync: all peers have the same files and start at boot.' },
-    ...starts('align'),
+    ...starts(syncConfig.kind),
     run: go({ screen: 'sync' }),
   },
   {
-    keys: ['O'],
     on: ['grid', 'findings'],
     help: 'adopt a cluster whose list of peers is in no file',
     label: (context) =>
-      findingsOf(context.scene.model.view).some(({ cure }) => cure?.kind === 'adopt')
+      findingsOf(context.scene.model.view).some(({ cure }) => cure?.kind === adoptCluster.kind)
         ? ofCluster('adopt')(context)
         : null,
-    ...starts('adopt'),
+    ...starts(adoptCluster.kind),
   },
   {
-    keys: ['P'],
     on: ['prime'],
     help: 'run weave prime',
     label: (context) =>
       context.scene.model.view.quorum.ipam.phase === 'awaiting-consensus'
         ? null
         : ofPeer('prime', unreachable)(context),
-    ...starts('prime'),
+    ...starts(primePeer.kind),
   },
-  {
-    keys: [],
-    on: ['grid'],
-    help: 'restart all peers, one after the other',
-    label: ofCluster(''),
-    ...starts('restart-all'),
-  },
+];
+
+/** The question for the arguments of a change, or undefined if it can start without any. */
+const argumentsPrompt = ({ params, description }: ProcedureSpec): ParamsSpec<unknown>['prompt'] => {
+  const required = positionalSpecs(params?.args).filter(([, { syntax }]) => syntax.startsWith('<'));
+  if (params?.prompt || required.length === 0) return params?.prompt;
+  const forms = required.map(([, { syntax }]) => syntax.slice(1, -1));
+  return {
+    about: () => [
+      `${upper(description)}.`,
+      ...required.map(([, spec], index) => `${forms[index]}: ${spec.description}`),
+    ],
+    label: forms.join(' '),
+    toArguments: (answer) => {
+      const { args, rest } = assignWords(params?.args, answer.split(/\s+/).filter(Boolean));
+      // Surplus words stay with the last argument, so that its check sees all that was typed.
+      const last = Object.keys(args).at(-1) ?? '';
+      return rest.length === 0 ? args : { ...args, [last]: [args[last], ...rest].join(' ') };
+    },
+  };
+};
+
+/** The key of a procedure, made from its declaration alone. */
+const declaredKey = (kind: ChangeKind): KeyBinding => {
+  const spec = procedures[kind];
+  const { key, command, scope, description } = spec;
+  const prompt = argumentsPrompt(spec);
+  const askThenStart = (ui: Ui, { about, label, toArguments }: NonNullable<typeof prompt>) => {
+    const { cursor } = ui.drawing();
+    ui.ask({
+      about: about(ui.session.snapshot().view),
+      wants: label,
+      onAnswer: (answer) => void startChange(ui, kind, cursor, '', toArguments(answer)),
+    });
+  };
+  return {
+    ...starts(kind),
+    on: key ? ['grid', 'findings'] : ['grid'],
+    help: description,
+    label: (context) => {
+      if (scope !== 'cluster') return ofPeer(command, unreachable)(context);
+      return ofCluster(key?.isOffered?.(context.scene.model.view) ? command : '')(context);
+    },
+    ...(prompt && { decides: undefined, run: (ui: Ui) => askThenStart(ui, prompt) }),
+  };
+};
+
+/** The keys that start changes: one for every procedure. Adding a peer starts from a menu of hosts. */
+export const startCommands: readonly KeyBinding[] = [
+  ...specialKeys,
+  ...changeKinds
+    .filter((kind) => kind !== addPeer.kind && !specialKeys.some((key) => key.starts === kind))
+    .map(declaredKey),
 ];

@@ -1,4 +1,6 @@
 import { messageOf } from '../../base/text/words.ts';
+import { addPeer } from '../../change/procedures/add.ts';
+import { syncConfig } from '../../change/procedures/sync.ts';
 import { syncSources } from '../../cluster/describe/config.ts';
 import { nameOf } from '../../cluster/describe/describe.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -42,7 +44,7 @@ export function menuItems(
       return [
         ...view.outside.map(({ peer: { address } }) => ({
           label: [...new Set([nameOf(view, address), address])].join('  '),
-          run: (ui: Ui) => void startChange(ui, 'add-peer', address),
+          run: (ui: Ui) => void startChange(ui, addPeer.kind, address),
         })),
         { label: 'another host: type its address', run: askAddress },
       ];
@@ -50,7 +52,7 @@ export function menuItems(
       return syncSources(view).map(({ id, differences }) => ({
         label: [...new Set([nameOf(view, id), id]), differences.join(', ') || 'looks right'].join('  '),
         host: id,
-        run: (ui) => void startChange(ui, 'align', id),
+        run: (ui) => void startChange(ui, syncConfig.kind, id),
       }));
     case 'actions':
       return listedCommands(scene).map(({ keys, help, run }) => ({

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type CheckContext, runChecks } from '../../../source/change/checks/check.ts';
 import { planPage } from '../../../source/change/describe/plan.ts';
-import type { Procedure } from '../../../source/change/procedures/procedure.ts';
+import type { Procedure } from '../../../source/change/procedure.ts';
 import type { FileFlaw, StartFacts } from '../../../source/host/host-facts.ts';
 import {
   dockerObstacle,

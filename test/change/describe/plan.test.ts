@@ -8,12 +8,12 @@ const seen = (kind: ChangeKind, name: string) => {
   const procedure = procedureFor(kind, host(name));
   const plan = playChange(procedure, { plan: true });
   plan.pass(3);
-  const { world: context } = plan.snapshot().run;
+  const { context } = plan.snapshot().run;
   if (context === null) throw new Error('nobody looked');
-  return { procedure, world: context };
+  return { procedure, context };
 };
 const pageOf = (kind: ChangeKind, name: string): string => {
-  const { procedure, world: context } = seen(kind, name);
+  const { procedure, context } = seen(kind, name);
   return planPage(procedure, context).join('\n');
 };
 
@@ -26,7 +26,7 @@ describe('a plan', () => {
 
   it('names what is in the way, the word to type, and leaves out what needs no change', async () => {
     await expect(`${pageOf('remove-peer', 'h3')}\n`).toMatchFileSnapshot('../../golden/plan-remove.txt');
-    const { procedure, world: context } = seen('add-peer', 'h6');
+    const { procedure, context } = seen('add-peer', 'h6');
     const alone = {
       ...context,
       view: {
@@ -38,7 +38,7 @@ describe('a plan', () => {
   });
 
   it('numbers the steps that a person confirms, as the console does', () => {
-    const { procedure, world: context } = seen('add-peer', 'h6');
+    const { procedure, context } = seen('add-peer', 'h6');
     expect(pageOf('add-peer', 'h6').match(/^\d+/gm)).toEqual(['1', '2', '3', '4']);
     const numbers = planScripts(procedure, context)
       .join('\n')
@@ -47,7 +47,7 @@ describe('a plan', () => {
   });
 
   it('has the scripts of all steps exactly as they are sent', () => {
-    const { procedure, world: context } = seen('remove-peer', 'h3');
+    const { procedure, context } = seen('remove-peer', 'h3');
     const scripts = planScripts(procedure, context).join('\n');
     expect(scripts).toMatch(/^# 2\/\d+ .* \[on 10\.77\.0\.13\]\nsh -c /m);
     expect(scripts.match(/^# /gm)).toHaveLength(procedure.steps({}).length);

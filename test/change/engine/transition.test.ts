@@ -2,12 +2,14 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Secret } from '../../../source/base/text/secret.ts';
 import type { Check, Level } from '../../../source/change/checks/check.ts';
+import { reading } from '../../../source/change/checks/check.ts';
 import { openPlan, openRun, resumeRun } from '../../../source/change/engine/open-run.ts';
 import type { Run, RunEffect, RunEvent } from '../../../source/change/engine/run.ts';
 import { freshness, needsNoResume } from '../../../source/change/engine/run-steps.ts';
 import { stagesOf } from '../../../source/change/engine/stages.ts';
 import { transition } from '../../../source/change/engine/transition.ts';
-import type { Procedure, Step } from '../../../source/change/procedures/procedure.ts';
+import type { Procedure } from '../../../source/change/procedure.ts';
+import type { Step } from '../../../source/change/steps/step.ts';
 import type { LockStep } from '../../../source/lock/record.ts';
 import type { Command, Outcome } from '../../../source/remote/command.ts';
 import { host, type Inspection, inspectionOf, worldOf } from '../../support/world.ts';
@@ -37,7 +39,6 @@ const stepOf = (id: string, given: Partial<Step> = {}): Step => ({
   title: id,
   why: '',
   on: host('h1'),
-  needsReadingOf: [],
   preconditions: [check(`${id}-before`), check(`${id}-never`, true)],
   action: { kind: 'command', command: () => command(id) },
   postconditions: [check(`${id}-after`)],
@@ -50,6 +51,7 @@ const stepOf = (id: string, given: Partial<Step> = {}): Step => ({
 const byHand = { on: null, action: { kind: 'human', instruction: 'reboot it', when: 'it boots' } } as const;
 const inGroup = (id: string, given: Partial<Step> = {}) =>
   stepOf(id, { group: { id: 'g', title: () => 'g' }, ...given });
+const readingHosts = (hosts: readonly string[]) => ({ retryChecks: [reading(hosts, check('reads'))] });
 const h1Read = (at: number) => [inspectionOf('h1', { at })];
 
 const procedureOf = (...steps: Step[]): Procedure => ({
@@ -57,6 +59,7 @@ const procedureOf = (...steps: Step[]): Procedure => ({
   title: 'test',
   target: null,
   hosts: [],
+  initialState: {},
   readHost: () => ({ ...command('inspect'), effect: 'reads' }),
   steps: () => steps,
 });
@@ -102,7 +105,7 @@ const drive = (first: readonly [Run, readonly RunEffect[]]) => {
     },
     see: (given: Levels = {}, after = 100, readings: readonly Inspection[] = []) => {
       levels = given;
-      return tell({ kind: 'world', world: worldOf({ now: now + after, readings }) }, after);
+      return tell({ kind: 'context', context: worldOf({ now: now + after, readings }) }, after);
     },
     confirm: (given: { typed?: string; group?: true; id?: number } = {}, after = 100) => {
       const at = phase();
@@ -176,7 +179,7 @@ describe('a step starts', () => {
   });
 
   it('only with a fresh world and fresh readings, begun after it arrived', () => {
-    const d = start(stepOf('a', { needsReadingOf: [host('h1')] }));
+    const d = start(stepOf('a', { ...readingHosts([host('h1')]) }));
     d.see(todo, 1_000, h1Read(-1));
     expect(d.phase()).toBe('checking');
     d.see(todo, 100, h1Read(500));
@@ -213,7 +216,7 @@ describe('a step starts', () => {
   });
 
   it('never in a plan', () => {
-    const look = stepOf('look', { on: null, action: { kind: 'look' } });
+    const look = stepOf('look', { on: null, action: { kind: 'check-only' } });
     const d = drive(openPlan(procedureOf(look, stepOf('a')), 0));
     d.see({ 'look-before': 'block' });
     expect(d.phase()).toBe('blocked');
@@ -249,9 +252,9 @@ describe('checks', () => {
   it.each([
     ['the same sentence', 'ready', 'block', {}],
     ['another sentence', 'blocked', 'unknown', {}],
-    ['checks alone', 'blocked', 'block', { action: { kind: 'look' } }],
+    ['checks alone', 'blocked', 'block', { action: { kind: 'check-only' } }],
   ] as const)('that were overridden leave a later step with %s %s', (_, phase, level, more) => {
-    const first = stepOf('a', { action: { kind: 'look' } });
+    const first = stepOf('a', { action: { kind: 'check-only' } });
     const d = start(first, stepOf('b', { preconditions: first.preconditions, ...more }));
     d.see({ ...todo, 'b-after': 'block', 'a-before': 'block' });
     d.tell({ kind: 'overridden', check: 'a-before', reason: 'known', typed: 'prod' });
@@ -350,7 +353,7 @@ describe('the result of a command', () => {
     hidden.ends();
     hidden.see({ 'a-after': 'unknown' }, 21_000);
     expect(hidden.phase()).toBe('uncertain');
-    const d = start(stepOf('a', { needsReadingOf: [host('h1')] }));
+    const d = start(stepOf('a', { ...readingHosts([host('h1')]) }));
     d.see(todo, 1_000, h1Read(500));
     d.confirm();
     expect(d.ends()).toEqual([{ kind: 'inspect', hosts: [host('h1')] }]);
@@ -518,7 +521,7 @@ describe('the confirmation of a group', () => {
       'a late world',
       (d) => {
         levels = todo;
-        d.tell({ kind: 'world', world: worldOf({ now: 500 }) }, freshness + 500);
+        d.tell({ kind: 'context', context: worldOf({ now: 500 }) }, freshness + 500);
       },
     ],
   ])('ends with %s', (_, event) => {
@@ -607,7 +610,11 @@ describe('a resumed change', () => {
     expect([d.phase(), d.ran]).toEqual(['uncertain', []]);
   });
 
-  const copying = [stepOf('look', { action: { kind: 'look' } }), stepOf('a', { copies: true }), stepOf('b')];
+  const copying = [
+    stepOf('look', { action: { kind: 'check-only' } }),
+    stepOf('a', { copies: true }),
+    stepOf('b'),
+  ];
   it.each([
     ['a step was skipped', steps, 'c', 'earlier', { skipped: ['a'] }, 2, ['b']],
     ['the step is unknown', steps, 'z', 'this', {}, 0, ['a', 'b', 'c']],
@@ -620,7 +627,7 @@ describe('a resumed change', () => {
   });
 
   it('asks for the rest of a group at once: it reads all hosts first', () => {
-    const group = ['a', 'b', 'c'].map((id, at) => inGroup(id, { needsReadingOf: [host(`h${at + 1}`)] }));
+    const group = ['a', 'b', 'c'].map((id, at) => inGroup(id, { ...readingHosts([host(`h${at + 1}`)]) }));
     const d = resume(group, 'b');
     const read = (...names: string[]) => names.map((name) => inspectionOf(name, { at: 50 }));
     d.see({ ...todo, 'd-after': 'block' }, 100, read('h2'));
@@ -632,7 +639,7 @@ describe('a resumed change', () => {
 });
 
 describe('a pause', () => {
-  const look = stepOf('look', { on: null, action: { kind: 'look' } });
+  const look = stepOf('look', { on: null, action: { kind: 'check-only' } });
   const checked = () => {
     const d = start(look, stepOf('a'));
     d.see();
@@ -668,14 +675,14 @@ describe('a manual step', () => {
       },
     });
     d.see(todo);
-    expect([d.run().world?.doneByHand, d.ran]).toEqual([new Map([['a', 200]]), []]);
+    expect([d.run().context?.doneByHand, d.ran]).toEqual([new Map([['a', 200]]), []]);
     d.see();
     expect(d.run().phases[0]?.phase).toBe('done');
   });
 
   it('needs no more than a word if nothing else can show its result', () => {
     const d = start(
-      stepOf('a', { ...byHand, postconditions: [], needsReadingOf: [host('h1')] }),
+      stepOf('a', { ...byHand, postconditions: [], ...readingHosts([host('h1')]) }),
       stepOf('b'),
     );
     d.see({}, 100, h1Read(50));
@@ -770,7 +777,7 @@ describe('whatever happens in whatever order', () => {
       (given): Make =>
         (_, now) => {
           levels = Object.fromEntries(ids.map((id, at) => [id, given[at] ?? 'pass']));
-          return { kind: 'world', world: worldOf({ now }) };
+          return { kind: 'context', context: worldOf({ now }) };
         },
     ),
     fc.tuple(fc.integer({ min: 0, max: 2 }), fc.boolean()).map(

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { buildProcedure } from '../../../source/change/build-procedure.ts';
 import { planPage } from '../../../source/change/describe/plan.ts';
 import { commandOf, runPreconditions } from '../../../source/change/engine/evaluate-step.ts';
-import { procedureOf } from '../../../source/change/procedures/index.ts';
-import { whyOptional } from '../../../source/change/procedures/procedure.ts';
+import { procedures } from '../../../source/change/procedures/index.ts';
+import { whyOptional } from '../../../source/change/steps/step.ts';
 import { inputOf } from '../../../source/remote/command.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
 import { playChange, procedureFor } from '../../support/played-change.ts';
@@ -13,6 +14,7 @@ import {
   including,
   issues,
   missing,
+  readArguments,
   six,
   withEntries,
   withFault,
@@ -133,7 +135,7 @@ describe('before a host is added', () => {
 
 it('starts neither for an address that weave can not take, nor beside two clusters', () => {
   const odd = inventoryPeer({ address: '-h&6' });
-  const procedure = procedureOf('add-peer', five.map(peer), odd, 'r1');
+  const procedure = buildProcedure(procedures['add-peer'], five.map(peer), odd, 'r1');
   expect(issues(procedure, 'preflight', adding())).toContain('block plain-address !');
   expect(commandOf(stepOf(procedure, `connect:${host('h1')}`), adding())).toBeNull();
   const two = adding({ reports: { h2: withFault('seeded-apart') } });
@@ -152,7 +154,7 @@ it.each<Record<string, string>>([{ WEAVE_PORT: '6790' }, { WEAVE_PORT: '1', PEER
       one.id === host('h5') ? one : { ...one, host: { ...one.host, lastReading } },
     );
     const view = { ...context.view, peers };
-    const { args } = add.readHost(host('h6'), 'preflight', view);
+    const { args } = add.readHost(host('h6'), { view });
     expect(args.filter((word) => /^67\d\d$/.test(word)).join(' ')).toBe('6790 6790 6790 6790 6783 6790');
     expect(
       planPage(add, { ...context, view })
@@ -165,7 +167,7 @@ it.each<Record<string, string>>([{ WEAVE_PORT: '6790' }, { WEAVE_PORT: '1', PEER
 );
 
 it('reads from each host only what the step needs', () => {
-  const asked = (name: string, step?: string) => add.readHost(host(name), step).args.slice(9);
+  const asked = (name: string, step?: string) => readArguments(add, host(name), step).slice(9);
   expect(asked('h1', 'preflight')).toEqual([host('h6'), host('h6'), '6783']);
   expect([asked('h6').length, asked('h6', 'launch').length, asked('h1', 'write-file').length]).toEqual([
     18, 0, 0,

@@ -1,8 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { SavedState } from '../../../source/change/checks/check.ts';
+import { buildProcedure } from '../../../source/change/build-procedure.ts';
 import { commandOf, runPreconditions } from '../../../source/change/engine/evaluate-step.ts';
-import { procedureOf } from '../../../source/change/procedures/index.ts';
-import { type Procedure, whyOptional } from '../../../source/change/procedures/procedure.ts';
+import type { Procedure } from '../../../source/change/procedure.ts';
+import { procedures } from '../../../source/change/procedures/index.ts';
+import type { SavedState } from '../../../source/change/saved-state.ts';
+import { hostsToRead } from '../../../source/change/steps/reads.ts';
+import { whyOptional } from '../../../source/change/steps/step.ts';
 import { unitText } from '../../../source/remote/unit.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
 import {
@@ -141,7 +144,7 @@ describe('before a cluster is created', () => {
       hosts: { h1: bare('h1') },
     });
     expect(issues(changeOf('bootstrap', ['h1']), 'preflight', alone)).toBe('warn alone');
-    const odd = procedureOf('bootstrap', [inventoryPeer({ address: '-h&6' })], null, 'r1');
+    const odd = buildProcedure(procedures.bootstrap, [inventoryPeer({ address: '-h&6' })], null, 'r1');
     expect(issues(odd, 'preflight', fresh())).toContain('block plain-address !');
     const many = Array.from({ length: 9 }, (_, index) => `h${index + 1}`);
     const context = fresh({ hosts: each((name) => bare(name, {}, { leftovers: old }), many) });
@@ -194,7 +197,7 @@ describe('the files of a host', () => {
         ...peer(name),
         siteUnit: { path: '/home/me/our.service', text },
       }));
-      return procedureOf('bootstrap', members, null, 'r1');
+      return buildProcedure(procedures.bootstrap, members, null, 'r1');
     };
     const unit = (of: Procedure) => [
       commandOf(stepOf(of, `unit:${host('h1')}`), fresh())
@@ -334,7 +337,7 @@ describe('a host that can not be reached', () => {
   it('is left out of the rest, and left to do in the end', () => {
     expect(stepOf(create, 'prime', away('h1')).on).toBe(host('h2'));
     expect(issues(create, 'prime', lost('h1'), away('h1'))).toBe('');
-    expect(stepOf(create, 'linked', away('h1')).needsReadingOf).toEqual(ids.slice(1));
+    expect(hostsToRead(stepOf(create, 'linked', away('h1')))).toEqual(ids.slice(1));
     expect(issues(create, 'linked', lost('h4'))).toBe('block host-reached');
     expect(stepOf(create, 'linked', notes).saveState?.(lost('h4'))).toEqual({ away: [host('h4')] });
     const rest = { ...lost('h1'), view: running({ reports: { ...primed, h1: 'timeout' } }).view };

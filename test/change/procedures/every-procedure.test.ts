@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { SavedState } from '../../../source/change/checks/check.ts';
 import { type ChangeKind, changeKinds, procedures } from '../../../source/change/procedures/index.ts';
+import type { SavedState } from '../../../source/change/saved-state.ts';
+import { hostsToRead } from '../../../source/change/steps/reads.ts';
 import { changeOf, five, worldAt } from '../../support/steps.ts';
 import { host } from '../../support/world.ts';
 
@@ -18,7 +19,7 @@ const noted: SavedState = {
 const targets = { cluster: null, spare: 'h6', member: 'h3', host: 'h3' } as const;
 const all = changeKinds.map((kind): readonly [ChangeKind, string | null] => [
   kind,
-  targets[procedures[kind].of],
+  targets[procedures[kind].scope],
 ]);
 
 describe.each([...all, ['wipe-peer', 'h6'] as const])('%s %s', (kind, target) => {
@@ -35,12 +36,13 @@ describe.each([...all, ['wipe-peer', 'h6'] as const])('%s %s', (kind, target) =>
 
   it('changes one host at a time, verifies that, and only reads its own hosts', () => {
     const hosts = procedure.hosts.map(({ address }) => address);
-    for (const { id, action, on, postconditions: after, undo, needsReadingOf } of steps) {
+    for (const [at, step] of steps.entries()) {
+      const { action, on, postconditions: after, undo } = step;
       expect(undo).not.toBe('');
-      if (action.kind === 'look') expect([on, after]).toEqual([null, []]);
+      if (action.kind === 'check-only') expect([on, after]).toEqual([null, []]);
       if (action.kind === 'command')
         expect([hosts.includes(on ?? ''), after.length > 0]).toEqual([true, true]);
-      for (const one of needsReadingOf) expect(procedure.readHost(one, id).effect).toBe('reads');
+      for (const one of hostsToRead(step)) expect(procedure.readHost(one, { at }).effect).toBe('reads');
     }
     expect(() => procedure.readHost('10.9.9.9')).toThrow(RangeError);
   });
@@ -55,7 +57,9 @@ describe.each([...all, ['wipe-peer', 'h6'] as const])('%s %s', (kind, target) =>
         ...[...before, ...after].map((check) => check.title),
       ],
     );
-    for (const sentence of [procedures[kind].does, ...texts].flatMap((text) => text.split(/(?<=\.)\s+/))) {
+    for (const sentence of [procedures[kind].description, ...texts].flatMap((text) =>
+      text.split(/(?<=\.)\s+/),
+    )) {
       expect(sentence).not.toMatch(jargon);
       expect(sentence.split(' ').length, sentence).toBeLessThanOrEqual(20);
     }

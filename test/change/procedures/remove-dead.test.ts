@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { CheckContext, SavedState } from '../../../source/change/checks/check.ts';
+import { buildProcedure } from '../../../source/change/build-procedure.ts';
+import type { CheckContext } from '../../../source/change/checks/check.ts';
 import { commandOf, runPreconditions } from '../../../source/change/engine/evaluate-step.ts';
-import { procedureOf } from '../../../source/change/procedures/index.ts';
-import { whyOptional } from '../../../source/change/procedures/procedure.ts';
+import { procedures } from '../../../source/change/procedures/index.ts';
+import type { SavedState } from '../../../source/change/saved-state.ts';
+import { whyOptional } from '../../../source/change/steps/step.ts';
 import type { Tombstone } from '../../../source/host/tombstone.ts';
 import { weaveRmpeer } from '../../../source/remote/tombstones.ts';
 import type { PeerReport } from '../../../source/weave/peer-report.ts';
@@ -311,7 +313,7 @@ describe('the name of a peer that never answered here', () => {
 
   it('is known by its host name', () => {
     const target = inventoryPeer({ address: 'h5.example' });
-    const change = procedureOf('reclaim-peer', [peer('h1'), peer('h2'), target], target, 'r1');
+    const change = buildProcedure(procedures['reclaim-peer'], [peer('h1'), peer('h2'), target], target, 'r1');
     const reports = Object.fromEntries(
       ['h1', 'h2'].map((name) => [host(name), missingH4(traced('11-rmpeer/a-h5-dead', name))]),
     );

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { type CheckRecord, runChecks, type SavedState } from '../../../source/change/checks/check.ts';
+import { type CheckRecord, runChecks } from '../../../source/change/checks/check.ts';
 import { commandOf, runPreconditions } from '../../../source/change/engine/evaluate-step.ts';
+import type { SavedState } from '../../../source/change/saved-state.ts';
 import { targetStrings } from '../../../source/change/steps/peer-lists.ts';
 import { playChange, procedureFor } from '../../support/played-change.ts';
 import {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../../source/change/checks/check.ts';
 import { commandOf } from '../../../source/change/engine/evaluate-step.ts';
-import type { Procedure } from '../../../source/change/procedures/procedure.ts';
+import type { Procedure } from '../../../source/change/procedure.ts';
 import type { Tombstone } from '../../../source/host/tombstone.ts';
 import type { PeerReport } from '../../../source/weave/peer-report.ts';
 import {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { SavedState } from '../../../source/change/checks/check.ts';
 import { planPage } from '../../../source/change/describe/plan.ts';
+import type { SavedState } from '../../../source/change/saved-state.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import { readHostCommand } from '../../../source/remote/read-host.ts';
 import { playChange } from '../../support/played-change.ts';
@@ -12,6 +12,7 @@ import {
   including,
   issues,
   missing,
+  readArguments,
   withEntries,
   withFault,
   withIpam,
@@ -252,7 +253,7 @@ describe('a peer that is back', () => {
 
 it('reads little from a host that is worked on', () => {
   const probe = readHostCommand(peer('h2')).args.length;
-  const asked = (change: typeof one, step: string) => change.readHost(id, step).args.slice(probe);
+  const asked = (change: typeof one, step: string) => readArguments(change, id, step).slice(probe);
   expect([asked(one, 'work'), asked(all, `work:${id}`)]).toEqual([['-'], ['-']]);
   expect([asked(one, 'preflight')[0], asked(all, 'preflight')]).toEqual([
     'attached,starts,packages',

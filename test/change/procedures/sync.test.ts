@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../../source/change/checks/check.ts';
 import { commandOf, runPreconditions } from '../../../source/change/engine/evaluate-step.ts';
 import { plannedNotes } from '../../../source/change/engine/open-run.ts';
-import { isDone, whyOptional } from '../../../source/change/procedures/procedure.ts';
+import { isDone, whyOptional } from '../../../source/change/steps/step.ts';
 import { commandLine } from '../../../source/remote/command.ts';
 import type { PeerReport } from '../../../source/weave/peer-report.ts';
 import { changeOf, five, including, issues, worldAt } from '../../support/steps.ts';

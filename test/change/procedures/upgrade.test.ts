@@ -1,13 +1,14 @@
 import { expect, it } from 'vitest';
+import { buildProcedure } from '../../../source/change/build-procedure.ts';
 import { plannedNotes } from '../../../source/change/engine/open-run.ts';
-import { procedureOf } from '../../../source/change/procedures/index.ts';
+import { procedures } from '../../../source/change/procedures/index.ts';
 import {
   formerRelease,
-  goalIn,
-  goalNotes,
   nextRelease,
+  storeUpgradeTarget,
   type UpgradeTarget,
-} from '../../../source/change/procedures/upgrade-goal.ts';
+  upgradeParams,
+} from '../../../source/change/procedures/upgrade-params.ts';
 import { imagesOf, ownerOf } from '../../../source/demo/releases.ts';
 import type { StartFacts } from '../../../source/host/host-facts.ts';
 import { traitsOf, upgradeProgress } from '../../../source/host/release.ts';
@@ -23,7 +24,10 @@ const release = (version: string) => ({
 const [older, old, next] = [release('2.7.0'), release('2.8.1'), release('2.9.0')];
 const goal: UpgradeTarget = { release: next, source: 'file', from: './weave', down: [] };
 const upgrade = (given: Partial<UpgradeTarget> = {}, members = five) =>
-  procedureOf('upgrade', members.map(peer), null, 'r1', { goal: { ...goal, ...given }, known: [] });
+  buildProcedure(procedures.upgrade, members.map(peer), null, 'r1', {
+    params: storeUpgradeTarget({ ...goal, ...given }),
+    knownHosts: [],
+  });
 
 const supplied: UpgradeFacts = {
   scripts: { installed: old, new: next },
@@ -97,8 +101,10 @@ it('takes stopped peers first, in an order that no config changes', () => {
 });
 
 it('reads its goal from the notes, unless they name no release', () => {
-  expect(goalIn(goalNotes(goal))).toEqual(goal);
-  expect(goalIn(goalNotes({ ...goal, release: { ...next, version: '2.9.0/../../x' } }))).toBeUndefined();
+  expect(upgradeParams.restore(storeUpgradeTarget(goal))).toEqual(goal);
+  expect(
+    upgradeParams.restore(storeUpgradeTarget({ ...goal, release: { ...next, version: '2.9.0/../../x' } })),
+  ).toBeUndefined();
 });
 
 const [plain, waiting, done] = [

@@ -126,7 +126,11 @@ describe('a running change', () => {
 
   it.each<readonly [RunningChange | null, number, string]>([
     [change('remove-peer'), 2, '1 of 2 peers linked: a change stopped b'],
-    [{ kind: 'restart-all', target: null }, 2, '1 of 2 peers linked: a change stopped b'],
+    [
+      { kind: 'restart-all', effect: 'restarts-all' as const, target: null },
+      2,
+      '1 of 2 peers linked: a change stopped b',
+    ],
     [null, 2, 'QUORUM LOST: 1 of 2 peers linked, 2 needed'],
     [change('remove-peer'), 3, 'QUORUM LOST: 1 of 3 peers linked, 2 needed'],
   ])('explains a lost quorum: %j with %i peers', (running, count, text) => {

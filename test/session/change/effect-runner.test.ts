@@ -1,12 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { block } from '../../../source/change/checks/check.ts';
+import { block, reading } from '../../../source/change/checks/check.ts';
 import { openRun } from '../../../source/change/engine/open-run.ts';
-import { checkStep, type Procedure, type Step, step } from '../../../source/change/procedures/procedure.ts';
+import type { Procedure } from '../../../source/change/procedure.ts';
+import { checkStep, type Step, step } from '../../../source/change/steps/step.ts';
 import { type HostReading, type HostState, newHostState } from '../../../source/host/host-state.ts';
 import type { HostAddress } from '../../../source/host/inventory.ts';
 import type { LockStep } from '../../../source/lock/record.ts';
 import { unitStop } from '../../../source/remote/unit.ts';
-import { performRun } from '../../../source/session/change/effect-runner.ts';
+import { runEffects } from '../../../source/session/change/effect-runner.ts';
 import type { HeldLock } from '../../../source/session/lock/held-lock.ts';
 import { problemOf } from '../../../source/ssh/ssh-problems.ts';
 import { fakeClock } from '../../support/fake-clock.ts';
@@ -25,7 +26,6 @@ const stop = step({
   title: 'Stop weave',
   why: '',
   on: host('h1'),
-  needsReadingOf: [],
   action: { kind: 'command', command: () => unitStop(peer('h1')) },
   postconditions: [fails],
   undo: '',
@@ -51,10 +51,9 @@ const open = ({
     id: 'look',
     title: 'Look',
     why: '',
-    needsReadingOf: names.map(host),
     preconditions: [
       {
-        ...fails,
+        ...reading(names.map(host), fails),
         run: () => {
           checks += 1;
           return block('It failed.');
@@ -67,6 +66,7 @@ const open = ({
     title: 'A change',
     target: null,
     hosts: names.map(peer),
+    initialState: {},
     readHost: unexpected,
     steps: () => steps ?? [look],
   };
@@ -89,7 +89,7 @@ const open = ({
       return { kind: 'left' };
     },
   };
-  const maintenance = performRun(openRun('r1', procedure, clock.now()), {
+  const maintenance = runEffects(openRun('r1', procedure, clock.now()), {
     session,
     clock,
     reason: '',
@@ -177,7 +177,6 @@ it('tells the peers at each step whether nothing was done yet, only earlier step
     title: 'Work',
     why: '',
     on: null,
-    needsReadingOf: [],
     action: { kind: 'human', instruction: 'Work.', when: 'it is done' },
     undo: '',
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { whyImpossible } from '../../../source/change/planning.ts';
 import type { ChangeKind } from '../../../source/change/procedures/index.ts';
-import { whyImpossible } from '../../../source/change/procedures/possible.ts';
 import { planFrom } from '../../../source/cli/plan.ts';
 import type { RunningChange } from '../../../source/cluster/cluster-view.ts';
 import type { Decision } from '../../../source/lock/votes.ts';
@@ -38,7 +38,7 @@ const open = (lock: () => Decision = never, more: Partial<ServiceParts> = {}) =>
     who: 'anna',
     host: 'laptop',
     version: '1',
-    findGoal: () => expect.unreachable(),
+    resolveParams: () => expect.unreachable(),
     stranger: never,
     onAdded: never,
     ...more,
@@ -98,7 +98,7 @@ it('tells the session which change another console makes', async () => {
   await service.lock();
   decision = { kind: 'take', from: new Map(), need: 2 };
   await service.lock();
-  expect(changes).toEqual([{ kind: 'remove-peer', target: removed }, null]);
+  expect(changes).toEqual([{ kind: 'remove-peer', effect: 'removes', target: removed }, null]);
 });
 
 describe('an unfinished change', () => {

@@ -1,20 +1,20 @@
-import { majorityOf } from '../../base/majority.ts';
-import { memoize } from '../../base/memoize.ts';
-import { withNaming } from '../../base/text/commands.ts';
-import { names } from '../../base/text/words.ts';
-import { allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
-import { syncSources } from '../../cluster/describe/config.ts';
-import { fullName, nameOf } from '../../cluster/describe/describe.ts';
-import { detectedIn } from '../../cluster/layout.ts';
-import { hostsFor } from '../../cluster/members/members.ts';
-import { oldNames } from '../../cluster/members/old-names.ts';
-import { hostNow, readingNow } from '../../host/host-state.ts';
-import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
-import { unsupportedWords } from '../../host/startup/startup-obstacles.ts';
-import { type CheckContext, runChecks } from '../checks/check.ts';
-import { type ChangeKind, isOfName, procedureOf, procedures } from './index.ts';
+import { majorityOf } from '../base/majority.ts';
+import { memoize } from '../base/memoize.ts';
+import { withNaming } from '../base/text/commands.ts';
+import { names } from '../base/text/words.ts';
+import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
+import { fullName, nameOf } from '../cluster/describe/describe.ts';
+import { detectedIn } from '../cluster/layout.ts';
+import { hostsFor } from '../cluster/members/members.ts';
+import { oldNames } from '../cluster/members/old-names.ts';
+import { hostNow, readingNow } from '../host/host-state.ts';
+import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
+import { unsupportedWords } from '../host/startup/startup-obstacles.ts';
+import { buildProcedure } from './build-procedure.ts';
+import { type CheckContext, runChecks } from './checks/check.ts';
+import type { StoredParams } from './params.ts';
 import type { Procedure } from './procedure.ts';
-import type { UpgradeTarget } from './upgrade-goal.ts';
+import { type ChangeKind, procedures, targetsOldName } from './procedures/index.ts';
 
 type Cluster = { readonly inventory: Pick<Inventory, 'cluster' | 'hosts'>; readonly view: ClusterView };
 
@@ -36,18 +36,18 @@ const whyNever = (
   target: HostAddress | null,
   { inventory: { cluster, hosts }, view }: Cluster,
 ): string | null => {
-  const { of, command } = procedures[kind];
+  const { scope, command, effect, worksOnAnyPlatform } = procedures[kind];
   const foreign = view.peers.flatMap(({ id, host }) => {
     const platform = host.lastReading?.facts.setup?.platform;
     return platform ? { id: nameOf(view, id), platform } : [];
   });
   // One odd host may still be removed, and a prime needs no unit.
-  if (foreign[0] && foreign.length >= majorityOf(view.peers.length) && kind !== 'prime')
+  if (foreign[0] && foreign.length >= majorityOf(view.peers.length) && !worksOnAnyPlatform)
     return unsupportedWords(foreign[0].platform, names(foreign));
-  if (of === 'cluster')
+  if (scope === 'cluster')
     return target === null ? null : `${command} is for all peers of ${cluster}, not for one.`;
   if (target === null) return `${command}: which host?`;
-  if (isOfName(kind, target))
+  if (targetsOldName(kind, target))
     return oldNames(view).some(({ name }) => name === target)
       ? null
       : `${target} is in use, or owns no addresses.`;
@@ -57,12 +57,12 @@ const whyNever = (
   const partners = view.elsewhere.get(target)?.map((id) => nameOf(view, id));
   if (partners)
     return `${name} is in another cluster, with ${partners.join(' ')}. Take it out of this config.`;
-  if (of === 'spare') return isMember ? `${name} is already a peer of ${cluster}.` : null;
-  if (!isMember && of === 'member')
+  if (scope === 'spare') return isMember ? `${name} is already a peer of ${cluster}.` : null;
+  if (!isMember && scope === 'member')
     return `${name} is not a peer of ${cluster}. To add it: weave-console add ${target}`;
-  if (!isMember && isClean(target, view))
-    return `${name} is not a peer of ${cluster} and has no weave data. There is nothing to ${kind === 'wipe-peer' ? 'reset' : 'remove'}.`;
-  if ((kind === 'remove-peer' || kind === 'reclaim-peer') && isMember && view.peers.length === 1)
+  if (!isMember && effect !== undefined && isClean(target, view))
+    return `${name} is not a peer of ${cluster} and has no weave data. There is nothing to ${effect === 'resets' ? 'reset' : 'remove'}.`;
+  if (effect === 'removes' && isMember && view.peers.length === 1)
     return `${name} is the last peer: no other can take over its addresses. Stop and reset it by hand instead.`;
   return null;
 };
@@ -79,14 +79,14 @@ export const procedureIn = (
   {
     kind,
     target,
-    goal,
-  }: { readonly kind: ChangeKind; readonly target: HostAddress | null; readonly goal?: UpgradeTarget },
+    params,
+  }: { readonly kind: ChangeKind; readonly target: HostAddress | null; readonly params?: StoredParams },
   id: string,
   members: readonly HostConfig[],
 ): Procedure => {
   const known = detectedIn(view, inventory.hosts);
   const host = known.find(({ address }) => address === target) ?? target;
-  return procedureOf(kind, detectedIn(view, members), host, id, goal && { goal, known });
+  return buildProcedure(procedures[kind], detectedIn(view, members), host, id, { params, knownHosts: known });
 };
 
 /** The change as it would be now, or why it isn't possible. */
@@ -94,16 +94,21 @@ export const planOf = (
   kind: ChangeKind,
   target: HostAddress | null,
   cluster: Cluster,
-  goal?: UpgradeTarget,
+  params?: StoredParams,
 ) => {
   const { inventory, view } = cluster;
   return (
     whyImpossible(kind, target, cluster) ??
-    procedureIn(cluster, { kind, target, goal }, 'plan', hostsFor(kind, inventory, view))
+    procedureIn(
+      cluster,
+      { kind, target, params },
+      'plan',
+      hostsFor(procedures[kind].members, inventory, view),
+    )
   );
 };
 
-const polledWorld = memoize((view: ClusterView): CheckContext => {
+const polledContext = memoize((view: ClusterView): CheckContext => {
   const readings = allHosts(view).flatMap((host) => {
     const reading = readingNow(host);
     return reading === null ? [] : [[host.peer.address, reading] as const];
@@ -121,11 +126,12 @@ export const whyBlocked = (
   target: HostAddress | null,
 ): string | null => {
   const hosts = allHosts(view).map(({ peer }) => peer);
-  const id = target ?? (kind === 'align' ? syncSources(view)[0]?.id : null) ?? null;
+  const spec = procedures[kind];
+  const id = target ?? (spec.scope === 'cluster' ? null : spec.defaultTarget?.(view)) ?? null;
   const plan = planOf(kind, id, { inventory: { cluster: view.cluster, hosts }, view });
   if (typeof plan === 'string') return plan;
-  const [first] = plan.steps({});
-  const results = runChecks(first?.preconditions.filter((one) => !one.onlyInPlan) ?? [], polledWorld(view));
+  const [first] = plan.steps(plan.initialState);
+  const results = runChecks(first?.preconditions.filter((one) => !one.onlyInPlan) ?? [], polledContext(view));
   const refusal = results.find(
     (one) => one.level === 'block' || (one.level === 'unknown' && one.mandatory && !one.unread),
   );

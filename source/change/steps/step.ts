@@ -1,12 +1,10 @@
 import type { Millis } from '../../base/time.ts';
-import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { FileDiff } from '../../host/files/file-diff.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import type { Command } from '../../remote/command.ts';
-import type { ProbeOptions } from '../../remote/read-host.ts';
-import { allPass, type Check, type CheckContext, runChecks, type SavedState } from '../checks/check.ts';
-import type { UpgradeTarget } from './upgrade-goal.ts';
+import { allPass, type Check, type CheckContext, runChecks } from '../checks/check.ts';
+import type { SavedState } from '../saved-state.ts';
 
 /** One command on one host, a person's work, or only checks. */
 type Action =
@@ -21,7 +19,7 @@ type Action =
       /** A sentence if it did nothing by its output, although it ended with exit code 0. */
       readonly didNothing?: (stdout: string) => string | null;
     }
-  | { readonly kind: 'look' }
+  | { readonly kind: 'check-only' }
   /** `when`: what the person confirms, e.g. `the reboot has begun`. */
   | { readonly kind: 'human'; readonly instruction: string; readonly when: string };
 
@@ -63,8 +61,8 @@ export type Step = {
   readonly safeToAbandon?: 'always' | 'before';
   /** A person may give the change up here, to roll its host back. */
   readonly rollsBack?: boolean;
-  /** Hosts that must be read again before its checks. */
-  readonly needsReadingOf: readonly HostAddress[];
+  /** The title of the whole change if this step has nothing to do, such as `Start h2` for a restart of a stopped peer. */
+  readonly changeTitleIfIdle?: string;
   readonly preconditions: readonly Check[];
   /** More checks before the command is sent once more. */
   readonly retryChecks?: readonly Check[];
@@ -98,51 +96,6 @@ export const isDone = ({ action, postconditions: after }: Step, context: CheckCo
 export const whyOptional = ({ optional }: Step, context: CheckContext | null): string | null =>
   typeof optional === 'function' ? context && optional(context) : (optional ?? null);
 
-/** A kind of change, for certain hosts. The steps may depend on the notes; their ids, number and order may not. */
-export type Procedure = {
-  readonly kind: string;
-  readonly title: string;
-  /** What its plan says below the title. */
-  readonly about?: readonly string[];
-  /** Another title, for where this step has nothing to do. */
-  readonly without?: { readonly step: string; readonly title: string };
-  /** What a person must remember when it is done. */
-  readonly afterwards?: string;
-  /** How to undo it then, where that is not the undoing of each step. */
-  readonly undo?: string;
-  /** Null if it is about the whole cluster. */
-  readonly target: HostAddress | null;
-  /** The members, and the target. */
-  readonly hosts: readonly HostConfig[];
-  /** It never leaves anything half done, so after a pause there is nothing to resume. */
-  readonly needsNoResume?: true;
-  /** The command that reads a host at this step; without a step, all that any step needs. The view has names and ports. */
-  readonly readHost: (host: HostAddress, step?: string, view?: ClusterView) => Command<'reads'>;
-  readonly steps: (notes: SavedState) => readonly Step[];
-};
-
-/** What `procedureOf` makes a procedure of. By default its target and hosts are those of the plan. */
-export type ProcedureSpec = Pick<Procedure, 'title' | 'steps'> &
-  Partial<Omit<Procedure, 'kind' | 'readHost'>> & {
-    /** What it asks a host besides the usual. */
-    readonly asks?: (...at: Parameters<Procedure['readHost']>) => ProbeOptions;
-  };
-
-export type ClusterPlan = {
-  /** The id of the run. It names the backups of replaced files. */
-  readonly id: string;
-  readonly members: readonly HostConfig[];
-  /** `known`: all hosts of the config. The script may come from one that is no peer. */
-  readonly upgrade?: { readonly goal: UpgradeTarget; readonly known: readonly HostConfig[] };
-};
-
-export type Plan = ClusterPlan & {
-  /** A member or not. */
-  readonly target: HostConfig;
-  /** The members without the target. */
-  readonly others: readonly HostConfig[];
-};
-
 export const idsOf = (hosts: readonly HostConfig[]): readonly HostAddress[] =>
   hosts.map(({ address }) => address);
 
@@ -157,7 +110,6 @@ export const hostAmong = (hosts: readonly HostConfig[], id: HostAddress): HostCo
 export const step = (
   given: Pick<Step, 'id' | 'title' | 'why' | 'on' | 'action' | 'undo'> & Partial<Step>,
 ): Step => ({
-  needsReadingOf: given.on === null ? [] : [given.on],
   preconditions: [],
   postconditions: [],
   timeout: 20_000,
@@ -169,7 +121,7 @@ export const step = (
 /** A step that only checks. */
 export const checkStep = (
   given: Pick<Step, 'id' | 'title' | 'why' | 'preconditions'> & Partial<Step>,
-): Step => step({ on: null, action: { kind: 'look' }, undo: 'Nothing to undo.', ...given });
+): Step => step({ on: null, action: { kind: 'check-only' }, undo: nothingToUndo(), ...given });
 
 /** One step of the same work on several peers. `title` gets the peer, or their number. */
 export const onEachPeer = (name: string, on: HostAddress, title: (who: string) => string) => ({
@@ -182,8 +134,24 @@ export const onEachPeer = (name: string, on: HostAddress, title: (who: string) =
 export const preCheck = (given: Pick<Step, 'why' | 'preconditions'> & Partial<Step>): Step =>
   checkStep({ id: 'preflight', title: 'Pre-check', ...given });
 
-export const finalCheck = (given: Pick<Step, 'preconditions'> & Partial<Step>): Step =>
-  checkStep({ id: 'summary', title: 'Final check', why: 'Nothing is changed.', ...given });
+/** The id of a change's last step. A log names its steps only by their ids. */
+export const FINAL_CHECK_ID = 'summary';
 
-/** Whether the reading is for the pre-check, or for a plan of all steps. */
-export const atFirst = (step: string | undefined): boolean => step === undefined || step === 'preflight';
+export const finalCheck = (given: Pick<Step, 'preconditions'> & Partial<Step>): Step =>
+  checkStep({ id: FINAL_CHECK_ID, title: 'Final check', why: 'Nothing is changed.', ...given });
+
+const NOTHING = 'Nothing to undo';
+const IMPOSSIBLE = 'Not possible';
+
+/** The `undo` of a step that leaves nothing to undo. */
+export const nothingToUndo = (reason?: string): string => `${NOTHING}${reason ? `: ${reason}` : ''}.`;
+
+/** The `undo` of a step that can't be undone. */
+export const cannotUndo = (advice?: string): string => `${IMPOSSIBLE}.${advice ? ` ${advice}` : ''}`;
+
+/** Classifies an `undo` text. Logs of all releases store only the text, so its first words are part of their format. */
+export const undoKind = (undo: string): 'none' | 'impossible' | 'manual' =>
+  undo.startsWith(IMPOSSIBLE) ? 'impossible' : undo.startsWith(NOTHING) ? 'none' : 'manual';
+
+/** Whether a step with this id, as a lock record has it, is one host's part of work on several. */
+export const isStepOn = (stepId: string, host: HostAddress): boolean => stepId.endsWith(`:${host}`);

@@ -4,14 +4,19 @@ import { shownPath } from '../../host/files/unit-directives.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { unitTexts } from '../../host/predicted-facts.ts';
 import { passedVariables, startupOf } from '../../host/startup/startup.ts';
-import { type Check, type CheckContext, check, onlyInPlan, type SavedState, warn } from '../checks/check.ts';
+import { type Check, type CheckContext, check, onlyInPlan, warn } from '../checks/check.ts';
 import { hostIn } from '../checks/host-lookup.ts';
+import type { SavedState } from '../saved-state.ts';
+import { defineState, listField } from '../saved-state.ts';
 import type { Planned } from './look-ahead.ts';
 
 // Files that Ansible, Puppet or the like write. Their next run undoes a change, unless they get it, too.
 
+/** The saved state: the tool's name, then one host, then the managed paths on that host. */
+const managedState = defineState({ managed: listField('managed') });
+
 const managedEdits = (planned: Planned, now: CheckContext) => {
-  const { steps, world: context } = planned(now);
+  const { steps, context } = planned(now);
   return steps.flatMap(({ on, file, diff }) => {
     const { lines = [], managedBy } = diff?.(context) ?? {};
     return on && file && managedBy && lines.length > 0 ? { on, path: shownPath(file), tool: managedBy } : [];
@@ -38,7 +43,9 @@ export const managedNotes = (planned: Planned, context: CheckContext): SavedStat
   const paths = edits.flatMap(({ on, path }) => (on === edits.at(-1)?.on ? path : []));
   return edits.length === 0
     ? {}
-    : { managed: [listed(edits.map(({ tool }) => tool)), edits.at(-1)?.on ?? '', ...new Set(paths)] };
+    : managedState.write({
+        managed: [listed(edits.map(({ tool }) => tool)), edits.at(-1)?.on ?? '', ...new Set(paths)],
+      });
 };
 
 /** What to put into the tool: for each file its path, then the lines that decide how weave starts. Without secrets. */
@@ -49,7 +56,7 @@ export const managedLines = (
   notes: SavedState,
   isListOnly: boolean,
 ): ManagedLines | undefined => {
-  const [tool, host, ...paths] = notes.managed ?? [];
+  const [tool, host, ...paths] = managedState.read(notes).managed ?? [];
   const facts = hostIn(context, host ?? '').lastFacts;
   if (!tool || !host || !facts) return undefined;
   const linesOf = (path: string): readonly string[] => {

@@ -8,11 +8,11 @@ import {
   check,
   onlyInPlan,
   runChecks,
-  type SavedState,
   worst,
 } from '../checks/check.ts';
 import { away, hostIn } from '../checks/host-lookup.ts';
-import { isDone, type Step } from './procedure.ts';
+import type { SavedState } from '../saved-state.ts';
+import { isDone, type Step } from './step.ts';
 
 // Tries a change on predicted facts before its first command, so that it doesn't stop half way at what could be known.
 
@@ -26,7 +26,7 @@ const withFacts = (context: CheckContext, changed: ReadonlyMap<HostAddress, Host
   return { ...context, readings };
 };
 
-/** Steps in a row on different hosts. They are tried on one world, or the time would grow with the square of the cluster. */
+/** Steps in a row on different hosts. They are tried on one context, or the time would grow with the square of the cluster. */
 const batchesOf = (steps: readonly Step[]): readonly (readonly Step[])[] => {
   const batches: Step[][] = [];
   for (const step of steps) {
@@ -84,23 +84,23 @@ const refusalsIn = (steps: readonly Step[], start: CheckContext): readonly Check
   return found;
 };
 
-/** The steps after the pre-check, and the world, with the notes that the pre-check would take now. */
+/** The steps after the pre-check, and the context, with the notes that the pre-check would take now. */
 export type Planned = (context: CheckContext) => {
   readonly steps: readonly Step[];
-  readonly world: CheckContext;
+  readonly context: CheckContext;
 };
 
 export const plannedBy = (first: Step, stepsOf: (notes: SavedState) => readonly Step[]): Planned =>
   memoize((context: CheckContext) => {
     const notes = { ...context.notes, ...first.saveState?.(context) };
-    return { steps: stepsOf(notes).slice(1), world: { ...context, notes } };
+    return { steps: stepsOf(notes).slice(1), context: { ...context, notes } };
   });
 
 /** `checks`: the rest of the pre-check. What they refuse is not told twice. */
 export const laterStepsPass = (planned: Planned, checks: readonly Check[]): Check =>
   onlyInPlan(
     check('later-steps', 'The later steps pass their checks on the files as planned', (now) => {
-      const { steps, world: context } = planned(now);
+      const { steps, context } = planned(now);
       const found = refusalsIn(steps, context);
       if (found.length === 0) return null;
       const told = runChecks(checks, now).filter(({ level }) => level === 'block' || level === 'unknown');

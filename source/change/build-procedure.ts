@@ -1,0 +1,79 @@
+import { memoize } from '../base/memoize.ts';
+import type { HostAddress, HostConfig } from '../host/inventory.ts';
+import { readHostCommand } from '../remote/read-host.ts';
+import { isPeerName } from '../remote/weave.ts';
+import type { PeerName } from '../weave/peer-report.ts';
+import { reading } from './checks/check.ts';
+import type { StoredParams } from './params.ts';
+import type { Checklist, Procedure, ProcedureSpec } from './procedure.ts';
+import { laterStepsPass, plannedBy } from './steps/look-ahead.ts';
+import { managedFilesTold, managedNotes } from './steps/managed-files.ts';
+import { probeOptionsFor } from './steps/reads.ts';
+import { hostAmong, idsOf } from './steps/step.ts';
+
+/** If steps write files, the pre-check also tries these steps, and tells of files that another tool writes. */
+const withLookAhead =
+  (stepsOf: Checklist['steps']): Checklist['steps'] =>
+  (notes) => {
+    const steps = stepsOf(notes);
+    const [first, ...rest] = steps;
+    if (!first || !rest.some(({ diff }) => diff)) return steps;
+    const planned = plannedBy(first, stepsOf);
+    const preCheck: typeof first = {
+      ...first,
+      preconditions: [
+        ...first.preconditions,
+        laterStepsPass(planned, first.preconditions),
+        managedFilesTold(planned),
+      ],
+      saveState: (context) => ({ ...first.saveState?.(context), ...managedNotes(planned, context) }),
+    };
+    return [preCheck, ...rest];
+  };
+
+/** Makes the pre-check read every host of the change, because its saved state and later steps rely on these readings. */
+const readingAllFirst =
+  (stepsOf: Checklist['steps'], hosts: readonly HostAddress[]): Checklist['steps'] =>
+  (notes) =>
+    stepsOf(notes).map((step, index) =>
+      index > 0
+        ? step
+        : {
+            ...step,
+            preconditions: step.preconditions.map((one, at) => (at === 0 ? reading(hosts, one) : one)),
+          },
+    );
+
+/** The parameters of a procedure, and the hosts of the config that they may name. */
+type Given = { readonly params?: StoredParams; readonly knownHosts?: readonly HostConfig[] };
+
+/** Builds a procedure for these hosts. `id` is that of the run. Throws RangeError if its target or parameters are missing. */
+export const buildProcedure = (
+  spec: ProcedureSpec,
+  members: readonly HostConfig[],
+  target: HostConfig | PeerName | null,
+  id: string,
+  { params: stored = { saved: {} }, knownHosts = members }: Given = {},
+): Procedure => {
+  const { kind } = spec;
+  const params = spec.params?.restore(stored);
+  if (spec.params && params === undefined) throw new RangeError(`${kind} needs parameters`);
+  const input = { id, members, knownHosts, params };
+  const build = (): Checklist => {
+    if (spec.scope === 'cluster') return spec.build(input);
+    if (typeof target === 'string' && spec.buildForOldName && isPeerName(target))
+      return { target, ...spec.buildForOldName(input, target) };
+    if (target === null || typeof target === 'string')
+      throw new RangeError(`${kind} needs a host as its target`);
+    const others = members.filter(({ address }) => address !== target.address);
+    const hosts = spec.scope === 'member' ? members : [...others, target];
+    return { target: target.address, hosts, ...spec.build({ ...input, target, others }) };
+  };
+  const { hosts = members, ...checklist } = build();
+  const initialState = spec.params ? stored.saved : {};
+  // There may be hundreds of steps, and every update of the run asks for them.
+  const steps = memoize(withLookAhead(readingAllFirst(checklist.steps, idsOf(hosts))));
+  const readHost: Procedure['readHost'] = (host, { at = 0, saved = initialState, view } = {}) =>
+    readHostCommand(hostAmong(hosts, host), id, probeOptionsFor(steps(saved), host, at, view));
+  return { target: null, ...checklist, kind, hosts, initialState, steps, readHost };
+};

@@ -1,0 +1,173 @@
+import { clean } from '../base/text/clean.ts';
+import { UsageProblem } from '../base/text/problem.ts';
+import type { Secret } from '../base/text/secret.ts';
+import type { ClusterView } from '../cluster/cluster-view.ts';
+import type { HostReading } from '../host/host-state.ts';
+import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
+import type { Release } from '../host/release.ts';
+import type { Command } from '../remote/command.ts';
+import type { ProbeOptions } from '../remote/read-host.ts';
+import type { SavedState } from './saved-state.ts';
+/** One positional argument or option of a procedure's command. */
+export type ArgumentSpec = {
+  /** Its form in the help: `<NAME>`, `[NAME]`, `<NAME...>`, `--name` or `--name <VALUE>`. An option's key is its name in camel case. */
+  readonly syntax: string;
+  readonly description: string;
+  /** The options that can't be given together with this one. */
+  readonly conflicts?: readonly string[];
+};
+
+type ArgumentSpecs = Readonly<Record<string, ArgumentSpec>>;
+
+/** Arguments as a person typed them, by their keys. */
+export type Arguments = Readonly<Record<string, string | readonly string[] | boolean | undefined>>;
+
+type ValueOf<Syntax> = Syntax extends `--${string} <${string}>`
+  ? string | undefined
+  : Syntax extends `--${string}`
+    ? boolean
+    : Syntax extends `${string}...${string}`
+      ? readonly string[]
+      : Syntax extends `<${string}>`
+        ? string
+        : string | undefined;
+
+/** The parameters of one change in their stored form. The `secret` is never stored, so a resumed change lacks it. */
+export type StoredParams = { readonly saved: SavedState; readonly secret?: Secret };
+
+/** The local files that arguments may name. Both functions throw UsageProblem for a file that is no weave script. */
+export type ScriptReader = {
+  /** Reads the script at this path. Returns null if the word is no path. */
+  readonly readFile: (
+    word: string,
+  ) => { readonly release: Release; readonly path: string; readonly text: Secret } | null;
+  readonly identify: (text: string, name: string) => Release;
+};
+
+/** What a procedure may look up to turn arguments into parameters. None of it changes a host. */
+export type Lookups = {
+  readonly inventory: Inventory;
+  readonly view: ClusterView;
+  readonly scripts: ScriptReader;
+  /** Finds a host by its address or name. Throws UsageProblem if there is none. */
+  readonly findHost: (word: string) => HostConfig;
+  readonly readHost: (host: HostConfig, options: ProbeOptions) => Promise<HostReading>;
+  /** Runs a command that prints a script, and returns that text or why it failed. */
+  readonly fetchScript: (
+    host: HostAddress,
+    command: Command<'reads'>,
+  ) => Promise<{ text: string } | { problem: string }>;
+};
+
+/** How a procedure gets its parameters. Functions throw UsageProblem for bad input. Most procedures use `defineParams`. */
+export type ParamsSpec<Params> = {
+  readonly args: ArgumentSpecs;
+  /** A sentence that lists the forms of the command, for the error about a surplus word. */
+  readonly usage?: string;
+  /** Valid arguments, with which tests build the procedure. */
+  readonly example: Arguments;
+  /** Rejects what is wrong without asking a host. */
+  readonly validate?: (args: Arguments, scripts: ScriptReader) => void;
+  /** Rejects arguments that name an unknown host, before the console opens. */
+  readonly checkHostNames?: (
+    args: Arguments,
+    scripts: ScriptReader,
+    findHost: (word: string) => Promise<unknown>,
+  ) => Promise<void>;
+  readonly resolve: (args: Arguments, lookups: Lookups) => StoredParams | Promise<StoredParams>;
+  /** Returns the parameters, or undefined if a lock record doesn't have valid ones. */
+  readonly restore: (stored: StoredParams) => Params | undefined;
+  /** Returns the arguments that would start the same change again. */
+  readonly toArguments: (saved: SavedState) => Arguments;
+  /** The question that the console asks for the arguments. By default it asks for the required ones. */
+  readonly prompt?: {
+    readonly about: (view: ClusterView) => readonly string[];
+    readonly label: string;
+    readonly toArguments: (answer: string) => Arguments;
+  };
+};
+
+const isOption = ({ syntax }: ArgumentSpec): boolean => syntax.startsWith('--');
+const isList = ({ syntax }: ArgumentSpec): boolean => syntax.includes('...');
+
+/** Returns the options among these arguments, with their keys. */
+export const optionSpecs = (specs: ArgumentSpecs = {}) =>
+  Object.entries(specs).filter(([, spec]) => isOption(spec));
+
+/** Returns the positional ones among these arguments, with their keys. */
+export const positionalSpecs = (specs: ArgumentSpecs = {}) =>
+  Object.entries(specs).filter(([, spec]) => !isOption(spec));
+
+/** Assigns words to the positional arguments in their order, and returns the words that are left over. */
+export const assignWords = (specs: ArgumentSpecs | undefined, words: readonly string[]) => {
+  const rest = [...words];
+  const args: Arguments = Object.fromEntries(
+    positionalSpecs(specs).map(([key, spec]) => [key, isList(spec) ? rest.splice(0) : rest.shift()]),
+  );
+  return { args, rest };
+};
+
+/** Returns arguments as the words of a command line. */
+export const formatArguments = (specs: ArgumentSpecs | undefined, args: Arguments): readonly string[] =>
+  Object.entries(specs ?? {}).flatMap(([key, spec]) => {
+    const value = args[key];
+    const flag = isOption(spec) ? spec.syntax.split(' ', 1) : [];
+    return value === undefined || value === false ? [] : [...flag, ...(value === true ? [] : [value].flat())];
+  });
+
+/** The longest value that a lock record keeps whole. */
+const MAX_LENGTH = 255;
+
+/**
+ * Declares parameters that follow from the arguments alone. The arguments are saved in the log and the lock record, so none may be
+ * a secret, and `parse` checks them again when a change is resumed.
+ */
+export const defineParams = <const Specs extends ArgumentSpecs, Params>(declared: {
+  readonly args: Specs;
+  readonly example: Arguments;
+  readonly parse: (args: { readonly [Key in keyof Specs]: ValueOf<Specs[Key]['syntax']> }) => Params;
+}): ParamsSpec<Params> => {
+  const specs = Object.entries(declared.args);
+  const save = (args: Arguments): SavedState =>
+    Object.fromEntries(
+      specs.map(([key]) => [
+        `arg:${key}`,
+        [args[key] ?? []].flat().flatMap((value) => (value === false ? [] : String(value))),
+      ]),
+    );
+  const toArguments = (saved: SavedState): Arguments =>
+    Object.fromEntries(
+      specs.map(([key, spec]) => {
+        const values = saved[`arg:${key}`] ?? [];
+        const isFlag = isOption(spec) && !spec.syntax.includes(' ');
+        return [key, isFlag ? values.length > 0 : isList(spec) ? values : values[0]];
+      }),
+    );
+  const parse = (saved: SavedState): Params => {
+    for (const [key, { syntax }] of specs) {
+      const values = saved[`arg:${key}`] ?? [];
+      if (syntax.startsWith('<') && values.length === 0)
+        throw new UsageProblem(`The argument ${syntax.slice(1, -1)} is missing.`);
+      if (values.some((value) => clean(value, MAX_LENGTH) !== value))
+        throw new UsageProblem(
+          `The value of ${syntax} has control characters, or more than ${MAX_LENGTH} characters.`,
+        );
+    }
+    return declared.parse(toArguments(saved) as Parameters<typeof declared.parse>[0]);
+  };
+  const resolve = (args: Arguments): StoredParams => {
+    parse(save(args));
+    return { saved: save(args) };
+  };
+  const restore = ({ saved }: StoredParams): Params | undefined => {
+    // A lock record drops values for which it has no room. A missing option must not read as one that was not given.
+    if (specs.some(([key]) => saved[`arg:${key}`] === undefined)) return undefined;
+    try {
+      return parse(saved);
+    } catch (error) {
+      if (error instanceof UsageProblem) return undefined;
+      throw error;
+    }
+  };
+  return { args: declared.args, example: declared.example, validate: resolve, resolve, restore, toArguments };
+};

@@ -1,0 +1,120 @@
+import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
+import type { MemberSelection } from '../cluster/members/members.ts';
+import type { HostAddress, HostConfig } from '../host/inventory.ts';
+import type { Command } from '../remote/command.ts';
+import type { PeerName } from '../weave/peer-report.ts';
+import type { ArgumentSpec, ParamsSpec } from './params.ts';
+import type { SavedState } from './saved-state.ts';
+import type { Step } from './steps/step.ts';
+
+/** What a procedure makes its steps from. */
+export type ProcedureInput<Params = unknown> = {
+  /** The id of the run. It names the backups of replaced files. */
+  readonly id: string;
+  /** The peers that the change works with. */
+  readonly members: readonly HostConfig[];
+  /** All hosts of the config, including those that are no peers. */
+  readonly knownHosts: readonly HostConfig[];
+  readonly params: Params;
+};
+
+/** The input of a procedure that is about one host. */
+export type TargetedInput<Params = unknown> = ProcedureInput<Params> & {
+  readonly target: HostConfig;
+  /** The members without the target. */
+  readonly others: readonly HostConfig[];
+};
+
+/** The title and steps of one change, as a procedure builds them. */
+export type Checklist = {
+  readonly title: string;
+  /** The steps may depend on the saved state, but their ids, number and order must not. The first is a `preCheck`. */
+  readonly steps: (saved: SavedState) => readonly Step[];
+  /** Lines that the plan shows below the title. */
+  readonly about?: readonly string[];
+  /** What a person must remember when the change is done. */
+  readonly afterwards?: string;
+  /** How to undo the finished change, if that is not done by undoing each step. */
+  readonly undo?: string;
+  /** The host that the change is about, if that is not the target of the input. */
+  readonly target?: HostAddress | null;
+  /** The hosts that the change may read and change. By default these are the members and the target. */
+  readonly hosts?: readonly HostConfig[];
+  /** Set if the change never leaves anything half done, so that a pause leaves nothing to resume. */
+  readonly needsNoResume?: true;
+};
+
+/** A procedure that is built for certain hosts and parameters, and so is ready to be planned or run. */
+export type Procedure = Checklist &
+  Required<Pick<Checklist, 'target' | 'hosts'>> & {
+    readonly kind: string;
+    /** The saved state that a run starts with: the parameters. */
+    readonly initialState: SavedState;
+    /** Returns the command that reads a host for the step at `position`. */
+    readonly readHost: (host: HostAddress, position?: ReadPosition) => Command<'reads'>;
+  };
+
+/** The step for which a host is read, by default the pre-check. The view supplies the names and ports of peers. */
+export type ReadPosition = { readonly at?: number; readonly saved?: SavedState; readonly view?: ClusterView };
+
+type Declaration<Kind extends string, Params> = {
+  /** The name under which logs, lock records and JSON store this procedure. It must never change. */
+  readonly kind: Kind;
+  /** The command that people type, such as `add`. */
+  readonly command: string;
+  /** One line for the help. */
+  readonly description: string;
+  /** The change as a verb phrase, such as `restart all peers`. By default it is the command and the host. */
+  readonly phrase?: (host: string | null) => string;
+  readonly params?: ParamsSpec<Params>;
+  /** The key that starts it in the console. Without a key it is only in the list of actions. */
+  readonly key?: { readonly name: string; readonly isOffered?: (view: ClusterView) => boolean };
+  /** The flag that selects this procedure instead of the other one with the same command. */
+  readonly variant?: { readonly flag: string } & Omit<ArgumentSpec, 'syntax'>;
+  /** The command's name in earlier releases, which still works. */
+  readonly alias?: string;
+  /** Set if earlier releases took the command's name for that of a cluster. A cluster with this name still opens by it. */
+  readonly yieldsToCluster?: true;
+  /** Which hosts it works with, if these are not the peers. */
+  readonly members?: MemberSelection;
+  /** What it does to the peers while it runs, so that the console doesn't report that as a fault. */
+  readonly effect?: RunningChange['effect'];
+  /** Set if it can run without a majority, because it repairs a peer that is dead, stopped or stale. */
+  readonly runsWithoutMajority?: true;
+  /** Set if it needs no systemd unit, and so also works where Kubernetes or a Docker plugin starts weave. */
+  readonly worksOnAnyPlatform?: true;
+  /** Set if a new change of this kind does only the work that a paused one has left. */
+  readonly isIncremental?: true;
+};
+
+type ClusterScope<Params> = {
+  readonly scope: 'cluster';
+  build(input: ProcedureInput<Params>): Checklist;
+};
+
+type HostScope<Params> = {
+  /** What its target is: a host that is no peer yet, a peer, or any host of the config. */
+  readonly scope: 'spare' | 'member' | 'host';
+  build(input: TargetedInput<Params>): Checklist;
+  /** Builds it for a peer name that no host has any more, if it accepts such a target. */
+  buildForOldName?(input: ProcedureInput<Params>, name: PeerName): Checklist;
+  /** The question of the command line if the target is missing. */
+  readonly targetQuestion?: string;
+  /** Chooses the target where a finding suggests the change without one. */
+  readonly defaultTarget?: (view: ClusterView) => HostAddress | undefined;
+};
+
+/** The declaration of a procedure. The command line, `plan`, keys, lock, resume, history and rehearsal all work from it. */
+export type ProcedureSpec<Kind extends string = string, Params = unknown> = Declaration<Kind, Params> &
+  (ClusterScope<Params> | HostScope<Params>);
+
+/** Declares a procedure, with the type of its parameters inferred. List the result in `procedures/index.ts`. */
+export function defineProcedure<Kind extends string, Params>(
+  spec: Declaration<Kind, Params> & ClusterScope<Params>,
+): ProcedureSpec<Kind>;
+export function defineProcedure<Kind extends string, Params>(
+  spec: Declaration<Kind, Params> & HostScope<Params>,
+): ProcedureSpec<Kind>;
+export function defineProcedure(spec: ProcedureSpec): ProcedureSpec {
+  return spec;
+}

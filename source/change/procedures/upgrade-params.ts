@@ -1,0 +1,252 @@
+import { majorityOf, mostCommon } from '../../base/majority.ts';
+import { UsageProblem } from '../../base/text/problem.ts';
+import type { Secret } from '../../base/text/secret.ts';
+import { messageOf } from '../../base/text/words.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import {
+  downloadAddress,
+  isBefore,
+  isVersion,
+  type Release,
+  releaseFrom,
+  upgradeProgress,
+} from '../../host/release.ts';
+import type { UpgradeFacts } from '../../host/upgrade-facts.ts';
+import { previewDownload } from '../../remote/upgrade.ts';
+import type { Arguments, Lookups, ParamsSpec, StoredParams } from '../params.ts';
+import { defineState, listField, textField } from '../saved-state.ts';
+
+/** Where an upgrade leads. All but `text` is in the lock record. */
+export type UpgradeTarget = {
+  readonly release: Release;
+  readonly source: 'file' | 'host' | 'download';
+  /** The name of the file, or the host. */
+  readonly from: string;
+  /** Only the console that has read the file has it. Others copy the script from a peer. */
+  readonly text?: Secret;
+  /** Peers that are out of service. They go first. */
+  readonly down: readonly HostAddress[];
+  readonly only?: HostAddress;
+};
+
+const targetState = defineState({
+  release: listField('release'),
+  source: listField('source'),
+  down: listField('down'),
+  only: textField('only'),
+});
+
+/** Returns the stored form of an upgrade's target. */
+export const storeUpgradeTarget = ({
+  release,
+  source,
+  from,
+  down,
+  only,
+  text,
+}: UpgradeTarget): StoredParams => ({
+  saved: targetState.write({
+    release: [release.version, release.digest, release.owner],
+    source: [source, from],
+    down,
+    only: only ?? null,
+  }),
+  secret: text,
+});
+
+const restoreTarget = ({ saved, secret }: StoredParams): UpgradeTarget | undefined => {
+  const { release: words = [], source: [kind = '', from = ''] = [], down, only } = targetState.read(saved);
+  const release = releaseFrom(words);
+  const source = (['file', 'host', 'download'] as const).find((one) => one === kind);
+  return release && source && down && only !== undefined
+    ? { release, source, from, down, only: only ?? undefined, text: secret }
+    : undefined;
+};
+
+type Scripts = UpgradeFacts['scripts'];
+
+/** What hosts are on their way to. A majority must have it: one peer alone doesn't choose what root runs on all. */
+export const nextRelease = (hosts: readonly Scripts[]): Release | undefined => {
+  const all = hosts.flatMap((one) => one.new ?? one.installed ?? []);
+  const next = usual(all);
+  if (!next || all.filter(({ digest }) => digest === next.digest).length < majorityOf(hosts.length))
+    return undefined;
+  const isWaiting = hosts.some((one) => one.new?.digest === next.digest);
+  return isWaiting || !all.some(({ version }) => isBefore(next.version, version)) ? next : undefined;
+};
+
+/** What they had before. While `weave.new` waits, a host has not had its turn, and its `weave.old` is of an earlier upgrade. */
+export const formerRelease = (hosts: readonly Scripts[]): Release | undefined =>
+  usual(hosts.flatMap((one) => (one.new && one.installed) ?? [])) ??
+  usual(hosts.flatMap((one) => one.old ?? []));
+
+const usual = (releases: readonly Release[]): Release | undefined => {
+  const digest = mostCommon(releases.map((one) => one.digest));
+  return releases.find((one) => one.digest === digest);
+};
+
+type Source = Omit<UpgradeTarget, 'down'>;
+
+const textArgument = (value: Arguments[string]): string | undefined =>
+  typeof value === 'string' ? value : undefined;
+
+const parseVersion = (word: string): string => {
+  const version = word.replace(/^v/, '');
+  if (!isVersion(version)) throw new UsageProblem(`--download: "${word}" is no version, such as 2.9.0.`);
+  return version;
+};
+
+const neitherFileNorHost = (word: string, error: unknown) =>
+  new UsageProblem(`There is no file "${word}", and ${messageOf(error)}`);
+
+/** Releases come without a checksum. So one peer downloads the script first, and all must then get the same bytes. */
+const fromDownload = async (version: string, { view, fetchScript, scripts }: Lookups): Promise<Source> => {
+  const address = downloadAddress(version);
+  const peer = view.peers.find(({ host }) => host.reading?.kind === 'facts') ?? view.peers[0];
+  if (peer === undefined) throw new UsageProblem(`${view.cluster} has no peers.`);
+  const answer = await fetchScript(peer.id, previewDownload(address));
+  if ('problem' in answer)
+    throw new UsageProblem(
+      `${peer.id} can't download ${address}: ${answer.problem} Check the version, or use a file.`,
+    );
+  const release = scripts.identify(answer.text, address);
+  if (release.version !== version)
+    throw new UsageProblem(`${address} has weave ${release.version}. Nothing was changed.`);
+  return { release, source: 'download', from: '' };
+};
+
+/** Returns the release that `choose` picks from the scripts on these hosts, and one host that has it. */
+const fromHosts = async (
+  hosts: readonly HostConfig[],
+  choose: typeof nextRelease,
+  { readHost }: Lookups,
+): Promise<Source | undefined> => {
+  const scripts = await Promise.all(
+    hosts.map(async (peer) => {
+      const reading = await readHost(peer, { upgrade: true });
+      if (reading.kind === 'none' && hosts.length === 1) throw new UsageProblem(reading.why.text);
+      return (reading.kind === 'facts' && reading.facts.upgrade?.scripts) || {};
+    }),
+  );
+  const release = choose(scripts);
+  const holder = release && hosts[scripts.findIndex((own) => Object.values(own).includes(release))];
+  return release && { release, source: 'host', from: holder?.address ?? '' };
+};
+
+const fromFileOrHost = async (word: string, lookups: Lookups): Promise<Source> => {
+  const file = lookups.scripts.readFile(word);
+  if (file && lookups.inventory.copy)
+    throw new UsageProblem(
+      'In a rehearsal this script would run on this machine. Name its version: the download is simulated.',
+    );
+  if (file) return { release: file.release, source: 'file', from: file.path, text: file.text };
+  let host: HostConfig;
+  try {
+    host = lookups.findHost(word);
+  } catch (error) {
+    throw neitherFileNorHost(word, error);
+  }
+  const source = await fromHosts([host], nextRelease, lookups);
+  if (!source) throw new UsageProblem(`${word} has no script of a weave release at ${host.weave}.`);
+  return source;
+};
+
+const fromPausedUpgrade = async (lookups: Lookups): Promise<Source> => {
+  const { peers } = lookups.view;
+  const source = await fromHosts(
+    peers.map(({ host }) => host.peer),
+    nextRelease,
+    lookups,
+  );
+  if (!source || peers.every(({ version }) => version === source.release.version))
+    throw new UsageProblem(
+      'No new script waits on the peers. Name one: --from FILE, --from HOST or --download VERSION.',
+    );
+  return source;
+};
+
+const storeSource = (source: Source, { peers }: ClusterView): StoredParams => {
+  // The peer that is rolled back may run, and still be of no use.
+  const down = peers.filter(
+    ({ id, state }) => state === 'stopped' || (id === source.only && state !== 'ready'),
+  );
+  return storeUpgradeTarget({ ...source, down: down.map(({ id }) => id) });
+};
+
+const usage = 'upgrade takes --from FILE, --from HOST, --download VERSION or --back [PEER].';
+
+/** The arguments of `upgrade`. Without any, it continues with the script that waits on the peers. */
+export const upgradeParams: ParamsSpec<UpgradeTarget> = {
+  args: {
+    from: {
+      syntax: '--from <FILE|HOST>',
+      description: 'upgrade to the weave script in this file, or on this host',
+      conflicts: ['download'],
+    },
+    download: {
+      syntax: '--download <VERSION>',
+      description: 'upgrade to this release: each host downloads it',
+    },
+  },
+  usage,
+  example: { download: '2.9.0' },
+  validate: ({ from, download }, scripts) => {
+    if (typeof from === 'string') scripts.readFile(from);
+    if (typeof download === 'string') parseVersion(download);
+  },
+  checkHostNames: async ({ from }, scripts, findHost) => {
+    if (typeof from === 'string' && !scripts.readFile(from))
+      await findHost(from).catch((error: unknown) => Promise.reject(neitherFileNorHost(from, error)));
+  },
+  resolve: async (args, lookups) => {
+    const [from, download] = [textArgument(args.from), textArgument(args.download)];
+    if (download !== undefined)
+      return storeSource(await fromDownload(parseVersion(download), lookups), lookups.view);
+    return storeSource(
+      await (from === undefined ? fromPausedUpgrade(lookups) : fromFileOrHost(from, lookups)),
+      lookups.view,
+    );
+  },
+  restore: restoreTarget,
+  toArguments: (saved) => {
+    const target = restoreTarget({ saved });
+    return target?.source === 'download' ? { download: target.release.version } : { from: target?.from };
+  },
+  prompt: {
+    about: ({ peers }) => {
+      const progress = upgradeProgress(peers);
+      return [
+        'Upgrade to which weave? Type a version to download, such as 2.9.0, a file on this machine, or a host that has the script.',
+        `Enter alone goes on with a paused upgrade${progress === null ? '' : `: ${progress}`}.`,
+      ];
+    },
+    label: 'Version, file or host',
+    toArguments: (word) =>
+      isVersion(word.replace(/^v/, '')) && !/^\d+(?:\.\d+){3}$/.test(word)
+        ? { download: word }
+        : { from: word || undefined },
+  },
+};
+
+/** The arguments of `upgrade --back`. */
+export const rollbackParams: ParamsSpec<UpgradeTarget> = {
+  args: { peer: { syntax: '[PEER]', description: 'with --back: only this peer' } },
+  usage,
+  example: {},
+  checkHostNames: async ({ peer }, _, findHost) => {
+    if (typeof peer === 'string') await findHost(peer);
+  },
+  resolve: async (args, lookups) => {
+    const { view, findHost } = lookups;
+    const word = textArgument(args.peer);
+    const only = word && findHost(word).address;
+    const peers = view.peers.filter(({ id }) => id === (only ?? id)).map(({ host }) => host.peer);
+    if (only && peers.length === 0) throw new UsageProblem(`${only} is not a peer of ${view.cluster}.`);
+    const source = await fromHosts(peers, formerRelease, lookups);
+    if (!source) throw new UsageProblem('There is no upgrade to roll back: no weave.old was found.');
+    return storeSource({ ...source, only }, view);
+  },
+  restore: restoreTarget,
+  toArguments: (saved) => ({ peer: restoreTarget({ saved })?.only }),
+};

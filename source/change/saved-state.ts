@@ -1,0 +1,116 @@
+import type { HostAddress } from '../host/inventory.ts';
+
+/**
+ * What a change remembers because nobody can read it later, such as the addresses that a removed peer owned.
+ * This is the form that lock records and logs store. Code reads and writes it through `defineState`.
+ */
+export type SavedState = Readonly<Record<string, readonly string[]>>;
+
+/** One value of the saved state: the key that it is stored under, and how it is converted. */
+type Field<Value> = {
+  readonly key: string;
+  readonly decode: (stored: readonly string[]) => Value;
+  readonly encode: (value: Value) => readonly string[];
+};
+
+/** A field that holds a list of texts. */
+export const listField = (key: string): Field<readonly string[]> => ({
+  key,
+  decode: (stored) => stored,
+  encode: (value) => value,
+});
+
+/** A field that holds one text, or null for "there is none". */
+export const textField = (key: string): Field<string | null> => ({
+  key,
+  decode: ([text = null]) => text,
+  encode: (value) => (value === null ? [] : [value]),
+});
+
+const numberField = (key: string): Field<number> => ({
+  key,
+  decode: ([text = 0]) => Number(text),
+  encode: (value) => [String(value)],
+});
+
+/** A field that is either set or missing. */
+export const flagField = (key: string): Field<true> => ({ key, decode: () => true, encode: () => ['yes'] });
+
+/** The values of some fields. A value is missing until a step saves it, and if the lock record had no room for it. */
+type Values<Fields> = {
+  readonly [Name in keyof Fields]?: Fields[Name] extends Field<infer Value> ? Value : never;
+};
+
+/** Declares typed fields of the saved state. With a `host`, `read` and `write` use that host's own copy of them. */
+export const defineState = <Fields extends Readonly<Record<string, Omit<Field<unknown>, 'encode'>>>>(
+  fields: Fields,
+) => {
+  const entries = Object.entries(fields) as [keyof Fields, Field<unknown>][];
+  const keyFor = (key: string, host?: HostAddress) => (host === undefined ? key : `${key}:${host}`);
+  return {
+    read: (saved: SavedState, host?: HostAddress) =>
+      Object.fromEntries(
+        entries.flatMap(([name, { key, decode }]) => {
+          const stored = saved[keyFor(key, host)];
+          return stored === undefined ? [] : [[name, decode(stored)]];
+        }),
+      ) as Values<Fields>,
+    write: (values: Values<Fields>, host?: HostAddress): SavedState =>
+      Object.fromEntries(
+        entries.flatMap(([name, { key, encode }]) =>
+          values[name] === undefined ? [] : [[keyFor(key, host), encode(values[name])]],
+        ),
+      ),
+  };
+};
+
+/** The saved state that several procedures share. The keys must stay, because other releases resume by them. */
+export const changeState = defineState({
+  /** The peers whose absence a person accepted. */
+  absentPeers: listField('away'),
+  /** What PEERS must list when the change is done. */
+  peerList: listField('list'),
+  /** The host whose files are copied. */
+  copySource: textField('template'),
+  /** The entry of the new peer in PEERS, if that is not its address. */
+  newEntry: textField('entry'),
+  /** The word that a person types to confirm a step that can't be undone. */
+  confirmWord: textField('word'),
+  /** The steps that were skipped, and those that had nothing to do. */
+  skippedSteps: listField('skipped'),
+  unchangedSteps: listField('unchanged'),
+  /** The weave versions that the restarted peers will start with. */
+  nextVersions: listField('versions'),
+});
+
+/** The saved state about the peer that a change removes. */
+export const removalState = defineState({
+  /** Its weave peer name. Null if it has none, or owns no addresses. */
+  peerName: textField('name'),
+  nickname: textField('nickname'),
+  /** The address ranges that it owned. */
+  ownedRanges: listField('owned'),
+  /** The `IP:PORT` pairs at which the other peers connected to it. */
+  endpoints: listField('addresses'),
+  /** The containers that were attached there. They are saved only for the record. */
+  containers: listField('containers'),
+  /** The peer that runs `weave rmpeer`. */
+  executor: textField('executor'),
+  /** Its address, if it already refused SSH at the pre-check. */
+  refusedSsh: listField('refused'),
+});
+
+/** The saved state of each host, which is read and written with that host's address. */
+export const hostState = defineState({
+  peerName: textField('name'),
+  /** How many addresses it owned. */
+  addressCount: numberField('share'),
+  wasStopped: flagField('stopped'),
+  bootId: textField('boot'),
+  /** Its connection targets that name the peer that is removed. */
+  targetsToForget: listField('targets'),
+});
+
+/** Returns the saved state without the fields that `fields` has. */
+export const withoutFields = (saved: SavedState, fields: SavedState): SavedState =>
+  Object.fromEntries(Object.entries(saved).filter(([key]) => !(key in fields)));

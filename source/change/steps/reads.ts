@@ -1,0 +1,50 @@
+import { memoize } from '../../base/memoize.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { ProbeOptions } from '../../remote/read-host.ts';
+import type { Check, HostRead } from '../checks/check.ts';
+import type { Step } from './step.ts';
+
+const readsOf = (checks: readonly Check[]): readonly HostRead[] => checks.flatMap(({ reads = [] }) => reads);
+
+const stepReads = ({ preconditions, postconditions, retryChecks = [] }: Step): readonly HostRead[] =>
+  readsOf([...preconditions, ...postconditions, ...retryChecks]);
+
+/** Returns the hosts that must be read again before the checks of this step run. */
+export const hostsToRead = memoize((step: Step): readonly HostAddress[] => [
+  ...new Set(stepReads(step).flatMap(({ host, mayBeOld }) => (mayBeOld ? [] : host))),
+]);
+
+/** The reads of each host, with the index of the step and whether that step uses a reading from before its turn. */
+const readsByHost = memoize((steps: readonly Step[]) =>
+  Map.groupBy(
+    steps.flatMap((step, index) => {
+      // Postconditions run early, to show which steps have nothing to do.
+      const early = new Set(readsOf(step.postconditions));
+      return stepReads(step)
+        .filter(({ extraFacts, entries }) => extraFacts !== undefined || entries !== undefined)
+        .map((read) => ({ ...read, index, isUsedEarly: read.mayBeOld === true || early.has(read) }));
+    }),
+    ({ host }) => host,
+  ),
+);
+
+/**
+ * Returns what to ask a host at the step `at`, besides its usual facts: what that step's checks read, and what later steps use
+ * before they read the host again. The pre-check asks for everything, because it also tries the later steps.
+ */
+export const probeOptionsFor = (
+  steps: readonly Step[],
+  host: HostAddress,
+  at: number,
+  view?: ClusterView,
+): ProbeOptions => {
+  const reads = (readsByHost(steps).get(host) ?? []).filter(
+    ({ index, isUsedEarly }) => at === 0 || index === at || (index > at && isUsedEarly),
+  );
+  const ports = new Map(reads.flatMap(({ entries }) => [...(entries?.(view) ?? [])]));
+  return {
+    ...Object.fromEntries(reads.flatMap(({ extraFacts = [] }) => extraFacts.map((name) => [name, true]))),
+    ...(ports.size > 0 && { ask: [...ports.keys()], ports: true, portOf: (entry) => ports.get(entry) ?? 0 }),
+  };
+};

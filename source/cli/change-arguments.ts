@@ -1,0 +1,98 @@
+import { type Command, Option } from 'commander';
+import { UsageProblem } from '../base/text/problem.ts';
+import { names } from '../base/text/words.ts';
+import type { ArgumentSpec, Arguments } from '../change/params.ts';
+import { assignWords, formatArguments, optionSpecs } from '../change/params.ts';
+import type { ChangeKind } from '../change/procedures/index.ts';
+import { changeKinds, procedures } from '../change/procedures/index.ts';
+import type { Inventory } from '../host/inventory.ts';
+import { scriptReader } from './resolve-params.ts';
+
+/** A change as it was typed on the command line. */
+export type TypedChange = {
+  readonly kind: ChangeKind;
+  /** The words that name its target, or the hosts of a new cluster. */
+  readonly hosts: readonly string[];
+  readonly args: Arguments;
+};
+
+/** The procedures that have a command of their own. The others are selected by a flag of one of these. */
+export const commandKinds = changeKinds.filter((kind) => procedures[kind].variant === undefined);
+
+/** Returns the procedures that share the command of this one. */
+export const kindsOfCommand = (kind: ChangeKind): readonly ChangeKind[] =>
+  changeKinds.filter((other) => procedures[other].command === procedures[kind].command);
+
+/** Returns the options that these procedures declare, by their keys, with the flags that select variants. */
+export const declaredOptions = (kinds: readonly ChangeKind[]): ReadonlyMap<string, ArgumentSpec> =>
+  new Map(
+    kinds.flatMap((kind) => {
+      const { variant, params } = procedures[kind];
+      return [
+        ...(variant ? [[variant.flag, { ...variant, syntax: `--${variant.flag}` }] as const] : []),
+        ...optionSpecs(params?.args),
+      ];
+    }),
+  );
+
+/** Adds the options of these procedures to a command. */
+export const addDeclaredOptions = (command: Command, kinds: readonly ChangeKind[]): Command => {
+  for (const { syntax, description, conflicts = [] } of declaredOptions(kinds).values())
+    command.addOption(new Option(syntax, description).conflicts([...conflicts]));
+  return command;
+};
+
+/** Reads the words and options of a procedure's command. Throws UsageProblem for what is wrong without asking a host. */
+export const parseChange = (verb: ChangeKind, words: readonly string[], options: object): TypedChange => {
+  const given = options as Arguments;
+  const kind = kindsOfCommand(verb).find((one) => given[procedures[one].variant?.flag ?? '']) ?? verb;
+  const { scope, params, command } = procedures[kind];
+  if (params === undefined) return { kind, hosts: words, args: {} };
+  const hosts = scope === 'cluster' ? [] : words.slice(0, 1);
+  const { args: positional, rest } = assignWords(params.args, words.slice(hosts.length));
+  if (rest.length > 0)
+    throw new UsageProblem(
+      `${params.usage ?? `${command} takes no further argument.`} Leave out ${rest.join(' ')}.`,
+    );
+  const args = {
+    ...positional,
+    ...Object.fromEntries(optionSpecs(params.args).map(([key]) => [key, given[key]])),
+  };
+  params.validate?.(args, scriptReader);
+  return { kind, hosts, args };
+};
+
+/** Returns the word that names the target of a change. Throws UsageProblem if it is missing, or if there are too many. */
+export const targetWord = (
+  { kind, hosts }: TypedChange,
+  { hosts: known }: Pick<Inventory, 'hosts'>,
+): string | null => {
+  const spec = procedures[kind];
+  const { command } = spec;
+  const [host = null, ...more] = spec.members === 'new' ? [] : hosts;
+  if (spec.scope !== 'cluster' && host === null) {
+    const forAll = kindsOfCommand(kind)
+      .map((one) => procedures[one])
+      .find(({ scope }) => scope === 'cluster');
+    throw new UsageProblem(
+      `${command}: ${spec.targetQuestion ?? 'which host?'}${forAll?.variant ? ` Or add --${forAll.variant.flag}.` : ''}` +
+        ` The config has ${names(known.map(({ address }) => address))}.` +
+        (spec.scope === 'spare' ? ' Any other host that SSH reaches can be added, too.' : ''),
+    );
+  }
+  if (spec.scope === 'cluster' && host !== null)
+    throw new UsageProblem(`${command} is for all peers. Leave out ${host}.`);
+  if (more.length > 0) throw new UsageProblem(`${command}: one host at a time. Leave out ${more.join(' ')}.`);
+  return host;
+};
+
+/** Returns the words of the command line that starts a change. */
+export const typedWords = ({ kind, hosts, args }: TypedChange): readonly string[] => {
+  const { command, variant, params } = procedures[kind];
+  return [
+    command,
+    ...(variant ? [`--${variant.flag}`] : []),
+    ...hosts,
+    ...formatArguments(params?.args, args),
+  ];
+};
