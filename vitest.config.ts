@@ -1,4 +1,5 @@
 import { configDefaults, defineConfig } from 'vitest/config';
+import { skipReporter } from './test/support/skip-reporter.ts';
 
 /** These folders start real programs, built once before, and mostly wait. */
 const started = { smoke: ['test/smoke'], system: ['test/system', 'test/journeys'], crash: ['test/crash'] };
@@ -11,6 +12,7 @@ process.env.TZ = 'UTC';
 
 export default defineConfig({
   test: {
+    reporters: ['default', skipReporter],
     // Limits end a hang. They don't judge speed.
     testTimeout: 120_000,
     hookTimeout: 120_000,

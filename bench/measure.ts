@@ -1,12 +1,10 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { bundleProgram } from '../scripts/bundle.ts';
-import { addressesOf } from './addresses.ts';
 import type { Cleanup } from './cleanup.ts';
 import { anyFrame, fullGrid, type Start, startConsole } from './console.ts';
 import type { Plan } from './options.ts';
-import { CannotMeasure, onOneCore, run } from './processes.ts';
+import { onOneCore, run } from './processes.ts';
 import { startSession } from './session.ts';
 import type { Site } from './site.ts';
 import { each, repeat } from './stats.ts';
@@ -48,34 +46,11 @@ export const measureStarts = async (bench: Bench) => {
   }));
 };
 
-/** Built and started in the same way as the console. */
-const bareLogins = async ({ folder, sshd, env }: Site, size: number): Promise<() => Promise<number>> => {
-  const built = join(folder, 'bare');
-  await bundleProgram(built, join(import.meta.dirname, 'bare-logins.ts'));
-  const args = [join(built, 'cli.js'), String(sshd.port), sshd.user, sshd.identity, ...addressesOf(size)];
-  const logIn = async () => {
-    await rest(size);
-    const { code, took, stderr } = await run(process.execPath, args, {
-      limit: 60_000,
-      env: { ...env, XDG_CACHE_HOME: built },
-    });
-    if (code !== 0) throw new CannotMeasure(`bare logins: ${stderr.slice(-500)}`);
-    return took;
-  };
-  await logIn();
-  return logIn;
-};
-
 /** All run in turn in each round, so that what else the machine does falls on all alike. */
 export const compare = async (bench: Bench, size: number) => {
   const { site, plan, cleanup } = bench;
   const askAll = (masters: boolean) =>
     each(tools, (tool) => rest(size).then(() => tool.ask(site, size, masters)));
-  const logIn = await bareLogins(site, size);
-  const pairs = await repeat(plan.logins / size, async () => ({
-    console: await timeUntil(bench, size, fullGrid),
-    logins: await logIn(),
-  }));
   const first = await repeat(plan.rounds, async () => ({
     console: await timeUntil(bench, size, fullGrid),
     askingSsh: await timeUntil(bench, size, fullGrid, { asksSsh: true }),
@@ -89,7 +64,7 @@ export const compare = async (bench: Bench, size: number) => {
   }));
   await closeMasters();
   await session.stop();
-  return { size, pairs, first, again };
+  return { size, first, again };
 };
 
 export const measureGrowth = async ({ site, plan, cleanup }: Bench, size: number) => {

@@ -10,8 +10,6 @@ const full = {
   refreshes: 12,
   /** At each of three moments. */
   starts: 9,
-  /** Of the console, and as many bare ones. Small clusters vary more, and so get more pairs. */
-  logins: 2000,
   idleSize: 25,
   idleTime: 30_000,
   keySize: 100,
@@ -26,7 +24,6 @@ const quick = {
   grown: [5, 25],
   rounds: 1,
   starts: 1,
-  logins: 75,
   idleTime: 4000,
   keys: 40,
   primes: 2,

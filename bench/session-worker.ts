@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { tuneV8 } from '../scripts/v8-settings.ts';
 import type { Millis } from '../source/base/time.ts';
 import { connect } from '../source/cli/connect.ts';
 import { loadConfig } from '../source/disk/config.ts';
@@ -11,7 +10,6 @@ import { repeat } from './stats.ts';
 
 // A session as the console opens it, without its screens.
 
-tuneV8();
 const [file = ''] = process.argv.slice(2);
 const cluster = loadConfig(file)?.config.clusters.bench;
 if (cluster === undefined) throw new Error(`${file} has no cluster "bench"`);

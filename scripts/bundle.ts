@@ -1,7 +1,8 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
+import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
-import { type BuildOptions, build, type Metafile } from 'esbuild';
-import { builtinsByRequire, reactOnce, standIn, standIns } from './plugins.ts';
+import { type BuildOptions, build, type Metafile, type Plugin } from 'esbuild';
+import { patchPackages, replacedGlobals } from './package-patches.ts';
 
 // Names are never minified: ssh2 asks for a class by its name, and a stack in a bug report should be readable.
 const common = {
@@ -12,12 +13,11 @@ const common = {
   target: 'node22',
   // With DEV, Ink looks for files of its package.
   define: { 'process.env.NODE_ENV': '"production"', 'process.env.DEV': '""' },
-  inject: [standIn('segmenter.ts')],
-  plugins: [standIns, builtinsByRequire, reactOnce],
+  plugins: [patchPackages],
   logLevel: 'warning',
 } satisfies BuildOptions;
 
-/** Modules that tests and measurements start, with the packages as they ship. */
+/** Bundles ES modules that tests and measurements start, with the packages patched as they ship. */
 export const bundle = (
   entryPoints: Readonly<Record<string, string>>,
   outdir: string,
@@ -34,35 +34,41 @@ export const bundle = (
     plugins: [...(options.plugins ?? []), ...common.plugins],
   });
 
-/** esbuild leaves other characters in regular expressions. A single one would double the text in memory. */
-const inAscii = (code: string): string =>
-  code.replace(/[^\0-\x7f]/g, (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`);
+/** Turns each `import` of a Node module into a `require`, since the body of a function can't import. */
+const requireBuiltins: Plugin = {
+  name: 'builtins',
+  setup: (build) => {
+    build.onResolve({ filter: /^[a-z]/ }, ({ path, kind }) =>
+      isBuiltin(path) && kind !== 'require-call' ? { path, namespace: 'builtin' } : undefined,
+    );
+    build.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
+      contents: `module.exports = require('${path}');`,
+    }));
+  },
+};
 
-/** esbuild puts each module into an object, under its path. V8 would work out a new shape for each of them. */
-const withoutPaths = (code: string): string =>
-  code.replace(/(?<=\b__(?:esm|commonJS)\(\s*\{\s*(?:async)?)\s*"[^"]+"(?=\()/g, ' load');
-
-/** The program as it ships: `program.js` is one function, which `cli.js` calls. Returns what is in it. */
-export const bundleProgram = async (outdir: string, entry = 'cli.tsx'): Promise<Metafile> => {
-  const { outputFiles, metafile } = await build({
+/**
+ * Bundles the program as it ships, and returns esbuild's list of what went into it. `program.js` is one function, because
+ * V8 can save the compiled code of a script at any time. `cli.js` is the launcher that calls it.
+ */
+export const bundleProgram = async (outdir: string): Promise<Metafile> => {
+  const { metafile } = await build({
     ...common,
-    entryPoints: [entry],
-    define: { ...common.define, 'import.meta': '{}' },
+    // As the entry point, cli.tsx would put its `#!` line before the function.
+    stdin: { contents: "import './cli.tsx';", resolveDir: '.' },
+    outfile: join(outdir, 'program.js'),
+    banner: { js: "(async function (require, __filename, __dirname) {'use strict';" },
+    footer: { js: '})' },
+    define: { ...common.define, ...replacedGlobals, 'import.meta': '{}' },
+    plugins: [...common.plugins, requireBuiltins],
     minifySyntax: true,
     minifyWhitespace: true,
     // Node prints the whole line of an uncaught error.
     lineLimit: 300,
     legalComments: 'eof',
     metafile: true,
-    write: false,
   });
-  const code = inAscii(outputFiles.map(({ text }) => withoutPaths(text.replace(/^#!.*/, ''))).join(''));
-  await mkdir(outdir, { recursive: true });
-  await writeFile(
-    join(outdir, 'program.js'),
-    `(async function (require, __filename, __dirname) {'use strict';${code}})`,
-  );
-  // Node starts CommonJS sooner than a module.
+  // The main script of an executable is CommonJS, and the package uses the same launcher.
   await writeFile(join(outdir, 'package.json'), '{ "type": "commonjs" }\n');
   await build({
     entryPoints: { cli: join(import.meta.dirname, 'launcher.ts') },

@@ -12,69 +12,51 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
-import { Script } from 'node:vm';
 
-/** `source` is ASCII. */
-export const compile = (source: Buffer, cachedData?: Buffer): Script =>
-  new Script(source.toString('latin1'), { filename: 'weave-console', cachedData });
-
-/** V8 checks only the length of the source, and crashes on damaged code. So a checksum of both follows the code. */
+/** Returns the CRC-32 of both. V8 itself checks only the length of the source, and crashes on damaged code. */
 const checksum = (source: Buffer, code: Buffer): Buffer => {
   const { crc32 } = process.getBuiltinModule('node:zlib');
   return Buffer.from(Uint32Array.of(crc32(code, crc32(source))).buffer);
 };
 
-/** `parts`: see `parts.ts`. */
-export type Compiled = { readonly script: Script; readonly parts: number };
-
-/** The functions that have run so far. Node's own cache has only the top level, and loading all of them takes longer. */
-export const cacheOf = (source: Buffer, { script, parts }: Compiled): Buffer => {
-  const code = Buffer.concat([script.createCachedData(), Buffer.of(parts)]);
-  return Buffer.concat([code, checksum(source, code)]);
-};
-
-const isWhole = (source: Buffer, cache: Buffer): boolean =>
-  cache.subarray(-4).equals(checksum(source, cache.subarray(0, -4)));
-
-/** Null if the cache was made for another Node. */
-export const fromCache = (source: Buffer, cache: Buffer): Compiled | null => {
-  const script = compile(source, cache.subarray(0, -5));
-  return script.cachedDataRejected ? null : { script, parts: cache.at(-5) ?? 0 };
-};
-
-/** The file is code that runs with the user's SSH keys: nobody else may have written it. */
-export const fromFile = (source: Buffer, path: string): Compiled | null => {
+/**
+ * Returns the compiled code of `source` from the cache file; undefined if the file is missing, damaged or of another source.
+ * The code runs with the user's SSH keys, so a file that somebody else could have written is ignored, too.
+ */
+export const readCodeCache = (path: string, source: Buffer): Buffer | undefined => {
   let file: number | undefined;
   try {
     file = openSync(path, 'r');
     const { uid, mode } = fstatSync(file);
-    if (uid !== process.getuid?.() || (mode & 0o022) !== 0) return null;
-    const cache = readFileSync(file);
-    return isWhole(source, cache) ? fromCache(source, cache) : null;
+    if (uid !== process.getuid?.() || (mode & 0o022) !== 0) return undefined;
+    const bytes = readFileSync(file);
+    const code = bytes.subarray(0, -4);
+    return bytes.subarray(-4).equals(checksum(source, code)) ? code : undefined;
   } catch {
-    return null;
+    return undefined;
   } finally {
     if (file !== undefined) closeSync(file);
   }
 };
 
-const ownerOf = (path: string): number =>
-  statSync(path, { throwIfNoEntry: false })?.uid ?? ownerOf(dirname(path));
+/** Returns the uid that owns this path, or its nearest parent that exists. */
+const nearestOwner = (path: string): number =>
+  statSync(path, { throwIfNoEntry: false })?.uid ?? nearestOwner(dirname(path));
 
-/** Under sudo nothing is left in the home of another user. */
-export const intoFile = (source: Buffer, compiled: Compiled, path: string): void => {
+/** Replaces the cache file in one step, if it can. Under sudo it leaves nothing in the home of another user. */
+export const writeCodeCache = (path: string, source: Buffer, code: Buffer): void => {
   const draft = `${path}.${process.pid}`;
   try {
-    if (ownerOf(dirname(path)) !== process.getuid?.()) return;
+    if (nearestOwner(dirname(path)) !== process.getuid?.()) return;
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
     accessSync(dirname(path), constants.W_OK);
     try {
-      writeFileSync(draft, cacheOf(source, compiled), { mode: 0o600, flag: 'wx' });
+      writeFileSync(draft, Buffer.concat([code, checksum(source, code)]), { mode: 0o600, flag: 'wx' });
       renameSync(draft, path);
     } finally {
       rmSync(draft, { force: true });
     }
   } catch {
-    // Without it the next start is only slower.
+    // Without the cache the next start is only slower.
   }
 };

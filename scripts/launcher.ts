@@ -1,50 +1,39 @@
 #!/usr/bin/env node
-// Starts the bundled program from compiled code. It is `dist/cli.js` of the package, and the main script of the executable.
+// Starts the bundled program, from cached compiled code if there is any. Node's own cache holds only the top level of a
+// module; this one holds every function that has run. This file is `dist/cli.js`, and the main script of the executable.
 import { readFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
-import { compile, fromCache, fromFile, intoFile } from './code-cache.ts';
-import { onLoaded, parts } from './parts.ts';
-import { tuneV8 } from './v8-settings.ts';
+import { Script } from 'node:vm';
+import { readCodeCache, writeCodeCache } from './code-cache.ts';
 
-// A Node that is too old has neither: the program itself says so.
+/** The time in ms by which a console has drawn its screens and logged in, so that the code for both is compiled. */
+const warmUpTime = 2000;
+
+// A Node that is too old lacks both. The program itself then tells the user.
 const sea = process.getBuiltinModule?.('node:sea');
-const asset = (name: string): Buffer | null =>
-  sea?.isSea() && sea.getAssetKeys().includes(name) ? Buffer.from(sea.getRawAsset(name)) : null;
+const source = sea?.isSea()
+  ? Buffer.from(sea.getRawAsset('program.js'))
+  : readFileSync(join(__dirname, 'program.js'));
 
 const { XDG_CACHE_HOME, HOME = '', NODE_DISABLE_COMPILE_CACHE } = process.env;
 const node = `node${Number.parseInt(process.versions.node, 10)}-${process.arch}`;
-const kept = join(XDG_CACHE_HOME || join(HOME, '.cache'), 'weave-console', `code-${node}`);
-const mayKeep = isAbsolute(kept) && !NODE_DISABLE_COMPILE_CACHE;
+const cacheFile = join(XDG_CACHE_HOME || join(HOME, '.cache'), 'weave-console', `code-${node}`);
+const usesCache = isAbsolute(cacheFile) && !NODE_DISABLE_COMPILE_CACHE;
 
-const source = asset('program.js') ?? readFileSync(join(__dirname, 'program.js'));
-const builtIn = asset('code');
-const cached = (mayKeep ? fromFile(source, kept) : null) ?? (builtIn && fromCache(source, builtIn));
-const script = cached?.script ?? compile(source);
-const asUsual = tuneV8();
+const cachedData = usesCache ? readCodeCache(cacheFile, source) : undefined;
+const script = new Script(source.toString(), { filename: 'weave-console', cachedData });
+let cachedBytes = script.cachedDataRejected ? 0 : (cachedData?.length ?? 0);
 
-let saved = cached?.parts ?? 0;
-let loaded: number = parts.command;
-const save = (used: number): void => {
-  if (!mayKeep || (saved | used) === saved) return;
-  saved |= used;
-  asUsual(() => intoFile(source, { script, parts: saved }, kept));
+/** Saves the compiled code if this run has added a tenth to it, as a console does to the code of `--version`. */
+const saveIfGrown = (): void => {
+  const code = script.createCachedData();
+  if (code.length < cachedBytes * 1.1) return;
+  cachedBytes = code.length;
+  writeCodeCache(cacheFile, source, code);
 };
-/** In ms. The first frame is drawn in the turn that loads the screens. */
-const loginTime = 2000;
-onLoaded((part) => {
-  if ((loaded & part) === 0)
-    setTimeout(save, part === parts.ssh ? loginTime : 0, part | parts.command).unref();
-  loaded |= part;
-});
-process.on('exit', () => save(loaded));
 
-const modules = new Map<string, unknown>();
-const load = (name: string): unknown => {
-  if (!modules.has(name))
-    modules.set(
-      name,
-      asUsual(() => require(name)),
-    );
-  return modules.get(name);
-};
-script.runInThisContext()(load, __filename, __dirname);
+if (usesCache) {
+  setTimeout(saveIfGrown, warmUpTime).unref();
+  process.on('exit', () => cachedBytes === 0 && saveIfGrown());
+}
+script.runInThisContext()(require, __filename, __dirname);

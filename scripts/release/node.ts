@@ -14,7 +14,7 @@ const pinned = {
 
 export type Architecture = keyof typeof pinned;
 export const architectures = Object.keys(pinned) as readonly Architecture[];
-export const runsHere = (architecture: Architecture): boolean =>
+const runsHere = (architecture: Architecture): boolean =>
   process.platform === 'linux' && process.arch === architecture;
 
 const version = packageJson.devDependencies.node;

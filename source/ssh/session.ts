@@ -1,6 +1,7 @@
 import type { ClientChannel } from 'ssh2';
 import type { ChannelError } from './channel-socket.ts';
 import type { SshClient } from './ssh-client.ts';
+import { execOptionsWithSendHook } from './ssh2-internals.ts';
 
 export type SessionOptions = {
   /** How much of the output is kept. */
@@ -48,15 +49,8 @@ export const startSession = (
       // The channel closes already.
     }
   };
-  const options = {
-    // ssh2 reads this when the server has opened the session, right before it sends the command.
-    get env() {
-      onSend();
-      return {};
-    },
-  };
   const ended = new Promise<'no-session' | 'forbidden' | 'closed'>((resolve) => {
-    client.exec(line, options, (error, opened) => {
+    client.exec(line, execOptionsWithSendHook(onSend), (error, opened) => {
       if (error) {
         const isRefused = typeof (error as ChannelError).reason === 'number';
         return resolve(isRefused ? 'no-session' : client.wasRefused() ? 'forbidden' : 'closed');

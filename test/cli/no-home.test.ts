@@ -1,9 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { needs } from '../support/requirements.ts';
 
 // Only root can become an account without a name. That account may not read the checkout, hence standard input.
-it.runIf(process.getuid?.() === 0)('asks an account without a home folder for HOME', () => {
+it('asks an account without a home folder for HOME', needs('root'), () => {
   const args = ['--import', 'data:text/javascript,process.setuid(54321)', '--input-type=module'];
   const ran = spawnSync(process.execPath, args, {
     input: readFileSync('cli.tsx'),

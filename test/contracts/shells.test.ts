@@ -5,8 +5,9 @@ import { Secret } from '../../source/base/text/secret.ts';
 import type { HostConfig } from '../../source/host/inventory.ts';
 import type { Command } from '../../source/remote/command.ts';
 import { fleetOf, peerBehind, readCommand } from '../support/fleet.ts';
+import { needs } from '../support/requirements.ts';
 import { startSsh2Server } from '../support/ssh2-server.ts';
-import { noSshd, onlyForSsh, startSshd } from '../support/sshd.ts';
+import { onlyForSsh, startSshd } from '../support/sshd.ts';
 
 type Server = {
   readonly folder: string;
@@ -66,14 +67,14 @@ const megabyte = (): string => {
 };
 
 describe.each([
-  ['a server of ssh2', null, async () => open(await startSsh2Server())],
-  ['sshd', noSshd, async () => open(await sshd())],
-  ["sshd by the system's ssh", noSshd, async () => open(await sshd(onlyForSsh))],
-  ['sshd behind a jump host', noSshd, behindJump],
-] as const)('a shell on %s', (_, skip, makeWorld) => {
+  ['a server of ssh2', {}, async () => open(await startSsh2Server())],
+  ['sshd', needs('sshd'), async () => open(await sshd())],
+  ["sshd by the system's ssh", needs('sshd'), async () => open(await sshd(onlyForSsh))],
+  ['sshd behind a jump host', needs('sshd'), behindJump],
+] as const)('a shell on %s', (_, options, makeWorld) => {
   type World = Awaited<ReturnType<typeof makeWorld>>;
   const test = (name: string, run: (world: World) => Promise<void>) =>
-    it.skipIf(skip !== null).concurrent(name, async () => {
+    it.concurrent(name, options, async () => {
       const world = await makeWorld();
       try {
         await run(world);

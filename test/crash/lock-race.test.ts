@@ -8,10 +8,10 @@ import { LOCK_TIMING } from '../../source/lock/state.ts';
 import type { HeldLock } from '../../source/session/lock/held-lock.ts';
 import { createLockClient, type LockClient } from '../../source/session/lock/lock-client.ts';
 import type { LockPorts } from '../../source/session/lock/perform.ts';
-import { hasFlock } from '../support/flock.ts';
 import { LocalLink } from '../support/local-shell.ts';
 import { names, request } from '../support/lock-request.ts';
 import { seeded } from '../support/lock-world.ts';
+import { needs } from '../support/requirements.ts';
 
 const ROUNDS = Number(process.env.LOCK_ROUNDS ?? 8);
 const SESSIONS = 25;
@@ -145,42 +145,38 @@ const recordAt = (peer: string): string | null => {
   return existsSync(path) ? readFileSync(path, 'utf8') : null;
 };
 
-it.skipIf(!hasFlock)(
-  `gives ${SESSIONS} racing sessions one holder at most, in ${ROUNDS} rounds with links that break`,
-  async () => {
-    const racers = Array.from({ length: SESSIONS }, racer);
-    const healthy = racer();
-    for (let round = 0; round < ROUNDS; round += 1) {
-      for (const { links } of racers) for (const link of links.values()) shake(link);
-      // Every eighth round all at once; mostly a few at a time, so that many meet a holder, at each of its steps.
-      const left = new Set(await inTurn(racers, round % 8 === 0 ? SESSIONS : 5, race));
-      // What a loser left is only where its link was gone, and it said so.
-      for (const peer of PEERS) {
-        const record = recordAt(peer);
-        if (record === null) continue;
-        expect(readRecord(record).kind).toBe('record');
-        expect(left, `round ${round}: ${record}`).toContain(peer);
-        seen.left += 1;
-      }
-      expect(seen.clashes).toBe(0);
-      expect(seen.most).toBe(seen.won === 0 ? 0 : 1);
-    }
-    // Nothing that was left keeps the next one out, and nothing is there after it.
-    const last = await healthy.lockClient.acquire(request(PEERS));
-    expect(last).toMatchObject({ ok: true });
-    if (last.ok) expect(await last.lock.leave('release')).toEqual({ kind: 'released', leftOn: [] });
-    const status = await healthy.lockClient.status(PEERS);
-    expect(status.decision.kind).toBe('take');
+it(`gives ${SESSIONS} racing sessions one holder at most, in ${ROUNDS} rounds with links that break`, // Alone it takes a minute or two; the limit is for a machine on which much else runs.
+{ ...needs('flock'), timeout: 1_800_000 }, async () => {
+  const racers = Array.from({ length: SESSIONS }, racer);
+  const healthy = racer();
+  for (let round = 0; round < ROUNDS; round += 1) {
+    for (const { links } of racers) for (const link of links.values()) shake(link);
+    // Every eighth round all at once; mostly a few at a time, so that many meet a holder, at each of its steps.
+    const left = new Set(await inTurn(racers, round % 8 === 0 ? SESSIONS : 5, race));
+    // What a loser left is only where its link was gone, and it said so.
     for (const peer of PEERS) {
-      expect(recordAt(peer)).toBeNull();
-      expect(readdirSync(join(root, peer, 'state')).sort()).toEqual(
-        expect.not.arrayContaining(['lock.json', 'lock.new']),
-      );
+      const record = recordAt(peer);
+      if (record === null) continue;
+      expect(readRecord(record).kind).toBe('record');
+      expect(left, `round ${round}: ${record}`).toContain(peer);
+      seen.left += 1;
     }
-    expect(seen.won).toBeGreaterThan(ROUNDS / 2);
-    expect(seen.ran).toBeGreaterThan(ROUNDS / 4);
-    console.info(JSON.stringify(seen));
-  },
-  // Alone it takes a minute or two; the limit is for a machine on which much else runs.
-  1_800_000,
-);
+    expect(seen.clashes).toBe(0);
+    expect(seen.most).toBe(seen.won === 0 ? 0 : 1);
+  }
+  // Nothing that was left keeps the next one out, and nothing is there after it.
+  const last = await healthy.lockClient.acquire(request(PEERS));
+  expect(last).toMatchObject({ ok: true });
+  if (last.ok) expect(await last.lock.leave('release')).toEqual({ kind: 'released', leftOn: [] });
+  const status = await healthy.lockClient.status(PEERS);
+  expect(status.decision.kind).toBe('take');
+  for (const peer of PEERS) {
+    expect(recordAt(peer)).toBeNull();
+    expect(readdirSync(join(root, peer, 'state')).sort()).toEqual(
+      expect.not.arrayContaining(['lock.json', 'lock.new']),
+    );
+  }
+  expect(seen.won).toBeGreaterThan(ROUNDS / 2);
+  expect(seen.ran).toBeGreaterThan(ROUNDS / 4);
+  console.info(JSON.stringify(seen));
+});

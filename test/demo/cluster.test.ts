@@ -3,10 +3,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
-import { installed } from '../support/installed.ts';
-
-const hasSsh = installed('ssh');
-if (!hasSsh) console.log('No ssh client here: the tests of the demo cluster with the real ssh are skipped.');
+import { needs } from '../support/requirements.ts';
 
 let demo: DemoCluster;
 
@@ -48,7 +45,7 @@ const isAlive = (pid: number): boolean => {
   }
 };
 
-describe.skipIf(!hasSsh)('the demo cluster, with a real ssh client', () => {
+describe('the demo cluster, with a real ssh client', needs('ssh'), () => {
   beforeAll(async () => {
     demo = await startDemo({ scenario: 'healthy', peers: 3, speed: 20, seed: 3, interval: 500 });
   }, 30_000);

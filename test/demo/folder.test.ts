@@ -5,6 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { HostFiles, places } from '../../source/demo/machine/files.ts';
 import { makeDemoFolder } from '../../source/demo/sandbox/folder.ts';
 import { temporaryFolder } from '../support/keys.ts';
+import { needs } from '../support/requirements.ts';
 
 const place = (name = ''): string => {
   const { path, remove } = temporaryFolder();
@@ -36,12 +37,12 @@ it('says what is wrong with each place if none is left', () => {
   );
 });
 
-it.skipIf(spawnSync('unshare', ['-rm', 'true']).status !== 0).each([
+it.each([
   ['noexec', "doesn't let programs run (noexec)"],
   ['size=64k', 'has less than 32 MB free'],
   ['nr_inodes=2', 'is full'],
   ['ro', 'is not writable'],
-])('refuses a place that is mounted with %s', (options, flaw) => {
+])('refuses a place that is mounted with %s', needs('user namespaces'), (options, flaw) => {
   const mounted = place();
   const program = `import('./source/demo/sandbox/folder.ts').then((it) => it.makeDemoFolder(['${mounted}']))`;
   const script = 'mount -t tmpfs -o "$0" tmpfs "$1" && exec "$2" --experimental-strip-types -e "$3"';

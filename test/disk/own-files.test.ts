@@ -10,6 +10,7 @@ import { lastJournal, listJournals, loadJournal } from '../../source/disk/journa
 import { addCluster, replaceConfig } from '../../source/disk/save-config.ts';
 import { loadSnapshot } from '../../source/disk/snapshot-file.ts';
 import { temporaryFolder } from '../support/keys.ts';
+import { needs } from '../support/requirements.ts';
 import { deadPeerFile, deadPeerText } from '../support/snapshots.ts';
 
 const { path: root, remove } = temporaryFolder();
@@ -35,7 +36,6 @@ const pipe = (text?: string): string => {
 const cluster = { hosts: [{ address: '127.0.0.11' }] };
 const config = { schema: 1, clusters: { zürich: cluster } };
 const text = JSON.stringify(config, null, 1);
-const isRoot = process.getuid?.() === 0;
 
 describe('a config', () => {
   it.each([
@@ -73,10 +73,10 @@ describe('a config', () => {
 });
 
 describe('saving a config', () => {
-  it.runIf(isRoot).each([
+  it.each([
     ['config add', (path: string) => addCluster('test', cluster, path)],
     ['config edit', (path: string) => editConfig(path, 'sed -i s/rich/test/')],
-  ])('by %s keeps owner, group and mode', (_, save) => {
+  ])('by %s keeps owner, group and mode', needs('root'), (_, save) => {
     const path = file(text);
     fs.chownSync(path, 4321, 4322);
     fs.chmodSync(path, 0o660);

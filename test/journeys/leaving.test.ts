@@ -1,10 +1,11 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { openJourney, walk } from '../support/change-journey.ts';
 import { gaveBack, keys } from '../support/journey.ts';
 import { temporaryFolder } from '../support/keys.ts';
 import { openScreen } from '../support/pty.ts';
+import { needs } from '../support/requirements.ts';
 
 const demoFolders = (folder: string) => readdirSync(folder).filter((name) => name.startsWith('weave-demo-'));
 
@@ -34,7 +35,7 @@ const openDemo = (...args: readonly string[]) => {
 const whereItStands =
   /Restart h1 \(127\.77\.0\.11\): not finished\.\s+done: Stop weave on h1\s+step \d of \d, Patch or reboot [\s\S]*It was not started\./;
 
-describe.skipIf(!existsSync('/proc/self/environ'))('leaving', () => {
+describe('leaving', needs('Linux'), () => {
   it.each([
     ['q', 0],
     ['Ctrl-C', 0],

@@ -1,10 +1,10 @@
-import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
 import { fits } from '../support/journey.ts';
 import { openShell, programLine } from '../support/pty.ts';
+import { needs } from '../support/requirements.ts';
 
-describe.skipIf(!existsSync('/bin/bash'))('Ctrl-Z in a shell', () => {
+describe('Ctrl-Z in a shell', needs('bash'), () => {
   let demo: DemoCluster;
   beforeAll(async () => {
     demo = await startDemo({ scenario: 'healthy', seed: 1, peers: 3, interval: 500 });

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { forCsh, quote } from '../../source/remote/quote.ts';
-import { installed } from '../support/installed.ts';
+import { skipWithout } from '../support/requirements.ts';
 
 it.each([
   ['weave.service', 'weave.service'],
@@ -28,8 +28,8 @@ it.for([
   ['sh', quote],
   ['fish', quote],
   ['tcsh', (word: string) => forCsh(quote(word))],
-] as const)('a real %s reads back the same bytes', ([shell, written], { skip }) => {
-  skip(!installed(shell), `${shell} is not installed`);
+] as const)('a real %s reads back the same bytes', ([shell, written], context) => {
+  if (shell !== 'sh') skipWithout(context, shell);
   const text = fc.string({ unit: 'binary' }).filter((made) => !/[\0\p{Cs}]/u.test(made));
   fc.assert(
     fc.property(fc.array(text, { minLength: 1, maxLength: 60, size: 'max' }), (words) => {

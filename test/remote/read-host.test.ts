@@ -7,6 +7,7 @@ import type { HostConfig } from '../../source/host/inventory.ts';
 import { readHostFacts } from '../../source/host/read-host-facts.ts';
 import { readHostCommand } from '../../source/remote/read-host.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
+import { needs } from '../support/requirements.ts';
 import { stubHost } from '../support/stub-host.ts';
 import { noStartFacts, notAsked, unasked } from '../support/watches.ts';
 import { inspectionOf, worldOf } from '../support/world.ts';
@@ -163,8 +164,7 @@ describe('what is unknown', () => {
     expect(read({ stubs: stubs({ date }) }).clock).toEqual({ known: true, value: 1_700_000_000_500 });
   });
 
-  it('is a file in a folder without permission', () => {
-    if (process.getuid?.() === 0) return;
+  it('is a file in a folder without permission', needs('an ordinary account'), () => {
     host = stubHost(stubs());
     mkdirSync(join(host.folder, 'locked'), { mode: 0o000 });
     const peer = inventoryPeer({ environmentFile: join(host.folder, 'locked/weave') });

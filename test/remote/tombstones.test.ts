@@ -27,6 +27,7 @@ import {
 } from '../../source/remote/tombstones.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { temporaryFolder } from '../support/keys.ts';
+import { needs } from '../support/requirements.ts';
 
 /** The awk of this machine, and that of busybox, which exits with 0 even if it couldn't write. */
 const awks = ['/usr/bin/awk', 'busybox awk'].filter(
@@ -157,11 +158,14 @@ describe('reading marks', () => {
     expect(readTombstone(`${NAME} 10.0.0.15 h5 1 run`)).toMatchObject({ executor: null, begun: true });
   });
 
-  it('knows nothing if one line can’t be read, or the folder can’t be opened', () => {
+  it('knows nothing if one line can’t be read', () => {
     write(`${NAME} 10.0.0.15 h5 1 a\n???\n`);
     const because = 'the file of reclaimed peers there has a line that can not be read';
     expect(marksRead()).toEqual({ known: false, because });
-    if (process.getuid?.() === 0) return;
+  });
+
+  it('knows nothing if the folder can’t be opened', needs('an ordinary account'), () => {
+    write(`${NAME} 10.0.0.15 h5 1 a\n`);
     chmodSync(state(), 0o000);
     expect(marksRead()).toEqual({ known: false, because: `this user may not look into ${state()}` });
     chmodSync(state(), 0o700);

@@ -1,13 +1,15 @@
 import { chmodSync, chownSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
-import { compile, fromFile, intoFile } from '../../scripts/code-cache.ts';
+import { readCodeCache, writeCodeCache } from '../../scripts/code-cache.ts';
 import { temporaryFolder } from '../support/keys.ts';
+import { needs } from '../support/requirements.ts';
 
 const source = Buffer.from('(() => 6 * 7)()');
+const code = Buffer.alloc(200, 'compiled');
 
 const keep = (text: Buffer, file: string) => {
-  intoFile(text, { script: compile(text), parts: 5 }, file);
-  return fromFile(text, file);
+  writeCodeCache(file, text, code);
+  return readCodeCache(file, text);
 };
 
 const kept = () => {
@@ -18,12 +20,9 @@ const kept = () => {
   return { home, file };
 };
 
-it('keeps compiled code where only the user gets at it, and runs it', () => {
+it('keeps compiled code where only the user gets at it', () => {
   const { file } = kept();
-  expect([statSync(file).mode & 0o777, fromFile(source, file)?.script.runInThisContext()]).toEqual([
-    0o600, 42,
-  ]);
-  expect(fromFile(source, file)?.parts).toBe(5);
+  expect([statSync(file).mode & 0o777, readCodeCache(file, source)]).toEqual([0o600, code]);
 });
 
 it.each<[string, (file: string) => unknown]>([
@@ -42,24 +41,20 @@ it.each<[string, (file: string) => unknown]>([
 ])('replaces code that %s', (_, spoil) => {
   const { file } = kept();
   spoil(file);
-  expect(fromFile(source, file)).toBeNull();
-  keep(source, file);
-  expect(fromFile(source, file)?.script.runInThisContext()).toBe(42);
+  expect(readCodeCache(file, source)).toBeUndefined();
+  expect(keep(source, file)).toEqual(code);
 });
 
 it('does without where nothing can be written', () => {
-  expect(keep(source, `${kept().file}/below/a/file`)).toBeNull();
+  expect(keep(source, `${kept().file}/below/a/file`)).toBeUndefined();
 });
 
-it.runIf(process.getuid?.() === 0)(
-  'as root, neither runs nor leaves code in the home of another user',
-  () => {
-    const { home, file } = kept();
-    for (const path of [home, file]) chownSync(path, 65534, 65534);
-    expect([fromFile(source, file), keep(source, `${home}/new/code`), readdirSync(home)]).toEqual([
-      null,
-      null,
-      ['cache'],
-    ]);
-  },
-);
+it('as root, neither runs nor leaves code in the home of another user', needs('root'), () => {
+  const { home, file } = kept();
+  for (const path of [home, file]) chownSync(path, 65534, 65534);
+  expect([readCodeCache(file, source), keep(source, `${home}/new/code`), readdirSync(home)]).toEqual([
+    undefined,
+    undefined,
+    ['cache'],
+  ]);
+});

@@ -1,4 +1,4 @@
-import { execFile, execFileSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import ssh2 from 'ssh2';
@@ -7,17 +7,8 @@ import packageJson from '../../package.json' with { type: 'json' };
 import type { DemoHost } from '../../source/demo/cluster.ts';
 import { runCli, startCli } from '../support/cli.ts';
 import { built, sharedCache } from '../support/programs.ts';
+import { findOldNode, needs } from '../support/requirements.ts';
 import { found, readStatus } from '../support/status.ts';
-
-/** A node of this machine that is too old for the program, or null. */
-const oldNode = (() => {
-  for (const path of ['/usr/bin/node', '/usr/local/bin/node']) {
-    if (!existsSync(path)) continue;
-    const version = execFileSync(path, ['--version'], { encoding: 'utf8' }).trim();
-    if (Number(/^v(\d+)/.exec(version)?.[1]) < 22) return { path, version };
-  }
-  return null;
-})();
 
 /** A client that leaves between the opening of its session and its command. */
 const leaveHalfway = ({ address, port, user, identity }: DemoHost): Promise<void> =>
@@ -43,8 +34,8 @@ describe('the program as it ships', () => {
     expect((await runCli(['--help'])).stdout).toMatch(/8 {2}result unknown/);
   });
 
-  it.skipIf(oldNode === null)('says in one line that a node is too old', () => {
-    const { path = '', version = '' } = oldNode ?? {};
+  it('says in one line that a node is too old', needs('an old Node.js'), () => {
+    const { path = '', version = '' } = findOldNode() ?? {};
     const run = promisify(execFile)(path, [built('cli'), 'status'], { env: sharedCache() });
     return expect(run).rejects.toMatchObject({
       code: 2,

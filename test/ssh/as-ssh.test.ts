@@ -10,14 +10,14 @@ import { createSshConfig } from '../../source/ssh/ssh-config.ts';
 import { fakeClock } from '../support/fake-clock.ts';
 import { hello } from '../support/fleet.ts';
 import { closedPort } from '../support/http-server.ts';
-import { installed } from '../support/installed.ts';
 import { makeKey } from '../support/keys.ts';
 import { person } from '../support/person.ts';
+import { needs, skipWithout } from '../support/requirements.ts';
 import { sshHome } from '../support/ssh-home.ts';
 import { type Ssh2ServerOptions, startSsh2Server } from '../support/ssh2-server.ts';
-import { noSshd, type RealSshd, startSshd } from '../support/sshd.ts';
+import { type RealSshd, startSshd } from '../support/sshd.ts';
 
-describe.skipIf(noSshd !== null)('as for ssh,', () => {
+describe('as for ssh,', needs('sshd'), () => {
   let host: RealSshd;
   const at = (name: string) => join(host.folder, name);
   beforeAll(async () => {
@@ -87,8 +87,8 @@ describe.skipIf(noSshd !== null)('as for ssh,', () => {
     'ProxyJump %r@one,two',
     'ProxyCommand ssh -W "%h:%p" one',
     'ProxyCommand python3 DIR/pass.py|ProxyUseFdpass yes',
-  ])('a login works with %s', async (lines, { skip }) => {
-    skip(lines.includes('python3') && !installed('python3'));
+  ])('a login works with %s', async (lines, context) => {
+    if (lines.includes('python3')) skipWithout(context, 'python3');
     expect(await (await connect(lines)).says()).toBe('hello');
   });
 
@@ -199,13 +199,10 @@ describe.skipIf(noSshd !== null)('as for ssh,', () => {
     await (await connect(`${lines}|PreferredAuthentications password`, person(['a\\b c']))).saysSoon('hello');
   });
 
-  it('a password arrives with TMPDIR mounted noexec', async ({ skip }) => {
+  it('a password arrives with TMPDIR mounted noexec', needs('mounts'), async () => {
     const { lines } = await otherServer({ password: 'p1' });
     mkdirSync(at('tmp'));
-    skip(
-      spawnSync('mount', ['-t', 'tmpfs', '-o', 'noexec', 'tmpfs', at('tmp')]).status !== 0,
-      'that takes root',
-    );
+    execFileSync('mount', ['-t', 'tmpfs', '-o', 'noexec', 'tmpfs', at('tmp')]);
     onTestFinished(() => void execFileSync('umount', ['-l', at('tmp')]));
     vi.stubEnv('TMPDIR', at('tmp'));
     await (await connect(`${lines}|${bySsh}`, person(['p1']))).saysSoon('hello');

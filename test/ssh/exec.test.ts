@@ -4,8 +4,9 @@ import { describe, expect, it } from 'vitest';
 import type { ChangingShell } from '../../source/ports.ts';
 import type { Command, Outcome } from '../../source/remote/command.ts';
 import { fleetOf, peerBehind, readCommand } from '../support/fleet.ts';
+import { needs } from '../support/requirements.ts';
 import { type Ssh2Server, type Ssh2ServerOptions, startSsh2Server } from '../support/ssh2-server.ts';
-import { noSshd, type RealSshd, startSshd } from '../support/sshd.ts';
+import { type RealSshd, startSshd } from '../support/sshd.ts';
 
 const change = (script: string, given: Partial<Command<'changes'>> = {}): Command<'changes'> => ({
   ...readCommand('change', script),
@@ -86,7 +87,7 @@ it('closes each session in which the server refused a command', () =>
     await expect.poll(() => server.sessions(), { timeout: 20_000 }).toEqual({ asked: 12, closed: 12 });
   }));
 
-describe.skipIf(noSshd !== null)('on sshd', () => {
+describe('on sshd', needs('sshd'), () => {
   it('uses two connections if the host allows few sessions, and names that limit', async () =>
     on(await startSshd(['MaxSessions 2']), async (shell) => {
       const lines: string[] = [];

@@ -6,8 +6,9 @@ import { type ConnectionProblem, reasonMayBeAlive } from '../../source/host/conn
 import type { HostConfig } from '../../source/host/inventory.ts';
 import { fleetOf, hello, peerBehind, readCommand } from '../support/fleet.ts';
 import { closedPort } from '../support/http-server.ts';
+import { needs } from '../support/requirements.ts';
 import { type Ssh2Server, type Ssh2ServerOptions, startSsh2Server } from '../support/ssh2-server.ts';
-import { noSshd, type RealSshd, startSshd } from '../support/sshd.ts';
+import { type RealSshd, startSshd } from '../support/sshd.ts';
 
 const cleanup: (() => Promise<void>)[] = [];
 afterEach(async () => {
@@ -119,7 +120,7 @@ describe('a peer is not taken for dead if its jump host', () => {
     expect(await outcome).toMatchObject({ kind: 'lost', why: { kind: 'closed', unasked: true } });
   });
 
-  it.skipIf(noSshd !== null)('hangs', { timeout: 60_000 }, async () => {
+  it('hangs', { ...needs('sshd'), timeout: 60_000 }, async () => {
     const servers = [await sshd(), await sshd()] as const;
     const [one, other] = ['10.0.0.1', '10.0.0.2'].map((address) =>
       behind(servers, { address, host: '127.0.0.1' }),
@@ -153,7 +154,7 @@ describe('a peer behind a jump host', () => {
     expect(reasonMayBeAlive(why)).toBe('answers and lets nobody in');
   });
 
-  it.skipIf(noSshd !== null)('is found by a name that only the jump host knows', async () => {
+  it('is found by a name that only the jump host knows', needs('sshd'), async () => {
     const [jump, target] = [await sshd(), await sshd()];
     const known = readFileSync(target.knownHosts, 'utf8').replace('127.0.0.1', 'localhost');
     appendFileSync(target.knownHosts, known);

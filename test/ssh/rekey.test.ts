@@ -2,9 +2,10 @@ import { rmSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Secret } from '../../source/base/text/secret.ts';
 import { fleetOf, hello, peerBehind, readCommand } from '../support/fleet.ts';
-import { noSshd, startSshd } from '../support/sshd.ts';
+import { needs } from '../support/requirements.ts';
+import { startSshd } from '../support/sshd.ts';
 
-describe.skipIf(noSshd)('a connection on which sshd renews the keys', () => {
+describe('a connection on which sshd renews the keys', needs('sshd'), () => {
   it.each([
     ['while commands start and send data', () => {}],
     ['after known_hosts was removed', rmSync],

@@ -1,25 +1,11 @@
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { closedPort } from './http-server.ts';
 import { type KeyPair, makeKey, temporaryFolder } from './keys.ts';
-
-const SSHD = ['/usr/sbin/sshd', '/usr/local/sbin/sshd', '/usr/bin/sshd'].find((path) => existsSync(path));
-
-/** Null where OpenSSH's server can be started, else why it can't: the reason to skip, unless nothing may skip. */
-export const noSshd: string | null =
-  SSHD || process.env.WEAVE_CONSOLE_NO_SKIP === '1' ? null : 'openssh-server is not installed';
-
-const oneTimeCodes = 'ls /lib/*/security/pam_google_authenticator.so';
-
-/** Null where a server can have accounts of its own, else why not. */
-export const noAccounts: string | null =
-  process.env.WEAVE_CONSOLE_NO_SKIP === '1' ||
-  spawnSync('unshare', ['-m', 'sh', '-c', `sudo -V && ${oneTimeCodes}`]).status === 0
-    ? null
-    : 'that takes root, sudo and libpam-google-authenticator';
+import { sshdPath } from './requirements.ts';
 
 /** A config for which ssh2 has no key exchange, so that the system's ssh must connect. */
 export const onlyForSsh = ['KexAlgorithms sntrup761x25519-sha512@openssh.com'];
@@ -98,7 +84,7 @@ export const startSshd = async (
   config: readonly string[] = [],
   files: (folder: string) => OwnFiles = () => ({}),
 ): Promise<RealSshd> => {
-  if (!SSHD) throw new Error('openssh-server is not installed');
+  if (!sshdPath) throw new Error('openssh-server is not installed');
   const { path: folder, remove } = temporaryFolder();
   const hostKey = makeKey(folder, 'host_key');
   const clientKey = makeKey(folder, 'client_key');
@@ -133,7 +119,7 @@ export const startSshd = async (
       '',
     ].join('\n'),
   );
-  const [program = '', ...args] = among(files(folder), folder, [SSHD, '-D', '-e', '-f', file]);
+  const [program = '', ...args] = among(files(folder), folder, [sshdPath, '-D', '-e', '-f', file]);
   const child = spawn(program, args, {
     detached: true,
     stdio: ['ignore', 'ignore', 'pipe'],

@@ -3,8 +3,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { startCli } from '../support/cli.ts';
-import { installed } from '../support/installed.ts';
 import { temporaryFolder } from '../support/keys.ts';
+import { needs } from '../support/requirements.ts';
 
 type Host = {
   readonly address: string;
@@ -19,8 +19,6 @@ type Announcement = {
   readonly spares: readonly Host[];
   readonly pid: number;
 };
-
-const hasSsh = installed('ssh');
 
 /** The name of a host by the ssh of this machine, logged in as the announcement says. */
 const nameOf = ({ address, port, user, identity }: Host): Promise<string> =>
@@ -49,7 +47,7 @@ const nameOf = ({ address, port, user, identity }: Host): Promise<string> =>
 
 const demoFolders = (folder: string) => readdirSync(folder).filter((name) => name.startsWith('weave-demo-'));
 
-describe('demo --headless', () => {
+describe('demo --headless', needs('ssh'), () => {
   it.each([
     ['SIGTERM', 1],
     ['SIGINT', 1],
@@ -76,10 +74,8 @@ describe('demo --headless', () => {
         });
         const { clusters } = JSON.parse(readFileSync(said.config, 'utf8')) as { clusters: object };
         expect(Object.keys(clusters)).toEqual(['demo-healthy']);
-        if (hasSsh) {
-          const names = [said.peers[0], said.spares[0]].map((host) => nameOf(host as Host));
-          expect(await Promise.all(names)).toEqual(['h1\n', 'h6\n']);
-        }
+        const names = [said.peers[0], said.spares[0]].map((host) => nameOf(host as Host));
+        expect(await Promise.all(names)).toEqual(['h1\n', 'h6\n']);
         for (let time = 0; time < times; time++) demo.child.kill(signal);
         const { code, stdout, stderr } = await demo.ended;
         expect({ code, stderr, lines: stdout.split('\n').length }).toEqual({ code: 0, stderr: '', lines: 2 });

@@ -27,6 +27,7 @@ import {
   writeUnit,
 } from '../../source/remote/edit-file.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
+import { needs } from '../support/requirements.ts';
 
 const root = process.getuid?.() === 0;
 const NOBODY = 65_534;
@@ -149,7 +150,7 @@ describe('a file that must not be replaced now', () => {
     refused(result, editExit.noFolder, 'no-folder', /The folder .*none is not there/);
   });
 
-  it.runIf(root)('is read only for this user', () => {
+  it('is read only for this user', needs('root'), () => {
     chownSync(folder, NOBODY, NOBODY);
     writeFileSync(at(), 'PEERS=x\n');
     chmodSync(at(), 0o444);
@@ -158,7 +159,7 @@ describe('a file that must not be replaced now', () => {
     expect(content()).toEqual([['weave', 'PEERS=x\n']]);
   });
 
-  it.runIf(root)('is in a folder that is read only for this user', () => {
+  it('is in a folder that is read only for this user', needs('root'), () => {
     writeFileSync(at(), 'PEERS=x\n');
     chownSync(at(), NOBODY, NOBODY);
     const result = run(write(), { uid: NOBODY });

@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { LOCK_TIMING, type LockTiming } from '../../source/lock/state.ts';
-import { hasFlock } from '../support/flock.ts';
 import { request } from '../support/lock-request.ts';
 import {
   demoSite,
@@ -13,19 +12,19 @@ import {
   sshdSite,
   startHolder,
 } from '../support/lock-site.ts';
-import { noSshd } from '../support/sshd.ts';
+import { needs } from '../support/requirements.ts';
 
 const SITES = [
-  ['a real sshd', hasFlock ? noSshd : 'flock is not installed', sshdSite],
-  ['the demo cluster', null, demoSite],
+  ['a real sshd', needs('sshd', 'flock'), sshdSite],
+  ['the demo cluster', {}, demoSite],
 ] as const;
 
 /** So long a silence is forgiven that nothing but the end of its connection can free the lease of a holder. */
 const PATIENT = { ...LOCK_TIMING, leaseTimeout: 120_000 };
 const BRISK = { ...LOCK_TIMING, leaseTimeout: 3_000, safetyMargin: 1_000, heartbeatInterval: 500 };
 
-describe.each(SITES)('the lock on five peers behind %s', (_, skip, startSite) => {
-  describe.skipIf(skip !== null)(skip ? `(skipped: ${skip})` : 'over SSH', () => {
+describe.each(SITES)('the lock on five peers behind %s', (_, options, startSite) => {
+  describe('over SSH', options, () => {
     let site: LockSite;
     const consoles: LockConsole[] = [];
     const holders: Holder[] = [];

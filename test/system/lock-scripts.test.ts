@@ -26,8 +26,8 @@ import { leaseCommand } from '../../source/remote/lock/lease.ts';
 import { readLockCommand } from '../../source/remote/lock/read.ts';
 import { removeRecord, swapRecord } from '../../source/remote/lock/swap.ts';
 import { quote } from '../../source/remote/quote.ts';
-import { hasFlock } from '../support/flock.ts';
 import { LocalLink } from '../support/local-shell.ts';
+import { needs } from '../support/requirements.ts';
 
 const root = mkdtempSync(join(tmpdir(), "weave-console-it's $(a) lock-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
@@ -124,7 +124,7 @@ const lease = async (mine = token, leaseTimeout = 5_000): Promise<Lease> => {
 
 const file = (name: string) => join(folders.stateDir, name);
 
-describe.skipIf(!hasFlock).each(shells)('the scripts of the lock, run by %s', (_, programs) => {
+describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, programs) => {
   beforeEach(() => openLink(programs));
 
   it('finds nothing on a new host, and leaves nothing there by looking', async () => {
@@ -441,7 +441,7 @@ const nobody = { uid: 65_534, gid: 65_534, cwd: '/' } as const;
 const asNobody = (text: string, input = '') =>
   spawnSync('sh', ['-c', text], { ...nobody, encoding: 'utf8', input, timeout: 10_000 });
 
-describe.skipIf(!hasFlock || process.getuid?.() !== 0)('another user of the host', () => {
+describe('another user of the host', needs('flock', 'root'), () => {
   beforeEach(() => {
     chmodSync(root, 0o755);
   });

@@ -8,10 +8,10 @@ import { systemClock } from '../../source/disk/clock.ts';
 import { noTakeover } from '../../source/lock/consent.ts';
 import { LOCK_TIMING } from '../../source/lock/state.ts';
 import { createLockClient, type LockClient, type LockStatus } from '../../source/session/lock/lock-client.ts';
-import { hasFlock } from '../support/flock.ts';
 import { LocalLink } from '../support/local-shell.ts';
 import { names, request } from '../support/lock-request.ts';
 import { built } from '../support/programs.ts';
+import { needs } from '../support/requirements.ts';
 
 const QUIET = 4_000;
 const pace = {
@@ -79,7 +79,7 @@ const takeOver = async (status: LockStatus) => {
   }
 };
 
-describe.skipIf(!hasFlock)('a holder that is stopped, or killed', () => {
+describe('a holder that is stopped, or killed', needs('flock'), () => {
   it('loses the lease, and after another took over its commands end with 73 and change nothing', async () => {
     expect(await nextLine()).toBe('held');
     expect((await lockClient.status(peers)).decision).toMatchObject({

@@ -5,8 +5,9 @@ import { keys, row } from '../support/journey.ts';
 import { makeKey } from '../support/keys.ts';
 import { openScreen, type Screen } from '../support/pty.ts';
 import { type RecordedPeer, recordedCluster, writeConfig } from '../support/recorded-cluster.ts';
+import { needs } from '../support/requirements.ts';
 import { startSsh2Server } from '../support/ssh2-server.ts';
-import { noSshd, type RealSshd, startSshd } from '../support/sshd.ts';
+import { type RealSshd, startSshd } from '../support/sshd.ts';
 import { byPeer, found, readStatus } from '../support/status.ts';
 
 const healthy = '03-primed-5of5/b-with-ips';
@@ -16,7 +17,7 @@ const parted = '04-partition/p2-b-70s';
 const alarms = (document: Parameters<typeof found>[0]) =>
   found(document).filter((line) => !line.startsWith('info unsupported-setup'));
 
-describe.skipIf(noSshd !== null)(`recorded peers behind real sshds${noSshd ? ` (${noSshd})` : ''}`, () => {
+describe('recorded peers behind real sshds', needs('sshd'), () => {
   let first: RealSshd;
   /** Before the fifth peer alone. */
   let second: RealSshd;

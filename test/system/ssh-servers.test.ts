@@ -7,14 +7,13 @@ import type { HostConfig } from '../../source/host/inventory.ts';
 import { createLockClient } from '../../source/session/lock/lock-client.ts';
 import { createHostPoller } from '../../source/session/polling/host-poller.ts';
 import { createQuestions } from '../../source/ssh/login/questions.ts';
-
 import { fleetOf, hello, inventoryOf, peerBehind, readCommand } from '../support/fleet.ts';
 import { httpServer, type Listening, weaveAnswers } from '../support/http-server.ts';
-import { installed } from '../support/installed.ts';
 import { names, request } from '../support/lock-request.ts';
 import { lockPortsOver } from '../support/lock-site.ts';
 import { ops, twoQuestions } from '../support/ops-account.ts';
-import { noAccounts, noSshd, onlyForSsh, type RealSshd, startSshd } from '../support/sshd.ts';
+import { needs, skipWithout } from '../support/requirements.ts';
+import { onlyForSsh, type RealSshd, startSshd } from '../support/sshd.ts';
 
 const FULL = readFileSync('test/fixtures/traces/03-primed-5of5/a-primed/h1.report.json', 'utf8');
 const BRIEF = readFileSync('test/fixtures/traces/16-http/report-projection.out', 'utf8');
@@ -109,7 +108,7 @@ const onServer = async (
 
 const by = (shell: string) => `ForceCommand exec ${shell} "$SSH_ORIGINAL_COMMAND"`;
 
-describe.skipIf(noSshd !== null)('a change works on a host with', { concurrent: true }, () => {
+describe('a change works on a host with', { ...needs('sshd'), concurrent: true }, () => {
   it.for([
     ['fish as its login shell', [by('fish -c')], 'status-port', 'fish'],
     [
@@ -133,73 +132,72 @@ describe.skipIf(noSshd !== null)('a change works on a host with', { concurrent: 
     ['one session at a time', ['MaxSessions 1'], 'status-port', 'sh'],
     ["algorithms that only the system's ssh has", onlyForSsh, 'status-port', 'ssh'],
     ["one session at a time and the system's ssh", ['MaxSessions 1', ...onlyForSsh], 'status-port', 'ssh'],
-  ] as const)('%s', async ([, config, via, program], { skip }) => {
-    skip(!installed(program), `${program} is not installed`);
+  ] as const)('%s', async ([, config, via, program], context) => {
+    if (program !== 'sh') skipWithout(context, program);
     await onServer(startSshd(config), async (peer, { user }) =>
       expect(await maintain(peer)).toEqual({ look: via, probe: user, changed: 'changed', left: 'released' }),
     );
   });
 });
 
-describe.skipIf(noAccounts !== null)(
-  `sudo with a password${noAccounts ? ` (skipped: ${noAccounts})` : ''}`,
-  { concurrent: true },
-  () => {
-    it.each([
-      ['works after a login by key', [], 'Defaults !use_pty', ['Password for sudo']],
-      ['works with use_pty', [], 'Defaults use_pty', ['Password for sudo']],
-      [
-        'takes the one of a login by password',
-        ['PasswordAuthentication yes', 'AuthenticationMethods password'],
-        '',
-        ['Password'],
-      ],
-      [
-        'takes the one of a login that asked for it and for a code',
-        twoQuestions,
-        '',
-        ['Password', 'Verification code'],
-      ],
-      [
-        "takes the one that the system's ssh asked for",
-        [...twoQuestions, ...onlyForSsh],
-        '',
-        ['Password', 'Verification code'],
-      ],
-    ])('%s', async (_, config, sudoers, questionsAsked) => {
-      await onServer(startSshd(config, ops(sudoers)), async (peer) => {
-        const { questions, asked } = person([
-          [/password/i, 'typed-otter'],
-          [/code/, '12345678'],
-        ]);
-        const seen = await maintain({ ...peer, user: 'ops', sudo: 'prompt' }, { questions });
-        expect(seen).toEqual({ look: 'status-port', probe: 'root', changed: 'changed', left: 'released' });
-        expect(asked).toEqual(questionsAsked);
-      });
-    });
+const needsAccounts = needs('sshd', 'mounts', 'sudo', 'one-time codes');
 
-    it('is named where it wants a terminal', async () => {
-      await onServer(startSshd([], ops('Defaults requiretty')), async (peer) => {
-        const fleet = fleetOf([{ ...peer, user: 'ops', sudo: 'prompt' }]);
-        const command = { ...readCommand('root', 'id -u'), privileged: true };
-        expect(await fleet.peer(peer.address).shell.read(command)).toMatchObject({
-          kind: 'unsent',
-          why: {
-            text: expect.stringContaining('sudo there wants a terminal: put "Defaults:USER !requiretty"'),
-          },
-        });
-        await fleet.close();
-      });
+describe('sudo with a password', { ...needsAccounts, concurrent: true }, () => {
+  it.each([
+    ['works after a login by key', [], 'Defaults !use_pty', ['Password for sudo']],
+    ['works with use_pty', [], 'Defaults use_pty', ['Password for sudo']],
+    [
+      'takes the one of a login by password',
+      ['PasswordAuthentication yes', 'AuthenticationMethods password'],
+      '',
+      ['Password'],
+    ],
+    [
+      'takes the one of a login that asked for it and for a code',
+      twoQuestions,
+      '',
+      ['Password', 'Verification code'],
+    ],
+    [
+      "takes the one that the system's ssh asked for",
+      [...twoQuestions, ...onlyForSsh],
+      '',
+      ['Password', 'Verification code'],
+    ],
+  ])('%s', async (_, config, sudoers, questionsAsked) => {
+    await onServer(startSshd(config, ops(sudoers)), async (peer) => {
+      const { questions, asked } = person([
+        [/password/i, 'typed-otter'],
+        [/code/, '12345678'],
+      ]);
+      const seen = await maintain({ ...peer, user: 'ops', sudo: 'prompt' }, { questions });
+      expect(seen).toEqual({ look: 'status-port', probe: 'root', changed: 'changed', left: 'released' });
+      expect(asked).toEqual(questionsAsked);
     });
-  },
-);
+  });
 
-it.skipIf(noAccounts !== null).each([
+  it('is named where it wants a terminal', async () => {
+    await onServer(startSshd([], ops('Defaults requiretty')), async (peer) => {
+      const fleet = fleetOf([{ ...peer, user: 'ops', sudo: 'prompt' }]);
+      const command = { ...readCommand('root', 'id -u'), privileged: true };
+      expect(await fleet.peer(peer.address).shell.read(command)).toMatchObject({
+        kind: 'unsent',
+        why: {
+          text: expect.stringContaining('sudo there wants a terminal: put "Defaults:USER !requiretty"'),
+        },
+      });
+      await fleet.close();
+    });
+  });
+});
+
+it.each([
   ['a key', ['UsePAM yes'], []],
   ['questions', twoQuestions, ['Password']],
   ["the system's ssh", [...twoQuestions, ...onlyForSsh], ['Password']],
 ])(
   'an expired password is named, and not asked for again, at a login by %s',
+  needsAccounts,
   async (_, config, questionsAsked) => {
     const expired = (folder: string) => {
       const files = ops()(folder);
@@ -227,30 +225,27 @@ it.skipIf(noAccounts !== null).each([
   },
 );
 
-it.skipIf(noSshd !== null)(
-  'fifty hosts behind one that takes few logins at a time answer at once',
-  async () => {
-    const hosts = Array.from({ length: 10 }, (_, at) => `127.0.0.${at + 1}`);
-    const listen = hosts.slice(1).map((host) => `ListenAddress ${host}`);
-    // One server stands for all fifty, so that it must take as many logins as they would.
-    const [jump, targets] = await Promise.all([
-      startSshd(['MaxStartups 3']),
-      startSshd(['MaxStartups 100', ...listen]),
-    ]);
-    writeFileSync(targets.knownHosts, `[127.0.0.*]:${targets.port} ${targets.hostKey.publicKey}\n`);
-    const peers = Array.from({ length: 50 }, (_, at) =>
-      peerBehind(targets, {
-        address: `h${at}`,
-        host: hosts[at % hosts.length] ?? '',
-        jump: [{ host: '127.0.0.1', port: jump.port, user: jump.user }],
-        identity: [targets.clientKey.file, jump.clientKey.file],
-        knownHosts: [targets.knownHosts, jump.knownHosts],
-      }),
-    );
-    const fleet = fleetOf(peers);
-    const said = await Promise.all(peers.map(({ address }) => fleet.peer(address).shell.read(hello)));
-    await fleet.close();
-    await Promise.all([jump.stop(), targets.stop()]);
-    expect(said.filter((outcome) => outcome.kind !== 'exited')).toEqual([]);
-  },
-);
+it('fifty hosts behind one that takes few logins at a time answer at once', needs('sshd'), async () => {
+  const hosts = Array.from({ length: 10 }, (_, at) => `127.0.0.${at + 1}`);
+  const listen = hosts.slice(1).map((host) => `ListenAddress ${host}`);
+  // One server stands for all fifty, so that it must take as many logins as they would.
+  const [jump, targets] = await Promise.all([
+    startSshd(['MaxStartups 3']),
+    startSshd(['MaxStartups 100', ...listen]),
+  ]);
+  writeFileSync(targets.knownHosts, `[127.0.0.*]:${targets.port} ${targets.hostKey.publicKey}\n`);
+  const peers = Array.from({ length: 50 }, (_, at) =>
+    peerBehind(targets, {
+      address: `h${at}`,
+      host: hosts[at % hosts.length] ?? '',
+      jump: [{ host: '127.0.0.1', port: jump.port, user: jump.user }],
+      identity: [targets.clientKey.file, jump.clientKey.file],
+      knownHosts: [targets.knownHosts, jump.knownHosts],
+    }),
+  );
+  const fleet = fleetOf(peers);
+  const said = await Promise.all(peers.map(({ address }) => fleet.peer(address).shell.read(hello)));
+  await fleet.close();
+  await Promise.all([jump.stop(), targets.stop()]);
+  expect(said.filter((outcome) => outcome.kind !== 'exited')).toEqual([]);
+});

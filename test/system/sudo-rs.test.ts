@@ -18,6 +18,7 @@ import { reportCommand } from '../../source/remote/report.ts';
 import { placeScript, swapScript } from '../../source/remote/upgrade.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { ops } from '../support/ops-account.ts';
+import { needs } from '../support/requirements.ts';
 import { stubHost } from '../support/stub-host.ts';
 
 /** The folder `bin` that `.ci/rust-tools` has made. */
@@ -66,54 +67,51 @@ const ubuntu = (rule: string) => {
   return { peer, send };
 };
 
-describe.skipIf(tools === undefined && process.env.WEAVE_CONSOLE_NO_SKIP !== '1')(
-  'with uutils and sudo-rs',
-  () => {
-    describe.each([
-      ['without a password', 'ops ALL=(ALL) NOPASSWD: ALL', 'passwordless', true],
-      ['with a password', 'ops ALL=(ALL) ALL', 'prompt', 'password'],
-    ] as const)('%s', (_, rule, sudo, mode) => {
-      it('reads the clock, the disk, and files of mode 400 that another account owns', () => {
-        const { peer, send } = ubuntu(rule);
-        const before = Date.now();
-        const read = readHostFacts(
-          send(readHostCommand({ ...peer, sudo }, 's', { starts: true }), mode).stdout,
-        );
-        expect(read).toMatchObject({
-          facts: {
-            clock: { value: expect.toSatisfy((at: number) => at >= before && at <= Date.now()) },
-            file: { state: 'there', peers: ['10.0.0.1'], mode: '400', writable: true },
-            unitFile: { mode: '400' },
-            start: { disk: { freeKib: expect.any(Number) } },
-          },
-        });
-      });
-
-      it('asks weave’s container as root', () => {
-        const { peer, send } = ubuntu(rule);
-        const command = reportCommand({ ...peer, sudo }, { full: true, timeout: 5000 });
-        expect(send(command, mode)).toMatchObject({ status: 0, stdout: '\n0\n' });
-      });
-
-      it('places and swaps the script', () => {
-        const { peer, send } = ubuntu(rule);
-        const script = standInScript('weave', '2.9.0');
-        const { digest } = releaseIn(script, '');
-        const commands = [
-          placeScript(peer, digest, { input: new Secret(script) }),
-          swapScript(peer, 'new', digest),
-        ];
-        expect(commands.map((one) => send(one, mode).status)).toEqual([0, 0]);
-        expect(readFileSync(peer.weave, 'utf8')).toBe(script);
-      });
-    });
-
-    it.each([
-      ['no rule', '', /^sudoers there does not let/],
-      ['a rule with a password', 'ops ALL=(ALL) ALL', /^sudo there wants a password/],
-    ])('understands the refusal of an account with %s', (_, rule, meaning) => {
+describe('with uutils and sudo-rs', needs('uutils and sudo-rs', 'mounts'), () => {
+  describe.each([
+    ['without a password', 'ops ALL=(ALL) NOPASSWD: ALL', 'passwordless', true],
+    ['with a password', 'ops ALL=(ALL) ALL', 'prompt', 'password'],
+  ] as const)('%s', (_, rule, sudo, mode) => {
+    it('reads the clock, the disk, and files of mode 400 that another account owns', () => {
       const { peer, send } = ubuntu(rule);
-      expect(meaningOf(send(swapScript(peer, 'new', ''), true).stderr)).toMatch(meaning);
+      const before = Date.now();
+      const read = readHostFacts(
+        send(readHostCommand({ ...peer, sudo }, 's', { starts: true }), mode).stdout,
+      );
+      expect(read).toMatchObject({
+        facts: {
+          clock: { value: expect.toSatisfy((at: number) => at >= before && at <= Date.now()) },
+          file: { state: 'there', peers: ['10.0.0.1'], mode: '400', writable: true },
+          unitFile: { mode: '400' },
+          start: { disk: { freeKib: expect.any(Number) } },
+        },
+      });
     });
-  },
-);
+
+    it('asks weave’s container as root', () => {
+      const { peer, send } = ubuntu(rule);
+      const command = reportCommand({ ...peer, sudo }, { full: true, timeout: 5000 });
+      expect(send(command, mode)).toMatchObject({ status: 0, stdout: '\n0\n' });
+    });
+
+    it('places and swaps the script', () => {
+      const { peer, send } = ubuntu(rule);
+      const script = standInScript('weave', '2.9.0');
+      const { digest } = releaseIn(script, '');
+      const commands = [
+        placeScript(peer, digest, { input: new Secret(script) }),
+        swapScript(peer, 'new', digest),
+      ];
+      expect(commands.map((one) => send(one, mode).status)).toEqual([0, 0]);
+      expect(readFileSync(peer.weave, 'utf8')).toBe(script);
+    });
+  });
+
+  it.each([
+    ['no rule', '', /^sudoers there does not let/],
+    ['a rule with a password', 'ops ALL=(ALL) ALL', /^sudo there wants a password/],
+  ])('understands the refusal of an account with %s', (_, rule, meaning) => {
+    const { peer, send } = ubuntu(rule);
+    expect(meaningOf(send(swapScript(peer, 'new', ''), true).stderr)).toMatch(meaning);
+  });
+});

@@ -1,14 +1,13 @@
-import type { AnyAuthMethod, Prompt } from 'ssh2';
+import ssh2, { type AnyAuthMethod, type ParsedKey, type Prompt } from 'ssh2';
 import { clean } from '../../base/text/clean.ts';
 import type { Secret } from '../../base/text/secret.ts';
 import type { ConnectionProblem } from '../../host/connection-problem.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { wantsNewPassword } from '../openssh/answers.ts';
 import { notAnswered, passwordExpired } from '../ssh-problems.ts';
-import type { LoginKeys } from './login-keys.ts';
+import type { LoginKeys, Sign } from './login-keys.ts';
 import { maxRounds, notAccepted, type Passwords } from './passwords.ts';
 import type { Ask } from './questions.ts';
-import { agentFor, type SendSigned } from './signed-login.ts';
 
 /** What the server accepts next; null if ssh2 didn't pass it on. */
 type Allowed = readonly string[] | null;
@@ -20,7 +19,6 @@ type Parts = {
   readonly passwords: Passwords;
   readonly ask?: Ask;
   readonly end: (why: ConnectionProblem, needsPerson: boolean) => void;
-  readonly send: SendSigned;
   readonly note: (text: string) => void;
 };
 
@@ -34,10 +32,38 @@ type Auth = {
   lacking(): string | undefined;
 };
 
-export const createAuth = (
-  peer: HostConfig,
-  { where, keys, passwords, ask, end, send, note }: Parts,
-): Auth => {
+/** An agent with one key. ssh2 takes a signature that isn't ready at once only from an agent. */
+class SingleKeyAgent extends ssh2.BaseAgent<ParsedKey> {
+  readonly #key: ParsedKey;
+  readonly #sign: Sign;
+
+  constructor(key: ParsedKey, sign: Sign) {
+    super();
+    this.#key = key;
+    this.#sign = sign;
+  }
+
+  getIdentities(done: ssh2.IdentityCallback<ParsedKey>): void {
+    done(undefined, [this.#key]);
+  }
+
+  sign(
+    _: ParsedKey,
+    data: Buffer,
+    options: ssh2.SigningRequestOptions | ssh2.SignCallback,
+    done?: ssh2.SignCallback,
+  ): void {
+    // ssh2 always passes both options and callback. The callback throws if the connection has ended meanwhile.
+    this.#sign(data, options as ssh2.SigningRequestOptions)
+      .then((signature) => done?.(undefined, signature))
+      .catch(done);
+  }
+}
+
+/** The fallback reason of a host that offers Kerberos. */
+export const wantsKerberos = 'it wants a Kerberos ticket';
+
+export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end, note }: Parts): Auth => {
   const username = peer.user;
   const cancel = () => end(notAnswered(where), ask === undefined);
   let needsPerson = keys.needsPassphrase;
@@ -76,7 +102,7 @@ export const createAuth = (
       note(`${name} was offered`);
       if (sign === undefined) allowed = yield { type: 'publickey', username, key };
       else {
-        yield { type: 'agent', username, agent: agentFor(key, sign, send) };
+        yield { type: 'agent', username, agent: new SingleKeyAgent(key, sign) };
         // ssh2 doesn't pass on what the server answers to an agent's key.
         allowed = null;
       }
@@ -131,7 +157,6 @@ export const createAuth = (
       return (await ways.next(allowed)).value;
     },
     needsPerson: () => needsPerson,
-    lacking: () =>
-      keys.lacking() ?? (peer.ssh?.kerberos && takesKerberos ? 'it wants a Kerberos ticket' : undefined),
+    lacking: () => keys.lacking() ?? (peer.ssh?.kerberos && takesKerberos ? wantsKerberos : undefined),
   };
 };

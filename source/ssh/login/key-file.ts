@@ -51,6 +51,12 @@ export const parsePrivateKey = (text: string, passphrase?: string): ParsedKey | 
   return key === undefined || key instanceof Error || !key.isPrivateKey() ? null : key;
 };
 
+/** Parses a public key in SSH's wire format; null if ssh2 doesn't know its type. */
+export const parsePublicKey = (bytes: Buffer): ParsedKey | null => {
+  const key = ssh2.utils.parseKey(bytes);
+  return key instanceof Error ? null : key;
+};
+
 /** By their text: each login reads the file, which may have changed. */
 const parsedKeys = new Map<string, ParsedKey | null>();
 

@@ -20,10 +20,9 @@ import {
   whereOf,
 } from '../ssh-problems.ts';
 import { jumpTransport, tcpTransport } from '../transport.ts';
-import { createAuth } from './auth.ts';
+import { createAuth, wantsKerberos } from './auth.ts';
 import type { HostKeyProblem } from './host-keys.ts';
 import type { Ask } from './questions.ts';
-import { sendSigned } from './signed-login.ts';
 
 /** AES first, which most processors have built in. */
 const ciphers: CipherAlgorithm[] = [
@@ -55,8 +54,12 @@ const logInAnew: LogIn = async (peer, parts, signal) => {
   if (theirs.kind === 'open') return theirs;
   const { kind, text } = theirs.why;
   if (kind === 'closed') return { ...ours, why: { ...ours.why, text: `${ours.why.text} ${text}` } };
-  // If both say the same, ours has the better text, and ssh2 can ask the question.
-  return kind !== ours.why.kind || theirs.needsHardware ? theirs : ours;
+  // The question of `ssh` may be about a key that ssh2 can't use, or follow such a key, as a one-time code does. Kerberos
+  // doesn't count: distributions turn it on, and logins by password must not cost a process for each host.
+  const onlySshCanAsk =
+    kind === 'auth' && theirs.needsPerson && (lacking !== wantsKerberos || !ours.needsPerson);
+  // If both fail in the same way, ssh2's problem has the better text.
+  return kind !== ours.why.kind || onlySshCanAsk ? theirs : ours;
 };
 
 const logInBySsh2: LogIn = async (peer, parts, signal) => {
@@ -124,7 +127,7 @@ const logInOver = (
       cancelTimer();
       cancelTimer = clock.after(time, () => fail(timeoutProblem(where, phase, time / 1000)));
     };
-    /** A person may take any time to answer, or to touch a hardware key. */
+    /** A person may take any time to answer. */
     const withoutTimeout = async <T>(work: Promise<T>): Promise<T> => {
       cancelTimer();
       try {
@@ -143,11 +146,6 @@ const logInOver = (
       ask,
       note,
       end: (why, needsPerson) => settle({ kind: 'problem', why, needsPerson }),
-      send: (signature, data, failed) => {
-        withoutTimeout(signature)
-          .then((signed) => sendSigned(client, data, signed))
-          .catch(failed);
-      },
     });
     const authHandler: AuthHandlerMiddleware = (allowed, partial, next) => {
       void auth.next(allowed, partial).then((method) => {

@@ -1,11 +1,13 @@
-import type { ParsedKey } from 'ssh2';
+import type { ParsedKey, SigningRequestOptions } from 'ssh2';
 import { clean } from '../../base/text/clean.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { isBuiltInType, keyTypeOf } from '../wire.ts';
-import { parsePrivateKey, readKeyFile, readPublicKey } from './key-file.ts';
+import { listAgentKeys, signByAgent } from './agent-keys.ts';
+import { parsePrivateKey, parsePublicKey, readKeyFile, readPublicKey } from './key-file.ts';
 import type { Ask } from './questions.ts';
-import { publicKeyOf, type Sign, signWith } from './signed-login.ts';
-import { listAgentKeys, signByAgent } from './ssh-agent.ts';
+
+/** Signs the data of a login. It is called only after the server has accepted the public key. */
+export type Sign = (data: Buffer, options: SigningRequestOptions) => Promise<Buffer>;
 
 /** A key to log in by. Without `sign` it is a private key, and ssh2 signs. */
 type LoginKey = { readonly name: string; readonly key: ParsedKey; readonly sign?: Sign };
@@ -29,9 +31,12 @@ export type LoginKeys = {
 
 /** Why only the system's `ssh` can sign with the private half of this key; undefined if ssh2 can. */
 const whyOnlySsh = (publicKey: Buffer): string | undefined => {
-  const type = keyTypeOf(publicKey)?.replace(/-cert-v01@openssh\.com$/, '');
-  if (type === undefined || isBuiltInType(type)) return undefined;
-  return type.startsWith('sk-') ? 'its key is on a hardware token' : `its key has the type ${type}`;
+  const type = keyTypeOf(publicKey);
+  if (type === null || isBuiltInType(type)) return undefined;
+  if (type.startsWith('sk-')) return 'its key is on a hardware token';
+  return type.endsWith('-cert-v01@openssh.com')
+    ? 'its key has a certificate'
+    : `its key has the type ${type}`;
 };
 
 /** `agent`: the socket in SSH_AUTH_SOCK. */
@@ -66,7 +71,10 @@ export const createKeyring = (agent?: string) => {
       note(`${paths.join(', ')} ${paths.length === 1 ? 'was' : 'were'} skipped: ${why}`);
     }
 
-    let lacking = unusable.map(({ publicKey }) => publicKey && whyOnlySsh(publicKey)).find(Boolean);
+    const certificates = identity.map((path) => readPublicKey(`${path}-cert.pub`));
+    let lacking = [...unusable.map(({ publicKey }) => publicKey), ...certificates]
+      .map((publicKey) => publicKey && whyOnlySsh(publicKey))
+      .find(Boolean);
     const unsigned = (error: Error): never => {
       // As for a key of `ssh-add -h`. Only `ssh` tells the agent which host it is for.
       lacking = 'the agent signs only for ssh';
@@ -77,10 +85,13 @@ export const createKeyring = (agent?: string) => {
       if (!agent) return [];
       try {
         return (await listAgentKeys(agent)).flatMap(({ publicKey, comment }) => {
-          const key = publicKeyOf(publicKey);
-          const sign: Sign = (data, hash) => signByAgent(agent, publicKey, data, hash).catch(unsigned);
-          if (key === null) lacking ??= whyOnlySsh(publicKey);
-          return key === null ? [] : [{ name: `${clean(comment, 80)} of the agent`, key, sign }];
+          const key = parsePublicKey(publicKey);
+          if (key === null) {
+            lacking ??= whyOnlySsh(publicKey);
+            return [];
+          }
+          const sign: Sign = (data, options) => signByAgent(agent, key, data, options).catch(unsigned);
+          return [{ name: `${clean(comment, 80)} of the agent`, key, sign }];
         });
       } catch (error) {
         note((error as Error).message);
@@ -94,24 +105,20 @@ export const createKeyring = (agent?: string) => {
     async function* offers(): AsyncGenerator<LoginKey> {
       const early = unusable.some(({ publicKey }) => publicKey) ? await keysOfAgent() : null;
       if (early !== null) yield* early.filter(isNamed);
-      for (const { path, file } of files) {
-        if (file.key === null) continue;
-        const { key } = file;
-        const certificate = readPublicKey(`${path}-cert.pub`);
-        const certified = certificate && publicKeyOf(certificate);
-        if (certified)
-          yield { name: `${path}-cert.pub`, key: certified, sign: async (data) => signWith(key, data) };
-        yield { name: path, key };
-      }
+      for (const { path, file } of files) if (file.key !== null) yield { name: path, key: file.key };
       if (!ssh.identitiesOnly) yield* (early ?? (await keysOfAgent())).filter((key) => !isNamed(key));
       if (ask === undefined) return;
       for (const { path, locked, publicKey } of unusable) {
-        const key = publicKey && publicKeyOf(publicKey);
+        const key = publicKey && parsePublicKey(publicKey);
         if (key && locked !== undefined)
           yield {
             name: path,
             key,
-            sign: async (data, hash) => signWith(await open(path, locked, where, ask), data, hash),
+            sign: async (data, { hash }) => {
+              const signature: Buffer | Error = (await open(path, locked, where, ask)).sign(data, hash);
+              if (signature instanceof Error) throw signature;
+              return signature;
+            },
           };
       }
     }

@@ -8,10 +8,6 @@ import { whereOf } from '../ssh-problems.ts';
 /** `ssh` waits for a touch on a hardware key, and takes no answer. */
 export const isTouch = (question: string): boolean => question.startsWith('Confirm user presence');
 
-/** Whether `ssh` asks about a hardware key or a smart card. */
-export const isAboutHardware = (question: string): boolean =>
-  isTouch(question) || question.startsWith('Enter PIN');
-
 /** sshd runs PAM without a locale, so it asks in English. */
 export const wantsNewPassword = (question: string): boolean =>
   /(?:^|\s)\(?(?:current|old|new)\)? (?:\w+ )?password:\s*$/i.test(question);

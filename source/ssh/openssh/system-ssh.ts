@@ -17,14 +17,12 @@ import {
   whereOf,
 } from '../ssh-problems.ts';
 import { jumpTransport } from '../transport.ts';
-import { createAnswers, hostKeyIn, isAboutHardware, isTouch, wantsNewPassword } from './answers.ts';
+import { createAnswers, hostKeyIn, isTouch, wantsNewPassword } from './answers.ts';
 import { joinConnection } from './control-socket.ts';
 import { listenForQuestions, makeFolder, proxyThrough, removeFolder } from './ssh-pipes.ts';
 
 /** Ends a command and all that it started when standard input closes. So it doesn't outlive a console that is killed. */
 const whileInputIsOpen = 'exec 3<&0; (read -r _ <&3; kill 0) 2>/dev/null & exec "$@" </dev/null';
-
-type Result = LoginResult & { readonly needsHardware?: boolean };
 
 const unanswered = (peer: HostConfig, question: string): ConnectionProblem => {
   const key = hostKeyIn(question);
@@ -43,7 +41,7 @@ export const logInBySystemSsh = async (
   parts: Pick<LoginParts, 'clock' | 'passwords' | 'ask' | 'jump'>,
   signal: AbortSignal,
   isUp = false,
-): Promise<Result> => {
+): Promise<LoginResult> => {
   const { clock, passwords, ask, jump } = parts;
   const where = whereOf(peer);
   const channel = jump && (await jumpTransport(jump, peer, signal));
@@ -51,7 +49,7 @@ export const logInBySystemSsh = async (
   const timeouts = timeoutsOf(peer);
   // `ssh` has one limit for TCP and for the greeting. It also runs while a person answers a ProxyCommand.
   const limit = timeouts[ask ? 'login' : isUp || jump || peer.ssh?.hasProxyCommand ? 'handshake' : 'connect'];
-  const { promise: ended, resolve: end } = Promise.withResolvers<Result>();
+  const { promise: ended, resolve: end } = Promise.withResolvers<LoginResult>();
   const fail = (why: ConnectionProblem, more = {}) => end({ kind: 'problem', why, lacking, ...more });
   const crash = ({ message }: Error) => fail(sshFailure(peer, message));
   const startTimeout = () =>
@@ -70,7 +68,7 @@ export const logInBySystemSsh = async (
     if (text !== null) return isTouch(question) ? null : text;
     if (isExpired) fail(passwordExpired(peer));
     else if (ask) fail(notAnswered(where));
-    else fail(unanswered(peer, question), { needsPerson: true, needsHardware: isAboutHardware(question) });
+    else fail(unanswered(peer, question), { needsPerson: true });
     return null;
   });
   const socket = `${folder}/ssh`;

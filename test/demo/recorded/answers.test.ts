@@ -7,6 +7,7 @@ import { loginEnvironment } from '../../../source/demo/sandbox/sandbox.ts';
 import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
+import { needs } from '../../support/requirements.ts';
 import { formOf } from './form.ts';
 import { type Answers, type Hosts, recorded } from './hosts.ts';
 import { tour } from './tour.ts';
@@ -32,8 +33,9 @@ const simulated = async (release: Release): Promise<Hosts> => {
 const forms = (answers: Answers) =>
   Object.fromEntries(Object.entries(answers).map(([title, answer]) => [title, formOf(answer)]));
 
-it.runIf(process.platform === 'linux').each(releases)(
+it.each(releases)(
   'simulated hosts answer each command as real hosts with weave %s did',
+  needs('Linux'),
   async (release) => {
     expect(forms(await tour(await simulated(release)))).toEqual(forms(recorded(release)));
   },

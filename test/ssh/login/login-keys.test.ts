@@ -135,6 +135,16 @@ describe('the keys for a login', () => {
     expect(notes.join()).toContain(note);
   });
 
+  it('leave a hardware key of the agent to ssh', async () => {
+    const publicKey = Buffer.concat([field('sk-ssh-ed25519@openssh.com'), field('x')]);
+    const agent = await agentWith(
+      'with-token',
+      Buffer.concat([Buffer.of(12, 0, 0, 0, 1), field(publicKey), field('token')]),
+    );
+    const { names, keys } = await offersOf([], agent);
+    expect([names, keys.lacking()]).toEqual([[], 'its key is on a hardware token']);
+  });
+
   it('tell if one is on a hardware token', async () => {
     expect((await offersOf([fileOf('token', hardwareKey)])).keys.lacking()).toBe(
       'its key is on a hardware token',

@@ -12,8 +12,9 @@ import { fleetOf, hello, peerBehind } from '../../support/fleet.ts';
 import { closedPort, httpServer, type Listening, tcpServer } from '../../support/http-server.ts';
 import { makeKey } from '../../support/keys.ts';
 import { person } from '../../support/person.ts';
+import { needs } from '../../support/requirements.ts';
 import { type Ssh2ServerOptions, startSsh2Server } from '../../support/ssh2-server.ts';
-import { noSshd, startSshd } from '../../support/sshd.ts';
+import { startSshd } from '../../support/sshd.ts';
 
 const cleanup: (() => Promise<void>)[] = [];
 afterEach(async () => {
@@ -180,7 +181,7 @@ describe('with a person, a login', () => {
   });
 });
 
-describe.skipIf(noSshd !== null)('at sshd, a login', () => {
+describe('at sshd, a login', needs('sshd'), () => {
   it('asks once for the passphrase of a key', async () => {
     const hosts = [await sshd(), await sshd()];
     const key = makeKey(hosts[0]?.folder ?? '', 'locked', 'ed25519', 'open it');

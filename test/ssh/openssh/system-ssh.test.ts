@@ -10,7 +10,8 @@ import { logInBySystemSsh } from '../../../source/ssh/openssh/system-ssh.ts';
 import { fleetOf, hello, peerBehind } from '../../support/fleet.ts';
 import { makeKey } from '../../support/keys.ts';
 import { person } from '../../support/person.ts';
-import { noSshd, onlyForSsh, type RealSshd, startSshd } from '../../support/sshd.ts';
+import { needs } from '../../support/requirements.ts';
+import { onlyForSsh, type RealSshd, startSshd } from '../../support/sshd.ts';
 
 const cleanup: (() => Promise<void>)[] = [];
 afterEach(async () => {
@@ -30,7 +31,7 @@ const connect = (peer: HostConfig, parts: Partial<FleetParts> = {}) => {
   return { fleet, shell, says, why: () => bySystemSsh?.() };
 };
 
-describe.skipIf(noSshd !== null)("the system's ssh", () => {
+describe("the system's ssh", needs('sshd'), () => {
   it('connects if ssh2 lacks the algorithms, and leaves with the console, even if that was killed', async () => {
     const host = await sshd();
     const peer = peerBehind(host);

@@ -1,0 +1,71 @@
+// Everything in which the bundled packages differ from the installed ones. `npm start` runs without these patches.
+// test/scripts/bundle.test.ts fails if an update of a package bypasses one of them.
+import type { Plugin } from 'esbuild';
+
+/** Code that stands in for a module. The code itself can import the module that it replaces. */
+type Patch = {
+  /** Matches the path in the `import` or `require`. */
+  readonly module: RegExp;
+  /** Part of the path of the importing files; without it, all files get the patch. */
+  readonly importer?: string;
+  readonly code: string;
+};
+
+const unused = 'module.exports = {};';
+
+/** All patches, by name. esbuild lists each one that was used as the input `patch:NAME`. */
+export const patches: Readonly<Record<string, Patch>> = {
+  // Features that this program never turns on. Leaving them out makes the bundle smaller.
+  'ink-devtools': { module: /^react-devtools-core$/, importer: '/ink/', code: unused },
+  'conf-schemas': { module: /^ajv/, importer: '/conf/', code: unused },
+  'conf-migrations': { module: /^semver/, importer: '/conf/', code: unused },
+  'ssh2-http-agents': { module: /^\.\/http-agents\.js$/, importer: '/ssh2/', code: unused },
+
+  // ssh2 works without its native parts. With this it doesn't search for them outside the bundle.
+  'ssh2-native': {
+    module: /^cpu-features$|\.node$/,
+    importer: '/ssh2/',
+    code: "throw new Error('not in the bundle');",
+  },
+
+  // Ink's caches keep thousands of texts. Ages and times make ever new ones, so a console's memory would grow for hours.
+  'ink-caches': {
+    module: /^quick-lru$/,
+    importer: '/ink/',
+    code: `import QuickLRU from 'quick-lru';
+      export default class extends QuickLRU { constructor() { super({ maxSize: 128 }); } }`,
+  },
+
+  // string-width compiles a pattern of all emoji, and splits each text into graphemes: a quarter of the time to the first
+  // frame. Most lines have only characters that are one column wide.
+  'string-width': {
+    module: /^string-width$/,
+    code: String.raw`import { isNarrow } from '../source/base/text/narrow.ts';
+      export default (text, options) => {
+        const plain = text.replace(/\u001B\[[\d;]*m/g, '');
+        return !options && isNarrow(plain) ? plain.length : require('string-width').default(text, options);
+      };`,
+  },
+};
+
+/** The esbuild plugin that applies the patches. */
+export const patchPackages: Plugin = {
+  name: 'patches',
+  setup: (build) => {
+    for (const [name, { module, importer = '' }] of Object.entries(patches))
+      build.onResolve({ filter: module, namespace: 'file' }, (found) =>
+        found.importer.includes(importer) ? { path: name, namespace: 'patch' } : undefined,
+      );
+    build.onLoad({ filter: /./, namespace: 'patch' }, ({ path }) => ({
+      contents: patches[path]?.code,
+      resolveDir: import.meta.dirname,
+    }));
+  },
+};
+
+/** Globals that esbuild replaces in the shipped program. */
+export const replacedGlobals = {
+  // Yoga would `fetch` its own code from a data URL, which loads Node's HTTP client: a tenth of the time to the first frame.
+  // Without `fetch` it decodes the URL itself. The program fetches nothing.
+  fetch: 'undefined',
+};

@@ -1,0 +1,98 @@
+// The only file that depends on private parts of ssh2. Each patch says what it gains, and has a test in
+// test/ssh/ssh2-internals.test.ts that fails if an update of ssh2 bypasses it.
+import type { Client, ExecOptions } from 'ssh2';
+
+/** The private members of ssh2's client that the patches use. */
+type Internals = {
+  readonly _chanMgr: {
+    readonly _count: number;
+    readonly _channels: Record<number, { close?(): void } | undefined>;
+  };
+  readonly _protocol: {
+    readonly _handlers: { CHANNEL_FAILURE: (protocol: unknown, channel: number) => void };
+    start: () => void;
+    disconnect: () => void;
+    _parse: (piece: Buffer, from: number, to: number) => number;
+    _cipher: { free(): void; allocPacket(length: number): Buffer; encrypt(packet: Buffer): void };
+    _onPayload(payload: Buffer): void;
+    _onHeader(header: { readonly versions: { readonly software: string } }): void;
+  };
+};
+
+const internalsOf = (client: Client): Internals => client as unknown as Internals;
+
+/**
+ * Returns a function that tells, inside the callback of a failed request, whether the server refused the request.
+ * Gain: ssh2 has one error for a refused command, which did not run, and for a channel that closed without an answer, whose
+ * command may have run. It also leaves the refused channel open, where it would count for MaxSessions.
+ */
+export const watchRefusals = (client: Client): (() => boolean) => {
+  const { _protocol, _chanMgr } = internalsOf(client);
+  const handle = _protocol._handlers.CHANNEL_FAILURE;
+  let isRefusal = false;
+  _protocol._handlers.CHANNEL_FAILURE = (protocol, id) => {
+    isRefusal = true;
+    try {
+      handle(protocol, id);
+    } finally {
+      isRefusal = false;
+    }
+    _chanMgr._channels[id]?.close?.();
+  };
+  return () => isRefusal;
+};
+
+/**
+ * Returns options for `client.exec` that call `onSend`, maybe repeatedly, right before the command is sent. ssh2 reads
+ * `env` at that moment.
+ * Gain: if a connection breaks earlier, the command is known not to have run.
+ */
+export const execOptionsWithSendHook = (onSend: () => void): ExecOptions => ({
+  get env() {
+    onSend();
+    return {};
+  },
+});
+
+/** Carries the SSH messages of a client in place of ssh2's own transport layer. */
+type PlainTransport = {
+  /** Called in place of the handshake. */
+  readonly start: () => void;
+  /** Takes the bytes that arrive on the client's socket. */
+  readonly receive: (bytes: Buffer) => void;
+  /** Takes each message that the client sends, unencrypted. */
+  readonly send: (message: Buffer) => void;
+};
+
+/**
+ * Makes a client skip handshake, login and encryption. Call it right after `client.connect`.
+ * Gain: ssh2 can run commands and channels through a connection that the system's `ssh` holds. So every login that `ssh` can
+ * do works, and the rest of the program knows only one kind of connection.
+ */
+export const replaceTransport = (client: Client, { start, receive, send }: PlainTransport) => {
+  const { _protocol, _chanMgr } = internalsOf(client);
+  _protocol.start = () => {
+    _protocol._onHeader({ versions: { software: 'OpenSSH' } });
+    start();
+  };
+  // A disconnect message would end the connection for all who share it.
+  _protocol.disconnect = () => {
+    for (const channel of Object.values(_chanMgr._channels)) channel?.close?.();
+  };
+  _protocol._parse = (piece, from, to) => {
+    receive(piece.subarray(from, to));
+    return to;
+  };
+  // ssh2 writes each message behind room for the length of the packet and of its padding.
+  const headerLength = 5;
+  _protocol._cipher = {
+    free: () => {},
+    allocPacket: (length) => Buffer.alloc(headerLength + length),
+    encrypt: (packet) => send(packet.subarray(headerLength)),
+  };
+  return {
+    /** Hands a message from the server to the client. */
+    deliver: (message: Buffer): void => _protocol._onPayload(message),
+    hasOpenChannels: (): boolean => _chanMgr._count > 0,
+  };
+};
