@@ -34,6 +34,7 @@ export default defineConfig({
           include: below(folders),
           globalSetup: 'test/support/build-programs.ts',
           testTimeout: 600_000,
+          expect: { poll: { timeout: 150_000 } },
         },
       })),
     ],

@@ -145,8 +145,10 @@ const recordAt = (peer: string): string | null => {
   return existsSync(path) ? readFileSync(path, 'utf8') : null;
 };
 
-it(`gives ${SESSIONS} racing sessions one holder at most, in ${ROUNDS} rounds with links that break`, // Alone it takes a minute or two; the limit is for a machine on which much else runs.
-{ ...needs('flock'), timeout: 1_800_000 }, async () => {
+it(`gives ${SESSIONS} racing sessions one holder at most, in ${ROUNDS} rounds with links that break`, { // Alone it takes a minute or two; the limit is for a machine on which much else runs.
+  ...needs('flock'),
+  timeout: 1_800_000,
+}, async () => {
   const racers = Array.from({ length: SESSIONS }, racer);
   const healthy = racer();
   for (let round = 0; round < ROUNDS; round += 1) {

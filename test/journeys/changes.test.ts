@@ -33,7 +33,7 @@ const begin = async (
 };
 
 /** Every kind of change but adding a peer, which is in test/smoke, in the real program. */
-describe.concurrent('a person at the keyboard', { timeout: 300_000 }, () => {
+describe.concurrent('a person at the keyboard', () => {
   it('creates a cluster of new hosts', async (test) => {
     const { demo, screen } = await begin(test, { scenario: 'fresh-hosts' });
     await screen.until(/no cluster yet/);
@@ -115,7 +115,7 @@ describe.concurrent('a person at the keyboard', { timeout: 300_000 }, () => {
     const { demo, screen } = await begin(test, { scenario: 'waiting-for-quorum' });
     await screen.until(/prime is waiting: 2 of 3 needed peers up/);
     screen.type('P');
-    await screen.until(/weave prime is waiting on h1[\s\S]*stopped +h3 +h4 +h5[\s\S]*R {2}start h3/, 120_000);
+    await screen.until(/weave prime is waiting on h1[\s\S]*stopped +h3 +h4 +h5[\s\S]*R {2}start h3/);
     expect(fits(screen)).toBe('fits');
     for (const name of ['h3', 'h4', 'h5']) {
       await home(screen);
@@ -130,7 +130,7 @@ describe.concurrent('a person at the keyboard', { timeout: 300_000 }, () => {
 
   it('only watches prime in a read-only console', async (test) => {
     const { screen } = await begin(test, { scenario: 'waiting-for-quorum' }, 'prime', '--read-only');
-    expect(await screen.until(/weave prime is waiting on h1/, 120_000)).not.toMatch(/R {1,2}start/);
+    expect(await screen.until(/weave prime is waiting on h1/)).not.toMatch(/R {1,2}start/);
     screen.type(keys.ctrlC);
     expect(await screen.ended).toBe(0);
   });

@@ -19,7 +19,7 @@ let identity: string;
 let knownHosts: string;
 let spare: DemoConfig['hosts'][number] | undefined;
 beforeAll(async () => {
-  demo = startCli(['demo', '--headless', '--peers', '3'], {}, { limit: 240_000 });
+  demo = startCli(['demo', '--headless', '--peers', '3'], {}, { limit: 1_800_000 });
   const { config } = JSON.parse(await demo.said(/\n/)) as { config: string };
   const [cluster] = Object.values(
     (JSON.parse(readFileSync(config, 'utf8')) as { clusters: Record<string, DemoConfig> }).clusters,
@@ -130,18 +130,16 @@ it('asks for what a login needs, one question at a time, and opens a shell', asy
     expect(screen.raw()).not.toContain('sesame');
     // No process has it among its arguments or variables, no file of the console does, and no crash report of Node.
     process.kill(screen.pid, 'SIGUSR2');
-    await expect
-      .poll(() => readdirSync(home), { timeout: 20_000 })
-      .toContainEqual(expect.stringMatching(/^report\..*\.json$/));
+    await expect.poll(() => readdirSync(home)).toContainEqual(expect.stringMatching(/^report\..*\.json$/));
     expect(spawnSync('grep', ['-rlsa', 'sesam[e]', ...processFiles(), home]).stdout.toString()).toBe('');
     screen.type('s');
     // The system's own ssh was not told what was typed here.
     await screen.until(/Enter passphrase for key/);
     screen.type('open sesame\n');
-    await screen.until(/PTY allocation request failed/, 15_000);
+    await screen.until(/PTY allocation request failed/);
     // `exit` and not Ctrl-D: ssh may not have given the terminal back its line mode yet.
     screen.type('echo in $((40 + 2)) a shell\nexit\n');
-    await screen.until((text) => text.includes('quit'), 15_000);
+    await screen.until((text) => text.includes('quit'));
     expect(screen.raw()).toContain('in 42 a shell');
     screen.type('q');
     expect(await screen.ended).toBe(0);

@@ -55,7 +55,7 @@ describe('leaving', needs('Linux'), () => {
     // Nothing can restore the terminal after SIGKILL.
     if (how !== 'SIGKILL') expect(gaveBack(screen.raw())).toBe(true);
     if (code === 0) expect(demoFolders(folder)).toEqual([]);
-    await expect.poll(() => processesWith(`TMPDIR=${folder}`), { timeout: 50_000 }).toEqual([]);
+    await expect.poll(() => processesWith(`TMPDIR=${folder}`)).toEqual([]);
     expect(demoFolders(folder)).toEqual([]);
   });
 

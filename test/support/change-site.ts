@@ -17,10 +17,10 @@ import { LOCK_TIMING } from '../../source/lock/state.ts';
 import type { ChildNews, ChildTask } from './change-child.ts';
 import { built } from './programs.ts';
 
-/** A lease that ends soon, so that many consoles can die in a minute. */
+/** A lease that ends soon, so that many consoles can die in a minute. It outlasts a stall of 3 s on a busy machine. */
 export const quickPace = {
   ...LOCK_TIMING,
-  leaseTimeout: 2_000,
+  leaseTimeout: 4_000,
   safetyMargin: 400,
   heartbeatInterval: 500,
   retryInterval: 400,

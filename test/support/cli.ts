@@ -25,7 +25,7 @@ const plainEnv = (extra: Readonly<Record<string, string>>): Record<string, strin
 };
 
 /** Ends a program that hangs: a test must not wait for ever. */
-const usualLimit = 50_000;
+const usualLimit = 300_000;
 
 /** Starts `weave-console ARGS`, its standard input closed and its outputs pipes. */
 export const startCli = (

@@ -36,9 +36,17 @@ const isFree = (port: number): Promise<boolean> =>
     server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
   });
 
-/** A port where nothing listens, and which the kernel gives to no other test meanwhile: it gives those from 32768 on. */
+const portsPerWorker = 1_000;
+const firstPort = 10_000 + (Number(process.env.VITEST_POOL_ID ?? 0) % 22) * portsPerWorker;
+/** It begins anywhere, since the tests of another checkout may run, too. */
+let portsTried = Math.floor(Math.random() * portsPerWorker);
+
+/**
+ * Returns a port where nothing listens, and which no other test gets meanwhile. Each worker goes through a range of its own,
+ * below the ports from 32768 on that the kernel hands out.
+ */
 export const closedPort = async (): Promise<number> => {
-  const port = 10_000 + Math.floor(Math.random() * 22_000);
+  const port = firstPort + (portsTried++ % portsPerWorker);
   return (await isFree(port)) ? port : closedPort();
 };
 

@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline';
+import { setTimeout } from 'node:timers/promises';
 import { systemClock } from '../../source/disk/clock.ts';
 import { LOCK_TIMING } from '../../source/lock/state.ts';
 import { heldBack } from '../../source/remote/lock/fence.ts';
@@ -23,6 +24,8 @@ const timing = {
 const acquired = await createLockClient(ports, systemClock, names('first'), timing).acquire(request(folders));
 if (!acquired.ok) throw new Error(JSON.stringify(acquired.result));
 const { lock } = acquired;
+// The lock is held as soon as a majority has answered. The tests expect it on every peer.
+while (lock.report().have < folders.length) await setTimeout(20);
 if (!(await lock.announce({ index: 2, of: 5, id: 'launch', sent: 'this' })))
   throw new Error('the step was not announced');
 const [peer = ''] = folders;

@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline';
+import { setTimeout } from 'node:timers/promises';
 import { LOCK_TIMING } from '../../source/lock/state.ts';
 import { request } from './lock-request.ts';
 import { lockConsole } from './lock-site.ts';
@@ -14,6 +15,8 @@ const { fleet, inventory, peers, lockClient } = lockConsole(config, 'holder', {
 });
 const acquired = await lockClient.acquire(request(peers, { cluster: inventory.cluster }));
 if (!acquired.ok) throw new Error(JSON.stringify(acquired));
+// The lock is held as soon as a majority has answered. The tests expect it on every peer.
+while (acquired.lock.report().have < peers.length) await setTimeout(20);
 if (!(await acquired.lock.announce({ index: 2, of: 9, id: 'write-list', sent: 'this' })))
   throw new Error('not announced');
 const [first = ''] = peers;

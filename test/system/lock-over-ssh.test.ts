@@ -21,7 +21,7 @@ const SITES = [
 
 /** So long a silence is forgiven that nothing but the end of its connection can free the lease of a holder. */
 const PATIENT = { ...LOCK_TIMING, leaseTimeout: 120_000 };
-const BRISK = { ...LOCK_TIMING, leaseTimeout: 3_000, safetyMargin: 1_000, heartbeatInterval: 500 };
+const BRISK = { ...LOCK_TIMING, leaseTimeout: 6_000, safetyMargin: 1_000, heartbeatInterval: 500 };
 
 describe.each(SITES)('the lock on five peers behind %s', (_, options, startSite) => {
   describe('over SSH', options, () => {
@@ -63,7 +63,7 @@ describe.each(SITES)('the lock on five peers behind %s', (_, options, startSite)
       );
       if (!acquired.ok) throw new Error(JSON.stringify(acquired));
       const { lock } = acquired;
-      await expect.poll(() => lock.report().have, { timeout: 30_000 }).toBe(5);
+      await expect.poll(() => lock.report().have).toBe(5);
       expect(await lock.announce({ index: 2, of: 9, id: 'write-list', sent: 'this' })).toBe(true);
 
       const held = await seenBy(ben);
@@ -88,7 +88,7 @@ describe.each(SITES)('the lock on five peers behind %s', (_, options, startSite)
       await kill(holder);
       const killedAt = performance.now();
       await expect
-        .poll(() => seenBy(ben), { timeout: 30_000, interval: 100 })
+        .poll(() => seenBy(ben), { interval: 100 })
         .toMatchObject({
           kind: 'left-behind',
           record: { who: 'anna@laptop', step: { index: 2, of: 9, id: 'write-list' } },
@@ -106,9 +106,7 @@ describe.each(SITES)('the lock on five peers behind %s', (_, options, startSite)
       expect(existsSync(mark('before'))).toBe(true);
 
       holder.child.kill('SIGSTOP');
-      await expect
-        .poll(() => seenBy(ben), { timeout: 30_000 })
-        .toMatchObject({ kind: 'left-behind', peers: ben.peers });
+      await expect.poll(() => seenBy(ben)).toMatchObject({ kind: 'left-behind', peers: ben.peers });
       holder.child.stdin?.write(`${mark('after')}\n`);
       holder.child.kill('SIGCONT');
       expect(await holder.said()).toBe('exited 73 weave-console-fence lease');

@@ -102,7 +102,8 @@ const swap = async (more: Partial<Parameters<typeof swapRecord>[1]> = {}) =>
 
 type Lease = { readonly channel: LiveChannel; readonly lines: string[]; said(line: string): Promise<void> };
 
-const lease = async (mine = token, leaseTimeout = 5_000): Promise<Lease> => {
+/** Takes a lease. It gets no heartbeats, so by default it lasts longer than any test. */
+const lease = async (mine = token, leaseTimeout = 600_000): Promise<Lease> => {
   const lines: string[] = [];
   const waiting = new Set<() => void>();
   const channel = link.ports.change.open(
@@ -164,7 +165,7 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
   });
 
   it('frees the lease when its shell is killed, and leaves no child that keeps it', async () => {
-    const held = await lease(token, 30_000);
+    const held = await lease();
     link.cut();
     await held.channel.ended;
     link.fix();

@@ -62,6 +62,10 @@ const until = async (found: (status: LockStatus) => boolean): Promise<LockStatus
   }
 };
 
+/** The leases on the peers end one after the other. */
+const isLeftEverywhere = ({ decision, evidence }: LockStatus): boolean =>
+  decision.kind === 'left-behind' && evidence.every(({ lease }) => lease?.kind === 'free');
+
 const takeOver = async (status: LockStatus) => {
   const said = { typed: 'first-', reason: 'she went home', cluster: 'prod' };
   if (status.takeover === null || noTakeover(status.takeover, said) !== null) throw new Error('no consent');
@@ -91,8 +95,7 @@ describe('a holder that is stopped, or killed', needs('flock'), () => {
       result: { kind: 'refused', why: { kind: 'held', by: { step: { id: 'launch' } } } },
     });
     holder.kill('SIGSTOP');
-    const status = await until(({ decision }) => decision.kind === 'left-behind');
-    expect(status.evidence.map(({ lease }) => lease?.kind)).toEqual(['free', 'free', 'free']);
+    const status = await until(isLeftEverywhere);
     const lock = await takeOver(status);
     expect(lock.report()).toMatchObject({
       kind: 'held',
@@ -120,7 +123,7 @@ describe('a holder that is stopped, or killed', needs('flock'), () => {
     holder.stdin?.write('go\n');
     expect(JSON.parse(await nextLine())).toEqual({ allowed: true, code: 0, why: null });
     holder.kill('SIGKILL');
-    const status = await until(({ decision }) => decision.kind === 'left-behind');
+    const status = await until(isLeftEverywhere);
     expect(status.decision).toMatchObject({
       record: { procedure: 'add-peer', step: { index: 2, of: 5, id: 'launch' } },
     });

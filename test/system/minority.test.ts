@@ -53,7 +53,7 @@ describe('two peers, one of them dead', () => {
     const change = await begin(anna, removeDead, agreed);
     expect(change.snapshot().run.lock).toEqual({ kind: 'held' });
     expect(recordOn(h1)).toMatchObject({ record: { peers: [h1, h2], survivors: [h1] } });
-    await expect.poll(() => fileOn(site, h1, lockFile), { timeout: 30_000 }).toContain('"preflight"');
+    await expect.poll(() => fileOn(site, h1, lockFile)).toContain('"preflight"');
     await closeConsole(anna);
     const folder = join(site.folder, 'anna');
     expect(loadJournal(folder, listJournals(folder)[0] ?? '')?.entries[0]).toMatchObject({
@@ -89,7 +89,7 @@ describe('two peers, one of them dead', () => {
     await expectDeadRemoved(site, [h1, h2], h2, name);
     await closeConsole(anna);
     await faults.run('boot h2');
-    await expect.poll(() => runningOn(host), { timeout: 30_000 }).not.toBeNull();
+    await expect.poll(() => runningOn(host)).not.toBeNull();
     const reset = { kind: 'wipe-peer', target: h2, reason: 'T-10' } as const;
     expect(await run(consoleOf('ben'), reset)).toMatchObject({ how: 'finished' });
     expect(site.done.slice(-3)).toEqual([

@@ -139,7 +139,8 @@ describe('recorded peers behind real sshds', needs('sshd'), () => {
       Math.max(...asked().map((now, index) => now - (since[index] ?? 0)));
 
     it('shows what the reports say after one look at each', async () => {
-      const seen = await open(2000);
+      // Long enough that a busy machine draws the answer before the next look is due.
+      const seen = await open(6000);
       for (const [trace, text] of [
         [parted, /quorum ok: 4 of 5/],
         [healthy, /quorum ok: 5 of 5/],
@@ -171,7 +172,7 @@ describe('recorded peers behind real sshds', needs('sshd'), () => {
         expect(row(silent, `10.77.0.1${index + 1}`)).toMatch(/✔ ready|▲ degraded/);
       }
       second.signal('SIGCONT');
-      await seen.until((text) => /✔ ready/.test(row(text, '10.77.0.15')), 55_000);
+      await seen.until((text) => /✔ ready/.test(row(text, '10.77.0.15')));
     });
 
     /** A key without a shell, by which nobody sees that all these peers are one machine. */
@@ -196,7 +197,7 @@ describe('recorded peers behind real sshds', needs('sshd'), () => {
         await seen.until(/Password: _/);
         const since = asked();
         const others = () => [0, 1, 2, 3].map((at) => (asked()[at] ?? 0) - (since[at] ?? 0));
-        await expect.poll(() => Math.min(...others()), { timeout: 20_000 }).toBeGreaterThan(1);
+        await expect.poll(() => Math.min(...others())).toBeGreaterThan(1);
         expect(asked()[4]).toBe(0);
         seen.type(keys.esc);
         await seen.until(

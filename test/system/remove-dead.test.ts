@@ -39,15 +39,12 @@ const abandonAt = async (paused: string, ben: TestConsole): Promise<void> => {
   });
   await unfinished(ben);
   await expect
-    .poll(
-      async () => {
-        const shown = await ben.service.lock();
-        return 'record' in shown && shown.record !== null
-          ? (await ben.service.breakLock(shown, shown.record.id.slice(0, 6), 'given up')).ok
-          : null;
-      },
-      { timeout: 60_000 },
-    )
+    .poll(async () => {
+      const shown = await ben.service.lock();
+      return 'record' in shown && shown.record !== null
+        ? (await ben.service.breakLock(shown, shown.record.id.slice(0, 6), 'given up')).ok
+        : null;
+    })
     .toBe(true);
 };
 
@@ -109,12 +106,12 @@ it('takes back the addresses of the old name of a reinstalled host, also if a co
   site.demo.stage.world.boot('h3');
   const [anna, ben] = [openConsole('anna', { pace: quickPace }), openConsole('ben', { pace: quickPace })];
   const titles = () => findingsOf(ben.session.snapshot().view).map(({ title }) => title);
-  await expect.poll(titles, { timeout: 60_000 }).toEqual(['An old name of h3 owns addresses']);
+  await expect.poll(titles).toEqual(['An old name of h3 owns addresses']);
   const change = await begin(anna, { ...request, target: name });
   await drive(change, { onReady: (step) => step === `mark:${h2}` && change.send({ kind: 'pause' }) });
   const resumed = await ben.service.resume(await unfinished(ben));
   if (!resumed.ok) throw new Error(resumed.why);
   expect((await drive(resumed.maintenance, human)).how).toBe('finished');
   expect(site.done).toEqual([`${h1} weave rmpeer ${name}`]);
-  await expect.poll(titles, { timeout: 60_000 }).toEqual([]);
+  await expect.poll(titles).toEqual([]);
 });

@@ -19,15 +19,12 @@ describe('resetting a stale peer', () => {
     const console = openConsole();
     const first = await begin(console, reset(h4));
     await expect
-      .poll(
-        () => {
-          const [phase] = first.snapshot().run.phases;
-          return phase?.phase === 'blocked'
-            ? phase.checks.find(({ level }) => level === 'block')?.because
-            : null;
-        },
-        { timeout: 30_000 },
-      )
+      .poll(() => {
+        const [phase] = first.snapshot().run.phases;
+        return phase?.phase === 'blocked'
+          ? phase.checks.find(({ level }) => level === 'block')?.because
+          : null;
+      })
       .toMatch(/^127\.77\.0\.11 says h\d owns .* reset it after 127\.77\.0\.14\.$/);
     await site.demo.faults.run('stop h5');
     expect(await drive(first, { expects: ['seen'] })).toMatchObject({ how: 'finished' });

@@ -83,8 +83,7 @@ const opened = async (
   const console = openConsole('anna', { journal, questions });
   const { service } = console;
   // sudo asks when somebody first looks at the lock.
-  if (questions !== undefined)
-    await expect.poll(async () => (await service.lock()).kind, { timeout: 30_000 }).toBe('free');
+  if (questions !== undefined) await expect.poll(async () => (await service.lock()).kind).toBe('free');
   const hosts = [...at.demo.peers, ...at.demo.spares].map(({ address }) => address);
   const shown: string[] = [];
   /** What people see of a change, without what the program knows. */
@@ -156,7 +155,7 @@ const opened = async (
   /** The grid, a peer, the findings, the config and the events, once every host has been read. */
   const screens = async () => {
     const isRead = () => console.session.snapshot().view.peers.every(({ host }) => host.lastReading !== null);
-    await expect.poll(isRead, { timeout: 30_000 }).toBe(true);
+    await expect.poll(isRead).toBe(true);
     const screen = openScreen({ model: console.session.snapshot(), columns: 400, rows: 120 });
     const texts: string[] = [];
     await screen.until((text) => text.includes(hosts[0] ?? ''));

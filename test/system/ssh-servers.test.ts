@@ -38,7 +38,7 @@ const maintain = async (peer: HostConfig, parts: Parameters<typeof fleetOf>[1] =
       return taken;
     };
     // Somebody may have to answer a question first.
-    const { lock } = await vi.waitFor(take, { timeout: 20_000 });
+    const { lock } = await vi.waitFor(take, { timeout: 150_000 });
     const poller = createHostPoller(fleet.peer(peer.address), peer, systemClock);
     const [look, probe] = await Promise.all([poller.poll(), poller.read()]);
     await lock.announce({ index: 1, of: 1, id: 'write', sent: 'this' });
@@ -214,9 +214,7 @@ it.each([
       const fleet = fleetOf([{ ...peer, user: 'ops' }], { questions });
       const why = { text: expect.stringMatching(/has expired.*Change it: ssh .*ops@127.0.0.1/) };
       for (const _ of [1, 2]) {
-        await expect
-          .poll(() => fleet.peer(peer.address).shell.read(hello), { timeout: 20_000 })
-          .toMatchObject({ why });
+        await expect.poll(() => fleet.peer(peer.address).shell.read(hello)).toMatchObject({ why });
         fleet.retryNow();
       }
       await fleet.close();

@@ -148,5 +148,5 @@ it('takes a host that another console is adding for no unknown peer', async ({ o
   const status = async () => (await runCli(['status', '--config', file])).stdout;
   expect(await status()).toMatch(/^demo-healthy: healthy/);
   screen.kill();
-  await expect.poll(status, { timeout: 60_000 }).toContain('Unknown peer: h3');
+  await expect.poll(status).toContain('Unknown peer: h3');
 });

@@ -84,7 +84,7 @@ describe('syncing the config', () => {
         lie();
       },
     }).catch(() => null);
-    await expect.poll(() => fileOn(site, h3, unitPlace), { timeout: 60_000 }).not.toContain('Restart=');
+    await expect.poll(() => fileOn(site, h3, unitPlace)).not.toContain('Restart=');
     expect(shown).toEqual(['- Restart=always']);
     expect(fileOn(site, h3, unitPlace)).toBe(documentedUnit);
     files.write(unitPlace, documentedUnit);

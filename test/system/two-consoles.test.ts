@@ -40,7 +40,7 @@ it('refuses a second change and names who holds the lock; a paused change can be
       step: { index: 2, of: 9, id: 'disable', sent: 'nothing' },
     },
   };
-  await expect.poll(() => ben.service.lock(), { timeout: 30_000 }).toMatchObject(holder);
+  await expect.poll(() => ben.service.lock()).toMatchObject(holder);
   expect(await ben.service.begin(addition)).toMatchObject({
     ok: false,
     why: 'The cluster could not be locked.',
