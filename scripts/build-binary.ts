@@ -1,3 +1,4 @@
+// Builds the executables into `release/`, for the named architectures or for all.
 import { mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageProblem } from '../source/base/text/problem.ts';

@@ -1,3 +1,4 @@
+// Builds the npm package into `dist/`.
 import { chmod, rm, writeFile } from 'node:fs/promises';
 import { bundleProgram } from './bundle.ts';
 import { licenceFile, licenceList, partsOf } from './licences.ts';

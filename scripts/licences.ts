@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Metafile } from 'esbuild';
 
+/** A piece of software that ships with the program, and its licence. */
 export type Part = {
   readonly name: string;
   readonly version: string;
@@ -9,7 +10,7 @@ export type Part = {
   readonly text: string;
 };
 
-/** The folders of all packages with code in the bundle. */
+/** Returns the folders of all packages with code in the bundle. */
 export const bundledPackages = ({ outputs }: Metafile): readonly string[] => [
   ...new Set(
     Object.values(outputs)
@@ -21,6 +22,7 @@ export const bundledPackages = ({ outputs }: Metafile): readonly string[] => [
 
 type Manifest = { name: string; version: string; license?: string; licenses?: { type: string }[] };
 
+/** Reads name, version and licence of the package in a folder. Throws if the text of the licence is missing. */
 export const readPart = (folder: string): Part => {
   const { name, version, license, licenses }: Manifest = JSON.parse(
     readFileSync(join(folder, 'package.json'), 'utf8'),
@@ -40,13 +42,13 @@ export const readPart = (folder: string): Part => {
   };
 };
 
-/** The program itself, and its packages. */
+/** Reads the licences of the program itself and of the packages in its bundle. */
 export const partsOf = (metafile: Metafile): readonly Part[] =>
   ['.', ...bundledPackages(metafile)].map(readPart);
 
 export const licenceFile = 'LICENSES.txt';
 
-/** One line for each part, then all texts. */
+/** Returns the text of LICENSES.txt: one line for each package, then all licence texts. */
 export const licenceList = (parts: readonly Part[]): string => {
   const texts = new Map(
     parts.map(({ name, version, licence, text }) => [`${name} ${version} (${licence})`, text]),

@@ -1,3 +1,4 @@
+// Builds all files of a release into `release/`. It tags and publishes nothing. See docs/install.md.
 import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -4,12 +4,15 @@ import type { HostPort } from './host/inventory.ts';
 import type { JournalEntry } from './journal/entry.ts';
 import type { Command, Outcome } from './remote/command.ts';
 
-/** Resolves when it can take more bytes, or with false if it takes no more. */
+/** A receiver of streamed bytes. It resolves with true when it can take more, or with false if it takes no more. */
 export type Sink = (bytes: Uint8Array) => Promise<boolean>;
 
 /** Runs commands that only read. */
 export interface RemoteShell {
-  /** Never rejects: a failure is an Outcome, too. The output is raw text, cut after `maxBytes` in total. `into` takes it instead. */
+  /**
+   * Runs a command. Never rejects: a failure is an Outcome, too. The output is raw text, cut after `maxBytes` in total.
+   * With `into`, standard output is streamed there instead.
+   */
   read(
     command: Command<'reads'>,
     options?: { readonly maxBytes?: number; readonly into?: Sink },
@@ -24,9 +27,12 @@ export type TunnelAnswer =
   /** SSH failed, or the answer didn't come in time. `why.layer` says which. */
   | { readonly kind: 'failed'; readonly why: ConnectionProblem };
 
-/** HTTP GET through direct-tcpip. The channel to each port is kept open. */
+/** Makes HTTP requests from a host, through SSH port forwarding. The channel to each port is kept open. */
 export interface Tunnel {
-  /** Never rejects. `timeout` is for the whole answer, `maxBytes` for its size. */
+  /**
+   * Requests `path` from the address `to`, as the host sees it. Never rejects. `timeout` and `maxBytes` limit the whole
+   * answer.
+   */
   get(
     to: HostPort,
     request: {
@@ -38,11 +44,11 @@ export interface Tunnel {
   ): Promise<TunnelAnswer>;
 }
 
-/** One host. Its shell and its tunnel share an SSH connection, which opens at the first request. */
+/** Read-only access to one host. Its shell and its tunnel share an SSH connection, which opens at the first request. */
 export interface PeerLink {
   readonly shell: RemoteShell;
   readonly tunnel: Tunnel;
-  /** What the host requires for a login, if only the system's `ssh` could connect. */
+  /** Returns why the system's `ssh` holds the connection; undefined if it doesn't. */
   bySystemSsh?(): string | undefined;
 }
 
@@ -51,13 +57,13 @@ export interface LiveChannel {
   write(text: string): void;
   /** Ends the command's standard input. */
   end(): void;
-  /** Never rejects. */
+  /** Resolves when the command has ended. Never rejects. */
   readonly ended: Promise<Outcome>;
 }
 
 /** Runs commands that change a peer. A read-only session has no such port. */
 export interface ChangingShell {
-  /** Like `RemoteShell.read`. A command that is `lost` may have run: never repeat it automatically. */
+  /** Runs a command, like `RemoteShell.read`. A command that is `lost` may have run: never repeat it automatically. */
   change(
     command: Command<'changes'>,
     options?: {
@@ -73,16 +79,17 @@ export interface ChangingShell {
 
 /** The log of one change on this machine. */
 export interface Journal {
-  /** What it had when it was opened. */
+  /** The entries that the log had when it was opened. */
   readonly earlier: readonly JournalEntry[];
-  /** The entry is on disk when this returns; if that fails, it throws. */
+  /** Writes an entry through to the disk. Throws if that fails. */
   append(entry: JournalEntry): void;
   close(): void;
 }
 
 /** Ways to break and repair the demo's cluster. */
 export interface Faults {
+  /** Lists the actions that are possible now. */
   items(): readonly { readonly id: string; readonly label: string }[];
-  /** Resolves with a sentence about what was done. */
+  /** Performs an action, and resolves with a sentence about what was done. */
   run(id: string): Promise<string>;
 }

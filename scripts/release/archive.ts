@@ -5,8 +5,8 @@ import { createGzip } from 'node:zlib';
 import { run } from './script.ts';
 
 /**
- * Packs files, given by their place in the archive. Nothing of this machine gets in: no owner, umask or clock.
- * It has no entries for folders, so that unpacking leaves the modes in /usr/local alone.
+ * Writes a reproducible .tar.gz of `files`, which maps paths in the archive to files on disk. No owner, umask or clock of
+ * this machine gets in. It has no entries for folders, so that unpacking leaves the modes in /usr/local alone.
  */
 export const writeArchive = async (
   path: string,
@@ -30,7 +30,7 @@ export const writeArchive = async (
   await pipeline(createReadStream(join(cwd, 'all.tar')), createGzip(), createWriteStream(path));
 };
 
-/** What npm packs. Its own tarball won't do: the modes in it depend on the umask of the checkout. */
+/** Runs `npm pack`, and returns its files for `writeArchive`. npm's own tarball won't do: its modes depend on the umask. */
 export const packageFiles = (tarball: string, scratch: string): Readonly<Record<string, string>> => {
   run('npm', ['pack', '--ignore-scripts=false', '--pack-destination', scratch]);
   const places = run('tar', ['-xvf', tarball], { cwd: scratch }).split('\n').sort();

@@ -8,8 +8,8 @@ const loadedType = 1;
 const numberAt = (header: Buffer, offset: number): number => Number(header.readBigUInt64LE(offset));
 
 /**
- * Cuts off symbols and debug data, which follow all that is loaded.
- * A machine's own `strip` knows only its own architecture, and its bytes depend on its version.
+ * Returns an ELF file without symbols and debug data, which follow all that is loaded. A machine's own `strip` knows only
+ * its own architecture, and its bytes depend on its version.
  */
 export const strip = (elf: Buffer): Buffer => {
   const header = (index: number): Buffer =>
@@ -41,8 +41,8 @@ export const strip = (elf: Buffer): Buffer => {
 };
 
 /**
- * `--build-sea` puts a read-only segment on the next page of 4 kB. Some arm64 kernels have pages of 64 kB:
- * there it would cover Node's last variables.
+ * Extends the last loaded segment, in place, to its alignment. `--build-sea` puts a read-only segment on the next page of
+ * 4 kB. Some arm64 kernels have pages of 64 kB: there it would cover Node's last variables.
  */
 export const fillLastPage = (elf: Buffer): void => {
   const last = Array.from({ length: elf.readUInt16LE(file.segmentCount) }, (_, index) =>

@@ -10,7 +10,7 @@ const signs: Readonly<Record<string, string>> = {
   '"': '\\(dq',
 };
 
-/** Text that man prints as it is, so that it can be copied to a shell. */
+/** Escapes text so that man prints it as it is, and it can be copied to a shell. */
 export const roff = (text: string): string =>
   text
     .replace(
@@ -24,7 +24,7 @@ const item = (term: string, text: string): string => `.TP\n\\fB${roff(term)}\\fR
 const optionItem = (command: Command, option: Option): string =>
   item(option.flags, command.createHelp().optionDescription(option));
 
-/** Commander gives the text of `addHelpText` only to an output. */
+/** Returns the text that `addHelpText` puts after the help of a command. Commander gives it only to an output. */
 const afterHelp = (command: Command): string => {
   const output = { ...command.configureOutput() };
   const written: string[] = [];
@@ -33,7 +33,7 @@ const afterHelp = (command: Command): string => {
   return written.slice(1).join('').trim();
 };
 
-/** Without `help`, which commander adds by itself. */
+/** Lists all subcommands at any depth, without `help`, which commander adds by itself. */
 const commandsBelow = (parent: Command): readonly Command[] =>
   parent
     .createHelp()
@@ -58,7 +58,7 @@ const commandSection = (command: Command, common: readonly string[]): readonly s
   ];
 };
 
-/** The help of all commands as one page. */
+/** Renders the help of all commands as one man page. */
 export const manPage = (program: Command, date: string): string => {
   const help = program.createHelp();
   const name = roff(program.name());

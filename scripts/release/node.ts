@@ -19,7 +19,7 @@ const runsHere = (architecture: Architecture): boolean =>
 
 const version = packageJson.devDependencies.node;
 
-/** The folder of the package that `node` has installed for this machine. */
+/** Returns the folder of the package that `node` has installed for this machine. */
 export const installedNode = (): string =>
   dirname(
     createRequire(import.meta.resolve('node/package.json')).resolve(
@@ -27,6 +27,7 @@ export const installedNode = (): string =>
     ),
   );
 
+/** Downloads a Node.js package from the npm registry, unpacks its binary, and returns the folder of the package. */
 const download = (name: string, scratch: string): string => {
   const cwd = mkdtempSync(join(scratch, 'node-'));
   const tarball = run('npm', [
@@ -41,6 +42,7 @@ const download = (name: string, scratch: string): string => {
   return join(cwd, 'package');
 };
 
+/** Returns the Node.js binary for an architecture, downloaded if necessary. Throws unless it has the pinned checksum. */
 export const nodeFor = (architecture: Architecture, scratch: string): Buffer => {
   if (process.versions.node !== version)
     throw new UsageProblem(`The build needs Node.js ${version}; this is ${process.version}. Run: npm ci`);

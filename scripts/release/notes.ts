@@ -1,12 +1,13 @@
 import { UsageProblem } from '../../source/base/text/problem.ts';
 
+/** The release notes, as Markdown. */
 export type Notes = {
-  /** The commit has changes that no version names yet. */
+  /** Whether the commit has changes that no version names yet. */
   readonly isPreview: boolean;
   readonly text: string;
 };
 
-/** The newest entry of the changelog. It must be that of `version`, or "Unreleased". */
+/** Makes the release notes from the newest entry of the changelog, which must be that of `version`, or "Unreleased". */
 export const releaseNotes = (changelog: string, version: string, commit: string): Notes => {
   const newest = changelog
     .split(/^## /m)

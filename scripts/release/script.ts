@@ -5,14 +5,17 @@ import { UsageProblem } from '../../source/base/text/problem.ts';
 
 export const releaseFolder = 'release';
 
-/** What the program printed. Throws with its errors if it fails. */
+/** Runs a program and returns what it printed. Throws with its errors if it fails. */
 export const run = (
   program: string,
   args: readonly string[],
   options: { readonly cwd?: string; readonly env?: NodeJS.ProcessEnv } = {},
 ): string => execFileSync(program, args, { ...options, encoding: 'utf8', stdio: 'pipe' }).trimEnd();
 
-/** Runs a build in a folder next to `release/`, from where finished files move in one step. */
+/**
+ * Runs a build in a temporary folder next to `release/`, from where finished files move in one step. If the build fails,
+ * it prints why and sets the exit code.
+ */
 export const inScratch = async (build: (scratch: string) => Promise<void>): Promise<void> => {
   const scratch = mkdtempSync(resolve(`.${releaseFolder}-`));
   process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));

@@ -7,8 +7,8 @@ const hostPort = z
   .regex(/^(\[[0-9a-fA-F:.]+\]|[A-Za-z0-9._-]+):\d{1,5}$/, 'must be HOST:PORT, e.g. 127.0.0.1:6782')
   .refine((text) => Number(text.slice(text.lastIndexOf(':') + 1)) <= 65535, 'port must be at most 65535');
 /**
- * Valid as a peer for weave and as a host for ssh, and safe for shells and option parsers. Digits and dots must be a complete
- * IPv4 address: `10.0.0.256` is a typo, not a host name.
+ * Whether a text is a host name or IP address that weave and ssh accept, and that is safe for shells and option parsers.
+ * Digits and dots must be a complete IPv4 address: `10.0.0.256` is a typo, not a host name.
  */
 export const isAddress = (text: string): boolean => {
   if (text.length > 253) return false;
@@ -21,11 +21,12 @@ const address = z.string().refine(isAddress, {
     `must be a host name or an IP address, not ${JSON.stringify(input)}: a port goes into "port", a user into "user"`,
 });
 const absolutePath = z.string().regex(/^\/[^\0\n]*$/, 'must be an absolute path');
-/** What `ssh -l` takes, such as `jane@corp.example` or `CORP\jane`. */
+/** The schema of a user name as `ssh -l` takes it, such as `jane@corp.example` or `CORP\jane`. */
 const userName = z.string().regex(/^(?!-|.*\s-|.*\\$)[^\p{C}'`";&<>|(){}]+$/u, 'must be a user name');
 
 /** `[user@]host[:port]`, comma-separated as for `ssh -J`. IPv6 addresses in brackets; `none` for no jump host. */
 const jumpPattern = /^(?:\w[\w.@\\+-]*@)?(?:\[[0-9a-fA-F:.]+\]|[A-Za-z0-9_][A-Za-z0-9._-]*)(?::\d{1,5})?$/;
+/** The schema of the `jump` setting: jump hosts as for `ssh -J`, or `none`. */
 export const jump = z
   .string()
   .refine(
@@ -63,6 +64,7 @@ const settings = {
 };
 
 const host = z.strictObject({ address, host: address.optional(), ...settings });
+/** One host as the config file lists it, without defaults. */
 export type HostEntry = z.infer<typeof host>;
 
 /** Colours for the name of a cluster. */
@@ -79,8 +81,10 @@ const cluster = z.strictObject({
   ...settings,
   hosts,
 });
+/** One cluster of the config file, without defaults. */
 export type ClusterConfig = z.infer<typeof cluster>;
 
+/** The keys under which a cluster can list hosts. `peers` and `spares` are those of format 1. */
 export const hostLists = ['hosts', 'peers', 'spares'] as const;
 
 /** A cluster as any release wrote it. Format 1 has `peers` and `spares` in place of `hosts`. */
@@ -107,7 +111,7 @@ const storedCluster = cluster
     }
   });
 
-/** The config file. Unknown keys are errors, so a typo isn't ignored silently. */
+/** The schema of the config file. Unknown keys are errors, so a typo isn't ignored silently. */
 export const configSchema = z
   .strictObject({ schema: z.literal(1), clusters: z.record(z.string(), storedCluster) })
   .superRefine((config, context) => {
@@ -119,10 +123,12 @@ export const configSchema = z
           message: 'a name has 1 to 100 characters, all of which can be printed',
         });
   });
+/** The config as it is in the file, in any format. */
 export type StoredConfig = z.infer<typeof configSchema>;
+/** The config in the current format. */
 export type ConfigFile = { readonly schema: 1; readonly clusters: Readonly<Record<string, ClusterConfig>> };
 
-/** A stored config in today's form. */
+/** Converts a stored config to the current format. */
 export const migrated = ({ clusters }: StoredConfig): ConfigFile => ({
   schema: 1,
   clusters: Object.fromEntries(

@@ -15,14 +15,14 @@ import { readSiteUnit } from './site-unit.ts';
 
 type LoadedConfig = { readonly path: string; readonly config: ConfigFile; readonly stored: StoredConfig };
 
-const problems = (issues: readonly z.core.$ZodIssue[]): string[] =>
+const describeIssues = (issues: readonly z.core.$ZodIssue[]): string[] =>
   issues.map((issue) => {
     const where = issue.code === 'unrecognized_keys' ? [...issue.path, issue.keys[0] ?? ''] : issue.path;
     const what = issue.code === 'unrecognized_keys' ? 'is not a setting this version knows' : issue.message;
     return `  ${clean(fieldPath(where), 120) || '(the whole file)'}: ${clean(what, 200)}`;
   });
 
-const kinds: Readonly<Record<string, string>> = {
+const typeNames: Readonly<Record<string, string>> = {
   array: 'a list in [ ]',
   boolean: 'true or false',
   object: 'settings in { }',
@@ -34,7 +34,7 @@ const kinds: Readonly<Record<string, string>> = {
 const expectedValue: z.core.$ZodErrorMap = (issue) => {
   switch (issue.code) {
     case 'invalid_type':
-      return issue.input === undefined ? 'is missing' : `must be ${kinds[issue.expected] ?? 'a number'}`;
+      return issue.input === undefined ? 'is missing' : `must be ${typeNames[issue.expected] ?? 'a number'}`;
     case 'invalid_value':
       return `must be ${issue.values.map((value) => JSON.stringify(value)).join(' or ')}`;
     case 'too_big':
@@ -65,7 +65,7 @@ export const readConfigFile = (path: string, options?: { readonly pipes: boolean
   }
 };
 
-/** The text of a config file. Throws UsageProblem for an encoding that could only be guessed. */
+/** Decodes a config file as UTF-8 or UTF-16. Throws UsageProblem for an encoding that could only be guessed. */
 export const configText = (bytes: Uint8Array, path: string): string => {
   const text = decodeFile(bytes);
   if (isUtf8(bytes) || utf16Of(bytes) !== null) return text;
@@ -90,16 +90,16 @@ const parseStored = (raw: string, path: string): StoredConfig => {
     );
   const read = configSchema.safeParse(json, { error: expectedValue, jitless: true });
   if (read.success) return read.data;
-  const lines = problems(read.error.issues).slice(0, 20);
+  const lines = describeIssues(read.error.issues).slice(0, 20);
   throw new UsageProblem(
     `${path}: ${lines.length === 1 ? 'a setting is wrong' : 'settings are wrong'}:\n${lines.join('\n')}\n${nextStep}`,
   );
 };
 
-/** Throws UsageProblem with the file name and each wrong field. */
+/** Parses and validates the text of a config file. Throws UsageProblem with the file name and each wrong field. */
 export const parseConfig = (text: string, path: string): ConfigFile => migrated(parseStored(text, path));
 
-/** Path of this user's config file. Not from `conf`, which creates the folder as soon as it is asked. */
+/** Returns the path of this user's config file. `conf` isn't asked, because it would create the folder at once. */
 export const configPath = (
   env: Readonly<Record<string, string | undefined>> = process.env,
   platform: string = process.platform,
@@ -128,7 +128,7 @@ const openStore = (file: string): Conf<StoredConfig> => {
   });
 };
 
-/** Checks all `unitFile` settings. Throws UsageProblem with the file name and each wrong field. */
+/** Checks that each `unitFile` setting names a usable unit. Throws UsageProblem with the file name and each wrong field. */
 export const checkUnits = ({ clusters }: StoredConfig, path: string): void => {
   const entries = Object.entries(clusters).flatMap(([name, cluster]) => [
     { where: ['clusters', name], entry: cluster },

@@ -24,17 +24,17 @@ import { messageOf } from '../base/text/words.ts';
 export const homePath = (path: string): string =>
   path === '~' || path.startsWith('~/') ? join(homedir(), path.slice(1)) : path;
 
-/** The code of a system error, such as `ENOENT`. */
+/** Returns the code of a system error, such as `ENOENT`. */
 export const codeOf = (error: unknown): string | undefined => (error as NodeJS.ErrnoException).code;
 
-/** Why a file operation failed, as a clause: `permission denied`. */
+/** Returns why a file operation failed, as a clause: `permission denied`. */
 export const reasonOf = (error: unknown): string =>
   getSystemErrorMap().get((error as NodeJS.ErrnoException).errno ?? 0)?.[1] ?? clean(messageOf(error), 400);
 
-/** Blocks this process for a moment, between two tries of something that another process holds up. */
+/** Blocks this process for 10 ms, between two tries of something that another process holds up. */
 export const pause = (): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
 
-/** The error for a file that is larger than `limit` bytes. */
+/** Returns the error for a file that is larger than `limit` bytes. */
 export const tooLarge = (limit: number): Error =>
   new Error(`it is too large: the limit is ${limit / 1e6} MB`);
 
@@ -64,7 +64,7 @@ const readToEnd = (file: number, limit: number, isPipe: boolean): Buffer => {
   throw tooLarge(limit);
 };
 
-/** Opens a file for `read`. Without O_NONBLOCK, opening a named pipe would wait for a writer for ever. */
+/** Opens a file, calls `read` with its descriptor, and closes it. It doesn't wait for the writer of a named pipe. */
 export const withOpenFile = <T>(path: string, read: (file: number) => T): T => {
   const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
@@ -77,7 +77,7 @@ export const withOpenFile = <T>(path: string, read: (file: number) => T): T => {
 /** What came through pipes, by path. A pipe can be read only once. */
 const piped = new Map<string, Buffer>();
 
-/** Reads a regular file of at most `limit` bytes, or with `pipes` also a pipe. Throws an error for `reasonOf`. */
+/** Reads a regular file of at most `limit` bytes, or with `pipes` also a pipe. Throws an error for `describeFileError`. */
 export const readBytes = (path: string, limit: number, { pipes = false } = {}): Buffer => {
   const stats = statSync(path);
   if (stats.isFile()) {
@@ -95,7 +95,10 @@ export const readBytes = (path: string, limit: number, { pipes = false } = {}): 
   return bytes;
 };
 
-/** The result of `read`, or null if its file doesn't exist. Unlike with `existsSync`, a closed folder is an error. */
+/**
+ * Returns the result of `read`, or null if its file doesn't exist. Unlike with `existsSync`, an unreadable folder is an
+ * error.
+ */
 export const unlessMissing = <T>(read: () => T): T | null => {
   try {
     return read();
@@ -116,7 +119,7 @@ const withDraft = (path: string, content: string | Uint8Array, finish: (draft: s
   }
 };
 
-/** Writes all or nothing, for this user alone. */
+/** Writes a file atomically, with mode 0600. */
 export const writeWhole = (path: string, content: string | Uint8Array): void =>
   withDraft(path, content, (draft) => renameSync(draft, path));
 

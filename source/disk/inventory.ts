@@ -13,9 +13,10 @@ import { readSiteUnit } from './site-unit.ts';
 /** Command-line options that override the config. */
 export type Overrides = Omit<SshTarget, 'host'> & {
   readonly identity?: readonly string[];
-  /** ms */
+  /** The time between two polls, in ms. */
   readonly interval?: number;
   readonly readOnly?: boolean;
+  /** The command-line options that name this cluster, for commands that are suggested to the user. */
   readonly naming?: string;
 };
 
@@ -37,35 +38,36 @@ const defaults = {
   controlAddress: '127.0.0.1:6784',
 } as const;
 
-/** The settings from our own config and the command line. They win over ssh_config. */
-const settingsOf = (
+/** Merges the settings of cluster, host and command line. They all win over ssh_config. */
+const mergeSettings = (
   { hosts: _, ...cluster }: ClusterConfig,
   host: HostEntry,
   { readOnly: __, interval: ___, naming: ____, ...over }: Overrides,
 ) => ({ ...cluster, ...host, ...over });
 
-type Settings = ReturnType<typeof settingsOf>;
+type Settings = ReturnType<typeof mergeSettings>;
 
-const targetOf = ({ address, host = address, user, port, jump }: Settings): SshTarget => ({
+const toSshTarget = ({ address, host = address, user, port, jump }: Settings): SshTarget => ({
   host,
   user,
   port,
   jump,
 });
 
-/** If all of these are set, ssh_config isn't needed. */
+/** Whether the settings say all about the login, so that ssh_config isn't needed. */
 const isComplete = ({ user, port, identity, knownHosts }: Settings): boolean =>
   user !== undefined && port !== undefined && identity !== undefined && knownHosts !== undefined;
 
-/** The hosts that need ssh_config. */
+/** Returns the hosts of a cluster that must be looked up in ssh_config. */
 export const sshTargets = (cluster: ClusterConfig, over: Overrides = {}): readonly SshTarget[] =>
   cluster.hosts
-    .map((host) => settingsOf(cluster, host, over))
+    .map((host) => mergeSettings(cluster, host, over))
     .filter((settings) => !isComplete(settings))
-    .map(targetOf);
+    .map(toSshTarget);
 
+/** Completes the settings of a host from ssh_config and the defaults. */
 const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
-  const target = targetOf(settings);
+  const target = toSshTarget(settings);
   const way = isComplete(settings) ? null : sshConfig.way(target);
   const { unitFile, ...value } = { ...defaults, user: myName(), ...way, ...settings };
   const given = {
@@ -89,7 +91,7 @@ const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
     ssh: way?.ssh && {
       ...way.ssh,
       given,
-      ...(given.identity?.some(hasTokens) && { lacking: 'the path of its key has tokens' }),
+      ...(given.identity?.some(hasTokens) && { fallbackReason: 'the path of its key has tokens' }),
       ...(settings.jump !== undefined && { hasProxyCommand: false }),
     },
     sudo: value.sudo,
@@ -107,7 +109,7 @@ const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
   };
 };
 
-/** A cluster of the config with all defaults and unit files. */
+/** Builds the inventory of a configured cluster: with overrides, what `ssh` has read so far, defaults and unit files. */
 export const inventoryOf = (
   name: string,
   cluster: ClusterConfig,
@@ -121,18 +123,19 @@ export const inventoryOf = (
   quiet: cluster.quietMs ?? 500,
   bell: cluster.bell,
   naming: over.naming,
-  hosts: cluster.hosts.map((host) => resolveHost(settingsOf(cluster, host, over), ssh)),
+  hosts: cluster.hosts.map((host) => resolveHost(mergeSettings(cluster, host, over), ssh)),
 });
 
-/** A cluster as far as ssh_config was read. */
+/** An inventory for which ssh_config may still be being read. */
 export type InventoryReading = {
   readonly inventory: Inventory;
-  /** The hosts that are still unresolved, as they will be. Never rejects. */
+  /** One promise of the final settings for each host that is still unresolved. None rejects. */
   readonly late: readonly Promise<HostConfig>[];
   /** Waits for all hosts. Throws UsageProblem if ssh_config is wrong, or too slow for every host. */
   readonly whole: () => Promise<Inventory>;
 };
 
+/** Marks a host as one whose ssh_config is not read, so that nobody connects to it. */
 const unresolved = (peer: HostConfig, why: Pick<ConnectionProblem, 'text' | 'waitsFor'>): HostConfig => ({
   ...peer,
   unresolved: {
@@ -146,7 +149,10 @@ const unresolved = (peer: HostConfig, why: Pick<ConnectionProblem, 'text' | 'wai
   },
 });
 
-/** Reads ssh_config for each host, and waits for that at most `patience`. Throws UsageProblem for an error until then. */
+/**
+ * Builds the inventory and reads ssh_config for each host, but waits for that at most `patience`. Throws UsageProblem for
+ * an error until then.
+ */
 export const readInventory = async (
   name: string,
   config: ClusterConfig,

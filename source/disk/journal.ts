@@ -18,28 +18,28 @@ import { type JournalEntry, journalLine, type ReadJournal, readJournal } from '.
 import { timeInName } from '../ssh/names.ts';
 import { readBytes, reasonOf, unlessMissing, withOpenFile } from './files.ts';
 
-/** The folder of this user's logs, one file per change. */
+/** Returns the folder of this user's logs, which has one file per change. */
 export const journalFolder = (env: Readonly<Record<string, string | undefined>> = process.env): string => {
   const state = env.XDG_STATE_HOME?.startsWith('/') ? env.XDG_STATE_HOME : join(homedir(), '.local', 'state');
   return join(state, 'weave-console', 'journal');
 };
 
-/** Ids also come from lock files on the peers, and a file name is made of them. */
-const isId = (run: string): boolean => /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/.test(run);
+/** Whether an id is safe as a file name. Ids also come from lock files on the peers. */
+const isChangeId = (run: string): boolean => /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/.test(run);
 
 /** The size limit of a log, in bytes. */
 const LOG_BYTES = 100_000_000;
 
-const pathOf = (folder: string, run: string): string => join(folder, `${run}.jsonl`);
+const journalPath = (folder: string, run: string): string => join(folder, `${run}.jsonl`);
 
-/** The text of a log; null if there is none. */
+/** Reads the text of a log; null if there is none. */
 const logText = (path: string): string | null => unlessMissing(() => decodeFile(readBytes(path, LOG_BYTES)));
 
 /** Opens the log of one change. `append` throws if a line can't be written: then no command may be sent. */
 export const openJournal = (folder: string, run: string) => {
-  if (!isId(run)) throw new Error(`not the id of a change: ${JSON.stringify(run)}`);
+  if (!isChangeId(run)) throw new Error(`not the id of a change: ${JSON.stringify(run)}`);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const path = pathOf(folder, run);
+  const path = journalPath(folder, run);
   const before = logText(path) ?? '';
   const isTorn = before !== '' && !before.endsWith('\n');
   const file = openSync(path, 'a', 0o600);
@@ -66,7 +66,7 @@ export const openJournal = (folder: string, run: string) => {
 /** What the first line of a log says. `cluster` is null if that line can't be read. */
 type Heading = { readonly run: string; readonly began: string; readonly cluster: string | null };
 
-/** The first line of a file, or its beginning if it is longer than `buffer`. Empty if it can't be read. */
+/** Reads the first line of a file, or its beginning if it is longer than `buffer`. Empty if it can't be read. */
 const firstLine = (path: string, buffer: Buffer): string => {
   try {
     const head = buffer.subarray(
@@ -80,11 +80,11 @@ const firstLine = (path: string, buffer: Buffer): string => {
   }
 };
 
-const idsIn = (folder: string): readonly string[] => {
+const listIds = (folder: string): readonly string[] => {
   try {
     return (unlessMissing(() => readdirSync(folder, { withFileTypes: true })) ?? []).flatMap((entry) => {
       const run = entry.name.replace(/\.jsonl$/, '');
-      return run !== entry.name && isId(run) && (entry.isFile() || entry.isSymbolicLink()) ? run : [];
+      return run !== entry.name && isChangeId(run) && (entry.isFile() || entry.isSymbolicLink()) ? run : [];
     });
   } catch (error) {
     throw new UsageProblem(
@@ -93,13 +93,13 @@ const idsIn = (folder: string): readonly string[] => {
   }
 };
 
-/** The headings of all logs, oldest first. The dates of the files don't count: a copy or a restore changes them. */
-const headingsIn = (folder: string): readonly Heading[] => {
+/** Reads the headings of all logs, oldest first. The dates of the files don't count: a copy or a restore changes them. */
+const readHeadings = (folder: string): readonly Heading[] => {
   // Enough for a first line that lists 1,000 members.
   const buffer = Buffer.allocUnsafe(32_768);
-  return idsIn(folder)
+  return listIds(folder)
     .map((run) => {
-      const { at, cluster } = Object(jsonIn(firstLine(pathOf(folder, run), buffer))) as Record<
+      const { at, cluster } = Object(jsonIn(firstLine(journalPath(folder, run), buffer))) as Record<
         string,
         unknown
       >;
@@ -109,15 +109,17 @@ const headingsIn = (folder: string): readonly Heading[] => {
     .sort((a, b) => (`${a.began} ${a.run}` < `${b.began} ${b.run}` ? -1 : 1));
 };
 
-/** The ids of all logs, oldest first. Throws UsageProblem if the folder can't be read. */
-export const listJournals = (folder: string): readonly string[] => headingsIn(folder).map(({ run }) => run);
+/** Returns the ids of all logs, oldest first. Throws UsageProblem if the folder can't be read. */
+export const listJournals = (folder: string): readonly string[] => readHeadings(folder).map(({ run }) => run);
 
-/** Reads a log; null if there is none. Never throws: each problem begins with the file. */
+/**
+ * Reads the log of a change; null if there is none. Never throws: it returns problems, each of which begins with the path.
+ */
 export const loadJournal = (folder: string, run: string): ReadJournal | null => {
-  const path = pathOf(folder, run);
+  const path = journalPath(folder, run);
   let text: string | null;
   try {
-    text = isId(run) ? logText(path) : null;
+    text = isChangeId(run) ? logText(path) : null;
   } catch (error) {
     return { entries: [], problems: [`${path} can't be read: ${reasonOf(error)}`] };
   }
@@ -126,10 +128,10 @@ export const loadJournal = (folder: string, run: string): ReadJournal | null => 
   return { entries, problems: problems.map((problem) => `${path}:${problem}`) };
 };
 
-/** The newest log of a cluster. Empty if there is none, or if the logs can't be read. */
+/** Returns the entries of the newest log of a cluster. Empty if there is none, or if the logs can't be read. */
 export const lastJournal = (folder: string, cluster: string): readonly JournalEntry[] => {
   try {
-    for (const heading of headingsIn(folder).toReversed()) {
+    for (const heading of readHeadings(folder).toReversed()) {
       if (heading.cluster !== null && heading.cluster !== cluster) continue;
       const entries = loadJournal(folder, heading.run)?.entries ?? [];
       if (entries.some((entry) => entry.kind === 'opened' && entry.cluster === cluster)) return entries;

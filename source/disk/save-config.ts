@@ -69,20 +69,22 @@ const withLockFile = <T>(file: string, staleAfter: number, write: () => T): T =>
 
 const isFormat1 = (text: string | null): boolean => /"peers"\s*:\s*\[/.test(text ?? '');
 
-/** The release that wrote format 1 can't read the new file. No earlier copy is replaced. */
-const keepFormat1 = (file: string): void => {
+/**
+ * Copies a config of format 1 aside, since the release that wrote it can't read the new file. No earlier copy is replaced.
+ */
+const backUpFormat1 = (file: string): void => {
   let copy = `${file}.format-1`;
   for (let next = 2; existsSync(copy); next++) copy = `${file}.format-1.${next}`;
   writeWhole(copy, readFileSync(file));
   copyOwnership(copy, statSync(file));
 };
 
-/** The file that a symlink leads to, even if it doesn't exist yet. Saving replaces that file, so the link stays. */
-const targetOf = (path: string): string => {
+/** Returns the file that a symlink leads to, even if it doesn't exist yet. Saving replaces that file, so the link stays. */
+const followSymlinks = (path: string): string => {
   const real = unlessMissing(() => realpathSync(path));
   if (real !== null) return real;
   const isLink = lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink();
-  return isLink ? targetOf(resolve(realpathSync(dirname(path)), readlinkSync(path))) : path;
+  return isLink ? followSymlinks(resolve(realpathSync(dirname(path)), readlinkSync(path))) : path;
 };
 
 /**
@@ -97,11 +99,11 @@ export const replaceConfig = (
 ): boolean => {
   try {
     if (Buffer.byteLength(text) > CONFIG_BYTES) throw tooLarge(CONFIG_BYTES);
-    const file = targetOf(path);
+    const file = followSymlinks(path);
     return withLockFile(file, staleAfter, () => {
       const bytes = readConfigFile(file);
       if ((bytes && decodeFile(bytes)) !== before) return false;
-      if (isFormat1(before) && !isFormat1(text)) keepFormat1(file);
+      if (isFormat1(before) && !isFormat1(text)) backUpFormat1(file);
       if (bytes === null) writeWhole(file, text);
       else rewrite(file, text);
       return true;

@@ -7,8 +7,8 @@ import { homePath } from './files.ts';
 
 const mostBytes = 65_536;
 
-/** Why this text can't be the unit for weave; null if it can. */
-const wrongWith = (text: string): string | null => {
+/** Returns why this text can't be the unit for weave; null if it can. */
+const findUnitProblem = (text: string): string | null => {
   if (Buffer.byteLength(text) > mostBytes) return 'is larger than 64 KiB';
   if (text.includes('\0') || /^(?![ \t]*[#;]).*\ufffd/m.test(text)) return 'is not text in UTF-8';
   if (!/^[ \t]*ExecStart[ \t]*=/m.test(text)) return 'has no ExecStart= line: is it a unit?';
@@ -20,7 +20,7 @@ const wrongWith = (text: string): string | null => {
   return null;
 };
 
-/** Reads the file of a `unitFile` setting. Throws RangeError with the reason. */
+/** Reads and checks the site's own systemd unit, which a `unitFile` setting names. Throws RangeError with the reason. */
 export const readSiteUnit = (given: string): SiteUnit => {
   const path = homePath(given);
   const shown = clean(path, 200);
@@ -36,7 +36,7 @@ export const readSiteUnit = (given: string): SiteUnit => {
     if (error instanceof RangeError) throw error;
     throw new RangeError(`cannot be read: ${clean(messageOf(error), 200)}`);
   }
-  const wrong = wrongWith(text);
+  const wrong = findUnitProblem(text);
   if (wrong !== null) throw new RangeError(`${shown} ${wrong}`);
   return { path, text };
 };

@@ -28,7 +28,9 @@ const gunzip = (bytes: Buffer): Buffer => {
   }
 };
 
-/** The JSON of a snapshot as it arrives by mail or from an issue: plain, packed with gzip, or in a Markdown fence. */
+/**
+ * Returns the JSON of a snapshot as it arrives by mail or from an issue: plain, packed with gzip, or in a Markdown fence.
+ */
 const unwrap = (stored: Buffer): string => {
   const bytes = hasSignature(stored, 0, '\x1f\x8b') ? gunzip(stored) : stored;
   const [archive] = archives.find(([, at, signature]) => hasSignature(bytes, at, signature)) ?? [];
@@ -38,7 +40,7 @@ const unwrap = (stored: Buffer): string => {
   return text.split(/^(?:```|~~~).*$/m, 2)[1] ?? text;
 };
 
-/** Throws UsageProblem. */
+/** Reads a snapshot from a file or pipe, also if it is gzipped or in a Markdown fence. Throws UsageProblem. */
 export const loadSnapshot = (path: string): Snapshot => {
   try {
     const read = parseSnapshot(unwrap(readBytes(path, MOST_BYTES, { pipes: true })));
@@ -49,7 +51,7 @@ export const loadSnapshot = (path: string): Snapshot => {
   }
 };
 
-/** Writes all or nothing, and only what can be opened again. Throws UsageProblem. */
+/** Writes a snapshot atomically, and only if it can be opened again. Throws UsageProblem. */
 export const saveSnapshot = (path: string, snapshot: Snapshot): void => {
   const text = snapshotText(snapshot);
   try {

@@ -8,12 +8,16 @@ import type { UpgradeTarget } from '../change/procedures/upgrade-goal.ts';
 import { type Release, releaseFrom } from '../host/release.ts';
 import { codeOf, reasonOf } from './files.ts';
 
+/** The size limit of a weave script, in bytes. */
 export const SCRIPT_BYTES = 1_000_000;
 
 const noScript = (name: string, why: string) =>
   new UsageProblem(`${name} is not a weave script: ${why}. Nothing was changed.`);
 
-/** Throws UsageProblem if this is not the script of a release. */
+/**
+ * Returns the release of a weave script. `name` is for messages. Throws UsageProblem if this is not the script of a
+ * release.
+ */
 export const releaseIn = (text: string, name: string): Release => {
   const [, version] = /^SCRIPT_VERSION="?([^"\n]*)/m.exec(text) ?? [];
   const [, owner] = /^DOCKERHUB_USER=.*:-([^}"\n]*)/m.exec(text) ?? [];
@@ -25,7 +29,8 @@ export const releaseIn = (text: string, name: string): Release => {
   return release;
 };
 
-const bytesAt = (path: string): Uint8Array | null => {
+/** Reads a file; null if it is not a regular file, or too large for a script. */
+const readSmallFile = (path: string): Uint8Array | null => {
   try {
     const file = statSync(path);
     return file.isFile() && file.size <= SCRIPT_BYTES ? readFileSync(path) : null;
@@ -36,9 +41,12 @@ const bytesAt = (path: string): Uint8Array | null => {
   }
 };
 
-/** A script that was saved on Windows gets its own encoding and line ends back: no shell would run it. */
+/**
+ * Reads a local weave script as the target of an upgrade. One that was saved on Windows gets its encoding and line ends
+ * back, since no shell would run it. Throws UsageProblem.
+ */
 export const readScript = (path: string): Omit<UpgradeTarget, 'down'> => {
-  const bytes = bytesAt(path);
+  const bytes = readSmallFile(path);
   if (bytes === null) throw noScript(path, 'it is no plain file of at most 1 MB');
   const text = (utf16Of(bytes) === null ? textOf(bytes) : decodeFile(bytes)).replace(/^\ufeff|\r(?=\n)/g, '');
   return {

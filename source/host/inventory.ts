@@ -41,7 +41,7 @@ export type SshOptions = {
   readonly connectTimeout?: Millis;
   readonly kerberos?: boolean;
   /** Why only the system's `ssh` can log in there. */
-  readonly lacking?: string;
+  readonly fallbackReason?: string;
   readonly hashKnownHosts?: boolean;
   /** Refuse unknown host keys instead of asking. */
   readonly refusesNewHostKeys?: true;

@@ -2,13 +2,13 @@ import { Duplex } from 'node:stream';
 import type { Client, ClientChannel } from 'ssh2';
 import type { HostPort } from '../host/inventory.ts';
 
-/** The server refused to open a channel if `reason` is a number (RFC 4254, 5.1). */
+/** The error of opening a channel. If `reason` is a number, the server refused with that code (RFC 4254, 5.1). */
 export type ChannelError = Error & { readonly reason?: number | string };
 
-/** SSH_OPEN_ADMINISTRATIVELY_PROHIBITED. For any other reason the server tried, and failed. */
+/** The reason code SSH_OPEN_ADMINISTRATIVELY_PROHIBITED. With any other code the server tried to connect, and failed. */
 export const prohibited = 1;
 
-/** A channel as ssh2 and Node's `http` want a socket. `destroy` doesn't wait for the server. */
+/** Wraps an SSH channel as the socket that ssh2 and Node's `http` expect. `destroy` doesn't wait for the server. */
 class ChannelSocket extends Duplex {
   readonly #channel: ClientChannel;
 
@@ -60,7 +60,7 @@ class ChannelSocket extends Duplex {
   unref(): void {}
 }
 
-/** A connection from the server to this port. Rejects with a ChannelError. */
+/** Has the SSH server open a TCP connection to this host and port. Rejects with a ChannelError. */
 export const openChannel = (client: Client, { host, port }: HostPort): Promise<ChannelSocket> =>
   new Promise((resolve, reject) => {
     client.forwardOut('127.0.0.1', 0, host, port, (error, channel) =>

@@ -7,17 +7,19 @@ import type { Passwords } from './login/passwords.ts';
 import type { Ask } from './login/questions.ts';
 import type { SshClient } from './ssh-client.ts';
 
+/** The result of an attempt to log in: an open client, or why there is none. */
 export type LoginResult =
   | { readonly kind: 'open'; readonly client: SshClient }
   | {
       readonly kind: 'problem';
       readonly why: ConnectionProblem;
-      /** A person could help, and was not asked. */
+      /** Whether an answer from the user could help. The user was not asked. */
       readonly needsPerson?: boolean;
-      /** What this host wants and only the system's `ssh` can do. */
-      readonly lacking?: string;
+      /** Why the system's `ssh` may get in where ssh2 did not. */
+      readonly fallbackReason?: string;
     };
 
+/** The dependencies and options of one login. */
 export type LoginParts = {
   readonly clock: Clock;
   readonly hostKeys: HostKeys;
@@ -25,19 +27,21 @@ export type LoginParts = {
   readonly passwords: Passwords;
   /** The last jump host on the way. */
   readonly jump?: Connection;
-  /** Without it nobody is asked. */
+  /** Asks the user. Without it nobody is asked. */
   readonly ask?: Ask;
   /** From an earlier login: why only the system's `ssh` can log in. */
-  readonly lacking?: string;
+  readonly fallbackReason?: string;
 };
 
 /** The SSH connection to one host. It opens when it is needed, and again after it broke. */
 export interface Connection {
   /** `user@host:port` */
   readonly where: string;
-  /** The open client. Until the next try is due, the last problem. Never rejects. */
+  /**
+   * Returns the open client, and logs in if necessary. Until the next try is due, returns the last problem. Never rejects.
+   */
   open(): Promise<LoginResult>;
-  /** Why the system's `ssh` holds the connection; undefined if it doesn't. */
+  /** Returns why the system's `ssh` holds the connection; undefined if it doesn't. */
   bySystemSsh(): string | undefined;
   /**
    * Calls `late` after `timeout`, unless cancelled by the returned function. `isAlive`: the server still answers, so only the
@@ -46,14 +50,14 @@ export interface Connection {
   expectAnswer(client: SshClient, timeout: Millis, late: (isAlive: boolean) => void): () => void;
   /** Ends the connection at once. What it still had to send is never sent. */
   drop(client: SshClient, why: ConnectionProblem): void;
-  /** Why this client was disconnected; null if it wasn't. */
+  /** Returns why this client was disconnected; null if it wasn't. */
   lostBecause(client: SshClient): ConnectionProblem | null;
-  /** The next `open` tries at once. */
+  /** Ends the wait after a failed login, so that the next `open` tries at once. */
   retryNow(): void;
   close(): Promise<void>;
 }
 
-/** A busy host needs more time than a dead one deserves. */
+/** Returns the time limits in ms for each phase of a login. A host that has accepted the connection gets more time. */
 export const timeoutsOf = ({ ssh }: HostConfig) => ({
   // Two packets in a row may get lost.
   connect: ssh?.connectTimeout ?? 4_000,

@@ -26,16 +26,16 @@ import {
  * The first and the longest wait after failed logins, and the factor by which it grows. fail2ban bans an address, with all
  * colleagues behind it, after 5 refused logins in 10 minutes. The first retry is soon, because a host that boots refuses, too.
  */
-const waits: Partial<
+const backoffByKind: Partial<
   Record<ConnectionProblemKind, readonly [first: Millis, longest: Millis, factor: number]>
 > = {
   auth: [60_000, 3_600_000, 20],
   'host-key': [15_000, 60_000, 2],
 };
 
-/** The wait after the nth failure in a row. A random part is taken off, so that hosts don't come back in step. */
+/** Returns the wait after the nth failure in a row. A random part is taken off, so that hosts don't come back in step. */
 export const backoff = (failures: number, kind: ConnectionProblemKind, random: number): Millis => {
-  const [first, longest, factor] = waits[kind] ?? [500, 10_000, 2];
+  const [first, longest, factor] = backoffByKind[kind] ?? [500, 10_000, 2];
   return Math.round(Math.min(longest, first * factor ** (failures - 1)) * (1 - random / 2));
 };
 
@@ -43,7 +43,7 @@ export const backoff = (failures: number, kind: ConnectionProblemKind, random: n
 const closeTimeout: Millis = 500;
 
 /** After this time a console goes on without a host that is still logging in. */
-const patience: Millis = 10_000;
+const slowLoginTime: Millis = 10_000;
 
 type State =
   | { readonly kind: 'idle' }
@@ -53,16 +53,19 @@ type State =
   | { readonly kind: 'open'; readonly client: SshClient }
   | { readonly kind: 'closed' };
 
-export type ConnectionParts = Omit<LoginParts, 'ask' | 'lacking'> & {
-  /** Limits how many logins run at once on the way to a host. */
+/** The dependencies of a connection. */
+export type ConnectionParts = Omit<LoginParts, 'ask' | 'fallbackReason'> & {
+  /** Returns the queue that limits concurrent logins to one sshd, or through ProxyCommands. */
   readonly logins: (way: string) => Queue;
-  /** Without it nobody is asked. */
+  /** The queue of questions for the user. Without it nobody is asked. */
   readonly questions?: Questions;
+  /** Called when a login is still under way after 10 s. */
   readonly onSlow?: (why: ConnectionProblem) => void;
-  /** For tests. */
+  /** Replaces the real login in tests. */
   readonly logIn?: typeof logIn;
 };
 
+/** Creates the connection to one host. It logs in on demand, backs off after failures, and asks the user if necessary. */
 export const createConnection = (peer: HostConfig, parts: ConnectionParts): Connection => {
   const { clock, questions } = parts;
   const where = whereOf(peer);
@@ -71,7 +74,9 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
   let failures = 0;
   /** Refused logins since the last good one. Other failures in between don't count. */
   let refusals = 0;
-  /** Then the next try is no slow login: the host stays down or hung until that ends. */
+  /**
+   * Whether the last login timed out. The host then counts as down or hung during the next try, not as "still logging in".
+   */
   let timedOut = false;
   let cancelLogin = () => {};
   /** `cancelled`: the person did not answer, and the login is about to end. `again`: meanwhile somebody wants to be asked again. */
@@ -88,7 +93,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
     client.hangUp();
   };
 
-  const tryToLogIn = (given: Pick<LoginParts, 'ask' | 'lacking'> = {}): Promise<LoginResult> => {
+  const tryToLogIn = (given: Pick<LoginParts, 'ask' | 'fallbackReason'> = {}): Promise<LoginResult> => {
     const controller = new AbortController();
     cancelLogin = () => controller.abort();
     return (parts.logIn ?? logIn)(peer, { ...parts, ...given }, controller.signal).then((login) =>
@@ -129,7 +134,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
   };
 
   /** Logs in with a person at hand, when it is this host's turn to ask. */
-  const logInByPerson = async ({ turn }: Questions, lacking?: string): Promise<void> => {
+  const logInInteractively = async ({ turn }: Questions, fallbackReason?: string): Promise<void> => {
     const login = await turn(async (askPerson): Promise<LoginResult> => {
       while (!isClosed()) {
         let reply: Promise<Reply | null> | null = null;
@@ -144,7 +149,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
             });
           return reply;
         };
-        const login = await tryToLogIn({ ask, lacking });
+        const login = await tryToLogIn({ ask, fallbackReason });
         // If the host hung up meanwhile, the answer holds for the next try.
         if (login.kind === 'open' || reply === null) return login;
         if ((await reply) === null) return problem(notAnswered(where));
@@ -162,7 +167,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
     if (login.kind === 'problem' && login.needsPerson && questions !== undefined && !isClosed()) {
       state = { kind: 'asking' };
       asking = 'open';
-      void logInByPerson(questions, login.lacking);
+      void logInInteractively(questions, login.fallbackReason);
       return problem(waitsForAnswer(where));
     }
     settle(login, false);
@@ -183,7 +188,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
         if (left > 0) return problem(withNextTry(state.why, left));
       }
       const login = new Promise<LoginResult>((resolve) => {
-        const cancel = clock.after(patience, () => {
+        const cancel = clock.after(slowLoginTime, () => {
           parts.onSlow?.(stillLoggingIn(where));
           if (questions !== undefined && !timedOut) resolve(problem(stillLoggingIn(where)));
         });

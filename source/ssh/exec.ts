@@ -22,12 +22,13 @@ import { type SessionOptions, startSession } from './session.ts';
 import { answeredProblem, passwordExpired, problemOf } from './ssh-problems.ts';
 import { createSudo } from './sudo.ts';
 
+/** How to feed, read and time out one command. */
 type ExecOptions = Omit<SessionOptions, 'onSend'> & {
   /** At the time limit of the command: `kill` it, or `leave` it running. `none`: there is no limit. */
   readonly onTimeout: 'kill' | 'leave' | 'none';
 };
 
-/** Runs a command. Never rejects. */
+/** Runs a command on one host. Never rejects. */
 export type Exec = (command: Command, options: ExecOptions) => Promise<Outcome>;
 
 type ExecParts = {
@@ -44,7 +45,10 @@ const sessionRetryFor = 3_000;
 
 type Limit = Pick<Command, 'name' | 'timeout'>;
 
-/** All commands for one host go through one of these. */
+/**
+ * Creates the function that runs every command on one host. It deals with sudo, csh and MaxSessions, and tells commands
+ * that were never sent from those whose result is lost. `retry` forgets a failed sudo or an expired password.
+ */
 export const createExec = (
   connection: Connection,
   peer: HostConfig,
@@ -53,13 +57,15 @@ export const createExec = (
   const { where } = connection;
   let usualSudo = needsSudo(peer);
   let sessions = 0;
-  /** The host has opened a session before. So if it refuses one, that is one too many. */
+  /** Whether the host has opened a session before. If it then refuses one, too many are open. */
   let hasShell = false;
   let isCsh: boolean | undefined;
-  /** sshd goes on to refuse commands on a connection that began with an expired password. */
+  /** Drops a connection that began with an expired password, since sshd goes on to refuse commands on it. */
   let dropExpired = () => {};
 
-  /** If a connection through a jump host breaks, only the next login tells which of the two hosts is down. */
+  /**
+   * Marks a broken connection through a jump host as `unasked`: only the next login tells which of the two hosts is down.
+   */
   const behindJump = (why: ConnectionProblem): ConnectionProblem =>
     peer.jump.length > 0 && !why.answered && (why.kind === 'closed' || why.kind === 'timeout')
       ? { ...why, unasked: true }
@@ -150,7 +156,8 @@ export const createExec = (
     });
   const sudo = createSudo({ where, passwords, questions, run: (...args) => probe('sudo', ...args) });
 
-  const findCsh = async (): Promise<boolean | undefined> => {
+  /** Finds out once whether the login shell is csh; undefined if the host didn't answer. */
+  const detectCsh = async (): Promise<boolean | undefined> => {
     const outcome = isCsh === undefined ? await probe('echo', cshProbe.line) : null;
     if (outcome?.kind === 'exited') isCsh = cshProbe.answer.test(outcome.stdout);
     return isCsh;
@@ -168,7 +175,7 @@ export const createExec = (
     const outcome = await run(command, line, options);
     // csh runs nothing of a line that it can't read. Only a command that reads is sent again.
     const mayBeCsh = options.onTimeout === 'kill' && outcome.kind === 'exited' && outcome.code === 1;
-    return mayBeCsh && (await findCsh()) ? send(command, options, sudo) : outcome;
+    return mayBeCsh && (await detectCsh()) ? send(command, options, sudo) : outcome;
   };
 
   /** Whether to ask for the password that `sudo -n` has missed. Only a command that reads is sent again. */
@@ -193,7 +200,7 @@ export const createExec = (
       return command.privileged === 'if-possible'
         ? send(command, options, false)
         : { kind: 'unsent', why: access };
-    await findCsh();
+    await detectCsh();
     let said = '';
     const hasStarted = () => said.includes(sudoMarks.started);
     const onStart = (channel: ClientChannel) => {

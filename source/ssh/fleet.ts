@@ -11,13 +11,14 @@ import { createChangingShell, createShell } from './shells.ts';
 import { whereOf } from './ssh-problems.ts';
 import { createTunnel } from './tunnel.ts';
 
-/** To one sshd. It drops logins from the 10th on (MaxStartups), and others log in, too. */
+/** The most concurrent logins to one sshd. It drops logins from the 10th on (MaxStartups), and others log in, too. */
 const loginsAtOnce = 8;
 
 /** So many reading commands start at once, on all hosts together, and the next ones after this time (ms). */
 const readsAtOnce = 4;
 const readsGap = 8;
 
+/** The dependencies of a fleet. */
 export type FleetParts = Pick<ConnectionParts, 'clock' | 'questions' | 'onSlow'> & {
   /** The socket of an SSH agent. */
   readonly agent?: string;
@@ -25,17 +26,18 @@ export type FleetParts = Pick<ConnectionParts, 'clock' | 'questions' | 'onSlow'>
 
 /** SSH connections to all hosts. Each opens when it is first used. */
 export interface Fleet {
-  /** Throws if the host is not known. */
+  /** Returns read-only access to a host. Throws if the host is not known. */
   peer(id: HostAddress): PeerLink;
-  /** Adds the host if it is not known, or was unresolved. */
+  /** Returns read-only access to a host, and first adds the host if it is not known or was unresolved. */
   reach(peer: HostConfig): PeerLink;
-  /** What may change this host. Only for sessions that may. */
+  /** Returns the shell for commands that change a host. A read-only session must not get it. */
   changing(id: HostAddress): ChangingShell;
-  /** Doesn't wait until the next try is due, for these hosts or for all. */
+  /** Ends the wait after failed logins, for these hosts or for all. */
   retryNow(ids?: readonly HostAddress[]): void;
   close(): Promise<void>;
 }
 
+/** Creates the connections to the hosts of an inventory. They share passwords, keys and jump hosts. */
 export const createFleet = (inventory: Inventory, { clock, agent, questions, onSlow }: FleetParts): Fleet => {
   const parts = {
     clock,
@@ -48,7 +50,7 @@ export const createFleet = (inventory: Inventory, { clock, agent, questions, onS
   const reading = createQueue(readsAtOnce, { clock, gap: readsGap });
   const jumps = new Map<string, Connection>();
 
-  /** All hosts behind the same jump host share one connection to it. */
+  /** Returns the connection to the last jump host before a host. All hosts behind that jump host share it. */
   const jumpTo = (peer: HostConfig): Connection | undefined => {
     const last = peer.jump.at(-1);
     if (last === undefined) return undefined;

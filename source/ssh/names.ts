@@ -1,20 +1,20 @@
 import { randomBytes } from 'node:crypto';
 import { hostname, userInfo } from 'node:os';
 
-/** A unique id: random, time, random. People type the first six characters to force an unlock. */
+/** Returns a unique id of the form RANDOM-TIME-RANDOM. People type the first six characters to force an unlock. */
 export const newName = (): string => {
   const time = new Date().toISOString().slice(0, 19).replace(/[-:]/g, '').replace('T', '-');
   return `${randomBytes(3).toString('hex')}-${time}-${randomBytes(2).toString('hex')}`;
 };
 
-/** The time in an id of `newName`, in ISO form; empty for any other id. */
+/** Returns the time in an id of `newUniqueId`, in ISO form; empty for any other id. */
 export const timeInName = (name: string): string =>
   /-\d{8}-\d{6}-/.exec(name)?.[0].replace(/-(....)(..)(..)-(..)(..)(..)-/, '$1-$2-$3T$4:$5:$6.000Z') ?? '';
 
-/** Each host needs it, and a lookup may ask a directory server. */
+/** The cached user name: each host needs it, and a lookup may ask a directory server. */
 let account: string | undefined;
 
-/** In a container an account may have no name. */
+/** Returns the name of the local user. For an account without one, as in a container, it returns $USER or the uid. */
 export const myName = (): string => {
   try {
     account ??= userInfo().username;
@@ -24,6 +24,7 @@ export const myName = (): string => {
   }
 };
 
+/** Returns the local user and host name, as locks and logs record them. */
 export const me = (): { readonly who: string; readonly host: string } => ({
   who: myName(),
   host: hostname(),

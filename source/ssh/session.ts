@@ -3,22 +3,23 @@ import type { ChannelError } from './channel-socket.ts';
 import type { SshClient } from './ssh-client.ts';
 import { execOptionsWithSendHook } from './ssh2-internals.ts';
 
+/** How to feed and read the command of an SSH session. */
 export type SessionOptions = {
-  /** How much of the output is kept. */
+  /** How many bytes of standard output and standard error are kept, together. */
   readonly maxBytes: number;
   /** Called once when the command has started. Writes its standard input. */
   readonly onStart: (channel: ClientChannel) => void;
   /** Takes standard output. Then none of it is kept. */
   readonly takeOutput?: (channel: ClientChannel) => void;
-  /** The command is sent now. Before this, nothing was run. */
+  /** Called, maybe repeatedly, right before the command is sent. Until then nothing was run. */
   readonly onSend: () => void;
 };
 
-/** A command on its way. */
+/** A command that was started in an SSH session. */
 export type Session = {
-  /** How the command ended. What it started may still write output. */
+  /** Returns how the command ended; null until the server has said so. What it started may still write output. */
   readonly exit: () => { kind: 'exited'; code: number } | { kind: 'killed'; signal: string } | null;
-  /** `no-session` and `forbidden`: the server refused, and nothing was run. */
+  /** Resolves when the session is over. With `no-session` and `forbidden` the server refused, and nothing was run. */
   readonly ended: Promise<'no-session' | 'forbidden' | 'closed'>;
   readonly stdout: () => string;
   readonly stderr: () => string;

@@ -6,8 +6,8 @@ import type { ChangingShell, LiveChannel, RemoteShell, Sink } from '../ports.ts'
 import { type Command, inputOf } from '../remote/command.ts';
 import type { Exec } from './exec.ts';
 
-/** Reads no faster than the sink takes it, so that an image is never held in memory. */
-const pour = (channel: ClientChannel, into: Sink): void => {
+/** Passes a command's output to a sink, no faster than the sink takes it, so that an image is never held in memory. */
+const streamOutputTo = (channel: ClientChannel, into: Sink): void => {
   channel.on('data', (bytes: Buffer) => {
     channel.pause();
     void into(bytes).then((wantsMore) => {
@@ -17,7 +17,8 @@ const pour = (channel: ClientChannel, into: Sink): void => {
   });
 };
 
-const sinkOf = (channel: ClientChannel): Sink => {
+/** Returns a sink that writes to a command's standard input. */
+const inputSink = (channel: ClientChannel): Sink => {
   let isOpen = true;
   let answer = (_: boolean) => {};
   channel.once('close', () => {
@@ -32,18 +33,21 @@ const sinkOf = (channel: ClientChannel): Sink => {
     });
 };
 
-/** A command that reads and takes too long is killed. */
+/** Creates the shell for commands that only read. One that takes too long is killed. */
 export const createShell = (exec: Exec): RemoteShell => ({
   read: (command, { maxBytes = COMMAND_BYTES, into } = {}) =>
     exec(command, {
       maxBytes,
       onTimeout: 'kill',
-      ...(into && { takeOutput: (channel) => pour(channel, into) }),
+      ...(into && { takeOutput: (channel) => streamOutputTo(channel, into) }),
       onStart: (channel) => void channel.end(inputOf(command)),
     }),
 });
 
-/** A change that takes too long goes on: half a change may be worse than a late one. */
+/**
+ * Creates the shell for commands that change a host. One that takes too long goes on: half a change may be worse than a
+ * late one.
+ */
 export const createChangingShell = (exec: Exec): ChangingShell => ({
   change: (command, { maxBytes = COMMAND_BYTES, moreInput, onOutput } = {}) =>
     exec(command, {
@@ -54,16 +58,17 @@ export const createChangingShell = (exec: Exec): ChangingShell => ({
         const input = bytesOf(inputOf(command));
         if (moreInput === undefined) return void channel.end(input);
         channel.write(input);
-        void moreInput(sinkOf(channel)).then(() => channel.end());
+        void moreInput(inputSink(channel)).then(() => channel.end());
       },
     }),
-  open: (command, onLine) => openChannel(exec, command, onLine),
+  open: (command, onLine) => openLiveChannel(exec, command, onLine),
 });
 
-/** The rest of a longer line is dropped, in characters. */
+/** The most characters of an output line that are kept. */
 const maxLine = 64 * 1024;
 
-const openChannel = (
+/** Starts a command without a time limit, and passes each line of its output to `onLine`. */
+const openLiveChannel = (
   exec: Exec,
   command: Command<'changes'>,
   onLine: (line: string) => void,

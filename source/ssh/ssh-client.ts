@@ -2,10 +2,11 @@ import type { Duplex } from 'node:stream';
 import type { Client } from 'ssh2';
 import { watchRefusals } from './ssh2-internals.ts';
 
-/** A client of ssh2 that has logged in, and what ssh2 doesn't tell. */
+/** An ssh2 client that has logged in, with a few additions. */
 export type SshClient = Client & {
+  /** Returns how many bytes have arrived since the login. */
   readonly bytesRead: () => number;
-  /** In a callback with an error: whether the server refused the request. Then nothing was run. */
+  /** Tells, inside the callback of a failed request, whether the server refused it. Then nothing was run. */
   readonly wasRefused: () => boolean;
   /** Drops the connection at once. ssh2's own `destroy` waits for the server after `end`. */
   readonly hangUp: () => void;
@@ -13,7 +14,7 @@ export type SshClient = Client & {
   readonly bySystemSsh?: string;
 };
 
-/** To be called after the login. */
+/** Adds the members of SshClient to an ssh2 client that has just logged in over `stream`. */
 export const sshClientOf = (client: Client, stream: Duplex, bySystemSsh?: string): SshClient => {
   let bytes = 0;
   stream.prependListener('data', (piece: Buffer) => {

@@ -2,20 +2,20 @@ import { type HostConfig, hostPort, type Jump } from '../host/inventory.ts';
 import { quote } from '../remote/quote.ts';
 import { hasTokens } from './ssh-settings.ts';
 
-const jumpOf = ({ user, host, port, ssh }: Jump): string =>
+const formatJump = ({ user, host, port, ssh }: Jump): string =>
   `${user}@${hostPort({ host: ssh?.name ?? host, port })}`;
 
 const asOptions = (options: readonly string[]): readonly string[] => options.flatMap((one) => ['-o', one]);
 const pathOption = (path: string): string => (/\s/.test(path) ? `"${path}"` : path);
 
-/** The `ssh` command that reaches this host: what our own config says. ssh_config adds the rest. */
+/** Returns the `ssh` command that reaches this host, with the settings of our own config. ssh_config adds the rest. */
 export const sshCommand = (peer: HostConfig): readonly string[] => {
   const { host, port, user, jump, ssh } = peer;
   const { identity = [], knownHosts } = ssh?.given ?? peer;
   const files = knownHosts?.map(pathOption).join(' ').replaceAll('%', '%%');
   return [
     'ssh',
-    ...(jump.length === 0 ? [] : ['-J', jump.map(jumpOf).join(',')]),
+    ...(jump.length === 0 ? [] : ['-J', jump.map(formatJump).join(',')]),
     '-p',
     String(port),
     ...identity.flatMap((path) =>
@@ -26,10 +26,13 @@ export const sshCommand = (peer: HostConfig): readonly string[] => {
   ];
 };
 
-/** `sshCommand` as people type it. */
+/** Returns `sshCommand` as one quoted line, for the user to copy. */
 export const sshLine = (peer: HostConfig): string => sshCommand(peer).map(quote).join(' ');
 
-/** An `ssh` that logs in, does nothing else, and shares its connection at `socket`. `proxy` stands in for the jump hosts. */
+/**
+ * Returns an `ssh` command that only logs in, and shares its connection at `socket`. `seconds` is its ConnectTimeout, and
+ * `proxy` a ProxyCommand that stands in for the jump hosts.
+ */
 export const masterCommand = (
   peer: HostConfig,
   { socket, seconds, proxy }: { readonly socket: string; readonly seconds: number; readonly proxy?: string },
@@ -50,10 +53,10 @@ export const masterCommand = (
     'PermitLocalCommand=no',
     'FingerprintHash=sha256',
     'LogLevel=INFO',
-    // Their product also limits each wait during the login.
+    // The product of these two also limits each wait during the login.
     'ServerAliveInterval=15',
     'ServerAliveCountMax=8',
-    // Else `ssh` discards what a ProxyCommand says.
+    // With ControlPersist, `ssh` discards what a ProxyCommand says.
     'ControlPersist=no',
   ]),
   // The first value of an option wins, so those of our own config come before these.

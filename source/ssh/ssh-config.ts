@@ -7,7 +7,7 @@ import type { Jump } from '../host/inventory.ts';
 import { myName } from './names.ts';
 import { readSshSettings, type SshWay } from './ssh-settings.ts';
 
-/** The arguments for `ssh`. */
+/** A host as it is named to `ssh`, with the options that override ssh_config. */
 export type SshTarget = {
   readonly host: string;
   readonly user?: string;
@@ -18,10 +18,13 @@ export type SshTarget = {
 /** Runs `ssh -G` with these arguments; null if ssh isn't installed. */
 type AskSsh = (args: readonly string[]) => Promise<string | null>;
 
-/** `ssh -G` did not end in time. */
+/** The error for an `ssh -G` that did not end in time. */
 export class SlowSshConfig extends UsageProblem {}
 
-/** `options`: more options for ssh, such as `-F FILE`. `timeout` is in ms: `Match exec` in ssh_config may run anything. */
+/**
+ * Creates the function that runs `ssh -G`. `options` are more options for ssh, such as `-F FILE`. `timeout` is in ms:
+ * `Match exec` in ssh_config may run anything.
+ */
 export const askSsh =
   (options: readonly string[] = [], timeout = 30_000): AskSsh =>
   (args) =>
@@ -52,29 +55,30 @@ const parseJumps = (text: string): readonly SshTarget[] =>
         return { host: host.replace(/^\[|\]$/g, ''), user, port: port === undefined ? port : Number(port) };
       });
 
-/** The settings of ssh_config. */
+/** A cache of what ssh_config says about hosts. */
 export interface SshConfig {
   /** Reads the settings of these hosts and their jump hosts. Throws UsageProblem if ssh reports an error. */
   learn(targets: readonly SshTarget[]): Promise<void>;
-  /** Null before `learn`, or without ssh. */
+  /** Returns the settings of a host; null before `learn`, or without ssh. */
   way(target: SshTarget): SshWay | null;
-  /** The jump hosts for this host, nearest first. */
+  /** Returns the jump hosts of a host, nearest first. Throws UsageProblem if they form a loop. */
   jumps(target: SshTarget): readonly Jump[];
 }
 
-const keyOf = ({ host, user, port }: SshTarget): string => JSON.stringify([host, user, port]);
+const targetKey = ({ host, user, port }: SshTarget): string => JSON.stringify([host, user, port]);
 
-/** In ms. An `ssh` that takes longer waits for something, and makes room for the next one. */
+/** How long one `ssh -G` keeps its place in the queue, in ms. One that takes longer waits for something, and makes room. */
 const busyTime = 250;
 
+/** Creates an empty cache that reads ssh_config by `ssh -G`, once for each host. */
 export const createSshConfig = (ask: AskSsh = askSsh()): SshConfig => {
   const known = new Map<string, SshWay | null>();
   const asked = new Map<string, Promise<void>>();
   let defaults: ReturnType<AskSsh> | undefined;
-  /** There may be hundreds of hosts. */
+  /** Limits the number of `ssh` processes, since there may be hundreds of hosts. */
   const queue = createQueue(8);
 
-  const way = (target: SshTarget): SshWay | null => known.get(keyOf(target)) ?? null;
+  const way = (target: SshTarget): SshWay | null => known.get(targetKey(target)) ?? null;
   const jumpsOf = (target: SshTarget): readonly SshTarget[] =>
     parseJumps(target.jump ?? way(target)?.proxyJump ?? 'none');
 
@@ -83,12 +87,12 @@ export const createSshConfig = (ask: AskSsh = askSsh()): SshConfig => {
     const options = [...(user ? ['-l', user] : []), ...(port ? ['-p', String(port)] : [])];
     defaults ??= ask(['-F', '/dev/null', 'any']);
     const [output, usual] = await Promise.all([ask([...options, '--', host]), defaults]);
-    known.set(keyOf(target), output === null ? null : readSshSettings(host, output, usual ?? ''));
+    known.set(targetKey(target), output === null ? null : readSshSettings(host, output, usual ?? ''));
   };
 
   const learn = async (targets: readonly SshTarget[], behind: readonly string[] = []): Promise<void> => {
     const learnOne = async (target: SshTarget): Promise<void> => {
-      const key = keyOf(target);
+      const key = targetKey(target);
       if (behind.includes(key)) return;
       await queue(() => {
         if (asked.has(key)) return;
@@ -105,8 +109,8 @@ export const createSshConfig = (ask: AskSsh = askSsh()): SshConfig => {
     const hosts = jumpsOf(target);
     const [first] = hosts;
     if (first === undefined) return [];
-    const seen = [...behind, keyOf(target)];
-    if (seen.includes(keyOf(first)))
+    const seen = [...behind, targetKey(target)];
+    if (seen.includes(targetKey(first)))
       throw new UsageProblem(
         `ssh_config: the way to ${target.host} leads through ${first.host} again and again. Fix its ProxyJump.`,
       );

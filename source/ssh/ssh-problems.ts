@@ -9,12 +9,15 @@ import { type HostConfig, hostPort, type Jump } from '../host/inventory.ts';
 import { quote } from '../remote/quote.ts';
 import { sshLine } from './ssh-command.ts';
 
-const accountOf = (to: Jump): string => `${to.user}@${hostPort(to)}`;
+const formatAccount = (to: Jump): string => `${to.user}@${hostPort(to)}`;
 
-/** `user@host:port`, and the jump host before it. Texts name a host like this, and its password is remembered by it. */
+/**
+ * Returns `user@host:port`, followed by the last jump host if any. Messages name a host like this, and passwords are kept
+ * under it.
+ */
 export const whereOf = (peer: Jump & Pick<HostConfig, 'jump'>): string => {
   const last = peer.jump.at(-1);
-  return last === undefined ? accountOf(peer) : `${accountOf(peer)} through ${accountOf(last)}`;
+  return last === undefined ? formatAccount(peer) : `${formatAccount(peer)} through ${formatAccount(last)}`;
 };
 
 /** An error of Node or ssh2. `code` is a word from Node, or a number from an SSH disconnect message. */
@@ -27,16 +30,17 @@ export type SshError = Error & {
 /** How far a connection had come when it failed. */
 export type Phase = 'connect' | 'handshake' | 'login' | 'open';
 
+/** Creates a ConnectionProblem, by default of the SSH layer. */
 export const problemOf = (
   kind: ConnectionProblemKind,
   text: string,
   layer: ConnectionProblem['layer'] = 'ssh',
 ): ConnectionProblem => ({ kind, text, layer });
 
-/** The host itself answered, so it is up. */
+/** Marks a problem as one in which the host itself answered, so it is up. */
 export const answeredProblem = (why: ConnectionProblem): ConnectionProblem => ({ ...why, answered: true });
 
-/** A problem with a jump host, as a problem of the host behind it. Nobody asked that one. */
+/** Turns a problem with a jump host into a problem of the host behind it, which was never contacted. */
 export const jumpProblem = (
   { answered: _, ...why }: ConnectionProblem,
   where: string,
@@ -46,8 +50,8 @@ export const jumpProblem = (
   unasked: true,
 });
 
-/** During a handshake or a login the host has taken the connection already. */
-const during = (phase: Phase, why: ConnectionProblem): ConnectionProblem =>
+/** Marks a problem of the handshake or login as answered: the host has accepted the connection by then. */
+const markAnsweredIn = (phase: Phase, why: ConnectionProblem): ConnectionProblem =>
   phase === 'handshake' || phase === 'login' ? answeredProblem(why) : why;
 
 type ErrorKind = Exclude<ConnectionProblemKind, 'host-key' | 'no-shell'>;
@@ -86,7 +90,7 @@ const advice: Readonly<Record<ErrorKind, (where: string, detail: string) => stri
   protocol: (where, detail) => `${where} and we found no common SSH protocol (${detail}).`,
 };
 
-const kindOf = ({ code, level }: SshError, phase: Phase): ErrorKind => {
+const classifyError = ({ code, level }: SshError, phase: Phase): ErrorKind => {
   if (typeof code === 'string') return socketKinds.find(([codes]) => codes.test(code))?.[1] ?? 'closed';
   // OpenSSH gives too many failed logins the code of a protocol error.
   if (typeof code === 'number') return disconnectKinds[code] ?? (phase === 'login' ? 'auth' : 'closed');
@@ -94,30 +98,34 @@ const kindOf = ({ code, level }: SshError, phase: Phase): ErrorKind => {
   return level === 'client-socket' ? 'closed' : 'protocol';
 };
 
+/** Turns an error of Node or ssh2 into a problem with advice for the user. */
 export const sshProblem = (error: SshError, where: string, phase: Phase): ConnectionProblem => {
   const cause = error.errors?.at(-1) ?? error;
   const { code, message } = cause;
-  const kind = kindOf(cause, phase);
+  const kind = classifyError(cause, phase);
   const detail = typeof code === 'string' ? code : clean(message, 160) || 'no reason given';
   const why = problemOf(kind, advice[kind](where, detail));
-  return typeof code === 'string' && kind !== 'closed' ? why : during(phase, why);
+  return typeof code === 'string' && kind !== 'closed' ? why : markAnsweredIn(phase, why);
 };
 
-/** The console ended while it logged in. */
+/** Returns the problem of a login that was under way when the console ended. */
 export const cancelledProblem = (where: string): ConnectionProblem =>
   problemOf('closed', `The login to ${where} was cancelled.`);
 
+/** Returns the problem of a login whose question the user cancelled. */
 export const notAnswered = (where: string): ConnectionProblem => ({
   ...problemOf('auth', `Not logged in to ${where}: the question was cancelled. r asks again.`),
   help: 'Press r, and answer the question.',
 });
 
+/** Returns the problem of a login that waits for the user's answer. */
 export const waitsForAnswer = (where: string): ConnectionProblem => ({
   ...problemOf('auth', `Not logged in to ${where} yet: it waits for your answer.`),
   waitsFor: 'person',
   help: 'Answer the question.',
 });
 
+/** Returns the problem of a slow login that is still under way. */
 export const stillLoggingIn = (where: string): ConnectionProblem => ({
   ...problemOf('timeout', `Still logging in to ${where}.`),
   unasked: true,
@@ -125,6 +133,7 @@ export const stillLoggingIn = (where: string): ConnectionProblem => ({
   help: 'Wait. A slow LDAP or DNS there may be the cause.',
 });
 
+/** Returns the problem of an account whose password must be changed first. */
 export const passwordExpired = (peer: HostConfig): ConnectionProblem => ({
   ...problemOf(
     'auth',
@@ -133,7 +142,7 @@ export const passwordExpired = (peer: HostConfig): ConnectionProblem => ({
   help: 'Change the password, then press r.',
 });
 
-/** What to do about a host key that has changed. `name` is its entry in these known_hosts files. */
+/** Returns the advice for a host key that has changed. `name` is the host's entry in these known_hosts files. */
 export const changedKeyAdvice = (name: string, files: readonly string[]): string => {
   const commands = [...new Set(files)].map((file) => `ssh-keygen -R ${quote(name)} -f ${quote(file)}`);
   return `Nothing was sent. Somebody may be in between, or the host was installed anew. Compare the fingerprint on the host: ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub. If it is the same: ${commands.join(' && ')}`;
@@ -146,7 +155,7 @@ export const isTurnedAway = (greeting: string): boolean =>
 const whyTurnedAway =
   'sshd turns connections away for a while if it is busy (MaxStartups), or after refused logins from this address (PerSourcePenalties).';
 
-/** The host closed the connection and didn't say why. */
+/** Returns the problem of a host that closed the connection and didn't say why. */
 export const closedProblem = (where: string, phase: Phase): ConnectionProblem => {
   const texts = {
     connect: `${where} closed the connection at once.`,
@@ -154,9 +163,10 @@ export const closedProblem = (where: string, phase: Phase): ConnectionProblem =>
     login: `${where} closed the connection during the login. The log of its sshd says why.`,
     open: `The SSH connection to ${where} was closed.`,
   };
-  return during(phase, problemOf('closed', texts[phase]));
+  return markAnsweredIn(phase, problemOf('closed', texts[phase]));
 };
 
+/** Returns the problem of a host that stayed silent for `seconds` in this phase. */
 export const timeoutProblem = (where: string, phase: Phase, seconds: number): ConnectionProblem => {
   const texts = {
     connect: `${where} did not answer within ${seconds} s. Is the host up, and does a firewall drop the packets?`,
@@ -164,21 +174,23 @@ export const timeoutProblem = (where: string, phase: Phase, seconds: number): Co
     login: `${where} did not finish the login within ${seconds} s: its sshd hangs or is overloaded.`,
     open: `The SSH connection to ${where} gave no sign of life for ${seconds} s.`,
   };
-  return during(phase, problemOf('timeout', texts[phase]));
+  return markAnsweredIn(phase, problemOf('timeout', texts[phase]));
 };
 
-/** The same problem, with when the next try is due. */
+/** Adds to the text of a problem when the next try is due. */
 export const withNextTry = (why: ConnectionProblem, inMillis: number): ConnectionProblem => ({
   ...why,
   text: `${why.text} Next try in ${Math.max(1, Math.ceil(inMillis / 1000))} s.`,
 });
 
-/** The host took the connection, and didn't say in time who it is. */
+/** Matches what `ssh` prints if a host accepts the connection, but doesn't send its version in time. */
 export const lateGreeting = /timed out during banner exchange|^Connection to \S+ port \d+ timed out/m;
 
-/** How `ssh` says that a login was refused. */
-/** `ssh` has the same exit code for all problems, and never translates its messages. */
-const kinds: readonly (readonly [RegExp, ConnectionProblemKind, isAnswer: boolean])[] = [
+/**
+ * The kind of problem for each message of `ssh`, and whether the host answered. `ssh` has one exit code for all problems,
+ * and never translates its messages.
+ */
+const sshMessageKinds: readonly (readonly [RegExp, ConnectionProblemKind, isAnswer: boolean])[] = [
   [/host key verification failed|revoked (?:by|keys) file/i, 'host-key', true],
   [loginRefusal, 'auth', true],
   [/unable to negotiate/i, 'protocol', true],
@@ -189,7 +201,7 @@ const kinds: readonly (readonly [RegExp, ConnectionProblemKind, isAnswer: boolea
   [/^ssh: Could not resolve/m, 'dns', false],
 ];
 
-/** Why `ssh` did not log in, by its standard error. Words that aren't known never make a host count as dead. */
+/** Turns the standard error of a failed `ssh` into a problem. An unknown message never makes a host count as dead. */
 export const sshFailure = (peer: HostConfig, stderr: string): ConnectionProblem => {
   const where = whereOf(peer);
   const [, print, file, name] =
@@ -207,7 +219,7 @@ export const sshFailure = (peer: HostConfig, stderr: string): ConnectionProblem 
   const said = `${clean(lines.slice(-6).join(' ').slice(-600), 600).replace(/[.:]$/, '') || 'it gave no reason'}. To try it: ${sshLine(peer)}`;
   // The banner of the host may stand before these.
   const end = lines.slice(-2).join('\n');
-  const [, kind = 'closed', isAnswer] = kinds.find(([known]) => known.test(end)) ?? [];
+  const [, kind = 'closed', isAnswer] = sshMessageKinds.find(([known]) => known.test(end)) ?? [];
   // What the command says may be about another host.
   if (peer.ssh?.hasProxyCommand && (!isAnswer || /closed by UNKNOWN|banner exchange/.test(end)))
     return {

@@ -1,14 +1,19 @@
 import type { Jump, SshOptions } from '../host/inventory.ts';
 
-/** How `ssh` would connect to a host. Paths may begin with `~`. Without `identity` it only tries its default files. */
+/**
+ * The settings by which `ssh` would connect to a host. Paths may begin with `~`. Without `identity` it only tries its
+ * default files.
+ */
 export type SshWay = Jump & {
   readonly knownHosts: readonly string[];
-  /** In the format of `ssh -J`. */
+  /** The jump hosts, in the format of `ssh -J`. */
   readonly proxyJump?: string;
   readonly ssh: SshOptions;
 };
 
-/** Without `ssh-rsa`, which signs with SHA-1. */
+/**
+ * The signature algorithms that the built-in SSH accepts for host keys. `ssh-rsa` is left out, since it signs with SHA-1.
+ */
 export const keyAlgorithms = [
   'ssh-ed25519',
   'ecdsa-sha2-nistp256',
@@ -18,7 +23,7 @@ export const keyAlgorithms = [
   'rsa-sha2-256',
 ] as const;
 
-/** Whether only `ssh` can say which file this is (TOKENS in ssh_config(5)). */
+/** Whether a path has tokens, variables or a `~user`, which only `ssh` can expand (TOKENS in ssh_config(5)). */
 export const hasTokens = (path: string): boolean => /%|\$\{|^~[^/]/.test(path);
 
 /** Options for terminals, forwardings and comfort. They don't decide who gets in where. */
@@ -34,11 +39,11 @@ const followed =
   casignaturealgorithms hostbasedacceptedalgorithms gssapiauthentication gssapidelegatecredentials
   gssapikexalgorithms`.split(/\s+/);
 
-/** `ssh -G` prints a list of files without quotes. */
-const filesIn = (list: string): readonly string[] =>
+/** Splits a list of files, which `ssh -G` prints without quotes. */
+const splitFileList = (list: string): readonly string[] =>
   list === 'none' ? ['/dev/null'] : list.split(/ (?=[/~])/);
 const arePlain = (list: string): boolean =>
-  !filesIn(list).some((file) => file.includes(' ') || hasTokens(file));
+  !splitFileList(list).some((file) => file.includes(' ') || hasTokens(file));
 const allows =
   (...needed: readonly string[]) =>
   (list: string): boolean =>
@@ -58,8 +63,8 @@ const followedIf: Readonly<Record<string, (value: string) => boolean>> = {
   pubkeyacceptedkeytypes: allows(...keyAlgorithms),
 };
 
-/** The values of an option that is repeated are lines. */
-const settingsIn = (output: string): Readonly<Record<string, string>> => {
+/** Parses the output of `ssh -G` by option. The values of a repeated option are joined as lines. */
+const parseSettings = (output: string): Readonly<Record<string, string>> => {
   const settings: Record<string, string> = {};
   for (const [, key = '', value = ''] of output.matchAll(/^(\S+) (.+)$/gm))
     settings[key] = key in settings ? `${settings[key]}\n${value}` : value;
@@ -68,7 +73,7 @@ const settingsIn = (output: string): Readonly<Record<string, string>> => {
 
 /** Reads the output of `ssh -G NAME`. If it differs from `defaults` in a way that isn't known here, `ssh` must log in. */
 export const readSshSettings = (name: string, output: string, defaults: string): SshWay => {
-  const [set, usual] = [settingsIn(output), settingsIn(defaults)];
+  const [set, usual] = [parseSettings(output), parseSettings(defaults)];
   const foreign = Object.keys({ ...usual, ...set }).filter(
     (key) =>
       set[key] !== usual[key] &&
@@ -92,11 +97,11 @@ export const readSshSettings = (name: string, output: string, defaults: string):
     ...(set.identityfile !== usual.identityfile && {
       identity: set.identityfile?.split('\n').filter((file) => file !== 'none') ?? [],
     }),
-    knownHosts: [userknownhostsfile, set.globalknownhostsfile ?? 'none'].flatMap(filesIn),
+    knownHosts: [userknownhostsfile, set.globalknownhostsfile ?? 'none'].flatMap(splitFileList),
     proxyJump: set.proxyjump?.replace(/%./g, (token) => jumpTokens[token] ?? token),
     ssh: {
       name,
-      lacking: foreign.length > 0 ? `ssh_config sets ${foreign.join(', ')}` : undefined,
+      fallbackReason: foreign.length > 0 ? `ssh_config sets ${foreign.join(', ')}` : undefined,
       given: {},
       identitiesOnly: set.identitiesonly === 'yes',
       hasProxyCommand: set.proxycommand !== undefined,

@@ -9,12 +9,13 @@ import { problemOf } from './ssh-problems.ts';
 /** A password that sudo accepted, `free` if it wants none, or why commands can't become root. */
 type SudoAccess = Secret | 'free' | ConnectionProblem;
 
+/** Finds out how commands become root on one host. */
 interface Sudo {
-  /** Never waits for a person: while one is asked, that is the problem. */
+  /** Returns how to become root. Never waits for the user: while the question is open, it returns that as a problem. */
   access(): Promise<SudoAccess>;
-  /** sudo no longer accepts the password. */
+  /** Forgets a password that sudo no longer accepts. */
   refused(secret: Secret): void;
-  /** Asks again after a question was cancelled. */
+  /** Forgets a failure, such as a cancelled question, so that `access` tries again. */
   retry(): void;
 }
 
@@ -27,6 +28,7 @@ type Parts = {
   readonly questions?: Questions;
 };
 
+/** Creates the sudo state of one host. It tries sudo at the first use, and asks the user for a password if necessary. */
 export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo => {
   const problem = (text: string): ConnectionProblem =>
     problemOf('no-shell', `sudo on ${where} ${text} Nothing was run.`);

@@ -16,7 +16,7 @@ import {
   whereOf,
 } from './ssh-problems.ts';
 
-/** A TCP connection to the peer. Never rejects. */
+/** Opens a TCP connection to the host's sshd. Never rejects. */
 export const tcpTransport = (
   peer: HostConfig,
   clock: Clock,
@@ -47,7 +47,7 @@ export const tcpTransport = (
     socket.connect({ host, port, autoSelectFamily: true, autoSelectFamilyAttemptTimeout: 1_500 });
   });
 
-/** A channel to the peer through a jump host. Never rejects. */
+/** Opens a channel to the host's sshd through a jump host. Never rejects. */
 export const jumpTransport = async (
   jump: Connection,
   peer: HostConfig,
@@ -93,7 +93,7 @@ export const jumpTransport = async (
 const triedToConnect =
   /: (?:connection refused|(?:connection|operation) timed out|no route to host|host is (?:unreachable|down))$/i;
 
-/** The jump host opens no channel to the peer. */
+/** Returns the problem of a jump host that opens no channel to the host. */
 const refusedProblem = (jump: string, peer: HostPort, reason: number, message: string): ConnectionProblem => {
   const to = hostPort(peer);
   if (reason === prohibited) {

@@ -11,7 +11,7 @@ import { problemOf, type SshError, timeoutProblem } from './ssh-problems.ts';
 
 type Options = ClientRequestArgs & { readonly client: SshClient };
 
-/** Keeps one channel open for each address. */
+/** Creates an HTTP agent that connects through SSH channels, and keeps one open for each address. */
 const channelAgent = (): Agent =>
   Object.assign(new http.Agent({ keepAlive: true, maxFreeSockets: 1 }), {
     createConnection: (
@@ -24,11 +24,10 @@ const channelAgent = (): Agent =>
       ),
   });
 
-/** HTTP GET from the host itself, through its SSH connection. */
+/** Creates the tunnel that makes HTTP requests from the host itself, through its SSH connection. */
 export const createTunnel = (connection: Connection): Tunnel => {
   const { where } = connection;
-  // Made at the first request: loading node:http would delay the first frame.
-  let agent: Agent | undefined;
+  const agent = channelAgent();
 
   const ask = (
     client: SshClient,
@@ -74,7 +73,6 @@ export const createTunnel = (connection: Connection): Tunnel => {
           }
         });
       };
-      agent ??= channelAgent();
       const options: Options = { ...to, path, headers, agent, client };
       const request = http.get(options, onResponse);
       request.on('error', (error: SshError & ChannelError) => {

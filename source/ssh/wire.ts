@@ -1,11 +1,11 @@
-/** A string as SSH sends it: its length in 4 bytes, then its bytes (RFC 4251, 5). */
+/** Encodes a string as SSH sends it: its length in 4 bytes, then its bytes (RFC 4251, 5). */
 export const field = (bytes: Buffer | string): Buffer => {
   const length = Buffer.alloc(4);
   length.writeUInt32BE(Buffer.byteLength(bytes));
   return Buffer.concat([length, Buffer.from(bytes)]);
 };
 
-/** Reads one string after the other. Throws a RangeError if the bytes end too early. */
+/** Returns a function that decodes the next SSH string at each call. It throws a RangeError if the bytes end too early. */
 export const fieldReader = (bytes: Buffer, start = 0): (() => Buffer) => {
   let at = start;
   return () => {
@@ -16,7 +16,7 @@ export const fieldReader = (bytes: Buffer, start = 0): (() => Buffer) => {
   };
 };
 
-/** The type at the beginning of a public key, such as `ssh-ed25519`; null if this is no key. */
+/** Returns the type at the beginning of a public key, such as `ssh-ed25519`; null if this is no key. */
 export const keyTypeOf = (publicKey: Buffer): string | null => {
   try {
     const type = fieldReader(publicKey)().toString('latin1');

@@ -67,7 +67,7 @@ describe('ssh_config', () => {
       'ForwardAgent yes\nServerAliveInterval 30\nControlMaster auto\nControlPath ~/.ssh/%C\nIdentitiesOnly yes',
     ],
   ])('of %s keeps the built-in SSH', async (_, text) => {
-    expect((await peer(text, 'web'))?.ssh).toMatchObject({ lacking: undefined });
+    expect((await peer(text, 'web'))?.ssh).toMatchObject({ fallbackReason: undefined });
   });
 
   it.each([
@@ -78,7 +78,7 @@ describe('ssh_config', () => {
     'IdentityAgent none',
     'RekeyLimit 1G',
   ])("with %s needs the system's ssh", async (line) => {
-    expect((await peer(line, 'web'))?.ssh?.lacking).toBe(
+    expect((await peer(line, 'web'))?.ssh?.fallbackReason).toBe(
       `ssh_config sets ${line.split(' ')[0]?.toLowerCase()}`,
     );
   });

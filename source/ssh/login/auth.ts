@@ -9,7 +9,7 @@ import type { LoginKeys, Sign } from './login-keys.ts';
 import { maxRounds, notAccepted, type Passwords } from './passwords.ts';
 import type { Ask } from './questions.ts';
 
-/** What the server accepts next; null if ssh2 didn't pass it on. */
+/** The methods that the server accepts next; null if ssh2 didn't pass them on. */
 type Allowed = readonly string[] | null;
 
 type Parts = {
@@ -18,18 +18,22 @@ type Parts = {
   readonly keys: LoginKeys;
   readonly passwords: Passwords;
   readonly ask?: Ask;
+  /** Ends the login with this problem. */
   readonly end: (why: ConnectionProblem, needsPerson: boolean) => void;
+  /** Takes a remark that the user sees if the login fails. */
   readonly note: (text: string) => void;
 };
 
-/** The ways to log in to one host, one after the other. */
+/** The authentication methods of one login, one after the other. */
 type Auth = {
-  /** False if there is no way left. `partial`: the last one was right, and the server wants another, too. */
+  /**
+   * Returns the next method; false if none is left. `partial`: the last one succeeded, and the server wants another, too.
+   */
   next(allowed: Allowed, partial: boolean): Promise<AnyAuthMethod | false>;
-  /** Whether a person could help. */
+  /** Whether an answer from the user could help. */
   needsPerson(): boolean;
-  /** What this host wants and only the system's `ssh` can do. */
-  lacking(): string | undefined;
+  /** Returns why the system's `ssh` may get in where ssh2 did not. */
+  fallbackReason(): string | undefined;
 };
 
 /** An agent with one key. ssh2 takes a signature that isn't ready at once only from an agent. */
@@ -63,6 +67,7 @@ class SingleKeyAgent extends ssh2.BaseAgent<ParsedKey> {
 /** The fallback reason of a host that offers Kerberos. */
 export const wantsKerberos = 'it wants a Kerberos ticket';
 
+/** Creates the sequence of methods for one login: first the keys, then up to three rounds of questions or passwords. */
 export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end, note }: Parts): Auth => {
   const username = peer.user;
   const cancel = () => end(notAnswered(where), ask === undefined);
@@ -72,7 +77,7 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
   /** The password that the server checks now. */
   let tried: Secret | null = null;
 
-  /** Null: there is no answer. */
+  /** Gets the answers to the server's prompts, from known passwords or from the user; null if one is missing. */
   const answer = async (prompts: readonly Prompt[], hint: string): Promise<string[] | null> => {
     const about = clean(hint, 200);
     const answers: string[] = [];
@@ -157,6 +162,7 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
       return (await ways.next(allowed)).value;
     },
     needsPerson: () => needsPerson,
-    lacking: () => keys.lacking() ?? (peer.ssh?.kerberos && takesKerberos ? wantsKerberos : undefined),
+    fallbackReason: () =>
+      keys.fallbackReason() ?? (peer.ssh?.kerberos && takesKerberos ? wantsKerberos : undefined),
   };
 };

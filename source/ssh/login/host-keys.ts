@@ -23,34 +23,39 @@ export type HostKeyProblem = {
   readonly why: ConnectionProblem;
   /** Set if no key of this host is known: then a person may accept this one. */
   readonly question: { readonly name: string; readonly print: string } | null;
-  /** What ssh2 lacks to check the key. */
-  readonly lacking?: string;
+  /** Why only the system's `ssh` can check the key. */
+  readonly fallbackReason?: string;
 };
 
+/** Verifies host keys against the known_hosts files. */
 export interface HostKeys {
-  /** The algorithms to offer. Those of known keys come first, so that a host with several keys shows one of these. */
+  /**
+   * Returns the algorithms to offer. Those of known keys come first, so that a host with several keys shows one of these.
+   */
   algorithms(host: HostConfig): ServerHostKeyAlgorithm[];
-  /** Null if this public key is known for the host. */
+  /** Returns why this public key is not accepted for the host; null if it is. */
   check(host: HostConfig, key: Buffer): HostKeyProblem | null;
   /** Adds the key to the first known_hosts file, as `ssh` does. */
   accept(host: HostConfig, key: Buffer): void;
 }
 
-/** As `ssh-keygen -l` prints it. */
+/** Returns the SHA-256 fingerprint of a key, as `ssh-keygen -l` prints it. */
 export const fingerprint = (key: Buffer): string =>
   `SHA256:${createHash('sha256').update(key).digest('base64').replace(/=+$/, '')}`;
 
-const nameOf = ({ host, port }: HostConfig): string => lookupName(host, port);
+const knownHostsName = ({ host, port }: HostConfig): string => lookupName(host, port);
 
-const keepsKeys = (path: string): boolean => {
+/** Whether a known_hosts file can be written or created, and is not /dev/null. */
+const canStoreKeys = (path: string): boolean => {
   try {
     accessSync(path, constants.W_OK);
     return path !== '/dev/null';
   } catch {
-    return !existsSync(path) && keepsKeys(dirname(path));
+    return !existsSync(path) && canStoreKeys(dirname(path));
   }
 };
 
+/** Returns the problem of a host that has no line in known_hosts. `print` is the type and fingerprint of its key. */
 export const unknownKeyProblem = (
   host: HostConfig,
   name: string,
@@ -59,7 +64,7 @@ export const unknownKeyProblem = (
 ): ConnectionProblem => {
   // Where `ssh` would add it, and where it could be already.
   const [first = '/dev/null', ...others] = host.knownHosts;
-  const advice = keepsKeys(first)
+  const advice = canStoreKeys(first)
     ? `log in once: ${sshLine({ ...host, identity: [] }).replace('ssh', host.ssh?.refusesNewHostKeys ? 'ssh -o StrictHostKeyChecking=ask' : 'ssh')}`
     : `accept it in the console. ${first} can't keep it: for that, use a file such as ~/.ssh/known_hosts.`;
   return problemOf(
@@ -68,7 +73,7 @@ export const unknownKeyProblem = (
   );
 };
 
-/** Reads known_hosts files again when they change. */
+/** Creates a reader of known_hosts files that parses a file again only when it has changed. */
 const createReader = (): ((file: string) => KnownHosts & { readonly problem?: string }) => {
   const cache = new Map<string, { readonly stamp: string; readonly read: KnownHosts }>();
   return (file) => {
@@ -86,23 +91,26 @@ const createReader = (): ((file: string) => KnownHosts & { readonly problem?: st
   };
 };
 
+/** Creates the host key verifier that all connections share. */
 export const createHostKeys = (): HostKeys => {
   const read = createReader();
-  /** What a person accepted, even if no file could be written. */
+  /** The keys that the user accepted, even if no file could be written. */
   const accepted = new Set<string>();
   const linesFor = (name: string, { knownHosts }: HostConfig): readonly KnownHost[] =>
     knownHosts.flatMap((file) => read(file).about(name));
 
   return {
     algorithms: (host) => {
-      const types = linesFor(nameOf(host), host).flatMap(({ marker, type }) => (marker ? [] : [type]));
+      const types = linesFor(knownHostsName(host), host).flatMap(({ marker, type }) =>
+        marker ? [] : [type],
+      );
       const isKnown = (algorithm: string) =>
         types.includes(algorithm) || (algorithm.startsWith('rsa-') && types.includes('ssh-rsa'));
       return [...keyAlgorithms.filter(isKnown), ...keyAlgorithms.filter((one) => !isKnown(one))];
     },
 
     accept: (host, key) => {
-      const name = nameOf(host);
+      const name = knownHostsName(host);
       accepted.add(`${name} ${key.toString('base64')}`);
       const [file] = host.knownHosts;
       if (file === undefined) return;
@@ -118,7 +126,7 @@ export const createHostKeys = (): HostKeys => {
     },
 
     check: (host, key) => {
-      const name = nameOf(host);
+      const name = knownHostsName(host);
       const print = () => `${keyTypeOf(key) ?? 'key'} ${fingerprint(key)}`;
       const lines = linesFor(name, host);
       // As for ssh: a key that is known for port 22 is good on any port.
@@ -126,13 +134,13 @@ export const createHostKeys = (): HostKeys => {
       const authority = lines.find(({ marker }) => marker === 'cert-authority');
       const known = lines.filter(({ marker }) => marker === undefined);
       const foreign = known.filter(({ type }) => !isBuiltInType(type));
-      const lacking = authority
+      const fallbackReason = authority
         ? 'its host key is a certificate'
         : foreign[0] && `its host key has the type ${foreign[0].type}`;
       const problem = (text: string): HostKeyProblem => ({
         why: problemOf('host-key', text),
         question: null,
-        lacking,
+        fallbackReason,
       });
 
       // The type, the exponent and the lengths take about 22 bytes.
@@ -174,7 +182,7 @@ export const createHostKeys = (): HostKeys => {
           : []),
       ];
       const question = host.ssh?.refusesNewHostKeys ? null : { name, print: print() };
-      return { why: unknownKeyProblem(host, name, print(), notes), question, lacking };
+      return { why: unknownKeyProblem(host, name, print(), notes), question, fallbackReason };
     },
   };
 };

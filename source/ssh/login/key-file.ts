@@ -9,13 +9,13 @@ type KeyFile =
   | {
       readonly key: null;
       readonly why: string;
-      /** With it an agent that has the private key is found. */
+      /** The public half, by which the key can be found in an agent. */
       readonly publicKey: Buffer | undefined;
       /** The text of the file, if a passphrase opens it. */
       readonly locked?: string;
     };
 
-/** The part of an OpenSSH private key that is never encrypted (PROTOCOL.key). */
+/** Reads the part of an OpenSSH private key that is never encrypted (PROTOCOL.key). */
 const readHead = (text: string): { readonly cipher?: string; readonly publicKey?: Buffer } => {
   const body = /-----BEGIN OPENSSH PRIVATE KEY-----([\s\S]*?)-----END/.exec(text)?.[1] ?? '';
   const bytes = Buffer.from(body, 'base64');
@@ -31,7 +31,7 @@ const readHead = (text: string): { readonly cipher?: string; readonly publicKey?
   }
 };
 
-/** The key in a file such as `id_ed25519.pub` or `id_ed25519-cert.pub`. */
+/** Reads the key in a file such as `id_ed25519.pub` or `id_ed25519-cert.pub`; undefined if there is none. */
 export const readPublicKey = (path: string): Buffer | undefined => {
   // Most keys have no certificate, and an error for each login takes time.
   if (!existsSync(path)) return undefined;
@@ -44,7 +44,7 @@ export const readPublicKey = (path: string): Buffer | undefined => {
   }
 };
 
-/** The private key in this text; null if there is none, or the passphrase is wrong. */
+/** Parses the text of a private key file; null if it holds no key, or the passphrase is wrong. */
 export const parsePrivateKey = (text: string, passphrase?: string): ParsedKey | null => {
   const parsed = ssh2.utils.parseKey(text, passphrase);
   const key: ParsedKey | Error | undefined = Array.isArray(parsed) ? parsed[0] : parsed;
@@ -57,9 +57,10 @@ export const parsePublicKey = (bytes: Buffer): ParsedKey | null => {
   return key instanceof Error ? null : key;
 };
 
-/** By their text: each login reads the file, which may have changed. */
+/** Parsed keys by the text of their file. Each login reads the file again, since it may have changed. */
 const parsedKeys = new Map<string, ParsedKey | null>();
 
+/** Reads a private key file. Never throws: for a missing, locked or unsafe file it returns why it can't be used. */
 export const readKeyFile = (path: string): KeyFile => {
   const unusable = (why: string, more: object = {}): KeyFile => {
     const publicKey = readPublicKey(path) ?? readPublicKey(`${path}.pub`);

@@ -12,15 +12,17 @@ export type KnownHost = {
   readonly key: Buffer;
 };
 
-/** A file may have thousands of lines. Only those that are asked for are decoded. */
+/** A parsed known_hosts file. It may have thousands of lines, so only those that are asked for are decoded. */
 export type KnownHosts = {
+  /** Returns the lines that match a name of `knownHostsEntryName`. */
   readonly about: (name: string) => readonly KnownHost[];
-  /** `FILE:LINE` of what can't be read. ssh skips these, too. */
+  /** Returns `FILE:LINE` of each line that can't be read. ssh skips these, too. */
   readonly malformed: () => readonly string[];
 };
 
 const LINE = /^\s*(?:@(revoked|cert-authority)\s+)?([^@\s]\S*)\s+(\S+)\s+(\S+)/;
 
+/** Parses the text of a known_hosts file. `file` is its path, for messages. */
 export const parseKnownHosts = (text: string, file: string): KnownHosts => {
   const lines = text.split('\n');
   const used = [...lines.keys()].filter((index) => !/^\s*(#|$)/.test(lines[index] ?? ''));
@@ -52,11 +54,11 @@ export const parseKnownHosts = (text: string, file: string): KnownHosts => {
   };
 };
 
-/** The name of a host in known_hosts. */
+/** Returns the name under which known_hosts lists a host: `host`, or `[host]:port`. */
 export const lookupName = (host: string, port: number): string =>
   port === 22 ? host.toLowerCase() : `[${host.toLowerCase()}]:${port}`;
 
-/** The name as HashKnownHosts writes it. */
+/** Hashes a host name as HashKnownHosts does. */
 export const hashedName = (name: string, salt: Buffer): string =>
   `|1|${salt.toString('base64')}|${createHmac('sha1', salt).update(name).digest('base64')}`;
 
@@ -66,7 +68,7 @@ const matches = (pattern: string, name: string): boolean => {
   return new RegExp(`^${escaped.replaceAll('*', '.*').replaceAll('?', '.')}$`).test(name);
 };
 
-/** Whether a line is about this host. One negated pattern that matches is enough to say no. */
+/** Whether the names field of a known_hosts line matches a host. One negated pattern that matches is enough to say no. */
 export const namesMatch = (names: string, name: string): boolean => {
   if (names.startsWith('|'))
     return names === hashedName(name, Buffer.from(names.split('|')[2] ?? '', 'base64'));

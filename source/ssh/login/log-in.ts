@@ -24,7 +24,7 @@ import { createAuth, wantsKerberos } from './auth.ts';
 import type { HostKeyProblem } from './host-keys.ts';
 import type { Ask } from './questions.ts';
 
-/** AES first, which most processors have built in. */
+/** The ciphers to offer. AES comes first, since most processors have it built in. */
 const ciphers: CipherAlgorithm[] = [
   'aes128-gcm@openssh.com',
   'aes256-gcm@openssh.com',
@@ -36,7 +36,10 @@ const ciphers: CipherAlgorithm[] = [
 
 type LogIn = (peer: HostConfig, parts: LoginParts, signal: AbortSignal) => Promise<LoginResult>;
 
-/** Makes one attempt to log in. The person's own connection comes last: its sessions are few, and it outlives us. Never rejects. */
+/**
+ * Makes one attempt to log in: by ssh2, by the system's `ssh` where ssh2 can't, and last through the user's open
+ * ControlMaster, which has few sessions and outlives the console. Never rejects.
+ */
 export const logIn: LogIn = async (peer, parts, signal) => {
   const login = await logInAnew(peer, parts, signal);
   const path = peer.ssh?.controlPath;
@@ -44,20 +47,21 @@ export const logIn: LogIn = async (peer, parts, signal) => {
   return joinConnection(path, 'it shares your open connection').catch(() => login);
 };
 
+/** Logs in on a new connection: by ssh2, and by the system's `ssh` if there is a reason to fall back to it. */
 const logInAnew: LogIn = async (peer, parts, signal) => {
-  const known = parts.lacking ?? peer.ssh?.lacking;
+  const known = parts.fallbackReason ?? peer.ssh?.fallbackReason;
   if (known !== undefined) return logInBySystemSsh(peer, known, parts, signal);
   const first = await logInBySsh2(peer, parts, signal);
-  if (first.kind === 'open' || first.lacking === undefined || parts.ask !== undefined) return first;
-  const { lacking, ...ours } = first;
-  const theirs = await logInBySystemSsh(peer, lacking, parts, signal);
+  if (first.kind === 'open' || first.fallbackReason === undefined || parts.ask !== undefined) return first;
+  const { fallbackReason, ...ours } = first;
+  const theirs = await logInBySystemSsh(peer, fallbackReason, parts, signal);
   if (theirs.kind === 'open') return theirs;
   const { kind, text } = theirs.why;
   if (kind === 'closed') return { ...ours, why: { ...ours.why, text: `${ours.why.text} ${text}` } };
   // The question of `ssh` may be about a key that ssh2 can't use, or follow such a key, as a one-time code does. Kerberos
   // doesn't count: distributions turn it on, and logins by password must not cost a process for each host.
   const onlySshCanAsk =
-    kind === 'auth' && theirs.needsPerson && (lacking !== wantsKerberos || !ours.needsPerson);
+    kind === 'auth' && theirs.needsPerson && (fallbackReason !== wantsKerberos || !ours.needsPerson);
   // If both fail in the same way, ssh2's problem has the better text.
   return kind !== ours.why.kind || onlySshCanAsk ? theirs : ours;
 };
@@ -69,7 +73,9 @@ const logInBySsh2: LogIn = async (peer, parts, signal) => {
   return 'kind' in way ? { kind: 'problem', why: way } : logInOver(way, peer, parts, signal);
 };
 
-/** ssh2 writes each packet in three pieces. This sends all that is written in one turn of the event loop at once. */
+/**
+ * Makes a stream send all that is written in one turn of the event loop at once. ssh2 writes each packet in three pieces.
+ */
 const joinWrites = (stream: Duplex): Duplex => {
   const write = stream.write.bind(stream) as (...args: unknown[]) => boolean;
   stream.write = (...args: unknown[]) => {
@@ -82,6 +88,7 @@ const joinWrites = (stream: Duplex): Duplex => {
   return stream;
 };
 
+/** Runs the handshake, the host key check and the authentication of ssh2 on an open stream. */
 const logInOver = (
   stream: Duplex,
   peer: HostConfig,
@@ -110,7 +117,7 @@ const logInOver = (
       if (result.kind === 'problem') stream.destroy();
       resolve(result);
     };
-    const fail = (why: ConnectionProblem, lacking?: string) => {
+    const fail = (why: ConnectionProblem, fallbackReason?: string) => {
       if (hostKey !== null) {
         const { question, ...problem } = hostKey;
         settle({ kind: 'problem', ...problem, needsPerson: nobodyAsked && question !== null });
@@ -119,15 +126,15 @@ const logInOver = (
           kind: 'problem',
           why: { ...why, text: `${why.text} Keys: ${notes.join('; ')}.` },
           needsPerson: nobodyAsked && auth.needsPerson(),
-          lacking: auth.lacking(),
+          fallbackReason: auth.fallbackReason(),
         });
-      else settle({ kind: 'problem', why, lacking });
+      else settle({ kind: 'problem', why, fallbackReason });
     };
     const allow = (time: Millis) => {
       cancelTimer();
       cancelTimer = clock.after(time, () => fail(timeoutProblem(where, phase, time / 1000)));
     };
-    /** A person may take any time to answer. */
+    /** Suspends the time limit of the login during `work`, since the user may take any time to answer. */
     const withoutTimeout = async <T>(work: Promise<T>): Promise<T> => {
       cancelTimer();
       try {

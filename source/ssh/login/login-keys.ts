@@ -24,13 +24,14 @@ type Parts = {
 /** The keys for a login, in the order to offer them. */
 export type LoginKeys = {
   readonly offers: AsyncIterable<LoginKey>;
+  /** Whether a key file could be used if the user gave its passphrase. */
   readonly needsPassphrase: boolean;
-  /** Why the system's `ssh` may do better with these keys. */
-  readonly lacking: () => string | undefined;
+  /** Returns why the system's `ssh` may do better with these keys. It is complete once `offers` has ended. */
+  readonly fallbackReason: () => string | undefined;
 };
 
-/** Why only the system's `ssh` can sign with the private half of this key; undefined if ssh2 can. */
-const whyOnlySsh = (publicKey: Buffer): string | undefined => {
+/** Returns why only the system's `ssh` can log in with this public key; undefined if ssh2 can. */
+const fallbackReasonOfKey = (publicKey: Buffer): string | undefined => {
   const type = keyTypeOf(publicKey);
   if (type === null || isBuiltInType(type)) return undefined;
   if (type.startsWith('sk-')) return 'its key is on a hardware token';
@@ -39,7 +40,10 @@ const whyOnlySsh = (publicKey: Buffer): string | undefined => {
     : `its key has the type ${type}`;
 };
 
-/** `agent`: the socket in SSH_AUTH_SOCK. */
+/**
+ * Creates the function that collects the keys for a login, from files and from the agent at this socket. It remembers the
+ * keys that a passphrase has opened.
+ */
 export const createKeyring = (agent?: string) => {
   /** Keys that a passphrase opened, by path. */
   const opened = new Map<string, ParsedKey>();
@@ -72,12 +76,12 @@ export const createKeyring = (agent?: string) => {
     }
 
     const certificates = identity.map((path) => readPublicKey(`${path}-cert.pub`));
-    let lacking = [...unusable.map(({ publicKey }) => publicKey), ...certificates]
-      .map((publicKey) => publicKey && whyOnlySsh(publicKey))
+    let fallbackReason = [...unusable.map(({ publicKey }) => publicKey), ...certificates]
+      .map((publicKey) => publicKey && fallbackReasonOfKey(publicKey))
       .find(Boolean);
     const unsigned = (error: Error): never => {
       // As for a key of `ssh-add -h`. Only `ssh` tells the agent which host it is for.
-      lacking = 'the agent signs only for ssh';
+      fallbackReason = 'the agent signs only for ssh';
       throw error;
     };
     if (!agent) note('there is no agent (SSH_AUTH_SOCK is not set)');
@@ -87,7 +91,7 @@ export const createKeyring = (agent?: string) => {
         return (await listAgentKeys(agent)).flatMap(({ publicKey, comment }) => {
           const key = parsePublicKey(publicKey);
           if (key === null) {
-            lacking ??= whyOnlySsh(publicKey);
+            fallbackReason ??= fallbackReasonOfKey(publicKey);
             return [];
           }
           const sign: Sign = (data, options) => signByAgent(agent, key, data, options).catch(unsigned);
@@ -125,7 +129,7 @@ export const createKeyring = (agent?: string) => {
     return {
       offers: offers(),
       needsPassphrase: unusable.some(({ locked, publicKey }) => locked && publicKey),
-      lacking: () => lacking,
+      fallbackReason: () => fallbackReason,
     };
   };
 };

@@ -1,8 +1,9 @@
 import type { Secret } from '../../base/text/secret.ts';
 import type { Ask, Question, Reply } from './questions.ts';
 
-/** As NumberOfPasswordPrompts of ssh. */
+/** How often a password is asked for, as by NumberOfPasswordPrompts of ssh. */
 export const maxRounds = 3;
+/** The note above a question that is asked again. */
 export const notAccepted = 'That was not accepted.';
 
 /** What to ask if no password is known. */
@@ -10,17 +11,19 @@ type PasswordQuestion = Pick<Extract<Question, { kind: 'text' }>, 'where' | 'tex
 
 /** Passwords that a person typed, by `user@host:port`. They stay in memory until the program ends. */
 export interface Passwords {
-  /** The password to try; null if there is none, or the host refused it. */
+  /** Returns the password to try on a host; null if there is none, or the host refused it. */
   of(where: string): Secret | null;
-  /** The same, or what the person types now. Null: there is no answer. */
+  /** Returns the password to try, and asks the user if none is known; null if there is no answer. */
   askFor(question: PasswordQuestion, ask: Ask | undefined): Promise<Secret | null>;
+  /** Records that a host refused this password. */
   refused(where: string, secret: Secret): void;
-  /** Only now other hosts get the password, if the person allowed that. */
+  /** Records that a host accepted its password. Only now other hosts get it, if the user allowed that. */
   accepted(where: string): void;
-  /** What `ssh` was told about passphrases and host keys, by its question. */
+  /** The answers that the system's `ssh` got about passphrases and host keys, by its question. */
   readonly forSsh: Map<string, Secret>;
 }
 
+/** Creates an empty store of passwords. */
 export const createPasswords = (): Passwords => {
   const own = new Map<string, Reply>();
   const wrong = new Map<string, Secret>();

@@ -1,7 +1,7 @@
 import { createQueue } from '../../base/queue.ts';
 import type { Secret } from '../../base/text/secret.ts';
 
-/** What a person is asked for a login. Remote texts are clean already. */
+/** A question to the user during a login. Texts from the host are free of control characters already. */
 export type Question = {
   /** `user@host:port` */
   readonly where: string;
@@ -23,28 +23,31 @@ export type Question = {
     }
 );
 
-/** `forAll`: also for other hosts that ask. */
+/** The user's answer. With `forAll` it is also meant for other hosts that ask. */
 export type Reply = { readonly secret: Secret; readonly forAll: boolean };
 
-/** Null: the person cancelled. */
+/** Puts a question to the user; resolves with null if the user cancels. */
 export type Ask = (question: Question) => Promise<Reply | null>;
 
-/** Asks one question at a time. */
+/** The queue of login questions from all hosts. The screen shows one at a time. */
 export interface Questions {
   /** Runs `work` when no other host asks. */
   turn<T>(work: (ask: Ask) => Promise<T>): Promise<T>;
   /** Resolves when no host asks any more, with the number of turns so far. */
   answered(): Promise<number>;
-  /** Says that the person wants root: for a plan, or for the lock. Until then only `"sudo": "prompt"` asks for its password. */
+  /**
+   * Allows questions for sudo's password, once the user opens a plan or the lock. Until then only `"sudo": "prompt"` asks.
+   */
   allowSudo(): void;
   isSudoAllowed(): boolean;
-  /** The question that waits for an answer. */
+  /** Returns the question that waits for an answer. */
   current(): Question | null;
   subscribe(listener: () => void): () => void;
-  /** Does nothing if the question is no longer the current one. */
+  /** Answers a question, or cancels it with null. Does nothing if the question is no longer the current one. */
   reply(question: Question, reply: Reply | null): void;
 }
 
+/** Creates an empty queue of login questions. */
 export const createQuestions = (): Questions => {
   const listeners = new Set<() => void>();
   const queue = createQueue(1);

@@ -5,14 +5,14 @@ import { notAccepted, type Passwords } from '../login/passwords.ts';
 import type { Ask, Question } from '../login/questions.ts';
 import { whereOf } from '../ssh-problems.ts';
 
-/** `ssh` waits for a touch on a hardware key, and takes no answer. */
+/** Whether this prompt of `ssh` waits for a touch on a hardware key, and so takes no answer. */
 export const isTouch = (question: string): boolean => question.startsWith('Confirm user presence');
 
-/** sshd runs PAM without a locale, so it asks in English. */
+/** Whether a prompt belongs to the change of an expired password. sshd runs PAM without a locale, so it asks in English. */
 export const wantsNewPassword = (question: string): boolean =>
   /(?:^|\s)\(?(?:current|old|new)\)? (?:\w+ )?password:\s*$/i.test(question);
 
-/** The host key that `ssh` asks about. */
+/** Returns the host and fingerprint in a prompt of `ssh` about an unknown host key; null for any other prompt. */
 export const hostKeyIn = (question: string) => {
   const [, host = '', type, print] =
     /^The authenticity of host '([^\s']+)[\s\S]*?(\S+) key fingerprint is:? (SHA256:[\w+/]+)/.exec(
@@ -21,7 +21,10 @@ export const hostKeyIn = (question: string) => {
   return print === undefined ? null : { name: clean(host, 120), print: clean(`${type} ${print}`, 120) };
 };
 
-/** Answers the questions of `ssh` during one login; null if there is no answer. `ssh` never translates them. */
+/**
+ * Creates the function that answers the prompts of `ssh` during one login, from memory or by asking the user. It resolves
+ * with null if there is no answer. `ssh` never translates its prompts.
+ */
 export const createAnswers = (peer: HostConfig, passwords: Passwords, ask?: Ask) => {
   const where = whereOf(peer);
   let last: { readonly question: string; readonly secret: Secret } | null = null;

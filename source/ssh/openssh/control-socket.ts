@@ -17,13 +17,14 @@ const requestFailure = 82;
 const channelOpen = 90;
 const channelOpenFailure = 92;
 
-/** A channel of an unknown kind, which every server refuses. */
+/** The id and type of a channel that every server refuses. The refusal serves as a sign of life. */
 const probeId = 0x7fffffff;
 const probeKind = 'probe@weave-console';
 
-/** `ssh` remembers each refused channel, and fails at the 16,384th. */
+/** After so many refused channels an idle connection is dropped: `ssh` remembers each one, and fails at the 16,384th. */
 const maxRefused = 10_000;
 
+/** Encodes each value in 4 bytes. */
 const numbers = (...values: readonly number[]): Buffer => {
   const bytes = Buffer.alloc(4 * values.length);
   for (const [index, value] of values.entries()) bytes.writeUInt32BE(value, 4 * index);
@@ -34,8 +35,8 @@ const muxMessage = (...values: readonly number[]): Buffer => field(numbers(...va
 const probe = Buffer.concat([Buffer.of(channelOpen), field(probeKind), numbers(probeId, 0, 0)]);
 
 /**
- * A client of ssh2 on a connection that `ssh` holds open. `ssh` passes on plain SSH packets, from after the login on. So
- * commands and channels work as on a connection of ssh2's own.
+ * Opens an ssh2 client on the connection that `ssh` shares at the socket `path`. `ssh` passes on plain SSH packets, so
+ * commands and channels work as on ssh2's own connections. `why` is shown to the user. Rejects if `ssh` doesn't share.
  */
 export const joinConnection = (path: string, why: string): Promise<LoginResult> =>
   new Promise((resolve, reject) => {

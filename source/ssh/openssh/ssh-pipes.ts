@@ -6,15 +6,20 @@ import { homedir, tmpdir } from 'node:os';
 import { type Duplex, pipeline } from 'node:stream';
 import { promisify } from 'node:util';
 
+/** The SSH_ASKPASS program. It passes the prompt and the answer through the named pipes beside it. */
 const askpass = `#!/bin/sh
 exec <"$0.in"
 printf '%s\\0' "$1" >"$0.out"
 exec head -n 1
 `;
 
+/** Removes the folder of a login. */
 export const removeFolder = (folder: string): void => rmSync(folder, { recursive: true, force: true });
 
-/** A private folder for one login. Its programs may run, and its path is short and plain enough for a socket. */
+/**
+ * Creates a private folder for one login, with the askpass program and its named pipes. Programs may run there, and its
+ * path is short and plain enough for a socket.
+ */
 export const makeFolder = async (): Promise<string> => {
   const places = [tmpdir(), process.env.XDG_RUNTIME_DIR ?? '', '/tmp', '/var/tmp', homedir(), '/dev/shm'];
   for (const place of places.filter((path) => /^[\w/.@-]{1,56}$/.test(path))) {
@@ -32,7 +37,9 @@ export const makeFolder = async (): Promise<string> => {
   throw new Error(`${tmpdir()} is full, read-only or mounted noexec. Set TMPDIR to another folder`);
 };
 
-/** Opened both to read and to write, a pipe doesn't wait for its other end. */
+/**
+ * Opens the named pipes `path.out` and `path.in`. A pipe that is opened to read and write doesn't wait for its other end.
+ */
 const openPipes = (path: string) => {
   const open = (name: string, readable: boolean) =>
     new Socket({
@@ -44,7 +51,10 @@ const openPipes = (path: string) => {
   return { from, to, stop: () => void [from.destroy(), to.destroy()] };
 };
 
-/** The environment in which `ssh` asks `answer` instead of a terminal. Answers are never on disk or on a command line. */
+/**
+ * Passes the prompts of `ssh` to `answer`, and returns the environment in which `ssh` asks there instead of on a terminal.
+ * Answers are never on disk or on a command line.
+ */
 export const listenForQuestions = (folder: string, answer: (question: string) => Promise<string | null>) => {
   const { from, to, stop } = openPipes(`${folder}/ask`);
   let text = '';
@@ -61,7 +71,7 @@ export const listenForQuestions = (folder: string, answer: (question: string) =>
   };
 };
 
-/** A ProxyCommand that leads `ssh` through this channel of a jump host. */
+/** Returns a ProxyCommand that leads `ssh` through this channel of a jump host. */
 export const proxyThrough = (folder: string, channel: Duplex): string => {
   const { from, to, stop } = openPipes(`${folder}/way`);
   pipeline(from, channel, to, stop);

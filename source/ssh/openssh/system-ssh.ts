@@ -21,10 +21,14 @@ import { createAnswers, hostKeyIn, isTouch, wantsNewPassword } from './answers.t
 import { joinConnection } from './control-socket.ts';
 import { listenForQuestions, makeFolder, proxyThrough, removeFolder } from './ssh-pipes.ts';
 
-/** Ends a command and all that it started when standard input closes. So it doesn't outlive a console that is killed. */
+/**
+ * A shell line that runs a command, and ends all of it when standard input closes. So `ssh` doesn't outlive a killed
+ * console.
+ */
 const whileInputIsOpen = 'exec 3<&0; (read -r _ <&3; kill 0) 2>/dev/null & exec "$@" </dev/null';
 
-const unanswered = (peer: HostConfig, question: string): ConnectionProblem => {
+/** Returns the problem of a prompt of `ssh` when nobody may be asked. */
+const unansweredProblem = (peer: HostConfig, question: string): ConnectionProblem => {
   const key = hostKeyIn(question);
   if (key !== null) return unknownKeyProblem(peer, key.name, key.print);
   const text = clean(question, 200).replace(/[.:\s]*$/, '');
@@ -34,10 +38,13 @@ const unanswered = (peer: HostConfig, question: string): ConnectionProblem => {
   );
 };
 
-/** Logs in by the `ssh` of this machine, for `lacking`. `isUp`: the host has just taken a connection. Never rejects. */
+/**
+ * Logs in by the `ssh` of this machine. `fallbackReason` says why ssh2 can't. `isUp`: the host has just accepted a
+ * connection. Never rejects.
+ */
 export const logInBySystemSsh = async (
   peer: HostConfig,
-  lacking: string,
+  fallbackReason: string,
   parts: Pick<LoginParts, 'clock' | 'passwords' | 'ask' | 'jump'>,
   signal: AbortSignal,
   isUp = false,
@@ -50,7 +57,7 @@ export const logInBySystemSsh = async (
   // `ssh` has one limit for TCP and for the greeting. It also runs while a person answers a ProxyCommand.
   const limit = timeouts[ask ? 'login' : isUp || jump || peer.ssh?.hasProxyCommand ? 'handshake' : 'connect'];
   const { promise: ended, resolve: end } = Promise.withResolvers<LoginResult>();
-  const fail = (why: ConnectionProblem, more = {}) => end({ kind: 'problem', why, lacking, ...more });
+  const fail = (why: ConnectionProblem, more = {}) => end({ kind: 'problem', why, fallbackReason, ...more });
   const crash = ({ message }: Error) => fail(sshFailure(peer, message));
   const startTimeout = () =>
     clock.after(timeouts.login, () => fail(timeoutProblem(where, 'login', timeouts.login / 1000)));
@@ -68,7 +75,7 @@ export const logInBySystemSsh = async (
     if (text !== null) return isTouch(question) ? null : text;
     if (isExpired) fail(passwordExpired(peer));
     else if (ask) fail(notAnswered(where));
-    else fail(unanswered(peer, question), { needsPerson: true });
+    else fail(unansweredProblem(peer, question), { needsPerson: true });
     return null;
   });
   const socket = `${folder}/ssh`;
@@ -94,7 +101,7 @@ export const logInBySystemSsh = async (
   const watching = setInterval(() => {
     if (!existsSync(socket)) return;
     clearInterval(watching);
-    joinConnection(socket, lacking).then(end, crash);
+    joinConnection(socket, fallbackReason).then(end, crash);
   }, 20);
   const cancel = () => {
     removeFolder(folder);
@@ -118,6 +125,6 @@ export const logInBySystemSsh = async (
   // With NumberOfPasswordPrompts 1 no second question tells that.
   if (tried && /Permission denied \(.*(?:password|interactive)/.test(stderr)) passwords.refused(where, tried);
   return limit < timeouts.handshake && lateGreeting.test(stderr)
-    ? logInBySystemSsh(peer, lacking, parts, signal, true)
+    ? logInBySystemSsh(peer, fallbackReason, parts, signal, true)
     : result;
 };

@@ -151,6 +151,6 @@ it('leaves a host to ssh if known_hosts has only a key of a newer type', () => {
   expect(createHostKeys().check(hostAt(), blob(ours))).toMatchObject({
     why: { kind: 'host-key', text: expect.stringMatching(/^The host key of h1 could not be verified: /) },
     question: null,
-    lacking: `its host key has the type ${type}`,
+    fallbackReason: `its host key has the type ${type}`,
   });
 });

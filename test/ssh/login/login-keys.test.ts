@@ -142,11 +142,11 @@ describe('the keys for a login', () => {
       Buffer.concat([Buffer.of(12, 0, 0, 0, 1), field(publicKey), field('token')]),
     );
     const { names, keys } = await offersOf([], agent);
-    expect([names, keys.lacking()]).toEqual([[], 'its key is on a hardware token']);
+    expect([names, keys.fallbackReason()]).toEqual([[], 'its key is on a hardware token']);
   });
 
   it('tell if one is on a hardware token', async () => {
-    expect((await offersOf([fileOf('token', hardwareKey)])).keys.lacking()).toBe(
+    expect((await offersOf([fileOf('token', hardwareKey)])).keys.fallbackReason()).toBe(
       'its key is on a hardware token',
     );
   });
@@ -177,6 +177,6 @@ it.each(['ssh-mldsa44-ed25519', 'ssh-mldsa44-ed25519@openssh.com'])(
       { identity: [fileOf('newer', keyOfType(type))] },
       { where: 'h1', note: () => {} },
     );
-    expect(keys.lacking()).toBe(`its key has the type ${type}`);
+    expect(keys.fallbackReason()).toBe(`its key has the type ${type}`);
   },
 );
