@@ -1,23 +1,25 @@
 import type { ClientChannel } from 'ssh2';
 import type { ChannelError } from './channel-socket.ts';
 import type { SshClient } from './ssh-client.ts';
+import { execOptionsWithSendHook } from './ssh2-internals.ts';
 
+/** How to feed and read the command of an SSH session. */
 export type SessionOptions = {
-  /** How much of the output is kept. */
+  /** How many bytes of standard output and standard error are kept, together. */
   readonly maxBytes: number;
   /** Called once when the command has started. Writes its standard input. */
   readonly onStart: (channel: ClientChannel) => void;
   /** Takes standard output. Then none of it is kept. */
   readonly takeOutput?: (channel: ClientChannel) => void;
-  /** The command is sent now. Before this, nothing was run. */
+  /** Called, maybe repeatedly, right before the command is sent. Until then nothing was run. */
   readonly onSend: () => void;
 };
 
-/** A command on its way. */
+/** A command that was started in an SSH session. */
 export type Session = {
-  /** How the command ended. What it started may still write output. */
+  /** Returns how the command ended; null until the server has said so. What it started may still write output. */
   readonly exit: () => { kind: 'exited'; code: number } | { kind: 'killed'; signal: string } | null;
-  /** `no-session` and `forbidden`: the server refused, and nothing was run. */
+  /** Resolves when the session is over. With `no-session` and `forbidden` the server refused, and nothing was run. */
   readonly ended: Promise<'no-session' | 'forbidden' | 'closed'>;
   readonly stdout: () => string;
   readonly stderr: () => string;
@@ -48,15 +50,8 @@ export const startSession = (
       // The channel closes already.
     }
   };
-  const options = {
-    // ssh2 reads this when the server has opened the session, right before it sends the command.
-    get env() {
-      onSend();
-      return {};
-    },
-  };
   const ended = new Promise<'no-session' | 'forbidden' | 'closed'>((resolve) => {
-    client.exec(line, options, (error, opened) => {
+    client.exec(line, execOptionsWithSendHook(onSend), (error, opened) => {
       if (error) {
         const isRefused = typeof (error as ChannelError).reason === 'number';
         return resolve(isRefused ? 'no-session' : client.wasRefused() ? 'forbidden' : 'closed');

@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { LOCK_TIMING, type LockTiming } from '../../source/lock/state.ts';
-import { hasFlock } from '../support/flock.ts';
 import { request } from '../support/lock-request.ts';
 import {
   demoSite,
@@ -13,19 +12,19 @@ import {
   sshdSite,
   startHolder,
 } from '../support/lock-site.ts';
-import { noSshd } from '../support/sshd.ts';
+import { needs } from '../support/requirements.ts';
 
 const SITES = [
-  ['a real sshd', hasFlock ? noSshd : 'flock is not installed', sshdSite],
-  ['the demo cluster', null, demoSite],
+  ['a real sshd', needs('sshd', 'flock'), sshdSite],
+  ['the demo cluster', {}, demoSite],
 ] as const;
 
 /** So long a silence is forgiven that nothing but the end of its connection can free the lease of a holder. */
 const PATIENT = { ...LOCK_TIMING, leaseTimeout: 120_000 };
-const BRISK = { ...LOCK_TIMING, leaseTimeout: 3_000, safetyMargin: 1_000, heartbeatInterval: 500 };
+const BRISK = { ...LOCK_TIMING, leaseTimeout: 6_000, safetyMargin: 1_000, heartbeatInterval: 500 };
 
-describe.each(SITES)('the lock on five peers behind %s', (_, skip, startSite) => {
-  describe.skipIf(skip !== null)(skip ? `(skipped: ${skip})` : 'over SSH', () => {
+describe.each(SITES)('the lock on five peers behind %s', (_, options, startSite) => {
+  describe('over SSH', options, () => {
     let site: LockSite;
     const consoles: LockConsole[] = [];
     const holders: Holder[] = [];
@@ -64,7 +63,7 @@ describe.each(SITES)('the lock on five peers behind %s', (_, skip, startSite) =>
       );
       if (!acquired.ok) throw new Error(JSON.stringify(acquired));
       const { lock } = acquired;
-      await expect.poll(() => lock.report().have, { timeout: 30_000 }).toBe(5);
+      await expect.poll(() => lock.report().have).toBe(5);
       expect(await lock.announce({ index: 2, of: 9, id: 'write-list', sent: 'this' })).toBe(true);
 
       const held = await seenBy(ben);
@@ -89,7 +88,7 @@ describe.each(SITES)('the lock on five peers behind %s', (_, skip, startSite) =>
       await kill(holder);
       const killedAt = performance.now();
       await expect
-        .poll(() => seenBy(ben), { timeout: 30_000, interval: 100 })
+        .poll(() => seenBy(ben), { interval: 100 })
         .toMatchObject({
           kind: 'left-behind',
           record: { who: 'anna@laptop', step: { index: 2, of: 9, id: 'write-list' } },
@@ -107,9 +106,7 @@ describe.each(SITES)('the lock on five peers behind %s', (_, skip, startSite) =>
       expect(existsSync(mark('before'))).toBe(true);
 
       holder.child.kill('SIGSTOP');
-      await expect
-        .poll(() => seenBy(ben), { timeout: 30_000 })
-        .toMatchObject({ kind: 'left-behind', peers: ben.peers });
+      await expect.poll(() => seenBy(ben)).toMatchObject({ kind: 'left-behind', peers: ben.peers });
       holder.child.stdin?.write(`${mark('after')}\n`);
       holder.child.kill('SIGCONT');
       expect(await holder.said()).toBe('exited 73 weave-console-fence lease');

@@ -8,10 +8,10 @@ import { systemClock } from '../../source/disk/clock.ts';
 import { noTakeover } from '../../source/lock/consent.ts';
 import { LOCK_TIMING } from '../../source/lock/state.ts';
 import { createLockClient, type LockClient, type LockStatus } from '../../source/session/lock/lock-client.ts';
-import { hasFlock } from '../support/flock.ts';
 import { LocalLink } from '../support/local-shell.ts';
 import { names, request } from '../support/lock-request.ts';
 import { built } from '../support/programs.ts';
+import { needs } from '../support/requirements.ts';
 
 const QUIET = 4_000;
 const pace = {
@@ -62,6 +62,10 @@ const until = async (found: (status: LockStatus) => boolean): Promise<LockStatus
   }
 };
 
+/** The leases on the peers end one after the other. */
+const isLeftEverywhere = ({ decision, evidence }: LockStatus): boolean =>
+  decision.kind === 'left-behind' && evidence.every(({ lease }) => lease?.kind === 'free');
+
 const takeOver = async (status: LockStatus) => {
   const said = { typed: 'first-', reason: 'she went home', cluster: 'prod' };
   if (status.takeover === null || noTakeover(status.takeover, said) !== null) throw new Error('no consent');
@@ -79,7 +83,7 @@ const takeOver = async (status: LockStatus) => {
   }
 };
 
-describe.skipIf(!hasFlock)('a holder that is stopped, or killed', () => {
+describe('a holder that is stopped, or killed', needs('flock'), () => {
   it('loses the lease, and after another took over its commands end with 73 and change nothing', async () => {
     expect(await nextLine()).toBe('held');
     expect((await lockClient.status(peers)).decision).toMatchObject({
@@ -91,8 +95,7 @@ describe.skipIf(!hasFlock)('a holder that is stopped, or killed', () => {
       result: { kind: 'refused', why: { kind: 'held', by: { step: { id: 'launch' } } } },
     });
     holder.kill('SIGSTOP');
-    const status = await until(({ decision }) => decision.kind === 'left-behind');
-    expect(status.evidence.map(({ lease }) => lease?.kind)).toEqual(['free', 'free', 'free']);
+    const status = await until(isLeftEverywhere);
     const lock = await takeOver(status);
     expect(lock.report()).toMatchObject({
       kind: 'held',
@@ -120,7 +123,7 @@ describe.skipIf(!hasFlock)('a holder that is stopped, or killed', () => {
     holder.stdin?.write('go\n');
     expect(JSON.parse(await nextLine())).toEqual({ allowed: true, code: 0, why: null });
     holder.kill('SIGKILL');
-    const status = await until(({ decision }) => decision.kind === 'left-behind');
+    const status = await until(isLeftEverywhere);
     expect(status.decision).toMatchObject({
       record: { procedure: 'add-peer', step: { index: 2, of: 5, id: 'launch' } },
     });

@@ -5,8 +5,9 @@ import { keys, row } from '../support/journey.ts';
 import { makeKey } from '../support/keys.ts';
 import { openScreen, type Screen } from '../support/pty.ts';
 import { type RecordedPeer, recordedCluster, writeConfig } from '../support/recorded-cluster.ts';
+import { needs } from '../support/requirements.ts';
 import { startSsh2Server } from '../support/ssh2-server.ts';
-import { noSshd, type RealSshd, startSshd } from '../support/sshd.ts';
+import { type RealSshd, startSshd } from '../support/sshd.ts';
 import { byPeer, found, readStatus } from '../support/status.ts';
 
 const healthy = '03-primed-5of5/b-with-ips';
@@ -16,7 +17,7 @@ const parted = '04-partition/p2-b-70s';
 const alarms = (document: Parameters<typeof found>[0]) =>
   found(document).filter((line) => !line.startsWith('info unsupported-setup'));
 
-describe.skipIf(noSshd !== null)(`recorded peers behind real sshds${noSshd ? ` (${noSshd})` : ''}`, () => {
+describe('recorded peers behind real sshds', needs('sshd'), () => {
   let first: RealSshd;
   /** Before the fifth peer alone. */
   let second: RealSshd;
@@ -138,7 +139,8 @@ describe.skipIf(noSshd !== null)(`recorded peers behind real sshds${noSshd ? ` (
       Math.max(...asked().map((now, index) => now - (since[index] ?? 0)));
 
     it('shows what the reports say after one look at each', async () => {
-      const seen = await open(2000);
+      // Long enough that a busy machine draws the answer before the next look is due.
+      const seen = await open(6000);
       for (const [trace, text] of [
         [parted, /quorum ok: 4 of 5/],
         [healthy, /quorum ok: 5 of 5/],
@@ -170,7 +172,7 @@ describe.skipIf(noSshd !== null)(`recorded peers behind real sshds${noSshd ? ` (
         expect(row(silent, `10.77.0.1${index + 1}`)).toMatch(/✔ ready|▲ degraded/);
       }
       second.signal('SIGCONT');
-      await seen.until((text) => /✔ ready/.test(row(text, '10.77.0.15')), 55_000);
+      await seen.until((text) => /✔ ready/.test(row(text, '10.77.0.15')));
     });
 
     /** A key without a shell, by which nobody sees that all these peers are one machine. */
@@ -195,7 +197,7 @@ describe.skipIf(noSshd !== null)(`recorded peers behind real sshds${noSshd ? ` (
         await seen.until(/Password: _/);
         const since = asked();
         const others = () => [0, 1, 2, 3].map((at) => (asked()[at] ?? 0) - (since[at] ?? 0));
-        await expect.poll(() => Math.min(...others()), { timeout: 20_000 }).toBeGreaterThan(1);
+        await expect.poll(() => Math.min(...others())).toBeGreaterThan(1);
         expect(asked()[4]).toBe(0);
         seen.type(keys.esc);
         await seen.until(

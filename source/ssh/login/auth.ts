@@ -1,16 +1,15 @@
-import type { AnyAuthMethod, Prompt } from 'ssh2';
+import ssh2, { type AnyAuthMethod, type ParsedKey, type Prompt } from 'ssh2';
 import { clean } from '../../base/text/clean.ts';
 import type { Secret } from '../../base/text/secret.ts';
 import type { ConnectionProblem } from '../../host/connection-problem.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { wantsNewPassword } from '../openssh/answers.ts';
 import { notAnswered, passwordExpired } from '../ssh-problems.ts';
-import type { LoginKeys } from './login-keys.ts';
+import type { LoginKeys, Sign } from './login-keys.ts';
 import { maxRounds, notAccepted, type Passwords } from './passwords.ts';
 import type { Ask } from './questions.ts';
-import { agentFor, type SendSigned } from './signed-login.ts';
 
-/** What the server accepts next; null if ssh2 didn't pass it on. */
+/** The methods that the server accepts next; null if ssh2 didn't pass them on. */
 type Allowed = readonly string[] | null;
 
 type Parts = {
@@ -19,25 +18,57 @@ type Parts = {
   readonly keys: LoginKeys;
   readonly passwords: Passwords;
   readonly ask?: Ask;
+  /** Ends the login with this problem. */
   readonly end: (why: ConnectionProblem, needsPerson: boolean) => void;
-  readonly send: SendSigned;
+  /** Takes a remark that the user sees if the login fails. */
   readonly note: (text: string) => void;
 };
 
-/** The ways to log in to one host, one after the other. */
+/** The authentication methods of one login, one after the other. */
 type Auth = {
-  /** False if there is no way left. `partial`: the last one was right, and the server wants another, too. */
+  /**
+   * Returns the next method; false if none is left. `partial`: the last one succeeded, and the server wants another, too.
+   */
   next(allowed: Allowed, partial: boolean): Promise<AnyAuthMethod | false>;
-  /** Whether a person could help. */
+  /** Whether an answer from the user could help. */
   needsPerson(): boolean;
-  /** What this host wants and only the system's `ssh` can do. */
-  lacking(): string | undefined;
+  /** Returns why the system's `ssh` may get in where ssh2 did not. */
+  fallbackReason(): string | undefined;
 };
 
-export const createAuth = (
-  peer: HostConfig,
-  { where, keys, passwords, ask, end, send, note }: Parts,
-): Auth => {
+/** An agent with one key. ssh2 takes a signature that isn't ready at once only from an agent. */
+class SingleKeyAgent extends ssh2.BaseAgent<ParsedKey> {
+  readonly #key: ParsedKey;
+  readonly #sign: Sign;
+
+  constructor(key: ParsedKey, sign: Sign) {
+    super();
+    this.#key = key;
+    this.#sign = sign;
+  }
+
+  getIdentities(done: ssh2.IdentityCallback<ParsedKey>): void {
+    done(undefined, [this.#key]);
+  }
+
+  sign(
+    _: ParsedKey,
+    data: Buffer,
+    options: ssh2.SigningRequestOptions | ssh2.SignCallback,
+    done?: ssh2.SignCallback,
+  ): void {
+    // ssh2 always passes both options and callback. The callback throws if the connection has ended meanwhile.
+    this.#sign(data, options as ssh2.SigningRequestOptions)
+      .then((signature) => done?.(undefined, signature))
+      .catch(done);
+  }
+}
+
+/** The fallback reason of a host that offers Kerberos. */
+export const wantsKerberos = 'it wants a Kerberos ticket';
+
+/** Creates the sequence of methods for one login: first the keys, then up to three rounds of questions or passwords. */
+export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end, note }: Parts): Auth => {
   const username = peer.user;
   const cancel = () => end(notAnswered(where), ask === undefined);
   let needsPerson = keys.needsPassphrase;
@@ -46,7 +77,7 @@ export const createAuth = (
   /** The password that the server checks now. */
   let tried: Secret | null = null;
 
-  /** Null: there is no answer. */
+  /** Gets the answers to the server's prompts, from known passwords or from the user; null if one is missing. */
   const answer = async (prompts: readonly Prompt[], hint: string): Promise<string[] | null> => {
     const about = clean(hint, 200);
     const answers: string[] = [];
@@ -76,7 +107,7 @@ export const createAuth = (
       note(`${name} was offered`);
       if (sign === undefined) allowed = yield { type: 'publickey', username, key };
       else {
-        yield { type: 'agent', username, agent: agentFor(key, sign, send) };
+        yield { type: 'agent', username, agent: new SingleKeyAgent(key, sign) };
         // ssh2 doesn't pass on what the server answers to an agent's key.
         allowed = null;
       }
@@ -131,7 +162,7 @@ export const createAuth = (
       return (await ways.next(allowed)).value;
     },
     needsPerson: () => needsPerson,
-    lacking: () =>
-      keys.lacking() ?? (peer.ssh?.kerberos && takesKerberos ? 'it wants a Kerberos ticket' : undefined),
+    fallbackReason: () =>
+      keys.fallbackReason() ?? (peer.ssh?.kerberos && takesKerberos ? wantsKerberos : undefined),
   };
 };

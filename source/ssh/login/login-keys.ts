@@ -1,11 +1,13 @@
-import type { ParsedKey } from 'ssh2';
+import type { ParsedKey, SigningRequestOptions } from 'ssh2';
 import { clean } from '../../base/text/clean.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { isBuiltInType, keyTypeOf } from '../wire.ts';
-import { parsePrivateKey, readKeyFile, readPublicKey } from './key-file.ts';
+import { listAgentKeys, signByAgent } from './agent-keys.ts';
+import { parsePrivateKey, parsePublicKey, readKeyFile, readPublicKey } from './key-file.ts';
 import type { Ask } from './questions.ts';
-import { publicKeyOf, type Sign, signWith } from './signed-login.ts';
-import { listAgentKeys, signByAgent } from './ssh-agent.ts';
+
+/** Signs the data of a login. It is called only after the server has accepted the public key. */
+export type Sign = (data: Buffer, options: SigningRequestOptions) => Promise<Buffer>;
 
 /** A key to log in by. Without `sign` it is a private key, and ssh2 signs. */
 type LoginKey = { readonly name: string; readonly key: ParsedKey; readonly sign?: Sign };
@@ -22,19 +24,26 @@ type Parts = {
 /** The keys for a login, in the order to offer them. */
 export type LoginKeys = {
   readonly offers: AsyncIterable<LoginKey>;
+  /** Whether a key file could be used if the user gave its passphrase. */
   readonly needsPassphrase: boolean;
-  /** Why the system's `ssh` may do better with these keys. */
-  readonly lacking: () => string | undefined;
+  /** Returns why the system's `ssh` may do better with these keys. It is complete once `offers` has ended. */
+  readonly fallbackReason: () => string | undefined;
 };
 
-/** Why only the system's `ssh` can sign with the private half of this key; undefined if ssh2 can. */
-const whyOnlySsh = (publicKey: Buffer): string | undefined => {
-  const type = keyTypeOf(publicKey)?.replace(/-cert-v01@openssh\.com$/, '');
-  if (type === undefined || isBuiltInType(type)) return undefined;
-  return type.startsWith('sk-') ? 'its key is on a hardware token' : `its key has the type ${type}`;
+/** Returns why only the system's `ssh` can log in with this public key; undefined if ssh2 can. */
+const fallbackReasonOfKey = (publicKey: Buffer): string | undefined => {
+  const type = keyTypeOf(publicKey);
+  if (type === null || isBuiltInType(type)) return undefined;
+  if (type.startsWith('sk-')) return 'its key is on a hardware token';
+  return type.endsWith('-cert-v01@openssh.com')
+    ? 'its key has a certificate'
+    : `its key has the type ${type}`;
 };
 
-/** `agent`: the socket in SSH_AUTH_SOCK. */
+/**
+ * Creates the function that collects the keys for a login, from files and from the agent at this socket. It remembers the
+ * keys that a passphrase has opened.
+ */
 export const createKeyring = (agent?: string) => {
   /** Keys that a passphrase opened, by path. */
   const opened = new Map<string, ParsedKey>();
@@ -66,10 +75,13 @@ export const createKeyring = (agent?: string) => {
       note(`${paths.join(', ')} ${paths.length === 1 ? 'was' : 'were'} skipped: ${why}`);
     }
 
-    let lacking = unusable.map(({ publicKey }) => publicKey && whyOnlySsh(publicKey)).find(Boolean);
+    const certificates = identity.map((path) => readPublicKey(`${path}-cert.pub`));
+    let fallbackReason = [...unusable.map(({ publicKey }) => publicKey), ...certificates]
+      .map((publicKey) => publicKey && fallbackReasonOfKey(publicKey))
+      .find(Boolean);
     const unsigned = (error: Error): never => {
       // As for a key of `ssh-add -h`. Only `ssh` tells the agent which host it is for.
-      lacking = 'the agent signs only for ssh';
+      fallbackReason = 'the agent signs only for ssh';
       throw error;
     };
     if (!agent) note('there is no agent (SSH_AUTH_SOCK is not set)');
@@ -77,10 +89,13 @@ export const createKeyring = (agent?: string) => {
       if (!agent) return [];
       try {
         return (await listAgentKeys(agent)).flatMap(({ publicKey, comment }) => {
-          const key = publicKeyOf(publicKey);
-          const sign: Sign = (data, hash) => signByAgent(agent, publicKey, data, hash).catch(unsigned);
-          if (key === null) lacking ??= whyOnlySsh(publicKey);
-          return key === null ? [] : [{ name: `${clean(comment, 80)} of the agent`, key, sign }];
+          const key = parsePublicKey(publicKey);
+          if (key === null) {
+            fallbackReason ??= fallbackReasonOfKey(publicKey);
+            return [];
+          }
+          const sign: Sign = (data, options) => signByAgent(agent, key, data, options).catch(unsigned);
+          return [{ name: `${clean(comment, 80)} of the agent`, key, sign }];
         });
       } catch (error) {
         note((error as Error).message);
@@ -94,31 +109,27 @@ export const createKeyring = (agent?: string) => {
     async function* offers(): AsyncGenerator<LoginKey> {
       const early = unusable.some(({ publicKey }) => publicKey) ? await keysOfAgent() : null;
       if (early !== null) yield* early.filter(isNamed);
-      for (const { path, file } of files) {
-        if (file.key === null) continue;
-        const { key } = file;
-        const certificate = readPublicKey(`${path}-cert.pub`);
-        const certified = certificate && publicKeyOf(certificate);
-        if (certified)
-          yield { name: `${path}-cert.pub`, key: certified, sign: async (data) => signWith(key, data) };
-        yield { name: path, key };
-      }
+      for (const { path, file } of files) if (file.key !== null) yield { name: path, key: file.key };
       if (!ssh.identitiesOnly) yield* (early ?? (await keysOfAgent())).filter((key) => !isNamed(key));
       if (ask === undefined) return;
       for (const { path, locked, publicKey } of unusable) {
-        const key = publicKey && publicKeyOf(publicKey);
+        const key = publicKey && parsePublicKey(publicKey);
         if (key && locked !== undefined)
           yield {
             name: path,
             key,
-            sign: async (data, hash) => signWith(await open(path, locked, where, ask), data, hash),
+            sign: async (data, { hash }) => {
+              const signature: Buffer | Error = (await open(path, locked, where, ask)).sign(data, hash);
+              if (signature instanceof Error) throw signature;
+              return signature;
+            },
           };
       }
     }
     return {
       offers: offers(),
       needsPassphrase: unusable.some(({ locked, publicKey }) => locked && publicKey),
-      lacking: () => lacking,
+      fallbackReason: () => fallbackReason,
     };
   };
 };
