@@ -10,6 +10,14 @@ const below = (folders: readonly string[]): string[] =>
 process.env.TZ = 'UTC';
 
 export default defineConfig({
+  plugins: [
+    {
+      // Vite doesn't know `with { type: 'text' }`.
+      name: 'text-imports',
+      transform: (text, path) =>
+        /\.(?:sh|awk|pl)$/.test(path) ? `export default ${JSON.stringify(text)};` : null,
+    },
+  ],
   test: {
     // Limits end a hang. They don't judge speed.
     testTimeout: 120_000,

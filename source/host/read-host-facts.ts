@@ -159,7 +159,7 @@ const REACHES: readonly Reach[] = ['open', 'refused', 'unreachable', 'timeout'];
 const byAddress = <T>(lines: readonly string[], read: (value: string) => T): ReadonlyMap<string, T> =>
   new Map(lines.map(pair).map(([value, address]) => [clean(address, 300), read(value)]));
 
-/** Reads the output of `remote/host-script.ts`. A login shell may print more around it. */
+/** Reads the output of `remote/scripts/probe.sh`. A login shell may print more around it. */
 export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFacts => {
   const lines = stdout.split('\n');
   const begin = lines.indexOf(HOST_BEGIN);

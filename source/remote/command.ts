@@ -5,26 +5,26 @@ import { quote } from './quote.ts';
 
 /** A remote command as a value. `commandLine` makes the string that is sent, shown to people and tested. */
 export type Command<Effect extends 'reads' | 'changes' = 'reads' | 'changes'> = {
-  /** For the log and for `ps` on the host. */
+  /** Names the command in the log, and in `ps` on the host. */
   readonly name: string;
   /** The command as people type it: `weave reset`. */
   readonly says?: string;
-  /** POSIX sh. `args` are its positional parameters. */
+  /** The script, in POSIX sh. `args` are its positional parameters. */
   readonly script: string;
   readonly args: readonly string[];
   /** Its standard input: what is too long for the command line, or must not be there: all users of a host can read that. */
   readonly input?: Secret;
-  /** Follows `input`. */
+  /** Bytes from another host, which follow `input`. */
   readonly feed?: Feed;
-  /** Its last line of output is shown while it runs. */
+  /** Whether its last line of output is shown while it runs. */
   readonly showsOutput?: true;
   readonly effect: Effect;
   readonly timeout: Millis;
-  /** Needs root, so it runs by sudo if the user isn't root. `if-possible`: only if the password for sudo is known. */
+  /** Whether it needs root, and so runs by sudo for other users. `if-possible`: only if the password for sudo is known. */
   readonly privileged: boolean | 'if-possible';
 };
 
-const commandThat =
+const commandBuilder =
   <Effect extends Command['effect']>(effect: Effect) =>
   (
     name: string,
@@ -34,14 +34,19 @@ const commandThat =
     more?: Partial<Command>,
   ): Command<Effect> => ({ name, script, args, timeout, privileged: true, ...more, effect });
 
-/** Commands run as root, unless they say otherwise. */
-export const reads = commandThat('reads');
-export const changes = commandThat('changes');
+/** Builds a command that changes nothing on the host. It runs as root, unless `more` says otherwise. */
+export const reads = commandBuilder('reads');
 
-/** Bytes from another host. Its command prints `BYTES_FOLLOW` and their number first, because a login may print a banner. */
+/** Builds a command that changes the host. It runs as root, unless `more` says otherwise. */
+export const changes = commandBuilder('changes');
+
+/** Input that comes from another host: the output of `command` on the host `from`. */
 export type Feed = { readonly from: string; readonly command: Command<'reads'> };
+
+/** The word that the command of a `Feed` prints before its bytes, with their number. A login may print a banner before it. */
 export const BYTES_FOLLOW = 'weave-console-bytes';
 
+/** The progress of a running command: its latest line of output, or how many bytes of its feed were sent. */
 export type Progress = { readonly line: string } | { readonly sent: number; readonly total: number };
 
 type Output = { readonly stdout: string; readonly stderr: string; readonly took: Millis };
@@ -53,34 +58,38 @@ export type Outcome =
   | { readonly kind: 'unsent'; readonly why: ConnectionProblem }
   | { readonly kind: 'lost'; readonly why: ConnectionProblem; readonly stdout: string };
 
+/** Whether a command exited with code 0. */
 export const succeeded = (outcome: Outcome): outcome is Outcome & { kind: 'exited'; code: 0 } =>
   outcome.kind === 'exited' && outcome.code === 0;
 
 /** How a command becomes root: not at all, by `sudo -n`, or with a password on standard input. */
 export type SudoMode = boolean | 'password';
 
+/** The line that follows sudo's password on standard input. The command's own input comes after it. */
 export const endOfPassword = '.';
 
-/** On standard error, in any language: sudo asks for the password, and sudo has let the command start. */
+/** Markers on standard error that tell, in any language, that sudo asks for the password or has let the command start. */
 export const sudoMarks = { asks: 'weave-console:asks:', started: 'weave-console:root:' } as const;
 
 /**
+ * The prefix that runs a command by sudo with a password.
  * sudo reads the password from standard input, but leaves it there if it needs none. The command must not get it as input, so
  * everything up to `endOfPassword` is dropped first. Without that line nothing runs. The mark is printed in two
  * pieces, because sudo repeats a command that it forbids.
  */
-const bySudo = `env LC_ALL=C sudo -k -S -p ${sudoMarks.asks} sh -c ${quote(`printf %s:root: weave-console >&2; while IFS= read -r l; do [ "$l" != ${endOfPassword} ] || exec "$@"; done`)} sudo`;
+const sudoWithPassword = `env LC_ALL=C sudo -k -S -p ${sudoMarks.asks} sh -c ${quote(`printf %s:root: weave-console >&2; while IFS= read -r l; do [ "$l" != ${endOfPassword} ] || exec "$@"; done`)} sudo`;
 
-/** The exact string that is sent: `sh -c SCRIPT NAME ARG...`, by sudo if the command needs root. */
+/** Returns the exact string that is sent: `sh -c SCRIPT NAME ARG...`, by sudo if the command needs root. */
 export const commandLine = (command: Command, { sudo }: { readonly sudo: SudoMode }): string => {
   const words = ['sh', '-c', command.script, command.name, ...command.args].map(quote).join(' ');
   if (!sudo || !command.privileged) return words;
-  return sudo === 'password' ? `${bySudo} ${words}` : `sudo -n ${words}`;
+  return sudo === 'password' ? `${sudoWithPassword} ${words}` : `sudo -n ${words}`;
 };
 
+/** Returns a command's standard input in plain text. It may hold secrets. */
 export const inputOf = (command: Command): string => command.input?.reveal() ?? '';
 
-/** What a command gets besides its arguments, for people. */
+/** Returns sentences that describe a command's standard input without revealing it; none if it has no input. */
 export const inputWords = ({ input, feed }: Command): readonly string[] =>
   feed
     ? [`Its standard input comes from ${feed.from}: ${commandLine(feed.command, { sudo: false })}`]
@@ -94,7 +103,7 @@ export const sameCommand = (a: Command | null, b: Command | null): boolean => {
   return JSON.stringify(whole(a)) === JSON.stringify(whole(b));
 };
 
-/** How this account runs commands that need root. */
+/** Returns how this account runs commands that need root. */
 export const needsSudo = (account: { readonly user: string; readonly sudo: string }): SudoMode => {
   if (account.user === 'root') return false;
   return account.sudo === 'prompt' ? 'password' : account.sudo === 'passwordless';

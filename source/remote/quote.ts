@@ -13,7 +13,7 @@ export const quote = (text: string): string => {
 /** Adapts a quoted command line to csh, where newlines and exclamation marks are special even inside quotes. */
 export const forCsh = (line: string): string => line.replace(/[\n!]/g, '\\$&');
 
-/** For an argument that a script doesn't only pass on. Throws RangeError unless it has this form. */
+/** Returns the text if it matches `form`, otherwise throws RangeError. For arguments that a script interprets, and doesn't only pass on. */
 export const checked = (text: string, form: RegExp, what: string): string => {
   if (!form.test(text)) throw new RangeError(`not ${what}: ${JSON.stringify(text)}`);
   return text;

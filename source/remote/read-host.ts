@@ -1,26 +1,44 @@
 import { Secret } from '../base/text/secret.ts';
 import { hostAndPort } from '../host/address.ts';
 import type { HostConfig, StartSetting } from '../host/inventory.ts';
+import {
+  ADDRESS_WORD,
+  COMMON_NAME,
+  EXPOSED_WORD,
+  NUMERIC_SETTING,
+  NUMERIC_VALUE,
+  PATH_WORD,
+  PATTERN_SETTING,
+  PEER_WORD,
+  PLAIN_VALUE,
+  PROGRAM_WORD,
+  SECRET_NAME,
+  SHOWN_OPTION,
+  SHOWN_VARIABLE,
+  TAKES_VALUE,
+  UNIT_NAME,
+} from '../weave/readable-variables.ts';
 import { type Command, reads } from './command.ts';
-import { HOST_SCRIPT } from './host-script.ts';
-import { DOCKER_UPDATE, UPGRADE_FACTS } from './upgrade-script.ts';
+import { quote } from './quote.ts';
+import { scripts } from './scripts.ts';
 import { isWeaveAddress } from './weave.ts';
 
-/** What a change wants to know of a host besides. */
+/** The extra facts that a change wants of a host, beyond those that polling reads. */
 export type ProbeOptions = {
-  /** Entries of PEERS: whether they resolve there. Invalid entries are skipped. */
+  /** Entries of PEERS to look up on the host. Invalid entries are skipped. */
   readonly ask?: readonly string[];
-  /** Also whether their weave ports can be reached from there. Weave logs each attempt as a failed handshake. */
+  /** Also tests whether the host reaches their weave ports. Weave logs each attempt as a failed handshake. */
   readonly ports?: boolean;
-  /** For an entry that names no port. */
+  /** Returns the port for an entry that names none. */
   readonly portOf?: (entry: string) => number;
   /**
    * The containers on the weave network. `weave ps` starts a short-lived container for that, but only it knows containers
    * that were attached by the proxy or by hand.
    */
   readonly attached?: boolean;
-  /** Weave will be started there. */
+  /** What decides whether weave can start there: images, disk space, the versions of systemd and iptables. */
   readonly starts?: boolean;
+  /** The installed, new and old weave scripts, and the images with their architecture. */
   readonly upgrade?: boolean;
   /** Which Docker an update would install. */
   readonly packages?: boolean;
@@ -28,12 +46,57 @@ export type ProbeOptions = {
   readonly launch?: boolean;
 };
 
+/**
+ * The format for `docker inspect` of weave's container: state and restart policy, then a line for each argument and variable.
+ * It is one call, because docker starts slowly.
+ */
+export const CONTAINER_FORMAT =
+  '{{json .State}} {{json .HostConfig.RestartPolicy}}{{println}}{{range .Args}}{{println "-" .}}{{end}}{{range .Config.Env}}{{println .}}{{end}}';
+
+/** The awk functions that the probe gets from here, and the pattern for which each tests its argument. */
+const AWK_PATTERNS = {
+  has_common_words: COMMON_NAME,
+  is_address: ADDRESS_WORD,
+  is_exposed: EXPOSED_WORD,
+  is_numeric: NUMERIC_VALUE,
+  is_path: PATH_WORD,
+  is_peer: PEER_WORD,
+  is_plain: PLAIN_VALUE,
+  is_program: PROGRAM_WORD,
+  is_shown_option: SHOWN_OPTION,
+  is_shown_variable: SHOWN_VARIABLE,
+  is_unit_name: UNIT_NAME,
+  names_secret: SECRET_NAME,
+  takes_number: NUMERIC_SETTING,
+  takes_pattern: PATTERN_SETTING,
+  takes_value: `^--?(${[...TAKES_VALUE].join('|')})$`,
+};
+
+/** The shell variables that `scripts/probe.sh` expects. */
+const PROBE_VARIABLES = {
+  AWK_PATTERNS: Object.entries(AWK_PATTERNS)
+    .map(([name, pattern]) => `function ${name}(s){return s~/${pattern}/}`)
+    .join('\n'),
+  VALUE_OPTIONS: [...TAKES_VALUE].join(' '),
+  CONTAINER_FORMAT,
+};
+
+/** Puts the variables in front of a probe script. No screen shows a probe, and it is sent all the time, so its indentation goes. */
+const probeInput = (script: string): Secret => {
+  const assignments = Object.entries(PROBE_VARIABLES).map(([name, value]) => `${name}=${quote(value)}\n`);
+  return new Secret(assignments.join('') + script.replace(/^ +/gm, ''));
+};
+
+const PROBE = probeInput(scripts.probe);
+const PROBE_FOR_UPGRADE = probeInput(scripts.probeUpgrade);
+
 const EXTRAS = ['attached', 'starts', 'upgrade', 'packages', 'launch'] as const;
 
-/** A setting that the config doesn't give is only what to expect. */
+/** Returns a setting as an argument of the probe. If the config doesn't give it, a `?` in front says that it is only a guess. */
 const argumentFor = (peer: HostConfig, setting: StartSetting): string =>
   `${peer.detect?.includes(setting) ? '?' : ''}${peer[setting]}`;
 
+/** Returns the arguments by which the probe also reads the files and units that other peers have. */
 const layoutArguments = ({ layout }: HostConfig): readonly string[] => [
   ...(layout?.environmentFiles ?? []).flatMap((path) => ['--environment', path]),
   ...(layout?.unitFiles ?? []).flatMap((path) => ['--unit-file', path]),
@@ -41,22 +104,21 @@ const layoutArguments = ({ layout }: HostConfig): readonly string[] => [
 ];
 
 /**
- * Reads everything about a host that weave doesn't report, in one command. With `sudo: passwordless` the script uses `sudo -n`
- * only where it needs root. If sudo wants a password, the whole script runs by sudo once that is known.
- * `salt`: for the digests by which hosts are compared; without it there are none. It is the same for all hosts.
- * `questions`: also reads what a change needs, and the environment file with its secrets, because the new file is made from it.
+ * Builds the probe: the command that reads everything about a host that weave doesn't report.
+ * With `sudo: passwordless` the script uses `sudo -n` only where it needs root.
+ * If sudo wants a password, the whole script runs by sudo once that is known.
+ * `salt` is for the digests by which hosts are compared, and is the same for all hosts. Without it there are no digests.
+ * With `options` it also reads what a change needs, and the environment file with its secrets, because the new file is made from it.
  */
-export const readHostCommand = (peer: HostConfig, salt = '', questions?: ProbeOptions): Command<'reads'> => {
-  const ask = (questions?.ask ?? []).filter(
+export const readHostCommand = (peer: HostConfig, salt = '', options?: ProbeOptions): Command<'reads'> => {
+  const ask = (options?.ask ?? []).filter(
     (address) => isWeaveAddress(address) || /^[0-9A-Fa-f:]{2,45}$/.test(address),
   );
   return {
-    name: questions ? 'inspect' : 'probe',
+    name: options ? 'inspect' : 'probe',
     // As an argument, the script would be longer than an SSH packet may be.
     script: 'eval "$(cat)"',
-    input: new Secret(
-      `${questions?.upgrade ? UPGRADE_FACTS : ''}${questions?.packages ? DOCKER_UPDATE : ''}${HOST_SCRIPT}`,
-    ),
+    input: options?.upgrade || options?.packages ? PROBE_FOR_UPGRADE : PROBE,
     args: [
       argumentFor(peer, 'unit'),
       argumentFor(peer, 'environmentFile'),
@@ -66,18 +128,18 @@ export const readHostCommand = (peer: HostConfig, salt = '', questions?: ProbeOp
       peer.sudo === 'passwordless' ? 'sudo' : 'no-sudo',
       peer.stateDir,
       salt,
-      ...(questions ? [EXTRAS.filter((one) => questions[one]).join() || '-', ...layoutArguments(peer)] : []),
+      ...(options ? [EXTRAS.filter((one) => options[one]).join() || '-', ...layoutArguments(peer)] : []),
       ...ask.flatMap((address) => {
-        const { host, port } = hostAndPort(address, questions?.portOf?.(address));
-        return [address, host, questions?.ports ? String(port) : '-'];
+        const { host, port } = hostAndPort(address, options?.portOf?.(address));
+        return [address, host, options?.ports ? String(port) : '-'];
       }),
     ],
     effect: 'reads',
-    timeout: questions ? 60_000 + Math.ceil(ask.length / 16) * 10_000 : 30_000,
-    privileged: peer.sudo === 'prompt' && (questions ? true : 'if-possible'),
+    timeout: options ? 60_000 + Math.ceil(ask.length / 16) * 10_000 : 30_000,
+    privileged: peer.sudo === 'prompt' && (options ? true : 'if-possible'),
   };
 };
 
-/** The last lines that weave's unit logged. Needs root, or a user who may read the journal. */
+/** Builds the command that prints the last lines that weave's unit logged. Needs root, or a user who may read the journal. */
 export const readLogCommand = (peer: HostConfig, lines: number): Command<'reads'> =>
   reads('log', 'exec journalctl -u "$1" -n "$2" --no-pager -o short-iso', [peer.unit, String(lines)], 15_000);

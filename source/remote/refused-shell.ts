@@ -1,7 +1,7 @@
 /** A command line that tells csh from other login shells, in any language: only there `$?shell` is one word. */
 export const cshProbe = { line: 'echo is-csh-$?shell.', answer: /is-csh-[01]\./ } as const;
 
-/** sshd says this, untranslated, instead of running a command. */
+/** Whether sshd ran no command because the account's password has expired. Its message is never translated. */
 export const hasExpired = (stderr: string): boolean => /^Password change required but no TTY/m.test(stderr);
 
 /** Error messages of hosts on which our script didn't start: what they mean, and what helps. */
@@ -25,7 +25,7 @@ const MEANINGS: readonly (readonly [message: RegExp, meaning: string])[] = [
   ],
 ];
 
-/** Why no password would help, as a clause without a full stop; null if the message is unknown. */
+/** Explains an error of sudo or login that no password would solve, as a clause without a full stop. Null if it is unknown. */
 export const obstacleIn = (stderr: string): string | null =>
   MEANINGS.find(([message]) => message.test(stderr))?.[1] ?? null;
 
@@ -33,7 +33,7 @@ export const obstacleIn = (stderr: string): string | null =>
 export const wantsPassword = (stderr: string): boolean =>
   /(?:terminal|password|authentication) is required/.test(stderr);
 
-/** Why a command that has no password to give didn't start, as `obstacleIn` says it. */
+/** Explains why a command that was sent without a password didn't start, as a clause without a full stop. Null if that is unknown. */
 export const meaningOf = (stderr: string): string | null =>
   wantsPassword(stderr)
     ? 'sudo there wants a password: type it when the console asks, or the account needs NOPASSWD in sudoers'

@@ -3,10 +3,11 @@ import { ownPath } from '../cluster/layout.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
 
-/** `weave` becomes `weave.service`. */
+/** Returns the full name of a unit: `weave` becomes `weave.service`. */
 export const unitName = (unit: string): string =>
   /\.(?:service|target|socket|path|timer)$/.test(unit) ? unit : `${unit}.service`;
 
+/** Returns a builder of `systemctl WORDS` for a host's unit, and for `more` units. */
 const systemctl =
   (name: string, words: readonly string[], timeout: Millis) =>
   ({ unit }: HostConfig, more: readonly string[] = []): Command<'changes'> =>
@@ -14,23 +15,26 @@ const systemctl =
       says: ['systemctl', ...words, ...more, unitName(unit)].join(' '),
     });
 
-/** Enables and starts the unit, and the `targets` by which it starts at boot. That takes 2 to 3 s, but the first start on a host may pull images. */
+/**
+ * Builds the command that enables and starts the unit, and the `targets` by which it starts at boot.
+ * That takes 2 to 3 s, but the first start on a host may pull images.
+ */
 export const unitEnableNow = (peer: HostConfig, targets: readonly string[] = []): Command<'changes'> =>
   systemctl('unit-enable-now', ['enable', '--now'], 300_000)(peer, targets);
 
-/** Starts weave at boot, but not now. */
+/** Builds `systemctl enable`: weave starts at boot, but not now. */
 export const unitEnable = systemctl('unit-enable', ['enable'], 30_000);
 
-/** Takes about 2 s. */
+/** Builds `systemctl start`, which takes about 2 s. */
 export const unitStart = systemctl('unit-start', ['start'], 300_000);
 
-/** Doesn't start weave at boot. A running weave keeps running. */
+/** Builds `systemctl disable`: weave no longer starts at boot. A running weave keeps running. */
 export const unitDisable = systemctl('unit-disable', ['disable'], 30_000);
 
-/** Runs `weave stop`. That can take 46 s if the weaver process is dead already. */
+/** Builds `systemctl stop`. The unit runs `weave stop`, which can take 46 s if weave's process is dead already. */
 export const unitStop = systemctl('unit-stop', ['stop'], 120_000);
 
-/** The unit from the Weave Net guide for uniform fixed clusters, with the paths of this host. */
+/** Returns the text of the unit from the Weave Net guide for uniform fixed clusters, with the paths of this host. */
 export const guideUnit = (
   peer: Pick<HostConfig, 'weave' | 'environmentFile' | 'layout'>,
   docker = '/usr/bin/docker',
@@ -48,7 +52,7 @@ ExecStop=${ownPath(peer.weave, peer.layout?.root)} stop
 WantedBy=multi-user.target
 `;
 
-/** The unit for a host that has none: the one in the config, or the documented one. */
+/** Returns the text of the unit for a host that has none: the one in the config, or the documented one. */
 export const unitText = (peer: HostConfig): string => peer.siteUnit?.text ?? guideUnit(peer);
 
 const PLAIN_PATH = /^\/[\w@+,./-]+$/;

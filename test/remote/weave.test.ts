@@ -110,7 +110,10 @@ describe('right before a command runs, its script', () => {
     expect(run(weaveWipe(host()), { docker })).toMatchObject({ code, called });
   });
 
-  it.each([weaveReset, weaveWipe])('ends a reset with reset-failed, unless the reset fails %#', (reset) => {
+  it.each([
+    ['reset', weaveReset],
+    ['wipe', weaveWipe],
+  ])('ends a %s with reset-failed, unless it fails', (_, reset) => {
     const asked = join(folder.path, 'systemd');
     expect(run(reset(host()), { code: 1 }).code).toBe(1);
     expect(readFileSync(asked, 'utf8')).not.toContain('reset-failed');

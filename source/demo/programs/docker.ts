@@ -1,4 +1,4 @@
-import { CONTAINER_FORMAT } from '../../remote/container-script.ts';
+import { CONTAINER_FORMAT } from '../../remote/read-host.ts';
 import type { Machine } from '../machine/machine.ts';
 import { dockerIsStopped, imagesOf, releases } from '../releases.ts';
 import { restartsAtBoot, runningOn, type Weaver } from '../world/host.ts';

@@ -1,59 +1,29 @@
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { assembleScript } from '../../remote/assemble-script.ts';
 import { quote } from '../../remote/quote.ts';
 import { ownerOf, type Release } from '../releases.ts';
+import flockScript from './flock.pl' with { type: 'text' };
+import standIn from './stand-in.sh' with { type: 'text' };
 
-/** What the demo can't answer from the arguments alone: it depends on the script itself, or on its input. */
-const ownLines = (release: Release): Readonly<Record<string, string>> => ({
-  weave: `SCRIPT_VERSION="${release}"
-DOCKERHUB_USER=\${DOCKERHUB_USER:-${ownerOf(release)}}
-if [ "$1" = setup ]; then
-  for i in weave:$SCRIPT_VERSION weaveexec:$SCRIPT_VERSION weavedb:latest; do docker pull "$DOCKERHUB_USER/$i" || exit; done
-  exit
-fi
-`,
-  // Asked at every reading.
-  systemctl: `[ "$*" != 'show -p UnitPath' ] || { echo "UnitPath=$h/etc/systemd/system $h/run/systemd/system"; exit; }\n`,
-  docker: '[ "$1" != load ] || set -- load "$(tail -n 1)"\n',
-});
+const STAND_IN = assembleScript(standIn, {});
 
-/**
- * Replaces a program of the host. It writes its arguments to a file, tells the demo through a named pipe, waits, and runs the
- * answer: a few lines of shell. Each host has its own path to the programs, so `$0` contains the host name.
- * Hosts are read all the time and starting a program is slow, so the pipes to wait at are used again: `N.busy` reserves `N.wake`.
- */
-export const standInScript = (name: string, release: Release): string => `#!/bin/sh
-# ${name} on a simulated host.
-h=\${0%/bin/*}; h=\${h%/local}; h=\${h%/usr}; h=\${h%/opt}
-${ownLines(release)[name] ?? ''}world=$h/.world n=0
-set -C
-until true >"$world/$n.busy"; do [ -d "$world" ] || exit 127; n=$((n + 1)); done 2>/dev/null
-set +C
-[ -p "$world/$n.wake" ] || mkfifo "$world/$n.wake" || exit 127
-exec 3<>"$world/$n.wake"
-printf '%s\\0' ${name} "$@" >"$world/$$.ask"
-printf '%s %s %s\\n' "\${h##*/}" "$$" "$n" >"$world/requests"
-read -r _ <&3
-exec 3>&-
-printf '%s free %s\\n' "\${h##*/}" "$n" >"$world/requests"
-. "$world/$$.answer"
-`;
+/** The lines of the real weave script that the console reads. */
+const releaseLines = (release: Release): string =>
+  `SCRIPT_VERSION="${release}"\nDOCKERHUB_USER=\${DOCKERHUB_USER:-${ownerOf(release)}}\n`;
 
-/** The demo runs without root: `sudo -n COMMAND` just runs the command. */
+/** Returns the script that stands in for the program `name` on a simulated host. Only weave's depends on the release. */
+export const standInScript = (name: string, release: Release): string =>
+  `#!/bin/sh\nPROGRAM=${name}\n${name === 'weave' ? releaseLines(release) : ''}${STAND_IN}`;
+
+/** A stand-in for sudo. The demo runs without root, so `sudo -n COMMAND` just runs the command. */
 const sudoScript = `#!/bin/sh
 [ "$1" != -n ] || shift
 exec "$@"
 `;
 
-/** For macOS, which has no flock: \`flock [-n] [-s] [-x] DESCRIPTOR\`. Never waits. */
-const flockScript = `#!/usr/bin/env perl
-use Fcntl ':flock';
-my $mode = grep({ $_ eq '-s' } @ARGV) ? LOCK_SH : LOCK_EX;
-open(my $f, '>&=' . $ARGV[-1]) or exit 66;
-exit(flock($f, $mode | LOCK_NB) ? 0 : 1);
-`;
-
-const folderOf = (name: string, path: string): string | undefined =>
+/** Returns the first folder of `path` that has this program. */
+const findOnPath = (name: string, path: string): string | undefined =>
   path.split(delimiter).find((folder) => {
     try {
       accessSync(join(folder, name), constants.X_OK);
@@ -63,13 +33,16 @@ const folderOf = (name: string, path: string): string | undefined =>
     }
   });
 
-/** Programs that don't depend on the simulation. */
+/** Returns, by name, the stand-ins that don't ask the demo: sudo, and flock if `path` has none. */
 export const plainScripts = (path: string): ReadonlyMap<string, string> =>
-  new Map([['sudo', sudoScript], ...(folderOf('flock', path) ? [] : [['flock', flockScript] as const])]);
+  new Map([['sudo', sudoScript], ...(findOnPath('flock', path) ? [] : [['flock', flockScript] as const])]);
 
-/** If curl gives no answer, the test of a port tries bash and nc. The real ones would connect to the host that was copied. */
+/**
+ * Returns, by name, stand-ins for nc and bash that connect nowhere. If curl gives no answer, the test of a port tries these two,
+ * and the real ones would connect to the host that was copied.
+ */
 export const offlineScripts = (path: string): ReadonlyMap<string, string> => {
-  const bash = quote(join(folderOf('bash', path) ?? '/bin', 'bash'));
+  const bash = quote(join(findOnPath('bash', path) ?? '/bin', 'bash'));
   return new Map([
     ['nc', '#!/bin/sh\nexit 1\n'],
     ['bash', `#!/bin/sh\ncase $2 in */dev/tcp/*) exit 1 ;; esac\nexec ${bash} "$@"\n`],

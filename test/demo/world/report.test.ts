@@ -34,4 +34,6 @@ it.each([
     '2026-11-22 11:41:55.572 +0000 UTC m=+419.770369709',
   ],
   [Date.UTC(2026, 10, 22, 11, 41, 50), 0.5, '2026-11-22 11:41:50 +0000 UTC m=+0.000500000'],
-])('writes times like Go: %#', (wall, since, text) => expect(goTime(wall, since)).toBe(text));
+])('writes the time %i, %d ms after the start, like Go', (wall, since, text) =>
+  expect(goTime(wall, since)).toBe(text),
+);

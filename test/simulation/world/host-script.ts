@@ -2,7 +2,7 @@ import { places } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { runningOn } from '../../../source/demo/world/host.ts';
 import { HOST_BEGIN, HOST_END } from '../../../source/host/host-fields.ts';
-import { CONTAINER_FORMAT } from '../../../source/remote/container-script.ts';
+import { CONTAINER_FORMAT } from '../../../source/remote/read-host.ts';
 import { call, sha256 } from './programs.ts';
 
 const is = (field: string, text: string): string =>
@@ -82,7 +82,7 @@ const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[]): str
   return out;
 };
 
-/** Prints what `HOST_SCRIPT` does, for root and a file without secrets or host names. `isBusy`: a fenced command runs. */
+/** Prints what `probe.sh` does, for root and a file without secrets or host names. `isBusy`: a fenced command runs. */
 export const hostScript = async (
   machine: Machine,
   args: readonly string[],

@@ -1,0 +1,120 @@
+import { assembleScript } from './assemble-script.ts';
+import fileRetire from './scripts/file-retire.sh' with { type: 'text' };
+import fileWrite from './scripts/file-write.sh' with { type: 'text' };
+import imagesLoad from './scripts/images-load.sh' with { type: 'text' };
+import imagesPull from './scripts/images-pull.sh' with { type: 'text' };
+import imagesSend from './scripts/images-send.sh' with { type: 'text' };
+import libEdit from './scripts/lib/edit.sh' with { type: 'text' };
+import libExportSettings from './scripts/lib/export-settings.sh' with { type: 'text' };
+import libLockChecksum from './scripts/lib/lock-checksum.sh' with { type: 'text' };
+import libLockFolder from './scripts/lib/lock-folder.sh' with { type: 'text' };
+import libLockHoldsLease from './scripts/lib/lock-holds-lease.sh' with { type: 'text' };
+import libLockIsLease from './scripts/lib/lock-is-lease.sh' with { type: 'text' };
+import libLockRecord from './scripts/lib/lock-record.sh' with { type: 'text' };
+import libLockRetry from './scripts/lib/lock-retry.sh' with { type: 'text' };
+import libRequestReport from './scripts/lib/request-report.sh' with { type: 'text' };
+import libReset from './scripts/lib/reset.sh' with { type: 'text' };
+import libTimeLimit from './scripts/lib/time-limit.sh' with { type: 'text' };
+import libTombstones from './scripts/lib/tombstones.sh' with { type: 'text' };
+import libUnitOverride from './scripts/lib/unit-override.sh' with { type: 'text' };
+import libUpgrade from './scripts/lib/upgrade.sh' with { type: 'text' };
+import libWeaveSettings from './scripts/lib/weave-settings.sh' with { type: 'text' };
+import libWeaveSetup from './scripts/lib/weave-setup.sh' with { type: 'text' };
+import libWrite from './scripts/lib/write.sh' with { type: 'text' };
+import lockFence from './scripts/lock-fence.sh' with { type: 'text' };
+import lockLease from './scripts/lock-lease.sh' with { type: 'text' };
+import lockLeaseLaunch from './scripts/lock-lease-launch.sh' with { type: 'text' };
+import lockRead from './scripts/lock-read.sh' with { type: 'text' };
+import lockRelease from './scripts/lock-release.sh' with { type: 'text' };
+import lockSwap from './scripts/lock-swap.sh' with { type: 'text' };
+import probeCommon from './scripts/probe/common.sh' with { type: 'text' };
+import probeContainer from './scripts/probe/container.sh' with { type: 'text' };
+import probeEnvironmentAwk from './scripts/probe/environment.awk' with { type: 'text' };
+import probeEnvironment from './scripts/probe/environment.sh' with { type: 'text' };
+import probeInspect from './scripts/probe/inspect.sh' with { type: 'text' };
+import probeNetwork from './scripts/probe/network.sh' with { type: 'text' };
+import probeRedactAwk from './scripts/probe/redact.awk' with { type: 'text' };
+import probeStart from './scripts/probe/start.sh' with { type: 'text' };
+import probeUnitAwk from './scripts/probe/unit.awk' with { type: 'text' };
+import probeUnit from './scripts/probe/unit.sh' with { type: 'text' };
+import probe from './scripts/probe.sh' with { type: 'text' };
+import probeUpgrade from './scripts/probe-upgrade.sh' with { type: 'text' };
+import report from './scripts/report.sh' with { type: 'text' };
+import reportInContainer from './scripts/report-in-container.sh' with { type: 'text' };
+import scriptPlace from './scripts/script-place.sh' with { type: 'text' };
+import scriptSwap from './scripts/script-swap.sh' with { type: 'text' };
+import tombstoneAdd from './scripts/tombstone-add.sh' with { type: 'text' };
+import tombstoneRemove from './scripts/tombstone-remove.sh' with { type: 'text' };
+import unitTakeOver from './scripts/unit-take-over.sh' with { type: 'text' };
+import unitWrite from './scripts/unit-write.sh' with { type: 'text' };
+import weave from './scripts/weave.sh' with { type: 'text' };
+import weavePrime from './scripts/weave-prime.sh' with { type: 'text' };
+import weaveReset from './scripts/weave-reset.sh' with { type: 'text' };
+import weaveRmpeer from './scripts/weave-rmpeer.sh' with { type: 'text' };
+import weaveStop from './scripts/weave-stop.sh' with { type: 'text' };
+import weaveWipe from './scripts/weave-wipe.sh' with { type: 'text' };
+
+/** The files that scripts include, by their path in `scripts/`. */
+const includes = {
+  'lib/edit.sh': libEdit,
+  'lib/export-settings.sh': libExportSettings,
+  'lib/lock-checksum.sh': libLockChecksum,
+  'lib/lock-folder.sh': libLockFolder,
+  'lib/lock-holds-lease.sh': libLockHoldsLease,
+  'lib/lock-is-lease.sh': libLockIsLease,
+  'lib/lock-record.sh': libLockRecord,
+  'lib/lock-retry.sh': libLockRetry,
+  'lib/request-report.sh': libRequestReport,
+  'lib/reset.sh': libReset,
+  'lib/time-limit.sh': libTimeLimit,
+  'lib/tombstones.sh': libTombstones,
+  'lib/unit-override.sh': libUnitOverride,
+  'lib/upgrade.sh': libUpgrade,
+  'lib/weave-settings.sh': libWeaveSettings,
+  'lib/weave-setup.sh': libWeaveSetup,
+  'lib/write.sh': libWrite,
+  'lock-lease.sh': lockLease,
+  'probe.sh': probe,
+  'probe/common.sh': probeCommon,
+  'probe/container.sh': probeContainer,
+  'probe/environment.awk': probeEnvironmentAwk,
+  'probe/environment.sh': probeEnvironment,
+  'probe/inspect.sh': probeInspect,
+  'probe/network.sh': probeNetwork,
+  'probe/redact.awk': probeRedactAwk,
+  'probe/start.sh': probeStart,
+  'probe/unit.awk': probeUnitAwk,
+  'probe/unit.sh': probeUnit,
+  'report-in-container.sh': reportInContainer,
+};
+
+const assemble = (text: string): string => assembleScript(text, includes);
+
+/** The shell scripts as they are sent to hosts. The header of each file describes its arguments, output and exit codes. */
+export const scripts = {
+  fileRetire: assemble(fileRetire),
+  fileWrite: assemble(fileWrite),
+  imagesLoad: assemble(imagesLoad),
+  imagesPull: assemble(imagesPull),
+  imagesSend: assemble(imagesSend),
+  lockFence: assemble(lockFence),
+  lockLeaseLaunch: assemble(lockLeaseLaunch),
+  lockRead: assemble(lockRead),
+  lockRelease: assemble(lockRelease),
+  lockSwap: assemble(lockSwap),
+  probeUpgrade: assemble(probeUpgrade),
+  probe: assemble(probe),
+  report: assemble(report),
+  scriptPlace: assemble(scriptPlace),
+  scriptSwap: assemble(scriptSwap),
+  tombstoneAdd: assemble(tombstoneAdd),
+  tombstoneRemove: assemble(tombstoneRemove),
+  unitTakeOver: assemble(unitTakeOver),
+  unitWrite: assemble(unitWrite),
+  weavePrime: assemble(weavePrime),
+  weaveReset: assemble(weaveReset),
+  weaveRmpeer: assemble(weaveRmpeer),
+  weaveStop: assemble(weaveStop),
+  weaveWipe: assemble(weaveWipe),
+  weave: assemble(weave),
+} as const;

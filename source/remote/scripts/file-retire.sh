@@ -1,0 +1,17 @@
+# Renames a file to FILE.weave-console-ID, if it is still what the console has seen.
+#
+# Arguments: the file, id of the change.
+# Input:     the sha256 that the file must have (or `missing`) on one line.
+# Output and exit codes: see lib/edit.sh.
+
+file=$1 id=$2 mode=
+
+. ./lib/edit.sh
+
+exec </dev/null
+check_file
+if [ "$base" = missing ]; then reply "done"; exit 0; fi
+[ ! -e "$backup" ] || backup=$backup.retired
+mv -- "$real" "$backup" 2>/dev/null || refuse 67 read-only "$real could not be moved."
+sync -- "$dir" 2>/dev/null || sync
+reply "done"

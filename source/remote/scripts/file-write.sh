@@ -1,0 +1,11 @@
+# Replaces or creates a file, if it is still what the console has seen.
+#
+# Arguments: the file, id of the change, mode of a new file.
+# Input:     the sha256 that the file must have (or `missing`), and the number of bytes, each on a line. Then the content.
+# Output and exit codes: see lib/edit.sh.
+
+file=$1 id=$2 mode=$3
+
+. ./lib/write.sh
+
+write_file

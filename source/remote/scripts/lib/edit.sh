@@ -1,0 +1,61 @@
+# Compare-and-swap of a file: $file is replaced only if its sha256 is $base, or if $base is `missing` and there is no file.
+#
+# - A rename in the folder of the real file replaces it: symlinks stay, and no reader sees half a file.
+# - The new file starts as a copy of the old one, with mode, owner and ACL. So nobody else can read it at any time.
+# - The old file is kept as FILE.weave-console-ID.
+#
+# Needs:      $file, $id (of the change), $mode (for a new file).
+# Input:      $base on one line. As an argument, all users of the host could read it, and guess the password in the file by it.
+# Output:     `weave-console-edit done`, `… refused REASON` or `… unsure`.
+# Exit codes: 65  the file is not what it was      69  a tool is missing
+#             66  its folder is missing            70  the file may have been replaced
+#             67  it can't be written              71  a signal stopped the script
+#             68  the disk is full                 72  the input is cut off
+#             After all but 70 the file is unchanged.
+
+umask 077
+PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+LC_ALL=C
+export PATH LC_ALL
+
+reply() { echo "weave-console-edit $1"; }
+
+# refuse CODE REASON MESSAGE: exits while the file is still unchanged.
+refuse() {
+  reply "refused $2"
+  printf '%s\n' "$3 Nothing was changed." >&2
+  exit "$1"
+}
+
+# Prints the sha256 of its input, or nothing if the host has no tool for it.
+digest() {
+  if command -v sha256sum >/dev/null; then sha256sum
+  elif command -v openssl >/dev/null; then openssl dgst -sha256 -r
+  else shasum -a 256
+  fi 2>/dev/null | { read -r sum _ && printf %s "$sum"; }
+}
+
+# Whether the file is still what $base says.
+is_unchanged() {
+  if [ "$base" = missing ]; then [ ! -e "$real" ] && [ ! -L "$real" ]; return; fi
+  [ -f "$real" ] && [ -r "$real" ] && [ "$(digest <"$real")" = "$base" ]
+}
+
+# Follows symlinks to the real file, and refuses unless it is unchanged. Sets $real, its $dir, and the paths $new and $backup.
+check_file() {
+  real=$(readlink -f -- "$file" 2>/dev/null) || real=
+  [ -n "$real" ] || real=$file
+  dir=$(dirname -- "$real")
+  # shellcheck disable=SC2034 # Only lib/write.sh needs it.
+  new=$dir/.${real##*/}.weave-console-$id
+  backup=$real.weave-console-$id
+  [ -n "$(digest </dev/null)" ] ||
+    refuse 69 no-tool "This host has no sha256sum, openssl or shasum, without which a file can't be replaced safely."
+  [ "$base" != missing ] || [ -z "$mode" ] || (umask 022; mkdir -p -- "$dir") 2>/dev/null
+  [ -d "$dir" ] || refuse 66 no-folder "The folder $dir is not there."
+  is_unchanged || refuse 65 changed "$file is not what it was when it was looked at: look again."
+}
+
+base=
+IFS= read -r base
+case $base in missing) ;; '' | *[!0-9a-f]*) refuse 72 cut-input "What the file must still be did not arrive." ;; esac

@@ -1,0 +1,38 @@
+# The "compare" of a compare-and-swap of the lock record.
+#
+# Needs:      $state, $record, and what the record must be. $kind is `absent`, `own` (it begins with $value)
+#             or `exact` (its checksum is $value).
+# Output:     one line, `weave-console-record WORD`.
+# Exit codes: 0 swapped; 69 no-flock; 73 differs; 74 failed; 75 guarded, no-lease or running;
+#             77 cannot, foreign-folder or foreign-file.
+
+. ./lib/lock-folder.sh
+. ./lib/lock-checksum.sh
+. ./lib/lock-retry.sh
+
+# end WORD CODE: prints the result, and exits.
+end() { echo "weave-console-record $1"; exit "$2"; }
+
+# Whether the record is what $kind and $value say.
+is_expected() {
+  if [ ! -e "$record" ]; then [ "$kind" = absent ]; return; fi
+  case $kind in
+  own) IFS= read -r line <"$record"; case $line in "$value"*) ;; *) return 1 ;; esac ;;
+  exact) [ -n "$value" ] && [ "$(checksum "$record")" = "$value" ] ;;
+  *) return 1 ;;
+  esac
+}
+
+# Flocks `lock.guard` until the script ends, and exits unless the record is the expected one.
+compare() {
+  is_safe "$state" || end "$why" 77
+  # Close the folder, so that no other user can flock its files and block the lock.
+  case $mode in d???------*) ;; *) chmod 700 -- "$state" ;; esac
+  umask 077
+  { true >>"$state/lock.guard"; } 2>/dev/null || end cannot 77
+  exec 8>>"$state/lock.guard"
+  retry_flock 8 || end guarded 75
+  is_expected || end differs 73
+}
+
+command -v flock >/dev/null || end no-flock 69

@@ -1,0 +1,10 @@
+# Asks weave's status port for the report and, if that is closed, its control port.
+#
+# Needs: the arguments of report.sh, and $prefix, which stands before curl.
+# Sets:  $code, the exit code of curl.
+
+for at in "$4" "$5"; do
+  $prefix curl -q -sS -g --noproxy "*" --max-time "$1" -H "$2" -w "\n%{http_code} $at\n" "http://$at$3"
+  code=$?
+  [ "$code" = 7 ] || break
+done

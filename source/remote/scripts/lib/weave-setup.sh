@@ -1,0 +1,15 @@
+# The start of each script that calls weave or Docker. Takes the first four arguments, and leaves the others.
+#
+# Arguments: the weave script, weave's control address, the environment file, the unit. `weaveSetupArguments` makes them.
+# Sets:      $weave, $unit, $container (the name of weave's container), and the environment of the unit.
+
+. ./lib/export-settings.sh
+
+# shellcheck disable=SC2034 # Not every script needs $weave.
+weave=$1 control=$2 settings_file=$3 unit=$4
+export_settings "$unit" "$settings_file"
+# A control address that the config sets wins over that of the unit.
+[ -n "$WEAVE_HTTP_ADDR" ] && [ "$control" = 127.0.0.1:6784 ] || export WEAVE_HTTP_ADDR="$control"
+# shellcheck disable=SC2034 # Not every script needs it.
+container=${WEAVE_CONTAINER_NAME:-weave}
+shift 4

@@ -1,0 +1,65 @@
+# Holds the lease of a peer while heartbeats arrive. lock-lease-launch.sh starts it in a shell that has `read -t`.
+# It ends at the end of input, when no heartbeat comes in time, or when the lease file was replaced.
+#
+# Arguments:  runtime folder, seconds to wait for a heartbeat, the lease files of other releases.
+# Input:      our token on one line, then a number on a line for each heartbeat.
+# Output:     lines `weave-console-lease WORDS`: `held`, then `beat NUMBER` for each heartbeat, and `over`. Or one of those below.
+# Exit codes: 69 no-flock; 75 busy TOKEN; 77 cannot, foreign-folder or foreign-file.
+
+runtime=$1 lease=$1/lock seconds=$2
+
+. ./lib/lock-folder.sh
+. ./lib/lock-is-lease.sh
+
+reply() { printf "weave-console-lease %s\n" "$1"; }
+refuse() { reply "$1"; exit 77; }
+# shellcheck disable=SC3045 # The launcher has made sure of -t.
+read_line() { IFS= read -r -t "$seconds" line && [ -n "$line" ]; }
+
+command -v flock >/dev/null || { reply no-flock; exit 69; }
+read_line || exit 0
+token=$line
+
+# shellcheck disable=SC2174 # Only the last folder is private.
+[ -e "$runtime" ] || [ -L "$runtime" ] || mkdir -p -m 700 -- "$runtime" 2>/dev/null || refuse cannot
+is_safe "$runtime" || refuse "$why"
+# Close the folder, so that no other user can flock its files and block the lock.
+case $mode in d???------*) ;; *) chmod 700 -- "$runtime" ;; esac
+umask 077
+(: >>"$lease") 2>/dev/null || refuse cannot
+
+# Create the lease files of other releases. Keep in "$@" those that a console would take, each file only once.
+shift 2
+for file do
+  shift
+  [ -e "${file%/*}" ] || mkdir -m 755 -- "${file%/*}" 2>/dev/null
+  [ -e "$file" ] || [ ! -O "${file%/*}" ] || (set -C; : >"$file") 2>/dev/null
+  is_lease "$file" || continue
+  for known do [ ! "$known" -ef "$file" ] || continue 2; done
+  set -- "$@" "$file"
+done
+
+# Flock our lease on descriptor 9, and the others on the descriptors below. None is written before all are locked.
+# Once they are held, no other program may start here: it would inherit them and keep the lease after we are gone.
+fd=9
+for file in "$lease" "$@"; do
+  eval "exec $fd"'>>"$file"'
+  flock -n $fd || flock -n $fd || flock -n $fd
+  case $? in
+  0) fd=$((fd - 1)) ;;
+  1) IFS= read -r first <"$file"; reply "busy $first"; exit 75 ;;
+  *) refuse cannot ;;
+  esac
+done
+for file in "$lease" "$@"; do printf "%s\n" "$token" >"$file" || refuse cannot; done
+reply held
+
+# Append each heartbeat to all leases.
+while read_line; do
+  case $line in *[!0-9]*) break ;; esac
+  IFS= read -r first <"$lease" && [ "$first" = "$token" ] || break
+  held=9
+  while [ $held -gt $fd ]; do printf "%s\n" "$line" >&$held; held=$((held - 1)); done
+  reply "beat $line"
+done
+reply over

@@ -1,0 +1,71 @@
+# Reads the lock of a peer: the lease, its last heartbeat, a fenced command that still runs, and the record. Changes nothing.
+#
+# Arguments: runtime folder, state folder, the lease files of other releases.
+# Input:     our token on one line, or an empty line.
+# Output:    `weave-console-lock 1`, lines `FIELD VALUE`, the record after `record follows`, and `weave-console-lock end`.
+#            Without permission the field is `cannot`, never `lease free`.
+# Exit code: 0.
+
+runtime=$1 lease=$1/lock foreign= record=$2/lock.json running=$2/lock.running
+
+. ./lib/lock-folder.sh
+. ./lib/lock-is-lease.sh
+. ./lib/lock-checksum.sh
+
+# emit FIELD VALUE
+emit() { printf "%s %s\n" "$1" "$2"; }
+finish() { emit weave-console-lock end; exit 0; }
+
+# emit_age FILE FIELD: prints the seconds since the file was last written.
+emit_age() { mtime=$(stat -c %Y -- "$1") && emit "$2" "$((now - mtime))"; }
+
+# is_usable FOLDER: whether it is safe, or missing where this account could create it. Sets $why.
+is_usable() {
+  above=$1
+  while [ ! -e "$above" ] && [ ! -L "$above" ]; do above=$(dirname -- "$above"); done
+  if [ "$above" = "$1" ]; then is_safe "$1"; else why=cannot; [ -w "$above" ]; fi
+}
+
+exec 2>/dev/null
+IFS= read -r token
+emit weave-console-lock 1
+time=$(date -u "+%s %Y-%m-%dT%H:%M:%SZ")
+now=${time%% *}
+emit clock "${time#* }"
+command -v flock >/dev/null || { emit cannot no-flock; finish; }
+is_usable "$1" && is_usable "$2" || { emit cannot "$why"; finish; }
+
+# Of several leases a live one counts, otherwise the newest.
+shift 2
+newest= state=free
+for file in "$lease" "$@"; do
+  is_lease "$file" || continue
+  (exec flock -n -s 7) 7<"$file"
+  case $? in
+  0) [ -n "$newest" ] && [ ! "$file" -nt "$newest" ] || newest=$file ;;
+  1) newest=$file state=busy; break ;;
+  *) emit cannot flock; finish ;;
+  esac
+done
+emit lease $state
+if [ $state = busy ]; then
+  IFS= read -r first <"$newest"
+  [ "$first" = "$token" ] || foreign=yes
+  emit token "$first"
+  emit beat "$(tail -n 1 "$newest")"
+fi
+[ -z "$newest" ] || emit_age "$newest" beat-age
+
+if [ -e "$running" ]; then
+  (flock -n 7 || flock -n 7 || flock -n 7) 7<"$running" || { IFS= read -r first <"$running"; emit running "$first"; }
+fi
+
+[ -e "$record" ] || finish
+# A takeover needs the checksum, so it is left out while somebody else holds the lease.
+[ -n "$foreign" ] || emit sum "$(checksum "$record")"
+emit_age "$record" record-age
+emit file "$record"
+emit record follows
+head -c 65536 "$record"
+echo
+finish

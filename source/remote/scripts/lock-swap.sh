@@ -1,0 +1,31 @@
+# Replaces the lock record, if it is the expected one and we hold the lease.
+#
+# Arguments: runtime folder, state folder, kind of the expected record.
+# Input:     one line each: our token, the value that goes with the kind, a line for `lock.log` (or empty), the new record.
+# Output and exit codes: see lib/lock-record.sh.
+
+runtime=$1 lease=$1/lock state=$2 record=$2/lock.json kind=$3
+
+. ./lib/lock-record.sh
+. ./lib/lock-holds-lease.sh
+
+IFS= read -r token && IFS= read -r value && IFS= read -r note && IFS= read -r new || end guarded 75
+# shellcheck disable=SC2174 # Only the last folder is private.
+[ -e "$state" ] || [ -L "$state" ] || mkdir -p -m 700 -- "$state" 2>/dev/null || end cannot 77
+compare
+# A delayed write must not land after a takeover.
+holds_lease 2>/dev/null || end no-lease 75
+
+# A takeover fails while a fenced command of the previous holder still runs.
+if [ "$kind" != own ]; then
+  exec 6>>"$state/lock.running"
+  flock -n 6 || flock -n 6 || flock -n 6 || end running 75
+fi
+
+[ "$kind" != exact ] || cp -f -- "$record" "$state/lock.before" || end failed 74
+printf "%s\n" "$new" | dd of="$state/lock.new" conv=fsync 2>/dev/null || { rm -f -- "$state/lock.new"; end failed 74; }
+[ -z "$note" ] || printf "%s\n" "$note" >>"$state/lock.log"
+mv -f -- "$state/lock.new" "$record" || end failed 74
+# An fsync: the rename is on disk before we report it.
+dd if=/dev/null of="$record" conv=notrunc,fsync 2>/dev/null
+end swapped 0

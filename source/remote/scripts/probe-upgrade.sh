@@ -1,0 +1,45 @@
+# probe.sh with two more extras, which are too rarely needed to send them with every probe:
+#
+#   upgrade   the weave scripts and images of the host
+#   packages  the Docker that an update would install
+#
+# Arguments, output and exit code are those of probe.sh.
+#
+# shellcheck disable=SC2086 # Lists and command prefixes are split into words on purpose, and globbing is off.
+
+# emit_script PLACE PATH: prints version, sha256 and image owner of a weave script, if there is one.
+emit_script() {
+  $sudo test -f "$2" || return
+  hash_file "$2"
+  version=$($sudo sed -n '/^SCRIPT_VERSION=/{s///;s/"//g;p;q;}' "$2")
+  emit "script-$1" "$version $digest $(image_owner "$2")"
+}
+
+# Prints the installed, the new and the old script, the unit's settings, and weave's images with their architecture.
+emit_upgrade() {
+  emit upgrade yes
+  emit_script installed "$weave"
+  emit_script new "$weave.new"
+  emit_script old "$weave.old"
+  emit architecture "$($docker version --format '{{.Server.Arch}}')"
+  emit setting "$settings"
+  case $launcher in /*) [ ! -e "$root$launcher" ] || [ "$root$launcher" -ef "$weave" ] || emit other-script "$launcher" ;; esac
+  images=$(list_images) || return
+  images=$(printf '%s\n' "$images" | grep -E '/weave(exec|db)?:[^<]')
+  [ -z "$images" ] || images=$($docker image inspect -f '{{.Architecture}}{{range .RepoTags}} {{.}}{{end}}' $images) || return
+  emit image-for "$images"
+}
+
+# Prints the version of Docker that an update would install, by the package lists as they are.
+emit_docker_update() {
+  if has apt-cache; then
+    version=$($long_timeout apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= policy docker-ce docker.io moby-engine |
+      awk '$1 == "Installed:" { now = $2 } $1 == "Candidate:" && now != "(none)" && now != $2 { print $2 }')
+  elif has dnf; then
+    version=$($sudo $long_timeout dnf -C -q list --upgrades docker-ce docker moby-engine |
+      awk '$1 ~ /^(docker|moby)/ { print $2 }')
+  else return; fi
+  [ -z "$version" ] || emit docker-update "$version"
+}
+
+. ./probe.sh

@@ -1,0 +1,151 @@
+# Reads the facts of a host that weave doesn't report. Changes nothing. Runs on dash, bash and busybox.
+#
+# Arguments: 1 unit               4 machine id file       7 state folder
+#            2 environment file   5 boot id file          8 salt for digests; without one there are no digests
+#            3 weave script       6 `sudo` or `no-sudo`
+#            With `?` in front, each of the first three is only what to expect: the script looks what the host really has.
+#
+#            A ninth argument also reads what a change needs: the files as they are, and leftovers. It is `-`, or a list of:
+#              attached  the containers on the weave network
+#              starts    the images and the disk
+#              launch    the arguments of the running weave, with their secrets
+#              upgrade, packages  see probe-upgrade.sh
+#            Then follow pairs: `--environment PATH` and `--unit-file PATH` read one more file, and `--needs NAME` looks for a
+#            path or a unit. Last come triples of ENTRY HOST PORT: does HOST resolve, and does PORT accept a TCP connection?
+#            With `-` as PORT only the name is checked.
+#
+# Variables: read-host.ts puts AWK_PATTERNS, VALUE_OPTIONS and CONTAINER_FORMAT in front of the script.
+#
+# Output:    between a first and a last line, `= FIELD TEXT`, or `! FIELD REASON` if a fact is unknown. Every line of remote content
+#            gets its `= FIELD ` here, so it can't pass for another field. Secrets are replaced by salted digests, which are
+#            enough to compare hosts. Some facts are only read if weave doesn't run.
+# Exit code: 0.
+#
+# This runs on every host all the time, and starting a program is the expensive part. So the shell itself cuts text, functions
+# return values in variables, and each file is read once. Commands that could hang run by `timeout`.
+#
+# shellcheck disable=SC2046,SC2086 # Lists and command prefixes are split into words on purpose, and globbing is off.
+
+unit=$1 env_file=$2 weave=$3 machine_id_file=$4 boot_id_file=$5 sudo_mode=$6 state_dir=$7 salt=$8 extras=$9
+[ $# -lt 9 ] || shift 9
+case $unit in \?*) unit=${unit#?} find_unit=yes ;; *) find_unit= ;; esac
+case $env_file in \?*) env_file=${env_file#?} find_file=yes ;; *) find_file= ;; esac
+case $weave in \?*) weave=${weave#?} find_script=yes ;; *) find_script= ;; esac
+case $extras in *starts*) will_start=yes ;; *) will_start= ;; esac
+
+PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+LC_ALL=C
+export PATH LC_ALL
+set -f
+exec 2>/dev/null </dev/null
+
+. ./probe/common.sh
+. ./lib/weave-settings.sh
+. ./probe/unit.sh
+. ./probe/environment.sh
+. ./probe/container.sh
+. ./probe/start.sh
+. ./probe/network.sh
+. ./probe/inspect.sh
+
+more_env_files= more_unit_files= needs=
+while :; do
+  case $1 in
+  --environment) more_env_files="$more_env_files?$2$nl" ;;
+  --unit-file) more_unit_files="$more_unit_files $2" ;;
+  --needs) needs="$needs $2" ;;
+  *) break ;;
+  esac
+  shift 2
+done
+
+# Prints who and where we are. Sets $host_name, $uid and $sudo.
+emit_account() {
+  host_name=$(hostname || uname -n)
+  emit hostname "$host_name"
+  uid=$(id -u)
+  emit user "${LOGNAME:-$(id -un || id -u)}"
+  emit uid "$uid"
+  [ "$sudo_mode" = sudo ] && [ "$uid" != 0 ] || return
+  if error=$($timeout sudo -n true 2>&1); then
+    sudo='sudo -n'
+    emit sudo yes
+  else
+    emit sudo no
+    emit sudo-said "$error"
+  fi
+}
+
+# emit_first_line FIELD FILE
+emit_first_line() {
+  line=
+  { IFS= read -r line || [ -n "$line" ]; } <"$2" || [ -z "$sudo" ] || line=$($sudo head -n 1 -- "$2")
+  if [ -n "$line" ]; then emit "$1" "$line"
+  elif path_exists "$2"; then emit_unknown "$1" "$2 is empty or may not be read"
+  else emit_unknown "$1" "$2 is not there"; fi
+}
+
+# Prints the version of the weave script. Sets $release.
+emit_script_version() {
+  if version=$($sudo sed -n '/^SCRIPT_VERSION=/{s///p;q;}' "$weave") && [ -n "$version" ]; then
+    release=$version
+    emit script-version "$version"
+  elif path_exists "$weave"; then
+    emit_unknown script-version "$weave has no SCRIPT_VERSION line, or may not be read"
+  else
+    emit_unknown script-version "$weave is not there"
+    [ -n "$will_start" ] && ! has "$weave" && emit script-missing "$weave"
+  fi
+}
+
+# Prints the marks of removed peers.
+emit_tombstones() {
+  file=$state_dir/reclaimed
+  path_exists "$file"
+  case $? in
+  1) emit reclaimed-known yes; return ;;
+  2) emit_unknown reclaimed "this user may not look into $state_dir"; return ;;
+  esac
+  if text=$($sudo head -c 65536 -- "$file"); then
+    emit reclaimed-known yes
+    [ -z "$text" ] || emit reclaimed "$text"
+  else emit_unknown reclaimed "$file may not be read by this user"; fi
+}
+
+# Prints the time of the host. It pads the nanoseconds itself: `date` of uutils 0.8 ignores a width and drops leading zeros,
+# and busybox may have no `%N`.
+emit_clock() {
+  set -- $(date '+%s %N')
+  case $2 in
+  '' | *[!0-9]* | ??????????*) emit clock-s "$1" ;;
+  *) ns=00000000$2; ns=${ns#"${ns%?????????}"}; emit clock-ms "$1${ns%??????}" ;;
+  esac
+}
+
+main() {
+  emit_account
+  emit_first_line machine-id "$machine_id_file"
+  emit_first_line boot-id "$boot_id_file"
+  emit_unit
+  emit_script_path
+  emit_env_files
+  use_unit_settings
+  emit_container
+  if [ -n "$extras" ] || ! is_running; then emit_leftovers; fi
+  emit_routes
+  emit_script_version
+  resolve_peers "$peers"
+  # Nothing in the background may print into a long line of a file.
+  wait
+  [ -z "$has_flaw$will_start" ] || emit_systemd_version
+  case $unit_state$state in *ActiveState=failed* | *SubState=auto-restart* | *'"ExitCode":'[1-9]*) emit_failure_log ;; esac
+  emit_tombstones
+  for tool in flock curl docker systemctl timeout sha256sum awk sudo journalctl; do
+    if has $tool; then emit tool $tool; fi
+  done
+  [ -z "$extras" ] || inspect "$@"
+  emit_clock
+}
+
+output=$(main "$@")
+printf '%s\n' '' 'weave-console-host 1' "$output" 'weave-console-host 1 end'

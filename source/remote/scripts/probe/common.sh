@@ -1,0 +1,73 @@
+# Part of probe.sh: the helpers and variables that all its parts use.
+
+nl='
+'
+# The prefix for commands that need root: `sudo -n`, or empty.
+sudo=
+# The folder in which a host of the demo keeps its files. It is empty on real hosts.
+root=
+# The arguments of `weave launch` that were found so far, without secrets. Their host names are looked up.
+peers=
+# Weave's password, to keep it out of log lines.
+password=
+# The awk functions that remove secrets.
+redact_awk=$(cat ./probe/redact.awk)
+redact_awk=$AWK_PATTERNS$nl$redact_awk$nl
+
+# has PROGRAM
+has() { command -v "$1" >/dev/null; }
+
+# The prefixes for commands that could hang.
+timeout= long_timeout=
+! has timeout || timeout='timeout 4' long_timeout='timeout 20'
+
+if has sha256sum; then sha256=sha256sum
+elif has openssl; then sha256='openssl dgst -sha256 -r'
+else sha256='shasum -a 256'; fi
+
+# emit FIELD TEXT: prints a fact. Of a text with several lines it prints each one that isn't empty.
+emit() {
+  case $2 in
+  *"$nl"*) IFS=$nl; for row in $2; do printf '= %s %s\n' "$1" "$row"; done; unset IFS ;;
+  *) printf '= %s %s\n' "$1" "$2" ;;
+  esac
+}
+
+# emit_unknown FIELD REASON: prints why a fact is unknown.
+emit_unknown() { printf '! %s %s\n' "$1" "$2"; }
+
+# emit_exact FIELD TEXT: prints a text so that no byte is lost. One that isn't ASCII travels as hex, in FIELD-hex.
+emit_exact() {
+  case $2 in *[![:print:][:space:]]*) hex=$(printf %s "$2" | od -An -v -tx1) && emit "$1-hex" "$hex" && return ;; esac
+  printf '%s\n' "$2" | while IFS= read -r row; do printf '= %s %s\n' "$1" "$row"; done
+}
+
+# hash_text TEXT: sets $digest to the salted sha256 of the text.
+hash_text() { digest=$(printf '%s %s' "$salt" "$1" | $sha256); digest=${digest%% *}; }
+
+# hash_file FILE: sets $digest to the sha256 of the file.
+hash_file() { digest=$($sudo $sha256 "$1"); digest=${digest#\\}; digest=${digest%% *}; }
+
+# emit_secret FIELD 'NAME VALUE': prints the name and the digest of the value. Remembers weave's password.
+emit_secret() {
+  name=${2%% *} value=${2#* }
+  case $name in WEAVE_PASSWORD | --password) password=$value ;; esac
+  case $2 in 'WEAVE_DOCKER_ARGS '*DOCKER_API_VERSION*) emit api-passed yes ;; esac
+  [ -n "$salt" ] && [ -n "$value" ] || return 0
+  hash_text "$value"
+  emit "$1" "$name $digest"
+}
+
+# can_access r|w PATH: asks the shell's own `test`. sudo would run the program, and that of uutils looks only at the mode,
+# even for root.
+# shellcheck disable=SC2016 # The inner shell expands these.
+can_access() { if [ -z "$sudo" ]; then test "-$1" "$2"; else $sudo sh -c 'test "-$1" "$2"' may "$1" "$2"; fi; }
+
+# path_exists PATH: returns 0 if it exists, 1 if it doesn't, and 2 if this user may not look.
+path_exists() {
+  $sudo test -e "$1" && return 0
+  dir=$1
+  until [ -e "$dir" ]; do case $dir in */*) dir=${dir%/*}; dir=${dir:-/} ;; *) dir=. ;; esac; done
+  [ -n "$sudo" ] || [ -x "$dir" ] || return 2
+  return 1
+}

@@ -1,0 +1,95 @@
+# Part of probe.sh: reads the container of weave.
+
+# Sets $settings (words for `env`), $container (its name) and $docker (the command), so that Docker and weave are called as the
+# unit calls them.
+use_unit_settings() {
+  settings= container=weave
+  # Most hosts set none of them, which saves the programs of the filter.
+  case $unit_text$env_text in
+  *DOCKER* | *IPTABLES_* | *WEAVE_[VHC]* | *WEAVE_PORT*)
+    settings=$({ printf %s "$unit_text" | unit_variables; printf %s "$env_text"; } | weave_settings) ;;
+  esac
+  docker=
+  for word in $settings; do
+    case $word in WEAVE_CONTAINER_NAME=?*) container=${word#*=} ;; DOCKER_[HCT]*) docker="$docker $word" ;; esac
+  done
+  # An ordinary user may have chosen another Docker than the unit's.
+  case $uid$sudo$settings in 0* | *sudo* | *DOCKER_HOST=*) ;; *) export DOCKER_CONTEXT=default ;; esac
+  docker="$sudo $timeout ${docker:+env}$docker docker"
+}
+
+# Prints the state of the container, or why there is none. Sets $state (JSON) and $config (a line for each argument and variable).
+# If it lists the containers, it sets $containers and $listed.
+emit_container() {
+  if ! has docker; then emit_unknown container 'this host has no docker'; emit_platform; return; fi
+  # Without `--type`, a missing container makes Docker wait for the plugin of a stopped weave.
+  state=$($docker inspect -f "$CONTAINER_FORMAT" --type container "$container")
+  code=$? config=$nl${state#*"$nl"}
+  state=${state%%"$nl"*}
+  case $code in 124 | 137 | 143) emit_unknown container 'docker did not answer within 4 s'; return ;; esac
+  emit_docker_version &
+  if [ "$code" = 0 ]; then emit container "$state"; emit_running_password; emit_running_arguments; return; fi
+  if containers=$($docker ps -a --format '{{.Names}}'); then
+    listed=yes
+    if has_container "$container"; then emit_unknown container "docker inspect ended with exit code $code"
+    else emit container-absent yes; fi
+  elif [ -z "$sudo" ] && [ -S /var/run/docker.sock ] && [ ! -w /var/run/docker.sock ]; then
+    emit_unknown container 'this user may not talk to docker'
+  else emit_unknown container 'docker does not answer on this host'; fi
+  emit_platform
+}
+
+# has_container NAME: whether it is in $containers.
+has_container() { case $nl$containers$nl in *"$nl$1$nl"*) ;; *) return 1 ;; esac; }
+
+is_running() { case $state in *'"Running":true'* | *'"Status":"running"'*) ;; *) return 1 ;; esac; }
+
+# Prints the digest of the WEAVE_PASSWORD with which weave runs, unless an argument overrides that.
+emit_running_password() {
+  is_running && [ -n "$salt" ] || return
+  case $config in *"$nl- --password"* | *"$nl- -password"*) return ;; esac
+  value=
+  IFS=$nl
+  for line in $config; do case $line in WEAVE_PASSWORD=*) value=${line#*=}; break ;; esac; done
+  unset IFS
+  # Drop blanks and tabs at the end, as environment.awk does.
+  while :; do case $value in *' ' | *'	') value=${value%?} ;; *) break ;; esac; done
+  [ -n "$value" ] || return
+  hash_text "$value"
+  emit running-password-digest "$digest"
+}
+
+# Prints the arguments of the container in one line, without secrets. They tell the peers where no unit launches weave.
+emit_running_arguments() {
+  [ -z "$launcher" ] || case $launcher$parsed in *Script* | *\$\(* | *'program '*) ;; *) return ;; esac
+  case $config in *"$nl- "*) ;; *) return ;; esac
+  line=$(printf '%s\n' "$config" | awk -v salt="$salt" "$redact_awk"'
+    /^- / { word = substr($0, 3); all = all " " (word == "" ? "-" : word) }
+    END { print "arguments " redact_list(all) }' | sed -n 's/^arguments //p')
+  emit running-arguments "$line"
+  peers="$peers $line"
+}
+
+# Recognises a weave that doesn't run in the usual container: under Kubernetes, or as Docker's plugin.
+emit_platform() {
+  [ -z "$launcher" ] || return
+  case $nl$containers in *"${nl}k8s_weave_"*) emit platform kubernetes; return ;; esac
+  if [ -d "$root/var/lib/kubelet" ] && [ -d "$root/var/lib/weave" ]; then emit platform kubernetes
+  elif [ -n "$listed" ]; then
+    case $($docker plugin ls --format '{{.Name}} {{.Enabled}}') in *net-plugin*' true'*) emit platform plugin ;; esac
+  fi
+}
+
+# Prints what an earlier weave has left on the host: container, volume and bridge. Sets $bridge to `no` if ip finds none.
+emit_leftovers() {
+  if [ -n "$listed" ] || containers=$($docker ps -a --format '{{.Names}}'); then
+    if has_container "$container"; then emit left-container yes; else emit left-container no; fi
+    if has_container "${container}db"; then emit left-volume yes; else emit left-volume no; fi
+  fi
+  if has ip; then
+    if ip -o link show dev weave >/dev/null; then emit left-bridge yes
+    elif ip -o link show dev lo >/dev/null; then bridge=no; emit left-bridge no; fi
+  elif [ -d /sys/class/net/lo ]; then
+    if [ -e /sys/class/net/weave ]; then emit left-bridge yes; else emit left-bridge no; fi
+  fi
+}

@@ -1,0 +1,95 @@
+# Part of probe.sh: reads the environment files of the unit, and the one that the config names.
+# The facts of each file follow a field `file`.
+
+environment_awk=$(cat ./probe/environment.awk)
+# The content of the files whose settings count for Docker and weave.
+env_text=
+
+# read_file KIND PATH: begins the facts of a file, and sets $content to its first bytes and a dot. Fails if the file is missing,
+# or if this user may not look for it. For a change, it also prints the file as it is.
+read_file() {
+  real=$2
+  emit file "$1 $2"
+  if [ -n "$extras" ]; then
+    real=$($sudo readlink -f -- "$2")
+    [ -n "$real" ] || real=$2
+    emit file-path "$real"
+  fi
+  path_exists "$real"
+  case $? in
+  1)
+    emit_unknown environment missing
+    [ -n "$extras" ] || return 1
+    dir=${real%/*}
+    while [ -n "$dir" ] && ! $sudo test -e "$dir"; do dir=${dir%/*}; done
+    ! can_access w "$dir/" || emit file-writable yes
+    return 1 ;;
+  2) emit_unknown environment unreadable; return 1 ;;
+  esac
+  content=$($sudo test -f "$real" && $sudo head -c 65537 -- "$real" && printf .)
+  [ -z "$extras" ] || emit_file_content
+  return 0
+}
+
+# Prints what an edit of the file $real needs: mode, digest, and the content with its secrets.
+emit_file_content() {
+  mode=$($sudo stat -c %a -- "$real") && emit file-mode "$mode"
+  if can_access w "$real" && can_access w "${real%/*}/"; then emit file-writable yes; fi
+  hash_file "$real"
+  sum=$(printf %s "${content%.}" | $sha256)
+  # The digests differ if the file is too long, holds NUL, or was changed a moment ago.
+  [ -n "$digest" ] && [ -n "$content" ] && [ "${sum%% *}" = "$digest" ] || return
+  emit file-digest "$digest"
+  emit_exact file-content "$content"
+}
+
+# emit_env_file PATH: prints an environment file without its secrets.
+emit_env_file() {
+  read_file environment "$1" || return
+  # Its settings count if the unit reads it, or if the config names a file.
+  case $nl$unit_state in
+  *"=$1 ("* | *'*'*) env_text=$env_text${content%.}$nl ;;
+  *) [ -n "$find_file" ] || env_text=$env_text${content%.}$nl ;;
+  esac
+  has awk && [ -n "$content" ] && [ ${#content} -le 65537 ] &&
+    content=$(printf %s "${content%.}" |
+      awk -v lists="$list_vars" -v values="$value_vars" -v used="$used_vars" -v salt="$salt" "$redact_awk$environment_awk") ||
+    { emit_unknown environment unreadable; return; }
+  IFS=$nl
+  for line in $content; do
+    unset IFS
+    case $line in
+    'peers '*) peers="$peers ${line#* }" ;;
+    'flaw '*) emit file-flaw "${line#* }"; has_flaw=yes ;;
+    'secret '*) emit_secret environment-secret "${line#* }" ;;
+    *) printf '%s\n' "$line" ;;
+    esac
+  done
+  unset IFS
+}
+
+# Prints each environment file once: those of the unit, that of the config, and those of `--environment`.
+emit_env_files() {
+  files=
+  IFS=$nl
+  for line in $unit_state; do
+    case $line in EnvironmentFile*=/*) line=${line#*=} ;; *) continue ;; esac
+    set +f
+    for file in ${line% (*}; do case $file in *[*?]*) ;; *) files=$files$file$nl ;; esac; done
+    set -f
+  done
+  [ -z "$find_file" ] || env_file=$root${env_file#"$root"}
+  # If the unit has files, only a change reads a file that is merely expected.
+  [ -n "$find_file" ] && [ -n "$files" ] && [ -z "$extras" ] || files=$files$env_file$nl
+  [ -n "$find_file" ] || emit configured-file "$env_file"
+  seen=$nl
+  for file in $files$more_env_files; do
+    unset IFS
+    case $file in \?*) file=$root${file#?} ;; esac
+    case $seen in *"$nl$file$nl"*) continue ;; esac
+    seen=$seen$file$nl
+    emit_env_file "$file"
+  done
+  unset IFS
+  emit file end
+}

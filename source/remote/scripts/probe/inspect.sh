@@ -1,0 +1,84 @@
+# Part of probe.sh: the facts that only a change needs.
+
+# Prints whether a command under lock-fence.sh still runs.
+emit_fence_state() {
+  has flock || return
+  path_exists "$state_dir/lock.running"
+  case $? in 1) emit running no; return ;; 2) return ;; esac
+  $sudo flock -n -s "$state_dir/lock.running" true
+  case $? in 0) emit running no ;; 1) emit running yes ;; esac
+}
+
+# Prints the unit, its drop-ins and the files of `--unit-file` as they are, and whether the host has each thing of `--needs`.
+emit_unit_files() {
+  emit unit-reload "$needs_reload"
+  for file in $dropins; do case $file in "$root"/etc/* | *"/$unit.d/"*) read_file unit "$file" ;; esac; done
+  for file in $more_unit_files; do case " $dropins " in *" $root$file "*) ;; *) read_file unit "$root$file" ;; esac; done
+  emit file end
+  for need in $needs; do
+    case $need in
+    /*) $sudo test -e "$root$need" ;;
+    *) [ "$($timeout systemctl show "$need" -p LoadState)" = LoadState=loaded ] ;;
+    esac && emit has "yes $need" || emit has "no $need"
+  done
+  [ -n "$fragment" ] && $sudo test -f "$fragment" && can_access r "$fragment" || return
+  content=$($sudo head -c 65537 -- "$fragment"; printf .)
+  [ ${#content} -le 65537 ] || return
+  emit unit-path "$fragment"
+  mode=$($sudo stat -L -c %a -- "$fragment") && emit unit-mode "$mode"
+  hash_file "$fragment"
+  emit unit-file-digest "$digest"
+  emit_exact unit-content "$content"
+}
+
+# Prints what is needed to write a unit for the running container: its arguments and variables with the password,
+# and the lines of rc.local, cron and init.d that launch weave.
+emit_launch() {
+  file=$(command -v docker) && emit docker-path "$file"
+  [ -z "$state" ] || emit_exact container-launch "${config#"$nl"}."
+  [ -z "$launcher" ] || return
+  set +f
+  set -- "$root"/etc/rc.local "$root"/etc/rc.d/rc.local "$root"/etc/crontab "$root"/etc/cron.d/* "$root"/etc/init.d/*
+  set -f
+  found=$($sudo $timeout grep -rnsE '^[^#]*weave[^ ]* +launch' /dev/null "$@" "$root/var/spool/cron" |
+    sed 's/^\([^:]*:[0-9]*\):.*/\1/')
+  [ -z "$found" ] || emit other-starter "$found"
+}
+
+# Prints the containers on the weave network. It counts all and names the first 50, so that the output stays small.
+emit_attached() {
+  [ "$bridge" != no ] || { emit attached-known yes; return; }
+  would_pull && { emit_unknown attached 'Docker lists no image for weave ps'; return; }
+  ids=$($sudo $long_timeout env $settings "$weave" ps)
+  code=$?
+  if [ "$code" != 0 ]; then emit_unknown attached "weave ps ended with exit code $code"; return; fi
+  emit attached-known yes
+  ids=$(printf '%s\n' "$ids" | sed -n -E 's/^ *([0-9a-f]{12,64})([[:space:]].*)?$/\1/p')
+  [ -n "$ids" ] || return
+  emit attached-count $(printf '%s\n' "$ids" | wc -l)
+  ids=$(printf '%s\n' "$ids" | head -n 50)
+  emit attached "$ids"
+  names=$($docker ps --format '{{.ID}} {{.Names}}' | grep -F "$ids")
+  [ -z "$names" ] || emit container-name "$names"
+}
+
+# inspect [ENTRY HOST PORT]...: prints what $extras asks for, and tests the other hosts, 16 at a time.
+inspect() {
+  emit_fence_state
+  emit_unit_files
+  case $extras in *launch*) emit_launch ;; esac
+  [ -z "$will_start" ] || { emit_images & emit_disks; }
+  case $extras in *starts* | *upgrade*) emit iptables "$($timeout iptables -V)" ;; esac
+  case $extras in *attached*) emit_attached ;; esac
+  # These two are in probe-upgrade.sh.
+  case $extras in *upgrade*) emit_upgrade ;; esac
+  case $extras in *packages*) emit_docker_update ;; esac
+  count=0
+  while [ $# -ge 3 ]; do
+    emit_reach "$1" "$2" "$3" &
+    shift 3
+    count=$((count + 1))
+    [ $((count % 16)) -ne 0 ] || wait
+  done
+  wait
+}

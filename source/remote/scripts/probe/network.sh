@@ -1,0 +1,87 @@
+# Part of probe.sh: routes, names, and whether the ports of other hosts can be reached.
+
+emit_routes() {
+  if ! has ip; then emit_unknown routes 'this host has no ip command'
+  elif routes=$(ip route list); then emit routes-known yes; [ -z "$routes" ] || emit route "$routes"
+  else emit_unknown routes 'ip route list failed'; fi
+}
+
+# resolve NAME: sets $address, and returns 2 if weave won't find the name. Weave has Go's own resolver: it asks /etc/hosts and DNS,
+# never mDNS or LDAP. musl's getent has no `-s`, and no other sources either.
+resolve() {
+  address=$($timeout getent -s files ahosts "$1") || address=$($timeout getent -s dns ahosts "$1")
+  code=$?
+  case $code in
+  1 | 64) address=$($timeout getent ahosts "$1"); code=$? ;;
+  2) address=$($timeout getent ahosts "$1") ;;
+  esac
+  address=${address%% *}
+  return $code
+}
+
+# resolve_peers ARGUMENTS: looks up the host names among the arguments of `weave launch`, 32 at a time.
+# Only a change looks up more than the first 32.
+resolve_peers() {
+  [ -n "$timeout$extras" ] && has getent || return
+  count=0 option=
+  for entry in $1; do
+    case " $VALUE_OPTIONS " in *" ${option#-} "*) option=; continue ;; esac
+    case $entry in -*) option=${entry#-}; continue ;; *[!A-Za-z0-9._:-]* | *:*:*) continue ;; esac
+    name=${entry%%:*}
+    case $name in '' | *[!0-9.]*) ;; *) continue ;; esac
+    {
+      resolve "$name"
+      [ $? != 2 ] || emit unresolved "$entry"
+      [ -z "$address" ] || emit resolved "$entry $address"
+    } &
+    count=$((count + 1))
+    [ $((count % 32)) -ne 0 ] || { wait; [ -n "$extras" ] || break; }
+  done
+  wait
+}
+
+# why_closed 'CODE MESSAGE': prints why a connection failed, or fails if it can't tell.
+# No exit code tells a refusal from a missing route. For that the C library's words count, and no program's own.
+why_closed() {
+  case $1 in
+  *'Connection refused'*) echo refused ;;
+  *'No route to host'* | *' is unreachable'* | *'Network unreachable'*) echo unreachable ;;
+  124' '* | 137' '* | 143' '* | *' timed out'*) echo timeout ;;
+  *) return 1 ;;
+  esac
+}
+
+# try_connect COMMAND...: prints the state of a port by a command that connects to it, or fails if it can't tell.
+try_connect() {
+  if reply=$(exec 2>&1; $timeout "$@"); then echo open; else why_closed "$? $reply"; fi
+}
+
+# port_state HOST PORT: prints open, refused, unreachable, timeout or unknown, by the first of curl, bash and nc that can tell.
+port_state() {
+  case $1 in *:*) url="telnet://[$1]:$2" ;; *) url=telnet://$1:$2 ;; esac
+  # curl looks at telnet options only when it is connected. So an unknown one makes it hang up at once, with exit code 48.
+  reply=$(exec 2>&1; $timeout curl -q -gsv --noproxy '*' -m 3 -t HANG=UP -w '\nconnected-after %{time_connect}\n' "$url")
+  code=$?
+  case $reply in *'connected-after '*) took=${reply##*connected-after }; took=${took%%"$nl"*} ;; *) took= ;; esac
+  case "$code $took" in
+  '48 '* | *' '*[1-9]*) echo open; return ;;
+  '28 0'*) echo timeout; return ;;
+  '6 '*) echo unknown; return ;;
+  '7 '*) why_closed "$reply" && return ;;
+  esac
+  # shellcheck disable=SC2016 # bash expands these.
+  { [ -n "$timeout" ] && try_connect bash -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2"; } ||
+    try_connect nc -vz -w 3 "$1" "$2" || try_connect nc -w 3 "$1" "$2" || echo unknown
+}
+
+# emit_reach ENTRY HOST PORT: prints whether the host resolves and, unless the port is `-`, whether it can be reached.
+emit_reach() {
+  case $2 in
+  *[!0-9.]*)
+    resolve "$2"
+    case $? in 0) emit resolves "yes $1" ;; 2) emit resolves "no $1" ;; esac
+    [ -z "$address" ] || emit resolved "$1 $address" ;;
+  *) emit resolves "yes $1" ;;
+  esac
+  [ "$3" = - ] || emit reaches "$(port_state "$2" "$3") $1"
+}

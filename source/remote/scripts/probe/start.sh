@@ -1,0 +1,81 @@
+# Part of probe.sh: what decides whether weave starts, and why it didn't.
+
+# Prints the version of Docker and of its API, and whether it really is Podman.
+emit_docker_version() {
+  version=$($docker version --format '{{.Server.Version}} {{.Server.MinAPIVersion}} {{.Server.APIVersion}}') &&
+    emit docker "${version%%"$nl"*}"
+  # Docker never had the versions 2 to 9, which Podman has.
+  case $version in 1.* | [1-9][0-9].*) return ;; esac
+  case $(exec 2>&1; $timeout docker --version; $docker version) in *[Pp]odman*) emit podman yes ;; esac
+}
+
+emit_systemd_version() {
+  set -- $($timeout systemctl --version)
+  emit systemd "$2"
+}
+
+list_images() { $docker images --format '{{.Repository}}:{{.Tag}}'; }
+
+# Prints weave's images on the host, without their owner.
+emit_images() {
+  images=$(list_images) || return
+  emit images-known yes
+  for image in $images; do case ${image##*/} in weave:* | weaveexec:*) emit image "${image##*/}" ;; esac; done
+}
+
+# image_owner SCRIPT: prints whose images a weave script takes without DOCKERHUB_USER.
+image_owner() { $sudo sed -n '/^DOCKERHUB_USER=.*:-/{s///;s/[}"]//g;p;q;}' "$1"; }
+
+# Whether a call of the weave script would make Docker pull its image. A probe must change nothing.
+would_pull() (
+  for word in $settings; do export "${word?}"; done
+  tag=${release#\"}; tag=${tag%\"}
+  [ "$tag" != unreleased ] || tag=latest
+  owner=${DOCKERHUB_USER:-$(image_owner "$weave")}
+  wanted=${owner#docker.io/}/weaveexec:${WEAVE_VERSION:-$tag}
+  case $nl$(list_images)$nl in *"$nl$wanted$nl"* | *"${nl}docker.io/$wanted$nl"*) return 1 ;; esac
+)
+
+# emit_free_space FOLDER: prints the free KiB of its file system.
+emit_free_space() {
+  table=$($sudo $timeout df -Pk "$1") || { emit disk "unknown $1"; return; }
+  set -- "$1" ${table##*"$nl"}
+  emit disk "$5 $1"
+}
+
+# Prints the free space where Docker keeps its data.
+emit_disks() {
+  info=$($docker info --format '{{.DockerRootDir}}{{println}}{{.DriverStatus}}')
+  case $info in /*) emit_free_space "${info%%"$nl"*}" ;; *) emit_free_space /var/lib ;; esac
+  # With the containerd image store, images and containers are in containerd's folder. Volumes stay in Docker's.
+  case $info in *io.containerd.snapshotter*) ;; *) return ;; esac
+  folder=$($sudo sed -n -E "/^ *\[/q; s/^ *root *= *[\"']([^\"']+).*/\1/p" "$root/etc/containerd/config.toml")
+  folder=$root${folder:-/var/lib/containerd}
+  path_exists "$folder"
+  [ $? = 1 ] || emit_free_space "$folder"
+}
+
+# Prints the log lines that tell why weave failed: those of known causes, and the last telling line of the unit's latest start.
+emit_failure_log() {
+  journal=$($sudo $timeout journalctl -u "$unit" -n 40 --no-pager -o cat)
+  logs=$($docker logs --tail 20 "$container" 2>&1) || logs=
+  causes=$(printf '%s\n' "$journal" "$logs" | sed -n -e '/overlaps with existing route/p' -e '/ lookup [^ ]*.*: /p' | head -n 4)
+  [ -z "$causes" ] || emit last-words "$causes"
+  # Skip the lines that follow every failure, and prefer weave's to systemd's. If their wording changes, one of them is shown.
+  last=
+  IFS=$nl
+  for line in $journal; do
+    case $line in
+    'Starting '*) last= ;;
+    '-- '* | 'Started '* | Stopp* | 'Failed to start '* | *': Failed with result '* | *' process exited, '* | *': Consumed '*) ;;
+    *'docker run --help'* | 'Weave is not running'* | 'You must pick another range'*) ;;
+    'The weave container has died'*) last=${logs:-$line}; last=${last##*"$nl"} ;;
+    *', ignoring'*) ;;
+    *' timed out'*) last=$line ;;
+    *'.service: '*) last=${last:-$line} ;;
+    *[A-Za-z]*) last=$line ;;
+    esac
+  done
+  unset IFS
+  case $last in '' | *"${password:-$nl}"*) ;; *) emit last-line "$last" ;; esac
+}

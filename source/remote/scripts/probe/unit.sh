@@ -1,0 +1,145 @@
+# Part of probe.sh: finds the unit that launches weave, and reads it.
+
+unit_awk=$(cat ./probe/unit.awk)
+# systemd's folders for units, once they were asked for.
+unit_dirs=
+# What `systemctl show` says of the unit.
+unit_state=
+# The unit, its drop-ins and the scripts that it runs, as input for unit.awk.
+unit_text=
+# The weave script with which the unit launches weave. Empty if it doesn't launch weave.
+launcher=
+# The variables that hold arguments of weave, those that hold the value of a harmless option, and all that weave's commands use.
+list_vars= value_vars= used_vars=
+
+# Sets $unit_dirs and $root.
+find_unit_dirs() {
+  [ -z "$unit_dirs" ] || return
+  unit_dirs=$($timeout systemctl show -p UnitPath)
+  case $unit_dirs in UnitPath=/*) unit_dirs=${unit_dirs#*=} ;; *) unit_dirs=/nowhere ;; esac
+  for dir in $unit_dirs; do case $dir in */etc/systemd/system) root=${dir%/etc/systemd/system}; break ;; esac; done
+}
+
+# Runs unit.awk on $unit_text. Sets $parsed to its output, and $launcher.
+parse_unit() {
+  parsed=$(printf %s "$unit_text" | awk -v host="${host_name%%.*}" -v salt="$salt" "$redact_awk$unit_awk")
+  case $nl$parsed in *"${nl}launches "*) launcher=${parsed#*launches }; launcher=${launcher%%"$nl"*} ;; esac
+}
+
+# read_unit NAME: reads a unit with its drop-ins and, if it doesn't launch weave itself, the scripts that it runs.
+# Sets $unit, the variables above, and $rank: 0 if it doesn't launch weave, otherwise 1, plus 2 if enabled, plus 4 if active.
+read_unit() {
+  unit=$1 fragment= dropins= needs_reload= parsed= unit_text= launcher= rank=0
+  unit_state=$($timeout systemctl show "$unit" -p LoadState,ActiveState,SubState,UnitFileState,Result,ExecMainStatus,Restart,FragmentPath,DropInPaths,NeedDaemonReload,EnvironmentFiles)
+  show_code=$?
+  IFS=$nl
+  for line in $unit_state; do
+    case $line in
+    FragmentPath=*) fragment=${line#*=} ;;
+    DropInPaths=*) dropins=${line#*=} ;;
+    NeedDaemonReload=*) needs_reload=${line#*=} ;;
+    ActiveState=activ*) rank=$((rank + 4)) ;;
+    UnitFileState=enabled*) rank=$((rank + 2)) ;;
+    esac
+  done
+  unset IFS
+  case $fragment in /etc/* | /run/* | /usr/* | /lib/*) ;; *) find_unit_dirs ;; esac
+  [ -n "$fragment" ] && has awk || { rank=0; return; }
+
+  for file in $fragment $dropins; do
+    # Of the drop-ins for all services, only the administrator's count.
+    case $file in */service.d/*) case $file in "$root"/etc/*) ;; *) continue ;; esac ;; esac
+    text=$($sudo cat -- "$file") || { unit_text=; return; }
+    unit_text="$unit_text=> $file$nl$text$nl"
+  done
+  parse_unit
+  [ -n "$launcher" ] && rank=$((rank + 1)) && return
+
+  IFS=$nl
+  for line in $parsed; do
+    case $line in 'program '*) unset IFS; file=$root${line#* } ;; *) continue ;; esac
+    $sudo test -f "$file" || continue
+    text=$($sudo head -c 65536 -- "$file" | tr -d '\000')
+    case $text in
+    *SCRIPT_VERSION=* | ?ELF*) ;;
+    *[Ww][Ee][Aa][Vv][Ee]*' launch'*) unit_text="$unit_text=! $file$nl$text$nl"; parse_unit ;;
+    esac
+  done
+  unset IFS
+  if [ -n "$launcher" ]; then rank=$((rank + 1)); else rank=0; fi
+}
+
+# Looks through systemd's folders for units that launch weave, and reads the one with the highest rank.
+# For a change, it also prints the others that are enabled or active.
+search_units() {
+  find_unit_dirs
+  best=$unit best_rank=$rank tried=" $unit " in_use=
+  [ "$rank" -lt 3 ] || in_use=$unit
+  set +f; set --
+  for dir in $unit_dirs; do
+    [ ! -d "$dir" ] || set -- "$@" "$dir"/*.service "$dir"/*.service.d/*.conf "$dir"/*.wants/*@*.service
+  done
+  set -f
+  [ $# -gt 0 ] || return
+  found=$($timeout grep -lsE '^[^#;]*weave[^ ]* +launch' "$@")
+  [ -n "$found" ] || [ "$rank" != 0 ] || found=$($timeout grep -lsiE '^ *(ExecStart|Description).*weave' "$@" | head -n 8)
+  for other in $found; do
+    case $other in *.conf) other=${other%.d/*} ;; esac
+    other=${other##*/}
+    case $other in *@.service) continue ;; esac
+    case $tried in *" $other "*) continue ;; esac
+    tried="$tried$other "
+    read_unit "$other"
+    [ "$rank" -lt 3 ] || in_use="$in_use $other"
+    [ "$rank" -le "$best_rank" ] || best=$other best_rank=$rank
+  done
+  [ "$unit" = "$best" ] || read_unit "$best"
+  [ -z "$extras" ] || for other in $in_use; do [ "$other" = "$unit" ] || emit other-unit "$other"; done
+}
+
+# Prints the state and the directives of weave's unit.
+emit_unit() {
+  if ! has systemctl; then emit_unknown unit 'this host has no systemctl'; emit platform no-systemd; return; fi
+  case $unit in *.*) ;; *) unit=$unit.service ;; esac
+  read_unit "$unit"
+  case $unit_state in
+  *LoadState=*) ;;
+  *)
+    emit_unknown unit "systemctl show ended with exit code $show_code"
+    [ -d /run/systemd/system ] || emit platform no-systemd
+    return ;;
+  esac
+  # While the expected unit launches weave and is in use, only a change searches for others.
+  if [ -n "$find_unit" ] && { [ "$rank" -lt 3 ] || [ -n "$extras" ]; }; then search_units; fi
+  emit unit "$unit_state"
+  emit unit-name "$unit"
+  [ -z "$root" ] || emit root-folder "$root"
+  [ -z "$unit_text" ] || emit unit-read yes
+  IFS=$nl
+  for line in $parsed; do
+    unset IFS
+    case $line in
+    '= '*) printf '%s\n' "$line" ;;
+    'list '*) list_vars="$list_vars ${line#* }" ;;
+    'name '*) used_vars="$used_vars ${line#* }" ;;
+    'value '*) value_vars="$value_vars ${line#* }" ;;
+    'peers '*) peers="$peers ${line#* }" ;;
+    'secret '*) emit_secret unit-secret "${line#* }" ;;
+    'rest '*) [ -z "$salt" ] || { hash_text "$line"; emit unit-digest "$digest"; } ;;
+    esac
+  done
+  unset IFS
+}
+
+# Prints the path of the weave script, and sets $weave. Unless the config names one, it is the script that the unit launches,
+# otherwise the expected one, otherwise the one on PATH.
+emit_script_path() {
+  if [ -n "$find_script" ]; then
+    expected=$root${weave#"$root"}
+    case $launcher in
+    /*) weave=$root${launcher#"$root"} ;;
+    *) [ ! -e "$expected" ] && weave=$(PATH=$PATH:/opt/bin; command -v weave) || weave=$expected ;;
+    esac
+  fi
+  emit script-path "$weave"
+}

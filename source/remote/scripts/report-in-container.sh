@@ -1,0 +1,21 @@
+# Gets weave's report by the curl in weave's container, which shares the network of the host.
+# Arguments, output and exit code are those of report.sh. If weave doesn't run, it ends as curl would.
+
+. ./lib/export-settings.sh
+
+export_settings "$6" "$7"
+container=${WEAVE_CONTAINER_NAME:-weave}
+names=$(docker ps --format '{{.Names}}') || exit 1
+for name in $names; do
+  [ "$name" = "$container" ] || continue
+  prefix="docker exec $container"
+  . ./lib/request-report.sh
+  exit "$code"
+done
+
+# Under Kubernetes or as Docker's plugin, weave may run although there is no such container.
+case $names$(docker plugin ls --format '{{.Name}} {{.Enabled}}' 2>/dev/null) in
+*k8s_weave_* | *net-plugin*' true'*) echo 'Install curl there.' >&2; exit 1 ;;
+esac
+printf '\n000 %s\n' "$5"
+exit 7

@@ -1,0 +1,27 @@
+# Writes a new weave script beside the installed one: whole and with the right checksum, or not at all.
+#
+# Arguments: path of the new script, its sha256, the URL to download it from (or empty).
+# Input:     the script, if there is no URL.
+# Exit code: 78 if it wasn't written.
+
+file=$1 sha256=$2 address=$3
+
+. ./lib/upgrade.sh
+. ./lib/time-limit.sh
+
+draft=$file.draft
+trap 'rm -f -- "$draft"' EXIT
+rm -f -- "$draft"
+set -C
+
+if [ -n "$address" ]; then
+  why=$({ curl -q -fsSL --proto =https --connect-timeout 10 -m 60 --max-filesize 1000000 "$address" >"$draft"; } 2>&1) ||
+    refuse "The download failed: $why"
+else
+  why=$({ $timeout cat >"$draft"; } 2>&1) || refuse "$file can't be written: ${why##*: }"
+fi
+
+has_sha256 "$draft" "$sha256" || refuse "The script arrived with another checksum than in the plan, and was not kept."
+sh -n "$draft" 2>/dev/null || refuse "The script has a syntax error, and was not kept. It may be cut off."
+chmod 755 "$draft" && mv -f -- "$draft" "$file" || exit 78
+sync "$file" 2>/dev/null || :

@@ -1,0 +1,28 @@
+# Adds a tombstone in the state `marked`. There is one for each peer name and change, so a second call changes nothing.
+#
+# Arguments:  state folder; name, address and nickname of the dead peer; id of the change; address of the peer that runs rmpeer.
+# Exit codes: 74  the file could not be written
+#             78  another change may have run rmpeer for this peer, or our own mark names another host
+
+state=$1 name=$2 address=$3 nickname=$4 run=$5 on=$6 suffix=
+
+. ./lib/tombstones.sh
+
+mkdir -p -- "$state" || fail
+
+# The answers are 10 and more, since awk and the shell use 1 and 2 for errors.
+print_lines "$old" | awk -v name="$name" -v run="$run" -v on="$on" '$1 != name { next }
+$5 == run { if ($6 == on) ours = 1; else clash = 1; next }
+$7 != "marked" { clash = 1 }
+END { exit clash ? 11 : ours ? 10 : 12 }'
+case $? in
+12) ;;
+10) exit 0 ;;
+11) conflict "has another mark of $name, under which rmpeer was run or may have been" ;;
+*) fail ;;
+esac
+
+now=$(date +%s)
+case $now in '' | *[!0-9]*) now=0 ;; esac
+text=$(print_lines "$old" && printf '%s\n' "$name $address $nickname $now $run $on marked")
+save

@@ -1,0 +1,13 @@
+# Removes all tombstones of some peers.
+#
+# Arguments: state folder, peer names.
+# Exit code: 74 if the file could not be written.
+
+state=$1 suffix=
+shift
+
+. ./lib/tombstones.sh
+
+[ -e "$file" ] || exit 0
+text=$(print_lines "$old" | awk -v names=" $* " 'index(names, " " $1 " ") == 0') || fail
+save

@@ -1,0 +1,34 @@
+# Starts `weave prime` in the background, and waits 5 s for it. It can block for hours, and nothing may hold the fence so long.
+#
+# Arguments:  those of lib/weave-setup.sh.
+# Output:     weave's, or a line that says that it still waits.
+# Exit codes: 0   weave is primed, or still waits for more peers
+#             70  there is no temporary folder, and weave wasn't asked
+#             otherwise weave's
+
+. ./lib/weave-setup.sh
+
+# The output goes to deleted files, so there is nothing to clean up later.
+folder=$(umask 077; mktemp -d) || exit 70
+# shellcheck disable=SC2094 # weave writes to 3 and 5, and this script reads that from 4 and 6.
+exec 3>"$folder/out" 4<"$folder/out" 5>"$folder/err" 6<"$folder/err"
+rm -r "$folder"
+
+(
+  trap '' HUP
+  exec "$weave" prime >&3 2>&5 3>&- 5>&-
+) </dev/null >/dev/null 2>&1 4<&- 6<&- &
+client=$!
+
+for _ in 1 2 3 4 5; do
+  sleep 1
+  kill -0 "$client" 2>/dev/null && continue
+  # The exit code comes from `wait`, not from a file: on a full disk a missing code would look as if weave still waited.
+  wait "$client"
+  code=$?
+  cat <&4
+  cat <&6 >&2
+  [ "$code" != 125 ] || docker version >/dev/null 2>&1 || echo 'Docker is stopped on this host. Start it first.' >&2
+  exit "$code"
+done
+echo 'weave prime waits for more peers; it goes on by itself on this host.'

@@ -1,0 +1,9 @@
+# Stops the unit and then weave, for a unit whose stop leaves weave running.
+#
+# Arguments:         those of lib/weave-setup.sh.
+# Output, exit code: those of systemctl and weave.
+
+. ./lib/weave-setup.sh
+
+exec </dev/null
+systemctl stop -- "$unit" && exec "$weave" stop

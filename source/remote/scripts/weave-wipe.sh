@@ -1,0 +1,22 @@
+# Runs `weave reset --force`, but only if weave is stopped. A running weave would give away its old addresses.
+#
+# Arguments:  those of lib/weave-setup.sh, then `reset --force`.
+# Output:     weave's.
+# Exit codes: 75  `Restart=` could not be turned off, and nothing was reset
+#             76  weave runs or Docker doesn't answer, and nothing was reset
+#             otherwise weave's
+
+. ./lib/weave-setup.sh
+
+if running=$(docker inspect -f '{{.State.Running}}' --type container "$container" 2>/dev/null); then :
+elif docker version >/dev/null 2>&1; then running=absent
+else
+  echo 'Docker does not answer on this host: nothing was wiped.' >&2
+  exit 76
+fi
+if [ "$running" = true ]; then
+  echo 'Weave runs on this host: nothing was wiped.' >&2
+  exit 76
+fi
+
+. ./lib/reset.sh

@@ -1,0 +1,88 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { HOST_BEGIN, HOST_END } from '../../source/host/host-fields.ts';
+import { assembleScript } from '../../source/remote/assemble-script.ts';
+import { BYTES_FOLLOW } from '../../source/remote/command.ts';
+import { editExit } from '../../source/remote/edit-file.ts';
+import { FENCE_WORD, FENCED, LEASE_WORD, LOCK_WORD, RECORD_WORD } from '../../source/remote/lock/files.ts';
+import { scripts } from '../../source/remote/scripts.ts';
+import { marksConflict, marksUnwritten, peerInSight, rmpeerNotRun } from '../../source/remote/tombstones.ts';
+import { leftAsItWas, loadImages, previewDownload } from '../../source/remote/upgrade.ts';
+import { weaveRunsThere, wouldRestart } from '../../source/remote/weave.ts';
+import { NAME_ALIAS } from '../../source/weave/readable-variables.ts';
+import { inventoryPeer } from '../support/inventory-peer.ts';
+
+const filesIn = (folder: string, pattern: RegExp): string[] =>
+  readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => pattern.test(file));
+
+describe('assembling a script', () => {
+  it.each([
+    ['drops comment lines and empty lines', '# a\n\n  # b\necho "#" $#\n', 'echo "#" $#\n'],
+    ['inlines a sourced file, and what that sources', 'a\n  . ./outer.sh\nz\n', "a\necho '$&'\nb\nz\n"],
+    ['embeds a file as one word', 'text=$(cat ./lib/inner.sh)\n', `text='echo '\\''$&'\\'''\n`],
+    ['leaves files of the host alone', '. "$file"\nx=$(cat "$file")\n', '. "$file"\nx=$(cat "$file")\n'],
+  ])('%s', (_, text, assembled) => {
+    const includes = { 'outer.sh': '. ./lib/inner.sh\nb\n', 'lib/inner.sh': "# Header.\necho '$&'\n" };
+    expect(assembleScript(text, includes)).toBe(assembled);
+  });
+
+  it('throws for an unknown file', () => {
+    expect(() => assembleScript('. ./typo.sh\n', {})).toThrow('typo.sh');
+  });
+});
+
+it.each(Object.entries(scripts))('%s is whole, and needs no file of ours on the host', (_, script) => {
+  expect(script).not.toMatch(/ \.\/\w/);
+  expect(script).toMatch(/\n$/);
+});
+
+it('includes each file of a subfolder in some script, since ShellCheck sees it only there', () => {
+  const files = filesIn('source/remote/scripts', /\.(?:sh|awk)$/);
+  const all = files.map((file) => readFileSync(`source/remote/scripts/${file}`, 'utf8')).join('');
+  expect(files.filter((file) => file.includes('/') && !all.includes(` ./${file}`))).toEqual([]);
+});
+
+describe('TypeScript and the scripts agree', () => {
+  const download = previewDownload('');
+  const copySeconds = loadImages(inventoryPeer(), { from: '', command: download }).timeout / 1000;
+
+  it.each<[keyof typeof scripts, string]>([
+    ['probe', `'${HOST_BEGIN}' "$output" '${HOST_END}'`],
+    ['probe', `"${NAME_ALIAS}%d"`],
+    ['lockFence', `echo "${FENCE_WORD} $1"; exit ${FENCED};`],
+    ['lockLeaseLaunch', `printf "${LEASE_WORD} %s`],
+    ['lockLeaseLaunch', `echo ${LEASE_WORD} no-bash`],
+    ['lockRead', `emit ${LOCK_WORD} 1`],
+    ['lockRead', `emit ${LOCK_WORD} end`],
+    ['lockSwap', `echo "${RECORD_WORD} $1"`],
+    ['weaveReset', `exit ${wouldRestart};`],
+    ['weaveWipe', `exit ${weaveRunsThere}\n`],
+    ['weaveRmpeer', `exit ${peerInSight}\n`],
+    ['weaveRmpeer', `case $code in ${rmpeerNotRun.join(' | ')}) exit 1`],
+    ['tombstoneAdd', `fail() { abort ${marksUnwritten} `],
+    ['tombstoneAdd', `conflict() { abort ${marksConflict} `],
+    ['scriptPlace', `exit ${leftAsItWas};`],
+    ['scriptPlace', download.script.replace(/.*exec (.*)"\$1"/, '$1')],
+    ['imagesPull', `exit ${leftAsItWas};`],
+    ['imagesLoad', `exit ${leftAsItWas}\n`],
+    ['imagesLoad', `"timeout ${copySeconds}"`],
+    ['imagesSend', `echo ${BYTES_FOLLOW} `],
+  ])('%s has %j', (name, text) => expect(scripts[name]).toContain(text));
+
+  it('on the exit codes of an edit', () => {
+    const codes = (scripts.unitWrite + scripts.fileRetire).matchAll(/(?:refuse|exit) (\d\d)/g);
+    expect(new Set([...codes].map(([, code]) => Number(code)))).toEqual(new Set(Object.values(editExit)));
+  });
+});
+
+it('keeps shell and awk programs of more than a few lines out of template strings', () => {
+  const withPrograms = filesIn('source', /\.tsx?$/).filter((file) => {
+    const code = readFileSync(`source/${file}`, 'utf8').replace(/\/\*[\s\S]*?\*\/|^\s*\/\/.*/gm, '');
+    const templates = code.match(/`(?:[^`\\]|\\.)*`/gs) ?? [];
+    return templates.some(
+      (text) =>
+        text.split('\n').length > 5 && /; (?:then|do)\b|\besac\b|"\$[\w@]|^(?:BEGIN|END) \{/m.test(text),
+    );
+  });
+  expect(withPrograms).toEqual([]);
+});
