@@ -20,15 +20,17 @@ import { newKey, type SshServer, sshServer } from './ssh-server.ts';
 import { drive, ownAddress, Stage } from './stage.ts';
 import { seededRandom } from './world/random.ts';
 
+/** The options of `startDemo`. */
 export type DemoOptions = {
+  /** A built-in scenario, or the blueprint of a real cluster to copy for a rehearsal. */
   readonly scenario: ScenarioName | Blueprint;
-  /** Default: 2.8.1. */
+  /** The release of weave. Default: 2.8.1. */
   readonly release?: Release;
   /** SSH user. Default: the current user. */
   readonly user?: string;
   /** Number of peers. Default: 100 for `big`, else 5. */
   readonly peers?: number;
-  /** How much faster than real weave. */
+  /** How many times faster than real time the simulation runs. Default: 1. */
   readonly speed?: number;
   /** The same seed gives the same names and the same random events. */
   readonly seed?: number;
@@ -40,7 +42,7 @@ export type DemoOptions = {
   readonly onProgram?: (address: string, name: string, args: readonly string[]) => void;
 };
 
-/** How to log in to a host. */
+/** The SSH login of a simulated host. `identity` is the path of the private key. */
 export type DemoHost = {
   readonly address: string;
   readonly port: number;
@@ -48,6 +50,7 @@ export type DemoHost = {
   readonly identity: string;
 };
 
+/** A running demo cluster. */
 export type DemoCluster = {
   /** Config file for the console. */
   readonly configFile: string;
@@ -55,17 +58,20 @@ export type DemoCluster = {
   readonly cluster: string;
   readonly peers: readonly DemoHost[];
   readonly spares: readonly DemoHost[];
-  /** The root folder of a host. */
+  /** Returns the folder that is the root of a host's file system. */
   readonly rootOf: (address: string) => string;
   readonly faults: Faults;
-  /** For tests. */
+  /** The simulation itself, for tests. */
   readonly stage: Stage;
   /** Kills all processes on the hosts, closes all servers and removes all files. Can be called twice. */
   readonly stop: () => Promise<void>;
 };
 
-/** Linux answers on all of 127.0.0.0/8, so each host has its own address. Elsewhere only the ports differ. */
-const loopbackOf = ({ host }: Machine): string =>
+/**
+ * Returns the address on which a host's SSH server listens. Linux answers on all of 127.0.0.0/8, so each host has its own.
+ * Elsewhere only the ports differ.
+ */
+const listenAddress = ({ host }: Machine): string =>
   process.platform === 'linux' ? ownAddress(host.id) : '127.0.0.1';
 
 /** Starts a simulated cluster behind real SSH servers on loopback. All its files are in one temporary folder. */
@@ -136,7 +142,7 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
       knownHosts.set(machine, hostKey.public.split(' ').slice(0, 2).join(' '));
       const server = sshServer({
         user,
-        listen: loopbackOf(machine),
+        listen: listenAddress(machine),
         hostKey,
         clientKey,
         delay: () => stage.delays.get(host.id) ?? 0,
@@ -177,17 +183,17 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
     const knownHostsFile = join(folder, 'known_hosts');
     writeFileSync(
       knownHostsFile,
-      machines.map((one) => `[${loopbackOf(one)}]:${ports.get(one)} ${knownHosts.get(one)}\n`).join(''),
+      machines.map((one) => `[${listenAddress(one)}]:${ports.get(one)} ${knownHosts.get(one)}\n`).join(''),
     );
     const login = (machine: Machine): DemoHost => ({
-      address: loopbackOf(machine),
+      address: listenAddress(machine),
       port: ports.get(machine) as number,
       user,
       identity,
     });
     const entry = (machine: Machine) => ({
       address: copies.get(machine)?.address ?? machine.host.address,
-      host: loopbackOf(machine),
+      host: listenAddress(machine),
       port: ports.get(machine),
       weave: machine.files.path('bin/weave'),
       environmentFile: machine.files.path(

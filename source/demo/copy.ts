@@ -9,10 +9,12 @@ import { nameOf } from './world/host.ts';
 import { prime } from './world/ipam.ts';
 import { parseRange, type Ring } from './world/ring.ts';
 
+/** The simulated hosts of a rehearsal, each with the blueprint of the real host that it copies. */
 export type Copies = ReadonlyMap<Machine, HostBlueprint>;
 
 const nearestRelease = (version: string): Release => (isFork(version) ? '2.9.0' : '2.8.1');
 
+/** Adds a simulated host with the ids, Docker version, unit, environment file and tombstones of a real one. */
 const addCopy = (stage: Stage, plan: HostBlueprint, path: string): Machine => {
   const { unit, startup, docker, marks } = plan;
   const release = nearestRelease(plan.scriptVersion);
@@ -38,11 +40,12 @@ const addCopy = (stage: Stage, plan: HostBlueprint, path: string): Machine => {
   return machine;
 };
 
-/** Creates the hosts with their files. `path`: PATH of this machine. */
+/** Adds a simulated host for each host of the blueprint, with its files. `path` is the PATH of this machine. */
 export const addCopies = (stage: Stage, blueprint: Blueprint, path: string): Copies =>
   new Map(blueprint.map((plan) => [addCopy(stage, plan, path), plan]));
 
-const ringOf = ({ ring, range, isSeededApart }: NonNullable<HostBlueprint['weave']>): Ring => {
+/** Builds the simulated ring from the one that a real peer reported. */
+const buildRing = ({ ring, range, isSeededApart }: NonNullable<HostBlueprint['weave']>): Ring => {
   const nicknames = new Map(ring.map(({ owner, nickname }) => [owner, nickname]));
   return {
     range: parseRange(range),
@@ -55,7 +58,7 @@ const ringOf = ({ ring, range, isSeededApart }: NonNullable<HostBlueprint['weave
   };
 };
 
-/** Starts weave as it ran, and then breaks what was broken. */
+/** Brings the copies into the state of the real hosts: launches weave as it ran, and then breaks what was broken. */
 export const playCopies = async (stage: Stage, copies: Copies): Promise<void> => {
   const { world } = stage;
   const ids = new Map([...copies].map(([{ host }, { address }]) => [address, host.id]));
@@ -67,7 +70,7 @@ export const playCopies = async (stage: Stage, copies: Copies): Promise<void> =>
     );
     host.udpBlocked = isUdpBlocked;
     if (weave !== null) {
-      host.volume = { name: weave.name ?? nameOf(host), ring: ringOf(weave) };
+      host.volume = { name: weave.name ?? nameOf(host), ring: buildRing(weave) };
       world.launch(host.id, weave, nearestRelease(weave.version));
       if (state === 'stopped' || state === 'failed') world.exit(host.id, state === 'failed' ? 1 : 0);
       else if (unit?.isActive) machine.unit = { ...machine.unit, active: 'active', sub: 'running' };

@@ -6,7 +6,7 @@ import type { Stage } from './stage.ts';
 import { runningOn } from './world/host.ts';
 import { prime } from './world/ipam.ts';
 
-/** `*` in the texts stands for the host. If `run` returns a text, it replaces `done`. */
+/** Something that a person can do to one demo host. `*` in the texts stands for the host. If `run` returns a text, it replaces `done`. */
 type Fault = {
   readonly label: string;
   readonly done: string;
@@ -120,20 +120,21 @@ const faults: Readonly<Record<string, Fault>> = {
   },
 };
 
-/** These also make sense on a spare host without weave. */
+/** The faults that also make sense on a spare host without weave. */
 const forSpares = ['drop', 'mute', 'unmute', 'off', 'boot', 'reboot'];
 
-/** `h1-h3` */
-const span = (ids: readonly string[]): string => (ids.length > 1 ? `${ids[0]}-${ids.at(-1)}` : `${ids[0]}`);
+/** Formats a list of hosts by its first and last: `h1-h3`. */
+const formatHostRange = (ids: readonly string[]): string =>
+  ids.length > 1 ? `${ids[0]}-${ids.at(-1)}` : `${ids[0]}`;
 
-/** The menu of faults. It has only what is possible now. */
+/** Creates the demo's menu of faults, which offers only what is possible now. `tick` brings simulated time up to date. */
 export const faultsOf = (
   { world, peers, spares, sides }: Stage,
   servers: ReadonlyMap<Machine, SshServer>,
   tick: () => void,
 ): Faults => {
   const [left, right] = sides;
-  const named = (ids: readonly string[]) => span(ids.map((id) => world.host(id).name));
+  const named = (ids: readonly string[]) => formatHostRange(ids.map((id) => world.host(id).name));
   const network = [
     {
       id: 'cut',

@@ -11,7 +11,10 @@ const templates = new Map([
   [SUMMARY, summaryOf],
 ]);
 
-/** Answers only `GET /report` with a template of the console. Tests compare it with recorded answers of real peers. */
+/**
+ * Returns a simulated weave's answer to an HTTP GET. It knows only `/report` with a template of the console; the rest is 404.
+ * Tests compare it with recorded answers of real peers.
+ */
 export const reportAnswer = (
   world: World,
   weaver: Weaver,
@@ -24,7 +27,7 @@ export const reportAnswer = (
     : { status: 404, body: '404 page not found\n' };
 };
 
-/** Methods of a socket that http.Server calls and an SSH channel doesn't have. */
+/** Adds to an SSH channel the methods of a socket that http.Server calls. They do nothing. */
 const asSocket = (channel: Duplex): Duplex => {
   const nothing = () => channel;
   return Object.assign(channel, {
@@ -38,11 +41,12 @@ const asSocket = (channel: Duplex): Duplex => {
 
 /** Weave's status port, served on channels instead of a real port. */
 type StatusPort = {
-  /** False if weave doesn't run. */
+  /** Serves HTTP on the channel that `open` returns. False, and nothing is opened, if weave doesn't run. */
   accept(open: () => Duplex): boolean;
   close(): void;
 };
 
+/** Creates the status port of a simulated host. `tick` brings simulated time up to date before each answer. */
 export const statusPort = (world: World, host: Host, tick: () => void): StatusPort => {
   const channels = new Set<Duplex>();
   const server = createServer({ keepAliveTimeout: 0, requestTimeout: 0 }, (request, response) => {

@@ -1,14 +1,17 @@
 import { FORK_SINCE, isBefore } from '../host/release.ts';
 
-/** The last release of Weaveworks, and that of the maintained fork. */
+/** The releases of weave that the demo simulates: the last one of Weaveworks, and that of the maintained fork. */
 export const releases = ['2.8.1', '2.9.0'] as const;
 
 export type Release = (typeof releases)[number];
 
+/** Whether a version of weave is one of the maintained fork. */
 export const isFork = (version: string): boolean => !isBefore(version, FORK_SINCE);
 
+/** Returns the Docker Hub account that has the images of a version. */
 export const ownerOf = (version: string): string => (isFork(version) ? 'rajchaudhuri' : 'weaveworks');
 
+/** Returns the full names of the three images of a version. */
 export const imagesOf = (version: string): readonly string[] =>
   [`weaveexec:${version}`, `weave:${version}`, 'weavedb:latest'].map((name) => `${ownerOf(version)}/${name}`);
 
@@ -17,19 +20,22 @@ export type System = {
   readonly docker: string;
   readonly oldestDockerApi: string;
   readonly newestDockerApi: string;
-  /** Follows an error of `docker run`. */
+  /** The text that follows an error of `docker run`. */
   readonly dockerHint: string;
+  /** The error of `docker load` for an archive that is cut off. */
   readonly archiveCut: string;
   readonly systemd: number;
+  /** How journalctl writes UTC. */
   readonly utcOffset: string;
   readonly noUnitFile: string;
+  /** The messages of `systemctl enable` and `disable`. */
   linkMade(link: string, to: string): string;
   linkRemoved(link: string): string;
   curlConnected(host: string, address: string, port: string): string;
   curlRefused(host: string, port: string): string;
 };
 
-/** The hosts on which each release was recorded: Debian 12 with curl 7.88, and Debian 14 with curl 8.22. */
+/** The packages of the hosts on which each release was recorded: Debian 12 with curl 7.88, and Debian 14 with curl 8.22. */
 export const systemOf: Readonly<Record<Release, System>> = {
   '2.8.1': {
     docker: '20.10.24+dfsg1',
@@ -63,9 +69,10 @@ export const systemOf: Readonly<Record<Release, System>> = {
   },
 };
 
+/** The error of the docker command while its daemon is stopped. */
 export const dockerIsStopped =
   'Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?';
 
-/** What Docker 25 and later answer to weave 2.8.1. */
+/** Returns the error with which Docker 25 and later refuse the API version that weave 2.8.1 asks for. */
 export const apiTooOld = (asked: string): string =>
   `API error (400): client version ${asked} is too old. Minimum supported API version is 1.24, please upgrade your client to a newer version`;

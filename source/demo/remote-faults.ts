@@ -2,17 +2,17 @@ import type { ChildProcess } from 'node:child_process';
 import type { Faults } from '../ports.ts';
 
 type Items = ReturnType<Faults['items']>;
-/** Without `run` it only asks for the items. Every reply has them. */
+/** A message to the demo's process: run the fault `run`, as call number `call`. Without `run` it only asks for the menu's items. */
 type Request = { readonly run?: string; readonly call?: number };
 type Reply = Request & { readonly items: Items; readonly said?: string; readonly failed?: string };
 
-/** `process`, or a fake in tests. `send` is missing without an IPC channel. */
+/** The IPC channel to the console: `process`, or a fake in tests. `send` is missing if the process has no channel. */
 type FaultsChannel = {
   readonly send?: ((message: Reply) => unknown) | undefined;
   on(event: 'message', listener: (message: Request) => void): unknown;
 };
 
-/** Runs in the demo's process and answers `remoteFaults`. */
+/** Answers the requests of `remoteFaults` over IPC. Runs in the demo's process. */
 export const serveFaults = (channel: FaultsChannel, faults: Faults): void => {
   if (channel.send === undefined) return;
   const reply = (result: Omit<Reply, 'items'>) => {
@@ -32,7 +32,7 @@ export const serveFaults = (channel: FaultsChannel, faults: Faults): void => {
   reply({});
 };
 
-/** The faults of a demo in a child process. `items` is slightly out of date. */
+/** Returns the menu of faults of a demo that runs in a child process. `items` returns the last reply, so it may lag a little. */
 export const remoteFaults = (child: Pick<ChildProcess, 'send' | 'on' | 'connected'>): Faults => {
   let items: Items = [];
   const calls: { resolve: (said: string) => void; reject: (why: Error) => void }[] = [];

@@ -1,3 +1,4 @@
+/** The names of the demo's scenarios. They have their own file, so that the command line needn't load the demo to list them. */
 export const scenarioNames = [
   'healthy',
   'idle',

@@ -7,9 +7,10 @@ import type { Stage } from './stage.ts';
 import { runningOn } from './world/host.ts';
 import { allocate, prime, takeOver } from './world/ipam.ts';
 
+/** Brings fresh hosts into the state that a scenario shows. */
 type Scenario = (stage: Stage) => Promise<void>;
 
-/** Simulated time when the demo starts. Long enough for all retries and timeouts. */
+/** The simulated time at which the demo starts. It is long enough for all retries and timeouts of a scenario. */
 export const startTime: Millis = 10 * 60_000;
 
 const primeOn = ({ world }: Stage, machine: Machine | undefined): void => {
@@ -41,7 +42,7 @@ const healthy: Scenario = async (stage) => {
   await primeAndUse(stage, stage.peers);
 };
 
-/** Something happens to a healthy cluster, five minutes before the demo starts. */
+/** Returns a scenario in which something happens to a healthy cluster, five minutes before the demo starts. */
 const after =
   (happens: (stage: Stage) => Promise<void> | void): Scenario =>
   async (stage) => {
@@ -136,6 +137,7 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
   },
 };
 
+/** Sets up a scenario on the hosts, and lets simulated time pass until `startTime`. */
 export const play = async (name: ScenarioName, stage: Stage): Promise<void> => {
   await scenarios[name](stage);
   await stage.pass(startTime - stage.world.now);

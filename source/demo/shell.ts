@@ -7,7 +7,7 @@ type Shell = {
   killAll(): void;
 };
 
-/** Returns false if no process of the group is left. */
+/** Sends a signal to a process group. Returns false if no process of the group is left. */
 const signalGroup = (group: number, signal: NodeJS.Signals | 0): boolean => {
   try {
     return process.kill(-group, signal);
@@ -16,7 +16,7 @@ const signalGroup = (group: number, signal: NodeJS.Signals | 0): boolean => {
   }
 };
 
-/** Runs command lines like the sshd of one host: `/bin/sh -c`, without a pty. */
+/** Creates the shell of one simulated host, which runs command lines as sshd does: by `/bin/sh -c`, without a pty. */
 export const shell = (folder: string, environment: Readonly<Record<string, string>>): Shell => {
   /** Process groups, including background processes of commands that have ended. */
   const groups = new Set<number>();

@@ -7,6 +7,7 @@ import { Wire } from './wire.ts';
 /** An ed25519 key pair in OpenSSH format. */
 export type KeyPair = { readonly private: string; readonly public: string };
 
+/** Generates a key pair that ssh2 can read. */
 export const newKey = (comment: string): KeyPair => {
   for (;;) {
     const pair = ssh2.utils.generateKeyPairSync('ed25519', { comment });
@@ -29,18 +30,18 @@ type SshServerOptions = {
   readonly forward: (host: string, port: number, open: () => Duplex) => boolean;
 };
 
-/** A running command. `abandon`: the client closed the channel. */
+/** A command that runs on a simulated host. `abandon` is called when the client closes the channel. */
 export type Running = { readonly signal: (name: string) => void; readonly abandon: () => void };
 
 /** The sshd of one host. */
 export type SshServer = {
-  /** Uses the same port each time. */
+  /** Starts to listen, and returns the port. It is the same each time. */
   listen(): Promise<number>;
   /** Closes all connections and the port, like a power failure. */
   down(): Promise<void>;
   /** Closes all connections; new ones work. */
   dropConnections(): void;
-  /** Silently drops all traffic until called with false. */
+  /** Silently holds back all traffic until called with false. */
   freeze(frozen: boolean): void;
   readonly frozen: () => boolean;
 };
@@ -83,6 +84,7 @@ const serve = (client: Connection, options: SshServerOptions): void => {
   });
 };
 
+/** Creates the SSH server of one simulated host. It takes one user with one key, and doesn't listen yet. */
 export const sshServer = (options: SshServerOptions): SshServer => {
   const server = new ssh2.Server({ hostKeys: [options.hostKey.private], ident: 'demo' }, (client) =>
     serve(client, options),

@@ -8,7 +8,7 @@ import type { HostId } from './world/host.ts';
 import type { Random } from './world/random.ts';
 import { World } from './world/world.ts';
 
-/** The loopback address of `hN`. It is also its address in the simulation, unless it copies a real host. */
+/** Returns the loopback address of host `hN`. That is also its address in the simulation, unless it copies a real host. */
 export const ownAddress = (id: HostId): string => {
   const at = Number(id.slice(1)) + 10;
   return `127.77.${Math.floor(at / 250)}.${at % 250}`;
@@ -33,6 +33,7 @@ export class Stage {
     for (let at = 0; at < peers + spares; at++) this.add(at < peers ? this.peers : this.spares, release);
   }
 
+  /** Creates the next host with its files, and adds it to `peers` or `spares`. */
   add(group: Machine[], release: Release, address?: string, names?: readonly string[]): Machine {
     const id = `h${this.world.hosts.size + 1}`;
     const host = this.world.addHost(id, address ?? ownAddress(id), names);
@@ -50,11 +51,12 @@ export class Stage {
     return machine;
   }
 
+  /** The addresses of the peers. */
   get addresses(): string[] {
     return this.peers.map(({ host }) => host.address);
   }
 
-  /** Two sides for a network split. The first one has the majority. */
+  /** Two sides for a network split. With three peers or more, the first one has the majority. */
   get sides(): readonly [HostId[], HostId[]] {
     const ids = this.peers.map(({ host }) => host.id);
     const first = Math.min(ids.length - 1, Math.floor(ids.length / 2) + 1);
@@ -69,7 +71,7 @@ export class Stage {
     );
   }
 
-  /** Writes the documented unit and enables it. */
+  /** Writes the documented unit and PEERS, and enables the unit. */
   install(machine: Machine): void {
     machine.files.write(places.unit, documentedUnit);
     machine.files.link(places.wants, machine.files.path(places.unit));
@@ -86,7 +88,7 @@ export class Stage {
     }
   }
 
-  /** Waits for `work`, which itself waits for simulated time. */
+  /** Lets simulated time pass until `work` is done, and returns its result. */
   async complete<T>(work: Promise<T>): Promise<T> {
     let done = false;
     const finished = work.finally(() => {
@@ -103,10 +105,10 @@ export class Stage {
   }
 }
 
-/** In ms. Events that are closer together run at once. */
+/** The shortest real wait, in ms. Events that are closer together run at once. */
 const shortestSleep = 5;
 
-/** Lets simulated time pass with real time. `tick` brings it up to date, before something acts on the world. */
+/** Starts to advance simulated time with real time, `speed` times as fast. Call `tick` to bring it up to date before acting on the world. */
 export const drive = ({ world }: Stage, speed: number) => {
   const [startedAt, offset] = [performance.now(), world.now];
   let timer: NodeJS.Timeout | undefined;

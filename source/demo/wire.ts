@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import type { Millis } from '../base/time.ts';
 
-/** Delivers in order, each item after its delay. */
+/** A queue that delivers its items in order, each after its delay. While it is frozen it delivers nothing. */
 class DelayQueue {
   #items: { readonly due: number; readonly deliver: () => void }[] = [];
   #timer: NodeJS.Timeout | undefined;

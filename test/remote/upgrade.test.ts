@@ -81,12 +81,12 @@ it.each([1, 7, 1000])('passes on no banner of the sender, in pieces of %i bytes'
 });
 
 it.each([
-  ['<html>Not Found', "line 1 doesn't begin with #!"],
-  ['#!/bin/sh\n', 'it has no line SCRIPT_VERSION='],
-  ['#!/bin/sh\nSCRIPT_VERSION="1.0.0"\n', 'it names no images of weave'],
-  [script.replace('2.9.0', 'unreleased'), '"unreleased" of rajchaudhuri is no release'],
-  [script.repeat(5_000), 'it is no plain file of at most 1 MB'],
-])('refuses a file that is no weave script (%#)', (text, why) => {
+  { text: '<html>Not Found', why: "line 1 doesn't begin with #!" },
+  { text: '#!/bin/sh\n', why: 'it has no line SCRIPT_VERSION=' },
+  { text: '#!/bin/sh\nSCRIPT_VERSION="1.0.0"\n', why: 'it names no images of weave' },
+  { text: script.replace('2.9.0', 'unreleased'), why: '"unreleased" of rajchaudhuri is no release' },
+  { text: script.repeat(5_000), why: 'it is no plain file of at most 1 MB' },
+])('refuses a file that is no weave script: $why', ({ text, why }) => {
   const path = openHost().write('file', text);
   expect(() => readScript(path)).toThrow(`${path} is not a weave script: ${why}. Nothing was changed.`);
 });
@@ -106,12 +106,13 @@ it('takes a script that was saved on Windows', () => {
 it.each([
   [
     'apt-cache',
+    'a newer one',
     '  Installed: (none)\n  Candidate: 26.1.5\n  Installed: 5:24.0.7-1\n  Candidate: 5:28.5.2-1~debian',
     '28.5.2',
   ],
-  ['apt-cache', '  Installed: 20.10.24\n  Candidate: 20.10.24', undefined],
-  ['dnf', 'Available Upgrades\ndocker-ce.x86_64  3:29.0.1-1.el9  docker-ce-stable', '29.0.1'],
-])('asks %s which Docker an update would bring (%#)', (tool, answer, expected) => {
+  ['apt-cache', 'none', '  Installed: 20.10.24\n  Candidate: 20.10.24', undefined],
+  ['dnf', 'a newer one', 'Available Upgrades\ndocker-ce.x86_64  3:29.0.1-1.el9  docker-ce-stable', '29.0.1'],
+])('asks %s which Docker an update would bring: %s', (tool, _, answer, expected) => {
   const { run, peer } = openHost({ [tool]: `echo '${answer}'` });
   expect(readHostFacts(run(readHostCommand(peer, '', { packages: true })).stdout)).toMatchObject({
     facts: { dockerUpdate: expected },

@@ -12,13 +12,13 @@ import {
 import { dirname, join } from 'node:path';
 import { guideUnit } from '../../remote/unit.ts';
 
-/** The documented unit of Weave Net. */
+/** The text of the unit in Weave Net's guide, with the default paths. */
 export const documentedUnit = guideUnit({
   weave: '/usr/local/bin/weave',
   environmentFile: '/etc/sysconfig/weave',
 });
 
-/** The link by which a unit is enabled. */
+/** Returns the path of the symlink by which a unit is enabled. */
 export const wantsLink = (unit: string): string => `etc/systemd/system/multi-user.target.wants/${unit}`;
 
 /** Paths on a host, relative to its root folder. */
@@ -40,12 +40,12 @@ export class HostFiles {
     this.root = root;
   }
 
-  /** Real path of a path on the host. Real paths stay as they are. */
+  /** Returns where a path of the simulated host is on this machine. One that is below the root already stays. */
   path(place: string): string {
     return place.startsWith(this.root) ? place : join(this.root, place);
   }
 
-  /** Null if the file is missing or unreadable. */
+  /** Returns the text of a file, or null if it is missing or unreadable. */
   read(place: string): string | null {
     try {
       return readFileSync(this.path(place), 'utf8');
@@ -58,7 +58,7 @@ export class HostFiles {
     return existsSync(this.path(place));
   }
 
-  /** The names in a folder, sorted. */
+  /** Returns the sorted names in a folder; none if it is missing. */
   list(place: string): readonly string[] {
     return this.has(place) ? readdirSync(this.path(place)).sort() : [];
   }
@@ -77,10 +77,12 @@ export class HostFiles {
     rmSync(this.path(place), { recursive: true, force: true });
   }
 
+  /** Creates a folder with its parents. */
   folder(place: string, mode = 0o755): void {
     mkdirSync(this.path(place), { recursive: true, mode });
   }
 
+  /** Creates or replaces a symlink. */
   link(place: string, to: string): void {
     const path = this.path(place);
     mkdirSync(dirname(path), { recursive: true });

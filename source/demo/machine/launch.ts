@@ -12,7 +12,7 @@ import { parseArguments } from '../../weave/launch-arguments.ts';
 import type { LaunchOptions } from '../world/host.ts';
 import type { HostFiles } from './files.ts';
 
-const ADMIN = 'etc/systemd/system';
+const UNIT_FOLDER = 'etc/systemd/system';
 
 /** A unit as the systemd of a simulated host reads it. */
 export type Unit = {
@@ -20,15 +20,15 @@ export type Unit = {
   readonly path: string;
   readonly dropIns: readonly string[];
   readonly directives: readonly Directive[];
-  /** The files that it reads. An empty `EnvironmentFile=` drops those before it. */
+  /** The environment files that it reads. An empty `EnvironmentFile=` drops those before it. */
   readonly environmentFiles: readonly { readonly path: string; readonly optional: boolean }[];
 };
 
-/** Null if the host has no such unit. */
+/** Reads a unit and its drop-ins from a host's files. Null if the host has no such unit. */
 export const readUnit = (files: HostFiles, name: string, hostname: string): Unit | null => {
-  const path = `${ADMIN}/${name}`;
+  const path = `${UNIT_FOLDER}/${name}`;
   if (!files.has(path)) return null;
-  const dropIns = [ADMIN, 'run/systemd/system'].flatMap((folder) =>
+  const dropIns = [UNIT_FOLDER, 'run/systemd/system'].flatMap((folder) =>
     files
       .list(`${folder}/${name}.d`)
       .flatMap((file) => (file.endsWith('.conf') ? `${folder}/${name}.d/${file}` : [])),
@@ -46,18 +46,21 @@ export const readUnit = (files: HostFiles, name: string, hostname: string): Unit
   };
 };
 
-/** The name of the one service that a simulated host can run. */
+/** Returns the name of the one service that a simulated host can run. */
 export const weaveUnitName = (files: HostFiles): string =>
-  files.has(`${ADMIN}/weave.service`)
+  files.has(`${UNIT_FOLDER}/weave.service`)
     ? 'weave.service'
-    : (files.list(ADMIN).find((name) => name.endsWith('.service')) ?? 'weave.service');
+    : (files.list(UNIT_FOLDER).find((name) => name.endsWith('.service')) ?? 'weave.service');
 
-/** The last value of a key, such as `Restart`. */
+/** Returns the last value of a key such as `Restart` in a unit, or null if it has none. */
 export const unitValue = (unit: Unit | null, key: string): string | null =>
   unit?.directives.findLast((one) => one.key === key)?.value ?? null;
 
-/** `$NAME` becomes one word for each word of its value. The weave script does the same to `${NAME}`. `$(…)` prints nothing. */
-const expanded = (
+/**
+ * Expands variables and `%H` in the words of a command line. `$NAME` becomes one word for each word of its value, and the weave
+ * script does the same to `${NAME}`. `$(…)` prints nothing.
+ */
+const expandWords = (
   words: readonly Word[],
   variables: ReadonlyMap<string, string>,
   hostname: string,
@@ -91,7 +94,7 @@ export const launchOptions = (
   };
 };
 
-/** What the `weave launch` line of the unit asks for; null without such a line or a required file. */
+/** Returns the options with which a unit launches weave. Null if it has no `weave launch` line, or a required file is missing. */
 export const unitLaunch = (files: HostFiles, unit: Unit, hostname: string): LaunchOptions | null => {
   const assigned = unit.directives.flatMap(({ key, value }) => (key === 'Environment' ? wordsIn(value) : []));
   const variables = new Map(
@@ -103,5 +106,5 @@ export const unitLaunch = (files: HostFiles, unit: Unit, hostname: string): Laun
     for (const { name, value } of parseEnvironmentFile(text ?? '').entries) variables.set(name, value);
   }
   const [launch] = weaveCalls(unit.directives, 'launch');
-  return launch ? launchOptions(expanded(launch.words, variables, hostname), variables) : null;
+  return launch ? launchOptions(expandWords(launch.words, variables, hostname), variables) : null;
 };

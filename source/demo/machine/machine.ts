@@ -14,9 +14,10 @@ type UnitState = {
   readonly mainStatus: number;
 };
 
+/** The state of a unit that is stopped and has not failed. */
 export const INACTIVE: UnitState = { active: 'inactive', sub: 'dead', result: 'success', mainStatus: 0 };
 
-/** A host with its files and its systemd, which runs the unit of weave. */
+/** A simulated host with its files, its Docker, and its systemd, which runs the unit of weave. `Host` is its part in the network. */
 export class Machine {
   readonly world: World;
   readonly host: Host;
@@ -44,6 +45,7 @@ export class Machine {
     });
   }
 
+  /** Waits for simulated time to pass. */
   sleep(delay: Millis): Promise<void> {
     return new Promise((resolve) => {
       this.world.after(delay, resolve);
@@ -62,15 +64,17 @@ export class Machine {
     return this.files.has(wantsLink(this.unitName));
   }
 
-  /** Read from the script, so that replacing it is an upgrade. */
+  /** The version of the weave script. It is read from the file, so that replacing it is an upgrade. */
   get scriptVersion(): string {
     return /^SCRIPT_VERSION="?([\w.]+)/m.exec(this.files.read('bin/weave') ?? '')?.[1] ?? this.#release;
   }
 
+  /** Whether Docker is too new for the API version of the installed weave. */
   get dockerRefusesWeave(): boolean {
     return !isFork(this.scriptVersion) && Number.parseInt(this.system.docker, 10) >= 25;
   }
 
+  /** Writes the machine id and the boot id to their files. */
   writeIds(): void {
     this.files.write(places.machineId, `${this.host.machineId}\n`, 0o444);
     this.files.write(places.bootId, `${this.host.bootId}\n`);
@@ -117,7 +121,7 @@ export class Machine {
     return null;
   }
 
-  /** `systemctl start`. False if it fails. */
+  /** Starts the unit, as `systemctl start` does. False if it fails. */
   async start(): Promise<boolean> {
     if (this.unit.active === 'active' || this.unit.active === 'activating') return true;
     // The unit requires Docker, so systemd starts that first.
@@ -140,7 +144,7 @@ export class Machine {
     return true;
   }
 
-  /** `systemctl stop`. A failed unit stays failed. */
+  /** Stops the unit, as `systemctl stop` does. A failed unit stays failed. */
   async stop(): Promise<void> {
     if (this.unit.active !== 'active' && this.unit.active !== 'activating') return;
     this.#log('Stopping weave.service - Weave Network...');
@@ -160,7 +164,7 @@ export class Machine {
     this.dockerRuns = false;
   }
 
-  /** Goes down, and is up again after 20 s. */
+  /** Powers the host off, and boots it again after 20 s. */
   reboot(): void {
     this.world.after(500, () => {
       this.world.powerOff(this.host.id);
@@ -184,6 +188,7 @@ export class Machine {
     this.#log("weave.service: Failed with result 'exit-code'.");
   }
 
+  /** Reacts as systemd does when the host boots or goes down, or when weave ends. */
   #hostChanged(): void {
     const { host } = this;
     if (this.#wasUp !== host.up) {

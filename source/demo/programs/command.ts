@@ -1,18 +1,21 @@
 import type { Machine } from '../machine/machine.ts';
 
+/** The exit code and the output of a simulated program. */
 export type Result = { readonly code: number; readonly stdout: string; readonly stderr: string };
 
+/** Builds the result of a simulated program. */
 export const result = (code: number, stdout = '', stderr = ''): Result => ({ code, stdout, stderr });
 
+/** Builds a result with this exit code and one message on stderr. */
 export const failure = (code: number, message: string): Result => result(code, '', `${message}\n`);
 
-/** Replaces a program of the host, for the calls that the console makes. */
+/** A simulated program of a host, such as docker. It knows only the calls that the console makes. */
 export type StandIn = (machine: Machine, args: readonly string[]) => Promise<Result> | Result;
 
-/** Fails closed: if the console starts to use another option, a test should fail. */
+/** Builds the failure for a call that the demo doesn't know. So a test fails if the console starts to use another option. */
 export const unknownCall = (name: string, args: readonly string[]): Result =>
   failure(64, `The demo has no answer to: ${name} ${args.join(' ')}`);
 
-/** The argument after an option. */
+/** Returns the argument that follows an option, if the option is there. */
 export const optionValue = (args: readonly string[], name: string): string | undefined =>
   args.includes(name) ? args[args.indexOf(name) + 1] : undefined;

@@ -6,10 +6,10 @@ import { standInScript } from '../sandbox/scripts.ts';
 import { runningOn } from '../world/host.ts';
 import { failure, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 
-/** `format`: of `-w`. `wait`: until curl gives up. */
+/** Answers one kind of URL. `format` is the value of `-w`, and `wait` waits until curl would give up. */
 type Request = (machine: Machine, url: URL, format: string, wait: () => Promise<void>) => Promise<Result>;
 
-/** `telnet://HOST:PORT`: can this host connect to the weave port of another one? */
+/** Answers `telnet://HOST:PORT`, by which the probe tests whether this host reaches the weave port of another. */
 const testPort: Request = async ({ world, host, system }, { hostname, port }, format, wait) => {
   const answer = (code: number, ...lines: string[]): Result =>
     result(
@@ -30,7 +30,7 @@ const testPort: Request = async ({ world, host, system }, { hostname, port }, fo
   return answer(48, trying, system.curlConnected(hostname, target.address, port));
 };
 
-/** GET on one of weave's own ports. */
+/** Answers a GET on one of weave's own ports. */
 const getReport: Request = async ({ world, host, system }, url, format, wait) => {
   const answer = (code: number, status: number, text: string): Result => {
     const end = format.replaceAll('\\n', '\n').replace('%{http_code}', String(status).padStart(3, '0'));
@@ -46,6 +46,7 @@ const getReport: Request = async ({ world, host, system }, url, format, wait) =>
   return answer(0, status, body);
 };
 
+/** Answers the download of a release's weave script. */
 const download = ({ system }: Machine, { href, hostname, port }: URL): Result => {
   if (port !== '') return failure(7, `curl: (7) ${system.curlRefused(hostname, port)}`);
   const release = releases.find((one) => downloadAddress(one) === href);
@@ -54,6 +55,7 @@ const download = ({ system }: Machine, { href, hostname, port }: URL): Result =>
     : failure(22, 'curl: (22) The requested URL returned error: 404');
 };
 
+/** The simulated curl: tests of ports, weave's report, and downloads of the weave script. */
 export const curl: StandIn = (machine, args) => {
   const url = URL.parse(args.at(-1) ?? '');
   const timeout = Number(optionValue(args, '-m') ?? optionValue(args, '--max-time'));

@@ -5,7 +5,7 @@ import { restartsAtBoot, runningOn, type Weaver } from '../world/host.ts';
 import { failure, optionValue, result, type StandIn, unknownCall } from './command.ts';
 import { curl } from './curl.ts';
 
-/** `docker inspect -f FORMAT weave`, for the formats of the console. */
+/** The output of `docker inspect -f FORMAT weave`, for each format that the console uses. */
 const formats: Readonly<Record<string, (weaver: Weaver, running: boolean) => string>> = {
   '{{.State.Running}}': (_, running) => `${running}`,
   [CONTAINER_FORMAT]: (weaver, running) => {
@@ -24,7 +24,7 @@ const formats: Readonly<Record<string, (weaver: Weaver, running: boolean) => str
   },
 };
 
-/** A script that somebody installs by hand brings its images along. */
+/** Returns the images on a host. A script that somebody installs by hand brings its images along. */
 const imagesOn = ({ images, scriptVersion }: Machine): readonly string[] => [
   ...new Set([...imagesOf(scriptVersion), ...images]),
 ];
@@ -60,6 +60,7 @@ const imageVerbs: Readonly<Record<string, StandIn>> = {
   },
 };
 
+/** The simulated docker, which knows weave's containers and images. */
 export const docker: StandIn = (machine, [verb, ...args]) => {
   const { host, files, system } = machine;
   if (verb === '--version') return result(0, `Docker version ${system.docker}, build 297e128\n`);

@@ -1,8 +1,9 @@
 import { failure, optionValue, result, type StandIn, unknownCall } from './command.ts';
 
+/** The simulated hostname. */
 export const hostname: StandIn = ({ host }) => result(0, `${host.name}\n`);
 
-/** The journal of weave.service. */
+/** The simulated journalctl, which prints the last lines of weave's unit. */
 export const journalctl: StandIn = ({ host, world, system }, args) => {
   // A weaver that dies at launch is never attached, so only `docker logs` has its reason.
   const journal = host.log.filter(({ text }) => !text.startsWith('FATA:'));
@@ -14,6 +15,7 @@ export const journalctl: StandIn = ({ host, world, system }, args) => {
   return result(0, `${lines.length === 0 ? '-- No entries --' : lines.join('\n')}\n`);
 };
 
+/** The simulated ip: the routes, and whether the links `lo` and `weave` exist. */
 export const ip: StandIn = ({ host }, args) => {
   if (args.join(' ') === 'route list')
     return result(
@@ -28,14 +30,16 @@ export const ip: StandIn = ({ host }, args) => {
     : failure(1, `Device "${name}" does not exist.`);
 };
 
-/** `getent [-s SOURCE] ahosts NAME` */
+/** The simulated `getent [-s SOURCE] ahosts NAME`, which resolves the names of the demo's hosts. */
 export const getent: StandIn = ({ world }, args) => {
   const name = args.at(-1) ?? '';
   const address = world.resolve(name)?.address;
   return address === undefined ? result(2) : result(0, `${address} STREAM ${name}\n`);
 };
 
+/** The simulated iptables, which only prints its version. */
 export const iptables: StandIn = () => result(0, 'iptables v1.8.9 (nf_tables)\n');
 
+/** The simulated `apt-cache policy`, which prints the installed and the available version of Docker. */
 export const aptCache: StandIn = ({ system: { docker }, dockerUpdate }) =>
   result(0, `docker.io:\n  Installed: ${docker}\n  Candidate: ${dockerUpdate ?? docker}\n`);

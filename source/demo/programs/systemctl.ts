@@ -3,12 +3,12 @@ import { readUnit, unitValue } from '../machine/launch.ts';
 import { INACTIVE, type Machine } from '../machine/machine.ts';
 import { failure, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 
-const enablement = ({ files }: Machine, name: string, canBeEnabled: boolean): string => {
+const unitFileState = ({ files }: Machine, name: string, canBeEnabled: boolean): string => {
   if (files.has(wantsLink(name))) return 'enabled';
   return canBeEnabled ? 'disabled' : 'static';
 };
 
-/** A list is printed as one line for each value. */
+/** Returns the properties of a unit for `systemctl show`. A list is printed as one line for each value. */
 const properties = (machine: Machine, name: string): Readonly<Record<string, string | readonly string[]>> => {
   const unit = readUnit(machine.files, name, machine.host.name);
   const state = name === machine.unitName ? machine.unit : INACTIVE;
@@ -26,7 +26,7 @@ const properties = (machine: Machine, name: string): Readonly<Record<string, str
     SubState: state.sub,
     FragmentPath: unit?.path ?? '',
     DropInPaths: unit?.dropIns.join(' ') ?? '',
-    UnitFileState: unit === null ? '' : enablement(machine, name, unitValue(unit, 'WantedBy') !== null),
+    UnitFileState: unit === null ? '' : unitFileState(machine, name, unitValue(unit, 'WantedBy') !== null),
     NeedDaemonReload: 'no',
   };
 };
@@ -51,6 +51,7 @@ const start = async (machine: Machine, name: string): Promise<Result> =>
           `See "systemctl status ${name}" and "journalctl -xeu ${name}" for details.`,
       );
 
+/** Builds systemctl's error for a unit that doesn't exist. */
 const noUnit = ({ system }: Machine, verb: string, name: string): Result => {
   if (verb === 'enable' || verb === 'disable')
     return failure(1, `Failed to ${verb} unit: ${system.noUnitFile.replace('weave.service', name)}`);
@@ -58,7 +59,7 @@ const noUnit = ({ system }: Machine, verb: string, name: string): Result => {
   return failure(5, `Failed to ${verb} ${name}: Unit ${name} not ${state}.`);
 };
 
-/** systemctl for the unit of weave, and for the targets that it is enabled with. */
+/** The simulated systemctl, for the unit of weave, and for the targets that it is enabled with. */
 export const systemctl: StandIn = async (machine, args) => {
   const { files, system, enabled } = machine;
   const [verb = '', name = ''] = [args[0], args.at(-1)];

@@ -26,6 +26,7 @@ const withWeaver = async (
   return weaver === null ? emptyReply : act(weaver);
 };
 
+/** The failure of `weave reset` if Docker is too new for this weave. */
 const resetRefused = failure(
   1,
   `unable to connect to docker: ${apiTooOld('1.21')}\n\n${notRunning}unable to list containers: ${apiTooOld('1.18')}\n`,
@@ -54,6 +55,7 @@ const reset = async (machine: Machine, args: readonly string[]): Promise<Result>
   return result(0);
 };
 
+/** Formats a peer and its connections as `weave status peers` does. */
 const peerWithLinks = (weaver: Weaver): string =>
   [
     `${peerText(weaver)}\n`,
@@ -108,7 +110,7 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
   }
 };
 
-/** The fork gives the container a terminal, which has one output and ends lines with CR LF. */
+/** The simulated weave script. The fork runs its container with a terminal, so it has one output and ends lines with CR LF. */
 export const weave: StandIn = async (machine, args) => {
   if (!machine.dockerRuns) return failure(125, `docker: ${dockerIsStopped}${machine.system.dockerHint}`);
   const answer = await weaveexec(machine, args);

@@ -6,7 +6,7 @@ import { UsageProblem } from '../../base/text/problem.ts';
 
 const MEGABYTES_NEEDED = 32;
 
-/** Paths of the demo get into PATH, unit files and options of ssh. Other characters have a meaning there. */
+/** The paths that the demo can use. They get into PATH, unit files and options of ssh, where other characters have a meaning. */
 const PLAIN_PATH = /^[\w@+,./-]+$/;
 
 const failures: Readonly<Record<string, string>> = {
@@ -18,14 +18,14 @@ const failures: Readonly<Record<string, string>> = {
   EDQUOT: 'is full',
 };
 
-/** Home comes last: on NFS, locks and the removal of open files work differently. */
+/** Returns the folders to try, in order. Home comes last: on NFS, locks and the removal of open files work differently. */
 const usualPlaces = (): readonly string[] =>
   [tmpdir(), '/tmp', '/var/tmp', process.env.XDG_RUNTIME_DIR, '/dev/shm', process.env.HOME].flatMap(
     (place) => place || [],
   );
 
-/** Tries what the simulated hosts will do in the folder. */
-const flawOf = (folder: string): string | null => {
+/** Returns why the demo can't run in a folder, or null. It tries there what the simulated hosts will do. */
+const whyUnusable = (folder: string): string | null => {
   if (!PLAIN_PATH.test(folder)) return 'has a space or a special character in its path';
   const { bavail, blocks, bsize } = statfsSync(folder);
   // A file system without a limit reports no blocks at all.
@@ -40,11 +40,11 @@ const flawOf = (folder: string): string | null => {
   return status === 0 ? null : "can't hold named pipes or links";
 };
 
-/** Retries, because a process of a simulated host may still be ending. */
+/** Removes the demo's folder. It retries, because a process of a simulated host may still be ending. */
 export const removeDemoFolder = (folder: string): void =>
   rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
 
-/** Makes a private folder in the first place where the demo can run. */
+/** Creates a private folder in the first of these places where the demo can run. Throws a UsageProblem if there is none. */
 export const makeDemoFolder = (places: readonly string[] = usualPlaces()): string => {
   const flaws: string[] = [];
   for (const place of new Set(places)) {
@@ -52,7 +52,7 @@ export const makeDemoFolder = (places: readonly string[] = usualPlaces()): strin
     try {
       // Without links: the hosts' scripts resolve paths, and must find them below the same root.
       folder = mkdtempSync(join(realpathSync(place), 'weave-demo-'));
-      const flaw = flawOf(folder);
+      const flaw = whyUnusable(folder);
       if (flaw === null) return folder;
       flaws.push(`  ${place} ${flaw}`);
     } catch (error) {

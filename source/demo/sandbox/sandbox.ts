@@ -24,7 +24,7 @@ export const standIns: Readonly<Record<string, StandIn>> = {
   weave,
 };
 
-/** Writes the programs that all hosts share. `path`: PATH of this machine. */
+/** Writes the stand-in scripts that all hosts share into `folder`. `path` is the PATH of this machine. */
 export const writePrograms = (folder: string, path: string, release: Release): void => {
   mkdirSync(folder, { recursive: true });
   const scripts = Object.keys(standIns).map((name) => [name, standInScript(name, release)] as const);
@@ -32,7 +32,7 @@ export const writePrograms = (folder: string, path: string, release: Release): v
     writeFileSync(join(folder, name), script, { mode: 0o755 });
 };
 
-/** Creates the folder of one host. `requests`: the named pipe to the demo. */
+/** Creates the root folder of one host, with links to the scripts in `programs`. `requests` is the named pipe to the demo. */
 export const makeHost = (root: string, programs: string, requests: string): HostFiles => {
   const files = new HostFiles(root);
   for (const folder of [
@@ -52,7 +52,7 @@ export const makeHost = (root: string, programs: string, requests: string): Host
   return files;
 };
 
-/** The environment of a login on a host. Nothing from our own environment but PATH. */
+/** Returns the environment variables of a login on a simulated host. Of our own environment it has only PATH. */
 export const loginEnvironment = (root: string, user: string, path: string): Record<string, string> => ({
   PATH: `${join(root, 'bin')}:${path}`,
   HOME: join(root, 'home'),

@@ -5,13 +5,17 @@ import { join } from 'node:path';
 import { quote } from '../../remote/quote.ts';
 import type { Result } from '../programs/command.ts';
 
-/** Runs a program on a host. */
+/** Runs a simulated program on a host. */
 type Dispatch = (host: string, name: string, args: readonly string[]) => Promise<Result>;
 
+/** Returns the shell lines by which a stand-in prints a result and exits. */
 const answerScript = ({ stdout, stderr, code }: Result): string =>
   `printf %s ${quote(stdout)}\nprintf %s ${quote(stderr)} >&2\nexit ${code}\n`;
 
-/** Answers the stand-in programs of all hosts. `pipe` is created; `folderOf` is where a host's programs leave their calls. */
+/**
+ * Creates the named pipe `pipe`, and answers the calls that `stand-in.sh` announces on it, by `dispatch`.
+ * `folderOf` returns the folder in which a host's programs leave their arguments.
+ */
 export const openSpool = (
   pipe: string,
   folderOf: (host: string) => string,

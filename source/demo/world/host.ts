@@ -4,7 +4,7 @@ import type { PeerName } from '../../weave/peer-report.ts';
 import type { Random } from './random.ts';
 import type { Ring, Seed } from './ring.ts';
 
-/** `h1`: names the folder of a host, and usually the host. */
+/** The id of a simulated host, such as `h1`. It names the host's folder, and is usually its host name. */
 export type HostId = string;
 
 /** The volume container `weavedb`, which survives a restart of weave. */
@@ -31,9 +31,11 @@ export type Host = {
   readonly log: LogLine[];
 };
 
+/** Returns a random UUID, as Linux makes one at each boot. */
 export const newBootId = (random: Random): string =>
   `${random.hex(8)}-${random.hex(4)}-4${random.hex(3)}-a${random.hex(3)}-${random.hex(12)}`;
 
+/** Creates a host that is up and has never run weave. */
 export const newHost = (id: HostId, address: string, random: Random, name = id): Host => ({
   id,
   name,
@@ -48,13 +50,14 @@ export const newHost = (id: HostId, address: string, random: Random, name = id):
   log: [],
 });
 
-/** Weave derives its name (a MAC address) from the machine id, so cloned hosts get the same name. */
+/** Returns the peer name (a MAC address) that weave derives from a host's machine id. So cloned hosts get the same name. */
 export const nameOf = ({ machineId }: Host): PeerName => {
   const digest = createHash('sha256').update(machineId).digest('hex');
   // Locally administered, unicast.
   return [`${digest.slice(0, 1)}2`, ...(digest.slice(2, 12).match(/../g) ?? [])].join(':');
 };
 
+/** Adds a line to a host's journal, which keeps at most 400. `from` is the program that wrote it. */
 export const log = (host: Host, at: Millis, text: string, from = 'docker'): void => {
   host.log.push({ at, from, text });
   if (host.log.length > 400) host.log.splice(0, 100);
@@ -62,14 +65,14 @@ export const log = (host: Host, at: Millis, text: string, from = 'docker'): void
 
 /** Options of `weave launch`. */
 export type LaunchOptions = {
-  /** As typed: addresses or names. */
+  /** The peers as typed: addresses or names. */
   readonly peers: readonly string[];
   readonly name: PeerName | null;
   readonly nickname: string | null;
   readonly password: string | null;
   /** `--ipalloc-range`. */
   readonly range: string;
-  /** Launched without `--no-restart`. */
+  /** Whether it was launched without `--no-restart`. */
   readonly restarts?: boolean;
   /** The arguments that the weave script passes on as they are. Default: the peers. */
   readonly typed?: readonly string[];
@@ -95,10 +98,11 @@ export type End = {
   /** Local TCP address, for error messages. */
   readonly local: string;
   up: boolean;
-  /** Set while it doesn't hear the other end. */
+  /** Cancels the timeout that runs while this end doesn't hear the other. */
   cancelTimeout?: (() => void) | null;
 };
 
+/** A TCP connection between two weavers, with the end that dialled and the end that accepted. */
 export type Link = {
   readonly dialer: End;
   readonly acceptor: End;
@@ -108,17 +112,18 @@ export type Link = {
 
 /** The election of the first ring, as seen by the peer that runs it. */
 export type Election = {
-  /** Fixed when the election starts. */
+  /** How many peers must take part. It is fixed when the election starts. */
   readonly quorum: number;
   /** Everybody heard of so far. A restarted peer counts twice, as in weave. */
   readonly known: Set<Weaver>;
+  /** A quorum is reached, and the ring is about to be made. */
   forming: boolean;
 };
 
-/** Waits for a ring. Called with false if weave stops first. */
+/** A callback that waits for the first ring. It gets true once there is one, or false if weave stops first. */
 export type Waiter = (done: boolean) => void;
 
-/** One run of the container `weave`. A restart makes a new one. */
+/** Weave's router process on a host: one run of the container `weave`. A restart makes a new one. */
 export type Weaver = {
   readonly host: Host;
   readonly name: PeerName;
@@ -139,6 +144,7 @@ export type Weaver = {
   readonly ends: Set<End>;
   /** The other peers it knows, and since when each is unreachable. */
   readonly known: Map<Weaver, Millis | null>;
+  /** How many of its connections have ended: `TerminationCount` in the report. */
   terminations: number;
   ring: Ring;
   election: Election | null;
@@ -149,18 +155,22 @@ export type Weaver = {
   cancelCheck: () => void;
 };
 
+/** Returns the name and nickname of a weaver, as a ring records them. */
 export const seedOf = (weaver: Weaver): Seed => ({ name: weaver.name, nickname: weaver.nickname });
 
-/** `12:e0:96:5c:ff:26(h1)` */
+/** Formats a peer as weave does: `12:e0:96:5c:ff:26(h1)`. */
 export const peerText = (weaver: Weaver): string => `${weaver.name}(${weaver.nickname})`;
 
 /** Whether Docker starts the container again at boot. */
 export const restartsAtBoot = ({ options, staysDown }: Weaver): boolean =>
   options.restarts === true && !staysDown;
 
+/** Returns the weaver that runs on a host, even if it hangs. Null if there is none, or the host is down. */
 export const runningOn = (host: Host): Weaver | null =>
   host.up && host.weaver?.running === true ? host.weaver : null;
 
+/** Returns the opposite end of the same connection. */
 export const otherEnd = (end: End): End => (end === end.link.dialer ? end.link.acceptor : end.link.dialer);
 
+/** Whether a weaver runs and doesn't hang. */
 export const alive = (weaver: Weaver) => weaver.running && !weaver.hung;

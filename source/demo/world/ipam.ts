@@ -17,6 +17,7 @@ import {
   transfer,
 } from './ring.ts';
 
+/** Gives a weaver a ring and saves it in the volume. A ring that isn't empty ends the election, and wakes those who wait for it. */
 const setRing = (weaver: Weaver, ring: Ring): void => {
   weaver.ring = ring;
   weaver.host.volume = { name: weaver.name, ring };
@@ -30,8 +31,11 @@ const setRing = (weaver: Weaver, ring: Ring): void => {
 /** When a peer last refused another one. Real weave drops the connection every 25 s or so for a ring conflict. */
 const refusals = new WeakMap<Weaver, Map<Weaver, Millis>>();
 
-/** One end merges the ring of the other. False if there is a conflict. */
-const hear = (world: Network, end: End, fresh: boolean): boolean => {
+/**
+ * Merges the ring of the other end into that of this end's owner. Returns false at a conflict, which may close the connection.
+ * `fresh` says that the connection is new.
+ */
+const receiveRing = (world: Network, end: End, fresh: boolean): boolean => {
   const result = merge(end.owner.ring, end.peer.ring, end.owner.name);
   if ('ring' in result) {
     if (result.ring !== end.owner.ring) setRing(end.owner, result.ring);
@@ -54,7 +58,8 @@ const canTalk = (world: Network, end: End): boolean =>
   world.reaches(end.owner.host.id, end.peer.host.id);
 
 /**
- * Every 30 s a weaver sends its ring to 2 log2(peers) random neighbours, who don't pass it on (`randomNeighbours`).
+ * Starts a weaver's periodic gossip.
+ * Every 30 s it sends its ring to 2 log2(peers) random neighbours, who don't pass it on (`randomNeighbours`).
  * Allocations spread only in this way, so from 7 peers on they can take several rounds.
  */
 export const gossip = (world: Network, weaver: Weaver): void => {
@@ -62,13 +67,13 @@ export const gossip = (world: Network, weaver: Weaver): void => {
     if (!weaver.running) return;
     const count = Math.floor(2 * Math.log2(weaver.known.size + 1));
     for (const end of world.random.shuffle([...weaver.ends]).slice(0, count))
-      if (canTalk(world, end)) hear(world, otherEnd(end), false);
+      if (canTalk(world, end)) receiveRing(world, otherEnd(end), false);
     tally(world, weaver);
     gossip(world, weaver);
   });
 };
 
-/** Both ends of a new connection send each other their rings. */
+/** Lets both ends of a new connection send each other their rings. Closes the connection if their passwords differ. */
 export const exchange = (world: Network, { dialer, acceptor }: Link): void => {
   if (!canTalk(world, dialer)) return;
   if (dialer.owner.options.password !== acceptor.owner.options.password)
@@ -76,7 +81,7 @@ export const exchange = (world: Network, { dialer, acceptor }: Link): void => {
   // The dialer usually reads first, so it is the one that reports an error.
   const ends = world.random.next() < 0.8 ? [dialer, acceptor] : [acceptor, dialer];
   const before = ends.map(({ owner }) => owner.ring);
-  for (const end of ends) if (canTalk(world, end)) hear(world, end, true);
+  for (const end of ends) if (canTalk(world, end)) receiveRing(world, end, true);
   ends.forEach(({ owner }, index) => {
     if (owner.ring !== before[index]) broadcast(world, owner);
   });
@@ -95,13 +100,13 @@ const broadcast = (world: Network, from: Weaver, delay = world.random.between(50
         if (told.has(end.peer)) continue;
         const there = otherEnd(end);
         const open = there.up && !there.owner.hung && world.reaches(one.host.id, there.owner.host.id);
-        if (open && hear(world, there, false)) told.add(there.owner);
+        if (open && receiveRing(world, there, false)) told.add(there.owner);
       }
     }
   });
 };
 
-/** A majority of the targets plus one, without targets known to be the peer itself. */
+/** Returns the quorum that weave assumes: a majority of the weaver and its targets, without targets known to be itself. */
 const quorumOf = (world: Network, weaver: Weaver): number => {
   const others = weaver.direct.filter((peer) => {
     const target = weaver.targets.get(`${world.resolve(peer)?.address ?? peer}:6783`);
@@ -110,7 +115,7 @@ const quorumOf = (world: Network, weaver: Weaver): number => {
   return Math.floor((others.length + 1) / 2) + 1;
 };
 
-/** `weave prime`: calls `waiter` once there is a ring. The election goes on even if nobody waits any more. */
+/** Simulates `weave prime`: starts the election, and calls `waiter` once there is a ring. The election goes on even if nobody waits any more. */
 export const prime = (world: Network, weaver: Weaver, waiter: Waiter = () => {}): void => {
   if (!isEmpty(weaver.ring)) {
     waiter(true);
@@ -125,7 +130,7 @@ export const prime = (world: Network, weaver: Weaver, waiter: Waiter = () => {})
   tally(world, weaver);
 };
 
-/** Makes the first ring as soon as a quorum is reachable. */
+/** Counts the votes of a weaver's election, if it runs one, and makes the first ring once a quorum is reachable. */
 export const tally = (world: Network, weaver: Weaver): void => {
   const { election } = weaver;
   if (election === null || !weaver.running) return;
@@ -147,7 +152,7 @@ export const tally = (world: Network, weaver: Weaver): void => {
   });
 };
 
-/** Starts a container: takes an address from our own share, or asks a neighbour for space. Null if there is none. */
+/** Allocates an address for a new container, from the weaver's own share or from space that a neighbour gives. Null if there is none. */
 export const allocate = (world: Network, weaver: Weaver): string | null => {
   if (owned(weaver.ring, weaver.name) === 0 && !askForSpace(world, weaver)) return null;
   for (const { owner, start, size } of shares(weaver.ring)) {
@@ -181,26 +186,29 @@ const askForSpace = (world: Network, weaver: Weaver): boolean => {
   return false;
 };
 
-/** The new owner frees the addresses that were in use, which is one more version of their tokens. */
-const freed = (ring: Ring, heir: PeerName, before: Ring, from: PeerName): Ring =>
+/** Returns the ring after the heir has freed the addresses that `from` had in use. That adds 1 to the versions of their tokens. */
+const withAddressesFreed = (ring: Ring, heir: PeerName, before: Ring, from: PeerName): Ring =>
   before.tokens
     .filter(({ owner, version }) => owner === from && version > 0)
     .filter(({ start }) => ring.tokens.some((now) => now.start === start && now.owner === heir))
     .reduce((next, { start }) => touch(next, start), ring);
 
-/** `weave rmpeer`: takes over all addresses of a peer, dead or alive. Returns their number. */
+/** Simulates `weave rmpeer`: takes over all addresses of a peer, dead or alive. Returns their number. */
 export const takeOver = (world: Network, weaver: Weaver, id: string): number => {
   const name: PeerName | undefined = [...weaver.ring.nicknames].find(
     ([one, nickname]) => one !== weaver.name && (one === id || nickname === id),
   )?.[0];
   const count = name === undefined ? 0 : owned(weaver.ring, name);
   if (name === undefined || count === 0) return 0;
-  setRing(weaver, freed(transfer(weaver.ring, name, seedOf(weaver)), weaver.name, weaver.ring, name));
+  setRing(
+    weaver,
+    withAddressesFreed(transfer(weaver.ring, name, seedOf(weaver)), weaver.name, weaver.ring, name),
+  );
   broadcast(world, weaver);
   return count;
 };
 
-/** `weave reset`: gives all our addresses to the first connected owner, or any connected peer. False if there is none. */
+/** Simulates `weave reset`: gives all the weaver's addresses to the first connected owner, or any connected peer. False if there is none. */
 export const handOver = (world: Network, weaver: Weaver): boolean => {
   const near = [...weaver.ends].filter(({ link }) => link.established).map(({ peer }) => peer);
   const { ring } = weaver;
@@ -211,7 +219,7 @@ export const handOver = (world: Network, weaver: Weaver): boolean => {
   // The heir then updates the versions once more. The others learn this with the next gossip.
   world.after(300, () => {
     if (!heir.running) return;
-    setRing(heir, freed(heir.ring, heir.name, ring, weaver.name));
+    setRing(heir, withAddressesFreed(heir.ring, heir.name, ring, weaver.name));
     broadcast(world, heir, world.random.between(100, 12_000));
   });
   return true;

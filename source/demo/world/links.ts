@@ -1,22 +1,24 @@
 import { alive, type End, otherEnd, peerText, type Target, type Weaver } from './host.ts';
 import type { Network } from './network.ts';
 
-/** connection_maker.go */
+/** The first interval between attempts to connect, in ms. This and the next two are from weave's `connection_maker.go`. */
 export const initialInterval = 2000;
 const maxInterval = 6 * 60_000;
 const resetAfter = 60_000;
 
+/** Makes the next attempt to connect to a target due now, and resets its backoff. */
 export const nextTryNow = (world: Network, target: Target): void => {
   target.tryAfter = world.now;
   target.tryInterval = initialInterval;
 };
 
+/** Schedules the next attempt to connect to a target, with a random and growing backoff. */
 export const nextTryLater = (world: Network, target: Target): void => {
   target.tryAfter = world.now + target.tryInterval / 2 + world.random.below(target.tryInterval);
   target.tryInterval = Math.min(target.tryInterval * 1.5, maxInterval);
 };
 
-/** One end closes its side of the connection (`connectionTerminated`). */
+/** Closes one end of a connection, and schedules the next attempt if that end had dialled (weave's `connectionTerminated`). */
 export const drop = (world: Network, end: End, error: string): void => {
   if (!end.up) return;
   end.up = false;
@@ -42,14 +44,14 @@ export const drop = (world: Network, end: End, error: string): void => {
 const dropByReset = (world: Network, end: End): void =>
   drop(world, end, `read tcp ${end.local}->${end.address}: read: connection reset by peer`);
 
-/** One end closes the connection with an error; the other one gets a TCP reset. */
+/** Closes a connection at one end with an error. The other end gets a TCP reset, if packets reach it. */
 export const refuseLink = (world: Network, by: End, error: string): void => {
   const other = otherEnd(by);
   drop(world, by, error);
   if (world.reaches(by.owner.host.id, other.owner.host.id)) dropByReset(world, other);
 };
 
-/** Weave stopped: reachable neighbours get a TCP reset, the others run into a timeout. */
+/** Closes all connections of a weaver that has stopped. Reachable neighbours get a TCP reset, the others run into a timeout. */
 export const lose = (world: Network, weaver: Weaver): void => {
   weaver.cancelCheck();
   for (const end of [...weaver.ends]) {
@@ -63,8 +65,8 @@ export const lose = (world: Network, weaver: Weaver): void => {
 };
 
 /**
- * Call this when packets are lost or get through again. An end that no longer hears its peer gives up after 34 to 53 s
- * (TCP) or 45 to 60 s (only UDP blocked), as seen on a real cluster.
+ * Starts or cancels the timeouts of all connections. Call it when packets are lost or get through again. An end that no longer hears
+ * its peer gives up after 34 to 53 s (TCP) or 45 to 60 s (only UDP blocked), as seen on a real cluster.
  */
 export const networkChanged = (world: Network): void => {
   const lost = (end: End): 'tcp' | 'udp' | null => {
@@ -97,7 +99,7 @@ export const networkChanged = (world: Network): void => {
   }
 };
 
-/** A hung weaver continues and finds the connections that its peers closed. */
+/** Lets a weaver that hung find the connections that its peers have closed meanwhile, and dial again. */
 export const wake = (world: Network, weaver: Weaver): void => {
   for (const end of [...weaver.ends]) if (!otherEnd(end).up) dropByReset(world, end);
   world.topologyChanged();

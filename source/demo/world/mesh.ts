@@ -16,7 +16,7 @@ import type { Network } from './network.ts';
 const port = 6783;
 const ourself = 'cannot connect to ourself';
 
-/** `h3` -> `10.0.0.3:6783` */
+/** Returns the address and port that weave dials for a peer: `h3` becomes `10.0.0.3:6783`. */
 const dialAddress = (world: Network, peer: string): string => {
   const [name, given] = peer.split(':');
   return `${world.resolve(peer)?.address ?? name}:${given ?? port}`;
@@ -72,8 +72,8 @@ export const check = (world: Network, weaver: Weaver): void => {
     next < Number.POSITIVE_INFINITY ? world.after(next - world.now, () => check(world, weaver)) : () => {};
 };
 
-/** A connection attempt failed (`connectionAborted`). */
-const aborted = (world: Network, weaver: Weaver, target: Target, error: string): void => {
+/** Records a failed attempt to connect, and schedules the next one (weave's `connectionAborted`). */
+const recordFailedAttempt = (world: Network, weaver: Weaver, target: Target, error: string): void => {
   target.state = 'waiting';
   target.lastError = error;
   if (error === ourself || error.endsWith('peer names collision')) target.tryAfter = null;
@@ -81,6 +81,7 @@ const aborted = (world: Network, weaver: Weaver, target: Target, error: string):
   check(world, weaver);
 };
 
+/** Attempts a TCP connection to a target. It fails as on a real network, or goes on to the handshake. */
 const dial = (world: Network, weaver: Weaver, address: string, target: Target): void => {
   target.state = 'attempting';
   const host = world.resolve(address);
@@ -95,7 +96,7 @@ const dial = (world: Network, weaver: Weaver, address: string, target: Target): 
   const fail = (delay: Millis, error: string): void =>
     later(delay, () => {
       if (error !== ourself) world.log(weaver, `->[${address}] error during connection attempt: ${error}`);
-      aborted(world, weaver, target, error);
+      recordFailedAttempt(world, weaver, target, error);
     });
   world.log(weaver, `->[${address}] attempting connection`);
   const trip = world.random.between(0.5, 5) + world.latency;
@@ -108,14 +109,15 @@ const dial = (world: Network, weaver: Weaver, address: string, target: Target): 
   else later(2 * trip, () => handshake(world, weaver, host, address, target));
 };
 
-const ephemeral = (world: Network) => 32_768 + world.random.below(28_000);
+const ephemeralPort = (world: Network) => 32_768 + world.random.below(28_000);
 
+/** Connects two weavers, unless the other hangs, only one has a password, their names collide, or they are connected already. */
 const handshake = (world: Network, weaver: Weaver, host: Host, address: string, target: Target) => {
   const peer = runningOn(host);
-  const local = `${weaver.host.address}:${ephemeral(world)}`;
+  const local = `${weaver.host.address}:${ephemeralPort(world)}`;
   const refuse = (error: string): void => {
     world.log(weaver, `->[${address}] connection shutting down due to error during handshake: ${error}`);
-    aborted(world, weaver, target, error);
+    recordFailedAttempt(world, weaver, target, error);
   };
   if (peer === null || !world.reaches(weaver.host.id, host.id))
     return refuse(`dial tcp :0->${address}: connect: connection refused`);
@@ -200,7 +202,7 @@ const connect = (
   });
 };
 
-/** `weave connect`: adds a target and connects to it at once. */
+/** Simulates `weave connect`: adds a target and connects to it at once. */
 export const addTarget = (world: Network, weaver: Weaver, peer: string): void => {
   weaver.direct = [...new Set([...weaver.direct, peer])];
   const target = weaver.targets.get(dialAddress(world, peer));
@@ -208,7 +210,7 @@ export const addTarget = (world: Network, weaver: Weaver, peer: string): void =>
   check(world, weaver);
 };
 
-/** `weave forget`: needs exactly the text in Targets. Anything else is silently ignored, as by weave. */
+/** Simulates `weave forget`: removes the target with exactly this text. Any other text is silently ignored, as by weave. */
 export const removeTarget = (world: Network, weaver: Weaver, peer: string): void => {
   weaver.direct = weaver.direct.filter((one) => one !== peer);
   check(world, weaver);

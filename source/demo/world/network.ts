@@ -8,7 +8,7 @@ const pair = (a: HostId, b: HostId) => (a < b ? `${a} ${b}` : `${b} ${a}`);
 /** Hosts and the wires between them, in simulated time, which passes only by `advance`. `World` says how weave reacts. */
 export abstract class Network {
   readonly random: Random;
-  /** Separate from `random`, because reading a report must not change what happens later. */
+  /** Random numbers for reports. They are separate from `random`, because reading a report must not change what happens later. */
   readonly dice: Random;
   readonly timeline = new Timeline();
   readonly hosts = new Map<HostId, Host>();
@@ -29,15 +29,19 @@ export abstract class Network {
     return this.timeline.now;
   }
 
+  /** Lets simulated time pass until `to`. */
   advance(to: Millis): void {
     this.timeline.advance(to);
   }
 
+  /** Sets a timer in simulated time, and returns a function that cancels it. */
   after(delay: Millis, run: () => void): () => void {
     return this.timeline.after(delay, run);
   }
 
+  /** Adds a line in weave's format to the journal of the weaver's host. */
   log(weaver: Weaver, text: string, level: 'INFO' | 'FATA' = 'INFO'): void {
+    /** Adds a line in weave's format to the journal of the weaver's host. */
     log(weaver.host, this.now, `${level}: ${goLogTime(this.epoch + this.now)} ${text}`);
   }
 
@@ -80,6 +84,7 @@ export abstract class Network {
     this.packetsChanged();
   }
 
+  /** Undoes all cuts. */
   heal(): void {
     this.#cut.clear();
     this.packetsChanged();
@@ -90,12 +95,12 @@ export abstract class Network {
     this.packetsChanged();
   }
 
-  /** Packets are lost, or get through again. */
+  /** Called when packets are lost, or get through again. */
   protected abstract packetsChanged(): void;
 
-  /** A connection opened or closed. */
+  /** Called when a connection has opened or closed. */
   abstract topologyChanged(): void;
 
-  /** The weaver may have targets to connect to. */
+  /** Called when the weaver may have targets to connect to. */
   abstract redial(weaver: Weaver): void;
 }

@@ -12,7 +12,7 @@ export type Random = {
   hex(length: number): string;
 };
 
-/** mulberry32 */
+/** Creates a generator of random numbers that depend only on the seed. The algorithm is mulberry32. */
 export const seededRandom = (seed: number): Random => {
   let state = seed >>> 0;
   const next = () => {

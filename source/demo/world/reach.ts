@@ -1,7 +1,7 @@
 import type { Weaver } from './host.ts';
 
-/** Groups of weavers that are connected; both ends must be up. */
-const groupsOf = (weavers: readonly Weaver[]): Map<Weaver, number> => {
+/** Numbers the groups of connected weavers, and returns the group of each. A connection counts only if both its ends are up. */
+const connectedGroups = (weavers: readonly Weaver[]): Map<Weaver, number> => {
   const group = new Map<Weaver, number>();
   let count = 0;
   for (const start of weavers) {
@@ -21,9 +21,12 @@ const groupsOf = (weavers: readonly Weaver[]): Map<Weaver, number> => {
   return group;
 };
 
-/** Whom each weaver believes to reach. Includes connections that are already dead at the other end. */
+/**
+ * Returns a function that tells which weavers one believes to reach, directly or through others, itself included.
+ * That also counts connections that are already dead at the other end.
+ */
 export const reachOf = (weavers: readonly Weaver[]): ((from: Weaver) => ReadonlySet<Weaver>) => {
-  const group = groupsOf(weavers);
+  const group = connectedGroups(weavers);
   const members = new Map<number, Weaver[]>();
   const edges = new Map<number, Set<number>>();
   for (const [weaver, own] of group) {

@@ -11,7 +11,7 @@ type Connection = {
   readonly Attrs: { readonly encrypted?: boolean; readonly mtu: number; readonly name: string } | null;
 };
 
-/** `Router.Connections` (`status.go`): open connections, then failed and waiting ones. */
+/** Returns `Router.Connections` of the report (weave's `status.go`): open connections, then failed and waiting ones. */
 const connections = (world: World, weaver: Weaver): Connection[] => {
   const encrypted = weaver.options.password !== null;
   const open = [...weaver.ends].map(({ address, outbound, link, peer }): Connection => {
@@ -40,7 +40,7 @@ const connections = (world: World, weaver: Weaver): Connection[] => {
   return [...open, ...closed];
 };
 
-/** The peers in the report. Of two peers with one name weave knows only one: the connected one, else the newer one. */
+/** Returns the peers in a weaver's report. Of two peers with one name weave knows only one: the connected one, else the newer one. */
 const peersOf = (weaver: Weaver): Weaver[] => {
   const linked = new Set([...weaver.ends].map(({ peer }) => peer));
   const others = [...weaver.known.keys()].sort(
@@ -49,10 +49,10 @@ const peersOf = (weaver: Weaver): Weaver[] => {
   return [...new Map([...others, weaver].map((one) => [one.name, one])).values()];
 };
 
-/** Go writes an empty list as null. */
+/** Returns null for an empty list, as Go's JSON has it. */
 const orNull = <T>(items: T[]): T[] | null => (items.length === 0 ? null : items);
 
-/** Weave's report with the fields of `PROJECTION`. The order of the lists is random, as in weave. */
+/** Builds the report of a simulated weaver, with the fields of `PROJECTION`. The order of the lists is random, as in weave. */
 export const reportOf = (world: World, weaver: Weaver) => {
   const { election, options, ring } = weaver;
   const peers = peersOf(weaver);

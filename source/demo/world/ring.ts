@@ -3,11 +3,11 @@ import type { PeerName } from '../../weave/peer-report.ts';
 /** A block of IPv4 addresses; `start` as a number. */
 export type Range = { readonly cidr: string; readonly start: number; readonly size: number };
 
-/** 169869312 -> `10.32.0.0`. */
+/** Formats a number as an IPv4 address: 169869312 becomes `10.32.0.0`. */
 export const addressText = (value: number): string =>
   [24, 16, 8, 0].map((shift) => Math.floor(value / 2 ** shift) % 256).join('.');
 
-/** Parses `10.32.0.0/12`. */
+/** Parses a CIDR block such as `10.32.0.0/12`. Throws for any other text. */
 export const parseRange = (cidr: string): Range => {
   const [, address = '', bits = ''] = /^(\d+\.\d+\.\d+\.\d+)\/(\d+)$/.exec(cidr) ?? [];
   if (address === '') throw new Error(`not a range: ${cidr}`);
@@ -16,13 +16,13 @@ export const parseRange = (cidr: string): Range => {
   return { cidr, start: start - (start % size), size };
 };
 
-/** `owner` has the addresses from `start` up to the next token. */
+/** An entry of the ring: `owner` has the addresses from `start` up to the next token. The higher `version` wins in a merge. */
 export type Token = { readonly start: number; readonly owner: PeerName; readonly version: number };
 
 /** A peer that got a share in the first election. */
 export type Seed = { readonly name: PeerName; readonly nickname: string };
 
-/** Who owns which addresses (weave `ipam/ring`). Immutable; tokens are sorted by `start`. */
+/** The ring, which says who owns which addresses (weave's `ipam/ring`). It is immutable, and its tokens are sorted by `start`. */
 export type Ring = {
   readonly range: Range;
   readonly seeds: readonly Seed[];
@@ -30,11 +30,13 @@ export type Ring = {
   readonly nicknames: ReadonlyMap<PeerName, string>;
 };
 
+/** Returns the ring of a peer that isn't primed yet. */
 export const emptyRing = (range: Range): Ring => ({ range, seeds: [], tokens: [], nicknames: new Map() });
 
+/** Whether nobody owns addresses yet. */
 export const isEmpty = (ring: Ring): boolean => ring.tokens.length === 0;
 
-/** The first ring: halves the range again and again among the seeds, sorted by name. */
+/** Makes the first ring: halves the range again and again among the seeds, sorted by name. */
 export const claim = (range: Range, electorate: readonly Seed[]): Ring => {
   const seeds = electorate.toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const tokens: Token[] = [];
@@ -53,17 +55,18 @@ export const claim = (range: Range, electorate: readonly Seed[]): Ring => {
   return { range, seeds, tokens, nicknames: new Map(seeds.map(({ name, nickname }) => [name, nickname])) };
 };
 
-/** Tokens with their number of addresses. */
+/** Returns the tokens of a ring, each with its number of addresses. */
 export const shares = (ring: Ring): readonly (Token & { readonly size: number })[] =>
   ring.tokens.map((token, index) => {
     const next = ring.tokens[index + 1]?.start ?? ring.range.start + ring.range.size;
     return { ...token, size: next - token.start };
   });
 
+/** Returns how many addresses a peer owns. */
 export const owned = (ring: Ring, name: PeerName): number =>
   shares(ring).reduce((sum, { owner, size }) => (owner === name ? sum + size : sum), 0);
 
-/** Gives all that `from` owns to `to`. Weave adds 100 to the versions. */
+/** Returns the ring in which `to` owns all that `from` had. As in weave, that adds 100 to the versions. */
 export const transfer = (ring: Ring, from: PeerName, to: Seed): Ring => ({
   ...ring,
   tokens: ring.tokens.map((token) =>
@@ -72,7 +75,7 @@ export const transfer = (ring: Ring, from: PeerName, to: Seed): Ring => ({
   nicknames: new Map([...ring.nicknames, [to.name, to.nickname]]),
 });
 
-/** An allocation adds 1 to the version of its token. */
+/** Returns the ring with the version of the token at `start` raised by 1, as an allocation does. */
 export const touch = (ring: Ring, start: number): Ring => ({
   ...ring,
   tokens: ring.tokens.map((token) =>
@@ -80,13 +83,16 @@ export const touch = (ring: Ring, start: number): Ring => ({
   ),
 });
 
-/** The largest CIDR block between two addresses. */
+/** Returns the largest CIDR block between two addresses. */
 const largestBlock = (from: number, end: number, size = 2 ** 32): { start: number; size: number } => {
   const start = Math.ceil(from / size) * size;
   return start + size <= end || size <= 1 ? { start, size } : largestBlock(from, end, size / 2);
 };
 
-/** Gives away the donor's largest free block, but at most half of its free space; null if it has too little. */
+/**
+ * Returns the ring after the donor has given `to` its largest free block, but at most half of its free space.
+ * Null if it has too little. `used` are the donor's allocated addresses.
+ */
 export const donate = (ring: Ring, donor: PeerName, to: Seed, used: readonly number[] = []): Ring | null => {
   const [block] = shares(ring)
     .filter(({ owner }) => owner === donor)

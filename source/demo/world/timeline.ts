@@ -5,7 +5,7 @@ type Timer = { readonly at: Millis; run: (() => void) | null };
 /** Simulated time and its timers. */
 export class Timeline {
   now: Millis = 0;
-  /** The next one is last, so that it is cheap to remove. */
+  /** The timers. The next one is last, so that it is cheap to remove. */
   readonly #timers: Timer[] = [];
 
   /** Runs `run` in `delay` ms; the returned function cancels it. Equal times run in order of their calls. */
@@ -23,7 +23,7 @@ export class Timeline {
     };
   }
 
-  /** Time of the next timer. */
+  /** Returns the time of the next timer, or null if there is none. */
   nextAt(): Millis | null {
     while (this.#timers.at(-1)?.run === null) this.#timers.pop();
     return this.#timers.at(-1)?.at ?? null;
@@ -42,14 +42,14 @@ export class Timeline {
 
 const digits = (value: number, width: number) => String(value).padStart(width, '0');
 
-/** Go's `time.Time.String`: `2026-11-22 11:41:55.572 +0000 UTC m=+419.770369709`. Both arguments in ms. */
+/** Formats a time as Go's `time.Time.String` does: `2026-11-22 11:41:55.572 +0000 UTC m=+419.770369709`. Both arguments are in ms. */
 export const goTime = (wall: number, sinceStart: number): string => {
   const [date, time] = new Date(wall).toISOString().slice(0, 23).split('T');
   const monotonic = `${Math.floor(sinceStart / 1000)}.${digits(Math.round((sinceStart % 1000) * 1e6), 9)}`;
   return `${date} ${time?.replace(/\.?0+$/, '')} +0000 UTC m=+${monotonic}`;
 };
 
-/** The timestamp of a weave log line: `2026/11/22 12:23:19.338710`. */
+/** Formats a time as in weave's log: `2026/11/22 12:23:19.338710`. */
 export const goLogTime = (wall: number): string => {
   const iso = new Date(wall).toISOString();
   const micros = digits(Math.floor((wall * 1000) % 1000), 3);

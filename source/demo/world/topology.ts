@@ -6,9 +6,10 @@ import { reachOf } from './reach.ts';
 /** How long an unreachable peer stays in Peers, as seen on a real cluster. */
 const lingering = 2000;
 
+/** For each network, which of the two delayed refreshes are scheduled. */
 const pending = new WeakMap<Network, { soon: boolean; late: boolean }>();
 
-/** Call this when a connection opens or closes. All peers hear of new peers soon, and forget lost ones after 2 s. */
+/** Schedules the spread of a connection that opened or closed. All peers hear of new peers soon, and forget lost ones after 2 s. */
 export const topologyChanged = (world: Network): void => {
   const state = pending.get(world) ?? { soon: false, late: false };
   pending.set(world, state);

@@ -17,7 +17,7 @@ import { topologyChanged } from './topology.ts';
 /** Called when weave starts, stops, hangs or continues on a host, and when the host goes down or boots. */
 type HostListener = (host: Host) => void;
 
-/** Hosts with Weave Net. Delays and timeouts are as seen on a real cluster. */
+/** The simulated hosts with Weave Net, and what can happen to them. Delays and timeouts are as seen on a real cluster. */
 export class World extends Network {
   readonly #listeners = new Set<HostListener>();
 
@@ -41,7 +41,7 @@ export class World extends Network {
     for (const listener of this.#listeners) listener(host);
   }
 
-  /** `weave launch`. Uses the ring of the volume, if there is one. */
+  /** Starts weave on a host, as `weave launch` does. It uses the ring of the volume, if there is one. */
   launch(id: HostId, options: LaunchOptions, version: string): Weaver {
     const host = this.host(id);
     const name = options.name ?? host.bridge ?? host.volume?.name ?? nameOf(host);
@@ -88,7 +88,7 @@ export class World extends Network {
     weaver.waiters.clear();
   }
 
-  /** The process of weave ends; 137 means SIGKILL. */
+  /** Ends the process of weave with an exit code; 137 means SIGKILL. */
   exit(id: HostId, code: number): void {
     const { weaver } = this.host(id);
     if (!weaver?.running) return;
@@ -108,7 +108,7 @@ export class World extends Network {
     this.#changed(host);
   }
 
-  /** SIGSTOP or SIGCONT. */
+  /** Makes weave hang or continue, as SIGSTOP and SIGCONT do. */
   hang(id: HostId, hung: boolean): void {
     const weaver = runningOn(this.host(id));
     if (weaver === null || weaver.hung === hung) return;
@@ -118,6 +118,7 @@ export class World extends Network {
     this.#changed(weaver.host);
   }
 
+  /** Cuts the power of a host. Its peers notice only by their timeouts. */
   powerOff(id: HostId): void {
     const host = this.host(id);
     if (!host.up) return;
@@ -127,7 +128,7 @@ export class World extends Network {
     this.#changed(host);
   }
 
-  /** The bridge doesn't survive a boot. systemd then starts weave, if it is enabled. */
+  /** Boots a host that is off. The bridge doesn't survive that. `Machine` then starts weave, if it is enabled. */
   boot(id: HostId): void {
     const host = this.host(id);
     if (host.up) return;

@@ -1,13 +1,17 @@
 import { spawn } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { startDemo } from '../../../source/demo/cluster.ts';
 import { imagesOf, type Release, releases } from '../../../source/demo/releases.ts';
 import { loginEnvironment } from '../../../source/demo/sandbox/sandbox.ts';
 import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
+import { heldBack } from '../../../source/remote/lock/fence.ts';
+import * as unit from '../../../source/remote/unit.ts';
+import * as weave from '../../../source/remote/weave.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
-import { formOf } from './form.ts';
+import { formOf, withoutFields } from './form.ts';
 import { type Answers, type Hosts, recorded } from './hosts.ts';
 import { tour } from './tour.ts';
 
@@ -29,8 +33,13 @@ const simulated = async (release: Release): Promise<Hosts> => {
   };
 };
 
+/** Fields of the probe that real hosts were not asked for yet, such as `kernel`. The comparison leaves them out. */
+const notRecordedYet: readonly string[] = [];
+
 const forms = (answers: Answers) =>
-  Object.fromEntries(Object.entries(answers).map(([title, answer]) => [title, formOf(answer)]));
+  Object.fromEntries(
+    Object.entries(answers).map(([title, answer]) => [title, formOf(withoutFields(answer, notRecordedYet))]),
+  );
 
 it.runIf(process.platform === 'linux').each(releases)(
   'simulated hosts answer each command as real hosts with weave %s did',
@@ -39,18 +48,55 @@ it.runIf(process.platform === 'linux').each(releases)(
   },
 );
 
-it('the recorded tour has every command of the console', () => {
-  const makers = readdirSync('source/remote', { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith('.ts'))
-    .flatMap((file) => [
-      ...readFileSync(`source/remote/${file}`, 'utf8').matchAll(
-        /export const (\w+) = \([^()]*\): Command\b/g,
-      ),
-    ])
-    .map(([, name]) => name);
+it('lists no field as not recorded yet that every release has recorded', () => {
+  const isRecorded = (field: string, release: Release) =>
+    Object.values(recorded(release)).some(
+      (answer) => withoutFields(answer, [field]).stdout !== answer.stdout,
+    );
+  expect(isRecorded('hostname', '2.8.1')).toBe(true);
+  expect(notRecordedYet.filter((field) => releases.every((release) => isRecorded(field, release)))).toEqual(
+    [],
+  );
+});
+
+it('leaves out a field with all its lines, and no other', () => {
+  const answer = { code: 0, stdout: '= unit a\n= unit-name b\n! unit why\n= unit c\n', stderr: '' };
+  expect(withoutFields(answer, ['unit']).stdout).toBe('= unit-name b\n');
+});
+
+/** The files of `source/remote` that build no command for a host. */
+const helperFiles = ['assemble-script.ts', 'command.ts', 'quote.ts', 'refused-shell.ts', 'lock/files.ts'];
+
+/** The functions of the other files that build no command. */
+const helpers: readonly unknown[] = [
+  heldBack,
+  unit.guideUnit,
+  unit.unitName,
+  unit.unitPathsArePlain,
+  unit.unitText,
+  weave.isPeerName,
+  weave.isWeaveAddress,
+  weave.peerName,
+  weave.runId,
+  weave.toPrepare,
+  weave.weaveAddress,
+];
+
+it('the recorded tour has every command of the console', async () => {
+  const files = readdirSync('source/remote', { recursive: true, encoding: 'utf8' }).filter(
+    (file) => file.endsWith('.ts') && !helperFiles.includes(file),
+  );
+  const modules: object[] = await Promise.all(files.map((file) => import(resolve('source/remote', file))));
+  const builders = modules
+    .flatMap((module) => Object.entries(module))
+    .filter(([, value]) => typeof value === 'function' && !helpers.includes(value));
+  expect(builders.map(([, value]) => value)).toEqual(
+    expect.arrayContaining([unit.unitStop, weave.weaveReset]),
+  );
   const text = readFileSync('test/demo/recorded/tour.ts', 'utf8');
-  expect(makers).toEqual(expect.arrayContaining(['weaveRmpeer', 'readHostCommand', 'fence']));
-  expect(makers.filter((name) => !text.includes(`${name}(`))).toEqual([]);
+  expect(builders.map(([name]) => name).filter((name) => !new RegExp(`\\b${name}\\(`).test(text))).toEqual(
+    [],
+  );
 });
 
 it.each([

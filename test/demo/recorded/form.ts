@@ -31,6 +31,14 @@ const linesOf = (text: string): string[] => {
   return [...new Set(general.split(/(?<=\n)/))].sort();
 };
 
+/** Returns an answer of the probe without the lines of these fields. */
+export const withoutFields = (answer: Result, fields: readonly string[]): Result => ({
+  ...answer,
+  stdout: answer.stdout.replace(/^[=!] (\S+).*\n/gm, (line, field: string) =>
+    fields.includes(field) ? '' : line,
+  ),
+});
+
 export const formOf = ({ code, stdout, stderr }: Result) => ({
   code,
   stdout: linesOf(stdout),
