@@ -11,6 +11,14 @@ const below = (folders: readonly string[]): string[] =>
 process.env.TZ = 'UTC';
 
 export default defineConfig({
+  plugins: [
+    {
+      // Vite doesn't know `with { type: 'text' }`.
+      name: 'text-imports',
+      transform: (text, path) =>
+        /\.(?:sh|awk|pl)$/.test(path) ? `export default ${JSON.stringify(text)};` : null,
+    },
+  ],
   test: {
     reporters: ['default', skipReporter],
     // Limits end a hang. They don't judge speed.
