@@ -1,20 +1,23 @@
-/** How much output is accepted from a host; the rest is dropped. Each limit is enough for a cluster of 500 peers. */
+// Limits on what is accepted from a host; further output is dropped. Each fits 500 peers, unless it says otherwise.
+
 const KIB = 1024;
 
-/** A whole report also has the links between other peers, so it is enough for about 150 peers. */
+/** The size limit of a report. A full one also lists the links between other peers, so this fits about 150 peers. */
 export const REPORT_BYTES = 2048 * KIB;
+/** The size limit of the output of the host probe. */
 export const HOST_BYTES = 1024 * KIB;
+/** The size limit of a log that is read from a host. */
 export const LOG_BYTES = 1024 * KIB;
-/** Default. */
+/** The size limit of the output of any other command. */
 export const COMMAND_BYTES = 256 * KIB;
-/** The lock record, which its script cuts at 64 KiB, and a few lines. */
+/** The size limit of the lock script's output: the lock record, which it cuts at 64 KiB, and a few more lines. */
 export const LOCK_BYTES = 72 * KIB;
 
-/** Peers in one list of a report. Removed peers stay listed for a while. */
+/** The most peers in one list of a report. Removed peers stay listed for a while. */
 export const PEER_ROWS = 1_000;
-/** Ranges in a ring. A peer owns several after it took over those of others. */
+/** The most address ranges in a ring. A peer owns several after it took over those of other peers. */
 export const RING_ROWS = 10_000;
-/** Links between other peers, in a whole report. */
+/** The most links between other peers in a full report. */
 export const GOSSIP_ROWS = 25_000;
-/** Marks of reclaimed peers on one host. */
+/** The most tombstones of removed peers on one host. */
 export const MARK_ROWS = 250;

@@ -1,17 +1,19 @@
-/** More than half, as weave counts it. */
+/** Returns the smallest number that is more than half of `count`, as weave computes its quorum. */
 export function majorityOf(count: number): number {
   return Math.floor(count / 2) + 1;
 }
 
+/** A list with at least one element. */
 export type Group<T> = readonly [T, ...T[]];
 
-/** Those with the same key, in the order in which the keys come first. */
+/** Groups the elements that have the same key. The groups are in the order in which their keys first occur. */
 export const groupsBy = <T>(all: Iterable<T>, keyOf: (one: T) => unknown): Group<T>[] =>
   [...Map.groupBy(all, keyOf).values()] as [T, ...T[]][];
 
+/** A comparator that sorts lists by length, longest first. */
 export const largestFirst = (a: readonly unknown[], b: readonly unknown[]): number => b.length - a.length;
 
-/** The value that most have; the first of them if several are as common. Null doesn't count. */
+/** Returns the most frequent value, or the first of them in a tie. Nulls are ignored; without any value the result is null. */
 export function mostCommon<T>(values: readonly (T | null)[]): T | null {
   const known = values.filter((value) => value !== null);
   return groupsBy(known, (value) => value).sort(largestFirst)[0]?.[0] ?? null;

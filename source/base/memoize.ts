@@ -1,4 +1,7 @@
-/** Caches the result for each object, while the other arguments stay. Only for objects that never change, such as views and reports. */
+/**
+ * Caches the result of `read` for each first argument, as long as the other arguments stay the same. Use it only for
+ * objects that never change, such as views and reports.
+ */
 export const memoize = <Value extends object, More extends readonly unknown[], Result>(
   read: (value: Value, ...more: More) => Result,
 ): ((value: Value, ...more: More) => Result) => {
@@ -7,7 +10,8 @@ export const memoize = <Value extends object, More extends readonly unknown[], R
     const cached = cache.get(value);
     if (cached?.more.every((one, index) => one === more[index])) return cached.result;
     const result = read(value, ...more);
-    // `map` passes arguments that nobody asked for. `length` ends at the first default value, so `read` must have none.
+    // `map` passes extra arguments, which must not count. `length` ends at the first default value, so `read` must have
+    // none.
     cache.set(value, { more: more.slice(0, read.length - 1), result });
     return result;
   };

@@ -1,12 +1,15 @@
 import type { Clock } from './time.ts';
 
-/** Runs tasks in the order in which they came. A task waits while there is no room for it. */
+/** Runs tasks in the order of their arrival. A task waits until a slot is free. */
 export type Queue = <T>(task: () => T | Promise<T>) => Promise<T>;
 
-/** Runs at most `room` tasks at once. With `pace` it starts at most `room` tasks every `gap` ms, however long they take. */
-export const createQueue = (room: number, pace?: { readonly clock: Clock; readonly gap: number }): Queue => {
+/**
+ * Creates a queue that runs at most `slots` tasks at once. With `pace` it limits the rate instead: it starts at most
+ * `slots` tasks every `gap` ms, however long they take.
+ */
+export const createQueue = (slots: number, pace?: { readonly clock: Clock; readonly gap: number }): Queue => {
   const waiting: (() => void)[] = [];
-  let free = room;
+  let free = slots;
   const leave = (): void => {
     const next = waiting.shift();
     if (next) next();
@@ -24,17 +27,20 @@ export const createQueue = (room: number, pace?: { readonly clock: Clock; readon
   };
 };
 
-/** One queue per key. */
-export const createQueues = (room: number): ((key: string) => Queue) => {
+/** Returns a function that gives each key its own queue, which runs at most `slots` tasks at once. */
+export const createQueues = (slots: number): ((key: string) => Queue) => {
   const queues = new Map<string, Queue>();
   return (key) => {
-    const queue = queues.get(key) ?? createQueue(room);
+    const queue = queues.get(key) ?? createQueue(slots);
     queues.set(key, queue);
     return queue;
   };
 };
 
-/** Handles events in their order, also those that come while one is handled. `whenIdle` follows the last. */
+/**
+ * Wraps an event handler so that it is never re-entered: an event that arrives while another is handled waits for its turn.
+ * `whenIdle` is called after the last one.
+ */
 export const oneByOne = <Event>(handle: (event: Event) => void, whenIdle = () => {}) => {
   const inbox: Event[] = [];
   return (event: Event): void => {

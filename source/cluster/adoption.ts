@@ -16,19 +16,21 @@ import { DEFAULT_VARIABLE, type Startup, startupOf } from '../host/startup/start
 import { PLAIN_WORD, parseArguments } from '../weave/launch-arguments.ts';
 import { ownPath } from './layout.ts';
 
-// The files by which a host launches weave with the complete list from an environment file. All facts here are `revealed`.
+// Plans the file edits after which a host launches weave with the complete list of peers from an environment file. All facts
+// here must come from `withSecretsRevealed`.
 
+/** The new contents of the files that `adopt` writes on one host. */
 export type Adoption = {
-  /** The new text of the host's `file`. */
+  /** The new text of the environment file that has the list. */
   readonly environment: string;
-  /** The unit or drop-in that changes; `guide` for a host without a unit. */
+  /** The unit or drop-in with its new text; `guide` to install the unit of weave's guide; null if no unit changes. */
   readonly unit: { readonly name: string; readonly text: string } | 'guide' | null;
 };
 
-/** What a person must do by hand, to follow "on HOST, ". */
+/** What the user must do by hand, as text that continues "on HOST, ". */
 export type ByHand = { readonly byHand: string };
 
-/** The container's arguments and variables, with their secrets. */
+/** Returns the arguments and variables that weave's container runs with, secrets included; null if they were not read. */
 export const containerLaunch = ({
   setup,
   hostname,
@@ -44,8 +46,9 @@ export const containerLaunch = ({
     : { ...launchOfContainer(words, hostname), environment: new Map(environment) };
 };
 
-/** Variables of the container that the weave script passes on as they are, and those that it or the image makes. */
+/** The variables of the container that the weave script passes on as they are. */
 const PASSED = ['WEAVE_PASSWORD', 'CHECKPOINT_DISABLE', 'WEAVE_DEBUG', 'DOCKER_HOST'];
+/** The variables that the script or the image sets by itself. */
 const MADE = ['PATH', 'HOME', 'EXEC_IMAGE', 'DOCKER_BRIDGE', 'WEAVE_HTTP_ADDR'];
 
 const imageVariables = (image: string, { scriptVersion }: HostFacts): Readonly<Record<string, string>> => {
@@ -56,7 +59,8 @@ const imageVariables = (image: string, { scriptVersion }: HostFacts): Readonly<R
   };
 };
 
-const fromContainer = (facts: HostFacts, list: readonly string[]): Adoption | ByHand => {
+/** Plans the adoption of a host without a unit: its environment file gets the settings of the running container. */
+const adoptFromContainer = (facts: HostFacts, list: readonly string[]): Adoption | ByHand => {
   const running = containerLaunch(facts);
   if (running === null)
     return { byHand: "Docker doesn't tell the arguments of the container weave. Write the unit by hand" };
@@ -89,23 +93,23 @@ const fromContainer = (facts: HostFacts, list: readonly string[]): Adoption | By
   };
 };
 
-const startOf = ({ at }: Directive) => at ?? { start: 0, value: 0, end: 0 };
+const offsetsOf = ({ at }: Directive) => at ?? { start: 0, value: 0, end: 0 };
 const insertion = (start: number, text: string): TextEdit => ({ start, end: start, text });
 const removal = (directive: Directive): TextEdit => ({
-  start: startOf(directive).start,
-  end: startOf(directive).end,
+  start: offsetsOf(directive).start,
+  end: offsetsOf(directive).end,
   text: '',
 });
 
-/** With the blank in front of it. */
+/** Returns the edit that deletes a word, and the blank in front of it. */
 const withoutWord = (directive: Directive, { start, end }: Word): TextEdit => ({
-  start: startOf(directive).value + Math.max(0, start - 1),
-  end: startOf(directive).value + end,
+  start: offsetsOf(directive).value + Math.max(0, start - 1),
+  end: offsetsOf(directive).value + end,
   text: '',
 });
 
-/** Makes a unit that ends after `weave launch` stay attached, so that systemd starts weave again with Docker. */
-const attaching = (
+/** Returns edits that keep a unit attached after `weave launch`, so that systemd starts weave again with Docker. */
+const attachEdits = (
   { directives, stops }: Startup,
   launch: WeaveCall,
   docker: string,
@@ -115,12 +119,14 @@ const attaching = (
   const added = [`ExecStart=${docker} attach weave`, ...(stops ? [] : [`ExecStop=${script} stop`])];
   return [
     ...directives.filter(({ key }) => key === 'Type').map(removal),
-    ...main.map((one) => ({ start: startOf(one).start, end: startOf(one).value, text: 'ExecStartPre=' })),
-    ...main.slice(-1).map((one) => insertion(startOf(one).value + one.value.length, `\n${added.join('\n')}`)),
+    ...main.map((one) => ({ start: offsetsOf(one).start, end: offsetsOf(one).value, text: 'ExecStartPre=' })),
+    ...main
+      .slice(-1)
+      .map((one) => insertion(offsetsOf(one).value + one.value.length, `\n${added.join('\n')}`)),
   ];
 };
 
-/** Replaces the peers in the launch line by the variable. */
+/** Returns the edits that replace the peers in the launch line by the variable. */
 const launchEdits = (
   facts: HostFacts,
   startup: Startup,
@@ -141,14 +147,14 @@ const launchEdits = (
   );
   const attaches = mode === 'ended' && inOneFile;
   const isRestarted = options.every(({ option }) => option !== 'no-restart');
-  const { value } = startOf(directive);
+  const { value } = offsetsOf(directive);
   return [
     ...peers.map((word) => withoutWord(directive, word)),
     ...(isRestarted && (mode === 'attached' || attaches)
       ? [insertion(value + verb.end, ' --no-restart')]
       : []),
     ...(holders.includes(variable) ? [] : [insertion(value + (words.at(-1) ?? verb).end, ` $${variable}`)]),
-    ...(attaches ? attaching(startup, launch, facts.setup?.dockerPath ?? '/usr/bin/docker') : []),
+    ...(attaches ? attachEdits(startup, launch, facts.setup?.dockerPath ?? '/usr/bin/docker') : []),
   ];
 };
 
@@ -159,7 +165,10 @@ const assignmentEdits = (directive: Directive, variable: string): readonly TextE
   return own.length === words.length ? [removal(directive)] : own.map((word) => withoutWord(directive, word));
 };
 
-/** `usual`: the variable that has the list on the other hosts. */
+/**
+ * Returns the files with which a host takes the peers in `list` from its environment file, or what the user must do by
+ * hand. `usual` is the variable that has the list on the other hosts.
+ */
 export const adoptionOf = (
   facts: HostFacts,
   list: readonly string[],
@@ -168,7 +177,7 @@ export const adoptionOf = (
   const startup = startupOf(facts);
   const { list: source, launch, directives, files, variables, holders } = startup;
   const { file, setup } = facts;
-  if (source.kind === 'no-unit') return fromContainer(facts, list);
+  if (source.kind === 'no-unit') return adoptFromContainer(facts, list);
   if (source.kind === 'unclear' || launch === null) return { byHand: 'the unit is not understood' };
   const variable = source.variable ?? (usual && holders.includes(usual) ? usual : DEFAULT_VARIABLE);
   const inUnit = variables.get(variable)?.place;
@@ -193,7 +202,7 @@ export const adoptionOf = (
   const edits = [
     ...(isRead
       ? []
-      : [insertion(startOf(anchor).start, `EnvironmentFile=${ownPath(file.name, setup?.root)}\n`)]),
+      : [insertion(offsetsOf(anchor).start, `EnvironmentFile=${ownPath(file.name, setup?.root)}\n`)]),
     ...(assigned?.path === anchor.path ? assignmentEdits(assigned, variable) : []),
     ...(launch.directive.path === anchor.path ? launchEdits(facts, startup, launch, variable) : []),
   ];

@@ -36,7 +36,10 @@ const SETTLING: Millis = 10_000;
 /** Rules that judge each host by itself, not by the majority. */
 const BY_ITSELF: readonly Rule[] = [atBoot, passwordInUse];
 
-/** Makes the view of a cluster from the last polls and readings of its hosts. Runs at each refresh, so it must be fast. */
+/**
+ * Builds the view of a cluster from the latest polls and readings of its hosts. It runs at each refresh, so it must be
+ * fast.
+ */
 export function buildView(
   name: string,
   hosts: readonly HostState[],
@@ -57,8 +60,8 @@ export function buildView(
   );
 
   const directory = buildPeerDirectory(members, memory?.directory);
-  const reports = unlessSame(answering(members), previous?.reports);
-  const reported = linksOf(reports, directory);
+  const reports = reuseIfUnchanged(answering(members), previous?.reports);
+  const reported = linksByPeer(reports, directory);
   const stopped = members.filter((host) => silentState(host) === 'stopped').map(({ peer }) => peer.address);
   const groups = groupsOf(directory.ids, reported, new Set(stopped));
   const faults = [...reported.values()]
@@ -83,7 +86,7 @@ export function buildView(
   const missingInConfig = notInConfig(cluster, directory.ids);
 
   const missingLinks = findMissingLinks(reports, reported, target);
-  const peers = viewPeers(members, directory, reported, { results, clusters, missingLinks });
+  const peers = buildPeerViews(members, directory, reported, { results, clusters, missingLinks });
   // A change may start and stop its target, so only its report as a member tells that it is back.
   const steady = ours.filter(
     ({ peer }) => peer.address !== target || reports.some(({ id }) => id === target),
@@ -126,33 +129,39 @@ export function buildView(
   };
 }
 
-/** The earlier list if no report changed, so that what was cached for it holds. */
-const unlessSame = (reports: readonly Reported[], before: readonly Reported[] = []): readonly Reported[] =>
+/** Returns the earlier list if no report changed, so that what was cached for it stays valid. */
+const reuseIfUnchanged = (
+  reports: readonly Reported[],
+  before: readonly Reported[] = [],
+): readonly Reported[] =>
   reports.length === before.length &&
   reports.every(({ id, report }, at) => before[at]?.id === id && before[at].report === report)
     ? before
     : reports;
 
-const linksOf = memoize(
+const linksByPeer = memoize(
   (reports: readonly Reported[], directory: PeerDirectory): ReadonlyMap<HostAddress, ReportedLinks> =>
     new Map(reports.map(({ id, report }) => [id, reportedLinks(report, id, directory)])),
 );
 
-const witnessesOf = memoize((reported: ReadonlyMap<HostAddress, ReportedLinks>, { ids }: PeerDirectory) => {
-  const seenBy = new Map(ids.map((id): [HostAddress, HostAddress[]] => [id, []]));
-  for (const [other, { sees }] of reported)
-    for (const id of sees) if (id !== other) seenBy.get(id)?.push(other);
-  return seenBy;
-});
+/** Returns, for each peer, the other peers that see it. */
+const observersByPeer = memoize(
+  (reported: ReadonlyMap<HostAddress, ReportedLinks>, { ids }: PeerDirectory) => {
+    const seenBy = new Map(ids.map((id): [HostAddress, HostAddress[]] => [id, []]));
+    for (const [other, { sees }] of reported)
+      for (const id of sees) if (id !== other) seenBy.get(id)?.push(other);
+    return seenBy;
+  },
+);
 
-function viewPeers(
+function buildPeerViews(
   members: readonly HostState[],
   directory: PeerDirectory,
   reported: ReadonlyMap<HostAddress, ReportedLinks>,
   { results, clusters, missingLinks }: Pick<ClusterView, 'results' | 'clusters' | 'missingLinks'>,
 ): readonly PeerView[] {
   const isUpgrading = upgradeProgress(members.flatMap(({ lastReport }) => lastReport?.report ?? [])) !== null;
-  const seenBy = (id: HostAddress) => witnessesOf(reported, directory).get(id) ?? [];
+  const seenBy = (id: HostAddress) => observersByPeer(reported, directory).get(id) ?? [];
   const atFault = new Set(missingLinks.flatMap((link) => link.atFault));
   const differing = drifts
     .filter(({ kind }) => kind !== 'version' || !isUpgrading)
@@ -167,7 +176,7 @@ function viewPeers(
     const expected = members.length - 1;
     const ref = directory.refs.get(id);
     const likely = directory.likely?.id === id ? directory.likely.ref : ref;
-    const ring = ringOf(id, likely?.name, clusters);
+    const ring = ringForPeer(id, likely?.name, clusters);
     const share =
       ring?.shares.find(({ name }) => name === likely?.name) ?? (ring && ref && { size: 0, share: 0 });
     return {
@@ -190,8 +199,8 @@ function viewPeers(
   });
 }
 
-/** The ring that most peers hold. If clusters were seeded apart, the ring of the peer's own cluster. */
-function ringOf(
+/** Returns the ring that most peers hold. If clusters were seeded apart, it returns the ring of the peer's own cluster. */
+function ringForPeer(
   id: HostAddress,
   name: PeerName | undefined,
   clusters: readonly (readonly RingVersion[])[],

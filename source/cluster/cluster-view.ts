@@ -16,8 +16,9 @@ import type { NotInConfig } from './rules/lists.ts';
 import type { Result } from './rules/rule.ts';
 import type { DriftKind } from './rules/same.ts';
 
-/** A change that runs now, on any console. */
+/** A change that runs now, on this console or another one. */
 export type RunningChange = {
+  /** The id of its procedure, such as `add-peer`. */
   readonly kind: string;
   readonly target: HostAddress | null;
   /** Whether its target is a peer, once the change has verified that. */
@@ -28,15 +29,16 @@ export type RunningChange = {
 export const changesMembers = (change: RunningChange | null | undefined): boolean =>
   ['add-peer', 'remove-peer', 'reclaim-peer', 'wipe-peer'].includes(change?.kind ?? '');
 
-/** A member of the cluster. */
+/** All that is known of one member of the cluster. */
 export type PeerView = {
   readonly id: HostAddress;
   readonly host: HostState;
   readonly state: PeerState;
-  /** As the peer reports them, or else the other peers; null if not known. */
+  /** The nickname and name, as the peer reports them or else as the other peers do; null if not known. */
   readonly nickname: string | null;
   readonly name: PeerName | null;
   readonly version: string | null;
+  /** How many links to other members it has, and should have. */
   readonly links: { readonly established: number; readonly expected: number };
   /** What it says about the other peers; null if it gives no report. */
   readonly reported: ReportedLinks | null;
@@ -46,27 +48,30 @@ export type PeerView = {
     /** 0..1 of the range; null if not known, or if no addresses are allocated. */
     readonly share: number | null;
   };
+  /** The kinds of settings in which it differs from the other peers. */
   readonly drift: readonly DriftKind[];
   /** Peers whose report has this one in Router.Peers. */
   readonly seenBy: readonly HostAddress[];
 };
 
-/** The election that allocates the first addresses. Weave needs its quorum only once. */
+/** The cluster-wide state of the election that first divides the addresses. Weave needs its quorum only this once. */
 export type IpamConsensus = Omit<Vote, 'phase'> & {
   readonly phase: 'ready' | 'idle' | 'awaiting-consensus' | 'priming' | 'split' | 'unknown';
 };
 
-/** How many peers see each other now. */
+/** How many peers see each other now, and whether they are a majority. */
 export type MeshMajority = {
-  /** All that PEERS names, in the config here or not. */
+  /** The number of peers that PEERS names, whether the config of this console has them or not. */
   readonly configured: number;
-  /** Size of the largest group. */
+  /** The size of the largest group of peers that see each other. */
   readonly connected: number;
+  /** The number of peers that make a majority. */
   readonly majority: number;
   /** Groups of peers that see each other, largest first. */
   readonly cliques: readonly (readonly HostAddress[])[];
+  /** The number of members that gave a report. */
   readonly answering: number;
-  /** `lost` only if the reports prove it: silent peers may still see each other. */
+  /** Whether the largest group is a majority. It is `lost` only if the reports prove it: silent peers may see each other. */
   readonly standing: 'held' | 'lost' | 'unknown';
 };
 
@@ -79,43 +84,47 @@ type Memory = {
   readonly differences: Differences;
   /** While only some reports show that a peer came or went: the view before that. Events skip the views in between. */
   readonly settled?: ClusterView;
-  /** While a change runs: the view before it. What the change hides is solved only if it is gone afterwards. */
+  /** While a change runs: the view before it. A finding that the change hides is solved only if it is gone afterwards. */
   readonly beforeChange?: ClusterView;
 };
 
 /** All that is known of a cluster at one moment. Findings, checks and screens read only this. */
 export type ClusterView = {
   readonly cluster: string;
-  /** The options that name the cluster in a command. */
+  /** The command-line options that select the cluster, such as `--cluster prod`. */
   readonly naming?: string;
   readonly at: Millis;
+  /** The members of the cluster. */
   readonly peers: readonly PeerView[];
-  /** Of the members that answer. */
+  /** The reports of the members that answer. */
   readonly reports: readonly Reported[];
   readonly quorum: { readonly ipam: IpamConsensus; readonly mesh: MeshMajority };
   readonly space: AddressSpace;
-  /** Rings that can never merge are in different clusters. */
+  /** The versions of the ring, grouped so that those that can never merge are apart. Normally there is one group. */
   readonly clusters: readonly (readonly RingVersion[])[];
   readonly conflicts: readonly RingConflict[];
   readonly faults: readonly LinkFault[];
   readonly missingLinks: readonly MissingLink[];
-  /** Results of `sameRules` for the members, by the id of the rule. */
+  /** The results of `consistencyRules` for the members, by the id of the rule. */
   readonly results: ReadonlyMap<string, readonly Result[]>;
-  /** Weave never ran on any host. */
+  /** Whether the cluster is still to be created: weave never ran on any host. */
   readonly isFresh: boolean;
-  /** Hosts of the config that are one machine. */
+  /** Groups of hosts in the config that lead to the same machine. */
   readonly duplicates: readonly (readonly HostAddress[])[];
   readonly missingInConfig: NotInConfig;
   /** Hosts of the config that are no members. */
   readonly outside: readonly HostState[];
+  /** The hosts of the config that belong to another cluster. */
   readonly elsewhere: Elsewhere;
   readonly change?: RunningChange | null;
   /** Peers that were removed as dead. */
   readonly removed: readonly Removed[];
+  /** The removed peers that run again. */
   readonly returned: readonly Returned[];
   readonly memory: Memory;
 };
 
+/** Returns the states of all hosts in the config: first the members, then the others. */
 export const allHosts = memoize(
   ({ peers, outside }: Pick<ClusterView, 'peers' | 'outside'>): readonly HostState[] => [
     ...peers.map(({ host }) => host),
@@ -123,6 +132,6 @@ export const allHosts = memoize(
   ],
 );
 
-/** The IP range of the peers, even if none answers now. */
+/** Returns the address range that the peers last reported, even if none answers now. */
 export const lastRange = ({ peers }: ClusterView): string | null =>
   peers.flatMap(({ host }) => host.lastReport?.report.ipam?.range || [])[0] ?? null;

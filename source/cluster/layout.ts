@@ -6,30 +6,33 @@ import type { HostConfig, Layout, StartSetting } from '../host/inventory.ts';
 import { filesOf, startupOf } from '../host/startup/startup.ts';
 import { allHosts, type ClusterView } from './cluster-view.ts';
 
-// Which files a host has for weave, and where a copy of them goes on another host.
+// Works out which files a host has for weave, and where a copy of them goes on another host.
 
+/** The folder for the systemd units that an administrator installs. */
 export const ADMIN_UNITS = '/etc/systemd/system';
 
 /** Units that every host with Docker has. */
 const USUAL_UNIT =
   /^(?:docker\.(?:service|socket)|(?:multi-user|default|graphical|basic|network(?:-online)?)\.target)$/;
-/** Names and paths that may be passed on: they come from a host. */
+/** Matches the names and paths from a host that are safe to pass on. */
 const PLAIN = /^[\w/][\w@+,./:-]*$/;
 
-/** A path as the host itself calls it. */
+/** Returns a path as the host itself sees it: without the `root` folder of a simulated host. */
 export const ownPath = (path: string, root = ''): string =>
   path.startsWith(`${root}/`) ? path.slice(root.length) : path;
 
-const unitsIn = (directives: readonly Directive[], keys: RegExp): readonly string[] =>
+const referencedUnits = (directives: readonly Directive[], keys: RegExp): readonly string[] =>
   directives
     .flatMap(({ key, value }) => (keys.test(key) ? value.split(/\s+/) : []))
     .filter((name) => PLAIN.test(name) && !USUAL_UNIT.test(name));
 
-/** The targets of the site by which the unit starts at boot. */
+/** Returns the site's own systemd targets by which the unit starts at boot. Standard targets are left out. */
 export const bootTargets = (facts: HostFacts): readonly string[] =>
-  unitsIn(startupOf(facts).directives, /^(?:Wanted|Required)By$/).filter((name) => name.endsWith('.target'));
+  referencedUnits(startupOf(facts).directives, /^(?:Wanted|Required)By$/).filter((name) =>
+    name.endsWith('.target'),
+  );
 
-const layoutOf = memoize((facts: HostFacts): Layout => {
+const detectLayout = memoize((facts: HostFacts): Layout => {
   const { directives, files, list } = startupOf(facts);
   const root = facts.setup?.root ?? '';
   const plain = (paths: readonly string[]) =>
@@ -51,7 +54,7 @@ const layoutOf = memoize((facts: HostFacts): Layout => {
       ...(facts.setup?.dropIns ?? []),
       ...bootTargets(facts).map((name) => `${ADMIN_UNITS}/${name}`),
     ]).filter((path) => path.startsWith(`${ADMIN_UNITS}/`)),
-    needs: plain([...programs, ...unitsIn(directives, /^(?:Requires|Requisite|BindsTo)$/)]),
+    needs: plain([...programs, ...referencedUnits(directives, /^(?:Requires|Requisite|BindsTo)$/)]),
   };
 });
 
@@ -60,7 +63,7 @@ const withDetected = (peer: HostConfig, found: Partial<Record<StartSetting, stri
   ...Object.fromEntries((peer.detect ?? []).flatMap((name) => (found[name] ? [[name, found[name]]] : []))),
 });
 
-/** A host with the unit, script and files that it was seen to have. What the config sets stays. */
+/** Returns the config of a host with the unit, script and files that its facts show. What the config sets explicitly stays. */
 export const asDetected = (peer: HostConfig, facts: HostFacts): HostConfig =>
   facts.setup
     ? {
@@ -69,11 +72,11 @@ export const asDetected = (peer: HostConfig, facts: HostFacts): HostConfig =>
           weave: facts.setup.script,
           environmentFile: facts.file.name,
         }),
-        layout: layoutOf(facts),
+        layout: detectLayout(facts),
       }
     : peer;
 
-/** The same by the last readings. A host that was never read is taken to have the unit of most others. */
+/** Applies `withDetectedSetup` to each host, by its last reading. A host that was never read gets the most common unit. */
 export const detectedIn = (view: ClusterView, peers: readonly HostConfig[]): readonly HostConfig[] => {
   const facts = new Map(allHosts(view).map(({ peer, lastReading }) => [peer.address, lastReading?.facts]));
   const unit = mostCommon(view.peers.map(({ id }) => facts.get(id)?.setup?.unit ?? null));
@@ -83,7 +86,10 @@ export const detectedIn = (view: ClusterView, peers: readonly HostConfig[]): rea
   });
 };
 
-/** Where a file of one host belongs on another. `/etc/weave.h1.env` is for h1 alone, and drop-ins follow their unit. */
+/**
+ * Returns the path that a file of one host has on another. A host name in the file name, as in `/etc/weave.h1.env`, is
+ * replaced, and drop-ins go to the folder of the other host's unit.
+ */
 export const counterpart = (path: string, from: HostConfig, to: HostConfig): string => {
   const [theirs = '', ours = ''] = [from.layout?.hostname, to.layout?.hostname];
   const moved = ownPath(path, from.layout?.root).replace(`/${from.unit}.d/`, `/${to.unit}.d/`);
@@ -95,7 +101,10 @@ export const counterpart = (path: string, from: HostConfig, to: HostConfig): str
   return moved.replace(whole, name === theirs ? ours : ours.replace(/\..*/, ''));
 };
 
-/** A host with the places that it has once it starts weave as `template` does. A unit that it has keeps its name. */
+/**
+ * Returns the config of a host with the paths that it has once it starts weave as `template` does. If the host has a unit
+ * already, that unit keeps its name.
+ */
 export const laidOutLike = (peer: HostConfig, template: HostConfig | undefined): HostConfig => {
   const [own, theirs] = [peer.layout, template?.layout];
   if (!template || !theirs || !own) return peer;
@@ -115,7 +124,7 @@ export const laidOutLike = (peer: HostConfig, template: HostConfig | undefined):
   };
 };
 
-/** An environment file or a file of systemd that was read on a host, by its path there. */
+/** Finds an environment file or a systemd file that was read on a host, by its path there. */
 export const fileAt = (facts: HostFacts | null | undefined, path: string): FileState | undefined => {
   if (!facts?.setup) return facts?.file;
   const { root, unitFiles } = facts.setup;

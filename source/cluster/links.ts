@@ -24,6 +24,7 @@ export type LinkFault = {
   /** `IP:PORT` of the other end. */
   readonly address: string;
   readonly fault: ConnectionFault;
+  /** The error text of weave. */
   readonly info: string;
   /** When the peer tries again, by its own clock. */
   readonly retry: string | null;
@@ -31,7 +32,7 @@ export type LinkFault = {
 
 /** What one peer reports about the others. */
 export type ReportedLinks = {
-  /** Its link to each peer. Without an entry there is none. */
+  /** The state of its link to each peer. A peer to which it has no link has no entry. */
   readonly states: ReadonlyMap<HostAddress, LinkState>;
   readonly established: readonly HostAddress[];
   readonly pending: readonly HostAddress[];
@@ -40,7 +41,7 @@ export type ReportedLinks = {
   readonly faults: readonly LinkFault[];
 };
 
-/** The link of a peer to another one, by its own report. */
+/** Returns the state of a peer's link to another one, by the peer's own report. */
 export const linkState = (
   { reported }: { readonly reported: ReportedLinks | null },
   to: HostAddress,
@@ -56,7 +57,10 @@ const RANK: Readonly<Record<Connection['state'], number>> = {
   unknown: 1,
 };
 
-/** Most reports are the same as in the last view, so the result is cached. */
+/**
+ * Returns the links in a peer's report, matched to the members. It is cached: most reports are the same as in the last
+ * view.
+ */
 export const reportedLinks = memoize(readLinks);
 
 function readLinks(report: PeerReport, from: HostAddress, directory: PeerDirectory): ReportedLinks {
@@ -96,8 +100,8 @@ function readLinks(report: PeerReport, from: HostAddress, directory: PeerDirecto
 }
 
 /**
- * The peer at the other end of a connection. For a live one its name decides. The address counts only for outbound
- * connections: inbound ones have ephemeral ports.
+ * Returns the peer at the other end of a connection. For a live connection the peer name decides. The address counts only
+ * for outbound connections, because inbound ones have ephemeral ports.
  */
 function otherEnd(row: Connection, directory: PeerDirectory): HostAddress | null {
   const named = row.peer && directory.byRef(row.peer);
@@ -112,14 +116,14 @@ function otherEnd(row: Connection, directory: PeerDirectory): HostAddress | null
 type Linked<T> = (a: T, b: T) => boolean;
 
 const reportingGroups = memoize((reported: ReadonlyMap<HostAddress, Pick<ReportedLinks, 'sees'>>) =>
-  splitBy([...reported], (a, b) => a[1].sees.has(b[0]) && b[1].sees.has(a[0])).map((group) =>
+  splitIntoCliques([...reported], (a, b) => a[1].sees.has(b[0]) && b[1].sees.has(a[0])).map((group) =>
     [...group].map(([id]) => id),
   ),
 );
 
 /**
- * Groups of peers that see each other, largest first. This shows who can gossip, not whether containers reach each other.
- * A peer without a report joins the group that sees it, unless weave is stopped there.
+ * Returns the groups of peers that see each other, largest first. They show who can gossip, not whether containers reach
+ * each other. A peer without a report joins the group that sees it, unless weave is stopped there.
  */
 export function groupsOf(
   ids: readonly HostAddress[],
@@ -143,14 +147,14 @@ export function groupsOf(
 }
 
 /**
- * Is it a partition? `settling`: the parts touch. Weave routes around missing links, so they only differ in how fresh their
- * reports are.
+ * Splits the reporting peers into parts that see each other, and says whether that is a partition (`split`). It is only
+ * `settling` if every part touches the largest: weave routes around missing links, so the reports just differ in age.
  */
 export const partitionOf = (
   reports: readonly Reported[],
 ): { readonly state: 'whole' | 'settling' | 'split'; readonly parts: readonly (readonly Reported[])[] } => {
   const linked: Linked<Reported> = ({ report: a }, { report: b }) => sees(a, b.name) && sees(b, a.name);
-  const parts = splitBy(reports, linked)
+  const parts = splitIntoCliques(reports, linked)
     .map((part) => reports.filter((one) => part.has(one)))
     .sort(largestFirst);
   const [first = [], ...rest] = parts;
@@ -159,7 +163,7 @@ export const partitionOf = (
   return { state: touch ? 'settling' : 'split', parts };
 };
 
-const splitBy = <T>(ids: readonly T[], linked: Linked<T>): Set<T>[] => {
+const splitIntoCliques = <T>(ids: readonly T[], linked: Linked<T>): Set<T>[] => {
   const groups: Set<T>[] = [];
   for (let left = ids; left.length > 0; ) {
     const group = largestGroup(left, linked);
@@ -169,7 +173,10 @@ const splitBy = <T>(ids: readonly T[], linked: Linked<T>): Set<T>[] => {
   return groups;
 };
 
-/** Greedy, from the peer with most links. In a real mesh, peers that see a third one nearly always see each other. */
+/**
+ * Finds a large group in which all see each other, greedily from the peer with most links. That is enough in a real mesh,
+ * where peers that see a third one nearly always see each other.
+ */
 function largestGroup<T>(left: readonly T[], linked: Linked<T>): Set<T> {
   let best: readonly T[] = [];
   for (const seed of left) {
@@ -182,15 +189,15 @@ function largestGroup<T>(left: readonly T[], linked: Linked<T>): Set<T> {
   return new Set(group);
 }
 
-/** Links that are `pending`, by their two ends: since when, and when last seen so. */
+/** The links that are `pending`, by their two ends, each with the times when it was first and last seen so. */
 export type PendingLinks = ReadonlyMap<
   HostAddress,
   ReadonlyMap<HostAddress, { readonly since: Millis; readonly last: Millis }>
 >;
 
 /**
- * Weave replaces a blocked link every 60 s by a new one that is pending again. A poll may find none in between, so a shorter
- * gap doesn't end the time that a link is pending.
+ * The longest gap after which a link still counts as pending without a break. Weave replaces a blocked link every 60 s by a
+ * new one that is pending again, and a poll may find none in between.
  */
 const GAP: Millis = 10_000;
 

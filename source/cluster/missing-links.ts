@@ -4,6 +4,7 @@ import { hasRing } from '../weave/peer-report.ts';
 import type { Reported } from './ipam/owners.ts';
 import type { ReportedLinks } from './links.ts';
 
+/** The two ends of a link. */
 export type Pair = readonly [HostAddress, HostAddress];
 
 /** A link between two answering peers that is not established at both ends. */
@@ -33,11 +34,11 @@ export function findMissingLinks(
 ): readonly MissingLink[] {
   const pairs = unlinkedPairs(reported);
   if (pairs.length === 0) return [];
-  const lacking = Map.groupBy(pairs.flat(), (id) => id);
+  const endsByPeer = Map.groupBy(pairs.flat(), (id) => id);
   // One end's word is all there is about a link to a peer without a report. It can still tip the balance.
   const linksToSilent = (id: HostAddress) =>
     reported.get(id)?.established.filter((to) => !reported.has(to)).length ?? 0;
-  const scores = new Map([...lacking].map(([id, { length }]) => [id, length - linksToSilent(id)]));
+  const scores = new Map([...endsByPeer].map(([id, { length }]) => [id, length - linksToSilent(id)]));
   const unprimed = new Set(reports.flatMap(({ id, report }) => (hasRing(report) ? [] : id)));
   const clues: readonly ((id: HostAddress) => number)[] = [
     (id) => Number(id === target),
@@ -55,7 +56,7 @@ const byEnds = memoize(
   (links: readonly MissingLink[]) => new Map(links.map((link) => [link.ends.join(' '), link])),
 );
 
-/** The missing link between two peers, in either order. */
+/** Finds the missing link between two peers, in either order; undefined if it is not among `links`. */
 export const linkBetween = (
   links: readonly MissingLink[],
   a: HostAddress,

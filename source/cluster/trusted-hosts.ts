@@ -5,7 +5,10 @@ import { isRunning } from '../host/peer-state.ts';
 import { startupOf } from '../host/startup/startup.ts';
 import type { PeerReport } from '../weave/peer-report.ts';
 
-/** Drops answers that may be of something else. `duplicates`: hosts of the config that are one machine. */
+/**
+ * Returns the hosts without the answers that may come from another program or another machine. `duplicates` are the groups
+ * of hosts in the config that lead to the same machine.
+ */
 export const trustedHosts = (
   hosts: readonly HostState[],
 ): { readonly hosts: readonly HostState[]; readonly duplicates: readonly (readonly HostAddress[])[] } => {
@@ -19,8 +22,8 @@ export const trustedHosts = (
 };
 
 /**
- * Any user of a host can listen on weave's port while weave is stopped. So a report doesn't count if the host says since then
- * that weave doesn't run.
+ * Discards a report if the host has said since that weave doesn't run. Any user of a host can listen on weave's port while
+ * weave is stopped.
  */
 function withoutImpostor(state: HostState): HostState {
   const { poll, reading, since } = state;
@@ -37,7 +40,7 @@ function withoutImpostor(state: HostState): HostState {
   return { ...state, poll: { kind: 'garbled', at: poll.at, via: poll.via, why }, lastReport: null };
 }
 
-/** Nobody knows which address of the machine is right. */
+/** Discards all answers of a host that shares its machine with another entry: nobody knows which of the addresses is right. */
 function withoutAnswers(state: HostState): HostState {
   const text = 'Another entry of the config leads to the same machine.';
   const why = { kind: 'protocol', layer: 'ssh', text } as const;
@@ -50,8 +53,8 @@ const ownEntry = memoize((report: PeerReport) =>
 );
 
 /**
- * Values that no two machines share. Containers share the boot id of their kernel, so it counts only with the names of host
- * and peer.
+ * Returns values that no two machines share. Containers share the boot id of their kernel, so it counts only together with
+ * the names of host and peer.
  */
 function identitiesOf(state: HostState): readonly string[] {
   const { report, facts } = hostNow(state);

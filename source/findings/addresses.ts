@@ -16,7 +16,7 @@ import {
   which,
 } from './finding.ts';
 
-/** No addresses are allocated: nobody ran prime, or it waits, or it counts wrong. */
+/** Reports that no addresses are allocated: nobody ran prime, prime waits for peers, or it has the wrong quorum. */
 export const notPrimed = (context: FindingContext): readonly Found[] => {
   const { peers } = context;
   const { phase, quorum, known } = context.quorum.ipam;
@@ -60,7 +60,7 @@ export const notPrimed = (context: FindingContext): readonly Found[] => {
   ];
 };
 
-/** Peers that name another owner of a range than a majority does; none if no majority agrees. */
+/** Returns the peers that name another owner of a range than the majority does; none if no majority agrees. */
 const minorityAbout = (context: FindingContext, token: string): readonly HostAddress[] => {
   const [most = [], ...others] = agreementOf(context.reports, token).sides;
   const minority = others.flat().map(({ id }) => id);
@@ -77,10 +77,10 @@ const isSpreading = (context: FindingContext, { lasts, token, peers: [old = ''] 
   return !lasts && !minority.includes(old) && minority.some((id) => linked.includes(id));
 };
 
-/** One of two clusters. `text` names it. */
+/** One of two clusters that were seeded apart. `text` names its peers. */
 type Side = { readonly peers: readonly HostAddress[]; readonly text: string };
 
-const sidesOf = (context: FindingContext): readonly Side[] => {
+const findSides = (context: FindingContext): readonly Side[] => {
   const { clusters } = context;
   if (clusters.length < 2) return sidesByRefusal(context);
   const holders = clusters.map((rings) => rings.flatMap(({ observers }) => observers));
@@ -105,7 +105,7 @@ export function readSeeds(info: string): readonly PeerRef[] | null {
   }));
 }
 
-/** If only one side reports: weave names the other side when it refuses a link. */
+/** Finds both sides if only one of them reports: weave names the other side when it refuses a link. */
 const sidesByRefusal = (context: FindingContext): readonly Side[] => {
   const { directory, faults } = context;
   const refusals = faults.filter(({ fault }) => fault === 'seeded-apart');
@@ -125,9 +125,9 @@ const sidesByRefusal = (context: FindingContext): readonly Side[] => {
   ];
 };
 
-/** A peer was started with a wrong PEERS and made a cluster of its own. */
+/** Reports that there are two clusters, because a peer was started with a wrong PEERS and made one of its own. */
 export const seededApart = (context: FindingContext): Found | [] => {
-  const [kept, ...others] = sidesOf(context).toSorted((a, b) => b.peers.length - a.peers.length);
+  const [kept, ...others] = findSides(context).toSorted((a, b) => b.peers.length - a.peers.length);
   if (kept === undefined || others.length === 0) return [];
   const lone = others.map(({ text }) => text).join(' ');
   const hasMajority = kept.peers.length >= context.quorum.mesh.majority;
@@ -146,7 +146,7 @@ export const seededApart = (context: FindingContext): Found | [] => {
   };
 };
 
-/** Two peers may hand out the same address. */
+/** Reports that the peers disagree on who owns addresses, so that two containers may get the same one. */
 export const addressConflicts = (context: FindingContext): Found | [] => {
   const { conflicts, faults } = context;
   const refusals = faults.filter(({ fault }) => fault === 'ring-conflict');

@@ -6,6 +6,7 @@ import {
   displayName,
   isOutOfSight,
   nameOf,
+  peerStatus,
   type Severity,
   type StyledText,
 } from '../cluster/describe/describe.ts';
@@ -26,17 +27,17 @@ export type ViewChange = {
   readonly text: string;
 };
 
-const change = (peer: HostAddress | null, { tone, text }: StyledText): ViewChange => ({
+const toViewChange = (peer: HostAddress | null, { tone, text }: StyledText): ViewChange => ({
   peer,
   severity: tone === 'plain' ? 'info' : tone,
   text,
 });
 
-/** What changed since the previous view: the cluster, then its peers and links, then the findings. */
+/** Returns the events between two views: first those of the cluster, then of its peers and links, then of the findings. */
 export function viewChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
   const settled = previous.memory.settled ?? previous;
   return [
-    ...clusterChanges(previous, next).map((text) => change(null, text)),
+    ...clusterChanges(previous, next).map((text) => toViewChange(null, text)),
     ...memberChanges(previous, next),
     ...next.peers.flatMap((peer) => peerChanges(previous, next, peer)),
     ...(next.memory.settled ? [] : [...linkChanges(settled, next), ...findingChanges(settled, next)]),
@@ -57,19 +58,25 @@ function clusterChanges({ quorum: before }: ClusterView, next: ClusterView): rea
   return isProgress || (had && has && had !== has) ? [describeQuorum(next)] : [];
 }
 
-/** For those who only watch. Until the files of the peers are read, the members are a guess. */
+/**
+ * Returns the peers that joined or left PEERS, unless a change runs. Until all hosts were read, the members are only a
+ * guess.
+ */
 function memberChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
   const [before, now] = [previous.memory.members, next.memory.members];
   if (!before || !now || next.change !== null || !previous.peers.every(wasRead)) return [];
-  const told = (view: ClusterView, other: ReadonlySet<HostAddress>, words: string) =>
+  const eventsFor = (view: ClusterView, other: ReadonlySet<HostAddress>, words: string) =>
     view.peers
       .filter(({ id }) => !other.has(id))
-      .map(({ id }) => change(id, { tone: 'plain', text: `${displayName(view, id)} ${words}` }));
-  return [...told(previous, now, 'is no longer in PEERS'), ...told(next, before, 'is in PEERS now')];
+      .map(({ id }) => toViewChange(id, { tone: 'plain', text: `${displayName(view, id)} ${words}` }));
+  return [
+    ...eventsFor(previous, now, 'is no longer in PEERS'),
+    ...eventsFor(next, before, 'is in PEERS now'),
+  ];
 }
 
-/** Whatever its links are: one peer that dies degrades all others, until each of them was polled. */
-function ownState(peer: PeerView, view: ClusterView): PeerState | 'down' {
+/** Returns the state of a peer regardless of its links: one peer that dies degrades all others, until each was polled. */
+function stateIgnoringLinks(peer: PeerView, view: ClusterView): PeerState | 'down' {
   const report = currentReport(peer.host);
   if (report !== null) return reportedState(report, true);
   return isOutOfSight(peer, view) ? 'down' : peer.state;
@@ -80,14 +87,14 @@ function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): r
   const old = previous.peers.find((peer) => peer.id === id);
   if (old === undefined) return [];
   const texts: StyledText[] = [];
-  const [was, is] = [ownState(old, previous), ownState(now, next)];
+  const [was, is] = [stateIgnoringLinks(old, previous), stateIgnoringLinks(now, next)];
   if (was !== is && was !== 'unseen' && is !== 'unseen') {
     const { tone, text } = describePeer(now, next);
     const error =
       state === 'silent' && old.state !== state && host.poll?.kind === 'silent' && host.poll.why.text;
     // The reports of the other peers may still be from before its start.
     const isLinked = now.links.established >= now.links.expected;
-    if (is === 'ready' && text === 'degraded')
+    if (is === 'ready' && peerStatus(now, next) === 'degraded')
       texts.push(isLinked ? { tone: 'good', text: 'ready' } : { tone: 'plain', text: 'running' });
     else texts.push({ tone, text: error ? `${text}. ${withoutRetry(error)}` : text });
   }
@@ -96,16 +103,17 @@ function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): r
   if (old.version !== null && version !== null && old.version !== version)
     texts.push({ tone: 'plain', text: `weave is ${version}, was ${old.version}` });
   // What a change does to its own peer is no alarm.
+  /** What a change does to its own target is no alarm. */
   const isMeant = id === next.change?.target;
   return texts.map(({ tone, text }) =>
-    change(id, {
+    toViewChange(id, {
       tone: isMeant && tone !== 'good' ? 'info' : tone,
       text: `${displayName(next, id)}: ${text}`,
     }),
   );
 }
 
-/** Null unless both answer: a peer that is down is told once, not by each link. */
+/** Whether either end reports the link. Null unless both answer: a peer that is down makes one event, not one for each link. */
 function isLinkUp(a?: PeerView, b?: PeerView): boolean | null {
   if (!a?.reported || !b?.reported) return null;
   // The last report of a dead peer still has all its links.
@@ -119,7 +127,7 @@ function linkChanges(previous: ClusterView, next: ClusterView): readonly ViewCha
   const peers = (previous.reports === next.reports ? [] : next.peers)
     .filter((peer) => lacksLinks(peer) || lacksLinks(old.get(peer.id)))
     .filter(({ id }) => id !== next.change?.target && !hasStaleData(next, id));
-  const told = (isUp: boolean, tone: StyledText['tone'], words: string) => {
+  const eventsFor = (isUp: boolean, tone: StyledText['tone'], words: string) => {
     const links = peers.flatMap((a, at) =>
       peers
         .filter(
@@ -128,15 +136,15 @@ function linkChanges(previous: ClusterView, next: ClusterView): readonly ViewCha
         )
         .map((b) => `${displayName(next, a.id)}–${displayName(next, b.id)}`),
     );
-    return links.length === 0 ? [] : [change(null, { tone, text: `${words}: ${names(links)}` })];
+    return links.length === 0 ? [] : [toViewChange(null, { tone, text: `${words}: ${names(links)}` })];
   };
-  return [...told(false, 'warning', 'Link lost'), ...told(true, 'good', 'Link up')];
+  return [...eventsFor(false, 'warning', 'Link lost'), ...eventsFor(true, 'good', 'Link up')];
 }
 
-/** A broken link goes through several dial errors: all are one kind of finding. */
+/** Returns the id of a finding, with all TCP errors as one kind: a broken link goes through several of them. */
 const kindOf = ({ id }: Finding): string => (id.startsWith('tcp-') ? 'tcp' : id);
 
-/** In this state of its peer a finding is not over, but hidden by the state. */
+/** For each kind of finding, the state of its peer that hides the finding without solving it. */
 const HIDING_STATE: Readonly<Record<string, PeerState>> = {
   tcp: 'stopped',
   'unit-failed': 'stopped',
@@ -144,46 +152,46 @@ const HIDING_STATE: Readonly<Record<string, PeerState>> = {
   'owner-unreachable': 'silent',
 };
 
-/** In these states of its peers a finding only repeats their own lines. */
+/** For each kind of finding, the states of its peers in which it only repeats their own events. */
 const REPEATS: Readonly<Record<string, readonly string[]>> = {
   tcp: ['stopped', 'down'],
   unseen: ['silent', 'down'],
   'owner-unreachable': ['down'],
 };
 
-/** A finding with other words is still the same. */
+/** Returns the identity of a finding, which stays the same if only its wording changes. */
 const keyOf = ({ id, severity, peers }: Finding): string => `${id} ${severity} ${peers.join(' ')}`;
 
 const isWithin = (peers: readonly HostAddress[], all: readonly HostAddress[]): boolean =>
   peers.length > 0 && peers.every((id) => all.includes(id));
 
-/** The findings that make events. Peers and links have lines of their own, so a mere symptom makes none. */
-const causesIn = (view: ClusterView): readonly Finding[] =>
+/** Returns the findings that make events. Peers and links have events of their own, so a mere symptom makes none. */
+const findingsWithoutSymptoms = (view: ClusterView): readonly Finding[] =>
   findingsOf(view).filter(({ id }) => !SYMPTOMS.includes(id));
 
-/** When a change ends: the findings about its target that it has hidden. Only now can they count as solved. */
+/** When a change ends, returns the findings about its target that it has hidden. Only now can they count as solved. */
 function hiddenByChange(previous: ClusterView, next: ClusterView): readonly Finding[] {
   const { change, memory } = previous;
   if (!change?.target || next.change || !memory.beforeChange) return [];
-  const shown = new Set(causesIn(previous).map(keyOf));
-  return causesIn(memory.beforeChange).filter(
+  const shown = new Set(findingsWithoutSymptoms(previous).map(keyOf));
+  return findingsWithoutSymptoms(memory.beforeChange).filter(
     (finding) => finding.peers.some((id) => id === change.target) && !shown.has(keyOf(finding)),
   );
 }
 
-/** New findings, findings that hold for fewer peers, and those that are over. */
+/** Returns the events for new findings, for findings that now affect fewer peers, and for solved ones. */
 function findingChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
-  const [before, now] = [previous, next].map((view) => new Set(causesIn(view).map(keyOf)));
-  const ended = [...causesIn(previous), ...hiddenByChange(previous, next)].filter(
+  const [before, now] = [previous, next].map((view) => new Set(findingsWithoutSymptoms(view).map(keyOf)));
+  const ended = [...findingsWithoutSymptoms(previous), ...hiddenByChange(previous, next)].filter(
     (finding) => !now?.has(keyOf(finding)),
   );
-  const added = causesIn(next).filter(
+  const added = findingsWithoutSymptoms(next).filter(
     (finding) => !before?.has(keyOf(finding)) && !isBeingFixed(next, finding),
   );
   // What the first reading of a host shows is not new.
   const isFirst = isFirstReading(previous, next);
   const news = added.filter(({ severity }) => !isFirst || severity === 'critical');
-  const over = isFirst || knowsLess(previous, next) ? [] : ended.filter((finding) => isOver(finding, next));
+  const over = isFirst || knowsLess(previous, next) ? [] : ended.filter((finding) => isSolved(finding, next));
   return [
     ...news.flatMap((finding) => newFinding(finding, findingsOf(previous), ended, next)),
     ...over.map(({ peers, title }) => findingChange(peers, 'good', `Solved: ${title}`)),
@@ -191,20 +199,23 @@ function findingChanges(previous: ClusterView, next: ClusterView): readonly View
 }
 
 const findingChange = (peers: readonly HostAddress[], tone: StyledText['tone'], text: string): ViewChange =>
-  change(peers.length === 1 ? (peers[0] ?? null) : null, { tone, text });
+  toViewChange(peers.length === 1 ? (peers[0] ?? null) : null, { tone, text });
 
+/** Returns the event for a finding that the previous view didn't have; none if it only repeats what was reported. */
 function newFinding(
   finding: Finding,
   previous: readonly Finding[],
   ended: readonly Finding[],
   next: ClusterView,
 ): readonly ViewChange[] {
-  const { title, severity, peers } = finding;
+  const { title, severity, peers, subject } = finding;
   const kind = kindOf(finding);
   const isSame = (other: Finding) => kindOf(other) === kind && RANK[other.severity] <= RANK[severity];
   if (previous.some((other) => other.title === title && other.severity === severity)) return [];
-  const told = next.peers.filter((peer) => REPEATS[kind]?.includes(ownState(peer, next))).map(({ id }) => id);
-  if (isWithin(peers, told)) return [];
+  const reported = next.peers
+    .filter((peer) => REPEATS[kind]?.includes(stateIgnoringLinks(peer, next)))
+    .map(({ id }) => id);
+  if (isWithin(peers, reported)) return [];
   const affected = previous.filter(isSame).flatMap((other) => other.peers);
   if ((kind === 'tcp' || kind === 'unseen') && isWithin(peers, affected)) return [];
   const wider = ended.find(
@@ -212,14 +223,14 @@ function newFinding(
   );
   if (wider === undefined) return [findingChange(peers, severity, title)];
   const freed = wider.peers.filter((id) => !peers.includes(id));
-  if (!isOver({ ...wider, peers: freed }, next)) return [];
+  if (!isSolved({ ...wider, peers: freed }, next)) return [];
   const who = names(freed.map((id) => nameOf(next, id)));
-  const [, subject] = /^(.+) differs on /.exec(title) ?? [];
   const text = subject ? `${subject} is right on ${who} now` : `Solved on ${who}. Still open: ${title}`;
   return [findingChange(freed, subject ? 'good' : 'info', text)];
 }
 
-function isOver(finding: Finding, view: ClusterView): boolean {
+/** Whether a finding that is gone from the view is really solved, and not just hidden or replaced by another. */
+function isSolved(finding: Finding, view: ClusterView): boolean {
   const { peers, change } = view;
   const findings = findingsOf(view);
   // Most findings leave out the target of a running change.
@@ -249,7 +260,7 @@ function knowsLess(previous: ClusterView, next: ClusterView): boolean {
   });
 }
 
-/** 2: weave answers. 1: only SSH works. */
+/** Returns how much of a host answers: 2 if weave does, 1 if only SSH works, otherwise 0. */
 function answerLevel({ host: { poll } }: PeerView): 0 | 1 | 2 {
   if (poll?.kind === 'report') return 2;
   return poll?.kind === 'silent' && poll.why.layer === 'weave' ? 1 : 0;

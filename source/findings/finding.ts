@@ -21,52 +21,64 @@ export const fixKinds = [
   'adopt',
 ] as const;
 
-/** `target` is null if the change is about the whole cluster. For `reclaim-peer` it may be an old peer name. */
+/**
+ * A change that can fix a finding. `target` is null if it is about the whole cluster, and may be an old peer name for
+ * `reclaim-peer`.
+ */
 export type Fix = { readonly kind: (typeof fixKinds)[number]; readonly target: HostAddress | null };
 
-/** A problem for people. Scripts match on the ids, so they never change. */
+/** A problem of the cluster as the user sees it: what is wrong, why, and what to do. */
 export type Finding = {
+  /** The kind of problem. Scripts match on the ids, so they never change. */
   readonly id: string;
   readonly severity: Severity;
+  /** The hosts that it is about; may be empty. */
   readonly peers: readonly HostAddress[];
   readonly title: string;
+  /** What differs between the peers, such as `PEERS`, if the title says that something differs. */
+  readonly subject?: string;
+  /** The cause, or the evidence. */
   readonly because: string;
+  /** What the user should do. */
   readonly remedy: string;
   /** The remedy again, with each command on a line of its own. Screens and `status` show these instead. */
   readonly steps?: readonly string[];
   /** The change that would help. */
   readonly cure?: Fix;
-  /** The cure, if its checks let it through. Else `blocked` says why not. */
+  /** The same change, set only if its checks allow it now, so that it can be offered. */
   readonly fix?: Fix;
+  /** Why the checks don't allow that change now. */
   readonly blocked?: string;
 };
 
+/** A finding as a finder returns it: before addresses are replaced by names, and before its suggested change is checked. */
 export type Found = Omit<Finding, 'fix' | 'blocked'> & {
   /** The peers with the cause, if not all of `peers`. */
   readonly culprits?: readonly HostAddress[];
-  /** The texts are about addresses, so these are not replaced by host names. */
+  /** Set if the texts are about addresses, which must then not be replaced by host names. */
   readonly isVerbatim?: boolean;
 };
 
-/** Whether weave there made a cluster of its own: no peer knows an owner of its addresses. */
+/** Whether weave on this host made a cluster of its own: none of the owners in its ring is in a ring of the members. */
 const hasOwnRing = ({ poll }: HostState, rings: readonly RingVersion[]): boolean => {
   const entries = (poll?.kind === 'report' && poll.report.ipam?.entries) || [];
   const owners = new Set(rings.flatMap((ring) => ring.entries.map(({ owner }) => owner)));
   return entries.length > 0 && owners.size > 0 && !entries.some(({ owner }) => owners.has(owner));
 };
 
-/** A member of the cluster. */
+/** A member of the cluster, with its current report and facts. */
 export type Member = PeerView & Host;
 /** A host of the config that is no member. */
 export type Spare = Host & { readonly host: HostState };
 /** A link between two members that one of them can't make. */
 export type BrokenLink = LinkFault & { readonly to: HostAddress };
 
-/** The view as findings read it: without what a running change does to its target. */
+/** The input of the finders: the view, without what a running change does to its target. */
 export type FindingContext = Omit<ClusterView, 'peers'> & {
   readonly peers: readonly Member[];
   readonly spares: readonly Spare[];
   readonly directory: PeerDirectory;
+  /** The target of the running change. */
   readonly changing: HostAddress | null;
   readonly brokenLinks: readonly BrokenLink[];
 };
@@ -77,6 +89,7 @@ const isAtRest = ({ state, host }: PeerView): boolean =>
   (host.reading?.at ?? 0) >= (host.since ?? 0) &&
   !['activating', 'deactivating'].includes(hostNow(host).unit?.active ?? '');
 
+/** Prepares a view for the finders. It leaves out the passing states that a running change causes on its target. */
 export const contextOf = (view: ClusterView): FindingContext => {
   const { change, outside, elsewhere, space, faults } = view;
   const changing = change?.target ?? null;
@@ -99,11 +112,11 @@ export const contextOf = (view: ClusterView): FindingContext => {
   };
 };
 
-/** Why there are two clusters. */
+/** The explanation of why there are two clusters. */
 export const STARTED_APART =
   'Weave was started with a wrong or empty PEERS. Both hand out the same addresses.';
 
-/** A warning about these peers, or nothing without peers. */
+/** Returns a list with one finding about these peers, by default a warning. Without peers the list is empty. */
 export const about = (
   peers: readonly (HostAddress | { readonly id: HostAddress })[],
   given: Omit<Found, 'peers' | 'severity'> & Partial<Pick<Finding, 'severity'>>,
@@ -116,7 +129,7 @@ export const about = (
 export const fails = ({ results }: FindingContext, rule: Rule, peers: readonly HostAddress[]): boolean =>
   results.get(rule.id)?.some(({ host, state }) => state === 'problem' && peers.includes(host)) === true;
 
-/** Sorts members as the config does, each once. Null is left out. */
+/** Returns the members among `ids` in the order of the config, each once. */
 export const inOrder = (
   { directory }: FindingContext,
   ids: Iterable<HostAddress | null>,
@@ -125,19 +138,22 @@ export const inOrder = (
   return directory.ids.filter((id) => all.has(id));
 };
 
+/** Returns the addresses of the members that pass a test. */
 export const which = ({ peers }: FindingContext, is: (peer: Member) => boolean): readonly HostAddress[] =>
   peers.filter(is).map(({ id }) => id);
 
+/** Finds the member with this address. */
 export const memberOf = ({ peers }: FindingContext, id: HostAddress | null | undefined): Member | undefined =>
   peers.find((peer) => peer.id === id);
 
+/** Quotes a text from a host in a sentence: safe to print, and cut to 160 characters. */
 export const quote = (text: string): string => `“${clean(text, 160)}”`;
 
-/** `h1 says of h3: “connection refused”` */
+/** Formats the error of a link, as in `h1 says of h3: “connection refused”`. */
 export const linkErrorText = ({ from, to, info }: LinkFault): string =>
   `${from} says of ${to}: ${quote(info)}`;
 
-/** Of two peers without a link, the one that is stopped, or that fewer peers see. */
+/** Returns the end of a broken link that is likely its cause: the one that is stopped, or that fewer peers see. */
 export const likelyCause = ({ quorum, peers }: FindingContext, { from, to }: BrokenLink): HostAddress => {
   const rank = (id: HostAddress): number => {
     if (peers.find((peer) => peer.id === id)?.state === 'stopped') return Number.POSITIVE_INFINITY;
@@ -147,27 +163,28 @@ export const likelyCause = ({ quorum, peers }: FindingContext, { from, to }: Bro
   return rank(from) > rank(to) ? from : to;
 };
 
-/** A broken link with the ends that are at fault: the same that the rows call degraded. */
+/** Returns a broken link with the ends that are at fault. They are the same that the table of peers shows as degraded. */
 export const asMissing = (context: FindingContext, link: BrokenLink): MissingLink =>
   linkBetween(context.missingLinks, link.from, link.to) ?? {
     ends: [link.from, link.to],
     atFault: [likelyCause(context, link)],
   };
 
+/** Returns the peers that are at fault for any of these broken links. */
 export const causesOf = (context: FindingContext, links: readonly BrokenLink[]): readonly HostAddress[] =>
   inOrder(
     context,
     links.flatMap((link) => asMissing(context, link).atFault),
   );
 
-/** Null is the whole cluster; without a target there is no cure. */
+/** Returns a change to suggest for a finding. A null `target` means the whole cluster; an undefined one gives no suggestion. */
 export const cureBy = (kind: Fix['kind'], target: HostAddress | null | undefined): Fix | undefined =>
   target === undefined ? undefined : { kind, target };
 
-/** The lines of a remedy. `now`: the remedy, or what a lock has put in its place. */
+/** Returns the advice of a finding as lines. `now` is the advice to show: its `remedy`, or what replaces it during a lock. */
 export const remedyLines = ({ remedy, steps }: Finding, now: string): readonly string[] =>
   steps && now === remedy ? steps : [now];
 
-/** `weave-console restart 10.0.0.15` */
+/** Returns the command line that starts a fix, such as `weave-console restart 10.0.0.15`. */
 export const fixCommand = ({ kind, target }: Fix): string =>
   `weave-console ${procedures[kind].command}${target === null ? '' : ` ${target}`}`;

@@ -31,7 +31,7 @@ import { launchedOtherwise, notUniform, unsupported } from './startup.ts';
 import { withSymptoms } from './symptoms.ts';
 import { udpBlocked } from './udp.ts';
 
-/** What hurts now. Causes come before their effects. */
+/** The finders of problems that do harm now. Causes come before their effects. */
 const finders: readonly ((context: FindingContext) => Found | readonly Found[])[] = [
   stalePeers,
   addedApart,
@@ -56,7 +56,7 @@ const finders: readonly ((context: FindingContext) => Found | readonly Found[])[
   outOfAddresses,
 ];
 
-/** What would hurt at the next start. */
+/** The finders of problems that would do harm at the next start of weave. */
 const latentFinders: typeof finders = [
   unsupported,
   notUniform,
@@ -70,16 +70,17 @@ const latentFinders: typeof finders = [
 export const isBeingFixed = ({ change }: Pick<ClusterView, 'change'>, { cure }: Finding): boolean =>
   cure !== undefined && cure.kind === change?.kind && (cure.target ?? change.target) === change.target;
 
-/** Two hosts that use the same addresses do more harm the longer they run, so people are told during a change, too. */
+/** The findings that are shown during a change, too: two hosts that use the same addresses do more harm the longer they run. */
 const DANGERS: readonly string[] = ['not-in-peers', 'removed-came-back', 'ring-divergence', 'seeded-apart'];
 
+/** Returns a critical finding about addresses that are used twice, unless the running change fixes it; undefined if none. */
 export const dangerDuringChange = (view: ClusterView): Finding | undefined =>
   findingsOf(view).find(
     (finding) =>
       finding.severity === 'critical' && DANGERS.includes(finding.id) && !isBeingFixed(view, finding),
   );
 
-/** Effects of a critical finding about the same peer. */
+/** The findings that are left out as effects if a critical finding is about the same peers. */
 const EFFECTS: readonly string[] = [
   'ring-divergence',
   'weaver-hangs',
@@ -89,10 +90,10 @@ const EFFECTS: readonly string[] = [
   ...LINKS,
 ];
 
-/** Effects of a peer that is down. */
+/** The findings that are left out as effects if their peers are down. */
 const WHEN_DOWN: readonly string[] = ['unseen', ...LINKS];
 
-/** What a running change causes on its target. */
+/** The findings that a running change causes on its target. */
 const BY_CHANGE: readonly string[] = [
   ...LINKS,
   'unseen',
@@ -101,9 +102,10 @@ const BY_CHANGE: readonly string[] = [
   'awaiting-consensus',
 ];
 
-/** What creating the cluster fixes. */
+/** The findings that creating the cluster fixes. */
 const BEFORE_START: readonly string[] = ['tcp-refused', 'unit-failed', 'list-drift', 'password-mismatch'];
 
+/** The sort order of severities, worst first. */
 export const RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
 
 /** Leaves out what a running change causes, and the effects of an earlier finding. */
@@ -112,8 +114,8 @@ const withoutEffects = (context: FindingContext, all: readonly Found[]): readonl
   return all.filter(({ id, severity, peers, cure, culprits: where = peers, isVerbatim }) => {
     const isIn = (set: ReadonlySet<HostAddress>) => where.length > 0 && where.every((peer) => set.has(peer));
     if (context.isFresh && cure?.kind !== 'bootstrap' && BEFORE_START.includes(id)) return false;
-    const isOfTarget = peers.length > 0 && peers.every((peer) => peer === context.changing);
-    if (isOfTarget && (BY_CHANGE.includes(id) || (id === 'list-drift' && changesMembers(context.change))))
+    const isAboutTarget = peers.length > 0 && peers.every((peer) => peer === context.changing);
+    if (isAboutTarget && (BY_CHANGE.includes(id) || (id === 'list-drift' && changesMembers(context.change))))
       return false;
     if (EFFECTS.includes(id) && isIn(explained)) return false;
     if (WHEN_DOWN.includes(id) && isIn(down) && !isVerbatim) return false;
@@ -123,7 +125,7 @@ const withoutEffects = (context: FindingContext, all: readonly Found[]): readonl
   });
 };
 
-/** All findings, worst first. Each peer that isn't ready is named by one. */
+/** Returns all findings of a view, worst first. Each peer that isn't ready is named by at least one. */
 export const findingsOf = memoize((view: ClusterView): readonly Finding[] => {
   const context = contextOf(view);
   const foundBy = (some: typeof finders) =>
@@ -147,23 +149,24 @@ export const findingsOf = memoize((view: ClusterView): readonly Finding[] => {
     }));
 });
 
-/** When each finding was first seen, by its title. */
+/** Returns when each current finding was first seen, by its title. `before` is the result for the previous view. */
 export const followFindings = (
   view: ClusterView,
   before?: ReadonlyMap<string, Millis>,
 ): ReadonlyMap<string, Millis> =>
   new Map(findingsOf(view).map(({ title }) => [title, before?.get(title) ?? view.at]));
 
-/** The longest title that stands for itself in the first line. */
-const TITLE = 40;
+/** The longest title that the header shows. A longer one is replaced by the number of findings. */
+const MAX_HEADLINE = 40;
 
-/** The worst problem of the cluster. */
+/** Returns the headline for the health of the cluster: its worst problem, or `healthy`. */
 export const describeHealth = (view: ClusterView): Described => {
   if (view.quorum.ipam.phase === 'split') return { tone: 'critical', text: 'SPLIT: 2 clusters' };
   if (hasAddressConflict(view)) return { tone: 'critical', text: ADDRESS_CONFLICT };
   const open = findingsOf(view).filter(({ severity }) => severity !== 'info');
   const split = open.find(isPartition)?.title;
-  if (split) return { tone: 'critical', text: split.length <= TITLE ? split : 'SPLIT', short: 'SPLIT' };
+  if (split)
+    return { tone: 'critical', text: split.length <= MAX_HEADLINE ? split : 'SPLIT', short: 'SPLIT' };
   const [worst] = open;
   if (worst === undefined) {
     // Most findings leave out the target of a running change.
@@ -180,7 +183,7 @@ export const describeHealth = (view: ClusterView): Described => {
   const count = plural(open.length, 'finding');
   return {
     tone: worst.severity,
-    text: worst.title.length <= TITLE ? worst.title : count,
+    text: worst.title.length <= MAX_HEADLINE ? worst.title : count,
     short: worst.title.length <= 18 ? worst.title : count,
   };
 };

@@ -18,17 +18,17 @@ import {
 
 const TCP = ['tcp-refused', 'tcp-timeout', 'tcp-no-route'] as const;
 
-/** Ids of the findings that give the cause of a missing link. */
+/** The ids of the findings that give the cause of a missing link. */
 export const LINKS: readonly string[] = [...TCP, 'udp-blocked', 'link-refused'];
 
-const ID: Readonly<Partial<Record<ConnectionFault, (typeof TCP)[number]>>> = {
+const FINDING_BY_FAULT: Readonly<Partial<Record<ConnectionFault, (typeof TCP)[number]>>> = {
   refused: 'tcp-refused',
   reset: 'tcp-refused',
   timeout: 'tcp-timeout',
   'no-route': 'tcp-no-route',
 };
 
-/** After one of these weave also reports that the connection was reset. */
+/** The errors with which weave itself refuses a link. After one of them it also reports that the connection was reset. */
 const REFUSALS: readonly ConnectionFault[] = [
   'seeded-apart',
   'range-mismatch',
@@ -39,7 +39,7 @@ const REFUSALS: readonly ConnectionFault[] = [
   'clock',
 ];
 
-/** Reasons of weave itself that no rule about the hosts explains. */
+/** The advice for each error of weave that no rule about the hosts explains. */
 const REMEDIES: Partial<Record<ConnectionFault, (link: BrokenLink) => string>> = {
   limit: ({ from }) => `Raise --conn-limit on ${from} above the number of peers, then restart weave there.`,
   'not-weave': ({ to }) => `Another program answers on weave's port of ${to}. Find it there: ss -ltnp.`,
@@ -50,21 +50,24 @@ const REMEDIES: Partial<Record<ConnectionFault, (link: BrokenLink) => string>> =
 };
 
 /** How many links a title names. */
-const NAMED = 3;
+const MAX_NAMED_LINKS = 3;
 
-const pairsOf = ({ directory }: FindingContext, links: readonly MissingLink[]): readonly string[] => {
+const formatPairs = ({ directory }: FindingContext, links: readonly MissingLink[]): readonly string[] => {
   const place = new Map(directory.ids.map((id, index) => [id, index]));
   const placeOf = (id: HostAddress) => place.get(id) ?? 0;
   return [...new Set(links.map(({ ends }) => ends.toSorted((a, b) => placeOf(a) - placeOf(b)).join(' to ')))];
 };
 
-/** `h1 to h3, h2 to h4` */
+/** Lists links by their ends, as in `h1 to h3, h2 to h4`. After the third it says only how many more there are. */
 export const pairsText = (context: FindingContext, links: readonly MissingLink[]): string => {
-  const pairs = pairsOf(context, links);
-  return `${pairs.slice(0, NAMED).join(', ')}${pairs.length > NAMED ? ` and ${pairs.length - NAMED} more` : ''}`;
+  const pairs = formatPairs(context, links);
+  return `${pairs.slice(0, MAX_NAMED_LINKS).join(', ')}${pairs.length > MAX_NAMED_LINKS ? ` and ${pairs.length - MAX_NAMED_LINKS} more` : ''}`;
 };
 
-/** `No link between h1 and h3`, `h5 has no link to h1 h2`, or `2 links are missing: h1 to h3, h2 to h4`. */
+/**
+ * Returns a title for missing links: `No link between h1 and h3`, `h5 has no link to h1 h2`, or `2 links are missing: h1 to
+ * h3, h2 to h4`.
+ */
 export const missingText = (context: FindingContext, links: readonly MissingLink[]): string => {
   const causes = inOrder(
     context,
@@ -74,15 +77,15 @@ export const missingText = (context: FindingContext, links: readonly MissingLink
     context,
     links.flatMap(({ ends }) => ends),
   ).filter((id) => !causes.includes(id));
-  const { length: count } = pairsOf(context, links);
+  const { length: count } = formatPairs(context, links);
   if (count === 1 && others.length === 0) return `No link between ${causes.join(' and ')}`;
   if (causes.length === 1 || count === causes.length * others.length)
     return `${say(causes, 'has', 'have')} no link to ${names(others)}`;
   return `${plural(count, 'link is', 'links are')} missing: ${pairsText(context, links)}`;
 };
 
-/** Names all missing links of the peers at fault: weave has an error for only some of them at a time. */
-const missingLinks = (context: FindingContext, links: readonly BrokenLink[]): string => {
+/** Returns a title that names all missing links of the peers at fault: weave has an error for only some of them at a time. */
+const describeBrokenLinks = (context: FindingContext, links: readonly BrokenLink[]): string => {
   const causes = causesOf(context, links);
   const alike = context.missingLinks.filter(({ atFault }) => atFault.every((id) => causes.includes(id)));
   return missingText(context, [...alike, ...links.map((link) => asMissing(context, link))]);
@@ -113,17 +116,17 @@ export const isRefused = (
   );
 };
 
-/** Whether a link has an end in common with one that has any of these faults. */
-const nextTo = ({ brokenLinks }: FindingContext, faults: readonly string[]) => {
+/** Returns a test of whether a link has an end in common with a link that has any of these faults. */
+const sharesEndWithFault = ({ brokenLinks }: FindingContext, faults: readonly string[]) => {
   const ends = new Set(
     brokenLinks.flatMap(({ fault, from, to }) => (faults.includes(fault) ? [from, to] : [])),
   );
   return ({ from, to }: BrokenLink): boolean => ends.has(from) || ends.has(to);
 };
 
-/** A link fails for a reason that is no closed port. */
+/** Reports links that fail for another reason than the network, such as weave's connection limit. */
 export const refusedLinks = (context: FindingContext): readonly Found[] => {
-  const isExplained = nextTo(context, REFUSALS);
+  const isExplained = sharesEndWithFault(context, REFUSALS);
   return Object.entries(REMEDIES).flatMap(([fault, remedy]) => {
     const links = context.brokenLinks.filter(
       (link) => link.fault === fault && !(fault === 'other' && isExplained(link)),
@@ -132,24 +135,25 @@ export const refusedLinks = (context: FindingContext): readonly Found[] => {
     if (example === undefined) return [];
     return about(causesOf(context, links), {
       id: 'link-refused',
-      title: missingLinks(context, links),
+      title: describeBrokenLinks(context, links),
       because: `${linkErrorText(example)}.`,
       remedy: remedy(example),
     });
   });
 };
 
-/** No weave answers at the other end of a link. */
+/** Reports links whose TCP connection fails: it is refused, times out, or has no route. */
 export const noLinks = (context: FindingContext): readonly Found[] => {
   const { peers, brokenLinks } = context;
-  const isExplained = nextTo(context, [...REFUSALS, ...Object.keys(REMEDIES)]);
+  const isExplained = sharesEndWithFault(context, [...REFUSALS, ...Object.keys(REMEDIES)]);
   const isNoise = (link: BrokenLink): boolean => link.fault === 'reset' && isExplained(link);
   const isStopped = (id: HostAddress): boolean =>
     peers.some((peer) => peer.id === id && peer.state === 'stopped');
-  const told = new Set<HostAddress>();
+  const reported = new Set<HostAddress>();
   return TCP.flatMap((id) => {
     const links = brokenLinks.filter(
-      (link) => ID[link.fault] === id && !isNoise(link) && !isStopped(likelyCause(context, link)),
+      (link) =>
+        FINDING_BY_FAULT[link.fault] === id && !isNoise(link) && !isStopped(likelyCause(context, link)),
     );
     const [example] = links;
     if (example === undefined) return [];
@@ -157,12 +161,12 @@ export const noLinks = (context: FindingContext): readonly Found[] => {
     // If weave answers us, the fault is between the hosts.
     const isUp = peers.every((peer) => peer.report !== null || !causes.includes(peer.id));
     // Each peer may say it in other words: one finding is enough.
-    if (causes.every((peer) => told.has(peer))) return [];
-    for (const peer of causes) told.add(peer);
+    if (causes.every((peer) => reported.has(peer))) return [];
+    for (const peer of causes) reported.add(peer);
     const port = portOf(context, example.from, example.to);
     return about(causes, {
       id,
-      title: isUp ? missingLinks(context, links) : `${say(causes, 'is', 'are')} down`,
+      title: isUp ? describeBrokenLinks(context, links) : `${say(causes, 'is', 'are')} down`,
       because: `${linkErrorText(example)}.`,
       remedy: isUp
         ? `Open ${firewallPorts(port)} between these hosts. Links come back by themselves.`

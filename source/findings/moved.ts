@@ -26,7 +26,7 @@ type Move = {
   readonly isSure: boolean;
 };
 
-/** With any other error, a weave answers at the address. */
+/** The errors that mean that nothing answers at an address. With any other error, a weave answers there. */
 const NO_ANSWER: readonly (ConnectionFault | null)[] = [null, 'no-route', 'timeout', 'refused'];
 
 const isListed = ({ peers }: FindingContext, address: string): boolean =>
@@ -34,7 +34,7 @@ const isListed = ({ peers }: FindingContext, address: string): boolean =>
 
 const isLive = ({ state }: Connection): boolean => state === 'established' || state === 'pending';
 
-const dialledInVain = memoize(({ connections }: PeerReport): readonly string[] =>
+const unansweredAddresses = memoize(({ connections }: PeerReport): readonly string[] =>
   connections
     .filter((row) => !isLive(row) && row.state !== 'connecting' && NO_ANSWER.includes(faultOf(row)))
     .map(({ address }) => hostPart(address)),
@@ -42,7 +42,7 @@ const dialledInVain = memoize(({ connections }: PeerReport): readonly string[] =
 
 /** The IP addresses that peers dial in vain, and from which no link comes. */
 const deadAddresses = memoize((reports: readonly Reported[]): readonly string[] => {
-  const dead = new Set(reports.flatMap(({ report }) => dialledInVain(report)));
+  const dead = new Set(reports.flatMap(({ report }) => unansweredAddresses(report)));
   if (dead.size === 0) return [];
   for (const { report } of reports)
     for (const row of report.connections) if (isLive(row)) dead.delete(hostPart(row.address));
@@ -62,6 +62,7 @@ const linkedPeers = ({ reports }: FindingContext) => {
   return [...found.values()];
 };
 
+/** Finds the peers whose IP address has changed: nothing answers at the one in PEERS, and they are linked from another. */
 export const movesOf = memoize((context: FindingContext): readonly Move[] => {
   const { peers, spares, directory, reports, removed, change, faults } = context;
   const dead = change?.target ? [] : deadAddresses(reports).filter((address) => isListed(context, address));
@@ -93,7 +94,10 @@ export const movesOf = memoize((context: FindingContext): readonly Move[] => {
   });
 });
 
-/** A host has a new IP address. It stays linked as long as it dials the others, but they can't dial it. */
+/**
+ * Reports hosts that have a new IP address. Such a host stays linked as long as it dials the others, but they can't dial
+ * it.
+ */
 export const movedPeers = (context: FindingContext): readonly Found[] =>
   movesOf(context).map(({ host, nickname, name, from, to, isSure }): Found => {
     const who = nickname || name;

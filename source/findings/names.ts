@@ -4,8 +4,8 @@ import { cloneRemedy, givenName, NEW_MACHINE_ID } from '../host/startup/startup-
 import type { PeerName } from '../weave/peer-report.ts';
 import { type FindingContext, type Found, inOrder, memberOf } from './finding.ts';
 
-/** Names that several hosts have, by their own reports or by a refused link. */
-const collisions = (context: FindingContext): ReadonlyMap<PeerName, readonly HostAddress[]> => {
+/** Finds the peer names that several hosts have, by their own reports or by a refused link. */
+const findCollisions = (context: FindingContext): ReadonlyMap<PeerName, readonly HostAddress[]> => {
   const { directory, faults, brokenLinks } = context;
   const found = new Map<PeerName, (HostAddress | null)[]>(
     [...directory.shared].map(([name, ids]) => [name, [...ids]]),
@@ -32,12 +32,13 @@ const collisions = (context: FindingContext): ReadonlyMap<PeerName, readonly Hos
   );
 };
 
-/** Peers whose name another host has, too. */
+/** Returns the peers whose peer name another host has, too. */
 export const sharingNames = (context: FindingContext): ReadonlySet<HostAddress> =>
-  new Set([...collisions(context).values()].flat());
+  new Set([...findCollisions(context).values()].flat());
 
+/** Reports each peer name that several hosts have, as happens when a machine is cloned. */
 export const nameCollisions = (context: FindingContext): readonly Found[] =>
-  [...collisions(context)].map(([name, peers]) => {
+  [...findCollisions(context)].map(([name, peers]) => {
     const machines = peers.map((id) => memberOf(context, id)?.facts?.machineId);
     const [first] = machines;
     const isClone =
@@ -63,7 +64,7 @@ export const nameCollisions = (context: FindingContext): readonly Found[] =>
     };
   });
 
-/** A mistake in the config, not on the hosts. */
+/** Reports hosts of the config that lead to the same machine. That is a mistake in the config, not on the hosts. */
 export const sameMachine = ({ duplicates }: FindingContext): readonly Found[] =>
   duplicates.map((peers) => ({
     id: 'name-collision',

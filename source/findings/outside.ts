@@ -23,17 +23,25 @@ import {
 } from './finding.ts';
 import { movesOf } from './moved.ts';
 
-/** A peer that was removed as dead runs again. Its old data makes it use addresses that belong to others now. */
+/**
+ * Reports peers that were removed as dead and run again, or would at their next boot. Their old data makes them use
+ * addresses that belong to others now.
+ */
 export const stalePeers = (context: FindingContext): readonly Found[] => {
   const hosts = new Map([...context.peers, ...context.spares].map((host) => [host.id, host]));
   return lastMarks(context.removed).flatMap((mark) => {
     const back = context.returned.find(({ name }) => name === mark.name);
-    return back ? cameBack(back, (id) => hosts.has(id)) : mayStart(mark, hosts.get(mark.address));
+    return back
+      ? reportReturnedPeer(back, (id) => hosts.has(id))
+      : reportStartAtBoot(mark, hosts.get(mark.address));
   });
 };
 
-/** Weave of a removed peer is stopped now, and starts at the next boot. */
-const mayStart = ({ address, nickname }: Removed, host: Member | Spare | undefined): readonly Found[] =>
+/** Reports a removed peer whose weave is stopped now, but would start with its old data at the next boot. */
+const reportStartAtBoot = (
+  { address, nickname }: Removed,
+  host: Member | Spare | undefined,
+): readonly Found[] =>
   about(host?.unit && startsAtBoot(host.unit.enabled) && host.facts?.leftovers.volume ? [address] : [], {
     id: 'removed-came-back',
     title: `${nickname || address} can start again with stale data`,
@@ -42,7 +50,7 @@ const mayStart = ({ address, nickname }: Removed, host: Member | Spare | undefin
     cure: cureBy('wipe-peer', address),
   });
 
-const cameBack = (back: Returned, isHost: (id: HostAddress) => boolean): Found => {
+const reportReturnedPeer = (back: Returned, isHost: (id: HostAddress) => boolean): Found => {
   const { name, nickname, address, at, run, marked, seenBy } = back;
   const who = back.isMember ? address : address === NO_HOST ? name : nickname || address;
   const peers = [...new Set([address, ...seenBy])].filter(isHost);
@@ -70,7 +78,7 @@ const cameBack = (back: Returned, isHost: (id: HostAddress) => boolean): Found =
   };
 };
 
-/** The host that is being added didn't join the others. */
+/** Reports that the host that is being added made a cluster of its own instead of joining. */
 export const addedApart = ({ spares, changing }: FindingContext): readonly Found[] =>
   about(
     spares.filter(({ id }) => id === changing),
@@ -83,10 +91,10 @@ export const addedApart = ({ spares, changing }: FindingContext): readonly Found
     },
   );
 
-/** Weave runs on a host that is in no PEERS. */
+/** Reports hosts of the config on which weave runs although no PEERS names them. */
 export const unlisted = (context: FindingContext): readonly Found[] => {
   const { spares, removed, peers, changing } = context;
-  // `stalePeers` has those that were removed, and `addedApart` the one that is being added.
+  // `reportStalePeers` covers the removed hosts, and `reportFailedJoin` the one that is being added.
   const running = spares.filter(
     ({ id, host }) =>
       id !== changing &&
@@ -114,7 +122,7 @@ export const unlisted = (context: FindingContext): readonly Found[] => {
   });
 };
 
-/** Live peers that the config of this console doesn't have. */
+/** Reports live peers in the mesh that the config of this console doesn't have. */
 export const unknownPeers = (context: FindingContext): Found | [] => {
   const { directory, removed, outside, peers, missingInConfig, change } = context;
   const { hosts: listed, by } = missingInConfig;
@@ -136,7 +144,7 @@ export const unknownPeers = (context: FindingContext): Found | [] => {
         lastReport?.report.name === name ||
         lastReading?.facts.hostname === nickname,
     );
-    // `configOutdated` has those that are in PEERS.
+    // `reportUnconfiguredPeers` covers those that are in PEERS.
     return !isMember && !isSpare && !listed.includes(address ?? '') && !listed.includes(nickname);
   });
   if (found.length === 0) return [];
@@ -157,7 +165,10 @@ export const unknownPeers = (context: FindingContext): Found | [] => {
   };
 };
 
-/** One finding for each other cluster. It has no fix: a reset or a sync would destroy a healthy peer. */
+/**
+ * Reports hosts of the config that are in another cluster. No fix is offered: a reset or a sync would destroy a healthy
+ * peer.
+ */
 export const otherClusters = (context: FindingContext): readonly Found[] => {
   const clusters = groupsBy(context.elsewhere, ([id, partners]) => [id, ...partners].sort().join());
   return clusters.map((hosts) => {

@@ -9,7 +9,7 @@ import { about, cureBy, type FindingContext, type Found, inOrder, memberOf, whic
 import { isRefused } from './links.ts';
 import { sharingNames } from './names.ts';
 
-const shareOf = ({ space }: FindingContext, owners: readonly LostOwner[]): string => {
+const describeShare = ({ space }: FindingContext, owners: readonly LostOwner[]): string => {
   const size = owners.reduce((sum, owner) => sum + owner.size, 0);
   const range = space.rangeSize;
   return range ? `${Math.max(1, Math.round((size / range) * 100))}% of the addresses` : `${size} addresses`;
@@ -46,8 +46,8 @@ const isJoining = (
   return sees(back) || (isIn(out, ['connecting']) && !isIn(back, ['connecting']));
 };
 
-/** The network is cut between peers that run. */
-const partition = (context: FindingContext, cut: readonly LostOwner[]): readonly Found[] => {
+/** Reports that the network is cut between peers that run. */
+const reportPartition = (context: FindingContext, cut: readonly LostOwner[]): readonly Found[] => {
   const involved = new Set(cut.flatMap((owner) => [context.directory.byRef(owner), ...owner.by]));
   // Weave mixes up peers with the same name, which looks like a partition.
   const clones = sharingNames(context);
@@ -73,13 +73,14 @@ const partition = (context: FindingContext, cut: readonly LostOwner[]): readonly
 export const isPartition = ({ id, severity }: Pick<Found, 'id' | 'severity'>): boolean =>
   id === 'owner-unreachable' && severity === 'critical';
 
-const notAgain = ({ run }: Removed): string =>
+const alreadyRemovedAdvice = ({ run }: Removed): string =>
   `It is marked as removed. Don't run rmpeer again: see weave-console history show ${run}.`;
 
-const unreachableOwners = (context: FindingContext, owners: readonly LostOwner[]): readonly Found[] => {
+/** Reports owners of addresses that no peer can reach. */
+const reportDownOwners = (context: FindingContext, owners: readonly LostOwner[]): readonly Found[] => {
   const { directory, peers } = context;
   const known = inOrder(context, owners.map(directory.byOwner));
-  // `stopped` says this already.
+  // `reportStoppedPeers` covers this already.
   if (known.length === owners.length && known.every((id) => memberOf(context, id)?.state === 'stopped'))
     return [];
   // An unknown owner may be a member that never answered.
@@ -107,9 +108,9 @@ const unreachableOwners = (context: FindingContext, owners: readonly LostOwner[]
       severity: 'warning',
       peers: [...known, ...silent],
       title: `${who} ${is} down`,
-      because: `No peer can reach ${it}. ${owns} ${shareOf(context, owners)}.${alias}${refuses ? ` ${who} refuses SSH, so it may still be powered on.` : ''}`,
+      because: `No peer can reach ${it}. ${owns} ${describeShare(context, owners)}.${alias}${refuses ? ` ${who} refuses SSH, so it may still be powered on.` : ''}`,
       remedy: marked
-        ? notAgain(marked)
+        ? alreadyRemovedAdvice(marked)
         : isLastOfTwo
           ? `Check the host itself: it may only be cut off. If it is dead for good: weave-console remove-dead ${other}.`
           : 'Fix the host or its network. If it is dead for good, remove it.',
@@ -119,7 +120,8 @@ const unreachableOwners = (context: FindingContext, owners: readonly LostOwner[]
   ];
 };
 
-const oldName = (context: FindingContext, old: OldName): Found => {
+/** Reports a peer name that still owns addresses, although no host has it any more. */
+const reportOldName = (context: FindingContext, old: OldName): Found => {
   const { name, nickname, successor } = old;
   const { removed, quorum } = context;
   const marked = context.changing === name ? undefined : removed.find((one) => one.name === name);
@@ -136,16 +138,16 @@ const oldName = (context: FindingContext, old: OldName): Found => {
       successor === null
         ? `Former peer ${nickname || name} owns addresses`
         : `An old name of ${successor} owns addresses`,
-    because: `${name} owns ${shareOf(context, [old])}. ${why}`,
+    because: `${name} owns ${describeShare(context, [old])}. ${why}`,
     remedy: marked
-      ? notAgain(marked)
+      ? alreadyRemovedAdvice(marked)
       : `If no machine uses this name any more: weave-console remove-dead ${name}.`,
     // Without a successor it may be a peer outside PEERS that is only cut off.
     cure: successor !== null && isWhole && !marked ? cureBy('reclaim-peer', name) : undefined,
   };
 };
 
-/** Nobody can hand out the addresses of an owner that is cut off or gone. */
+/** Reports owners of addresses that are cut off by a partition, down, or gone. Nobody can hand out their addresses. */
 export const ownersUnreachable = (context: FindingContext): readonly Found[] => {
   const { directory, reports } = context;
   const [main = [], ...parts] = context.quorum.mesh.cliques;
@@ -162,9 +164,9 @@ export const ownersUnreachable = (context: FindingContext): readonly Found[] => 
   const alone = which(context, ({ ipam }) => ipam.phase === 'owners-unreachable');
   const isCutOff = parts.length > 0 && !alone.some((id) => main.includes(id));
   return [
-    ...(cutOff.length > 0 ? partition(context, cutOff) : []),
-    ...(dead.length > 0 ? unreachableOwners(context, dead) : []),
-    ...old.map((one) => oldName(context, one)),
+    ...(cutOff.length > 0 ? reportPartition(context, cutOff) : []),
+    ...(dead.length > 0 ? reportDownOwners(context, dead) : []),
+    ...old.map((one) => reportOldName(context, one)),
     ...about(alone, {
       id: 'all-owners-unreachable',
       severity: isCutOff ? 'warning' : 'critical',

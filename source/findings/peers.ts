@@ -22,7 +22,7 @@ const HELP: Readonly<Record<ConnectionProblemKind | 'garbled', string>> = {
   garbled: 'Check what listens on the status port there, and statusAddress in the config.',
 };
 
-/** What to do about failed polls, the most frequent problem first. */
+/** Returns the advice for failed polls, that for the most frequent problem first. */
 function helpFor(polls: readonly (PollResult | null)[]): string {
   const helps = polls.flatMap((poll) => {
     if (poll?.kind === 'silent') return poll.why.help ?? HELP[poll.why.kind];
@@ -31,14 +31,14 @@ function helpFor(polls: readonly (PollResult | null)[]): string {
   return [...new Set(groupsBy(helps, String).sort(largestFirst).flat())].join(' ');
 }
 
-const errorOf = (context: FindingContext, id: HostAddress | undefined): string => {
+const pollErrorText = (context: FindingContext, id: HostAddress | undefined): string => {
   const poll = memberOf(context, id)?.host.poll;
   const text =
     poll?.kind === 'silent' ? withoutRetry(poll.why.text) : poll?.kind === 'garbled' ? poll.why : '';
   return endSentence(clean(text, 1000));
 };
 
-/** The cluster is still to be created. */
+/** Reports that the cluster is still to be created. */
 export const noCluster = (context: FindingContext): readonly Found[] =>
   about(context.isFresh ? which(context, ({ facts }) => facts !== null) : [], {
     id: 'not-primed',
@@ -48,31 +48,31 @@ export const noCluster = (context: FindingContext): readonly Found[] =>
     cure: cureBy('bootstrap', null),
   });
 
-/** Weave runs, but doesn't answer. */
+/** Reports peers on which weave runs, but doesn't answer. */
 export const hung = (context: FindingContext): readonly Found[] => {
   const peers = which(context, ({ state }) => state === 'hung');
   return about(peers, {
     id: 'weaver-hangs',
     severity: 'critical',
     title: `Weave on ${names(peers)} doesn't respond`,
-    because: `SSH works, but weave doesn't: ${errorOf(context, peers[0])}`,
+    because: `SSH works, but weave doesn't: ${pollErrorText(context, peers[0])}`,
     remedy: 'Check load and memory there, then restart weave.',
     cure: cureBy('restart-peer', peers[0]),
   });
 };
 
-/** A report that is newer than the reading shows that weave is back. */
-const unitFailed = (peer: Member): boolean => {
+/** Whether weave's unit has failed and weave is still down. A report that is newer than the reading shows that it is back. */
+const hasUnitFailed = (peer: Member): boolean => {
   const { poll, reading } = peer.host;
   const isBack = poll?.kind === 'report' && poll.at > (reading?.at ?? 0);
   return peer.unit?.active === 'failed' && !isBack && !isRunning(peer);
 };
 
-/** Weave failed, was stopped or is not installed. */
+/** Reports peers on which weave has failed, was stopped, or is not installed. */
 export const stopped = (context: FindingContext): readonly Found[] => {
-  const failed = which(context, unitFailed);
+  const failed = which(context, hasUnitFailed);
   const first = memberOf(context, failed[0]);
-  // The first reading of the host tells which of them it is.
+  // Only the first reading of the host tells whether weave failed, was stopped or is not installed.
   const isDown = ({ state, host, unit }: Member) =>
     state === 'stopped' && host.reading !== null && unit?.active !== 'failed';
   const halted = which(context, (peer) => isDown(peer) && isInstalled(peer.host) !== false);
@@ -104,7 +104,7 @@ export const stopped = (context: FindingContext): readonly Found[] => {
   ];
 };
 
-/** SSH doesn't reach a peer, or its answer can't be read. It is down only if no other peer sees it. */
+/** Reports peers that SSH doesn't reach, or whose answer can't be read. A peer is called down only if no other peer sees it. */
 export const unseen = (context: FindingContext): readonly Found[] => {
   const { duplicates, brokenLinks, peers: all } = context;
   const waiting = which(context, ({ host }) => loginWaitsFor(host.poll) !== undefined);
@@ -113,7 +113,7 @@ export const unseen = (context: FindingContext): readonly Found[] => {
     (state === 'silent' || state === 'garbled') &&
     !duplicates.some((group) => group.includes(id));
   const isDown = (peer: Member) => isOutOfSight(peer, context);
-  // `noLinks` and `udpBlocked` say why.
+  // `reportTcpFailures` and `reportBlockedUdp` explain such a peer.
   const hasBrokenLink = (id: HostAddress) =>
     brokenLinks.some(({ to }) => to === id) ||
     all.some(({ reported }) => reported?.states.get(id) === 'pending');
@@ -123,7 +123,7 @@ export const unseen = (context: FindingContext): readonly Found[] => {
     return about(peers, {
       id: 'unseen',
       title,
-      because: `${errorOf(context, peers[0])}${seen}`,
+      because: `${pollErrorText(context, peers[0])}${seen}`,
       remedy: helpFor(members.map(({ host }) => host.poll)),
     });
   };

@@ -34,17 +34,17 @@ import { differInPassword } from './links.ts';
 import { movesOf } from './moved.ts';
 import { lacksFullList } from './startup.ts';
 
-/** The finding for a rule that fails. */
+/** Describes the finding that is made if a rule fails. */
 type Alarm = {
   readonly rule: Rule;
   readonly id: string;
   readonly severity: Severity | ((context: FindingContext) => Severity);
-  /** Weave refuses links with this fault. Then the finding is critical. */
+  /** The error with which weave refuses links because of this difference. If a link has it, the finding is critical. */
   readonly refused?: ConnectionFault;
   readonly cure?: 'align' | 'restart-peer';
 };
 
-/** An old list in a running peer matters only if the next start doesn't fix it. */
+/** Returns the severity of an old list in a running peer. It matters only if the next start doesn't fix it. */
 const targetSeverity = ({ results, quorum }: FindingContext): Severity => {
   const files = results.get(lists.id) ?? [];
   const isKnown = files.some(({ state }) => state !== 'unknown');
@@ -52,7 +52,10 @@ const targetSeverity = ({ results, quorum }: FindingContext): Severity => {
   return isSame || (!isKnown && quorum.ipam.phase === 'ready') ? 'info' : 'warning';
 };
 
-/** Weave links peers with different default subnets, but not with different ranges. */
+/**
+ * Returns the severity of different ranges. Weave links peers with different default subnets, but not with different
+ * ranges.
+ */
 const rangeSeverity = ({ peers }: FindingContext): Severity =>
   new Set(peers.flatMap(({ report }) => report?.ipam?.range || [])).size > 1 ? 'critical' : 'warning';
 
@@ -86,20 +89,20 @@ const lockedOut = (context: FindingContext): readonly HostAddress[] =>
     context.missingLinks.flatMap(({ ends, atFault }) => (differInPassword(context, ...ends) ? atFault : [])),
   );
 
-const findingOf = (context: FindingContext, alarm: Alarm): readonly Found[] => {
+const reportFailedRule = (context: FindingContext, alarm: Alarm): readonly Found[] => {
   const { rule, id, severity, refused, cure } = alarm;
   const results = context.results.get(rule.id) ?? [];
   const differing = problems(results).map(({ host }) => host);
   const usual = results.flatMap(({ host, state }) => (state === 'ok' ? host : []));
-  // A sync goes by the majority, so it is no cure where that has not joined the cluster yet.
+  // A sync goes by the majority, so it doesn't help where that has not joined the cluster yet.
   const newcomers = rule === atBoot || rule === passwordInUse ? [] : newcomersIn(context.reports);
   const isOutvoted =
     differing.length > usual.length && usual.length > 0 && differing.every((id) => newcomers.includes(id));
   if (isOutvoted && rule === targets) return [];
-  // `notUniform` tells these: a sync has no list to copy.
-  const isOfLists = differing.length > 0 && (rule === lists || rule === targets);
+  // `reportUneditableLists` covers these: a sync has no list to copy.
+  const isAboutLists = differing.length > 0 && (rule === lists || rule === targets);
   if (
-    isOfLists &&
+    isAboutLists &&
     (lacksFullList(context) ||
       (context.peers.every(({ facts }) => !facts || adoptionObstacle(facts)) && rule === lists))
   )
@@ -130,6 +133,7 @@ const findingOf = (context: FindingContext, alarm: Alarm): readonly Found[] => {
   return about(peers, {
     id,
     severity: level,
+    subject: rule.headline === undefined ? rule.subject : undefined,
     title: `${rule.headline ?? `${rule.subject} differs`} on ${names(peers)}${reason && !other ? `: ${reason}` : ''}`,
     because: because.join(' '),
     remedy: isOutvoted
@@ -143,14 +147,14 @@ const findingOf = (context: FindingContext, alarm: Alarm): readonly Found[] => {
   });
 };
 
-/** What should be the same on all peers, but isn't. Of several findings about the password, the worst is enough. */
+/** Reports what should be the same on all peers, but isn't. Of several findings about the password, only the worst is kept. */
 export const differences = memoize((context: FindingContext): readonly Found[] => {
-  const found = alarms.flatMap((alarm) => findingOf(context, alarm));
+  const found = alarms.flatMap((alarm) => reportFailedRule(context, alarm));
   const [worst] = found.filter(({ id }) => id === 'password-mismatch');
   return found.filter((one) => one.id !== 'password-mismatch' || one === worst);
 });
 
-/** Peers that the config of this console doesn't have. */
+/** Reports peers that PEERS names, but that the config of this console doesn't have. */
 export const configOutdated = (context: FindingContext): Found | [] => {
   const { missingInConfig, elsewhere, quorum } = context;
   const hosts = missingInConfig.hosts.filter(

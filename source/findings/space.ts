@@ -3,13 +3,16 @@ import { about, type FindingContext, type Found, which } from './finding.ts';
 
 /** The share of the range from which it counts as nearly full. */
 const NEARLY_FULL = 0.9;
-/** Weave hands out neither the network address nor the broadcast address. */
+/** The number of addresses that weave never hands out: the network address and the broadcast address. */
 const RESERVED = 2;
 
 const FREE_SOME =
   'Remove containers that are no longer needed. A larger --ipalloc-range needs a reset of all peers.';
 
-/** Containers wait for an address, or soon will. Peers that don't answer use addresses too, so the count is a lower limit. */
+/**
+ * Reports that containers wait for an address, or that the range is nearly full. The count of used addresses is a lower
+ * limit, since peers that don't answer use some, too.
+ */
 export const outOfAddresses = (context: FindingContext): readonly Found[] => {
   const { reports, space, clusters } = context;
   const waiting = which(context, ({ ipam }) => ipam.phase === 'waiting-for-space');

@@ -31,10 +31,11 @@ const isOff = (host: AnyHost): boolean => !host.report && !isRunning(host);
 const ifFatal = (obstacle: Obstacle | null): Obstacle | null =>
   obstacle?.weight === 'fatal' ? obstacle : null;
 
-const MOST_TOLD = 3;
+/** The most obstacles that one finding explains. */
+const MAX_EXPLAINED = 3;
 
-/** One finding for members, and one for spares. */
-const findings = (
+/** Reports the hosts that have an obstacle: in a warning for the members, and in a note for the spares. */
+const reportObstacles = (
   { peers, spares }: FindingContext,
   id: string,
   title: (hosts: string) => string,
@@ -42,18 +43,18 @@ const findings = (
 ): readonly Found[] =>
   [peers, spares].flatMap((hosts) => {
     const all = shared(hosts.map((host) => [host.id, obstacleOn(host)]));
-    const told = all.slice(0, MOST_TOLD);
+    const explained = all.slice(0, MAX_EXPLAINED);
     const found = hosts.filter((host) => all.some((one) => one.hosts.includes(host.id)));
     return about(found, {
       id,
       severity: hosts === peers ? 'warning' : 'info',
       title: title(names(found)),
-      because: told.map(({ because }) => because).join(' '),
-      remedy: [...new Set(told.map(({ remedy }) => remedy || 'Install Docker there.'))].join(' '),
+      because: explained.map(({ because }) => because).join(' '),
+      remedy: [...new Set(explained.map(({ remedy }) => remedy || 'Install Docker there.'))].join(' '),
     });
   });
 
-const overlapOn = (host: AnyHost, range: string | null): Obstacle | null => {
+const routeOverlapObstacle = (host: AnyHost, range: string | null): Obstacle | null => {
   const obstacle = host.facts && routeObstacle(host.facts, range);
   if (!isOff(host)) return ifFatal(obstacle);
   const error = host.facts?.lastWords.find((words) => /overlaps with existing route/.test(words));
@@ -62,8 +63,8 @@ const overlapOn = (host: AnyHost, range: string | null): Obstacle | null => {
   return fatal(() => `Weave said last: ${quote(error)}.`, 'Delete the route.');
 };
 
-/** A stopped member keeps its data. */
-const leftoversOn = (host: AnyHost): Obstacle | null => {
+/** Returns an obstacle if a stopped host has old weave data. A member with a unit is meant to keep its data. */
+const leftoverObstacle = (host: AnyHost): Obstacle | null => {
   const parts = host.facts === null ? [] : leftoverNames(host.facts.leftovers, true);
   if (parts.length === 0 || !isOff(host) || ('state' in host && host.unit?.load !== 'not-found')) return null;
   return doubt(
@@ -72,7 +73,7 @@ const leftoversOn = (host: AnyHost): Obstacle | null => {
   );
 };
 
-const unresolvable = (context: FindingContext): readonly Found[] => {
+const reportUnresolvableNames = (context: FindingContext): readonly Found[] => {
   const refusals = context.faults.filter(({ fault }) => fault === 'unresolvable');
   const [first] = shared(
     context.peers.map(({ id, facts }) => [id, nameObstacle(facts?.file.unresolved ?? [])]),
@@ -93,18 +94,18 @@ const unresolvable = (context: FindingContext): readonly Found[] => {
   });
 };
 
-/** What stops weave from starting, or makes it start wrongly. */
+/** Reports what would stop weave from starting on a host, or make it start wrongly. */
 export const cannotStart = (context: FindingContext): readonly Found[] => {
   const range = context.space.range ?? lastRange(context);
   const marked = which(context, ({ facts }) => facts !== null && hasByteOrderMark(facts.file));
   return [
-    ...findings(
+    ...reportObstacles(
       context,
       'docker-mismatch',
       (who) => `Weave won't start again on ${who}`,
       ({ facts }) => facts && ifFatal(dockerObstacle(facts)),
     ),
-    ...findings(
+    ...reportObstacles(
       context,
       'file-misread',
       (who) => `systemd misreads the config file on ${who}`,
@@ -112,13 +113,13 @@ export const cannotStart = (context: FindingContext): readonly Found[] => {
     ).map((found) =>
       marked.includes(found.peers[0] ?? '') ? { ...found, cure: cureBy('align', null) } : found,
     ),
-    ...unresolvable(context),
-    ...findings(
+    ...reportUnresolvableNames(context),
+    ...reportObstacles(
       context,
       'range-overlap',
       (who) => `A route on ${who} overlaps the IP range`,
-      (host) => overlapOn(host, range),
+      (host) => routeOverlapObstacle(host, range),
     ),
-    ...findings(context, 'leftover', (who) => `${who} has old weave data`, leftoversOn),
+    ...reportObstacles(context, 'leftover', (who) => `${who} has old weave data`, leftoverObstacle),
   ];
 };

@@ -18,7 +18,7 @@ import { about, cureBy, type FindingContext, type Found, type Member, memberOf, 
 
 // Findings about the way in which the peers start weave.
 
-/** Weave runs in a way that this program can only watch. */
+/** Reports peers that this program can only watch, such as those where Kubernetes runs weave. */
 export const unsupported = ({ peers }: FindingContext): readonly Found[] =>
   [...Map.groupBy(peers, ({ facts }) => facts?.setup?.platform)].flatMap(([platform, same]) =>
     platform
@@ -43,7 +43,7 @@ export const lacksFullList = memoize((context: FindingContext): boolean => {
   return !isFresh && peers.some(({ facts }) => facts?.setup) && hasNoFullList(cluster, directory.ids);
 });
 
-/** The cluster runs, but changes can't edit its list of peers. */
+/** Reports peers whose list of peers a change can't edit, and clusters that must be adopted first. */
 export const notUniform = (context: FindingContext): readonly Found[] => {
   const { peers } = context;
   const unclear = shared(peers.map(({ id, facts }) => [id, facts && unclearObstacle(facts)]));
@@ -85,7 +85,7 @@ const restartsByDocker = ({ container }: Member): boolean => (container?.restart
 const allowsRestarts = ({ facts }: Member): boolean =>
   facts !== null && launchOption(facts, 'no-restart') === null;
 
-/** Weave doesn't start by its unit alone. A host without a unit has a finding of its own. */
+/** Reports peers where weave was started by hand, or where Docker or systemd restarts it automatically. */
 export const launchedOtherwise = (context: FindingContext): readonly Found[] => {
   const byHand = which(context, (peer) => {
     const { unit, facts } = peer;

@@ -4,7 +4,7 @@ import { hostNow } from '../host/host-state.ts';
 import { findingsOf } from './index.ts';
 import type { StatusDocument } from './status-schema.ts';
 
-/** `at` is the time in ISO 8601, `now` the monotonic time from which ages are counted. */
+/** `at` is the current time in ISO 8601, and `now` the monotonic time from which ages are counted. */
 type StatusOptions = { readonly at: string; readonly now: Millis; readonly lock: StatusDocument['lock'] };
 
 /** Makes the output of `status --json`. It has only what is known now, nothing from older reports. */
@@ -21,7 +21,7 @@ export function statusDocument(view: ClusterView, { at, now, lock }: StatusOptio
       mesh: { configured, connected, majority, cliques: cliques.map((clique) => [...clique]) },
     },
     lock,
-    findings: findingsOf(view).map(({ cure: _, steps: _steps, ...finding }) => ({
+    findings: findingsOf(view).map(({ cure: _, steps: _steps, subject: _subject, ...finding }) => ({
       ...finding,
       peers: [...finding.peers],
       ...(finding.fix && { mend: finding.fix }),

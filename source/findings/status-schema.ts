@@ -86,7 +86,7 @@ const lock = z
   })
   .describe('The maintenance lock');
 
-/** `status --json`, and the source of schema/status.schema.json. Fields may be added, but never removed. */
+/** The schema of `status --json`, and the source of schema/status.schema.json. Fields may be added, but never removed. */
 export const statusSchema = z
   .object({
     schema: z.literal(1),
@@ -106,4 +106,5 @@ export const statusSchema = z
   })
   .meta({ title: 'weave-console status', description: 'What `weave-console status --json` prints' });
 
+/** The output of `status --json`. */
 export type StatusDocument = z.infer<typeof statusSchema>;

@@ -1,5 +1,6 @@
+import { groupsBy } from '../base/majority.ts';
 import { names, say } from '../base/text/words.ts';
-import { describePeer } from '../cluster/describe/describe.ts';
+import { describePeer, peerStatus } from '../cluster/describe/describe.ts';
 import { linkState } from '../cluster/links.ts';
 import type { MissingLink } from '../cluster/missing-links.ts';
 import { firewallPorts, portOf } from '../cluster/weave-port.ts';
@@ -9,7 +10,7 @@ import { about, type FindingContext, type Found, inOrder, memberOf, which } from
 import { LINKS, missingText } from './links.ts';
 import { detourOf, openUdp } from './udp.ts';
 
-/** Ids of findings that only repeat a row or a link, and so make no event. */
+/** The ids of the findings that only repeat the state of a peer or a link, and so make no event. */
 export const SYMPTOMS: readonly string[] = ['link-missing', 'not-ready', 'being-changed'];
 
 const PRIMING = ['not-primed', 'awaiting-consensus', 'quorum-too-big', 'quorum-too-small'];
@@ -17,7 +18,7 @@ const PRIMING = ['not-primed', 'awaiting-consensus', 'quorum-too-big', 'quorum-t
 const explainsLinks = ({ id, severity }: Found): boolean =>
   LINKS.includes(id) || (severity === 'critical' && id !== 'all-owners-unreachable');
 
-const linksWithoutCause = (context: FindingContext, links: readonly MissingLink[]): readonly Found[] => {
+const reportUnexplainedLinks = (context: FindingContext, links: readonly MissingLink[]): readonly Found[] => {
   const causes = inOrder(
     context,
     links.flatMap(({ atFault }) => atFault),
@@ -37,8 +38,8 @@ const linksWithoutCause = (context: FindingContext, links: readonly MissingLink[
   });
 };
 
-/** Weave itself says that it isn't ready, whatever its links are. */
-const notReady = (context: FindingContext): readonly Found[] => {
+/** Reports peers whose weave says that it is still starting, or runs without address allocation. */
+const reportNotReady = (context: FindingContext): readonly Found[] => {
   const degraded = context.peers.filter(({ id, state }) => state === 'degraded' && id !== context.changing);
   const starting = degraded.flatMap(({ id, report }) => (report?.ready ? [] : id));
   const bare = degraded.flatMap(({ id, report }) => (report?.ready && !report.ipam ? id : []));
@@ -63,7 +64,7 @@ const UNPRIMED = {
   remedy: 'A linked peer gets the data within seconds. If this stays, read its log: docker logs weave.',
 };
 
-/** What is said of a peer whose state no other finding explains. */
+/** The finding for a peer whose state no other finding explains. */
 const BY_STATE: Partial<Record<PeerState, Pick<Found, 'id' | 'because' | 'remedy'>>> = {
   idle: { id: 'not-primed', ...UNPRIMED },
   waiting: { id: 'awaiting-consensus', ...UNPRIMED },
@@ -80,19 +81,23 @@ const UNEXPLAINED = {
   remedy: 'Check the host, and the log of weave there: docker logs weave.',
 };
 
-const byState = (context: FindingContext, ids: readonly HostAddress[]): readonly Found[] => {
+const reportByState = (context: FindingContext, ids: readonly HostAddress[]): readonly Found[] => {
   const peers = context.peers.filter(({ id }) => ids.includes(id));
-  return [...Map.groupBy(peers, (peer) => describePeer(peer, context).text)].flatMap(([word, same]) =>
+  return groupsBy(peers, (peer) => peerStatus(peer, context)).flatMap((same) =>
     about(same, {
-      ...(BY_STATE[same[0]?.state ?? 'unseen'] ?? UNEXPLAINED),
-      title: word === 'down' ? `${say(same, 'is', 'are')} down` : `${names(same)}: ${word}`,
+      ...(BY_STATE[same[0].state] ?? UNEXPLAINED),
+      title:
+        peerStatus(same[0], context) === 'down'
+          ? `${say(same, 'is', 'are')} down`
+          : `${names(same)}: ${describePeer(same[0], context).text}`,
     }),
   );
 };
 
 /**
- * Completes the findings, so that each peer that isn't ready is named by one. A peer joins the finding that explains its state.
- * If there is none, its symptom is told at once: most causes take time to prove, and a single `status` has no time.
+ * Completes the findings, so that each peer that isn't ready is named by one. A peer is added to the finding that explains
+ * its state. If there is none, its symptom is reported at once: most causes take time to prove, and `status` looks only
+ * once.
  */
 export const withSymptoms = (context: FindingContext, found: readonly Found[]): readonly Found[] => {
   const { changing, missingLinks } = context;
@@ -112,7 +117,11 @@ export const withSymptoms = (context: FindingContext, found: readonly Found[]): 
     missingLinks.filter(({ atFault }) => atFault.some((id) => id !== changing)),
     causeOf,
   );
-  const all = [...found, ...linksWithoutCause(context, links.get(undefined) ?? []), ...notReady(context)];
+  const all = [
+    ...found,
+    ...reportUnexplainedLinks(context, links.get(undefined) ?? []),
+    ...reportNotReady(context),
+  ];
 
   const named = new Set(all.flatMap(({ severity, peers }) => (severity === 'info' ? [] : peers)));
   const unnamed = unready.filter((id) => !named.has(id));
@@ -126,7 +135,7 @@ export const withSymptoms = (context: FindingContext, found: readonly Found[]): 
   const rest = joining.get(undefined) ?? [];
   return [
     ...all.map((one) => ({ ...one, peers: [...one.peers, ...(joining.get(one) ?? [])] })),
-    ...byState(
+    ...reportByState(
       context,
       rest.filter((id) => id !== changing),
     ),

@@ -6,12 +6,12 @@ import type { HostAddress } from '../host/inventory.ts';
 import { about, type FindingContext, type Found, inOrder } from './finding.ts';
 import { pairsText } from './links.ts';
 
-/** A healthy link is pending for a second or two. */
+/** How long a link must be pending before UDP counts as blocked. A healthy link is pending for a second or two. */
 const PENDING: Millis = 20_000;
 /** Reports that were read so close together show the same moment. */
 const SAME_MOMENT: Millis = 1_000;
 
-/** The links over which UDP is known not to pass, each as the peer that says so and the other end. */
+/** Returns the links over which UDP is known not to pass, each as the peer that says so and the other end. */
 const blockedPairs = (context: FindingContext): readonly Pair[] => {
   const members = new Map(context.peers.map((peer) => [peer.id, peer]));
   const stateOf = (from: HostAddress, to: HostAddress) => members.get(from)?.reported?.states.get(to);
@@ -39,14 +39,15 @@ const hasDetour = ({ peers, missingLinks }: FindingContext, { ends }: MissingLin
     ends.every((end) => reported?.states.get(end) === 'established' && !linkBetween(missingLinks, id, end)),
   );
 
-/** Says so if weave routes around all of these links. */
+/** Returns a sentence to append if weave routes around all of these links; otherwise an empty text. */
 export const detourOf = (context: FindingContext, links: readonly MissingLink[]): string =>
   links.every((link) => hasDetour(context, link)) ? ' Traffic takes a detour through other peers.' : '';
 
+/** Names what a firewall must allow for UDP between these peers, as text that continues "Open ". */
 export const openUdp = (context: FindingContext, peers: readonly HostAddress[]): string =>
   `${udpPorts(portOf(context, ...peers))} between these hosts (and ESP if encrypted)`;
 
-/** Peers see each other by TCP, but container traffic doesn't pass. A host is named alone only if all its links fail. */
+/** Reports links where TCP connects but UDP is blocked. The title names a host alone only if all its links fail. */
 export const udpBlocked = (context: FindingContext): readonly Found[] => {
   const { missingLinks, reports } = context;
   const known = blockedPairs(context).map(
@@ -65,7 +66,7 @@ export const udpBlocked = (context: FindingContext): readonly Found[] => {
     (id) => id,
   );
   const others = inOrder(context, ends.keys()).filter((id) => !causes.includes(id));
-  const isOfHosts =
+  const affectsWholeHosts =
     links.length > 1 && causes.every((id) => (ends.get(id)?.length ?? 0) >= reports.length - 1);
   const between =
     links.length === 1
@@ -75,7 +76,7 @@ export const udpBlocked = (context: FindingContext): readonly Found[] => {
         : null;
   return about(causes, {
     id: 'udp-blocked',
-    title: isOfHosts
+    title: affectsWholeHosts
       ? `UDP is blocked on ${names(causes)}`
       : between === null
         ? `UDP is blocked: ${pairsText(context, links)}`

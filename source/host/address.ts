@@ -1,14 +1,15 @@
 import { type HostPort, hostPort } from './inventory.ts';
 
+/** The port on which weave peers connect to each other, unless another is set. */
 export const DEFAULT_PORT = 6783;
 
-/** What Debian's /etc/hosts gives for a host's own name. */
+/** The loopback addresses, including the one that Debian's /etc/hosts gives for a host's own name. */
 export const LOOPBACK: readonly string[] = ['127.0.0.1', '127.0.1.1', '::1'];
 
-/** `:6790` of `h3:6790`; empty without a port. */
+/** Returns the port of an entry with its colon, such as `:6790` for `h3:6790`; empty if it has no port. */
 export const portSuffix = (entry: string): string => /^(?:[^:]+|\[.*\])(:\d+)$/.exec(entry)?.[1] ?? '';
 
-/** Without port and brackets, and as DNS compares it. */
+/** Returns the host of an entry, normalised for comparison: in lower case, without port, brackets and trailing dot. */
 export const hostPart = (entry: string): string =>
   entry
     .slice(0, entry.length - portSuffix(entry).length)
@@ -17,13 +18,16 @@ export const hostPart = (entry: string): string =>
 
 export const isIpv4 = (word: string): boolean => /^\d+(\.\d+){3}$/.test(word);
 
+/** Whether the host of an entry is an IPv4 or IPv6 address, and not a name. */
 export const isIp = (entry: string): boolean => isIpv4(hostPart(entry)) || hostPart(entry).includes(':');
 
+/** Whether the host of an entry is `localhost` or a loopback address. */
 export const isLoopback = (entry: string): boolean => ['localhost', ...LOOPBACK].includes(hostPart(entry));
 
+/** Returns a host name without its domain. An IP address stays as it is. */
 export const shortName = (name: string): string => (isIp(name) ? name : name.replace(/\..*/, ''));
 
-/** An entry of PEERS without the default port. */
+/** Returns an entry of PEERS without `:6783`. Any other port stays. */
 export const bareEntry = (entry: string): string => entry.replace(/:6783$/, '');
 
 /** Splits `h2:6790`, `h2`, `[fd00::1]` or `fd00::1` into host and port. */
@@ -33,10 +37,10 @@ export const hostAndPort = (address: string, usual = DEFAULT_PORT): HostPort => 
   return { host, port: Number(port) };
 };
 
-/** An address in PEERS with the port that weave connects to. */
+/** Returns `HOST:PORT` to which weave connects for an entry of PEERS. */
 export const endpointOf = (address: string): string => hostPort(hostAndPort(address));
 
-/** First and last address of `10.32.0.0/12`, `10.0.0.5` or the short `10/8`; null for anything else. */
+/** Returns the first and last address of `10.32.0.0/12`, `10.0.0.5` or the short `10/8`; null for anything else. */
 const ipv4Range = (text: string): readonly [first: number, last: number] | null => {
   const found = /^(\d{1,3}(?:\.\d{1,3}){0,3})(?:\/(\d{1,2}))?$/.exec(text);
   if (!found) return null;

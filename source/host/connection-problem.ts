@@ -1,4 +1,4 @@
-/** `status --json` uses these words. */
+/** The ways in which a connection can fail. `status --json` prints these ids. */
 export const problemKinds = [
   'refused',
   'timeout',
@@ -19,17 +19,17 @@ export type ConnectionProblem = {
   readonly text: string;
   /** `weave`: SSH works, but weave didn't answer. */
   readonly layer: 'ssh' | 'weave';
-  /** The host accepted the connection or the command, and then failed. */
+  /** Set if the host accepted the connection or the command, and failed only afterwards. */
   readonly answered?: true;
-  /** Something on the way failed, such as a jump host. */
+  /** Set if the host itself was never reached, because something on the way failed, such as a jump host. */
   readonly unasked?: true;
-  /** Nothing has failed: the login waits for this. */
+  /** Set if nothing has failed yet, and the login only waits: for ssh_config to be read, for the host, or for the user. */
   readonly waitsFor?: 'ssh_config' | 'host' | 'person';
-  /** What to do, if the usual help for this kind would mislead. */
+  /** Advice for the user, where the usual advice for this kind would mislead. */
   readonly help?: string;
 };
 
-/** Why a host may be alive although SSH fails, as in `could not be asked`; null if it may be dead. */
+/** Returns why a host may be alive although SSH fails, as in `could not be asked`; null if it may be dead. */
 export const reasonMayBeAlive = ({ kind, answered, unasked }: ConnectionProblem): string | null => {
   if (unasked) return 'could not be asked';
   if (['host-key', 'auth', 'no-shell', 'protocol'].includes(kind)) return 'answers and lets nobody in';
@@ -37,10 +37,10 @@ export const reasonMayBeAlive = ({ kind, answered, unasked }: ConnectionProblem)
   return kind === 'dns' ? 'could not be asked' : null;
 };
 
-/** Drops the countdown to the next try, which changes all the time. */
+/** Removes the countdown to the next try from an error text, because it changes all the time. */
 export const withoutRetry = (text: string): string => text.replace(/ Next try in \d+ s\.$/, '');
 
-/** The messages by which `ssh` reports a refused login. */
+/** Matches the messages by which `ssh` reports a refused login. */
 export const loginRefusal = /permission denied \(|too many authentication failures/i;
 
 /** Whether a host, or a jump host on the way to it, has refused a login. fail2ban counts these. */

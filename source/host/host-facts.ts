@@ -4,20 +4,27 @@ import type { Known } from './host-fields.ts';
 import type { Tombstone } from './tombstone.ts';
 import type { UpgradeFacts } from './upgrade-facts.ts';
 
-/** `systemctl show` of the weave unit. `load` is `not-found` on a host without the unit. */
+/** The state of weave's systemd unit, from `systemctl show`. */
 export type UnitFacts = {
+  /** `LoadState`; `not-found` on a host without the unit. */
   readonly load: string;
+  /** `ActiveState`, such as `active` or `failed`. */
   readonly active: string;
+  /** `SubState`. */
   readonly sub: string;
+  /** `UnitFileState`, such as `enabled`. */
   readonly enabled: string;
+  /** `Result`, such as `success` or `exit-code`. */
   readonly result: string;
+  /** `ExecMainStatus`: the exit code of the main process. */
   readonly mainStatus: number | null;
+  /** The value of `Restart=`. */
   readonly restart: string;
-  /** Salted digest of all in the unit and its drop-ins that `Setup` doesn't show: only to compare hosts. */
+  /** A salted digest of all in the unit and its drop-ins that `Setup` doesn't show. It serves only to compare hosts. */
   readonly digest: string | null;
 };
 
-/** `docker inspect weave`. */
+/** The state of weave's container, from `docker inspect weave`. */
 export type ContainerFacts = {
   /** Docker's word, such as `running` or `exited`; `absent` without a container. */
   readonly status: string;
@@ -25,29 +32,36 @@ export type ContainerFacts = {
   readonly restartPolicy: string | null;
 };
 
-/** Why systemd may not see a variable as people see it. `not-utf-8` loses the whole file, and names no variable. */
+/**
+ * A flaw that makes systemd read a variable of an environment file differently than its author meant. With `not-utf-8`
+ * systemd drops the whole file, so `variable` is empty.
+ */
 export type FileFlaw = {
   readonly kind: 'byte-order-mark' | 'continued-comment' | 'trailing-comment' | 'not-utf-8';
   readonly line: number;
   readonly variable: string;
 };
 
-/** An environment file of a host, as people mean it, or a file of systemd. Only `content` has its secrets. */
+/**
+ * What was read of an environment file or a systemd file on a host. Only `content` has its secrets. Variables are read as
+ * their author meant them; `flaws` says where systemd differs.
+ */
 export type FileState = {
-  /** The path by which it is read. For a change, `path` is where its symbolic links lead. */
+  /** The path by which the file is read. */
   readonly name: string;
+  /** The path with symbolic links resolved, if the file was read for a change. Otherwise the same as `name`. */
   readonly path: string;
   readonly state: 'there' | 'missing' | 'unreadable';
-  /** The variable for the list of peers, such as PEERS. Empty in all files but the `file` of a host. */
+  /** The variable for the list of peers, such as PEERS. It is empty in all files except `HostFacts.file`. */
   readonly variable: string;
-  /** That list in file order, without options of `weave launch`; null if the file doesn't set it. */
+  /** The peers in that variable, in file order and without launch options; null if the file doesn't set it. */
   readonly peers: readonly string[] | null;
   /**
    * The variables of the file by name. A value that may be secret is replaced by `(removed)`.
    * The variable with the list of peers keeps only its `weave launch` options here: the addresses are in `peers`.
    */
   readonly settings: Readonly<Record<string, string>>;
-  /** Salted digests of the removed values: only to compare hosts. */
+  /** Salted digests of the removed values, by variable. They serve only to compare hosts. */
   readonly hidden: Readonly<Record<string, string>>;
   readonly flaws: readonly FileFlaw[];
   /** Names in PEERS that weave won't find on this host, even if other programs do. */
@@ -58,11 +72,12 @@ export type FileState = {
   readonly passwordDigest: string | null;
   readonly runningPasswordDigest: string | null;
 
-  // Read only for a change. Then the file counts as unreadable if its bytes are not known.
-  /** Without a byte order mark that is among the `flaws`. */
+  // The fields below are read only for a change. The file then counts as unreadable if its exact bytes are not known.
+  /** The text of the file, without a byte order mark that is listed in `flaws`. */
   readonly content: Secret | null;
   /** sha256 of the content, for compare-and-swap. It helps to guess a password, so it never gets into logs or arguments. */
   readonly digest: string | null;
+  /** The permissions of the file. */
   readonly mode: string | null;
   readonly writable: boolean;
   /** Why this program can't edit the file, as in `sets PEERS more than once`. */
@@ -74,85 +89,93 @@ export type UnitFile = {
   /** Where systemd reads it from; empty without one. */
   readonly path: string;
   readonly content: Secret | null;
-  /** sha256 of the content, for compare-and-swap: as secret as that of the environment file. */
+  /** The sha256 of the content, for compare-and-swap. It is as secret as the digest of an environment file. */
   readonly digest: string | null;
   readonly mode: string | null;
-  /** The file changed after systemd read it. */
+  /** Whether the file changed after systemd loaded it, so that it needs a `daemon-reload`. */
   readonly unread: boolean | null;
 };
 
-/** What a host says of the way it starts weave. `startupOf` makes the model of it. */
+/** The raw facts about how a host starts weave. `analyzeStartup` interprets them. */
 export type Setup = {
   /** Set if weave runs in a way that no change can work with. */
   readonly platform: 'kubernetes' | 'plugin' | 'no-systemd' | null;
   /** The folder in which a simulated host keeps its files; empty for a real one. */
   readonly root: string;
+  /** The name of the unit that runs weave. */
   readonly unit: string;
+  /** The path of the weave script. */
   readonly script: string;
-  /** Without secrets. Null if there is no unit, or it can't be read. */
+  /** The redacted directives of the unit and its drop-ins; null if there is no unit, or it can't be read. */
   readonly directives: readonly Directive[] | null;
-  /** Salted digests of the values that were removed from them, by variable or option. */
+  /** Salted digests of the values that were removed from the directives, by variable or option. */
   readonly hidden: Readonly<Record<string, string>>;
-  /** `EnvironmentFile=` and the drop-ins, as systemd has loaded them. */
+  /** The paths of `EnvironmentFile=`, as systemd has loaded them. They may have wildcards. */
   readonly patterns: readonly { readonly path: string; readonly optional: boolean }[];
+  /** The paths of the drop-ins that systemd has loaded. */
   readonly dropIns: readonly string[];
-  /** The config names the environment file. */
+  /** Whether the config of this console names the environment file. */
   readonly isFileConfigured: boolean;
+  /** The environment files other than `HostFacts.file`. */
   readonly otherFiles: readonly FileState[];
-  /** The arguments of the container without secrets, where the unit may not tell them. */
+  /** The redacted arguments of the container. They are read where the unit may not show how weave was launched. */
   readonly runningArguments: string | null;
 
-  // Read only for a change.
+  // The fields below are read only for a change.
   /** Drop-ins, and the files of systemd that the change asked for. */
   readonly unitFiles: readonly FileState[];
   /** Whether each path and unit that the change asked for is there. */
   readonly has: ReadonlyMap<string, boolean>;
-  /** Further units in use that launch weave, and `FILE:LINE` of cron jobs and boot scripts that do. */
+  /** Other units in use that launch weave. */
   readonly otherUnits: readonly string[];
+  /** `FILE:LINE` of the cron jobs and boot scripts that launch weave. */
   readonly otherStarters: readonly string[];
   readonly dockerPath: string | null;
-  /** A line `- ARGUMENT` for each argument of the container, then its variables. */
+  /** The container's unredacted launch: a line `- ARGUMENT` for each argument, then its variables. */
   readonly containerLaunch: Secret | null;
 };
 
-/** Result of a TCP connection from one host to another. */
+/** The result of a TCP connection attempt from one host to another. */
 export type Reach = 'open' | 'refused' | 'unreachable' | 'timeout' | 'unknown';
 
-/** What an earlier weave left on a host; null if not known. */
+/** Whether an earlier weave left its container, its data volume and its bridge on a host. Null means not known. */
 type Leftovers = {
   readonly container: boolean | null;
   readonly volume: boolean | null;
   readonly bridge: boolean | null;
 };
 
-/** A Docker daemon, and the API versions that it accepts. Older snapshots don't have the newest. */
+/** The version of a Docker daemon, and the API versions that it accepts. Older snapshots lack `newestApi`. */
 export type Docker = { readonly version: string; readonly oldestApi: string; readonly newestApi?: string };
 
-/** What decides whether weave starts. Null means not known. */
+/** The facts that decide whether weave can start on a host. Null means not known. */
 export type StartFacts = {
   readonly docker: Docker | 'podman' | null;
-  /** Only in snapshots without `Setup`: versions, the port and `consensus`, if the unit sets them. */
+  /** Versions, the port and `consensus`, if the unit sets them. Only snapshots without `Setup` have these. */
   readonly unitVariables: Readonly<Record<string, string>>;
-  /** The same for whether the unit, or a variable other than PEERS, has `--ipalloc-range`. */
+  /** Whether the unit, or a variable other than PEERS, has `--ipalloc-range`. Only for snapshots without `Setup`. */
   readonly isRangeGiven: boolean;
-  /** WEAVE_DOCKER_ARGS passes DOCKER_API_VERSION to weave's container. */
+  /** Whether WEAVE_DOCKER_ARGS passes DOCKER_API_VERSION to weave's container. */
   readonly isApiPassed: boolean;
 
-  // Read only for a change that starts weave; the version of systemd also for a file with flaws.
+  // The fields below are read only for a change that starts weave; `systemd` also for a file with flaws.
+  /** The version of systemd. */
   readonly systemd: number | null;
   /** The path of the weave script, if nothing is there. */
   readonly missingScript: string | null;
-  /** Without registry and owner, as in `weaveexec:2.8.1`. */
+  /** The images of weave on the host, without registry and owner, as in `weaveexec:2.8.1`. */
   readonly images: readonly string[] | null;
+  /** The fullest of the disks that Docker writes to. */
   readonly disk: { readonly folder: string; readonly freeKib: number } | null;
   /** The backend of the host's own iptables. */
   readonly iptables?: 'nft' | 'legacy' | null;
 };
 
-/** All that a host says about itself, as clean text. */
+/** All that the probe script reports about a host. Its texts are safe to print. */
 export type HostFacts = {
   readonly hostname: string;
   readonly user: string;
+  /** Whether the SSH user is root. */
   readonly root: boolean;
   /** Whether sudo works without a password; null if not tried. */
   readonly sudo: boolean | null;
@@ -168,30 +191,32 @@ export type HostFacts = {
   readonly scriptVersion: Known<string>;
   /** The environment file of the config, or else the one with the list of peers. */
   readonly file: FileState;
-  /** Missing in older snapshots. */
+  /** How the host starts weave. Older snapshots lack it. */
   readonly setup?: Setup;
-  /** Installed programs, of those that this program needs. */
+  /** Which of the programs that this console needs are installed. */
   readonly tools: readonly string[];
-  /** Peers that were marked as removed on this host. */
+  /** The tombstones on this host: the peers that were removed as dead. */
   readonly reclaimed: Known<readonly Tombstone[]>;
   /** Destinations of all routes except those of weave. */
   readonly routes: Known<readonly string[]>;
   readonly start: StartFacts;
 
-  // Read only where weave doesn't run, or for a change.
+  // The fields below are read only where weave doesn't run, or for a change.
   readonly leftovers: Leftovers;
   /** Log lines that say why weave died: an overlapping route, or a name that doesn't resolve. */
   readonly lastWords: readonly string[];
   /** The last line of a failed unit's log that says more than that it failed. */
   readonly lastLine: string | null;
 
-  // Read only for a change.
+  // The fields below are read only for a change.
   readonly unitFile: UnitFile;
+  /** Whether each name that the change asked for resolves on this host; null if not known. */
   readonly resolves: ReadonlyMap<string, boolean | null>;
   /** Whether this host reaches the weave port of each address. */
   readonly reaches: ReadonlyMap<string, Reach>;
-  /** Names of the containers on the weave network: of many only the first. */
+  /** The names of the containers on the weave network. Of a long list only the first are sent. */
   readonly attached: Known<readonly string[]>;
+  /** The total number of those containers. */
   readonly attachedCount?: number;
   /** Whether a command of a change still runs there. */
   readonly running: boolean | null;
@@ -206,7 +231,7 @@ const NOT_AT_BOOT = /^(?:disabled|enabled-runtime|(?:masked|linked)(?:-runtime)?
 export const startsAtBoot = (enabled: string): boolean | null =>
   enabled === 'enabled' ? true : NOT_AT_BOOT.test(enabled) ? false : null;
 
-/** Names the leftovers with this value. */
+/** Returns a description of each leftover whose state is `value`: true for present, null for not known. */
 export const leftoverNames = (
   { container, volume, bridge }: Leftovers,
   value: boolean | null,
@@ -216,9 +241,11 @@ export const leftoverNames = (
   ...(bridge === value ? ['a weave bridge'] : []),
 ];
 
+/** Whether a file begins with a byte order mark, which makes systemd misread its first line. */
 export const hasByteOrderMark = ({ flaws }: Pick<FileState, 'flaws'>): boolean =>
   flaws.some(({ kind }) => kind === 'byte-order-mark');
 
+/** Returns sentences that quote systemd's state of a failed unit, and the last line of its log. */
 export const whyUnitFailed = ({ active, result, mainStatus }: UnitFacts, lastLine: string | null): string => {
   const state = [active, result !== 'success' && result, mainStatus && `status ${mainStatus}`]
     .filter(Boolean)

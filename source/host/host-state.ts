@@ -4,14 +4,17 @@ import type { ConnectionProblem } from './connection-problem.ts';
 import type { ContainerFacts, HostFacts, UnitFacts } from './host-facts.ts';
 import type { HostAddress, HostConfig } from './inventory.ts';
 
-/** How a report was read: through the SSH connection, or by a program on the host. */
-// `weave-report` is only in older snapshots.
+/**
+ * How a report was read: from weave's status port through the SSH connection, or by `curl` on the host. `weave-report`
+ * occurs only in older snapshots.
+ */
 export type Via = 'status-port' | 'curl' | 'weave-report';
 
-/** Result of asking a peer for its report. `at`: when the answer came. */
+/** The result of asking a peer for its report: a report, no answer (`silent`), or an answer that is no report (`garbled`). */
 export type PollResult = {
+  /** When the answer came. */
   readonly at: Millis;
-  /** Why the system's `ssh` had to connect. */
+  /** Why the system's `ssh` had to connect instead of the built-in client. */
   readonly bySystemSsh?: string;
 } & (
   | { readonly kind: 'report'; readonly took: Millis; readonly via: Via; readonly report: PeerReport }
@@ -19,7 +22,7 @@ export type PollResult = {
   | { readonly kind: 'garbled'; readonly via: Via; readonly why: string }
 );
 
-/** Result of reading a host. */
+/** The result of running the probe on a host: its facts, or why there are none. */
 export type HostReading = { readonly at: Millis } & (
   | {
       readonly kind: 'facts';
@@ -30,39 +33,44 @@ export type HostReading = { readonly at: Millis } & (
   | { readonly kind: 'none'; readonly why: ConnectionProblem }
 );
 
-/** What the session remembers of a host. */
+/** What the session remembers of a host. A poll asks weave for its report; a reading runs the probe on the host. */
 export type HostState = {
   readonly peer: HostConfig;
+  /** The result of the latest poll; null before the first. */
   readonly poll: PollResult | null;
   /** Since when polls give this kind of result. */
   readonly since?: Millis | null;
-  /** The last poll that gave a report, and the last reading that gave facts. */
+  /** The last poll that gave a report. */
   readonly lastReport: Extract<PollResult, { kind: 'report' }> | null;
+  /** The result of the latest reading; null before the first. */
   readonly reading: HostReading | null;
+  /** The last reading that gave facts. */
   readonly lastReading: Extract<HostReading, { kind: 'facts' }> | null;
 };
 
-/** What a host and its weave say now. Null means not known. */
+/** The current report and facts of a host, as rules and checks read them. Null means not known. */
 export type Host = {
   readonly id: HostAddress;
   readonly report: PeerReport | null;
   readonly facts: HostFacts | null;
+  /** The clock of the host minus ours. */
   readonly skew: Millis | null;
   readonly unit: UnitFacts | null;
   readonly container: ContainerFacts | null;
 };
 
+/** Creates a `Host`, taking `unit` and `container` from its facts. */
 export const hostFrom = (given: Omit<Host, 'unit' | 'container'>): Host => ({
   ...given,
   unit: given.facts?.unit.known ? given.facts.unit.value : null,
   container: given.facts?.container.known ? given.facts.container.value : null,
 });
 
-/** The report of the last poll; null if that gave none. */
+/** Returns the report of the latest poll; null if that poll gave none. */
 export const currentReport = ({ poll }: HostState): PeerReport | null =>
   poll?.kind === 'report' ? poll.report : null;
 
-/** The host by its last poll and reading. */
+/** Returns the report and facts of a host from its latest poll and reading. Older answers are not used. */
 export const hostNow = ({ peer, poll, reading }: HostState): Host =>
   hostFrom({
     id: peer.address,
@@ -71,14 +79,17 @@ export const hostNow = ({ peer, poll, reading }: HostState): Host =>
     skew: reading?.kind === 'facts' ? reading.skew : null,
   });
 
-/** What the login to a host waits for; undefined if it doesn't wait. */
+/** Returns what the login to a host waits for; undefined if it doesn't wait. */
 export const loginWaitsFor = (poll: PollResult | null): ConnectionProblem['waitsFor'] =>
   poll?.kind === 'silent' ? poll.why.waitsFor : undefined;
 
-/** A poll and a reading that start together end in any order. */
+/** The tolerance for a poll and a reading that start together, since they end in any order. */
 const sameMoment: Millis = 1_000;
 
-/** A reading from before weave stopped, started or fell silent tells nothing of now. */
+/**
+ * Returns the latest reading if it is still valid: null if it is from before weave stopped, started or fell silent, or
+ * while the login waits. If the latest poll found that SSH fails, it returns that failure.
+ */
 export const readingNow = ({ poll, reading, since }: HostState): HostReading | null => {
   if (loginWaitsFor(poll) !== undefined) return null;
   if (poll?.kind === 'silent' && poll.why.layer === 'ssh')
@@ -86,16 +97,17 @@ export const readingNow = ({ poll, reading, since }: HostState): HostReading | n
   return reading !== null && reading.at >= (since ?? 0) - sameMoment ? reading : null;
 };
 
+/** An event of polling: a poll began, a poll ended, or the host was read. */
 export type HostEvent =
   | { readonly kind: 'polling'; readonly id: HostAddress; readonly at: Millis }
   | { readonly kind: 'polled'; readonly id: HostAddress; readonly result: PollResult }
   | { readonly kind: 'read'; readonly id: HostAddress; readonly reading: HostReading };
 
-/** The kind of an answer. A port that refuses and one that doesn't respond are different kinds. */
+/** Returns a key for the kind of a poll's result. A port that refuses and one that doesn't respond are different kinds. */
 export const answerKind = (result: PollResult): string =>
   result.kind === 'silent' ? `${result.why.layer} ${result.why.kind === 'refused'}` : result.kind;
 
-/** A host that was neither polled nor read yet. */
+/** Creates the state of a host that was neither polled nor read yet. */
 export const newHostState = (peer: HostConfig): HostState => ({
   peer,
   poll: null,
@@ -105,6 +117,7 @@ export const newHostState = (peer: HostConfig): HostState => ({
   since: null,
 });
 
+/** Returns the state of a host after an event of polling. */
 export const updateHost = (host: HostState, event: HostEvent): HostState => {
   switch (event.kind) {
     case 'polling':

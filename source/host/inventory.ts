@@ -4,7 +4,7 @@ import type { ConnectionProblem } from './connection-problem.ts';
 /** Identifies a host: its address as in PEERS. */
 export type HostAddress = string;
 
-/** A line of the events page. `wall`: ms since 1970. */
+/** A line of the events page. `wall` is its time in ms since 1970. */
 export type Happening = {
   readonly wall: number;
   readonly severity: 'good' | 'info' | 'warning' | 'critical';
@@ -13,14 +13,14 @@ export type Happening = {
 
 export type HostPort = { readonly host: string; readonly port: number };
 
-/** `127.0.0.1:6784`, `[::1]:6784`. */
+/** Formats a host and port as `127.0.0.1:6784` or `[::1]:6784`. */
 export const hostPort = (to: HostPort): string =>
   to.host.includes(':') ? `[${to.host}]:${to.port}` : `${to.host}:${to.port}`;
 
-/** A unit file that the config sets instead of the documented one. */
+/** A unit file of the user's own, which the config names to be installed instead of the one from weave's guide. */
 export type SiteUnit = { readonly path: string; readonly text: string };
 
-/** Settings from ssh_config. */
+/** The settings that ssh_config has for a host. */
 export type SshOptions = {
   /** The host as given to `ssh`; may be an alias. */
   readonly name?: string;
@@ -29,18 +29,18 @@ export type SshOptions = {
   /** Use only those keys of the agent that the config names. */
   readonly identitiesOnly?: boolean;
   readonly hasProxyCommand?: boolean;
-  /** The socket of a connection that the person may have open. */
+  /** The control socket of an SSH connection that the user may have open already. */
   readonly controlPath?: string;
   /** All algorithms that may be used. */
   readonly algorithms?: readonly string[];
   readonly minRsaBits?: number;
   /** Options for `ssh` in place of settings that the console can't work with. */
   readonly replaced?: readonly string[];
-  /** This `ssh` puts `(user@host)` before the questions of a host, so they can't pass for its own. */
+  /** Whether this `ssh` puts `(user@host)` before the prompts of a host, so they can't pass for its own. */
   readonly marksQuestions?: boolean;
   readonly connectTimeout?: Millis;
   readonly kerberos?: boolean;
-  /** Why only the system's `ssh` can log in there. */
+  /** Why only the system's `ssh` can log in there, and the built-in client can't. */
   readonly lacking?: string;
   readonly hashKnownHosts?: boolean;
   /** Refuse unknown host keys instead of asking. */
@@ -55,7 +55,7 @@ export type Jump = HostPort & {
   readonly ssh?: SshOptions;
 };
 
-/** The settings of a host that it can tell itself. */
+/** The settings of a host's config that can be detected on the host if the config leaves them open. */
 export const startSettings = ['unit', 'weave', 'environmentFile'] as const;
 export type StartSetting = (typeof startSettings)[number];
 
@@ -70,21 +70,25 @@ export type Layout = {
   readonly hasUnit: boolean;
   /** The path of the systemd drop-in that contains the list of peers. Absent if the list is elsewhere. */
   readonly listIn?: string;
+  /** The environment files other than the one with the list of peers. */
   readonly environmentFiles: readonly string[];
-  /** Drop-ins, and targets of the site. */
+  /** The drop-ins of the unit, and the site's own targets that start it at boot. */
   readonly unitFiles: readonly string[];
   /** Programs, files and units without which the unit fails. */
   readonly needs: readonly string[];
 };
 
-/** A host of the config. */
+/** The settings of one host in the config: how to reach it, and where weave's files are there. */
 export type HostConfig = {
   readonly address: HostAddress;
-  /** What SSH connects to; usually the address. */
+  /** The name or address that SSH connects to; usually the same as `address`. */
   readonly host: string;
   readonly port: number;
   readonly user: string;
-  /** A simulated host that is off can only refuse SSH, which would show that it is on. It fails in this way instead. */
+  /**
+   * For a simulated host: the failure to report in place of a refused connection. A simulated host that is off can only
+   * refuse SSH, which would show that it is on.
+   */
   readonly refusedAs?: ConnectionProblem;
   /** Jump hosts, nearest first. */
   readonly jump: readonly Jump[];
@@ -99,13 +103,14 @@ export type HostConfig = {
   readonly weave: string;
   /** The systemd unit that runs weave. */
   readonly unit: string;
-  /** Installed on hosts without a unit; null: the documented one. */
+  /** The unit to install on hosts that have none; null for the one from weave's guide. */
   readonly siteUnit: SiteUnit | null;
   readonly environmentFile: string;
   /** The settings that the config leaves open. Their values are defaults until the host was read. */
   readonly detect?: readonly StartSetting[];
-  /** Set for a change, if the host was read. */
+  /** The other files that the unit uses. Set only for a change, and only if the host was read. */
   readonly layout?: Layout;
+  /** The folders on the host for this program's state: one that survives a reboot, and one that doesn't. */
   readonly stateDir: string;
   readonly runtimeDir: string;
   readonly machineIdFile: string;
@@ -116,22 +121,22 @@ export type HostConfig = {
   readonly controlAddress: HostPort;
 };
 
-/** Whether ssh_config was read for a host meanwhile. What was known of it is void then. */
+/** Whether a host's config was unresolved `before` and has been replaced since. What was known of the host is void then. */
 export const isResolvedNow = (before: HostConfig, now: HostConfig): boolean =>
   before.unresolved !== undefined && before !== now;
 
-/** A cluster of the config. Members are only the hosts that the files of the peers list. */
+/** A cluster as the config describes it. Not all of its `hosts` are members: only those that PEERS lists. */
 export type Inventory = {
   readonly cluster: string;
   readonly color: string | null;
   readonly readOnly: boolean;
   /** Time between two polls of a peer. */
   readonly interval: Millis;
-  /** Time without any key before a key can confirm a step. */
+  /** How long no key must have been pressed before a key can confirm a step. */
   readonly quiet: Millis;
   /** False if the config turns the terminal's bell off. */
   readonly bell?: boolean;
-  /** The options that name this cluster in a command, such as `--cluster prod`. */
+  /** The command-line options that select this cluster, such as `--cluster prod`. */
   readonly naming?: string;
   /** Set if these are not the real hosts. */
   readonly copy?:

@@ -5,7 +5,7 @@ import { type ConnectionProblem, reasonMayBeAlive, withoutRetry } from './connec
 import { type Host, type HostState, hostNow, readingNow } from './host-state.ts';
 import type { HostAddress } from './inventory.ts';
 
-/** State of a peer in `status --json`. `describePeer` has the words for people. */
+/** The states of a peer, as `status --json` prints them. `describePeer` has the words for the screen. */
 export const peerStates = [
   /** not polled yet */
   'unseen',
@@ -31,12 +31,13 @@ export type PeerState = (typeof peerStates)[number];
 export const isRunning = ({ container }: Pick<Host, 'container'>): boolean =>
   container !== null && ['running', 'paused', 'restarting'].includes(container.status);
 
-/** Whether the host was read since then, or can't be reached. */
+/** Returns a test of whether a peer's host was read since the given time. A host that SSH can't reach counts as read. */
 export const wasReadSince =
   (since: Millis) =>
   ({ host: { poll, reading } }: { readonly host: HostState }): boolean =>
     (reading !== null && reading.at >= since) || (poll?.kind === 'silent' && poll.why.layer === 'ssh');
 
+/** Whether a peer's host was read at least once, or can't be reached by SSH. */
 export const wasRead = wasReadSince(Number.NEGATIVE_INFINITY);
 
 /** Whether the state of a peer is still open: it wasn't polled, or only its first reading can tell why weave is silent. */
@@ -55,16 +56,17 @@ export function isInstalled(state: HostState): boolean | null {
   return container && unit ? false : null;
 }
 
-/** The state of a peer without a report; null if it has one. */
+/** Returns the state of a peer whose latest poll gave no report; null if it gave one. */
 export function silentState(host: HostState): PeerState | null {
   const { poll } = host;
   if (poll === null) return 'unseen';
   if (poll.kind === 'report') return null;
   if (poll.kind === 'garbled') return 'garbled';
   if (poll.why.layer === 'ssh') return 'silent';
-  return weaveRuns(host) ? 'hung' : 'stopped';
+  return runsWithoutAnswering(host) ? 'hung' : 'stopped';
 }
 
+/** Returns the state of a peer that gave a report. `isLinked` is false if it is at fault for a missing link. */
 export function reportedState(report: PeerReport, isLinked: boolean): PeerState {
   const phase = ipamPhase(report);
   if (phase === 'idle') return 'idle';
@@ -73,7 +75,7 @@ export function reportedState(report: PeerReport, isLinked: boolean): PeerState 
 }
 
 /** Whether weave runs although it doesn't answer. If its port refuses, a reading from before that doesn't count. */
-function weaveRuns(state: HostState): boolean {
+function runsWithoutAnswering(state: HostState): boolean {
   const { poll, reading, lastReport, since } = state;
   const host = hostNow(state);
   const refused = poll?.kind === 'silent' && poll.why.kind === 'refused';
@@ -87,12 +89,18 @@ function weaveRuns(state: HostState): boolean {
 export const runsWeave = (host: HostState): boolean =>
   host.poll?.kind === 'report' || isRunning(hostNow(host));
 
-/** `dead` only says that nothing shows life: a host that is cut off looks the same. */
+/**
+ * Whether weave is alive on a host. `unread`: the host was not read yet. `dead` only means that nothing shows life: a host
+ * that is cut off looks the same.
+ */
 export type Life =
   | { readonly state: 'unknown'; readonly why: string }
   | { readonly state: 'alive' | 'unread' | 'dead' };
 
-/** Is it dead? `problem`: why the host can't be read. `isSeen`: by any other peer. */
+/**
+ * Decides whether weave on a host is alive or dead. `problem` is why the host can't be read, and `isSeen` is whether any
+ * other peer sees it.
+ */
 export const lifeOf = (host: Host & { readonly problem: ConnectionProblem | null }, isSeen = false): Life => {
   const { id, report, problem, facts, unit, container } = host;
   if (report !== null || isSeen) return { state: 'alive' };
@@ -109,7 +117,7 @@ export const lifeOf = (host: Host & { readonly problem: ConnectionProblem | null
     : { state: 'unknown', why: `Whether weave runs on ${id} is not known.` };
 };
 
-/** The same by what polling knows of a peer. */
+/** Decides whether a peer is alive or dead from its latest poll and reading, and from the peers that see it. */
 export const polledLife = (host: HostState, seenBy: readonly HostAddress[]): Life => {
   const reading = readingNow(host);
   const problem = reading?.kind === 'none' ? reading.why : null;

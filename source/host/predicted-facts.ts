@@ -7,14 +7,15 @@ import { known } from './host-fields.ts';
 import { variablesIn, withListFile, withoutList } from './startup/read-setup.ts';
 import { filesOf } from './startup/startup.ts';
 
-// The facts of a host as a change would leave them. They have secrets in plain text, so only checks may read them.
+// Predicts the facts of a host as a change would leave them. The results have secrets in plain text, so only checks may read
+// them.
 
-/** Any digest: a predicted file is never written to. */
+/** A placeholder for the digest of a predicted file, which is never written to. */
 const DIGEST = '0'.repeat(64);
 
 const isDropIn = ({ name }: FileState): boolean => name.endsWith('.conf');
 
-/** The unit and its drop-ins, in the order in which systemd reads them. */
+/** Returns the unredacted texts of the unit and its drop-ins, in the order in which systemd reads them. */
 export const unitTexts = ({
   unitFile,
   setup,
@@ -26,8 +27,8 @@ export const unitTexts = ({
       .toSorted((a, b) => a.name.replace(/.*\//, '').localeCompare(b.name.replace(/.*\//, ''))),
   ].flatMap(({ name, content }) => (content ? { name, text: content.reveal() } : []));
 
-/** Reads the settings anew from the contents of the files. The lines of a script stay as the host told them. */
-const reread = (facts: HostFacts, files: readonly FileState[]): HostFacts => {
+/** Parses the settings again from the contents of the files. The lines of a script stay as the host reported them. */
+const reparseFiles = (facts: HostFacts, files: readonly FileState[]): HostFacts => {
   const [file = facts.file, ...otherFiles] = files.map((one) =>
     one.content
       ? {
@@ -53,8 +54,8 @@ const reread = (facts: HostFacts, files: readonly FileState[]): HostFacts => {
   return withListFile({ ...facts, file, setup: { ...setup, otherFiles, ...(texts.length > 0 && unit) } });
 };
 
-/** The facts with all values as they are in the files. */
-export const revealed = memoize((facts: HostFacts): HostFacts => reread(facts, filesOf(facts)));
+/** Returns the facts with every value as it is in the files, secrets included. It needs facts that were read for a change. */
+export const revealed = memoize((facts: HostFacts): HostFacts => reparseFiles(facts, filesOf(facts)));
 
 const withContent = (file: FileState, text: string | null): FileState => ({
   ...file,
@@ -66,36 +67,39 @@ const withContent = (file: FileState, text: string | null): FileState => ({
   settings: {},
 });
 
-/** `text` is null if the file goes. */
+/** Returns the facts as they will be once an environment file has this text, or is deleted if `text` is null. */
 export const withEnvironmentFile = (facts: HostFacts, name: string, text: string | null): HostFacts =>
-  reread(
+  reparseFiles(
     facts,
     filesOf(facts).map((file) => (file.name === name ? withContent(file, text) : file)),
   );
 
+/** Returns the facts with a changed state of the unit. An unknown state stays unknown. */
 export const withUnitState = (facts: HostFacts, change: Partial<UnitFacts>): HostFacts =>
   facts.unit.known ? { ...facts, unit: known({ ...facts.unit.value, ...change }) } : facts;
 
-const reloaded = (facts: HostFacts): HostFacts => {
+/** Returns the facts as they will be once systemd has loaded the unit files again. */
+const afterDaemonReload = (facts: HostFacts): HostFacts => {
   const directives = inEffect(unitTexts(facts).flatMap(({ name, text }) => directivesOf(text, name)));
   const canBeEnabled = directives.some(({ key }) => /^(?:Wanted|Required)By$/.test(key));
   const wasEnabled = facts.unit.known && facts.unit.value.enabled === 'enabled';
   const enabled = !canBeEnabled ? 'static' : wasEnabled ? 'enabled' : 'disabled';
-  return reread(withUnitState(facts, { load: 'loaded', enabled }), filesOf(facts));
+  return reparseFiles(withUnitState(facts, { load: 'loaded', enabled }), filesOf(facts));
 };
 
+/** Returns the facts as they will be once this unit file is installed and loaded. */
 export const withUnitFile = (facts: HostFacts, path: string, text: string): HostFacts =>
-  reloaded({
+  afterDaemonReload({
     ...facts,
     unitFile: { ...facts.unitFile, path, content: new Secret(text), digest: DIGEST, unread: false },
   });
 
-/** A drop-in, or another file of systemd. */
+/** Returns the facts as they will be once a drop-in, or another file of systemd, has this text and is loaded. */
 export const withUnitPart = (facts: HostFacts, name: string, text: string): HostFacts => {
   const { setup } = facts;
   const unitFiles =
     setup?.unitFiles.map((file) => (file.name === name ? withContent(file, text) : file)) ?? [];
-  return reloaded({
+  return afterDaemonReload({
     ...facts,
     unitFile: { ...facts.unitFile, unread: false },
     ...(setup && { setup: { ...setup, unitFiles } }),

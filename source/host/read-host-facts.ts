@@ -21,7 +21,7 @@ import type { Tombstone } from './tombstone.ts';
 import { readTombstone } from './tombstone.ts';
 import { readUpgradeFacts } from './upgrade-facts.ts';
 
-/** `began`: the script ran, but its output was cut. */
+/** The facts of a host, or why the output has none. `began` is true if the probe ran, but its output was cut off. */
 type ReadHostFacts =
   | { readonly kind: 'facts'; readonly facts: HostFacts }
   | { readonly kind: 'garbled'; readonly began: boolean; readonly why: string; readonly excerpt: string };
@@ -73,7 +73,7 @@ const readClock = (fields: Fields): Known<number> => {
   return seconds === null ? unknown('date did not say a time') : known(seconds * 1000 + 500);
 };
 
-/** The fullest of the disks that Docker writes to; null if one of them is not known. */
+/** Returns the fullest of the disks that Docker writes to; null if one of them is not known. */
 const readDisk = (fields: Fields): StartFacts['disk'] => {
   const lines = fields.all('disk').map(pair);
   const disks = lines.flatMap(([free, folder]) => {
@@ -141,8 +141,8 @@ const readAttached = (fields: Fields): Known<readonly string[]> => {
   );
 };
 
-/** One unreadable line makes all marks unknown: a missing mark could let rmpeer run twice. */
-const readMarks = (fields: Fields): Known<readonly Tombstone[]> => {
+/** Reads the tombstones. One unreadable line makes all of them unknown: a missing one could let rmpeer run twice. */
+const readTombstones = (fields: Fields): Known<readonly Tombstone[]> => {
   if (fields.first('reclaimed-known') !== 'yes') return unknown(fields.why('reclaimed'));
   const lines = fields.all('reclaimed').filter((line) => line.trim() !== '');
   if (lines.length > MARK_ROWS)
@@ -159,7 +159,7 @@ const REACHES: readonly Reach[] = ['open', 'refused', 'unreachable', 'timeout'];
 const byAddress = <T>(lines: readonly string[], read: (value: string) => T): ReadonlyMap<string, T> =>
   new Map(lines.map(pair).map(([value, address]) => [clean(address, 300), read(value)]));
 
-/** Reads the output of `remote/host-script.ts`. A login shell may print more around it. */
+/** Parses the output of the host probe into facts. It ignores what a login shell prints around it. */
 export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFacts => {
   const lines = stdout.split('\n');
   const begin = lines.indexOf(HOST_BEGIN);
@@ -192,7 +192,7 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
     },
     ...(setup && { setup }),
     tools: fields.all('tool').map((tool) => clean(tool, 40)),
-    reclaimed: readMarks(fields),
+    reclaimed: readTombstones(fields),
     leftovers: {
       container: yesNo(fields.first('left-container')),
       volume: yesNo(fields.first('left-volume')),

@@ -1,45 +1,57 @@
 import { sha256 } from './host-fields.ts';
 
-/** A weave script. `digest`: its sha256. `owner`: whose images it takes without DOCKERHUB_USER. */
+/**
+ * A release of weave, identified by its script: the version, the script's sha256, and the Docker Hub account (`owner`)
+ * whose images it uses unless DOCKERHUB_USER is set.
+ */
 export type Release = { readonly version: string; readonly digest: string; readonly owner: string };
 
+/** Whether a text is a release number such as `2.8.1`, perhaps with a suffix. */
 export const isVersion = (version: string | null): version is string =>
   /^\d+\.\d+\.\d+[\w.+-]{0,40}$/.test(version ?? '');
 let collator: Intl.Collator | undefined;
+/** A comparator that orders the digits in texts as numbers: `2.8.9` before `2.8.10`, and `h2` before `h10`. */
 export const byNumbers = (a: string, b: string): number => {
-  // Making one takes far longer than using it.
+  // Creating a collator takes far longer than using it.
   collator ??= new Intl.Collator('en', { numeric: true });
   return collator.compare(a, b);
 };
+/** Whether version `a` is older than version `b`. */
 export const isBefore = (a: string, b: string): boolean => byNumbers(a, b) < 0;
+/** Whether a text is safe to use as the name of a Docker image or of its owner. */
 export const isImageName = (text: string): boolean => /^[A-Za-z0-9][\w.:/-]{0,200}$/.test(text);
 
-/** An image or its owner without `docker.io/`, which Red Hat's Docker puts in front. */
+/** Returns an image name or its owner without `docker.io/`, which Red Hat's Docker puts in front. */
 export const shortImageName = (name: string): string => name.replace(/^docker\.io\//, '');
 
-/** From the words of a host, a file or a lock record. */
+/** Makes a release of the words `VERSION DIGEST OWNER` from a host, a file or a lock record; null if one is invalid. */
 export const releaseFrom = ([version = '', digest = '', owner = '']: readonly string[]): Release | null =>
   isVersion(version) && sha256(digest) && isImageName(owner) ? { version, digest, owner } : null;
 
+/** The first release that comes from the fork rajch/weave instead of weaveworks/weave. */
 export const FORK_SINCE = '2.8.2';
-/** Before this release weave speaks Docker's API 1.18. Since then 1.24, or what DOCKER_API_VERSION says. */
+/** The first release that speaks Docker's API 1.24, or what DOCKER_API_VERSION says. Earlier ones speak 1.18. */
 export const NEWER_API_SINCE = '2.8.3';
 
 /** The newest release whose router uses legacy iptables. */
 export const LAST_WITH_LEGACY = '2.8.10';
 
-/** The iptables backend in the images of a release. No setting changes it: the router doesn't read IPTABLES_BACKEND. */
+/** Returns the iptables backend in the images of a release. No setting changes it: the router ignores IPTABLES_BACKEND. */
 export const iptablesOf = (version: string): 'nft' | 'legacy' =>
   /^2\.8\.[23](?!\d)/.test(version) || !isBefore(version, '2.9.0') ? 'nft' : 'legacy';
 
+/** Returns the URL of the weave script of a release on GitHub. */
 export const downloadAddress = (version: string): string =>
   `https://github.com/${isBefore(version, FORK_SINCE) ? 'weaveworks' : 'rajch'}/weave/releases/download/v${version}/weave`;
 
-/** In what releases differ, without settings. */
+/** Returns a line with the defaults in which releases differ: the newest Docker, the iptables backend and the image owner. */
 export const traitsOf = ({ version, owner }: Release): string =>
   `By default: Docker up to ${isBefore(version, NEWER_API_SINCE) ? 24 : 28}, iptables ${iptablesOf(version)}, images of ${owner}`;
 
-/** Two versions are an upgrade under way; null for any other number. */
+/**
+ * Returns `3 of 5 peers on 2.9.0` if the peers run exactly two versions, which means an upgrade is under way; null
+ * otherwise.
+ */
 export const upgradeProgress = (peers: readonly { readonly version: string | null }[]): string | null => {
   const [, newer, ...more] = [...new Set(peers.flatMap(({ version }) => version || []))].sort(byNumbers);
   if (newer === undefined || more.length > 0) return null;

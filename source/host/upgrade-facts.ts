@@ -2,14 +2,19 @@ import { clean } from '../base/text/clean.ts';
 import { type Fields, pair } from './host-fields.ts';
 import { isImageName, type Release, releaseFrom, shortImageName } from './release.ts';
 
-/** The weave script of the unit, and those beside it: `weave.new` before its turn, `weave.old` after it. */
+/**
+ * The copies of the weave script on a host: the one that the unit runs, `weave.new` before an upgrade, `weave.old` after
+ * it.
+ */
 export const scriptPlaces = ['installed', 'new', 'old'] as const;
 
 export type ScriptPlace = (typeof scriptPlaces)[number];
 
 /** What an upgrade needs to know of a host. Null means not known, or not set. */
 export type UpgradeFacts = {
+  /** The release of each copy of the script that is there. */
   readonly scripts: Readonly<Partial<Record<ScriptPlace, Release>>>;
+  /** The CPU architecture of the host. */
   readonly architecture: string | null;
   /** The architecture of each image of weave, by its `shortImageName`. */
   readonly images: ReadonlyMap<string, string> | null;
@@ -19,6 +24,7 @@ export type UpgradeFacts = {
   readonly otherScript: string | null;
 };
 
+/** Parses the facts for an upgrade from the probe's output; undefined if the probe was not asked for them. */
 export const readUpgradeFacts = (fields: Fields): UpgradeFacts | undefined => {
   if (fields.first('upgrade') === undefined) return undefined;
   const text = (name: string) => clean(fields.first(name) ?? '', 200) || null;

@@ -1,7 +1,7 @@
 import { numbering } from '../base/text/numbering.ts';
+import { BLANK } from '../base/text/secret.ts';
 import { isIpv4, overlaps } from '../host/address.ts';
 import type { ConnectionProblem } from '../host/connection-problem.ts';
-import { BLANK } from '../host/files/redaction.ts';
 import { shownPath } from '../host/files/unit-directives.ts';
 import { startupOf } from '../host/startup/startup.ts';
 import { readRecord, recordText } from '../lock/record.ts';
@@ -9,13 +9,13 @@ import { launchArguments, mayHoldPassword } from '../weave/launch-arguments.ts';
 import { pollIn, readingIn, rewriteFacts } from './answers.ts';
 import type { Snapshot, SnapshotHost } from './format.ts';
 
-/** Facts that name nobody. A fact that this file doesn't know is left out. */
+/** The fields of the probe that identify nobody, and are kept as they are. A field that this file doesn't know is dropped. */
 const NAMELESS = new Set(
   `uid sudo machine-id unit-read unit-secret platform unit-digest range-given api-passed unit-variable docker podman container container-absent
   left-container left-volume left-bridge routes-known script-version file-flaw environment-secret password-digest
   running-password-digest systemd reclaimed-known tool clock-ms clock-s`.split(/\s+/),
 );
-/** Events may name hosts that are gone, and quote people. So only these words stay. */
+/** The words that are kept in events. All others are dropped, since events may name hosts that are gone, and quote people. */
 const EVENT_WORDS = new Set(
   `a add addresses again all and answer are back by as check config configure confirm conflict connect dead degraded
   differs disable disconnect mark removed that
@@ -40,7 +40,10 @@ const UNIT_WORD =
 
 type Alias = (word: string) => string;
 
-/** Names are replaced label by label, so that `web1` still fits `web1.example.com`. Ports stay. */
+/**
+ * Returns a function that gives each word a stable pseudonym, and adds the word to `seen`. Names are replaced label by
+ * label, so that `web1` still fits `web1.example.com`. Ports stay.
+ */
 const createAlias = (seen: Set<string>): Alias => {
   const [address, peerName, label] = [numbering(), numbering(), numbering()];
   const bytes = (number: number) => [number >> 8, number & 255];
@@ -63,27 +66,27 @@ const createAlias = (seen: Set<string>): Alias => {
   return alias;
 };
 
-const reportBy = (alias: Alias, json: string): string =>
+const anonymizeReport = (alias: Alias, json: string): string =>
   JSON.stringify(JSON.parse(json), (key, value) => {
     if (typeof value !== 'string') return value;
     if (key === 'Info') return value.replace(NAMED_IN_INFO, alias);
     return ['Version', 'State', 'Range', 'DefaultSubnet', 'Token'].includes(key) ? value : alias(value);
   });
 
-const unlessPlain = (alias: Alias, word: string): string =>
+const aliasUnlessPlain = (alias: Alias, word: string): string =>
   /^(?:\d+(?:\.\d+){0,2}|true|false)$/.test(word) ? word : alias(word);
 
-const argumentsBy = (alias: Alias, list: string): string =>
+const anonymizeArguments = (alias: Alias, list: string): string =>
   launchArguments(list)
     .map(({ option, value, written }) => {
       if (option === null) return alias(value);
       if (value === '' || /^ipalloc-(?:range|default-subnet)$/.test(option)) return written;
-      return `--${option}=${unlessPlain(alias, value)}`;
+      return `--${option}=${aliasUnlessPlain(alias, value)}`;
     })
     .join(' ');
 
-/** `holders`: the variables with arguments of `weave launch`. */
-const assignmentBy = (
+/** Anonymises a line of an environment file. `holders` are the variables with arguments of `weave launch`. */
+const anonymizeAssignment = (
   alias: Alias,
   line: string,
   holders: readonly string[],
@@ -92,11 +95,11 @@ const assignmentBy = (
   const [, name, , value = ''] = /^((?:export )?\w+)\s*=\s*(["']?)(.*?)\2\s*$/.exec(line) ?? [];
   if (name === undefined) return null;
   if (ranges.includes(value)) return `${name}="${value}"`;
-  return `${name}="${holders.includes(name) ? argumentsBy(alias, value) : unlessPlain(alias, value)}"`;
+  return `${name}="${holders.includes(name) ? anonymizeArguments(alias, value) : aliasUnlessPlain(alias, value)}"`;
 };
 
-/** `LINE KEY=VALUE` of a unit. Options and the names of variables stay. */
-const directiveBy = (alias: Alias, text: string, ranges: readonly string[]): string =>
+/** Anonymises `LINE KEY=VALUE` of a unit. Options and the names of variables stay. */
+const anonymizeDirective = (alias: Alias, text: string, ranges: readonly string[]): string =>
   text.replace(
     /^(\d+ \w+=)(.*)$/s,
     (_, key: string, value: string) =>
@@ -124,7 +127,7 @@ const directiveBy = (alias: Alias, text: string, ranges: readonly string[]): str
       }),
   );
 
-const factBy =
+const createFactAnonymizer =
   (alias: Alias, ranges: readonly string[], holders: readonly string[]) =>
   (field: string, text: string, isKnown: boolean): string | null => {
     if (!isKnown) return text.replace(/\S*\/\S*/g, 'a file');
@@ -141,11 +144,11 @@ const factBy =
           .map((word, at) => (at > 2 && /^(?:\d+|marked|begun)$/.test(word) ? word : alias(word)))
           .join(' ');
       case 'environment':
-        return assignmentBy(alias, text, holders, ranges) ?? '#';
+        return anonymizeAssignment(alias, text, holders, ranges) ?? '#';
       case 'unit-line':
-        return directiveBy(alias, text, ranges);
+        return anonymizeDirective(alias, text, ranges);
       case 'running-arguments':
-        return argumentsBy(alias, text);
+        return anonymizeArguments(alias, text);
       case 'unit-name':
         return text === 'weave.service' ? text : `${alias(text.replace(/\W/g, ''))}.service`;
       case 'unit-source':
@@ -168,7 +171,7 @@ const factBy =
     }
   };
 
-const recordBy = (alias: Alias, raw: string | null): string | null => {
+const anonymizeLockRecord = (alias: Alias, raw: string | null): string | null => {
   const read = readRecord(raw);
   if (read.kind !== 'record') return raw;
   const { who, user, target, peers, survivors, step } = read.record;
@@ -185,7 +188,10 @@ const recordBy = (alias: Alias, raw: string | null): string | null => {
   });
 };
 
-/** Replaces names and addresses, the same by the same, and drops free text. Weave's own range stays: the shares need it. */
+/**
+ * Replaces the names and addresses in a snapshot with stable pseudonyms, and drops free text. Weave's own address range
+ * stays, because the shares are computed from it.
+ */
 export const anonymous = (snapshot: Snapshot): Snapshot => {
   const named = new Set<string>();
   const alias = createAlias(named);
@@ -207,18 +213,18 @@ export const anonymous = (snapshot: Snapshot): Snapshot => {
         'problem' in report
           ? bare(report.problem)
           : 'json' in report
-            ? { ...report, json: reportBy(alias, report.json) }
+            ? { ...report, json: anonymizeReport(alias, report.json) }
             : { ...report, garbled: 'the answer is not a report' },
       facts:
         'problem' in facts
           ? bare(facts.problem)
-          : { ...facts, lines: rewriteFacts(facts.lines, factBy(alias, ranges, holders)) },
+          : { ...facts, lines: rewriteFacts(facts.lines, createFactAnonymizer(alias, ranges, holders)) },
       lock:
         'problem' in lock
           ? bare(lock.problem)
           : {
               lines: lock.lines.filter((line) => !line.startsWith('file ')),
-              record: recordBy(alias, lock.record),
+              record: anonymizeLockRecord(alias, lock.record),
             },
     };
   });

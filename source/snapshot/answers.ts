@@ -9,18 +9,20 @@ import type { SnapshotHost } from './format.ts';
 
 const [LOCK_BEGIN, LOCK_END, RECORD_FOLLOWS] = [`${LOCK_WORD} 1`, `${LOCK_WORD} end`, 'record follows'];
 
-/** Drops what a login prints around the output of a script. */
-const between = (stdout: string, first: string, last: string): readonly string[] => {
+/** Returns the lines between the first and last line of a script's output, without what a login prints around it. */
+const linesBetween = (stdout: string, first: string, last: string): readonly string[] => {
   const [begin, end] = [stdout.indexOf(`${first}\n`), stdout.lastIndexOf(`\n${last}`)];
   return begin < 0 || end < begin ? [] : stdout.slice(begin, end).split('\n').slice(1);
 };
 
+/** Converts the result of a poll to the form that a snapshot stores. `json` is the raw report. */
 export const storedReport = (poll: PollResult, json: string): SnapshotHost['report'] => {
   if (poll.kind === 'silent') return { problem: poll.why };
   const { via } = poll;
   return poll.kind === 'garbled' ? { via, garbled: poll.why } : { via, took: Math.round(poll.took), json };
 };
 
+/** Restores the result of a poll from a host in a snapshot. */
 export const pollIn = ({ report }: SnapshotHost): PollResult => {
   if ('problem' in report) return { kind: 'silent', at: 0, why: report.problem };
   if ('garbled' in report) return { kind: 'garbled', at: 0, via: report.via, why: report.garbled };
@@ -28,11 +30,13 @@ export const pollIn = ({ report }: SnapshotHost): PollResult => {
   return { at: 0, ...how, ...readReport(json) };
 };
 
+/** Converts a reading to the form that a snapshot stores. `stdout` is the raw output of the probe. */
 export const storedFacts = (reading: HostReading, stdout: string): SnapshotHost['facts'] =>
   reading.kind === 'none'
     ? { problem: reading.why }
-    : { skew: reading.skew, lines: between(stdout, HOST_BEGIN, HOST_END) };
+    : { skew: reading.skew, lines: linesBetween(stdout, HOST_BEGIN, HOST_END) };
 
+/** Restores the reading from a host in a snapshot, by parsing the stored output of the probe. */
 export const readingIn = ({ facts, settings }: SnapshotHost): HostReading => {
   if ('problem' in facts) return { kind: 'none', at: 0, why: facts.problem };
   const read = readHostFacts([HOST_BEGIN, ...facts.lines, HOST_END].join('\n'), settings.environmentFile);
@@ -41,9 +45,10 @@ export const readingIn = ({ facts, settings }: SnapshotHost): HostReading => {
     : { kind: 'none', at: 0, why: { kind: 'protocol', layer: 'ssh', text: read.why } };
 };
 
+/** Converts the outcome of the command that reads the lock to the form that a snapshot stores. */
 export const storedLock = (outcome: Outcome): SnapshotHost['lock'] => {
   if ('why' in outcome) return { problem: outcome.why };
-  const lines = between(outcome.stdout, LOCK_BEGIN, LOCK_END);
+  const lines = linesBetween(outcome.stdout, LOCK_BEGIN, LOCK_END);
   if (lines.length === 0) return { problem: { kind: 'no-shell', layer: 'ssh', text: whyNoAnswer(outcome) } };
   const at = lines.indexOf(RECORD_FOLLOWS);
   return at < 0
@@ -51,6 +56,7 @@ export const storedLock = (outcome: Outcome): SnapshotHost['lock'] => {
     : { lines: lines.slice(0, at), record: lines.slice(at + 1).join('\n') };
 };
 
+/** Restores the outcome of the command that reads the lock from a host in a snapshot. */
 export const lockIn = ({ lock }: SnapshotHost): Outcome => {
   if ('problem' in lock) return { kind: 'unsent', why: lock.problem };
   const record = lock.record === null ? [] : [RECORD_FOLLOWS, lock.record];
@@ -58,7 +64,7 @@ export const lockIn = ({ lock }: SnapshotHost): Outcome => {
   return { kind: 'exited', code: 0, stdout, stderr: '', took: 0 };
 };
 
-/** Rewrites each `= FIELD TEXT` and `! FIELD REASON` of the host script; null drops the line. */
+/** Rewrites the text of each `= FIELD TEXT` and `! FIELD REASON` in the probe's output. A result of null drops the line. */
 export const rewriteFacts = (
   lines: readonly string[],
   rewrite: (field: string, text: string, isKnown: boolean) => string | null,

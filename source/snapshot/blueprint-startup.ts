@@ -2,35 +2,41 @@ import { shownPath, weaveCalls } from '../host/files/unit-directives.ts';
 import type { HostFacts } from '../host/host-facts.ts';
 import { type Argument, startupOf } from '../host/startup/startup.ts';
 
-// The unit and the environment file of a simulated copy of a host. Scripts on this machine read them, so they have only
-// plain words and serial numbers. All environment files of the host become one.
+// Generates the unit and the environment file of a simulated copy of a host. Scripts on this machine read them, so they have
+// only plain words and serial numbers. All environment files of the host are merged into one.
 
+/** Whether a word from a host is safe to write into the files of a simulated host. */
 export const isPlain = (word: string | null | undefined): word is string =>
   /^\w[\w.:-]{0,252}$/.test(word ?? '');
+/** Whether a word is an IPv4 range in CIDR notation, with a prefix of at most 30 bits. */
 export const isRange = (word: string | null | undefined): word is string =>
   /^\d{1,3}(\.\d{1,3}){3}\/([12]?\d|30)$/.test(word ?? '');
-/** The simulation has only weave's usual port. */
+/** Removes the port from an entry of PEERS. The simulation has only weave's default port. */
 export const withoutPort = (entry: string): string => entry.replace(/^([^:]+):\d+$/, '$1');
+/** Returns the entries of PEERS without their ports, and drops those that are not safe words. */
 export const plainEntries = (entries: readonly string[]): readonly string[] =>
   entries.map(withoutPort).filter(isPlain);
 
-/** Any other variable, such as PATH or DOCKER_HOST, could steer a program of this machine. */
+/** Matches the variables that are copied as they are. Any other, such as PATH, could steer a program of this machine. */
 const HARMLESS =
   /^(?:WEAVE_(?:MTU|NO_[A-Z_]+|DEBUG)|CHECKPOINT_DISABLE|CONN_LIMIT|DOCKER_API_VERSION)=[\w.]*$/;
 
 const USUAL_FILE = '/etc/sysconfig/weave';
-/** A path that can't be one of the other files and folders of a simulated host. */
+/** Matches a path for the environment file that can't collide with the other files and folders of a simulated host. */
 const OWN_FILE = /^(?=.*weave)\/etc(?!\/systemd|\/machine-id)(?:\/\w[\w.-]{0,99}){1,4}$/;
 const SCRIPT = '/usr/local/bin/weave';
 
+/** The unit and the environment file of a simulated host. */
 export type StartupBlueprint = {
   readonly unitName: string;
-  /** Null if the host has none. */
+  /** The text of the unit; null if the host has none. */
   readonly unit: string | null;
   readonly environmentPath: string;
+  /** The text of the environment file; null if the host has none. */
   readonly environmentFile: string | null;
 };
 
+/** The blueprint of a host that has neither a unit nor an environment file. */
 export const noStartup: StartupBlueprint = {
   unitName: 'weave.service',
   unit: null,
@@ -38,8 +44,10 @@ export const noStartup: StartupBlueprint = {
   environmentFile: null,
 };
 
-type Numbers = {
+type Substitutes = {
+  /** Returns a harmless stand-in for a value. Equal values get the same one. */
   readonly serial: (value: string) => string;
+  /** A number that is the same for hosts with the same unit, so that the copies differ where the originals do. */
   readonly variant: number;
   readonly range: string;
 };
@@ -57,7 +65,7 @@ const optionWords = (options: readonly Argument[], password: string): readonly s
 const listVariable = ({ file }: HostFacts): string =>
   /^\w*(?:PEER|OPT|ARG)\w*$/.test(file.variable) ? file.variable : 'PEERS';
 
-const environmentText = (facts: HostFacts, { serial }: Numbers): string => {
+const environmentText = (facts: HostFacts, { serial }: Substitutes): string => {
   const { variables, holders, options, list, peers, password } = startupOf(facts);
   const lines = [...variables].flatMap(([name, { value, digest }]) => {
     if (!/^\w+$/.test(name)) return [];
@@ -75,7 +83,7 @@ const environmentText = (facts: HostFacts, { serial }: Numbers): string => {
   return lines.join('');
 };
 
-const unitText = (facts: HostFacts, path: string, { serial, variant, range }: Numbers): string => {
+const unitText = (facts: HostFacts, path: string, { serial, variant, range }: Substitutes): string => {
   const { options, list, peers, mode, stops, resets, password, directives } = startupOf(facts);
   const restart = facts.unit.known && isPlain(facts.unit.value.restart) ? facts.unit.value.restart : 'no';
   const words = [
@@ -110,7 +118,8 @@ const unitText = (facts: HostFacts, path: string, { serial, variant, range }: Nu
   ].join('\n');
 };
 
-export const startupBlueprint = (facts: HostFacts, numbers: Numbers): StartupBlueprint => {
+/** Generates a unit and an environment file with which a simulated host starts weave as the real host does. */
+export const startupBlueprint = (facts: HostFacts, numbers: Substitutes): StartupBlueprint => {
   const { unit, setup, file } = facts;
   const environmentPath = OWN_FILE.exec(shownPath(file.name))?.[0] ?? USUAL_FILE;
   const text = environmentText(facts, numbers);

@@ -18,12 +18,15 @@ import {
   withoutPort,
 } from './blueprint-startup.ts';
 
-/** How to simulate one host. Scripts on this machine read its files, so they have only plain words and serial numbers. */
+/**
+ * The description from which one host is simulated. Scripts on this machine read its files, so they have only plain words
+ * and serial numbers.
+ */
 export type HostBlueprint = {
-  /** As in the config. */
+  /** The address of the real host in the config. */
   readonly address: string;
   readonly ip: string;
-  /** The host name first. */
+  /** The names that resolve to the host, its host name first. */
   readonly names: readonly string[];
   readonly isPeer: boolean;
   readonly state: 'running' | 'hung' | 'stopped' | 'failed' | 'off';
@@ -40,6 +43,7 @@ export type HostBlueprint = {
     readonly isEnabled: boolean;
     readonly isActive: boolean;
   } | null;
+  /** The text of its file of tombstones. */
   readonly marks: string;
   /** The weave that runs or ran there. The files may have changed since its start. */
   readonly weave: {
@@ -49,18 +53,21 @@ export type HostBlueprint = {
     readonly peers: readonly string[];
     readonly password: string | null;
     readonly range: string;
+    /** Whether Docker restarts the container. */
     readonly restarts: boolean;
     readonly ring: readonly Omit<RingEntry, 'known'>[];
     readonly isSeededApart: boolean;
     readonly isPriming: boolean;
   } | null;
   readonly isUdpBlocked: boolean;
+  /** The addresses of the hosts to which its network is cut. */
   readonly cutFrom: readonly string[];
 };
 
+/** The description from which a copy of a cluster is simulated for a rehearsal. */
 export type Blueprint = readonly HostBlueprint[];
 
-const markLine = ({ name, address, nickname, at, run, executor, begun }: Tombstone): string => {
+const tombstoneLine = ({ name, address, nickname, at, run, executor, begun }: Tombstone): string => {
   const more = executor === null ? [] : [executor, begun ? 'begun' : 'marked'];
   const words = [name, address, nickname, String((at ?? 0) / 1000), run, ...more];
   return `${words.map((word) => (isPlain(word) ? word : '-')).join(' ')}\n`;
@@ -69,19 +76,25 @@ const markLine = ({ name, address, nickname, at, run, executor, begun }: Tombsto
 const hasFault = ({ report }: Host, ...faults: readonly (ConnectionFault | null)[]): boolean =>
   report?.connections.some(({ fault }) => faults.includes(fault)) ?? false;
 
-/** Peers that refuse each other do so in the simulation, too. Any other missing link is put down to the network. */
+/** Whether a link is missing because of the network. Peers that refuse each other do so in the simulation by themselves. */
 const lacksLink = (from: Host, to: Host): boolean =>
   from.report?.connections.every(({ peer }) => peer?.name !== to.report?.name) === true &&
   !hasFault(from, 'seeded-apart', 'range-mismatch', 'name-collision', 'password', 'ring-conflict');
 
-const stateOf = ({ report, facts, unit }: Host, peer: PeerView | undefined): HostBlueprint['state'] => {
+const simulatedState = (
+  { report, facts, unit }: Host,
+  peer: PeerView | undefined,
+): HostBlueprint['state'] => {
   if (peer?.state === 'hung') return 'hung';
   if (report !== null || (peer?.state !== 'stopped' && peer?.seenBy.length)) return 'running';
   if (facts === null && peer?.state !== 'stopped') return 'off';
   return unit?.active === 'failed' ? 'failed' : 'stopped';
 };
 
-/** What a host didn't tell is taken from the most usual peer. `spares`: addresses of further hosts, without weave. */
+/**
+ * Describes each host of a view for the simulation. What a host didn't report is taken from the most typical peer. `spares`
+ * are the addresses of further hosts, which get no weave.
+ */
 export const blueprintOf = (view: ClusterView, spares: readonly string[]): Blueprint => {
   const numberOf = numbering();
   const serial = (value: string) => `value-${numberOf(value)}`;
@@ -133,7 +146,7 @@ export const blueprintOf = (view: ClusterView, spares: readonly string[]): Bluep
         isPlain,
       ),
       isPeer: peer !== undefined,
-      state: fresh.includes(host) ? 'stopped' : stateOf(host, peer),
+      state: fresh.includes(host) ? 'stopped' : simulatedState(host, peer),
       hasSsh: fresh.includes(host) || facts !== null || report !== null,
       machineId: String(numberOf(facts?.machineId.known ? facts.machineId.value : id)).padStart(32, '0'),
       scriptVersion,
@@ -151,7 +164,7 @@ export const blueprintOf = (view: ClusterView, spares: readonly string[]): Bluep
               isActive: host.unit === null || host.unit.active === 'active',
             }
           : null,
-      marks: facts?.reclaimed.known ? facts.reclaimed.value.map(markLine).join('') : '',
+      marks: facts?.reclaimed.known ? facts.reclaimed.value.map(tombstoneLine).join('') : '',
       weave: hadWeave
         ? {
             name: isPeerName(name) ? name : null,

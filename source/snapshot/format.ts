@@ -4,19 +4,20 @@ import { clean } from '../base/text/clean.ts';
 import { jsonIn } from '../base/text/json.ts';
 import { problemKinds } from '../host/connection-problem.ts';
 
+/** The value of the field `format`, which marks a file as a snapshot. */
 export const SNAPSHOT_FORMAT = 'weave-console-snapshot';
-/** Rises only if an earlier release would misread a file. New fields are optional. */
+/** The version of the format. It rises only if an earlier release would misread a file; new fields are optional. */
 export const SNAPSHOT_SCHEMA = 1;
 const MOST_LINES = 10_000;
-/** More than the largest real file has. Parsing millions takes seconds and 700 MB. */
+/** A limit above the largest real file. Parsing millions of brackets takes seconds and 700 MB. */
 const MOST_BRACKETS = 400_000;
 
 const text = (most: number) => z.string().transform((raw) => clean(raw, most));
-/** Advice on the screen names these, and people paste advice into a shell. */
+/** A word that is safe in a shell. Advice on the screen names these values, and users paste advice into a shell. */
 const plain = z.string().regex(/^[\w/:][\w./:@+-]{0,299}$/);
 const setting = plain.optional().catch(undefined);
 
-/** Counts before it parses: an error for each of a million rows takes seconds. */
+/** A list whose length is checked before its rows are parsed: an error for each of a million rows takes seconds. */
 const list = <Item extends z.ZodType>(item: Item, most: number) =>
   z.custom<unknown>((value) => Array.isArray(value) && value.length <= most).pipe(z.array(item));
 const lines = z.custom<readonly string[]>(
@@ -41,7 +42,7 @@ const via = z.enum(['status-port', 'curl', 'weave-report']);
 const host = z.lazy(() =>
   z.object({
     address: plain,
-    /** From the config. Only shown. */
+    /** The settings of the host in the config. */
     settings: z.object({ user: setting, unit: setting, weave: setting, environmentFile: setting }),
     /** Weave's answer to GET /report. */
     report: z.union([
@@ -66,7 +67,7 @@ const heading = z.object({ format: z.literal(SNAPSHOT_FORMAT), schema: z.int().m
 
 const snapshot = z.lazy(() =>
   heading.extend({
-    /** Of the weave-console that wrote it. */
+    /** The version of weave-console that wrote the file. */
     version: text(60),
     at: z.iso.datetime(),
     cluster: text(200),
@@ -79,10 +80,13 @@ const snapshot = z.lazy(() =>
 
 /** What the hosts of a cluster answered at one moment. Answers are raw text: only their usual readers make them safe. */
 export type Snapshot = z.infer<typeof snapshot>;
+/** The stored answers of one host: weave's report, the output of the probe, and the lock. */
 export type SnapshotHost = z.infer<typeof host>;
 
+/** Returns the content of the file for a snapshot. */
 export const snapshotText = (taken: Snapshot): string => `${JSON.stringify(taken, null, 1)}\n`;
 
+/** Parses and validates a snapshot file. If it can't be used, `why` has the reason as a clause for the user. */
 export const parseSnapshot = (raw: string): Snapshot | { readonly why: string } => {
   const foreign = { why: 'it is not a snapshot of weave-console' };
   if (!raw.includes(SNAPSHOT_FORMAT)) return foreign;
@@ -96,4 +100,5 @@ export const parseSnapshot = (raw: string): Snapshot | { readonly why: string } 
   return data ?? { why: `it is damaged: the field ${error?.issues[0]?.path.join('.')} does not fit` };
 };
 
+/** Formats the time at which a snapshot was taken, as in `2025-03-01 14:05 UTC`. */
 export const takenAt = ({ at }: Snapshot): string => `${at.slice(0, 16).replace('T', ' ')} UTC`;

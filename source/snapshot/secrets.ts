@@ -12,7 +12,10 @@ const NAME_CHECKSUM = new RegExp(`(?<=${NAME_ALIAS})\\d+`, 'g');
 
 const safeText = (text: string): string => withoutNamedSecrets(text).replace(DIGEST, '(removed)');
 
-/** Notes are only for a resume, and may have digests of files. An unreadable file may have anything. */
+/**
+ * Redacts a lock record. Its notes go: they are only for a resume, and may have digests of files. Of an unreadable record,
+ * which may hold anything, at most the schema number stays.
+ */
 const safeRecord = (raw: string | null): string | null => {
   const read = readRecord(raw);
   if (read.kind === 'absent') return null;
@@ -23,8 +26,8 @@ const safeRecord = (raw: string | null): string | null => {
 };
 
 /**
- * Hosts keep their secrets, and send digests. Here each digest becomes a serial number: hosts can still be compared, but
- * no guess of a password can be tested.
+ * Returns a snapshot that is safe to share. Hosts send digests in place of their secrets, and here each digest becomes a
+ * serial number: hosts can still be compared, but no guess of a password can be tested.
  */
 export const safeToShare = (snapshot: Snapshot): Snapshot => {
   const numberOf = numbering();

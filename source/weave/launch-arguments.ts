@@ -1,20 +1,21 @@
 import { SHOWN_OPTION, TAKES_VALUE } from './readable-variables.ts';
 
-/** What PEERS gives to `weave launch`: one peer, or one option with its value. */
+/** An argument of `weave launch` in a variable such as PEERS: one peer, or one option with its value. */
 export type LaunchArgument = {
-  /** Without dashes; null for a peer. */
+  /** The name of the option without dashes; null for a peer. */
   readonly option: string | null;
-  /** Without quotes; empty for a switch. */
+  /** The peer or the option's value, without quotes; empty for a switch. */
   readonly value: string;
+  /** The argument exactly as it is written in the variable. */
   readonly written: string;
 };
 
-/** A word as systemd splits `$PEERS` on a command line (systemd.service(5)). */
+/** Matches one word, as systemd splits `$PEERS` on a command line (systemd.service(5)). */
 const WORD = /(?:[^\s"']+|"[^"]*"|'[^']*'|["'])+/g;
 const QUOTED = /"([^"]*)"|'([^']*)'/g;
 const unquoted = (word: string): string => word.replace(QUOTED, '$1$2');
 
-/** The words of a variable that stands for several arguments. */
+/** Splits the value of a variable such as PEERS into words, each without its quotes (`text`) and as it is `written`. */
 export const splitArguments = (
   list: string,
 ): readonly { readonly text: string; readonly written: string }[] =>
@@ -35,30 +36,36 @@ export const parseArguments = <Word extends { readonly text: string }>(all: read
   });
 };
 
-/** `list` is the value of a variable such as PEERS. */
+/** Parses the value of a variable such as PEERS into peers and options. */
 export const launchArguments = (list: string): readonly LaunchArgument[] =>
   parseArguments(splitArguments(list)).map(({ words, ...argument }) => ({
     ...argument,
     written: words.map(({ written }) => written).join(' '),
   }));
 
+/** Joins arguments into the value of a variable, each as it was written. */
 export const asWritten = (all: readonly LaunchArgument[]): string =>
   all.map(({ written }) => written).join(' ');
 
+/** Returns the peers in the value of a variable such as PEERS, without the options. */
 export const peersIn = (list: string): readonly string[] =>
   launchArguments(list).flatMap(({ option, value }) => (option === null ? [value] : []));
 
+/** Returns the options in the value of a variable such as PEERS, without the peers. */
 export const optionsIn = (list: string): readonly LaunchArgument[] =>
   launchArguments(list).filter(({ option }) => option !== null);
 
-/** The value of an option such as `port`; null if it isn't given. The last one counts. */
+/** Returns the value of an option such as `port` in a list of arguments; null if it isn't given. The last one counts. */
 export const optionValue = (list: string | undefined, name: string): string | null =>
   launchArguments(list ?? '').findLast(({ option }) => option === name)?.value ?? null;
 
-/** A word that neither a shell nor systemd changes. */
+/** Matches a word that needs no quoting, for a shell or for systemd. */
 export const PLAIN_WORD = /^[\w@%+=:,./[\]-]+$/;
 
-/** Only patterns and passwords have a reason for special characters. Elsewhere they hint at a file that a shell expands. */
+/**
+ * Whether a list of arguments has characters that a shell and systemd may read differently. Only patterns and passwords
+ * have a reason for special characters. Elsewhere they suggest that a shell expands the file.
+ */
 export const hasSpecialWord = (list: string): boolean =>
   launchArguments(list).some(({ option, written }) =>
     option === 'hostname-match' || option === 'hostname-replacement' || option === 'password'
@@ -70,8 +77,9 @@ const shownOption = new RegExp(SHOWN_OPTION);
 
 const isUnknown = (word: string): boolean => word.startsWith('-') && !shownOption.test(word);
 
+/** Whether a list of arguments has `--password`, or any other option that is not known to be free of secrets. */
 export const mayHoldPassword = (list: string): boolean => list.split(/[ \t\r\n"'\\]+/).some(isUnknown);
 
-/** The word after an option that weave doesn't have may be its value, or a peer. */
+/** Whether a list of arguments has an unknown option. The word after such an option may be its value, or a peer. */
 export const hasUnknownOption = (list: string): boolean =>
   optionsIn(list).some(({ option }) => option !== 'password' && isUnknown(`--${option}`));

@@ -1,10 +1,10 @@
 import { memoize } from '../base/memoize.ts';
 
-/** As in `connection_maker.go` of weave's mesh. */
+/** The states of a connection, as in `connection_maker.go` of weave's mesh. */
 export const STATES = ['established', 'pending', 'connecting', 'retrying', 'failed', 'waiting'] as const;
 type ConnectionState = (typeof STATES)[number] | 'unknown';
 
-/** Error texts of weave 2.8.1 and its mesh. The first match counts. */
+/** The kinds of connection errors, each with the texts by which weave 2.8.1 reports it. The first match counts. */
 export const FAULTS = [
   ['ourself', /cannot connect to ourself/],
   ['seeded-apart', /IP allocation was seeded by different peers/],
@@ -29,12 +29,13 @@ export const FAULTS = [
   ['reset', /connection reset by peer|broken pipe|\bEOF\b/],
   ['unresolvable', /no such host|server misbehaving|lookup \S+/],
 ] as const;
+/** The kind of error for which a connection between two peers failed. */
 export type ConnectionFault = (typeof FAULTS)[number][0] | 'other';
 
 /** A weave peer name: six hex pairs, or the value of `--name`. */
 export type PeerName = string;
 
-/** How reports refer to a peer. */
+/** The name and nickname by which reports refer to a peer. */
 export type PeerRef = { readonly name: PeerName; readonly nickname: string };
 
 /** A row of `weave status connections`. */
@@ -43,9 +44,11 @@ export type Connection = {
   readonly address: string;
   readonly outbound: boolean;
   readonly state: ConnectionState;
+  /** Weave's text about the connection: the peer at the other end, or the error. */
   readonly info: string;
   /** The other end; null if weave doesn't name it, as after a failed dial. */
   readonly peer: PeerRef | null;
+  /** The kind of the error in `info`; null if there is none. */
   readonly fault: ConnectionFault | null;
   /** Time of the next try as weave prints it, or `never`. */
   readonly retry: string | null;
@@ -58,52 +61,64 @@ type GossipLink = PeerRef & {
   readonly established: boolean;
 };
 
-/** An entry of Router.Peers. Short reports have neither `uid` nor `links`. */
+/** A peer that the reporting peer knows: an entry of Router.Peers. Short reports have neither `uid` nor `links`. */
 export type KnownPeer = PeerRef & {
-  /** Changes with each start of weave. A 64-bit number, so it is text. */
+  /** An id that changes with each start of weave. It is a 64-bit number, so it is kept as text. */
   readonly uid: string | null;
+  /** The connections of that peer. */
   readonly links: readonly GossipLink[] | null;
 };
 
-/** A range of addresses and its owner. */
+/** An entry of the ring, weave's table of address ownership: a range of addresses and the peer that owns it. */
 export type RingEntry = {
-  /** The first address. */
+  /** The first address of the range. */
   readonly token: string;
   readonly size: number;
   readonly owner: PeerName;
   readonly nickname: string;
   /** Whether the reporting peer can reach the owner. */
   readonly known: boolean;
+  /** A counter that rises with each change of the entry. */
   readonly version: number;
 };
 
-/** The IP address manager of weave. */
+/** The state of weave's IP address manager (IPAM) on one peer. */
 export type IpamReport = {
-  /** The election for the first addresses. */
+  /** The election that first divides the range: whether this peer leads it, and how many peers it knows and needs. */
   readonly paxos: { readonly elector: boolean; readonly known: number; readonly quorum: number } | null;
   readonly range: string;
   readonly rangeSize: number;
   /** Addresses that are in use on this peer; absent if weave doesn't say. */
   readonly activeIps?: number;
   readonly defaultSubnet: string;
+  /** The ring; empty until the cluster is primed. */
   readonly entries: readonly RingEntry[];
+  /** The numbers of requests that wait: for a particular address, and for any free address. */
   readonly pendingClaims: number;
   readonly pendingAllocates: number;
 };
 
-/** GET /report of a peer, as clean text. */
+/** The status that a peer returns for GET /report. All its texts are safe to print. */
 export type PeerReport = {
   readonly ready: boolean;
   readonly version: string;
   readonly name: PeerName;
   readonly nickname: string;
+  /** Whether the peer encrypts its connections; null if the report doesn't say. */
   readonly encryption: boolean | null;
+  /** The addresses that the peer dials: those of `weave launch`, as changed by `weave connect` and `forget`. */
   readonly targets: readonly string[];
   readonly connections: readonly Connection[];
+  /** All peers that it knows, directly or by gossip, including itself. */
   readonly peers: readonly KnownPeer[];
+  /** Null if weave runs without address allocation. */
   readonly ipam: IpamReport | null;
 };
 
+/**
+ * The phases of address allocation on a peer. `absent`: it has no IPAM. `idle`: nobody ran prime. `awaiting-consensus`: it
+ * leads the election and waits for a quorum. `priming`: another peer leads the election.
+ */
 export const ipamPhases = [
   'absent',
   'idle',
@@ -115,7 +130,7 @@ export const ipamPhases = [
 ] as const;
 type IpamPhase = (typeof ipamPhases)[number];
 
-/** Decides in the same order as `weave status ipam`. */
+/** Returns the phase of address allocation on a peer. It decides in the same order as `weave status ipam`. */
 export function ipamPhase({ ipam }: PeerReport): IpamPhase {
   if (!ipam) return 'absent';
   if (ipam.entries.length > 0) {
@@ -126,45 +141,56 @@ export function ipamPhase({ ipam }: PeerReport): IpamPhase {
   return ipam.paxos.elector ? 'awaiting-consensus' : 'priming';
 }
 
-/** The phase of a peer. While it waits for a quorum: how many peers it needs, and counts. A restarted one counts twice. */
+/**
+ * The IPAM phase of a peer. While it waits for a quorum, `quorum` is the number of peers that it needs, and `known` the
+ * number that it has counted. Weave counts a restarted peer twice.
+ */
 export type Vote = {
   readonly phase: IpamPhase | 'unknown';
   readonly quorum: number | null;
   readonly known: number | null;
 };
 
+/** Returns the IPAM phase and the quorum figures in a report. Without a report the phase is `unknown`. */
 export const voteOf = (report: PeerReport | null): Vote => {
   const phase = report === null ? 'unknown' : ipamPhase(report);
   const paxos = phase === 'awaiting-consensus' ? report?.ipam?.paxos : null;
   return { phase, quorum: paxos?.quorum ?? null, known: paxos?.known ?? null };
 };
 
+/** Returns the ring in a report; empty if the peer has none. */
 export const entriesOf = (report: PeerReport): readonly RingEntry[] => report.ipam?.entries ?? [];
 
-/** How many addresses a peer owns by this report; without a name, how many anybody owns. */
+/** Returns how many addresses the named peer owns by this report. Without a name, it counts those of all owners. */
 export const ownedBy = (report: PeerReport, name?: PeerName): number =>
   entriesOf(report)
     .filter(({ owner }) => name === undefined || owner === name)
     .reduce((sum, { size }) => sum + size, 0);
 
+/** Whether the peer has address data, which it gets when the cluster is primed or when it joins. */
 export const hasRing = (report: PeerReport): boolean => entriesOf(report).length > 0;
 
-// Checks ask these for every pair of peers.
-const seenIn = memoize(({ peers }: PeerReport) => new Set(peers.map(({ name }) => name)));
+// These two are cached, because checks use them for every pair of peers.
+const knownPeerNames = memoize(({ peers }: PeerReport) => new Set(peers.map(({ name }) => name)));
+/** Returns the names of the peers to which the reporting peer has an established connection. */
 export const linkedIn = memoize(({ connections }: PeerReport): ReadonlySet<PeerName> => {
   const linked = new Set<PeerName>();
   for (const { state, peer } of connections) if (state === 'established' && peer) linked.add(peer.name);
   return linked;
 });
 
-export const sees = (report: PeerReport, name: PeerName): boolean => seenIn(report).has(name);
+/** Whether the reporting peer knows the named peer, directly or through other peers. */
+export const sees = (report: PeerReport, name: PeerName): boolean => knownPeerNames(report).has(name);
+/** Whether the reporting peer has an established connection to the named peer. */
 export const isLinked = (report: PeerReport, name: PeerName): boolean => linkedIn(report).has(name);
 
-/** The error of a connection. While weave dials again it shows the error of the last try, which may be long out of date. */
+/** Returns the error of a connection; null while weave retries, because it then shows an error that may be long out of date. */
 export const faultOf = ({ state, fault }: Connection): ConnectionFault | null =>
   state === 'retrying' ? null : fault;
+/** Whether any connection of the peer currently fails with this kind of error. */
 export const hasFault = ({ connections }: PeerReport, fault: ConnectionFault): boolean =>
   connections.some((row) => faultOf(row) === fault);
 
+/** Whether both peers report an established connection to each other. */
 export const areLinked = (a: PeerReport, b: PeerReport): boolean =>
   isLinked(a, b.name) && isLinked(b, a.name);

@@ -15,21 +15,22 @@ import {
 import { type WeaveIpam, type WeavePeer, type WeaveReport, weaveReport } from './report-schema.ts';
 import { type SummaryCheck, summaryCheck } from './report-summary.ts';
 
+/** A parsed report, or why the answer is none. `holdsBy` tests later whether the report is still current. */
 type ReadReport =
   | { readonly kind: 'report'; readonly report: PeerReport; readonly holdsBy: SummaryCheck | null }
   | { readonly kind: 'garbled'; readonly why: string };
 
-/** Longest texts, in UTF-16 units. */
-const NAME = 128;
-const INFO = 4096;
-const ERROR = 200;
+/** The length limits of texts, in UTF-16 units. */
+const MAX_NAME = 128;
+const MAX_INFO = 4096;
+const MAX_ERROR = 200;
 
-/** JSON.parse would round a uint64. Inside a JSON string the quotes are escaped, so this matches only keys. */
+/** Matches a UID, to quote it: JSON.parse would round a uint64. It can't match inside a string, where quotes are escaped. */
 const UID = /"UID"\s*:\s*(\d+)(?=\s*[,}])/g;
 
 let compiled: z.ZodType<WeaveReport> | undefined;
 
-/** `z.compile` would also make a second function, which only validates. */
+/** Compiles a schema into a fast parser. `z.compile` would also generate a second function, which only validates. */
 const compile = (schema: z.ZodType<WeaveReport>) => {
   try {
     return z.withParser(schema, compileFn(schema));
@@ -41,7 +42,7 @@ const compile = (schema: z.ZodType<WeaveReport>) => {
 
 const reportSchema = () => (compiled ??= compile(weaveReport()));
 
-/** Reads the answer to GET /report. Never throws. */
+/** Parses and validates the answer to GET /report. Never throws. */
 export function readReport(bytes: string): ReadReport {
   const json = jsonIn(bytes.replace(UID, '"UID":"$1"'));
   if (json === undefined)
@@ -54,14 +55,14 @@ export function readReport(bytes: string): ReadReport {
   return { kind: 'report', report, holdsBy: summaryCheck(data, report) };
 }
 
-/** The lists of the short report that weave makes from Go maps: how each begins, what is between its rows, and how it ends. */
+/** The lists of the short report that weave makes from Go maps, each as its start, its row separator and its end. */
 const UNORDERED = [
   ['"Targets":["', '","', '"],"Connections":'],
   ['"Connections":[{"Address":', '},{"Address":', '}],"Peers":'],
   ['"Peers":[{"Name":', '},{"Name":', '}]},"IPAM":'],
 ] as const;
 
-/** Two answers with the same text say the same. Weave lists the rows in another order each time. */
+/** Sorts the rows in the JSON text of a short report, so that equal reports have equal text. Weave's own order is random. */
 export const inFixedOrder = (bytes: string): string => {
   const parts: string[] = [];
   let done = 0;
@@ -77,7 +78,7 @@ export const inFixedOrder = (bytes: string): string => {
   return [...parts, bytes.slice(done)].join('');
 };
 
-/** A readable report without the fields that `readReport` ignores, such as the names of containers. */
+/** Returns the JSON text of a valid report without the fields that `readReport` ignores, such as the names of containers. */
 export const usedPartOf = (bytes: string): string =>
   JSON.stringify(reportSchema().parse(JSON.parse(bytes.replace(UID, '"UID":"$1"'))), (key, value) =>
     key.startsWith('Pending') ? value?.map(() => ({})) : value,
@@ -86,12 +87,12 @@ export const usedPartOf = (bytes: string): string =>
 const garbled = (why: string): ReadReport => ({ kind: 'garbled', why });
 
 const wrongType = ({ path, message }: z.core.$ZodIssue): string =>
-  clean(`${fieldPath(path) || 'the answer'}: ${message}`, ERROR);
+  clean(`${fieldPath(path) || 'the answer'}: ${message}`, MAX_ERROR);
 
-const name = (raw: string | null | undefined): string => (raw ? clean(raw, NAME) : '');
+const cleanName = (raw: string | null | undefined): string => (raw ? clean(raw, MAX_NAME) : '');
 
-/** Weave never sends anything but whole, positive numbers. */
-const whole = (value: number | null | undefined): number =>
+/** Returns a count, or 0 for an invalid one: weave sends only whole numbers that are not negative. */
+const toCount = (value: number | null | undefined): number =>
   Number.isSafeInteger(value) ? Math.max(0, value ?? 0) : 0;
 
 /** The peer in `encrypted fastdp NAME(NICKNAME)`, `sleeve NAME(NICKNAME)` and the like. */
@@ -102,20 +103,20 @@ const NAMED = /(?:no working forwarders to |remote ")([^\s("]+)\((.*)\)(?:$|" pe
 
 const RETRY = ', retry: ';
 
-const peerIn = (found: RegExpExecArray | null | undefined): PeerRef | null =>
+const matchedPeer = (found: RegExpExecArray | null | undefined): PeerRef | null =>
   found ? { name: found[1] ?? '', nickname: found[2] ?? '' } : null;
 
-/** Reads the state and Info of a connection. */
+/** Parses the State and Info of a connection into its peer, its kind of error and its next retry. */
 export function readConnection(state: string, info: string): Omit<Connection, 'address' | 'outbound'> {
   const known = STATES.find((one) => one === state) ?? 'unknown';
   if (state === 'established' || state === 'pending')
-    return { state: known, info, peer: peerIn(LIVE.exec(info)), fault: null, retry: null };
+    return { state: known, info, peer: matchedPeer(LIVE.exec(info)), fault: null, retry: null };
   const at = info.lastIndexOf(RETRY);
   const error = at < 0 ? info : info.slice(0, at);
   return {
     state: known,
     info,
-    peer: peerIn(NAMED.exec(error)),
+    peer: matchedPeer(NAMED.exec(error)),
     fault: error === '' ? null : (FAULTS.find(([, pattern]) => pattern.test(error))?.[0] ?? 'other'),
     // Without the monotonic clock that Go prints behind the time.
     retry: at < 0 ? null : info.slice(at + RETRY.length).replace(/ m=[+-][\d.]+$/, ''),
@@ -124,31 +125,31 @@ export function readConnection(state: string, info: string): Omit<Connection, 'a
 
 const peerReport = ({ Ready, Version, Router, IPAM }: WeaveReport): PeerReport => ({
   ready: Ready ?? false,
-  version: name(Version),
-  name: name(Router?.Name),
-  nickname: name(Router?.NickName),
+  version: cleanName(Version),
+  name: cleanName(Router?.Name),
+  nickname: cleanName(Router?.NickName),
   encryption: Router?.Encryption ?? null,
-  targets: (Router?.Targets ?? []).map(name),
+  targets: (Router?.Targets ?? []).map(cleanName),
   connections: (Router?.Connections ?? []).map(({ Address, Outbound, State, Info }) => ({
-    address: name(Address),
+    address: cleanName(Address),
     outbound: Outbound ?? false,
-    ...readConnection(State ?? '', clean(Info ?? '', INFO)),
+    ...readConnection(State ?? '', clean(Info ?? '', MAX_INFO)),
   })),
   peers: (Router?.Peers ?? []).map(knownPeer),
   ipam: IPAM ? ipamReport(IPAM) : null,
 });
 
 const knownPeer = ({ Name, NickName, UID, Connections }: WeavePeer): KnownPeer => ({
-  name: name(Name),
-  nickname: name(NickName),
-  uid: UID == null ? null : name(String(UID)),
+  name: cleanName(Name),
+  nickname: cleanName(NickName),
+  uid: UID == null ? null : cleanName(String(UID)),
   links:
     Connections === undefined
       ? null
       : (Connections ?? []).map((link) => ({
-          name: name(link.Name),
-          nickname: name(link.NickName),
-          address: name(link.Address),
+          name: cleanName(link.Name),
+          nickname: cleanName(link.NickName),
+          address: cleanName(link.Address),
           outbound: link.Outbound ?? false,
           established: link.Established ?? false,
         })),
@@ -158,21 +159,21 @@ const ipamReport = (raw: WeaveIpam): IpamReport => ({
   paxos: raw.Paxos
     ? {
         elector: raw.Paxos.Elector ?? false,
-        known: whole(raw.Paxos.KnownNodes),
-        quorum: whole(raw.Paxos.Quorum),
+        known: toCount(raw.Paxos.KnownNodes),
+        quorum: toCount(raw.Paxos.Quorum),
       }
     : null,
-  range: name(raw.Range),
-  rangeSize: whole(raw.RangeNumIPs),
-  ...(raw.ActiveIPs != null && { activeIps: whole(raw.ActiveIPs) }),
-  defaultSubnet: name(raw.DefaultSubnet),
+  range: cleanName(raw.Range),
+  rangeSize: toCount(raw.RangeNumIPs),
+  ...(raw.ActiveIPs != null && { activeIps: toCount(raw.ActiveIPs) }),
+  defaultSubnet: cleanName(raw.DefaultSubnet),
   entries: (raw.Entries ?? []).map((entry) => ({
-    token: name(entry.Token),
-    size: whole(entry.Size),
-    owner: name(entry.Peer),
-    nickname: name(entry.Nickname),
+    token: cleanName(entry.Token),
+    size: toCount(entry.Size),
+    owner: cleanName(entry.Peer),
+    nickname: cleanName(entry.Nickname),
     known: entry.IsKnownPeer ?? false,
-    version: whole(entry.Version),
+    version: toCount(entry.Version),
   })),
   pendingClaims: raw.PendingClaims?.length ?? 0,
   pendingAllocates: raw.PendingAllocates?.length ?? 0,

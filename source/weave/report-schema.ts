@@ -1,13 +1,13 @@
 import * as z from 'zod';
 import { GOSSIP_ROWS, PEER_ROWS, RING_ROWS } from '../base/limits.ts';
 
-/** Go writes `null` for an empty list, and old versions lack some fields. So only a wrong type is an error. */
+/** Every field is optional: Go writes `null` for an empty list, and old versions lack some. Only a wrong type is an error. */
 const text = z.string().nullish();
 const flag = z.boolean().nullish();
 const number = z.number().nullish();
 const rows = (value: unknown): number => (Array.isArray(value) ? value.length : 0);
 
-/** Counts before it parses: millions of rows would block the program. */
+/** Limits the number of rows before they are parsed: millions of rows would block the program. */
 const atMost = (most: number, count = rows) =>
   z.unknown().refine((value) => count(value) <= most, `more than ${most} rows`);
 
@@ -63,7 +63,7 @@ const ipam = () =>
     PendingAllocates: list(z.unknown()),
   });
 
-/** GET /report, as far as this program uses it. Made on demand, because the first frame needs no report. */
+/** Creates the schema of the parts of GET /report that this program uses. It is made on demand, to keep startup fast. */
 export const weaveReport = () =>
   z.object({
     Ready: flag,
@@ -72,6 +72,9 @@ export const weaveReport = () =>
     IPAM: ipam().nullish(),
   });
 
+/** A report with weave's own field names, as it is sent. `readReport` turns it into a `PeerReport`. */
 export type WeaveReport = z.infer<ReturnType<typeof weaveReport>>;
+/** An entry of Router.Peers, as weave sends it. */
 export type WeavePeer = z.infer<ReturnType<typeof peer>>;
+/** The IPAM part of a report, as weave sends it. */
 export type WeaveIpam = z.infer<ReturnType<typeof ipam>>;

@@ -2,8 +2,9 @@ import { linkedIn, type PeerReport } from './peer-report.ts';
 import type { WeaveIpam, WeaveReport } from './report-schema.ts';
 
 /**
- * A Go text/template that tells whether a report still holds, without its rows. Weave counts each link that ends, so the same
- * count and as many links are the same links. A range gets a new version with each new owner.
+ * A Go text/template with which weave prints a short summary of its report. If the summary is unchanged, so is the report,
+ * and it need not be fetched again. Counts are enough for links, because weave also counts each link that ends. Versions
+ * are enough for the ring, because a range gets a new version with each new owner.
  */
 export const SUMMARY: string = [
   '{{.Ready}} {{.Version}}',
@@ -26,7 +27,7 @@ const ipamLine = (ipam: WeaveIpam): string =>
     ),
   ].join(' ');
 
-/** What weave answers to `SUMMARY` while this is its report. */
+/** Returns the text that weave prints for `SUMMARY_TEMPLATE` while this is its report. */
 export const summaryOf = ({ Ready, Version, Router, IPAM }: WeaveReport): string => {
   const { Name, NickName, Encryption, TerminationCount, Connections, Peers, Targets } = Router ?? {};
   return [
@@ -41,11 +42,11 @@ export const summaryOf = ({ Ready, Version, Router, IPAM }: WeaveReport): string
   ].join('\n');
 };
 
-/** Whether a report still holds, by a later summary. */
+/** A test of whether a report is still current, given a summary that was fetched later. */
 export type SummaryCheck = (later: string) => boolean;
 
-/** The lines come in any order, and each once. */
-const saysTheSame = (summary: string): SummaryCheck => {
+/** Returns a test of whether a later summary equals this one. Its lines come in any order, and each only once. */
+const matchesSummary = (summary: string): SummaryCheck => {
   let lines: ReadonlySet<string> | undefined;
   return (later) => {
     lines ??= new Set(summary.split('\n'));
@@ -53,10 +54,13 @@ const saysTheSame = (summary: string): SummaryCheck => {
   };
 };
 
-/** Null if no summary can tell: peers that are only known through others come and go without being counted. */
+/**
+ * Returns the test of whether this report is still current. Returns null unless the peer is linked to all peers that it
+ * knows: those known only by gossip can come and go without a change in the summary.
+ */
 export const summaryCheck = (raw: WeaveReport, report: PeerReport): SummaryCheck | null => {
   const [{ name, peers }, linked] = [report, linkedIn(report)];
   const isLinkedToAll =
     linked.size === peers.length - 1 && peers.every((peer) => peer.name === name || linked.has(peer.name));
-  return isLinkedToAll ? saysTheSame(summaryOf(raw)) : null;
+  return isLinkedToAll ? matchesSummary(summaryOf(raw)) : null;
 };

@@ -1,4 +1,4 @@
-/** A byte that is no UTF-8 stands in a text as the lone surrogate U+DC00 plus its value. No real text has these. */
+/** A byte that is not valid UTF-8 is decoded as the lone surrogate U+DC00 plus its value. Valid text never has these. */
 const STRAY = 0xdc00;
 const STRAY_BYTE = /([\udc80-\udcff])/u;
 
@@ -6,7 +6,7 @@ export const BYTE_ORDER_MARK = '\ufeff';
 
 const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Decodes a file in any encoding so that `bytesOf` gives the same bytes back. */
+/** Decodes bytes as UTF-8 and keeps invalid bytes, so that `encodeLossless` restores a file of any encoding exactly. */
 export const textOf = (bytes: Uint8Array): string => {
   let text = '';
   for (let at = 0; at < bytes.length; ) {
@@ -23,6 +23,7 @@ export const textOf = (bytes: Uint8Array): string => {
   return text;
 };
 
+/** Encodes a text as UTF-8, and restores the invalid bytes that `decodeLossless` kept in it. */
 export const bytesOf = (text: string): Uint8Array =>
   Uint8Array.from(
     text
@@ -32,7 +33,7 @@ export const bytesOf = (text: string): Uint8Array =>
       ),
   );
 
-/** The byte order of UTF-16 that a file has, by its mark or by its first character; null for any other file. */
+/** Detects UTF-16 and its byte order by the byte order mark or the first character. Returns null for any other file. */
 export const utf16Of = ([first, second]: Uint8Array): 'utf-16le' | 'utf-16be' | null => {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? 'utf-16be' : null;

@@ -7,11 +7,11 @@ import { isPlainAscii, truncate } from './width.ts';
 const SEQUENCE =
   /(?:\x1b\[|\x9b)[0-?]*[ -/]*[@-~]|(?:\x1b[\]PX^_]|[\x9d\x90\x98\x9e\x9f])[^\x07\x1b\x80-\x9f]*(?:\x07|\x1b\\|\x9c)|\x1b[ -/]+[0-~]|\x1b[0-OQ-WYZ\\`-~]/g;
 
-/** Tabs and line breaks: replaced by a space, or removed at both ends of the text. */
+/** Tabs and line breaks. They are replaced by a space, or removed at either end of the text. */
 const BREAKS = /[\t-\r\x85\u2028\u2029]+/g;
 
-/** Replaces unprintable characters. */
-const SIGN = '\ufffd';
+/** The character that is shown in place of unprintable ones. */
+const REPLACEMENT = '\ufffd';
 const ELLIPSIS = '…';
 
 const graphemes = new Intl.Segmenter('en', { granularity: 'grapheme' });
@@ -25,12 +25,12 @@ export function clean(raw: string, max = Number.POSITIVE_INFINITY): string {
   // Cleaning shrinks the text, so read more than `max`, but not 20 MB for 200 characters.
   const reach = max * 8 + 256;
   const cutEarly = raw.length > reach;
-  const text = printable(cutEarly ? raw.slice(0, reach) : raw);
-  if (text.length > max) return cut(text, max);
-  return cutEarly ? cut(`${text}${ELLIPSIS}${ELLIPSIS}`, Math.min(max, text.length + 1)) : text;
+  const text = toPrintable(cutEarly ? raw.slice(0, reach) : raw);
+  if (text.length > max) return cutToLength(text, max);
+  return cutEarly ? cutToLength(`${text}${ELLIPSIS}${ELLIPSIS}`, Math.min(max, text.length + 1)) : text;
 }
 
-/** The last `maxLines` lines, each cleaned and cut to `maxColumns`. If lines are missing, the first line says how many. */
+/** Returns the last `maxLines` lines, each cleaned and cut to `maxColumns`. If some are left out, the first says how many. */
 export function cleanLines(raw: string, maxLines: number, maxColumns: number): string[] {
   const lines = raw.split(/\r\n|\r|\n/);
   if (lines.at(-1) === '') lines.pop();
@@ -40,8 +40,8 @@ export function cleanLines(raw: string, maxLines: number, maxColumns: number): s
   return [truncate(`… ${hidden + 1} earlier lines not shown`, maxColumns), ...shown.slice(1)];
 }
 
-/** Its patterns take time to make, and most text never needs them. */
-function printable(raw: string): string {
+/** Removes or replaces all that is unsafe to print. Plain ASCII returns early, because the patterns are slow to compile. */
+function toPrintable(raw: string): string {
   if (isPlainAscii(raw)) return raw;
   const text = raw
     .replace(SEQUENCE, '')
@@ -51,7 +51,7 @@ function printable(raw: string): string {
     // Invisible characters that only shape their neighbours.
     .replace(/\u00ad|\u200c|\u200d|\p{Variation_Selector}/gu, '')
     // Characters that hide or reorder text, or aren't text at all.
-    .replace(/[\p{Cc}\p{Cf}\p{Cs}\p{Co}\p{Cn}\p{Default_Ignorable_Code_Point}]{1,16}/gu, SIGN)
+    .replace(/[\p{Cc}\p{Cf}\p{Cs}\p{Co}\p{Cn}\p{Default_Ignorable_Code_Point}]{1,16}/gu, REPLACEMENT)
     .replace(/\p{Zs}/gu, ' ')
     // Piled marks would cover other lines.
     .replace(/(?<=\p{M}{4})\p{M}/gu, '');
@@ -59,7 +59,8 @@ function printable(raw: string): string {
   return /^\p{M}/u.test(text) ? `◌${text}` : text;
 }
 
-function cut(text: string, max: number): string {
+/** Cuts a text to `max` UTF-16 units including an ellipsis, between two graphemes if possible. */
+function cutToLength(text: string, max: number): string {
   if (max <= 0) return '';
   // More than fits, so the segmenter sees whether the last grapheme continues.
   const window = text.slice(0, max + 64);

@@ -2,14 +2,17 @@ const WITH_HOST = 'add|remove|remove-dead|reset|restart|sync|prime';
 const WITHOUT_HOST = 'adopt|create|upgrade|status|lock|resume';
 const WORD = String.raw`[\w\[][\w.:/\[\]-]*(?<![.:])`;
 
-const NAMING = ' --(?:config|cluster|peers|user|port|jump|identity)\\b';
+const CLUSTER_OPTION = ' --(?:config|cluster|peers|user|port|jump|identity)\\b';
 
-/** A command of this program inside a sentence, with its arguments. The group is there if it names a cluster. */
+/** Matches a command of this program inside a sentence, with its arguments. The group captures a cluster option behind it. */
 const COMMAND = new RegExp(
-  String.raw`weave-console (?:(?:${WITH_HOST})(?: ${WORD})?|(?:${WITHOUT_HOST})(?: --back| --from ${WORD})?)(?![\w-])(${NAMING})?`,
+  String.raw`weave-console (?:(?:${WITH_HOST})(?: ${WORD})?|(?:${WITHOUT_HOST})(?: --back| --from ${WORD})?)(?![\w-])(${CLUSTER_OPTION})?`,
   'g',
 );
 
-/** Makes the commands in a text work as printed. `naming`: the options that name the cluster, such as `--cluster prod`. */
+/**
+ * Appends the options that select the cluster, such as `--cluster prod`, to each `weave-console` command in a text that has
+ * none. The commands then work as printed.
+ */
 export const withNaming = (text: string, naming: string | undefined): string =>
   naming ? text.replace(COMMAND, (command, isNamed) => (isNamed ? command : `${command} ${naming}`)) : text;

@@ -1,6 +1,6 @@
 import { clean } from './clean.ts';
 
-/** The first thing that is wrong with a JSON text, as a clause for people. */
+/** The first error in a JSON text: its position, counted from 1, and an explanation for the user. */
 export type JsonMistake = { readonly line: number; readonly column: number; readonly why: string };
 
 /** A string up to the end of its line, a comment mark, punctuation, or a bare word. */
@@ -17,7 +17,7 @@ const expectations = {
 } as const;
 type Expected = keyof typeof expectations;
 
-/** Why a token can't stand where it does. It never repeats the token: a file named by mistake may hold secrets. */
+/** Explains why a token is not allowed at its position. It never quotes the token: a file given by mistake may hold secrets. */
 const whyUnexpected = (token: string, expected: Expected): string => {
   if (/^(?:\/[/*]|#)/.test(token)) return 'JSON has no comments';
   if (/^(?:<{7}|={7}|>{7})/.test(token)) return 'a merge has left a conflict marker here';
@@ -29,7 +29,7 @@ const whyUnexpected = (token: string, expected: Expected): string => {
   return `${expectations[expected]} is expected here`;
 };
 
-/** The text of a string token, or why it has none. */
+/** Returns the value of a string token, or the reason why it is invalid. */
 const readString = (token: string): string | { readonly why: string } => {
   try {
     return JSON.parse(token) as string;
@@ -52,7 +52,7 @@ export const jsonMistake = (text: string): JsonMistake | null => {
     const lines = text.slice(0, index).split('\n');
     return { line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1, why };
   };
-  /** The brackets that are open. An object has the positions of its names. */
+  /** The brackets that are open. For an object, `names` has the position of each of its keys. */
   const open: { readonly index: number; readonly names: Map<string, number> | null }[] = [];
   const afterValue = (): Expected => (open.length === 0 ? 'end' : 'comma');
   let expected: Expected = 'value';

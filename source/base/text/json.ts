@@ -1,4 +1,4 @@
-/** Undefined if the text is not JSON. */
+/** Parses JSON. Returns undefined if the text is not valid JSON. */
 export const jsonIn = (text: string): unknown => {
   try {
     return JSON.parse(text);
@@ -7,6 +7,6 @@ export const jsonIn = (text: string): unknown => {
   }
 };
 
-/** `clusters.prod.hosts[2].port` */
+/** Formats the path of a field in a JSON document, as in `clusters.prod.hosts[2].port`. */
 export const fieldPath = (path: readonly PropertyKey[]): string =>
   path.map((key, at) => (typeof key === 'number' ? `[${key}]` : `${at ? '.' : ''}${String(key)}`)).join('');

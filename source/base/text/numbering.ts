@@ -1,4 +1,7 @@
-/** Numbers texts from 1, in the order in which they come. A number tells only which texts are the same. */
+/**
+ * Returns a function that gives each distinct text a serial number, starting at 1. A number reveals only which texts are
+ * equal.
+ */
 export const numbering = (): ((text: string) => number) => {
   const numbers = new Map<string, number>();
   return (text) => {

@@ -1,4 +1,7 @@
-/** The vocabulary of weave, Docker, systemd, the C library and our own scripts. It is no dictionary: passphrases are made of those. */
+/**
+ * The vocabulary of weave, Docker, systemd, the C library and our own scripts. A general dictionary would be unsafe,
+ * because passphrases consist of dictionary words.
+ */
 const WORDS = new Set(
   `abnormal abort aborting about above accept accepted access accessing account accounting action active added addr address
   addresses adjust administrator advertise afraid after again agent ago alias all allocate allocation allocator allow allowed
@@ -57,7 +60,7 @@ const WORDS = new Set(
   your`.split(/\s+/),
 );
 
-/** What has a harmless form, whatever its letters are. */
+/** Matches text that is harmless because of its format, whatever its letters are. */
 const HARMLESS_FORM = new RegExp(
   [
     // The name of a peer, or a MAC address.
@@ -74,13 +77,16 @@ const HARMLESS_FORM = new RegExp(
   'g',
 );
 
-/** A small number or version with its unit, or a known word or one letter with a short number, as in `docker0` and `h12`. */
+/**
+ * Whether a piece is a small number with its unit, a version, or a known word or one letter with a short number
+ * (`docker0`).
+ */
 const isKnown = (piece: string): boolean => {
   const word = piece.toLowerCase().replace(/\d{1,2}$/, '');
   return /^v?\d{1,7}(?:[kmgt]i?b?|[mnu]?s|min|h)?$/i.test(piece) || word.length === 1 || WORDS.has(word);
 };
 
-/** Whether a text without blanks has only known words, small numbers, addresses and usual punctuation. */
+/** Whether a text is known to hold no secret: it has only known words, small numbers, addresses and usual punctuation. */
 export const isOrdinary = (text: string): boolean => {
   const rest = text.replace(HARMLESS_FORM, ' ');
   return (

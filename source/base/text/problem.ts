@@ -1,4 +1,4 @@
-/** Bad input from a person or a file. Exit code 2; nothing was done. */
+/** The error for bad input from the user or a file. Nothing was done, and the program exits with code 2. */
 export class UsageProblem extends Error {
   override readonly name = 'UsageProblem';
 }

@@ -1,9 +1,6 @@
 import { isOrdinary } from './ordinary-words.ts';
 
-/**
- * Text that must never reach the screen, the log, JSON or a command line: it prints as `<hidden>`. Only the standard input
- * of a remote command may use `reveal`.
- */
+/** Text that must never reach the screen, a log, JSON output or a command line. It prints as `<hidden>`. */
 export class Secret {
   readonly #text: string;
 
@@ -11,10 +8,17 @@ export class Secret {
     this.#text = text;
   }
 
+  /**
+   * Returns the plain text. Call it only for one of two purposes:
+   * - to hand the text to its receiver: the standard input of a remote command, an SSH login, or the decryption of a key;
+   * - to parse, compare or edit it in memory, as checks and steps do with the files of a host.
+   * Whatever is made of the text is secret, too: wrap it in a new `Secret`, or redact it before it is shown or stored.
+   */
   reveal(): string {
     return this.#text;
   }
 
+  /** Whether both secrets have the same text. */
   same(other: Secret): boolean {
     return this.#text === other.#text;
   }
@@ -32,24 +36,25 @@ export class Secret {
   }
 }
 
-/** Shown in place of text that may be secret. */
+/** The placeholder that is shown in place of text that may be secret. */
 export const BLANK = '(removed)';
 
-/** Go and Docker take the last `@` as the end of the account, and accept a proxy without a scheme. */
+/** Matches `user:password@` in a URL. Go and Docker take the last `@` as its end, and accept a proxy without a scheme. */
 const ACCOUNT = /(:\/\/)\S*@|(^|[\s="'])[^\s="':/]+:(?!\/\/)\S*@/g;
-const NAMED =
+/** Matches a label such as `password=` or `--token`, and the rest of the line. */
+const LABELLED_SECRET =
   /((?:passw(?:or)?d|passphrase|secret|credential)[\w-]*["']?\s*[=:]\s*|--?(?:[\w-]*passw(?:or)?d|passphrase|[\w-]*secret|token)(?:\s+|=)).*$/i;
 
-/** Removes accounts of URLs, and the text after words like `password=`. Enough only for text that this program wrote. */
+/** Redacts the credentials in URLs, and all after a label such as `password=`. Enough only for text that this program wrote. */
 export const withoutNamedSecrets = (line: string): string =>
-  line.replace(ACCOUNT, `$1$2${BLANK}@`).replace(NAMED, `$1${BLANK}`);
+  line.replace(ACCOUNT, `$1$2${BLANK}@`).replace(LABELLED_SECRET, `$1${BLANK}`);
 
-/** Weave prints the nickname of a peer after its name. Reports have it anyway. */
+/** Matches the nickname that weave prints after a peer name. It may be shown, since reports have it anyway. */
 const NICKNAME = /(?<=(?:[0-9a-f]{2}:){5}[0-9a-f]{2})\([\w.-]+\)/g;
 
 /**
- * A line that a host printed, with only the words that are known to be harmless. Our commands print no secrets, but a failed
- * unit or a modified weave script may. `names`: further harmless words, such as the name of the host.
+ * Redacts every word of a line from a host that is not known to be harmless. Our commands print no secrets, but a failed
+ * unit or a modified weave script may. `names` are further harmless words, such as the name of the host.
  */
 export const withoutSecrets = (line: string, names: readonly string[] = []): string =>
   withoutNamedSecrets(line)

@@ -2,9 +2,10 @@ import sliceAnsi from 'slice-ansi';
 import stringWidth from 'string-width';
 import { isNarrow } from './narrow.ts';
 
+/** Whether a text has only printable ASCII characters. */
 export const isPlainAscii = (text: string): boolean => /^[\x20-\x7e]*$/.test(text);
 
-/** Width of printable text in terminal columns. */
+/** Returns the width of a printable text in terminal columns. */
 export const width = (text: string): number => (isNarrow(text) ? text.length : stringWidth(text));
 
 /** Cuts `text` to `columns`, with an ellipsis. */

@@ -4,12 +4,13 @@ export const endSentence = (text: string): string => {
   return /[?!]$/.test(bare) ? bare : `${bare}.`;
 };
 
-/** `update PEERS on h1`: a title inside a sentence. */
+/** Puts the first letter in lower case, to use a title inside a sentence: `update PEERS on h1`. */
 export const lower = (title: string): string => title.charAt(0).toLowerCase() + title.slice(1);
 
+/** Puts the first letter in upper case. */
 export const upper = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-/** 0..1 as percent, at most four characters. Only exactly 0 gives 0%, only exactly 1 gives 100%. */
+/** Formats a share from 0 to 1 as a percentage of at most four characters. Only exactly 0 gives 0%, and only 1 gives 100%. */
 export const percent = (share: number): string => {
   const figure = share * 100;
   if (figure > 0 && figure < 0.1) return '<.1%';
@@ -17,7 +18,7 @@ export const percent = (share: number): string => {
   return `${figure < 100 ? Math.min(99, Math.round(figure)) : 100}%`;
 };
 
-/** A short duration in whole units, so the screen doesn't change all the time. */
+/** Formats a duration in its largest whole unit (`42s`, `3 min`, `2h`, `5d`), so the screen doesn't change all the time. */
 export function age(ms: number): string {
   const seconds = Math.max(0, Math.floor(ms / 1000));
   if (seconds < 60) return `${seconds}s`;
@@ -26,35 +27,38 @@ export function age(ms: number): string {
   return `${Math.floor(seconds / 86_400)}d`;
 }
 
+/** Formats the time since an event: `3 min ago`, or `just now` within the first second. */
 export const ago = (ms: number): string => (ms < 1000 ? 'just now' : `${age(ms)} ago`);
 
-/** A timeout, exact: never rounded to minutes. */
+/** Formats a timeout without rounding it down: `2 min` for whole minutes, otherwise `90s`. */
 export const limit = (ms: number): string => {
   const seconds = Math.ceil(ms / 1000);
   return seconds % 60 === 0 ? `${seconds / 60} min` : `${seconds}s`;
 };
 
-/** `262,144` */
+/** Formats a whole number with thousands separators: `262,144`. */
 export const count = (value: number): string => String(value).replace(/\B(?=(\d{3})+$)/g, ',');
 
+/** Formats a number with its noun in the singular or plural: `1 peer`, `5 peers`. */
 export const plural = (n: number, one: string, many = `${one}s`): string =>
   `${count(n)} ${n === 1 ? one : many}`;
 
+/** Returns the message of an error, or any other thrown value as text. */
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 type Named = string | { readonly id: string };
 
-/** How many hosts a sentence names. */
-const NAMED = 8;
+/** The most names that a sentence lists. */
+const MAX_LISTED = 8;
 
-/** `h1 h2 h3`, or `h1 h2 and 9 more`. */
+/** Lists names, or the ids of hosts, for a sentence: `h1 h2 h3`. A list of more than eight ends in `and 9 more`. */
 export const names = (hosts: readonly Named[]): string => {
   const ids = hosts.map((one) => (typeof one === 'string' ? one : one.id));
-  return ids.length <= NAMED
+  return ids.length <= MAX_LISTED
     ? ids.join(' ')
-    : `${ids.slice(0, NAMED - 1).join(' ')} and ${ids.length - NAMED + 1} more`;
+    : `${ids.slice(0, MAX_LISTED - 1).join(' ')} and ${ids.length - MAX_LISTED + 1} more`;
 };
 
-/** `h1 answers`, `h1 h2 answer`. */
+/** Lists names, followed by the singular or plural form of a verb: `h1 answers`, `h1 h2 answer`. */
 export const say = (hosts: readonly Named[], one: string, many: string): string =>
   `${names(hosts)} ${hosts.length === 1 ? one : many}`;

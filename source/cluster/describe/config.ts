@@ -8,7 +8,7 @@ import { withHostNames } from './describe.ts';
 
 type Peers = Pick<ClusterView, 'peers' | 'outside'>;
 
-/** The config screen: one column for each rule, one cell for each peer. */
+/** The content of the config screen: a column for each rule with a cell for each peer, and a sentence for each difference. */
 export type ConfigTable = {
   readonly columns: readonly { readonly title: string; readonly cells: readonly Result[] }[];
   readonly differences: readonly string[];
@@ -23,14 +23,14 @@ const checkPeers = (rules: readonly Rule[], { peers }: Peers) => {
 /** A peer whose files can be copied to the others, and what differs there. */
 type SyncSource = { readonly id: HostAddress; readonly differences: readonly string[] };
 
-/** What a sync makes the same. */
+/** The rules whose differences a sync removes. */
 const synced = [lists, password, variables, units, atBoot];
 
 /** Whether a sync may have something to do. */
 export const needsSync = (view: Peers): boolean =>
   syncSources(view).some((one) => one.differences.length > 0);
 
-/** All peers, those with the fewest differences first. */
+/** Returns all peers as possible sources of a sync, those with the fewest differences from the others first. */
 export const syncSources = memoize((view: Peers): readonly SyncSource[] => {
   const checked = checkPeers(synced, view);
   const differencesOn = (id: HostAddress) =>
@@ -46,6 +46,7 @@ export const syncSources = memoize((view: Peers): readonly SyncSource[] => {
     .toSorted((a, b) => a.differences.length - b.differences.length);
 });
 
+/** Checks all consistency rules on the peers, and returns the content of the config screen. */
 export const configTable = (view: Peers): ConfigTable => {
   const checked = checkPeers(sameRules, view);
   return {

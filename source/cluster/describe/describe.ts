@@ -8,19 +8,20 @@ import { isFresh } from '../members/members.ts';
 import { hasStaleData } from '../members/removed.ts';
 import { drifts } from '../rules/same.ts';
 
-/** info: good to know. warning: fix it. critical: fix it before any change. */
+/** How serious a problem is. `info`: good to know. `warning`: fix it. `critical`: fix it before any change. */
 export type Severity = 'info' | 'warning' | 'critical';
 
 /** A text and its severity. Screens and `status` only lay these out. */
 export type StyledText = { readonly tone: Severity | 'good' | 'plain'; readonly text: string };
 
+/** A styled text, with a `short` form for narrow screens. */
 export type Described = StyledText & { readonly short?: string };
 
-/** Weave uses the host name as nickname. */
+/** Returns the nickname of a peer, or else its host name, which weave uses as the default nickname. */
 const ownName = ({ nickname, host }: PeerView): string | null =>
   nickname || host.lastReading?.facts.hostname || null;
 
-const namesIn = memoize((peers: readonly PeerView[]) => {
+const displayNames = memoize((peers: readonly PeerView[]) => {
   const holders = Map.groupBy(peers, ownName);
   return new Map(
     peers.map((peer) => {
@@ -31,11 +32,11 @@ const namesIn = memoize((peers: readonly PeerView[]) => {
   );
 });
 
-/** The nickname of a peer; with its address if that isn't unique, or only the address. */
+/** Returns the nickname of a peer. Its address is added if the nickname isn't unique, and stands alone if there is none. */
 export const displayName = ({ peers }: Pick<ClusterView, 'peers'>, id: HostAddress): string =>
-  namesIn(peers).get(id) ?? id;
+  displayNames(peers).get(id) ?? id;
 
-/** How people call a host: a peer by its nickname, any other by its host name if no peer has the same. */
+/** Returns the name to show for any host: `displayName` for a peer, otherwise its host name unless a peer has the same one. */
 export const nameOf = (
   { peers, outside }: Pick<ClusterView, 'peers' | 'outside'>,
   id: HostAddress,
@@ -46,19 +47,30 @@ export const nameOf = (
 
 /** Replaces the addresses in a text with names. */
 export const withHostNames = (view: Pick<ClusterView, 'peers' | 'outside'>, text: string): string =>
+  /** Replaces the addresses of known hosts in a text by their display names. */
   text.replace(/[\w.:-]*\w/g, (word) => nameOf(view, word));
 
-/** `h5 (10.0.0.15)` */
+/** Returns the display name of a host with its address, as in `h5 (10.0.0.15)`. */
 export const fullName = (view: Pick<ClusterView, 'peers' | 'outside'>, id: HostAddress): string => {
   const name = nameOf(view, id);
   return name === id || name.includes(id) ? name : `${name} (${id})`;
 };
 
-/** SSH fails as on a dead host. If weave ran there, other peers would see it. */
+/** Whether a peer seems to be down: SSH fails as on a dead host, and none of the peers that answer sees it. */
 export const isOutOfSight = ({ state, host, seenBy }: PeerView, { reports }: ClusterView): boolean =>
   state === 'silent' && reports.length > 0 && polledLife(host, seenBy).state === 'dead';
 
-const stateWords: Readonly<Record<PeerState, StyledText>> = {
+/** The status of a peer as people see it: its `PeerState`, or a more exact one where the cause is known. */
+export type PeerStatus =
+  | PeerState
+  | 'stale-data'
+  | 'login-failed'
+  | 'reading-ssh-config'
+  | 'logging-in'
+  | 'down'
+  | 'not-installed';
+
+const stateWords: Readonly<Record<PeerStatus, StyledText>> = {
   unseen: { tone: 'plain', text: 'checking' },
   silent: { tone: 'warning', text: 'no SSH' },
   hung: { tone: 'critical', text: 'not responding' },
@@ -68,25 +80,34 @@ const stateWords: Readonly<Record<PeerState, StyledText>> = {
   idle: { tone: 'plain', text: 'not primed' },
   waiting: { tone: 'warning', text: 'waiting for quorum' },
   ready: { tone: 'good', text: 'ready' },
+  'stale-data': { tone: 'critical', text: 'stale data' },
+  'login-failed': { tone: 'warning', text: 'not logged in' },
+  'reading-ssh-config': { tone: 'plain', text: 'reading ssh_config' },
+  'logging-in': { tone: 'plain', text: 'logging in' },
+  down: { tone: 'critical', text: 'down' },
+  'not-installed': { tone: 'plain', text: 'not installed' },
 };
 
-/** The state of a peer in a word or two. */
-export const describePeer = (peer: PeerView, view: ClusterView): StyledText => {
-  if (hasStaleData(view, peer.id)) return { tone: 'critical', text: 'stale data' };
+/** Returns the status of a peer. Logic compares this value, never the text of `describePeer`. */
+export const peerStatus = (peer: PeerView, view: ClusterView): PeerStatus => {
+  if (hasStaleData(view, peer.id)) return 'stale-data';
   const { poll } = peer.host;
-  if (poll?.kind === 'silent' && poll.why.kind === 'auth') return { tone: 'warning', text: 'not logged in' };
-  if (loginWaitsFor(poll) === 'ssh_config') return { tone: 'plain', text: 'reading ssh_config' };
-  if (loginWaitsFor(poll) === 'host') return { tone: 'plain', text: 'logging in' };
-  if (isOutOfSight(peer, view)) return { tone: 'critical', text: 'down' };
-  const isBare = peer.state === 'stopped' && isInstalled(peer.host) === false;
-  return isBare ? { tone: 'plain', text: 'not installed' } : stateWords[peer.state];
+  if (poll?.kind === 'silent' && poll.why.kind === 'auth') return 'login-failed';
+  if (loginWaitsFor(poll) === 'ssh_config') return 'reading-ssh-config';
+  if (loginWaitsFor(poll) === 'host') return 'logging-in';
+  if (isOutOfSight(peer, view)) return 'down';
+  return peer.state === 'stopped' && isInstalled(peer.host) === false ? 'not-installed' : peer.state;
 };
 
-/** Peers that only need a start. */
-export const stoppedPeers = (view: ClusterView): readonly HostAddress[] =>
-  view.peers.filter((peer) => describePeer(peer, view).text === 'stopped').map(({ id }) => id);
+/** Returns the status of a peer in a word or two, with its severity. */
+export const describePeer = (peer: PeerView, view: ClusterView): StyledText =>
+  stateWords[peerStatus(peer, view)];
 
-/** The peer that a running change has stopped; null if other peers are missing, too. */
+/** Returns the peers on which weave is installed but stopped, and that only need a start. */
+export const stoppedPeers = (view: ClusterView): readonly HostAddress[] =>
+  view.peers.filter((peer) => peerStatus(peer, view) === 'stopped').map(({ id }) => id);
+
+/** Returns the name of the peer that a running change has stopped; null if there is none, or other peers are missing, too. */
 const stoppedByChange = ({ change, peers, quorum }: ClusterView): string | null => {
   const [missing, ...more] = peers.filter(({ id }) => !quorum.mesh.cliques[0]?.includes(id));
   return missing !== undefined &&
@@ -96,7 +117,7 @@ const stoppedByChange = ({ change, peers, quorum }: ClusterView): string | null 
     : null;
 };
 
-/** Whether there is a quorum. */
+/** Returns the line that says whether the cluster has a quorum, or how far prime has come. */
 export const describeQuorum = (view: ClusterView): Described => {
   const { ipam, mesh } = view.quorum;
   const up = view.reports.length;
@@ -141,16 +162,17 @@ const describeLinks = ({ links: { established, expected }, host: { poll }, seenB
 /** A row of the table of peers, on the screen and in `status`. */
 export type PeerRow = {
   readonly state: StyledText;
-  /** `-` if it has only an address. */
+  /** The nickname; `-` if the peer has only an address. */
   readonly name: string;
   readonly address: string;
   readonly links: string;
-  /** Of the addresses. */
+  /** Its share of the addresses, as a percentage. */
   readonly share: string;
   /** Whether its files and settings are the same as on other peers. */
   readonly files: StyledText;
 };
 
+/** Returns the texts of a peer's row in the table of peers. */
 export const describeRow = (view: ClusterView, peer: PeerView): PeerRow => {
   const { id, ipam } = peer;
   const name = displayName(view, id);

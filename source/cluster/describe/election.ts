@@ -9,54 +9,55 @@ import { type LinkFault, partitionOf } from '../links.ts';
 import { portOf, udpPorts } from '../weave-port.ts';
 import { displayName, type StyledText } from './describe.ts';
 
-const say = (tone: StyledText['tone'], text: string): StyledText => ({ tone, text });
+const styled = (tone: StyledText['tone'], text: string): StyledText => ({ tone, text });
 
-/** What `weave prime` waits for. The first line is a summary, then each missing peer has one. */
+/** Returns the lines that say what `weave prime` waits for: a summary, then a line for each missing peer or other problem. */
 export const electionLines = (view: ClusterView, election: Election): readonly StyledText[] => {
   const { peer, allocated, missing, pending, stopped, split } = election;
-  if (split) return [say('critical', "There are 2 clusters, which can't merge. Don't run weave prime.")];
+  if (split) return [styled('critical', "There are 2 clusters, which can't merge. Don't run weave prime.")];
   const udp = pending.map((id) =>
-    say(
+    styled(
       'warning',
       `UDP is blocked between ${displayName(view, peer)} and ${displayName(view, id)}: prime works, container traffic doesn't. Open ${udpPorts(portOf(view, id))}.`,
     ),
   );
-  if (allocated.agree.length > 0) return [allocation(view, election), ...udp];
+  if (allocated.agree.length > 0) return [describeAllocation(view, election), ...udp];
   if (stopped) return [summary(view, election)];
   return [
     summary(view, election),
     ...quorumProblems(view, election),
-    ...partition(view, peer),
-    ...missing.map((id) => say('warning', whyMissing(view, election, id))),
+    ...describePartition(view, peer),
+    ...missing.map((id) => styled('warning', whyMissing(view, election, id))),
     ...udp,
   ];
 };
 
+/** Returns the message that prime has ended because weave was stopped on the named peer. */
 export const endedByStop = (name: string): string =>
   `Weave on ${name} is stopped: prime ended with it. Start it, then prime again.`;
 
 const summary = (view: ClusterView, election: Election): StyledText => {
   const { peer, phase, answers, stopped } = election;
   const name = displayName(view, peer);
-  if (stopped && waits({ phase, stopped: false })) return say('critical', endedByStop(name));
-  if (stopped) return say('critical', `Weave on ${name} is stopped. Start it, then prime.`);
-  if (phase === 'unknown') return say('warning', `${name} hasn't answered yet`);
+  if (stopped && waits({ phase, stopped: false })) return styled('critical', endedByStop(name));
+  if (stopped) return styled('critical', `Weave on ${name} is stopped. Start it, then prime.`);
+  if (phase === 'unknown') return styled('warning', `${name} hasn't answered yet`);
   if (phase === 'absent')
-    return say('warning', `Weave on ${name} allocates no addresses: it runs without IPAM`);
+    return styled('warning', `Weave on ${name} allocates no addresses: it runs without IPAM`);
   const state = phaseLine(name, election);
-  return answers ? state : say('warning', `${name} doesn't answer now. Its last report: ${state.text}`);
+  return answers ? state : styled('warning', `${name} doesn't answer now. Its last report: ${state.text}`);
 };
 
 const phaseLine = (name: string, { phase, quorum, up }: Election): StyledText => {
-  if (phase === 'idle') return say('info', `weave prime was not run on ${name} yet`);
-  if (phase === 'priming') return say('info', `weave prime waits on another peer, not on ${name}`);
+  if (phase === 'idle') return styled('info', `weave prime was not run on ${name} yet`);
+  if (phase === 'priming') return styled('info', `weave prime waits on another peer, not on ${name}`);
   const more = (quorum ?? 0) - up;
   return more > 0
-    ? say('warning', `${plural(more, 'more peer')} needed: ${up} of ${quorum} are up`)
-    : say('info', `Enough peers are up, ${quorum} needed: addresses are being allocated`);
+    ? styled('warning', `${plural(more, 'more peer')} needed: ${up} of ${quorum} are up`)
+    : styled('info', `Enough peers are up, ${quorum} needed: addresses are being allocated`);
 };
 
-const allocation = (view: ClusterView, election: Election): StyledText => {
+const describeAllocation = (view: ClusterView, election: Election): StyledText => {
   const { peer, allocated, answers, stopped, done } = election;
   const { agree, differ, without } = allocated;
   const names = (ids: readonly HostAddress[]) => ids.map((id) => displayName(view, id)).join(' ');
@@ -66,14 +67,14 @@ const allocation = (view: ClusterView, election: Election): StyledText => {
       ...(answers ? [] : [`${displayName(view, peer)} ${stopped ? 'is stopped' : "doesn't answer"}`]),
       ...(differ.length > 0 ? [`different on ${names(differ)}`] : []),
     ];
-    return say(
+    return styled(
       open.length > 0 ? 'warning' : 'info',
       [`Addresses are allocated on ${names(agree)}`, ...open].join(', '),
     );
   }
   const later = view.peers.length - agree.length;
-  if (later === 0) return say('good', `Addresses are allocated: all ${agree.length} peers agree`);
-  return say(
+  if (later === 0) return styled('good', `Addresses are allocated: all ${agree.length} peers agree`);
+  return styled(
     'good',
     `Addresses are allocated: ${agree.length === 1 ? `only ${names(agree)} answers` : `all ${agree.length} reachable peers agree`}. The other ${later === 1 ? 'one joins when it is' : `${later} join when they are`} up.`,
   );
@@ -86,22 +87,32 @@ const quorumProblems = (view: ClusterView, election: Election): readonly StyledT
   const facts = view.peers.find(({ id }) => id === peer)?.host.lastReading?.facts;
   const wrong = wrongQuorum(report, peer, name, view.quorum.mesh.configured, consensusOf(facts));
   return [
-    ...(wrong === null ? [] : [say(wrong.isSmall ? 'critical' : 'warning', wrong.text)]),
+    ...(wrong === null ? [] : [styled(wrong.isSmall ? 'critical' : 'warning', wrong.text)]),
     ...((known ?? 0) > up
-      ? [say('info', `${name} reports ${known} of ${quorum}, but counts restarted peers twice: ${up} are up`)]
+      ? [
+          styled(
+            'info',
+            `${name} reports ${known} of ${quorum}, but counts restarted peers twice: ${up} are up`,
+          ),
+        ]
       : []),
   ];
 };
 
-const partition = ({ peers, reports, quorum }: ClusterView, peer: HostAddress): readonly StyledText[] => {
+const describePartition = (
+  { peers, reports, quorum }: ClusterView,
+  peer: HostAddress,
+): readonly StyledText[] => {
   if (partitionOf(reports).state !== 'split') return [];
   const groups = quorum.mesh.cliques.filter((group) => group.length > 1);
   if (groups.length < 2 || !groups.some((group) => group.includes(peer))) return [];
   const names = groups.map((group) => group.map((id) => displayName({ peers }, id)).join(' '));
-  return [say('warning', `The cluster is partitioned: ${names.join(' | ')}. Fix the network between them.`)];
+  return [
+    styled('warning', `The cluster is partitioned: ${names.join(' | ')}. Fix the network between them.`),
+  ];
 };
 
-/** Why a peer doesn't count for the prime on another one. */
+/** Says why a peer doesn't count towards the quorum of the peer on which prime waits. */
 const whyMissing = (view: ClusterView, { peer: elector, faults }: Election, id: HostAddress): string => {
   const name = displayName(view, id);
   const from = displayName(view, elector);
@@ -124,15 +135,15 @@ const whyMissing = (view: ClusterView, { peer: elector, faults }: Election, id: 
   if (twin !== undefined || fault?.fault === 'name-collision')
     return `${name} has the same peer name as ${twin ? displayName(view, twin.id) : 'another peer'}: one is a clone, and only one can join`;
   if (fault !== undefined) return `${name} runs, but ${from} can't connect: ${errorText(fault)}`;
-  const lists = (whose: typeof poll, whom: HostAddress) =>
-    whose?.kind === 'report' && whose.report.targets.map(endpointOf).includes(endpointOf(whom));
+  const lists = (source: typeof poll, target: HostAddress) =>
+    source?.kind === 'report' && source.report.targets.map(endpointOf).includes(endpointOf(target));
   const own = view.peers.find((one) => one.id === elector)?.host.poll;
   return own?.kind !== 'report' || lists(own, id) || lists(poll, elector)
     ? `${name} runs, but is not connected to ${from} yet`
     : `${name} runs, but is not in PEERS of ${from}`;
 };
 
-/** `connection refused, next try 03:19`, by the clock of that host. */
+/** Formats the error of a link as `connection refused, next try 03:19`. The time is by the clock of the reporting host. */
 const errorText = ({ info, retry }: LinkFault): string => {
   const error = info.replace(/^dial tcp.*?: (?:connect: )?/, '');
   const time = /\b\d\d:\d\d\b/.exec(retry ?? '')?.[0];

@@ -11,38 +11,41 @@ import type { ClusterView, PeerView } from '../cluster-view.ts';
 import { type LinkFault, reportedLinks } from '../links.ts';
 import { agreementOf, type Reported } from './owners.ts';
 
-/** What `weave prime` on one peer waits for, by its last report. */
+/** The state of `weave prime` on one peer, by its last report. Prime holds the election that first divides the addresses. */
 export type Election = Vote & {
   readonly peer: HostAddress;
   readonly report: PeerReport | null;
-  /** False if the report is old. */
+  /** Whether the latest poll gave a report. If not, `report` is an older one. */
   readonly answers: boolean;
-  /** Weave doesn't run there. That ended its prime. */
+  /** Whether weave is stopped there, which has ended its prime. */
   readonly stopped: boolean;
-  /** Peers that are really up. */
+  /** The number of peers that it sees, itself included. Unlike `known`, it counts a restarted peer once. */
   readonly up: number;
+  /** The members that it doesn't see. */
   readonly missing: readonly HostAddress[];
+  /** The errors of its links. */
   readonly faults: readonly LinkFault[];
-  /** Peers that it reaches by TCP, but not by UDP. */
+  /** The peers that it reaches by TCP, but not by UDP. */
   readonly pending: readonly HostAddress[];
   readonly allocated: Allocated;
-  /** There are two clusters, which never merge. */
+  /** Whether there are two clusters, which never merge. */
   readonly split: boolean;
-  /** All peers that answer have the same addresses. */
+  /** Whether all peers that answer have the same address data. */
   readonly done: boolean;
 };
 
-/** Peers that answer: with the addresses that most have, with others, or without. */
+/** The peers that answer, sorted by their address data: the same as most have, different data, or none. */
 type Allocated = {
   readonly agree: readonly HostAddress[];
   readonly differ: readonly HostAddress[];
   readonly without: readonly HostAddress[];
 };
 
+/** Whether prime still waits for a quorum, as far as this peer shows. */
 export const waits = ({ phase, stopped }: Pick<Election, 'phase' | 'stopped'>): boolean =>
   !stopped && (phase === 'awaiting-consensus' || phase === 'priming');
 
-/** The peer on which prime waits. If there are several, the one that lacks the fewest peers. */
+/** Returns the peer on which prime waits; null if there is none. Of several, it takes the one that lacks the fewest peers. */
 export const electedPeer = ({ peers }: Pick<ClusterView, 'peers'>): HostAddress | null => {
   const lacks = ({ ipam }: PeerView) => (ipam.quorum ?? 0) - (ipam.known ?? 0);
   const [nearest] = peers
@@ -51,7 +54,7 @@ export const electedPeer = ({ peers }: Pick<ClusterView, 'peers'>): HostAddress 
   return nearest?.id ?? peers.find(({ ipam }) => ipam.phase === 'priming')?.id ?? null;
 };
 
-/** Null for a host that is no peer. */
+/** Returns the state of prime on a peer; null for a host that is no peer. */
 export const readElection = (view: ClusterView, peer: HostAddress): Election | null => {
   const own = view.peers.find(({ id }) => id === peer);
   if (own === undefined) return null;
@@ -60,7 +63,7 @@ export const readElection = (view: ClusterView, peer: HostAddress): Election | n
   const report = answers ? poll.report : (lastReport?.report ?? null);
   const links = report && reportedLinks(report, peer, view.memory.directory);
   const others = view.peers.map(({ id }) => id).filter((id) => id !== peer);
-  const allocated = allocatedOn(view);
+  const allocated = groupByAllocation(view);
   const split = view.quorum.ipam.phase === 'split';
   const allAgree = allocated.differ.length + allocated.without.length === 0;
   return {
@@ -79,23 +82,27 @@ export const readElection = (view: ClusterView, peer: HostAddress): Election | n
   };
 };
 
-/** Whether prime may still wait on a peer. */
+/** Whether prime may still wait on a peer: weave is not stopped there, and has reported no address data. */
 export const primeGoesOn = (view: ClusterView, peer: HostAddress): boolean => {
-  const { agree, differ } = allocatedOn(view);
+  const { agree, differ } = groupByAllocation(view);
   const isStopped = view.peers.some(({ id, state }) => id === peer && state === 'stopped');
   return !isStopped && !agree.includes(peer) && !differ.includes(peer);
 };
 
-const allocatedOn = memoize((view: ClusterView): Allocated => {
+const groupByAllocation = memoize((view: ClusterView): Allocated => {
   const { sides, without } = agreementOf(view.reports.filter(({ report }) => report.ipam));
   const [agree = [], ...differ] = sides;
   const ids = (peers: readonly Reported[]) => peers.map(({ id }) => id);
   return { agree: ids(agree), differ: ids(differ.flat()), without: ids(without) };
 });
 
-/** Peers on which prime waits or waited, and since when. Null if it ended, or if it waited before this console started. */
+/**
+ * The peers on which prime waits or waited, each with the time when it began. The time is null if prime has ended, or if it
+ * began before this console started.
+ */
 export type PrimeWaits = ReadonlyMap<HostAddress, Millis | null>;
 
+/** Updates the times at which prime began to wait, by comparing a new view with the previous one. */
 export const followPrimeWaits = (
   before: PrimeWaits,
   previous: ClusterView,
@@ -114,33 +121,33 @@ export const followPrimeWaits = (
   );
 };
 
-/** The peer that the prime screen shows: the chosen one, the one that waits or waited, or the first. */
+/** Returns the peer that the prime screen shows: the chosen one, else the one that waits or waited, else the first. */
 export const electionSubject = (
   view: ClusterView,
   waiting: PrimeWaits,
   chosen: HostAddress | null,
 ): HostAddress | null => chosen ?? electedPeer(view) ?? [...waiting.keys()][0] ?? view.peers[0]?.id ?? null;
 
-/** N of `--ipalloc-init consensus=N`: weave then takes the cluster to have N peers, whatever PEERS lists. */
+/** Returns N of `--ipalloc-init consensus=N`; null if it isn't set. Weave then assumes N peers, whatever PEERS lists. */
 export const consensusOf = (facts: HostFacts | null | undefined): number | null => {
   const mode = launchOption(facts, 'ipalloc-init');
   const count = mode === null ? facts?.start.unitVariables.consensus : /^consensus=(\d+)$/.exec(mode)?.[1];
   return Number(count) || null;
 };
 
-/** `isSmall`: some peers could make a cluster of their own. */
+/** A quorum that doesn't fit the cluster. `isSmall`: a minority of the peers could make a cluster of their own. */
 type WrongQuorum = {
   readonly isSmall: boolean;
   readonly quorum: number;
-  /** All of it as a text: how many peers it needs, why, and what to do. */
+  /** The whole explanation: how many peers prime needs, why, and what to do. */
   readonly text: string;
   readonly because: string;
   readonly remedy: string;
 };
 
 /**
- * Why prime on a peer needs the wrong number of peers; null if it is right for `count` peers. When prime begins, weave takes
- * the number from the list that it was started with: (entries without itself + 1) / 2 + 1.
+ * Returns why prime on a peer needs the wrong number of peers; null if the number is right for `count` peers. When prime
+ * begins, weave takes it from the list that it was started with: (entries without itself + 1) / 2 + 1.
  */
 export const wrongQuorum = (
   { ipam, targets, connections }: PeerReport,

@@ -13,14 +13,16 @@ import {
   sees,
 } from '../../weave/peer-report.ts';
 
+/** A report with the address of the host that gave it. */
 export type Reported = { readonly id: HostAddress; readonly report: PeerReport };
 
+/** Returns the reports of the hosts whose latest poll gave one. */
 export const answering = (hosts: readonly HostState[]): readonly Reported[] =>
   hosts.flatMap(({ peer, poll }) =>
     poll?.kind === 'report' ? { id: peer.address, report: poll.report } : [],
   );
 
-/** By gossip, by a link, or as a reachable owner of addresses. */
+/** Returns the reports that show the named peer alive: by gossip, by a link, or as a reachable owner of addresses. */
 export const whoSees = (reports: readonly Reported[], name: PeerName): readonly Reported[] =>
   reports.filter(
     ({ report }) =>
@@ -33,22 +35,24 @@ export const whoSees = (reports: readonly Reported[], name: PeerName): readonly 
 
 /** An owner of addresses that some peers can't reach. */
 export type LostOwner = PeerRef & {
+  /** The number of addresses that it owns. */
   readonly size: number;
   /** The peers that can't reach it. */
   readonly by: readonly HostAddress[];
 };
 
-const lostIn = memoize((report: PeerReport) =>
+const unreachableEntriesByOwner = memoize((report: PeerReport) =>
   Map.groupBy(
     entriesOf(report).filter(({ known }) => !known),
     ({ owner }) => owner,
   ),
 );
 
+/** Returns the owners of addresses that at least one of the reporting peers can't reach. */
 export const lostOwners = (reports: readonly Reported[]): readonly LostOwner[] => {
   const lost = new Map<PeerName, LostOwner>();
   for (const { id, report } of reports) {
-    for (const [name, entries] of lostIn(report)) {
+    for (const [name, entries] of unreachableEntriesByOwner(report)) {
       const { size = 0, by = [], nickname = '' } = lost.get(name) ?? {};
       const owned = entries.reduce((sum, entry) => sum + entry.size, 0);
       lost.set(name, {
@@ -62,7 +66,7 @@ export const lostOwners = (reports: readonly Reported[]): readonly LostOwner[] =
   return [...lost.values()];
 };
 
-/** Versions are left out: they change with each container. */
+/** Returns the owner of each range as a text for comparison. Versions are left out: they change with each container. */
 const ownersText = memoize((report: PeerReport): string =>
   entriesOf(report)
     .map(({ token, owner }) => `${token} ${owner}`)
@@ -70,7 +74,10 @@ const ownersText = memoize((report: PeerReport): string =>
     .join('\n'),
 );
 
-/** Do all agree on the addresses, or on the range at `token`? `sides`: those that name the same owners, largest first. */
+/**
+ * Groups the reports by who they say owns the addresses, or only the range at `token`. `sides` are the groups that agree,
+ * largest first. `without` are the reports that have no ring.
+ */
 export const agreementOf = (
   reports: readonly Reported[],
   token?: string,
@@ -84,15 +91,15 @@ export const agreementOf = (
   return { sides: groupsBy(ringed, said).sort(largestFirst), without };
 };
 
-/** A live peer that nobody here knows. */
+/** A live peer whose name belongs to no known host. */
 type UnknownPeer = PeerRef & {
-  /** Without port; null if no peer has a connection to it. */
+  /** Its IP address without port; null if no peer has a connection to it. */
   readonly address: string | null;
-  /** 0..1 of the range. */
+  /** Its share of the address range, from 0 to 1. */
   readonly share: number;
 };
 
-const namesIn = memoize((report: PeerReport): string => {
+const mentionedNames = memoize((report: PeerReport): string => {
   const linked = report.connections.flatMap(({ peer }) => peer?.name ?? []);
   return [...new Set([...linked, ...entriesOf(report).map(({ owner }) => owner)])].sort().join('\n');
 });
@@ -103,7 +110,11 @@ export function findUnknownPeers(
   known: ReadonlySet<PeerName | null>,
 ): readonly UnknownPeer[] {
   // Most reports have the same names.
-  if ([...new Set(reports.map(namesIn))].every((text) => text.split('\n').every((name) => known.has(name))))
+  if (
+    [...new Set(reports.map(mentionedNames))].every((text) =>
+      text.split('\n').every((name) => known.has(name)),
+    )
+  )
     return [];
   const found = new Map<PeerName, UnknownPeer>();
   const add = ({ name, nickname }: PeerRef, more: Partial<UnknownPeer>): void => {
@@ -123,7 +134,7 @@ export function findUnknownPeers(
   return [...found.values()];
 }
 
-/** `h8 (5a:ad:67:9d:75:62, 10.0.0.18, owns 50% of the addresses)` */
+/** Describes an unknown peer, as in `h8 (5a:ad:67:9d:75:62, 10.0.0.18, owns 50% of the addresses)`. */
 export function describeUnknownPeer({ name, nickname, address, share }: UnknownPeer): string {
   const owns = share > 0 ? `owns ${Math.max(1, Math.round(share * 100))}% of the addresses` : null;
   return `${nickname || 'a peer'} (${[name, address, owns].filter((word) => word !== null).join(', ')})`;

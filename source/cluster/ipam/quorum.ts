@@ -6,7 +6,7 @@ import { electedPeer } from './election.ts';
 import type { AddressSpace } from './ring.ts';
 import { isProven } from './ring-conflicts.ts';
 
-/** If several peers wait for quorum, the one that lacks the fewest peers counts. */
+/** Returns the cluster-wide state of the election. If several peers wait for a quorum, the one that lacks the fewest counts. */
 export function ipamConsensus(
   peers: readonly PeerView[],
   space: AddressSpace,
@@ -21,6 +21,7 @@ export function ipamConsensus(
   return phase === 'awaiting-consensus' || phase === 'priming' ? { phase, quorum, known } : only('idle');
 }
 
+/** The headline for a proven address conflict. */
 export const ADDRESS_CONFLICT = 'ADDRESS CONFLICT';
 
 /** Whether it is proven that two peers hand out the same addresses. */
@@ -29,13 +30,13 @@ export const hasAddressConflict = ({ conflicts, faults, returned }: ClusterView)
   conflicts.some(isProven) ||
   returned.some(({ isStale }) => isStale);
 
-/** Whether two containers may get the same address. */
+/** Returns a headline if two containers can or may get the same address; null if there is no sign of that. */
 export const addressConflict = (view: ClusterView): string | null => {
   if (hasAddressConflict(view)) return ADDRESS_CONFLICT;
   return view.conflicts.length > 0 ? 'possible address conflict' : null;
 };
 
-/** How many peers that are no members have a link to a group. Weave still lists a lost peer for some seconds. */
+/** Counts the non-members that have a link to a group. It goes by links, since weave lists a lost peer for some seconds. */
 const strangersSeenBy = (group: readonly string[], peers: readonly PeerView[]): number => {
   const members = new Set(peers.map(({ name }) => name));
   const reports = peers.flatMap(({ id, host }) => (group.includes(id) && currentReport(host)) || []);
@@ -43,7 +44,10 @@ const strangersSeenBy = (group: readonly string[], peers: readonly PeerView[]): 
     .size;
 };
 
-/** A peer without a report may see others that don't report either, unless weave is stopped there. */
+/**
+ * Works out whether a majority of the peers see each other. `notInConfig` is the number of peers that only PEERS names. A
+ * peer without a report may see others that don't report either, unless weave is stopped there.
+ */
 export function meshMajority(
   peers: readonly PeerView[],
   cliques: readonly (readonly string[])[],

@@ -17,14 +17,15 @@ export type RingConflict = {
   readonly kind: 'two-owners' | 'claimed' | 'stuck';
   /** False if a change that runs right now would look the same. */
   readonly certain: boolean;
-  /** It is there for longer than gossip takes. */
+  /** Whether it has lasted longer than gossip takes. */
   readonly lasts: boolean;
   /** The owners, or the peers with old data. */
   readonly peers: readonly HostAddress[];
+  /** The two owners that the peers name for the range. */
   readonly owners: readonly [PeerName, PeerName];
 };
 
-/** Two peers hand out the same addresses. Old data alone does no harm yet. */
+/** Whether a conflict proves that two peers hand out the same addresses. Old data alone does no harm yet. */
 export const isProven = ({ kind, certain }: RingConflict): boolean => certain && kind !== 'stuck';
 
 /** When each difference between ring versions was first seen. */
@@ -64,15 +65,15 @@ export function ringConflicts(
   const conflicts = clusters
     .filter(({ length }) => length > 1)
     .flatMap((rings) => {
-      const owned = [...twoOwners(rings, all), ...claimedRanges(rings, all)];
+      const owned = [...findDoubleOwners(rings, all), ...findClaimedRanges(rings, all)];
       const tokens = new Set(owned.map(({ token }) => token));
-      return [...owned, ...stuckRanges(rings, all).filter(({ token }) => !tokens.has(token))];
+      return [...owned, ...findStuckRanges(rings, all).filter(({ token }) => !tokens.has(token))];
     });
   return { conflicts, differences };
 }
 
-/** Happens if both sides of a partition ran rmpeer for the same dead peer. */
-function twoOwners(rings: readonly RingVersion[], { directory }: Comparison): RingConflict[] {
+/** Finds ranges that have two owners in one version. That happens if both sides of a partition ran rmpeer for one peer. */
+function findDoubleOwners(rings: readonly RingVersion[], { directory }: Comparison): RingConflict[] {
   const first = new Map<string, { readonly ring: RingVersion; readonly owner: PeerName }>();
   const found = new Map<string, RingConflict>();
   for (const ring of rings)
@@ -89,8 +90,8 @@ function twoOwners(rings: readonly RingVersion[], { directory }: Comparison): Ri
   return [...found.values()];
 }
 
-/** Happens if rmpeer was run for a live peer, or if a removed peer runs again. */
-function claimedRanges(
+/** Finds ranges whose owner doesn't know that it lost them: rmpeer was run for a live peer, or a removed peer runs again. */
+function findClaimedRanges(
   rings: readonly RingVersion[],
   { hosts, directory, since, isFirstView, now, lag }: Comparison,
 ): RingConflict[] {
@@ -126,8 +127,11 @@ function claimedRanges(
   });
 }
 
-/** Compares only peers that see each other: a partition may last. */
-function stuckRanges(rings: readonly RingVersion[], { groups, now, since, lag }: Comparison): RingConflict[] {
+/** Finds old data that gossip fails to update. It compares only peers that see each other, since a partition may last. */
+function findStuckRanges(
+  rings: readonly RingVersion[],
+  { groups, now, since, lag }: Comparison,
+): RingConflict[] {
   return groups.flatMap((group) => {
     const held = rings.filter(({ observers }) => observers.some((id) => group.includes(id)));
     if (held.length < 2) return [];

@@ -5,10 +5,10 @@ import type { PeerName, PeerRef, PeerReport, RingEntry } from '../../weave/peer-
 import type { LinkFault } from '../links.ts';
 import type { Reported } from './owners.ts';
 
-/** An owner of addresses. */
+/** An owner of addresses, with how many it owns. */
 export type Share = PeerRef & {
   readonly size: number;
-  /** 0..1 of the range. */
+  /** Its share of the address range, from 0 to 1. */
   readonly share: number;
   /** False if no peer can reach the owner. */
   readonly known: boolean;
@@ -16,11 +16,13 @@ export type Share = PeerRef & {
 
 /** One version of the address allocation (weave's ring), and the peers that hold it. */
 export type RingVersion = {
+  /** The peers that report this version. */
   readonly observers: readonly HostAddress[];
   readonly shares: readonly Share[];
   readonly entries: readonly RingEntry[];
 };
 
+/** The address range of a cluster, and the versions of the ring that its peers report. */
 export type AddressSpace = {
   readonly range: string | null;
   readonly rangeSize: number | null;
@@ -28,7 +30,7 @@ export type AddressSpace = {
   readonly rings: readonly RingVersion[];
 };
 
-/** Weave sorts the entries, so peers that agree have the same text. */
+/** Returns a ring as a text for comparison. Weave sorts the entries, so peers that agree have the same text. */
 const ringText = memoize(({ ipam }: PeerReport): string =>
   (ipam?.entries ?? [])
     .map(({ token, size, owner, version }) => `${token} ${size} ${owner} ${version}`)
@@ -52,13 +54,13 @@ export function readAddressSpace(all: readonly Reported[]): AddressSpace {
         // Peers with the same text have the same entries, in the same order.
         const known = entries.filter((_, at) => held.some(({ ipam }) => ipam.entries[at]?.known));
         const reachable = new Set(known.map(({ owner }) => owner));
-        return { observers: held.map(({ id }) => id), entries, shares: sharesOf(entries, reachable) };
+        return { observers: held.map(({ id }) => id), entries, shares: computeShares(entries, reachable) };
       })
       .sort((a, b) => b.observers.length - a.observers.length || age(b) - age(a)),
   };
 }
 
-function sharesOf(entries: readonly RingEntry[], reachable: ReadonlySet<PeerName>): readonly Share[] {
+function computeShares(entries: readonly RingEntry[], reachable: ReadonlySet<PeerName>): readonly Share[] {
   const total = entries.reduce((sum, { size }) => sum + size, 0);
   const shares = new Map<PeerName, Share>();
   for (const { owner: name, nickname, size: more } of entries) {
@@ -68,12 +70,14 @@ function sharesOf(entries: readonly RingEntry[], reachable: ReadonlySet<PeerName
   return [...shares.values()];
 }
 
+/** Groups of peers that see each other. */
 export type Groups = readonly (readonly HostAddress[])[];
 
-/** `weave rmpeer` and `reset` add 100 to the version of an entry, an allocation adds 1. */
+/** What `weave rmpeer` and `reset` add to the version of a ring entry. An allocation adds only 1. */
 export const TAKEOVER = 100;
 
 const ownersOf = memoize(({ shares }: RingVersion) => new Set(shares.map(({ name }) => name)));
+/** Returns the entries of a ring by the first address of their range. */
 export const byToken = memoize(
   ({ entries }: RingVersion) => new Map(entries.map((entry) => [entry.token, entry])),
 );
@@ -82,7 +86,12 @@ export const byToken = memoize(
  * Whether two rings come from different elections: they share no owner, and their peers don't see each other. Both sides of a
  * partition may have removed the other, so weave must say so, or they must differ in a range that nobody took over.
  */
-const isApart = (a: RingVersion, b: RingVersion, groups: Groups, faults: readonly LinkFault[]): boolean => {
+const wereSeededApart = (
+  a: RingVersion,
+  b: RingVersion,
+  groups: Groups,
+  faults: readonly LinkFault[],
+): boolean => {
   if (b.shares.some(({ name }) => ownersOf(a).has(name))) return false;
   const sideOf = ({ observers }: RingVersion) =>
     groups.filter((group) => observers.some((id) => group.includes(id))).flat();
@@ -108,7 +117,9 @@ export function separateClusters(
 ): readonly RingVersion[][] {
   const clusters: RingVersion[][] = [];
   for (const ring of rings) {
-    const own = clusters.find((cluster) => !cluster.some((other) => isApart(ring, other, groups, faults)));
+    const own = clusters.find(
+      (cluster) => !cluster.some((other) => wereSeededApart(ring, other, groups, faults)),
+    );
     if (own) own.push(ring);
     else clusters.push([ring]);
   }

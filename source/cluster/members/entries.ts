@@ -7,18 +7,22 @@ import { peersOf } from '../../host/startup/startup.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { hostsByEntry } from './hosts-by-entry.ts';
 
-const entriesIn = memoize(({ peers, outside }: ClusterView): ReadonlyMap<HostAddress | null, string> => {
+/** Returns the entry that PEERS has for each host. */
+const entriesByHost = memoize(({ peers, outside }: ClusterView): ReadonlyMap<HostAddress | null, string> => {
   const hostOf = hostsByEntry([...peers.map(({ host }) => host), ...outside]);
   const entries = new Set(peers.flatMap(({ host }) => peersOf(host.lastReading?.facts) ?? []));
   return new Map([...entries].reverse().map((entry) => [hostOf(entry), entry]));
 });
 
-/** How PEERS calls a host. The config may have another word, which only this machine knows. */
-export const entryOf = (view: ClusterView, id: HostAddress): string => entriesIn(view).get(id) ?? id;
+/**
+ * Returns the entry that PEERS has for a host, or its address if there is none. The config may call the host by another
+ * name, which only this machine knows.
+ */
+export const entryOf = (view: ClusterView, id: HostAddress): string => entriesByHost(view).get(id) ?? id;
 
-/** How PEERS could call a new host. What is most like the other entries comes first. */
+/** Returns the entries by which PEERS could name a new host. Those most like the existing entries come first. */
 export const possibleEntries = (view: ClusterView, { address, host }: HostConfig): readonly string[] => {
-  const listed = entriesIn(view).get(address);
+  const listed = entriesByHost(view).get(address);
   if (listed !== undefined) return [listed];
   const entries = view.peers.map(({ id }) => entryOf(view, id));
   const domain = mostCommon(entries.map((entry) => !isIp(entry) && hostPart(entry).replace(/^[^.]*/, '')));
@@ -39,7 +43,10 @@ export const possibleEntries = (view: ClusterView, { address, host }: HostConfig
   return [...new Set(words.map((word) => (word.includes(':') ? word : word + port)))];
 };
 
-/** The first of them that works on all hosts. A name that the config doesn't give must lead the members to this very host. */
+/**
+ * Chooses the entry in PEERS for a new host: the first of `possibleEntries` that works on all hosts, or else its address. A
+ * name that the config doesn't give must resolve to this very host on all members.
+ */
 export const newEntry = (
   view: ClusterView,
   target: HostConfig,
@@ -61,16 +68,16 @@ export const newEntry = (
   return possible.find(works) ?? target.address;
 };
 
-/** Where PEERS has only addresses, a new name is written as the address that all members find for it. */
+/** Returns the IP address that all members resolve a new entry to, if PEERS has only addresses. Otherwise the entry stays. */
 export const asListed = (view: ClusterView, entry: string, members: readonly HostFacts[]): string => {
   const [ip = '', ...others] = new Set(members.map(({ file }) => file.resolved[entry]));
-  const hasOnlyAddresses = [...entriesIn(view).values()].every(isIp);
+  const hasOnlyAddresses = [...entriesByHost(view).values()].every(isIp);
   return hasOnlyAddresses && others.length === 0 && isIpv4(ip) && !isLoopback(ip)
     ? ip + portSuffix(entry)
     : entry;
 };
 
-/** How the first PEERS of a cluster could call a host: as the config does, or by what its ssh alias stands for. */
+/** Returns the entries by which PEERS of a new cluster could name a host: its address, then the target of its SSH alias. */
 export const firstEntries = (
   { address, host }: HostConfig,
   all: readonly HostConfig[],

@@ -5,13 +5,13 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { launchOption, variable } from '../../host/startup/startup.ts';
 import type { PeerReport } from '../../weave/peer-report.ts';
 
-/** Finds the host that an entry of PEERS means; null if it is none of ours, or could be several. */
+/** A function that finds the host that an entry of PEERS means; null if it is none of ours, or could be several. */
 export type HostByEntry = (entry: string) => HostAddress | null;
 
-/** Null where several hosts have the word. */
+/** Hosts by a name or an address. The value is null where several hosts have the same one. */
 type Index = ReadonlyMap<string, HostAddress | null>;
 
-const indexOf = (
+const buildIndex = (
   words: readonly (readonly [word: string | undefined, id: HostAddress | null | undefined])[],
 ): Index => {
   const found = new Map<string, HostAddress | null>();
@@ -26,13 +26,14 @@ const indexOf = (
 const indexBy = (
   hosts: readonly HostState[],
   wordsOf: (host: HostState) => readonly (string | undefined)[],
-): Index => indexOf(hosts.flatMap((host) => wordsOf(host).map((word) => [word, host.peer.address] as const)));
+): Index =>
+  buildIndex(hosts.flatMap((host) => wordsOf(host).map((word) => [word, host.peer.address] as const)));
 
 const ownEndpoints = memoize(({ connections }: PeerReport) =>
   connections.filter(({ outbound, fault }) => outbound && fault === 'ourself').map(({ address }) => address),
 );
 
-/** Where a peer connected to itself: its own address. */
+/** Returns the addresses at which a peer connected to itself. These are its own addresses. */
 export const metItselfAt = ({ lastReport }: HostState): readonly string[] =>
   lastReport ? ownEndpoints(lastReport.report) : [];
 
@@ -49,8 +50,8 @@ const portsOf = (host: HostState): readonly string[] => {
   return [...metItselfAt(host).map(portSuffix), ...(port ? [`:${port}`] : [])];
 };
 
-/** Each host says something about every other, and nearly all say the same. */
-const withoutRepeats = () => {
+/** Returns a test of whether a statement is new. Each host reports on every other one, and nearly all say the same. */
+const createRepeatFilter = () => {
   const last = new Map<string, string>();
   return (about: string, said: string): boolean => {
     const isNew = last.get(about) !== said;
@@ -59,33 +60,37 @@ const withoutRepeats = () => {
   };
 };
 
-const reachedAt = memoize((hosts: readonly HostState[]): Index => {
+/** Indexes the hosts by the addresses at which other peers reach them. */
+const indexByDialledAddress = memoize((hosts: readonly HostState[]): Index => {
   const byPeerName = indexBy(hosts, ({ lastReport }) => [lastReport?.report.name]);
-  const isNew = withoutRepeats();
+  const isNew = createRepeatFilter();
   const dialled = hosts.flatMap(({ lastReport }) =>
     (lastReport?.report.connections ?? []).filter(
       ({ outbound, address, peer, fault }) => outbound && peer && !fault && isNew(address, peer.name),
     ),
   );
-  return indexOf(dialled.map(({ address, peer }) => [address, byPeerName.get(hostPart(peer?.name ?? ''))]));
+  return buildIndex(
+    dialled.map(({ address, peer }) => [address, byPeerName.get(hostPart(peer?.name ?? ''))]),
+  );
 });
 
-const indexesOf = memoize((hosts: readonly HostState[]) => {
+const buildIndexes = memoize((hosts: readonly HostState[]) => {
   const configured = indexBy(hosts, ({ peer }) => [peer.address]);
   const own = indexBy(hosts, (host) => [host.peer.host, ...metItselfAt(host)]);
-  const byAddress = (word: string) => configured.get(word) ?? own.get(word) ?? reachedAt(hosts).get(word);
+  const byAddress = (word: string) =>
+    configured.get(word) ?? own.get(word) ?? indexByDialledAddress(hosts).get(word);
   const answers: (readonly [entry: string, ip: string, on: HostAddress])[] = [];
-  const isNew = withoutRepeats();
+  const isNew = createRepeatFilter();
   for (const { peer, lastReading } of hosts)
     for (const [entry, ip] of Object.entries(lastReading?.facts.file.resolved ?? {}))
       if (isNew(entry, ip) || LOOPBACK.includes(ip)) answers.push([entry, ip, peer.address]);
   return {
     ports: new Set(['', ':6783', ...hosts.flatMap(portsOf)]),
     byAddress,
-    resolved: indexOf(
+    resolved: buildIndex(
       answers.map(([entry, ip, on]) => [entry, byAddress(ip) ?? (LOOPBACK.includes(ip) ? on : null)]),
     ),
-    resolvedTo: indexOf(
+    resolvedTo: buildIndex(
       answers.map(([entry, ip]) => [ip, LOOPBACK.includes(ip) ? null : byAddress(hostPart(entry))]),
     ),
     // `db1.other.example` is not our db1 if it resolves to another address.
@@ -95,11 +100,14 @@ const indexesOf = memoize((hosts: readonly HostState[]) => {
   };
 });
 
-/** A host is its address: what an entry resolves to counts before what a host calls itself. */
+/**
+ * Returns the function that finds the host for an entry of PEERS. The address that an entry resolves to counts before the
+ * names that hosts give themselves.
+ */
 export const hostsByEntry = (hosts: readonly HostState[]): HostByEntry => {
   const found = new Map<string, HostAddress | null>(hosts.map(({ peer }) => [peer.address, peer.address]));
   const find: HostByEntry = (entry) => {
-    const { ports, byAddress, resolved, resolvedTo, strangers, names, shortNames } = indexesOf(hosts);
+    const { ports, byAddress, resolved, resolvedTo, strangers, names, shortNames } = buildIndexes(hosts);
     if (!ports.has(portSuffix(entry))) return null;
     const word = hostPart(entry);
     return (
@@ -118,13 +126,13 @@ export const hostsByEntry = (hosts: readonly HostState[]): HostByEntry => {
   };
 };
 
-const textOf = memoize((list: readonly string[]): string => list.toSorted().join('\n'));
+const listKey = memoize((list: readonly string[]): string => list.toSorted().join('\n'));
 
-/** Most hosts have the same list of peers, in some order. This reads each different list once. */
+/** Caches a function of a list of peers, whatever their order. Most hosts have the same list, so it is read only once. */
 export const oncePerList = <Result>(read: (list: readonly string[]) => Result): typeof read => {
   const known = new Map<string, Result>();
   return (list) => {
-    if (!known.has(textOf(list))) known.set(textOf(list), read(list));
-    return known.get(textOf(list)) as Result;
+    if (!known.has(listKey(list))) known.set(listKey(list), read(list));
+    return known.get(listKey(list)) as Result;
   };
 };

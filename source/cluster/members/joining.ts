@@ -4,7 +4,7 @@ import { isLinked } from '../../weave/peer-report.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { fullName } from '../describe/describe.ts';
 
-/** The host that a running change adds, until it counts as a peer. `links`: how many peers report a link to it. */
+/** Returns the host that a running change adds, until it counts as a peer. `links` is how many peers report a link to it. */
 export const joiningHost = ({
   change,
   outside,
@@ -18,7 +18,7 @@ export const joiningHost = ({
   return { id: host.peer.address, links };
 };
 
-/** `joining: h6 (10.0.0.16), linked with 5 of 5 peers` */
+/** Returns a line such as `joining: h6 (10.0.0.16), linked with 5 of 5 peers`; null if no host is being added. */
 export const describeJoining = (view: ClusterView): string | null => {
   const host = joiningHost(view);
   return (

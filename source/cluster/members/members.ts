@@ -25,13 +25,13 @@ export const isFresh = (hosts: readonly HostState[]): boolean =>
   hosts.filter(({ reading }) => reading?.kind === 'facts').length >= majorityOf(hosts.length) &&
   !hosts.some(everRan);
 
-/** PEERS of a host. If no host has a file with PEERS, the targets of its weave. */
-const listOf = (host: HostState, inFiles: boolean): readonly string[] | null =>
+/** Returns PEERS of a host if `inFiles` is set and PEERS is known, or else the targets of its running weave. */
+const peerListOf = (host: HostState, inFiles: boolean): readonly string[] | null =>
   (inFiles ? peersOf(host.lastReading?.facts) : null) ?? currentReport(host)?.targets ?? null;
 
 /**
- * Hosts whose files nobody could read yet, but which are linked with a member. They count while only a minority tells its
- * PEERS: else a short list on the only host that answers would make it the majority.
+ * Returns the hosts that were never read, but are linked with a member. They count as members while only a minority has
+ * told its PEERS. Otherwise a short list on the only host that answers would make that host the majority.
  */
 const linkedHosts = (
   hosts: readonly HostState[],
@@ -46,12 +46,12 @@ const linkedHosts = (
     .filter((id) => unread.has(id));
 };
 
-/** Whether most of the running hosts have one list, with or without themselves. Else weave finds its peers by itself. */
+/** Whether most running hosts have the same list, with or without themselves. If not, weave finds its peers by discovery. */
 const isUniform = (hosts: readonly HostState[], hostOf: HostByEntry): boolean => {
   const named = oncePerList((list) => new Set(list.map((entry) => hostOf(entry) ?? bareEntry(entry))));
   const textOf = memoize((ids: ReadonlySet<string>) => [...ids].sort().join(' '));
   const circles = hosts.filter(runsWeave).flatMap((host) => {
-    const list = listOf(host, true);
+    const list = peerListOf(host, true);
     if (list === null) return [];
     const ids = named(list);
     return textOf(ids.has(host.peer.address) ? ids : new Set(ids).add(host.peer.address));
@@ -62,7 +62,7 @@ const isUniform = (hosts: readonly HostState[], hostOf: HostByEntry): boolean =>
   );
 };
 
-/** The members, and the hosts that share a mesh or the addresses with them. */
+/** Returns the members, plus the hosts that are in their mesh or own addresses in their ring. */
 export const withMeshPeers = (
   hosts: readonly HostState[],
   members: ReadonlySet<HostAddress>,
@@ -77,7 +77,7 @@ export const withMeshPeers = (
   return new Set([...members, ...hosts.filter(isPeer).map(({ peer }) => peer.address)]);
 };
 
-/** Null if no host has a list, or if an entry can't be matched to a host. */
+/** Returns the members according to the lists of the hosts; null if no host has a list, or if an entry is ambiguous. */
 const listedHosts = (
   hosts: readonly HostState[],
   hostOf: HostByEntry,
@@ -87,7 +87,7 @@ const listedHosts = (
   const inFiles = hosts.some(({ lastReading }) => peersOf(lastReading?.facts)?.length);
   const lists = hosts.flatMap((host) => {
     const id = host.peer.address;
-    const list = removed.some(({ address }) => address === id) ? null : listOf(host, inFiles);
+    const list = removed.some(({ address }) => address === id) ? null : peerListOf(host, inFiles);
     return list?.length ? [{ id, list, runs: runsWeave(host) }] : [];
   });
   const running = lists.filter(({ runs }) => runs);
@@ -110,8 +110,8 @@ const listedHosts = (
 };
 
 /**
- * The members of the cluster: the hosts that the files of the peers list. Without readable lists the last known ones, or all
- * hosts that may run weave. `known`: what to remember.
+ * Finds the members of the cluster: the hosts that the files of the peers list. Without readable lists it takes the last
+ * known members, or else all hosts that may run weave. `known` is what to pass as `before` next time; null for a guess.
  */
 export const findMembers = (
   hosts: readonly HostState[],
@@ -124,7 +124,7 @@ export const findMembers = (
 ): { readonly members: ReadonlySet<HostAddress>; readonly known: ReadonlySet<HostAddress> | null } => {
   const listed = listedHosts(hosts, hostOf, removed) ?? before;
   if (listed === null) {
-    const likely = hosts.filter((host) => listOf(host, true)?.length !== 0 || everRan(host));
+    const likely = hosts.filter((host) => peerListOf(host, true)?.length !== 0 || everRan(host));
     return { members: new Set(likely.map(({ peer }) => peer.address)), known: null };
   }
   const known = new Set(listed);
@@ -136,7 +136,10 @@ export const findMembers = (
   return { members: known, known };
 };
 
-/** The hosts that a change works with: the members. All hosts create a cluster, and all linked hosts are adopted. */
+/**
+ * Returns the hosts that a kind of change works with: all hosts to create a cluster, the members and the hosts in their
+ * mesh to adopt one, and otherwise the members.
+ */
 export const hostsFor = (
   kind: string,
   { hosts }: Pick<Inventory, 'hosts'>,
@@ -153,7 +156,7 @@ export const hostsFor = (
   return present.flatMap(({ peer }) => (ids.has(peer.address) ? peer : []));
 };
 
-/** The peers that vote for the lock: the members, and all others in their files. */
+/** Returns the peers that vote for the lock: the members, and all others that their files list. */
 export const lockMembers = ({ peers, outside }: ClusterView): readonly HostAddress[] => {
   const hosts = peers.map(({ host }) => host);
   const hostOf = hostsByEntry([...hosts, ...outside]);
@@ -163,7 +166,7 @@ export const lockMembers = ({ peers, outside }: ClusterView): readonly HostAddre
   return [...new Set([...peers.map(({ id }) => id), ...listed])];
 };
 
-/** The members of a cluster by one of its hosts. */
+/** The members of a cluster according to one of its hosts. */
 export type ListedMembers = {
   readonly members: readonly string[];
   /** The entry of this host; null if it isn't known. */
@@ -188,7 +191,7 @@ const unlistedLinks = (
   );
 };
 
-/** Reads the members from the list of a host, or else from the targets of its weave, and from its links; null without any. */
+/** Reads the members from one host: from its list or else the targets of its weave, and from its links. Null if it has none. */
 export const listedMembers = (host: HostState): ListedMembers | null => {
   const id = host.peer.address;
   const { lastReport, lastReading } = host;

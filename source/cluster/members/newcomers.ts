@@ -4,13 +4,16 @@ import { hasRing } from '../../weave/peer-report.ts';
 import type { Reported } from '../ipam/owners.ts';
 import { ok, problem, problems, type Result } from '../rules/rule.ts';
 
-/** Peers that run without address data, although others have it: they have not joined the cluster. */
+/** Returns the peers that run without address data although others have it: they have not joined the cluster yet. */
 export const newcomersIn = (reports: readonly Reported[]): readonly HostAddress[] => {
   const without = reports.flatMap(({ id, report }) => (hasRing(report) ? [] : id));
   return without.length < reports.length ? without : [];
 };
 
-/** The results of a rule by which most hosts are right, reversed if newcomers outvote the peers that they want to join. */
+/**
+ * Corrects the results of a majority rule. If that majority consists only of newcomers, the results are reversed: the peers
+ * that they want to join are right.
+ */
 export const notOutvoted = (
   results: readonly Result[],
   newcomers: readonly HostAddress[],

@@ -7,18 +7,20 @@ import { type LostOwner, lostOwners, whoSees } from '../ipam/owners.ts';
 
 /** A peer name that owns addresses, and that no known host has any more. */
 export type OldName = LostOwner & {
-  /** The peer that has its nickname now. */
+  /** The peer that has its nickname now, as after a new installation; null unless there is exactly one. */
   readonly successor: HostAddress | null;
-  /** False if it may as well be a peer whose name is not known here. */
+  /** False if the name may also belong to a member whose name is not known here. */
   readonly isSure: boolean;
 };
 
-const mayHave = ({ lastReport, lastReading }: HostState, { name, nickname }: PeerRef): boolean => {
+/** Whether a host has this peer name, or may have it when weave starts there. */
+const mayHaveName = ({ lastReport, lastReading }: HostState, { name, nickname }: PeerRef): boolean => {
   const facts = lastReading?.facts;
   if (lastReport) return lastReport.report.name === name;
   return givenName(facts) === name || (facts?.hostname === nickname && facts.leftovers.volume !== false);
 };
 
+/** Finds the peer names that still own addresses, but that no peer sees and no known host has any more. */
 export const oldNames = ({ peers, outside, elsewhere, quorum, reports }: ClusterView): readonly OldName[] => {
   const members = peers.map(({ host }) => host);
   const hosts = [...members, ...outside.filter(({ peer }) => !elsewhere.has(peer.address))];
@@ -28,7 +30,7 @@ export const oldNames = ({ peers, outside, elsewhere, quorum, reports }: Cluster
       (owner) =>
         whoSees(reports, owner.name).length === 0 &&
         !peers.some(({ name }) => name === owner.name) &&
-        !hosts.some((host) => mayHave(host, owner)),
+        !hosts.some((host) => mayHaveName(host, owner)),
     )
     .map((owner) => {
       const [only, ...more] = reports.filter(({ report }) => report.nickname === owner.nickname);

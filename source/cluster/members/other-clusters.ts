@@ -6,14 +6,14 @@ import { peersOf } from '../../host/startup/startup.ts';
 import { hasRing } from '../../weave/peer-report.ts';
 import { type HostByEntry, oncePerList } from './hosts-by-entry.ts';
 
-/** Hosts of the config that belong to another cluster, each with its peers there. */
+/** The hosts of the config that belong to another cluster, each with its peers there. */
 export type Elsewhere = ReadonlyMap<HostAddress, readonly string[]>;
 
 /** A host and all that its PEERS names. */
 type Circle = readonly string[];
 
-/** Hosts with the same circle get the same array. */
-const circlesBy = (hostOf: HostByEntry) => {
+/** Returns a function that gives the circle of a host. Hosts with equal circles get the very same array. */
+const createCircleReader = (hostOf: HostByEntry) => {
   const shared = oncePerList((list) => list.toSorted());
   const circle = (ids: readonly string[]) =>
     shared([...new Set(ids)].filter((one) => one !== 'localhost' && one !== '127.0.0.1'));
@@ -25,16 +25,16 @@ const circlesBy = (hostOf: HostByEntry) => {
   };
 };
 
-/** The cluster that the config is about: the PEERS that most of its hosts have and are in. */
+/** Returns the circle of the cluster that the config is about: the PEERS that most of its hosts have and are in. */
 const mainCircle = (circles: readonly Circle[], ids: ReadonlySet<HostAddress>): ReadonlySet<string> => {
   const weight = (same: Group<Circle>): number =>
     2 * same.length + same[0].filter((id) => ids.has(id)).length;
   return new Set(groupsBy(circles, (circle) => circle).sort((a, b) => weight(b) - weight(a))[0]?.[0]);
 };
 
-/** A host is in another cluster if its PEERS names only strangers, and its weave knows nothing of the peers here. */
+/** Finds the hosts that are in another cluster: their PEERS names no peer of this one, and their weave knows none either. */
 export const inOtherClusters = (hosts: readonly HostState[], hostOf: HostByEntry): Elsewhere => {
-  const circleOf = circlesBy(hostOf);
+  const circleOf = createCircleReader(hostOf);
   const listing = hosts
     .map((host) => ({ host, circle: circleOf(host) }))
     .filter(({ circle }) => circle.length > 1);

@@ -7,29 +7,33 @@ import type { PeerName, PeerRef, PeerReport } from '../../weave/peer-report.ts';
 import { answering, lostOwners } from '../ipam/owners.ts';
 import { hostsByEntry, metItselfAt } from './hosts-by-entry.ts';
 
-/** Which peer has which weave name. A wrong match is worse than none, so any doubt gives null. */
+/** The mapping between members and their weave peer names. A wrong match is worse than none, so any doubt gives null. */
 export type PeerDirectory = {
+  /** The addresses of all members, in the order of the config. */
   readonly ids: readonly HostAddress[];
-  /** Peers whose name is known. */
+  /** The name and nickname of each member whose name is known. */
   readonly refs: ReadonlyMap<HostAddress, PeerRef>;
-  /** The only peer without a name, if it can only be the one owner of addresses that nobody reaches. Likely, but no proof. */
+  /**
+   * A guess: if just one member has no known name, and just one unreachable owner has no known host, they are likely the
+   * same.
+   */
   readonly likely: { readonly id: HostAddress; readonly ref: PeerRef } | null;
   /** Names that several peers report as their own. */
   readonly shared: ReadonlyMap<PeerName, readonly HostAddress[]>;
   /** Finds a peer by name, or by nickname if several have the name. */
   readonly byRef: (ref: PeerRef) => HostAddress | null;
-  /** Like `byRef`, with the likely one. */
+  /** Finds a peer as `byRef` does, but also accepts the guess in `likely`. */
   readonly byOwner: (ref: PeerRef) => HostAddress | null;
   /** Finds the peer that listens on `IP:PORT`. */
   readonly byEndpoint: (endpoint: string) => HostAddress | null;
-  /** Two directories with the same key are the same. */
+  /** A fingerprint: two directories with the same key are equal. */
   readonly key: string;
 };
 
-/** Returns `previous` if nothing changed, so that cached results stay valid. */
+/** Builds the directory of these members. It returns `previous` if nothing changed, so that cached results stay valid. */
 export function buildPeerDirectory(hosts: readonly HostState[], previous?: PeerDirectory): PeerDirectory {
-  const endpoints = endpointsOf(hosts);
-  const refs = refsOf(hosts, endpoints);
+  const endpoints = indexEndpoints(hosts);
+  const refs = findPeerNames(hosts, endpoints);
   const likely = likelyOwner(hosts, refs);
   const ids = hosts.map(({ peer }) => peer.address);
   const key = JSON.stringify([ids, [...refs], likely, [...endpoints]]);
@@ -55,8 +59,8 @@ export function buildPeerDirectory(hosts: readonly HostState[], previous?: PeerD
 const ownRef = (report: PeerReport | null | undefined): PeerRef | null =>
   report?.name ? { name: report.name, nickname: report.nickname } : null;
 
-/** Each peer's own word counts first; then what others call it, its last report, and its host name. */
-function refsOf(
+/** Finds the name of each peer: by its current report, else by what others call it, its last report, or its host name. */
+function findPeerNames(
   hosts: readonly HostState[],
   endpoints: ReadonlyMap<string, HostAddress | null>,
 ): ReadonlyMap<HostAddress, PeerRef> {
@@ -92,8 +96,8 @@ function likelyOwner(
   return ref === undefined || more.length > 0 ? null : { id: nameless.peer.address, ref };
 }
 
-/** `IP:PORT` of each peer; null if two peers have it. */
-function endpointsOf(hosts: readonly HostState[]): ReadonlyMap<string, HostAddress | null> {
+/** Indexes the peers by the `IP:PORT` on which they listen. The value is null if two peers have the same one. */
+function indexEndpoints(hosts: readonly HostState[]): ReadonlyMap<string, HostAddress | null> {
   const endpoints = new Map<string, HostAddress | null>();
   for (const host of hosts) {
     const id = host.peer.address;
@@ -113,7 +117,7 @@ function endpointsOf(hosts: readonly HostState[]): ReadonlyMap<string, HostAddre
 
 type NamedEndpoint = readonly [endpoint: string, ref: PeerRef];
 
-/** The peers that a report names: at the addresses they listen on, or connected from some IP. */
+/** Returns the peers that a report names, by address: those that are dialled (`listening`), and those that dialled in. */
 const namedEndpoints = memoize(({ connections, peers }: PeerReport) => {
   const live = connections.filter(({ state }) => state === 'established');
   const named = (outbound: boolean, read: (address: string) => string) =>
@@ -129,7 +133,7 @@ const namedEndpoints = memoize(({ connections, peers }: PeerReport) => {
   };
 });
 
-/** What other peers call a peer; null if they disagree, as when several connect through one gateway. */
+/** Returns a lookup of what other peers call a peer. It gives null if they disagree, as when several share one gateway. */
 function namesByPeers(
   hosts: readonly HostState[],
   endpoints: ReadonlyMap<string, HostAddress | null>,
@@ -150,7 +154,7 @@ function namesByPeers(
   return (id) => (listening.has(id) ? listening : connected).get(id) ?? null;
 }
 
-/** If weave is down but SSH works: the one name that other peers know with this host name. */
+/** Finds the name of a peer whose weave is down but whose SSH works: the only name that others know with its host name. */
 function refByHostname(host: HostState, hosts: readonly HostState[]): PeerRef | null {
   const { facts } = hostNow(host);
   const hostname = launchOption(facts, 'nickname') ?? facts?.hostname ?? '';

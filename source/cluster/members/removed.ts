@@ -8,18 +8,21 @@ import { sees } from '../../weave/peer-report.ts';
 import { agreementOf, answering, type Reported } from '../ipam/owners.ts';
 import type { HostByEntry } from './hosts-by-entry.ts';
 
-/** The address in the mark of an old peer name. With its former address, the host that has it now would count as stale. */
+/**
+ * The placeholder address in the tombstone of an old peer name. With the real address, the host that has it now would count
+ * as stale.
+ */
 export const NO_HOST = 'no-host.invalid';
 
 /** A peer that was removed as dead. Its host still has the old data, so weave must not run there before a reset. */
 export type Removed = Omit<Tombstone, 'executor' | 'begun'> & {
-  /** Peers that have the mark. */
+  /** The hosts that have its tombstone. */
   readonly marked: readonly HostAddress[];
 };
 
 /**
- * Whether rmpeer surely never started for a mark. The executor's own mark must say so, and no other mark may name another
- * executor. Anything unknown counts as started.
+ * Whether rmpeer surely never started for a tombstone. The executor's own tombstone must say so, and no other one may name
+ * another executor. Anything unknown counts as started.
  */
 export const neverBegun = (
   marksByHost: ReadonlyMap<HostAddress, readonly Tombstone[]>,
@@ -35,48 +38,49 @@ export const neverBegun = (
   );
 };
 
-const marksIn = (reading: HostState['reading']): readonly Tombstone[] | null =>
+const tombstonesIn = (reading: HostState['reading']): readonly Tombstone[] | null =>
   reading?.kind === 'facts' && reading.facts.reclaimed.known ? reading.facts.reclaimed.value : null;
 
 /**
- * Whether a removed peer was added again. That deletes its marks, except on hosts that were down then, so the files of most
- * hosts decide.
+ * Whether a removed peer was added again. That deletes its tombstones, except on hosts that were down then, so the files of
+ * most hosts decide.
  */
-const addedAgain = (hosts: readonly HostState[], address: HostAddress, hostOf: HostByEntry): boolean => {
+const wasAddedAgain = (hosts: readonly HostState[], address: HostAddress, hostOf: HostByEntry): boolean => {
   const listing = hosts.filter(({ lastReading }) => peersOf(lastReading?.facts)?.length !== 0);
   const accepting = hosts.filter(
     ({ peer, lastReading }) =>
       peer.address !== address &&
-      marksIn(lastReading)?.every((mark) => mark.address !== address) &&
+      tombstonesIn(lastReading)?.every((mark) => mark.address !== address) &&
       peersOf(lastReading?.facts)?.some((entry) => hostOf(entry) === address),
   );
   return accepting.length >= majorityOf(listing.length);
 };
 
-/** All removed peers, by the marks on the hosts. */
+/** Returns the peers that were removed as dead and not added again, according to the tombstones on the hosts. */
 export const removedPeers = (hosts: readonly HostState[], hostOf: HostByEntry): readonly Removed[] => {
-  // Marks on a host that doesn't answer now may be out of date, so they don't prove that rmpeer never started.
-  const now = new Map(hosts.map(({ peer, reading }) => [peer.address, marksIn(reading) ?? []]));
+  // The tombstones of a host that doesn't answer now may be out of date, so they don't prove that rmpeer never started.
+  const now = new Map(hosts.map(({ peer, reading }) => [peer.address, tombstonesIn(reading) ?? []]));
   const found = new Map<string, Removed>();
   for (const { peer, lastReading } of hosts)
-    for (const mark of marksIn(lastReading) ?? []) {
+    for (const mark of tombstonesIn(lastReading) ?? []) {
       if (neverBegun(now, mark)) continue;
       const key = `${mark.name} ${mark.run}`;
       const { executor: _, begun: __, ...removed } = mark;
       found.set(key, { ...removed, marked: [...(found.get(key)?.marked ?? []), peer.address] });
     }
-  return [...found.values()].filter(({ address }) => !addedAgain(hosts, address, hostOf));
+  return [...found.values()].filter(({ address }) => !wasAddedAgain(hosts, address, hostOf));
 };
 
 /** A removed peer that runs again. */
 export type Returned = Removed & {
   readonly isMember: boolean;
+  /** The members that see it. */
   readonly seenBy: readonly HostAddress[];
-  /** False if it agrees with all others: rmpeer never ran, or the peer was reset since. */
+  /** Whether it has old address data. False if it agrees with all others: rmpeer never ran, or the peer was reset since. */
   readonly isStale: boolean;
 };
 
-/** `reports`: of the members. The address of each result is where the peer runs now. */
+/** Finds the removed peers that run again, each with the address where it runs now. `reports` are those of the members. */
 export const returnedPeers = (
   removed: readonly Removed[],
   reports: readonly Reported[],
@@ -95,10 +99,12 @@ export const returnedPeers = (
     return { ...mark, address, isMember, seenBy, isStale };
   });
 
+/** Keeps only the last entry for each peer name, since a peer may have been removed more than once. */
 export const lastMarks = (removed: readonly Removed[]): readonly Removed[] => [
   ...new Map(removed.map((mark) => [mark.name, mark])).values(),
 ];
 
+/** Whether this host is a removed peer that runs again with its old address data. */
 export const hasStaleData = (
   { returned }: { readonly returned: readonly Returned[] },
   id: HostAddress,

@@ -11,7 +11,7 @@ type List = readonly string[] | null;
 
 /** The list that a host launches weave with. */
 const fileList = ({ facts }: Host): List => peersOf(facts);
-/** What a running peer was started with, or was told since by `weave connect` and `forget`. */
+/** Returns the peers that a running weave dials: those it was started with, as changed by `weave connect` and `forget`. */
 const targetList = ({ report }: Host): List => report?.targets ?? null;
 
 const ifSet = (list: List): List => (list?.length ? list : null);
@@ -63,7 +63,7 @@ const compareLists = (cluster: Cluster, ids: readonly HostAddress[], listOf: (ho
   return { expected, results };
 };
 
-/** Whether no host lists all of these peers that run: weave finds the rest by itself then, and a sync has nothing to copy. */
+/** Whether no host lists all running peers. Weave then finds the rest by discovery, and a sync has no list to copy. */
 export const hasNoFullList = (cluster: Cluster, ids: readonly HostAddress[]): boolean => {
   const named = oncePerList((list) => new Set(list.map((entry) => cluster.hostOf(entry))));
   const known = hostsOf(cluster, ids).filter((host) => fileList(host) !== null);
@@ -76,7 +76,7 @@ export const hasNoFullList = (cluster: Cluster, ids: readonly HostAddress[]): bo
   return known.length >= majorityOf(ids.length) && !known.some(isFull);
 };
 
-/** Weave that starts with a wrong PEERS can create a second cluster. */
+/** The rule that PEERS is the same on all hosts. Weave that starts with a wrong PEERS can create a second cluster. */
 export const lists: Rule = {
   id: 'lists',
   subject: 'PEERS',
@@ -98,7 +98,7 @@ export const lists: Rule = {
   },
 };
 
-/** A running peer doesn't read its file again, so an old list stays in use. */
+/** The rule that all running peers dial the same peers. Weave doesn't read its file again, so an old list stays in use. */
 export const targets: Rule = {
   id: 'targets',
   subject: 'Peer list in use',
@@ -109,13 +109,17 @@ export const targets: Rule = {
   check: (cluster, ids) => compareLists(cluster, ids, targetList).results,
 };
 
-/** Peers that the files list, or else the running peers, but the config of this console doesn't have. */
+/** The peers that the cluster lists, but that the config of this console doesn't have. */
 export type NotInConfig = {
+  /** The entries that match no member. */
   readonly hosts: readonly string[];
+  /** How many more peers the list has than there are members. */
   readonly count: number;
+  /** Where the list is from: PEERS in the files, or else the targets of the running peers. */
   readonly by: 'files' | 'peers';
 };
 
+/** Finds the peers that the cluster lists, but that are not among the members `ids`. */
 export const notInConfig = (cluster: Cluster, ids: readonly HostAddress[]): NotInConfig => {
   const files = compareLists(cluster, ids, (host) => ifSet(fileList(host))).expected;
   const expected = files ?? compareLists(cluster, ids, (host) => ifSet(targetList(host))).expected ?? [];

@@ -4,15 +4,16 @@ import { type Host, type HostState, hostFrom, hostNow } from '../../host/host-st
 import type { HostAddress } from '../../host/inventory.ts';
 import { type HostByEntry, hostsByEntry } from '../members/hosts-by-entry.ts';
 
-/** The hosts that rules compare. */
+/** The input of rules: the hosts that they compare. */
 export type Cluster = {
   readonly hosts: ReadonlyMap<HostAddress, Host>;
+  /** Finds the host that an entry of PEERS means. */
   readonly hostOf: HostByEntry;
   /** The target of a running change. Some lists have it already, some don't. */
   readonly changing: HostAddress | null;
 };
 
-/** The hosts by their last poll and reading. */
+/** Creates the input of rules from the latest poll and reading of each host. */
 export const clusterNow = (
   states: readonly HostState[],
   hostOf = hostsByEntry(states),
@@ -23,7 +24,7 @@ export const clusterNow = (
   changing,
 });
 
-/** Whether a fact holds for one host. Unknown is never a problem. */
+/** The result of a rule for one host. Unknown never counts as a problem. */
 export type Result = {
   readonly host: HostAddress;
   readonly state: 'ok' | 'problem' | 'unknown';
@@ -33,7 +34,7 @@ export type Result = {
   readonly reason: string;
 };
 
-/** One fact about hosts. Findings, checks and the config screen use its results. */
+/** A condition that should hold on all hosts, such as "PEERS is the same". Findings, checks and the config screen use it. */
 export type Rule = {
   readonly id: string;
   /** The subject of its sentences. */
@@ -44,19 +45,24 @@ export type Rule = {
   readonly column?: string;
   /** The sentence that is true if it holds. */
   readonly title: string;
-  /** Who must answer to know it. */
+  /** The source of its data: weave's report, or the facts of the host. */
   readonly from: 'weave' | 'host';
+  /** What the user should do if it fails. */
   readonly action: string;
+  /** Returns one result for each of `hosts`, in their order. */
   readonly check: (cluster: Cluster, hosts: readonly HostAddress[]) => readonly Result[];
 };
 
+/** Creates the result for a host on which a rule holds. */
 export const ok = (host: HostAddress, word = 'same'): Result => ({ host, state: 'ok', word, reason: '' });
+/** Creates the result for a host on which a rule fails. */
 export const problem = (host: HostAddress, reason: string, word = 'differs'): Result => ({
   host,
   state: 'problem',
   word,
   reason,
 });
+/** Creates the result for a host whose data is missing. */
 export const unknown = (host: HostAddress): Result => ({
   host,
   state: 'unknown',
@@ -64,13 +70,15 @@ export const unknown = (host: HostAddress): Result => ({
   reason: '',
 });
 
+/** Returns the results that are problems. */
 export const problems = (results: readonly Result[]): readonly Result[] =>
   results.filter(({ state }) => state === 'problem');
 
+/** Returns the hosts with these addresses. An address that is not there gives a host of which nothing is known. */
 export const hostsOf = ({ hosts }: Cluster, ids: readonly HostAddress[]): readonly Host[] =>
   ids.map((id) => hosts.get(id) ?? hostFrom({ id, report: null, facts: null, skew: null }));
 
-/** One sentence for each problem, as in `PEERS on h1 h2: lacks h6.` */
+/** Returns one sentence for each distinct problem of a rule, as in `PEERS on h1 h2: lacks h6.` */
 export const sentences = ({ subject }: Rule, results: readonly Result[]): readonly string[] =>
   groupsBy(problems(results), ({ reason }) => reason).map(
     (same) => `${subject} on ${names(same.map(({ host }) => host))}: ${same[0].reason}.`,

@@ -1,9 +1,10 @@
 import { mostCommon } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import { clean } from '../../base/text/clean.ts';
+import { BLANK } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import { type OwnRule, sharedOptions } from '../../host/files/own-settings.ts';
-import { BLANK, withoutAliases } from '../../host/files/redaction.ts';
+import { withoutAliases } from '../../host/files/redaction.ts';
 import { type HostFacts, startsAtBoot } from '../../host/host-facts.ts';
 import type { Host } from '../../host/host-state.ts';
 import { variablesForDocker } from '../../host/startup/start-obstacles.ts';
@@ -12,22 +13,22 @@ import { differsOnEach, ownRuleOf, unitSettings } from '../../host/startup/start
 import { lists, targets } from './lists.ts';
 import { hostsOf, ok, problem, type Rule, unknown } from './rule.ts';
 
-/** Smaller differences are normal. */
+/** The difference from the median clock that is still normal. */
 const CLOCK_TOLERANCE: Millis = 60_000;
-/** Beyond this, weave refuses links. */
+/** The difference between two clocks beyond which weave refuses a link. */
 export const CLOCK_LIMIT: Millis = 900_000;
 
 const PASSWORD = 'WEAVE_PASSWORD';
 
 type SameValue = Omit<Rule, 'check'> & {
-  /** Null is an unknown value. */
+  /** Returns the value of a host; null if it is not known. */
   readonly read: (host: Host, all: readonly Host[]) => string | null;
   readonly reason: (own: string, usual: string) => string;
   readonly word?: (own: string) => string;
 };
 
-/** A rule by which all hosts should have the same value, and most are right. */
-const sameOnMost = ({ read, reason, word, ...given }: SameValue): Rule => ({
+/** Creates a rule that all hosts have the same value. The most common value counts as the right one. */
+const majorityRule = ({ read, reason, word, ...given }: SameValue): Rule => ({
   ...given,
   check: (cluster, ids) => {
     const hosts = hostsOf(cluster, ids);
@@ -46,8 +47,8 @@ const bothValues = (own: string, usual: string): string => `${own}, the others $
 const lacksFile = (host: Host | undefined): boolean =>
   host?.facts?.file.state === 'missing' && !passwordOf(host)?.value;
 
-/** For rules about the content of the file. That it is missing is a problem of its PEERS already. */
-const ifThere = (rule: Rule): Rule => ({
+/** Makes a rule about the environment file pass on hosts without that file. `peerListRule` reports those already. */
+const unlessFileMissing = (rule: Rule): Rule => ({
   ...rule,
   check: (cluster, ids) =>
     rule
@@ -55,14 +56,17 @@ const ifThere = (rule: Rule): Rule => ({
       .map((result) => (lacksFile(cluster.hosts.get(result.host)) ? ok(result.host, 'no file') : result)),
 });
 
-/** Null if it is not known. */
+/** Returns the password of a host; null if it is not known. */
 const passwordOf = ({ facts }: Host) => facts && startupOf(facts).password;
 
 const ownRuleFor = (hosts: readonly Host[]) => ownRuleOf(hosts.flatMap(({ facts }) => facts ?? []));
 
-/** Compares salted digests. If a host has none, it only compares whether a password is set. */
-export const password: Rule = ifThere(
-  sameOnMost({
+/**
+ * The rule that all hosts have the same password. It compares salted digests, or only whether one is set if a host has
+ * none.
+ */
+export const password: Rule = unlessFileMissing(
+  majorityRule({
     id: 'password',
     subject: PASSWORD,
     title: `${PASSWORD} is the same on all hosts`,
@@ -82,7 +86,10 @@ export const password: Rule = ifThere(
   }),
 );
 
-/** A peer that is restarted alone gets the password of its file, and no link to peers that still run with the old one. */
+/**
+ * The rule that weave runs with the password that is in its file. Otherwise a peer that is restarted alone gets the new
+ * password, and no link to the peers that still run with the old one.
+ */
 export const passwordInUse: Rule = {
   id: 'password-in-use',
   subject: PASSWORD,
@@ -104,7 +111,10 @@ export const passwordInUse: Rule = {
     }),
 };
 
-/** The variables in the environment files of a host, as they are compared and as they are shown. Null if a file is unreadable. */
+/**
+ * Returns the variables in a host's environment files, as they are compared and as they are shown; null if one is
+ * unreadable.
+ */
 const fileVariables = ({ facts }: Host, isOwn: OwnRule) => {
   if (facts === null || facts.file.state !== 'there') return null;
   const { files, variables: all, holders } = startupOf(facts);
@@ -133,8 +143,11 @@ const fileVariables = ({ facts }: Host, isOwn: OwnRule) => {
   return new Map(entries);
 };
 
-/** All variables but the password, and the options of `weave launch` in them. An empty variable is like none. */
-export const variables: Rule = ifThere({
+/**
+ * The rule that all environment files set the same variables and launch options. The password, the peers and host-specific
+ * settings are left out, and an empty variable counts as not set.
+ */
+export const variables: Rule = unlessFileMissing({
   id: 'variables',
   subject: 'Settings',
   headline: 'Settings differ',
@@ -170,7 +183,7 @@ const settingsOfUnit = memoize((facts: HostFacts) =>
   facts.setup ? unitSettings(startupOf(facts).directives) : [],
 );
 
-/** How to compare the units of these hosts: without the peers, and without what belongs to one host. */
+/** Returns a function that gives a host's unit as a text for comparison, without the peers and host-specific settings. */
 const unitReader = memoize((all: readonly Host[]) => {
   const isOwn = ownRuleFor(all);
   const digests = all.flatMap(({ facts, unit }) => (facts?.setup ? [unit?.digest] : []));
@@ -190,8 +203,8 @@ const unitReader = memoize((all: readonly Host[]) => {
   };
 });
 
-/** Compares units and their drop-ins. */
-export const units: Rule = sameOnMost({
+/** The rule that all hosts have the same unit and drop-ins. */
+export const units: Rule = majorityRule({
   id: 'unit',
   subject: 'Unit file',
   title: 'The unit file is the same on all hosts',
@@ -201,6 +214,7 @@ export const units: Rule = sameOnMost({
   reason: () => 'differs from the others',
 });
 
+/** The rule that weave's unit is enabled on every host. */
 export const atBoot: Rule = {
   id: 'boot',
   subject: 'Start at boot',
@@ -216,7 +230,8 @@ export const atBoot: Rule = {
     }),
 };
 
-export const versions: Rule = sameOnMost({
+/** The rule that all peers run the same version of weave. */
+export const versions: Rule = majorityRule({
   id: 'version',
   subject: 'Weave version',
   title: 'All peers run the same version of weave',
@@ -236,7 +251,8 @@ const hasOwnSubnets = memoize((all: readonly Host[]): boolean => {
   );
 });
 
-export const ranges: Rule = sameOnMost({
+/** The rule that all peers have the same address range, and the same default subnet unless each has its own. */
+export const ranges: Rule = majorityRule({
   id: 'range',
   subject: 'IP range',
   title: 'All peers have the same IP range',
@@ -251,7 +267,8 @@ export const ranges: Rule = sameOnMost({
   reason: bothValues,
 });
 
-export const encryption: Rule = sameOnMost({
+/** The rule that all peers encrypt their links, or none does. */
+export const encryption: Rule = majorityRule({
   id: 'encryption',
   subject: 'Encryption',
   title: 'All peers encrypt, or none does',
@@ -262,7 +279,7 @@ export const encryption: Rule = sameOnMost({
   reason: bothValues,
 });
 
-/** Compares each clock with the median. */
+/** The rule that the clock of every host is close to the median of all clocks. */
 export const clocks: Rule = {
   id: 'clock',
   subject: 'Clock',
@@ -284,13 +301,13 @@ export const clocks: Rule = {
   },
 };
 
-/** The largest difference between two clocks. */
+/** Returns the largest difference between the clocks of two hosts. */
 export const clockSpread = (hosts: readonly Host[]): Millis => {
   const skews = hosts.flatMap(({ skew }) => skew ?? []);
   return skews.length === 0 ? 0 : Math.max(...skews) - Math.min(...skews);
 };
 
-/** The columns of the config screen. */
+/** All rules that compare the peers, in the order of the columns of the config screen. */
 export const sameRules: readonly Rule[] = [
   lists,
   password,
@@ -305,7 +322,7 @@ export const sameRules: readonly Rule[] = [
   targets,
 ];
 
-/** What makes a peer differ: `kind` in `status --json`, `word` in the CONFIG column. */
+/** The rules by which a peer counts as different from the others: `kind` for `status --json`, `word` for the CONFIG column. */
 export const drifts = [
   { rule: lists, kind: 'peers', word: 'PEERS' },
   { rule: variables, kind: 'settings', word: 'settings' },
@@ -318,4 +335,5 @@ export const drifts = [
   { rule: targets, kind: 'targets', word: 'peer list in use' },
   { rule: clocks, kind: 'clock', word: 'clock' },
 ] as const;
+/** A kind of setting in which a peer differs from the others. */
 export type DriftKind = (typeof drifts)[number]['kind'];

@@ -10,14 +10,16 @@ import {
 import { listValue, obstacleIn, parseEnvironmentFile } from './environment-file.ts';
 import { asSetting, isOwnSetting, type OwnRule, type Setting, sharedOptions } from './own-settings.ts';
 
+/** A change to a list of peers: add one entry, or remove some. */
 export type ListChange = { readonly add: string } | { readonly remove: readonly string[] };
 
+/** Returns a list of peers after a change. An entry that is there already is not added again. */
 export const changedList = (list: readonly string[], change: ListChange): readonly string[] => {
   if ('remove' in change) return list.filter((entry) => !change.remove.includes(entry));
   return list.includes(change.add) ? list : [...list, change.add];
 };
 
-/** Weave ignores the order. */
+/** Whether two lists have the same peers. Order and repetitions don't matter to weave. */
 export const sameList = (a: readonly string[], b: readonly string[]): boolean => {
   const [ours, theirs] = [new Set(a), new Set(b)];
   return ours.size === theirs.size && [...ours].every((one) => theirs.has(one));
@@ -25,7 +27,10 @@ export const sameList = (a: readonly string[], b: readonly string[]): boolean =>
 
 const asPeer = (entry: string): LaunchArgument => ({ option: null, value: entry, written: entry });
 
-/** The file with this value of a variable, in the quotes that it had. Every other byte stays. */
+/**
+ * Returns the text of an environment file with a variable set to `value`. Single quotes are kept, and so is every other
+ * line.
+ */
 export const withVariable = (text: string, variable: string, value: string): string => {
   const { lines, entries } = parseEnvironmentFile(text);
   const entry = entries.findLast(({ name }) => name === variable);
@@ -37,14 +42,14 @@ export const withVariable = (text: string, variable: string, value: string): str
   return [...lines.slice(0, entry.firstLine), line, end, ...lines.slice(entry.lastLine + 1)].join('');
 };
 
-/** Null if these arguments can't be written. */
+/** Returns the file with these arguments in the variable; null if they can't be written safely. */
 const withArguments = (text: string, all: readonly LaunchArgument[], variable: string): string | null =>
   obstacleIn(text, variable) !== null ||
   all.some(({ option, value }) => option === null && !PLAIN_WORD.test(value))
     ? null
     : withVariable(text, variable, asWritten(all));
 
-/** The file after a change of its list; the same file if there is nothing to change. */
+/** Returns the text of an environment file after a change to its list of peers; null if the list can't be edited safely. */
 export const withChange = (text: string, change: ListChange, variable = 'PEERS'): string | null => {
   const list = listValue(text, variable);
   if (sameList(peersIn(list), changedList(peersIn(list), change))) return text;
@@ -62,12 +67,12 @@ export const withChange = (text: string, change: ListChange, variable = 'PEERS')
   );
 };
 
-/** The file with these peers. Options of `weave launch` stay. */
+/** Returns the text of an environment file with its peers replaced and its launch options kept; null if that isn't safe. */
 export const withList = (text: string, list: readonly string[], variable = 'PEERS'): string | null =>
   withArguments(text, [...optionsIn(listValue(text, variable)), ...list.map(asPeer)], variable);
 
-/** `all` with `ours` in place of those that `isOwn` picks. If it picks none, they go to the index `otherwise`. */
-const swapped = <T>(
+/** Returns `all` with `ours` in place of the elements that `isOwn` picks. If it picks none, `ours` go to index `otherwise`. */
+const replaceMatching = <T>(
   all: readonly T[],
   isOwn: (one: T, at: number) => boolean,
   ours: readonly T[],
@@ -77,18 +82,19 @@ const swapped = <T>(
   return all.filter((one, at) => !isOwn(one, at)).toSpliced(first < 0 ? otherwise : first, 0, ...ours);
 };
 
-/** How to copy an environment file. */
+/** The rules for copying an environment file or a unit from one host to another. */
 export type CopyRules = {
   /** The variables that hold arguments of `weave launch`. */
   readonly holders: readonly string[];
+  /** Tells which settings are host-specific. These are not copied. */
   readonly isOwn: OwnRule;
-  /** The value for a host that lacks this setting of the source, if it follows from the host's name or address. */
+  /** Returns the value for a target that lacks this setting of the source, if it follows from the target's name or address. */
   readonly derive?: (setting: Setting) => string | null;
 };
 
 const usualRules: CopyRules = { holders: ['PEERS'], isOwn: isOwnSetting };
 
-const ownLines = (text: string, { holders, isOwn }: CopyRules) => {
+const findHostSpecificLines = (text: string, { holders, isOwn }: CopyRules) => {
   const { lines, entries } = parseEnvironmentFile(text);
   const own = entries.filter((entry) => !holders.includes(entry.name) && isOwn(entry));
   const isOwnLine = (_: string, at: number) =>
@@ -96,7 +102,8 @@ const ownLines = (text: string, { holders, isOwn }: CopyRules) => {
   return { lines, own, isOwnLine };
 };
 
-const derived = (
+/** Returns values for the host-specific settings that only the source has, where the rules can derive them. */
+const deriveMissingSettings = (
   theirs: readonly Setting[],
   ours: readonly Setting[],
   { derive }: CopyRules,
@@ -106,30 +113,36 @@ const derived = (
     return value && PLAIN_WORD.test(value) ? { name, value } : [];
   });
 
+/** Replaces the host-specific launch options in the variable `holder` of `text` by those of the file `own`. */
 const withOwnOptions = (text: string, own: string, holder: string, rules: CopyRules): string | null => {
   const isOwn = (one: LaunchArgument) => one.option !== null && rules.isOwn(asSetting(one));
   const [all, has] = [
     launchArguments(listValue(text, holder)),
     optionsIn(listValue(own, holder)).filter(isOwn),
   ];
-  const more = derived(all.filter(isOwn).map(asSetting), has.map(asSetting), rules);
+  const more = deriveMissingSettings(all.filter(isOwn).map(asSetting), has.map(asSetting), rules);
   const kept = [
     ...has,
     ...more.flatMap(({ name, value }) => launchArguments(`${name.replace('--H', '-H')} ${value}`)),
   ];
   if (asWritten(all.filter(isOwn)) === asWritten(kept)) return text;
   // Weaver reads options only before the first peer.
-  return hasSpecialWord(asWritten(kept)) ? null : withArguments(text, swapped(all, isOwn, kept, 0), holder);
+  return hasSpecialWord(asWritten(kept))
+    ? null
+    : withArguments(text, replaceMatching(all, isOwn, kept, 0), holder);
 };
 
-/** The file `source` for the host whose file is `own`. What belongs to one host alone stays where it is. */
+/**
+ * Returns the text of the environment file `source`, adapted for the host whose current file is `own`: that host keeps its
+ * host-specific settings. Returns null if the result can't be written safely.
+ */
 export const withOwnSettings = (source: string, own: string, rules = usualRules): string | null => {
-  const [theirs, ours] = [ownLines(source, rules), ownLines(own, rules)];
+  const [theirs, ours] = [findHostSpecificLines(source, rules), findHostSpecificLines(own, rules)];
   const kept = [
     ...ours.lines.filter(ours.isOwnLine),
-    ...derived(theirs.own, ours.own, rules).map(({ name, value }) => `${name}=${value}\n`),
+    ...deriveMissingSettings(theirs.own, ours.own, rules).map(({ name, value }) => `${name}=${value}\n`),
   ];
-  const text = swapped(theirs.lines, theirs.isOwnLine, kept, theirs.lines.length)
+  const text = replaceMatching(theirs.lines, theirs.isOwnLine, kept, theirs.lines.length)
     .map((line, at, { length }) => (line.endsWith('\n') || at === length - 1 ? line : `${line}\n`))
     .join('');
   return rules.holders.reduce<string | null>(
@@ -138,7 +151,7 @@ export const withOwnSettings = (source: string, own: string, rules = usualRules)
   );
 };
 
-/** All that a file sets, but for the peers and what belongs to its host alone. Has secrets. */
+/** Returns all that an environment file sets, except the peers and host-specific settings. The values include secrets. */
 export const settingsIn = (text: string, { holders, isOwn } = usualRules): ReadonlyMap<string, string> =>
   new Map(
     parseEnvironmentFile(text).entries.flatMap((entry) => {

@@ -16,7 +16,7 @@ type EnvironmentFile = {
   readonly entries: readonly EnvironmentEntry[];
 };
 
-/** Quoted text. A quote that is never closed ends with the file. */
+/** The pattern of quoted text. A quote that is never closed ends with the file. */
 const QUOTED = String.raw`'[^']*(?:'|$)|"(?:\\[\s\S]|[^"\\])*(?:"|\\?$)`;
 
 /** A comment, or `NAME=` with quoted texts and then plain text up to the end of the line. Other lines have only a name. */
@@ -64,11 +64,11 @@ export const parseEnvironmentFile = (text: string): EnvironmentFile => {
   return { lines: text.match(/[^\n]*\n|[^\n]+/g) ?? [], entries };
 };
 
-/** The value of the variable with the list, options included. */
+/** Returns the value of the variable that has the list of peers, including options; empty if the file doesn't set it. */
 export const listValue = (text: string, variable = 'PEERS'): string =>
   parseEnvironmentFile(text).entries.findLast(({ name }) => name === variable)?.value ?? '';
 
-/** Why this program can't edit the list in the file, as in `sets PEERS more than once`; null if it can. */
+/** Returns why this program can't edit the list of peers in a file, as in `sets PEERS more than once`; null if it can. */
 export const obstacleIn = (text: string, variable = 'PEERS'): string | null => {
   const lists = parseEnvironmentFile(text).entries.filter(({ name }) => name === variable);
   if (/\r(?!\n)/.test(text)) return 'has carriage returns inside its lines';

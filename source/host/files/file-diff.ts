@@ -1,11 +1,11 @@
 import { clean } from '../../base/text/clean.ts';
-import { Secret } from '../../base/text/secret.ts';
-import { BLANK, type FilePart } from './redaction.ts';
+import { BLANK, Secret } from '../../base/text/secret.ts';
+import type { FilePart } from './redaction.ts';
 
 type Change = { readonly sign: '- ' | '+ ' | '  '; readonly part: FilePart | undefined };
 
-/** Quadratic: only for files of some hundred lines. */
-const changesOf = (before: readonly FilePart[], after: readonly FilePart[]): readonly Change[] => {
+/** Compares two files part by part. It takes quadratic time, so it is only for files of some hundred lines. */
+const diffParts = (before: readonly FilePart[], after: readonly FilePart[]): readonly Change[] => {
   const isSame = (at: number, to: number): boolean => before[at]?.text === after[to]?.text;
   const width = after.length + 1;
   /** Length of the longest common subsequence of `before` from `at` and `after` from `to`. */
@@ -28,22 +28,23 @@ const changesOf = (before: readonly FilePart[], after: readonly FilePart[]): rea
   return changes;
 };
 
-/** How a file changes, made from the very bytes that are written. */
+/** The difference between two versions of a file, computed from the very bytes that are written. */
 export type FileDiff = {
-  /** For people: lines that start with `- ` or `+ `, with secrets blanked out. */
+  /** The lines to show. Each starts with `- ` or `+ `, and has its secrets redacted. */
   readonly lines: readonly string[];
-  /** All of it with its secrets, to compare. */
+  /** The complete diff with its secrets, to compare it with another diff. */
   readonly whole: Secret;
-  /** Names of new settings that are not shown as they are. */
+  /** The names of the added settings that `lines` doesn't show in full. */
   readonly hidden: readonly string[];
-  /** Names of new settings that decide which programs run. */
+  /** The names of the added settings that decide which programs run. */
   readonly runs: readonly string[];
-  /** The bytes of `hidden` and `runs`. */
+  /** The unredacted text of the settings in `hidden` and `runs`. */
   readonly named: Secret;
-  /** The tool that writes the old file, by its comments. */
+  /** The tool that manages the old file, such as Ansible, according to its comments; null if they name none. */
   readonly managedBy: string | null;
 };
 
+/** The new text of a file, and how it differs from the old one. */
 export type WrittenFile = { readonly text: Secret; readonly diff: FileDiff };
 
 /** Longer lines are cut, and count as hidden. */
@@ -51,23 +52,23 @@ const maxLine = 2_000;
 
 const visible = (text: string): string => clean(text.replaceAll('\t', ' '), maxLine);
 
-const isWhole = ({ text, shown, isProse = false }: FilePart): boolean =>
+const isShownInFull = ({ text, shown, isProse = false }: FilePart): boolean =>
   (isProse || text === shown) &&
   shown.split('\n').every((line) => visible(line).trim() === line.replaceAll('\t', ' ').trim());
 
-/** Variables that make any program run other code. */
+/** Matches the variables that can make any program run other code. */
 const LOADER = /(?:^|[\s"'=])(?:LD_[A-Z_]+|PATH|ENV|BASH_ENV)\s*=/;
-/** What units of weave run: one command of weave or docker. */
+/** Matches what units of weave usually run: one command of weave or docker. */
 const USUAL_PROGRAM =
   /^\s*Exec\w+\s*=\s*-?(?:\/(?:usr\/(?:local\/)?|opt\/)?s?bin\/(?:weave|true|docker (?:attach|logs|wait|start|stop|rm))(?: [^;]*)?)?$/;
 
-const runsOther = ({ text, sets }: FilePart): boolean =>
+const runsOtherProgram = ({ text, sets }: FilePart): boolean =>
   sets !== null && (LOADER.test(text) || (/^Exec/.test(sets) && !USUAL_PROGRAM.test(text)));
 
 const TOOLS = ['Ansible', 'Puppet', 'Chef', 'Salt'];
 const MANAGED = /\b(?<!not )managed\b|\bdo(?: not|n't) (?:edit|modify|change)\b|\bwill be overwritten\b/i;
 
-const managerOf = (parts: readonly FilePart[]): string | null => {
+const detectManagingTool = (parts: readonly FilePart[]): string | null => {
   const comments = parts.flatMap(({ text }) => (/^\s*[#;]/.test(text) ? text : [])).join('\n');
   const tool = TOOLS.find((name) => new RegExp(`\\b${name}`, 'i').test(comments));
   const isManaged =
@@ -75,12 +76,13 @@ const managerOf = (parts: readonly FilePart[]): string | null => {
   return isManaged ? (tool ?? 'configuration management') : null;
 };
 
+/** Computes the diff between the parts of an old file and those of a new one. */
 export const fileDiff = (before: readonly FilePart[], after: readonly FilePart[]): FileDiff => {
-  const changes = changesOf(before, after);
+  const changes = diffParts(before, after);
   const removed = new Set(changes.flatMap(({ sign, part }) => (sign === '- ' && part ? [part.shown] : [])));
   const added = changes.flatMap(({ sign, part }) => (sign === '+ ' && part?.sets != null ? [part] : []));
-  const hidden = added.filter((part) => !isWhole(part));
-  const runs = added.filter(runsOther);
+  const hidden = added.filter((part) => !isShownInFull(part));
+  const runs = added.filter(runsOtherProgram);
   const names = (some: readonly FilePart[]) => [...new Set(some.map(({ sets }) => clean(sets ?? '', 80)))];
   return {
     lines: changes.flatMap(({ sign, part }) => {
@@ -91,7 +93,7 @@ export const fileDiff = (before: readonly FilePart[], after: readonly FilePart[]
       return text.split('\n').map((line) => `${sign}${visible(line)}`);
     }),
     whole: new Secret(JSON.stringify(changes.map(({ sign, part }) => [sign, part?.text]))),
-    managedBy: managerOf(before),
+    managedBy: detectManagingTool(before),
     hidden: names(hidden),
     runs: names(runs),
     named: new Secret(JSON.stringify([...hidden, ...runs].map(({ text }) => text))),

@@ -1,12 +1,13 @@
 import { asWritten, type LaunchArgument, optionsIn } from '../../weave/launch-arguments.ts';
 import { hostPart, isLoopback } from '../address.ts';
 
-// Settings that name one host. They are no difference between hosts, and are never copied: two peers with one name break the mesh.
+// Host-specific settings are those that identify one host, such as its peer name. They don't count as a difference between
+// hosts, and are never copied: two peers with one name break the mesh.
 
-/** A variable, or an option with `--` in front. */
+/** A variable or a launch option with its value. The name of an option has `--` in front. */
 export type Setting = { readonly name: string; readonly value: string };
 
-/** Whether a setting belongs to one host alone. */
+/** A test of whether a setting is host-specific. */
 export type OwnRule = (setting: Setting) => boolean;
 
 const NAMES = /^(?:WEAVE_(?:PUBLIC|EXPOSE)_IP|--(?:name|nickname|host|advertise-address))$/;
@@ -15,9 +16,10 @@ const LISTENS =
 const ANY_ADDRESS: readonly string[] = ['0.0.0.0', '::'];
 const DOCKER_BRIDGE = /^172\.\d+\.0\.1$/;
 
+/** Whether the setting with this name is an address on which weave listens. */
 export const isListener = (name: string): boolean => LISTENS.test(name);
 
-/** Whether weave listens there on an address that other hosts don't have. */
+/** Whether a setting makes weave listen on an address that only this host has. */
 export const isOwnListener = ({ name, value }: Setting): boolean => {
   const [, address] = /^(?:tcp:\/\/)?([^/]+:\d+)$/.exec(value) ?? [];
   if (!LISTENS.test(name) || address === undefined) return false;
@@ -25,11 +27,13 @@ export const isOwnListener = ({ name, value }: Setting): boolean => {
   return !ANY_ADDRESS.includes(host) && !isLoopback(host) && !DOCKER_BRIDGE.test(host);
 };
 
+/** Whether a setting is host-specific by its nature: a name or an address of the host. */
 export const isOwnSetting = (setting: Setting): boolean =>
   NAMES.test(setting.name) ? !ANY_ADDRESS.includes(setting.value) : isOwnListener(setting);
 
+/** Converts a launch option to a setting. */
 export const asSetting = ({ option, value }: LaunchArgument): Setting => ({ name: `--${option}`, value });
 
-/** The options in a variable such as PEERS that all hosts should have. */
+/** Returns the options in a variable such as PEERS that all hosts should have, as they are written there. */
 export const sharedOptions = (list: string, isOwn: OwnRule = isOwnSetting): string =>
   asWritten(optionsIn(list).filter((one) => !isOwn(asSetting(one))));

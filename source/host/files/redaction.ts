@@ -22,18 +22,17 @@ import {
 import { parseEnvironmentFile } from './environment-file.ts';
 import { type Directive, directivesOf, variableIn, weaveCalls, wordsIn } from './unit-directives.ts';
 
-// What a person sees of a file: each line up to the first word that is not known to be harmless.
-
-export { BLANK };
+// Redacts environment files and systemd units for display: each line is shown up to the first word that is not known to be
+// harmless.
 
 /** One assignment, directive or comment of a file; it may have several lines. */
 export type FilePart = {
   readonly text: string;
   /** The text without secrets. */
   readonly shown: string;
-  /** Name of the variable or directive, or words for one that is not shown; null for comments and blank lines. */
+  /** The name of the variable or directive, or a description if the name is hidden; null for comments and blank lines. */
   readonly sets: string | null;
-  /** The part is only text for people, so nothing that runs is hidden with it. */
+  /** Set for a directive such as `Description=`, which is only text: redacting it hides nothing that runs. */
   readonly isProse?: boolean;
 };
 
@@ -57,20 +56,23 @@ const namesSecret = matcher(SECRET_NAME, 'i');
 const takesNumber = matcher(NUMERIC_SETTING, 'i');
 const takesPattern = matcher(PATTERN_SETTING, 'i');
 
-/** Whether a value has the form that its harmless setting takes. */
-const fits = (name: string, value: string): boolean =>
+/** Whether a value has the format that its harmless setting takes. */
+const hasExpectedFormat = (name: string, value: string): boolean =>
   takesPattern(name) ? !/[@'\n]/.test(value) : takesNumber(name) ? isNumeric(value) : isPlain(value);
 
-/** The variables that the unit passes to weave: as arguments, as the value of a harmless option, and in any way. */
+/** The variables that a unit passes to weave. They decide what may be shown of an environment file. */
 export type PassedVariables = {
+  /** The variables that hold whole arguments of `weave launch`, such as PEERS. */
   readonly holders: readonly string[];
+  /** The variables that hold the value of a harmless option. */
   readonly values: readonly string[];
+  /** All variables that `weave launch` or `weave expose` refers to. */
   readonly names: readonly string[];
 };
 
 const USUAL_VARIABLES: PassedVariables = { holders: ['PEERS'], values: [], names: [] };
 
-/** The names of the variables that `weave launch` and `weave expose` use. */
+/** Returns the names of the variables that `weave launch` and `weave expose` refer to in a unit. */
 export const namesUsedIn = (directives: readonly Directive[]): readonly string[] =>
   ['launch', 'expose']
     .flatMap((verb) => weaveCalls(directives, verb))
@@ -82,17 +84,17 @@ const isHarmlessName = (name: string, { holders, names }: PassedVariables): bool
 const UNNAMED = 'a variable with a hidden name';
 const variableInLine = (index: number): string => `the variable in line ${index + 1}`;
 
-/** A text with words for people in place of each alias that a host sent for a name. */
+/** Replaces each alias that a host sent for a hidden variable name by "a variable with a hidden name". */
 export const withoutAliases = (text: string): string =>
   text.replace(new RegExp(`${NAME_ALIAS}\\d+`, 'g'), UNNAMED);
 
-/** What settings are called that are no variables or options: directives, and the parts of a launch line. */
+/** Matches the names of settings that are neither variables nor options: directives, and the parts of a launch line. */
 const PART_OF_UNIT =
   /^(?:(?:Exec(?:Start|Stop|Reload)(?:Pre|Post)?|Script|after)(?: launch)?|weave expose|EnvironmentFile|Type|RemainAfterExit|Requires|Requisite|BindsTo|WantedBy|RequiredBy)(?: \(\d+\))?$/;
 
 /**
- * The name of a setting for a message. Checks read whole files, so they know names that must not be shown. If `file`,
- * the text of an environment file, sets such a variable, its line stands for it.
+ * Returns the name of a setting for a message, or a description if the name may be secret. Checks read whole files, so they
+ * know such names. If the environment file with the text `file` sets the variable, its line number is given instead.
  */
 export const shownName = (name: string, passed = USUAL_VARIABLES, file = ''): string => {
   if (/^--/.test(name))
@@ -105,12 +107,12 @@ export const shownName = (name: string, passed = USUAL_VARIABLES, file = ''): st
 /** A word without its quotes, and as it is written. */
 type Word = { readonly text: string; readonly written: string };
 
-/** What is shown of some words. After an unknown word, `isCut`, nothing of the line is. */
+/** The words of a line that may be shown. `isCut`: an unknown word was met, so the rest of the line is hidden. */
 type ShownWords = { readonly words: readonly string[]; readonly isCut: boolean };
 
 const cutAfter = (words: readonly string[]): ShownWords => ({ words: [...words, BLANK], isCut: true });
 
-const whileHarmless = (
+const keepWhileHarmless = (
   all: readonly Word[],
   isHarmless: (text: string, at: number) => boolean,
 ): ShownWords => {
@@ -119,8 +121,8 @@ const whileHarmless = (
   return end < 0 ? { words, isCut: false } : cutAfter(words.slice(0, end));
 };
 
-/** The arguments of `weave launch` that may be shown. A password is exactly one word, so only that word is hidden. */
-const shownArguments = (all: readonly Word[]): ShownWords => {
+/** Redacts the arguments of `weave launch`. A password is exactly one word, so the words after it are still shown. */
+const redactArguments = (all: readonly Word[]): ShownWords => {
   const words: string[] = [];
   const rest = all.values();
   for (const { text, written } of rest) {
@@ -135,7 +137,7 @@ const shownArguments = (all: readonly Word[]): ShownWords => {
     const next = takesValue && attached === undefined ? rest.next().value : undefined;
     const value = attached ?? next?.text ?? '';
     const isHarmless = isShownOption(option)
-      ? fits(option, value) && !/^-./.test(value)
+      ? hasExpectedFormat(option, value) && !/^-./.test(value)
       : value === '' || variableIn(value) !== undefined;
     if (isHarmless) words.push(written, ...(next ? [next.written] : []));
     else if (!/^--?password$/.test(option) || /[$`]/.test(value)) return cutAfter([...words, option]);
@@ -144,33 +146,35 @@ const shownArguments = (all: readonly Word[]): ShownWords => {
   return { words, isCut: false };
 };
 
-/** The value of a variable without secrets; the same text if it has none. */
-const shownValue = (name: string, value: string, { holders, values }: PassedVariables): string => {
+/** Redacts the value of a variable. A value without secrets is returned unchanged. */
+const redactValue = (name: string, value: string, { holders, values }: PassedVariables): string => {
   if (value === '') return value;
-  const isHarmless = isShownVariable(name) ? fits(name, value) : values.includes(name) && isPlain(value);
+  const isHarmless = isShownVariable(name)
+    ? hasExpectedFormat(name, value)
+    : values.includes(name) && isPlain(value);
   if (!holders.includes(name)) return isHarmless ? value : BLANK;
   if (value.includes('\\')) return BLANK;
-  const { words } = shownArguments(splitArguments(value));
+  const { words } = redactArguments(splitArguments(value));
   return words.some((word) => word.endsWith(BLANK)) ? words.join(' ') : value;
 };
 
-/** An assignment of an environment file. It keeps the number of its lines. */
+/** Redacts an assignment of an environment file. The result has as many lines as the original. */
 const assignmentPart = (text: string, line: number, passed: PassedVariables): FilePart => {
   const [{ name, value } = { name: '', value: '' }, second] = parseEnvironmentFile(text).entries;
   const lineEnds = '\n'.repeat(text.split('\n').length - 1);
   if (!isHarmlessName(name, passed)) return { text, shown: BLANK + lineEnds, sets: variableInLine(line) };
   // A carriage return ends a line for systemd, too.
-  const shown = second || /\r(?!\n)/.test(text) ? BLANK : shownValue(name, value, passed);
+  const shown = second || /\r(?!\n)/.test(text) ? BLANK : redactValue(name, value, passed);
   const key = /^[^\r=]*=/.exec(text)?.[0] ?? `${name}=`;
   return { text, shown: shown === value ? text : `${key}"${shown}${lineEnds}"`, sets: name };
 };
 
-/** Comments are hidden: one may hold an old password. */
-const shownComment = (text: string): string => text.replace(/^(\s*[#;])\s*\S.*$/s, `$1 ${BLANK}`);
+/** Hides the text of a comment, which may hold an old password. */
+const redactComment = (text: string): string => text.replace(/^(\s*[#;])\s*\S.*$/s, `$1 ${BLANK}`);
 
 const UNPARSABLE = { shown: '(unparsable line)', sets: 'an unparsable line' };
 
-/** Splits an environment file into parts and hides its secrets. */
+/** Splits an environment file into parts, each with its original and its redacted text. */
 export const environmentParts = (text: string, passed = USUAL_VARIABLES): readonly FilePart[] => {
   const { lines, entries } = parseEnvironmentFile(text);
   const parts: FilePart[] = [];
@@ -185,7 +189,7 @@ export const environmentParts = (text: string, passed = USUAL_VARIABLES): readon
     const isUnparsable = entry === undefined && /^\s*[^\s#;]/.test(part);
     if (entry !== undefined) parts.push(assignmentPart(part, at, passed));
     else
-      parts.push({ text: part, ...(isUnparsable ? UNPARSABLE : { shown: shownComment(part), sets: null }) });
+      parts.push({ text: part, ...(isUnparsable ? UNPARSABLE : { shown: redactComment(part), sets: null }) });
     at = last;
   }
   return parts;
@@ -194,19 +198,19 @@ export const environmentParts = (text: string, passed = USUAL_VARIABLES): readon
 const unitWords = (value: string): readonly Word[] =>
   wordsIn(value).map(({ text, start, end }) => ({ text, written: value.slice(start, end) }));
 
-/** `NAME=VALUE` in a unit; null if the name is not known to be harmless. */
-const shownAssignment = ({ text, written }: Word, passed: PassedVariables): string | null => {
+/** Redacts `NAME=VALUE` in a unit; null if the name is not known to be harmless. */
+const redactAssignment = ({ text, written }: Word, passed: PassedVariables): string | null => {
   const [, name, value = ''] = /^(\w+)=(.*)$/s.exec(text) ?? [];
   if (name === undefined || !isHarmlessName(name, passed)) return null;
-  const shown = shownValue(name, value, passed);
+  const shown = redactValue(name, value, passed);
   if (shown === value) return written;
   return /^["']/.test(written) || shown.includes(' ') ? `"${name}=${shown}"` : `${name}=${shown}`;
 };
 
-const shownAssignments = (all: readonly Word[], passed: PassedVariables): ShownWords => {
+const redactAssignments = (all: readonly Word[], passed: PassedVariables): ShownWords => {
   const words: string[] = [];
   for (const word of all) {
-    const shown = shownAssignment(word, passed);
+    const shown = redactAssignment(word, passed);
     if (shown === null) return cutAfter(words);
     words.push(shown);
   }
@@ -223,36 +227,39 @@ const followedBy = (first: ShownWords, rest: () => ShownWords): ShownWords => {
   return { words: [...first.words, ...words], isCut };
 };
 
-/** The commands of an `Exec` directive, or of the script that it gives to a shell. */
-const shownCommands = (all: readonly Word[], passed: PassedVariables): ShownWords => {
+/** Redacts the commands of an `Exec` directive, or of the script that it gives to a shell. */
+const redactCommands = (all: readonly Word[], passed: PassedVariables): ShownWords => {
   const [first, second, third] = all;
   if (first === undefined) return { words: [], isCut: false };
   const firstThen = (word: string, rest: () => ShownWords) =>
     followedBy({ words: [word], isCut: false }, rest);
   const end = all.findIndex(({ written }) => /^(?:;|&&|\|\|?)$/.test(written));
   if (end >= 0)
-    return followedBy(shownCommands(all.slice(0, end), passed), () =>
-      firstThen(all[end]?.written ?? '', () => shownCommands(all.slice(end + 1), passed)),
+    return followedBy(redactCommands(all.slice(0, end), passed), () =>
+      firstThen(all[end]?.written ?? '', () => redactCommands(all.slice(end + 1), passed)),
     );
   if (/^\w+=/.test(first.text))
-    return followedBy(shownAssignments([first], passed), () => shownCommands(all.slice(1), passed));
+    return followedBy(redactAssignments([first], passed), () => redactCommands(all.slice(1), passed));
   if (!isProgram(first.text)) return cutAfter([]);
   return firstThen(first.written, () => {
-    if (/(?:^|[/-])(?:env|exec)$/.test(first.text)) return shownCommands(all.slice(1), passed);
+    if (/(?:^|[/-])(?:env|exec)$/.test(first.text)) return redactCommands(all.slice(1), passed);
     if (/sh$/.test(first.text) && second && third && /^-[elux]*c$/.test(second.text)) {
-      const script = shownCommands(unitWords(third.text.replace(/;(?=\s)/g, ' ;')), passed);
+      const script = redactCommands(unitWords(third.text.replace(/;(?=\s)/g, ' ;')), passed);
       const isWhole = !script.words.some((word) => word.includes(BLANK));
       const words = [second.written, isWhole ? third.written : `'${script.words.join(' ')}'`];
-      return followedBy({ words, isCut: script.isCut }, () => whileHarmless(all.slice(3), () => false));
+      return followedBy({ words, isCut: script.isCut }, () => keepWhileHarmless(all.slice(3), () => false));
     }
     const verb = /weave[^/]*$/i.test(first.text) ? second : undefined;
     const rest = all.slice(2);
-    if (verb?.text === 'launch') return firstThen(verb.written, () => shownArguments(rest));
+    if (verb?.text === 'launch') return firstThen(verb.written, () => redactArguments(rest));
     if (verb?.text === 'expose')
       return firstThen(verb.written, () =>
-        whileHarmless(rest, (text, at) => isExposed(text) || (rest[at - 1]?.text === '-h' && isPeer(text))),
+        keepWhileHarmless(
+          rest,
+          (text, at) => isExposed(text) || (rest[at - 1]?.text === '-h' && isPeer(text)),
+        ),
       );
-    return whileHarmless(
+    return keepWhileHarmless(
       all.slice(1),
       (text) =>
         USUAL_ARGUMENT.test(text) ||
@@ -269,10 +276,10 @@ const DATA = /^(?:SetCredential|StandardInput(?:Text|Data))/;
 /** Directives that take one name. */
 const TAKES_NAME = /^(?:User|Group|SyslogIdentifier)$/;
 
-const shownDirective = (key: string, all: readonly Word[], passed: PassedVariables): ShownWords => {
-  if (key.startsWith('Exec')) return shownCommands(all, passed);
-  if (key === 'Environment') return shownAssignments(all, passed);
-  return whileHarmless(all, (text, at) => {
+const redactDirective = (key: string, all: readonly Word[], passed: PassedVariables): ShownWords => {
+  if (key.startsWith('Exec')) return redactCommands(all, passed);
+  if (key === 'Environment') return redactAssignments(all, passed);
+  return keepWhileHarmless(all, (text, at) => {
     if (DATA.test(key)) return false;
     if (key === 'EnvironmentFile') return at === 0 && /^-?[/%][\w./%*?@+-]*$/.test(text);
     if (TAKES_NAME.test(key)) return at === 0 && /^[a-z_][a-z\d_-]*$/.test(text);
@@ -286,7 +293,7 @@ const isComment = (line: string): boolean => /^\s*[#;]/.test(line);
 
 const unitPart = (lines: readonly string[], passed: PassedVariables): FilePart => {
   const text = lines.join('\n');
-  if (isComment(text)) return { text, shown: shownComment(text), sets: null };
+  if (isComment(text)) return { text, shown: redactComment(text), sets: null };
   if (/^\ufeff?\s*(?:\[(?:Unit|Service|Install)\])?\s*$/.test(text)) return { text, shown: text, sets: null };
   // Systemd joins continued lines without the comments between them.
   const code = lines.filter((line) => !isComment(line));
@@ -294,16 +301,16 @@ const unitPart = (lines: readonly string[], passed: PassedVariables): FilePart =
   const [, start = '', key, value = ''] = /^(\s*([^=\s[]+)\s*=)(.*)$/s.exec(joined) ?? [];
   if (key === undefined) return { text, ...UNPARSABLE };
   if (!isOrdinary(key)) return { text, shown: BLANK, sets: 'a directive with a hidden name' };
-  const { words } = shownDirective(key, unitWords(value), passed);
+  const { words } = redactDirective(key, unitWords(value), passed);
   const isWhole = !words.some((word) => word.includes(BLANK));
   const shown = isWhole
-    ? lines.map((line) => (isComment(line) ? shownComment(line) : line)).join('\n')
+    ? lines.map((line) => (isComment(line) ? redactComment(line) : line)).join('\n')
     : start + words.join(' ');
   return { text, shown, sets: key, isProse: PROSE.test(key) };
 };
 
-/** The variables that the launch line in this text passes to weave. */
-const passedIn = (text: string): PassedVariables => {
+/** Returns the variables that the launch line in the text of a unit passes to weave. */
+const findPassedVariables = (text: string): PassedVariables => {
   const directives = directivesOf(text, '');
   const all = weaveCalls(directives, 'launch').flatMap(({ words }) => parseArguments(words));
   // The word after an unknown option may be its value.
@@ -321,9 +328,9 @@ const passedIn = (text: string): PassedVariables => {
   };
 };
 
-/** Splits a unit or a drop-in into parts and hides its secrets. */
+/** Splits a unit or a drop-in into parts, each with its original and its redacted text. */
 export const unitParts = (text: string): readonly FilePart[] => {
-  const passed = passedIn(text);
+  const passed = findPassedVariables(text);
   const parts: FilePart[] = [];
   let open: string[] = [];
   // All of these end a line for systemd.

@@ -1,20 +1,21 @@
-/** A line of a file on a host. */
+/** A line of a file on a host, counted from 1. */
 export type Place = { readonly path: string; readonly line: number };
 
 /** `KEY=VALUE` of a unit, a drop-in, or a script that the unit runs. */
 export type Directive = Place & {
   readonly key: string;
   readonly value: string;
-  /** Where the directive begins, where its value begins, and where its line ends. Only if the whole file is known. */
+  /** Offsets into the file: of the directive, of its value, and of the end of its line. Set only if the whole file is known. */
   readonly at?: { readonly start: number; readonly value: number; readonly end: number };
 };
 
 /** A word of a command line without its quotes. `start` and `end` are offsets into the directive's value. */
 export type Word = { readonly text: string; readonly start: number; readonly end: number };
 
-/** `/etc/systemd/system/weave.service:7`. Without the folder in which a simulated host keeps its files. */
+/** Formats a location as `/etc/systemd/system/weave.service:7`, with the path as `displayPath` gives it. */
 export const placeText = ({ path, line }: Place): string => `${shownPath(path)}:${line}`;
 
+/** Returns a path for display: without the folder in which a simulated host keeps its files. */
 export const shownPath = (path: string): string => path.replace(/^\/.*\/hosts\/h\d+(?=\/)/, '');
 
 const LINE =
@@ -25,7 +26,7 @@ const SECTIONS: readonly (readonly [section: string, keys: RegExp])[] = [
   ['Install', /^(?:Wanted|Required)By$/],
 ];
 
-/** The directives of a unit file, as systemd reads them. A continued line keeps its length, so that offsets hold. */
+/** Parses a unit file as systemd does. Continued lines are joined by spaces of the same length, so that offsets stay valid. */
 export const directivesOf = (text: string, path: string): readonly Directive[] => {
   let section = '';
   return [...text.matchAll(LINE)].flatMap(({ 0: whole, 1: heading, 2: key, 3: raw = '', index }) => {
@@ -38,7 +39,7 @@ export const directivesOf = (text: string, path: string): readonly Directive[] =
   });
 };
 
-/** The directives that count: an empty one drops the earlier ones with its key. */
+/** Returns the directives that take effect. As in systemd, an empty value resets the earlier directives with its key. */
 export const inEffect = (all: readonly Directive[]): readonly Directive[] =>
   all.filter(
     ({ key }, at) =>
@@ -60,16 +61,16 @@ const split = (text: string, pattern: RegExp, offset: number): readonly Word[] =
     end: offset + index + raw.length,
   }));
 
-/** The words of `Environment=` or of a command. */
+/** Splits the value of `Environment=` or of a command into words, as systemd does. */
 export const wordsIn = (value: string): readonly Word[] => split(value, UNIT_WORD, 0);
 
-/** Without redirections, and with `$$` as the shell gets it. */
+/** Splits a shell script into words, without redirections. `$$` becomes `$`, as systemd passes it to the shell. */
 const shellWords = (text: string, offset: number): readonly Word[] =>
   split(text, SHELL_WORD, offset)
     .filter((word, at, all) => !/^\d*[<>]/.test(word.text) && !/^\d*[<>]+$/.test(all[at - 1]?.text ?? ''))
     .map((word) => ({ ...word, text: word.text.replaceAll('$$', () => '$').replace(/^"(.*)"$/, '$1') }));
 
-/** The commands that a directive runs. For `sh -c` these are the commands of its script. */
+/** Returns the commands that a directive runs, each as its words. For `sh -c` these are the commands of its script. */
 export const commandsIn = ({ key, value }: Directive): readonly (readonly Word[])[] => {
   if (!/^Exec|^Script$/.test(key)) return [];
   const outer = key === 'Script' ? shellWords(value, 0) : wordsIn(value);
@@ -86,15 +87,19 @@ export const commandsIn = ({ key, value }: Directive): readonly (readonly Word[]
   return commands.filter(({ length }) => length > 0);
 };
 
-/** A call of the weave script in a unit. `before`: the words in front of the script, such as `env NAME=VALUE`. */
+/** A call of the weave script in a unit, such as `weave launch $PEERS`. */
 export type WeaveCall = {
   readonly directive: Directive;
+  /** The words in front of the script, such as `env NAME=VALUE`. */
   readonly before: readonly Word[];
   readonly script: Word;
+  /** The subcommand, such as `launch`. */
   readonly verb: Word;
+  /** The arguments after the subcommand. */
   readonly words: readonly Word[];
 };
 
+/** Finds the calls of the weave script with this subcommand, such as `launch`. */
 export const weaveCalls = (directives: readonly Directive[], verb: string): readonly WeaveCall[] =>
   directives.flatMap((directive) =>
     commandsIn(directive).flatMap((all) => {
@@ -108,13 +113,13 @@ export const weaveCalls = (directives: readonly Directive[], verb: string): read
     }),
   );
 
-/** The name in `$NAME` or `${NAME}`; undefined for any other word. */
+/** Returns the name in `$NAME` or `${NAME}`; undefined for any other word. */
 export const variableIn = (word: string): string | undefined => /^\$\{?([A-Za-z_]\w*)\}?$/.exec(word)?.[1];
 
-/** A replacement in a file. */
+/** An edit that replaces the text between two offsets. */
 export type TextEdit = { readonly start: number; readonly end: number; readonly text: string };
 
-/** The edits must not overlap. Insertions at one place keep their order. */
+/** Applies edits to a text. They must not overlap. Insertions at the same offset keep their order. */
 export const edited = (text: string, edits: readonly TextEdit[]): string =>
   edits
     .toReversed()

@@ -11,7 +11,10 @@ const specifiers = (unit: string, hostname: string): Readonly<Record<string, str
 
 type ReadFile = { readonly path: string; readonly optional: boolean };
 
-/** The paths of `EnvironmentFile=`. An empty one clears the list. systemd ignores one in quotes, or outside of [Service]. */
+/**
+ * Returns the paths that a unit names in `EnvironmentFile=`, with specifiers such as `%H` expanded. As in systemd, an empty
+ * value clears the list, and a path in quotes or outside of [Service] is ignored.
+ */
 export const environmentFilesIn = (text: string, unit: string, hostname: string): readonly ReadFile[] => {
   const meaning = specifiers(unit, hostname);
   let files: readonly ReadFile[] = [];
@@ -29,7 +32,10 @@ export const environmentFilesIn = (text: string, unit: string, hostname: string)
   return files.filter(({ path }) => path.startsWith('/'));
 };
 
-/** Whether a path of `EnvironmentFile=` means this file. In the demo the file has a root of its own in front. */
+/**
+ * Whether a path of `EnvironmentFile=`, which may have wildcards, matches a file. The file's path may have a prefix, as the
+ * files of a simulated host do.
+ */
 export const meansFile = (pattern: string, path: string): boolean => {
   // Many wildcards from a hostile host would take for ever to match.
   if (pattern.split('*').length > 4) return false;

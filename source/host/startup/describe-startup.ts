@@ -4,7 +4,7 @@ import { startupOf } from './startup.ts';
 
 type Row = readonly [name: string, text: string, tone?: 'warning'];
 
-/** The rows of a peer's page that say with which peers weave starts there, and where they come from. */
+/** Returns the rows of a peer's page that say with which peers weave starts there, and where that list comes from. */
 export const describeStartup = (facts: HostFacts): readonly Row[] => {
   const { list, peers } = startupOf(facts);
   const listed: Row = ['PEERS', peers === null ? 'not known' : peers.join(' ') || 'not set'];

@@ -5,18 +5,22 @@ import type { HostFacts } from '../host-facts.ts';
 import { startupOf } from './startup.ts';
 import { settingsOfHost, type UnitSetting, unitSettings } from './startup-settings.ts';
 
-// How the files of one host are copied to another one. All facts here are `revealed`.
+// Adapts the unit files of one host for another one. All facts here must come from `withSecretsRevealed`.
 
-/** `names`: its host name, short host name and address, in this order. */
+/** The facts of a host with its `names`: the host name, the short host name and the address, in this order. */
 export type NamedHost = { readonly facts: HostFacts; readonly names: readonly string[] };
 
-const renamed = (text: string, from: NamedHost, to: NamedHost): string =>
+/** Replaces each name or address of `from` in a text by the corresponding one of `to`. */
+const replaceHostNames = (text: string, from: NamedHost, to: NamedHost): string =>
   text.replace(/\d+(?:\.\d+){3}|[A-Za-z0-9][A-Za-z0-9-]*/g, (word) => {
     const at = word === 'weave' ? -1 : from.names.indexOf(word);
     return to.names[at] || word;
   });
 
-/** A value follows from the name or address of a host if it does so on all `others`, too. */
+/**
+ * Returns the rules for copying files from one host to another. A host-specific value that the target lacks is derived from
+ * its name or address only if the values of all `others` follow the same pattern.
+ */
 export const copyRules = (
   from: NamedHost,
   to: NamedHost,
@@ -27,19 +31,23 @@ export const copyRules = (
   isOwn,
   derive: ({ name, value }) => {
     const isPattern = others.every(
-      (one) => settingsOfHost(one.facts).get(name) === renamed(value, from, one),
+      (one) => settingsOfHost(one.facts).get(name) === replaceHostNames(value, from, one),
     );
-    const own = renamed(value, from, to);
+    const own = replaceHostNames(value, from, to);
     return isPattern && own !== value ? own : null;
   },
 });
 
+/** Returns the settings in the unit and drop-ins of a host that have a position in their file; none if the unit wasn't read. */
 export const settingsInUnit = (facts: HostFacts): readonly UnitSetting[] =>
   facts.unitFile.content === null
     ? []
     : unitSettings(startupOf(facts).directives).filter(({ directive }) => directive.at);
 
-/** The unit or drop-in `path` of `from`, with the values of `to` where a value belongs to one host. Those it lacks are left out. */
+/**
+ * Returns the `text` of the unit or drop-in `path` of `from`, adapted for `to`. Host-specific settings get the values of
+ * `to`, and are left out if it has none and none can be derived.
+ */
 export const unitTextFor = (
   text: string,
   path: string,
@@ -72,7 +80,10 @@ export const unitTextFor = (
 const isAboutLaunch = ({ directive: { key }, span, name }: UnitSetting): boolean =>
   (span !== null && !name.endsWith(' launch')) || key === 'EnvironmentFile';
 
-/** Whether two hosts have the same unit and drop-ins, but for what belongs to one host. `launch`: only what weave gets counts. */
+/**
+ * Whether two hosts have the same unit and drop-ins, apart from host-specific settings. With `launch` as `part`, only the
+ * settings that reach weave are compared.
+ */
 export const haveSameUnit = (a: HostFacts, b: HostFacts, isOwn: OwnRule, part: 'all' | 'launch'): boolean => {
   const textOf = (facts: HostFacts) =>
     settingsInUnit(facts)

@@ -14,14 +14,14 @@ import {
 import { Fields, pair, sha256, yesNo } from '../host-fields.ts';
 import { DEFAULT_VARIABLE, filesOf, startupOf } from './startup.ts';
 
-// Reads what the host script says of the unit and its files. `startup.ts` says what that means.
+// Parses what the host probe reports about the unit and its files. `startup.ts` interprets the result.
 
-/** As many as the script reads of a file. */
+/** The most characters that the probe reads of a file. */
 const MOST_CHARACTERS = 65_536;
 const MOST_FILES = 64;
 const MOST_DIRECTIVES = 200;
 
-/** The lines that follow each `= FIELD TEXT`, up to the next one. */
+/** Splits the lines into sections, each from one `= FIELD HEADING` up to the next. */
 const sections = (lines: readonly string[], field: string) => {
   const found: { readonly heading: string; readonly lines: string[] }[] = [];
   for (const line of lines) {
@@ -40,11 +40,12 @@ const readFlaws = (fields: Fields): readonly FileFlaw[] =>
     return kind === undefined ? [] : { kind: kind as FileFlaw['kind'], line: Number(line), variable };
   });
 
-const digestsIn = (lines: readonly string[]): Readonly<Record<string, string>> =>
+const parseDigests = (lines: readonly string[]): Readonly<Record<string, string>> =>
   Object.fromEntries(
     lines.map(pair).filter(([name, digest]) => /^(?:\w+|--password)$/.test(name) && sha256(digest)),
   );
 
+/** Returns the variables of an environment file by name. `read` transforms each value. */
 export const variablesIn = (
   text: string,
   read = (value: string) => value,
@@ -62,7 +63,7 @@ const readFile = (fields: Fields, name: string, isUnit = false): FileState => {
     whole && hasByteOrderMark({ flaws }) ? new Secret(whole.reveal().replace(BYTE_ORDER_MARK, '')) : whole;
   const lines = forChange === undefined || content !== null ? fields.all('environment') : [];
   const isThere = isUnit ? content !== null : lines.length > 0;
-  const hidden = digestsIn(fields.all('environment-secret'));
+  const hidden = parseDigests(fields.all('environment-secret'));
   const mode = fields.first('file-mode');
   return {
     name: clean(name, 300),
@@ -101,7 +102,10 @@ const readDirectives = (lines: readonly string[]): readonly Directive[] =>
 
 const PLATFORMS = ['kubernetes', 'plugin', 'no-systemd'] as const;
 
-/** `expected`: the environment file of the config. An older script printed only that one, without a heading. */
+/**
+ * Parses the environment files and the `Setup` of a host from the probe's output. `expected` is the environment file that
+ * the config names. In older snapshots the probe printed only that file, without a heading.
+ */
 export const readSetup = (
   lines: readonly string[],
   fields: Fields,
@@ -129,7 +133,7 @@ export const readSetup = (
     unit: text('unit-name'),
     script: text('script-path'),
     directives: fields.first('unit-read') ? readDirectives(lines) : null,
-    hidden: digestsIn(fields.all('unit-secret')),
+    hidden: parseDigests(fields.all('unit-secret')),
     patterns: texts('unit').flatMap((line) => {
       const [, path, optional] = /^EnvironmentFiles?=(\/.*) \(ignore_errors=(yes|no)\)$/.exec(line) ?? [];
       return path ? { path, optional: optional === 'yes' } : [];
@@ -154,7 +158,7 @@ export const readSetup = (
   return { file, setup };
 };
 
-/** A file with its list back among its settings. */
+/** Returns a file with its `peers` moved back into the variable in `settings`. It undoes `selectListFile` for one file. */
 export const withoutList = (file: FileState): FileState => ({
   ...file,
   variable: '',
@@ -164,7 +168,10 @@ export const withoutList = (file: FileState): FileState => ({
     : file.settings,
 });
 
-/** Makes the file that has the list the `file` of the host, unless the config names one. No file may have a list yet. */
+/**
+ * Makes the environment file with the list of peers the `file` of the host, unless the config names one, and moves the list
+ * from its `settings` to its `peers`. No file in `facts` may have `peers` yet.
+ */
 export const withListFile = (facts: HostFacts): HostFacts => {
   const { list } = startupOf(facts);
   const { setup, file: before } = facts;

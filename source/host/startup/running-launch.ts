@@ -10,7 +10,7 @@ export type RunningLaunch = {
   readonly peers: readonly string[];
 };
 
-/** What the weave script passes to the router by itself. Null: with any value. */
+/** The options that the weave script passes to the router by itself, with their default values. Null stands for any value. */
 const BY_SCRIPT: Readonly<Record<string, string | null>> = {
   port: '6783',
   'host-root': null,
@@ -27,7 +27,7 @@ const BY_SCRIPT: Readonly<Record<string, string | null>> = {
   proxy: '',
 };
 
-/** Options that the script makes of variables. They stand before `--resolv-conf`; those after it were typed. */
+/** The options that the script makes of variables. They come before `--resolv-conf`; the user's own options come after it. */
 const FROM_VARIABLE: Readonly<Record<string, string>> = {
   port: 'WEAVE_PORT',
   mtu: 'WEAVE_MTU',
@@ -38,7 +38,7 @@ const FROM_VARIABLE: Readonly<Record<string, string>> = {
   'status-addr': 'WEAVE_STATUS_ADDR',
 };
 
-/** Reads the arguments of the router back into those of `weave launch`. The same in 2.8.1 and 2.9.0. */
+/** Reconstructs what `weave launch` was given from the arguments of the router's container. It fits weave 2.8.1 and 2.9.0. */
 export const launchOfContainer = (
   words: readonly { readonly text: string }[],
   hostname: string,
@@ -52,9 +52,9 @@ export const launchOfContainer = (
     // The host prints `-` for an empty argument.
     const value = written === '-' ? '' : written;
     const usual = option === 'nickname' ? hostname : BY_SCRIPT[option];
-    const isOfScript = at <= lastOfScript;
-    if (usual === value || (isOfScript && usual === null)) continue;
-    const name = isOfScript ? FROM_VARIABLE[option] : undefined;
+    const isFromScript = at <= lastOfScript;
+    if (usual === value || (isFromScript && usual === null)) continue;
+    const name = isFromScript ? FROM_VARIABLE[option] : undefined;
     if (name === undefined) options.push({ option, value });
     else variables[name] = value || '1';
   }

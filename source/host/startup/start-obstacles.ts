@@ -7,11 +7,13 @@ import type { HostAddress } from '../inventory.ts';
 import { byNumbers, iptablesOf, isBefore, isVersion, LAST_WITH_LEGACY, NEWER_API_SINCE } from '../release.ts';
 import { launchOption, startupOf, variable } from './startup.ts';
 
-/** Why weave won't start on a host, or not as its files say. Findings and checks both tell it. */
+/** A reason why weave won't start on a host, or not as its files say. Both findings and checks report it. */
 export type Obstacle = {
+  /** Returns the explanation, given the names of the hosts that have the obstacle. */
   readonly because: (hosts: string) => string;
+  /** What the user should do about it. */
   readonly remedy: string;
-  /** `doubt`: weave may start all the same. */
+  /** `fatal`: the problem is certain. `doubt`: weave may start all the same. */
   readonly weight: 'fatal' | 'doubt';
 };
 
@@ -20,7 +22,7 @@ type SharedObstacle = Omit<Obstacle, 'because'> & {
   readonly hosts: readonly HostAddress[];
 };
 
-/** Each obstacle once, with all hosts that have it. */
+/** Groups equal obstacles, and returns each once with all hosts that have it. */
 export const shared = (
   found: readonly (readonly [HostAddress, Obstacle | null])[],
 ): readonly SharedObstacle[] =>
@@ -29,12 +31,14 @@ export const shared = (
     return obstacle ? { ...obstacle, hosts, because: obstacle.because(names(hosts)) } : [];
   });
 
-type Weighed = (because: Obstacle['because'], remedy: string) => Obstacle;
+type ObstacleFactory = (because: Obstacle['because'], remedy: string) => Obstacle;
 
-export const fatal: Weighed = (because, remedy) => ({ because, remedy, weight: 'fatal' });
-export const doubt: Weighed = (because, remedy) => ({ because, remedy, weight: 'doubt' });
+/** Creates an obstacle that is certain. */
+export const fatal: ObstacleFactory = (because, remedy) => ({ because, remedy, weight: 'fatal' });
+/** Creates an obstacle despite which weave may start. */
+export const doubt: ObstacleFactory = (because, remedy) => ({ because, remedy, weight: 'doubt' });
 
-/** The tag of the images that the next start uses. */
+/** Returns the version of weave that the next start uses: WEAVE_VERSION, or else that of the script; null if not known. */
 export const nextVersion = (facts: HostFacts): string | null =>
   variable(facts, 'WEAVE_VERSION') ?? (facts.scriptVersion.known ? facts.scriptVersion.value : null);
 
@@ -46,7 +50,7 @@ const dockerOf = ({ start: { docker } }: HostFacts): Docker | null => (docker ==
 const isTooNew = (api: string, { newestApi }: Docker): boolean =>
   newestApi !== undefined && isBefore(newestApi, api);
 
-/** The setting that suits this Docker, and also that of `source`, whose files this host gets. */
+/** Returns advice on the API version that suits this Docker, and also the Docker of `source`, whose files this host gets. */
 const apiRemedy = (facts: HostFacts, docker: Docker, source?: HostFacts): string => {
   const dockers = [docker, (source && dockerOf(source)) ?? docker];
   const api =
@@ -64,7 +68,10 @@ const apiRemedy = (facts: HostFacts, docker: Docker, source?: HostFacts): string
     : `Remove ${API}, also from WEAVE_DOCKER_ARGS, in ${place}.`;
 };
 
-/** Why Docker refuses weave. `source`: the host whose files are in `facts`, if they are copies. */
+/**
+ * Returns why the Docker of a host refuses weave, or may; null if it accepts it. If the files in `facts` are copies,
+ * `source` is the host that they come from.
+ */
 export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle | null => {
   const { docker, isApiPassed } = facts.start;
   if (docker === 'podman')
@@ -102,7 +109,7 @@ export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle |
 
 const apiSettingOf = (facts: HostFacts): string => `${variable(facts, API)} ${facts.start.isApiPassed}`;
 
-/** The obstacle that a host gets with the API version in the files of `source`, and doesn't have with its own. */
+/** Returns the obstacle that a host would newly get from the Docker API version in the files of `source`; null if none. */
 export const copiedApiObstacle = (own: HostFacts, source: HostFacts): Obstacle | null => {
   if (apiSettingOf(own) === apiSettingOf(source)) return null;
   const obstacle = dockerObstacle(withFileOf(own, source), source);
@@ -110,7 +117,10 @@ export const copiedApiObstacle = (own: HostFacts, source: HostFacts): Obstacle |
   return isOld ? null : obstacle;
 };
 
-/** The variables that differ between these hosts because only some of their Dockers need them. A sync would stop weave. */
+/**
+ * Returns the variables that differ between these hosts because only some of their Dockers need them. Making them the same
+ * would stop weave.
+ */
 export const variablesForDocker = (hosts: readonly HostFacts[]): readonly string[] => {
   const isNeeded = hosts.some((facts) => isBefore(DEFAULT_API, dockerOf(facts)?.oldestApi ?? DEFAULT_API));
   return isNeeded && new Set(hosts.map(apiSettingOf)).size > 1 ? [API, 'WEAVE_DOCKER_ARGS'] : [];
@@ -123,7 +133,7 @@ const OLDEST_APIS = [
   ['25', '1.24'],
 ] as const;
 
-/** What an update of the packages means for weave. Null if none is known. */
+/** Says which Docker a package update would install, and whether weave starts with it; null if no update is known. */
 export const dockerUpdateWords = (facts: HostFacts): string | null => {
   const [version, weave] = [facts.dockerUpdate, nextVersion(facts)];
   if (version === undefined || !isVersion(weave)) return null;
@@ -138,7 +148,10 @@ export const dockerUpdateWords = (facts: HostFacts): string | null => {
   return `An update would bring Docker ${version}. Weave ${weave} ${verdict}${when}`;
 };
 
-/** A router with nft on a host with legacy iptables dies at its start, or puts its rules in other tables than Docker's. */
+/**
+ * Returns an obstacle if this weave uses nft and the host's iptables is legacy or not known. On a legacy host the router
+ * dies at its start, or puts its rules in other tables than Docker's.
+ */
 export const iptablesObstacle = (facts: HostFacts, weave = nextVersion(facts)): Obstacle | null => {
   const { iptables } = facts.start;
   if (!isVersion(weave) || iptablesOf(weave) === 'legacy') return null;
@@ -156,7 +169,7 @@ export const iptablesObstacle = (facts: HostFacts, weave = nextVersion(facts)): 
     : null;
 };
 
-/** For a person who is about to update packages. */
+/** Returns a warning of the Docker versions that break these versions of weave, for a user who is about to update packages. */
 export const dockerUpgradeWarning = (versions: readonly string[]): string | null => {
   const known = versions.filter(isVersion);
   const old = known.find((version) => isBefore(version, NEWER_API_SINCE));
@@ -166,9 +179,13 @@ export const dockerUpgradeWarning = (versions: readonly string[]): string | null
     : 'Careful with updates: on Docker 29 or later weave may need DOCKER_API_VERSION.';
 };
 
+/** The address range that weave uses without `--ipalloc-range`. */
 export const DEFAULT_RANGE = '10.32.0.0/12';
 
-/** `weave launch` refuses an overlap with its default range, and only warns of one with a given range. */
+/**
+ * Returns an obstacle if a route of the host overlaps weave's address range. `running` is the range that the cluster uses.
+ * `weave launch` refuses an overlap with its default range, and only warns of one with a given range.
+ */
 export const routeObstacle = (facts: HostFacts, running: string | null): Obstacle | null => {
   const { routes, file, start } = facts;
   const option = launchOption(facts, 'ipalloc-range');
@@ -182,6 +199,7 @@ export const routeObstacle = (facts: HostFacts, running: string | null): Obstacl
     : fatal((on) => `${overlap(on)} Weave can't start there.`, remedy);
 };
 
+/** Returns an obstacle if there are names in PEERS that don't resolve on a host. */
 export const nameObstacle = (unresolved: readonly string[]): Obstacle | null =>
   unresolved.length === 0
     ? null
@@ -191,7 +209,7 @@ export const nameObstacle = (unresolved: readonly string[]): Obstacle | null =>
         'Use addresses in PEERS, or fix name resolution there.',
       );
 
-/** Before this version of systemd a comment that ends with a backslash goes on in the next line. */
+/** Before this version of systemd, a comment that ends with a backslash continues on the next line. */
 const COMMENTS_END_SINCE = 254;
 
 const FLAWS: Readonly<Record<FileFlaw['kind'], readonly [what: string, remedy: string]>> = {
@@ -207,6 +225,7 @@ const FLAWS: Readonly<Record<FileFlaw['kind'], readonly [what: string, remedy: s
   'not-utf-8': ['is not UTF-8, so systemd drops the whole file', 'Save it as UTF-8.'],
 };
 
+/** Returns an obstacle if systemd misreads an environment file of the host. Flaws that would isolate the peer come first. */
 export const fileObstacle = (facts: HostFacts): Obstacle | null => {
   const list = facts.file.variable;
   const flaws = [...new Set([facts.file, ...startupOf(facts).files])].flatMap((file) =>
@@ -236,7 +255,7 @@ export const fileObstacle = (facts: HostFacts): Obstacle | null => {
   );
 };
 
-/** A host as it will be with a copy of another's unit and files. A copy has no byte order mark. */
+/** Returns the facts of a host as they will be with a copy of another host's unit and files. A copy has no byte order mark. */
 export const withFileOf = (own: HostFacts, { file, start, setup, unitFile }: HostFacts): HostFacts => ({
   ...own,
   file: { ...file, flaws: file.flaws.filter(({ kind }) => kind !== 'byte-order-mark') },
@@ -245,11 +264,13 @@ export const withFileOf = (own: HostFacts, { file, start, setup, unitFile }: Hos
   start: { ...own.start, isApiPassed: start.isApiPassed, isRangeGiven: start.isRangeGiven },
 });
 
+/** Returns an obstacle if the weave script is missing on the host. */
 export const scriptObstacle = ({ start: { missingScript } }: HostFacts): Obstacle | null =>
   missingScript === null
     ? null
     : fatal((on) => `${missingScript} is not there on ${on}.`, 'Install weave first.');
 
+/** Returns an obstacle if Docker lacks, or may lack, the images that weave needs for its next start. */
 export const imageObstacle = (facts: HostFacts): Obstacle | null => {
   const [{ images }, tag] = [facts.start, nextVersion(facts)];
   if (!isVersion(tag)) return null;
@@ -265,9 +286,10 @@ export const imageObstacle = (facts: HostFacts): Obstacle | null => {
   );
 };
 
-/** Each start makes new containers. They need little, so only a full disk counts. */
+/** The free space that Docker needs. Each start makes new containers, but they are small, so only a full disk counts. */
 const LEAST_FREE_MIB = 16;
 
+/** Returns an obstacle if Docker's disk is full, or if its free space is not known. */
 export const diskObstacle = ({ start: { disk } }: HostFacts): Obstacle | null => {
   if (disk === null)
     return doubt((on) => `Docker's free disk space on ${on} is not known.`, 'Check it with df.');

@@ -3,8 +3,9 @@ import type { HostFacts, Setup } from '../host-facts.ts';
 import { fatal, type Obstacle } from './start-obstacles.ts';
 import { startupOf } from './startup.ts';
 
-// Why a change can't edit the list of peers on a host. Findings and checks both tell it.
+// The reasons why a change can't edit the list of peers on a host. Both findings and checks report them.
 
+/** The command that moves the list of peers into an environment file on every host. */
 export const ADOPT = 'weave-console adopt';
 
 const PLATFORMS: Readonly<Record<NonNullable<Setup['platform']>, string>> = {
@@ -13,11 +14,11 @@ const PLATFORMS: Readonly<Record<NonNullable<Setup['platform']>, string>> = {
   'no-systemd': 'There is no systemd on HOSTS',
 };
 
-/** The one sentence for hosts that can only be watched. */
+/** Returns the sentence that says why these hosts can be watched but not changed, such as that Kubernetes runs weave. */
 export const unsupportedWords = (platform: keyof typeof PLATFORMS, hosts: string): string =>
   `${PLATFORMS[platform].replace('HOSTS', () => hosts)}, so weave-console can show this cluster but can't change it.`;
 
-/** What `adopt` mends. */
+/** Returns an obstacle if the list of peers is in the unit or only in the container. `adopt` fixes both. */
 export const adoptionObstacle = (facts: HostFacts): Obstacle | null => {
   const { list, peers } = startupOf(facts);
   if (facts.setup?.platform) return null;
@@ -37,7 +38,10 @@ export const adoptionObstacle = (facts: HostFacts): Obstacle | null => {
   );
 };
 
-/** What only a person can mend. */
+/**
+ * Returns an obstacle that the user must fix by hand: the unit is not understood, it takes its list from another file than
+ * the config names, or a second unit launches weave.
+ */
 export const unclearObstacle = (facts: HostFacts): Obstacle | null => {
   const { list } = startupOf(facts);
   const { setup, file } = facts;
@@ -59,7 +63,7 @@ export const unclearObstacle = (facts: HostFacts): Obstacle | null => {
     : fatal((on) => `Both ${setup?.unit} and ${other} launch weave on ${on}.`, 'Disable one of them there.');
 };
 
-/** For a cluster in which no host lists all peers. */
+/** The explanation and advice for a cluster in which no host lists all peers. */
 export const NO_FULL_LIST = {
   because: 'No host lists all peers: weave has found the others by itself.',
   remedy: `To write the complete list on every host: ${ADOPT}.`,

@@ -7,23 +7,27 @@ import { launchOption, startupOf } from './startup.ts';
 
 type Span = readonly [start: number, end: number];
 
-/** A value that a unit has itself. The spans are offsets into its directive's value. */
+/** A setting that is written in a unit or drop-in itself. The spans are offsets into its directive's value. */
 export type UnitSetting = Setting & {
   readonly directive: Directive;
   readonly valueSpan: Span;
-  /** What to delete with it; null: the whole directive. */
+  /** The text to delete in order to remove the setting; null for the whole directive. */
   readonly span: Span | null;
 };
 
+/** The name of the setting for a directive that runs `weave expose` with an address. */
 export const EXPOSE = 'weave expose';
 
-const endsWith = (words: readonly Word[], value: string, text: string): Span => {
+const findValueSpan = (words: readonly Word[], value: string, text: string): Span => {
   const end = words.at(-1)?.end ?? 0;
   const start = text.lastIndexOf(value, end - value.length);
   return [start, start + value.length];
 };
 
-/** The options of `weave launch`, the variables of `Environment=`, and every other directive as a whole. Not the peers. */
+/**
+ * Splits a unit into settings: each option of `weave launch`, each variable of `Environment=`, and every other directive as
+ * a whole. Peers are left out.
+ */
 export const unitSettings = (directives: readonly Directive[]): readonly UnitSetting[] => {
   const counts = new Map<string, number>();
   return directives.flatMap((directive): readonly UnitSetting[] => {
@@ -32,7 +36,7 @@ export const unitSettings = (directives: readonly Directive[]): readonly UnitSet
       name,
       value,
       directive,
-      valueSpan: endsWith(words, value, text),
+      valueSpan: findValueSpan(words, value, text),
       span: [words[0]?.start ?? 0, words.at(-1)?.end ?? 0],
     });
     const [[launch], [expose]] = [weaveCalls([directive], 'launch'), weaveCalls([directive], 'expose')];
@@ -66,7 +70,10 @@ export const unitSettings = (directives: readonly Directive[]): readonly UnitSet
   });
 };
 
-/** All values by which a host starts weave, but for the peers. A hidden value is its digest; an empty variable is none. */
+/**
+ * Returns all settings with which a host starts weave, except the peers. A hidden variable is represented by its digest,
+ * and an empty one is left out.
+ */
 export const settingsOfHost = memoize((facts: HostFacts): ReadonlyMap<string, string> => {
   const { directives, variables, holders, options } = startupOf(facts);
   return new Map([
@@ -80,7 +87,7 @@ export const settingsOfHost = memoize((facts: HostFacts): ReadonlyMap<string, st
   ]);
 });
 
-/** The option or command that takes its value from this variable. */
+/** Returns the option, or `weave expose`, that takes its value from this variable; undefined if there is none. */
 export const userOf = (facts: HostFacts, name: string): string | undefined => {
   const { options, directives } = startupOf(facts);
   const option = options.find(({ valueFrom }) => valueFrom === name)?.option;
@@ -93,10 +100,14 @@ export const userOf = (facts: HostFacts, name: string): string | undefined => {
 
 /** Peers can't link unless these are the same, so a difference is always a fault. */
 const ALWAYS_SHARED =
+  /** Matches the settings that must be the same for peers to link, so that a difference is always a fault. */
   /^(?:--(?:password|ipalloc-range|port|mtu)|WEAVE_(?:PASSWORD|MTU|PORT|VERSION)|PEERS)$| launch$/;
 const SUBNET = '--ipalloc-default-subnet';
 
-/** Of two hosts that differ, one may simply be wrong. */
+/**
+ * Whether there are at least `least` values, all set and all different. Two are too few by default: one may simply be
+ * wrong.
+ */
 export const differsOnEach = (values: readonly (string | null | undefined)[], least = 3): boolean =>
   values.length >= least && values.every(Boolean) && new Set(values).size === values.length;
 
@@ -105,8 +116,8 @@ export const mentions = (text: string, names: readonly string[]): boolean =>
   text.split(/[^\w.-]+/).some((word) => names.some((name) => word === name || word.startsWith(`${name}.`)));
 
 /**
- * Tells the settings that belong to one host: those that name a host by their nature, and those that differ on every host.
- * They are no difference between hosts, and are never copied. A value with a variable or a specifier is the same for all.
+ * Returns a test of which settings are host-specific in this cluster: those that identify a host by their nature, and those
+ * that differ on every host. An option whose value has a variable or a specifier is the same for all hosts.
  */
 export const ownRuleOf = (hosts: readonly HostFacts[]): OwnRule => {
   const all = hosts.map(settingsOfHost);
@@ -131,7 +142,7 @@ export const ownRuleOf = (hosts: readonly HostFacts[]): OwnRule => {
   return isOwn;
 };
 
-/** The settings of a host that no other host may have. */
+/** Returns the host-specific settings of a host: those whose values no other host may have. */
 export const ownSettings = (facts: HostFacts, isOwn: OwnRule = isOwnSetting): readonly Setting[] =>
   [...settingsOfHost(facts)]
     .map(([name, value]) => ({ name, value }))
@@ -139,19 +150,20 @@ export const ownSettings = (facts: HostFacts, isOwn: OwnRule = isOwnSetting): re
 
 type Facts = HostFacts | null | undefined;
 
-/** With `--name`, the machine-id has no part in the peer name. */
+/** Returns the peer name that `--name` sets; null without the option, when weave derives the name from the machine-id. */
 export const givenName = (facts: Facts): string | null => launchOption(facts, 'name');
 
 /**
- * `systemd-machine-id-setup` keeps a valid id. Without one it takes that of D-Bus, the VM or the container, and so may bring
- * the old id back. This needs no systemd, either.
+ * The shell command that gives a host a new machine-id. `systemd-machine-id-setup` won't do: it keeps a valid id, and
+ * otherwise takes that of D-Bus, the VM or the container, which may bring the old id back. This needs no systemd, either.
  */
 export const NEW_MACHINE_ID =
   'rm -f /etc/machine-id /var/lib/dbus/machine-id; tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id';
 
 /**
- * Weave must be stopped first: `weave reset` on a running clone gives away the addresses of the original, which has the same
- * peer name. The name comes back from the old bridge and volume, so `--force` has to delete them.
+ * Returns the advice for a host that has the same peer name as another. Weave must be stopped first: `weave reset` on a
+ * running clone gives away the addresses of the original. The name comes back from the old bridge and volume, so `--force`
+ * has to delete them.
  */
 export const cloneRemedy = (facts: Facts, where = 'the newer host'): string =>
   `Stop weave on ${where}. ${

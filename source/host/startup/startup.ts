@@ -1,7 +1,8 @@
 import { memoize } from '../../base/memoize.ts';
+import { BLANK } from '../../base/text/secret.ts';
 import { mayHoldPassword, parseArguments, peersIn, splitArguments } from '../../weave/launch-arguments.ts';
 import { SECRET_NAME } from '../../weave/readable-variables.ts';
-import { BLANK, namesUsedIn, type PassedVariables } from '../files/redaction.ts';
+import { namesUsedIn, type PassedVariables } from '../files/redaction.ts';
 import {
   commandsIn,
   type Directive,
@@ -17,7 +18,10 @@ import { environmentFilesIn, meansFile } from '../files/unit-file.ts';
 import type { FileState, HostFacts } from '../host-facts.ts';
 import { launchOfContainer } from './running-launch.ts';
 
-/** A variable that the unit gives to weave. `digest`: salted, if the value is hidden. */
+/**
+ * A variable that the unit gives to weave, with the environment `file` or the `place` in the unit that sets it. `digest` is
+ * a salted digest of a value that is hidden.
+ */
 export type Variable = { readonly value: string; readonly digest: string | null } & (
   | { readonly file: FileState; readonly place?: undefined }
   | { readonly file?: undefined; readonly place: Place }
@@ -25,27 +29,33 @@ export type Variable = { readonly value: string; readonly digest: string | null 
 
 /** One peer, or one option with its value, as `weave launch` gets it. */
 export type Argument = {
-  /** Without dashes; null for a peer. */
+  /** The name of the option without dashes; null for a peer. */
   readonly option: string | null;
   readonly value: string;
-  /** The variable that holds the whole argument, and the one that holds its value. */
+  /** The variable that holds the whole argument, such as PEERS. */
   readonly holder?: string;
+  /** The variable that holds only the option's value. */
   readonly valueFrom?: string;
 };
 
-/** Where the list of peers comes from. Changes can edit it only in a `file`. */
+/**
+ * Where a host's list of peers comes from: an environment file, the unit itself, the container of a host without a unit, or
+ * a place that is not understood. Changes can edit the list only in a `file`.
+ */
 export type ListSource =
   | { readonly kind: 'file'; readonly variable: string; readonly file: FileState }
   | { readonly kind: 'unit'; readonly variable: string | null; readonly place: Place }
   | { readonly kind: 'no-unit' }
-  /** `why` follows the place: "/etc/x:3 runs ...". */
+  /** `why` continues a sentence that begins with the place: "/etc/x:3 runs ...". */
   | { readonly kind: 'unclear'; readonly place: Place; readonly why: string };
 
-/** How a host starts weave. Everything that depends on the unit or its files asks this. */
+/** The model of how a host starts weave. All code that depends on the unit or its files reads this model. */
 export type Startup = {
+  /** The directives of the unit and its drop-ins that take effect. */
   readonly directives: readonly Directive[];
   /** The environment files that the unit reads, in its order. */
   readonly files: readonly FileState[];
+  /** The call of `weave launch`; null if the unit has none. */
   readonly launch: WeaveCall | null;
   /** While weave runs the unit is `attached` to it, `remains` active without a process, or has `ended`. */
   readonly mode: 'attached' | 'remains' | 'ended';
@@ -60,26 +70,27 @@ export type Startup = {
   readonly list: ListSource;
   /** The peers that weave is launched with; null if that is not known. */
   readonly peers: readonly string[] | null;
-  /** Null if it is not known. The value is blanked out, unless the facts are `revealed`. */
+  /** The password, which is empty if none is set; null if not known. It is redacted, except after `withSecretsRevealed`. */
   readonly password: { readonly value: string; readonly digest: string | null } | null;
 };
 
+/** The variable that has the list of peers in weave's guide. */
 export const DEFAULT_VARIABLE = 'PEERS';
 
-/** All environment files that were read on a host. */
+/** Returns all environment files that were read on a host. */
 export const filesOf = ({ file, setup }: HostFacts): readonly FileState[] => [
   file,
   ...(setup?.otherFiles ?? []),
 ];
 
-/** A host without a unit will get the guide's, and hosts in older snapshots are taken to have it. */
+/** Returns the unit of weave's guide. A host without a unit will get it, and hosts in older snapshots are taken to have it. */
 const guideDirectives = ({ variable }: FileState): readonly Directive[] =>
   directivesOf(
     `[Service]\nExecStartPre=weave launch --no-restart $${variable || DEFAULT_VARIABLE}\nExecStart=docker attach weave\nExecStop=weave stop\n[Install]\nWantedBy=multi-user.target`,
     'the unit',
   );
 
-const unitOf = (facts: HostFacts): Pick<Startup, 'directives' | 'files'> => {
+const resolveUnit = (facts: HostFacts): Pick<Startup, 'directives' | 'files'> => {
   const { setup, file, unitFile, hostname } = facts;
   const text = setup ? undefined : unitFile.content?.reveal();
   const directives = setup?.directives ?? (text === undefined ? null : directivesOf(text, unitFile.path));
@@ -92,8 +103,8 @@ const unitOf = (facts: HostFacts): Pick<Startup, 'directives' | 'files'> => {
   };
 };
 
-/** As for systemd, the files win over `Environment=`. A variable in front of the command wins over both. */
-const variablesOf = (
+/** Collects the variables for weave. As in systemd, files override `Environment=`, and `NAME=VALUE weave` overrides both. */
+const collectVariables = (
   { directives, files, launch }: Pick<Startup, 'directives' | 'files' | 'launch'>,
   hidden: Readonly<Record<string, string>>,
 ): ReadonlyMap<string, Variable> => {
@@ -123,8 +134,8 @@ const variablesOf = (
 
 type ExpandedWord = Pick<Argument, 'holder' | 'valueFrom'> & { readonly text: string };
 
-/** The arguments with the values of their variables. The weave script splits `${NAME}` as systemd splits `$NAME`. */
-const expand = (launch: WeaveCall, variables: Startup['variables']) => {
+/** Expands the variables in the arguments of a launch. The weave script splits `${NAME}` as systemd splits `$NAME`. */
+const expandArguments = (launch: WeaveCall, variables: Startup['variables']) => {
   const holders: string[] = [];
   const filled = (text: string) =>
     text.replace(/\$\{?([A-Za-z_]\w*)\}?/g, (_, name: string) => variables.get(name)?.value ?? '');
@@ -146,6 +157,7 @@ const expand = (launch: WeaveCall, variables: Startup['variables']) => {
 const isComputed = ({ option, value }: Argument): boolean =>
   option === null && /[$`]|^\(removed\)$/.test(value);
 
+/** Returns why the unit's launch of weave is not understood; null if it is. */
 const whyUnclear = (
   directives: readonly Directive[],
   all: readonly Argument[],
@@ -168,7 +180,8 @@ const whyUnclear = (
   return hasOwnList ? unclear(launch.directive, 'has the list of peers in a script') : null;
 };
 
-const listSource = (
+/** Finds the file or the place in the unit that the list of peers comes from. */
+const findListSource = (
   facts: HostFacts,
   { files, variables, holders }: Pick<Startup, 'files' | 'variables' | 'holders'>,
   peers: readonly Argument[],
@@ -189,7 +202,7 @@ const listSource = (
   return file ? { kind: 'file', variable, file } : { kind: 'unit', variable, place };
 };
 
-const modeOf = (directives: readonly Directive[], launch: WeaveCall | null): Startup['mode'] => {
+const detectUnitMode = (directives: readonly Directive[], launch: WeaveCall | null): Startup['mode'] => {
   const last = (name: string) => directives.findLast(({ key }) => key === name)?.value ?? '';
   if (/^(?:yes|true|on|1)$/i.test(last('RemainAfterExit'))) return 'remains';
   if (['oneshot', 'forking'].includes(last('Type'))) return 'ended';
@@ -208,8 +221,8 @@ const stopsWeave = (directives: readonly Directive[]): boolean =>
     .flatMap(commandsIn)
     .some((words) => words.some(({ text }) => /^(?:stop|reset|kill|rm)$/.test(text)));
 
-/** An option wins over the variable. Weave takes an empty password for none. */
-const passwordOf = (
+/** Finds the password of weave. `--password` overrides the variable, and weave takes an empty password for none. */
+const findPassword = (
   { options, variables }: Pick<Startup, 'options' | 'variables'>,
   hidden: Readonly<Record<string, string>>,
 ): NonNullable<Startup['password']> => {
@@ -221,19 +234,20 @@ const passwordOf = (
   return { value: option?.value ?? '', digest: digests['--password'] ?? null };
 };
 
-/** The peers in the file that has the list, also if the unit doesn't read it. A missing file lists none. */
+/** Returns the peers in the file that has the list, even if the unit doesn't read it. A missing file lists none. */
 const peersInFile = ({ file, variable }: Extract<ListSource, { kind: 'file' }>): readonly string[] | null => {
   if (file.state === 'unreadable') return null;
   return file.variable === variable ? (file.peers ?? []) : peersIn(file.settings[variable] ?? '');
 };
 
+/** Works out from the facts of a host how it starts weave: its launch line, variables, password and list of peers. */
 export const startupOf = memoize((facts: HostFacts): Startup => {
   const { setup, unit, container, file } = facts;
   const hidden = setup?.hidden ?? {};
-  const { directives, files } = unitOf(facts);
+  const { directives, files } = resolveUnit(facts);
   const launch = weaveCalls(directives, 'launch')[0] ?? null;
-  const variables = variablesOf({ directives, files, launch }, hidden);
-  const { holders, all } = launch ? expand(launch, variables) : { holders: [], all: [] };
+  const variables = collectVariables({ directives, files, launch }, hidden);
+  const { holders, all } = launch ? expandArguments(launch, variables) : { holders: [], all: [] };
   const [options, named] = [
     all.filter((one) => one.option !== null),
     all.filter((one) => one.option === null),
@@ -242,7 +256,7 @@ export const startupOf = memoize((facts: HostFacts): Startup => {
     directives,
     files,
     launch,
-    mode: modeOf(directives, launch),
+    mode: detectUnitMode(directives, launch),
     stops: stopsWeave(directives),
     resets: weaveCalls(directives, 'reset')[0]?.directive ?? null,
     variables,
@@ -254,13 +268,13 @@ export const startupOf = memoize((facts: HostFacts): Startup => {
   const other =
     setup && hasNoUnit ? ({ kind: 'no-unit' } as const) : whyUnclear(directives, all, facts.unitFile.path);
   if (other === null && launch !== null) {
-    const list = listSource(facts, known, named, launch.directive);
+    const list = findListSource(facts, known, named, launch.directive);
     const isRead = files.every(({ state }) => state !== 'unreadable');
     return {
       ...known,
       list,
       peers: list.kind === 'file' ? peersInFile(list) : isRead ? named.map(({ value }) => value) : null,
-      password: isRead ? passwordOf(known, hidden) : null,
+      password: isRead ? findPassword(known, hidden) : null,
     };
   }
   // Only the container tells what weave gets.
@@ -279,10 +293,10 @@ export const startupOf = memoize((facts: HostFacts): Startup => {
 
 type Facts = HostFacts | null | undefined;
 
-/** The peers that weave is launched with on a host; null if that is not known. */
+/** Returns the peers that weave is launched with on a host; null if that is not known. */
 export const peersOf = (facts: Facts): readonly string[] | null => (facts ? startupOf(facts).peers : null);
 
-/** The value of an option of `weave launch`, such as `port`; null if it isn't given. */
+/** Returns the value of an option of `weave launch` on a host, such as `port`; null if it isn't given. */
 export const launchOption = (facts: Facts, name: string): string | null =>
   (facts &&
     startupOf(facts)
@@ -290,11 +304,11 @@ export const launchOption = (facts: Facts, name: string): string | null =>
       ?.value.replace(/%[Hl]/, facts.hostname)) ??
   null;
 
-/** The value of a variable for weave; null if it is not set, or empty. */
+/** Returns the value of an environment variable that weave gets on a host; null if it is not set, or empty. */
 export const variable = (facts: HostFacts, name: string): string | null =>
   startupOf(facts).variables.get(name)?.value || facts.start.unitVariables[name] || null;
 
-/** The variables whose values may be shown because of the way in which the unit passes them to weave. */
+/** Returns the variables that the unit of a host passes to weave. They decide what may be shown of its files. */
 export const passedVariables = (facts: HostFacts): PassedVariables => {
   const { holders, options, directives } = startupOf(facts);
   const isHarmless = (name: string) =>
