@@ -8,19 +8,20 @@ import { isFresh } from '../members/members.ts';
 import { hasStaleData } from '../members/removed.ts';
 import { drifts } from '../rules/same.ts';
 
-/** info: good to know. warning: fix it. critical: fix it before any change. */
+/** How serious a problem is. `info`: good to know. `warning`: fix it. `critical`: fix it before any change. */
 export type Severity = 'info' | 'warning' | 'critical';
 
 /** A text and its severity. Screens and `status` only lay these out. */
 export type StyledText = { readonly tone: Severity | 'good' | 'plain'; readonly text: string };
 
+/** A styled text, with a `short` form for narrow screens. */
 export type Described = StyledText & { readonly short?: string };
 
-/** Weave uses the host name as nickname. */
+/** Returns the nickname of a peer, or else its host name, which weave uses as the default nickname. */
 const ownName = ({ nickname, host }: PeerView): string | null =>
   nickname || host.lastReading?.facts.hostname || null;
 
-const namesIn = memoize((peers: readonly PeerView[]) => {
+const displayNames = memoize((peers: readonly PeerView[]) => {
   const holders = Map.groupBy(peers, ownName);
   return new Map(
     peers.map((peer) => {
@@ -31,11 +32,11 @@ const namesIn = memoize((peers: readonly PeerView[]) => {
   );
 });
 
-/** The nickname of a peer; with its address if that isn't unique, or only the address. */
+/** Returns the nickname of a peer. Its address is added if the nickname isn't unique, and stands alone if there is none. */
 export const displayName = ({ peers }: Pick<ClusterView, 'peers'>, id: HostAddress): string =>
-  namesIn(peers).get(id) ?? id;
+  displayNames(peers).get(id) ?? id;
 
-/** How people call a host: a peer by its nickname, any other by its host name if no peer has the same. */
+/** Returns the name to show for any host: `displayName` for a peer, otherwise its host name unless a peer has the same one. */
 export const nameOf = (
   { peers, outside }: Pick<ClusterView, 'peers' | 'outside'>,
   id: HostAddress,
@@ -46,15 +47,16 @@ export const nameOf = (
 
 /** Replaces the addresses in a text with names. */
 export const withHostNames = (view: Pick<ClusterView, 'peers' | 'outside'>, text: string): string =>
+  /** Replaces the addresses of known hosts in a text by their display names. */
   text.replace(/[\w.:-]*\w/g, (word) => nameOf(view, word));
 
-/** `h5 (10.0.0.15)` */
+/** Returns the display name of a host with its address, as in `h5 (10.0.0.15)`. */
 export const fullName = (view: Pick<ClusterView, 'peers' | 'outside'>, id: HostAddress): string => {
   const name = nameOf(view, id);
   return name === id || name.includes(id) ? name : `${name} (${id})`;
 };
 
-/** SSH fails as on a dead host. If weave ran there, other peers would see it. */
+/** Whether a peer seems to be down: SSH fails as on a dead host, and none of the peers that answer sees it. */
 export const isOutOfSight = ({ state, host, seenBy }: PeerView, { reports }: ClusterView): boolean =>
   state === 'silent' && reports.length > 0 && polledLife(host, seenBy).state === 'dead';
 
@@ -97,15 +99,15 @@ export const peerStatus = (peer: PeerView, view: ClusterView): PeerStatus => {
   return peer.state === 'stopped' && isInstalled(peer.host) === false ? 'not-installed' : peer.state;
 };
 
-/** The state of a peer in a word or two. */
+/** Returns the status of a peer in a word or two, with its severity. */
 export const describePeer = (peer: PeerView, view: ClusterView): StyledText =>
   stateWords[peerStatus(peer, view)];
 
-/** Peers that only need a start. */
+/** Returns the peers on which weave is installed but stopped, and that only need a start. */
 export const stoppedPeers = (view: ClusterView): readonly HostAddress[] =>
   view.peers.filter((peer) => peerStatus(peer, view) === 'stopped').map(({ id }) => id);
 
-/** The peer that a running change has stopped; null if other peers are missing, too. */
+/** Returns the name of the peer that a running change has stopped; null if there is none, or other peers are missing, too. */
 const stoppedByChange = ({ change, peers, quorum }: ClusterView): string | null => {
   const [missing, ...more] = peers.filter(({ id }) => !quorum.mesh.cliques[0]?.includes(id));
   return missing !== undefined &&
@@ -115,7 +117,7 @@ const stoppedByChange = ({ change, peers, quorum }: ClusterView): string | null 
     : null;
 };
 
-/** Whether there is a quorum. */
+/** Returns the line that says whether the cluster has a quorum, or how far prime has come. */
 export const describeQuorum = (view: ClusterView): Described => {
   const { ipam, mesh } = view.quorum;
   const up = view.reports.length;
@@ -160,16 +162,17 @@ const describeLinks = ({ links: { established, expected }, host: { poll }, seenB
 /** A row of the table of peers, on the screen and in `status`. */
 export type PeerRow = {
   readonly state: StyledText;
-  /** `-` if it has only an address. */
+  /** The nickname; `-` if the peer has only an address. */
   readonly name: string;
   readonly address: string;
   readonly links: string;
-  /** Of the addresses. */
+  /** Its share of the addresses, as a percentage. */
   readonly share: string;
   /** Whether its files and settings are the same as on other peers. */
   readonly files: StyledText;
 };
 
+/** Returns the texts of a peer's row in the table of peers. */
 export const describeRow = (view: ClusterView, peer: PeerView): PeerRow => {
   const { id, ipam } = peer;
   const name = displayName(view, id);
