@@ -181,12 +181,12 @@ describe('the reading of a host', () => {
   });
 
   it.each([
-    ['', 'there'],
-    ['# ä\n\nPEERS="a \\\n b"\r\nWEAVE_TOKEN="\nhunter2\n"', 'there'],
-    ['PEERS=a\n\0\n', 'unreadable'],
-    ['\n'.repeat(1_100), 'unreadable'],
-    [`# ${'x'.repeat(70_000)}\n`, 'unreadable'],
-  ])('brings a text byte by byte, and nothing else: %#', (bytes, state) => {
+    ['an empty file', '', 'there'],
+    ['umlauts, continued lines and CRLF', '# ä\n\nPEERS="a \\\n b"\r\nWEAVE_TOKEN="\nhunter2\n"', 'there'],
+    ['a NUL byte', 'PEERS=a\n\0\n', 'unreadable'],
+    ['too many lines', '\n'.repeat(1_100), 'unreadable'],
+    ['too many bytes', `# ${'x'.repeat(70_000)}\n`, 'unreadable'],
+  ])('brings a text byte by byte, and nothing else: %s', (_, bytes, state) => {
     stubs();
     writeFileSync(at('env'), bytes);
     const { file } = inspected(null);
