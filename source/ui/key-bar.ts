@@ -1,38 +1,39 @@
 import type { HostAddress } from '../host/inventory.ts';
 import { type Line, lineWidth, span } from './canvas/spans.ts';
 import { commands, labelOf } from './keys/index.ts';
-import { keyLabel } from './keys/key-names.ts';
+import { type KeyName, keyLabel } from './keys/key-names.ts';
 import type { ScreenContext } from './screen-context.ts';
 import type { ScreenName } from './ui-state.ts';
 
 /** Keys that stay where others go for want of room. */
-const kept = ['y', 'Enter', 'Esc', '?', ':', 'l', 'P'];
+const kept: readonly KeyName[] = ['y', 'enter', 'esc', '?', ':', 'l', 'P'];
 
 /** The last line: the keys that work now, each with what it does. `turn`: the key that scrolls, if there is room. */
 export function keyBar(
   scene: ScreenContext,
   on: ScreenName,
   target: HostAddress | null = null,
-  turn?: readonly [key: string, label: string],
+  scrollKey?: readonly [key: KeyName, label: string],
 ): Line {
-  const shown = new Map<string, string>();
+  const shown = new Map<string, { readonly keys: readonly KeyName[]; readonly label: string }>();
   for (const command of commands) {
+    const { keys } = command;
     const label = command.on.includes(on) ? labelOf(command, { scene, on, target }) : null;
-    const key = command.keys.map(keyLabel).join(' ');
-    if (typeof label === 'string' && label !== '' && !shown.has(key)) shown.set(key, label);
+    if (typeof label === 'string' && label !== '' && !shown.has(keys.join()))
+      shown.set(keys.join(), { keys, label });
   }
-  if (turn) shown.set(...turn);
+  if (scrollKey) shown.set(scrollKey[0], { keys: [scrollKey[0]], label: scrollKey[1] });
   const bar = (): Line =>
-    [...shown].flatMap(([key, label], at) => [
+    [...shown.values()].flatMap(({ keys, label }, at) => [
       span(at === 0 ? ' ' : '  '),
-      span(key, 'strong'),
+      span(keys.map(keyLabel).join(' '), 'strong'),
       span(` ${label}`),
     ]);
   const lacksLinks = scene.model.view.missingLinks.length > 0;
-  const isKept = (key: string) =>
+  const isKept = (key: KeyName) =>
     kept.includes(key) || (on === 'grid' && (key === 'q' || (key === 'm' && lacksLinks)));
   while (lineWidth(bar()) > scene.columns) {
-    const last = [...shown.keys()].findLast((key) => !isKept(key));
+    const [last] = [...shown].findLast(([, { keys }]) => !keys.some(isKept)) ?? [];
     if (last === undefined) break;
     shown.delete(last);
   }

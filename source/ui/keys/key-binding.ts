@@ -62,6 +62,8 @@ export type KeyBinding = {
   readonly moves?: true;
   /** A person decides something by it, so its key must come alone. */
   readonly decides?: true;
+  /** The help screen lists the key only if the console has this ability. */
+  readonly requires?: keyof ScreenContext['can'];
   /** The change that it starts. */
   readonly starts?: ChangeKind;
   /** What it does in a change, as the box of the change calls it. */

@@ -39,11 +39,10 @@ export function helpScreen(scene: ScreenContext): Drawing {
     );
   };
   const seen = new Set<string>();
-  const rowOf = ({ keys, help, decides }: KeyBinding): readonly (readonly [string, string])[] => {
+  const rowOf = ({ keys, help, decides, requires }: KeyBinding): readonly (readonly [string, string])[] => {
     const key = keys.map(keyLabel).join(' ');
-    const { change, faults, save } = scene.can;
-    const usable =
-      keys.length > 0 && (change || !decides) && (faults || key !== '!') && (save || key !== 'S');
+    const { can } = scene;
+    const usable = keys.length > 0 && (can.change || !decides) && (requires === undefined || can[requires]);
     if (!usable || seen.has(key + help)) return [];
     seen.add(key + help);
     return [[key, help]];

@@ -26,7 +26,7 @@ export function page(scene: ScreenContext, on: ScreenName, content: Content): Dr
   const where = maxScroll === 0 ? '' : `   lines ${scroll + 1}-${scroll + shown.length} of ${lines.length}`;
   const body = [blank, [span(` ${title}`, 'strong'), span(where)], ...shown];
   const subject = { name, text: copied([line(title), ...lines]) };
-  const turn = scroll < maxScroll ? (['Space', 'page down'] as const) : (['b', 'page up'] as const);
-  const bar = keyBar(scene, on, cursor, maxScroll > 0 ? turn : undefined);
+  const scrollKey = scroll < maxScroll ? ([' ', 'page down'] as const) : (['b', 'page up'] as const);
+  const bar = keyBar(scene, on, cursor, maxScroll > 0 ? scrollKey : undefined);
   return fullScreen(scene, body, bar, { page: room, maxScroll, cursor, subject });
 }
