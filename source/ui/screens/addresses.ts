@@ -1,11 +1,11 @@
-import { width } from '../../base/text/width.ts';
 import { count, percent } from '../../base/text/words.ts';
 import { displayName } from '../../cluster/describe/describe.ts';
 import type { RingVersion, Share } from '../../cluster/ipam/ring.ts';
 import { byNumbers } from '../../host/release.ts';
 import { labelled } from '../canvas/box.ts';
 import { bar } from '../canvas/glyphs.ts';
-import { blank, cell, type Line, line, span } from '../canvas/spans.ts';
+import { blank, type Line, line, span } from '../canvas/spans.ts';
+import { type Column, columnWidth, drawRows } from '../canvas/table.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { page } from './page.ts';
@@ -13,18 +13,21 @@ import { page } from './page.ts';
 const ownerName = ({ nickname, name }: Share): string => nickname || name;
 
 const shareLines = (shares: readonly Share[], columns: number): readonly Line[] => {
-  const label = Math.min(24, Math.max(4, ...shares.map((share) => width(ownerName(share)))));
-  const room = Math.max(4, Math.min(40, columns - label - 32));
-  const byName = shares.toSorted((a, b) => byNumbers(ownerName(a), ownerName(b)));
-  return byName.map((owner): Line => {
-    const { share, size, known } = owner;
-    return [
-      span(`   ${cell(ownerName(owner), label)}  `),
-      span(bar(share, room), known ? 'good' : 'critical'),
-      span(`  ${percent(share).padStart(4)}  ${count(size).padStart(9)}`),
-      span(known ? '' : '  unreachable', 'critical'),
-    ];
-  });
+  const name: Column<Share> = { cell: ownerName, minWidth: 4, maxWidth: 24, padding: [3, 2] };
+  const barWidth = Math.max(4, Math.min(40, columns - columnWidth(name, shares) - 32));
+  return drawRows<Share>(
+    [
+      name,
+      {
+        cell: ({ share, known }) => span(bar(share, barWidth), known ? 'good' : 'critical'),
+        width: barWidth,
+      },
+      { cell: ({ share }) => percent(share), minWidth: 4, align: 'right', padding: [2, 0] },
+      { cell: ({ size }) => count(size), minWidth: 9, align: 'right', padding: [2, 0] },
+      { cell: ({ known }) => span(known ? '' : '  unreachable', 'critical') },
+    ],
+    shares.toSorted((a, b) => byNumbers(ownerName(a), ownerName(b))),
+  );
 };
 
 /** Who owns the addresses, and who disagrees about that. */

@@ -1,4 +1,3 @@
-import { width } from '../../base/text/width.ts';
 import { plural } from '../../base/text/words.ts';
 import { type ConfigTable, configTable } from '../../cluster/describe/config.ts';
 import { displayName } from '../../cluster/describe/describe.ts';
@@ -6,7 +5,8 @@ import { problems } from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { labelled } from '../canvas/box.ts';
 import type { Tone } from '../canvas/palette.ts';
-import { blank, cell, type Line, type Span, span } from '../canvas/spans.ts';
+import { blank, type Line, span } from '../canvas/spans.ts';
+import { type Column, columnWidth, drawTable } from '../canvas/table.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { page } from './page.ts';
@@ -23,24 +23,21 @@ function tableLines(
   { columns }: ConfigTable,
   peers: readonly HostAddress[],
 ): readonly Line[] {
-  const label = Math.max(4, ...peers.map((id) => width(displayName(view, id))));
-  const each = Math.max(1, Math.floor((room - label - 3) / cellWidth));
-  const blocks = Array.from({ length: Math.ceil(columns.length / each) }, (_, at) =>
-    columns.slice(at * each, (at + 1) * each),
+  const name: Column<HostAddress> = { cell: (id) => displayName(view, id), minWidth: 4, padding: [1, 2] };
+  const rules = columns.map(
+    ({ title, cells }): Column<HostAddress> => ({
+      title,
+      width: cellWidth,
+      cell: (id) => {
+        const { state = 'unknown', word = 'unknown' } = cells.find(({ host }) => host === id) ?? {};
+        return span(`${signs[state]} ${word}`, tones[state]);
+      },
+    }),
   );
-  return blocks.flatMap((block): readonly Line[] => [
-    [span(` ${cell('', label)}  `), ...block.map(({ title }) => span(cell(title, cellWidth), 'strong'))],
-    ...peers.map(
-      (id): Line => [
-        span(` ${cell(displayName(view, id), label)}  `),
-        ...block.map(({ cells }): Span => {
-          const { state = 'unknown', word = 'unknown' } = cells.find(({ host }) => host === id) ?? {};
-          return span(cell(`${signs[state]} ${word}`, cellWidth), tones[state]);
-        }),
-      ],
-    ),
-    blank,
-  ]);
+  const perBlock = Math.max(1, Math.floor((room - columnWidth(name, peers) - 3) / cellWidth));
+  return Array.from({ length: Math.ceil(rules.length / perBlock) }, (_, at) =>
+    rules.slice(at * perBlock, (at + 1) * perBlock),
+  ).flatMap((block) => [...drawTable([name, ...block], peers), blank]);
 }
 
 /** What should be the same on all peers, and where it isn't. */

@@ -119,7 +119,7 @@ export function gridScreen(scene: ScreenContext): Drawing {
   const box = found === null ? [] : [...drawBox(found, columns), blank];
   const top = sideBySide(box, box.length > 0 ? links : [], columns);
   const joining = joiningLines(scene);
-  const left = height - 1 - top.length - table.title.length - joining.length;
+  const left = height - 1 - top.length - table.header.length - joining.length;
   // A few lines are left for what is under the peers.
   const page = Math.max(1, Math.min(peers.length, left, Math.max(3, left - Math.min(4, spares.length + 2))));
   const first = windowTop(state.top, cursor, page, peers.length);
@@ -127,8 +127,8 @@ export function gridScreen(scene: ScreenContext): Drawing {
   const more = peers.length - shown.length;
   const none = state.filter === '' ? ' No peers are configured.' : ` No peer matches "${state.filter}".`;
   const rows: readonly Line[] = [
-    ...table.title,
-    ...shown.map((peer, index) => table.row(peer, first + index === cursor)),
+    ...table.header,
+    ...shown.map((peer, index) => table.drawRow(peer, first + index === cursor)),
     ...(more > 0 ? [line(`   ${plural(more, 'more peer')}`)] : []),
     ...joining,
     ...(peers.length === 0 ? [line(none)] : []),
@@ -146,6 +146,6 @@ export function gridScreen(scene: ScreenContext): Drawing {
     subject:
       at === undefined
         ? null
-        : { name: displayName(view, at.id), text: copied([table.row(at, false)]).trimStart() },
+        : { name: displayName(view, at.id), text: copied([table.drawRow(at, false)]).trimStart() },
   });
 }

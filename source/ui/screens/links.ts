@@ -2,26 +2,26 @@ import { width } from '../../base/text/width.ts';
 import { displayName } from '../../cluster/describe/describe.ts';
 import { type LinkState, linkState } from '../../cluster/links.ts';
 import { describeJoining } from '../../cluster/members/joining.ts';
-import type { HostAddress } from '../../host/inventory.ts';
 import type { Model } from '../../session/model.ts';
 import { labelled } from '../canvas/box.ts';
-import { blank, cell, indented, type Line, line, type Span, span } from '../canvas/spans.ts';
+import { blank, indented, type Line, line, type Span, span } from '../canvas/spans.ts';
+import { type Column, drawTable } from '../canvas/table.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { ScreenOf } from '../ui-state.ts';
 import { page } from './page.ts';
 
-const [pending, broken] = [span('◐  ', 'warning'), span('✖  ', 'critical')];
+const [pending, broken] = [span('◐', 'warning'), span('✖', 'critical')];
 
 /** One direction of a link, as a cell of the table. */
 export const linkSign: Readonly<Record<LinkState, Span>> = {
-  established: span('●  ', 'good'),
+  established: span('●', 'good'),
   pending,
   connecting: pending,
   retrying: broken,
   failed: broken,
   none: broken,
-  unknown: span('?  ', 'info'),
+  unknown: span('?', 'info'),
 };
 
 export const linkLegend: Line = [
@@ -30,6 +30,8 @@ export const linkLegend: Line = [
   span('  ✖ no link', 'critical'),
   span('  ? unknown', 'info'),
 ];
+
+const cellWidth = 3;
 
 /** Whether names fit above the cells of the table. */
 const hasShortNames = ({ view }: Model): boolean =>
@@ -43,7 +45,7 @@ const labelWidth = (model: Model): number =>
 
 /** How many peers fit beside each other. */
 const linkTableFits = (model: Model, columns: number): number =>
-  Math.max(1, Math.floor((columns - labelWidth(model)) / 3));
+  Math.max(1, Math.floor((columns - labelWidth(model)) / cellWidth));
 
 /**
  * What each peer says of its link to each other one, from column `from` on. Names that don't fit above the cells are numbers
@@ -52,23 +54,25 @@ const linkTableFits = (model: Model, columns: number): number =>
 export function linkTable(model: Model, columns: number, from = 0, title = ''): readonly Line[] {
   const { view } = model;
   const short = hasShortNames(model);
-  const first = labelWidth(model);
-  const heads = view.peers.map(({ id }, index) => (short ? displayName(view, id) : String(index + 1)));
-  const rowName = (id: HostAddress, index: number) =>
-    `${short ? '' : `${String(index + 1).padStart(2)} `}${displayName(view, id)}`;
-  const shown = view.peers.map((_, index) => index).slice(from, from + linkTableFits(model, columns));
-  return [
-    line(`${cell(title, first)}${shown.map((index) => cell(heads[index] ?? '', 3)).join('')}`, 'strong'),
-    ...view.peers.map(
-      (peer, row): Line => [
-        span(cell(rowName(peer.id, row), first)),
-        ...shown.map((column) => {
-          const state = linkState(peer, view.peers[column]?.id ?? '');
-          return column === row ? span('─  ') : linkSign[state];
-        }),
-      ],
-    ),
-  ];
+  const rows = view.peers.map((peer, index) => ({
+    peer,
+    name: displayName(view, peer.id),
+    number: String(index + 1),
+  }));
+  type Row = (typeof rows)[number];
+  const label: Column<Row> = {
+    title,
+    cell: ({ name, number }) => (short ? name : `${number.padStart(2)} ${name}`),
+    width: labelWidth(model),
+  };
+  const targets = rows.slice(from, from + linkTableFits(model, columns)).map(
+    (target): Column<Row> => ({
+      title: short ? target.name : target.number,
+      cell: (row) => (row === target ? '─' : linkSign[linkState(row.peer, target.peer.id)]),
+      width: cellWidth,
+    }),
+  );
+  return drawTable([label, ...targets], rows);
 }
 
 /** The groups of peers that are linked; one line where all are. */

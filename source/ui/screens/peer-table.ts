@@ -1,59 +1,71 @@
 import { memoize } from '../../base/memoize.ts';
-import { width } from '../../base/text/width.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
 import { describeRow, type PeerRow } from '../../cluster/describe/describe.ts';
 import { wideColumns } from '../canvas/box.ts';
 import { bar, severityGlyph } from '../canvas/glyphs.ts';
-import { cell, type Line, line, span } from '../canvas/spans.ts';
+import { type Line, span } from '../canvas/spans.ts';
+import { type Column, layOutTable } from '../canvas/table.ts';
 import type { ScreenContext } from '../screen-context.ts';
-import { clamp } from '../ui-state.ts';
 
-const rowsOf = memoize((view: ClusterView) => view.peers.map((peer) => describeRow(view, peer)));
+/** The texts of a peer, and its share of the addresses from 0 to 1. */
+type Row = PeerRow & { readonly fraction: number };
 
-/** The title of the table, where there is room for one, and a way to draw each row of it. */
-export function peerTable(scene: ScreenContext): {
-  readonly title: readonly Line[];
-  readonly row: (peer: PeerView, cursor: boolean) => Line;
+const toRow = (view: ClusterView, peer: PeerView): Row => ({
+  ...describeRow(view, peer),
+  fraction: peer.ipam.share ?? 0,
+});
+
+const allRows = memoize((view: ClusterView) => view.peers.map((peer) => toRow(view, peer)));
+
+/** Returns the first columns of both layouts: cursor, state, name and address. */
+const identityColumns = (maxName: number, maxAddress: number): readonly Column<Row>[] => [
+  {
+    title: 'PEER',
+    cell: (_, isSelected) => span(isSelected ? '▸' : ' ', 'strong'),
+    width: 1,
+    padding: [1, 1],
+  },
+  { cell: ({ state }) => span(`${severityGlyph[state.tone]} ${state.text}`, state.tone), minWidth: 2 },
+  {
+    cell: ({ name }, isSelected) => span(name, isSelected ? 'strong' : 'plain'),
+    minWidth: 2,
+    maxWidth: maxName,
+    padding: [2, 2],
+  },
+  { title: 'address', cell: ({ address }) => address, minWidth: 7, maxWidth: maxAddress, padding: [0, 3] },
+];
+
+const wideLayout: readonly Column<Row>[] = [
+  ...identityColumns(20, 24),
+  { title: 'links', cell: ({ links }) => links, width: 11 },
+  { title: 'addresses', cell: ({ fraction }) => bar(fraction, 10), width: 10 },
+  { cell: ({ share }) => share, width: 4, align: 'right', padding: [1, 3] },
+  { title: 'config', cell: ({ files }) => span(files.text, files.tone) },
+];
+
+/** Returns the columns for a narrow terminal. It shows no header, so the cells name themselves. */
+const narrowLayout = (peerCount: number): readonly Column<Row>[] => [
+  ...identityColumns(12, 15),
+  {
+    cell: ({ links }) => `links ${links}`,
+    width: `links ${peerCount} of ${peerCount}`.length,
+    padding: [0, 3],
+  },
+  { cell: ({ share }) => `addresses ${share}` },
+];
+
+/** Lays out the table of peers on the grid. `header` has no lines in a narrow terminal. */
+export function peerTable({ model: { view }, columns }: ScreenContext): {
+  readonly header: readonly Line[];
+  readonly drawRow: (peer: PeerView, isSelected: boolean) => Line;
 } {
-  const { view } = scene.model;
-  const wide = scene.columns >= wideColumns;
-  const rows = rowsOf(view);
-  // All rows share these widths, so that nothing moves while the list scrolls.
-  const widest = (of: (row: PeerRow) => string): number => Math.max(0, ...rows.map((row) => width(of(row))));
-  const stateWidth = widest(({ state }) => state.text);
-  const nameWidth = clamp(
-    widest(({ name }) => name),
-    2,
-    wide ? 20 : 12,
+  const isWide = columns >= wideColumns;
+  const { header, drawRow } = layOutTable(
+    isWide ? wideLayout : narrowLayout(view.peers.length),
+    allRows(view),
   );
-  const addressWidth = clamp(
-    widest(({ address }) => address),
-    7,
-    wide ? 24 : 15,
-  );
-  const title = [
-    ` ${cell('PEER', stateWidth + nameWidth + 8)}`,
-    cell('address', addressWidth + 3),
-    cell('links', 11),
-    cell('addresses', 18),
-    'config',
-  ];
-  const row = (peer: PeerView, cursor: boolean): Line => {
-    const { state, name, address, links, share, files } = describeRow(view, peer);
-    const start = [
-      span(cursor ? ' ▸ ' : '   ', 'strong'),
-      span(`${severityGlyph[state.tone]} ${cell(state.text, stateWidth)}`, state.tone),
-      span(`  ${cell(name, nameWidth)}  `, cursor ? 'strong' : 'plain'),
-      span(cell(address, addressWidth)),
-    ];
-    if (wide)
-      return [
-        ...start,
-        span(`   ${cell(links, 11)}${bar(peer.ipam.share ?? 0, 10)} ${cell(share, 4, 'right')}   `),
-        span(files.text, files.tone),
-      ];
-    const linksWidth = Math.max(6, 4 + 2 * String(view.peers.length).length);
-    return [...start, span(`   links ${cell(links, linksWidth)}   addresses ${share}`)];
+  return {
+    header: isWide ? [header] : [],
+    drawRow: (peer, isSelected) => drawRow(toRow(view, peer), isSelected),
   };
-  return { title: wide ? [line(title.join(''), 'strong')] : [], row };
 }

@@ -5,7 +5,8 @@ import { electionLines } from '../../cluster/describe/election.ts';
 import { electionSubject, readElection, waits } from '../../cluster/ipam/election.ts';
 import { type Box, besideOrBelow, boxRoom, drawBox, labelled, spread, wideColumns } from '../canvas/box.ts';
 import { severityGlyph } from '../canvas/glyphs.ts';
-import { blank, cell, type Line, line, span, wrap } from '../canvas/spans.ts';
+import { blank, type Line, line, span, wrap } from '../canvas/spans.ts';
+import { drawRows } from '../canvas/table.ts';
 import { copied, type Drawing, fullScreen } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
 import { whyNotNow } from '../keys/start.ts';
@@ -17,8 +18,10 @@ function stateLines({ model: { view } }: ScreenContext): readonly Line[] {
   const stateOf = (peer: PeerView) => (peer.reported ? 'up' : describePeer(peer, view).text);
   const states = Map.groupBy(view.peers, stateOf);
   const names = (peers: readonly PeerView[]) => peers.map(({ id }) => displayName(view, id)).join('  ');
-  const label = Math.max(...[...states.keys()].map((state) => state.length));
-  return [...states].map(([state, peers]) => line(`  ${cell(state, label)}   ${names(peers)}`));
+  return drawRows(
+    [{ cell: ([state]) => state, padding: [2, 3] }, { cell: ([, peers]) => names(peers) }],
+    [...states],
+  );
 }
 
 /** What prime waits for: how many peers are missing, which, and why. */
