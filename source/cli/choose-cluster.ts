@@ -14,20 +14,24 @@ type Choice =
   | { readonly kind: 'one'; readonly cluster: Cluster }
   | { readonly kind: 'several'; readonly names: readonly string[] };
 
-const overridesOf = (options: CommonOptions): Overrides => {
+/** Returns the options of the command line that override settings of the config. */
+const configOverrides = (options: CommonOptions): Overrides => {
   const { user, port, jump, identity, interval, readOnly } = options;
   const naming = options.isDemo ? undefined : namingOf(options) || undefined;
   const given = Object.entries({ user, port, jump, identity, interval, readOnly, naming });
   return Object.fromEntries(given.filter(([, value]) => value !== undefined));
 };
 
-/** Whether `weave-console WORD` opens a cluster of the config, although it is a command now. */
+/**
+ * Whether `word` is the name of a cluster in the config, while no option chooses a cluster. `weave-console WORD` can
+ * then open that cluster, although a command has the same name.
+ */
 export const hidesCommand = (word: string, options: CommonOptions): boolean =>
   options.cluster === undefined &&
   options.peers === undefined &&
   Object.hasOwn(loadConfig(options.config)?.config.clusters ?? {}, word);
 
-/** The options for a word that names a cluster of the config, or a host as for ssh. */
+/** Adds a positional word to the options: as `cluster` if the config has that name, otherwise as a `[USER@]HOST`. */
 export const optionsNaming = (word: string | undefined, options: CommonOptions): CommonOptions => {
   if (word === undefined) return options;
   if (options.peers !== undefined) throw new UsageProblem(`Name either ${word} or --peers, not both.`);
@@ -39,7 +43,7 @@ export const optionsNaming = (word: string | undefined, options: CommonOptions):
 
 /** Finds the cluster by `--peers`, `--config` and `--cluster`. Throws UsageProblem. */
 export const chooseCluster = async (options: CommonOptions): Promise<Choice> => {
-  const over = overridesOf(options);
+  const over = configOverrides(options);
   if (options.peers !== undefined)
     return { kind: 'one', cluster: await namedCluster(options.peers, options, over) };
   const loaded = loadConfig(options.config);
@@ -66,12 +70,12 @@ export const chooseCluster = async (options: CommonOptions): Promise<Choice> => 
   const isHidden = Object.values(procedures).some(
     ({ command, yieldsToCluster }) => yieldsToCluster && command === name,
   );
-  const named = isHidden ? overridesOf({ ...options, cluster: name }) : over;
+  const named = isHidden ? configOverrides({ ...options, cluster: name }) : over;
   const spares = stored.clusters[name]?.spares?.map(({ address }) => address);
   return { kind: 'one', cluster: { ...(await configuredCluster(path, name, cluster, named)), spares } };
 };
 
-/** The one cluster that was asked for, with all its hosts even if only one was named. Throws UsageProblem. */
+/** Loads the one cluster that the options name. If they name a single host, asks it for its peers. Throws UsageProblem. */
 export const theCluster = async (options: CommonOptions): Promise<Cluster> => {
   const choice = await chooseCluster(options);
   if (choice.kind === 'several')
@@ -83,7 +87,7 @@ export const theCluster = async (options: CommonOptions): Promise<Cluster> => {
   const { parts } = await connect(cluster.inventory);
   const state = await pollHostOnce(host, parts.pollerOf(host)).finally(parts.close);
   const found = await cluster.discover(state);
-  // To look once more would drop the host that a change adds to the inventory.
+  // Discovering the peers once more would drop the host that a change adds to the inventory.
   return found === null ? cluster : { ...cluster, inventory: found, discover: undefined };
 };
 
@@ -94,12 +98,14 @@ const withHost = async (cluster: Cluster, address: string): Promise<Cluster> => 
   return { ...cluster, inventory: { ...inventory, hosts } };
 };
 
-const only = ({ inventory, ...cluster }: Cluster, isKept: (address: string) => boolean): Cluster => ({
+const filterHosts = ({ inventory, ...cluster }: Cluster, isKept: (address: string) => boolean): Cluster => ({
   ...cluster,
   inventory: { ...inventory, hosts: inventory.hosts.filter(({ address }) => isKept(address)) },
 });
 
-/** The cluster with the hosts that a change needs: also the one to add; for a new cluster, only those that were named. */
+/**
+ * Returns the cluster with the hosts that a change needs: also the host to add; for a new cluster, only the named hosts.
+ */
 export const clusterFor = async (
   kind: ChangeKind,
   addresses: readonly string[],
@@ -107,17 +113,19 @@ export const clusterFor = async (
 ): Promise<Cluster> => {
   const [first] = addresses;
   if (first === undefined)
-    return kind === 'bootstrap' ? only(cluster, (address) => !cluster.spares?.includes(address)) : cluster;
+    return kind === 'bootstrap'
+      ? filterHosts(cluster, (address) => !cluster.spares?.includes(address))
+      : cluster;
   if (kind === 'add-peer') {
     const wider = await withHost(cluster, first);
-    // Else a host of the config would count twice: by its address, and by its name.
+    // A host of the config must not count twice: by its address, and by its name.
     const isKnown = wider !== cluster && isIP(first) === 0 && (await isHostName(first, cluster.inventory));
     return isKnown ? cluster : wider;
   }
   if (kind !== 'bootstrap') return cluster;
   let whole = cluster;
   for (const address of addresses) whole = await withHost(whole, address);
-  return only(whole, (address) => addresses.includes(address));
+  return filterHosts(whole, (address) => addresses.includes(address));
 };
 
 /** Throws UsageProblem if the config or `--read-only` forbids changes. */

@@ -16,23 +16,24 @@ import type { CommonOptions } from './options.ts';
 export type Cluster = InventoryReading & {
   /** Hosts that a config of format 1 keeps out of a new cluster. */
   readonly spares?: readonly string[];
-  /** Any other host, reached like the first one. Throws UsageProblem. */
+  /** Returns the config for any other address, which is reached like the first host. Throws UsageProblem. */
   readonly hostAt: (address: string) => Promise<HostConfig>;
   /** Adds a new peer to the config. */
   readonly addHost: (address: string) => void;
-  /** Set if a single host was named: the whole cluster that it lists, or null. */
+  /** Returns the inventory of all peers that this host lists, or null. Set only if a single host was named. */
   readonly discover?: (host: HostState) => Promise<Inventory | null>;
-  /** Set if the cluster is in no config: saves it, and says how to open it. */
+  /** Saves the cluster in the config, and returns a message on how to open it. Set only if it is in no config. */
   readonly save?: () => string;
 };
 
-/** Reads each host from ssh_config once. */
+/** The reader of ssh_config. It is shared, so that each host is looked up only once. */
 const sshConfig = createSshConfig();
 
 const wholeInventory = async (name: string, config: ClusterConfig, over: Overrides): Promise<Inventory> =>
   (await readInventory(name, config, over, sshConfig)).whole();
 
-const likeFirst = ({ hosts }: ClusterConfig, address: string): HostEntry => ({
+/** Returns a config entry for this address with the settings of the first host. */
+const entryLikeFirstHost = ({ hosts }: ClusterConfig, address: string): HostEntry => ({
   ...hosts[0],
   host: undefined,
   address,
@@ -43,11 +44,15 @@ const hostAt = async (config: ClusterConfig, over: Overrides, address: string): 
     throw new UsageProblem(
       `${JSON.stringify(address)} is not an address. Use a host name or an IP address, without port and user.`,
     );
-  const { hosts } = await wholeInventory('', { ...config, hosts: [likeFirst(config, address)] }, over);
+  const { hosts } = await wholeInventory(
+    '',
+    { ...config, hosts: [entryLikeFirstHost(config, address)] },
+    over,
+  );
   return hosts[0] as HostConfig;
 };
 
-/** A cluster of the config file. */
+/** Builds the `Cluster` for an entry of the config file at `path`. */
 export const configuredCluster = async (
   path: string,
   name: string,
@@ -56,11 +61,14 @@ export const configuredCluster = async (
 ): Promise<Cluster> => ({
   ...(await readInventory(name, config, over, sshConfig)),
   hostAt: (address) => hostAt(config, over, address),
-  addHost: (address) => addHost(path, name, likeFirst(config, address)),
+  addHost: (address) => addHost(path, name, entryLikeFirstHost(config, address)),
 });
 
-/** The cluster that one host listed. If ssh_config says nothing about the others, they are reached like this host. */
-const listedCluster = async (
+/**
+ * Builds a config from the peers that the host `named` lists. If ssh_config says nothing about the others, they are
+ * reached like that host.
+ */
+const configFromListedPeers = async (
   named: string,
   { members, itself, resolved }: ListedMembers,
   { user, port }: Overrides,
@@ -70,19 +78,21 @@ const listedCluster = async (
   // ssh_config says about this name what it says about every host.
   const anyHost = 'nobody.invalid';
   await sshConfig.learn([...addresses, named, anyHost].map(target));
-  const settingsOf = (way: SshWay | null): Readonly<Record<string, unknown>> =>
+  const sshSettings = (way: SshWay | null): Readonly<Record<string, unknown>> =>
     way === null ? {} : { user: way.user, port: way.port, jump: way.proxyJump, identity: way.identity };
-  const usual = settingsOf(sshConfig.way(target(anyHost)));
+  const usual = sshSettings(sshConfig.way(target(anyHost)));
   const ownSettings = (host: string): Partial<ClusterConfig> =>
     Object.fromEntries(
-      Object.entries(settingsOf(sshConfig.way(target(host)))).filter(
+      Object.entries(sshSettings(sshConfig.way(target(host)))).filter(
         ([key, value]) => value !== undefined && JSON.stringify(value) !== JSON.stringify(usual[key]),
       ),
     );
   const others = addresses.filter((address) => address !== itself);
   const areKnown = others.some((host) => Object.keys(ownSettings(host)).length > 0);
-  /** A name that only the peers know is reached by the address that they find for it. */
-  const hostOf = async (address: string): Promise<HostEntry> => {
+  /**
+   * Returns the entry of a peer. A name that only the peers can resolve is reached by the address that they find for it.
+   */
+  const hostEntry = async (address: string): Promise<HostEntry> => {
     if (address === itself) return address === named ? { address } : { address, host: named };
     const [way, ip] = [sshConfig.way(target(address)), resolved[address]];
     const isDirect =
@@ -95,10 +105,10 @@ const listedCluster = async (
       !(await lookup(address).then(Boolean, () => false));
     return isUnknown ? { address, host: ip } : { address };
   };
-  return { ...(areKnown ? {} : ownSettings(named)), hosts: await Promise.all(addresses.map(hostOf)) };
+  return { ...(areKnown ? {} : ownSettings(named)), hosts: await Promise.all(addresses.map(hostEntry)) };
 };
 
-/** The hosts of `--peers`, which need no config. */
+/** Builds the `Cluster` for the hosts of `--peers`, which need no config. Throws UsageProblem. */
 export const namedCluster = async (
   peers: readonly string[],
   { cluster: given, config: file }: CommonOptions,
@@ -117,7 +127,7 @@ export const namedCluster = async (
     ...(await readInventory(name, config, over, sshConfig)),
     hostAt: (address) => hostAt(config, over, address),
     addHost: (address) => {
-      const host = likeFirst(config, address);
+      const host = entryLikeFirstHost(config, address);
       if (saved !== null) addHost(saved.path, saved.name, host);
       else if (config.hosts.every((one) => one.address !== address))
         config = { ...config, hosts: [...config.hosts, host] };
@@ -133,7 +143,7 @@ export const namedCluster = async (
       discover: async (host: HostState) => {
         const listed = listedMembers(host);
         if (listed === null) return null;
-        config = await listedCluster(first, listed, over);
+        config = await configFromListedPeers(first, listed, over);
         return wholeInventory(name, config, over);
       },
     }),

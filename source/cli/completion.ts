@@ -3,7 +3,7 @@ import { loadConfig } from '../disk/config.ts';
 import type { CommandLine } from './options.ts';
 import { doneWith } from './terminal.ts';
 
-/** Each asks this program what may follow. The shell completes file names. */
+/** The completion script for each shell. It asks this program what may follow; the shell itself completes file names. */
 export const scripts = {
   bash: `_weave_console() {
   local IFS=$'\\n'
@@ -22,6 +22,7 @@ complete -c weave-console -l config -r -F
 complete -c weave-console -l identity -r -F`,
 } as const;
 
+/** Registers `completion`, and the hidden command `complete` that the scripts call. */
 export const completionCommand = ({ program, start }: CommandLine): void => {
   program
     .command('completion')
@@ -34,11 +35,11 @@ export const completionCommand = ({ program, start }: CommandLine): void => {
     .action((words: string[]) => start(() => doneWith(...complete(program, words, clusterNames)), { words }));
 };
 
-/** Only names that no shell takes for more than a name. */
+/** Returns the names of the configured clusters, except those with characters that a shell could interpret. */
 const clusterNames = (): readonly string[] =>
   Object.keys(loadConfig()?.config.clusters ?? {}).filter((name) => /^[\w.-]+$/.test(name));
 
-/** The words that may stand in place of the last one, which may be incomplete. */
+/** Returns the completions for the last of `words`, which may be incomplete. */
 export const complete = (
   program: Command,
   words: readonly string[],

@@ -27,29 +27,34 @@ const example = `{
 }
 `;
 
-type File = { readonly config?: string };
-type Added = File & {
+type FileOption = { readonly config?: string };
+type NewCluster = FileOption & {
   readonly name: string;
   readonly hosts: readonly string[];
   readonly settings: Omit<ClusterConfig, 'hosts'>;
 };
 
-type Lists = { readonly [list in 'hosts' | 'peers' | 'spares']?: readonly string[] };
+type HostListOptions = { readonly [list in 'hosts' | 'peers' | 'spares']?: readonly string[] };
 
-const formerList = (flags: string): Option => new Option(flags).argParser(list).conflicts('hosts').hideHelp();
+/** Returns a hidden option of earlier releases that `--hosts` replaces. */
+const legacyListOption = (flags: string): Option =>
+  new Option(flags).argParser(list).conflicts('hosts').hideHelp();
 
+/** Registers `config` with its subcommands `list`, `path`, `edit` and `add`. */
 export const configCommand = ({ program, start }: CommandLine): void => {
   const group = program.command('config').description('the clusters that this console knows');
   const add = (name: string): Command => group.command(name).option('--config <FILE>', 'another config file');
   add('list')
     .description('each cluster and its hosts')
-    .action((file: File) => start((input) => doneWith(...listClusters(input)), file));
+    .action((file: FileOption) => start((input) => doneWith(...listClusters(input)), file));
   add('path')
     .description('where the config file is')
-    .action((file: File) => start(({ config }) => doneWith(loadConfig(config)?.path ?? configPath()), file));
+    .action((file: FileOption) =>
+      start(({ config }) => doneWith(loadConfig(config)?.path ?? configPath()), file),
+    );
   add('edit')
     .description('open the config file in your editor, and save it only if it is valid')
-    .action((file: File) =>
+    .action((file: FileOption) =>
       start(({ config }) => {
         needTerminal({ color: true }, 'config edit', 'To add a cluster: weave-console config add');
         return doneWith(editConfig(config, process.env.VISUAL || process.env.EDITOR || 'vi'));
@@ -59,11 +64,11 @@ export const configCommand = ({ program, start }: CommandLine): void => {
     .description('save a cluster in the config file; connects to no host')
     .argument('<NAME>', 'a name for the cluster')
     .option('--hosts <LIST>', 'addresses as in PEERS, with commas; also of hosts to add later', list)
-    .addOption(formerList('--peers <LIST>'))
-    .addOption(formerList('--spares <LIST>'))
+    .addOption(legacyListOption('--peers <LIST>'))
+    .addOption(legacyListOption('--spares <LIST>'))
     .addOption(new Option('--color <COLOR>', 'the colour of its name on the screen').choices(colors))
     .option('--read-only', 'this console can only look at it')
-    .action((name: string, options: File & Lists, command: Command) => {
+    .action((name: string, options: FileOption & HostListOptions, command: Command) => {
       const { config, peers, spares = [], hosts = peers, ...settings } = options;
       if (hosts === undefined) command.error("error: required option '--hosts <LIST>' not specified");
       const added = { name, hosts: [...hosts, ...spares], settings, ...(config && { config }) };
@@ -71,7 +76,8 @@ export const configCommand = ({ program, start }: CommandLine): void => {
     });
 };
 
-export const listClusters = ({ config }: File): readonly string[] => {
+/** Returns the output of `config list`: one line for each cluster, with its hosts. */
+export const listClusters = ({ config }: FileOption): readonly string[] => {
   const loaded = loadConfig(config);
   return loaded === null
     ? ['No cluster is configured yet. To add one: weave-console config add NAME --hosts 10.0.0.11,...']
@@ -80,7 +86,8 @@ export const listClusters = ({ config }: File): readonly string[] => {
       );
 };
 
-export const addToConfig = ({ name, hosts, settings, config }: Added): readonly string[] => {
+/** Saves a new cluster in the config file, and returns the lines to print. */
+export const addToConfig = ({ name, hosts, settings, config }: NewCluster): readonly string[] => {
   const { path } = addCluster(name, { ...settings, hosts: hosts.map((address) => ({ address })) }, config);
   return [`Saved ${name} in ${path}. To open it:`, `  ${sameCluster([], { cluster: name, config })}`];
 };
@@ -98,7 +105,10 @@ const temporaryCopy = (content: Uint8Array): string => {
   }
 };
 
-/** Edits a copy with `editor`, a command line as in $EDITOR. Throws UsageProblem if the new text is not valid. */
+/**
+ * Lets a person edit a copy of the config with `editor`, a command line as in $EDITOR, and saves it if it is valid.
+ * Returns the message to print. Throws UsageProblem.
+ */
 export const editConfig = (file: string | undefined, editor: string): string => {
   const path = file === undefined ? configPath() : resolve(file);
   const before = readConfigFile(path);

@@ -8,19 +8,20 @@ import { pollOnce } from '../session/polling/poll-once.ts';
 import type { SessionParts } from '../session/session.ts';
 import type { Questions } from '../ssh/login/questions.ts';
 
-/** What a session needs of the hosts. What may change them is apart. */
+/** The access to the hosts of a cluster. Shells that can change a host are apart from those that only read. */
 export type Connections = {
+  /** All that `openSession` needs to poll the hosts. */
   readonly parts: SessionParts;
   readonly read: (id: HostAddress) => RemoteShell;
   readonly change: (id: HostAddress) => ChangingShell;
 };
 
-/** Tells a person why a command takes long. Scripts are told nothing. */
+/** Prints to stderr why a command takes long, but only in a terminal: scripts get nothing. */
 export const sayWaiting = (text: string): void => {
   if (process.stderr.isTTY) process.stderr.write(`${text}\n`);
 };
 
-/** `questions`: asks a person for passwords and host keys. */
+/** Sets up the SSH connections to the hosts of an inventory. `questions` asks a person for passwords and host keys. */
 export const connect = async (inventory: Inventory, questions?: Questions): Promise<Connections> => {
   // Loaded late, because `--help` needs no ssh2.
   const { createFleet } = await import('../ssh/fleet.ts');
@@ -31,7 +32,7 @@ export const connect = async (inventory: Inventory, questions?: Questions): Prom
     questions,
     onSlow: questions ? undefined : ({ text }) => sayWaiting(text),
   });
-  // Made at the first reading: loading node:crypto would delay the first frame.
+  // The salt is made at the first reading: loading node:crypto would delay the first frame.
   let made: string | undefined;
   const salt = () => (made ??= randomBytes(16).toString('hex'));
   return {
@@ -47,7 +48,10 @@ export const connect = async (inventory: Inventory, questions?: Questions): Prom
   };
 };
 
-/** Polls every host once, and closes the connections after `work`. `target`: a host that must be waited for. */
+/**
+ * Polls every host once, runs `work` on the result, and closes the connections. `target`: a host to wait for, even if it
+ * is a spare.
+ */
 export const withPoll = async <T>(
   hosts: Inventory | Connections,
   work: (view: ClusterView, read: Connections['read']) => T | Promise<T>,

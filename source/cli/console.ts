@@ -5,7 +5,10 @@ import { exitCode } from './exit-code.ts';
 import { type CommonOptions, resumeCommand, sameCluster } from './options.ts';
 import { needTerminal } from './terminal.ts';
 
-/** `weave-console` without a command. */
+/**
+ * Runs `weave-console` without a command: opens the console, after a menu if there are several clusters. Returns the
+ * exit code.
+ */
 export const openCluster = async (options: CommonOptions): Promise<number> => {
   const terminal = needTerminal(
     options,
@@ -23,13 +26,20 @@ export const openCluster = async (options: CommonOptions): Promise<number> => {
 };
 
 /** A word that is no command, and the commands that are like it. */
-type Word = { readonly word: string; readonly similar: string };
+type UnknownWord = { readonly word: string; readonly similar: string };
 
-/** `weave-console prod` opens a cluster of the config, `weave-console ops@web1` the cluster of a host, named as for ssh. */
-export const openNamed = async ({ word, similar, ...options }: CommonOptions & Word): Promise<number> => {
+/**
+ * Runs `weave-console WORD`: opens a cluster of the config (`prod`), or the cluster of a host named as for ssh
+ * (`ops@web1`).
+ */
+export const openNamed = async ({
+  word,
+  similar,
+  ...options
+}: CommonOptions & UnknownWord): Promise<number> => {
   const named = optionsNaming(word, options);
   if (named.peers === undefined) return openCluster(named);
-  if (similar !== '' || !(await isFound(named)))
+  if (similar !== '' || !(await canResolveHost(named)))
     throw new UsageProblem(
       `${JSON.stringify(word)} is neither a command nor a host that can be found. ` +
         (similar === ''
@@ -39,8 +49,8 @@ export const openNamed = async ({ word, similar, ...options }: CommonOptions & W
   return openCluster(named);
 };
 
-/** Whether the name leads to an address. If another host is on the way, only that one knows. */
-const isFound = async (options: CommonOptions): Promise<boolean> => {
+/** Whether the host's name resolves. Behind a jump host or proxy it is assumed to, since only that one can tell. */
+const canResolveHost = async (options: CommonOptions): Promise<boolean> => {
   const choice = await chooseCluster(options);
   const [host] = choice.kind === 'one' ? choice.cluster.inventory.hosts : [];
   if (host === undefined || host.jump.length > 0 || host.ssh?.hasProxyCommand || host.unresolved) return true;

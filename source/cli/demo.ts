@@ -27,6 +27,7 @@ type Options = Pick<CommonOptions, 'color' | 'ascii' | 'interval'> & {
   readonly headless?: boolean;
 };
 
+/** Registers `demo`, which opens the console on the demo cluster. */
 export const demoCommand = ({ program, start }: CommandLine): void => {
   displayOptions(program.command('demo'))
     .description('try the console on a simulated cluster')
@@ -40,10 +41,10 @@ export const demoCommand = ({ program, start }: CommandLine): void => {
     .option('--speed <FACTOR>', 'how much faster than real weave', number('FACTOR', 0.1, 100, false), 1)
     .option('--seed <N>', 'the same names and addresses each time', number('N', 0, 2 ** 31 - 1, true))
     .option('--headless', 'only the cluster: prints the path of its config file as JSON')
-    .action((options: Options) => start<Options>(demo, options));
+    .action((options: Options) => start<Options>(runDemo, options));
 };
 
-/** No change runs without its log. A user without a home still gets to practise: the logs then end with the cluster. */
+/** Whether the folder for logs is writable. No change runs without its log, so otherwise the demo uses its own folder. */
 const canKeepLogs = (): boolean => {
   try {
     mkdirSync(journalFolder(), { recursive: true, mode: 0o700 });
@@ -54,8 +55,8 @@ const canKeepLogs = (): boolean => {
   }
 };
 
-const demo = async (options: Options): Promise<number> => {
-  if (options.headless) return runCluster(options);
+const runDemo = async (options: Options): Promise<number> => {
+  if (options.headless) return runHeadless(options);
   const terminal = needTerminal(options, 'demo', 'To run only the cluster: weave-console demo --headless');
   const [{ openConsole }, child] = await Promise.all([import('./open-console.tsx'), startChild()]);
   try {
@@ -75,7 +76,7 @@ const demo = async (options: Options): Promise<number> => {
 };
 
 /** Runs the cluster until it is stopped. Prints a line of JSON when it is up. */
-const runCluster = async ({ scenario, weave, speed, peers, seed, interval }: Options): Promise<number> => {
+const runHeadless = async ({ scenario, weave, speed, peers, seed, interval }: Options): Promise<number> => {
   const stopped = untilStopped();
   const { startDemo } = await import('../demo/cluster.ts');
   const cluster = await startDemo({ scenario, release: weave, user: myName(), speed, peers, seed, interval });
@@ -91,7 +92,7 @@ const runCluster = async ({ scenario, weave, speed, peers, seed, interval }: Opt
 
 type Child = { readonly config: string; readonly faults: Faults; readonly stop: () => Promise<void> };
 
-/** Starts this command with `--headless`. Its own process takes no time from the console. */
+/** Starts the demo cluster as a child process with `--headless`, so that it takes no time from the console. */
 const startChild = (): Promise<Child> =>
   new Promise((resolve, reject) => {
     const args = isSea() ? process.argv.slice(2) : [...process.execArgv, ...process.argv.slice(1)];

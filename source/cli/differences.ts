@@ -9,7 +9,11 @@ import { type Snapshot, takenAt } from '../snapshot/format.ts';
 import { withPoll } from './connect.ts';
 import { replay } from './replay.ts';
 
-const factsOf = (view: ClusterView, id: HostAddress): Record<string, string | null | undefined> | null => {
+/** Returns the facts of a peer that are compared, by the name that is printed; null if it is no peer. */
+const comparedFacts = (
+  view: ClusterView,
+  id: HostAddress,
+): Record<string, string | null | undefined> | null => {
   const peer = view.peers.find((one) => one.id === id);
   if (peer === undefined) return null;
   const { name, state, links, share, files } = describeRow(view, peer);
@@ -28,38 +32,42 @@ const factsOf = (view: ClusterView, id: HostAddress): Record<string, string | nu
   };
 };
 
+/** Returns the titles of the findings that `view` has and `other` lacks. */
 const findingsOnlyIn = (view: ClusterView, other: ClusterView): readonly string[] => {
   const keyOf = ({ id, peers }: Finding) => `${id} ${peers.toSorted()}`;
   const others = findingsOf(other).map(keyOf);
   return findingsOf(view).flatMap((one) => (others.includes(keyOf(one)) ? [] : one.title));
 };
 
-/** How the peers and findings of `after` differ, as indented lines. */
+/** Describes how the peers and findings of `after` differ from `before`, as indented lines. */
 export const differences = (before: ClusterView, after: ClusterView): readonly string[] => {
-  const ofPeer = (id: string): readonly string[] => {
-    const [was, is] = [factsOf(before, id), factsOf(after, id)];
+  const peerDifferences = (id: string): readonly string[] => {
+    const [was, is] = [comparedFacts(before, id), comparedFacts(after, id)];
     if (!was || !is) return [`${id}: ${is ? 'a new peer' : 'no longer a peer'}`];
     return Object.keys(was)
       .filter((key) => was[key] !== is[key])
       .map((key) => `${id}: ${key} ${is[key] ?? 'unknown'} (was ${was[key] ?? 'unknown'})`);
   };
   return [
-    ...[...new Set([...before.peers, ...after.peers].map(({ id }) => id))].flatMap(ofPeer),
+    ...[...new Set([...before.peers, ...after.peers].map(({ id }) => id))].flatMap(peerDifferences),
     ...findingsOnlyIn(after, before).map((title) => `new finding: ${title}`),
     ...findingsOnlyIn(before, after).map((title) => `finding is gone: ${title}`),
   ].map((line) => `  ${line}`);
 };
 
-/** The pauses between the comparisons of a new copy, in ms. Its peers need some seconds to notice what was broken. */
-const SETTLING = [2_000, 3_000, 4_000];
+/**
+ * The pauses between the comparisons of a new rehearsal cluster, in ms. Its peers need some seconds to notice what was
+ * broken.
+ */
+const SETTLE_DELAYS = [2_000, 3_000, 4_000];
 
-/** Compares until nothing differs or the copy has had its time, and returns the last differences. */
+/** Repeats `compare` until it finds no differences or `SETTLE_DELAYS` are used up, and returns the last differences. */
 export const onceSettled = async (
   compare: () => Promise<readonly string[]>,
   wait: (delay: number) => Promise<unknown>,
 ): Promise<readonly string[]> => {
   let lines = await compare();
-  for (const delay of SETTLING) {
+  for (const delay of SETTLE_DELAYS) {
     if (lines.length === 0) break;
     await wait(delay);
     lines = await compare();
@@ -67,6 +75,7 @@ export const onceSettled = async (
   return lines;
 };
 
+/** Describes how the cluster has changed since a snapshot was taken, as lines to print. */
 export const differencesSince = async (snapshot: Snapshot, view: ClusterView): Promise<readonly string[]> => {
   if (!snapshot.hosts.some(({ address }) => view.peers.some(({ id }) => id === address)))
     return ['The snapshot has none of these peers: it is anonymous, or of another cluster.'];

@@ -2,7 +2,7 @@ import type { ClusterView } from '../cluster/cluster-view.ts';
 import { findingsOf } from '../findings/index.ts';
 import type { StatusDocument } from '../findings/status-schema.ts';
 
-/** docs/reference.md lists them, too. */
+/** The exit codes of the program. docs/reference.md lists them, too. */
 export const exitCode = {
   done: 0,
   failed: 1,
@@ -16,6 +16,7 @@ export const exitCode = {
   resultUnknown: 8,
 } as const;
 
+/** The table of exit codes for `--help`. */
 export const exitCodeHelp = `
 Exit codes:
   0  healthy, or done                 5  no peer answers
@@ -25,7 +26,7 @@ Exit codes:
      or a check blocks the plan
   4  no quorum, or prime is waiting`;
 
-/** The exit code of `status`. A change that runs is no problem while all peers are ready. */
+/** Returns the exit code of `status`. A running change is no problem while all peers are ready. */
 export const statusCode = (view: ClusterView, lock: StatusDocument['lock']['state']): number => {
   const polls = view.peers.map(({ host }) => host.poll);
   const isAnswered = view.peers.some(

@@ -8,12 +8,13 @@ import type { HostConfig, Inventory } from '../host/inventory.ts';
 import type { Model } from '../session/model.ts';
 import { withPoll } from './connect.ts';
 
-/** What the other peers know of a host that is down. */
+/** Returns the owners in the ring with this peer name or nickname. The ring still names a host that is down. */
 const ownersNamed = (word: string, view: ClusterView) =>
   view.space.rings.flatMap(({ shares }) =>
     shares.filter(({ name, nickname }) => name === word || nickname === word),
   );
 
+/** Returns all hosts that `word` can mean: by address, SSH host, nickname, peer name or host name. */
 const hostsNamed = (word: string, { hosts }: Inventory, view: ClusterView): readonly HostConfig[] => {
   const owners = ownersNamed(word, view);
   const isOwner = ({ name, nickname }: PeerView) =>
@@ -32,7 +33,10 @@ const hostsNamed = (word: string, { hosts }: Inventory, view: ClusterView): read
   return hosts.filter(({ address, host }) => [address, host].includes(word) || ids.includes(address));
 };
 
-/** Whether a host lets nobody in without a person. Its name may be unknown until then. */
+/**
+ * Whether the login to some host failed at authentication or at its host key. Its name may be unknown until a person
+ * helps.
+ */
 export const needsLogin = (view: ClusterView): boolean =>
   allHosts(view).some(({ poll }) => poll?.kind === 'silent' && ['auth', 'host-key'].includes(poll.why.kind));
 
@@ -58,7 +62,10 @@ export const hostNamed = (word: string, inventory: Inventory, view: ClusterView)
   return only;
 };
 
-/** The same for the target of a change. `remove-dead` also takes an old peer name, or its nickname if no host has that. */
+/**
+ * Returns the address of the host that `word` names as the target of a change. For `remove-dead` it may also return an
+ * old peer name, given as such or by a nickname that no host has. Throws UsageProblem.
+ */
 export const targetNamed = (
   kind: ChangeKind,
   word: string,
@@ -80,18 +87,24 @@ export const targetNamed = (
   return only?.name ?? hostNamed(word, inventory, view).address;
 };
 
-const isAddressOf = (word: string, { hosts }: Inventory): boolean =>
+const isConfiguredAddress = (word: string, { hosts }: Inventory): boolean =>
   hosts.some(({ address }) => address === word);
 
-/** Polls the cluster only if this is no address. */
+/**
+ * Resolves the target of a change, and polls the cluster for that unless `word` is a configured address. Throws
+ * UsageProblem.
+ */
 export const findTarget = async (kind: ChangeKind, word: string, inventory: Inventory): Promise<string> =>
-  isAddressOf(word, inventory)
+  isConfiguredAddress(word, inventory)
     ? word
     : withPoll(inventory, (view) => targetNamed(kind, word, inventory, view), word);
 
-/** The same, but a name stays a name if a host wants a login. The console asks for that, and looks the name up then. */
+/**
+ * Like `findTarget`, but returns `word` unresolved if a host needs a login. The console asks for that, and resolves it
+ * then.
+ */
 export const findTargetForConsole: typeof findTarget = async (kind, word, inventory) =>
-  isAddressOf(word, inventory)
+  isConfiguredAddress(word, inventory)
     ? word
     : withPoll(
         inventory,
@@ -99,10 +112,10 @@ export const findTargetForConsole: typeof findTarget = async (kind, word, invent
         word,
       );
 
-/** The target that `findTargetForConsole` has left open, by what an open console knows. Throws UsageProblem. */
+/** Resolves a target that `findTargetForConsole` has left open, from the model of the console. Throws UsageProblem. */
 export const targetInConsole = (kind: ChangeKind, word: string, { inventory, view }: Model): string =>
-  isAddressOf(word, inventory) ? word : targetNamed(kind, word, inventory, view);
+  isConfiguredAddress(word, inventory) ? word : targetNamed(kind, word, inventory, view);
 
-/** Whether a host has this name. Polls the cluster. */
+/** Whether any host of the cluster has this name. Polls the cluster. */
 export const isHostName = (word: string, inventory: Inventory): Promise<boolean> =>
   withPoll(inventory, (view) => hostsNamed(word, inventory, view).length > 0, word);

@@ -11,6 +11,7 @@ import { print } from './terminal.ts';
 
 type Options = { readonly markdown?: boolean; readonly json?: boolean };
 
+/** Registers `history` and `history show`, which print the logs of past changes. */
 export const historyCommand = ({ program, start }: CommandLine): void => {
   const history = program
     .command('history')
@@ -22,7 +23,7 @@ export const historyCommand = ({ program, start }: CommandLine): void => {
     .description('one change: what was confirmed, by whom, and what it did')
     .addOption(new Option('--markdown', 'for a ticket').conflicts('json'))
     .option('--json', 'the whole log, one entry a line')
-    .action((id: string, options: Options) => start(showChange, { ...options, id }));
+    .action((id: string, options: Options) => start(printChange, { ...options, id }));
 };
 
 const listChanges = (): number => {
@@ -45,7 +46,7 @@ const listChanges = (): number => {
   return exitCode.done;
 };
 
-const showChange = ({ id, markdown, json }: Options & { readonly id: string }): number => {
+const printChange = ({ id, markdown, json }: Options & { readonly id: string }): number => {
   const folder = journalFolder();
   const found = listJournals(folder).filter((run) => run.startsWith(id));
   const [run] = found;

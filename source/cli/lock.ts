@@ -24,7 +24,7 @@ import { print, untilStopped } from './terminal.ts';
 
 type UnlockOptions = CommonOptions & { readonly id: string; readonly reason: string };
 
-/** `lock` and `unlock`, and their former names. */
+/** Registers `lock` and `unlock`, and their former names `lock show` and `lock break`. */
 export const lockCommands = ({ program, start }: CommandLine): void => {
   const lock = program.command('lock');
   for (const command of [lock, lock.command('show', { hidden: true })])
@@ -62,13 +62,13 @@ export const readLock = async (
   return lockViewOf(await lockStatus(members, members, readPeer), { who: `${who}@${host}`, session: null });
 };
 
-/** Throws UsageProblem if a later release wrote the lock file. */
+/** Returns the lock unchanged, or throws UsageProblem if a later release wrote the lock file. */
 export const refuseNewer = (lock: LockView): LockView => {
   if (lock.kind === 'broken' && lock.isNewer) throw new UsageProblem(`${lock.why} Nothing was changed.`);
   return lock;
 };
 
-const evidenceWords = ({ lease, record, recordAge }: Evidence): string => {
+const describeEvidence = ({ lease, record, recordAge }: Evidence): string => {
   const files = { none: 'no lock file', broken: 'an unreadable lock file' };
   const age = recordAge === null ? '' : `, ${recordAge}s old`;
   const file = record === null ? 'not known' : typeof record === 'string' ? files[record] : `lock file${age}`;
@@ -76,7 +76,7 @@ const evidenceWords = ({ lease, record, recordAge }: Evidence): string => {
   return `${file}; session ${session}`;
 };
 
-/** Who has the lock, what each peer shows, and what you can do. */
+/** Formats the output of `lock`: who has the lock, what each peer shows, and what to do next. */
 export const lockPage = (view: LockView, nameOf: NameOf, options: CommonOptions): readonly string[] => {
   if (view.kind === 'free') return [lockLine(view, nameOf)];
   const isUnfinished = view.kind === 'left-behind';
@@ -98,7 +98,7 @@ export const lockPage = (view: LockView, nameOf: NameOf, options: CommonOptions)
   );
   lines.push(
     ...view.evidence.flatMap((one) =>
-      one.problem === null ? `  ${nameOf(one.peer)}: ${evidenceWords(one)}` : [],
+      one.problem === null ? `  ${nameOf(one.peer)}: ${describeEvidence(one)}` : [],
     ),
     ...byHosts(problems).map((text) => `  ${text}`),
   );

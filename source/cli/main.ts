@@ -4,7 +4,7 @@ import { UsageProblem } from '../base/text/problem.ts';
 import { exitCode } from './exit-code.ts';
 import { parseArgv } from './program.ts';
 
-const complain = (text: string): void => {
+const printError = (text: string): void => {
   process.stderr.write(`weave-console: ${text}\n`);
 };
 
@@ -23,13 +23,13 @@ export const main = async (argv: readonly string[]): Promise<number> => {
     const problem = outputError as NodeJS.ErrnoException | null;
     // EPIPE: the reader has seen enough, as in `| head -1`.
     if (problem === null || problem.code === 'EPIPE') return code;
-    complain(`The output could not be written: ${problem.message}.`);
+    printError(`The output could not be written: ${problem.message}.`);
   } catch (error) {
     if (error instanceof UsageProblem) {
-      complain(error.message);
+      printError(error.message);
       return exitCode.usage;
     }
-    complain(
+    printError(
       'This is a bug in weave-console. Nothing more is sent to any peer. To see what was done: weave-console history',
     );
     const { stack } = error instanceof Error ? error : new Error(String(error));

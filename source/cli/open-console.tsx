@@ -22,9 +22,9 @@ type ConsoleOptions = {
   readonly faults?: Faults;
   /** Runs at the end, also after a signal, instead of printing what is unfinished. */
   readonly onLeave?: () => Promise<void>;
-  /** SSH by default. */
+  /** The access to the hosts. The default is SSH. */
   readonly connections?: Connections;
-  /** The grid by default. */
+  /** The first screen. The default is the grid. */
   readonly opening?: Opening;
   /** The command that resumes an unfinished change; null if the cluster ends with the console. */
   readonly resume: string | null;
@@ -37,8 +37,11 @@ const endBySignal = (signal: NodeJS.Signals): Promise<never> => {
   return new Promise(() => {});
 };
 
-/** Polls the one host that was named. As soon as it answers, `adopt` gets its whole cluster. */
-const discovering = (
+/**
+ * Wraps the pollers of a cluster of which one host was named. As soon as that host answers, `adopt` gets its whole
+ * cluster.
+ */
+const withDiscovery = (
   pollerOf: (peer: HostConfig) => HostPoller,
   discover: NonNullable<Cluster['discover']>,
   adopt: (inventory: Parameters<typeof connect>[0]) => void,
@@ -67,8 +70,10 @@ const discovering = (
   };
 };
 
-/** Copies by OSC 52, which also works through ssh and tmux. The terminal doesn't say whether it did. */
-const copy = (text: string): string => {
+/**
+ * Copies a text by OSC 52, which also works through ssh and tmux, and returns a notice. The terminal doesn't confirm it.
+ */
+const copyToClipboard = (text: string): string => {
   process.stdout.write(`\u001b]52;c;${Buffer.from(text, 'utf8').toString('base64')}\u0007`);
   return 'sent to the clipboard of your terminal, if it allows that (OSC 52)';
 };
@@ -86,7 +91,10 @@ export const openConsole = async (
   const session = openSession(
     discover === undefined
       ? parts
-      : { ...parts, pollerOf: discovering(parts.pollerOf, discover, (found) => session.setInventory(found)) },
+      : {
+          ...parts,
+          pollerOf: withDiscovery(parts.pollerOf, discover, (found) => session.setInventory(found)),
+        },
   );
   for (const coming of cluster.late)
     void coming.then((peer) => {
@@ -139,13 +147,13 @@ export const openConsole = async (
           isInShell = false;
         });
       },
-      // In a ticket it must not pass for the real change.
-      copy: (text) => copy(inventory.copy?.kind === 'rehearsal' ? `# REHEARSAL\n${text}` : text),
+      // In a ticket, a rehearsal must not pass for the real change.
+      copy: (text) => copyToClipboard(inventory.copy?.kind === 'rehearsal' ? `# REHEARSAL\n${text}` : text),
       now: systemClock.now,
       leave: leave.signal,
     });
   } finally {
-    // Even if a screen failed, the change is where it is.
+    // The state of the change is printed even if a screen failed.
     const left = work === null ? null : leftChange(work.left(), resume);
     if (onLeave) await onLeave();
     else print(...folded(left?.lines ?? []));

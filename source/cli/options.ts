@@ -11,14 +11,14 @@ export type CommonOptions = Overrides & {
   readonly peers?: readonly string[];
   /** False with `--no-color`. */
   readonly color: boolean;
-  /** The config is that of a demo or a rehearsal, which printed commands don't name. */
+  /** Whether the config is that of a demo or a rehearsal, which printed commands don't name. */
   readonly isDemo?: boolean;
   readonly ascii?: boolean;
   /** False with `--no-bell`. */
   readonly bell?: boolean;
 };
 
-/** What a command needs to add itself to the program. */
+/** What a command needs to register itself with the program. */
 export type CommandLine = {
   readonly program: Command;
   /** Sets what runs after the command line was read. `run` also gets the options that stand before the command. */
@@ -28,6 +28,7 @@ export type CommandLine = {
   ) => void;
 };
 
+/** Returns a parser for an option that is a number from `low` to `high`. `what` names it in the error message. */
 export const number =
   (what: string, low: number, high: number, whole: boolean) =>
   (text: string): number => {
@@ -39,24 +40,25 @@ export const number =
     return value;
   };
 
-/** Reads `a,b,c`. */
+/** Parses a list with commas, such as `a,b,c`. It must not be empty. */
 export const list = (text: string): string[] => {
   const items = text.split(',').flatMap((item) => item.trim() || []);
   if (items.length === 0) throw new InvalidArgumentError('Name at least one peer.');
   return items;
 };
 
-const userName = (text: string): string => {
+const parseUserName = (text: string): string => {
   if (!/^(?!-)\P{C}+$/u.test(text)) throw new InvalidArgumentError('It must be a user name.');
   return text;
 };
 
-const jumpHosts = (text: string): string => {
+const parseJumpHosts = (text: string): string => {
   const read = jump.safeParse(text);
   if (!read.success) throw new InvalidArgumentError(`It ${read.error.issues[0]?.message}.`);
   return text;
 };
 
+/** Adds the options for colour, ASCII, the bell and the polling interval to a command. */
 export const displayOptions = (command: Command): Command =>
   command
     .option('--no-color', 'no colour (or set NO_COLOR)')
@@ -68,18 +70,19 @@ export const displayOptions = (command: Command): Command =>
       (text) => number('SECONDS', 0.2, 3600, false)(text) * 1000,
     );
 
+/** Adds the options for the SSH user, port, jump host and key to a command. */
 export const sshOptions = (command: Command): Command =>
   command
-    .option('--user <NAME>', 'SSH user', userName)
+    .option('--user <NAME>', 'SSH user', parseUserName)
     .option('--port <PORT>', 'SSH port', number('PORT', 1, 65535, true))
-    .option('--jump <HOST>', 'connect through [USER@]HOST[:PORT]; several with commas', jumpHosts)
+    .option('--jump <HOST>', 'connect through [USER@]HOST[:PORT]; several with commas', parseJumpHosts)
     .option(
       '--identity <FILE>',
       'SSH private key; may be repeated',
       (file: string, before: readonly string[] = []) => [...before, file],
     );
 
-/** Adds the options of every command for a cluster. */
+/** Adds all options of a command that works on a cluster: which cluster, SSH and display. */
 export const clusterOptions = (command: Command): Command =>
   displayOptions(
     sshOptions(
@@ -90,7 +93,7 @@ export const clusterOptions = (command: Command): Command =>
     ).option('--read-only', 'look only: nothing can be changed'),
   );
 
-/** A command to print, with the options that lead to the same cluster. */
+/** Formats `weave-console WORDS` for printing, with the options that lead to the same cluster. */
 export const sameCluster = (
   words: readonly string[],
   { config, cluster, peers, user, port, jump, identity = [] }: Omit<CommonOptions, 'color'>,
@@ -106,10 +109,13 @@ export const sameCluster = (
     .join(' ');
 };
 
-/** Only those options. */
+/** Formats only the options that lead to the same cluster, such as `--cluster prod`. */
 export const namingOf = (options: Omit<CommonOptions, 'color'>): string =>
   sameCluster([], options).replace(/^\S+ ?/, '');
 
-/** It is handed to a colleague, who works in another folder. */
+/**
+ * Formats the command that resumes a change. Its config path is absolute, since a colleague may run it in another
+ * folder.
+ */
 export const resumeCommand = ({ config, ...options }: CommonOptions): string =>
   sameCluster(['resume'], { ...options, config: config && resolve(config) });

@@ -7,13 +7,16 @@ import { myName } from '../ssh/names.ts';
 import { theCluster } from './choose-cluster.ts';
 import type { Cluster } from './cluster.ts';
 
+/**
+ * The options of a rehearsal: additional spare hosts, how much faster than real weave it runs, and the polling interval.
+ */
 export type CopyOptions = {
   readonly spare?: readonly string[];
   readonly speed: number;
   readonly interval?: number;
 };
 
-/** Starts a practice cluster like `real`. SSH goes only to its servers on loopback, with a key made for them. */
+/** Starts a demo cluster that is a copy of `real`. SSH goes only to its servers on loopback, with a key made for them. */
 export const startRehearsal = async (real: ClusterView, { spare = [], speed, interval }: CopyOptions) => {
   const demo = await startDemo({
     scenario: blueprintOf(real, spare),

@@ -4,13 +4,14 @@ import { lockIn, pollIn, readingIn } from '../snapshot/answers.ts';
 import { type Snapshot, takenAt } from '../snapshot/format.ts';
 import type { Connections } from './connect.ts';
 
+/** Throws. It stands in for every function that would change a snapshot's cluster. */
 export const refuseChange = (): never => {
   throw new RangeError('a snapshot is read-only');
 };
 
-/** Hosts that answer from a snapshot, while time stands still. There is no SSH behind them. */
+/** Returns connections whose hosts answer from a snapshot, while time stands still. There is no SSH behind them. */
 export const replay = (snapshot: Snapshot): Connections => {
-  const hostOf = (id: string) => {
+  const storedHost = (id: string) => {
     const host = snapshot.hosts.find(({ address }) => address === id);
     if (host === undefined) throw new RangeError(`${id} is not in the snapshot`);
     return host;
@@ -27,7 +28,7 @@ export const replay = (snapshot: Snapshot): Connections => {
       },
       clock: { ...systemClock, now: () => 0, wall: () => Date.parse(snapshot.at) },
       pollerOf: ({ address }) => {
-        const [poll, reading] = [pollIn(hostOf(address)), readingIn(hostOf(address))];
+        const [poll, reading] = [pollIn(storedHost(address)), readingIn(storedHost(address))];
         return {
           poll: async () => poll,
           read: async () => reading,
@@ -38,7 +39,7 @@ export const replay = (snapshot: Snapshot): Connections => {
       close: async () => {},
     },
     // Besides its polls, a read-only console reads only the lock.
-    read: (id) => ({ read: async () => lockIn(hostOf(id)) }),
+    read: (id) => ({ read: async () => lockIn(storedHost(id)) }),
     change: refuseChange,
   };
 };

@@ -17,7 +17,10 @@ import { findGoal } from './upgrade.ts';
 /** How long to wait for slow hosts once every peer was polled, in ms. */
 const hostTimeout = 5000;
 
-/** Says whether the first state is complete: every peer was polled, and its host was read or takes too long. */
+/**
+ * Returns a predicate for whether the first view is complete: every peer was polled, and its host was read or takes too
+ * long.
+ */
 export const createIsRead = (): ((view: ClusterView, now: number) => boolean) => {
   let polledAt: number | null = null;
   return ({ peers }, now) => {
@@ -27,7 +30,7 @@ export const createIsRead = (): ((view: ClusterView, now: number) => boolean) =>
   };
 };
 
-/** Watches the cluster while `work` runs. */
+/** Connects to the cluster and polls it while `work` runs, then closes the connections. */
 export const withSession = async <T>(
   inventory: Inventory,
   work: (session: Session, connections: Connections) => Promise<T>,
@@ -37,6 +40,10 @@ export const withSession = async <T>(
   return work(session, connections).finally(session.stop);
 };
 
+/**
+ * Creates the service that plans and runs changes, with the real clock, lock client and log files. `resume`: what to
+ * tell a person who wants to resume a change.
+ */
 export const maintenanceServiceOf = (
   { read, change }: Connections,
   session: Session,

@@ -2,14 +2,17 @@ import { spawn } from 'node:child_process';
 import type { HostConfig } from '../host/inventory.ts';
 import { sshCommand } from '../ssh/ssh-command.ts';
 
-/** Waits before the screen comes back if ssh could not connect, so that its message can be read. */
+/** The wrapper around ssh. If ssh fails to connect, it waits for Enter, so that the error can be read. */
 const script = `printf 'To go back to weave-console: exit\\n'
 "$@"
 code=$?
 [ $code -ne 255 ] || { printf '\\nssh ended with an error. Enter goes back to weave-console. '; read -r _; }
 exit $code`;
 
-/** Ink only stops listening, and Node would still take keys from the terminal. A stream must flow before it can pause. */
+/**
+ * Stops Node from reading the terminal, which it still does after Ink stops listening. A stream must flow before it can
+ * pause.
+ */
 const stopReadingKeys = async (): Promise<void> => {
   const nextTurn = () => new Promise((done) => setImmediate(done));
   await nextTurn();
@@ -18,7 +21,7 @@ const stopReadingKeys = async (): Promise<void> => {
   await nextTurn();
 };
 
-/** Opens an ssh shell in this terminal. Resolves when it has ended, with a problem or null. */
+/** Opens an ssh shell in this terminal. Resolves when it has ended, with an error message or null. */
 export const openShell = async (peer: HostConfig): Promise<string | null> => {
   await stopReadingKeys();
   return new Promise((resolve) => {

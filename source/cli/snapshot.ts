@@ -29,6 +29,7 @@ type Options = CommonOptions & {
   readonly watch?: number;
 };
 
+/** Registers `snapshot`, which saves the state of a cluster in a file, and `open`, which shows such a file. */
 export const snapshotCommands = ({ program, start }: CommandLine): void => {
   clusterOptions(program.command('snapshot'))
     .description('save the state of the cluster, without secrets')
@@ -36,11 +37,11 @@ export const snapshotCommands = ({ program, start }: CommandLine): void => {
     .requiredOption('-o, --output <FILE>', 'a new file')
     .option('--watch <SECONDS>', 'first collect events for so long', number('SECONDS', 1, 86_400, true))
     .option('--anonymous', 'replace names and addresses')
-    .action((host: string | undefined, options: Options) => start(save, { ...options, host }));
+    .action((host: string | undefined, options: Options) => start(runSnapshot, { ...options, host }));
   displayOptions(program.command('open'))
     .description('look at a snapshot; needs no host')
     .argument('<FILE>', 'a snapshot')
-    .action((file: string, options: CommonOptions) => start(open, { ...options, file }));
+    .action((file: string, options: CommonOptions) => start(runOpen, { ...options, file }));
 };
 
 /** Asks a host what `status` asks, and keeps its answers as they came. */
@@ -62,6 +63,7 @@ const recordHost = async (peer: HostConfig, { parts, read }: Connections): Promi
   };
 };
 
+/** Collects events for `seconds`, then reads every host once. Returns the snapshot, with secrets removed. */
 export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise<Snapshot> => {
   const { inventory } = await theCluster(options);
   const connections = await connect(inventory);
@@ -81,7 +83,8 @@ export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise
   });
 };
 
-const contents = ({ cluster, hosts, events }: Snapshot, isAnonymous: boolean): readonly string[] => [
+/** Returns the lines that tell a person what a snapshot contains, before it is written. */
+const describeContents = ({ cluster, hosts, events }: Snapshot, isAnonymous: boolean): readonly string[] => [
   `${cluster}: ${hosts.filter(({ facts, report }) => 'lines' in facts || 'json' in report).length} of ${hosts.length} hosts answered. The snapshot has:`,
   "  weave's reports: peers, links, address range and shares",
   '  PEERS, settings and launch lines without secrets, unit states, versions and the lock',
@@ -92,11 +95,11 @@ const contents = ({ cluster, hosts, events }: Snapshot, isAnonymous: boolean): r
   'It has no passwords, no keys and no digests of them.',
 ];
 
-const save = async (options: Options & { readonly host: string | undefined }): Promise<number> => {
+const runSnapshot = async (options: Options & { readonly host: string | undefined }): Promise<number> => {
   const { output, host, anonymous: isAnonymous = false } = options;
   if (existsSync(output)) throw new UsageProblem(`${output} exists already. Name a new file.`);
   const taken = await takeSnapshot(optionsNaming(host, options), options.watch);
-  print(...contents(taken, isAnonymous));
+  print(...describeContents(taken, isAnonymous));
   if (terminalOf(process, options).interactive && !(await agrees(`Write ${output}?`))) {
     print('Nothing was written.');
     return exitCode.unfinished;
@@ -106,7 +109,7 @@ const save = async (options: Options & { readonly host: string | undefined }): P
   return exitCode.done;
 };
 
-const open = async ({ file, ...options }: CommonOptions & { readonly file: string }): Promise<number> => {
+const runOpen = async ({ file, ...options }: CommonOptions & { readonly file: string }): Promise<number> => {
   const connections = replay(loadSnapshot(file));
   const terminal = needTerminal(
     options,

@@ -27,6 +27,7 @@ type Options = CommonOptions & {
   readonly snapshot?: string;
 };
 
+/** Registers `status`, which prints the state of the cluster as text or JSON, once or continuously. */
 export const statusCommand = ({ program, start }: CommandLine): void => {
   clusterOptions(program.command('status'))
     .description('print the state of the cluster')
@@ -41,10 +42,10 @@ export const statusCommand = ({ program, start }: CommandLine): void => {
         'cluster',
       ]),
     )
-    .action((options: Options) => start(status, options));
+    .action((options: Options) => start(runStatus, options));
 };
 
-const status = async (options: Options): Promise<number> => {
+const runStatus = async (options: Options): Promise<number> => {
   const { once = false, json = false } = options;
   if (options.snapshot !== undefined) return printStatus(replay(loadSnapshot(options.snapshot)), json);
   const { inventory } = await theCluster(options);
@@ -54,8 +55,8 @@ const status = async (options: Options): Promise<number> => {
   return withSession(inventory, (session, { read }) => stopped.finally(watchStatus(session, read, json)));
 };
 
-/** Columns as wide as their widest cell. */
-const table = (rows: readonly (readonly string[])[]): readonly string[] => {
+/** Formats rows as plain text, with each column as wide as its widest cell. */
+const formatTable = (rows: readonly (readonly string[])[]): readonly string[] => {
   const widths = rows[0]?.map((_, column) => Math.max(...rows.map((row) => width(row[column] ?? '')))) ?? [];
   const pad = (cell: string, column: number) =>
     cell + ' '.repeat(Math.max(0, (widths[column] ?? 0) - width(cell)));
@@ -86,7 +87,7 @@ const statusPage = (view: ClusterView, lock: LockView): readonly string[] => [
     view.naming,
   ),
   '',
-  ...table([
+  ...formatTable([
     ['PEER', 'ADDRESS', 'STATE', 'LINKS', 'ADDRESSES', 'CONFIG', 'VERSION'],
     ...view.peers.map((peer) => {
       const { name, address, state, links, share, files } = describeRow(view, peer);
@@ -96,14 +97,17 @@ const statusPage = (view: ClusterView, lock: LockView): readonly string[] => [
   ...findingsOf(view).flatMap((finding) => findingLines(finding, view, lock)),
 ];
 
-const json = (view: ClusterView, lock: LockView, clock: Clock, space?: number): string => {
+const formatJson = (view: ClusterView, lock: LockView, clock: Clock, space?: number): string => {
   const at = new Date(clock.wall()).toISOString();
   const document = statusDocument(view, { at, now: clock.now(), lock: lockDocument(lock) });
   return JSON.stringify(document, null, space);
 };
 
-/** A host that is being added is no unknown peer. What other changes do is real, and stays in the status. */
-const addIn = (lock: LockView): RunningChange | null =>
+/**
+ * Returns the running change if it adds a host, so that this host isn't reported as an unknown peer. What other changes
+ * do is real, and stays in the status.
+ */
+const runningAdd = (lock: LockView): RunningChange | null =>
   lock.kind === 'held' && lock.record?.procedure === 'add-peer'
     ? { kind: 'add-peer', target: lock.record.target }
     : null;
@@ -113,41 +117,44 @@ const printStatus = (connections: Connections, asJson: boolean): Promise<number>
     const { inventory, clock } = connections.parts;
     if (inventory.copy?.kind === 'snapshot' && !asJson) print(`Snapshot of ${inventory.copy.takenAt}`);
     const lock = await readLock(inventory, polled, read);
-    const view = { ...polled, change: addIn(lock) };
-    print(...(asJson ? [json(view, lock, clock, 2)] : statusPage(view, lock)));
+    const view = { ...polled, change: runningAdd(lock) };
+    print(...(asJson ? [formatJson(view, lock, clock, 2)] : statusPage(view, lock)));
     return statusCode(view, lockDocument(lock).state);
   });
 
-/** `2026-11-22T12:00:00.000Z 10.0.0.11: ...` */
+/** Formats an event: `2026-11-22T12:00:00.000Z 10.0.0.11: ...` */
 const eventText = ({ wall, peer, text }: ClusterEvent): string =>
   `${new Date(wall).toISOString()} ${peer ?? 'cluster'}: ${text}`;
 
 /** How often `status --watch` reads the lock, in ms. */
 const lockInterval = 10_000;
 
-/** Prints a line of JSON for each interval; or the state once, and then a line for each change. Returns its end. */
+/**
+ * Prints a line of JSON for each interval; or the state once, and then a line for each event. Returns a function that
+ * stops it.
+ */
 const watchStatus = (session: Session, read: Connections['read'], asJson: boolean): (() => void) => {
   const isRead = createIsRead();
   let lock: LockView | null = null;
   let lockReadAt = Number.NEGATIVE_INFINITY;
   let printedAt: number | null = null;
   let lastEvent = 0;
-  const lineOf = (view: LockView) => lockLine(view, (id) => nameOf(session.snapshot().view, id));
+  const describeLock = (view: LockView) => lockLine(view, (id) => nameOf(session.snapshot().view, id));
   const update = (): void => {
     const { inventory, view, events, now } = session.snapshot();
     if (printedAt === null && !isRead(view, now)) return;
     if (now - lockReadAt >= lockInterval) {
       lockReadAt = now;
       void readLock(inventory, view, read).then((next) => {
-        if (lock !== null && !asJson && lineOf(next) !== lineOf(lock)) print(lineOf(next));
+        if (lock !== null && !asJson && describeLock(next) !== describeLock(lock)) print(describeLock(next));
         lock = next;
-        session.setChange(addIn(next));
+        session.setChange(runningAdd(next));
         update();
       });
     }
     if (lock === null || (asJson && printedAt !== null && now - printedAt < inventory.interval)) return;
-    if (asJson) print(json({ ...view, change: addIn(lock) }, lock, systemClock));
-    else if (printedAt === null) print(...statusPage({ ...view, change: addIn(lock) }, lock));
+    if (asJson) print(formatJson({ ...view, change: runningAdd(lock) }, lock, systemClock));
+    else if (printedAt === null) print(...statusPage({ ...view, change: runningAdd(lock) }, lock));
     else {
       const fresh = events.filter(({ at }) => at > lastEvent);
       print(...fresh.reverse().map(eventText));

@@ -4,15 +4,16 @@ import { UsageProblem } from '../base/text/problem.ts';
 import { exitCode } from './exit-code.ts';
 import type { CommonOptions } from './options.ts';
 
+/** What the terminal can do, and what the options allow. */
 export type Terminal = {
-  /** Input and output are a terminal that can move its cursor. */
+  /** Whether input and output are a terminal that can move its cursor. */
   readonly interactive: boolean;
   readonly color: boolean;
   readonly ascii: boolean;
   readonly bell: boolean;
 };
 
-type Surroundings = {
+type ProcessLike = {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly stdin: { readonly isTTY?: boolean };
   readonly stdout: { readonly isTTY?: boolean };
@@ -20,8 +21,8 @@ type Surroundings = {
 
 type Display = Pick<CommonOptions, 'color' | 'ascii' | 'bell'>;
 
-/** Decided here once, because libraries decide it differently. */
-export const terminalOf = ({ env, stdin, stdout }: Surroundings, options: Display): Terminal => {
+/** Detects what the terminal can do. It is decided here once, because libraries decide it differently. */
+export const terminalOf = ({ env, stdin, stdout }: ProcessLike, options: Display): Terminal => {
   const locale = env.LC_ALL || env.LC_CTYPE || env.LANG || '';
   return {
     interactive: stdin.isTTY === true && stdout.isTTY === true && env.TERM !== 'dumb',
@@ -32,18 +33,25 @@ export const terminalOf = ({ env, stdin, stdout }: Surroundings, options: Displa
   };
 };
 
-/** Throws UsageProblem without a terminal. `instead`: what works without one. */
+/**
+ * Returns the terminal, or throws UsageProblem if there is none. `what` names the command; `instead` says what works
+ * without one.
+ */
 export const needTerminal = (options: Display, what: string, instead: string): Terminal => {
   const terminal = terminalOf(process, options);
   if (!terminal.interactive) throw new UsageProblem(`${what} needs a terminal. ${instead}`);
   return terminal;
 };
 
+/** Writes lines to stdout. */
 export const print = (...lines: readonly string[]): void => {
   for (const line of lines) process.stdout.write(`${line}\n`);
 };
 
-/** A terminal would break inside a word. A command stays one line, so that it can be copied. */
+/**
+ * Wraps lines between words, since a terminal would break inside a word. A command stays one line, so that it can be
+ * copied.
+ */
 export const folded = (lines: readonly string[], columns = process.stdout.columns): readonly string[] =>
   lines.flatMap((line) => {
     if (!columns || line.length <= columns || /^ *weave-console /.test(line)) return line;
@@ -53,11 +61,12 @@ export const folded = (lines: readonly string[], columns = process.stdout.column
     return parts.map((part, at) => ' '.repeat(at === 0 ? indent : indent + 2) + part);
   });
 
+/** The signals that end the program. */
 export const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
- * Resolves with the exit code at SIGINT, SIGTERM or SIGHUP, or if nobody reads the output any more. Goes on listening: Ctrl-C often comes twice,
- * from the terminal and from npm, and must not cut the cleanup short.
+ * Resolves with the exit code at SIGINT, SIGTERM or SIGHUP, or if nobody reads the output any more. It goes on
+ * listening: Ctrl-C often comes twice, from the terminal and from npm, and must not cut the cleanup short.
  */
 export const untilStopped = (): Promise<number> =>
   new Promise((resolve) => {
@@ -65,13 +74,13 @@ export const untilStopped = (): Promise<number> =>
     process.stdout.on('error', () => resolve(exitCode.unfinished));
   });
 
-/** For a command whose whole work is to print. */
+/** Prints lines and returns exit code 0, for a command whose whole work is to print. */
 export const doneWith = (...lines: readonly string[]): number => {
   print(...lines);
   return exitCode.done;
 };
 
-/** Asks in the terminal. Ctrl-C and Ctrl-D mean no. */
+/** Asks a yes/no question in the terminal. The default, Ctrl-C and Ctrl-D mean no. */
 export const agrees = async (question: string): Promise<boolean> => {
   const lines = createInterface({ input: process.stdin, output: process.stdout });
   const answer = await lines.question(`${question} [y/N] `).catch(() => '');

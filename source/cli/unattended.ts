@@ -8,23 +8,27 @@ import { exitCode } from './exit-code.ts';
 import { leftChange } from './left-change.ts';
 import { print } from './terminal.ts';
 
-type Unattended = {
+type UnattendedOptions = {
   /** Peers that the command line names as away. No other warning is accepted. */
   readonly absent: readonly HostAddress[];
-  /** The command line that names these. */
+  /** Formats the command line that names these peers as away. */
   readonly naming: (absent: readonly HostAddress[]) => string;
 };
 
-type End = { readonly code: number; readonly lines?: readonly string[] };
+type Exit = { readonly code: number; readonly lines?: readonly string[] };
 
-/** How long what needs a person may take to pass by itself, in ms. */
-const patience = { absent: 2_000, blocked: 10_000, uncertain: 30_000 };
+/** How long a state that needs a person may take to pass by itself, in ms. */
+const graceTimes = { absent: 2_000, blocked: 10_000, uncertain: 30_000 };
 
-const absentIn = ({ check, level }: CheckRecord): HostAddress | undefined =>
+/** Returns the peer that this check warns of as not answering, if it is such a warning. */
+const absentPeer = ({ check, level }: CheckRecord): HostAddress | undefined =>
   level === 'warn' ? /^seen:(.*)/.exec(check)?.[1] : undefined;
 
-/** Null: wait. Nothing is overridden, skipped, typed or repeated. */
-const nextMove = ({ run, now }: ChangeState, { absent, naming }: Unattended): HumanEvent | End | null => {
+/** Decides what to do next: send an event, exit, or wait (null). Nothing is overridden, skipped, typed or repeated. */
+const nextMove = (
+  { run, now }: ChangeState,
+  { absent, naming }: UnattendedOptions,
+): HumanEvent | Exit | null => {
   const phase = run.phases[run.at];
   if (run.ended !== null)
     return { code: run.ended.how === 'finished' ? exitCode.done : exitCode.resultUnknown };
@@ -34,14 +38,14 @@ const nextMove = ({ run, now }: ChangeState, { absent, naming }: Unattended): Hu
     case 'failed':
       return { code: exitCode.failed };
     case 'uncertain':
-      return now - phase.since > patience.uncertain ? { code: exitCode.resultUnknown } : null;
+      return now - phase.since > graceTimes.uncertain ? { code: exitCode.resultUnknown } : null;
     case 'blocked': {
       const checks = openChecks(run);
-      const named = checks.find((one) => absent.includes(absentIn(one) ?? ''));
+      const named = checks.find((one) => absent.includes(absentPeer(one) ?? ''));
       if (named !== undefined) return { kind: 'acknowledged', check: named.check };
-      const away = checks.flatMap((one) => absentIn(one) ?? []);
+      const away = checks.flatMap((one) => absentPeer(one) ?? []);
       const isAbsence = away.length === checks.length;
-      if (checks.length === 0 || now - phase.since < (isAbsence ? patience.absent : patience.blocked))
+      if (checks.length === 0 || now - phase.since < (isAbsence ? graceTimes.absent : graceTimes.blocked))
         return null;
       const advice = isAbsence
         ? ['If you know that they are away, name them:', `  ${naming([...absent, ...away])}`]
@@ -59,11 +63,11 @@ const nextMove = ({ run, now }: ChangeState, { absent, naming }: Unattended): Hu
 /** Runs a change that the command line has confirmed as a whole, and returns the exit code. */
 export const runUnattended = async (
   change: ActiveChange,
-  given: Unattended,
+  given: UnattendedOptions,
   stop: Promise<number>,
 ): Promise<number> => {
   let answered: ChangeState['run'] | null = null;
-  const act = (): End | null => {
+  const act = (): Exit | null => {
     const model = change.snapshot();
     const move = nextMove(model, given);
     if (move === null || 'code' in move) return move;
@@ -72,7 +76,7 @@ export const runUnattended = async (
     answered = model.run;
     return null;
   };
-  const stopped = stop.then((code): End => ({ code }));
+  const stopped = stop.then((code): Exit => ({ code }));
   const { code, lines = [] } = await until(change, act, stopped);
   const isSettled = () => {
     const { run } = change.snapshot();

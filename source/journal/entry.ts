@@ -6,16 +6,19 @@ const step = z.string();
 const text = z.string();
 const because = z.array(z.string());
 
-/** Every line has the wall-clock time, and the change that it belongs to. */
+/** The fields of every line: the wall-clock time, and the id of the change that it belongs to. */
 const everyLine = {
   at: z.iso.datetime(),
   run: text,
-  /** Names of hosts by their addresses, as far as no line before has them. */
+  /** The names of hosts by their addresses, except those that an earlier line has. */
   names: z.record(text, text).optional(),
 };
 
-const entry = <Kind extends string, Fields extends z.ZodRawShape>(kind: Kind | Kind[], fields: Fields) =>
-  z.lazy(() => z.object({ ...everyLine, kind: z.literal([kind].flat() as Kind[]), ...fields }));
+/** Builds the schema of one kind of entry, lazily. */
+const entrySchema = <Kind extends string, Fields extends z.ZodRawShape>(
+  kind: Kind | Kind[],
+  fields: Fields,
+) => z.lazy(() => z.object({ ...everyLine, kind: z.literal([kind].flat() as Kind[]), ...fields }));
 
 const lines = z.array(text).readonly();
 
@@ -28,18 +31,19 @@ const shown = z.object({
   counted: lines.optional(),
 });
 
-/** A question as it was on the screen, and its answer. The first command that it allowed has it. */
+/** A question as it was on the screen, and its answer. It is stored with the first command that it allowed. */
 const confirmation = z.object({
   question: text,
   shown: z.array(shown).readonly(),
   typed: text.optional(),
-  /** The question was about more hosts, and was answered for this one. */
+  /** The one host for which a question about several hosts was answered. */
   only: text.optional(),
 });
+/** A question that a person confirmed, as it was on the screen, with the answer. */
 export type Confirmation = z.infer<typeof confirmation>;
 
 /** A change was started, resumed or taken over. */
-const opened = entry('opened', {
+const opened = entrySchema('opened', {
   how: z.enum(['new', 'resumed', 'taken-over']),
   cluster: text,
   procedure: text,
@@ -55,12 +59,12 @@ const opened = entry('opened', {
   epoch: z.int().optional(),
   /** Peers that were missing when a person continued without a majority. */
   missing: z.array(text).optional(),
-  /** Where the lock said that the change stood. */
+  /** The progress of the change according to the lock, when it was resumed. */
   handover: handover.optional(),
 });
 
-/** On disk before a command is sent. Without an outcome, the command may have run. */
-const intent = entry('intent', {
+/** A command is about to be sent. This entry is on disk first, so without an outcome the command may have run. */
+const intent = entrySchema('intent', {
   step,
   attempt: z.int(),
   on: text,
@@ -72,47 +76,54 @@ const intent = entry('intent', {
   undo: text.optional(),
 });
 
-const outcome = entry('outcome', {
+/** A command ended, or was not sent, or its connection was lost. */
+const outcome = entrySchema('outcome', {
   step,
   attempt: z.int(),
   how: z.enum(['exited', 'killed', 'unsent', 'lost']),
   code: z.int().nullable(),
-  /** Cleaned, truncated, secrets removed. */
+  /** The output: cleaned, truncated, and with secrets removed. */
   output: text,
   why: text,
 });
 
 /** A step started. `notes`: data from earlier steps, for a resume. */
-const arrived = entry('arrived', {
+const arrived = entrySchema('arrived', {
   step,
   /** The title on the screen. Steps of one kind share a title. */
   title: text.optional(),
   notes: z.record(text, lines),
 });
 
-const verified = entry('verified', { step, already: z.boolean(), because });
-const notVerified = entry('not-verified', {
+/** The result of a step was seen on the hosts. */
+const verified = entrySchema('verified', { step, already: z.boolean(), because });
+/** A step failed. */
+const notVerified = entrySchema('not-verified', {
   step,
   why: text,
   because,
   changed: z.enum(['no', 'maybe']).optional(),
 });
-const uncertain = entry('uncertain', { step, why: text, title: text.optional() });
+/** The result of a step is unknown. */
+const uncertain = entrySchema('uncertain', { step, why: text, title: text.optional() });
 /** A person's answer to a manual step. */
-const said = entry('said', { step, words: text, confirmed: confirmation.optional() });
-const decision = entry(['acknowledged', 'override', 'skipped'], {
+const said = entrySchema('said', { step, words: text, confirmed: confirmation.optional() });
+/** A person accepted a warning, overrode a check or skipped a step. */
+const decision = entrySchema(['acknowledged', 'override', 'skipped'], {
   step,
   check: text,
   reason: text,
   /** What the overridden check said. */
   problem: text.optional(),
 });
-const lock = entry('lock', { state: text, why: text });
-const closed = entry('closed', {
+/** The state of the lock changed. */
+const lock = entrySchema('lock', { state: text, why: text });
+/** This session's work on the change ended. */
+const closed = entrySchema('closed', {
   how: z.enum(['finished', 'paused', 'lost-lock']),
   /** The change and its host. */
   title: text.optional(),
-  /** A pause left nothing half done, so the lock was released. */
+  /** Whether the lock was released because a pause left nothing half done. */
   released: z.boolean().optional(),
   handover: handover.optional(),
   /** The command that continues it. */
@@ -124,6 +135,7 @@ const closed = entry('closed', {
   undo: text.optional(),
 });
 
+/** The schema of one line in the log of a change. */
 export const journalEntry = z.lazy(() =>
   z.discriminatedUnion('kind', [
     opened,
@@ -139,37 +151,41 @@ export const journalEntry = z.lazy(() =>
     closed,
   ]),
 );
+/** One line in the log of a change. */
 export type JournalEntry = z.infer<typeof journalEntry>;
+/** The first entry of each session in a log: who started or resumed which change. */
 export type Opened = z.infer<typeof opened>;
 
+/** The readable entries of a log file, and the problems of its other lines. */
 export type ReadJournal = {
   readonly entries: readonly JournalEntry[];
-  /** `LINE: what is wrong` */
+  /** One message for each unreadable line, as `LINE: what is wrong`. */
   readonly problems: readonly string[];
 };
 
+/** Serialises an entry as one line of JSON, with its newline. */
 export const journalLine = (entry: JournalEntry): string => `${JSON.stringify(entry)}\n`;
 
-/** Lines of formats 1 and 2 have no `schema`: format 2 only added fields. */
-const newer = z.object({ schema: z.number().gt(2) });
+/** Matches a line of a newer format. Lines of formats 1 and 2 have no `schema`: format 2 only added fields. */
+const newerFormat = z.object({ schema: z.number().gt(2) });
 
-/** The entry of a line, or what is wrong with it. */
-const readLine = (line: string): JournalEntry | string => {
+/** Parses one line: returns its entry, or a message that says what is wrong with it. */
+const parseLine = (line: string): JournalEntry | string => {
   const value = jsonIn(line);
   if (value === undefined) return 'this line is cut off, or not JSON';
-  const { schema } = newer.safeParse(value).data ?? {};
+  const { schema } = newerFormat.safeParse(value).data ?? {};
   if (schema !== undefined) return `it has format ${schema} (field schema), written by a newer weave-console`;
   const read = journalEntry.safeParse(value);
   return read.data ?? `the field ${String(read.error?.issues[0]?.path[0] ?? 'kind')} does not fit`;
 };
 
-/** Parses a journal file. Never throws. */
+/** Parses the text of a log file. Never throws. */
 export const readJournal = (file: string): ReadJournal => {
   const entries: JournalEntry[] = [];
   const problems: string[] = [];
   for (const [index, line] of file.split('\n').entries()) {
     if (line.trim() === '') continue;
-    const read = readLine(line.trim());
+    const read = parseLine(line.trim());
     if (typeof read === 'string') problems.push(`${index + 1}: ${read}`);
     else entries.push(read);
   }

@@ -3,7 +3,7 @@ import { clean } from '../base/text/clean.ts';
 
 const maxItems = 20;
 const maxLength = 500;
-/** Of a whole list. A lock file is read up to 64 KiB. */
+/** The most characters in a whole list. A lock file is read only up to 64 KiB. */
 const maxTotal = 1_500;
 
 const texts = z
@@ -11,7 +11,7 @@ const texts = z
   .max(maxItems)
   .readonly();
 
-/** Where a change stands, in words. The lock carries it to whoever resumes the change without its log. */
+/** The schema of `Handover`. */
 export const handover = z
   .object({
     /** Who started it, and who resumed it. */
@@ -25,9 +25,10 @@ export const handover = z
   })
   .readonly();
 
+/** The progress of a change in words. The lock carries it to whoever resumes the change without its log. */
 export type Handover = z.infer<typeof handover>;
 
-/** A list that fits into a hand-over, however large the cluster is. */
+/** Shortens a list so that it fits into a hand-over, however large the cluster is. It then ends with "and N more". */
 export const shortened = (all: readonly string[]): readonly string[] => {
   let room = maxTotal;
   const kept = all

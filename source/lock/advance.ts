@@ -22,9 +22,12 @@ import {
 } from './state.ts';
 import { areEnough, decide } from './votes.ts';
 
-const all = (state: LockState): Voter[] => [...state.voters.values()];
+const allVoters = (state: LockState): Voter[] => [...state.voters.values()];
 
-/** A refused takeover keeps its records: they describe the same unfinished change as those they replaced. */
+/**
+ * Gives up taking the lock. A refused takeover keeps its records: they describe the same unfinished change as those they
+ * replaced.
+ */
 const refuse = (state: LockState, why: Refusal): LockState =>
   startLeaving(state, { kind: 'refused', why, leftOn: [] }, state.options.takeover === null);
 
@@ -38,6 +41,7 @@ const tooFew = (state: LockState, have: number, need: number): Refusal => {
   return { kind: 'too-few', have, need, missing, unknown };
 };
 
+/** Reads the lock of every voter that hasn't been asked yet. */
 export const askOthers = (state: LockState): Next =>
   forEachPeer(state, voterNames(state), (after, peer, { peerLock, asking }) =>
     peerLock === null && !asking ? ask(after, peer) : [after, []],
@@ -47,8 +51,9 @@ const openLeases = (state: LockState, peers: readonly HostAddress[], now: Millis
   forEachPeer(state, peers, (after, peer) => openLease(after, peer, now));
 
 /**
- * For a free lock, leases the first peer that answers before it asks the others. So in a race all but one session stop
- * there. A takeover asks all peers first, because our own lease would look like a sign of life (`too-soon`).
+ * Takes the next step of the `asking` phase. For a free lock it leases the first peer that answers before it asks the
+ * others, so in a race all but one session stop there. A takeover asks all peers first, because our own lease would look
+ * like a sign of life (`too-soon`).
  */
 export const startAsking = (state: LockState, now: Millis): Next => {
   if (state.options.takeover !== null) return askOthers(state);
@@ -65,34 +70,39 @@ export const startAsking = (state: LockState, now: Millis): Next => {
   return [state, []];
 };
 
-/** The change to take over is gone from all peers: somebody finished or cancelled it. It must not start again. */
-const endedMeanwhile = ({ options, voters }: LockState): boolean => {
+/** Whether the change to take over is gone from all peers: somebody finished or cancelled it. It must not start again. */
+const hasEndedMeanwhile = ({ options, voters }: LockState): boolean => {
   const locks = options.takeover?.locks ?? [];
   const there = [...voters.values()].map(({ peerLock }) => recordIn(peerLock)?.id);
   return locks.length > 0 && !locks.some(({ id }) => there.includes(id));
 };
 
-/** Stops at once if any peer has a live holder. Otherwise waits for all answers. */
+/** Runs the `asking` phase: refuses at once if any peer has a live holder, otherwise decides when all have answered. */
 const decideWhenAsked = (state: LockState, now: Millis): Next => {
   const peers = voterNames(state);
-  const held = all(state).some(({ peerLock }) => peerLock?.kind === 'seen' && peerLock.lease.kind === 'busy');
-  if (!held && all(state).some((voter) => voter.asking)) return [state, []];
-  if (!held && all(state).some((voter) => voter.peerLock === null)) return startAsking(state, now);
+  const held = allVoters(state).some(
+    ({ peerLock }) => peerLock?.kind === 'seen' && peerLock.lease.kind === 'busy',
+  );
+  if (!held && allVoters(state).some((voter) => voter.asking)) return [state, []];
+  if (!held && allVoters(state).some((voter) => voter.peerLock === null)) return startAsking(state, now);
   const decision = decide(peers, peerLocksOf(state.voters), {
     ...state.options,
     leaseTimeout: state.options.timing.leaseTimeout,
   });
   if (decision.kind !== 'take') return [refuse(state, decision), []];
   const [peer] = peers;
-  if (peer !== undefined && endedMeanwhile(state)) return [refuse(state, { kind: 'raced', peer }), []];
-  const first = all(state).find(({ peerLock }) => peerLock?.kind === 'seen')?.peerLock;
+  if (peer !== undefined && hasEndedMeanwhile(state)) return [refuse(state, { kind: 'raced', peer }), []];
+  const first = allVoters(state).find(({ peerLock }) => peerLock?.kind === 'seen')?.peerLock;
   const startedAt = first?.kind === 'seen' ? first.clock : '';
   const phase = { ...decision, kind: 'leasing' } as const;
   return [{ ...state, record: { ...state.record, startedAt }, phase }, []];
 };
 
-/** Leases the first peer alone, then all others at once: in a race, the losers stop at the first peer. */
-const lease = (
+/**
+ * Runs the `leasing` phase: leases the first peer alone, then all others at once. In a race, the losers stop at the
+ * first peer.
+ */
+const advanceLeasing = (
   state: LockState,
   from: ReadonlyMap<HostAddress, Expected>,
   need: number,
@@ -115,8 +125,9 @@ const lease = (
   });
 };
 
-const write = (state: LockState, need: number, now: Millis): Next => {
-  if (all(state).some((voter) => voter.writingRevision !== null)) return [state, []];
+/** Runs the `writing` phase: when all writes have ended, the lock is held if enough of them succeeded. */
+const advanceWriting = (state: LockState, need: number, now: Millis): Next => {
+  if (allVoters(state).some((voter) => voter.writingRevision !== null)) return [state, []];
   const written = votersThat(state, (voter) => voter.writtenRevision !== null && voter.lease.kind === 'live');
   if (!areEnough(written, need, state.options)) {
     const raced = [...state.voters].find(([, voter]) => voter.lease.kind === 'live' && voter.replaced);
@@ -148,8 +159,10 @@ const maintainVoter = (state: LockState, peer: HostAddress, voter: Voter, now: M
   return free ? openLease(state, peer, now) : [withVoter(state, peer, { expected: null }), []];
 };
 
-/** Keeps the lock on all peers. The lock is lost once too many peers have the record of somebody else. */
-const maintain = (state: LockState, need: number, now: Millis): Next => {
+/**
+ * Runs the `held` phase: keeps the lock on all peers. The lock is lost once our record was replaced on too many of them.
+ */
+const advanceHeld = (state: LockState, need: number, now: Millis): Next => {
   const replaced = [...state.voters.values()].filter((voter) => voter.replaced);
   if (replaced.length > state.voters.size - need) {
     const records = replaced.flatMap(({ peerLock }) => recordIn(peerLock) ?? []);
@@ -164,8 +177,9 @@ const maintain = (state: LockState, need: number, now: Millis): Next => {
 /** How long we wait for a peer to free a closed lease, in ms. */
 const CLOSE_LIMIT = 3_000;
 
-const leave = (state: LockState, phase: Extract<Phase, { kind: 'leaving' }>, now: Millis): Next => {
-  if (all(state).some((voter) => voter.writingRevision !== null || voter.removing)) return [state, []];
+/** Runs the `leaving` phase: waits for writes in flight, removes our records if asked to, then closes the leases. */
+const advanceLeaving = (state: LockState, phase: Extract<Phase, { kind: 'leaving' }>, now: Millis): Next => {
+  if (allVoters(state).some((voter) => voter.writingRevision !== null || voter.removing)) return [state, []];
   const leftOn = votersThat(state, (voter) => voter.mayHoldRecord);
   if (phase.remove && !phase.asked)
     return forEachPeer({ ...state, phase: { ...phase, asked: true } }, leftOn, (after, peer) => [
@@ -181,7 +195,7 @@ const leave = (state: LockState, phase: Extract<Phase, { kind: 'leaving' }>, now
     ];
   });
   const waited = ({ lease }: Voter) => lease.kind !== 'closing' || now >= lease.since + CLOSE_LIMIT;
-  if (!all(after).every(waited)) return [after, effects];
+  if (!allVoters(after).every(waited)) return [after, effects];
   const result = 'leftOn' in phase.result ? { ...phase.result, leftOn } : phase.result;
   return [{ ...after, phase: { kind: 'over', result } }, effects];
 };
@@ -192,19 +206,19 @@ const advanceOnce = (state: LockState, now: Millis): Next => {
     case 'asking':
       return decideWhenAsked(state, now);
     case 'leasing':
-      return lease(state, phase.from, phase.need, now);
+      return advanceLeasing(state, phase.from, phase.need, now);
     case 'writing':
-      return write(state, phase.need, now);
+      return advanceWriting(state, phase.need, now);
     case 'held':
-      return maintain(state, phase.need, now);
+      return advanceHeld(state, phase.need, now);
     case 'leaving':
-      return leave(state, phase, now);
+      return advanceLeaving(state, phase, now);
     case 'over':
       return [state, []];
   }
 };
 
-/** Runs the phases until nothing changes any more. */
+/** Runs the phases of the lock until nothing changes any more. Returns the new state and all effects. */
 export const advance = (state: LockState, now: Millis): Next => {
   const [after, effects] = advanceOnce(state, now);
   const isStill = after === state || (after.phase === state.phase && effects.length === 0);

@@ -17,8 +17,8 @@ export type LeaseSeen = { readonly beatAge: number | null } & (
 );
 
 /**
- * The record of a peer. `sum`: checksum, null if we can't replace it (live lease of another session, or not a plain file).
- * `age`: seconds since it was written, by the peer's own clock.
+ * The lock file of a peer, as it was read. `sum`: its checksum, or null if we can't replace it (live lease of another
+ * session, or not a plain file). `age`: seconds since it was written, by the peer's own clock.
  */
 export type RecordSeen =
   | { readonly kind: 'absent' }
@@ -38,7 +38,7 @@ export type PeerLock =
   | { readonly kind: 'unknown'; readonly why: string }
   | { readonly kind: 'unreachable'; readonly why: string };
 
-/** Null unless the peer showed a readable record. */
+/** Returns the record that a peer showed; null if it showed no readable one. */
 export const recordIn = (seen: PeerLock | null | undefined): LockRecord | null =>
   seen?.kind === 'seen' && seen.record.kind === 'record' ? seen.record.record : null;
 
@@ -57,7 +57,7 @@ export type SwapResult =
   | { readonly kind: (typeof SWAP_WORDS)[number] | 'unsent' | 'maybe' }
   | { readonly kind: 'cannot'; readonly why: string };
 
-/** Error words of the scripts, for people. */
+/** The message for each error word that the lock's scripts print. */
 const REASONS: Readonly<Record<string, string>> = {
   'no-flock': 'this host has no flock (package util-linux); nothing was changed',
   'no-bash': 'this host has no bash, and its sh has no read -t; nothing was changed',
@@ -72,7 +72,7 @@ const REASONS: Readonly<Record<string, string>> = {
 
 const reasonFor = (word: string): string => REASONS[word] ?? `it said ${clean(word, 80)}`;
 
-/** Why a script of the lock gave no answer. */
+/** Returns the reason why a script of the lock gave no usable answer. */
 export const whyNoAnswer = (outcome: Outcome): string => {
   if (outcome.kind === 'unsent' || outcome.kind === 'lost') return clean(outcome.why.text, 200);
   const said = withoutSecrets(clean(outcome.stderr.trim(), 160));
@@ -103,13 +103,13 @@ export const readLockAnswer = (outcome: Outcome): PeerLock => {
     kind: 'seen',
     lease:
       fields.get('lease') === 'free' ? { kind: 'free', beatAge } : { kind: 'busy', token, beat, beatAge },
-    record: recordSeen(raw, fields),
+    record: parseRecordSeen(raw, fields),
     running: running === undefined ? null : clean(running, 80) || 'a command',
     clock: clean(fields.get('clock') ?? '', 60),
   };
 };
 
-const recordSeen = (raw: string | null, fields: ReadonlyMap<string, string>): RecordSeen => {
+const parseRecordSeen = (raw: string | null, fields: ReadonlyMap<string, string>): RecordSeen => {
   const sum = fields.get('sum') || null;
   const age = wholeNumber(fields.get('record-age'));
   const read = readRecord(raw);

@@ -13,8 +13,8 @@ import {
 } from './state.ts';
 import { unfinishedIn } from './unfinished.ts';
 
-/** The "compare" for the holder's next write on this peer; null if it must not write there. */
-const expectedOf = (state: LockState, seen: PeerLock): Expected | null => {
+/** Returns what the holder's next compare-and-swap must find on this peer; null if it must not write there. */
+const expectedRecord = (state: LockState, seen: PeerLock): Expected | null => {
   if (seen.kind !== 'seen' || seen.record.kind === 'broken') return null;
   if (seen.record.kind === 'absent') return { kind: 'absent' };
   if (isOurs(state, seen.record.record)) return { kind: 'own', prefix: recordPrefix(state.record) };
@@ -22,7 +22,8 @@ const expectedOf = (state: LockState, seen: PeerLock): Expected | null => {
   return seen.record.sum === null ? null : { kind: 'exact', sum: seen.record.sum };
 };
 
-const sawPeer = (state: LockState, voter: Voter, peerLock: PeerLock): Partial<Voter> => {
+/** Returns the update of a voter whose lock was just read. */
+const voterAfterRead = (state: LockState, voter: Voter, peerLock: PeerLock): Partial<Voter> => {
   const problem =
     peerLock.kind !== 'seen'
       ? peerLock.why
@@ -38,14 +39,14 @@ const sawPeer = (state: LockState, voter: Voter, peerLock: PeerLock): Partial<Vo
   const ours = record.kind === 'record' && isOurs(state, record.record);
   return {
     ...seen,
-    expected: expectedOf(state, peerLock),
+    expected: expectedRecord(state, peerLock),
     mayHoldRecord: voter.mayHoldRecord || ours,
     writtenRevision: ours ? voter.writtenRevision : null,
     replaced: !ours && (record.kind !== 'absent' || voter.mayHoldRecord),
   };
 };
 
-/** Without the lease, somebody else may have replaced our record. */
+/** Returns the update of a voter whose lease has ended. Without the lease, somebody else may have replaced our record. */
 const leaseGone = (retryAt: Millis): Partial<Voter> => ({
   lease: { kind: 'none' },
   writtenRevision: null,
@@ -53,13 +54,15 @@ const leaseGone = (retryAt: Millis): Partial<Voter> => ({
   retryAt,
 });
 
+/** Returns the update of a voter whose lease could not be opened or kept. `busy`: another session holds it. */
 export const refused = (problem: string, retryAt: Millis, busy = false): Partial<Voter> => ({
   ...leaseGone(retryAt),
   lease: { kind: 'refused', busy },
   problem,
 });
 
-const proven = (lease: Lease, beat: number): Lease => {
+/** Returns the lease after the peer has answered heartbeat `beat`. */
+const leaseAfterHeartbeat = (lease: Lease, beat: number): Lease => {
   if (lease.kind !== 'live') return lease;
   const answered = lease.sent.find((one) => one.beat === beat);
   return answered === undefined
@@ -67,7 +70,13 @@ const proven = (lease: Lease, beat: number): Lease => {
     : { ...lease, provenAt: answered.at, answered: beat, sent: lease.sent.filter((one) => one.beat > beat) };
 };
 
-const heardLease = (state: LockState, lease: Lease, line: LeaseLine, now: Millis): Partial<Voter> => {
+/** Returns the update of a voter whose lease channel sent this line. */
+const voterAfterLeaseLine = (
+  state: LockState,
+  lease: Lease,
+  line: LeaseLine,
+  now: Millis,
+): Partial<Voter> => {
   const later = now + state.options.timing.retryInterval;
   switch (line.kind) {
     case 'held': {
@@ -77,7 +86,7 @@ const heardLease = (state: LockState, lease: Lease, line: LeaseLine, now: Millis
       return { lease: { kind: 'live', channel, provenAt, answered: 0, sent: [] }, problem: null };
     }
     case 'beat':
-      return { lease: proven(lease, line.beat) };
+      return { lease: leaseAfterHeartbeat(lease, line.beat) };
     case 'busy':
       return refused('another session is active there', later, line.token !== tokenOf(state));
     case 'cannot':
@@ -87,7 +96,14 @@ const heardLease = (state: LockState, lease: Lease, line: LeaseLine, now: Millis
   }
 };
 
-const swapped = (state: LockState, voter: Voter, revision: number, result: SwapResult, retryAt: Millis) => {
+/** Returns the update of a voter after an attempt to write our record. */
+const voterAfterSwap = (
+  state: LockState,
+  voter: Voter,
+  revision: number,
+  result: SwapResult,
+  retryAt: Millis,
+) => {
   switch (result.kind) {
     case 'swapped': {
       const expected = { kind: 'own', prefix: recordPrefix(state.record) } as const;
@@ -121,14 +137,14 @@ export const applyEvent = (state: LockState, event: LockEvent, now: Millis): Loc
   const update = (change: Partial<Voter>) => withVoter(state, event.peer, change);
   switch (event.kind) {
     case 'seen':
-      return update(sawPeer(state, voter, event.peerLock));
+      return update(voterAfterRead(state, voter, event.peerLock));
     case 'line':
-      return update(heardLease(state, lease, event.line, now));
+      return update(voterAfterLeaseLine(state, lease, event.line, now));
     case 'ended':
       if (lease.kind === 'opening') return update(refused(event.why, later));
       return update({ ...leaseGone(now), problem: event.why });
     case 'wrote': {
-      const change = swapped(state, voter, event.revision, event.result, later);
+      const change = voterAfterSwap(state, voter, event.revision, event.result, later);
       return update({ writingRevision: null, expected: null, ...change });
     }
     case 'removed': {

@@ -7,16 +7,20 @@ import type { Decision, PeerLocks, SurvivorsConsent, TakeoverConsent } from './v
 /** Length of the part of the lock id that a person types to take over. */
 export const TYPED_LENGTH = 6;
 
-/** What a person sees of one peer before a takeover. Ages in seconds, by the peer's own clock. */
+/** What one peer shows of the lock, for a person who decides about a takeover. Null fields are not known. */
 export type Evidence = {
   readonly peer: HostAddress;
+  /** Why its lock or its lock file can't be read; null if they can. */
   readonly problem: string | null;
   readonly lease: LeaseSeen | null;
   readonly record: 'none' | 'broken' | LockRecord | null;
+  /** The age of its lock file in seconds, by the peer's own clock. */
   readonly recordAge: number | null;
+  /** The name of a fenced command that still runs there; null also if there is none. */
   readonly running: string | null;
 };
 
+/** Returns the `LockEvidence` of each of these peers. */
 export const evidence = (peers: readonly HostAddress[], peerLocks: PeerLocks): Evidence[] =>
   peers.map((peer) => {
     const seen = peerLocks.get(peer);
@@ -35,7 +39,10 @@ export const evidence = (peers: readonly HostAddress[], peerLocks: PeerLocks): E
     };
   });
 
-/** A warning if a majority of peers doesn't have this lock file: a single bad peer may have made it up. */
+/**
+ * Returns a warning if a majority of peers doesn't have this lock file, since a single bad peer may have made it up;
+ * otherwise null.
+ */
 export const loneWords = (record: LockRecord, evidence: readonly Evidence[]): string | null => {
   const seen = evidence.filter((one) => one.record !== null);
   const on = seen.filter(
@@ -50,7 +57,10 @@ export const loneWords = (record: LockRecord, evidence: readonly Evidence[]): st
   return `Only ${peers} ${on.length === 1 ? 'has' : 'have'} this lock file. ${without} other peers don't.`;
 };
 
-/** What a person can take over: the unfinished change, or the unreadable records. */
+/**
+ * Returns what a person can consent to take over: the unfinished change, or the unreadable records. Null if there is
+ * nothing.
+ */
 export const shownToTakeOver = (decision: Decision, peerLocks: PeerLocks): TakeoverConsent | null => {
   if (decision.kind !== 'left-behind' && decision.kind !== 'broken') return null;
   const records = [...peerLocks.values()].flatMap((seen) => (seen.kind === 'seen' ? [seen.record] : []));
@@ -65,7 +75,10 @@ export const shownToTakeOver = (decision: Decision, peerLocks: PeerLocks): Takeo
   return { locks: [...epochs].map(([id, epoch]) => ({ id, epoch })), broken };
 };
 
-/** To take over, type the first characters of the lock id, or the cluster's name if no record is readable. Null if that was done. */
+/**
+ * Returns what a person still has to enter for a takeover, or null. They must give a reason, and type the first
+ * characters of the lock id, or the cluster's name if no record is readable.
+ */
 export const noTakeover = (shown: TakeoverConsent, said: Record<'typed' | 'reason' | 'cluster', string>) => {
   const word = shown.locks[0]?.id.slice(0, TYPED_LENGTH) ?? said.cluster;
   const what =
@@ -74,7 +87,7 @@ export const noTakeover = (shown: TakeoverConsent, said: Record<'typed' | 'reaso
   return said.reason.trim() === '' ? 'give a reason: it is written to every peer' : null;
 };
 
-/** Why a person can't continue without the missing peers; null if they can. */
+/** Returns the reason why a person can't continue without the missing peers, or null if they can. */
 export const noSurvivors = (decision: Decision): string | null => {
   if (decision.kind !== 'too-few') return 'the lock is not short of peers; there is nothing to override';
   const [open] = decision.unknown;
@@ -83,7 +96,10 @@ export const noSurvivors = (decision: Decision): string | null => {
   return decision.have === 0 ? 'no peer can be locked, so there is nobody to go on with' : null;
 };
 
-/** To continue without a majority, type the cluster's name. All missing peers must be unreachable. A text says what is missing. */
+/**
+ * Returns the consent to continue without a majority, or a message that says why there is none. The person must have
+ * typed the cluster's name, and all missing peers must be unreachable.
+ */
 export const consentToSurvivors = (
   seen: Decision,
   typed: string,

@@ -17,7 +17,7 @@ import {
 } from './state.ts';
 import { voters } from './votes.ts';
 
-const FRESH: Voter = {
+const NEW_VOTER: Voter = {
   peerLock: null,
   asking: false,
   lease: { kind: 'none' },
@@ -31,10 +31,11 @@ const FRESH: Voter = {
   problem: null,
 };
 
+/** Returns the state of a new attempt to take the lock, before any peer was asked. */
 export const initialState = (options: LockOptions): LockState => ({
   options,
   phase: { kind: 'asking' },
-  voters: new Map(voters(options.record.peers).map((peer) => [peer, FRESH])),
+  voters: new Map(voters(options.record.peers).map((peer) => [peer, NEW_VOTER])),
   record: options.record,
   revision: 1,
   beat: 0,
@@ -43,7 +44,7 @@ export const initialState = (options: LockOptions): LockState => ({
 });
 
 /** Sends a heartbeat on live leases. Remembers at most 50 without an answer. */
-const beat = (state: LockState, peers: readonly HostAddress[], now: Millis): Next => {
+const sendHeartbeat = (state: LockState, peers: readonly HostAddress[], now: Millis): Next => {
   const number = state.beat + 1;
   return forEachPeer({ ...state, beat: number }, peers, (after, peer, { lease }) => {
     if (lease.kind !== 'live') return [after, []];
@@ -56,7 +57,7 @@ const beat = (state: LockState, peers: readonly HostAddress[], now: Millis): Nex
 };
 
 /** Drops leases that didn't open in time, or whose heartbeats have had no answer for too long. */
-const sweep = (state: LockState, now: Millis): Next => {
+const dropDeadLeases = (state: LockState, now: Millis): Next => {
   const { timing } = state.options;
   return forEachPeer(state, voterNames(state), (after, peer, { lease }) => {
     const late = lease.kind === 'opening' && now >= lease.since + timing.openTimeout;
@@ -67,26 +68,27 @@ const sweep = (state: LockState, now: Millis): Next => {
   });
 };
 
+/** Handles the timer: asks the remaining peers, drops dead leases, and sends a heartbeat when one is due. */
 const tick = (state: LockState, now: Millis): Next => {
   // Don't wait for a dead peer before asking the others.
   const asked: Next = state.phase.kind === 'asking' ? askOthers(state) : [state, []];
-  const swept = andThen(asked, (after) => sweep(after, now));
+  const swept = andThen(asked, (after) => dropDeadLeases(after, now));
   if (now < state.beatAt + state.options.timing.heartbeatInterval) return swept;
-  return andThen(swept, (after) => beat({ ...after, beatAt: now }, voterNames(after), now));
+  return andThen(swept, (after) => sendHeartbeat({ ...after, beatAt: now }, voterNames(after), now));
 };
 
-const react = (state: LockState, event: LockEvent, now: Millis): Next => {
+const handleEvent = (state: LockState, event: LockEvent, now: Millis): Next => {
   switch (event.kind) {
     case 'start':
       return startAsking(state, now);
     case 'tick':
       return tick(state, now);
     case 'prove':
-      return beat(state, voterNames(state), now);
+      return sendHeartbeat(state, voterNames(state), now);
     case 'line':
       // Opening may have taken long, so send a heartbeat at once.
       return event.line.kind === 'held'
-        ? beat(applyEvent(state, event, now), [event.peer], now)
+        ? sendHeartbeat(applyEvent(state, event, now), [event.peer], now)
         : [applyEvent(state, event, now), []];
     case 'step': {
       const record = { ...state.record, step: event.step, beat: state.beat };
@@ -106,10 +108,10 @@ const react = (state: LockState, event: LockEvent, now: Millis): Next => {
 };
 
 /**
- * The lock as a pure state machine: state + event -> new state + effects. `now` must never go back, and must include the
- * time the machine was suspended.
+ * Applies an event to the lock's pure state machine, and returns the new state with the effects to run. `now` must never
+ * go back, and must include the time for which the machine was suspended.
  */
 export const transition = (state: LockState, event: LockEvent, now: Millis): Next => {
   if (state.phase.kind === 'over') return [state, []];
-  return andThen(react(state, event, now), (after) => advance(after, now));
+  return andThen(handleEvent(state, event, now), (after) => advance(after, now));
 };

@@ -7,7 +7,7 @@ import { handover } from '../journal/handover.ts';
 /** The format that is written. Every earlier one is read, too. */
 const RECORD_SCHEMA = 2;
 
-/** Ids and session names. */
+/** The schema of lock ids and session names. */
 const name = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9-]{5,63}$/);
 const text = (max: number) => z.string().transform((raw) => clean(raw, max));
 const count = z.number().int().nonnegative();
@@ -24,22 +24,25 @@ const step = z
     id: text(100),
     /** The step number as people see it. Missing in records of older versions. */
     place: place.optional(),
-    /** Whether commands may have been sent, in this step or earlier. On a majority before the first command goes out. */
+    /**
+     * Whether commands may have been sent, in this step or earlier. It is written to a majority before the first command
+     * goes out.
+     */
     sent: z.enum(['nothing', 'earlier', 'this']),
     /** Data for whoever resumes the change on another machine, up to `NOTES_LIMIT`. */
     notes: notes.optional(),
-    /** Only for people, so a lock is readable without it. */
+    /** The progress in words. It is only for people, so a record is readable without it. */
     handover: handover.optional().catch(undefined),
   })
   .readonly();
 
 const record = z
   .object({
-    /** Stays the same when somebody resumes or takes over. */
+    /** The id of the lock. It stays the same when somebody resumes or takes over. */
     id: name,
     /** Starts at 1, plus 1 for each takeover. */
     epoch: count.min(1),
-    /** Unique per process. Tells two sessions apart that resume at the same time. */
+    /** The name of the holder's session. It tells two sessions apart that resume at the same time. */
     session: name,
     cluster: text(200),
     /** `user@host` on the console's machine. */
@@ -54,7 +57,7 @@ const record = z
     step: step.nullable(),
     /** Reason or ticket number. */
     reason: text(500),
-    /** By the clock of the first peer. Shown, never compared. */
+    /** When the lock was taken, by the clock of the first peer. It is shown, never compared. */
     startedAt: text(60),
     /** The last heartbeat number when this was written. */
     beat: count,
@@ -65,23 +68,25 @@ const record = z
   })
   .readonly();
 
-/** 0: pre-check; `of` + 1: final check. */
+/** The number of a step as people see it: `index` of `of`. Index 0 is the pre-check, and `of` + 1 the final check. */
 export type Place = z.infer<typeof place>;
+/** The step that a change is at, as its lock record stores it. */
 export type LockStep = z.infer<typeof step>;
 /** The content of `lock.json` on each peer: who holds the lock, for which change. All text is cleaned. */
 export type LockRecord = z.infer<typeof record>;
 
+/** Returns the position of a step as people see it. For a record of an older version, that is the raw step number. */
 export const placeOf = ({ place, index, of }: LockStep): Place => place ?? { index, of };
 
-/** `step 3 of 5`, `final check`, or empty before the first step. */
+/** Formats a position as `step 3 of 5` or `final check`; empty before the first step. */
 export const placeWords = ({ index, of }: Place): string =>
   index === 0 ? '' : index > of ? 'final check' : `step ${index} of ${of}`;
 
-/** The peers that were missing when a person continued without a majority. */
+/** Returns the peers that were missing when a person continued without a majority. */
 export const goneWithout = ({ peers, survivors }: LockRecord): readonly HostAddress[] =>
   survivors === null ? [] : peers.filter((peer) => !survivors.includes(peer));
 
-/** `isNewer`: of a later release, so it is never replaced. */
+/** The result of parsing a lock file. `isNewer`: a later release wrote it, so it is never replaced. */
 export type ReadRecord =
   | { readonly kind: 'record'; readonly record: LockRecord }
   | { readonly kind: 'absent' }
@@ -91,6 +96,7 @@ const broken = (why: string): ReadRecord => ({ kind: 'broken', why });
 
 const format = z.object({ schema: z.number() });
 
+/** The schema of a record of format 1, which converts it to the current format. */
 const format1 = z.lazy(() =>
   record
     .unwrap()
@@ -100,11 +106,11 @@ const format1 = z.lazy(() =>
       const { notes = {} } = at;
       return {
         ...old,
-        // Its sync had no target: it chose a host to copy from.
+        // In format 1 a sync had no target, but noted the host to copy from.
         target: old.target ?? notes.reference?.[0] ?? null,
         step: {
           ...at,
-          // It did not say whether the command of a step was sent.
+          // Format 1 did not say whether the command of a step was sent.
           sent: at.index === 1 && old.epoch === 1 ? 'nothing' : 'this',
           notes: notes.nickname === undefined ? notes : { ...notes, word: notes.nickname },
         },
@@ -153,17 +159,17 @@ export const boundedNotes = (given: NonNullable<LockStep['notes']>): NonNullable
 
 type Identity = Pick<LockRecord, 'id' | 'epoch' | 'session'>;
 
-const identityOf = ({ id, epoch, session }: Identity) => ({ schema: RECORD_SCHEMA, id, epoch, session });
+const identityFields = ({ id, epoch, session }: Identity) => ({ schema: RECORD_SCHEMA, id, epoch, session });
 
-/** One line of JSON without a newline. Starts with `recordPrefix`. */
-export const recordText = (of: LockRecord): string => JSON.stringify({ ...identityOf(of), ...of });
+/** Serialises a record as one line of JSON without a newline. The text starts with `recordPrefix`. */
+export const recordText = (of: LockRecord): string => JSON.stringify({ ...identityFields(of), ...of });
 
-/** How the text of this record starts. Lets a shell script recognize our own record. */
-export const recordPrefix = (of: Identity): string => `${JSON.stringify(identityOf(of)).slice(0, -1)},`;
+/** Returns how the text of this record starts, by which a shell script recognizes our own record. */
+export const recordPrefix = (of: Identity): string => `${JSON.stringify(identityFields(of)).slice(0, -1)},`;
 
-/** First line of our lease file on a peer. */
+/** Returns the token that identifies a session's lease. It is the first line of the lease file on a peer. */
 export const leaseToken = ({ id, epoch, session }: Identity): string => `${id}:${epoch}:${session}`;
 
-/** Whether this session may have changed something. */
+/** Whether the change of this record may have sent a command to a host. */
 export const mayHaveChanged = ({ step: at }: Pick<LockRecord, 'step'>): boolean =>
   at !== null && at.sent !== 'nothing';

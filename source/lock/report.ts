@@ -5,30 +5,34 @@ import { counts, foreignHolder, type LockResult, type LockState, type Voter, vot
 import { describeUnfinished } from './unfinished.ts';
 import { areEnough } from './votes.ts';
 
-/** The state of our lock. */
+/** A summary of our own lock, for the code that runs a change. */
 export type LockReport = {
   /** `suspended`: no longer held on enough peers, or contested. May come back; until then nothing may be changed. */
   readonly kind: 'taking' | 'held' | 'suspended' | 'leaving' | 'over';
   readonly record: LockRecord;
+  /** The number of peers on which we hold the lock now. */
   readonly have: number;
+  /** The number of peers on which we must hold it; 0 until that is decided, and while leaving. */
   readonly need: number;
-  /** Why it is suspended. */
+  /** Why the lock is suspended; null if it isn't. */
   readonly why: string | null;
   /** The peers that we don't hold now, and why. */
   readonly unlocked: ReadonlyMap<HostAddress, string>;
+  /** How the lock ended; null until it is `over`. */
   readonly result: LockResult | null;
 };
 
-const problemOf = ({ problem }: Voter): string => problem ?? 'its lock does not answer';
+const voterProblem = ({ problem }: Voter): string => problem ?? 'its lock does not answer';
 
-/** The peers on which we hold the lock now. */
+/** Returns the peers on which we hold the lock now. */
 export const holding = (state: LockState, now: Millis): readonly HostAddress[] =>
   votersThat(state, (voter) => counts(voter, state.options.timing, now));
 
-const suffice = ({ phase, options }: LockState, peers: readonly HostAddress[]): boolean =>
+/** Whether the lock was taken, and these peers are enough to hold it. */
+const areEnoughToHold = ({ phase, options }: LockState, peers: readonly HostAddress[]): boolean =>
   phase.kind === 'held' && areEnough(peers, phase.need, options);
 
-/** Why a lock that we took is suspended now; null if it is held. It may be held again later. */
+/** Returns the reason why a lock that we took is suspended now, or null if it is held. It may be held again later. */
 const whySuspended = (state: LockState, need: number, now: Millis): string | null => {
   for (const voter of state.voters.values()) {
     const foreign = foreignHolder(state, voter);
@@ -38,29 +42,31 @@ const whySuspended = (state: LockState, need: number, now: Millis): string | nul
   if (unfinished !== null) return `${unfinished}. Pause this change to decide about both`;
   const held = holding(state, now);
   if (held.length < need) return `only ${held.length} of the ${need} peers needed hold it`;
-  return suffice(state, held) ? null : 'no majority of the current peers holds it';
+  return areEnoughToHold(state, held) ? null : 'no majority of the current peers holds it';
 };
 
+/** Whether we hold the lock now: it was taken, and is not suspended. */
 export const isHeld = (state: LockState, now: Millis): boolean =>
   state.phase.kind === 'held' && whySuspended(state, state.phase.need, now) === null;
 
-/** The current step is written to enough peers. Only then may its commands be sent. */
+/** Whether the current step is written to enough peers. Only then may its commands be sent. */
 export const isSettled = (state: LockState, now: Millis): boolean =>
-  suffice(
+  areEnoughToHold(
     state,
     holding(state, now).filter((peer) => state.voters.get(peer)?.writtenRevision === state.revision),
   );
 
-/** Whether this peer and a majority answered heartbeat `beat` or a later one. */
+/** Whether this peer, and enough peers to hold the lock, answered heartbeat `beat` or a later one. */
 export const hasAnswered = (state: LockState, peer: HostAddress, beat: number): boolean => {
   const fresh = votersThat(
     state,
     ({ writtenRevision, lease }) =>
       writtenRevision !== null && lease.kind === 'live' && lease.answered >= beat,
   );
-  return fresh.includes(peer) && suffice(state, fresh);
+  return fresh.includes(peer) && areEnoughToHold(state, fresh);
 };
 
+/** Summarises the state of the lock at this moment. */
 export const reportOf = (state: LockState, now: Millis): LockReport => {
   const { phase, record } = state;
   const need = 'need' in phase ? phase.need : 0;
@@ -74,12 +80,12 @@ export const reportOf = (state: LockState, now: Millis): LockReport => {
     have: holding(state, now).length,
     need,
     why,
-    unlocked: new Map(unlocked.map(([peer, voter]) => [peer, problemOf(voter)])),
+    unlocked: new Map(unlocked.map(([peer, voter]) => [peer, voterProblem(voter)])),
     result: phase.kind === 'over' ? phase.result : null,
   };
 };
 
-/** Why no command may be sent to this peer now; null if it may. */
+/** Returns the reason why no command may be sent to this peer now, or null if it may. */
 export const whyNotSent = (state: LockState, peer: HostAddress, now: Millis): string | null => {
   const { phase, record, options } = state;
   if (phase.kind === 'leaving' || phase.kind === 'over') return 'the lock is no longer held';
@@ -90,5 +96,5 @@ export const whyNotSent = (state: LockState, peer: HostAddress, now: Millis): st
   if (!isSettled(state, now)) return `the step is not yet written to ${phase.need} peers`;
   const voter = state.voters.get(peer);
   if (voter === undefined) return `${peer} is not among the peers of this lock`;
-  return counts(voter, options.timing, now) ? null : `${peer} is not locked (${problemOf(voter)})`;
+  return counts(voter, options.timing, now) ? null : `${peer} is not locked (${voterProblem(voter)})`;
 };

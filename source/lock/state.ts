@@ -5,17 +5,20 @@ import type { LeaseLine, PeerLock, SwapResult } from './answers.ts';
 import { type LockRecord, type LockStep, leaseToken } from './record.ts';
 import type { Consent, Decision, PeerLocks } from './votes.ts';
 
+/** The timeouts and intervals of the lock. */
 export type LockTiming = {
   /** A peer frees the lease after this long without a heartbeat. Whole seconds. */
   readonly leaseTimeout: Millis;
   /** The holder gives up this much earlier than any peer could free its lease. */
   readonly safetyMargin: Millis;
   readonly heartbeatInterval: Millis;
+  /** How long a peer may take to grant a lease. */
   readonly openTimeout: Millis;
   /** How often a holder retries a peer that it couldn't lock. */
   readonly retryInterval: Millis;
 };
 
+/** The timing that is used with real hosts. */
 export const LOCK_TIMING: LockTiming = {
   leaseTimeout: 10_000,
   safetyMargin: 2_000,
@@ -24,6 +27,7 @@ export const LOCK_TIMING: LockTiming = {
   retryInterval: 5_000,
 };
 
+/** The input of one attempt to take the lock: the record to write, the timing, and what a person consented to. */
 export type LockOptions = Omit<Consent, 'leaseTimeout'> & {
   readonly record: LockRecord;
   readonly timing: LockTiming;
@@ -49,22 +53,28 @@ export type Lease =
   /** Input closed; the peer hasn't confirmed yet that the lease is free. */
   | { readonly kind: 'closing'; readonly channel: number; readonly since: Millis };
 
+/** What we know of one peer that votes on the lock, and what we have in flight there. */
 export type Voter = {
+  /** Its lock as it was last read; null before the first answer. */
   readonly peerLock: PeerLock | null;
+  /** Whether a read of its lock is in flight. */
   readonly asking: boolean;
   readonly lease: Lease;
-  /** The "compare" for our next write; null until we have read the peer's lock. */
+  /** What our next compare-and-swap must find there; null until we have read the peer's lock. */
   readonly expected: Expected | null;
-  /** Null unless our record is certainly there. */
+  /** The revision of our record there; null unless it is certainly there. */
   readonly writtenRevision: number | null;
-  /** Null if no write is in flight. */
+  /** The revision that is being written; null if no write is in flight. */
   readonly writingRevision: number | null;
+  /** Whether a removal of our record is in flight. */
   readonly removing: boolean;
-  /** A write was sent and may have succeeded. */
+  /** Whether our record may be there: a write was sent and may have succeeded. */
   readonly mayHoldRecord: boolean;
-  /** Our record is gone, or a foreign one is in its place. */
+  /** Whether our record is gone, or a foreign one is in its place. */
   readonly replaced: boolean;
+  /** The earliest time at which a holder tries this peer again. */
   readonly retryAt: Millis;
+  /** Why we don't hold this peer, for people. */
   readonly problem: string | null;
 };
 
@@ -73,7 +83,9 @@ export type Refusal =
   | Exclude<Decision, { kind: 'take' }>
   | { readonly kind: 'raced'; readonly peer: HostAddress };
 
-/** `leftOn`: peers that didn't answer, so they may still have our record. */
+/**
+ * How an attempt to take and hold the lock ended. `leftOn`: peers that didn't answer, so they may still have our record.
+ */
 export type LockResult =
   | { readonly kind: 'refused'; readonly why: Refusal; readonly leftOn: readonly HostAddress[] }
   | { readonly kind: 'released'; readonly leftOn: readonly HostAddress[] }
@@ -81,6 +93,10 @@ export type LockResult =
   | { readonly kind: 'left' }
   | { readonly kind: 'lost'; readonly to: LockRecord | null };
 
+/**
+ * The phase of the lock: read the peers, lease them, write our record, hold, leave. `need`: how many voters must be
+ * locked. `from`: the peers that may be locked, each with what its compare-and-swap must find.
+ */
 export type Phase =
   | { readonly kind: 'asking' }
   | { readonly kind: 'leasing'; readonly from: ReadonlyMap<HostAddress, Expected>; readonly need: number }
@@ -94,19 +110,23 @@ export type Phase =
     }
   | { readonly kind: 'over'; readonly result: LockResult };
 
-/** One attempt to take and hold the lock. */
+/** The state of one attempt to take and hold the lock. */
 export type LockState = {
   readonly options: LockOptions;
   readonly phase: Phase;
   readonly voters: ReadonlyMap<HostAddress, Voter>;
   readonly record: LockRecord;
-  /** Plus 1 for each change of the record. */
+  /** The revision of `record`: plus 1 for each change of it. */
   readonly revision: number;
+  /** The number of the last heartbeat. */
   readonly beat: number;
+  /** When the last periodic heartbeat was sent. */
   readonly beatAt: Millis;
+  /** How many lease channels were opened so far. Each has its own number. */
   readonly channels: number;
 };
 
+/** An input of the lock's state machine: a timer, an answer of a peer, or a request of the change. */
 export type LockEvent =
   /** `prove`: sends a heartbeat right before a command. */
   | { readonly kind: 'start' | 'tick' | 'prove' }
@@ -125,7 +145,10 @@ export type LockEvent =
   /** `release`: the change is finished. `keep`: it will be resumed. */
   | { readonly kind: 'leave'; readonly how: 'release' | 'keep' };
 
-/** Each effect leads to one event; `open` leads to many, also for `beat` and `close`. */
+/**
+ * An I/O action that the state machine asks for. Its result comes back as one event; a lease channel sends many, also in
+ * answer to `beat` and `close`.
+ */
 export type LockEffect =
   | { readonly kind: 'ask'; readonly peer: HostAddress }
   | { readonly kind: 'open'; readonly peer: HostAddress; readonly channel: number; readonly token: string }
@@ -140,7 +163,7 @@ export type LockEffect =
     }
   | { readonly kind: 'remove'; readonly peer: HostAddress };
 
-/** The next state, and what to do. */
+/** The next state of the lock, and the effects to run. */
 export type Next = readonly [LockState, readonly LockEffect[]];
 
 /** Updates one voter. Unknown peers are ignored. */
@@ -150,7 +173,7 @@ export const withVoter = (state: LockState, peer: HostAddress, change: Partial<V
   return { ...state, voters: new Map(state.voters).set(peer, { ...voter, ...change }) };
 };
 
-/** Goes on from the next state, and keeps the effects so far. */
+/** Chains two updates: applies `act` to the state of the first, and joins their effects. */
 export const andThen = ([state, effects]: Next, act: (state: LockState) => Next): Next => {
   const [after, more] = act(state);
   return [after, [...effects, ...more]];
@@ -170,18 +193,21 @@ export const forEachPeer = (
   return next;
 };
 
-/** Sorted: all sessions use the same order, so they race for the same first peer. */
+/** Returns the addresses of all voters, sorted. All sessions use the same order, so they race for the same first peer. */
 export const voterNames = (state: LockState): HostAddress[] => [...state.voters.keys()].sort();
 
+/** Returns the sorted addresses of the voters that match a predicate. */
 export const votersThat = (state: LockState, is: (voter: Voter) => unknown): HostAddress[] =>
   [...state.voters].flatMap(([peer, voter]) => (is(voter) ? peer : [])).sort();
 
+/** Returns the lease token of our own session. */
 export const tokenOf = (state: LockState): string => leaseToken(state.record);
 
+/** Whether our own session wrote this record: it has our lock id, epoch and session. */
 export const isOurs = (state: LockState, record: LockRecord): boolean =>
   leaseToken(record) === leaseToken(state.record);
 
-/** When our lease on this voter expires, by our own clock. */
+/** Returns when our lease on this voter expires, by our own clock. */
 const deadline = (voter: Voter, timing: LockTiming): Millis =>
   voter.lease.kind === 'live'
     ? voter.lease.provenAt + timing.leaseTimeout - timing.safetyMargin
@@ -191,7 +217,7 @@ const deadline = (voter: Voter, timing: LockTiming): Millis =>
 export const counts = (voter: Voter, timing: LockTiming, now: Millis): boolean =>
   voter.writtenRevision !== null && now < deadline(voter, timing);
 
-/** The other live session that holds this voter, if any. */
+/** Returns the record of another live session that holds this voter, or null. */
 export const foreignHolder = (state: LockState, voter: Voter): LockRecord | null => {
   const seen = voter.peerLock;
   if (seen?.kind !== 'seen' || voter.lease.kind === 'live') return null;
@@ -199,21 +225,24 @@ export const foreignHolder = (state: LockState, voter: Voter): LockRecord | null
   return seen.record.kind === 'record' && !isOurs(state, seen.record.record) ? seen.record.record : null;
 };
 
-/** The last known lock of each voter. */
+/** Returns the last known lock of each voter that has answered. */
 export const peerLocksOf = (asked: LockState['voters']): PeerLocks =>
   new Map([...asked].flatMap(([peer, { peerLock }]) => (peerLock === null ? [] : [[peer, peerLock]])));
 
+/** Starts to read the lock of a peer. */
 export const ask = (state: LockState, peer: HostAddress): Next => [
   withVoter(state, peer, { asking: true }),
   [{ kind: 'ask', peer }],
 ];
 
+/** Starts to open a lease on a peer, over a new channel. */
 export const openLease = (state: LockState, peer: HostAddress, now: Millis): Next => {
   const channel = state.channels + 1;
   const after = withVoter(state, peer, { lease: { kind: 'opening', channel, since: now } });
   return [{ ...after, channels: channel }, [{ kind: 'open', peer, channel, token: tokenOf(state) }]];
 };
 
+/** Starts to write our record to a peer, by a compare-and-swap against `expected`. */
 export const writeRecord = (state: LockState, peer: HostAddress, expected: Expected): Next => {
   const { record, revision } = state;
   return [
@@ -222,7 +251,10 @@ export const writeRecord = (state: LockState, peer: HostAddress, expected: Expec
   ];
 };
 
-/** Starts to release. Records are removed before the leases, so nobody sees an unfinished change that is none. */
+/**
+ * Enters the `leaving` phase. With `remove`, our records are removed before the leases end, so that nobody mistakes them
+ * for an unfinished change.
+ */
 export const startLeaving = (state: LockState, result: LockResult, remove: boolean): LockState => ({
   ...state,
   phase: { kind: 'leaving', result, remove, asked: false },

@@ -4,8 +4,8 @@ import { type LockRecord, placeOf, placeWords } from './record.ts';
 import { isOurs, type LockState } from './state.ts';
 import { isConsented, isObsolete, type PeerLocks } from './votes.ts';
 
-/** The last known lock of each peer, with our own record where we wrote it since. */
-const shownNow = ({ voters, record }: LockState): PeerLocks =>
+/** Returns the last known lock of each peer, with our own record where we wrote it since. */
+const currentPeerLocks = ({ voters, record }: LockState): PeerLocks =>
   new Map(
     [...voters].flatMap(([peer, { peerLock, writtenRevision }]): [HostAddress, PeerLock][] => {
       if (peerLock === null) return [];
@@ -16,8 +16,9 @@ const shownNow = ({ voters, record }: LockState): PeerLocks =>
   );
 
 /**
- * Finds an unfinished change that nobody decided about. Only needed without a majority (`survivors`): the missing peers may
- * have been the majority of that change, so nobody saw it. With a majority of our own, a minority can't hide one.
+ * Returns the record of an unfinished change on this peer that nobody decided about, or null. Only needed without a
+ * majority (`survivors`): the missing peers may have been the majority of that change, so nobody saw it. With a majority
+ * of our own, a minority can't hide one.
  */
 export const unfinishedIn = (state: LockState, seen: PeerLock): LockRecord | 'unreadable' | null => {
   const { survivors, takeover, members } = state.options;
@@ -25,7 +26,7 @@ export const unfinishedIn = (state: LockState, seen: PeerLock): LockRecord | 'un
   if (seen.record.kind === 'absent' || isConsented(takeover, seen.record)) return null;
   if (seen.record.kind === 'broken') return 'unreadable';
   const { record } = seen.record;
-  return isOurs(state, record) || isObsolete(record, shownNow(state), members) ? null : record;
+  return isOurs(state, record) || isObsolete(record, currentPeerLocks(state), members) ? null : record;
 };
 
 /** Describes the first unfinished change on a peer that we don't hold. */

@@ -5,10 +5,11 @@ import type { Expected } from '../remote/lock/swap.ts';
 import type { PeerLock, RecordSeen } from './answers.ts';
 import { type LockRecord, type LockStep, mayHaveChanged } from './record.ts';
 
-/** The peers that vote: old list ∪ new list, sorted. */
+/** Merges lists of peers, such as the old and the new PEERS, into the sorted list of those that vote. */
 export const voters = (...lists: readonly (readonly HostAddress[])[]): HostAddress[] =>
   [...new Set(lists.flat())].sort();
 
+/** The lock that each peer showed, by its address. */
 export type PeerLocks = ReadonlyMap<HostAddress, PeerLock>;
 
 /** A person's consent to continue without a majority. All voters except `missing` must be locked. */
@@ -22,7 +23,7 @@ export type TakeoverConsent = {
   readonly broken: readonly string[];
 };
 
-/** `free`: we may write our record there, if `expected` still matches. */
+/** What the lock of one peer means for us. `free`: we may write our record there, if `expected` still matches. */
 type VoterState =
   | { readonly kind: 'free'; readonly expected: Expected }
   | { readonly kind: 'held'; readonly by: LockRecord | null }
@@ -49,10 +50,11 @@ export type Decision =
       readonly unknown: readonly HostAddress[];
     };
 
+/** The decision that too few peers can be locked, with the reason for each missing one. */
 export type TooFew = Extract<Decision, { kind: 'too-few' }>;
 
 /** Whether a majority of the peers that count for this record has none, or one that `speaksAgainst` it. */
-const mostDeny = (
+const isDeniedByMajority = (
   record: LockRecord,
   peerLocks: PeerLocks,
   members: readonly HostAddress[],
@@ -78,7 +80,7 @@ export const isObsolete = (
   peerLocks: PeerLocks,
   members: readonly HostAddress[],
 ): boolean =>
-  mostDeny(record, peerLocks, members, (other) => other.id !== record.id || !mayHaveChanged(other));
+  isDeniedByMajority(record, peerLocks, members, (other) => other.id !== record.id || !mayHaveChanged(other));
 
 /** Whether a person consented to replace this record. */
 export const isConsented = (takeover: TakeoverConsent | null, seen: RecordSeen): boolean => {
@@ -88,7 +90,7 @@ export const isConsented = (takeover: TakeoverConsent | null, seen: RecordSeen):
   return takeover.locks.some((lock) => lock.id === id && epoch <= lock.epoch);
 };
 
-const voterStateOf = (
+const classifyVoter = (
   peer: HostAddress,
   peerLocks: PeerLocks,
   { members, takeover }: Consent,
@@ -109,15 +111,16 @@ const voterStateOf = (
     : { kind: 'left-behind', record: record.record };
 };
 
-/** How many voters must be locked: a majority, or with a person's consent all that aren't missing. */
+/** Returns how many voters must be locked: a majority, or with a person's consent all that aren't missing. */
 export const needed = (peers: readonly HostAddress[], survivors: SurvivorsConsent | null): number =>
   survivors === null
     ? majorityOf(peers.length)
     : Math.max(1, peers.filter((peer) => !survivors.missing.includes(peer)).length);
 
 /**
- * Enough voters, and a majority of the current members among them. Otherwise two consoles that each add a host to a
- * cluster split 2:2 would both get 3 of 5.
+ * Whether these peers are enough to hold the lock: at least `need`, and a majority of the current members unless a
+ * person waived that. Without the second rule, two consoles that each add a host to a cluster split 2:2 would both get 3
+ * of 5.
  */
 export const areEnough = (
   held: readonly HostAddress[],
@@ -138,7 +141,8 @@ const newerFirst = (a: LockRecord, b: LockRecord): number => b.epoch - a.epoch |
 const newest = (records: readonly LockRecord[]): LockRecord | undefined =>
   records.toSorted((a, b) => newerFirst(a, b) || b.beat - a.beat)[0];
 
-const workOf = ({ id, procedure, target, step, peers, survivors }: LockRecord): string =>
+/** Returns a key that is equal for records that describe the same change at the same step. */
+const workKey = ({ id, procedure, target, step, peers, survivors }: LockRecord): string =>
   JSON.stringify([id, procedure, target, step, peers, survivors]);
 
 /**
@@ -146,10 +150,16 @@ const workOf = ({ id, procedure, target, step, peers, survivors }: LockRecord): 
  * while it wrote it, or a bad peer made it up.
  */
 const isOutvoted = (record: LockRecord, peerLocks: PeerLocks, members: readonly HostAddress[]): boolean => {
-  const work = workOf(record);
-  return mostDeny(record, peerLocks, members, (at) => newerFirst(record, at) <= 0 && workOf(at) !== work);
+  const work = workKey(record);
+  return isDeniedByMajority(
+    record,
+    peerLocks,
+    members,
+    (at) => newerFirst(record, at) <= 0 && workKey(at) !== work,
+  );
 };
 
+/** The inputs of `decideLock` besides the peers' answers: what a person consented to, who is a member, and timing. */
 export type Consent = {
   readonly takeover: TakeoverConsent | null;
   readonly survivors: SurvivorsConsent | null;
@@ -161,10 +171,14 @@ export type Consent = {
 };
 
 /**
- * A peer may free a lease before the holder notices, and the holder continues until its own deadline. So a takeover waits
- * until the last heartbeat is older than the lease timeout, by each peer's own clock.
+ * Returns `too-soon` if a takeover must wait, otherwise null. A peer may free a lease before the holder notices, and the
+ * holder continues until its own deadline. So a takeover waits until the last heartbeat is older than the lease timeout,
+ * by each peer's own clock.
  */
-const tooSoon = (peerLocks: PeerLocks, { takeover, leaseTimeout, silentFor }: Consent): Decision | null => {
+const checkTakeoverDelay = (
+  peerLocks: PeerLocks,
+  { takeover, leaseTimeout, silentFor }: Consent,
+): Decision | null => {
   const waits = [...peerLocks.values()].flatMap((seen) => {
     if (seen.kind !== 'seen' || seen.record.kind !== 'record' || seen.lease.kind !== 'free') return [];
     const { record } = seen.record;
@@ -177,14 +191,17 @@ const tooSoon = (peerLocks: PeerLocks, { takeover, leaseTimeout, silentFor }: Co
   return longest !== undefined && longest.wait > 0 ? { kind: 'too-soon', ...longest } : null;
 };
 
-/** Most important first: a live holder, a later release, an unfinished change, a broken record, too few peers. */
+/**
+ * Decides from the peers' answers whether we may take the lock. Of several obstacles it returns the most important: a
+ * live holder, a later release, an unfinished change, a broken record, a takeover that is too soon, too few peers.
+ */
 export const decide = (peers: readonly HostAddress[], peerLocks: PeerLocks, consent: Consent): Decision => {
-  const stand = peers.map((peer) => [peer, voterStateOf(peer, peerLocks, consent)] as const);
+  const states = peers.map((peer) => [peer, classifyVoter(peer, peerLocks, consent)] as const);
   const where = (kind: VoterState['kind']) =>
-    stand.filter(([, one]) => one.kind === kind).map(([peer]) => peer);
+    states.filter(([, one]) => one.kind === kind).map(([peer]) => peer);
   const held = where('held');
   if (held.length > 0) {
-    const by = newest(stand.flatMap(([, one]) => (one.kind === 'held' && one.by !== null ? [one.by] : [])));
+    const by = newest(states.flatMap(([, one]) => (one.kind === 'held' && one.by !== null ? [one.by] : [])));
     return { kind: 'held', by: by ?? null, peers: held };
   }
   const newer = peers.filter((peer) => {
@@ -192,21 +209,21 @@ export const decide = (peers: readonly HostAddress[], peerLocks: PeerLocks, cons
     return seen?.kind === 'seen' && seen.record.kind === 'broken' && seen.record.isNewer;
   });
   if (newer.length > 0) return { kind: 'broken', peers: newer, isNewer: true };
-  const records = stand.flatMap(([, one]) => (one.kind === 'left-behind' ? [one.record] : []));
+  const records = states.flatMap(([, one]) => (one.kind === 'left-behind' ? [one.record] : []));
   const left =
     records.toSorted(newerFirst).find((one) => !isOutvoted(one, peerLocks, consent.members)) ??
     newest(records);
   if (left !== undefined) return { kind: 'left-behind', record: left, peers: where('left-behind') };
   const broken = where('broken');
   if (broken.length > 0) return { kind: 'broken', peers: broken };
-  const soon = tooSoon(peerLocks, consent);
+  const soon = checkTakeoverDelay(peerLocks, consent);
   if (soon !== null) return soon;
-  const from = new Map(stand.flatMap(([peer, one]) => (one.kind === 'free' ? [[peer, one.expected]] : [])));
+  const from = new Map(states.flatMap(([peer, one]) => (one.kind === 'free' ? [[peer, one.expected]] : [])));
   // A peer that answers is alive, even if a person declared it dead. So lock all that can be locked.
   const need = Math.max(needed(peers, consent.survivors), consent.survivors === null ? 0 : from.size);
   const unknown = where('unknown');
   if (areEnough([...from.keys()], need, consent) && (consent.survivors === null || unknown.length === 0))
     return { kind: 'take', from, need };
-  const missing = new Map(stand.flatMap(([peer, one]) => ('why' in one ? [[peer, one.why]] : [])));
+  const missing = new Map(states.flatMap(([peer, one]) => ('why' in one ? [[peer, one.why]] : [])));
   return { kind: 'too-few', have: from.size, need, missing, unknown };
 };

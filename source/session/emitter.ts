@@ -1,5 +1,6 @@
-type Source = { subscribe(listener: () => void): () => void };
+type Subscribable = { subscribe(listener: () => void): () => void };
 
+/** Creates an event emitter. `subscribe` returns a function that unsubscribes; `emit` calls all listeners. */
 export const createEmitter = <News = void>() => {
   const listeners = new Set<(news: News) => void>();
   return {
@@ -13,8 +14,11 @@ export const createEmitter = <News = void>() => {
   };
 };
 
-/** Calls `decide` now and at all news, until it returns something or `stop` resolves. */
-export const until = <T>(source: Source, decide: () => T | null, stop?: Promise<T>): Promise<T> =>
+/**
+ * Calls `decide` now and after each event of `source`, and resolves with its first result that isn't null, or with that
+ * of `stop`.
+ */
+export const until = <T>(source: Subscribable, decide: () => T | null, stop?: Promise<T>): Promise<T> =>
   new Promise((resolve) => {
     const end = (result: T | null): void => {
       if (result === null) return;

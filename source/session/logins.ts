@@ -19,8 +19,8 @@ const untilLoggedIn = async (session: Session): Promise<void> => {
 };
 
 /**
- * Runs `read` when no login waits for a person, and again if it raised new questions itself: its result then lacks those
- * hosts. `answered` is that of `Questions`.
+ * Runs `read` once no login waits for a person, and again if it raised new login questions, since its result then lacks
+ * those hosts. `answered` is `Questions.answered`.
  */
 export const afterLogins = async <T>(
   session: Session,

@@ -7,7 +7,7 @@ import type { HostAddress, Inventory } from '../host/inventory.ts';
 /** Something that changed in the cluster: a state, a link or a finding. */
 export type ClusterEvent = ViewChange & {
   readonly at: Millis;
-  /** Milliseconds since 1970, for people. */
+  /** The wall-clock time in milliseconds since 1970, for display. `at` is monotonic. */
   readonly wall: number;
 };
 
@@ -17,23 +17,25 @@ export type LogLines =
   | { readonly kind: 'there'; readonly lines: readonly string[] }
   | { readonly kind: 'failed'; readonly why: string };
 
-/** Everything that the screens read. Immutable. */
+/** An immutable snapshot of all that a session knows. The screens are drawn from it. */
 export type Model = {
   readonly inventory: Inventory;
   readonly view: ClusterView;
-  /** Newest first, at most a few hundred. */
+  /** The recent events, newest first; at most a few hundred. */
   readonly events: readonly ClusterEvent[];
-  /** Peers on which `weave prime` waits, or waited. */
+  /** The peers on which `weave prime` waits or waited, and since when. */
   readonly elections: PrimeWaits;
   /** When each finding was first seen, by its title. */
   readonly found: ReadonlyMap<string, Millis>;
+  /** The log lines that were requested with `Session.readLog`. */
   readonly logs: ReadonlyMap<HostAddress, LogLines>;
-  /** Updated at least once a second. The age of anything is `now - at`. */
+  /** The monotonic time, updated at least once a second. The age of anything is `now - at`. */
   readonly now: Millis;
 };
 
-/** Watches a cluster. Changes nothing. */
+/** Polls a cluster and publishes what it learns as a `Model`. It changes nothing on the hosts. */
 export interface Session {
+  /** Returns the current model. */
   snapshot(): Model;
   /** Calls `listener` after each change of the model. Returns a function that unsubscribes it. */
   subscribe(listener: () => void): () => void;
@@ -47,7 +49,7 @@ export interface Session {
   readLog(id: HostAddress): void;
   /** Watches the hosts of this inventory from now on. */
   setInventory(inventory: Inventory): void;
-  /** The change that runs now, here or on another console. Its effects on its target are no findings. */
+  /** Sets the change that runs now, here or on another console, so that its effects on its target are no findings. */
   setChange(change: RunningChange | null): void;
   /** Whether the PEERS files of all reachable hosts were read since the last change. They say who is a member. */
   filesRead(): boolean;

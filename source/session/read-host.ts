@@ -15,8 +15,8 @@ import { meaningOf, wantsPassword } from '../remote/refused-shell.ts';
 import type { LogLines } from './model.ts';
 
 /**
- * Runs a command of `remote/read-host.ts`. `no-shell`: this account can't run commands, because of a restricted key, a forced
- * command or its login shell. That says nothing about weave.
+ * Runs the script that prints the facts of a host, and parses its output. The problem `no-shell` means that this account
+ * can't run commands, because of a restricted key, a forced command or its login shell. That says nothing about weave.
  */
 export const readHost = async (
   shell: RemoteShell,
@@ -58,7 +58,10 @@ export const readHostAsRoot: typeof readHost = async (shell, peer, command, cloc
   return second.kind === 'facts' ? second : first;
 };
 
-/** Reads the hosts of a change. The reading counts from its start: it may not show what happened since. */
+/**
+ * Returns a function that reads a host for a step of this procedure. A reading is dated at its start, since it may not
+ * show what happened later.
+ */
 export const hostReaderOf =
   (procedure: Procedure, read: (host: HostAddress) => RemoteShell, clock: Clock) =>
   async (host: HostAddress, step?: string, view?: ClusterView): Promise<HostReading> => {

@@ -11,22 +11,25 @@ import type { ClusterEvent, LogLines, Model, Session } from './model.ts';
 import type { RawAnswers } from './polling/host-poller.ts';
 import { type HostPoller, startPolling } from './polling/polling.ts';
 
+/** The dependencies of a session: the hosts, a way to poll each of them, and a clock. */
 export type SessionParts = {
   readonly inventory: Inventory;
+  /** Creates the poller of a host. */
   readonly pollerOf: (peer: HostConfig, raw?: RawAnswers) => HostPoller;
   readonly clock: Clock;
   /** Lets these hosts connect at once, although the last attempt failed a moment ago. */
   readonly retryNow: (ids?: readonly HostAddress[]) => void;
   readonly close: () => Promise<void>;
+  /** How often the facts of each host are read. The default is 5 polling intervals, and at least 15 s. */
   readonly readInterval?: Millis;
 };
 
-/** Answers that come within this time make one new view. */
+/** The time within which answers are collected into one new view. */
 const groupTime: Millis = 50;
-/** The first logins need the processor. Their answers are shown after such a pause, or with the next tick. */
+/** How long the view waits after a host's first answer, since the other logins need the processor. A tick ends the wait. */
 const loginPause: Millis = 150;
 const tick: Millis = 1000;
-/** The next view waits so many times as long as the last one took, so that keys are handled in between. */
+/** The pause before the next view, as a multiple of the time that the last one took. Keys are handled in between. */
 const restFactor = 3;
 /** How long the first polls may take. Until then, nothing is an event. */
 const openingTime: Millis = 5000;
@@ -58,8 +61,11 @@ export const openSession = (parts: SessionParts): Session => {
   const listeners = new Set<() => void>();
   let change: RunningChange | null = null;
   let lastChange: { readonly change: RunningChange; readonly endedAt: Millis } | null = null;
-  /** A change that ended still counts until the PEERS files were read again: they say who is a member. */
-  const changeNow = (): RunningChange | null => {
+  /**
+   * Returns the running change. One that ended still counts until the PEERS files were read again: they say who is a
+   * member.
+   */
+  const currentChange = (): RunningChange | null => {
     if (change !== null || lastChange === null) return change;
     const { endedAt } = lastChange;
     const isOld = model.view.peers.some(({ id }) => {
@@ -77,7 +83,7 @@ export const openSession = (parts: SessionParts): Session => {
     logs: new Map(),
     now: clock.now(),
   };
-  /** Until all hosts were polled once, the view changes only because we learn about it. */
+  /** Whether some host was not polled yet. Until then the view changes only because we learn about the cluster. */
   let isOpening = true;
   const openedAt = clock.now();
   let cancelRebuild: (() => void) | null = null;
@@ -104,7 +110,7 @@ export const openSession = (parts: SessionParts): Session => {
     const view = buildView(inventory.cluster, [...hosts.values()], {
       now: started,
       previous: before,
-      change: changeNow(),
+      change: currentChange(),
     });
     const stamp = { at: started, wall: clock.wall() };
     const events: ClusterEvent[] = isOpening
@@ -126,7 +132,10 @@ export const openSession = (parts: SessionParts): Session => {
 
   const readInterval = parts.readInterval ?? Math.max(15_000, inventory.interval * 5);
   let askedAt = Number.NEGATIVE_INFINITY;
-  /** The same report again, or a reading in its turn, while nobody waits for it. */
+  /**
+   * Whether an answer needs no new view before the next tick: it is the same report again or a routine reading, and
+   * nobody waits for it.
+   */
   const canWaitForTick = (
     { poll, reading }: HostState,
     event: Exclude<HostEvent, { kind: 'polling' }>,

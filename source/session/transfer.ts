@@ -17,7 +17,10 @@ const LONGEST_BANNER = 65_536;
 
 const lastLine = (text: string): string => withoutSecrets(clean(text.trim().split('\n').at(-1) ?? '', 200));
 
-/** Passes on the bytes that a command sends, until `take` says false. Resolves with why the sender failed, or null. */
+/**
+ * Runs a command that sends a file or stream, and passes its bytes to `take` until that returns false. Resolves with why
+ * the sender failed, or null.
+ */
 export const receive = async (
   shell: RemoteShell,
   command: Feed['command'],
@@ -45,23 +48,26 @@ export const receive = async (
   return endSentence('why' in outcome ? outcome.why.text : lastLine(outcome.stderr) || 'it was ended');
 };
 
-/** Sends a command, with what another host feeds to it. */
+/**
+ * Runs a changing command and reports its progress. If it has a `feed`, the output of a command on another host is piped
+ * into it.
+ */
 export const changeWithProgress = async (
   shell: ChangingShell,
   command: Command<'changes'>,
   read: (host: HostAddress) => RemoteShell,
-  tell: (progress: Progress) => void,
+  onProgress: (progress: Progress) => void,
 ): Promise<Outcome> => {
   const { feed, showsOutput } = command;
   if (feed === undefined)
-    return shell.change(command, showsOutput && { onOutput: (text) => tell({ line: lastLine(text) }) });
+    return shell.change(command, showsOutput && { onOutput: (text) => onProgress({ line: lastLine(text) }) });
   let sent = 0;
   let problem: string | null = null;
   const outcome = await shell.change(command, {
     moreInput: async (write) => {
       problem = await receive(read(feed.from), feed.command, (bytes, total) => {
         sent += bytes.length;
-        tell({ sent, total });
+        onProgress({ sent, total });
         return write(bytes);
       });
     },

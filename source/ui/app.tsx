@@ -26,28 +26,30 @@ import { labelsNow, linesAbove, menuItems } from './screens/menu.ts';
 import type { ShownFrame } from './shown-frame.ts';
 import { ask, back, home, type Opening, startWith, type UiState, type Update } from './ui-state.ts';
 
+/** The props of the console: its sources of data, and what it may ask of the terminal and the operating system. */
 export type AppProps = Sources & {
-  /** Without colour, bold and inverse stay. ASCII: only 7-bit characters. */
+  /** How to paint. Without `color`, bold and inverse stay. With `ascii`, only 7-bit characters are written. */
   readonly options: { readonly color: boolean; readonly ascii: boolean };
-  /** Null where there is no demo to break. */
+  /** The faults that can be injected into the demo cluster; null for a real cluster. */
   readonly faults: Faults | null;
+  /** Called when the console starts or stops needing a person's attention. */
   readonly onNeed: (need: Need) => void;
-  /** The grid by default. */
+  /** The first screen. The default is the grid. */
   readonly opening?: Opening;
-  /** What of the frames made here is on the terminal. */
+  /** Tracks which of the rendered frames is really on the terminal. */
   readonly shownFrame: ShownFrame;
-  /** Saves the cluster in the config, and says where; null where it is there already. */
+  /** Saves the cluster in the config and returns a message; null if the cluster is in the config already. */
   readonly save: (() => string) | null;
-  /** Copies to the clipboard, and says what came of it. */
+  /** Copies a text to the clipboard and returns a message about the result. */
   readonly copy: (text: string) => string;
-  /** The host that a name on the command line means. Throws if there is none. */
+  /** Resolves a name from the command line to the target of a change. Throws if there is none. */
   readonly findTarget?: (kind: ChangeKind, word: string) => string;
-  /** Opens a shell on this peer in the terminal. Resolves when it has ended, with what went wrong. */
+  /** Opens a shell on this peer in the terminal. Resolves when it has ended, with an error message or null. */
   readonly shell: (peer: HostConfig) => Promise<string | null>;
   readonly onQuit: () => void;
   /** Sets up the terminal again, and draws the whole screen. */
   readonly repair: () => void;
-  /** Stops the program as Ctrl-Z does elsewhere. Resolves when it goes on. */
+  /** Suspends the program as Ctrl-Z does elsewhere. Resolves when it is continued. */
   readonly suspend: () => Promise<void>;
 };
 
@@ -56,29 +58,30 @@ const PaintedLine = memo(function PaintedLine({ text }: { readonly text: string 
   return <Text wrap="truncate">{text === '' ? ' ' : text}</Text>;
 });
 
-// biome-ignore lint/suspicious/noArrayIndexKey: a line is its place on the screen.
-const linesOf = (lines: readonly string[]) => lines.map((text, at) => <PaintedLine key={at} text={text} />);
+const renderLines = (lines: readonly string[]) =>
+  // biome-ignore lint/suspicious/noArrayIndexKey: a line is its place on the screen.
+  lines.map((text, at) => <PaintedLine key={at} text={text} />);
 
-/** A key asks several times what is on the screen. */
+/** A memoized `draw`, because handling one key asks several times what is on the screen. */
 const drawOnce = memoize(draw);
 
-const changeOf = ({ change }: MaintenanceState) => change?.snapshot() ?? null;
+const changeSnapshot = ({ change }: MaintenanceState) => change?.snapshot() ?? null;
 
-/** The console: reads the models, and draws one screen of them. */
+/** The root component of the console. It reads the models, draws the current screen and handles the keys. */
 export function App(props: AppProps) {
   const { session, options, faults, service, shownFrame, questions } = props;
   const { columns, rows } = useWindowSize();
   const { state, current, set } = useLatest(startWith(props.opening));
   const { at } = state;
-  const under = at.screen === 'dialog' ? state.back.at(-1)?.screen : at.screen;
-  const maintenance = useMaintenance(props, under === 'lock');
+  const baseScreen = at.screen === 'dialog' ? state.back.at(-1)?.screen : at.screen;
+  const maintenance = useMaintenance(props, baseScreen === 'lock');
   const { suspendTerminal } = useApp();
-  const spoken = useIsScreenReaderEnabled();
+  const hasScreenReader = useIsScreenReaderEnabled();
   const paint = useMemo(() => painter(options), [options]);
   const height = Math.max(1, rows - 1);
   const [canSave, setCanSave] = useState(props.save !== null);
 
-  const sceneOf = useMemo(
+  const buildContext = useMemo(
     () =>
       memoize(
         (
@@ -110,10 +113,10 @@ export function App(props: AppProps) {
       ),
     [columns, height, service, faults, canSave],
   );
-  /** What would be drawn now: keys are about this. */
-  const sceneNow = () =>
-    sceneOf(session.snapshot(), maintenance.current(), changeOf(maintenance.current()), current());
-  const drawing = () => drawOnce(sceneNow());
+  /** Returns the context that would be drawn now. Keys act on this, not on the last rendered frame. */
+  const currentContext = () =>
+    buildContext(session.snapshot(), maintenance.current(), changeSnapshot(maintenance.current()), current());
+  const drawing = () => drawOnce(currentContext());
   const update = (next: Update) => set(next({ ...current(), notice: null }, drawing()));
   const ui: Ui = {
     session,
@@ -123,7 +126,7 @@ export function App(props: AppProps) {
     drawing,
     update,
     say: (text) => {
-      const { model, change } = sceneNow();
+      const { model, change } = currentContext();
       update((state) => ({ ...state, notice: { text, at: model.now, during: stateOf(change) } }));
     },
     ask: (dialog) => update(ask(dialog)),
@@ -151,35 +154,36 @@ export function App(props: AppProps) {
   };
 
   // biome-ignore lint/correctness/useExhaustiveDependencies: no item may come, go or move while the menu is open.
-  const items = useMemo(() => menuItems(at.screen, sceneNow(), faults), [at.screen]);
+  const items = useMemo(() => menuItems(at.screen, currentContext(), faults), [at.screen]);
   const frame = useFrame(
     session,
     maintenance.state.change,
     useCallback(
       (model: Model): Frame => {
-        const scene = sceneOf(model, maintenance.state, changeOf(maintenance.state), state);
-        const { change } = scene;
-        const drawn = drawOnce(scene);
+        const context = buildContext(model, maintenance.state, changeSnapshot(maintenance.state), state);
+        const { change } = context;
+        const drawn = drawOnce(context);
         return {
-          lines: spoken ? screenReaderText(scene) : drawn.lines.map(paint),
-          confirmationId: under === 'change' && change !== null && !drawn.cut ? answerableOf(change) : null,
+          lines: hasScreenReader ? screenReaderText(context) : drawn.lines.map(paint),
+          confirmationId:
+            baseScreen === 'change' && change !== null && !drawn.cut ? answerableOf(change) : null,
           ask: at.screen === 'dialog' ? at.dialog : null,
-          need: needOf(scene),
-          menu: items === null ? [] : labelsNow(items, menuItems(at.screen, scene, faults) ?? []),
+          need: needOf(context),
+          menu: items === null ? [] : labelsNow(items, menuItems(at.screen, context, faults) ?? []),
         };
       },
-      [sceneOf, state, at, under, maintenance.state, spoken, paint, items, faults],
+      [buildContext, state, at, baseScreen, maintenance.state, hasScreenReader, paint, items, faults],
     ),
   );
   shownFrame.drawn(frame);
   useEffect(() => props.onNeed(frame.need), [props.onNeed, frame.need]);
 
-  const change = changeOf(maintenance.state);
+  const change = changeSnapshot(maintenance.state);
   useLoginQuestions(questions, at, change !== null && confirmationOf(change) !== null, {
     ...ui,
     close: () => update(back),
   });
-  useEffect(() => (under === 'prime' ? session.pollFast() : undefined), [session, under]);
+  useEffect(() => (baseScreen === 'prime' ? session.pollFast() : undefined), [session, baseScreen]);
   // biome-ignore lint/correctness/useExhaustiveDependencies: what the command line asked for is done once.
   useEffect(() => {
     if (props.opening?.request === undefined) return;
@@ -200,12 +204,12 @@ export function App(props: AppProps) {
       });
   }, []);
   useFollowChange(ui, at, change);
-  const { singleKey, refuseSeveral } = useKeys(ui, sceneNow, items);
+  const { singleKey, refuseSeveral } = useKeys(ui, currentContext, items);
 
   const { lines } = frame;
   return (
     <Box flexDirection="column">
-      {linesOf(items === null ? lines : lines.slice(0, linesAbove))}
+      {renderLines(items === null ? lines : lines.slice(0, linesAbove))}
       {items !== null && (
         <>
           <Menu
@@ -218,7 +222,7 @@ export function App(props: AppProps) {
             onSelect={(item) => item.run(ui)}
             onRefused={refuseSeveral}
           />
-          {linesOf(lines.slice(linesAbove))}
+          {renderLines(lines.slice(linesAbove))}
         </>
       )}
     </Box>

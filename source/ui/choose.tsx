@@ -3,7 +3,7 @@ import { painter } from './canvas/spans.ts';
 import { SingleKey } from './keys/key-names.ts';
 import { Menu } from './menu.tsx';
 
-/** Lets a person choose one of a few names, or none with Esc. Draws in the normal screen. */
+/** Shows a menu of names in the normal screen. Resolves with the chosen name, or with null if the person cancels. */
 export const chooseName = async (
   title: string,
   names: readonly string[],

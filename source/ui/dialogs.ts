@@ -1,47 +1,48 @@
 import { Secret } from '../base/text/secret.ts';
 import type { Question, Reply } from '../ssh/login/questions.ts';
 
-/** A question on top of a screen. No answer is the default. */
+/** A question on top of a screen, answered by typed text or by `y`. It never has a default answer. */
 export type Dialog = {
-  /** The question, then what to know before answering it. */
+  /** The paragraphs above the input: first the question, then what to know before answering it. */
   readonly about: readonly string[];
-  /** What to type; or what `y` does. */
+  /** The label of the input field; with `yes`, what `y` does. */
   readonly wants: string;
   /** Identifies the dialogs that the screen below them draws in a special way. */
   readonly purpose?: 'ticket' | 'search';
-  /** `y` answers it, and nothing is typed. */
+  /** Makes it a yes/no question: `y` answers it, and nothing is typed. */
   readonly yes?: true;
-  /** Only this word answers it, and it must be typed: pasting it would prove nothing. */
+  /** The only accepted answer. It must be typed, because pasting it would prove nothing. */
   readonly word?: string;
-  /** What is typed stays off the screen. */
+  /** Shows the typed text as asterisks. */
   readonly hidden?: boolean;
-  /** Its answer decides something, so it counts only while the whole question is on the screen. */
+  /** Marks a decision: the answer counts only while the whole question is on the screen. */
   readonly decides?: true;
-  /** Why a text is no answer; null where it is one. */
+  /** Validates an answer: returns an error message, or null if the text is accepted. */
   readonly refuse?: (text: string) => string | null;
-  /** Called when the question has left the screen. */
+  /** Called with the accepted answer, after the dialog has closed. */
   readonly onAnswer: (text: string) => void;
   readonly onCancel?: () => void;
-  /** Tab turns the question into this one. */
+  /** The variant of this dialog that Tab switches to, and the label of that key. */
   readonly tab?: { readonly label: string; readonly dialog: () => Dialog };
-  /** The login that waits for the answer. */
+  /** The question of the SSH login that waits for the answer. */
   readonly login?: Question;
-  /** It asks whether to leave, so Ctrl-C answers it, too. */
+  /** Marks the dialog that asks whether to quit. A second Ctrl-C answers it, too. */
   readonly leaves?: true;
 };
 
 const needsReason = (text: string): string | null => (text === '' ? 'A reason is needed.' : null);
 
-/** What a question wants that decides something. */
+/** The fields of a dialog that asks for a reason, which must not be empty. */
 export const aReason = { wants: 'Reason', refuse: needsReason, decides: true } as const;
+/** Returns the fields of a dialog that is confirmed by typing `word`: "Type WORD to PURPOSE". */
 export const theWord = (word: string, purpose: string) =>
   ({ wants: `Type ${word} to ${purpose}`, word, decides: true }) as const;
 
-/** Why this text doesn't answer the question; null where it does. */
+/** Returns the error message if a dialog doesn't accept this text, or null if it does. */
 export const whyWrong = ({ word, refuse }: Dialog, text: string): string | null =>
   word !== undefined && text !== word ? `That is not ${word}. Nothing was done.` : (refuse?.(text) ?? null);
 
-/** What a login asks for: a password, a code, or whether a host key is right. */
+/** Builds the dialog for a question of an SSH login: a password, a code, or whether to trust a host key. */
 export const loginDialog = (
   login: Question,
   reply: (question: Question, reply: Reply | null) => void,

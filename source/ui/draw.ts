@@ -20,45 +20,45 @@ import { peerScreen } from './screens/peer.ts';
 import { primeScreen } from './screens/prime.ts';
 import type { ScreenOf } from './ui-state.ts';
 
-/** The screen of the moment. */
-export function draw(scene: ScreenContext): Drawing {
-  const { at } = scene.state;
+/** Draws the current screen. It is a pure function of the context. */
+export function draw(context: ScreenContext): Drawing {
+  const { at } = context.state;
   switch (at.screen) {
     case 'grid':
     case 'filter':
-      return gridScreen(scene);
+      return gridScreen(context);
     case 'peer':
-      return peerScreen(scene, at);
+      return peerScreen(context, at);
     case 'links':
-      return linksScreen(scene, at);
+      return linksScreen(context, at);
     case 'addresses':
-      return addressesScreen(scene);
+      return addressesScreen(context);
     case 'findings':
-      return findingsScreen(scene);
+      return findingsScreen(context);
     case 'prime':
-      return primeScreen(scene, at);
+      return primeScreen(context, at);
     case 'config':
-      return configScreen(scene);
+      return configScreen(context);
     case 'events':
-      return eventsScreen(scene);
+      return eventsScreen(context);
     case 'help':
-      return helpScreen(scene);
+      return helpScreen(context);
     case 'change':
-      return changeScreen(scene, at);
+      return changeScreen(context, at);
     case 'command':
-      return commandScreen(scene, at);
+      return commandScreen(context, at);
     case 'record':
-      return recordScreen(scene);
+      return recordScreen(context);
     case 'lock':
-      return lockScreen(scene);
+      return lockScreen(context);
     case 'dialog':
-      return dialogScreen(scene, at);
+      return dialogScreen(context, at);
     default:
-      return menuScreen(scene, at.screen);
+      return menuScreen(context, at.screen);
   }
 }
 
-/** The question, and what was typed, with the cursor behind it. */
+/** Draws the inside of a dialog: the question, an error if there is one, and the input field or the `y` and Esc keys. */
 function questionLines(
   { about, wants, yes, hidden }: Dialog,
   { text, wrong }: { readonly text: string; readonly wrong?: string },
@@ -82,41 +82,41 @@ function questionLines(
       : [...top, [...answers.flat(), span('      '), ...cancel]];
   }
   // A long name that must be typed has lines of its own, so that all of it can be read.
-  const own = width(wants) + 11 > room;
+  const needsOwnLine = width(wants) + 11 > room;
   const typed = [...(hidden ? text.replaceAll(/./gsu, '*') : text)];
   const field: Line = [
-    span(typed.slice(-Math.max(1, own ? room - 1 : room - width(wants) - 3)).join('')),
+    span(typed.slice(-Math.max(1, needsOwnLine ? room - 1 : room - width(wants) - 3)).join('')),
     span('_', 'strong'),
   ];
-  return own
+  return needsOwnLine
     ? [...top, ...paragraph(`${wants}:`, room, 'strong'), field]
     : [...top, [span(`${wants}: `, 'strong'), ...field]];
 }
 
-/** A question in the box of the screen that it is about, or in a box of its own. */
-function dialogScreen(scene: ScreenContext, at: ScreenOf<'dialog'>): Drawing {
-  const { state, columns } = scene;
+/** Draws a dialog inside the screen that it is about, or in a box of its own. */
+function dialogScreen(context: ScreenContext, at: ScreenOf<'dialog'>): Drawing {
+  const { state, columns } = context;
   const below = state.back.at(-1);
   const question = questionLines(at.dialog, at, boxRoom(columns));
-  if (below?.screen === 'change' && scene.panel !== null) return changeScreen(scene, below, question);
-  if (below?.screen === 'lock') return lockScreen(scene, question);
+  if (below?.screen === 'change' && context.panel !== null) return changeScreen(context, below, question);
+  if (below?.screen === 'lock') return lockScreen(context, question);
   const isLogin = at.dialog.login !== undefined;
   if (below?.screen === 'command' && at.dialog.purpose === 'search')
-    return commandScreen(scene, below, question);
+    return commandScreen(context, below, question);
   const title = isLogin ? 'log in' : 'your decision';
-  const room = roomFor(scene) - 1;
+  const room = roomFor(context) - 1;
   const box = drawBox({ title, tone: 'plain', lines: question }, columns).slice(-room);
-  // Nobody chose the moment of a login, so what is known of the cluster stays in sight.
-  const rest = { ...scene, state: { ...state, notice: null }, height: scene.height - box.length - 1 };
+  // A login question interrupts the person, so the grid stays visible below it.
+  const rest = { ...context, state: { ...state, notice: null }, height: context.height - box.length - 1 };
   const grid = isLogin ? gridScreen(rest).lines.slice(1, -1) : [];
-  return fullScreen(scene, [blank, ...box, ...grid], keyBar(scene, 'dialog'), {
+  return fullScreen(context, [blank, ...box, ...grid], keyBar(context, 'dialog'), {
     cut: question.length + 1 > room,
   });
 }
 
-/** The same for a screen reader: lines of text without any drawing. */
-export const screenReaderText = (scene: ScreenContext): readonly string[] =>
-  draw({ ...scene, columns: Math.min(scene.columns, 100) })
+/** Returns the current screen for a screen reader: plain lines without frames, bars or empty lines. */
+export const screenReaderText = (context: ScreenContext): readonly string[] =>
+  draw({ ...context, columns: Math.min(context.columns, 100) })
     .lines.map((parts) =>
       plainText(parts)
         .replaceAll(/[━┃┏┓┗┛█▏▎▍▌▋▊▉]+/g, ' ')

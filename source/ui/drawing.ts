@@ -4,47 +4,50 @@ import { header } from './header.ts';
 import type { ScreenContext } from './screen-context.ts';
 import type { Viewport } from './ui-state.ts';
 
-/** A drawn screen, and what its keys can reach. */
+/** A drawn screen: its lines, and what keys need to know about it. */
 export type Drawing = Viewport & {
   readonly lines: readonly Line[];
-  /** A part of the question is not on the screen, so nothing can be confirmed. */
+  /** Whether a part of the question is off the screen. Nothing can be confirmed then. */
   readonly cut: boolean;
-  /** What `c` copies. */
+  /** The text that `c` copies, and its name for the message; null if there is nothing to copy. */
   readonly subject: { readonly name: string; readonly text: string } | null;
 };
 
-/** Lines as the text that `c` copies. */
+/** Joins lines into the plain text that `c` copies. */
 export const copied = (lines: readonly Line[]): string =>
   lines.map((parts) => plainText(parts).trimEnd()).join('\n');
 
-/** A message disappears after 5 s, and as soon as the change has another state: then it could mislead. */
-const noticeNow = ({ state: { notice }, model, change }: ScreenContext): readonly Line[] =>
+/**
+ * Returns the line of the notice, if it is still shown. It disappears after 5 s, or as soon as the change has another
+ * state, because it could mislead then.
+ */
+const noticeLines = ({ state: { notice }, model, change }: ScreenContext): readonly Line[] =>
   notice !== null && model.now - notice.at < 5_000 && notice.during === stateOf(change)
     ? [line(` ${notice.text} `, 'inverse')]
     : [];
 
-/** The state of a change, as a text to compare. */
+/** Returns a key that differs whenever the change has another step, phase or ending. */
 export const stateOf = (change: ChangeState | null): string =>
   change === null
     ? ''
     : `${change.run.at} ${change.run.phases[change.run.at]?.phase} ${change.run.ended?.how}`;
 
-/** How many lines a screen has between its first line and the key bar. */
-export const roomFor = (scene: ScreenContext): number =>
-  Math.max(1, scene.height - 2 - noticeNow(scene).length);
+/** Returns how many lines a screen has between its header and the notice or key bar. */
+export const roomFor = (context: ScreenContext): number =>
+  Math.max(1, context.height - 2 - noticeLines(context).length);
 
-/** A whole screen: the header, then `body` as far as it fits, and `last` at the bottom. */
+/** Assembles a whole screen: the header, `body` as far as it fits, the notice, and `last` at the bottom. */
 export const fullScreen = (
-  scene: ScreenContext,
+  context: ScreenContext,
   body: readonly Line[],
   last: Line,
   more: Partial<Drawing> = {},
 ): Drawing => {
-  const room = roomFor(scene);
+  const room = roomFor(context);
   const filler = Array.from({ length: Math.max(0, room - body.length) }, () => blank);
-  const lines = [header(scene), ...body.slice(0, room), ...filler, ...noticeNow(scene), last];
+  const lines = [header(context), ...body.slice(0, room), ...filler, ...noticeLines(context), last];
   return {
-    lines: lines.slice(-scene.height).map((parts) => cutLine(parts, scene.columns)),
+    lines: lines.slice(-context.height).map((parts) => cutLine(parts, context.columns)),
     cut: false,
     page: 1,
     maxScroll: 0,

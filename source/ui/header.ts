@@ -8,10 +8,10 @@ import { badgeTone, type Tone } from './canvas/palette.ts';
 import { cell, cutLine, type Line, lineWidth, span } from './canvas/spans.ts';
 import type { ScreenContext } from './screen-context.ts';
 
-/** A part of the first line: its text, then what takes its place where there is less and less room. */
+/** A part of the header. `texts` has its full text first, then ever shorter ones for narrow terminals. */
 type Part = { readonly tone: Tone; readonly texts: readonly [string, ...string[]] };
 
-/** Who may change something now. */
+/** Returns the part that says who may change the cluster now: this console, another one, or nobody. */
 function lockPart({ lock: { view }, can, change, model }: ScreenContext): Part {
   const run = change?.run;
   if (run?.ended === null) {
@@ -25,13 +25,14 @@ function lockPart({ lock: { view }, can, change, model }: ScreenContext): Part {
   const part = holderPart(isReleasing ? null : view);
   if (can.change) return part;
   const [long, short = long] = part.texts;
-  // SNAPSHOT says as much.
+  // The SNAPSHOT badge implies READ-ONLY, so that word may go.
   const shortest = model.inventory.copy?.kind === 'snapshot' ? [part.tone === 'plain' ? '' : short] : [];
   return part.tone === 'plain'
     ? { tone: 'strong', texts: ['READ-ONLY', ...shortest] }
     : { tone: part.tone, texts: [`READ-ONLY · ${long}`, `READ-ONLY · ${short}`, ...shortest] };
 }
 
+/** Returns the part for a lock that no open change of this console holds. */
 function holderPart(view: LockView | null): Part {
   const who = isOwned(view) ? ownerWords(view) : '';
   const by = who === '' ? '' : ` by ${cell(who, Math.min(width(who), 24))}`;
@@ -52,8 +53,8 @@ function holderPart(view: LockView | null): Part {
   }
 }
 
-/** How old the oldest answer is. It stands out when one interval was missed and the next answer is late, too. */
-function updated({ model: { view, now, inventory } }: ScreenContext) {
+/** Returns the age of the oldest poll. It turns red when one interval was missed and the next answer is late, too. */
+function dataAge({ model: { view, now, inventory } }: ScreenContext) {
   if (inventory.copy?.kind === 'snapshot') return span(inventory.copy.takenAt, 'strong');
   const polls = view.peers.flatMap(({ host }) => (host.poll === null ? [] : [host.poll.at]));
   if (polls.length < view.peers.length)
@@ -63,9 +64,9 @@ function updated({ model: { view, now, inventory } }: ScreenContext) {
   return span(`updated ${ago(Math.max(1000, oldest))}`, late ? 'critical' : 'plain');
 }
 
-/** The first line of every screen: the cluster, how it is, its quorum, the lock, and how old all this is. */
-export function header(scene: ScreenContext): Line {
-  const { inventory, view } = scene.model;
+/** Draws the first line of every screen: the cluster's name, health and quorum, the lock, and the age of the data. */
+export function header(context: ScreenContext): Line {
+  const { inventory, view } = context.model;
   const isSnapshot = inventory.copy?.kind === 'snapshot';
   const health = describeHealth(view);
   const quorum = describeQuorum(view);
@@ -84,19 +85,19 @@ export function header(scene: ScreenContext): Line {
       ...(quorum.tone === 'good' || isSnapshot ? [''] : []),
     ],
   };
-  // During a change its own effects are no news.
+  // During a change the health is left out, because it would report the change's own effects.
   const isSame = quorum.text.toLowerCase() === health.text.toLowerCase();
   const parts =
-    scene.change?.run.ended === null
-      ? [lockPart(scene), quorumPart]
-      : [healthPart, ...(isSame ? [] : [quorumPart]), lockPart(scene)];
+    context.change?.run.ended === null
+      ? [lockPart(context), quorumPart]
+      : [healthPart, ...(isSame ? [] : [quorumPart]), lockPart(context)];
   const copy = inventory.copy ? ` ${inventory.copy.kind.toUpperCase()}` : '';
   const name = span(
     `${copy} ${cell(view.cluster, Math.min(width(view.cluster), 24))} `,
     badgeTone(inventory.color),
   );
-  let age = updated(scene);
-  const room = scene.columns - lineWidth([name, age]) - 3;
+  let age = dataAge(context);
+  const room = context.columns - lineWidth([name, age]) - 3;
   const shorter = parts.map(() => 0);
   const left = (): Line =>
     parts
@@ -112,7 +113,7 @@ export function header(scene: ScreenContext): Line {
   if (parts[0] === healthPart) shorten(1, [1, 2]);
   shorten(0, [1, 2, 3]);
   if (isSnapshot && lineWidth(left()) > room) age = { ...age, text: age.text.replace(/ .*/, '') };
-  const shown = cutLine([name, ...left()], scene.columns - lineWidth([age]) - 2);
-  const fill = ' '.repeat(Math.max(1, scene.columns - 1 - lineWidth([...shown, age])));
+  const shown = cutLine([name, ...left()], context.columns - lineWidth([age]) - 2);
+  const fill = ' '.repeat(Math.max(1, context.columns - 1 - lineWidth([...shown, age])));
   return [...shown, span(fill), age];
 }

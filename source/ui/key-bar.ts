@@ -5,12 +5,12 @@ import { type KeyName, keyLabel } from './keys/key-names.ts';
 import type { ScreenContext } from './screen-context.ts';
 import type { ScreenName } from './ui-state.ts';
 
-/** Keys that stay where others go for want of room. */
-const kept: readonly KeyName[] = ['y', 'enter', 'esc', '?', ':', 'l', 'P'];
+/** The keys that stay on the bar when others are dropped for lack of room. */
+const essentialKeys: readonly KeyName[] = ['y', 'enter', 'esc', '?', ':', 'l', 'P'];
 
-/** The last line: the keys that work now, each with what it does. `turn`: the key that scrolls, if there is room. */
+/** Draws the last line of a screen: the keys that work now, each with its label. `scrollKey` is added if there is room. */
 export function keyBar(
-  scene: ScreenContext,
+  context: ScreenContext,
   on: ScreenName,
   target: HostAddress | null = null,
   scrollKey?: readonly [key: KeyName, label: string],
@@ -18,7 +18,7 @@ export function keyBar(
   const shown = new Map<string, { readonly keys: readonly KeyName[]; readonly label: string }>();
   for (const command of commands) {
     const { keys } = command;
-    const label = command.on.includes(on) ? labelOf(command, { scene, on, target }) : null;
+    const label = command.on.includes(on) ? labelOf(command, { scene: context, on, target }) : null;
     if (typeof label === 'string' && label !== '' && !shown.has(keys.join()))
       shown.set(keys.join(), { keys, label });
   }
@@ -29,10 +29,10 @@ export function keyBar(
       span(keys.map(keyLabel).join(' '), 'strong'),
       span(` ${label}`),
     ]);
-  const lacksLinks = scene.model.view.missingLinks.length > 0;
+  const lacksLinks = context.model.view.missingLinks.length > 0;
   const isKept = (key: KeyName) =>
-    kept.includes(key) || (on === 'grid' && (key === 'q' || (key === 'm' && lacksLinks)));
-  while (lineWidth(bar()) > scene.columns) {
+    essentialKeys.includes(key) || (on === 'grid' && (key === 'q' || (key === 'm' && lacksLinks)));
+  while (lineWidth(bar()) > context.columns) {
     const [last] = [...shown].findLast(([, { keys }]) => !keys.some(isKept)) ?? [];
     if (last === undefined) break;
     shown.delete(last);
@@ -40,12 +40,12 @@ export function keyBar(
   return bar();
 }
 
-/** The keys that the box of a screen offers: those that work now. */
-export const offeredKeys = (scene: ScreenContext, on: ScreenName): readonly Line[] =>
+/** Draws one line for each key that has an `offer` and works now, for the box of a screen. */
+export const offeredKeys = (context: ScreenContext, on: ScreenName): readonly Line[] =>
   commands.flatMap((command) =>
     command.offer !== undefined &&
     command.on.includes(on) &&
-    typeof labelOf(command, { scene, on, target: null }) === 'string'
+    typeof labelOf(command, { scene: context, on, target: null }) === 'string'
       ? [[span(command.keys.map(keyLabel).join(' '), 'strong'), span(`  ${command.offer}`)]]
       : [],
   );

@@ -6,7 +6,10 @@ import { type KeyName, keyNames, type SingleKey } from './keys/key-names.ts';
 
 const moves: Readonly<Record<KeyName, number>> = { down: 1, j: 1, up: -1, k: -1 };
 
-/** A list to choose from, in at most `room` lines. While it is open, only the labels of its items may change. */
+/**
+ * A component that lets a person choose from a list, in at most `room` lines. While it is open, only the labels of its items
+ * may change.
+ */
 export function Menu<Item extends { readonly label: string }>(props: {
   readonly items: readonly Item[];
   readonly room: number;
@@ -14,11 +17,11 @@ export function Menu<Item extends { readonly label: string }>(props: {
   readonly paint: (parts: Line) => string;
   readonly singleKey: SingleKey;
   readonly onSelect: (item: Item) => void;
-  /** Enter came together with other keys: the list may not have moved yet, so nothing is chosen. */
+  /** Called if Enter came together with other keys. The cursor may not have moved yet, so nothing is chosen. */
   readonly onRefused: () => void;
 }) {
   const { items, room, columns, paint, singleKey, onSelect, onRefused } = props;
-  // The list's own keys lose all but one move of a burst, and choose by a digit without a look at the item.
+  // Keys are handled here: `SelectInput` loses all but one move of a burst, and lets a digit choose an unseen item.
   const cursor = useLatest(0);
   useInput((input, key) => {
     const item = items[cursor.current()];

@@ -1,4 +1,6 @@
-/** Sets the modes of a terminal that the console relies on. Whatever else wrote to it may have changed any of them. */
+/**
+ * The escape codes that set the terminal modes that the console relies on. Another program may have changed any of them.
+ */
 export const consoleModes = [
   '\u001B[?1049h', // the alternate screen
   '\u000F\u001B(B', // the ordinary character set

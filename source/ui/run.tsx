@@ -8,20 +8,21 @@ import { consoleModes, guardPastes, restoreRawMode } from './repair-terminal.ts'
 import { ShownFrame } from './shown-frame.ts';
 
 type ConsoleProps = Omit<AppProps, 'onQuit' | 'suspend' | 'repair' | 'shownFrame' | 'onNeed'> & {
+  /** Whether to ring the bell when a long step needs a person again. */
   readonly bell: boolean;
-  /** For tests, as are `stdout` and `stdin`. */
+  /** Replaces the handling of Ctrl-Z. It is for tests, as are `stdout` and `stdin`. */
   readonly suspend?: () => Promise<void>;
   /** Ends the console without a question. */
   readonly leave?: AbortSignal;
-  /** Monotonic ms. */
+  /** Returns the time of a monotonic clock. */
   readonly now: () => Millis;
   readonly stdout?: NodeJS.WriteStream;
   readonly stdin?: NodeJS.ReadStream;
-  /** Plain lines of text in the normal screen. The default is INK_SCREEN_READER=true. */
+  /** Writes plain lines of text in the normal screen. The default is whether INK_SCREEN_READER is `true`. */
   readonly screenReader?: boolean;
 };
 
-/** At most so many frames a second for what the cluster does. Keys and resizes are drawn at once. */
+/** The most frames a second for updates from the cluster. Keys and resizes are drawn at once. */
 const maxFps = 30;
 
 /**
@@ -38,7 +39,7 @@ export async function runConsole({
   bell,
   ...props
 }: ConsoleProps): Promise<void> {
-  const spoken = screenReader ?? process.env.INK_SCREEN_READER === 'true';
+  const hasScreenReader = screenReader ?? process.env.INK_SCREEN_READER === 'true';
   const shownFrame = new ShownFrame(now, props.session.snapshot().inventory.quiet);
   const terminal = stdout ?? process.stdout;
   const onNeed = callPerson((text) => terminal.write(text), now, bell);
@@ -57,7 +58,7 @@ export async function runConsole({
   const unguard = guardPastes(keyboard);
   const instance = render(
     <>
-      {!spoken && <EmptyScreen />}
+      {!hasScreenReader && <EmptyScreen />}
       <App
         {...props}
         onNeed={onNeed}
@@ -75,15 +76,19 @@ export async function runConsole({
       patchConsole: false,
       interactive: true,
       // A screen reader needs the scrollback, but the grid must not leave its frames there.
-      alternateScreen: !spoken,
+      alternateScreen: !hasScreenReader,
       incrementalRendering: true,
-      isScreenReaderEnabled: spoken,
+      isScreenReaderEnabled: hasScreenReader,
       maxFps,
       onRender: () => shownFrame.written(),
     },
   );
+  /**
+   * Draws the whole screen. Ink writes only lines that differ from its last frame. But a terminal that shrinks moves
+   * what it showed, also when it has its old size again at once (a tmux zoom and back), so each SIGWINCH needs this.
+   */
   const paintAll = (): void => {
-    if (spoken || away) return;
+    if (hasScreenReader || away) return;
     terminal.write(beginFrame);
     instance.clear();
     terminal.write(emptyScreen);
@@ -98,7 +103,7 @@ export async function runConsole({
   const repair = (): void => {
     if (away) return;
     restoreRawMode(keyboard);
-    if (!spoken) terminal.write(consoleModes);
+    if (!hasScreenReader) terminal.write(consoleModes);
     redraw();
   };
   process.on('SIGWINCH', redraw);
@@ -120,11 +125,7 @@ export async function runConsole({
   }
 }
 
-/**
- * Ink writes only lines that differ from its last frame. But a terminal that shrinks moves what it showed, also when it has
- * its old size again at once (a tmux zoom and back), so each SIGWINCH draws the whole screen. Ink itself ends what
- * `beginFrame` (synchronized output) begins.
- */
+/** The escape code that begins synchronized output. Ink itself ends it. */
 const beginFrame = '\u001B[?2026h';
 const emptyScreen = '\u001B[2J\u001B[H';
 
@@ -136,9 +137,9 @@ function EmptyScreen(): null {
 }
 
 /**
- * Ctrl-Z: stops the whole job, wrappers such as npm included, as the terminal does outside raw mode. Where no shell could
- * continue it, the kernel ignores that and this simply returns. The SIGWINCH has Node read the size of the terminal, which
- * may have changed meanwhile.
+ * Handles Ctrl-Z: stops the whole job, wrappers such as npm included, as the terminal does outside raw mode. Where no
+ * shell could continue it, the kernel ignores that and this simply returns. The SIGWINCH makes Node read the size of the
+ * terminal, which may have changed meanwhile.
  */
 async function stopThisJob(): Promise<void> {
   process.kill(0, 'SIGTSTP');

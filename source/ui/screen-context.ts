@@ -7,28 +7,29 @@ import type { Dialog } from './dialogs.ts';
 import type { LockInfo } from './hooks/use-change.ts';
 import type { UiState } from './ui-state.ts';
 
-/** All that a screen is drawn from. */
+/** All the data that a screen is drawn from. */
 export type ScreenContext = {
   readonly model: Model;
+  /** The width of the terminal. */
   readonly columns: number;
-  /** One line less than the terminal has: a frame as tall as the screen flickers. */
+  /** The lines to draw: one less than the terminal has, because a frame as tall as the screen flickers. */
   readonly height: number;
   /** Whether this console may change the cluster, has a demo to break, and has a cluster to save. */
   readonly can: { readonly change: boolean; readonly faults: boolean; readonly save: boolean };
   /** The change in progress, a plan, or the change that ended last. */
   readonly change: ChangeState | null;
-  /** What matters about it now. */
+  /** The description of that change for its box: a question, a result, or what it waits for. */
   readonly panel: Panel | null;
-  /** Changes before that one, oldest first. */
+  /** The records of the changes before that one, oldest first. */
   readonly earlier: readonly ChangeRecord[];
   readonly lock: LockInfo;
   readonly state: UiState;
 };
 
-/** The question that is asked; null where none is. */
+/** Returns the dialog that is open, or null. */
 export const dialogOf = ({ state: { at } }: ScreenContext): Dialog | null =>
   at.screen === 'dialog' ? at.dialog : null;
 
-/** All changes that this console knows, oldest first. */
+/** Returns the records of all changes that this console knows, oldest first. */
 export const recordsOf = ({ earlier, change, lock }: ScreenContext): readonly ChangeRecord[] =>
   withRecord(earlier, change?.log ?? []).map((record) => recordNow(record, lock.view));

@@ -1,16 +1,20 @@
 import type { Millis } from '../base/time.ts';
 import type { Dialog } from './dialogs.ts';
 
-/** What on the screen can be answered: the step that is ready or its warning, and the question that is asked. */
+/**
+ * What a key can answer on a frame. `confirmationId` identifies the ready step or its warning; `ask` is the open dialog.
+ */
 export type Answerable = { readonly confirmationId: number | string | null; readonly ask: Dialog | null };
 
+/** The `Answerable` of a frame without a question. */
 export const nothingToAnswer: Answerable = { confirmationId: null, ask: null };
 
+/** The notice for a key that came before its question could have been read. */
 export const tooSoon = 'Key ignored: it came too soon. Read the question, then press the key again.';
 
 /**
- * What the terminal really shows, and whether somebody had time to read it. The newest model may be ahead of it. Only what
- * was written to the terminal can be confirmed, and not by a key that is held down or was typed ahead.
+ * Tracks what the terminal really shows, and whether a person had time to read it. The newest model may be ahead of the
+ * terminal. Only what was written there can be confirmed, and not by a key that is held down or was typed ahead.
  */
 export class ShownFrame {
   readonly #now: () => Millis;
@@ -27,6 +31,7 @@ export class ShownFrame {
     this.#quiet = quiet;
   }
 
+  /** What can be answered on the frame that was last written to the terminal. */
   get shown(): Answerable {
     return this.#shown;
   }
@@ -36,12 +41,12 @@ export class ShownFrame {
     return this.#tooSoon;
   }
 
-  /** A frame was made, but not written yet. */
+  /** Records that a frame was rendered, but not written yet. */
   drawn(frame: Answerable): void {
     this.#drawn = frame;
   }
 
-  /** The newest frame was written to the terminal. */
+  /** Records that the newest frame was written to the terminal. */
   written(): void {
     const { confirmationId, ask } = this.#drawn;
     if (confirmationId !== this.#shown.confirmationId || ask !== this.#shown.ask)
@@ -49,7 +54,7 @@ export class ShownFrame {
     this.#shown = this.#drawn;
   }
 
-  /** Any key was pressed. */
+  /** Records that a key was pressed, and decides whether it came too soon. */
   keyed(): void {
     const now = this.#now();
     // A held key repeats for the first time after up to 660 ms, which is longer than the quiet time.

@@ -3,7 +3,7 @@ import type { HostAddress } from '../host/inventory.ts';
 import type { ChangeRequest } from '../session/change/model.ts';
 import type { Dialog } from './dialogs.ts';
 
-/** What fills the terminal now. */
+/** A screen of the console, with its own state such as the scroll position. */
 export type Screen = { readonly scroll?: number } & (
   | { readonly screen: 'grid' | 'addresses' | 'findings' | 'config' | 'events' | 'help' | 'lock' | 'record' }
   /** Menus: all actions, faults for the demo, hosts to add, hosts whose config can be copied. */
@@ -24,28 +24,34 @@ export type Screen = { readonly scroll?: number } & (
 );
 
 export type ScreenName = Screen['screen'];
+/** The member of `Screen` with this name. */
 export type ScreenOf<Name extends ScreenName> = Extract<Screen, { screen: Name }>;
 
 /** A message above the key bar. */
 type Notice = {
   readonly text: string;
-  /** When it was shown, and the state of the change then: see `noticeNow`. */
+  /** When it was shown. */
   readonly at: Millis;
+  /** The `changeStateKey` at that time. The notice disappears when that key changes. */
   readonly during: string;
 };
 
+/** The state of navigation: which screen is open, the way back, the cursor, the filter and the notice. */
 export type UiState = {
+  /** The current screen. */
   readonly at: Screen;
-  /** The way back, newest last. */
+  /** The screens that Esc returns to, newest last. */
   readonly back: readonly Screen[];
   /** The grid's cursor: a peer, so that it stays there when rows come and go. Null until the first key. */
   readonly cursor: HostAddress | null;
   /** The first grid row that is drawn. */
   readonly top: number;
+  /** The text by which the grid filters its peers. */
   readonly filter: string;
   readonly notice: Notice | null;
 };
 
+/** The state in which the console starts: the grid, without a filter. */
 export const start: UiState = {
   at: { screen: 'grid' },
   back: [],
@@ -55,34 +61,37 @@ export const start: UiState = {
   notice: null,
 };
 
-/** What the screen of the moment allows: its rows and how far it scrolls. */
+/** The extent of the drawn screen, which limits the cursor and scrolling. */
 export type Viewport = {
   /** The peers in the grid, in order. */
   readonly ids: readonly HostAddress[];
-  /** Peers or lines on one page. */
+  /** How many peers or lines fit on one page. */
   readonly page: number;
+  /** The highest scroll position, in lines. */
   readonly maxScroll: number;
+  /** The highest horizontal position, in columns of the table of links. */
   readonly maxLeft: number;
-  /** The lines that a search found. */
+  /** The numbers of the lines that a search found. */
   readonly matches?: readonly number[];
   /** The peer under the cursor. */
   readonly cursor: HostAddress | null;
 };
 
-/** A step from one state of the screens to the next. Pure: whatever else a key does happens in its command. */
+/** A pure function from one UI state to the next. Side effects of a key belong into its binding. */
 export type Update = (state: UiState, reach: Viewport) => UiState;
 
 /** A scroll position that means the last page, whatever that is. */
 export const lastPage = Number.MAX_SAFE_INTEGER;
 
+/** Limits a value to the range from `low` to `high`. */
 export const clamp = (value: number, low: number, high: number): number =>
   Math.max(low, Math.min(value, high));
 
-/** The row of the cursor: that of its peer, or the first when that peer isn't shown. */
+/** Returns the row of the cursor: that of its peer, or the first if that peer isn't shown. */
 export const cursorIndex = (cursor: HostAddress | null, ids: readonly HostAddress[]): number =>
   Math.max(0, cursor === null ? 0 : ids.indexOf(cursor));
 
-/** The first row to draw so that the cursor is on the screen and no room is wasted. */
+/** Returns the first row to draw, so that the cursor is on the screen and no room is wasted. */
 export function windowTop(top: number, cursor: number, page: number, total: number): number {
   const visible = clamp(top, cursor - page + 1, cursor);
   return clamp(visible, 0, Math.max(0, total - page));
@@ -107,11 +116,16 @@ const move =
     };
   };
 
+/** Moves the cursor of the grid, or scrolls, by this many lines. */
 export const moveBy = (by: number): Update => move((position) => position + by);
+/** Moves the cursor of the grid, or scrolls, by this many pages. */
 export const pageBy = (by: number): Update =>
   move((position, { page }) => position + by * Math.max(1, page - 1));
+/** Moves to the first peer or line. */
 export const toTop: Update = move(() => 0);
+/** Moves to the last peer or page. */
 export const toEnd: Update = move(() => lastPage);
+/** Scrolls the table of links sideways by this many columns. */
 export const columnsBy =
   (by: number): Update =>
   (state, { maxLeft }) =>
@@ -119,35 +133,38 @@ export const columnsBy =
       ? { ...state, at: { ...state.at, left: clamp(Math.min(state.at.left ?? 0, maxLeft) + by, 0, maxLeft) } }
       : state;
 
+/** Opens a screen, and remembers the current one for the way back. Does nothing if that screen is open already. */
 export const show =
   (at: Screen): Update =>
   (state) =>
     state.at.screen === at.screen ? state : { ...state, at, back: [...state.back, state.at] };
 
-/** Back by one screen; on the grid, back to all peers. What is open below the question of a change is closed first. */
+/** Goes back by one screen; on the grid it clears the filter. On the change screen it first closes the list of checks. */
 export const back: Update = (before) => {
   if (before.at.screen === 'change' && before.at.open !== undefined)
     return { ...before, at: { screen: 'change' } };
   const state = before.at.screen === 'filter' ? { ...before, filter: before.at.former } : before;
   const at = state.back.at(-1);
   if (at === undefined) return { ...state, filter: '' };
-  return { ...state, at, back: state.back.slice(0, -1), ...(before.at.screen === 'change' && nextProblem) };
+  return { ...state, at, back: state.back.slice(0, -1), ...(before.at.screen === 'change' && resetCursor) };
 };
 
-/** After a change the cursor goes to what is wrong now. */
-const nextProblem = { cursor: null };
+/** Forgets the cursor after a change, so that the grid puts it on the peer with the worst problem. */
+const resetCursor = { cursor: null };
 
+/** Goes to the grid, and forgets the way back. */
 export const home: Update = (state) => ({ ...state, at: start.at, back: [] });
 
-export const afterChange: Update = (state, reach) => ({ ...home(state, reach), ...nextProblem });
+/** Goes to the grid, with the cursor on the peer that has the worst problem now. */
+export const afterChange: Update = (state, reach) => ({ ...home(state, reach), ...resetCursor });
 
-/** The change or the plan that is there now, in place of whatever was on the screen. Nobody loses the help they read. */
+/** Shows the current change or plan in place of any other screen. Help that was opened from the change stays open. */
 export const showChange: Update = (state, reach) =>
   state.at.screen === 'help' && state.back.at(-1)?.screen === 'change'
     ? state
     : show({ screen: 'change' })(home(state, reach), reach);
 
-/** Asks on top of the screen. The menu of hosts leads to a question, and is over then. */
+/** Opens a dialog on top of the screen. It replaces another dialog, or the menu of hosts to add. */
 export const ask =
   (dialog: Dialog): Update =>
   (state, reach) => {
@@ -155,16 +172,16 @@ export const ask =
     return show({ screen: 'dialog', dialog, text: '' })(below, reach);
   };
 
-/** Changes the question that is asked, if one is. */
+/** Changes the state of the open dialog, if there is one. */
 export const updateDialog =
   (change: (at: ScreenOf<'dialog'>) => Partial<ScreenOf<'dialog'>>): Update =>
   (state) =>
     state.at.screen === 'dialog' ? { ...state, at: { ...state.at, ...change(state.at) } } : state;
 
-/** How many characters a field takes. */
+/** The most characters that each kind of text field takes. */
 export const fieldLength = { filter: 80, dialog: 400 } as const;
 
-/** Changes the text that is typed: the filter, or an answer. */
+/** Changes the text in the open field: the filter, or the answer of a dialog. */
 export const edit =
   (change: (text: string) => string): Update =>
   (state, reach) =>
@@ -175,7 +192,8 @@ export const edit =
           reach,
         );
 
-/** Where the console opens: on a screen, or on the plan of a change. */
+/** The screen on which the console opens. With `request`, it opens on the plan of that change. */
 export type Opening = Screen & { readonly request?: ChangeRequest };
 
+/** Returns the initial state with this screen open on top of the grid; without one, the grid itself. */
 export const startWith = (at?: Screen): UiState => (at ? { ...start, at, back: [start.at] } : start);

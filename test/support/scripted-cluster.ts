@@ -79,7 +79,7 @@ export const primeScreenOf = (session: Session, id: HostAddress): (() => string)
   return () => {
     const model = session.snapshot();
     if (drawn?.of === model) return drawn.text;
-    const scene = {
+    const context = {
       model,
       columns: 119,
       height: 39,
@@ -90,7 +90,7 @@ export const primeScreenOf = (session: Session, id: HostAddress): (() => string)
       lock: unknownLock,
       state: { ...start, at: { screen: 'prime', id } },
     } as const;
-    const { lines } = draw(scene);
+    const { lines } = draw(context);
     const text = lines
       .map((parts) => plainText(parts).trimEnd())
       .join('\n')

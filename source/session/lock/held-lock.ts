@@ -16,6 +16,7 @@ type Fence =
   | { readonly ok: true; readonly wrap: (command: Command<'changes'>) => Command<'changes'> }
   | { readonly ok: false; readonly why: string };
 
+/** The handle of a cluster lock that this session has taken. */
 export interface HeldLock {
   report(): LockReport;
   /** Calls `listener` when the lock becomes held, suspended or over. */
@@ -27,20 +28,24 @@ export interface HeldLock {
    * VM that was paused doesn't notice the lost time, and may have lost the lock.
    */
   prove(peer: HostAddress, limit?: Millis): Promise<boolean>;
-  /** Call right before each command: the answer is valid only now. */
+  /**
+   * Returns a wrapper that makes a command check the lock on this peer, or why none may be sent. Call it right before
+   * each command: the answer is valid only now.
+   */
   fenceOf(peer: HostAddress): Fence;
-  /** `release`: the change is finished. `keep`: the record stays for whoever resumes. */
+  /** Gives up the lock. `release`: the change is finished. `keep`: the record stays for whoever resumes. */
   leave(how: 'release' | 'keep'): Promise<LockResult>;
 }
 
 interface NewLock extends HeldLock {
-  /** Once the lock is held, or with why it couldn't be taken. */
+  /** Resolves once the lock is held, or with why it couldn't be taken. */
   readonly taken: Promise<LockResult | 'held'>;
 }
 
 /**
- * A clock that never goes back and includes suspend time. Linux CLOCK_MONOTONIC stops during suspend, so each reading adds
- * whatever moved more, monotonic or wall clock. If the wall clock jumps forward, that costs one heartbeat at most.
+ * Returns a clock that never goes back and includes suspend time. Linux CLOCK_MONOTONIC stops during suspend, so each
+ * reading adds whatever moved more, monotonic or wall clock. If the wall clock jumps forward, that costs one heartbeat
+ * at most.
  */
 export const suspendAwareClock = (clock: Pick<Clock, 'now' | 'wall'>): (() => Millis) => {
   let elapsed = 0;

@@ -14,6 +14,7 @@ import {
 import { type HeldLock, startLock } from './held-lock.ts';
 import { type LockPorts, notInConfig, readPeerLock } from './perform.ts';
 
+/** The lock as the peers show it: whether it could be taken, and what each peer shows. */
 export type LockStatus = {
   readonly decision: Decision;
   readonly evidence: readonly Evidence[];
@@ -21,6 +22,7 @@ export type LockStatus = {
   readonly takeover: TakeoverConsent | null;
 };
 
+/** A request for the lock: who wants it for which change, which peers vote, and what a person consented to. */
 export type LockRequest = Pick<
   LockRecord,
   'cluster' | 'who' | 'user' | 'version' | 'procedure' | 'target' | 'reason'
@@ -29,10 +31,11 @@ export type LockRequest = Pick<
   readonly peers: readonly HostAddress[];
   /** The voters that are members now, so without a host that is being added. Default: all `peers`. */
   readonly members?: readonly HostAddress[];
-  /** See `Consent.silentFor`. */
+  /** How long this console has seen the old lease free. Used if a peer's clock is wrong. */
   readonly silentFor?: Millis;
   /** A person's consent to take over, and the step at which the change stopped. */
   readonly takeover?: { readonly consent: TakeoverConsent; readonly step: LockStep | null };
+  /** A person's consent to continue without a majority. */
   readonly survivors?: SurvivorsConsent | null;
 };
 
@@ -40,14 +43,15 @@ type Acquired =
   | { readonly ok: true; readonly lock: HeldLock }
   | { readonly ok: false; readonly result: LockResult };
 
+/** Reads and takes the lock of a cluster. */
 export interface LockClient {
   /** Reads the lock on these peers. Changes nothing. */
   status(peers: readonly HostAddress[], members?: readonly HostAddress[]): Promise<LockStatus>;
-  /** One attempt; the caller decides about a retry. */
+  /** Tries once to take the lock. The caller decides about a retry. */
   acquire(request: LockRequest): Promise<Acquired>;
 }
 
-const optionsOf = (
+const buildLockOptions = (
   { peers: asked, members = asked, silentFor = 0, takeover, survivors = null, ...about }: LockRequest,
   newName: () => string,
   timing: LockTiming,
@@ -74,7 +78,7 @@ const optionsOf = (
   };
 };
 
-/** Reads the lock of these peers by `read`. */
+/** Reads the lock of each of these peers with `read`, and judges their answers. Changes nothing. */
 export const lockStatus = async (
   peers: readonly HostAddress[],
   members: readonly HostAddress[],
@@ -93,8 +97,8 @@ export const lockStatus = async (
 };
 
 /**
- * `newName` returns unique ids of 6 to 64 letters, digits and dashes. A person types the first six characters of a lock id to
- * take it over.
+ * Creates a `LockClient`. `newName` must return unique ids of 6 to 64 letters, digits and dashes. A person types the
+ * first six characters of a lock id to take it over.
  */
 export const createLockClient = (
   ports: LockPorts,
@@ -108,7 +112,7 @@ export const createLockClient = (
       return at ? readPeerLock(at) : notInConfig;
     }),
   acquire: async (request) => {
-    const lock = startLock(optionsOf(request, newName, timing), ports, clock);
+    const lock = startLock(buildLockOptions(request, newName, timing), ports, clock);
     const result = await lock.taken;
     return result === 'held' ? { ok: true, lock } : { ok: false, result };
   },

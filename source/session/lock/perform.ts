@@ -17,25 +17,28 @@ import { leaseCommand } from '../../remote/lock/lease.ts';
 import { readLockCommand } from '../../remote/lock/read.ts';
 import { removeRecord, swapRecord } from '../../remote/lock/swap.ts';
 
+/** What the lock needs of one peer: a shell to read, a shell to change, and the folders of its lock files. */
 export type LockPeerPorts = {
   readonly read: RemoteShell;
   readonly change: ChangingShell;
   readonly folders: LockFolders;
 };
 
+/** Looks up the `LockPeerPorts` of a peer by its address. A peer that isn't in the config has none. */
 export type LockPorts = Pick<ReadonlyMap<HostAddress, LockPeerPorts>, 'get'>;
 
 /** The lock of a peer that is in somebody's PEERS but not in the config: it votes, but we can't reach it. */
 export const notInConfig = { kind: 'unknown', why: 'it is not in the config' } as const;
 
+/** Reads the lock of one peer. `token`: our own lease token, if we have one. */
 export const readPeerLock = async (
   { read, folders }: Pick<LockPeerPorts, 'read' | 'folders'>,
   token = '',
 ): Promise<PeerLock> =>
   readLockAnswer(await read.read(readLockCommand(folders, token), { maxBytes: LOCK_BYTES }));
 
-/** A line for `lock.log` on the peer. */
-const noteOf = (did: string, record: LockRecord): string => {
+/** Formats a line for `lock.log` on the peer. */
+const formatLogNote = (did: string, record: LockRecord): string => {
   const { id, epoch, who, procedure, target, reason, startedAt, survivors } = record;
   const note = { did, id, epoch, who, procedure, target, reason, startedAt };
   return JSON.stringify(survivors === null ? note : { ...note, survivors });
@@ -91,14 +94,14 @@ export const perform = (
         token: leaseToken(effect.record),
         expected,
         record: recordText(effect.record),
-        note: isFirst ? noteOf(options.takeover === null ? 'taken' : 'taken over', effect.record) : '',
+        note: isFirst ? formatLogNote(options.takeover === null ? 'taken' : 'taken over', effect.record) : '',
       });
       swap(write, (result) => ({ kind: 'wrote', peer, revision, result }));
       return;
     }
     case 'remove': {
       const expected = { kind: 'own', prefix: recordPrefix(record) } as const;
-      const removal = removeRecord(at.folders, { expected, note: noteOf('released', record) });
+      const removal = removeRecord(at.folders, { expected, note: formatLogNote('released', record) });
       swap(removal, (result) => ({ kind: 'removed', peer, result }));
     }
   }

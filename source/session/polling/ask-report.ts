@@ -8,9 +8,10 @@ import { type HostConfig, hostPort } from '../../host/inventory.ts';
 import type { PeerLink } from '../../ports.ts';
 import { ACCEPT_JSON, FULL_PATH, projectionPath, reportCommand } from '../../remote/report.ts';
 
-/** `full`: the whole report, otherwise the projection. */
-type Request = { readonly full: boolean; readonly timeout: Millis };
+/** A request for weave's report. `full`: the whole report, otherwise only the fields that the console reads. */
+type ReportRequest = { readonly full: boolean; readonly timeout: Millis };
 
+/** The unparsed answer to a request for weave's report, or why there is none. */
 export type Answer =
   /** `problem`: why this can't be a report, if the answer itself says so. */
   | { readonly kind: 'answer'; readonly via: Via; readonly body: string; readonly problem: string | null }
@@ -25,7 +26,7 @@ export type Answer =
       readonly why: ConnectionProblem;
     };
 
-const answer = (via: Via, status: number, body: string, from: string): Answer => ({
+const httpAnswer = (via: Via, status: number, body: string, from: string): Answer => ({
   kind: 'answer',
   via,
   body,
@@ -34,11 +35,11 @@ const answer = (via: Via, status: number, body: string, from: string): Answer =>
     status < 400 || status === 503 ? null : `${from} answered with HTTP status ${status} instead of a report`,
 });
 
-/** Asks weave's status port through the SSH connection. */
+/** Requests weave's report from its status port, through a tunnel in the SSH connection. */
 export const askPort = async (
   { tunnel }: PeerLink,
   { statusAddress }: HostConfig,
-  { full, timeout }: Request,
+  { full, timeout }: ReportRequest,
   path = full ? FULL_PATH : projectionPath,
 ): Promise<Answer> => {
   const via = 'status-port';
@@ -47,7 +48,7 @@ export const askPort = async (
     ...(full ? { headers: ACCEPT_JSON } : {}),
     timeout,
   });
-  if (got.kind === 'answered') return answer(via, got.status, got.body, hostPort(statusAddress));
+  if (got.kind === 'answered') return httpAnswer(via, got.status, got.body, hostPort(statusAddress));
   const { why } = got;
   if (got.kind === 'closed-port') return { kind: got.prohibited ? 'barred' : 'refused', via, why };
   // Something other than HTTP answers there.
@@ -64,8 +65,12 @@ const CURL: Readonly<Record<number, readonly ['refused' | 'failed', ConnectionPr
   56: ['failed', 'closed', 'hung up in the middle of the answer.'],
 };
 
-/** Asks weave by a command on the host. */
-export const askHost = async ({ shell }: PeerLink, peer: HostConfig, request: Request): Promise<Answer> => {
+/** Requests weave's report by running curl on the host. It is the fallback if the tunnel is refused or prohibited. */
+export const askHost = async (
+  { shell }: PeerLink,
+  peer: HostConfig,
+  request: ReportRequest,
+): Promise<Answer> => {
   const via = 'curl';
   const outcome = await shell.read(reportCommand(peer, request), { maxBytes: REPORT_BYTES });
   if (outcome.kind === 'unsent' || outcome.kind === 'lost') {
@@ -76,7 +81,7 @@ export const askHost = async ({ shell }: PeerLink, peer: HostConfig, request: Re
   const code = outcome.kind === 'exited' ? outcome.code : null;
   // A login shell may print a banner before the JSON.
   if (code === 0 && status !== undefined)
-    return answer(via, Number(status), body.slice(Math.max(0, body.search(/^\{/m))), clean(from, 100));
+    return httpAnswer(via, Number(status), body.slice(Math.max(0, body.search(/^\{/m))), clean(from, 100));
   const known = status === undefined || code === null ? undefined : CURL[code];
   if (known !== undefined) {
     const [kind, problem, words] = known;

@@ -17,23 +17,29 @@ const timeout: Millis = 5_000;
 const reuseTime: Millis = 30_000;
 /** With fewer peers, a summary saves too little. */
 const peersForSummary = 8;
-/** The longest time for which summaries stand for a report. Weave counts anew after a restart. */
+/** The longest time for which summaries may stand in for a report. Weave resets its counters at a restart. */
 const summaryTime: Millis = 60_000;
 
-/** A report that came twice in a row. If reports keep changing, a summary would only be one more request. */
-type Steady = {
+/**
+ * A report that came twice in a row, so that a cheaper summary may confirm it until `until`. If reports keep changing, a
+ * summary would only be one more request.
+ */
+type SteadyReport = {
   readonly report: PeerReport;
   readonly until: Millis;
   readonly holdsBy: SummaryCheck;
 };
 
 /** The result of a poll, or why nobody answered. */
-type Asked = Extract<PollResult, { kind: 'report' | 'garbled' }> | Exclude<Answer, { kind: 'answer' }>;
+type PollAttempt = Extract<PollResult, { kind: 'report' | 'garbled' }> | Exclude<Answer, { kind: 'answer' }>;
 
-/** Takes the last answers of a host, as it sent them. */
+/** A holder into which a poller writes the last answers of its host, unparsed. Snapshots store them. */
 export type RawAnswers = { report: string; facts: string };
 
-/** `salt` is the same for all hosts of a session: secrets are compared by their salted digests. */
+/**
+ * Creates the poller of one host. It asks weave's status port first, and falls back to curl on the host. `salt` must be
+ * the same for all hosts of a session, since secrets are compared by their salted digests.
+ */
 export const createHostPoller = (
   link: PeerLink,
   peer: HostConfig,
@@ -41,27 +47,27 @@ export const createHostPoller = (
   salt = () => '',
   raw?: RawAnswers,
 ): HostPoller => {
-  /** This weave doesn't understand the projection. */
+  /** Whether this weave can only send its whole report. */
   let needsFull = false;
-  let reused: { readonly until: Millis; readonly asked: Asked } | null = null;
+  let reused: { readonly until: Millis; readonly asked: PollAttempt } | null = null;
   let last = { text: '', read: readReport('') };
-  let steady: Steady | null = null;
+  let steady: SteadyReport | null = null;
   /** The host with the unit and script of its last reading. The next one need not search for them. */
   let detected = peer;
 
-  /** While a peer says the same, it keeps its report, and with it all that was worked out from it. */
-  const readOnce = (body: string) => {
+  /** Parses a report. An unchanged text gives the same object, so that all that was memoized for it stays valid. */
+  const parseCached = (body: string) => {
     const text = inFixedOrder(body);
     if (text !== last.text) last = { text, read: readReport(body) };
     return last.read;
   };
 
-  const ask = async (by: typeof askPort): Promise<Asked> => {
+  const ask = async (by: typeof askPort): Promise<PollAttempt> => {
     const started = clock.now();
     const request = async (full: boolean) => {
       const answer = await by(link, detected, { full, timeout });
       const isReadable = answer.kind === 'answer' && answer.problem === null;
-      return { answer, read: isReadable ? readOnce(answer.body) : null };
+      return { answer, read: isReadable ? parseCached(answer.body) : null };
     };
     let { answer, read } = await request(needsFull);
     if (!needsFull && answer.kind === 'answer' && read?.kind !== 'report') {
@@ -76,8 +82,8 @@ export const createHostPoller = (
     return { kind: 'garbled', at, via, why: read?.why ?? problem ?? '' };
   };
 
-  /** Null if the report must be fetched. */
-  const askSummary = async ({ report, holdsBy }: Steady): Promise<Asked | null> => {
+  /** Confirms the steady report by a summary. Returns null if the report must be fetched. */
+  const askSummary = async ({ report, holdsBy }: SteadyReport): Promise<PollAttempt | null> => {
     const started = clock.now();
     const answer = await askPort(link, peer, { full: false, timeout }, summaryPath);
     const holds = answer.kind === 'answer' && answer.problem === null && holdsBy(answer.body);
@@ -87,7 +93,7 @@ export const createHostPoller = (
     return answer.kind === 'answer' ? null : answer;
   };
 
-  const watchPort = async (): Promise<Asked> => {
+  const watchPort = async (): Promise<PollAttempt> => {
     const bySummary = steady && clock.now() < steady.until ? await askSummary(steady) : null;
     if (bySummary !== null) return bySummary;
     const { read } = last;

@@ -7,7 +7,7 @@ import { type HostState, newHostState, updateHost } from '../../host/host-state.
 import type { HostConfig, Inventory } from '../../host/inventory.ts';
 import type { HostPoller } from './polling.ts';
 
-/** Polls and reads a host once. */
+/** Fetches weave's report and the facts of one host, once and in parallel. */
 export const pollHostOnce = async (host: HostConfig, poller: HostPoller): Promise<HostState> => {
   const id = host.address;
   const [result, reading] = await Promise.all([poller.poll(), poller.read()]);
@@ -16,11 +16,12 @@ export const pollHostOnce = async (host: HostConfig, poller: HostPoller): Promis
 };
 
 /** How often to check whether only spares are missing. Nobody waits for a spare that is switched off. */
-const patience: Millis = 1_500;
+const spareCheckInterval: Millis = 1_500;
 
 /**
- * Polls and reads all hosts once, in parallel. Waits for each member until its own timeout, and for `target`: an address or
- * a name. A name that no host has told yet may be that of any spare.
+ * Polls and reads all hosts once, in parallel, and returns the view. It waits for each member until its own timeout, but
+ * for a spare only if it may be `target`, an address or a name. A name that no host has reported yet may be that of any
+ * spare.
  */
 export const pollOnce = async (
   { cluster, hosts, naming }: Inventory,
@@ -33,7 +34,7 @@ export const pollOnce = async (
   let cancel = () => {};
   const enough = new Promise<void>((resolve) => {
     const wait = (): void => {
-      cancel = clock.after(patience, () => {
+      cancel = clock.after(spareCheckInterval, () => {
         const { peers, outside } = view();
         const found = target === null ? null : hostsByEntry([...states.values()])(target);
         const isUntold = target !== null && found === null && !isIp(target);

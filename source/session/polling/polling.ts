@@ -18,19 +18,19 @@ export interface HostPoller {
 type Pace = { readonly interval: Millis; readonly readInterval: Millis };
 type HostPace = Pace & { readonly onlyWatching: boolean };
 
-/** For hosts that are no members. */
+/** The polling interval for hosts that are no members. */
 const slowInterval: Millis = 30_000;
-/** While a person waits for something. With the time that an answer takes, each change is visible within a second. */
+/** The polling interval while a person waits for something. Each change is then visible within about a second. */
 const fastInterval: Millis = 700;
 /** How long the first readings wait until all hosts were polled. They would compete with the other logins. */
 const readingsWait: Millis = 1500;
-/** Each first answer makes it this long: hosts that are later than that hang. */
+/** What that wait is reset to after each host's first answer. Hosts that are later than this probably hang. */
 const stragglersWait: Millis = 500;
 const readingsGap: Millis = 20;
 /** A host is read again soon while its unit starts or stops, but only so many times in a row. */
 const transitionInterval: Millis = 2000;
 const maxTransitionReadings = 5;
-/** So many polls start together, the next ones `pollsGap` later. Otherwise their answers would delay key presses. */
+/** How many polls start together; the next ones start `pollsGap` later. Otherwise their answers would delay key presses. */
 const pollsAtOnce = 10;
 const pollsGap: Millis = 1;
 
@@ -39,7 +39,9 @@ const isInTransition = (reading: HostReading): boolean =>
   reading.facts.unit.known &&
   ['activating', 'deactivating', 'reloading'].includes(reading.facts.unit.value.active);
 
-/** Asks again and again, one question at a time. `onAnswer` returns the delay until the next question. */
+/**
+ * Returns a loop that calls `ask` again and again, one call at a time. `onAnswer` returns the delay until the next call.
+ */
 const repeat = <T>(
   ask: () => Promise<T>,
   onAnswer: (answer: T) => Millis,
@@ -130,7 +132,7 @@ const watchHost = (
   };
 };
 
-/** Polls all hosts, each at its own pace. */
+/** The controls of the polling of all hosts. `Session` describes `pollFast` and `pollForChange`. */
 interface Polling {
   /** Polls at once. Default: all members, and the spares of `pollForChange`. */
   pollNow(ids?: readonly HostAddress[]): void;
@@ -143,6 +145,7 @@ interface Polling {
   stop(): void;
 }
 
+/** Starts to poll and read all hosts, each at its own pace, and passes every answer to `emit`. */
 export const startPolling = (
   hosts: readonly HostConfig[],
   pollerOf: (peer: HostConfig) => HostPoller,
@@ -198,7 +201,7 @@ export const startPolling = (
         watchHost(peer, pollerOf(peer), () => paceOf(id), { polls, readings }, clock, onEvent),
       );
     }
-    // Without the queue: each sshd can prepare its login while the screens load.
+    // The first polls bypass the queue, so that each sshd can prepare its login while the screens load.
     for (const { address } of added) watched.get(address)?.start();
   };
   setHosts(hosts);

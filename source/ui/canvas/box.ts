@@ -1,34 +1,34 @@
 import type { Tone } from './palette.ts';
 import { blank, cutLine, indented, type Line, lineWidth, type Span, span, wrap } from './spans.ts';
 
-/** The one thing on a screen that needs a person. */
+/** A framed box with a title. It holds the one thing on a screen that needs a person. */
 export type Box = {
   readonly title: string;
   readonly tone: Tone;
   readonly lines: readonly Line[];
-  /** Its title stands out, also without colour. */
+  /** Draws the title inverted, so that it stands out also without colour. */
   readonly alarming?: boolean;
 };
 
-/** From this width on there is room for a second column beside the box. */
+/** The terminal width from which there is room for a second column beside the box. */
 export const wideColumns = 120;
 
-/** Where the second column begins. */
-const rightAt = 96;
+/** The position at which the second column begins. */
+const rightColumnStart = 96;
 
-/** The width of a box, frame included. */
+/** Returns the width of a box, frame included, in a terminal of this width. */
 export const boxWidth = (columns: number): number => (columns >= wideColumns ? 92 : Math.max(8, columns - 2));
 
-/** How much text fits into one of its lines. */
+/** Returns the width of the text inside a box, in a terminal of this width. */
 export const boxRoom = (columns: number): number => boxWidth(columns) - 4;
 
-/** `left`, and `right` at the end of `columns`. */
+/** Returns a line of `columns` with `left` at its start and `right` at its end. `left` is cut if both don't fit. */
 export const spread = (left: Line, right: string, columns: number): Line => {
   const cut = cutLine(left, Math.max(1, columns - right.length - 1));
   return [...cut, span(' '.repeat(Math.max(1, columns - lineWidth(cut) - right.length))), span(right)];
 };
 
-/** A text beside a label, a sign or a margin, in `columns` altogether. */
+/** Wraps a text to `columns` with a hanging indent: the first line begins with `label`, the others with as many spaces. */
 export const labelled = (
   label: string | Span,
   text: string,
@@ -40,6 +40,7 @@ export const labelled = (
   return wrap(text, columns - margin.text.length).map((part, at) => [at ? margin : head, span(part, tone)]);
 };
 
+/** Draws a box with its frame, for a terminal of `columns`. Lines that are too long are cut. */
 export const drawBox = ({ title, tone, lines, alarming }: Box, columns: number): readonly Line[] => {
   const width = boxWidth(columns);
   const room = boxRoom(columns);
@@ -54,7 +55,7 @@ export const drawBox = ({ title, tone, lines, alarming }: Box, columns: number):
   ];
 };
 
-/** Two blocks side by side. `right` is left out where there is no room for it. */
+/** Puts two blocks of lines side by side. In a narrow terminal `right` is left out. */
 export const sideBySide = (
   left: readonly Line[],
   right: readonly Line[],
@@ -63,11 +64,16 @@ export const sideBySide = (
   columns < wideColumns
     ? left
     : Array.from({ length: Math.max(left.length, right.length) }, (_, index): Line => {
-        const parts = cutLine(left[index] ?? blank, rightAt - 1);
+        const parts = cutLine(left[index] ?? blank, rightColumnStart - 1);
         const other = right[index];
         if (other === undefined || other.length === 0) return parts;
-        return [...parts, span(' '.repeat(rightAt - lineWidth(parts))), ...cutLine(other, columns - rightAt)];
+        return [
+          ...parts,
+          span(' '.repeat(rightColumnStart - lineWidth(parts))),
+          ...cutLine(other, columns - rightColumnStart),
+        ];
       });
 
+/** Puts two blocks of lines side by side, or `right` below `left` in a narrow terminal. */
 export const besideOrBelow: typeof sideBySide = (left, right, columns) =>
   columns < wideColumns ? [...left, blank, ...right.map(indented)] : sideBySide(left, right, columns);

@@ -1,6 +1,7 @@
 import { isPlainAscii, width } from '../../base/text/width.ts';
 import type { StyledText } from '../../cluster/describe/describe.ts';
 
+/** The one-character symbol for each severity. */
 export const severityGlyph: Readonly<Record<StyledText['tone'], string>> = {
   critical: '✖',
   warning: '▲',
@@ -19,7 +20,7 @@ export const asciiFor: ReadonlyMap<string, string> = new Map(
 
 const graphemes = new Intl.Segmenter(undefined, { granularity: 'grapheme' });
 
-/** `text` in 7-bit characters and in as many columns as before; what has no stand-in becomes `?`. */
+/** Converts a text to 7-bit characters of the same width. A character without a stand-in becomes `?`. */
 export function toAscii(text: string): string {
   if (isPlainAscii(text)) return text;
   return Array.from(graphemes.segment(text), ({ segment }) =>
@@ -29,7 +30,7 @@ export function toAscii(text: string): string {
 
 const eighths = ['', '▏', '▎', '▍', '▌', '▋', '▊', '▉'];
 
-/** A horizontal bar of `columns` for 0..1. Anything above zero shows at least a sliver. */
+/** Draws a share from 0 to 1 as a horizontal bar in `columns`. Anything above zero shows at least a sliver. */
 export function bar(share: number, columns: number): string {
   const parts = Math.max(share > 0 ? 1 : 0, Math.round(Math.min(1, Math.max(0, share)) * columns * 8));
   return ('█'.repeat(Math.floor(parts / 8)) + (eighths[parts % 8] ?? '')).padEnd(columns);

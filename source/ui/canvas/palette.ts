@@ -4,13 +4,16 @@ type Style = readonly (readonly [on: number, off: number])[];
 const bold = [1, 22] as const;
 const inverse = [7, 27] as const;
 
-/** Text and background are both set, so that a badge is readable on any terminal. */
+/** Returns the style of a badge. Text and background are both set, so that it is readable on any terminal. */
 const badge = (background: number, text: number): Style => [
   [background, 49],
   [text, 39],
 ];
 
-/** Magenta warns, since yellow can't be read on white; blue text is avoided, since it can't be read on black. */
+/**
+ * The style of each tone. Warnings are magenta, since yellow can't be read on white. No text is blue, since that can't
+ * be read on black.
+ */
 const styles = {
   plain: [],
   strong: [bold],
@@ -29,24 +32,24 @@ const styles = {
   'badge-gray': badge(100, 97),
 } satisfies Readonly<Record<string, Style>>;
 
-/** What a piece of text means; the palette decides how that looks. */
+/** The role of a piece of text, such as `warning`. The palette decides how it looks. */
 export type Tone = keyof typeof styles;
 
-/** The tone for the name of a cluster with this configured colour. */
+/** Returns the tone for the name of a cluster with this configured colour; `inverse` if it has none. */
 export const badgeTone = (color: string | null): Tone =>
   Object.hasOwn(styles, `badge-${color}`) ? (`badge-${color}` as Tone) : 'inverse';
 
-/** Without `color` only bold and inverse are left, whatever the terminal can do. */
-const styleOf = (tone: Tone, color: boolean): Style => {
+/** Returns the style of a tone. Without `color` only bold and inverse are left, whatever the terminal can do. */
+const styleForTone = (tone: Tone, color: boolean): Style => {
   if (color) return styles[tone];
   return tone.startsWith('badge-')
     ? [inverse]
     : styles[tone].filter(([on]) => on === bold[0] || on === inverse[0]);
 };
 
-/** `text` in this tone. It must have no line break. */
+/** Wraps `text` in the escape codes of a tone. The text must have no line break. */
 export const tint = (text: string, tone: Tone, color: boolean): string => {
-  const style = text === '' ? [] : styleOf(tone, color);
+  const style = text === '' ? [] : styleForTone(tone, color);
   const codes = (list: readonly number[]): string => list.map((code) => `\u001B[${code}m`).join('');
   return codes(style.map(([on]) => on)) + text + codes(style.map(([, off]) => off).toReversed());
 };

@@ -14,8 +14,8 @@ const boxTone: Readonly<Record<Panel['kind'], Tone>> = {
   good: 'good',
 };
 
-/** Where PEERS is longer than a line: only what is added to it and removed from it. */
-function shortDiff(lines: readonly PanelLine[], room: number): readonly PanelLine[] {
+/** Replaces a `-`/`+` pair of PEERS lines that is wider than `room` with one line for each removed or added peer. */
+function shortenPeersDiff(lines: readonly PanelLine[], room: number): readonly PanelLine[] {
   return lines.flatMap((one, index): readonly PanelLine[] => {
     const next = lines[index + 1];
     const before = lines[index - 1];
@@ -34,20 +34,23 @@ function shortDiff(lines: readonly PanelLine[], room: number): readonly PanelLin
   });
 }
 
-/** A panel as the box of a screen, with its keys; or with `field`, a question about it, in place of the keys. */
+/**
+ * Lays out the panel of a change as a box that ends with its keys. `field`, the lines of an open dialog, replaces the
+ * keys.
+ */
 export function panelBox(panel: Panel, columns: number, field: readonly Line[] | null = null): Box {
   const room = boxRoom(columns);
-  const drawn = shortDiff(panel.lines, room - 2).flatMap((one, index): readonly Line[] => {
+  const drawn = shortenPeersDiff(panel.lines, room - 2).flatMap((one, index): readonly Line[] => {
     if (one.text === '') return [blank];
     const tone: Tone = index === 0 && one.tone === 'plain' ? 'strong' : one.tone;
     const indent = ' '.repeat(one.indent ?? 0);
     if (one.right !== undefined) return [spread([span(indent + one.text, tone)], one.right, room)];
-    // Nobody may confirm what isn't all there, so it is never cut.
+    // A command or a line of a file is never cut: a person must see all that they confirm.
     if (one.keep)
       return exactWrap(one.text, room - indent.length - 2).map((part, index) =>
         line(indent + (index === 0 ? '' : '  ') + part, tone),
       );
-    // What follows a label or a sign stays beside it.
+    // Text after a label or a symbol wraps with a hanging indent.
     const label = /^(?:\w+(?: \w+){0,2} {2,}|[✔✖▲?◐·] )/.exec(one.text)?.[0] ?? '';
     return labelled(indent + label, one.text.slice(label.length), room, tone);
   });

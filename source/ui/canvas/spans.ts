@@ -9,22 +9,27 @@ export type Span = { readonly text: string; readonly tone: Tone };
 /** One line of the screen, before it is painted. */
 export type Line = readonly Span[];
 
+/** Creates a span of text in one tone. */
 export const span = (text: string, tone: Tone = 'plain'): Span => ({ text, tone });
+/** Creates a line that consists of a single span. */
 export const line = (text: string, tone: Tone = 'plain'): Line => [span(text, tone)];
+/** An empty line. */
 export const blank: Line = [];
 
+/** Returns the text of a line without its tones. */
 export const plainText = (parts: Line): string => parts.map((part) => part.text).join('');
 
+/** Returns the width of a line in terminal columns. */
 export const lineWidth = (parts: Line): number => parts.reduce((sum, part) => sum + width(part.text), 0);
 
-/** `text` in exactly `columns`: cut with `…`, or filled with spaces on the side that `align` leaves. */
+/** Fits `text` into exactly `columns`: cuts it with `…`, or fills it with spaces. */
 export function cell(text: string, columns: number, align: 'left' | 'right' = 'left'): string {
   const cut = width(text) > columns ? truncate(text, columns) : text;
   const fill = ' '.repeat(Math.max(0, columns - width(cut)));
   return align === 'left' ? cut + fill : fill + cut;
 }
 
-/** The line in at most `columns`; a cut ends with `…`. */
+/** Cuts a line to at most `columns`. A line that was cut ends with `…`. */
 export function cutLine(parts: Line, columns: number): Line {
   if (lineWidth(parts) <= columns) return parts;
   const kept: Span[] = [];
@@ -41,7 +46,7 @@ export function cutLine(parts: Line, columns: number): Line {
   return kept;
 }
 
-/** Turns a line into text for the terminal. Neighbours of one tone share their codes. */
+/** Returns a function that turns a line into text with escape codes. Adjacent spans of one tone share their codes. */
 export const painter =
   ({ color, ascii }: { readonly color: boolean; readonly ascii: boolean }) =>
   (parts: Line): string => {
@@ -54,19 +59,21 @@ export const painter =
     return runs.map(({ text, tone }) => tint(ascii ? toAscii(text) : text, tone, color)).join('');
   };
 
-/** Text in lines of at most `columns`, broken between words; a word longer than a line is broken where it must. */
+/** Wraps a text between words into lines of at most `columns`. A word that is longer than a line is broken. */
 export const wrap = (text: string, columns: number): readonly string[] =>
   wrapAnsi(text.trim(), Math.max(1, columns), { hard: true }).split('\n');
 
-/** The same with all its spaces, for what must be read exactly: a command, or a line of a file. */
+/** Wraps a text between words and keeps all its spaces, for what must be read exactly: a command or a line of a file. */
 export const exactWrap = (text: string, columns: number): readonly string[] =>
   wrapAnsi(text, Math.max(1, columns), { hard: true, trim: false }).split('\n');
 
-/** Text in lines of exactly `columns` but the last, spaces and all: for log lines, whose spaces mean something. */
+/** Breaks a text after every `columns` characters and keeps all its spaces, for log lines. */
 export const hardWrap = (text: string, columns: number): readonly string[] =>
   wrapAnsi(text, Math.max(1, columns), { hard: true, wordWrap: false, trim: false }).split('\n');
 
+/** Wraps a text into lines of one tone. */
 export const paragraph = (text: string, columns: number, tone?: Tone): readonly Line[] =>
   wrap(text, columns).map((part) => line(part, tone));
 
+/** Indents a line by one space. */
 export const indented = (parts: Line): Line => [span(' '), ...parts];

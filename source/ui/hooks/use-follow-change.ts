@@ -5,15 +5,19 @@ import { giveWay, locksOut } from '../keys/lock.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { back, type Screen, toTop } from '../ui-state.ts';
 
-/** Closes or rewinds what the change or its lock has made out of date. */
+/**
+ * Keeps the screen in step with the change. It closes a plan when somebody else has the lock, scrolls to the top at each
+ * new step or phase, and closes the quit dialog once the change has ended.
+ */
 export function useFollowChange(ui: Ui, at: Screen, change: ScreenContext['change']): void {
   const { maintenance, update } = ui;
   const { planned, lock } = maintenance.state;
-  const isLockedOut = planned !== null && at.screen === 'change' && lock.busy === null && locksOut(lock.view);
+  const mustClosePlan =
+    planned !== null && at.screen === 'change' && lock.busy === null && locksOut(lock.view);
   // biome-ignore lint/correctness/useExhaustiveDependencies: only that moment counts.
   useEffect(() => {
-    if (isLockedOut) giveWay(ui);
-  }, [isLockedOut]);
+    if (mustClosePlan) giveWay(ui);
+  }, [mustClosePlan]);
   const question = stateOf(change);
   // biome-ignore lint/correctness/useExhaustiveDependencies: another question begins at its top.
   useEffect(() => {
@@ -21,9 +25,10 @@ export function useFollowChange(ui: Ui, at: Screen, change: ScreenContext['chang
     if (now.screen === 'change' && now.scroll) update(toTop);
   }, [question]);
 
-  const asksInVain = at.screen === 'dialog' && at.dialog.leaves === true && change?.run.ended !== null;
+  const isQuitDialogObsolete =
+    at.screen === 'dialog' && at.dialog.leaves === true && change?.run.ended !== null;
   // biome-ignore lint/correctness/useExhaustiveDependencies: only that moment counts.
   useEffect(() => {
-    if (asksInVain) update(back);
-  }, [asksInVain]);
+    if (isQuitDialogObsolete) update(back);
+  }, [isQuitDialogObsolete]);
 }

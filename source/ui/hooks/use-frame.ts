@@ -4,7 +4,7 @@ import type { Model, Session } from '../../session/model.ts';
 import type { Need } from '../attention.ts';
 import type { Answerable } from '../shown-frame.ts';
 
-/** Painted lines, and what on them can be answered. */
+/** One rendered screen: its painted lines, what on it can be answered, and the attention that it needs. */
 export type Frame = Answerable & {
   readonly lines: readonly string[];
   readonly need: Need;
@@ -14,7 +14,7 @@ export type Frame = Answerable & {
 
 const sameTexts = (a: readonly string[], b: readonly string[]): boolean =>
   a.length === b.length && a.every((text, index) => text === b[index]);
-const same = (a: Frame, b: Frame): boolean =>
+const isSameFrame = (a: Frame, b: Frame): boolean =>
   a.confirmationId === b.confirmationId &&
   a.need === b.need &&
   a.ask === b.ask &&
@@ -22,8 +22,9 @@ const same = (a: Frame, b: Frame): boolean =>
   sameTexts(a.menu, b.menu);
 
 /**
- * The frame of the newest models. News that changes nothing on this screen gives the very same object, so React and Ink have
- * nothing to do. `render` must stay the same while what it draws besides the models does.
+ * Subscribes to the session and the change, and returns their current frame. An update that changes nothing on the
+ * screen returns the same object, so React and Ink have nothing to do. `render` must keep its identity until its other
+ * inputs change.
  */
 export function useFrame(
   session: Session,
@@ -37,7 +38,7 @@ export function useFrame(
     const before = last.current;
     if (before?.from.every((one, index) => one === from[index])) return before.frame;
     const drawn = render(model);
-    const frame = before !== null && same(before.frame, drawn) ? before.frame : drawn;
+    const frame = before !== null && isSameFrame(before.frame, drawn) ? before.frame : drawn;
     last.current = { from, frame };
     return frame;
   }, [session, change, render]);

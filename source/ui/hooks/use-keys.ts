@@ -10,14 +10,21 @@ import { edit, fieldLength, updateDialog } from '../ui-state.ts';
 
 const onlyYes = 'Only y and Esc answer this.';
 
-/** Turns keys and pastes into commands. `items`: of the menu that is open. */
-export function useKeys(ui: Ui, sceneNow: () => ScreenContext, items: readonly MenuItem[] | null) {
+/**
+ * Handles all keyboard input: runs key bindings, and puts typed or pasted text into the open field. `items` are those of
+ * the open menu. Returns what that menu needs to refuse keys that came at once.
+ */
+export function useKeys(ui: Ui, currentContext: () => ScreenContext, items: readonly MenuItem[] | null) {
   const { state: current, drawing, update, shownFrame } = ui;
   const { waitUntilRenderFlush } = useApp();
   const singleKey = useMemo(() => new SingleKey(), []);
   const refuseSeveral = () => ui.say('Several keys came at once: none was taken.');
   const run = (command: KeyBinding): void => {
-    const label = labelOf(command, { scene: sceneNow(), on: current().at.screen, target: drawing().cursor });
+    const label = labelOf(command, {
+      scene: currentContext(),
+      on: current().at.screen,
+      target: drawing().cursor,
+    });
     if (typeof label === 'object' && label !== null) ui.say(label.no);
     else command.run(ui);
   };
@@ -56,7 +63,7 @@ export function useKeys(ui: Ui, sceneNow: () => ScreenContext, items: readonly M
     if (isText && ((isTyping && !wantsYes) || isUnmarkedText)) {
       type(input, false);
     } else {
-      const found = commandsFor(names, { scene: sceneNow(), on: now.screen, target: drawing().cursor });
+      const found = commandsFor(names, { scene: currentContext(), on: now.screen, target: drawing().cursor });
       for (const command of found) {
         if (command.decides) singleKey.whenAlone(() => run(command), refuseSeveral);
         else run(command);
@@ -68,7 +75,7 @@ export function useKeys(ui: Ui, sceneNow: () => ScreenContext, items: readonly M
         if (item !== undefined) item.run(ui);
         else if (wantsYes) ui.say(onlyYes);
         else if (items === null && !isTyping) {
-          const isAway = now.screen !== 'change' && sceneNow().change?.run.ended === null;
+          const isAway = now.screen !== 'change' && currentContext().change?.run.ended === null;
           ui.say(
             `${keyLabel(name)} does nothing here. ${isAway ? 'w goes back to the change' : '? shows all keys'}.`,
           );

@@ -1,6 +1,9 @@
 import { useCallback, useRef, useState } from 'react';
 
-/** State whose newest value can be read before React draws it: two keys may arrive between two frames. */
+/**
+ * Like `useState`, but `current` returns the newest value before React renders it: two keys may arrive between two
+ * frames.
+ */
 export function useLatest<T>(first: T): {
   readonly state: T;
   readonly current: () => T;

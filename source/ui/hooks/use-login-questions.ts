@@ -6,11 +6,14 @@ import type { Screen } from '../ui-state.ts';
 
 const noChanges = () => () => {};
 
-/** Shows what a login asks for, where nobody types or decides anything. `confirms`: a step of a change waits for its key. */
+/**
+ * Opens a dialog for the pending question of an SSH login, and closes it when the question is gone. While a person types
+ * or decides something, it shows only a notice. `awaitsConfirmation`: a step of a change waits for its key.
+ */
 export function useLoginQuestions(
   questions: Questions | null,
   at: Screen,
-  confirms: boolean,
+  awaitsConfirmation: boolean,
   ui: Pick<Ui, 'ask' | 'say'> & { readonly close: () => void },
 ): void {
   const question = useSyncExternalStore(
@@ -18,7 +21,7 @@ export function useLoginQuestions(
     () => questions?.current() ?? null,
   );
   const asked = at.screen === 'dialog' ? (at.dialog.login ?? null) : null;
-  const isFree = watching.includes(at.screen) || (at.screen === 'change' && !confirms);
+  const isFree = watching.includes(at.screen) || (at.screen === 'change' && !awaitsConfirmation);
   // biome-ignore lint/correctness/useExhaustiveDependencies: only a new question or another screen counts.
   useEffect(() => {
     if (asked !== null && asked !== question) ui.close();

@@ -32,8 +32,8 @@ import {
 } from './key-binding.ts';
 import type { KeyName } from './key-names.ts';
 
-/** Answers the question that is asked, if it is the one that was on the terminal when the key came. */
-const answer = ({ state, shownFrame, drawing, say, update }: Ui) => {
+/** Keeps the typed filter, or answers the open dialog if it is the one that was on the terminal when the key came. */
+const submitAnswer = ({ state, shownFrame, drawing, say, update }: Ui) => {
   const { at } = state();
   if (at.screen === 'filter') return update((before, reach) => back({ ...before, at: start.at }, reach));
   if (at.screen !== 'dialog') return;
@@ -50,8 +50,8 @@ const answer = ({ state, shownFrame, drawing, say, update }: Ui) => {
   dialog.onAnswer(text);
 };
 
-/** Leaves. A change of which nothing is half done releases its lock first. */
-const leave = ({ maintenance, say, quit }: Ui) => {
+/** Quits without asking. A change of which nothing is half done releases its lock first. */
+const quitNow = ({ maintenance, say, quit }: Ui) => {
   const { change, planned } = maintenance.current();
   const run = change?.snapshot().run;
   if (run?.ended !== null || planned !== null || !needsNoResume(run)) return quit();
@@ -60,12 +60,13 @@ const leave = ({ maintenance, say, quit }: Ui) => {
   void change?.ended.then(quit);
 };
 
-const quit = (ui: Ui) => {
+/** Quits, but asks first while a change is in progress. */
+const askToQuit = (ui: Ui) => {
   const { at } = ui.state();
   const { change, planned } = ui.maintenance.current();
   const model = change?.snapshot();
   const isOpen = model?.run.ended === null && planned === null;
-  if (!isOpen || (at.screen === 'dialog' && at.dialog.leaves)) return leave(ui);
+  if (!isOpen || (at.screen === 'dialog' && at.dialog.leaves)) return quitNow(ui);
   const { run, steps } = model;
   const running = run.phases[run.at]?.phase === 'running' ? (steps[run.at]?.on ?? null) : null;
   const { view } = ui.session.snapshot();
@@ -88,11 +89,11 @@ const quit = (ui: Ui) => {
     wants: 'leave',
     yes: true,
     leaves: true,
-    onAnswer: () => leave(ui),
+    onAnswer: () => quitNow(ui),
   });
 };
 
-/** Keys for texts and questions. */
+/** The key bindings for text fields and dialogs. */
 export const typingCommands: readonly KeyBinding[] = [
   {
     keys: ['y'],
@@ -100,7 +101,7 @@ export const typingCommands: readonly KeyBinding[] = [
     help: 'yes',
     label: ({ scene }) => (dialogOf(scene)?.yes ? (dialogOf(scene)?.wants ?? '') : null),
     decides: true,
-    run: answer,
+    run: submitAnswer,
   },
   {
     keys: ['enter'],
@@ -108,7 +109,7 @@ export const typingCommands: readonly KeyBinding[] = [
     help: 'take what was typed',
     label: ({ scene, on }) => (dialogOf(scene)?.yes ? null : on === 'filter' ? 'keep' : 'done'),
     decides: true,
-    run: answer,
+    run: submitAnswer,
   },
   {
     keys: ['tab'],
@@ -126,7 +127,7 @@ export const typingCommands: readonly KeyBinding[] = [
   { keys: ['ctrl-u'], on: typing, help: 'clear the field', run: updates(edit(() => '')) },
 ];
 
-const move = (
+const moveKey = (
   keys: readonly KeyName[],
   on: readonly ScreenName[],
   help: string,
@@ -139,6 +140,7 @@ const move = (
   run: updates(update),
 });
 
+/** The key bindings that most screens share: back, help, quit, suspend, redraw and scrolling. */
 export const generalCommands: readonly KeyBinding[] = [
   {
     keys: ['esc'],
@@ -176,9 +178,9 @@ export const generalCommands: readonly KeyBinding[] = [
     help: 'quit',
     label: (context) =>
       context.on === 'grid' || (context.on === 'change' && !isOver(context)) ? 'quit' : '',
-    run: quit,
+    run: askToQuit,
   },
-  { keys: ['ctrl-c'], on: [...reading, ...typing, ...menus], help: 'quit', run: quit },
+  { keys: ['ctrl-c'], on: [...reading, ...typing, ...menus], help: 'quit', run: askToQuit },
   {
     keys: ['ctrl-z'],
     on: [...reading, ...typing, ...menus],
@@ -191,12 +193,12 @@ export const generalCommands: readonly KeyBinding[] = [
     help: 'redraw the screen',
     run: ({ redraw }) => redraw(),
   },
-  move(['down', 'j'], reading, 'down', moveBy(1)),
-  move(['up', 'k'], reading, 'up', moveBy(-1)),
-  move(['page-down', ' '], reading, 'one page down', pageBy(1)),
-  move(['page-up', 'b'], reading, 'one page up', pageBy(-1)),
-  move(['home', 'g'], [...watching, 'command'], 'to the top', toTop),
-  move(['end', 'G'], [...watching, 'command'], 'to the end', toEnd),
-  move(['left'], ['links'], 'columns to the left', columnsBy(-1)),
-  move(['right'], ['links'], 'columns to the right', columnsBy(1)),
+  moveKey(['down', 'j'], reading, 'down', moveBy(1)),
+  moveKey(['up', 'k'], reading, 'up', moveBy(-1)),
+  moveKey(['page-down', ' '], reading, 'one page down', pageBy(1)),
+  moveKey(['page-up', 'b'], reading, 'one page up', pageBy(-1)),
+  moveKey(['home', 'g'], [...watching, 'command'], 'to the top', toTop),
+  moveKey(['end', 'G'], [...watching, 'command'], 'to the end', toEnd),
+  moveKey(['left'], ['links'], 'columns to the left', columnsBy(-1)),
+  moveKey(['right'], ['links'], 'columns to the right', columnsBy(1)),
 ];

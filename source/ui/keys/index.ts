@@ -12,7 +12,7 @@ import { searchCommands } from './search.ts';
 import { startCommands, whyNotNow } from './start.ts';
 import { upgradeCommands } from './upgrade.ts';
 
-/** Every key, in the order of the key bar. The bar, the help and the list of actions are made of these. */
+/** All key bindings, in the order of the key bar. The bar, the help and the list of actions are made from these. */
 export const commands: readonly KeyBinding[] = [
   ...changeCommands,
   ...searchCommands,
@@ -25,10 +25,11 @@ export const commands: readonly KeyBinding[] = [
   ...generalCommands,
 ];
 
+/** Returns the current label of a binding, which also says whether its key works. See `Label`. */
 export const labelOf = (command: KeyBinding, context: KeyContext): Label =>
   command.label === undefined ? '' : command.label(context);
 
-/** What keys that came at once do: a single key what it is bound to, several only if all of them move or all are Esc. */
+/** Returns the bindings to run for keys that came at once. Several keys count only if all of them move, or all are Esc. */
 export function commandsFor(keys: readonly KeyName[], context: KeyContext): readonly KeyBinding[] {
   const here = commands.filter(({ on }) => on.includes(context.on));
   const found = keys.map((key) =>
@@ -38,7 +39,7 @@ export function commandsFor(keys: readonly KeyName[], context: KeyContext): read
   return keys.length > 1 && !together ? [] : found.flatMap((command) => command ?? []);
 }
 
-/** What the list of actions offers now. What is about one peer is about the one under the cursor. */
+/** Returns the bindings that the list of actions offers now. Those for one peer are about the peer under the cursor. */
 export const listedCommands = (scene: ScreenContext): readonly KeyBinding[] => {
   const target = scene.state.cursor ?? scene.model.view.peers[0]?.id ?? null;
   return (
@@ -52,7 +53,7 @@ export const listedCommands = (scene: ScreenContext): readonly KeyBinding[] => {
   );
 };
 
-/** What fixes a finding: its key, what that does, and the peer to select for it. Null where no change can be started. */
+/** Returns the key that fixes a finding, what it does, and the peer to select for it; null if no change can be started. */
 export function fixOf(
   scene: ScreenContext,
   { fix, peers }: Finding,

@@ -10,21 +10,24 @@ import type { ShownFrame } from '../shown-frame.ts';
 import { type Screen, type ScreenName, show, type UiState, type Update } from '../ui-state.ts';
 import type { KeyName } from './key-names.ts';
 
-/** What commands work with. */
+/** The handle through which key bindings read and control the console. */
 export type Ui = {
   readonly session: Session;
   readonly maintenance: MaintenanceControls;
   readonly shownFrame: ShownFrame;
-  /** What the newest key left, also before React draws it. */
+  /** Returns the newest UI state, also before React has rendered it. */
   readonly state: () => UiState;
+  /** Returns the screen as it would be drawn now. */
   readonly drawing: () => Drawing;
+  /** Changes the UI state, and clears the notice. */
   readonly update: (update: Update) => void;
-  /** Shows a message for some seconds. */
+  /** Shows a notice above the key bar for some seconds. */
   readonly say: (text: string) => void;
+  /** Opens a dialog. */
   readonly ask: (dialog: Dialog) => void;
-  /** Copies to the clipboard; returns what came of it. */
+  /** Copies a text to the clipboard and returns a message about the result. */
   readonly copy: (text: string) => string;
-  /** Saves the cluster in the config; returns where. */
+  /** Saves the cluster in the config and returns a message about the result. */
   readonly save: () => string;
   /** Opens an ssh shell on this peer. */
   readonly shell: (id: HostAddress) => void;
@@ -34,7 +37,7 @@ export type Ui = {
   readonly quit: () => void;
 };
 
-/** Where a key is pressed. `target`: the peer that the screen or its cursor is on. */
+/** The situation in which a key is pressed. `on` is the screen; `target` is the peer that it shows or its cursor is on. */
 export type KeyContext = {
   readonly scene: ScreenContext;
   readonly on: ScreenName;
@@ -42,35 +45,37 @@ export type KeyContext = {
 };
 
 /**
- * What the key bar calls a command now. An empty text keeps it off the bar, null says that the key means nothing here, and
- * `no` why it can't be done.
+ * The label of a key on the key bar, and whether the key works. An empty text: it works, but isn't on the bar. Null: it
+ * means nothing here. `no`: it is refused with this message.
  */
 export type Label = string | null | { readonly no: string };
 
+/** A key, the screens on which it works, and what it does. */
 export type KeyBinding = {
-  /** None for what is only in the list of actions. */
+  /** The keys that run it. Empty for an entry that is only in the list of actions. */
   readonly keys: readonly KeyName[];
+  /** The screens on which it works. */
   readonly on: readonly ScreenName[];
   /** One line for the help screen and the list of actions. */
   readonly help: string;
-  /** Without it the key always works, and is not on the bar. */
+  /** Returns its current label. Without this function the key always works, and is not on the bar. */
   readonly label?: (context: KeyContext) => Label;
-  /** What the box of its screen says of it, while it works. */
+  /** The text beside the key in the box of its screen, while it works. */
   readonly offer?: string;
   readonly run: (ui: Ui) => void;
-  /** Several moves at once are followed one by one. */
+  /** Marks a movement: several such keys that come at once all run, one by one. */
   readonly moves?: true;
-  /** A person decides something by it, so its key must come alone. */
+  /** Marks a decision: the key counts only if it comes alone, not in a burst or a paste. */
   readonly decides?: true;
   /** The help screen lists the key only if the console has this ability. */
   readonly requires?: keyof ScreenContext['can'];
-  /** The change that it starts. */
+  /** The kind of change that it starts. */
   readonly starts?: ChangeKind;
-  /** What it does in a change, as the box of the change calls it. */
+  /** The action of a change's panel that it performs. */
   readonly action?: ChangeAction;
 };
 
-/** Screens that only show the cluster. */
+/** The screens that only show the cluster. */
 export const watching: readonly ScreenName[] = [
   'grid',
   'peer',
@@ -83,11 +88,16 @@ export const watching: readonly ScreenName[] = [
   'record',
   'help',
 ];
+/** The screens without a text field or a menu, where letters are commands. */
 export const reading: readonly ScreenName[] = [...watching, 'change', 'command', 'lock'];
+/** The screens that wait for typed text or an answer. */
 export const typing: readonly ScreenName[] = ['filter', 'dialog'];
+/** The screens that show a menu. */
 export const menus: readonly ScreenName[] = ['actions', 'faults', 'add', 'sync'];
 
-/** For keys that only change the screens. */
+/** Returns the `run` of a binding that only changes the UI state. */
 export const updates = (update: Update) => (ui: Ui) => ui.update(update);
+/** Returns the `run` of a binding that opens a screen. */
 export const go = (to: Screen) => updates(show(to));
+/** Returns the `label` of a binding whose label never changes. */
 export const always = (label: string) => (): Label => label;

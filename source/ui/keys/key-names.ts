@@ -1,12 +1,12 @@
 import type { Key } from 'ink';
 
-/** A printable character, or a name such as `enter`, `page-down` or `ctrl-c`. */
+/** The name of a key: a printable character, or a word such as `enter`, `page-down` or `ctrl-c`. */
 export type KeyName = string;
 
-/** More characters than this at once are a paste, not somebody who types fast over a slow link. */
+/** The most characters in one input event that count as fast typing over a slow link. More are a paste. */
 export const typedAtOnce = 8;
 
-const named: readonly (readonly [flag: keyof Key, name: KeyName, label: string])[] = [
+const specialKeys: readonly (readonly [flag: keyof Key, name: KeyName, label: string])[] = [
   ['upArrow', 'up', 'Up'],
   ['downArrow', 'down', 'Down'],
   ['leftArrow', 'left', 'Left'],
@@ -22,44 +22,44 @@ const named: readonly (readonly [flag: keyof Key, name: KeyName, label: string])
   ['tab', 'tab', 'Tab'],
 ];
 
-/** A key as people read it: `Enter`, `Ctrl-C`, `a`. */
+/** Formats a key as people read it: `Enter`, `Ctrl-C`, `a`. */
 export const keyLabel = (name: KeyName): string => {
   if (name === ' ') return 'Space';
   const control = /^ctrl-(.)$/.exec(name)?.[1];
   if (control !== undefined) return `Ctrl-${control.toUpperCase()}`;
-  return named.find((one) => one[1] === name)?.[2] ?? name;
+  return specialKeys.find((one) => one[1] === name)?.[2] ?? name;
 };
 
 /**
- * The keys in one input event of Ink. A slow link joins key presses (`jj`), so a short text is split. Text that is longer
- * or has control characters was pasted, and gives no keys.
+ * Returns the keys in one input event of Ink. A slow link joins key presses (`jj`), so a short text is split. Text that
+ * is longer or has control characters was pasted, and gives no keys.
  */
 export function keyNames(input: string, key: Key): readonly KeyName[] {
   if (key.eventType === 'release') return [];
   // No key is bound to Alt: what looks like it is Esc and the next key, joined by a slow link.
   if (key.meta) return ['esc', ...keyNames(input, { ...key, meta: false })];
-  const name = named.find(([flag]) => key[flag] === true)?.[1];
+  const name = specialKeys.find(([flag]) => key[flag] === true)?.[1];
   if (name !== undefined) return [name];
   if (key.ctrl) return input.length === 1 ? [`ctrl-${input}`] : [];
-  // Held down it repeats, and a terminal that has left raw mode sends it only with Enter.
+  // Ctrl-L repeats when held down, and a terminal that has left raw mode sends it only with Enter.
   if (/^\f+[\r\n]?$/.test(input)) return ['ctrl-l'];
   const characters = [...input];
   if (characters.length > typedAtOnce || /[\u0000-\u001F\u007F-\u009F]/.test(input)) return [];
   return characters;
 }
 
-/** What is kept of typed or pasted text. */
+/** Removes control and other invisible characters from typed or pasted text. */
 export const printable = (text: string): string => text.replaceAll(/\p{C}/gu, '');
 
 /**
- * Tells a key that came alone from keys that came in one chunk: a slow link or a paste joins them, and Ink hands them out
- * one by one, in one turn of the event loop.
+ * Detects whether a key came alone or in one chunk with others. A slow link or a paste joins keys, and Ink hands them
+ * out one by one, in one turn of the event loop.
  */
 export class SingleKey {
   #keys = 0;
   #waiting: ((single: boolean) => void)[] = [];
 
-  /** To be called for each key or paste. */
+  /** Counts a key or a paste. Call it for each one. */
   count(): void {
     if (this.#keys === 0) queueMicrotask(() => this.#end());
     this.#keys += 1;

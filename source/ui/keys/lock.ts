@@ -6,7 +6,10 @@ import { home, show, showChange } from '../ui-state.ts';
 import { always, go, type KeyBinding, type Ui, watching } from './key-binding.ts';
 import { whyReadOnly } from './start.ts';
 
-/** Has something done that needs the lock, then shows the change, or why it can't start. */
+/**
+ * Runs work that needs the lock, with `doing` as its progress text. Then shows the change that it started, the lock
+ * screen if it was refused, or the grid after an unlock.
+ */
 export const withLock = (ui: Ui, doing: string, work: LockWork) => {
   const { busy } = ui.maintenance.current().lock;
   if (busy !== null) return ui.say(`${busy}: wait for it to end.`);
@@ -21,10 +24,14 @@ export const withLock = (ui: Ui, doing: string, work: LockWork) => {
   });
 };
 
+/** Whether the lock keeps this console from starting a change: it is unreadable, or belongs to another session. */
 export const locksOut = (view: LockView | null): boolean =>
   view?.kind === 'broken' || (isOwned(view) && view.whose !== 'this-console');
 
-/** Closes a plan for the lock screen. Its checks would take half of another change for faults, and advise to repair them. */
+/**
+ * Closes the plan and shows the lock screen. The plan's checks would take another, half done change for faults, and
+ * advise to repair them.
+ */
 export const giveWay = ({ maintenance, update, say }: Ui) => {
   maintenance.cancelPlan();
   update((state, reach) => show({ screen: 'lock' })(home(state, reach), reach));
@@ -34,8 +41,8 @@ export const giveWay = ({ maintenance, update, say }: Ui) => {
 const canUnlock = (view: LockView | null): boolean =>
   view?.kind === 'left-behind' || (view?.kind === 'broken' && !view.isNewer);
 
-/** A person types the start of the lock's id, or the cluster's name where no id can be read. */
-const unlock = (ui: Ui) => {
+/** Asks to confirm a forced unlock: by the start of the lock's id, or the cluster's name if no id can be read. */
+const askToUnlock = (ui: Ui) => {
   const { view } = ui.maintenance.current().lock;
   if (view === null || !canUnlock(view)) return;
   const word = isOwned(view) ? view.record.id.slice(0, TYPED_LENGTH) : ui.session.snapshot().view.cluster;
@@ -50,8 +57,8 @@ const unlock = (ui: Ui) => {
   ui.ask({ about, wants, word, decides: true, onAnswer });
 };
 
-/** Does what was refused for want of peers that answer, without these peers. */
-const goOnWithout = (ui: Ui) => {
+/** Asks for consent to ignore the missing peers, then retries what was refused because too few peers answered. */
+const askToGoOnWithoutMajority = (ui: Ui) => {
   const { refused } = ui.maintenance.current().lock;
   if (refused === null || refused.shortage === null) return;
   const { busy, retry, shortage } = refused;
@@ -69,6 +76,7 @@ const goOnWithout = (ui: Ui) => {
 
 const nothingToResume = { no: 'There is no change to resume.' };
 
+/** The key bindings for the lock: resume, force unlock, go on without a majority, and check again. */
 export const lockCommands: readonly KeyBinding[] = [
   {
     keys: ['u'],
@@ -104,7 +112,7 @@ export const lockCommands: readonly KeyBinding[] = [
     label: ({ scene: { can, lock, model } }) =>
       !can.change ? { no: whyReadOnly(model) } : canUnlock(lock.view) ? 'force unlock' : null,
     decides: true,
-    run: unlock,
+    run: askToUnlock,
   },
   {
     keys: ['o'],
@@ -117,7 +125,7 @@ export const lockCommands: readonly KeyBinding[] = [
       return whyNot === null ? 'go on without them' : { no: whyNot };
     },
     decides: true,
-    run: goOnWithout,
+    run: askToGoOnWithoutMajority,
   },
   {
     keys: ['r'],

@@ -8,7 +8,7 @@ import type { ChangeState } from '../../session/change/model.ts';
 import { home, show, showChange, toEnd } from '../ui-state.ts';
 import { always, go, type KeyBinding, reading, type Ui, watching } from './key-binding.ts';
 
-/** The peer that is shown or under the cursor. */
+/** Returns a `run` that acts on the peer that is shown or under the cursor, if there is one. */
 const withPeer = (run: (ui: Ui, id: HostAddress) => void) => (ui: Ui) => {
   const { cursor } = ui.drawing();
   if (cursor !== null) run(ui, cursor);
@@ -18,6 +18,7 @@ const startFilter = ({ state, update }: Ui) => {
   update(show({ screen: 'filter', former: state().filter }));
 };
 
+/** Copies the content of the screen to the clipboard. On the change screen that is the change's record, as Markdown. */
 export const copyShown = ({ drawing, copy, say, state, maintenance }: Ui) => {
   const log = state().at.screen === 'change' ? maintenance.current().change?.snapshot().log : undefined;
   const record = recordOf(log ?? []);
@@ -30,18 +31,18 @@ export const copyShown = ({ drawing, copy, say, state, maintenance }: Ui) => {
   say(subject === null ? 'Nothing to copy here.' : `${subject.name}: ${copy(subject.text)}`);
 };
 
-/** Of the change of another console, only the lock is known here. */
-const isElsewhere = (change: ChangeState | null, lock: LockView | null): boolean =>
+/** Whether the latest change belongs to another console. Only its lock is known here. */
+const isOtherConsolesChange = (change: ChangeState | null, lock: LockView | null): boolean =>
   change?.run.ended !== null && isOwned(lock) && lock.whose !== 'this-console';
 
 const showLastChange = ({ maintenance, update }: Ui) => {
   const { change, lock } = maintenance.current();
-  if (isElsewhere(change?.snapshot() ?? null, lock.view)) update(show({ screen: 'lock' }));
+  if (isOtherConsolesChange(change?.snapshot() ?? null, lock.view)) update(show({ screen: 'lock' }));
   else if (change === null) update(show({ screen: 'record' }));
   else update((state, reach) => showChange(home(state, reach), reach));
 };
 
-/** What can be looked at, from the grid and from page to page. */
+/** The key bindings that change nothing in the cluster by themselves: open a screen, poll, copy, filter, open a shell. */
 export const pageCommands: readonly KeyBinding[] = [
   {
     keys: ['P'],
@@ -68,7 +69,7 @@ export const pageCommands: readonly KeyBinding[] = [
     on: [...watching, 'lock', 'command'],
     help: 'the change in progress, or the last one',
     label: ({ scene: { change, earlier, lock }, on }) => {
-      if (isElsewhere(change, lock.view) || on === 'record' || on === 'command') return '';
+      if (isOtherConsolesChange(change, lock.view) || on === 'record' || on === 'command') return '';
       if (change?.run.ended === null) return 'back to change';
       return change !== null || earlier.length > 0
         ? 'last change'
@@ -148,7 +149,7 @@ export const pageCommands: readonly KeyBinding[] = [
   },
 ];
 
-/** Opens what is under the cursor, or keeps these hosts. */
+/** The key bindings of the grid that open the selected peer, and save the hosts as a cluster. */
 export const gridCommands: readonly KeyBinding[] = [
   {
     keys: ['enter'],

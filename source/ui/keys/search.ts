@@ -3,8 +3,8 @@ import { back } from '../ui-state.ts';
 import type { KeyBinding, KeyContext, Label, Ui } from './key-binding.ts';
 import { always, updates } from './key-binding.ts';
 
-/** Goes on by so many matches; after the last comes the first. */
-const matchBy =
+/** Moves forward or back by this many search matches. After the last match comes the first. */
+const moveToMatch =
   (by: number): Update =>
   (state, { matches = [] }) => {
     if (state.at.screen !== 'command' || matches.length === 0) return state;
@@ -19,24 +19,32 @@ const search = ({ ask, update }: Ui) =>
     purpose: 'search',
     onAnswer: (text) => {
       update((state) => ({ ...state, at: { screen: 'command', scroll: state.at.scroll, search: text } }));
-      update(matchBy(0));
+      update(moveToMatch(0));
     },
   });
 
+/** Returns a label for a key that works only after a search. */
 const afterSearch =
   (label: string) =>
   ({ scene: { state } }: KeyContext): Label =>
     state.at.screen === 'command' && state.at.search ? label : { no: 'Search first: /.' };
 
+/** The key bindings of the command screen: search, next and previous match, and back. */
 export const searchCommands: readonly KeyBinding[] = [
   { keys: ['/'], on: ['command'], help: 'search', label: always('search'), run: search },
-  { keys: ['n'], on: ['command'], help: 'next match', label: afterSearch('next'), run: updates(matchBy(1)) },
+  {
+    keys: ['n'],
+    on: ['command'],
+    help: 'next match',
+    label: afterSearch('next'),
+    run: updates(moveToMatch(1)),
+  },
   {
     keys: ['N'],
     on: ['command'],
     help: 'previous match',
     label: afterSearch('previous'),
-    run: updates(matchBy(-1)),
+    run: updates(moveToMatch(-1)),
   },
   { keys: ['x'], on: ['command'], help: 'back to the change', run: updates(back) },
 ];

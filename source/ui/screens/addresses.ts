@@ -12,6 +12,7 @@ import { page } from './page.ts';
 
 const ownerName = ({ nickname, name }: Share): string => nickname || name;
 
+/** Draws one line for each owner of addresses: its name, a bar, its share and its number of addresses. */
 const shareLines = (shares: readonly Share[], columns: number): readonly Line[] => {
   const name: Column<Share> = { cell: ownerName, minWidth: 4, maxWidth: 24, padding: [3, 2] };
   const barWidth = Math.max(4, Math.min(40, columns - columnWidth(name, shares) - 32));
@@ -30,9 +31,9 @@ const shareLines = (shares: readonly Share[], columns: number): readonly Line[] 
   );
 };
 
-/** Who owns the addresses, and who disagrees about that. */
-export function addressesScreen(scene: ScreenContext): Drawing {
-  const { model, columns } = scene;
+/** Draws the screen that shows which peer owns how many addresses, once for each version of the ring. */
+export function addressesScreen(context: ScreenContext): Drawing {
+  const { model, columns } = context;
   const { range, rangeSize, rings } = model.view.space;
   const holders = (ring: RingVersion): string =>
     ring.observers.map((id) => displayName(model.view, id)).join(' ');
@@ -40,7 +41,7 @@ export function addressesScreen(scene: ScreenContext): Drawing {
     rings.length === 1
       ? [line(` All ${ring.observers.length} peers that answer agree.`, 'good')]
       : labelled(' ', `${holders(ring)} say:`, columns - 1, 'critical');
-  return page(scene, 'addresses', {
+  return page(context, 'addresses', {
     title: `ADDRESSES ${range ?? ''}${rangeSize === null ? '' : `, ${count(rangeSize)} in all`}`,
     lines:
       rings.length === 0

@@ -16,7 +16,7 @@ import { keyBar } from '../key-bar.ts';
 import { dialogOf, type ScreenContext } from '../screen-context.ts';
 import type { ScreenOf } from '../ui-state.ts';
 
-const signs: Readonly<Record<Stage['phase'], readonly [sign: string, tone: Tone]>> = {
+const phaseSigns: Readonly<Record<Stage['phase'], readonly [sign: string, tone: Tone]>> = {
   waiting: ['·', 'plain'],
   checking: ['▸', 'strong'],
   blocked: ['▲', 'warning'],
@@ -29,7 +29,7 @@ const signs: Readonly<Record<Stage['phase'], readonly [sign: string, tone: Tone]
   skipped: ['–', 'plain'],
 };
 
-/** The steps in a column of their own. */
+/** Draws the checklist of a change as a column, with one line for each stage. */
 function stageColumn({ run: given, reason }: ChangeState): readonly Line[] {
   const run = withPlannedNotes(given);
   const stages = stagesOf(run);
@@ -37,7 +37,7 @@ function stageColumn({ run: given, reason }: ChangeState): readonly Line[] {
     spread([span(fullTitle(run), 'strong')], reason, 42),
     ...stages.map((stage): Line => {
       const { phase, title, note } = stage;
-      const [sign, tone] = signs[phase];
+      const [sign, tone] = phaseSigns[phase];
       return spread(
         [span(`${sign} `, tone), span(`${numberOf(stages, stage) ?? ' '} ${withNames(run, title)}`)],
         note,
@@ -47,7 +47,7 @@ function stageColumn({ run: given, reason }: ChangeState): readonly Line[] {
   ];
 }
 
-/** The same in one line, where there is no room for a column. */
+/** Draws the progress of a change in one line, for a terminal without room for the column. */
 function stageLine(model: ChangeState): Line {
   const run = withPlannedNotes(model.run);
   const stages = stagesOf(run);
@@ -55,11 +55,11 @@ function stageLine(model: ChangeState): Line {
   return [
     span(` ${fullTitle(run)}`, 'strong'),
     span(`${where && '   '}${where}   `),
-    ...confirmedStages(stages).map(({ phase }) => span(`${signs[phase][0]} `, signs[phase][1])),
+    ...confirmedStages(stages).map(({ phase }) => span(`${phaseSigns[phase][0]} `, phaseSigns[phase][1])),
   ];
 }
 
-/** All checks of the step at hand; what doesn't pass comes first. */
+/** Draws all checks of the current step. Those that don't pass come first. */
 function checkLines(model: ChangeState, columns: number): readonly Line[] {
   const phase = model.run.phases[model.run.at];
   const checks = phase !== undefined && 'checks' in phase ? phase.checks : [];
@@ -76,8 +76,8 @@ function checkLines(model: ChangeState, columns: number): readonly Line[] {
   ];
 }
 
-/** Under the box: what is dangerous now, the checks that passed, and how to undo the step. */
-function factLines({ model: { view }, columns }: ScreenContext, run: Run, panel: Panel): readonly Line[] {
+/** Draws the lines under the box: what is dangerous now, how many checks passed, and how to undo the step. */
+function linesBelowBox({ model: { view }, columns }: ScreenContext, run: Run, panel: Panel): readonly Line[] {
   const danger = dangerDuringChange(view);
   const isResetLockedOut = danger?.id === 'removed-came-back' && danger.cure && run.ended?.how !== 'finished';
   const remedy = isResetLockedOut ? 'Stop weave there now, and reset it after this change.' : danger?.remedy;
@@ -92,18 +92,21 @@ function factLines({ model: { view }, columns }: ScreenContext, run: Run, panel:
   ];
 }
 
-/** The change: what to decide or to wait for, the steps beside it, and below it what was opened. `field`: a question about it. */
+/**
+ * Draws the screen of a change or plan: a box with what to decide or wait for, the checklist beside it, and the checks
+ * below it if they were opened. `field`: the lines of an open dialog, which are drawn inside the box.
+ */
 export function changeScreen(
-  scene: ScreenContext,
+  context: ScreenContext,
   at: ScreenOf<'change'>,
   field: readonly Line[] | null = null,
 ): Drawing {
-  const { change: model, panel, columns } = scene;
+  const { change: model, panel, columns } = context;
   if (model === null || panel === null)
-    return fullScreen(scene, [blank, line(' Checking the hosts…')], keyBar(scene, 'change'));
+    return fullScreen(context, [blank, line(' Checking the hosts…')], keyBar(context, 'change'));
   const planning = model.run.lock.kind === 'none';
-  const room = roomFor(scene) - 1;
-  const asked = dialogOf(scene)?.about[0] ?? '';
+  const room = roomFor(context) - 1;
+  const asked = dialogOf(context)?.about[0] ?? '';
   // A question that quotes a line of the box takes its place.
   const lines = panel.lines
     .filter(({ text, indent }) => !indent || text === '' || !asked.endsWith(`? ${text}`))
@@ -116,7 +119,7 @@ export function changeScreen(
   let fixed: readonly Line[] = beside.slice(0, box.length);
   let scrolling: readonly Line[] = [
     ...beside.slice(box.length),
-    ...(planning ? [] : factLines(scene, model.run, panel)),
+    ...(planning ? [] : linesBelowBox(context, model.run, panel)),
     ...(opened.length === 0 ? [] : [blank, ...opened]),
   ];
   let cut = false;
@@ -125,7 +128,7 @@ export function changeScreen(
     fixed = fixed.slice(-room);
     cut = field.length + 1 > room;
   } else if (opened.length > 0 && room - box.length < 6) {
-    // What was opened takes the place of a box that leaves it no room.
+    // The list of checks replaces a box that leaves it no room.
     fixed = [line(' v: back to the question', 'inverse'), blank];
     scrolling = opened;
     cut = true;
@@ -149,9 +152,9 @@ export function changeScreen(
 
   // What isn't on the screen can't be confirmed, so the key bar doesn't offer it.
   const offered = panel.actions.filter(({ action }) => !cut || !['yes', 'first', 'accept'].includes(action));
-  const bar = keyBar({ ...scene, panel: { ...panel, actions: offered } }, field ? 'dialog' : 'change');
+  const bar = keyBar({ ...context, panel: { ...panel, actions: offered } }, field ? 'dialog' : 'change');
   const top = columns >= wideColumns || planning ? blank : stageLine(model);
-  return fullScreen(scene, [top, ...fixed, ...shown], bar, {
+  return fullScreen(context, [top, ...fixed, ...shown], bar, {
     page: Math.max(1, space),
     maxScroll,
     cut,

@@ -6,13 +6,16 @@ import type { ScreenContext } from '../screen-context.ts';
 import type { ScreenOf } from '../ui-state.ts';
 import { page } from './page.ts';
 
-/** What is sent, on a page that can be searched. `field`: the text to search for, while it is typed. */
+/**
+ * Draws the searchable page that shows what a step will do, and its exact command. `field`: the search dialog, while it
+ * is open.
+ */
 export function commandScreen(
-  scene: ScreenContext,
+  context: ScreenContext,
   { scroll, search = '', match = 0 }: ScreenOf<'command'>,
   field: readonly Line[] | null = null,
 ): Drawing {
-  const { change, columns } = scene;
+  const { change, columns } = context;
   const sections = change === null ? [] : commandSections(change.run, change.output);
   const lines: Line[] = [];
   const matches: number[] = [];
@@ -33,7 +36,7 @@ export function commandScreen(
   }
   const found =
     matches.length === 0 ? 'not found' : `${Math.min(match + 1, matches.length)} of ${matches.length}`;
-  const drawn = page(scene, field === null ? 'command' : 'dialog', {
+  const drawn = page(context, field === null ? 'command' : 'dialog', {
     title: field?.map(plainText).join(' ') ?? `WHAT WILL HAPPEN${search && `   "${search}": ${found}`}`,
     lines,
     scroll,

@@ -14,10 +14,10 @@ import { page } from './page.ts';
 const signs = { ok: '✔', problem: '▲', unknown: '?' } as const;
 const tones: Readonly<Record<keyof typeof signs, Tone>> = { ok: 'good', problem: 'warning', unknown: 'info' };
 
-/** Columns of a cell: a sign, a word, and a gap. */
+/** The width of a cell: a symbol, a word and a gap. */
 const cellWidth = 12;
 
-/** The table, in several blocks below each other where it is too wide. */
+/** Draws the table of peers and settings. A table that is too wide is split into blocks below each other. */
 function tableLines(
   { model: { view }, columns: room }: ScreenContext,
   { columns }: ConfigTable,
@@ -40,18 +40,21 @@ function tableLines(
   ).flatMap((block) => [...drawTable([name, ...block], peers), blank]);
 }
 
-/** What should be the same on all peers, and where it isn't. */
-export function configScreen(scene: ScreenContext): Drawing {
-  const table = configTable(scene.model.view);
-  const ids = scene.model.view.peers.map(({ id }) => id);
+/** Draws the screen that compares the files and settings that should be the same on all peers. */
+export function configScreen(context: ScreenContext): Drawing {
+  const table = configTable(context.model.view);
+  const ids = context.model.view.peers.map(({ id }) => id);
   const differing = problems(table.columns.flatMap(({ cells }) => cells)).map(({ host }) => host);
   const isUnread = table.columns.some(({ cells }) => cells.every(({ state }) => state === 'unknown'));
-  const odd = ids.filter((id) => differing.includes(id));
-  const words = table.differences.flatMap((text) => labelled(' ▲ ', text, scene.columns - 1));
+  const differingPeers = ids.filter((id) => differing.includes(id));
+  const words = table.differences.flatMap((text) => labelled(' ▲ ', text, context.columns - 1));
   const same = isUnread ? 'no difference found' : 'the same on all peers';
-  return page(scene, 'config', {
-    title: `CONFIG: ${odd.length === 0 ? same : plural(odd.length, 'peer differs', 'peers differ')}`,
-    lines: [...tableLines(scene, table, [...odd, ...ids.filter((id) => !odd.includes(id))]), ...words],
+  return page(context, 'config', {
+    title: `CONFIG: ${differingPeers.length === 0 ? same : plural(differingPeers.length, 'peer differs', 'peers differ')}`,
+    lines: [
+      ...tableLines(context, table, [...differingPeers, ...ids.filter((id) => !differingPeers.includes(id))]),
+      ...words,
+    ],
     name: 'the config differences',
   });
 }

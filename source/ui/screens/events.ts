@@ -9,23 +9,24 @@ import type { Drawing } from '../drawing.ts';
 import { recordsOf, type ScreenContext } from '../screen-context.ts';
 import { page } from './page.ts';
 
-/** HH:MM of a wall clock, in local time. */
+/** Formats a wall-clock time as HH:MM, in local time. */
 const timeOfDay = (wall: number): string => new Date(wall).toTimeString().slice(0, 5);
 
-/** One thing that changed: when, and what. */
+/** Draws one event: its time, its severity and its text. */
 export const eventLine = ({ wall, severity, text }: Happening): Line => [
   span(`   ${timeOfDay(wall)}   `),
   span(`${severityGlyph[severity]} `, severity),
   span(text),
 ];
 
-export function eventsScreen(scene: ScreenContext): Drawing {
-  const { copy } = scene.model.inventory;
+/** Draws the screen of recent events and of the steps of known changes, newest first and grouped by day. */
+export function eventsScreen(context: ScreenContext): Drawing {
+  const { copy } = context.model.inventory;
   const stored = copy?.kind === 'snapshot' ? copy.events : null;
-  const earlier = stored ?? recordsOf(scene).flatMap(eventsOf);
-  const events = [...scene.model.events, ...earlier].sort((a, b) => b.wall - a.wall);
+  const earlier = stored ?? recordsOf(context).flatMap(eventsOf);
+  const events = [...context.model.events, ...earlier].sort((a, b) => b.wall - a.wall);
   const days = Map.groupBy(events, ({ wall }) => new Date(wall).toDateString());
-  return page(scene, 'events', {
+  return page(context, 'events', {
     title: 'RECENT, newest first',
     lines:
       events.length === 0
@@ -35,14 +36,14 @@ export function eventsScreen(scene: ScreenContext): Drawing {
   });
 }
 
-/** The last change, as `history show` prints it. */
-export function recordScreen(scene: ScreenContext): Drawing {
-  const record = recordsOf(scene).at(-1);
+/** Draws the screen with the record of the last change, as `history show` prints it. */
+export function recordScreen(context: ScreenContext): Drawing {
+  const record = recordsOf(context).at(-1);
   const lines = (record === undefined ? [] : changePage(record)).flatMap((text) => {
     const indent = ' '.repeat(1 + text.length - text.trimStart().length);
-    return labelled(indent, text, scene.columns);
+    return labelled(indent, text, context.columns);
   });
-  const drawn = page(scene, 'record', { title: 'LAST CHANGE', lines, name: 'the change' });
+  const drawn = page(context, 'record', { title: 'LAST CHANGE', lines, name: 'the change' });
   return {
     ...drawn,
     subject: record ? { name: 'the change', text: changeMarkdown(record).join('\n') } : null,

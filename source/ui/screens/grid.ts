@@ -17,10 +17,10 @@ import { findingBox } from './findings.ts';
 import { linkLegend, linkTable } from './links.ts';
 import { peerTable } from './peer-table.ts';
 
-/** Up to so many peers, the grid shows their links beside it, and keeps their order. */
-const few = 12;
+/** The most peers for which the grid shows the table of links beside it, and keeps their order. */
+const smallClusterSize = 12;
 
-/** The peers that match the filter. Of many peers, those with a finding come first. */
+/** Returns the peers that match the filter. In a long list, peers with a finding come first. */
 function shownPeers({ model: { view }, state: { filter } }: ScreenContext): readonly PeerView[] {
   const words = filter.toLowerCase().split(' ');
   const peers = view.peers.filter((peer) => {
@@ -28,27 +28,29 @@ function shownPeers({ model: { view }, state: { filter } }: ScreenContext): read
     const text = [peer.id, peer.nickname, peer.name, describePeer(peer, view).text, ...peer.drift].join(' ');
     return words.every((word) => text.toLowerCase().includes(word));
   });
-  if (peers.length <= few) return peers;
+  if (peers.length <= smallClusterSize) return peers;
   const found = new Set(findingsOf(view).flatMap((finding) => finding.peers));
   return [...peers.filter(({ id }) => found.has(id)), ...peers.filter(({ id }) => !found.has(id))];
 }
 
+/** Draws the links for the right column: their table, or a summary for a large cluster. */
 function linksBeside({ model, columns }: ScreenContext): readonly Line[] {
   const { peers, quorum } = model.view;
   if (columns < wideColumns || peers.length < 2) return [];
-  if (peers.length <= few) return [...linkTable(model, columns - 97, 0, 'LINKS'), blank, linkLegend];
+  if (peers.length <= smallClusterSize)
+    return [...linkTable(model, columns - 97, 0, 'LINKS'), blank, linkLegend];
   const groups = quorum.mesh.cliques.length;
   const text = groups === 1 && quorum.mesh.connected === peers.length ? 'all linked' : `${groups} groups (m)`;
   return [line('LINKS', 'strong'), line(text)];
 }
 
-/** The host that is being added, under the peers. */
+/** Draws the line under the peers for a host that is being added. */
 function joiningLines({ model: { view } }: ScreenContext): readonly Line[] {
   const text = describeJoining(view);
   return text === null ? [] : [line(`   ${severityGlyph.info} ${text}`, 'info')];
 }
 
-/** Hosts that could be added. A peer that was removed as dead has to be reset first. */
+/** Draws the hosts that could be added. A peer that was removed as dead is left out, since it must be reset first. */
 function spareHosts({ model: { view }, columns }: ScreenContext): readonly Line[] {
   const spares = view.outside
     .map(({ peer }) => peer.address)
@@ -70,12 +72,12 @@ function recentEvents({ model: { events }, columns }: ScreenContext, room: numbe
   return [line(' RECENT', 'strong'), ...(lines.length > 0 ? lines : [none])];
 }
 
-/** Who changes the cluster from another console; or else the last change from here. */
-function changeLine(scene: ScreenContext): Line {
-  const { view } = scene.lock;
-  if (scene.change?.run.ended === null) return blank;
-  if (isOwned(view)) return line(` ▲ ${lockLine(view, (id) => nameOf(scene.model.view, id))}`, 'warning');
-  const last = recordsOf(scene)
+/** Draws the line that says who holds the lock or left a change unfinished; otherwise the last change from here. */
+function changeLine(context: ScreenContext): Line {
+  const { view } = context.lock;
+  if (context.change?.run.ended === null) return blank;
+  if (isOwned(view)) return line(` ▲ ${lockLine(view, (id) => nameOf(context.model.view, id))}`, 'warning');
+  const last = recordsOf(context)
     .toSorted((a, b) => a.endedAt.localeCompare(b.endedAt))
     .at(-1);
   return last === undefined
@@ -85,40 +87,40 @@ function changeLine(scene: ScreenContext): Line {
       );
 }
 
-const filterBar = (scene: ScreenContext): Line => [
-  span(` Filter: ${scene.state.filter}`),
+const filterBar = (context: ScreenContext): Line => [
+  span(` Filter: ${context.state.filter}`),
   span('_  ', 'strong'),
-  ...keyBar(scene, 'filter'),
+  ...keyBar(context, 'filter'),
 ];
 
-/** The home screen: is it fine, what to do if not, and every peer. */
-export function gridScreen(scene: ScreenContext): Drawing {
-  const { model, columns, state } = scene;
+/** Draws the home screen: the worst finding, the table of peers, the links, spare hosts and recent events. */
+export function gridScreen(context: ScreenContext): Drawing {
+  const { model, columns, state } = context;
   const { view } = model;
   const wide = columns >= wideColumns;
-  const peers = shownPeers(scene);
+  const peers = shownPeers(context);
   const ids = peers.map(({ id }) => id);
   // Until a key is pressed, the cursor is on the peer with the worst problem. Of several, on the one with the fewest links.
-  const linksOf = new Map(view.peers.map(({ id, links }) => [id, links.established]));
-  const byLinks = (a: string, b: string) => (linksOf.get(a) ?? 0) - (linksOf.get(b) ?? 0);
-  const home = [
+  const linkCounts = new Map(view.peers.map(({ id, links }) => [id, links.established]));
+  const byLinks = (a: string, b: string) => (linkCounts.get(a) ?? 0) - (linkCounts.get(b) ?? 0);
+  const defaultCursor = [
     ...findingsOf(view).flatMap((finding) => finding.peers.toSorted(byLinks)),
     ...peers.flatMap(({ id, state: is }) =>
       ['silent', 'hung', 'stopped', 'garbled'].includes(is) ? id : [],
     ),
-    scene.change?.run.procedure.target ?? '',
+    context.change?.run.procedure.target ?? '',
   ].find((id) => ids.includes(id));
-  const cursor = cursorIndex(state.cursor ?? home ?? null, ids);
+  const cursor = cursorIndex(state.cursor ?? defaultCursor ?? null, ids);
   const at = peers[cursor];
-  const table = peerTable(scene);
-  const links = linksBeside(scene);
-  const spares = spareHosts(scene);
+  const table = peerTable(context);
+  const links = linksBeside(context);
+  const spares = spareHosts(context);
 
-  const height = roomFor(scene);
-  const found = findingBox(scene, Math.max(5, height - 2 - Math.min(8, peers.length)), at?.id ?? null);
+  const height = roomFor(context);
+  const found = findingBox(context, Math.max(5, height - 2 - Math.min(8, peers.length)), at?.id ?? null);
   const box = found === null ? [] : [...drawBox(found, columns), blank];
   const top = sideBySide(box, box.length > 0 ? links : [], columns);
-  const joining = joiningLines(scene);
+  const joining = joiningLines(context);
   const left = height - 1 - top.length - table.header.length - joining.length;
   // A few lines are left for what is under the peers.
   const page = Math.max(1, Math.min(peers.length, left, Math.max(3, left - Math.min(4, spares.length + 2))));
@@ -133,13 +135,13 @@ export function gridScreen(scene: ScreenContext): Drawing {
     ...joining,
     ...(peers.length === 0 ? [line(none)] : []),
   ];
-  const events = recentEvents(scene, Math.max(0, left - shown.length - (more > 0 ? 2 : 1)));
+  const events = recentEvents(context, Math.max(0, left - shown.length - (more > 0 ? 2 : 1)));
   const beside = box.length > 0 || links.length === 0 ? spares : [...links, blank, ...spares];
   const below = wide
     ? sideBySide([...rows, blank, ...events], beside, columns)
     : [...rows, blank, ...spares, ...events];
-  const bar = state.at.screen === 'filter' ? filterBar(scene) : keyBar(scene, 'grid', at?.id ?? null);
-  return fullScreen(scene, [changeLine(scene), ...top, ...below], bar, {
+  const bar = state.at.screen === 'filter' ? filterBar(context) : keyBar(context, 'grid', at?.id ?? null);
+  return fullScreen(context, [changeLine(context), ...top, ...below], bar, {
     page,
     ids,
     cursor: at?.id ?? null,

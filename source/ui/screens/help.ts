@@ -9,7 +9,7 @@ import type { ScreenContext } from '../screen-context.ts';
 import type { ScreenName } from '../ui-state.ts';
 import { page } from './page.ts';
 
-const states: readonly (readonly [string, string])[] = [
+const peerStateLegend: readonly (readonly [string, string])[] = [
   ['ready', 'running, with no fault of its own'],
   ['degraded', 'running, but it lacks links or addresses: see its finding'],
   ['not primed', 'running; weave prime was not run yet'],
@@ -21,46 +21,46 @@ const states: readonly (readonly [string, string])[] = [
   ['stale data', 'it was removed and came back with its old data'],
 ];
 
-/** Screens with keys of their own. */
-const places = ['grid', 'peer', 'config', 'prime', 'change', 'command', 'lock', 'dialog'] as const;
+/** The screens that have keys of their own. */
+const screensWithKeys = ['grid', 'peer', 'config', 'prime', 'change', 'command', 'lock', 'dialog'] as const;
 const titles: Partial<Readonly<Record<ScreenName, string>>> = {
   grid: 'ON THE GRID',
   change: 'IN A CHANGE',
   dialog: 'WHEN YOU ARE ASKED',
 };
 
-/** The keys of the screen before this one, what the states mean, and then what other screens have besides. */
-export function helpScreen(scene: ScreenContext): Drawing {
-  const from = scene.state.back.at(-1)?.screen ?? 'grid';
+/** Draws the help: the keys of the screen that it was opened from, the states of a peer, then the keys of other screens. */
+export function helpScreen(context: ScreenContext): Drawing {
+  const from = context.state.back.at(-1)?.screen ?? 'grid';
   const table = (rows: readonly (readonly [string, string])[]): readonly Line[] => {
     const label = Math.max(...rows.map(([key]) => width(key)));
     return rows.flatMap(([key, text]) =>
-      labelled(span(` ${cell(key, label)}  `, 'strong'), text, Math.max(label + 11, scene.columns - 1)),
+      labelled(span(` ${cell(key, label)}  `, 'strong'), text, Math.max(label + 11, context.columns - 1)),
     );
   };
   const seen = new Set<string>();
-  const rowOf = ({ keys, help, decides, requires }: KeyBinding): readonly (readonly [string, string])[] => {
+  const keyRow = ({ keys, help, decides, requires }: KeyBinding): readonly (readonly [string, string])[] => {
     const key = keys.map(keyLabel).join(' ');
-    const { can } = scene;
+    const { can } = context;
     const usable = keys.length > 0 && (can.change || !decides) && (requires === undefined || can[requires]);
     if (!usable || seen.has(key + help)) return [];
     seen.add(key + help);
     return [[key, help]];
   };
   const section = (on: ScreenName): readonly Line[] => {
-    const rows = commands.filter((command) => command.on.includes(on)).flatMap(rowOf);
+    const rows = commands.filter((command) => command.on.includes(on)).flatMap(keyRow);
     return rows.length === 0
       ? []
       : [line(` ${titles[on] ?? `ON THE ${on.toUpperCase()} SCREEN`}`, 'strong'), ...table(rows), blank];
   };
-  return page(scene, 'help', {
+  return page(context, 'help', {
     title: 'HELP',
     lines: [
       ...section(from),
       line(' STATES OF A PEER', 'strong'),
-      ...table(states),
+      ...table(peerStateLegend),
       blank,
-      ...places.flatMap(section),
+      ...screensWithKeys.flatMap(section),
     ],
     name: 'the help',
   });

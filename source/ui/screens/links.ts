@@ -13,7 +13,7 @@ import { page } from './page.ts';
 
 const [pending, broken] = [span('◐', 'warning'), span('✖', 'critical')];
 
-/** One direction of a link, as a cell of the table. */
+/** The symbol for each state of one direction of a link. */
 export const linkSign: Readonly<Record<LinkState, Span>> = {
   established: span('●', 'good'),
   pending,
@@ -24,6 +24,7 @@ export const linkSign: Readonly<Record<LinkState, Span>> = {
   unknown: span('?', 'info'),
 };
 
+/** The line that explains the symbols of `linkSign`. */
 export const linkLegend: Line = [
   span('● linked', 'good'),
   span('  ◐ pending', 'warning'),
@@ -37,19 +38,19 @@ const cellWidth = 3;
 const hasShortNames = ({ view }: Model): boolean =>
   view.peers.every(({ id }) => width(displayName(view, id)) <= 2);
 
-/** Columns of the first cell of a row: a name, with a number before it where names are long. */
+/** Returns the width of the first column: a name, with a number before it if names are long. */
 const labelWidth = (model: Model): number =>
   hasShortNames(model)
     ? 7
     : Math.max(0, ...model.view.peers.map(({ id }) => width(displayName(model.view, id)))) + 5;
 
-/** How many peers fit beside each other. */
-const linkTableFits = (model: Model, columns: number): number =>
+/** Returns how many peers fit beside each other in the table. */
+const fittingPeerCount = (model: Model, columns: number): number =>
   Math.max(1, Math.floor((columns - labelWidth(model)) / cellWidth));
 
 /**
- * What each peer says of its link to each other one, from column `from` on. Names that don't fit above the cells are numbers
- * there.
+ * Draws the matrix of links from column `from` on: each row is what one peer reports of its link to each other peer.
+ * Names that don't fit above the cells are replaced by numbers there.
  */
 export function linkTable(model: Model, columns: number, from = 0, title = ''): readonly Line[] {
   const { view } = model;
@@ -65,7 +66,7 @@ export function linkTable(model: Model, columns: number, from = 0, title = ''): 
     cell: ({ name, number }) => (short ? name : `${number.padStart(2)} ${name}`),
     width: labelWidth(model),
   };
-  const targets = rows.slice(from, from + linkTableFits(model, columns)).map(
+  const targets = rows.slice(from, from + fittingPeerCount(model, columns)).map(
     (target): Column<Row> => ({
       title: short ? target.name : target.number,
       cell: (row) => (row === target ? '─' : linkSign[linkState(row.peer, target.peer.id)]),
@@ -75,7 +76,7 @@ export function linkTable(model: Model, columns: number, from = 0, title = ''): 
   return drawTable([label, ...targets], rows);
 }
 
-/** The groups of peers that are linked; one line where all are. */
+/** Draws the groups of peers that are linked with each other; a single sentence if there is only one group. */
 function groupLines({ model: { view }, columns }: ScreenContext): readonly Line[] {
   const { cliques, answering } = view.quorum.mesh;
   const grouped = new Set(cliques.flat());
@@ -95,23 +96,23 @@ function groupLines({ model: { view }, columns }: ScreenContext): readonly Line[
   ];
 }
 
-/** Every pair of peers: a row is what that peer says of its links. */
-export function linksScreen(scene: ScreenContext, at: ScreenOf<'links'>): Drawing {
-  const { model, columns } = scene;
+/** Draws the screen with the links between all pairs of peers. */
+export function linksScreen(context: ScreenContext, at: ScreenOf<'links'>): Drawing {
+  const { model, columns } = context;
   const all = model.view.peers.length;
-  const fits = linkTableFits(model, columns - 1);
+  const fits = fittingPeerCount(model, columns - 1);
   const maxLeft = Math.max(0, all - fits);
   const left = Math.min(at.left ?? 0, maxLeft);
   const table = linkTable(model, columns - 1, left).map(indented);
   const joining = describeJoining(model.view);
-  const drawn = page(scene, 'links', {
+  const drawn = page(context, 'links', {
     title: maxLeft === 0 ? 'LINKS' : `LINKS   columns ${left + 1}-${left + fits} of ${all} (Left, Right)`,
     lines: [
       ...table,
       blank,
       [span(' '), ...linkLegend],
       blank,
-      ...groupLines(scene),
+      ...groupLines(context),
       ...(joining === null ? [] : [line(` ${joining}`)]),
     ],
     name: 'the links',

@@ -12,18 +12,24 @@ import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
 import { keyBar, offeredKeys } from '../key-bar.ts';
 import type { ScreenContext } from '../screen-context.ts';
 
-/** When the holder was last active, by the clocks of the peers. */
+/** Formats how long ago the holder was last active, by the clocks of the peers. */
 function lastActive(evidence: readonly Evidence[]): string {
   const ages = evidence.flatMap(({ lease }) => lease?.beatAge ?? []);
   return ages.length === 0 ? 'not known' : ago(Math.min(...ages) * 1000);
 }
 
-const stepNow = (record: LockRecord | null): readonly string[] => {
+/** Returns the title of the step that the holder is at, as a list that is empty if the record doesn't say. */
+const currentStepTitle = (record: LockRecord | null): readonly string[] => {
   const { mayHaveRun = [], notDone = [] } = record?.step?.handover ?? {};
   return [...mayHaveRun, ...notDone].slice(0, 1);
 };
 
-function runningWords(view: ClusterView, { target }: LockRecord, evidence: readonly Evidence[]): string {
+/** Says whether a command of the unfinished change still runs on a peer. */
+function describeRunningCommand(
+  view: ClusterView,
+  { target }: LockRecord,
+  evidence: readonly Evidence[],
+): string {
   if (evidence.some(({ running }) => running !== null)) return 'a command is still running on a peer';
   const unknown = evidence.flatMap(({ peer, lease }) => (lease === null ? peer : []));
   if (target !== null && !evidence.some(({ peer }) => peer === target)) unknown.push(target);
@@ -31,14 +37,15 @@ function runningWords(view: ClusterView, { target }: LockRecord, evidence: reado
   return `not known whether a command still runs on ${unknown.map((id) => nameOf(view, id)).join(' ')}`;
 }
 
-function boxOf(scene: ScreenContext, view: LockView): Box {
-  const room = boxRoom(scene.columns);
+/** Returns the box that describes the state of the lock. */
+function lockBox(context: ScreenContext, view: LockView): Box {
+  const room = boxRoom(context.columns);
   const head = (text: string): readonly Line[] => [...paragraph(text, room, 'strong'), blank];
   const inside = (text: string): readonly Line[] => labelled('  ', text, room);
   const facts = (all: readonly Fact[]): readonly Line[] =>
     all.flatMap(([name, value]) => labelled(`  ${factLine([name, ''])}`, value, room));
   const work = (record: LockRecord | null): readonly Line[] =>
-    record === null ? [] : inside(workWords(record, (id) => nameOf(scene.model.view, id)));
+    record === null ? [] : inside(workWords(record, (id) => nameOf(context.model.view, id)));
   switch (view.kind) {
     case 'free':
       return { title: 'lock free', tone: 'good', lines: [line('Nobody is changing the cluster.', 'strong')] };
@@ -54,7 +61,7 @@ function boxOf(scene: ScreenContext, view: LockView): Box {
               : "You can look around, but you can't change anything now",
           ),
           ...work(view.record),
-          ...stepNow(view.record).flatMap((title) => inside(`now: ${title}`)),
+          ...currentStepTitle(view.record).flatMap((title) => inside(`now: ${title}`)),
           ...inside(`active ${lastActive(view.evidence)}`),
           blank,
           line('This screen tells you when the lock is free.'),
@@ -73,7 +80,7 @@ function boxOf(scene: ScreenContext, view: LockView): Box {
           ...work(record),
           ...(lone === null ? [] : inside(lone)),
           ...inside(`last active ${lastActive(evidence)}`),
-          ...inside(runningWords(scene.model.view, record, evidence)),
+          ...inside(describeRunningCommand(context.model.view, record, evidence)),
           blank,
           ...facts([...progressFacts(handover), ...warningFacts(handover.accepted)]),
         ],
@@ -98,7 +105,7 @@ function boxOf(scene: ScreenContext, view: LockView): Box {
   }
 }
 
-/** What the peers show of the lock; those that show the same are in one line. */
+/** Draws what each peer shows of the lock. Peers that show the same share a line. */
 function evidenceLines({ columns, model }: ScreenContext, evidence: readonly Evidence[]): readonly Line[] {
   const files = { none: 'no lock file', broken: 'lock file unreadable' };
   const shown = evidence.map(({ peer, record, lease, running, problem }) => {
@@ -119,10 +126,13 @@ function evidenceLines({ columns, model }: ScreenContext, evidence: readonly Evi
   ];
 }
 
-/** Who changes the cluster, or what was left unfinished, and what can be done about it. `field`: a question about it. */
-export function lockScreen(scene: ScreenContext, field: readonly Line[] | null = null): Drawing {
-  const { columns } = scene;
-  const { busy, refused, view } = scene.lock;
+/**
+ * Draws the lock screen: who changes the cluster or what was left unfinished, and the keys to deal with it. `field`: the
+ * lines of an open dialog, which replace the keys.
+ */
+export function lockScreen(context: ScreenContext, field: readonly Line[] | null = null): Drawing {
+  const { columns } = context;
+  const { busy, refused, view } = context.lock;
   const text = (words: string): readonly Line[] => paragraph(words, boxRoom(columns));
   const boxes: readonly Box[] = [
     ...(refused === null
@@ -130,26 +140,31 @@ export function lockScreen(scene: ScreenContext, field: readonly Line[] | null =
       : [{ title: 'not started: nothing was changed', tone: 'critical', lines: text(refused.why) } as const]),
     view === null
       ? { title: 'lock', tone: 'info', lines: text(`${busy ?? 'Checking the lock on each peer'}.`) }
-      : boxOf(scene, view),
+      : lockBox(context, view),
   ];
   const last = boxes.at(-1);
-  const end = field ?? offeredKeys(scene, 'lock');
+  const end = field ?? offeredKeys(context, 'lock');
   const lines = boxes.flatMap((box) =>
     drawBox(end.length > 0 && box === last ? { ...box, lines: [...box.lines, blank, ...end] } : box, columns),
   );
-  const evidence = view === null || view.kind === 'free' ? [] : evidenceLines(scene, view.evidence);
-  const room = roomFor(scene) - 1;
+  const evidence = view === null || view.kind === 'free' ? [] : evidenceLines(context, view.evidence);
+  const room = roomFor(context) - 1;
   // The question is at the end of the last box.
   const shown = field === null ? lines : lines.slice(-room);
   const body = besideOrBelow(shown, evidence, columns);
   const maxScroll = field === null ? Math.max(0, body.length - room) : 0;
-  const scroll = Math.min(scene.state.at.scroll ?? 0, maxScroll);
+  const scroll = Math.min(context.state.at.scroll ?? 0, maxScroll);
   const top =
     scroll < maxScroll ? line(` ${plural(maxScroll - scroll, 'more line')} (Space)`, 'inverse') : blank;
-  return fullScreen(scene, [top, ...body.slice(scroll)], keyBar(scene, field === null ? 'lock' : 'dialog'), {
-    page: room,
-    maxScroll,
-    cut: field !== null && field.length + 1 > room,
-    subject: { name: 'the lock', text: copied(last?.lines ?? []) },
-  });
+  return fullScreen(
+    context,
+    [top, ...body.slice(scroll)],
+    keyBar(context, field === null ? 'lock' : 'dialog'),
+    {
+      page: room,
+      maxScroll,
+      cut: field !== null && field.length + 1 > room,
+      subject: { name: 'the lock', text: copied(last?.lines ?? []) },
+    },
+  );
 }

@@ -13,22 +13,23 @@ import { askAddress, startChange } from '../keys/start.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { back, type ScreenName } from '../ui-state.ts';
 
+/** One entry of a menu, and what choosing it does. */
 export type MenuItem = {
   readonly label: string;
-  /** Keys that do the same. */
+  /** The keys that run the item directly. */
   readonly keys?: readonly KeyName[];
   readonly run: (ui: Ui) => void;
-  /** For an item whose label may change while the menu is open. */
+  /** The host that identifies an item whose label may change while the menu is open. */
   readonly host?: HostAddress;
 };
 
-/** What the menu on this screen offers; null where there is none. */
+/** Returns the items of the menu on this screen; null if the screen is no menu. */
 export function menuItems(
   screen: ScreenName,
-  scene: ScreenContext,
+  context: ScreenContext,
   faults: Faults | null,
 ): readonly MenuItem[] | null {
-  const { view } = scene.model;
+  const { view } = context.model;
   switch (screen) {
     case 'faults':
       return (faults?.items() ?? []).map(({ id, label }) => ({
@@ -53,7 +54,7 @@ export function menuItems(
         run: (ui) => void startChange(ui, 'align', id),
       }));
     case 'actions':
-      return listedCommands(scene).map(({ keys, help, run }) => ({
+      return listedCommands(context).map(({ keys, help, run }) => ({
         label: `${keys.map(keyLabel).join(' ').padEnd(3)} ${help}`,
         keys,
         run: (ui) => {
@@ -66,10 +67,14 @@ export function menuItems(
   }
 }
 
-/** What the items of an open menu say now. They keep their places: Enter must not choose another one than a moment ago. */
+/**
+ * Returns the current labels for the items of an open menu. The items keep their places, so that Enter never chooses
+ * another one than a moment ago.
+ */
 export const labelsNow = (items: readonly MenuItem[], now: readonly MenuItem[]): readonly string[] =>
   items.map(({ host, label }) => now.find((one) => host !== undefined && one.host === host)?.label ?? label);
 
+/** The number of lines above a menu: the header, a blank line and the title. */
 export const linesAbove = 3;
 
 const titles = {
@@ -79,9 +84,9 @@ const titles = {
   sync: 'WHICH HOST HAS THE RIGHT FILES? All others get them.',
 } as const;
 
-/** Three lines above a menu, and what is below it. */
-export const menuScreen = (scene: ScreenContext, screen: keyof typeof titles): Drawing => {
-  const keys = [span(' Enter', 'strong'), span(' choose '), ...keyBar(scene, screen)];
-  const drawn = fullScreen(scene, [blank, line(` ${titles[screen]}`, 'strong')], keys);
+/** Draws the lines above and below a menu. `App` puts the `Menu` component between them. */
+export const menuScreen = (context: ScreenContext, screen: keyof typeof titles): Drawing => {
+  const keys = [span(' Enter', 'strong'), span(' choose '), ...keyBar(context, screen)];
+  const drawn = fullScreen(context, [blank, line(` ${titles[screen]}`, 'strong')], keys);
   return { ...drawn, lines: drawn.lines.filter((parts, at) => at < linesAbove || parts.length > 0) };
 };

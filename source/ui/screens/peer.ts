@@ -21,7 +21,7 @@ import { page } from './page.ts';
 
 type Field = readonly [label: string, text: string, tone?: Tone];
 
-const known = <T>(fact: Known<T>, say: (value: T) => string): string =>
+const formatFact = <T>(fact: Known<T>, say: (value: T) => string): string =>
   fact.known ? say(fact.value) : `not known: ${fact.because}`;
 
 function weaveFields({ host, ipam, links, version, name, seenBy }: PeerView, model: Model): readonly Field[] {
@@ -52,23 +52,23 @@ function hostFields({ peer: { user, host, port }, poll, lastReading }: PeerView[
   ];
 }
 
-const unitWords = ({ load, active, sub, enabled }: UnitFacts): string =>
+const describeUnit = ({ load, active, sub, enabled }: UnitFacts): string =>
   load === 'not-found' ? 'no unit' : `${active} (${sub}), ${enabled || 'not enabled'}`;
-const containerWords = ({ status, exitCode }: ContainerFacts): string =>
+const describeContainer = ({ status, exitCode }: ContainerFacts): string =>
   status === 'running' || exitCode === null ? status : `${status}, exit code ${exitCode}`;
 
 function factFields(facts: HostFacts): readonly Field[] {
   const { unit, container, hostname, machineId } = facts;
   return [
-    ['unit', known(unit, unitWords)],
-    ['container', known(container, containerWords)],
+    ['unit', formatFact(unit, describeUnit)],
+    ['container', formatFact(container, describeContainer)],
     ...describeStartup(facts),
     ['host name', hostname],
-    ['machine id', known(machineId, String)],
+    ['machine id', formatFact(machineId, String)],
   ];
 }
 
-/** One row of `weave status connections`. A peer's connection to itself always fails, and is left out. */
+/** Draws one row of `weave status connections`. A peer's connection to itself always fails, and is left out. */
 function connectionLines(connection: Connection, columns: number): readonly Line[] {
   const { state, address, peer, info, fault, outbound } = connection;
   if (fault === 'ourself') return [];
@@ -88,13 +88,13 @@ function logLines({ model, columns }: ScreenContext, id: HostAddress): readonly 
   return log.lines.flatMap((text) => hardWrap(text, columns - 3).map((part) => line(`   ${part}`)));
 }
 
-/** Everything that is known of one peer. */
-export function peerScreen(scene: ScreenContext, { id, scroll }: ScreenOf<'peer'>): Drawing {
-  const { model, columns } = scene;
+/** Draws the screen with all that is known of one peer: state, findings, weave, host, connections and log. */
+export function peerScreen(context: ScreenContext, { id, scroll }: ScreenOf<'peer'>): Drawing {
+  const { model, columns } = context;
   const { view } = model;
   const peer = view.peers.find((one) => one.id === id);
   if (peer === undefined)
-    return page(scene, 'peer', { title: id, lines: [line(' This host is no peer.')], scroll: 0, name: id });
+    return page(context, 'peer', { title: id, lines: [line(' This host is no peer.')], scroll: 0, name: id });
   const table = (fields: readonly Field[]): readonly Line[] =>
     fields.flatMap(([label, text, tone]) =>
       labelled(span(` ${cell(label, 12)}`), text, Math.max(21, columns), tone),
@@ -104,13 +104,13 @@ export function peerScreen(scene: ScreenContext, { id, scroll }: ScreenOf<'peer'
   const state = describePeer(peer, view);
   const findings = findingsOf(view).filter(({ peers }) => peers.includes(id));
   const connections = peer.host.lastReport?.report.connections ?? [];
-  return page(scene, 'peer', {
+  return page(context, 'peer', {
     title: fullName(view, id),
     lines: [
       ...table([['state', `${severityGlyph[state.tone]} ${state.text}`, state.tone]]),
       ...findings.flatMap((finding) => [
         blank,
-        ...findingLines(scene, finding, columns - 2, id).map(indented),
+        ...findingLines(context, finding, columns - 2, id).map(indented),
       ]),
       ...section('WEAVE', table(weaveFields(peer, model))),
       ...section('HOST', table(hostFields(peer.host))),
@@ -118,7 +118,7 @@ export function peerScreen(scene: ScreenContext, { id, scroll }: ScreenOf<'peer'
         peer.host.poll?.kind === 'report' ? 'CONNECTIONS' : 'CONNECTIONS in the last report, not now',
         connections.flatMap((one) => connectionLines(one, columns)),
       ),
-      ...section('LOG', logLines(scene, id)),
+      ...section('LOG', logLines(context, id)),
     ],
     scroll,
     name: displayName(view, id),

@@ -13,10 +13,10 @@ import { whyNotNow } from '../keys/start.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { ScreenOf } from '../ui-state.ts';
 
-/** `up h1 h2`, `stopped h3 h4`: the peers by their state. */
+/** Draws the peers grouped by their state: `up h1 h2`, `stopped h3 h4`. */
 function stateLines({ model: { view } }: ScreenContext): readonly Line[] {
-  const stateOf = (peer: PeerView) => (peer.reported ? 'up' : describePeer(peer, view).text);
-  const states = Map.groupBy(view.peers, stateOf);
+  const stateText = (peer: PeerView) => (peer.reported ? 'up' : describePeer(peer, view).text);
+  const states = Map.groupBy(view.peers, stateText);
   const names = (peers: readonly PeerView[]) => peers.map(({ id }) => displayName(view, id)).join('  ');
   return drawRows(
     [{ cell: ([state]) => state, padding: [2, 3] }, { cell: ([, peers]) => names(peers) }],
@@ -24,15 +24,15 @@ function stateLines({ model: { view } }: ScreenContext): readonly Line[] {
   );
 }
 
-/** What prime waits for: how many peers are missing, which, and why. */
-export function primeScreen(scene: ScreenContext, at: ScreenOf<'prime'>): Drawing {
-  const { model, columns } = scene;
+/** Draws the screen that shows what `weave prime` waits for: how many peers are missing, which, and why. */
+export function primeScreen(context: ScreenContext, at: ScreenOf<'prime'>): Drawing {
+  const { model, columns } = context;
   const { view, elections, now } = model;
   const id = electionSubject(view, elections, at.id ?? null);
   const election = id === null ? null : readElection(view, id);
   const [first, ...rest] = election === null ? [] : electionLines(view, election);
   if (id === null || election === null || first === undefined)
-    return fullScreen(scene, [blank, line(' No peer answers.')], keyBar(scene, 'prime', id));
+    return fullScreen(context, [blank, line(' No peer answers.')], keyBar(context, 'prime', id));
 
   const name = displayName(view, id);
   const isWaiting = waits(election);
@@ -44,7 +44,7 @@ export function primeScreen(scene: ScreenContext, at: ScreenOf<'prime'>): Drawin
   const stopped = stoppedPeers(view);
   const target = isWaiting ? (stopped[0] ?? null) : id;
   const start = `  start ${displayName(view, target ?? '')}${stopped.length > 1 ? ' (any of them helps)' : ''}`;
-  const canStart = whyNotNow(scene) === null && isWaiting && target !== null;
+  const canStart = whyNotNow(context) === null && isWaiting && target !== null;
   const box: Box = {
     title: election.done ? 'prime: done' : `weave prime ${isWaiting ? 'is waiting ' : ''}on ${name}`,
     tone: first.tone,
@@ -52,7 +52,7 @@ export function primeScreen(scene: ScreenContext, at: ScreenOf<'prime'>): Drawin
       spread(line(title, 'strong'), waiting, room),
       ...more.map((text) => line(text)),
       blank,
-      ...stateLines(scene),
+      ...stateLines(context),
       ...(canStart ? [blank, [span('R', 'strong'), span(start)]] : []),
       ...(isWaiting ? [blank, line(`You can leave this screen: weave prime keeps waiting on ${name}.`)] : []),
     ],
@@ -60,7 +60,7 @@ export function primeScreen(scene: ScreenContext, at: ScreenOf<'prime'>): Drawin
   const beside = columns - (columns >= wideColumns ? 97 : 2);
   const details = rest.flatMap(({ tone, text }) => labelled(`${severityGlyph[tone]} `, text, beside, tone));
   const body = besideOrBelow(drawBox(box, columns), details, columns);
-  return fullScreen(scene, [blank, ...body], keyBar(scene, 'prime', target), {
+  return fullScreen(context, [blank, ...body], keyBar(context, 'prime', target), {
     cursor: target,
     subject: { name: 'prime', text: copied([...box.lines, ...details]) },
   });
