@@ -1,50 +1,51 @@
 import type { HostAddress } from '../host/inventory.ts';
 import { type Line, lineWidth, span } from './canvas/spans.ts';
 import { commands, labelOf } from './keys/index.ts';
-import { keyLabel } from './keys/key-names.ts';
+import { type KeyName, keyLabel } from './keys/key-names.ts';
 import type { ScreenContext } from './screen-context.ts';
 import type { ScreenName } from './ui-state.ts';
 
-/** Keys that stay where others go for want of room. */
-const kept = ['y', 'Enter', 'Esc', '?', ':', 'l', 'P'];
+/** The keys that stay on the bar when others are dropped for lack of room. */
+const essentialKeys: readonly KeyName[] = ['y', 'enter', 'esc', '?', ':', 'l', 'P'];
 
-/** The last line: the keys that work now, each with what it does. `turn`: the key that scrolls, if there is room. */
+/** Draws the last line of a screen: the keys that work now, each with its label. `scrollKey` is added if there is room. */
 export function keyBar(
-  scene: ScreenContext,
+  context: ScreenContext,
   on: ScreenName,
   target: HostAddress | null = null,
-  turn?: readonly [key: string, label: string],
+  scrollKey?: readonly [key: KeyName, label: string],
 ): Line {
-  const shown = new Map<string, string>();
+  const shown = new Map<string, { readonly keys: readonly KeyName[]; readonly label: string }>();
   for (const command of commands) {
-    const label = command.on.includes(on) ? labelOf(command, { scene, on, target }) : null;
-    const key = command.keys.map(keyLabel).join(' ');
-    if (typeof label === 'string' && label !== '' && !shown.has(key)) shown.set(key, label);
+    const { keys } = command;
+    const label = command.on.includes(on) ? labelOf(command, { scene: context, on, target }) : null;
+    if (typeof label === 'string' && label !== '' && !shown.has(keys.join()))
+      shown.set(keys.join(), { keys, label });
   }
-  if (turn) shown.set(...turn);
+  if (scrollKey) shown.set(scrollKey[0], { keys: [scrollKey[0]], label: scrollKey[1] });
   const bar = (): Line =>
-    [...shown].flatMap(([key, label], at) => [
+    [...shown.values()].flatMap(({ keys, label }, at) => [
       span(at === 0 ? ' ' : '  '),
-      span(key, 'strong'),
+      span(keys.map(keyLabel).join(' '), 'strong'),
       span(` ${label}`),
     ]);
-  const lacksLinks = scene.model.view.missingLinks.length > 0;
-  const isKept = (key: string) =>
-    kept.includes(key) || (on === 'grid' && (key === 'q' || (key === 'm' && lacksLinks)));
-  while (lineWidth(bar()) > scene.columns) {
-    const last = [...shown.keys()].findLast((key) => !isKept(key));
+  const lacksLinks = context.model.view.missingLinks.length > 0;
+  const isKept = (key: KeyName) =>
+    essentialKeys.includes(key) || (on === 'grid' && (key === 'q' || (key === 'm' && lacksLinks)));
+  while (lineWidth(bar()) > context.columns) {
+    const [last] = [...shown].findLast(([, { keys }]) => !keys.some(isKept)) ?? [];
     if (last === undefined) break;
     shown.delete(last);
   }
   return bar();
 }
 
-/** The keys that the box of a screen offers: those that work now. */
-export const offeredKeys = (scene: ScreenContext, on: ScreenName): readonly Line[] =>
+/** Draws one line for each key that has an `offer` and works now, for the box of a screen. */
+export const offeredKeys = (context: ScreenContext, on: ScreenName): readonly Line[] =>
   commands.flatMap((command) =>
     command.offer !== undefined &&
     command.on.includes(on) &&
-    typeof labelOf(command, { scene, on, target: null }) === 'string'
+    typeof labelOf(command, { scene: context, on, target: null }) === 'string'
       ? [[span(command.keys.map(keyLabel).join(' '), 'strong'), span(`  ${command.offer}`)]]
       : [],
   );

@@ -182,12 +182,8 @@ describe('the reading of a host', () => {
 
   it.each([
     ['an empty file', '', 'there'],
-    [
-      'UTF-8, CR and values of several lines',
-      '# ä\n\nPEERS="a \\\n b"\r\nWEAVE_TOKEN="\nhunter2\n"',
-      'there',
-    ],
-    ['a NUL', 'PEERS=a\n\0\n', 'unreadable'],
+    ['umlauts, continued lines and CRLF', '# ä\n\nPEERS="a \\\n b"\r\nWEAVE_TOKEN="\nhunter2\n"', 'there'],
+    ['a NUL byte', 'PEERS=a\n\0\n', 'unreadable'],
     ['too many lines', '\n'.repeat(1_100), 'unreadable'],
     ['too many bytes', `# ${'x'.repeat(70_000)}\n`, 'unreadable'],
   ])('brings a text byte by byte, and nothing else: %s', (_, bytes, state) => {

@@ -1,35 +1,39 @@
-import { width } from '../../base/text/width.ts';
 import { count, percent } from '../../base/text/words.ts';
 import { displayName } from '../../cluster/describe/describe.ts';
 import type { RingVersion, Share } from '../../cluster/ipam/ring.ts';
 import { byNumbers } from '../../host/release.ts';
 import { labelled } from '../canvas/box.ts';
 import { bar } from '../canvas/glyphs.ts';
-import { blank, cell, type Line, line, span } from '../canvas/spans.ts';
+import { blank, type Line, line, span } from '../canvas/spans.ts';
+import { type Column, columnWidth, drawRows } from '../canvas/table.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { page } from './page.ts';
 
 const ownerName = ({ nickname, name }: Share): string => nickname || name;
 
+/** Draws one line for each owner of addresses: its name, a bar, its share and its number of addresses. */
 const shareLines = (shares: readonly Share[], columns: number): readonly Line[] => {
-  const label = Math.min(24, Math.max(4, ...shares.map((share) => width(ownerName(share)))));
-  const room = Math.max(4, Math.min(40, columns - label - 32));
-  const byName = shares.toSorted((a, b) => byNumbers(ownerName(a), ownerName(b)));
-  return byName.map((owner): Line => {
-    const { share, size, known } = owner;
-    return [
-      span(`   ${cell(ownerName(owner), label)}  `),
-      span(bar(share, room), known ? 'good' : 'critical'),
-      span(`  ${percent(share).padStart(4)}  ${count(size).padStart(9)}`),
-      span(known ? '' : '  unreachable', 'critical'),
-    ];
-  });
+  const name: Column<Share> = { cell: ownerName, minWidth: 4, maxWidth: 24, padding: [3, 2] };
+  const barWidth = Math.max(4, Math.min(40, columns - columnWidth(name, shares) - 32));
+  return drawRows<Share>(
+    [
+      name,
+      {
+        cell: ({ share, known }) => span(bar(share, barWidth), known ? 'good' : 'critical'),
+        width: barWidth,
+      },
+      { cell: ({ share }) => percent(share), minWidth: 4, align: 'right', padding: [2, 0] },
+      { cell: ({ size }) => count(size), minWidth: 9, align: 'right', padding: [2, 0] },
+      { cell: ({ known }) => span(known ? '' : '  unreachable', 'critical') },
+    ],
+    shares.toSorted((a, b) => byNumbers(ownerName(a), ownerName(b))),
+  );
 };
 
-/** Who owns the addresses, and who disagrees about that. */
-export function addressesScreen(scene: ScreenContext): Drawing {
-  const { model, columns } = scene;
+/** Draws the screen that shows which peer owns how many addresses, once for each version of the ring. */
+export function addressesScreen(context: ScreenContext): Drawing {
+  const { model, columns } = context;
   const { range, rangeSize, rings } = model.view.space;
   const holders = (ring: RingVersion): string =>
     ring.observers.map((id) => displayName(model.view, id)).join(' ');
@@ -37,7 +41,7 @@ export function addressesScreen(scene: ScreenContext): Drawing {
     rings.length === 1
       ? [line(` All ${ring.observers.length} peers that answer agree.`, 'good')]
       : labelled(' ', `${holders(ring)} say:`, columns - 1, 'critical');
-  return page(scene, 'addresses', {
+  return page(context, 'addresses', {
     title: `ADDRESSES ${range ?? ''}${rangeSize === null ? '' : `, ${count(rangeSize)} in all`}`,
     lines:
       rings.length === 0

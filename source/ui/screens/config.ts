@@ -1,4 +1,3 @@
-import { width } from '../../base/text/width.ts';
 import { plural } from '../../base/text/words.ts';
 import { type ConfigTable, configTable } from '../../cluster/describe/config.ts';
 import { displayName } from '../../cluster/describe/describe.ts';
@@ -6,7 +5,8 @@ import { problems } from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { labelled } from '../canvas/box.ts';
 import type { Tone } from '../canvas/palette.ts';
-import { blank, cell, type Line, type Span, span } from '../canvas/spans.ts';
+import { blank, type Line, span } from '../canvas/spans.ts';
+import { type Column, columnWidth, drawTable } from '../canvas/table.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { page } from './page.ts';
@@ -14,47 +14,47 @@ import { page } from './page.ts';
 const signs = { ok: '✔', problem: '▲', unknown: '?' } as const;
 const tones: Readonly<Record<keyof typeof signs, Tone>> = { ok: 'good', problem: 'warning', unknown: 'info' };
 
-/** Columns of a cell: a sign, a word, and a gap. */
+/** The width of a cell: a symbol, a word and a gap. */
 const cellWidth = 12;
 
-/** The table, in several blocks below each other where it is too wide. */
+/** Draws the table of peers and settings. A table that is too wide is split into blocks below each other. */
 function tableLines(
   { model: { view }, columns: room }: ScreenContext,
   { columns }: ConfigTable,
   peers: readonly HostAddress[],
 ): readonly Line[] {
-  const label = Math.max(4, ...peers.map((id) => width(displayName(view, id))));
-  const each = Math.max(1, Math.floor((room - label - 3) / cellWidth));
-  const blocks = Array.from({ length: Math.ceil(columns.length / each) }, (_, at) =>
-    columns.slice(at * each, (at + 1) * each),
+  const name: Column<HostAddress> = { cell: (id) => displayName(view, id), minWidth: 4, padding: [1, 2] };
+  const rules = columns.map(
+    ({ title, cells }): Column<HostAddress> => ({
+      title,
+      width: cellWidth,
+      cell: (id) => {
+        const { state = 'unknown', word = 'unknown' } = cells.find(({ host }) => host === id) ?? {};
+        return span(`${signs[state]} ${word}`, tones[state]);
+      },
+    }),
   );
-  return blocks.flatMap((block): readonly Line[] => [
-    [span(` ${cell('', label)}  `), ...block.map(({ title }) => span(cell(title, cellWidth), 'strong'))],
-    ...peers.map(
-      (id): Line => [
-        span(` ${cell(displayName(view, id), label)}  `),
-        ...block.map(({ cells }): Span => {
-          const { state = 'unknown', word = 'unknown' } = cells.find(({ host }) => host === id) ?? {};
-          return span(cell(`${signs[state]} ${word}`, cellWidth), tones[state]);
-        }),
-      ],
-    ),
-    blank,
-  ]);
+  const perBlock = Math.max(1, Math.floor((room - columnWidth(name, peers) - 3) / cellWidth));
+  return Array.from({ length: Math.ceil(rules.length / perBlock) }, (_, at) =>
+    rules.slice(at * perBlock, (at + 1) * perBlock),
+  ).flatMap((block) => [...drawTable([name, ...block], peers), blank]);
 }
 
-/** What should be the same on all peers, and where it isn't. */
-export function configScreen(scene: ScreenContext): Drawing {
-  const table = configTable(scene.model.view);
-  const ids = scene.model.view.peers.map(({ id }) => id);
+/** Draws the screen that compares the files and settings that should be the same on all peers. */
+export function configScreen(context: ScreenContext): Drawing {
+  const table = configTable(context.model.view);
+  const ids = context.model.view.peers.map(({ id }) => id);
   const differing = problems(table.columns.flatMap(({ cells }) => cells)).map(({ host }) => host);
   const isUnread = table.columns.some(({ cells }) => cells.every(({ state }) => state === 'unknown'));
-  const odd = ids.filter((id) => differing.includes(id));
-  const words = table.differences.flatMap((text) => labelled(' ▲ ', text, scene.columns - 1));
+  const differingPeers = ids.filter((id) => differing.includes(id));
+  const words = table.differences.flatMap((text) => labelled(' ▲ ', text, context.columns - 1));
   const same = isUnread ? 'no difference found' : 'the same on all peers';
-  return page(scene, 'config', {
-    title: `CONFIG: ${odd.length === 0 ? same : plural(odd.length, 'peer differs', 'peers differ')}`,
-    lines: [...tableLines(scene, table, [...odd, ...ids.filter((id) => !odd.includes(id))]), ...words],
+  return page(context, 'config', {
+    title: `CONFIG: ${differingPeers.length === 0 ? same : plural(differingPeers.length, 'peer differs', 'peers differ')}`,
+    lines: [
+      ...tableLines(context, table, [...differingPeers, ...ids.filter((id) => !differingPeers.includes(id))]),
+      ...words,
+    ],
     name: 'the config differences',
   });
 }

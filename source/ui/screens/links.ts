@@ -2,28 +2,29 @@ import { width } from '../../base/text/width.ts';
 import { displayName } from '../../cluster/describe/describe.ts';
 import { type LinkState, linkState } from '../../cluster/links.ts';
 import { describeJoining } from '../../cluster/members/joining.ts';
-import type { HostAddress } from '../../host/inventory.ts';
 import type { Model } from '../../session/model.ts';
 import { labelled } from '../canvas/box.ts';
-import { blank, cell, indented, type Line, line, type Span, span } from '../canvas/spans.ts';
+import { blank, indented, type Line, line, type Span, span } from '../canvas/spans.ts';
+import { type Column, drawTable } from '../canvas/table.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { ScreenOf } from '../ui-state.ts';
 import { page } from './page.ts';
 
-const [pending, broken] = [span('◐  ', 'warning'), span('✖  ', 'critical')];
+const [pending, broken] = [span('◐', 'warning'), span('✖', 'critical')];
 
-/** One direction of a link, as a cell of the table. */
+/** The symbol for each state of one direction of a link. */
 export const linkSign: Readonly<Record<LinkState, Span>> = {
-  established: span('●  ', 'good'),
+  established: span('●', 'good'),
   pending,
   connecting: pending,
   retrying: broken,
   failed: broken,
   none: broken,
-  unknown: span('?  ', 'info'),
+  unknown: span('?', 'info'),
 };
 
+/** The line that explains the symbols of `linkSign`. */
 export const linkLegend: Line = [
   span('● linked', 'good'),
   span('  ◐ pending', 'warning'),
@@ -31,47 +32,51 @@ export const linkLegend: Line = [
   span('  ? unknown', 'info'),
 ];
 
+const cellWidth = 3;
+
 /** Whether names fit above the cells of the table. */
 const hasShortNames = ({ view }: Model): boolean =>
   view.peers.every(({ id }) => width(displayName(view, id)) <= 2);
 
-/** Columns of the first cell of a row: a name, with a number before it where names are long. */
+/** Returns the width of the first column: a name, with a number before it if names are long. */
 const labelWidth = (model: Model): number =>
   hasShortNames(model)
     ? 7
     : Math.max(0, ...model.view.peers.map(({ id }) => width(displayName(model.view, id)))) + 5;
 
-/** How many peers fit beside each other. */
-const linkTableFits = (model: Model, columns: number): number =>
-  Math.max(1, Math.floor((columns - labelWidth(model)) / 3));
+/** Returns how many peers fit beside each other in the table. */
+const fittingPeerCount = (model: Model, columns: number): number =>
+  Math.max(1, Math.floor((columns - labelWidth(model)) / cellWidth));
 
 /**
- * What each peer says of its link to each other one, from column `from` on. Names that don't fit above the cells are numbers
- * there.
+ * Draws the matrix of links from column `from` on: each row is what one peer reports of its link to each other peer.
+ * Names that don't fit above the cells are replaced by numbers there.
  */
 export function linkTable(model: Model, columns: number, from = 0, title = ''): readonly Line[] {
   const { view } = model;
   const short = hasShortNames(model);
-  const first = labelWidth(model);
-  const heads = view.peers.map(({ id }, index) => (short ? displayName(view, id) : String(index + 1)));
-  const rowName = (id: HostAddress, index: number) =>
-    `${short ? '' : `${String(index + 1).padStart(2)} `}${displayName(view, id)}`;
-  const shown = view.peers.map((_, index) => index).slice(from, from + linkTableFits(model, columns));
-  return [
-    line(`${cell(title, first)}${shown.map((index) => cell(heads[index] ?? '', 3)).join('')}`, 'strong'),
-    ...view.peers.map(
-      (peer, row): Line => [
-        span(cell(rowName(peer.id, row), first)),
-        ...shown.map((column) => {
-          const state = linkState(peer, view.peers[column]?.id ?? '');
-          return column === row ? span('─  ') : linkSign[state];
-        }),
-      ],
-    ),
-  ];
+  const rows = view.peers.map((peer, index) => ({
+    peer,
+    name: displayName(view, peer.id),
+    number: String(index + 1),
+  }));
+  type Row = (typeof rows)[number];
+  const label: Column<Row> = {
+    title,
+    cell: ({ name, number }) => (short ? name : `${number.padStart(2)} ${name}`),
+    width: labelWidth(model),
+  };
+  const targets = rows.slice(from, from + fittingPeerCount(model, columns)).map(
+    (target): Column<Row> => ({
+      title: short ? target.name : target.number,
+      cell: (row) => (row === target ? '─' : linkSign[linkState(row.peer, target.peer.id)]),
+      width: cellWidth,
+    }),
+  );
+  return drawTable([label, ...targets], rows);
 }
 
-/** The groups of peers that are linked; one line where all are. */
+/** Draws the groups of peers that are linked with each other; a single sentence if there is only one group. */
 function groupLines({ model: { view }, columns }: ScreenContext): readonly Line[] {
   const { cliques, answering } = view.quorum.mesh;
   const grouped = new Set(cliques.flat());
@@ -91,23 +96,23 @@ function groupLines({ model: { view }, columns }: ScreenContext): readonly Line[
   ];
 }
 
-/** Every pair of peers: a row is what that peer says of its links. */
-export function linksScreen(scene: ScreenContext, at: ScreenOf<'links'>): Drawing {
-  const { model, columns } = scene;
+/** Draws the screen with the links between all pairs of peers. */
+export function linksScreen(context: ScreenContext, at: ScreenOf<'links'>): Drawing {
+  const { model, columns } = context;
   const all = model.view.peers.length;
-  const fits = linkTableFits(model, columns - 1);
+  const fits = fittingPeerCount(model, columns - 1);
   const maxLeft = Math.max(0, all - fits);
   const left = Math.min(at.left ?? 0, maxLeft);
   const table = linkTable(model, columns - 1, left).map(indented);
   const joining = describeJoining(model.view);
-  const drawn = page(scene, 'links', {
+  const drawn = page(context, 'links', {
     title: maxLeft === 0 ? 'LINKS' : `LINKS   columns ${left + 1}-${left + fits} of ${all} (Left, Right)`,
     lines: [
       ...table,
       blank,
       [span(' '), ...linkLegend],
       blank,
-      ...groupLines(scene),
+      ...groupLines(context),
       ...(joining === null ? [] : [line(` ${joining}`)]),
     ],
     name: 'the links',
