@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { summaryPath } from '../source/remote/report.ts';
-import { summaryOf } from '../source/weave/report-summary.ts';
+import { renderSummary } from '../source/weave/report-summary.ts';
 
 // The captured report is of a real cluster of five. A cluster of N has the same rows, N times.
 
@@ -75,7 +75,7 @@ export const answersOf = (addresses: readonly string[]): Answer[] => {
     const waiting = JSON.stringify({ ...IPAM, Entries: null, Paxos });
     const report = (waits: boolean) =>
       `${head},"Targets":[${targets()}],"Connections":[${connections()}],"Peers":[${peers()}]},"IPAM":${waits ? waiting : primed}}`;
-    const summaryIf = (waits: boolean) => asGoMap(summaryOf(JSON.parse(report(waits))).split('\n'), '\n');
+    const summaryIf = (waits: boolean) => asGoMap(renderSummary(JSON.parse(report(waits))).split('\n'), '\n');
     const [whileWaiting, whilePrimed] = [summaryIf(true), summaryIf(false)];
     return (path, waits) => (path === summaryPath ? (waits ? whileWaiting : whilePrimed)() : report(waits));
   });

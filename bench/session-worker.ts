@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Millis } from '../source/base/time.ts';
 import { connect } from '../source/cli/connect.ts';
 import { loadConfig } from '../source/disk/config.ts';
-import { inventoryOf } from '../source/disk/inventory.ts';
+import { buildInventory } from '../source/disk/inventory.ts';
 import type { Model } from '../source/session/model.ts';
 import { openSession } from '../source/session/session.ts';
 import type { Refreshes } from './session.ts';
@@ -13,7 +13,7 @@ import { repeat } from './stats.ts';
 const [file = ''] = process.argv.slice(2);
 const cluster = loadConfig(file)?.config.clusters.bench;
 if (cluster === undefined) throw new Error(`${file} has no cluster "bench"`);
-const inventory = inventoryOf('bench', cluster);
+const inventory = buildInventory('bench', cluster);
 
 const session = openSession((await connect(inventory)).parts);
 

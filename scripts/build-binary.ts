@@ -1,11 +1,11 @@
 // Builds the executables into `release/`, for the named architectures or for all.
 import { mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { UsageProblem } from '../source/base/text/problem.ts';
+import { UsageProblem } from '../source/base/text/usage-problem.ts';
 import { bundleProgram } from './bundle.ts';
+import { inScratch, releaseFolder } from './release/build-steps.ts';
 import { buildExecutable } from './release/executable.ts';
 import { architectures } from './release/node.ts';
-import { inScratch, releaseFolder } from './release/script.ts';
 
 await inScratch(async (scratch) => {
   const asked = process.argv.slice(2);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Metafile } from 'esbuild';
 
 /** A piece of software that ships with the program, and its licence. */
-export type Part = {
+export type LicensedPackage = {
   readonly name: string;
   readonly version: string;
   readonly licence: string;
@@ -23,7 +23,7 @@ export const bundledPackages = ({ outputs }: Metafile): readonly string[] => [
 type Manifest = { name: string; version: string; license?: string; licenses?: { type: string }[] };
 
 /** Reads name, version and licence of the package in a folder. Throws if the text of the licence is missing. */
-export const readPart = (folder: string): Part => {
+export const readLicence = (folder: string): LicensedPackage => {
   const { name, version, license, licenses }: Manifest = JSON.parse(
     readFileSync(join(folder, 'package.json'), 'utf8'),
   );
@@ -43,13 +43,13 @@ export const readPart = (folder: string): Part => {
 };
 
 /** Reads the licences of the program itself and of the packages in its bundle. */
-export const partsOf = (metafile: Metafile): readonly Part[] =>
-  ['.', ...bundledPackages(metafile)].map(readPart);
+export const readBundledLicences = (metafile: Metafile): readonly LicensedPackage[] =>
+  ['.', ...bundledPackages(metafile)].map(readLicence);
 
 export const licenceFile = 'LICENSES.txt';
 
 /** Returns the text of LICENSES.txt: one line for each package, then all licence texts. */
-export const licenceList = (parts: readonly Part[]): string => {
+export const licenceList = (parts: readonly LicensedPackage[]): string => {
   const texts = new Map(
     parts.map(({ name, version, licence, text }) => [`${name} ${version} (${licence})`, text]),
   );

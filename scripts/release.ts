@@ -3,18 +3,18 @@ import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import packageJson from '../package.json' with { type: 'json' };
-import { UsageProblem } from '../source/base/text/problem.ts';
-import { scripts } from '../source/cli/completion.ts';
+import { UsageProblem } from '../source/base/text/usage-problem.ts';
+import { completionScripts } from '../source/cli/completion.ts';
 import { createProgram } from '../source/cli/program.ts';
 import { bundleProgram } from './bundle.ts';
-import { licenceFile, licenceList, partsOf, readPart } from './licences.ts';
+import { licenceFile, licenceList, readBundledLicences, readLicence } from './licences.ts';
 import { packageFiles, writeArchive } from './release/archive.ts';
-import { cleanCommit } from './release/checkout.ts';
+import { inScratch, releaseFolder } from './release/build-steps.ts';
+import { requireCleanCommit } from './release/checkout.ts';
 import { buildExecutable } from './release/executable.ts';
 import { manPage } from './release/man-page.ts';
 import { architectures, installedNode } from './release/node.ts';
 import { releaseNotes } from './release/notes.ts';
-import { inScratch, releaseFolder } from './release/script.ts';
 
 const { name, version } = packageJson;
 const unused = () => {};
@@ -23,7 +23,7 @@ await inScratch(async (scratch) => {
   if (process.argv.length > 2)
     throw new UsageProblem('npm run release takes no arguments. See docs/install.md.');
   if (process.platform !== 'linux') throw new UsageProblem('A release is made on Linux.');
-  const { commit, time } = cleanCommit();
+  const { commit, time } = requireCleanCommit();
   const notes = releaseNotes(readFileSync('CHANGELOG.md', 'utf8'), version, commit);
 
   const draft = join(scratch, 'draft');
@@ -32,17 +32,20 @@ await inScratch(async (scratch) => {
     writeFileSync(join(draft, file), text);
     return join(draft, file);
   };
-  const parts = [...partsOf(await bundleProgram(scratch)), { ...readPart(installedNode()), name: 'Node.js' }];
+  const parts = [
+    ...readBundledLicences(await bundleProgram(scratch)),
+    { ...readLicence(installedNode()), name: 'Node.js' },
+  ];
   const page = manPage(createProgram(version, unused, unused), time.slice(0, 10));
   // zsh runs a file of its fpath at the first Tab, which must complete as well.
-  const zsh = `#compdef ${name}\n${scripts.zsh}\n_weave_console "$@"\n`;
+  const zsh = `#compdef ${name}\n${completionScripts.zsh}\n_weave_console "$@"\n`;
   const shared = {
     [`share/doc/${name}/${licenceFile}`]: write(licenceFile, licenceList(parts)),
     [`share/doc/${name}/RELEASE-NOTES.md`]: write('RELEASE-NOTES.md', notes.text),
     [`share/man/man1/${name}.1`]: write(`${name}.1`, page),
-    [`share/bash-completion/completions/${name}`]: write(`${name}.bash`, `${scripts.bash}\n`),
+    [`share/bash-completion/completions/${name}`]: write(`${name}.bash`, `${completionScripts.bash}\n`),
     [`share/zsh/site-functions/_${name}`]: write(`_${name}`, zsh),
-    [`share/fish/vendor_completions.d/${name}.fish`]: write(`${name}.fish`, `${scripts.fish}\n`),
+    [`share/fish/vendor_completions.d/${name}.fish`]: write(`${name}.fish`, `${completionScripts.fish}\n`),
   };
 
   for (const architecture of architectures) {

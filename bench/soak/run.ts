@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Command } from 'commander';
 import { bundle } from '../../scripts/bundle.ts';
-import { number } from '../../source/cli/options.ts';
+import { numberParser } from '../../source/cli/options.ts';
 import { startDemo } from '../../source/demo/cluster.ts';
 import buildPrograms from '../../test/support/build-programs.ts';
 import { openScreen } from '../../test/support/pty.ts';
@@ -14,8 +14,8 @@ import { lowest, measures, type Sample, shown, verdictOf } from './verdict.ts';
 const SAMPLES = 6;
 
 const { minutes, peers, leak } = new Command('npm run soak --')
-  .option('--minutes <N>', 'how many rounds of faults, one a minute', number('N', 2, 1440, true), 10)
-  .option('--peers <N>', 'how many peers', number('N', 6, 500, true), 100)
+  .option('--minutes <N>', 'how many rounds of faults, one a minute', numberParser('N', 2, 1440, true), 10)
+  .option('--peers <N>', 'how many peers', numberParser('N', 6, 500, true), 100)
   .option('--leak', 'plant a leak, to see the soak fail')
   .exitOverride(({ exitCode }) => process.exit(exitCode && 2))
   .parse()

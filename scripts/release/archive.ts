@@ -2,7 +2,7 @@ import { createReadStream, createWriteStream, linkSync, mkdirSync, mkdtempSync }
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { run } from './script.ts';
+import { run } from './build-steps.ts';
 
 /**
  * Writes a reproducible .tar.gz of `files`, which maps paths in the archive to files on disk. No owner, umask or clock of

@@ -1,5 +1,5 @@
-import { UsageProblem } from '../../source/base/text/problem.ts';
-import { run } from './script.ts';
+import { UsageProblem } from '../../source/base/text/usage-problem.ts';
+import { run } from './build-steps.ts';
 
 const runOrRefuse = (why: string, program: string, ...args: string[]): string => {
   try {
@@ -10,7 +10,7 @@ const runOrRefuse = (why: string, program: string, ...args: string[]): string =>
 };
 
 /** Returns the hash and time of the last commit. Throws unless files and packages are those of that commit. */
-export const cleanCommit = (): { readonly commit: string; readonly time: string } => {
+export const requireCleanCommit = (): { readonly commit: string; readonly time: string } => {
   const git = (...args: string[]) =>
     runOrRefuse('A release is made in a clone, and git finds none here.', 'git', ...args);
   const changed = git('status', '--porcelain', '--untracked-files=normal');

@@ -1,13 +1,13 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { run } from './build-steps.ts';
 import { fillLastPage, strip } from './elf.ts';
-import { type Architecture, nodeFor } from './node.ts';
-import { run } from './script.ts';
+import { type Architecture, readNodeBinary } from './node.ts';
 
 /** Adds an executable to the folder that `bundleProgram` has filled. Returns its name. */
 export const buildExecutable = (architecture: Architecture, folder: string): string => {
   const name = `weave-console-linux-${architecture}`;
-  const base = strip(nodeFor(architecture, folder));
+  const base = strip(readNodeBinary(architecture, folder));
   fillLastPage(base);
   writeFileSync(join(folder, 'node'), base);
   const settings = {

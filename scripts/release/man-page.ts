@@ -11,7 +11,7 @@ const signs: Readonly<Record<string, string>> = {
 };
 
 /** Escapes text so that man prints it as it is, and it can be copied to a shell. */
-export const roff = (text: string): string =>
+export const escapeRoff = (text: string): string =>
   text
     .replace(
       /[-\\'`~^"]|[^\0-\x7f]/gu,
@@ -19,7 +19,7 @@ export const roff = (text: string): string =>
     )
     .replace(/^\./gm, '\\&.');
 
-const item = (term: string, text: string): string => `.TP\n\\fB${roff(term)}\\fR\n${roff(text)}`;
+const item = (term: string, text: string): string => `.TP\n\\fB${escapeRoff(term)}\\fR\n${escapeRoff(text)}`;
 
 const optionItem = (command: Command, option: Option): string =>
   item(option.flags, command.createHelp().optionDescription(option));
@@ -50,28 +50,28 @@ const commandSection = (command: Command, common: readonly string[]): readonly s
     afterHelp(command),
   ];
   return [
-    `.SS "${roff(help.commandUsage(command))}"`,
-    roff(command.description()),
+    `.SS "${escapeRoff(help.commandUsage(command))}"`,
+    escapeRoff(command.description()),
     ...help.visibleArguments(command).map((one) => item(one.name(), help.argumentDescription(one))),
     ...options.filter((option) => !shared.includes(option)).map((option) => optionItem(command, option)),
-    ...paragraphs.filter(Boolean).map((text) => `.PP\n${roff(text)}`),
+    ...paragraphs.filter(Boolean).map((text) => `.PP\n${escapeRoff(text)}`),
   ];
 };
 
 /** Renders the help of all commands as one man page. */
 export const manPage = (program: Command, date: string): string => {
   const help = program.createHelp();
-  const name = roff(program.name());
+  const name = escapeRoff(program.name());
   const options = help.visibleOptions(program).map((option) => optionItem(program, option));
   return [
     `.TH ${name.toUpperCase()} 1 ${date} "${name} ${program.version()}"`,
     '.nh\n.ad l',
-    `.SH NAME\n${name} \\- ${roff(program.description())}`,
-    `.SH SYNOPSIS\n.B ${name}\n${roff(program.usage())}`,
+    `.SH NAME\n${name} \\- ${escapeRoff(program.description())}`,
+    `.SH SYNOPSIS\n.B ${name}\n${escapeRoff(program.usage())}`,
     '.SH OPTIONS',
     ...options,
     '.SH COMMANDS',
     ...commandsBelow(program).flatMap((command) => commandSection(command, options)),
-    `.SH "EXIT STATUS"\n.nf\n${roff(afterHelp(program).replace(/^.*:\n/, ''))}\n.fi\n`,
+    `.SH "EXIT STATUS"\n.nf\n${escapeRoff(afterHelp(program).replace(/^.*:\n/, ''))}\n.fi\n`,
   ].join('\n');
 };

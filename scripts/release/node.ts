@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import packageJson from '../../package.json' with { type: 'json' };
-import { UsageProblem } from '../../source/base/text/problem.ts';
-import { run } from './script.ts';
+import { UsageProblem } from '../../source/base/text/usage-problem.ts';
+import { run } from './build-steps.ts';
 
 /** SHA-256 of `bin/node`. The lock file doesn't cover the packages that `node` installs. */
 const pinned = {
@@ -43,7 +43,7 @@ const download = (name: string, scratch: string): string => {
 };
 
 /** Returns the Node.js binary for an architecture, downloaded if necessary. Throws unless it has the pinned checksum. */
-export const nodeFor = (architecture: Architecture, scratch: string): Buffer => {
+export const readNodeBinary = (architecture: Architecture, scratch: string): Buffer => {
   if (process.versions.node !== version)
     throw new UsageProblem(`The build needs Node.js ${version}; this is ${process.version}. Run: npm ci`);
   const name = `node-linux-${architecture}@${version}`;

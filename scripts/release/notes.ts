@@ -1,14 +1,14 @@
-import { UsageProblem } from '../../source/base/text/problem.ts';
+import { UsageProblem } from '../../source/base/text/usage-problem.ts';
 
 /** The release notes, as Markdown. */
-export type Notes = {
+export type ReleaseNotes = {
   /** Whether the commit has changes that no version names yet. */
   readonly isPreview: boolean;
   readonly text: string;
 };
 
 /** Makes the release notes from the newest entry of the changelog, which must be that of `version`, or "Unreleased". */
-export const releaseNotes = (changelog: string, version: string, commit: string): Notes => {
+export const releaseNotes = (changelog: string, version: string, commit: string): ReleaseNotes => {
   const newest = changelog
     .split(/^## /m)
     .slice(1)

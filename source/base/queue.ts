@@ -41,7 +41,7 @@ export const createQueues = (slots: number): ((key: string) => Queue) => {
  * Wraps an event handler so that it is never re-entered: an event that arrives while another is handled waits for its turn.
  * `whenIdle` is called after the last one.
  */
-export const oneByOne = <Event>(handle: (event: Event) => void, whenIdle = () => {}) => {
+export const createSerialHandler = <Event>(handle: (event: Event) => void, whenIdle = () => {}) => {
   const inbox: Event[] = [];
   return (event: Event): void => {
     if (inbox.push(event) > 1) return;

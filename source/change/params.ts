@@ -1,6 +1,6 @@
 import { clean } from '../base/text/clean.ts';
-import { UsageProblem } from '../base/text/problem.ts';
 import type { Secret } from '../base/text/secret.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { HostReading } from '../host/host-state.ts';
 import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';

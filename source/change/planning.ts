@@ -1,15 +1,15 @@
 import { majorityOf } from '../base/majority.ts';
 import { memoize } from '../base/memoize.ts';
-import { withNaming } from '../base/text/commands.ts';
-import { names } from '../base/text/words.ts';
+import { listNames } from '../base/text/formatting.ts';
+import { addClusterOptions } from '../base/text/printed-commands.ts';
 import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
-import { fullName, nameOf } from '../cluster/describe/describe.ts';
-import { detectedIn } from '../cluster/layout.ts';
-import { hostsFor } from '../cluster/members/members.ts';
-import { oldNames } from '../cluster/members/old-names.ts';
-import { hostNow, readingNow } from '../host/host-state.ts';
+import { hostDisplayName, nameWithAddress } from '../cluster/describe/peer-status.ts';
+import { withDetectedSetups } from '../cluster/host-layout.ts';
+import { hostsForChange } from '../cluster/members/members.ts';
+import { findOldNames } from '../cluster/members/old-names.ts';
+import { currentHost, currentReading } from '../host/host-state.ts';
 import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
-import { unsupportedWords } from '../host/startup/startup-obstacles.ts';
+import { describeUnsupportedPlatform } from '../host/startup/peer-list-obstacles.ts';
 import { buildProcedure } from './build-procedure.ts';
 import { type CheckContext, runChecks } from './checks/check.ts';
 import type { StoredParams } from './params.ts';
@@ -24,7 +24,7 @@ const isClean = (id: HostAddress, { peers, outside, space }: ClusterView): boole
   if (host?.reading?.kind !== 'facts') return false;
   const names = peers.map(({ name }) => name);
   return (
-    hostNow(host).container?.status === 'absent' &&
+    currentHost(host).container?.status === 'absent' &&
     host.reading.facts.leftovers.volume === false &&
     space.rings.length > 0 &&
     space.rings.every(({ shares }) => shares.every(({ name }) => names.includes(name)))
@@ -39,22 +39,22 @@ const whyNever = (
   const { scope, command, effect, worksOnAnyPlatform } = procedures[kind];
   const foreign = view.peers.flatMap(({ id, host }) => {
     const platform = host.lastReading?.facts.setup?.platform;
-    return platform ? { id: nameOf(view, id), platform } : [];
+    return platform ? { id: hostDisplayName(view, id), platform } : [];
   });
   // One odd host may still be removed, and a prime needs no unit.
   if (foreign[0] && foreign.length >= majorityOf(view.peers.length) && !worksOnAnyPlatform)
-    return unsupportedWords(foreign[0].platform, names(foreign));
+    return describeUnsupportedPlatform(foreign[0].platform, listNames(foreign));
   if (scope === 'cluster')
     return target === null ? null : `${command} is for all peers of ${cluster}, not for one.`;
   if (target === null) return `${command}: which host?`;
   if (targetsOldName(kind, target))
-    return oldNames(view).some(({ name }) => name === target)
+    return findOldNames(view).some(({ name }) => name === target)
       ? null
       : `${target} is in use, or owns no addresses.`;
   if (!hosts.some(({ address }) => address === target)) return `${target} is not in the config here.`;
   const isMember = view.peers.some(({ id }) => id === target);
-  const name = fullName(view, target);
-  const partners = view.elsewhere.get(target)?.map((id) => nameOf(view, id));
+  const name = nameWithAddress(view, target);
+  const partners = view.elsewhere.get(target)?.map((id) => hostDisplayName(view, id));
   if (partners)
     return `${name} is in another cluster, with ${partners.join(' ')}. Take it out of this config.`;
   if (scope === 'spare') return isMember ? `${name} is already a peer of ${cluster}.` : null;
@@ -70,7 +70,7 @@ const whyNever = (
 /** Why this change isn't possible for this target; null if it is. */
 export const whyImpossible: typeof whyNever = (kind, target, cluster) => {
   const why = whyNever(kind, target, cluster);
-  return why && withNaming(why, cluster.view.naming);
+  return why && addClusterOptions(why, cluster.view.naming);
 };
 
 /** A change for hosts as they were seen to be. `id`: of the run. */
@@ -84,9 +84,12 @@ export const procedureIn = (
   id: string,
   members: readonly HostConfig[],
 ): Procedure => {
-  const known = detectedIn(view, inventory.hosts);
+  const known = withDetectedSetups(view, inventory.hosts);
   const host = known.find(({ address }) => address === target) ?? target;
-  return buildProcedure(procedures[kind], detectedIn(view, members), host, id, { params, knownHosts: known });
+  return buildProcedure(procedures[kind], withDetectedSetups(view, members), host, id, {
+    params,
+    knownHosts: known,
+  });
 };
 
 /** The change as it would be now, or why it isn't possible. */
@@ -103,14 +106,14 @@ export const planOf = (
       cluster,
       { kind, target, params },
       'plan',
-      hostsFor(procedures[kind].members, inventory, view),
+      hostsForChange(procedures[kind].members, inventory, view),
     )
   );
 };
 
 const polledContext = memoize((view: ClusterView): CheckContext => {
   const readings = allHosts(view).flatMap((host) => {
-    const reading = readingNow(host);
+    const reading = currentReading(host);
     return reading === null ? [] : [[host.peer.address, reading] as const];
   });
   return { now: view.at, view, readings: new Map(readings), notes: {} };

@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
-import { UsageProblem } from '../base/text/problem.ts';
-import { names } from '../base/text/words.ts';
+import { listNames } from '../base/text/formatting.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
 import type { ArgumentSpec, Arguments } from '../change/params.ts';
 import { assignWords, formatArguments, optionSpecs } from '../change/params.ts';
 import type { ChangeKind } from '../change/procedures/index.ts';
@@ -76,7 +76,7 @@ export const targetWord = (
       .find(({ scope }) => scope === 'cluster');
     throw new UsageProblem(
       `${command}: ${spec.targetQuestion ?? 'which host?'}${forAll?.variant ? ` Or add --${forAll.variant.flag}.` : ''}` +
-        ` The config has ${names(known.map(({ address }) => address))}.` +
+        ` The config has ${listNames(known.map(({ address }) => address))}.` +
         (spec.scope === 'spare' ? ' Any other host that SSH reaches can be added, too.' : ''),
     );
   }

@@ -11,26 +11,26 @@ import {
   targetWord,
   typedWords,
 } from './change-arguments.ts';
-import { clusterFor, hidesCommand, refuseReadOnly, theCluster } from './choose-cluster.ts';
-import { openCluster } from './console.ts';
+import { clusterForChange, isClusterName, loadCluster, refuseReadOnly } from './choose-cluster.ts';
+import { openCluster } from './default-command.ts';
 import { findTarget, findTargetForConsole } from './find-host.ts';
 import {
+  addCommonOptions,
   type CommandLine,
   type CommonOptions,
-  clusterOptions,
-  list,
+  formatCommandLine,
+  parseList,
   resumeCommand,
-  sameCluster,
 } from './options.ts';
 import { primeInScript } from './prime.ts';
 import { scriptReader } from './resolve-params.ts';
-import { needTerminal, terminalOf } from './terminal.ts';
+import { detectTerminal, requireTerminal } from './terminal.ts';
 
 /** Adds a command for each procedure, and `resume`. */
 export const changeCommands = ({ program, start }: CommandLine): void => {
   for (const verb of commandKinds) {
     const { command: name, alias, description, scope, members } = procedures[verb];
-    const command = clusterOptions(program.command(name))
+    const command = addCommonOptions(program.command(name))
       .description(description)
       .option('--reason <TEXT>', 'a ticket or a reason: for the log, and for whoever meets the lock', '');
     if (alias !== undefined) command.alias(alias);
@@ -47,11 +47,11 @@ export const changeCommands = ({ program, start }: CommandLine): void => {
       command.option(
         '--absent <LIST>',
         'without a terminal: peers that you know to be away, with commas',
-        list,
+        parseList,
       );
     command.action(() => start(change, { ...command.opts<{ reason: string }>(), verb, hosts: command.args }));
   }
-  clusterOptions(program.command('resume'))
+  addCommonOptions(program.command('resume'))
     .description('resume an unfinished change')
     .argument('[ADDRESS]', 'not needed: the lock knows the host')
     .action((_: string | undefined, options: CommonOptions) => start(resume, options));
@@ -66,15 +66,15 @@ type ChangeOptions = CommonOptions & {
 const change = async (options: ChangeOptions): Promise<number> => {
   const { verb, reason } = options;
   const { command, yieldsToCluster } = procedures[verb];
-  if (yieldsToCluster && reason === '' && hidesCommand(command, options))
+  if (yieldsToCluster && reason === '' && isClusterName(command, options))
     return openCluster({ ...options, cluster: command });
   const typed = parseChange(verb, options.hosts, options);
   const { kind, hosts, args } = typed;
-  if (kind === primePeer.kind && !terminalOf(process, options).interactive)
+  if (kind === primePeer.kind && !detectTerminal(process, options).interactive)
     return primeInScript(options, hosts[0] ?? null);
-  const plan = sameCluster(['plan', ...typedWords(typed)], options);
-  const terminal = needTerminal(options, command, `To print the plan: ${plan}`);
-  const cluster = await clusterFor(kind, hosts, await theCluster(options));
+  const plan = formatCommandLine(['plan', ...typedWords(typed)], options);
+  const terminal = requireTerminal(options, command, `To print the plan: ${plan}`);
+  const cluster = await clusterForChange(kind, hosts, await loadCluster(options));
   const { inventory } = cluster;
   const open = async (opening: Opening) => {
     const { openConsole } = await import('./open-console.tsx');
@@ -98,12 +98,12 @@ const change = async (options: ChangeOptions): Promise<number> => {
 };
 
 const resume = async (options: CommonOptions): Promise<number> => {
-  const terminal = needTerminal(
+  const terminal = requireTerminal(
     options,
     'resume',
-    `To print the unfinished change: ${sameCluster(['lock'], options)}`,
+    `To print the unfinished change: ${formatCommandLine(['lock'], options)}`,
   );
-  const cluster = await theCluster(options);
+  const cluster = await loadCluster(options);
   refuseReadOnly(cluster);
   const { openConsole } = await import('./open-console.tsx');
   return openConsole(cluster, terminal, {

@@ -1,13 +1,13 @@
 import { isIP } from 'node:net';
-import { UsageProblem } from '../base/text/problem.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
 import { type ChangeKind, procedures } from '../change/procedures/index.ts';
 import { loadConfig } from '../disk/config.ts';
 import type { Overrides } from '../disk/inventory.ts';
 import { pollHostOnce } from '../session/polling/poll-once.ts';
-import { type Cluster, configuredCluster, namedCluster } from './cluster.ts';
-import { connect, sayWaiting } from './connect.ts';
+import { type Cluster, clusterFromPeers, configuredCluster } from './cluster.ts';
+import { connect, printWaitNotice } from './connect.ts';
 import { isHostName } from './find-host.ts';
-import { type CommonOptions, namingOf } from './options.ts';
+import { type CommonOptions, formatClusterOptions } from './options.ts';
 
 /** The cluster that was asked for, or the names to choose from. */
 type Choice =
@@ -17,7 +17,7 @@ type Choice =
 /** Returns the options of the command line that override settings of the config. */
 const configOverrides = (options: CommonOptions): Overrides => {
   const { user, port, jump, identity, interval, readOnly } = options;
-  const naming = options.isDemo ? undefined : namingOf(options) || undefined;
+  const naming = options.isDemo ? undefined : formatClusterOptions(options) || undefined;
   const given = Object.entries({ user, port, jump, identity, interval, readOnly, naming });
   return Object.fromEntries(given.filter(([, value]) => value !== undefined));
 };
@@ -26,13 +26,13 @@ const configOverrides = (options: CommonOptions): Overrides => {
  * Whether `word` is the name of a cluster in the config, while no option chooses a cluster. `weave-console WORD` can
  * then open that cluster, although a command has the same name.
  */
-export const hidesCommand = (word: string, options: CommonOptions): boolean =>
+export const isClusterName = (word: string, options: CommonOptions): boolean =>
   options.cluster === undefined &&
   options.peers === undefined &&
   Object.hasOwn(loadConfig(options.config)?.config.clusters ?? {}, word);
 
 /** Adds a positional word to the options: as `cluster` if the config has that name, otherwise as a `[USER@]HOST`. */
-export const optionsNaming = (word: string | undefined, options: CommonOptions): CommonOptions => {
+export const withNamedTarget = (word: string | undefined, options: CommonOptions): CommonOptions => {
   if (word === undefined) return options;
   if (options.peers !== undefined) throw new UsageProblem(`Name either ${word} or --peers, not both.`);
   const { clusters = {} } = (options.cluster === undefined && loadConfig(options.config)?.config) || {};
@@ -45,7 +45,7 @@ export const optionsNaming = (word: string | undefined, options: CommonOptions):
 export const chooseCluster = async (options: CommonOptions): Promise<Choice> => {
   const over = configOverrides(options);
   if (options.peers !== undefined)
-    return { kind: 'one', cluster: await namedCluster(options.peers, options, over) };
+    return { kind: 'one', cluster: await clusterFromPeers(options.peers, options, over) };
   const loaded = loadConfig(options.config);
   if (loaded === null)
     throw new UsageProblem(
@@ -76,11 +76,11 @@ export const chooseCluster = async (options: CommonOptions): Promise<Choice> => 
 };
 
 /** Loads the one cluster that the options name. If they name a single host, asks it for its peers. Throws UsageProblem. */
-export const theCluster = async (options: CommonOptions): Promise<Cluster> => {
+export const loadCluster = async (options: CommonOptions): Promise<Cluster> => {
   const choice = await chooseCluster(options);
   if (choice.kind === 'several')
     throw new UsageProblem(`Which cluster? Add --cluster NAME: ${choice.names.join(', ')}.`);
-  if (choice.cluster.late.length > 0) sayWaiting('Still reading ssh_config.');
+  if (choice.cluster.late.length > 0) printWaitNotice('Still reading ssh_config.');
   const cluster = { ...choice.cluster, inventory: await choice.cluster.whole(), late: [] };
   const [host] = cluster.inventory.hosts;
   if (cluster.discover === undefined || host === undefined) return cluster;
@@ -106,7 +106,7 @@ const filterHosts = ({ inventory, ...cluster }: Cluster, isKept: (address: strin
 /**
  * Returns the cluster with the hosts that a change needs: also the host to add; for a new cluster, only the named hosts.
  */
-export const clusterFor = async (
+export const clusterForChange = async (
   kind: ChangeKind,
   addresses: readonly string[],
   cluster: Cluster,
@@ -114,7 +114,9 @@ export const clusterFor = async (
   const { scope, members } = procedures[kind];
   const [first] = addresses;
   if (first === undefined)
-    return members === 'new' ? filterHosts(cluster, (address) => !cluster.spares?.includes(address)) : cluster;
+    return members === 'new'
+      ? filterHosts(cluster, (address) => !cluster.spares?.includes(address))
+      : cluster;
   if (scope === 'spare') {
     const wider = await withHost(cluster, first);
     // A host of the config must not count twice: by its address, and by its name.

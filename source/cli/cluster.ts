@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises';
 import { resolve } from 'node:path';
-import { UsageProblem } from '../base/text/problem.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
 import { type ListedMembers, listedMembers } from '../cluster/members/members.ts';
 import { type ClusterConfig, type HostEntry, isAddress } from '../disk/config-schema.ts';
 import { type InventoryReading, type Overrides, readInventory } from '../disk/inventory.ts';
@@ -9,7 +9,7 @@ import { isLoopback } from '../host/address.ts';
 import type { HostState } from '../host/host-state.ts';
 import type { HostConfig, Inventory } from '../host/inventory.ts';
 import { createSshConfig } from '../ssh/ssh-config.ts';
-import type { SshWay } from '../ssh/ssh-settings.ts';
+import type { SshHostSettings } from '../ssh/ssh-settings.ts';
 import type { CommonOptions } from './options.ts';
 
 /** The cluster that a command is about. */
@@ -78,7 +78,7 @@ const configFromListedPeers = async (
   // ssh_config says about this name what it says about every host.
   const anyHost = 'nobody.invalid';
   await sshConfig.learn([...addresses, named, anyHost].map(target));
-  const sshSettings = (way: SshWay | null): Readonly<Record<string, unknown>> =>
+  const sshSettings = (way: SshHostSettings | null): Readonly<Record<string, unknown>> =>
     way === null ? {} : { user: way.user, port: way.port, jump: way.proxyJump, identity: way.identity };
   const usual = sshSettings(sshConfig.way(target(anyHost)));
   const ownSettings = (host: string): Partial<ClusterConfig> =>
@@ -109,7 +109,7 @@ const configFromListedPeers = async (
 };
 
 /** Builds the `Cluster` for the hosts of `--peers`, which need no config. Throws UsageProblem. */
-export const namedCluster = async (
+export const clusterFromPeers = async (
   peers: readonly string[],
   { cluster: given, config: file }: CommonOptions,
   over: Overrides,

@@ -1,10 +1,10 @@
 import { Argument, type Command } from 'commander';
 import { loadConfig } from '../disk/config.ts';
 import type { CommandLine } from './options.ts';
-import { doneWith } from './terminal.ts';
+import { printAndSucceed } from './terminal.ts';
 
 /** The completion script for each shell. It asks this program what may follow; the shell itself completes file names. */
-export const scripts = {
+export const completionScripts = {
   bash: `_weave_console() {
   local IFS=$'\\n'
   COMPREPLY=($(weave-console complete -- "\${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null))
@@ -27,12 +27,16 @@ export const completionCommand = ({ program, start }: CommandLine): void => {
   program
     .command('completion')
     .description('print the completion script for your shell')
-    .addArgument(new Argument('<SHELL>', 'which shell').choices(Object.keys(scripts)))
-    .action((shell: keyof typeof scripts) => start(() => doneWith(scripts[shell]), { shell }));
+    .addArgument(new Argument('<SHELL>', 'which shell').choices(Object.keys(completionScripts)))
+    .action((shell: keyof typeof completionScripts) =>
+      start(() => printAndSucceed(completionScripts[shell]), { shell }),
+    );
   program
     .command('complete', { hidden: true })
     .argument('[WORDS...]')
-    .action((words: string[]) => start(() => doneWith(...complete(program, words, clusterNames)), { words }));
+    .action((words: string[]) =>
+      start(() => printAndSucceed(...complete(program, words, clusterNames)), { words }),
+    );
 };
 
 /** Returns the names of the configured clusters, except those with characters that a shell could interpret. */

@@ -5,13 +5,13 @@ import { dirname, join, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { decodeFile } from '../base/text/bytes.ts';
 import { clean } from '../base/text/clean.ts';
-import { UsageProblem } from '../base/text/problem.ts';
-import { configPath, configText, loadConfig, parseConfig, readConfigFile } from '../disk/config.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
+import { configPath, decodeConfig, loadConfig, parseConfig, readConfigFile } from '../disk/config.ts';
 import { type ClusterConfig, colors } from '../disk/config-schema.ts';
-import { reasonOf } from '../disk/files.ts';
+import { describeFileError } from '../disk/files.ts';
 import { addCluster, replaceConfig } from '../disk/save-config.ts';
-import { type CommandLine, list, sameCluster, sshOptions } from './options.ts';
-import { doneWith, needTerminal } from './terminal.ts';
+import { addSshOptions, type CommandLine, formatCommandLine, parseList } from './options.ts';
+import { printAndSucceed, requireTerminal } from './terminal.ts';
 
 const example = `{
   "schema": 1,
@@ -38,7 +38,7 @@ type HostListOptions = { readonly [list in 'hosts' | 'peers' | 'spares']?: reado
 
 /** Returns a hidden option of earlier releases that `--hosts` replaces. */
 const legacyListOption = (flags: string): Option =>
-  new Option(flags).argParser(list).conflicts('hosts').hideHelp();
+  new Option(flags).argParser(parseList).conflicts('hosts').hideHelp();
 
 /** Registers `config` with its subcommands `list`, `path`, `edit` and `add`. */
 export const configCommand = ({ program, start }: CommandLine): void => {
@@ -46,24 +46,24 @@ export const configCommand = ({ program, start }: CommandLine): void => {
   const add = (name: string): Command => group.command(name).option('--config <FILE>', 'another config file');
   add('list')
     .description('each cluster and its hosts')
-    .action((file: FileOption) => start((input) => doneWith(...listClusters(input)), file));
+    .action((file: FileOption) => start((input) => printAndSucceed(...listClusters(input)), file));
   add('path')
     .description('where the config file is')
     .action((file: FileOption) =>
-      start(({ config }) => doneWith(loadConfig(config)?.path ?? configPath()), file),
+      start(({ config }) => printAndSucceed(loadConfig(config)?.path ?? configPath()), file),
     );
   add('edit')
     .description('open the config file in your editor, and save it only if it is valid')
     .action((file: FileOption) =>
       start(({ config }) => {
-        needTerminal({ color: true }, 'config edit', 'To add a cluster: weave-console config add');
-        return doneWith(editConfig(config, process.env.VISUAL || process.env.EDITOR || 'vi'));
+        requireTerminal({ color: true }, 'config edit', 'To add a cluster: weave-console config add');
+        return printAndSucceed(editConfig(config, process.env.VISUAL || process.env.EDITOR || 'vi'));
       }, file),
     );
-  sshOptions(add('add'))
+  addSshOptions(add('add'))
     .description('save a cluster in the config file; connects to no host')
     .argument('<NAME>', 'a name for the cluster')
-    .option('--hosts <LIST>', 'addresses as in PEERS, with commas; also of hosts to add later', list)
+    .option('--hosts <LIST>', 'addresses as in PEERS, with commas; also of hosts to add later', parseList)
     .addOption(legacyListOption('--peers <LIST>'))
     .addOption(legacyListOption('--spares <LIST>'))
     .addOption(new Option('--color <COLOR>', 'the colour of its name on the screen').choices(colors))
@@ -72,7 +72,7 @@ export const configCommand = ({ program, start }: CommandLine): void => {
       const { config, peers, spares = [], hosts = peers, ...settings } = options;
       if (hosts === undefined) command.error("error: required option '--hosts <LIST>' not specified");
       const added = { name, hosts: [...hosts, ...spares], settings, ...(config && { config }) };
-      start((input) => doneWith(...addToConfig(input)), added);
+      start((input) => printAndSucceed(...addToConfig(input)), added);
     });
 };
 
@@ -89,7 +89,7 @@ export const listClusters = ({ config }: FileOption): readonly string[] => {
 /** Saves a new cluster in the config file, and returns the lines to print. */
 export const addToConfig = ({ name, hosts, settings, config }: NewCluster): readonly string[] => {
   const { path } = addCluster(name, { ...settings, hosts: hosts.map((address) => ({ address })) }, config);
-  return [`Saved ${name} in ${path}. To open it:`, `  ${sameCluster([], { cluster: name, config })}`];
+  return [`Saved ${name} in ${path}. To open it:`, `  ${formatCommandLine([], { cluster: name, config })}`];
 };
 
 /** Puts a copy for the editor into a folder of its own, and returns its path. Throws UsageProblem. */
@@ -100,7 +100,7 @@ const temporaryCopy = (content: Uint8Array): string => {
     return copy;
   } catch (error) {
     throw new UsageProblem(
-      `The copy for the editor can't be written in ${tmpdir()}: ${reasonOf(error)}. Nothing was changed. Set TMPDIR to another folder.`,
+      `The copy for the editor can't be written in ${tmpdir()}: ${describeFileError(error)}. Nothing was changed. Set TMPDIR to another folder.`,
     );
   }
 };
@@ -120,7 +120,7 @@ export const editConfig = (file: string | undefined, editor: string): string => 
   if (isChanged) {
     try {
       if (status !== 0) throw new UsageProblem(`The editor (${clean(editor)}) failed.`);
-      const text = configText(after, path);
+      const text = decodeConfig(after, path);
       parseConfig(text, path);
       if (!replaceConfig(path, text, before && decodeFile(before)))
         throw new UsageProblem(`${path} was changed by somebody else.`);

@@ -17,7 +17,7 @@ export type Connections = {
 };
 
 /** Prints to stderr why a command takes long, but only in a terminal: scripts get nothing. */
-export const sayWaiting = (text: string): void => {
+export const printWaitNotice = (text: string): void => {
   if (process.stderr.isTTY) process.stderr.write(`${text}\n`);
 };
 
@@ -30,7 +30,7 @@ export const connect = async (inventory: Inventory, questions?: Questions): Prom
     clock: systemClock,
     agent,
     questions,
-    onSlow: questions ? undefined : ({ text }) => sayWaiting(text),
+    onSlow: questions ? undefined : ({ text }) => printWaitNotice(text),
   });
   // The salt is made at the first reading: loading node:crypto would delay the first frame.
   let made: string | undefined;

@@ -5,18 +5,18 @@ import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { isSea } from 'node:sea';
 import { Option } from 'commander';
-import { UsageProblem } from '../base/text/problem.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
 import { type Release, releases } from '../demo/releases.ts';
 import { remoteFaults, serveFaults } from '../demo/remote-faults.ts';
 import { type ScenarioName, scenarioNames } from '../demo/scenario-names.ts';
 import { journalFolder } from '../disk/journal.ts';
 import type { Faults } from '../ports.ts';
-import { myName } from '../ssh/names.ts';
-import { sshProblem } from '../ssh/ssh-problems.ts';
-import { theCluster } from './choose-cluster.ts';
+import { localUserName } from '../ssh/local-identity.ts';
+import { problemFromError } from '../ssh/ssh-problems.ts';
+import { loadCluster } from './choose-cluster.ts';
 import { exitCode } from './exit-code.ts';
-import { type CommandLine, type CommonOptions, displayOptions, number } from './options.ts';
-import { needTerminal, print, untilStopped } from './terminal.ts';
+import { addDisplayOptions, type CommandLine, type CommonOptions, numberParser } from './options.ts';
+import { print, requireTerminal, untilStopped } from './terminal.ts';
 
 type Options = Pick<CommonOptions, 'color' | 'ascii' | 'interval'> & {
   readonly scenario: ScenarioName;
@@ -29,7 +29,7 @@ type Options = Pick<CommonOptions, 'color' | 'ascii' | 'interval'> & {
 
 /** Registers `demo`, which opens the console on the demo cluster. */
 export const demoCommand = ({ program, start }: CommandLine): void => {
-  displayOptions(program.command('demo'))
+  addDisplayOptions(program.command('demo'))
     .description('try the console on a simulated cluster')
     .addOption(
       new Option('--scenario <NAME>', 'what is wrong with it').choices(scenarioNames).default('healthy'),
@@ -37,9 +37,9 @@ export const demoCommand = ({ program, start }: CommandLine): void => {
     .addOption(
       new Option('--weave <RELEASE>', 'which weave the hosts have').choices(releases).default('2.8.1'),
     )
-    .option('--peers <N>', 'how many peers', number('N', 1, 500, true))
-    .option('--speed <FACTOR>', 'how much faster than real weave', number('FACTOR', 0.1, 100, false), 1)
-    .option('--seed <N>', 'the same names and addresses each time', number('N', 0, 2 ** 31 - 1, true))
+    .option('--peers <N>', 'how many peers', numberParser('N', 1, 500, true))
+    .option('--speed <FACTOR>', 'how much faster than real weave', numberParser('FACTOR', 0.1, 100, false), 1)
+    .option('--seed <N>', 'the same names and addresses each time', numberParser('N', 0, 2 ** 31 - 1, true))
     .option('--headless', 'only the cluster: prints the path of its config file as JSON')
     .action((options: Options) => start<Options>(runDemo, options));
 };
@@ -57,14 +57,18 @@ const canKeepLogs = (): boolean => {
 
 const runDemo = async (options: Options): Promise<number> => {
   if (options.headless) return runHeadless(options);
-  const terminal = needTerminal(options, 'demo', 'To run only the cluster: weave-console demo --headless');
+  const terminal = requireTerminal(options, 'demo', 'To run only the cluster: weave-console demo --headless');
   const [{ openConsole }, child] = await Promise.all([import('./open-console.tsx'), startChild()]);
   try {
     if (!canKeepLogs()) process.env.XDG_STATE_HOME = dirname(child.config);
-    const cluster = await theCluster({ config: child.config, color: options.color, isDemo: true });
+    const cluster = await loadCluster({ config: child.config, color: options.color, isDemo: true });
     const hosts = cluster.inventory.hosts.map((host) => ({
       ...host,
-      refusedAs: sshProblem({ name: 'Error', code: 'EHOSTUNREACH', message: '' }, host.address, 'connect'),
+      refusedAs: problemFromError(
+        { name: 'Error', code: 'EHOSTUNREACH', message: '' },
+        host.address,
+        'connect',
+      ),
     }));
     return await openConsole({ ...cluster, inventory: { ...cluster.inventory, hosts } }, terminal, {
       faults: child.faults,
@@ -79,7 +83,15 @@ const runDemo = async (options: Options): Promise<number> => {
 const runHeadless = async ({ scenario, weave, speed, peers, seed, interval }: Options): Promise<number> => {
   const stopped = untilStopped();
   const { startDemo } = await import('../demo/cluster.ts');
-  const cluster = await startDemo({ scenario, release: weave, user: myName(), speed, peers, seed, interval });
+  const cluster = await startDemo({
+    scenario,
+    release: weave,
+    user: localUserName(),
+    speed,
+    peers,
+    seed,
+    interval,
+  });
   serveFaults(process, cluster.faults);
   const { configFile: config, cluster: name, peers: members, spares } = cluster;
   print(JSON.stringify({ config, cluster: name, peers: members, spares, pid: process.pid }));

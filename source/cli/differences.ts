@@ -1,13 +1,13 @@
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { describeRow } from '../cluster/describe/describe.ts';
+import { describeRow } from '../cluster/describe/peer-status.ts';
 import type { Finding } from '../findings/finding.ts';
-import { findingsOf } from '../findings/index.ts';
-import { hostNow } from '../host/host-state.ts';
+import { collectFindings } from '../findings/index.ts';
+import { currentHost } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
-import { peersOf } from '../host/startup/startup.ts';
-import { type Snapshot, takenAt } from '../snapshot/format.ts';
+import { launchPeers } from '../host/startup/startup.ts';
+import { formatSnapshotTime, type Snapshot } from '../snapshot/format.ts';
 import { withPoll } from './connect.ts';
-import { replay } from './replay.ts';
+import { replaySnapshot } from './replay.ts';
 
 /** Returns the facts of a peer that are compared, by the name that is printed; null if it is no peer. */
 const comparedFacts = (
@@ -17,7 +17,7 @@ const comparedFacts = (
   const peer = view.peers.find((one) => one.id === id);
   if (peer === undefined) return null;
   const { name, state, links, share, files } = describeRow(view, peer);
-  const { facts } = hostNow(peer.host);
+  const { facts } = currentHost(peer.host);
   const docker = facts?.start.docker;
   return {
     name,
@@ -26,7 +26,7 @@ const comparedFacts = (
     links,
     addresses: share,
     config: files.text,
-    PEERS: peersOf(facts)?.toSorted().join(' '),
+    PEERS: launchPeers(facts)?.toSorted().join(' '),
     weave: peer.version,
     Docker: docker === 'podman' ? docker : docker?.version,
   };
@@ -35,12 +35,12 @@ const comparedFacts = (
 /** Returns the titles of the findings that `view` has and `other` lacks. */
 const findingsOnlyIn = (view: ClusterView, other: ClusterView): readonly string[] => {
   const keyOf = ({ id, peers }: Finding) => `${id} ${peers.toSorted()}`;
-  const others = findingsOf(other).map(keyOf);
-  return findingsOf(view).flatMap((one) => (others.includes(keyOf(one)) ? [] : one.title));
+  const others = collectFindings(other).map(keyOf);
+  return collectFindings(view).flatMap((one) => (others.includes(keyOf(one)) ? [] : one.title));
 };
 
 /** Describes how the peers and findings of `after` differ from `before`, as indented lines. */
-export const differences = (before: ClusterView, after: ClusterView): readonly string[] => {
+export const describeDifferences = (before: ClusterView, after: ClusterView): readonly string[] => {
   const peerDifferences = (id: string): readonly string[] => {
     const [was, is] = [comparedFacts(before, id), comparedFacts(after, id)];
     if (!was || !is) return [`${id}: ${is ? 'a new peer' : 'no longer a peer'}`];
@@ -62,7 +62,7 @@ export const differences = (before: ClusterView, after: ClusterView): readonly s
 const SETTLE_DELAYS = [2_000, 3_000, 4_000];
 
 /** Repeats `compare` until it finds no differences or `SETTLE_DELAYS` are used up, and returns the last differences. */
-export const onceSettled = async (
+export const compareUntilSettled = async (
   compare: () => Promise<readonly string[]>,
   wait: (delay: number) => Promise<unknown>,
 ): Promise<readonly string[]> => {
@@ -79,9 +79,9 @@ export const onceSettled = async (
 export const differencesSince = async (snapshot: Snapshot, view: ClusterView): Promise<readonly string[]> => {
   if (!snapshot.hosts.some(({ address }) => view.peers.some(({ id }) => id === address)))
     return ['The snapshot has none of these peers: it is anonymous, or of another cluster.'];
-  const lines = await withPoll(replay(snapshot), (before) => differences(before, view));
+  const lines = await withPoll(replaySnapshot(snapshot), (before) => describeDifferences(before, view));
   return [
-    `Since the snapshot of ${takenAt(snapshot)}:`,
+    `Since the snapshot of ${formatSnapshotTime(snapshot)}:`,
     ...(lines.length > 0 ? lines : ['  peers, shares, versions and findings are the same']),
   ];
 };

@@ -1,5 +1,5 @@
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { findingsOf } from '../findings/index.ts';
+import { collectFindings } from '../findings/index.ts';
 import type { StatusDocument } from '../findings/status-schema.ts';
 
 /** The exit codes of the program. docs/reference.md lists them, too. */
@@ -27,7 +27,7 @@ Exit codes:
   4  no quorum, or prime is waiting`;
 
 /** Returns the exit code of `status`. A running change is no problem while all peers are ready. */
-export const statusCode = (view: ClusterView, lock: StatusDocument['lock']['state']): number => {
+export const statusExitCode = (view: ClusterView, lock: StatusDocument['lock']['state']): number => {
   const polls = view.peers.map(({ host }) => host.poll);
   const isAnswered = view.peers.some(
     ({ host: { poll, reading } }) =>
@@ -41,7 +41,7 @@ export const statusCode = (view: ClusterView, lock: StatusDocument['lock']['stat
   if (ipam.phase === 'awaiting-consensus' || mesh.connected < mesh.majority) return exitCode.noQuorum;
   const isUnfinished = lock === 'left-behind' || lock === 'unreadable';
   const isUnready = view.peers.some(({ state }) => state !== 'ready');
-  return isUnfinished || isUnready || findingsOf(view).some(({ severity }) => severity !== 'info')
+  return isUnfinished || isUnready || collectFindings(view).some(({ severity }) => severity !== 'info')
     ? exitCode.degraded
     : exitCode.done;
 };

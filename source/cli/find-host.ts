@@ -1,9 +1,9 @@
-import { UsageProblem } from '../base/text/problem.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
 import { type ChangeKind, targetsOldName } from '../change/procedures/index.ts';
 import { idsOf } from '../change/steps/step.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
-import { hostsByEntry } from '../cluster/members/hosts-by-entry.ts';
-import { oldNames } from '../cluster/members/old-names.ts';
+import { createEntryResolver } from '../cluster/members/entry-resolver.ts';
+import { findOldNames } from '../cluster/members/old-names.ts';
 import type { HostConfig, Inventory } from '../host/inventory.ts';
 import type { Model } from '../session/model.ts';
 import { withPoll } from './connect.ts';
@@ -28,7 +28,7 @@ const hostsNamed = (word: string, { hosts }: Inventory, view: ClusterView): read
   );
   const spares = view.outside.filter(({ lastReading }) => lastReading?.facts.hostname === word);
   const ids = [...peers.map(({ id }) => id), ...spares.map(({ peer }) => peer.address)];
-  const listed = hostsByEntry(allHosts(view))(word);
+  const listed = createEntryResolver(allHosts(view))(word);
   if (listed !== null) ids.push(listed);
   return hosts.filter(({ address, host }) => [address, host].includes(word) || ids.includes(address));
 };
@@ -41,7 +41,7 @@ export const needsLogin = (view: ClusterView): boolean =>
   allHosts(view).some(({ poll }) => poll?.kind === 'silent' && ['auth', 'host-key'].includes(poll.why.kind));
 
 /** Finds a host by its address, nickname or peer name. Throws UsageProblem if there is none, or several. */
-export const hostNamed = (word: string, inventory: Inventory, view: ClusterView): HostConfig => {
+export const resolveHost = (word: string, inventory: Inventory, view: ClusterView): HostConfig => {
   const { hosts } = inventory;
   const quoted = JSON.stringify(word);
   const found = hostsNamed(word, inventory, view);
@@ -66,13 +66,13 @@ export const hostNamed = (word: string, inventory: Inventory, view: ClusterView)
  * Returns the address of the host that `word` names as the target of a change. For `remove-dead` it may also return an
  * old peer name, given as such or by a nickname that no host has. Throws UsageProblem.
  */
-export const targetNamed = (
+export const resolveTarget = (
   kind: ChangeKind,
   word: string,
   inventory: Inventory,
   view: ClusterView,
 ): string => {
-  const old = oldNames(view).filter(
+  const old = findOldNames(view).filter(
     ({ name, nickname, isSure }) =>
       targetsOldName(kind, name) && (name === word.toLowerCase() || (isSure && nickname === word)),
   );
@@ -84,7 +84,7 @@ export const targetNamed = (
     throw new UsageProblem(
       `${JSON.stringify(word)} had several peer names: ${old.map(({ name }) => name).join(', ')}. Use one of them.`,
     );
-  return only?.name ?? hostNamed(word, inventory, view).address;
+  return only?.name ?? resolveHost(word, inventory, view).address;
 };
 
 const isConfiguredAddress = (word: string, { hosts }: Inventory): boolean =>
@@ -97,7 +97,7 @@ const isConfiguredAddress = (word: string, { hosts }: Inventory): boolean =>
 export const findTarget = async (kind: ChangeKind, word: string, inventory: Inventory): Promise<string> =>
   isConfiguredAddress(word, inventory)
     ? word
-    : withPoll(inventory, (view) => targetNamed(kind, word, inventory, view), word);
+    : withPoll(inventory, (view) => resolveTarget(kind, word, inventory, view), word);
 
 /**
  * Like `findTarget`, but returns `word` unresolved if a host needs a login. The console asks for that, and resolves it
@@ -108,13 +108,13 @@ export const findTargetForConsole: typeof findTarget = async (kind, word, invent
     ? word
     : withPoll(
         inventory,
-        (view) => (needsLogin(view) ? word : targetNamed(kind, word, inventory, view)),
+        (view) => (needsLogin(view) ? word : resolveTarget(kind, word, inventory, view)),
         word,
       );
 
 /** Resolves a target that `findTargetForConsole` has left open, from the model of the console. Throws UsageProblem. */
-export const targetInConsole = (kind: ChangeKind, word: string, { inventory, view }: Model): string =>
-  isConfiguredAddress(word, inventory) ? word : targetNamed(kind, word, inventory, view);
+export const resolveTargetInConsole = (kind: ChangeKind, word: string, { inventory, view }: Model): string =>
+  isConfiguredAddress(word, inventory) ? word : resolveTarget(kind, word, inventory, view);
 
 /** Whether any host of the cluster has this name. Polls the cluster. */
 export const isHostName = (word: string, inventory: Inventory): Promise<boolean> =>

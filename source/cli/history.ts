@@ -1,7 +1,7 @@
 import { Option } from 'commander';
 import { clean } from '../base/text/clean.ts';
-import { UsageProblem } from '../base/text/problem.ts';
-import { names, plural } from '../base/text/words.ts';
+import { listNames, plural } from '../base/text/formatting.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
 import { changeMarkdown, changePage, minute } from '../change/describe/record.ts';
 import { recordOf } from '../change/history/record.ts';
 import { journalFolder, listJournals, loadJournal } from '../disk/journal.ts';
@@ -54,7 +54,7 @@ const printChange = ({ id, markdown, json }: Options & { readonly id: string }):
     throw new UsageProblem(`There is no change "${clean(id, 80)}". To list all: weave-console history`);
   if (found.length > 1)
     throw new UsageProblem(
-      `${plural(found.length, 'change')} begin with "${clean(id, 80)}": ${names(found)}. Type more of the id.`,
+      `${plural(found.length, 'change')} begin with "${clean(id, 80)}": ${listNames(found)}. Type more of the id.`,
     );
   const { entries, problems } = loadJournal(folder, run) ?? { entries: [], problems: [] };
   const record = recordOf(entries);

@@ -1,4 +1,4 @@
-import { endSentence } from '../base/text/words.ts';
+import { endSentence } from '../base/text/formatting.ts';
 import { managedPage } from '../change/describe/record.ts';
 import { fullTitle, withNames } from '../change/describe/titles.ts';
 import type { Run } from '../change/engine/run.ts';
@@ -7,7 +7,7 @@ import { hostCount, placeIn, stageAt, stagesOf } from '../change/engine/stages.t
 import { progressOf } from '../change/history/handover.ts';
 import { type LockNow, recordNow, recordOf } from '../change/history/record.ts';
 import type { Step } from '../change/steps/step.ts';
-import { placeWords } from '../lock/record.ts';
+import { formatStepPosition } from '../lock/record.ts';
 import type { ActiveChange, ChangeState, MaintenanceService } from '../session/change/model.ts';
 import { exitCode } from './exit-code.ts';
 
@@ -115,7 +115,7 @@ export const leftChange = (
   const state = step && stepState(run, step);
   const stages = stagesOf(run);
   const { done, notDone } = progressOf(run);
-  const place = placeWords(placeIn(stages, run.at));
+  const place = formatStepPosition(placeIn(stages, run.at));
   const stillRuns = (run.context && step?.continues?.(run.context)) ?? null;
 
   const lines = [`${fullTitle(run)}: not finished.`];

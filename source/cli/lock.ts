@@ -1,25 +1,25 @@
-import { UsageProblem } from '../base/text/problem.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
 import { factLine, progressFacts } from '../change/describe/record.ts';
 import { handoverIn } from '../change/history/handover.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { nameOf as hostNameOf } from '../cluster/describe/describe.ts';
+import { hostDisplayName as hostNameOf } from '../cluster/describe/peer-status.ts';
 import { lockMembers } from '../cluster/members/members.ts';
 import { reasonMayBeAlive } from '../host/connection-problem.ts';
 import type { HostAddress, Inventory } from '../host/inventory.ts';
 import { wasRead } from '../host/peer-state.ts';
 import type { PeerLock } from '../lock/answers.ts';
-import { type Evidence, loneWords } from '../lock/consent.ts';
-import { goneWithout } from '../lock/record.ts';
+import { type LockEvidence, minorityRecordWarning } from '../lock/consent.ts';
+import { excludedPeers } from '../lock/record.ts';
 import { byHosts, type LockView, lockLine, lockViewOf, type NameOf } from '../session/change/lock-view.ts';
-import { until } from '../session/emitter.ts';
-import { lockStatus } from '../session/lock/lock-client.ts';
-import { notInConfig, readPeerLock } from '../session/lock/perform.ts';
-import { me } from '../ssh/names.ts';
-import { refuseReadOnly, theCluster } from './choose-cluster.ts';
+import { waitUntil } from '../session/emitter.ts';
+import { readLockStatus } from '../session/lock/lock-client.ts';
+import { notInConfig, readPeerLock } from '../session/lock/lock-effects.ts';
+import { localIdentity } from '../ssh/local-identity.ts';
+import { loadCluster, refuseReadOnly } from './choose-cluster.ts';
 import { type Connections, withPoll } from './connect.ts';
 import { exitCode } from './exit-code.ts';
-import { type CommandLine, type CommonOptions, clusterOptions, sameCluster } from './options.ts';
-import { maintenanceServiceOf, withSession } from './session.ts';
+import { addCommonOptions, type CommandLine, type CommonOptions, formatCommandLine } from './options.ts';
+import { createChangeService, withSession } from './session.ts';
 import { print, untilStopped } from './terminal.ts';
 
 type UnlockOptions = CommonOptions & { readonly id: string; readonly reason: string };
@@ -28,12 +28,12 @@ type UnlockOptions = CommonOptions & { readonly id: string; readonly reason: str
 export const lockCommands = ({ program, start }: CommandLine): void => {
   const lock = program.command('lock');
   for (const command of [lock, lock.command('show', { hidden: true })])
-    clusterOptions(command)
+    addCommonOptions(command)
       .description('print who is changing the cluster, or what is unfinished')
       .usage('[options]')
       .action((options: CommonOptions) => start(showLock, options));
   for (const command of [program.command('unlock'), lock.command('break', { hidden: true })])
-    clusterOptions(command)
+    addCommonOptions(command)
       .description('force unlock: give up an unfinished change')
       .requiredOption('--id <SIX>', 'the first six characters of the lock, as lock prints them')
       .requiredOption('--reason <TEXT>', 'why: it is written to every peer')
@@ -58,17 +58,20 @@ export const readLock = async (
     return readPeerLock({ read: read(id), folders: peer });
   };
   const members = lockMembers(view);
-  const { who, host } = me();
-  return lockViewOf(await lockStatus(members, members, readPeer), { who: `${who}@${host}`, session: null });
+  const { who, host } = localIdentity();
+  return lockViewOf(await readLockStatus(members, members, readPeer), {
+    who: `${who}@${host}`,
+    session: null,
+  });
 };
 
 /** Returns the lock unchanged, or throws UsageProblem if a later release wrote the lock file. */
-export const refuseNewer = (lock: LockView): LockView => {
+export const refuseNewerLock = (lock: LockView): LockView => {
   if (lock.kind === 'broken' && lock.isNewer) throw new UsageProblem(`${lock.why} Nothing was changed.`);
   return lock;
 };
 
-const describeEvidence = ({ lease, record, recordAge }: Evidence): string => {
+const describeEvidence = ({ lease, record, recordAge }: LockEvidence): string => {
   const files = { none: 'no lock file', broken: 'an unreadable lock file' };
   const age = recordAge === null ? '' : `, ${recordAge}s old`;
   const file = record === null ? 'not known' : typeof record === 'string' ? files[record] : `lock file${age}`;
@@ -86,8 +89,8 @@ export const lockPage = (view: LockView, nameOf: NameOf, options: CommonOptions)
   ];
   if (record !== null) {
     const { id, startedAt, version } = record;
-    const without = goneWithout(record);
-    const lone = isUnfinished && loneWords(record, view.evidence);
+    const without = excludedPeers(record);
+    const lone = isUnfinished && minorityRecordWarning(record, view.evidence);
     lines.push(`  lock ${id}, since ${startedAt || 'just now'}, weave-console ${version}`);
     if (without.length > 0)
       lines.push(`  without a majority: ${without.map(nameOf).join(', ')} did not answer`);
@@ -106,37 +109,38 @@ export const lockPage = (view: LockView, nameOf: NameOf, options: CommonOptions)
     lines.push(
       ...progressFacts(handoverIn(view.record)).map(factLine),
       'To resume it:',
-      `  ${sameCluster(['resume'], options)}`,
+      `  ${formatCommandLine(['resume'], options)}`,
       'To give it up, after you repaired the cluster by hand:',
-      `  ${sameCluster(['unlock', '--id', record?.id.slice(0, 6) ?? 'SIX'], options)} --reason TEXT`,
+      `  ${formatCommandLine(['unlock', '--id', record?.id.slice(0, 6) ?? 'SIX'], options)} --reason TEXT`,
     );
   if (view.kind === 'too-few' || view.kind === 'unknown')
     lines.push('Too few peers can be locked, so no change can start. Fix that first.');
   if (view.kind === 'too-few' && problems.length < view.evidence.length)
     lines.push(
-      `If the missing peers are dead for good: ${sameCluster(['remove-dead', 'PEER'], options)}, then o on the lock screen.`,
+      `If the missing peers are dead for good: ${formatCommandLine(['remove-dead', 'PEER'], options)}, then o on the lock screen.`,
     );
   return lines;
 };
 
 const showLock = async (options: CommonOptions): Promise<number> => {
-  const { inventory } = await theCluster(options);
+  const { inventory } = await loadCluster(options);
   return withPoll(inventory, async (view, read) => {
-    const lock = refuseNewer(await readLock(inventory, view, read));
+    const lock = refuseNewerLock(await readLock(inventory, view, read));
     print(...lockPage(lock, (id) => hostNameOf(view, id), options));
     return lock.kind === 'free' ? exitCode.done : exitCode.locked;
   });
 };
 
 const unlock = async (options: UnlockOptions): Promise<number> => {
-  const cluster = await theCluster(options);
+  const cluster = await loadCluster(options);
   refuseReadOnly(cluster);
   return withSession(cluster.inventory, async (session, connections) => {
     // Every host in PEERS has a vote, so all files are read first.
     const areRead = () => (session.snapshot().view.peers.every(wasRead) ? true : null);
-    if ((await until<true | number>(session, areRead, untilStopped())) !== true) return exitCode.unfinished;
-    const service = maintenanceServiceOf(connections, session, cluster);
-    const answer = await service.breakLock(refuseNewer(await service.lock()), options.id, options.reason);
+    if ((await waitUntil<true | number>(session, areRead, untilStopped())) !== true)
+      return exitCode.unfinished;
+    const service = createChangeService(connections, session, cluster);
+    const answer = await service.breakLock(refuseNewerLock(await service.lock()), options.id, options.reason);
     if (answer.ok) {
       print('Unlocked. What the change did so far stays as it is: check the cluster.');
       return exitCode.done;

@@ -1,6 +1,6 @@
 import packageJson from '../../package.json' with { type: 'json' };
 import { clean } from '../base/text/clean.ts';
-import { UsageProblem } from '../base/text/problem.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
 import { exitCode } from './exit-code.ts';
 import { parseArgv } from './program.ts';
 

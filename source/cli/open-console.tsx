@@ -11,12 +11,12 @@ import { createQuestions } from '../ssh/login/questions.ts';
 import type { Opening } from '../ui/ui-state.ts';
 import type { Cluster } from './cluster.ts';
 import { type Connections, connect } from './connect.ts';
-import { targetInConsole } from './find-host.ts';
+import { resolveTargetInConsole } from './find-host.ts';
 import { leftChange, rememberingService } from './left-change.ts';
 import { readLock } from './lock.ts';
-import { maintenanceServiceOf } from './session.ts';
+import { createChangeService } from './session.ts';
 import { openShell } from './shell.ts';
-import { folded, print, signals, type Terminal } from './terminal.ts';
+import { print, stopSignals, type Terminal, wrapForTerminal } from './terminal.ts';
 
 type ConsoleOptions = {
   readonly faults?: Faults;
@@ -106,7 +106,7 @@ export const openConsole = async (
     });
   const work = inventory.readOnly
     ? null
-    : rememberingService(maintenanceServiceOf(connections, session, cluster, resume ?? 'u on the grid'));
+    : rememberingService(createChangeService(connections, session, cluster, resume ?? 'u on the grid'));
   const watchLock = async () => {
     const now = session.snapshot();
     return followLock(session, await readLock(now.inventory, now.view, connections.read));
@@ -120,7 +120,7 @@ export const openConsole = async (
     signalled ??= signal;
     leave.abort();
   };
-  for (const signal of signals) process.on(signal, onSignal);
+  for (const signal of stopSignals) process.on(signal, onSignal);
   let code = 0;
   try {
     // The hosts accept their connections while the screens are loaded.
@@ -136,7 +136,7 @@ export const openConsole = async (
       readLastRecord: () => recordOf(lastJournal(journalFolder(), inventory.cluster)),
       bell: terminal.bell && inventory.bell !== false,
       opening,
-      findTarget: (kind, word) => targetInConsole(kind, word, session.snapshot()),
+      findTarget: (kind, word) => resolveTargetInConsole(kind, word, session.snapshot()),
       options: terminal,
       save: save ?? null,
       questions,
@@ -156,10 +156,10 @@ export const openConsole = async (
     // The state of the change is printed even if a screen failed.
     const left = work === null ? null : leftChange(work.left(), resume);
     if (onLeave) await onLeave();
-    else print(...folded(left?.lines ?? []));
+    else print(...wrapForTerminal(left?.lines ?? []));
     code = left?.code ?? 0;
     if (signalled !== null) await endBySignal(signalled);
-    for (const signal of signals) process.removeListener(signal, onSignal);
+    for (const signal of stopSignals) process.removeListener(signal, onSignal);
     await session.stop();
   }
   return code;

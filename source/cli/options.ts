@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError } from 'commander';
-import { jump } from '../disk/config-schema.ts';
+import { jumpSchema } from '../disk/config-schema.ts';
 import type { Overrides } from '../disk/inventory.ts';
 import { quote } from '../remote/quote.ts';
 
@@ -29,7 +29,7 @@ export type CommandLine = {
 };
 
 /** Returns a parser for an option that is a number from `low` to `high`. `what` names it in the error message. */
-export const number =
+export const numberParser =
   (what: string, low: number, high: number, whole: boolean) =>
   (text: string): number => {
     const value = Number(text);
@@ -41,7 +41,7 @@ export const number =
   };
 
 /** Parses a list with commas, such as `a,b,c`. It must not be empty. */
-export const list = (text: string): string[] => {
+export const parseList = (text: string): string[] => {
   const items = text.split(',').flatMap((item) => item.trim() || []);
   if (items.length === 0) throw new InvalidArgumentError('Name at least one peer.');
   return items;
@@ -53,13 +53,13 @@ const parseUserName = (text: string): string => {
 };
 
 const parseJumpHosts = (text: string): string => {
-  const read = jump.safeParse(text);
+  const read = jumpSchema.safeParse(text);
   if (!read.success) throw new InvalidArgumentError(`It ${read.error.issues[0]?.message}.`);
   return text;
 };
 
 /** Adds the options for colour, ASCII, the bell and the polling interval to a command. */
-export const displayOptions = (command: Command): Command =>
+export const addDisplayOptions = (command: Command): Command =>
   command
     .option('--no-color', 'no colour (or set NO_COLOR)')
     .option('--ascii', 'only 7-bit characters')
@@ -67,14 +67,14 @@ export const displayOptions = (command: Command): Command =>
     .option(
       '--interval <SECONDS>',
       'how often to check each peer (default 2)',
-      (text) => number('SECONDS', 0.2, 3600, false)(text) * 1000,
+      (text) => numberParser('SECONDS', 0.2, 3600, false)(text) * 1000,
     );
 
 /** Adds the options for the SSH user, port, jump host and key to a command. */
-export const sshOptions = (command: Command): Command =>
+export const addSshOptions = (command: Command): Command =>
   command
     .option('--user <NAME>', 'SSH user', parseUserName)
-    .option('--port <PORT>', 'SSH port', number('PORT', 1, 65535, true))
+    .option('--port <PORT>', 'SSH port', numberParser('PORT', 1, 65535, true))
     .option('--jump <HOST>', 'connect through [USER@]HOST[:PORT]; several with commas', parseJumpHosts)
     .option(
       '--identity <FILE>',
@@ -83,18 +83,18 @@ export const sshOptions = (command: Command): Command =>
     );
 
 /** Adds all options of a command that works on a cluster: which cluster, SSH and display. */
-export const clusterOptions = (command: Command): Command =>
-  displayOptions(
-    sshOptions(
+export const addCommonOptions = (command: Command): Command =>
+  addDisplayOptions(
+    addSshOptions(
       command
         .option('--cluster <NAME>', 'a cluster of the config file')
         .option('--config <FILE>', 'another config file')
-        .option('--peers <LIST>', 'addresses of the peers, with commas, instead of a config file', list),
+        .option('--peers <LIST>', 'addresses of the peers, with commas, instead of a config file', parseList),
     ).option('--read-only', 'look only: nothing can be changed'),
   );
 
 /** Formats `weave-console WORDS` for printing, with the options that lead to the same cluster. */
-export const sameCluster = (
+export const formatCommandLine = (
   words: readonly string[],
   { config, cluster, peers, user, port, jump, identity = [] }: Omit<CommonOptions, 'color'>,
 ): string => {
@@ -110,12 +110,12 @@ export const sameCluster = (
 };
 
 /** Formats only the options that lead to the same cluster, such as `--cluster prod`. */
-export const namingOf = (options: Omit<CommonOptions, 'color'>): string =>
-  sameCluster([], options).replace(/^\S+ ?/, '');
+export const formatClusterOptions = (options: Omit<CommonOptions, 'color'>): string =>
+  formatCommandLine([], options).replace(/^\S+ ?/, '');
 
 /**
  * Formats the command that resumes a change. Its config path is absolute, since a colleague may run it in another
  * folder.
  */
 export const resumeCommand = ({ config, ...options }: CommonOptions): string =>
-  sameCluster(['resume'], { ...options, config: config && resolve(config) });
+  formatCommandLine(['resume'], { ...options, config: config && resolve(config) });

@@ -1,5 +1,5 @@
 import { Argument, Option } from 'commander';
-import { UsageProblem } from '../base/text/problem.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
 import type { Clock } from '../base/time.ts';
 import type { CheckContext } from '../change/checks/check.ts';
 import { isBlocked, planPage, planScripts } from '../change/describe/plan.ts';
@@ -10,13 +10,13 @@ import { type ChangeKind, changeKinds, procedures } from '../change/procedures/i
 import { restartAllPeers } from '../change/procedures/restart-all.ts';
 import { syncConfig } from '../change/procedures/sync.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
-import { nameOf } from '../cluster/describe/describe.ts';
+import { hostDisplayName } from '../cluster/describe/peer-status.ts';
 import { systemClock } from '../disk/clock.ts';
 import { loadSnapshot } from '../disk/snapshot-file.ts';
 import type { HostAddress, Inventory } from '../host/inventory.ts';
 import type { RemoteShell } from '../ports.ts';
 import { isLocked, lockLine } from '../session/change/lock-view.ts';
-import { hostReaderOf } from '../session/read-host.ts';
+import { createHostReader } from '../session/read-host.ts';
 import {
   addDeclaredOptions,
   commandKinds,
@@ -26,13 +26,13 @@ import {
   targetWord,
   typedWords,
 } from './change-arguments.ts';
-import { clusterFor, theCluster } from './choose-cluster.ts';
+import { clusterForChange, loadCluster } from './choose-cluster.ts';
 import { withPoll } from './connect.ts';
 import { differencesSince } from './differences.ts';
 import { exitCode } from './exit-code.ts';
-import { targetNamed } from './find-host.ts';
-import { readLock, refuseNewer } from './lock.ts';
-import { type CommandLine, type CommonOptions, clusterOptions, sameCluster } from './options.ts';
+import { resolveTarget } from './find-host.ts';
+import { readLock, refuseNewerLock } from './lock.ts';
+import { addCommonOptions, type CommandLine, type CommonOptions, formatCommandLine } from './options.ts';
 import { resolveParams } from './resolve-params.ts';
 import { print } from './terminal.ts';
 
@@ -52,7 +52,7 @@ export const planCommand = ({ program, start }: CommandLine): void => {
   const change = new Argument('<CHANGE>', 'which change');
   // Only for completion: former names are accepted, too.
   change.argChoices = names;
-  addDeclaredOptions(clusterOptions(program.command('plan')), changeKinds)
+  addDeclaredOptions(addCommonOptions(program.command('plan')), changeKinds)
     .description('print what a change would do; changes nothing')
     .addArgument(change)
     .argument('[HOST...]', 'address or name, or the arguments of that change')
@@ -81,7 +81,7 @@ const plan = async (
   refuseForeignOptions(verb, options);
   const parsed = parseChange(verb, options.hosts, options);
   const since = options.since === undefined ? null : loadSnapshot(options.since);
-  const known = await theCluster(options);
+  const known = await loadCluster(options);
   const hosts =
     word === syncConfig.alias && options.hosts.length === 0
       ? await withPoll(known.inventory, mostUsual)
@@ -89,10 +89,10 @@ const plan = async (
   const typed = { ...parsed, hosts };
   const { kind, args } = typed;
   const host = targetWord(typed, known.inventory);
-  const { inventory } = await clusterFor(kind, hosts, known);
+  const { inventory } = await clusterForChange(kind, hosts, known);
   const printPlan = async (view: ClusterView, read: PlanParts['read']) => {
     if (since) print(...(await differencesSince(since, view)), '');
-    const lock = refuseNewer(await readLock(inventory, view, read));
+    const lock = refuseNewerLock(await readLock(inventory, view, read));
     const parts = { kind, word: host, args, read, clock: systemClock };
     const { procedure, context } = await planFrom(inventory, view, parts);
     const blocked = isBlocked(procedure, context);
@@ -101,10 +101,10 @@ const plan = async (
       : 'You confirm each step when you run it:';
     const [next, line] = isLocked(lock)
       ? [
-          `This can't start now (see ${sameCluster(['lock'], options)}):`,
-          lockLine(lock, (id) => nameOf(view, id)),
+          `This can't start now (see ${formatCommandLine(['lock'], options)}):`,
+          lockLine(lock, (id) => hostDisplayName(view, id)),
         ]
-      : [advice, [sameCluster(typedWords(typed), {}), inventory.naming ?? []].flat().join(' ')];
+      : [advice, [formatCommandLine(typedWords(typed), {}), inventory.naming ?? []].flat().join(' ')];
     if (commands) print(...planScripts(procedure, context));
     else print(...planPage(procedure, context), '', `Nothing was changed. ${next}`, `  ${line}`);
     if (isLocked(lock)) return exitCode.locked;
@@ -138,11 +138,11 @@ export const planFrom = async (
   view: ClusterView,
   { kind, word, args, read, clock }: PlanParts,
 ): Promise<{ readonly procedure: Procedure; readonly context: CheckContext }> => {
-  const target = word === null ? null : targetNamed(kind, word, inventory, view);
+  const target = word === null ? null : resolveTarget(kind, word, inventory, view);
   const params = await resolveParams(kind, args, { inventory, view, read });
   const procedure = planOf(kind, target, { inventory, view }, params);
   if (typeof procedure === 'string') throw new UsageProblem(procedure);
-  const readOne = hostReaderOf(procedure, read, clock);
+  const readOne = createHostReader(procedure, read, clock);
   const readings = new Map(
     await Promise.all(
       procedure.hosts.map(async ({ address }) => [address, await readOne(address, { view })] as const),

@@ -1,19 +1,25 @@
-import { withNaming } from '../base/text/commands.ts';
+import { addClusterOptions } from '../base/text/printed-commands.ts';
 import { primePeer } from '../change/procedures/prime.ts';
-import { displayName, nameOf } from '../cluster/describe/describe.ts';
-import { electionLines } from '../cluster/describe/election.ts';
-import { type Election, electedPeer, primeGoesOn, readElection, waits } from '../cluster/ipam/election.ts';
+import { displayName, hostDisplayName } from '../cluster/describe/peer-status.ts';
+import { describeElection } from '../cluster/describe/prime-progress.ts';
+import {
+  type Election,
+  findPrimingPeer,
+  isPrimeWaiting,
+  mayStillBePriming,
+  readElection,
+} from '../cluster/ipam/election.ts';
 import { systemClock } from '../disk/clock.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import type { MaintenanceService } from '../session/change/model.ts';
-import { until } from '../session/emitter.ts';
+import { waitUntil } from '../session/emitter.ts';
 import type { Session } from '../session/model.ts';
-import { theCluster } from './choose-cluster.ts';
+import { loadCluster } from './choose-cluster.ts';
 import { exitCode } from './exit-code.ts';
-import { hostNamed } from './find-host.ts';
-import { lockPage, refuseNewer } from './lock.ts';
-import { type CommonOptions, sameCluster } from './options.ts';
-import { createIsRead, maintenanceServiceOf, withSession } from './session.ts';
+import { resolveHost } from './find-host.ts';
+import { lockPage, refuseNewerLock } from './lock.ts';
+import { type CommonOptions, formatCommandLine } from './options.ts';
+import { createChangeService, createFirstReadCheck, withSession } from './session.ts';
 import { print, untilStopped } from './terminal.ts';
 import { runUnattended } from './unattended.ts';
 
@@ -23,7 +29,7 @@ const codeFor = (election: Election | null): number | null => {
   if (election.done) return exitCode.done;
   if (election.allocated.agree.length > 0) return null;
   const isKnown = election.answers || election.stopped;
-  return isKnown && !waits(election) ? exitCode.noQuorum : null;
+  return isKnown && !isPrimeWaiting(election) ? exitCode.noQuorum : null;
 };
 
 type Options = CommonOptions & { readonly reason: string; readonly absent?: readonly string[] };
@@ -38,7 +44,7 @@ const createPrinter = (session: Session, peer: HostAddress): (() => Election | n
     const lines =
       election === null
         ? [`${peer} is not a peer of this cluster`]
-        : electionLines(view, election).map(({ text }) => text);
+        : describeElection(view, election).map(({ text }) => text);
     const time = new Date(systemClock.wall()).toISOString();
     for (const line of lines) if (!last.has(withoutNextTry(line))) print(`${time} ${line}`);
     last = new Set(lines.map(withoutNextTry));
@@ -48,11 +54,11 @@ const createPrinter = (session: Session, peer: HostAddress): (() => Election | n
 
 const watch = async (session: Session, peer: HostAddress, stop: Promise<number>): Promise<number> => {
   const printNews = createPrinter(session, peer);
-  const code = await until(session, () => codeFor(printNews()), stop);
+  const code = await waitUntil(session, () => codeFor(printNews()), stop);
   const { view } = session.snapshot();
-  if (code === exitCode.unfinished && primeGoesOn(view, peer))
+  if (code === exitCode.unfinished && mayStillBePriming(view, peer))
     print(
-      withNaming(
+      addClusterOptions(
         `weave prime keeps waiting on ${displayName(view, peer)}. To watch it: weave-console prime`,
         view.naming,
       ),
@@ -69,10 +75,11 @@ const run = async (
 ): Promise<number> => {
   const { inventory, view } = session.snapshot();
   const { reason } = options;
-  const absent = (options.absent ?? []).map((word) => hostNamed(word, inventory, view).address);
+  const absent = (options.absent ?? []).map((word) => resolveHost(word, inventory, view).address);
   const begun = await service.begin({ kind: primePeer.kind, target, reason });
   if (!begun.ok) {
-    const page = begun.lock && lockPage(refuseNewer(begun.lock), (id) => nameOf(view, id), options);
+    const page =
+      begun.lock && lockPage(refuseNewerLock(begun.lock), (id) => hostDisplayName(view, id), options);
     print(`${begun.why} Nothing was changed.`, ...(page ?? []));
     return page === null ? exitCode.failed : exitCode.locked;
   }
@@ -83,7 +90,7 @@ const run = async (
     if (sent.size > 0 || ended?.how === 'finished') printNews();
   });
   const naming = (ids: readonly HostAddress[]) =>
-    sameCluster(
+    formatCommandLine(
       ['prime', target, '--absent', ids.join(','), ...(reason ? ['--reason', reason] : [])],
       options,
     );
@@ -95,23 +102,23 @@ const run = async (
  * there first: the command line is the confirmation.
  */
 export const primeInScript = async (options: Options, host: string | null): Promise<number> => {
-  const cluster = await theCluster(options);
+  const cluster = await loadCluster(options);
   return withSession(cluster.inventory, async (session, connections) => {
     session.pollFast();
-    const isRead = createIsRead();
+    const isRead = createFirstReadCheck();
     const stop = untilStopped();
     const isReady = () => (isRead(session.snapshot().view, session.snapshot().now) ? true : null);
-    if ((await until<true | number>(session, isReady, stop)) !== true) return exitCode.unfinished;
+    if ((await waitUntil<true | number>(session, isReady, stop)) !== true) return exitCode.unfinished;
     const { inventory, view } = session.snapshot();
     const { peers, space } = view;
-    const target = host === null ? null : hostNamed(host, inventory, view).address;
-    const peer = target ?? electedPeer({ peers }) ?? space.rings[0]?.observers[0] ?? peers[0]?.id;
+    const target = host === null ? null : resolveHost(host, inventory, view).address;
+    const peer = target ?? findPrimingPeer({ peers }) ?? space.rings[0]?.observers[0] ?? peers[0]?.id;
     if (peer === undefined || !peers.some((one) => one.host.poll?.kind === 'report')) {
       print('No peer answers.');
       return exitCode.noAnswer;
     }
     return target === null || inventory.readOnly || readElection(view, peer)?.done
       ? watch(session, peer, stop)
-      : run(session, maintenanceServiceOf(connections, session, cluster), target, options, stop);
+      : run(session, createChangeService(connections, session, cluster), target, options, stop);
   });
 };

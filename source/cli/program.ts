@@ -2,12 +2,12 @@ import { Command, CommanderError } from 'commander';
 import { changeCommands } from './change.ts';
 import { completionCommand } from './completion.ts';
 import { configCommand } from './config.ts';
-import { openCluster, openNamed } from './console.ts';
+import { openCluster, openNamed } from './default-command.ts';
 import { demoCommand } from './demo.ts';
 import { exitCode, exitCodeHelp } from './exit-code.ts';
 import { historyCommand } from './history.ts';
 import { lockCommands } from './lock.ts';
-import { type CommandLine, type CommonOptions, clusterOptions } from './options.ts';
+import { addCommonOptions, type CommandLine, type CommonOptions } from './options.ts';
 import { planCommand } from './plan.ts';
 import { rehearseCommand } from './rehearse.ts';
 import { snapshotCommands } from './snapshot.ts';
@@ -29,7 +29,7 @@ export const createProgram = (
   write: (text: string) => void,
   start: CommandLine['start'],
 ): Command => {
-  const program = clusterOptions(new Command('weave-console'))
+  const program = addCommonOptions(new Command('weave-console'))
     .description('See the state of a Weave Net cluster, and change it one confirmed step at a time.')
     .usage('[options] [command | CLUSTER | [USER@]HOST]')
     .version(version, '-V, --version')
@@ -64,7 +64,7 @@ export const createProgram = (
 
 /** Null unless there are only options for the console. Most starts are such, and need none of the commands. */
 const consoleOptions = (argv: readonly string[]): CommonOptions | null => {
-  const command = clusterOptions(new Command()).helpOption(false).exitOverride();
+  const command = addCommonOptions(new Command()).helpOption(false).exitOverride();
   try {
     return command
       .configureOutput({ writeErr: () => {} })

@@ -1,31 +1,34 @@
-import { UsageProblem } from '../base/text/problem.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
 import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
 import { startDemo } from '../demo/cluster.ts';
 import type { Inventory } from '../host/inventory.ts';
-import { blueprintOf } from '../snapshot/blueprint.ts';
-import { myName } from '../ssh/names.ts';
-import { theCluster } from './choose-cluster.ts';
+import { createBlueprint } from '../snapshot/blueprint.ts';
+import { localUserName } from '../ssh/local-identity.ts';
+import { loadCluster } from './choose-cluster.ts';
 import type { Cluster } from './cluster.ts';
 
 /**
  * The options of a rehearsal: additional spare hosts, how much faster than real weave it runs, and the polling interval.
  */
-export type CopyOptions = {
+export type RehearsalOptions = {
   readonly spare?: readonly string[];
   readonly speed: number;
   readonly interval?: number;
 };
 
 /** Starts a demo cluster that is a copy of `real`. SSH goes only to its servers on loopback, with a key made for them. */
-export const startRehearsal = async (real: ClusterView, { spare = [], speed, interval }: CopyOptions) => {
+export const startRehearsal = async (
+  real: ClusterView,
+  { spare = [], speed, interval }: RehearsalOptions,
+) => {
   const demo = await startDemo({
-    scenario: blueprintOf(real, spare),
-    user: myName(),
+    scenario: createBlueprint(real, spare),
+    user: localUserName(),
     seed: 1,
     speed,
     interval,
   });
-  const practice = await theCluster({ config: demo.configFile, color: false, isDemo: true }).catch(
+  const practice = await loadCluster({ config: demo.configFile, color: false, isDemo: true }).catch(
     async (error: unknown) => {
       await demo.stop();
       throw error;

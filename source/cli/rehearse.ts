@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { UsageProblem } from '../base/text/problem.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
 import { rehearsalLines } from '../change/describe/record.ts';
 import { isChangeKind, procedures } from '../change/procedures/index.ts';
 import { isAddress } from '../disk/config-schema.ts';
@@ -13,32 +13,32 @@ import { quote } from '../remote/quote.ts';
 import { isLocked } from '../session/change/lock-view.ts';
 import type { Snapshot } from '../snapshot/format.ts';
 import { typedWords } from './change-arguments.ts';
-import { optionsNaming } from './choose-cluster.ts';
+import { withNamedTarget } from './choose-cluster.ts';
 import { withPoll } from './connect.ts';
-import { differences, onceSettled } from './differences.ts';
+import { compareUntilSettled, describeDifferences } from './differences.ts';
 import { exitCode } from './exit-code.ts';
 import { readLock } from './lock.ts';
 import {
+  addCommonOptions,
   type CommandLine,
   type CommonOptions,
-  clusterOptions,
-  list,
-  number,
-  sameCluster,
+  formatCommandLine,
+  numberParser,
+  parseList,
 } from './options.ts';
-import type { CopyOptions } from './rehearsal-cluster.ts';
-import { replay } from './replay.ts';
+import type { RehearsalOptions } from './rehearsal-cluster.ts';
+import { replaySnapshot } from './replay.ts';
 import { takeSnapshot } from './snapshot.ts';
-import { agrees, folded, needTerminal, print, signals } from './terminal.ts';
+import { askYesNo, print, requireTerminal, stopSignals, wrapForTerminal } from './terminal.ts';
 
-type Options = CommonOptions & CopyOptions;
+type Options = CommonOptions & RehearsalOptions;
 
 export const rehearseCommand = ({ program, start }: CommandLine): void => {
-  clusterOptions(program.command('rehearse'))
+  addCommonOptions(program.command('rehearse'))
     .description('try changes on a simulated copy of your cluster')
     .argument('[FROM]', 'a snapshot file, any peer, or a cluster of the config file')
-    .option('--spare <LIST>', 'addresses of new hosts to add, with commas', list)
-    .option('--speed <FACTOR>', 'how much faster than real weave', number('FACTOR', 0.1, 100, false), 1)
+    .option('--spare <LIST>', 'addresses of new hosts to add, with commas', parseList)
+    .option('--speed <FACTOR>', 'how much faster than real weave', numberParser('FACTOR', 0.1, 100, false), 1)
     .action((from: string | undefined, options: Options) => start(rehearse, { ...options, from }));
 };
 
@@ -81,7 +81,7 @@ export const rehearsalSummary = (
   const plans = logs
     .map(wordsOf)
     .filter((words) => words.length > 0)
-    .map((words) => `  ${sameCluster(['plan', ...words, '--since', file], cluster)}`);
+    .map((words) => `  ${formatCommandLine(['plan', ...words, '--since', file], cluster)}`);
   return [
     'The rehearsal is over. No real host was changed.',
     ...logs.flatMap(rehearsalLines),
@@ -95,16 +95,16 @@ const rehearse = async ({
   ...options
 }: Options & { readonly from: string | undefined }): Promise<number> => {
   const given = from !== undefined && isFileName(from) ? { file: from, snapshot: loadSnapshot(from) } : null;
-  const terminal = needTerminal(
+  const terminal = requireTerminal(
     options,
     'rehearse',
-    `To print what a change would do: ${sameCluster(['plan', 'CHANGE'], options)}`,
+    `To print what a change would do: ${formatCommandLine(['plan', 'CHANGE'], options)}`,
   );
-  const named = given ? options : optionsNaming(from, options);
+  const named = given ? options : withNamedTarget(from, options);
   const snapshot = given?.snapshot ?? (await takeSnapshot(named));
   refuseUnfit(snapshot, options.spare ?? []);
   const file = given?.file ?? keep(snapshot);
-  const stored = replay(snapshot);
+  const stored = replaySnapshot(snapshot);
   const real = await withPoll(stored, (view) => view);
   const lock = await readLock(stored.parts.inventory, real, stored.read);
 
@@ -115,30 +115,30 @@ const rehearse = async ({
   ]);
   // An exit removes the copy; a signal that nobody handles would leave it.
   const giveUp = () => process.exit(exitCode.unfinished);
-  for (const signal of signals) process.on(signal, giveUp);
+  for (const signal of stopSignals) process.on(signal, giveUp);
   const { demo, cluster } = await startRehearsal(real, options);
   try {
     const unlike = [
-      ...(await onceSettled(
-        () => withPoll(cluster.inventory, (copy) => differences(real, copy)),
+      ...(await compareUntilSettled(
+        () => withPoll(cluster.inventory, (copy) => describeDifferences(real, copy)),
         (delay) => setTimeout(delay),
       )),
       ...(isLocked(lock) ? ['  its lock is free'] : []),
     ];
     if (unlike.length > 0) {
-      print('The copy differs from the real cluster:', ...folded(unlike));
-      if (!(await agrees('Rehearse anyway?'))) return exitCode.unfinished;
+      print('The copy differs from the real cluster:', ...wrapForTerminal(unlike));
+      if (!(await askYesNo('Rehearse anyway?'))) return exitCode.unfinished;
     }
     // These logs name real hosts, so `history` must never find them.
     process.env.XDG_STATE_HOME = dirname(demo.configFile);
-    for (const signal of signals) process.off(signal, giveUp);
+    for (const signal of stopSignals) process.off(signal, giveUp);
     return await openConsole(cluster, terminal, {
       faults: demo.faults,
       resume: null,
       onLeave: () => {
         const folder = journalFolder();
         const logs = listJournals(folder).map((run) => loadJournal(folder, run)?.entries ?? []);
-        print(...folded(rehearsalSummary(logs, file, named)));
+        print(...wrapForTerminal(rehearsalSummary(logs, file, named)));
         return demo.stop();
       },
     });

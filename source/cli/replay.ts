@@ -1,7 +1,7 @@
 import { systemClock } from '../disk/clock.ts';
-import { inventoryOf } from '../disk/inventory.ts';
-import { lockIn, pollIn, readingIn } from '../snapshot/answers.ts';
-import { type Snapshot, takenAt } from '../snapshot/format.ts';
+import { buildInventory } from '../disk/inventory.ts';
+import { restoreLockOutcome, restorePoll, restoreReading } from '../snapshot/answers.ts';
+import { formatSnapshotTime, type Snapshot } from '../snapshot/format.ts';
 import type { Connections } from './connect.ts';
 
 /** Throws. It stands in for every function that would change a snapshot's cluster. */
@@ -10,7 +10,7 @@ export const refuseChange = (): never => {
 };
 
 /** Returns connections whose hosts answer from a snapshot, while time stands still. There is no SSH behind them. */
-export const replay = (snapshot: Snapshot): Connections => {
+export const replaySnapshot = (snapshot: Snapshot): Connections => {
   const storedHost = (id: string) => {
     const host = snapshot.hosts.find(({ address }) => address === id);
     if (host === undefined) throw new RangeError(`${id} is not in the snapshot`);
@@ -23,12 +23,12 @@ export const replay = (snapshot: Snapshot): Connections => {
   return {
     parts: {
       inventory: {
-        ...inventoryOf(snapshot.cluster, { hosts, readOnly: true, color: 'cyan' }),
-        copy: { kind: 'snapshot', takenAt: takenAt(snapshot), events: snapshot.events },
+        ...buildInventory(snapshot.cluster, { hosts, readOnly: true, color: 'cyan' }),
+        copy: { kind: 'snapshot', takenAt: formatSnapshotTime(snapshot), events: snapshot.events },
       },
       clock: { ...systemClock, now: () => 0, wall: () => Date.parse(snapshot.at) },
       pollerOf: ({ address }) => {
-        const [poll, reading] = [pollIn(storedHost(address)), readingIn(storedHost(address))];
+        const [poll, reading] = [restorePoll(storedHost(address)), restoreReading(storedHost(address))];
         return {
           poll: async () => poll,
           read: async () => reading,
@@ -39,7 +39,7 @@ export const replay = (snapshot: Snapshot): Connections => {
       close: async () => {},
     },
     // Besides its polls, a read-only console reads only the lock.
-    read: (id) => ({ read: async () => lockIn(storedHost(id)) }),
+    read: (id) => ({ read: async () => restoreLockOutcome(storedHost(id)) }),
     change: refuseChange,
   };
 };

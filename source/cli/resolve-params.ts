@@ -1,23 +1,23 @@
 import { existsSync } from 'node:fs';
-import { textOf } from '../base/text/bytes.ts';
+import { decodeLossless } from '../base/text/bytes.ts';
 import type { Arguments, ScriptReader, StoredParams } from '../change/params.ts';
 import type { ChangeKind } from '../change/procedures/index.ts';
 import { procedures } from '../change/procedures/index.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { systemClock } from '../disk/clock.ts';
-import { homePath } from '../disk/files.ts';
-import { readScript, releaseIn, SCRIPT_BYTES } from '../disk/weave-script.ts';
+import { expandHome } from '../disk/files.ts';
+import { parseScriptRelease, readWeaveScript, SCRIPT_BYTES } from '../disk/weave-script.ts';
 import type { HostAddress, Inventory } from '../host/inventory.ts';
 import type { RemoteShell } from '../ports.ts';
 import { readHostCommand } from '../remote/read-host.ts';
 import { readHostAsRoot } from '../session/read-host.ts';
-import { receive } from '../session/transfer.ts';
-import { hostNamed } from './find-host.ts';
+import { receiveBytes } from '../session/transfer.ts';
+import { resolveHost } from './find-host.ts';
 
 /** Reads the weave scripts that arguments name. A word without a slash is a path only if that file exists. */
 export const scriptReader: ScriptReader = {
-  readFile: (word) => (word.includes('/') || existsSync(word) ? readScript(homePath(word)) : null),
-  identify: releaseIn,
+  readFile: (word) => (word.includes('/') || existsSync(word) ? readWeaveScript(expandHome(word)) : null),
+  identify: parseScriptRelease,
 };
 
 type ReadableCluster = {
@@ -36,15 +36,15 @@ export const resolveParams = async (
     inventory,
     view,
     scripts: scriptReader,
-    findHost: (word) => hostNamed(word, inventory, view),
+    findHost: (word) => resolveHost(word, inventory, view),
     readHost: (host, options) =>
       readHostAsRoot(read(host.address), host, readHostCommand(host, '', options), systemClock),
     fetchScript: async (host, command) => {
       let bytes = Buffer.alloc(0);
-      const problem = await receive(read(host), command, (more) => {
+      const problem = await receiveBytes(read(host), command, (more) => {
         bytes = Buffer.concat([bytes, more]);
         return bytes.length <= SCRIPT_BYTES;
       });
-      return problem === null ? { text: textOf(bytes) } : { problem };
+      return problem === null ? { text: decodeLossless(bytes) } : { problem };
     },
   });

@@ -9,7 +9,7 @@ import { openMaintenance } from '../session/change/service.ts';
 import { createLockClient } from '../session/lock/lock-client.ts';
 import type { Session } from '../session/model.ts';
 import { openSession } from '../session/session.ts';
-import { me, newName } from '../ssh/names.ts';
+import { localIdentity, newUniqueId } from '../ssh/local-identity.ts';
 import type { Cluster } from './cluster.ts';
 import { type Connections, connect } from './connect.ts';
 import { resolveParams } from './resolve-params.ts';
@@ -21,7 +21,7 @@ const hostTimeout = 5000;
  * Returns a predicate for whether the first view is complete: every peer was polled, and its host was read or takes too
  * long.
  */
-export const createIsRead = (): ((view: ClusterView, now: number) => boolean) => {
+export const createFirstReadCheck = (): ((view: ClusterView, now: number) => boolean) => {
   let polledAt: number | null = null;
   return ({ peers }, now) => {
     if (peers.some(({ host }) => host.poll === null)) return false;
@@ -44,7 +44,7 @@ export const withSession = async <T>(
  * Creates the service that plans and runs changes, with the real clock, lock client and log files. `resume`: what to
  * tell a person who wants to resume a change.
  */
-export const maintenanceServiceOf = (
+export const createChangeService = (
   { read, change }: Connections,
   session: Session,
   { hostAt, addHost }: Pick<Cluster, 'hostAt' | 'addHost'>,
@@ -53,13 +53,13 @@ export const maintenanceServiceOf = (
   openMaintenance({
     session,
     clock: systemClock,
-    lockClient: (ports) => createLockClient(ports, systemClock, newName),
+    lockClient: (ports) => createLockClient(ports, systemClock, newUniqueId),
     read,
     change,
     resolveParams: (kind, args) => resolveParams(kind, args, { ...session.snapshot(), read }),
     stranger: hostAt,
     openJournal: (run) => openJournal(journalFolder(), run),
-    ...me(),
+    ...localIdentity(),
     version: packageJson.version,
     resume,
     onAdded: addHost,

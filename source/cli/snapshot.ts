@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import packageJson from '../../package.json' with { type: 'json' };
-import { LOCK_BYTES } from '../base/limits.ts';
-import { UsageProblem } from '../base/text/problem.ts';
-import { plural } from '../base/text/words.ts';
+import { MAX_LOCK_BYTES } from '../base/limits.ts';
+import { plural } from '../base/text/formatting.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
 import { eventsOf } from '../change/describe/events.ts';
 import { recordOf } from '../change/history/record.ts';
 import { journalFolder, lastJournal } from '../disk/journal.ts';
@@ -12,16 +12,22 @@ import type { HostConfig } from '../host/inventory.ts';
 import { readLockCommand } from '../remote/lock/read.ts';
 import { quote } from '../remote/quote.ts';
 import { openSession } from '../session/session.ts';
-import { anonymous } from '../snapshot/anonymous.ts';
+import { anonymizeSnapshot } from '../snapshot/anonymize.ts';
 import { storedFacts, storedLock, storedReport } from '../snapshot/answers.ts';
 import { SNAPSHOT_FORMAT, SNAPSHOT_SCHEMA, type Snapshot, type SnapshotHost } from '../snapshot/format.ts';
-import { safeToShare } from '../snapshot/secrets.ts';
-import { optionsNaming, theCluster } from './choose-cluster.ts';
-import { type Connections, connect, sayWaiting } from './connect.ts';
+import { removeSecrets } from '../snapshot/remove-secrets.ts';
+import { loadCluster, withNamedTarget } from './choose-cluster.ts';
+import { type Connections, connect, printWaitNotice } from './connect.ts';
 import { exitCode } from './exit-code.ts';
-import { type CommandLine, type CommonOptions, clusterOptions, displayOptions, number } from './options.ts';
-import { refuseChange, replay } from './replay.ts';
-import { agrees, needTerminal, print, terminalOf } from './terminal.ts';
+import {
+  addCommonOptions,
+  addDisplayOptions,
+  type CommandLine,
+  type CommonOptions,
+  numberParser,
+} from './options.ts';
+import { refuseChange, replaySnapshot } from './replay.ts';
+import { askYesNo, detectTerminal, print, requireTerminal } from './terminal.ts';
 
 type Options = CommonOptions & {
   readonly output: string;
@@ -31,14 +37,14 @@ type Options = CommonOptions & {
 
 /** Registers `snapshot`, which saves the state of a cluster in a file, and `open`, which shows such a file. */
 export const snapshotCommands = ({ program, start }: CommandLine): void => {
-  clusterOptions(program.command('snapshot'))
+  addCommonOptions(program.command('snapshot'))
     .description('save the state of the cluster, without secrets')
     .argument('[HOST]', 'any peer, or a cluster of the config file')
     .requiredOption('-o, --output <FILE>', 'a new file')
-    .option('--watch <SECONDS>', 'first collect events for so long', number('SECONDS', 1, 86_400, true))
+    .option('--watch <SECONDS>', 'first collect events for so long', numberParser('SECONDS', 1, 86_400, true))
     .option('--anonymous', 'replace names and addresses')
     .action((host: string | undefined, options: Options) => start(runSnapshot, { ...options, host }));
-  displayOptions(program.command('open'))
+  addDisplayOptions(program.command('open'))
     .description('look at a snapshot; needs no host')
     .argument('<FILE>', 'a snapshot')
     .action((file: string, options: CommonOptions) => start(runOpen, { ...options, file }));
@@ -52,7 +58,7 @@ const recordHost = async (peer: HostConfig, { parts, read }: Connections): Promi
   const [poll, reading, lock] = await Promise.all([
     poller.poll(),
     poller.read(),
-    read(address).read(readLockCommand(peer), { maxBytes: LOCK_BYTES }),
+    read(address).read(readLockCommand(peer), { maxBytes: MAX_LOCK_BYTES }),
   ]);
   return {
     address,
@@ -65,14 +71,14 @@ const recordHost = async (peer: HostConfig, { parts, read }: Connections): Promi
 
 /** Collects events for `seconds`, then reads every host once. Returns the snapshot, with secrets removed. */
 export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise<Snapshot> => {
-  const { inventory } = await theCluster(options);
+  const { inventory } = await loadCluster(options);
   const connections = await connect(inventory);
   const change = recordOf(lastJournal(journalFolder(), inventory.cluster));
   const session = seconds > 0 ? openSession(connections.parts) : null;
-  if (session) sayWaiting(`Collecting events for ${seconds} s.`);
+  if (session) printWaitNotice(`Collecting events for ${seconds} s.`);
   await sleep(seconds * 1000);
   const recorded = Promise.all(inventory.hosts.map((peer) => recordHost(peer, connections)));
-  return safeToShare({
+  return removeSecrets({
     format: SNAPSHOT_FORMAT,
     schema: SNAPSHOT_SCHEMA,
     version: packageJson.version,
@@ -98,20 +104,20 @@ const describeContents = ({ cluster, hosts, events }: Snapshot, isAnonymous: boo
 const runSnapshot = async (options: Options & { readonly host: string | undefined }): Promise<number> => {
   const { output, host, anonymous: isAnonymous = false } = options;
   if (existsSync(output)) throw new UsageProblem(`${output} exists already. Name a new file.`);
-  const taken = await takeSnapshot(optionsNaming(host, options), options.watch);
+  const taken = await takeSnapshot(withNamedTarget(host, options), options.watch);
   print(...describeContents(taken, isAnonymous));
-  if (terminalOf(process, options).interactive && !(await agrees(`Write ${output}?`))) {
+  if (detectTerminal(process, options).interactive && !(await askYesNo(`Write ${output}?`))) {
     print('Nothing was written.');
     return exitCode.unfinished;
   }
-  saveSnapshot(output, isAnonymous ? anonymous(taken) : taken);
+  saveSnapshot(output, isAnonymous ? anonymizeSnapshot(taken) : taken);
   print(`Saved. To look at it: weave-console open ${quote(output)}`);
   return exitCode.done;
 };
 
 const runOpen = async ({ file, ...options }: CommonOptions & { readonly file: string }): Promise<number> => {
-  const connections = replay(loadSnapshot(file));
-  const terminal = needTerminal(
+  const connections = replaySnapshot(loadSnapshot(file));
+  const terminal = requireTerminal(
     options,
     'open',
     `To print the state: weave-console status --snapshot ${quote(file)}`,

@@ -1,25 +1,25 @@
 import { Option } from 'commander';
-import { withNaming } from '../base/text/commands.ts';
+import { addClusterOptions } from '../base/text/printed-commands.ts';
 import { width } from '../base/text/width.ts';
 import type { Clock } from '../base/time.ts';
 import { addPeer } from '../change/procedures/add.ts';
 import { runningChange } from '../change/procedures/index.ts';
 import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
-import { describeQuorum, describeRow, nameOf } from '../cluster/describe/describe.ts';
+import { describeQuorum, describeRow, hostDisplayName } from '../cluster/describe/peer-status.ts';
 import { systemClock } from '../disk/clock.ts';
 import { loadSnapshot } from '../disk/snapshot-file.ts';
 import { type Finding, fixCommand, remedyLines } from '../findings/finding.ts';
-import { describeHealth, findingsOf } from '../findings/index.ts';
+import { collectFindings, describeHealth } from '../findings/index.ts';
 import { statusDocument } from '../findings/status-document.ts';
 import { isLocked, type LockView, lockDocument, lockLine, remedyNow } from '../session/change/lock-view.ts';
 import type { ClusterEvent, Session } from '../session/model.ts';
-import { theCluster } from './choose-cluster.ts';
+import { loadCluster } from './choose-cluster.ts';
 import { type Connections, connect, withPoll } from './connect.ts';
-import { statusCode } from './exit-code.ts';
+import { statusExitCode } from './exit-code.ts';
 import { readLock } from './lock.ts';
-import { type CommandLine, type CommonOptions, clusterOptions } from './options.ts';
-import { replay } from './replay.ts';
-import { createIsRead, withSession } from './session.ts';
+import { addCommonOptions, type CommandLine, type CommonOptions } from './options.ts';
+import { replaySnapshot } from './replay.ts';
+import { createFirstReadCheck, withSession } from './session.ts';
 import { print, untilStopped } from './terminal.ts';
 
 type Options = CommonOptions & {
@@ -31,7 +31,7 @@ type Options = CommonOptions & {
 
 /** Registers `status`, which prints the state of the cluster as text or JSON, once or continuously. */
 export const statusCommand = ({ program, start }: CommandLine): void => {
-  clusterOptions(program.command('status'))
+  addCommonOptions(program.command('status'))
     .description('print the state of the cluster')
     .addOption(new Option('--once', 'check once (default without a terminal)').conflicts('watch'))
     .option('--watch', 'go on, and print what changes')
@@ -49,8 +49,9 @@ export const statusCommand = ({ program, start }: CommandLine): void => {
 
 const runStatus = async (options: Options): Promise<number> => {
   const { once = false, json = false } = options;
-  if (options.snapshot !== undefined) return printStatus(replay(loadSnapshot(options.snapshot)), json);
-  const { inventory } = await theCluster(options);
+  if (options.snapshot !== undefined)
+    return printStatus(replaySnapshot(loadSnapshot(options.snapshot)), json);
+  const { inventory } = await loadCluster(options);
   const isWatch = options.watch ?? (!once && !json && process.stdout.isTTY === true);
   if (!isWatch) return printStatus(await connect(inventory), json);
   const stopped = untilStopped();
@@ -67,7 +68,7 @@ const formatTable = (rows: readonly (readonly string[])[]): readonly string[] =>
 
 const findingLines = (finding: Finding, view: ClusterView, lock: LockView): readonly string[] => {
   const { severity, title, because, fix, blocked } = finding;
-  const remedy = remedyNow(lock, finding, (id) => nameOf(view, id), {
+  const remedy = remedyNow(lock, finding, (id) => hostDisplayName(view, id), {
     see: 'weave-console lock',
     resume: 'weave-console resume',
   });
@@ -78,14 +79,14 @@ const findingLines = (finding: Finding, view: ClusterView, lock: LockView): read
     ...remedyLines(finding, remedy).map((text) => `  ${text}`),
     ...(fix && !isLocked(lock) ? [`  fix: ${fixCommand(fix)}`] : []),
     ...(blocked && !isLocked(lock) ? [`  blocked now: ${blocked}`] : []),
-  ].map((line) => withNaming(line, view.naming));
+  ].map((line) => addClusterOptions(line, view.naming));
 };
 
 const statusPage = (view: ClusterView, lock: LockView): readonly string[] => [
   `${view.cluster}: ${describeHealth(view).text}`,
   describeQuorum(view).text,
-  withNaming(
-    lockLine(lock, (id) => nameOf(view, id)),
+  addClusterOptions(
+    lockLine(lock, (id) => hostDisplayName(view, id)),
     view.naming,
   ),
   '',
@@ -96,7 +97,7 @@ const statusPage = (view: ClusterView, lock: LockView): readonly string[] => [
       return [name, address, state.text, links, share, files.text, peer.version ?? '-'];
     }),
   ]),
-  ...findingsOf(view).flatMap((finding) => findingLines(finding, view, lock)),
+  ...collectFindings(view).flatMap((finding) => findingLines(finding, view, lock)),
 ];
 
 const formatJson = (view: ClusterView, lock: LockView, clock: Clock, space?: number): string => {
@@ -121,7 +122,7 @@ const printStatus = (connections: Connections, asJson: boolean): Promise<number>
     const lock = await readLock(inventory, polled, read);
     const view = { ...polled, change: runningAdd(lock) };
     print(...(asJson ? [formatJson(view, lock, clock, 2)] : statusPage(view, lock)));
-    return statusCode(view, lockDocument(lock).state);
+    return statusExitCode(view, lockDocument(lock).state);
   });
 
 /** Formats an event: `2026-11-22T12:00:00.000Z 10.0.0.11: ...` */
@@ -136,12 +137,13 @@ const lockInterval = 10_000;
  * stops it.
  */
 const watchStatus = (session: Session, read: Connections['read'], asJson: boolean): (() => void) => {
-  const isRead = createIsRead();
+  const isRead = createFirstReadCheck();
   let lock: LockView | null = null;
   let lockReadAt = Number.NEGATIVE_INFINITY;
   let printedAt: number | null = null;
   let lastEvent = 0;
-  const describeLock = (view: LockView) => lockLine(view, (id) => nameOf(session.snapshot().view, id));
+  const describeLock = (view: LockView) =>
+    lockLine(view, (id) => hostDisplayName(session.snapshot().view, id));
   const update = (): void => {
     const { inventory, view, events, now } = session.snapshot();
     if (printedAt === null && !isRead(view, now)) return;

@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { UsageProblem } from '../base/text/problem.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
 import { exitCode } from './exit-code.ts';
 import type { CommonOptions } from './options.ts';
 
@@ -22,7 +22,7 @@ type ProcessLike = {
 type Display = Pick<CommonOptions, 'color' | 'ascii' | 'bell'>;
 
 /** Detects what the terminal can do. It is decided here once, because libraries decide it differently. */
-export const terminalOf = ({ env, stdin, stdout }: ProcessLike, options: Display): Terminal => {
+export const detectTerminal = ({ env, stdin, stdout }: ProcessLike, options: Display): Terminal => {
   const locale = env.LC_ALL || env.LC_CTYPE || env.LANG || '';
   return {
     interactive: stdin.isTTY === true && stdout.isTTY === true && env.TERM !== 'dumb',
@@ -37,8 +37,8 @@ export const terminalOf = ({ env, stdin, stdout }: ProcessLike, options: Display
  * Returns the terminal, or throws UsageProblem if there is none. `what` names the command; `instead` says what works
  * without one.
  */
-export const needTerminal = (options: Display, what: string, instead: string): Terminal => {
-  const terminal = terminalOf(process, options);
+export const requireTerminal = (options: Display, what: string, instead: string): Terminal => {
+  const terminal = detectTerminal(process, options);
   if (!terminal.interactive) throw new UsageProblem(`${what} needs a terminal. ${instead}`);
   return terminal;
 };
@@ -52,7 +52,10 @@ export const print = (...lines: readonly string[]): void => {
  * Wraps lines between words, since a terminal would break inside a word. A command stays one line, so that it can be
  * copied.
  */
-export const folded = (lines: readonly string[], columns = process.stdout.columns): readonly string[] =>
+export const wrapForTerminal = (
+  lines: readonly string[],
+  columns = process.stdout.columns,
+): readonly string[] =>
   lines.flatMap((line) => {
     if (!columns || line.length <= columns || /^ *weave-console /.test(line)) return line;
     const indent = line.search(/\S|$/);
@@ -62,7 +65,7 @@ export const folded = (lines: readonly string[], columns = process.stdout.column
   });
 
 /** The signals that end the program. */
-export const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+export const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
  * Resolves with the exit code at SIGINT, SIGTERM or SIGHUP, or if nobody reads the output any more. It goes on
@@ -70,18 +73,18 @@ export const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
  */
 export const untilStopped = (): Promise<number> =>
   new Promise((resolve) => {
-    for (const signal of signals) process.on(signal, () => resolve(exitCode.unfinished));
+    for (const signal of stopSignals) process.on(signal, () => resolve(exitCode.unfinished));
     process.stdout.on('error', () => resolve(exitCode.unfinished));
   });
 
 /** Prints lines and returns exit code 0, for a command whose whole work is to print. */
-export const doneWith = (...lines: readonly string[]): number => {
+export const printAndSucceed = (...lines: readonly string[]): number => {
   print(...lines);
   return exitCode.done;
 };
 
 /** Asks a yes/no question in the terminal. The default, Ctrl-C and Ctrl-D mean no. */
-export const agrees = async (question: string): Promise<boolean> => {
+export const askYesNo = async (question: string): Promise<boolean> => {
   const lines = createInterface({ input: process.stdin, output: process.stdout });
   const answer = await lines.question(`${question} [y/N] `).catch(() => '');
   lines.close();

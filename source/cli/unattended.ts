@@ -3,7 +3,7 @@ import { withNames } from '../change/describe/titles.ts';
 import { openChecks } from '../change/engine/evaluate-step.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import type { ActiveChange, ChangeState, HumanEvent } from '../session/change/model.ts';
-import { until } from '../session/emitter.ts';
+import { waitUntil } from '../session/emitter.ts';
 import { exitCode } from './exit-code.ts';
 import { leftChange } from './left-change.ts';
 import { print } from './terminal.ts';
@@ -77,12 +77,12 @@ export const runUnattended = async (
     return null;
   };
   const stopped = stop.then((code): Exit => ({ code }));
-  const { code, lines = [] } = await until(change, act, stopped);
+  const { code, lines = [] } = await waitUntil(change, act, stopped);
   const isSettled = () => {
     const { run } = change.snapshot();
     return run.ended !== null || run.phases[run.at]?.phase !== 'running' || null;
   };
-  await until(change, isSettled);
+  await waitUntil(change, isSettled);
   change.send({ kind: 'pause' });
   await change.ended;
   print(...leftChange({ model: change.snapshot(), isLocking: false }, null).lines, ...lines);

@@ -1,20 +1,20 @@
-import { withList, withVariable } from '../host/files/environment-edit.ts';
+import { withPeerList, withVariable } from '../host/files/environment-edit.ts';
 import {
+  applyEdits,
   type Directive,
-  edited,
-  placeText,
+  formatLocation,
+  referencedVariable,
+  splitUnitWords,
   type TextEdit,
-  variableIn,
   type WeaveCall,
   type Word,
-  wordsIn,
 } from '../host/files/unit-directives.ts';
 import type { HostFacts } from '../host/host-facts.ts';
 import { unitTexts } from '../host/predicted-facts.ts';
-import { launchOfContainer, type RunningLaunch } from '../host/startup/running-launch.ts';
-import { DEFAULT_VARIABLE, type Startup, startupOf } from '../host/startup/startup.ts';
+import { type RunningLaunch, reconstructLaunch } from '../host/startup/container-launch.ts';
+import { analyzeStartup, DEFAULT_VARIABLE, type Startup } from '../host/startup/startup.ts';
 import { PLAIN_WORD, parseArguments } from '../weave/launch-arguments.ts';
-import { ownPath } from './layout.ts';
+import { pathOnHost } from './host-layout.ts';
 
 // Plans the file edits after which a host launches weave with the complete list of peers from an environment file. All facts
 // here must come from `withSecretsRevealed`.
@@ -43,7 +43,7 @@ export const containerLaunch = ({
   });
   return words.length === 0
     ? null
-    : { ...launchOfContainer(words, hostname), environment: new Map(environment) };
+    : { ...reconstructLaunch(words, hostname), environment: new Map(environment) };
 };
 
 /** The variables of the container that the weave script passes on as they are. */
@@ -136,10 +136,10 @@ const launchEdits = (
   const { directive, verb, words } = launch;
   const { mode, options, variables, holders, directives } = startup;
   const holdsPeers = (name: string) =>
-    parseArguments(wordsIn(variables.get(name)?.value ?? '')).every(({ option }) => option === null) &&
+    parseArguments(splitUnitWords(variables.get(name)?.value ?? '')).every(({ option }) => option === null) &&
     variables.get(name)?.value;
   const peers = parseArguments(words).flatMap(({ option, value, words: own }) => {
-    const name = variableIn(value);
+    const name = referencedVariable(value);
     return option === null && (name === undefined || (name !== variable && holdsPeers(name))) ? own : [];
   });
   const inOneFile = directives.every(
@@ -160,7 +160,7 @@ const launchEdits = (
 
 /** The edits that delete a variable from an `Environment=` line, so that only the environment file sets it. */
 const assignmentEdits = (directive: Directive, variable: string): readonly TextEdit[] => {
-  const words = wordsIn(directive.value);
+  const words = splitUnitWords(directive.value);
   const own = words.filter(({ text }) => text.startsWith(`${variable}=`));
   return own.length === words.length ? [removal(directive)] : own.map((word) => withoutWord(directive, word));
 };
@@ -169,12 +169,12 @@ const assignmentEdits = (directive: Directive, variable: string): readonly TextE
  * Returns the files with which a host takes the peers in `list` from its environment file, or what the user must do by
  * hand. `usual` is the variable that has the list on the other hosts.
  */
-export const adoptionOf = (
+export const planAdoption = (
   facts: HostFacts,
   list: readonly string[],
   usual: string | null,
 ): Adoption | ByHand => {
-  const startup = startupOf(facts);
+  const startup = analyzeStartup(facts);
   const { list: source, launch, directives, files, variables, holders } = startup;
   const { file, setup } = facts;
   if (source.kind === 'no-unit') return adoptFromContainer(facts, list);
@@ -184,7 +184,7 @@ export const adoptionOf = (
   const text = file.content?.reveal() ?? '';
   const moved =
     inUnit && source.variable ? withVariable(text, variable, variables.get(variable)?.value ?? '') : text;
-  const environment = withList(moved, list, variable);
+  const environment = withPeerList(moved, list, variable);
   if (environment === null)
     return { byHand: `${variable} has special characters. Write the list into ${file.name} by hand` };
   const isRead = files.includes(file);
@@ -197,14 +197,14 @@ export const adoptionOf = (
   const unit = unitTexts(facts).find(({ name }) => name === anchor.path);
   if (unit === undefined || (inUnit && source.variable && !assigned))
     return {
-      byHand: `${placeText(launch.directive)} must pass $${variable} from an environment file to weave launch. Change that by hand`,
+      byHand: `${formatLocation(launch.directive)} must pass $${variable} from an environment file to weave launch. Change that by hand`,
     };
   const edits = [
     ...(isRead
       ? []
-      : [insertion(offsetsOf(anchor).start, `EnvironmentFile=${ownPath(file.name, setup?.root)}\n`)]),
+      : [insertion(offsetsOf(anchor).start, `EnvironmentFile=${pathOnHost(file.name, setup?.root)}\n`)]),
     ...(assigned?.path === anchor.path ? assignmentEdits(assigned, variable) : []),
     ...(launch.directive.path === anchor.path ? launchEdits(facts, startup, launch, variable) : []),
   ];
-  return { environment, unit: { name: unit.name, text: edited(unit.text, edits) } };
+  return { environment, unit: { name: unit.name, text: applyEdits(unit.text, edits) } };
 };

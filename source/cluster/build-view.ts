@@ -2,26 +2,37 @@ import { memoize } from '../base/memoize.ts';
 import type { Millis } from '../base/time.ts';
 import { currentReport, type HostState } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
-import { reportedState, silentState } from '../host/peer-state.ts';
+import { stateFromReport, stateWithoutReport } from '../host/peer-state.ts';
 import { upgradeProgress } from '../host/release.ts';
-import { type PeerName, voteOf } from '../weave/peer-report.ts';
+import { ipamStatus, type PeerName } from '../weave/peer-report.ts';
 import { type ClusterView, changesMembers, type PeerView, type RunningChange } from './cluster-view.ts';
-import { answering, type Reported } from './ipam/owners.ts';
+import { currentReports, type HostReport } from './ipam/owners.ts';
 import { ipamConsensus, meshMajority } from './ipam/quorum.ts';
 import { type RingVersion, readAddressSpace, separateClusters } from './ipam/ring.ts';
-import { ringConflicts } from './ipam/ring-conflicts.ts';
-import { endsDisagree, followPendingLinks, groupsOf, type ReportedLinks, reportedLinks } from './links.ts';
-import { hostsByEntry } from './members/hosts-by-entry.ts';
+import { findRingConflicts } from './ipam/ring-conflicts.ts';
+import {
+  findConnectedGroups,
+  hasOneSidedLink,
+  type ReportedLinks,
+  reportedLinks,
+  trackPendingLinks,
+} from './link-states.ts';
+import { createEntryResolver } from './members/entry-resolver.ts';
 import { findMembers, isFresh } from './members/members.ts';
-import { newcomersIn, notOutvoted } from './members/newcomers.ts';
-import { inOtherClusters } from './members/other-clusters.ts';
+import { findNewcomers, overruleNewcomers } from './members/newcomers.ts';
+import { findForeignHosts } from './members/other-clusters.ts';
 import { buildPeerDirectory, type PeerDirectory } from './members/peer-directory.ts';
-import { removedPeers, returnedPeers } from './members/removed.ts';
+import { findRemovedPeers, findReturnedPeers } from './members/removed-peers.ts';
 import { findMissingLinks } from './missing-links.ts';
-import { notInConfig } from './rules/lists.ts';
-import { clusterNow, problems, type Rule } from './rules/rule.ts';
-import { atBoot, drifts, passwordInUse, sameRules } from './rules/same.ts';
-import { trustedHosts } from './trusted-hosts.ts';
+import {
+  consistencyRules,
+  driftRules,
+  passwordInUseRule,
+  startAtBootRule,
+} from './rules/consistency-rules.ts';
+import { findUnconfiguredPeers } from './rules/peer-list-rules.ts';
+import { createRuleContext, failedResults, type Rule } from './rules/rule.ts';
+import { dropUntrustedAnswers } from './trusted-hosts.ts';
 
 type Options = {
   readonly now: Millis;
@@ -34,7 +45,7 @@ type Options = {
 const SETTLING: Millis = 10_000;
 
 /** Rules that judge each host by itself, not by the majority. */
-const BY_ITSELF: readonly Rule[] = [atBoot, passwordInUse];
+const BY_ITSELF: readonly Rule[] = [startAtBootRule, passwordInUseRule];
 
 /**
  * Builds the view of a cluster from the latest polls and readings of its hosts. It runs at each refresh, so it must be
@@ -48,11 +59,11 @@ export function buildView(
   const memory = previous?.memory;
   const target = change?.target ?? null;
 
-  const { hosts: known, duplicates } = trustedHosts(hosts);
-  const hostOf = hostsByEntry(known);
-  const elsewhere = inOtherClusters(known, hostOf);
+  const { hosts: known, duplicates } = dropUntrustedAnswers(hosts);
+  const hostOf = createEntryResolver(known);
+  const elsewhere = findForeignHosts(known, hostOf);
   const ours = known.filter(({ peer }) => !elsewhere.has(peer.address));
-  const removed = removedPeers(ours, hostOf).filter(({ address }) => !elsewhere.has(address));
+  const removed = findRemovedPeers(ours, hostOf).filter(({ address }) => !elsewhere.has(address));
   const listed = findMembers(ours, hostOf, removed, { before: memory?.members ?? null, change });
   const members = ours.filter(({ peer }) => listed.members.has(peer.address));
   const outside = known.filter(
@@ -60,10 +71,12 @@ export function buildView(
   );
 
   const directory = buildPeerDirectory(members, memory?.directory);
-  const reports = reuseIfUnchanged(answering(members), previous?.reports);
+  const reports = reuseIfUnchanged(currentReports(members), previous?.reports);
   const reported = linksByPeer(reports, directory);
-  const stopped = members.filter((host) => silentState(host) === 'stopped').map(({ peer }) => peer.address);
-  const groups = groupsOf(directory.ids, reported, new Set(stopped));
+  const stopped = members
+    .filter((host) => stateWithoutReport(host) === 'stopped')
+    .map(({ peer }) => peer.address);
+  const groups = findConnectedGroups(directory.ids, reported, new Set(stopped));
   const faults = [...reported.values()]
     .flatMap((links) => links.faults)
     .filter((fault) => fault.to !== null || !elsewhere.has(hostOf(fault.address) ?? ''));
@@ -71,19 +84,21 @@ export function buildView(
   const space = readAddressSpace(reports);
   const clusters = separateClusters(space.rings, groups, faults);
   const isSplit = clusters.length > 1 || faults.some(({ fault }) => fault === 'seeded-apart');
-  const rings = ringConflicts(clusters, { hosts: members, directory, groups, now }, memory?.differences);
+  const rings = findRingConflicts(clusters, { hosts: members, directory, groups, now }, memory?.differences);
 
   // A host that joins or leaves differs for a while, so rules know nothing about it.
   const passing = changesMembers(change) ? target : null;
   const stable = members.filter(({ peer }) => peer.address !== passing);
-  const cluster = clusterNow(stable, hostOf, passing);
+  const cluster = createRuleContext(stable, hostOf, passing);
   // Before there is a cluster, weave should start at boot nowhere.
-  const rules = isFresh(ours) ? sameRules.filter((rule) => rule !== atBoot) : sameRules;
-  const newcomers = newcomersIn(reports);
+  const rules = isFresh(ours)
+    ? consistencyRules.filter((rule) => rule !== startAtBootRule)
+    : consistencyRules;
+  const newcomers = findNewcomers(reports);
   const resultsOf = (rule: Rule) =>
-    notOutvoted(rule.check(cluster, directory.ids), BY_ITSELF.includes(rule) ? [] : newcomers);
+    overruleNewcomers(rule.check(cluster, directory.ids), BY_ITSELF.includes(rule) ? [] : newcomers);
   const results = new Map(rules.map((rule) => [rule.id, resultsOf(rule)]));
-  const missingInConfig = notInConfig(cluster, directory.ids);
+  const missingInConfig = findUnconfiguredPeers(cluster, directory.ids);
 
   const missingLinks = findMissingLinks(reports, reported, target);
   const peers = buildPeerViews(members, directory, reported, { results, clusters, missingLinks });
@@ -113,17 +128,19 @@ export function buildView(
     duplicates,
     missingInConfig,
     removed,
-    returned: returnedPeers(removed, reports, steady),
+    returned: findReturnedPeers(removed, reports, steady),
     outside,
     elsewhere,
     change,
     memory: {
       members: listed.known,
       directory,
-      pending: followPendingLinks(members, reported, memory?.pending),
+      pending: trackPendingLinks(members, reported, memory?.pending),
       differences: rings.differences,
       settled:
-        settled && now - settled.at < SETTLING && lacksLinks && endsDisagree(reported) ? settled : undefined,
+        settled && now - settled.at < SETTLING && lacksLinks && hasOneSidedLink(reported)
+          ? settled
+          : undefined,
       beforeChange: change === null ? undefined : previous?.change ? memory?.beforeChange : previous,
     },
   };
@@ -131,16 +148,16 @@ export function buildView(
 
 /** Returns the earlier list if no report changed, so that what was cached for it stays valid. */
 const reuseIfUnchanged = (
-  reports: readonly Reported[],
-  before: readonly Reported[] = [],
-): readonly Reported[] =>
+  reports: readonly HostReport[],
+  before: readonly HostReport[] = [],
+): readonly HostReport[] =>
   reports.length === before.length &&
   reports.every(({ id, report }, at) => before[at]?.id === id && before[at].report === report)
     ? before
     : reports;
 
 const linksByPeer = memoize(
-  (reports: readonly Reported[], directory: PeerDirectory): ReadonlyMap<HostAddress, ReportedLinks> =>
+  (reports: readonly HostReport[], directory: PeerDirectory): ReadonlyMap<HostAddress, ReportedLinks> =>
     new Map(reports.map(({ id, report }) => [id, reportedLinks(report, id, directory)])),
 );
 
@@ -163,9 +180,9 @@ function buildPeerViews(
   const isUpgrading = upgradeProgress(members.flatMap(({ lastReport }) => lastReport?.report ?? [])) !== null;
   const seenBy = (id: HostAddress) => observersByPeer(reported, directory).get(id) ?? [];
   const atFault = new Set(missingLinks.flatMap((link) => link.atFault));
-  const differing = drifts
+  const differing = driftRules
     .filter(({ kind }) => kind !== 'version' || !isUpgrading)
-    .map(({ rule, kind }) => ({ kind, found: problems(results.get(rule.id) ?? []) }));
+    .map(({ rule, kind }) => ({ kind, found: failedResults(results.get(rule.id) ?? []) }));
   return members.map((host): PeerView => {
     const id = host.peer.address;
     const report = currentReport(host);
@@ -182,13 +199,13 @@ function buildPeerViews(
     return {
       id,
       host,
-      state: report ? reportedState(report, !atFault.has(id)) : (silentState(host) ?? 'unseen'),
+      state: report ? stateFromReport(report, !atFault.has(id)) : (stateWithoutReport(host) ?? 'unseen'),
       nickname: likely?.nickname || null,
       name: ref?.name ?? null,
       version: (report ?? host.lastReport?.report)?.version || null,
       links: { established, expected },
       reported: links,
-      ipam: { ...voteOf(report), owned: share?.size ?? null, share: share?.share ?? null },
+      ipam: { ...ipamStatus(report), owned: share?.size ?? null, share: share?.share ?? null },
       drift: [
         ...new Set(
           differing.filter(({ found }) => found.some((one) => one.host === id)).map(({ kind }) => kind),

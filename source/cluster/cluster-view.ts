@@ -3,18 +3,18 @@ import type { Millis } from '../base/time.ts';
 import type { HostState } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import type { PeerState } from '../host/peer-state.ts';
-import type { PeerName, Vote } from '../weave/peer-report.ts';
-import type { Reported } from './ipam/owners.ts';
+import type { IpamStatus, PeerName } from '../weave/peer-report.ts';
+import type { HostReport } from './ipam/owners.ts';
 import type { AddressSpace, RingVersion } from './ipam/ring.ts';
-import type { Differences, RingConflict } from './ipam/ring-conflicts.ts';
-import type { LinkFault, PendingLinks, ReportedLinks } from './links.ts';
-import type { Elsewhere } from './members/other-clusters.ts';
+import type { RingConflict, RingDifferenceTimes } from './ipam/ring-conflicts.ts';
+import type { LinkFault, PendingLinks, ReportedLinks } from './link-states.ts';
+import type { ForeignHosts } from './members/other-clusters.ts';
 import type { PeerDirectory } from './members/peer-directory.ts';
-import type { Removed, Returned } from './members/removed.ts';
+import type { RemovedPeer, ReturnedPeer } from './members/removed-peers.ts';
 import type { MissingLink } from './missing-links.ts';
-import type { NotInConfig } from './rules/lists.ts';
-import type { Result } from './rules/rule.ts';
-import type { DriftKind } from './rules/same.ts';
+import type { DriftKind } from './rules/consistency-rules.ts';
+import type { UnconfiguredPeers } from './rules/peer-list-rules.ts';
+import type { RuleResult } from './rules/rule.ts';
 
 /** A change that runs now, on this console or another one. */
 export type RunningChange = {
@@ -44,7 +44,7 @@ export type PeerView = {
   readonly links: { readonly established: number; readonly expected: number };
   /** What it says about the other peers; null if it gives no report. */
   readonly reported: ReportedLinks | null;
-  readonly ipam: Vote & {
+  readonly ipam: IpamStatus & {
     /** Addresses that it owns; null if not known. */
     readonly owned: number | null;
     /** 0..1 of the range; null if not known, or if no addresses are allocated. */
@@ -57,7 +57,7 @@ export type PeerView = {
 };
 
 /** The cluster-wide state of the election that first divides the addresses. Weave needs its quorum only this once. */
-export type IpamConsensus = Omit<Vote, 'phase'> & {
+export type IpamConsensus = Omit<IpamStatus, 'phase'> & {
   readonly phase: 'ready' | 'idle' | 'awaiting-consensus' | 'priming' | 'split' | 'unknown';
 };
 
@@ -74,7 +74,7 @@ export type MeshMajority = {
   /** The number of members that gave a report. */
   readonly answering: number;
   /** Whether the largest group is a majority. It is `lost` only if the reports prove it: silent peers may see each other. */
-  readonly standing: 'held' | 'lost' | 'unknown';
+  readonly majorityState: 'held' | 'lost' | 'unknown';
 };
 
 /** What the next view needs from this one, to tell how long something lasts. */
@@ -83,7 +83,7 @@ type Memory = {
   readonly members: ReadonlySet<HostAddress> | null;
   readonly directory: PeerDirectory;
   readonly pending: PendingLinks;
-  readonly differences: Differences;
+  readonly differences: RingDifferenceTimes;
   /** While only some reports show that a peer came or went: the view before that. Events skip the views in between. */
   readonly settled?: ClusterView;
   /** While a change runs: the view before it. A finding that the change hides is solved only if it is gone afterwards. */
@@ -99,7 +99,7 @@ export type ClusterView = {
   /** The members of the cluster. */
   readonly peers: readonly PeerView[];
   /** The reports of the members that answer. */
-  readonly reports: readonly Reported[];
+  readonly reports: readonly HostReport[];
   readonly quorum: { readonly ipam: IpamConsensus; readonly mesh: MeshMajority };
   readonly space: AddressSpace;
   /** The versions of the ring, grouped so that those that can never merge are apart. Normally there is one group. */
@@ -108,21 +108,21 @@ export type ClusterView = {
   readonly faults: readonly LinkFault[];
   readonly missingLinks: readonly MissingLink[];
   /** The results of `consistencyRules` for the members, by the id of the rule. */
-  readonly results: ReadonlyMap<string, readonly Result[]>;
+  readonly results: ReadonlyMap<string, readonly RuleResult[]>;
   /** Whether the cluster is still to be created: weave never ran on any host. */
   readonly isFresh: boolean;
   /** Groups of hosts in the config that lead to the same machine. */
   readonly duplicates: readonly (readonly HostAddress[])[];
-  readonly missingInConfig: NotInConfig;
+  readonly missingInConfig: UnconfiguredPeers;
   /** Hosts of the config that are no members. */
   readonly outside: readonly HostState[];
   /** The hosts of the config that belong to another cluster. */
-  readonly elsewhere: Elsewhere;
+  readonly elsewhere: ForeignHosts;
   readonly change?: RunningChange | null;
   /** Peers that were removed as dead. */
-  readonly removed: readonly Removed[];
+  readonly removed: readonly RemovedPeer[];
   /** The removed peers that run again. */
-  readonly returned: readonly Returned[];
+  readonly returned: readonly ReturnedPeer[];
   readonly memory: Memory;
 };
 
@@ -135,5 +135,5 @@ export const allHosts = memoize(
 );
 
 /** Returns the address range that the peers last reported, even if none answers now. */
-export const lastRange = ({ peers }: ClusterView): string | null =>
+export const lastKnownRange = ({ peers }: ClusterView): string | null =>
   peers.flatMap(({ host }) => host.lastReport?.report.ipam?.range || [])[0] ?? null;

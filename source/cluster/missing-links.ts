@@ -1,23 +1,23 @@
 import { memoize } from '../base/memoize.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { hasRing } from '../weave/peer-report.ts';
-import type { Reported } from './ipam/owners.ts';
-import type { ReportedLinks } from './links.ts';
+import type { HostReport } from './ipam/owners.ts';
+import type { ReportedLinks } from './link-states.ts';
 
 /** The two ends of a link. */
-export type Pair = readonly [HostAddress, HostAddress];
+export type PeerPair = readonly [HostAddress, HostAddress];
 
 /** A link between two answering peers that is not established at both ends. */
 export type MissingLink = {
-  readonly ends: Pair;
+  readonly ends: PeerPair;
   /** The ends that count as degraded: one if the fault can be put down to it, else both. */
   readonly atFault: readonly HostAddress[];
 };
 
-const unlinkedPairs = memoize((reported: ReadonlyMap<HostAddress, ReportedLinks>): readonly Pair[] => {
+const unlinkedPairs = memoize((reported: ReadonlyMap<HostAddress, ReportedLinks>): readonly PeerPair[] => {
   const ids = [...reported.keys()];
   const isUp = (from: HostAddress, to: HostAddress) => reported.get(from)?.states.get(to) === 'established';
-  const pairs: Pair[] = [];
+  const pairs: PeerPair[] = [];
   for (const [at, a] of ids.entries())
     for (const b of ids.slice(at + 1)) if (!isUp(a, b) || !isUp(b, a)) pairs.push([a, b]);
   return pairs;
@@ -28,7 +28,7 @@ const unlinkedPairs = memoize((reported: ReadonlyMap<HostAddress, ReportedLinks>
  * cluster yet, else the end that lacks more links. A peer without a report has a state of its own, so its links are left out.
  */
 export function findMissingLinks(
-  reports: readonly Reported[],
+  reports: readonly HostReport[],
   reported: ReadonlyMap<HostAddress, ReportedLinks>,
   target: HostAddress | null,
 ): readonly MissingLink[] {
@@ -57,7 +57,7 @@ const byEnds = memoize(
 );
 
 /** Finds the missing link between two peers, in either order; undefined if it is not among `links`. */
-export const linkBetween = (
+export const findMissingLink = (
   links: readonly MissingLink[],
   a: HostAddress,
   b: HostAddress,

@@ -1,15 +1,15 @@
 import { memoize } from '../base/memoize.ts';
-import { type HostState, hostNow } from '../host/host-state.ts';
+import { currentHost, type HostState } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { isRunning } from '../host/peer-state.ts';
-import { startupOf } from '../host/startup/startup.ts';
+import { analyzeStartup } from '../host/startup/startup.ts';
 import type { PeerReport } from '../weave/peer-report.ts';
 
 /**
  * Returns the hosts without the answers that may come from another program or another machine. `duplicates` are the groups
  * of hosts in the config that lead to the same machine.
  */
-export const trustedHosts = (
+export const dropUntrustedAnswers = (
   hosts: readonly HostState[],
 ): { readonly hosts: readonly HostState[]; readonly duplicates: readonly (readonly HostAddress[])[] } => {
   const checked = hosts.map(withoutImpostor);
@@ -28,12 +28,12 @@ export const trustedHosts = (
 function withoutImpostor(state: HostState): HostState {
   const { poll, reading, since } = state;
   if (poll?.kind !== 'report' || !reading) return state;
-  const host = hostNow(state);
+  const host = currentHost(state);
   const { facts, container, unit } = host;
   // Kubernetes and the plugin have no container of that name.
   if (facts?.setup?.platform && facts.setup.platform !== 'no-systemd') return state;
   // Docker may run weave without an active unit.
-  const needsUnit = facts !== null && unit?.load === 'loaded' && startupOf(facts).mode !== 'ended';
+  const needsUnit = facts !== null && unit?.load === 'loaded' && analyzeStartup(facts).mode !== 'ended';
   const runs = container ? isRunning(host) : !needsUnit || !['inactive', 'failed'].includes(unit.active);
   if (runs || reading.at < Math.min(since ?? poll.at, poll.at - poll.took)) return state;
   const why = 'weave is stopped there, something else answers on its port';
@@ -57,7 +57,7 @@ const ownEntry = memoize((report: PeerReport) =>
  * the names of host and peer.
  */
 function identitiesOf(state: HostState): readonly string[] {
-  const { report, facts } = hostNow(state);
+  const { report, facts } = currentHost(state);
   const itself = report && ownEntry(report);
   const name = state.lastReport?.report.name ?? '';
   return [

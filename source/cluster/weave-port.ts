@@ -1,15 +1,15 @@
 import { DEFAULT_PORT } from '../host/address.ts';
 import type { HostAddress } from '../host/inventory.ts';
-import { launchOption, variable } from '../host/startup/startup.ts';
+import { launchOption, launchVariable } from '../host/startup/startup.ts';
 import type { ClusterView } from './cluster-view.ts';
 
 type View = Pick<ClusterView, 'peers'> | undefined;
 
 /** Returns the port of weave by the files of these peers: the first that any of them sets, or else the default. */
-export const portOf = (view: View, ...ids: readonly HostAddress[]): number =>
+export const findWeavePort = (view: View, ...ids: readonly HostAddress[]): number =>
   (view?.peers ?? [])
     .flatMap(({ id, host }) => (ids.includes(id) && host.lastReading ? host.lastReading.facts : []))
-    .map((facts) => Number(launchOption(facts, 'port') ?? variable(facts, 'WEAVE_PORT')))
+    .map((facts) => Number(launchOption(facts, 'port') ?? launchVariable(facts, 'WEAVE_PORT')))
     .find((port) => Number.isInteger(port) && port > 0 && port < 65_536) ?? DEFAULT_PORT;
 
 /**
@@ -20,7 +20,7 @@ export const portAfterCopy = (
   view: View,
   hosts: readonly HostAddress[],
   members: readonly HostAddress[],
-): number => portOf(view, ...(members.length > 0 ? members.slice(0, 1) : hosts));
+): number => findWeavePort(view, ...(members.length > 0 ? members.slice(0, 1) : hosts));
 
 /** Formats the two UDP ports that weave uses with this port: `6783-6784/udp`. */
 export const udpPorts = (port: number): string => `${port}-${port + 1}/udp`;

@@ -4,20 +4,20 @@ import { join } from 'node:path';
 import type { Millis } from '../base/time.ts';
 import type { Faults } from '../ports.ts';
 import type { Blueprint } from '../snapshot/blueprint.ts';
-import { addCopies, playCopies } from './copy.ts';
-import { faultsOf } from './faults.ts';
-import { statusPort } from './http.ts';
-import { places } from './machine/files.ts';
+import { addCopies, restoreCopiedState } from './copy.ts';
+import { createFaultMenu } from './faults.ts';
+import { createStatusPort } from './http.ts';
+import { hostPaths } from './machine/files.ts';
 import type { Machine } from './machine/machine.ts';
 import type { Release } from './releases.ts';
 import { makeDemoFolder, removeDemoFolder } from './sandbox/folder.ts';
 import { loginEnvironment, standIns, writePrograms } from './sandbox/sandbox.ts';
 import { openSpool } from './sandbox/spool.ts';
 import type { ScenarioName } from './scenario-names.ts';
-import { play } from './scenarios.ts';
-import { shell } from './shell.ts';
-import { newKey, type SshServer, sshServer } from './ssh-server.ts';
-import { drive, ownAddress, Stage } from './stage.ts';
+import { setUpScenario } from './scenarios.ts';
+import { createHostShell } from './shell.ts';
+import { createSshServer, newKey, type SshServer } from './ssh-server.ts';
+import { loopbackAddress, Stage, startRealTimeClock } from './stage.ts';
 import { seededRandom } from './world/random.ts';
 
 /** The options of `startDemo`. */
@@ -72,7 +72,7 @@ export type DemoCluster = {
  * Elsewhere only the ports differ.
  */
 const listenAddress = ({ host }: Machine): string =>
-  process.platform === 'linux' ? ownAddress(host.id) : '127.0.0.1';
+  process.platform === 'linux' ? loopbackAddress(host.id) : '127.0.0.1';
 
 /** Starts a simulated cluster behind real SSH servers on loopback. All its files are in one temporary folder. */
 export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
@@ -136,11 +136,11 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
     const knownHosts = new Map<Machine, string>();
     for (const machine of machines) {
       const { host, files } = machine;
-      const weavePort = statusPort(stage.world, host, () => tick());
-      const commands = shell(files.root, loginEnvironment(files.root, user, path));
+      const weavePort = createStatusPort(stage.world, host, () => tick());
+      const commands = createHostShell(files.root, loginEnvironment(files.root, user, path));
       const hostKey = newKey(host.id);
       knownHosts.set(machine, hostKey.public.split(' ').slice(0, 2).join(' '));
-      const server = sshServer({
+      const server = createSshServer({
         user,
         listen: listenAddress(machine),
         hostKey,
@@ -170,7 +170,7 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
       });
     }
 
-    await (isCopy ? playCopies(stage, copies) : play(scenario, stage));
+    await (isCopy ? restoreCopiedState(stage, copies) : setUpScenario(scenario, stage));
     const ports = new Map<Machine, number>();
     for (const [machine, server] of servers) {
       ports.set(machine, await server.listen());
@@ -197,12 +197,12 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
       port: ports.get(machine),
       weave: machine.files.path('bin/weave'),
       environmentFile: machine.files.path(
-        copies.get(machine)?.startup.environmentPath ?? places.environmentFile,
+        copies.get(machine)?.startup.environmentPath ?? hostPaths.environmentFile,
       ),
-      stateDir: machine.files.path(places.stateDir),
-      runtimeDir: machine.files.path(places.runtimeDir),
-      machineIdFile: machine.files.path(places.machineId),
-      bootIdFile: machine.files.path(places.bootId),
+      stateDir: machine.files.path(hostPaths.stateDir),
+      runtimeDir: machine.files.path(hostPaths.runtimeDir),
+      machineIdFile: machine.files.path(hostPaths.machineId),
+      bootIdFile: machine.files.path(hostPaths.bootId),
     });
     const cluster = `demo-${isCopy ? 'copy' : scenario}`;
     const settings = {
@@ -219,7 +219,7 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
     const config = { schema: 1, clusters: { [cluster]: settings } };
     writeFileSync(configFile, `${JSON.stringify(config, null, 2)}\n`, { mode: 0o600 });
 
-    const driver = drive(stage, speed);
+    const driver = startRealTimeClock(stage, speed);
     tick = driver.tick;
     cleanUps.push(driver.stop);
     return {
@@ -232,7 +232,7 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
         if (machine === undefined) throw new Error(`no host ${address}`);
         return machine.files.root;
       },
-      faults: faultsOf(stage, servers, tick),
+      faults: createFaultMenu(stage, servers, tick),
       stage,
       stop,
     };

@@ -1,11 +1,11 @@
 import type { Blueprint, HostBlueprint } from '../snapshot/blueprint.ts';
-import { places, wantsLink } from './machine/files.ts';
+import { hostPaths, wantsLink } from './machine/files.ts';
 import type { Machine } from './machine/machine.ts';
-import { isFork, type Release, systemOf } from './releases.ts';
+import { isFork, type Release, systemByRelease } from './releases.ts';
 import { offlineScripts, standInScript } from './sandbox/scripts.ts';
 import { startTime } from './scenarios.ts';
 import type { Stage } from './stage.ts';
-import { nameOf } from './world/host.ts';
+import { derivePeerName } from './world/host.ts';
 import { prime } from './world/ipam.ts';
 import { parseRange, type Ring } from './world/ring.ts';
 
@@ -27,7 +27,7 @@ const addCopy = (stage: Stage, plan: HostBlueprint, path: string): Machine => {
       ...machine.system,
       docker: docker.version,
       oldestDockerApi: docker.oldestApi,
-      newestDockerApi: docker.newestApi ?? systemOf['2.9.0'].newestDockerApi,
+      newestDockerApi: docker.newestApi ?? systemByRelease['2.9.0'].newestDockerApi,
     };
   files.write('bin/weave', standInScript('weave', release), 0o755);
   for (const [name, script] of offlineScripts(path)) files.write(`bin/${name}`, script, 0o755);
@@ -35,8 +35,8 @@ const addCopy = (stage: Stage, plan: HostBlueprint, path: string): Machine => {
   if (startup.environmentFile !== null) files.write(startup.environmentPath, startup.environmentFile, 0o600);
   if (startup.unit !== null) files.write(unitPlace, startup.unit);
   if (unit?.isEnabled) files.link(wantsLink(startup.unitName), files.path(unitPlace));
-  files.folder(places.stateDir, 0o700);
-  if (marks !== '') files.write(`${places.stateDir}/reclaimed`, marks, 0o600);
+  files.folder(hostPaths.stateDir, 0o700);
+  if (marks !== '') files.write(`${hostPaths.stateDir}/reclaimed`, marks, 0o600);
   return machine;
 };
 
@@ -59,7 +59,7 @@ const buildRing = ({ ring, range, isSeededApart }: NonNullable<HostBlueprint['we
 };
 
 /** Brings the copies into the state of the real hosts: launches weave as it ran, and then breaks what was broken. */
-export const playCopies = async (stage: Stage, copies: Copies): Promise<void> => {
+export const restoreCopiedState = async (stage: Stage, copies: Copies): Promise<void> => {
   const { world } = stage;
   const ids = new Map([...copies].map(([{ host }, { address }]) => [address, host.id]));
   for (const [machine, { weave, state, unit, cutFrom, isUdpBlocked }] of copies) {
@@ -70,7 +70,7 @@ export const playCopies = async (stage: Stage, copies: Copies): Promise<void> =>
     );
     host.udpBlocked = isUdpBlocked;
     if (weave !== null) {
-      host.volume = { name: weave.name ?? nameOf(host), ring: buildRing(weave) };
+      host.volume = { name: weave.name ?? derivePeerName(host), ring: buildRing(weave) };
       world.launch(host.id, weave, nearestRelease(weave.version));
       if (state === 'stopped' || state === 'failed') world.exit(host.id, state === 'failed' ? 1 : 0);
       else if (unit?.isActive) machine.unit = { ...machine.unit, active: 'active', sub: 'running' };

@@ -1,9 +1,9 @@
 import type { Faults } from '../ports.ts';
 import type { Machine } from './machine/machine.ts';
-import { systemOf } from './releases.ts';
+import { systemByRelease } from './releases.ts';
 import type { SshServer } from './ssh-server.ts';
 import type { Stage } from './stage.ts';
-import { runningOn } from './world/host.ts';
+import { runningWeaver } from './world/host.ts';
 import { prime } from './world/ipam.ts';
 
 /** Something that a person can do to one demo host. `*` in the texts stands for the host. If `run` returns a text, it replaces `done`. */
@@ -15,8 +15,8 @@ type Fault = {
 };
 
 const isUp = (machine: Machine) => machine.host.up;
-const isRunning = (machine: Machine) => runningOn(machine.host) !== null;
-const isHung = (machine: Machine) => runningOn(machine.host)?.hung === true;
+const isRunning = (machine: Machine) => runningWeaver(machine.host) !== null;
+const isHung = (machine: Machine) => runningWeaver(machine.host)?.hung === true;
 const isAnswering = (machine: Machine) => isRunning(machine) && !isHung(machine);
 
 const faults: Readonly<Record<string, Fault>> = {
@@ -113,9 +113,9 @@ const faults: Readonly<Record<string, Fault>> = {
   upgrade: {
     label: 'Upgrade * to Docker 28',
     done: "* has Docker 28 now. Weave 2.8.1 can't start on it.",
-    possible: (machine) => isUp(machine) && machine.system !== systemOf['2.9.0'],
+    possible: (machine) => isUp(machine) && machine.system !== systemByRelease['2.9.0'],
     run: (machine) => {
-      machine.system = systemOf['2.9.0'];
+      machine.system = systemByRelease['2.9.0'];
     },
   },
 };
@@ -128,7 +128,7 @@ const formatHostRange = (ids: readonly string[]): string =>
   ids.length > 1 ? `${ids[0]}-${ids.at(-1)}` : `${ids[0]}`;
 
 /** Creates the demo's menu of faults, which offers only what is possible now. `tick` brings simulated time up to date. */
-export const faultsOf = (
+export const createFaultMenu = (
   { world, peers, spares, sides }: Stage,
   servers: ReadonlyMap<Machine, SshServer>,
   tick: () => void,

@@ -1,14 +1,14 @@
 import { createServer } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { PROJECTION } from '../remote/report.ts';
-import { SUMMARY, summaryOf } from '../weave/report-summary.ts';
-import { type Host, runningOn, type Weaver } from './world/host.ts';
-import { reportOf } from './world/report.ts';
+import { renderSummary, SUMMARY_TEMPLATE } from '../weave/report-summary.ts';
+import { type Host, runningWeaver, type Weaver } from './world/host.ts';
+import { buildWeaveReport } from './world/report.ts';
 import type { World } from './world/world.ts';
 
 const templates = new Map([
   [PROJECTION, JSON.stringify],
-  [SUMMARY, summaryOf],
+  [SUMMARY_TEMPLATE, renderSummary],
 ]);
 
 /**
@@ -23,7 +23,7 @@ export const reportAnswer = (
   const { pathname, searchParams } = new URL(path, 'http://weave');
   const print = templates.get(searchParams.get('format') ?? '');
   return pathname === '/report' && print
-    ? { status: 200, body: print(reportOf(world, weaver)) }
+    ? { status: 200, body: print(buildWeaveReport(world, weaver)) }
     : { status: 404, body: '404 page not found\n' };
 };
 
@@ -47,11 +47,11 @@ type StatusPort = {
 };
 
 /** Creates the status port of a simulated host. `tick` brings simulated time up to date before each answer. */
-export const statusPort = (world: World, host: Host, tick: () => void): StatusPort => {
+export const createStatusPort = (world: World, host: Host, tick: () => void): StatusPort => {
   const channels = new Set<Duplex>();
   const server = createServer({ keepAliveTimeout: 0, requestTimeout: 0 }, (request, response) => {
     tick();
-    const weaver = runningOn(host);
+    const weaver = runningWeaver(host);
     // A hung weaver accepts the request and never answers.
     if (weaver === null || weaver.hung) return;
     const { status, body } = reportAnswer(world, weaver, request.url ?? '/');
@@ -62,12 +62,12 @@ export const statusPort = (world: World, host: Host, tick: () => void): StatusPo
     channels.clear();
   };
   world.onChange((changed) => {
-    if (changed === host && runningOn(host) === null) close();
+    if (changed === host && runningWeaver(host) === null) close();
   });
   return {
     accept: (open) => {
       tick();
-      if (runningOn(host) === null) return false;
+      if (runningWeaver(host) === null) return false;
       const channel = open();
       channels.add(channel);
       channel.once('close', () => channels.delete(channel));

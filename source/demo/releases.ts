@@ -1,4 +1,4 @@
-import { FORK_SINCE, isBefore } from '../host/release.ts';
+import { FORK_SINCE, isOlderVersion } from '../host/release.ts';
 
 /** The releases of weave that the demo simulates: the last one of Weaveworks, and that of the maintained fork. */
 export const releases = ['2.8.1', '2.9.0'] as const;
@@ -6,14 +6,16 @@ export const releases = ['2.8.1', '2.9.0'] as const;
 export type Release = (typeof releases)[number];
 
 /** Whether a version of weave is one of the maintained fork. */
-export const isFork = (version: string): boolean => !isBefore(version, FORK_SINCE);
+export const isFork = (version: string): boolean => !isOlderVersion(version, FORK_SINCE);
 
 /** Returns the Docker Hub account that has the images of a version. */
-export const ownerOf = (version: string): string => (isFork(version) ? 'rajchaudhuri' : 'weaveworks');
+export const imageOwner = (version: string): string => (isFork(version) ? 'rajchaudhuri' : 'weaveworks');
 
 /** Returns the full names of the three images of a version. */
-export const imagesOf = (version: string): readonly string[] =>
-  [`weaveexec:${version}`, `weave:${version}`, 'weavedb:latest'].map((name) => `${ownerOf(version)}/${name}`);
+export const releaseImages = (version: string): readonly string[] =>
+  [`weaveexec:${version}`, `weave:${version}`, 'weavedb:latest'].map(
+    (name) => `${imageOwner(version)}/${name}`,
+  );
 
 /** The packages of a host, with the texts in which their versions differ. */
 export type System = {
@@ -36,7 +38,7 @@ export type System = {
 };
 
 /** The packages of the hosts on which each release was recorded: Debian 12 with curl 7.88, and Debian 14 with curl 8.22. */
-export const systemOf: Readonly<Record<Release, System>> = {
+export const systemByRelease: Readonly<Record<Release, System>> = {
   '2.8.1': {
     docker: '20.10.24+dfsg1',
     oldestDockerApi: '1.12',
@@ -70,9 +72,9 @@ export const systemOf: Readonly<Record<Release, System>> = {
 };
 
 /** The error of the docker command while its daemon is stopped. */
-export const dockerIsStopped =
+export const dockerStoppedError =
   'Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?';
 
 /** Returns the error with which Docker 25 and later refuse the API version that weave 2.8.1 asks for. */
-export const apiTooOld = (asked: string): string =>
+export const apiTooOldError = (asked: string): string =>
   `API error (400): client version ${asked} is too old. Minimum supported API version is 1.24, please upgrade your client to a newer version`;

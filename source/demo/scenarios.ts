@@ -1,11 +1,11 @@
 import type { Millis } from '../base/time.ts';
-import { documentedUnit, places } from './machine/files.ts';
+import { documentedUnit, hostPaths } from './machine/files.ts';
 import type { Machine } from './machine/machine.ts';
-import { systemOf } from './releases.ts';
+import { systemByRelease } from './releases.ts';
 import type { ScenarioName } from './scenario-names.ts';
 import type { Stage } from './stage.ts';
-import { runningOn } from './world/host.ts';
-import { allocate, prime, takeOver } from './world/ipam.ts';
+import { runningWeaver } from './world/host.ts';
+import { allocate, prime, takeOverAddresses } from './world/ipam.ts';
 
 /** Brings fresh hosts into the state that a scenario shows. */
 type Scenario = (stage: Stage) => Promise<void>;
@@ -14,7 +14,7 @@ type Scenario = (stage: Stage) => Promise<void>;
 export const startTime: Millis = 10 * 60_000;
 
 const primeOn = ({ world }: Stage, machine: Machine | undefined): void => {
-  const weaver = machine && runningOn(machine.host);
+  const weaver = machine && runningWeaver(machine.host);
   if (weaver) prime(world, weaver);
 };
 
@@ -23,7 +23,7 @@ const primeAndUse = async (stage: Stage, machines: readonly Machine[]): Promise<
   primeOn(stage, machines[0]);
   await stage.pass(2000);
   for (const { host } of machines) {
-    const weaver = runningOn(host);
+    const weaver = runningWeaver(host);
     if (weaver !== null) allocate(stage.world, weaver);
     await stage.pass(300);
   }
@@ -56,7 +56,7 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
   idle,
   big: healthy,
   'old-weave': after(({ peers }) => {
-    for (const machine of peers) machine.dockerUpdate = systemOf['2.9.0'].docker;
+    for (const machine of peers) machine.dockerUpdate = systemByRelease['2.9.0'].docker;
     for (const machine of peers.slice(1).slice(-2)) machine.reachesRegistry = false;
   }),
   'slow-links': async (stage) => {
@@ -75,17 +75,17 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
   'stopped-peer': after((stage) => stage.complete(last(stage.peers).stop())),
   drift: after((stage) => {
     const [, second, third, fourth] = stage.peers;
-    second?.files.remove(places.wants);
+    second?.files.remove(hostPaths.wants);
     if (third !== undefined) stage.writeList(third, stage.addresses.slice(0, -1));
-    fourth?.files.write(places.unit, documentedUnit.replace('[Install]', 'Restart=on-failure\n[Install]'));
+    fourth?.files.write(hostPaths.unit, documentedUnit.replace('[Install]', 'Restart=on-failure\n[Install]'));
   }),
   // The unit has the list, and each host names only the first one.
   'not-uniform': async (stage) => {
     const unit = documentedUnit.replace('--no-restart $PEERS', stage.addresses[0] ?? '');
     for (const machine of stage.peers) {
       stage.install(machine);
-      machine.files.write(places.unit, unit);
-      machine.files.write(places.environmentFile, 'WEAVE_NO_FASTDP=1\nCHECKPOINT_DISABLE=1\n');
+      machine.files.write(hostPaths.unit, unit);
+      machine.files.write(hostPaths.environmentFile, 'WEAVE_NO_FASTDP=1\nCHECKPOINT_DISABLE=1\n');
     }
     await stage.start(stage.peers);
     await primeAndUse(stage, stage.peers);
@@ -114,15 +114,15 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
     const { host } = returned;
     stage.world.exit(host.id, 137);
     await stage.pass(10_000);
-    const remaining = first && runningOn(first.host);
-    if (remaining) takeOver(stage.world, remaining, host.bridge ?? '');
+    const remaining = first && runningWeaver(first.host);
+    if (remaining) takeOverAddresses(stage.world, remaining, host.bridge ?? '');
     // The mark that the console leaves when it removes a dead peer.
     const seconds = Math.floor((stage.world.epoch + stage.world.now) / 1000);
     const mark = `${host.bridge} ${host.address} ${host.id} ${seconds} demo-reclaim ${first?.host.address} begun\n`;
     for (const { files } of stage.peers.slice(0, -1)) {
       // The console trusts the mark only in a folder that others can't write to.
-      files.folder(places.stateDir, 0o700);
-      files.write(`${places.stateDir}/reclaimed`, mark, 0o600);
+      files.folder(hostPaths.stateDir, 0o700);
+      files.write(`${hostPaths.stateDir}/reclaimed`, mark, 0o600);
     }
     await stage.pass(10_000);
     await stage.start([returned]);
@@ -138,7 +138,7 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
 };
 
 /** Sets up a scenario on the hosts, and lets simulated time pass until `startTime`. */
-export const play = async (name: ScenarioName, stage: Stage): Promise<void> => {
+export const setUpScenario = async (name: ScenarioName, stage: Stage): Promise<void> => {
   await scenarios[name](stage);
   await stage.pass(startTime - stage.world.now);
 };

@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import type { ServerChannel } from 'ssh2';
-import type { Running } from './ssh-server.ts';
+import type { RunningCommand } from './ssh-server.ts';
 
 type Shell = {
-  exec(command: string, channel: ServerChannel): Running;
+  exec(command: string, channel: ServerChannel): RunningCommand;
   killAll(): void;
 };
 
@@ -17,7 +17,7 @@ const signalGroup = (group: number, signal: NodeJS.Signals | 0): boolean => {
 };
 
 /** Creates the shell of one simulated host, which runs command lines as sshd does: by `/bin/sh -c`, without a pty. */
-export const shell = (folder: string, environment: Readonly<Record<string, string>>): Shell => {
+export const createHostShell = (folder: string, environment: Readonly<Record<string, string>>): Shell => {
   /** Process groups, including background processes of commands that have ended. */
   const groups = new Set<number>();
   return {

@@ -2,7 +2,7 @@ import { createServer, type Server as TcpServer } from 'node:net';
 import type { Duplex } from 'node:stream';
 import ssh2, { type AuthContext, type Connection, type ServerChannel, type Session } from 'ssh2';
 import type { Millis } from '../base/time.ts';
-import { Wire } from './wire.ts';
+import { DelayedSocket } from './delayed-socket.ts';
 
 /** An ed25519 key pair in OpenSSH format. */
 export type KeyPair = { readonly private: string; readonly public: string };
@@ -25,13 +25,13 @@ type SshServerOptions = {
   readonly clientKey: KeyPair;
   /** One-way network delay. */
   readonly delay: () => Millis;
-  readonly exec: (command: string, channel: ServerChannel) => Running;
+  readonly exec: (command: string, channel: ServerChannel) => RunningCommand;
   /** Connects a forwarded port; false if nothing listens there. */
   readonly forward: (host: string, port: number, open: () => Duplex) => boolean;
 };
 
 /** A command that runs on a simulated host. `abandon` is called when the client closes the channel. */
-export type Running = { readonly signal: (name: string) => void; readonly abandon: () => void };
+export type RunningCommand = { readonly signal: (name: string) => void; readonly abandon: () => void };
 
 /** The sshd of one host. */
 export type SshServer = {
@@ -59,7 +59,7 @@ const mayLogIn = (context: AuthContext, { user, clientKey }: SshServerOptions): 
 };
 
 const serveSession = (session: Session, options: SshServerOptions): void => {
-  let running: Running | null = null;
+  let running: RunningCommand | null = null;
   const start = (command: string, channel: ServerChannel) => {
     channel.on('error', () => {});
     running = options.exec(command, channel);
@@ -85,11 +85,11 @@ const serve = (client: Connection, options: SshServerOptions): void => {
 };
 
 /** Creates the SSH server of one simulated host. It takes one user with one key, and doesn't listen yet. */
-export const sshServer = (options: SshServerOptions): SshServer => {
+export const createSshServer = (options: SshServerOptions): SshServer => {
   const server = new ssh2.Server({ hostKeys: [options.hostKey.private], ident: 'demo' }, (client) =>
     serve(client, options),
   );
-  const wires = new Set<Wire>();
+  const wires = new Set<DelayedSocket>();
   let port = 0;
   let frozen = false;
   let tcp: TcpServer | null = null;
@@ -102,7 +102,7 @@ export const sshServer = (options: SshServerOptions): SshServer => {
     listen: () =>
       new Promise((resolve, reject) => {
         const listener = createServer((socket) => {
-          const wire = new Wire(socket, options.delay);
+          const wire = new DelayedSocket(socket, options.delay);
           wires.add(wire);
           wire.on('error', () => {});
           wire.once('close', () => wires.delete(wire));

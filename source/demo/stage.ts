@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { Millis } from '../base/time.ts';
-import { documentedUnit, places } from './machine/files.ts';
+import { documentedUnit, hostPaths } from './machine/files.ts';
 import { Machine } from './machine/machine.ts';
 import type { Release } from './releases.ts';
 import { makeHost } from './sandbox/sandbox.ts';
@@ -9,7 +9,7 @@ import type { Random } from './world/random.ts';
 import { World } from './world/world.ts';
 
 /** Returns the loopback address of host `hN`. That is also its address in the simulation, unless it copies a real host. */
-export const ownAddress = (id: HostId): string => {
+export const loopbackAddress = (id: HostId): string => {
   const at = Number(id.slice(1)) + 10;
   return `127.77.${Math.floor(at / 250)}.${at % 250}`;
 };
@@ -36,7 +36,7 @@ export class Stage {
   /** Creates the next host with its files, and adds it to `peers` or `spares`. */
   add(group: Machine[], release: Release, address?: string, names?: readonly string[]): Machine {
     const id = `h${this.world.hosts.size + 1}`;
-    const host = this.world.addHost(id, address ?? ownAddress(id), names);
+    const host = this.world.addHost(id, address ?? loopbackAddress(id), names);
     const inFolder = (name: string) => join(this.folder, name);
     const files = makeHost(inFolder(`hosts/${id}`), inFolder('bin'), inFolder('requests'));
     const machine = new Machine(this.world, host, files, release);
@@ -66,15 +66,15 @@ export class Stage {
   /** Writes PEERS to the environment file. */
   writeList(machine: Machine, addresses: readonly string[] = this.addresses): void {
     machine.files.write(
-      places.environmentFile,
+      hostPaths.environmentFile,
       `PEERS="${addresses.join(' ')}"\nWEAVE_NO_FASTDP=1\nCHECKPOINT_DISABLE=1\n`,
     );
   }
 
   /** Writes the documented unit and PEERS, and enables the unit. */
   install(machine: Machine): void {
-    machine.files.write(places.unit, documentedUnit);
-    machine.files.link(places.wants, machine.files.path(places.unit));
+    machine.files.write(hostPaths.unit, documentedUnit);
+    machine.files.link(hostPaths.wants, machine.files.path(hostPaths.unit));
     this.writeList(machine);
   }
 
@@ -109,7 +109,7 @@ export class Stage {
 const shortestSleep = 5;
 
 /** Starts to advance simulated time with real time, `speed` times as fast. Call `tick` to bring it up to date before acting on the world. */
-export const drive = ({ world }: Stage, speed: number) => {
+export const startRealTimeClock = ({ world }: Stage, speed: number) => {
   const [startedAt, offset] = [performance.now(), world.now];
   let timer: NodeJS.Timeout | undefined;
   let isStopped = false;

@@ -27,7 +27,7 @@ const userName = z.string().regex(/^(?!-|.*\s-|.*\\$)[^\p{C}'`";&<>|(){}]+$/u, '
 /** `[user@]host[:port]`, comma-separated as for `ssh -J`. IPv6 addresses in brackets; `none` for no jump host. */
 const jumpPattern = /^(?:\w[\w.@\\+-]*@)?(?:\[[0-9a-fA-F:.]+\]|[A-Za-z0-9_][A-Za-z0-9._-]*)(?::\d{1,5})?$/;
 /** The schema of the `jump` setting: jump hosts as for `ssh -J`, or `none`. */
-export const jump = z
+export const jumpSchema = z
   .string()
   .refine(
     (text) =>
@@ -41,7 +41,7 @@ export const jump = z
 const settings = {
   user: userName.optional(),
   port: port.optional(),
-  jump: jump.optional(),
+  jump: jumpSchema.optional(),
   identity: z.array(z.string().min(1)).optional(),
   knownHosts: z.array(z.string().min(1)).optional(),
   sudo: z.enum(['never', 'passwordless', 'prompt']).optional(),
@@ -129,7 +129,7 @@ export type StoredConfig = z.infer<typeof configSchema>;
 export type ConfigFile = { readonly schema: 1; readonly clusters: Readonly<Record<string, ClusterConfig>> };
 
 /** Converts a stored config to the current format. */
-export const migrated = ({ clusters }: StoredConfig): ConfigFile => ({
+export const migrateConfig = ({ clusters }: StoredConfig): ConfigFile => ({
   schema: 1,
   clusters: Object.fromEntries(
     Object.entries(clusters).map(([name, { peers = [], spares = [], transport: _, ...rest }]) => [

@@ -4,13 +4,19 @@ import { homedir } from 'node:os';
 import { basename, dirname, extname, join, resolve } from 'node:path';
 import Conf from 'conf';
 import type { z } from 'zod';
-import { decodeFile, utf16Of } from '../base/text/bytes.ts';
+import { decodeFile, detectUtf16 } from '../base/text/bytes.ts';
 import { clean } from '../base/text/clean.ts';
-import { fieldPath } from '../base/text/json.ts';
-import { jsonMistake } from '../base/text/json-mistake.ts';
-import { UsageProblem } from '../base/text/problem.ts';
-import { type ConfigFile, configSchema, hostLists, migrated, type StoredConfig } from './config-schema.ts';
-import { readBytes, reasonOf, unlessMissing } from './files.ts';
+import { formatFieldPath } from '../base/text/json.ts';
+import { findJsonMistake } from '../base/text/json-mistake.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
+import {
+  type ConfigFile,
+  configSchema,
+  hostLists,
+  migrateConfig,
+  type StoredConfig,
+} from './config-schema.ts';
+import { describeFileError, readBytes, unlessMissing } from './files.ts';
 import { readSiteUnit } from './site-unit.ts';
 
 type LoadedConfig = { readonly path: string; readonly config: ConfigFile; readonly stored: StoredConfig };
@@ -19,7 +25,7 @@ const describeIssues = (issues: readonly z.core.$ZodIssue[]): string[] =>
   issues.map((issue) => {
     const where = issue.code === 'unrecognized_keys' ? [...issue.path, issue.keys[0] ?? ''] : issue.path;
     const what = issue.code === 'unrecognized_keys' ? 'is not a setting this version knows' : issue.message;
-    return `  ${clean(fieldPath(where), 120) || '(the whole file)'}: ${clean(what, 200)}`;
+    return `  ${clean(formatFieldPath(where), 120) || '(the whole file)'}: ${clean(what, 200)}`;
   });
 
 const typeNames: Readonly<Record<string, string>> = {
@@ -53,7 +59,7 @@ export const CONFIG_BYTES = 4_000_000;
 
 const unusable = (path: string, error: unknown): UsageProblem =>
   new UsageProblem(
-    `${path} can't be used as the config: ${reasonOf(error)}.\nNothing was changed. Fix that, or name another file with --config.`,
+    `${path} can't be used as the config: ${describeFileError(error)}.\nNothing was changed. Fix that, or name another file with --config.`,
   );
 
 /** Reads a config file; null if there is none. Throws UsageProblem. */
@@ -66,9 +72,9 @@ export const readConfigFile = (path: string, options?: { readonly pipes: boolean
 };
 
 /** Decodes a config file as UTF-8 or UTF-16. Throws UsageProblem for an encoding that could only be guessed. */
-export const configText = (bytes: Uint8Array, path: string): string => {
+export const decodeConfig = (bytes: Uint8Array, path: string): string => {
   const text = decodeFile(bytes);
-  if (isUtf8(bytes) || utf16Of(bytes) !== null) return text;
+  if (isUtf8(bytes) || detectUtf16(bytes) !== null) return text;
   const line = text.slice(0, text.indexOf('\ufffd')).split('\n').length;
   throw new UsageProblem(
     `${path}: line ${line} is not text in UTF-8.\nSave the file as UTF-8 and try again.`,
@@ -77,7 +83,7 @@ export const configText = (bytes: Uint8Array, path: string): string => {
 
 const parseStored = (raw: string, path: string): StoredConfig => {
   const text = raw.replace(/^\uFEFF/, '');
-  const mistake = jsonMistake(text);
+  const mistake = findJsonMistake(text);
   if (mistake !== null)
     throw new UsageProblem(
       `${path}: not valid JSON: line ${mistake.line}, column ${mistake.column}: ${mistake.why}.\n${nextStep}`,
@@ -97,7 +103,7 @@ const parseStored = (raw: string, path: string): StoredConfig => {
 };
 
 /** Parses and validates the text of a config file. Throws UsageProblem with the file name and each wrong field. */
-export const parseConfig = (text: string, path: string): ConfigFile => migrated(parseStored(text, path));
+export const parseConfig = (text: string, path: string): ConfigFile => migrateConfig(parseStored(text, path));
 
 /** Returns the path of this user's config file. `conf` isn't asked, because it would create the folder at once. */
 export const configPath = (
@@ -129,7 +135,7 @@ const openStore = (file: string): Conf<StoredConfig> => {
 };
 
 /** Checks that each `unitFile` setting names a usable unit. Throws UsageProblem with the file name and each wrong field. */
-export const checkUnits = ({ clusters }: StoredConfig, path: string): void => {
+export const checkUnitFiles = ({ clusters }: StoredConfig, path: string): void => {
   const entries = Object.entries(clusters).flatMap(([name, cluster]) => [
     { where: ['clusters', name], entry: cluster },
     ...hostLists.flatMap((list) =>
@@ -141,7 +147,7 @@ export const checkUnits = ({ clusters }: StoredConfig, path: string): void => {
       if (entry.unitFile !== undefined) readSiteUnit(entry.unitFile);
       return [];
     } catch (error) {
-      return [`  ${clean(fieldPath([...where, 'unitFile']), 120)}: ${(error as Error).message}`];
+      return [`  ${clean(formatFieldPath([...where, 'unitFile']), 120)}: ${(error as Error).message}`];
     }
   });
   if (wrong.length > 0)
@@ -156,13 +162,13 @@ export const loadConfig = (file?: string): LoadedConfig | null => {
     if (file === undefined) return null;
     throw new UsageProblem(`${path}: there is no such config file.`);
   }
-  const text = configText(bytes, path);
+  const text = decodeConfig(bytes, path);
   try {
     // `conf` takes neither a pipe nor UTF-16.
-    const isPlain = statSync(path).isFile() && utf16Of(bytes) === null;
+    const isPlain = statSync(path).isFile() && detectUtf16(bytes) === null;
     const stored = isPlain ? { ...openStore(path).store } : parseStored(text, path);
-    checkUnits(stored, path);
-    return { path, stored, config: migrated(stored) };
+    checkUnitFiles(stored, path);
+    return { path, stored, config: migrateConfig(stored) };
   } catch (error) {
     throw error instanceof UsageProblem ? error : unusable(path, error);
   }

@@ -18,24 +18,25 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { getSystemErrorMap } from 'node:util';
 import { clean } from '../base/text/clean.ts';
-import { messageOf } from '../base/text/words.ts';
+import { errorMessage } from '../base/text/formatting.ts';
 
 /** Expands a leading `~`. */
-export const homePath = (path: string): string =>
+export const expandHome = (path: string): string =>
   path === '~' || path.startsWith('~/') ? join(homedir(), path.slice(1)) : path;
 
 /** Returns the code of a system error, such as `ENOENT`. */
-export const codeOf = (error: unknown): string | undefined => (error as NodeJS.ErrnoException).code;
+export const systemErrorCode = (error: unknown): string | undefined => (error as NodeJS.ErrnoException).code;
 
 /** Returns why a file operation failed, as a clause: `permission denied`. */
-export const reasonOf = (error: unknown): string =>
-  getSystemErrorMap().get((error as NodeJS.ErrnoException).errno ?? 0)?.[1] ?? clean(messageOf(error), 400);
+export const describeFileError = (error: unknown): string =>
+  getSystemErrorMap().get((error as NodeJS.ErrnoException).errno ?? 0)?.[1] ??
+  clean(errorMessage(error), 400);
 
 /** Blocks this process for 10 ms, between two tries of something that another process holds up. */
-export const pause = (): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+export const blockBriefly = (): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
 
 /** Returns the error for a file that is larger than `limit` bytes. */
-export const tooLarge = (limit: number): Error =>
+export const tooLargeError = (limit: number): Error =>
   new Error(`it is too large: the limit is ${limit / 1e6} MB`);
 
 /** How long a pipe may be without a writer, in ms. A shell may start the writer after us. */
@@ -51,17 +52,17 @@ const readToEnd = (file: number, limit: number, isPipe: boolean): Buffer => {
     try {
       length = readSync(file, buffer);
     } catch (error) {
-      if (codeOf(error) !== 'EAGAIN') throw error;
-      pause();
+      if (systemErrorCode(error) !== 'EAGAIN') throw error;
+      blockBriefly();
       continue;
     }
     size += length;
     if (length > 0) pieces.push(Buffer.from(buffer.subarray(0, length)));
     else if (size > 0 || !isPipe) return Buffer.concat(pieces);
-    else if (performance.now() - began < writerTimeout) pause();
+    else if (performance.now() - began < writerTimeout) blockBriefly();
     else throw new Error('it is a pipe, and nothing was written to it');
   }
-  throw tooLarge(limit);
+  throw tooLargeError(limit);
 };
 
 /** Opens a file, calls `read` with its descriptor, and closes it. It doesn't wait for the writer of a named pipe. */
@@ -81,7 +82,7 @@ const piped = new Map<string, Buffer>();
 export const readBytes = (path: string, limit: number, { pipes = false } = {}): Buffer => {
   const stats = statSync(path);
   if (stats.isFile()) {
-    if (stats.size > limit) throw tooLarge(limit);
+    if (stats.size > limit) throw tooLargeError(limit);
     return withOpenFile(path, (file) => readToEnd(file, limit, false));
   }
   // Some programs hand over a socket as standard input. It can't be opened by name.
@@ -103,7 +104,7 @@ export const unlessMissing = <T>(read: () => T): T | null => {
   try {
     return read();
   } catch (error) {
-    if (codeOf(error) === 'ENOENT') return null;
+    if (systemErrorCode(error) === 'ENOENT') return null;
     throw error;
   }
 };
@@ -120,7 +121,7 @@ const withDraft = (path: string, content: string | Uint8Array, finish: (draft: s
 };
 
 /** Writes a file atomically, with mode 0600. */
-export const writeWhole = (path: string, content: string | Uint8Array): void =>
+export const writeAtomically = (path: string, content: string | Uint8Array): void =>
   withDraft(path, content, (draft) => renameSync(draft, path));
 
 /** Gives a file the owner, group and mode of another one. False if this account may not. */
@@ -139,14 +140,14 @@ export const copyOwnership = (path: string, { uid, gid, mode }: Stats): boolean 
  * A file of somebody else, or one that is mounted into a container, is overwritten in place once the draft has proved that
  * the disk has room.
  */
-export const rewrite = (path: string, text: string): void => {
+export const rewriteFile = (path: string, text: string): void => {
   const stats = statSync(path);
   accessSync(path, constants.W_OK);
   withDraft(path, text, (draft) => {
     try {
       if (stats.nlink === 1 && copyOwnership(draft, stats)) return renameSync(draft, path);
     } catch (error) {
-      if (codeOf(error) !== 'EBUSY') throw error;
+      if (systemErrorCode(error) !== 'EBUSY') throw error;
     }
     rmSync(draft);
     writeFileSync(path, text, { flag: 'r+', flush: true });

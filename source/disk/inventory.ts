@@ -1,13 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Millis } from '../base/time.ts';
-import { hostAndPort } from '../host/address.ts';
+import { parseHostPort } from '../host/address.ts';
 import type { ConnectionProblem } from '../host/connection-problem.ts';
 import { type HostConfig, type Inventory, type Jump, startSettings } from '../host/inventory.ts';
-import { myName } from '../ssh/names.ts';
+import { localUserName } from '../ssh/local-identity.ts';
 import { createSshConfig, SlowSshConfig, type SshConfig, type SshTarget } from '../ssh/ssh-config.ts';
 import { hasTokens } from '../ssh/ssh-settings.ts';
 import type { ClusterConfig, HostEntry } from './config-schema.ts';
-import { homePath } from './files.ts';
+import { expandHome } from './files.ts';
 import { readSiteUnit } from './site-unit.ts';
 
 /** Command-line options that override the config. */
@@ -69,15 +69,15 @@ export const sshTargets = (cluster: ClusterConfig, over: Overrides = {}): readon
 const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
   const target = toSshTarget(settings);
   const way = isComplete(settings) ? null : sshConfig.way(target);
-  const { unitFile, ...value } = { ...defaults, user: myName(), ...way, ...settings };
+  const { unitFile, ...value } = { ...defaults, user: localUserName(), ...way, ...settings };
   const given = {
-    identity: settings.identity?.map(homePath),
-    knownHosts: settings.knownHosts?.map(homePath),
+    identity: settings.identity?.map(expandHome),
+    knownHosts: settings.knownHosts?.map(expandHome),
   };
   const withKeys = (jump: Jump): Jump => ({
     ...jump,
-    identity: (jump.identity ?? [...new Set([...value.identity, ...defaults.identity])]).map(homePath),
-    knownHosts: jump.knownHosts?.map(homePath),
+    identity: (jump.identity ?? [...new Set([...value.identity, ...defaults.identity])]).map(expandHome),
+    knownHosts: jump.knownHosts?.map(expandHome),
     ssh: { ...jump.ssh, given: { identity: jump.identity ? [] : given.identity } },
   });
   return {
@@ -86,8 +86,8 @@ const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
     port: value.port,
     user: value.user,
     jump: sshConfig.jumps(target).map((jump) => (jump.ssh === undefined ? jump : withKeys(jump))),
-    identity: value.identity.map(homePath),
-    knownHosts: value.knownHosts.map(homePath),
+    identity: value.identity.map(expandHome),
+    knownHosts: value.knownHosts.map(expandHome),
     ssh: way?.ssh && {
       ...way.ssh,
       given,
@@ -104,13 +104,13 @@ const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
     runtimeDir: value.runtimeDir,
     machineIdFile: value.machineIdFile,
     bootIdFile: value.bootIdFile,
-    statusAddress: hostAndPort(value.statusAddress),
-    controlAddress: hostAndPort(value.controlAddress),
+    statusAddress: parseHostPort(value.statusAddress),
+    controlAddress: parseHostPort(value.controlAddress),
   };
 };
 
 /** Builds the inventory of a configured cluster: with overrides, what `ssh` has read so far, defaults and unit files. */
-export const inventoryOf = (
+export const buildInventory = (
   name: string,
   cluster: ClusterConfig,
   over: Overrides = {},
@@ -160,7 +160,7 @@ export const readInventory = async (
   ssh: SshConfig,
   patience: Millis = 1000,
 ): Promise<InventoryReading> => {
-  const guessed = inventoryOf(name, config, over);
+  const guessed = buildInventory(name, config, over);
   const hosts = guessed.hosts.map((peer) =>
     unresolved(peer, { text: `Still reading ssh_config for ${peer.host}.`, waitsFor: 'ssh_config' }),
   );
@@ -169,7 +169,7 @@ export const readInventory = async (
     const alone = { ...config, hosts: config.hosts.slice(index, index + 1) };
     try {
       await ssh.learn(sshTargets(alone, over));
-      hosts[index] = inventoryOf(name, alone, over, ssh).hosts[0] ?? guess;
+      hosts[index] = buildInventory(name, alone, over, ssh).hosts[0] ?? guess;
     } catch (error) {
       errors.push(error);
       hosts[index] = unresolved(guess, { text: (error as Error).message.split('\n')[0] ?? '' });

@@ -12,11 +12,11 @@ import {
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { decodeFile } from '../base/text/bytes.ts';
-import { jsonIn } from '../base/text/json.ts';
-import { UsageProblem } from '../base/text/problem.ts';
-import { type JournalEntry, journalLine, type ReadJournal, readJournal } from '../journal/entry.ts';
-import { timeInName } from '../ssh/names.ts';
-import { readBytes, reasonOf, unlessMissing, withOpenFile } from './files.ts';
+import { tryParseJson } from '../base/text/json.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
+import { formatJournalLine, type JournalEntry, type ParsedJournal, parseJournal } from '../journal/entry.ts';
+import { timeInUniqueId } from '../ssh/local-identity.ts';
+import { describeFileError, readBytes, unlessMissing, withOpenFile } from './files.ts';
 
 /** Returns the folder of this user's logs, which has one file per change. */
 export const journalFolder = (env: Readonly<Record<string, string | undefined>> = process.env): string => {
@@ -47,12 +47,12 @@ export const openJournal = (folder: string, run: string) => {
   if (isTorn) writeFileSync(file, '\n');
   return {
     path,
-    earlier: readJournal(before).entries,
+    earlier: parseJournal(before).entries,
     append: (entry: JournalEntry): void => {
       const { size } = fstatSync(file);
       try {
         // On a full disk, writeSync may write a part without an error. This goes on to the end, or throws.
-        writeFileSync(file, journalLine(entry));
+        writeFileSync(file, formatJournalLine(entry));
         fsyncSync(file);
       } catch (error) {
         ftruncateSync(file, size);
@@ -88,7 +88,7 @@ const listIds = (folder: string): readonly string[] => {
     });
   } catch (error) {
     throw new UsageProblem(
-      `The logs in ${folder} can't be read: ${reasonOf(error)}. Nothing was changed. Check the owner and mode of that folder.`,
+      `The logs in ${folder} can't be read: ${describeFileError(error)}. Nothing was changed. Check the owner and mode of that folder.`,
     );
   }
 };
@@ -99,11 +99,11 @@ const readHeadings = (folder: string): readonly Heading[] => {
   const buffer = Buffer.allocUnsafe(32_768);
   return listIds(folder)
     .map((run) => {
-      const { at, cluster } = Object(jsonIn(firstLine(journalPath(folder, run), buffer))) as Record<
+      const { at, cluster } = Object(tryParseJson(firstLine(journalPath(folder, run), buffer))) as Record<
         string,
         unknown
       >;
-      const began = typeof at === 'string' ? at : timeInName(run);
+      const began = typeof at === 'string' ? at : timeInUniqueId(run);
       return { run, began, cluster: typeof cluster === 'string' ? cluster : null };
     })
     .sort((a, b) => (`${a.began} ${a.run}` < `${b.began} ${b.run}` ? -1 : 1));
@@ -115,16 +115,16 @@ export const listJournals = (folder: string): readonly string[] => readHeadings(
 /**
  * Reads the log of a change; null if there is none. Never throws: it returns problems, each of which begins with the path.
  */
-export const loadJournal = (folder: string, run: string): ReadJournal | null => {
+export const loadJournal = (folder: string, run: string): ParsedJournal | null => {
   const path = journalPath(folder, run);
   let text: string | null;
   try {
     text = isChangeId(run) ? logText(path) : null;
   } catch (error) {
-    return { entries: [], problems: [`${path} can't be read: ${reasonOf(error)}`] };
+    return { entries: [], problems: [`${path} can't be read: ${describeFileError(error)}`] };
   }
   if (text === null) return null;
-  const { entries, problems } = readJournal(text);
+  const { entries, problems } = parseJournal(text);
   return { entries, problems: problems.map((problem) => `${path}:${problem}`) };
 };
 

@@ -12,18 +12,25 @@ import {
 } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { decodeFile } from '../base/text/bytes.ts';
-import { UsageProblem } from '../base/text/problem.ts';
-import { CONFIG_BYTES, checkUnits, configPath, configText, parseConfig, readConfigFile } from './config.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
+import {
+  CONFIG_BYTES,
+  checkUnitFiles,
+  configPath,
+  decodeConfig,
+  parseConfig,
+  readConfigFile,
+} from './config.ts';
 import type { ClusterConfig, ConfigFile, HostEntry } from './config-schema.ts';
 import {
-  codeOf,
+  blockBriefly,
   copyOwnership,
-  pause,
-  reasonOf,
-  rewrite,
-  tooLarge,
+  describeFileError,
+  rewriteFile,
+  systemErrorCode,
+  tooLargeError,
   unlessMissing,
-  writeWhole,
+  writeAtomically,
 } from './files.ts';
 
 /** A lock file that stays unchanged for this long (ms) is stale: its process died. */
@@ -35,8 +42,8 @@ const tryLock = (lock: string): boolean => {
     closeSync(openSync(lock, 'wx', 0o600));
     return true;
   } catch (error) {
-    if (codeOf(error) === 'EEXIST') return false;
-    throw new Error(`no file can be created in ${dirname(lock)} (${reasonOf(error)})`);
+    if (systemErrorCode(error) === 'EEXIST') return false;
+    throw new Error(`no file can be created in ${dirname(lock)} (${describeFileError(error)})`);
   }
 };
 
@@ -58,7 +65,7 @@ const withLockFile = <T>(file: string, staleAfter: number, write: () => T): T =>
     const identity = `${stats?.ino} ${stats?.ctimeMs}`;
     if (identity !== seen.identity) seen = { identity, since: performance.now() };
     else if (stats !== undefined && performance.now() - seen.since >= staleAfter) removeStaleLock(lock);
-    else pause();
+    else blockBriefly();
   }
   try {
     return write();
@@ -75,7 +82,7 @@ const isFormat1 = (text: string | null): boolean => /"peers"\s*:\s*\[/.test(text
 const backUpFormat1 = (file: string): void => {
   let copy = `${file}.format-1`;
   for (let next = 2; existsSync(copy); next++) copy = `${file}.format-1.${next}`;
-  writeWhole(copy, readFileSync(file));
+  writeAtomically(copy, readFileSync(file));
   copyOwnership(copy, statSync(file));
 };
 
@@ -98,20 +105,20 @@ export const replaceConfig = (
   staleAfter = STALE_AFTER,
 ): boolean => {
   try {
-    if (Buffer.byteLength(text) > CONFIG_BYTES) throw tooLarge(CONFIG_BYTES);
+    if (Buffer.byteLength(text) > CONFIG_BYTES) throw tooLargeError(CONFIG_BYTES);
     const file = followSymlinks(path);
     return withLockFile(file, staleAfter, () => {
       const bytes = readConfigFile(file);
       if ((bytes && decodeFile(bytes)) !== before) return false;
       if (isFormat1(before) && !isFormat1(text)) backUpFormat1(file);
-      if (bytes === null) writeWhole(file, text);
-      else rewrite(file, text);
+      if (bytes === null) writeAtomically(file, text);
+      else rewriteFile(file, text);
       return true;
     });
   } catch (error) {
     if (error instanceof UsageProblem) throw error;
     throw new UsageProblem(
-      `${path} can't be written: ${reasonOf(error)}. Nothing was changed in it. Fix that and try again.`,
+      `${path} can't be written: ${describeFileError(error)}. Nothing was changed in it. Fix that and try again.`,
     );
   }
 };
@@ -120,7 +127,7 @@ export const replaceConfig = (
 const changeConfig = (path: string, change: (config: ConfigFile | null) => ConfigFile): ConfigFile => {
   while (true) {
     const bytes = readConfigFile(path);
-    const text = bytes && configText(bytes, path);
+    const text = bytes && decodeConfig(bytes, path);
     const before = text === null ? null : parseConfig(text, path);
     const next = change(before);
     if (JSON.stringify(next) === JSON.stringify(before)) return next;
@@ -161,7 +168,7 @@ export const addCluster = (
         `${path}: there is a cluster ${JSON.stringify(name)} already. Nothing was changed. weave-console config edit changes it.`,
       );
     const next = parseConfig(JSON.stringify({ schema: 1, clusters: { ...taken, [free]: cluster } }), path);
-    checkUnits(next, path);
+    checkUnitFiles(next, path);
     return next;
   });
   return { path, name: free };

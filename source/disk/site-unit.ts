@@ -1,9 +1,9 @@
 import { readFileSync, statSync } from 'node:fs';
-import { decodeFile, utf16Of } from '../base/text/bytes.ts';
+import { decodeFile, detectUtf16 } from '../base/text/bytes.ts';
 import { clean } from '../base/text/clean.ts';
-import { messageOf } from '../base/text/words.ts';
+import { errorMessage } from '../base/text/formatting.ts';
 import type { SiteUnit } from '../host/inventory.ts';
-import { homePath } from './files.ts';
+import { expandHome } from './files.ts';
 
 const mostBytes = 65_536;
 
@@ -22,7 +22,7 @@ const findUnitProblem = (text: string): string | null => {
 
 /** Reads and checks the site's own systemd unit, which a `unitFile` setting names. Throws RangeError with the reason. */
 export const readSiteUnit = (given: string): SiteUnit => {
-  const path = homePath(given);
+  const path = expandHome(given);
   const shown = clean(path, 200);
   let text: string;
   try {
@@ -31,10 +31,10 @@ export const readSiteUnit = (given: string): SiteUnit => {
     if (!found.isFile()) throw new RangeError(`${shown} is not a file`);
     if (found.size > mostBytes) throw new RangeError(`${shown} is larger than 64 KiB`);
     const bytes = readFileSync(path);
-    text = utf16Of(bytes) === null ? bytes.toString() : decodeFile(bytes);
+    text = detectUtf16(bytes) === null ? bytes.toString() : decodeFile(bytes);
   } catch (error) {
     if (error instanceof RangeError) throw error;
-    throw new RangeError(`cannot be read: ${clean(messageOf(error), 200)}`);
+    throw new RangeError(`cannot be read: ${clean(errorMessage(error), 200)}`);
   }
   const wrong = findUnitProblem(text);
   if (wrong !== null) throw new RangeError(`${shown} ${wrong}`);

@@ -1,7 +1,7 @@
 import { decodeFile } from '../base/text/bytes.ts';
-import { UsageProblem } from '../base/text/problem.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
 import { parseSnapshot, type Snapshot, snapshotText } from '../snapshot/format.ts';
-import { codeOf, readBytes, reasonOf, tooLarge, writeWhole } from './files.ts';
+import { describeFileError, readBytes, systemErrorCode, tooLargeError, writeAtomically } from './files.ts';
 
 const MOST_BYTES = 16_000_000;
 
@@ -23,7 +23,7 @@ const gunzip = (bytes: Buffer): Buffer => {
     // Loaded late, because every start of the console would pay for it.
     return process.getBuiltinModule('node:zlib').gunzipSync(bytes, { maxOutputLength: MOST_BYTES });
   } catch (error) {
-    if (codeOf(error) === 'ERR_BUFFER_TOO_LARGE') throw tooLarge(MOST_BYTES);
+    if (systemErrorCode(error) === 'ERR_BUFFER_TOO_LARGE') throw tooLargeError(MOST_BYTES);
     throw new Error('it is packed with gzip, and damaged or cut off. Copy it again');
   }
 };
@@ -47,7 +47,7 @@ export const loadSnapshot = (path: string): Snapshot => {
     if ('why' in read) throw new Error(read.why);
     return read;
   } catch (error) {
-    throw new UsageProblem(`Can't open ${path}: ${reasonOf(error)}.`);
+    throw new UsageProblem(`Can't open ${path}: ${describeFileError(error)}.`);
   }
 };
 
@@ -56,11 +56,11 @@ export const saveSnapshot = (path: string, snapshot: Snapshot): void => {
   const text = snapshotText(snapshot);
   try {
     if (Buffer.byteLength(text) > MOST_BYTES)
-      throw new Error(`${tooLarge(MOST_BYTES).message}. Name fewer hosts with --peers`);
+      throw new Error(`${tooLargeError(MOST_BYTES).message}. Name fewer hosts with --peers`);
     const read = parseSnapshot(text);
     if ('why' in read) throw new Error(read.why);
-    writeWhole(path, text);
+    writeAtomically(path, text);
   } catch (error) {
-    throw new UsageProblem(`Can't write ${path}: ${reasonOf(error)}. Nothing was written.`);
+    throw new UsageProblem(`Can't write ${path}: ${describeFileError(error)}. Nothing was written.`);
   }
 };

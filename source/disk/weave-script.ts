@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
-import { bytesOf, decodeFile, textOf, utf16Of } from '../base/text/bytes.ts';
+import { decodeFile, decodeLossless, detectUtf16, encodeLossless } from '../base/text/bytes.ts';
 import { clean } from '../base/text/clean.ts';
-import { UsageProblem } from '../base/text/problem.ts';
 import { Secret } from '../base/text/secret.ts';
-import { type Release, releaseFrom } from '../host/release.ts';
-import { codeOf, reasonOf } from './files.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
+import { parseRelease, type Release } from '../host/release.ts';
+import { describeFileError, systemErrorCode } from './files.ts';
 
 /** The size limit of a weave script, in bytes. */
 export const SCRIPT_BYTES = 1_000_000;
@@ -17,13 +17,17 @@ const noScript = (name: string, why: string) =>
  * Returns the release of a weave script. `name` is for messages. Throws UsageProblem if this is not the script of a
  * release.
  */
-export const releaseIn = (text: string, name: string): Release => {
+export const parseScriptRelease = (text: string, name: string): Release => {
   const [, version] = /^SCRIPT_VERSION="?([^"\n]*)/m.exec(text) ?? [];
   const [, owner] = /^DOCKERHUB_USER=.*:-([^}"\n]*)/m.exec(text) ?? [];
   if (!text.startsWith('#!')) throw noScript(name, "line 1 doesn't begin with #!");
   if (version === undefined) throw noScript(name, 'it has no line SCRIPT_VERSION=');
   if (owner === undefined || !text.includes('weaveexec')) throw noScript(name, 'it names no images of weave');
-  const release = releaseFrom([version, createHash('sha256').update(bytesOf(text)).digest('hex'), owner]);
+  const release = parseRelease([
+    version,
+    createHash('sha256').update(encodeLossless(text)).digest('hex'),
+    owner,
+  ]);
   if (release === null) throw noScript(name, `"${clean(version, 40)}" of ${clean(owner, 40)} is no release`);
   return release;
 };
@@ -35,7 +39,7 @@ const readSmallFile = (path: string): Uint8Array | null => {
     return file.isFile() && file.size <= SCRIPT_BYTES ? readFileSync(path) : null;
   } catch (error) {
     throw new UsageProblem(
-      `${path} ${codeOf(error) === 'ENOENT' ? 'is not there' : `can't be read: ${reasonOf(error)}`}. Nothing was changed.`,
+      `${path} ${systemErrorCode(error) === 'ENOENT' ? 'is not there' : `can't be read: ${describeFileError(error)}`}. Nothing was changed.`,
     );
   }
 };
@@ -44,12 +48,15 @@ const readSmallFile = (path: string): Uint8Array | null => {
  * Reads a local weave script as the target of an upgrade. One that was saved on Windows gets its encoding and line ends
  * back, since no shell would run it. Throws UsageProblem.
  */
-export const readScript = (path: string): { release: Release; path: string; text: Secret } => {
+export const readWeaveScript = (path: string): { release: Release; path: string; text: Secret } => {
   const bytes = readSmallFile(path);
   if (bytes === null) throw noScript(path, 'it is no plain file of at most 1 MB');
-  const text = (utf16Of(bytes) === null ? textOf(bytes) : decodeFile(bytes)).replace(/^\ufeff|\r(?=\n)/g, '');
+  const text = (detectUtf16(bytes) === null ? decodeLossless(bytes) : decodeFile(bytes)).replace(
+    /^\ufeff|\r(?=\n)/g,
+    '',
+  );
   return {
-    release: releaseIn(text, path),
+    release: parseScriptRelease(text, path),
     path: clean(path, 200),
     text: new Secret(text),
   };

@@ -1,24 +1,24 @@
-import { names } from '../base/text/words.ts';
+import { listNames } from '../base/text/formatting.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
 import {
+  appearsDown,
   describePeer,
   describeQuorum,
   displayName,
-  isOutOfSight,
-  nameOf,
+  hostDisplayName,
   peerStatus,
   type Severity,
   type StyledText,
-} from '../cluster/describe/describe.ts';
-import { linkState } from '../cluster/links.ts';
-import { hasStaleData } from '../cluster/members/removed.ts';
+} from '../cluster/describe/peer-status.ts';
+import { linkState } from '../cluster/link-states.ts';
+import { hasStaleData } from '../cluster/members/removed-peers.ts';
 import { withoutRetry } from '../host/connection-problem.ts';
 import { currentReport } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
-import { type PeerState, reportedState, wasRead } from '../host/peer-state.ts';
+import { type PeerState, stateFromReport, wasRead } from '../host/peer-state.ts';
 import type { Finding } from './finding.ts';
-import { describeHealth, findingsOf, isBeingFixed, RANK } from './index.ts';
-import { SYMPTOMS } from './symptoms.ts';
+import { collectFindings, describeHealth, isBeingFixed, SEVERITY_RANK } from './index.ts';
+import { SYMPTOM_IDS } from './symptoms.ts';
 
 /** One line in the list of events. */
 export type ViewChange = {
@@ -52,8 +52,8 @@ function clusterChanges({ quorum: before }: ClusterView, next: ClusterView): rea
   if (isNewPhase && isKnown && now.ipam.phase === 'ready')
     return [{ tone: 'good', text: 'weave prime is done: addresses are allocated' }];
   const isProgress = isNewPhase ? isKnown : before.ipam.known !== now.ipam.known;
-  const [had, has] = [before.mesh, now.mesh].map(({ standing, connected }) =>
-    standing === 'unknown' || connected === 0 ? null : standing,
+  const [had, has] = [before.mesh, now.mesh].map(({ majorityState, connected }) =>
+    majorityState === 'unknown' || connected === 0 ? null : majorityState,
   );
   return isProgress || (had && has && had !== has) ? [describeQuorum(next)] : [];
 }
@@ -78,8 +78,8 @@ function memberChanges(previous: ClusterView, next: ClusterView): readonly ViewC
 /** Returns the state of a peer regardless of its links: one peer that dies degrades all others, until each was polled. */
 function stateIgnoringLinks(peer: PeerView, view: ClusterView): PeerState | 'down' {
   const report = currentReport(peer.host);
-  if (report !== null) return reportedState(report, true);
-  return isOutOfSight(peer, view) ? 'down' : peer.state;
+  if (report !== null) return stateFromReport(report, true);
+  return appearsDown(peer, view) ? 'down' : peer.state;
 }
 
 function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): readonly ViewChange[] {
@@ -136,7 +136,7 @@ function linkChanges(previous: ClusterView, next: ClusterView): readonly ViewCha
         )
         .map((b) => `${displayName(next, a.id)}–${displayName(next, b.id)}`),
     );
-    return links.length === 0 ? [] : [toViewChange(null, { tone, text: `${words}: ${names(links)}` })];
+    return links.length === 0 ? [] : [toViewChange(null, { tone, text: `${words}: ${listNames(links)}` })];
   };
   return [...eventsFor(false, 'warning', 'Link lost'), ...eventsFor(true, 'good', 'Link up')];
 }
@@ -167,7 +167,7 @@ const isWithin = (peers: readonly HostAddress[], all: readonly HostAddress[]): b
 
 /** Returns the findings that make events. Peers and links have events of their own, so a mere symptom makes none. */
 const findingsWithoutSymptoms = (view: ClusterView): readonly Finding[] =>
-  findingsOf(view).filter(({ id }) => !SYMPTOMS.includes(id));
+  collectFindings(view).filter(({ id }) => !SYMPTOM_IDS.includes(id));
 
 /** When a change ends, returns the findings about its target that it has hidden. Only now can they count as solved. */
 function hiddenByChange(previous: ClusterView, next: ClusterView): readonly Finding[] {
@@ -193,7 +193,7 @@ function findingChanges(previous: ClusterView, next: ClusterView): readonly View
   const news = added.filter(({ severity }) => !isFirst || severity === 'critical');
   const over = isFirst || knowsLess(previous, next) ? [] : ended.filter((finding) => isSolved(finding, next));
   return [
-    ...news.flatMap((finding) => newFinding(finding, findingsOf(previous), ended, next)),
+    ...news.flatMap((finding) => newFinding(finding, collectFindings(previous), ended, next)),
     ...over.map(({ peers, title }) => findingChange(peers, 'good', `Solved: ${title}`)),
   ];
 }
@@ -210,7 +210,8 @@ function newFinding(
 ): readonly ViewChange[] {
   const { title, severity, peers, subject } = finding;
   const kind = kindOf(finding);
-  const isSame = (other: Finding) => kindOf(other) === kind && RANK[other.severity] <= RANK[severity];
+  const isSame = (other: Finding) =>
+    kindOf(other) === kind && SEVERITY_RANK[other.severity] <= SEVERITY_RANK[severity];
   if (previous.some((other) => other.title === title && other.severity === severity)) return [];
   const reported = next.peers
     .filter((peer) => REPEATS[kind]?.includes(stateIgnoringLinks(peer, next)))
@@ -224,7 +225,7 @@ function newFinding(
   if (wider === undefined) return [findingChange(peers, severity, title)];
   const freed = wider.peers.filter((id) => !peers.includes(id));
   if (!isSolved({ ...wider, peers: freed }, next)) return [];
-  const who = names(freed.map((id) => nameOf(next, id)));
+  const who = listNames(freed.map((id) => hostDisplayName(next, id)));
   const text = subject ? `${subject} is right on ${who} now` : `Solved on ${who}. Still open: ${title}`;
   return [findingChange(freed, subject ? 'good' : 'info', text)];
 }
@@ -232,7 +233,7 @@ function newFinding(
 /** Whether a finding that is gone from the view is really solved, and not just hidden or replaced by another. */
 function isSolved(finding: Finding, view: ClusterView): boolean {
   const { peers, change } = view;
-  const findings = findingsOf(view);
+  const findings = collectFindings(view);
   // Most findings leave out the target of a running change.
   if (finding.peers.some((id) => id === change?.target)) return false;
   const kind = kindOf(finding);
@@ -241,7 +242,7 @@ function isSolved(finding: Finding, view: ClusterView): boolean {
   // Whatever else is wrong there now, it is not solved.
   const isReplaced = findings.some(
     (other) =>
-      (RANK[other.severity] <= RANK[finding.severity] || other.id === 'link-missing') &&
+      (SEVERITY_RANK[other.severity] <= SEVERITY_RANK[finding.severity] || other.id === 'link-missing') &&
       other.peers.some((id) => finding.peers.includes(id)),
   );
   const isHidden = peers.some(({ id, state }) => state === HIDING_STATE[kind] && finding.peers.includes(id));

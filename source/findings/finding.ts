@@ -1,24 +1,31 @@
 import { clean } from '../base/text/clean.ts';
+import { adoptCluster } from '../change/procedures/adopt.ts';
+import { createCluster } from '../change/procedures/create.ts';
 import { procedures } from '../change/procedures/index.ts';
+import { primePeer } from '../change/procedures/prime.ts';
+import { removeDeadPeer } from '../change/procedures/remove-dead.ts';
+import { resetPeer } from '../change/procedures/reset.ts';
+import { restartPeer } from '../change/procedures/restart.ts';
+import { syncConfig } from '../change/procedures/sync.ts';
 import { type ClusterView, changesMembers, type PeerView } from '../cluster/cluster-view.ts';
-import type { Severity } from '../cluster/describe/describe.ts';
+import type { Severity } from '../cluster/describe/peer-status.ts';
 import type { RingVersion } from '../cluster/ipam/ring.ts';
-import type { LinkFault } from '../cluster/links.ts';
+import type { LinkFault } from '../cluster/link-states.ts';
 import type { PeerDirectory } from '../cluster/members/peer-directory.ts';
-import { linkBetween, type MissingLink } from '../cluster/missing-links.ts';
+import { findMissingLink, type MissingLink } from '../cluster/missing-links.ts';
 import type { Rule } from '../cluster/rules/rule.ts';
-import { type Host, type HostState, hostNow } from '../host/host-state.ts';
+import { currentHost, type Host, type HostState } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 
 /** The changes that can fix a finding, as `status --json` calls them. */
 export const fixKinds = [
-  'bootstrap',
-  'prime',
-  'reclaim-peer',
-  'restart-peer',
-  'align',
-  'wipe-peer',
-  'adopt',
+  createCluster.kind,
+  primePeer.kind,
+  removeDeadPeer.kind,
+  restartPeer.kind,
+  syncConfig.kind,
+  resetPeer.kind,
+  adoptCluster.kind,
 ] as const;
 
 /**
@@ -44,7 +51,7 @@ export type Finding = {
   /** The remedy again, with each command on a line of its own. Screens and `status` show these instead. */
   readonly steps?: readonly string[];
   /** The change that would help. */
-  readonly cure?: Fix;
+  readonly suggestedChange?: Fix;
   /** The same change, set only if its checks allow it now, so that it can be offered. */
   readonly fix?: Fix;
   /** Why the checks don't allow that change now. */
@@ -52,7 +59,7 @@ export type Finding = {
 };
 
 /** A finding as a finder returns it: before addresses are replaced by names, and before its suggested change is checked. */
-export type Found = Omit<Finding, 'fix' | 'blocked'> & {
+export type RawFinding = Omit<Finding, 'fix' | 'blocked'> & {
   /** The peers with the cause, if not all of `peers`. */
   readonly culprits?: readonly HostAddress[];
   /** Set if the texts are about addresses, which must then not be replaced by host names. */
@@ -87,10 +94,10 @@ export type FindingContext = Omit<ClusterView, 'peers'> & {
 const isAtRest = ({ state, host }: PeerView): boolean =>
   state === 'ready' &&
   (host.reading?.at ?? 0) >= (host.since ?? 0) &&
-  !['activating', 'deactivating'].includes(hostNow(host).unit?.active ?? '');
+  !['activating', 'deactivating'].includes(currentHost(host).unit?.active ?? '');
 
 /** Prepares a view for the finders. It leaves out the passing states that a running change causes on its target. */
-export const contextOf = (view: ClusterView): FindingContext => {
+export const createFindingContext = (view: ClusterView): FindingContext => {
   const { change, outside, elsewhere, space, faults } = view;
   const changing = change?.target ?? null;
   const isApart = (host: HostState) => change?.effect === 'adds' && hasOwnRing(host, space.rings);
@@ -101,10 +108,10 @@ export const contextOf = (view: ClusterView): FindingContext => {
     peers: view.peers.map((peer) => {
       const isInFlux = peer.id === changing && (changesMembers(change) || !isAtRest(peer));
       const host = isInFlux ? { ...peer.host, reading: null } : peer.host;
-      return { ...peer, ...hostNow(host), host };
+      return { ...peer, ...currentHost(host), host };
     }),
     spares: outside
-      .map((host) => ({ ...hostNow(host), host }))
+      .map((host) => ({ ...currentHost(host), host }))
       .filter(({ id, host }) => !elsewhere.has(id) && (id !== changing || isApart(host))),
     brokenLinks: faults.flatMap(({ to, ...fault }) =>
       to === null || to === changing || fault.from === changing ? [] : { to, ...fault },
@@ -117,20 +124,24 @@ export const STARTED_APART =
   'Weave was started with a wrong or empty PEERS. Both hand out the same addresses.';
 
 /** Returns a list with one finding about these peers, by default a warning. Without peers the list is empty. */
-export const about = (
+export const findingAbout = (
   peers: readonly (HostAddress | { readonly id: HostAddress })[],
-  given: Omit<Found, 'peers' | 'severity'> & Partial<Pick<Finding, 'severity'>>,
-): readonly Found[] => {
+  given: Omit<RawFinding, 'peers' | 'severity'> & Partial<Pick<Finding, 'severity'>>,
+): readonly RawFinding[] => {
   const ids = peers.map((peer) => (typeof peer === 'string' ? peer : peer.id));
   return ids.length === 0 ? [] : [{ severity: 'warning', ...given, peers: ids }];
 };
 
 /** Whether a rule fails for any of these peers. */
-export const fails = ({ results }: FindingContext, rule: Rule, peers: readonly HostAddress[]): boolean =>
+export const ruleFailsOn = (
+  { results }: FindingContext,
+  rule: Rule,
+  peers: readonly HostAddress[],
+): boolean =>
   results.get(rule.id)?.some(({ host, state }) => state === 'problem' && peers.includes(host)) === true;
 
 /** Returns the members among `ids` in the order of the config, each once. */
-export const inOrder = (
+export const inConfigOrder = (
   { directory }: FindingContext,
   ids: Iterable<HostAddress | null>,
 ): readonly HostAddress[] => {
@@ -139,19 +150,23 @@ export const inOrder = (
 };
 
 /** Returns the addresses of the members that pass a test. */
-export const which = ({ peers }: FindingContext, is: (peer: Member) => boolean): readonly HostAddress[] =>
-  peers.filter(is).map(({ id }) => id);
+export const membersWhere = (
+  { peers }: FindingContext,
+  is: (peer: Member) => boolean,
+): readonly HostAddress[] => peers.filter(is).map(({ id }) => id);
 
 /** Finds the member with this address. */
-export const memberOf = ({ peers }: FindingContext, id: HostAddress | null | undefined): Member | undefined =>
-  peers.find((peer) => peer.id === id);
+export const findMember = (
+  { peers }: FindingContext,
+  id: HostAddress | null | undefined,
+): Member | undefined => peers.find((peer) => peer.id === id);
 
 /** Quotes a text from a host in a sentence: safe to print, and cut to 160 characters. */
-export const quote = (text: string): string => `“${clean(text, 160)}”`;
+export const excerpt = (text: string): string => `“${clean(text, 160)}”`;
 
 /** Formats the error of a link, as in `h1 says of h3: “connection refused”`. */
 export const linkErrorText = ({ from, to, info }: LinkFault): string =>
-  `${from} says of ${to}: ${quote(info)}`;
+  `${from} says of ${to}: ${excerpt(info)}`;
 
 /** Returns the end of a broken link that is likely its cause: the one that is stopped, or that fewer peers see. */
 export const likelyCause = ({ quorum, peers }: FindingContext, { from, to }: BrokenLink): HostAddress => {
@@ -164,21 +179,21 @@ export const likelyCause = ({ quorum, peers }: FindingContext, { from, to }: Bro
 };
 
 /** Returns a broken link with the ends that are at fault. They are the same that the table of peers shows as degraded. */
-export const asMissing = (context: FindingContext, link: BrokenLink): MissingLink =>
-  linkBetween(context.missingLinks, link.from, link.to) ?? {
+export const toMissingLink = (context: FindingContext, link: BrokenLink): MissingLink =>
+  findMissingLink(context.missingLinks, link.from, link.to) ?? {
     ends: [link.from, link.to],
     atFault: [likelyCause(context, link)],
   };
 
 /** Returns the peers that are at fault for any of these broken links. */
-export const causesOf = (context: FindingContext, links: readonly BrokenLink[]): readonly HostAddress[] =>
-  inOrder(
+export const peersAtFault = (context: FindingContext, links: readonly BrokenLink[]): readonly HostAddress[] =>
+  inConfigOrder(
     context,
-    links.flatMap((link) => asMissing(context, link).atFault),
+    links.flatMap((link) => toMissingLink(context, link).atFault),
   );
 
 /** Returns a change to suggest for a finding. A null `target` means the whole cluster; an undefined one gives no suggestion. */
-export const cureBy = (kind: Fix['kind'], target: HostAddress | null | undefined): Fix | undefined =>
+export const suggestChange = (kind: Fix['kind'], target: HostAddress | null | undefined): Fix | undefined =>
   target === undefined ? undefined : { kind, target };
 
 /** Returns the advice of a finding as lines. `now` is the advice to show: its `remedy`, or what replaces it during a lock. */

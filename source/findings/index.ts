@@ -1,81 +1,108 @@
 import { memoize } from '../base/memoize.ts';
-import { withNaming } from '../base/text/commands.ts';
-import { plural } from '../base/text/words.ts';
+import { plural } from '../base/text/formatting.ts';
+import { addClusterOptions } from '../base/text/printed-commands.ts';
 import type { Millis } from '../base/time.ts';
 import { whyBlocked } from '../change/planning.ts';
+import { createCluster } from '../change/procedures/create.ts';
 import { type ClusterView, changesMembers } from '../cluster/cluster-view.ts';
 import {
-  type Described,
   describePeer,
   displayName,
   type Severity,
+  type StatusText,
   withHostNames,
-} from '../cluster/describe/describe.ts';
+} from '../cluster/describe/peer-status.ts';
 import { ADDRESS_CONFLICT, hasAddressConflict } from '../cluster/ipam/quorum.ts';
-import { hostNow } from '../host/host-state.ts';
+import { currentHost } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { isBeingChecked } from '../host/peer-state.ts';
 import { upgradeProgress } from '../host/release.ts';
-import { addressConflicts, notPrimed, seededApart } from './addresses.ts';
-import { contextOf, type Finding, type FindingContext, type Fix, type Found } from './finding.ts';
-import { LINKS, noLinks, refusedLinks } from './links.ts';
-import { movedPeers, movesOf } from './moved.ts';
-import { nameCollisions, sameMachine } from './names.ts';
-import { addedApart, otherClusters, stalePeers, unknownPeers, unlisted } from './outside.ts';
-import { isPartition, ownersUnreachable } from './owners.ts';
-import { hung, noCluster, stopped, unseen } from './peers.ts';
-import { configOutdated, differences } from './same.ts';
-import { outOfAddresses } from './space.ts';
-import { cannotStart } from './start.ts';
-import { launchedOtherwise, notUniform, unsupported } from './startup.ts';
+import { reportAddressConflicts, reportNotPrimed, reportSeededApart } from './address-allocation.ts';
+import { reportAddressShortage } from './address-shortage.ts';
+import { reportBlockedUdp } from './blocked-udp.ts';
+import { LINK_FINDING_IDS, reportRefusedLinks, reportTcpFailures } from './broken-links.ts';
+import { reportDrift, reportUnconfiguredPeers } from './drift.ts';
+import {
+  createFindingContext,
+  type Finding,
+  type FindingContext,
+  type Fix,
+  type RawFinding,
+} from './finding.ts';
+import {
+  reportLaunchOutsideUnit,
+  reportUneditableLists,
+  reportUnsupportedPlatforms,
+} from './launch-setup.ts';
+import { findMoves, reportMovedPeers } from './moved-peers.ts';
+import { reportDuplicateHosts, reportNameCollisions } from './name-collisions.ts';
+import {
+  reportFailedJoin,
+  reportOtherClusters,
+  reportStalePeers,
+  reportUnknownPeers,
+  reportUnlistedHosts,
+} from './non-members.ts';
+import { reportStartObstacles } from './start-failures.ts';
 import { withSymptoms } from './symptoms.ts';
-import { udpBlocked } from './udp.ts';
+import { isPartition, reportUnreachableOwners } from './unreachable-owners.ts';
+import {
+  reportHungPeers,
+  reportNoCluster,
+  reportSilentPeers,
+  reportStoppedPeers,
+} from './unresponsive-peers.ts';
 
 /** The finders of problems that do harm now. Causes come before their effects. */
-const finders: readonly ((context: FindingContext) => Found | readonly Found[])[] = [
-  stalePeers,
-  addedApart,
-  unlisted,
-  otherClusters,
-  movedPeers,
-  unknownPeers,
-  seededApart,
-  addressConflicts,
-  nameCollisions,
-  sameMachine,
-  noCluster,
-  hung,
-  stopped,
-  (context) => differences(context).filter(({ severity }) => severity === 'critical'),
-  ownersUnreachable,
-  unseen,
-  notPrimed,
-  refusedLinks,
-  noLinks,
-  udpBlocked,
-  outOfAddresses,
+const finders: readonly ((context: FindingContext) => RawFinding | readonly RawFinding[])[] = [
+  reportStalePeers,
+  reportFailedJoin,
+  reportUnlistedHosts,
+  reportOtherClusters,
+  reportMovedPeers,
+  reportUnknownPeers,
+  reportSeededApart,
+  reportAddressConflicts,
+  reportNameCollisions,
+  reportDuplicateHosts,
+  reportNoCluster,
+  reportHungPeers,
+  reportStoppedPeers,
+  (context) => reportDrift(context).filter(({ severity }) => severity === 'critical'),
+  reportUnreachableOwners,
+  reportSilentPeers,
+  reportNotPrimed,
+  reportRefusedLinks,
+  reportTcpFailures,
+  reportBlockedUdp,
+  reportAddressShortage,
 ];
 
 /** The finders of problems that would do harm at the next start of weave. */
 const latentFinders: typeof finders = [
-  unsupported,
-  notUniform,
-  launchedOtherwise,
-  (context) => differences(context).filter(({ severity }) => severity !== 'critical'),
-  cannotStart,
-  configOutdated,
+  reportUnsupportedPlatforms,
+  reportUneditableLists,
+  reportLaunchOutsideUnit,
+  (context) => reportDrift(context).filter(({ severity }) => severity !== 'critical'),
+  reportStartObstacles,
+  reportUnconfiguredPeers,
 ];
 
 /** Whether the change that runs now fixes this finding. */
-export const isBeingFixed = ({ change }: Pick<ClusterView, 'change'>, { cure }: Finding): boolean =>
-  cure !== undefined && cure.kind === change?.kind && (cure.target ?? change.target) === change.target;
+export const isBeingFixed = (
+  { change }: Pick<ClusterView, 'change'>,
+  { suggestedChange }: Finding,
+): boolean =>
+  suggestedChange !== undefined &&
+  suggestedChange.kind === change?.kind &&
+  (suggestedChange.target ?? change.target) === change.target;
 
 /** The findings that are shown during a change, too: two hosts that use the same addresses do more harm the longer they run. */
 const DANGERS: readonly string[] = ['not-in-peers', 'removed-came-back', 'ring-divergence', 'seeded-apart'];
 
 /** Returns a critical finding about addresses that are used twice, unless the running change fixes it; undefined if none. */
 export const dangerDuringChange = (view: ClusterView): Finding | undefined =>
-  findingsOf(view).find(
+  collectFindings(view).find(
     (finding) =>
       finding.severity === 'critical' && DANGERS.includes(finding.id) && !isBeingFixed(view, finding),
   );
@@ -87,15 +114,15 @@ const EFFECTS: readonly string[] = [
   'owner-unreachable',
   'all-owners-unreachable',
   'awaiting-consensus',
-  ...LINKS,
+  ...LINK_FINDING_IDS,
 ];
 
 /** The findings that are left out as effects if their peers are down. */
-const WHEN_DOWN: readonly string[] = ['unseen', ...LINKS];
+const WHEN_DOWN: readonly string[] = ['unseen', ...LINK_FINDING_IDS];
 
 /** The findings that a running change causes on its target. */
 const BY_CHANGE: readonly string[] = [
-  ...LINKS,
+  ...LINK_FINDING_IDS,
   'unseen',
   'weaver-hangs',
   'owner-unreachable',
@@ -106,14 +133,15 @@ const BY_CHANGE: readonly string[] = [
 const BEFORE_START: readonly string[] = ['tcp-refused', 'unit-failed', 'list-drift', 'password-mismatch'];
 
 /** The sort order of severities, worst first. */
-export const RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
+export const SEVERITY_RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
 
 /** Leaves out what a running change causes, and the effects of an earlier finding. */
-const withoutEffects = (context: FindingContext, all: readonly Found[]): readonly Found[] => {
-  const [explained, down] = [new Set<HostAddress>(), new Set(movesOf(context).map(({ host }) => host))];
-  return all.filter(({ id, severity, peers, cure, culprits: where = peers, isVerbatim }) => {
+const withoutEffects = (context: FindingContext, all: readonly RawFinding[]): readonly RawFinding[] => {
+  const [explained, down] = [new Set<HostAddress>(), new Set(findMoves(context).map(({ host }) => host))];
+  return all.filter(({ id, severity, peers, suggestedChange, culprits: where = peers, isVerbatim }) => {
     const isIn = (set: ReadonlySet<HostAddress>) => where.length > 0 && where.every((peer) => set.has(peer));
-    if (context.isFresh && cure?.kind !== 'bootstrap' && BEFORE_START.includes(id)) return false;
+    if (context.isFresh && suggestedChange?.kind !== createCluster.kind && BEFORE_START.includes(id))
+      return false;
     const isAboutTarget = peers.length > 0 && peers.every((peer) => peer === context.changing);
     if (isAboutTarget && (BY_CHANGE.includes(id) || (id === 'list-drift' && changesMembers(context.change))))
       return false;
@@ -126,44 +154,44 @@ const withoutEffects = (context: FindingContext, all: readonly Found[]): readonl
 };
 
 /** Returns all findings of a view, worst first. Each peer that isn't ready is named by at least one. */
-export const findingsOf = memoize((view: ClusterView): readonly Finding[] => {
-  const context = contextOf(view);
+export const collectFindings = memoize((view: ClusterView): readonly Finding[] => {
+  const context = createFindingContext(view);
   const foundBy = (some: typeof finders) =>
     withoutEffects(
       context,
       some.flatMap((find) => find(context)),
     );
   const findings = [...withSymptoms(context, foundBy(finders)), ...foundBy(latentFinders)];
-  const named = (text: string): string => withNaming(withHostNames(view, text), view.naming);
-  const offer = (cure: Fix): Pick<Finding, 'fix' | 'blocked'> => {
-    const why = whyBlocked(view, cure.kind, cure.target);
-    return why === null ? { fix: cure } : { blocked: named(why) };
+  const named = (text: string): string => addClusterOptions(withHostNames(view, text), view.naming);
+  const offer = (suggestedChange: Fix): Pick<Finding, 'fix' | 'blocked'> => {
+    const why = whyBlocked(view, suggestedChange.kind, suggestedChange.target);
+    return why === null ? { fix: suggestedChange } : { blocked: named(why) };
   };
   return findings
-    .sort((a, b) => RANK[a.severity] - RANK[b.severity])
+    .sort((a, b) => SEVERITY_RANK[a.severity] - SEVERITY_RANK[b.severity])
     .map(({ culprits: _, isVerbatim, ...one }) => ({
       ...one,
       ...(!isVerbatim && { title: named(one.title), because: named(one.because), remedy: named(one.remedy) }),
       ...(one.steps && { steps: one.steps.map(named) }),
-      ...(one.cure && offer(one.cure)),
+      ...(one.suggestedChange && offer(one.suggestedChange)),
     }));
 });
 
 /** Returns when each current finding was first seen, by its title. `before` is the result for the previous view. */
-export const followFindings = (
+export const trackFindingTimes = (
   view: ClusterView,
   before?: ReadonlyMap<string, Millis>,
 ): ReadonlyMap<string, Millis> =>
-  new Map(findingsOf(view).map(({ title }) => [title, before?.get(title) ?? view.at]));
+  new Map(collectFindings(view).map(({ title }) => [title, before?.get(title) ?? view.at]));
 
 /** The longest title that the header shows. A longer one is replaced by the number of findings. */
 const MAX_HEADLINE = 40;
 
 /** Returns the headline for the health of the cluster: its worst problem, or `healthy`. */
-export const describeHealth = (view: ClusterView): Described => {
+export const describeHealth = (view: ClusterView): StatusText => {
   if (view.quorum.ipam.phase === 'split') return { tone: 'critical', text: 'SPLIT: 2 clusters' };
   if (hasAddressConflict(view)) return { tone: 'critical', text: ADDRESS_CONFLICT };
-  const open = findingsOf(view).filter(({ severity }) => severity !== 'info');
+  const open = collectFindings(view).filter(({ severity }) => severity !== 'info');
   const split = open.find(isPartition)?.title;
   if (split)
     return { tone: 'critical', text: split.length <= MAX_HEADLINE ? split : 'SPLIT', short: 'SPLIT' };
@@ -173,7 +201,7 @@ export const describeHealth = (view: ClusterView): Described => {
     const target = view.peers.find(({ id, state }) => id === view.change?.target && state !== 'ready');
     if (target) {
       const state =
-        hostNow(target.host).unit?.active === 'failed' ? 'failed' : describePeer(target, view).text;
+        currentHost(target.host).unit?.active === 'failed' ? 'failed' : describePeer(target, view).text;
       return { tone: 'warning', text: `${displayName(view, target.id)}: ${state}` };
     }
     if (view.peers.some(isBeingChecked)) return { tone: 'plain', text: 'checking' };

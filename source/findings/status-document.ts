@@ -1,7 +1,7 @@
 import type { Millis } from '../base/time.ts';
 import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
-import { hostNow } from '../host/host-state.ts';
-import { findingsOf } from './index.ts';
+import { currentHost } from '../host/host-state.ts';
+import { collectFindings } from './index.ts';
 import type { StatusDocument } from './status-schema.ts';
 
 /** `at` is the current time in ISO 8601, and `now` the monotonic time from which ages are counted. */
@@ -21,17 +21,19 @@ export function statusDocument(view: ClusterView, { at, now, lock }: StatusOptio
       mesh: { configured, connected, majority, cliques: cliques.map((clique) => [...clique]) },
     },
     lock,
-    findings: findingsOf(view).map(({ cure: _, steps: _steps, subject: _subject, ...finding }) => ({
-      ...finding,
-      peers: [...finding.peers],
-      ...(finding.fix && { mend: finding.fix }),
-    })),
+    findings: collectFindings(view).map(
+      ({ suggestedChange: _, steps: _steps, subject: _subject, ...finding }) => ({
+        ...finding,
+        peers: [...finding.peers],
+        ...(finding.fix && { mend: finding.fix }),
+      }),
+    ),
   };
 }
 
 function peerDocument(peer: PeerView, now: Millis): StatusDocument['peers'][number] {
   const { poll, reading } = peer.host;
-  const { facts, container, unit } = hostNow(peer.host);
+  const { facts, container, unit } = currentHost(peer.host);
   return {
     address: peer.id,
     nickname: peer.nickname,

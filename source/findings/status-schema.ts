@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drifts } from '../cluster/rules/same.ts';
+import { driftRules } from '../cluster/rules/consistency-rules.ts';
 import { problemKinds } from '../host/connection-problem.ts';
 import { peerStates } from '../host/peer-state.ts';
 import { ipamPhases } from '../weave/peer-report.ts';
@@ -49,7 +49,7 @@ const peer = z.object({
       .describe('Addresses, by the ring that most peers hold, or by its own where rings were seeded apart'),
     share: z.number().min(0).max(1).nullable(),
   }),
-  drift: z.array(z.enum(drifts.map(({ kind }) => kind))),
+  drift: z.array(z.enum(driftRules.map(({ kind }) => kind))),
   seenBy: ids.describe('Peers whose own report knows this one'),
 });
 

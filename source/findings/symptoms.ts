@@ -1,58 +1,68 @@
 import { groupsBy } from '../base/majority.ts';
-import { names, say } from '../base/text/words.ts';
-import { describePeer, peerStatus } from '../cluster/describe/describe.ts';
-import { linkState } from '../cluster/links.ts';
+import { listNames, namesWithVerb } from '../base/text/formatting.ts';
+import { describePeer, peerStatus } from '../cluster/describe/peer-status.ts';
+import { linkState } from '../cluster/link-states.ts';
 import type { MissingLink } from '../cluster/missing-links.ts';
-import { firewallPorts, portOf } from '../cluster/weave-port.ts';
+import { findWeavePort, firewallPorts } from '../cluster/weave-port.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { isBeingChecked, type PeerState } from '../host/peer-state.ts';
-import { about, type FindingContext, type Found, inOrder, memberOf, which } from './finding.ts';
-import { LINKS, missingText } from './links.ts';
-import { detourOf, openUdp } from './udp.ts';
+import { describeDetour, describeUdpPorts } from './blocked-udp.ts';
+import { describeMissingLinks, LINK_FINDING_IDS } from './broken-links.ts';
+import {
+  type FindingContext,
+  findingAbout,
+  findMember,
+  inConfigOrder,
+  membersWhere,
+  type RawFinding,
+} from './finding.ts';
 
 /** The ids of the findings that only repeat the state of a peer or a link, and so make no event. */
-export const SYMPTOMS: readonly string[] = ['link-missing', 'not-ready', 'being-changed'];
+export const SYMPTOM_IDS: readonly string[] = ['link-missing', 'not-ready', 'being-changed'];
 
 const PRIMING = ['not-primed', 'awaiting-consensus', 'quorum-too-big', 'quorum-too-small'];
 
-const explainsLinks = ({ id, severity }: Found): boolean =>
-  LINKS.includes(id) || (severity === 'critical' && id !== 'all-owners-unreachable');
+const explainsLinks = ({ id, severity }: RawFinding): boolean =>
+  LINK_FINDING_IDS.includes(id) || (severity === 'critical' && id !== 'all-owners-unreachable');
 
-const reportUnexplainedLinks = (context: FindingContext, links: readonly MissingLink[]): readonly Found[] => {
-  const causes = inOrder(
+const reportUnexplainedLinks = (
+  context: FindingContext,
+  links: readonly MissingLink[],
+): readonly RawFinding[] => {
+  const causes = inConfigOrder(
     context,
     links.flatMap(({ atFault }) => atFault),
   );
   const isPending = (from: HostAddress, to: HostAddress) =>
-    linkState(memberOf(context, from) ?? { reported: null }, to) === 'pending';
+    linkState(findMember(context, from) ?? { reported: null }, to) === 'pending';
   const waitsForUdp = links.some(({ ends: [a, b] }) => isPending(a, b) || isPending(b, a));
-  return about(causes, {
+  return findingAbout(causes, {
     id: 'link-missing',
-    title: missingText(context, links),
-    because: `${waitsForUdp ? 'TCP connects, but no UDP heartbeat has come through yet.' : 'Weave runs at both ends. The cause is not known yet.'}${detourOf(context, links)}`,
+    title: describeMissingLinks(context, links),
+    because: `${waitsForUdp ? 'TCP connects, but no UDP heartbeat has come through yet.' : 'Weave runs at both ends. The cause is not known yet.'}${describeDetour(context, links)}`,
     remedy: `A new link needs a few seconds. If this stays, open ${
       waitsForUdp
-        ? openUdp(context, causes)
-        : `${firewallPorts(portOf(context, ...causes))} between these hosts`
+        ? describeUdpPorts(context, causes)
+        : `${firewallPorts(findWeavePort(context, ...causes))} between these hosts`
     }.`,
   });
 };
 
 /** Reports peers whose weave says that it is still starting, or runs without address allocation. */
-const reportNotReady = (context: FindingContext): readonly Found[] => {
+const reportNotReady = (context: FindingContext): readonly RawFinding[] => {
   const degraded = context.peers.filter(({ id, state }) => state === 'degraded' && id !== context.changing);
   const starting = degraded.flatMap(({ id, report }) => (report?.ready ? [] : id));
   const bare = degraded.flatMap(({ id, report }) => (report?.ready && !report.ipam ? id : []));
   return [
-    ...about(starting, {
+    ...findingAbout(starting, {
       id: 'not-ready',
-      title: `Weave is still starting on ${names(starting)}`,
+      title: `Weave is still starting on ${listNames(starting)}`,
       because: 'Its report says that it is not ready.',
       remedy: 'If this stays, read its log: docker logs weave.',
     }),
-    ...about(bare, {
+    ...findingAbout(bare, {
       id: 'not-ready',
-      title: `${say(bare, 'allocates', 'allocate')} no addresses`,
+      title: `${namesWithVerb(bare, 'allocates', 'allocate')} no addresses`,
       because: 'Weave runs there without IP address allocation.',
       remedy: 'Check --ipalloc-range in its launch options.',
     }),
@@ -65,7 +75,7 @@ const UNPRIMED = {
 };
 
 /** The finding for a peer whose state no other finding explains. */
-const BY_STATE: Partial<Record<PeerState, Pick<Found, 'id' | 'because' | 'remedy'>>> = {
+const BY_STATE: Partial<Record<PeerState, Pick<RawFinding, 'id' | 'because' | 'remedy'>>> = {
   idle: { id: 'not-primed', ...UNPRIMED },
   waiting: { id: 'awaiting-consensus', ...UNPRIMED },
   silent: {
@@ -81,15 +91,15 @@ const UNEXPLAINED = {
   remedy: 'Check the host, and the log of weave there: docker logs weave.',
 };
 
-const reportByState = (context: FindingContext, ids: readonly HostAddress[]): readonly Found[] => {
+const reportByState = (context: FindingContext, ids: readonly HostAddress[]): readonly RawFinding[] => {
   const peers = context.peers.filter(({ id }) => ids.includes(id));
   return groupsBy(peers, (peer) => peerStatus(peer, context)).flatMap((same) =>
-    about(same, {
+    findingAbout(same, {
       ...(BY_STATE[same[0].state] ?? UNEXPLAINED),
       title:
         peerStatus(same[0], context) === 'down'
-          ? `${say(same, 'is', 'are')} down`
-          : `${names(same)}: ${describePeer(same[0], context).text}`,
+          ? `${namesWithVerb(same, 'is', 'are')} down`
+          : `${listNames(same)}: ${describePeer(same[0], context).text}`,
     }),
   );
 };
@@ -99,9 +109,12 @@ const reportByState = (context: FindingContext, ids: readonly HostAddress[]): re
  * its state. If there is none, its symptom is reported at once: most causes take time to prove, and `status` looks only
  * once.
  */
-export const withSymptoms = (context: FindingContext, found: readonly Found[]): readonly Found[] => {
+export const withSymptoms = (
+  context: FindingContext,
+  found: readonly RawFinding[],
+): readonly RawFinding[] => {
   const { changing, missingLinks } = context;
-  const unready = which(
+  const unready = membersWhere(
     context,
     (peer) => peer.state !== 'ready' && (peer.id === changing || !isBeingChecked(peer)),
   );
@@ -109,7 +122,7 @@ export const withSymptoms = (context: FindingContext, found: readonly Found[]): 
   const causes = found.filter(explainsLinks);
   const causeOf = ({ ends, atFault }: MissingLink) =>
     causes.find(({ id, peers, culprits = peers }) =>
-      LINKS.includes(id)
+      LINK_FINDING_IDS.includes(id)
         ? atFault.every((end) => peers.includes(end))
         : ends.some((end) => culprits.includes(end)),
     );
@@ -126,9 +139,9 @@ export const withSymptoms = (context: FindingContext, found: readonly Found[]): 
   const named = new Set(all.flatMap(({ severity, peers }) => (severity === 'info' ? [] : peers)));
   const unnamed = unready.filter((id) => !named.has(id));
   const election = all.find(({ id }) => PRIMING.includes(id));
-  const explanationOf = (id: HostAddress): Found | undefined => {
+  const explanationOf = (id: HostAddress): RawFinding | undefined => {
     if (id === changing) return undefined;
-    if (election && ['idle', 'waiting'].includes(memberOf(context, id)?.state ?? '')) return election;
+    if (election && ['idle', 'waiting'].includes(findMember(context, id)?.state ?? '')) return election;
     return causes.find((cause) => links.get(cause)?.some(({ atFault }) => atFault.includes(id)));
   };
   const joining = Map.groupBy(unnamed, explanationOf);
@@ -139,7 +152,7 @@ export const withSymptoms = (context: FindingContext, found: readonly Found[]): 
       context,
       rest.filter((id) => id !== changing),
     ),
-    ...about(
+    ...findingAbout(
       rest.filter((id) => id === changing),
       {
         id: 'being-changed',

@@ -1,4 +1,4 @@
-import { type HostPort, hostPort } from './inventory.ts';
+import { formatHostPort, type HostPort } from './inventory.ts';
 
 /** The port on which weave peers connect to each other, unless another is set. */
 export const DEFAULT_PORT = 6783;
@@ -28,17 +28,17 @@ export const isLoopback = (entry: string): boolean => ['localhost', ...LOOPBACK]
 export const shortName = (name: string): string => (isIp(name) ? name : name.replace(/\..*/, ''));
 
 /** Returns an entry of PEERS without `:6783`. Any other port stays. */
-export const bareEntry = (entry: string): string => entry.replace(/:6783$/, '');
+export const withoutDefaultPort = (entry: string): string => entry.replace(/:6783$/, '');
 
 /** Splits `h2:6790`, `h2`, `[fd00::1]` or `fd00::1` into host and port. */
-export const hostAndPort = (address: string, usual = DEFAULT_PORT): HostPort => {
+export const parseHostPort = (address: string, usual = DEFAULT_PORT): HostPort => {
   const [, host = address, port = usual] =
     /^\[(.*)\](?::(\d+))?$/.exec(address) ?? /^([^:]+):(\d+)$/.exec(address) ?? [];
   return { host, port: Number(port) };
 };
 
 /** Returns `HOST:PORT` to which weave connects for an entry of PEERS. */
-export const endpointOf = (address: string): string => hostPort(hostAndPort(address));
+export const weaveEndpoint = (address: string): string => formatHostPort(parseHostPort(address));
 
 /** Returns the first and last address of `10.32.0.0/12`, `10.0.0.5` or the short `10/8`; null for anything else. */
 const ipv4Range = (text: string): readonly [first: number, last: number] | null => {
@@ -54,7 +54,7 @@ const ipv4Range = (text: string): readonly [first: number, last: number] | null 
 };
 
 /** Whether two IPv4 ranges share an address. */
-export const overlaps = (a: string, b: string): boolean => {
+export const rangesOverlap = (a: string, b: string): boolean => {
   const [one, other] = [ipv4Range(a), ipv4Range(b)];
   return one !== null && other !== null && one[0] <= other[1] && other[0] <= one[1];
 };

@@ -1,6 +1,6 @@
 import type { Secret } from '../base/text/secret.ts';
 import type { Directive } from './files/unit-directives.ts';
-import type { Known } from './host-fields.ts';
+import type { Known } from './probe-fields.ts';
 import type { Tombstone } from './tombstone.ts';
 import type { UpgradeFacts } from './upgrade-facts.ts';
 
@@ -136,7 +136,7 @@ export type Setup = {
 };
 
 /** The result of a TCP connection attempt from one host to another. */
-export type Reach = 'open' | 'refused' | 'unreachable' | 'timeout' | 'unknown';
+export type PortReachability = 'open' | 'refused' | 'unreachable' | 'timeout' | 'unknown';
 
 /** Whether an earlier weave left its container, its data volume and its bridge on a host. Null means not known. */
 type Leftovers = {
@@ -204,7 +204,7 @@ export type HostFacts = {
   // The fields below are read only where weave doesn't run, or for a change.
   readonly leftovers: Leftovers;
   /** Log lines that say why weave died: an overlapping route, or a name that doesn't resolve. */
-  readonly lastWords: readonly string[];
+  readonly fatalLogLines: readonly string[];
   /** The last line of a failed unit's log that says more than that it failed. */
   readonly lastLine: string | null;
 
@@ -213,7 +213,7 @@ export type HostFacts = {
   /** Whether each name that the change asked for resolves on this host; null if not known. */
   readonly resolves: ReadonlyMap<string, boolean | null>;
   /** Whether this host reaches the weave port of each address. */
-  readonly reaches: ReadonlyMap<string, Reach>;
+  readonly reaches: ReadonlyMap<string, PortReachability>;
   /** The names of the containers on the weave network. Of a long list only the first are sent. */
   readonly attached: Known<readonly string[]>;
   /** The total number of those containers. */
@@ -246,7 +246,10 @@ export const hasByteOrderMark = ({ flaws }: Pick<FileState, 'flaws'>): boolean =
   flaws.some(({ kind }) => kind === 'byte-order-mark');
 
 /** Returns sentences that quote systemd's state of a failed unit, and the last line of its log. */
-export const whyUnitFailed = ({ active, result, mainStatus }: UnitFacts, lastLine: string | null): string => {
+export const describeUnitFailure = (
+  { active, result, mainStatus }: UnitFacts,
+  lastLine: string | null,
+): string => {
   const state = [active, result !== 'success' && result, mainStatus && `status ${mainStatus}`]
     .filter(Boolean)
     .join(', ');

@@ -8,7 +8,7 @@ import type { HostAddress, HostConfig } from './inventory.ts';
  * How a report was read: from weave's status port through the SSH connection, or by `curl` on the host. `weave-report`
  * occurs only in older snapshots.
  */
-export type Via = 'status-port' | 'curl' | 'weave-report';
+export type ReportTransport = 'status-port' | 'curl' | 'weave-report';
 
 /** The result of asking a peer for its report: a report, no answer (`silent`), or an answer that is no report (`garbled`). */
 export type PollResult = {
@@ -17,9 +17,14 @@ export type PollResult = {
   /** Why the system's `ssh` had to connect instead of the built-in client. */
   readonly bySystemSsh?: string;
 } & (
-  | { readonly kind: 'report'; readonly took: Millis; readonly via: Via; readonly report: PeerReport }
+  | {
+      readonly kind: 'report';
+      readonly took: Millis;
+      readonly via: ReportTransport;
+      readonly report: PeerReport;
+    }
   | { readonly kind: 'silent'; readonly why: ConnectionProblem }
-  | { readonly kind: 'garbled'; readonly via: Via; readonly why: string }
+  | { readonly kind: 'garbled'; readonly via: ReportTransport; readonly why: string }
 );
 
 /** The result of running the probe on a host: its facts, or why there are none. */
@@ -60,7 +65,7 @@ export type Host = {
 };
 
 /** Creates a `Host`, taking `unit` and `container` from its facts. */
-export const hostFrom = (given: Omit<Host, 'unit' | 'container'>): Host => ({
+export const createHost = (given: Omit<Host, 'unit' | 'container'>): Host => ({
   ...given,
   unit: given.facts?.unit.known ? given.facts.unit.value : null,
   container: given.facts?.container.known ? given.facts.container.value : null,
@@ -71,8 +76,8 @@ export const currentReport = ({ poll }: HostState): PeerReport | null =>
   poll?.kind === 'report' ? poll.report : null;
 
 /** Returns the report and facts of a host from its latest poll and reading. Older answers are not used. */
-export const hostNow = ({ peer, poll, reading }: HostState): Host =>
-  hostFrom({
+export const currentHost = ({ peer, poll, reading }: HostState): Host =>
+  createHost({
     id: peer.address,
     report: poll?.kind === 'report' ? poll.report : null,
     facts: reading?.kind === 'facts' ? reading.facts : null,
@@ -90,7 +95,7 @@ const sameMoment: Millis = 1_000;
  * Returns the latest reading if it is still valid: null if it is from before weave stopped, started or fell silent, or
  * while the login waits. If the latest poll found that SSH fails, it returns that failure.
  */
-export const readingNow = ({ poll, reading, since }: HostState): HostReading | null => {
+export const currentReading = ({ poll, reading, since }: HostState): HostReading | null => {
   if (loginWaitsFor(poll) !== undefined) return null;
   if (poll?.kind === 'silent' && poll.why.layer === 'ssh')
     return { kind: 'none', at: poll.at, why: poll.why };

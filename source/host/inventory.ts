@@ -5,7 +5,7 @@ import type { ConnectionProblem } from './connection-problem.ts';
 export type HostAddress = string;
 
 /** A line of the events page. `wall` is its time in ms since 1970. */
-export type Happening = {
+export type EventLine = {
   readonly wall: number;
   readonly severity: 'good' | 'info' | 'warning' | 'critical';
   readonly text: string;
@@ -14,7 +14,7 @@ export type Happening = {
 export type HostPort = { readonly host: string; readonly port: number };
 
 /** Formats a host and port as `127.0.0.1:6784` or `[::1]:6784`. */
-export const hostPort = (to: HostPort): string =>
+export const formatHostPort = (to: HostPort): string =>
   to.host.includes(':') ? `[${to.host}]:${to.port}` : `${to.host}:${to.port}`;
 
 /** A unit file of the user's own, which the config names to be installed instead of the one from weave's guide. */
@@ -63,7 +63,7 @@ export type StartSetting = (typeof startSettings)[number];
  * The files and units that a host's weave unit uses, besides the unit file and the file with the list of peers.
  * Paths are as the host sees them, without the `root` folder of a simulated host.
  */
-export type Layout = {
+export type HostLayout = {
   readonly hostname: string;
   /** The folder in which a simulated host keeps its files; empty for a real one. */
   readonly root: string;
@@ -109,7 +109,7 @@ export type HostConfig = {
   /** The settings that the config leaves open. Their values are defaults until the host was read. */
   readonly detect?: readonly StartSetting[];
   /** The other files that the unit uses. Set only for a change, and only if the host was read. */
-  readonly layout?: Layout;
+  readonly layout?: HostLayout;
   /** The folders on the host for this program's state: one that survives a reboot, and one that doesn't. */
   readonly stateDir: string;
   readonly runtimeDir: string;
@@ -122,7 +122,7 @@ export type HostConfig = {
 };
 
 /** Whether a host's config was unresolved `before` and has been replaced since. What was known of the host is void then. */
-export const isResolvedNow = (before: HostConfig, now: HostConfig): boolean =>
+export const isNewlyResolved = (before: HostConfig, now: HostConfig): boolean =>
   before.unresolved !== undefined && before !== now;
 
 /** A cluster as the config describes it. Not all of its `hosts` are members: only those that PEERS lists. */
@@ -140,7 +140,7 @@ export type Inventory = {
   readonly naming?: string;
   /** Set if these are not the real hosts. */
   readonly copy?:
-    | { readonly kind: 'snapshot'; readonly takenAt: string; readonly events: readonly Happening[] }
+    | { readonly kind: 'snapshot'; readonly takenAt: string; readonly events: readonly EventLine[] }
     | { readonly kind: 'rehearsal' };
   readonly hosts: readonly HostConfig[];
 };

@@ -1,8 +1,8 @@
-import { endSentence } from '../base/text/words.ts';
+import { endSentence } from '../base/text/formatting.ts';
 import type { Millis } from '../base/time.ts';
 import { ipamPhase, type PeerReport } from '../weave/peer-report.ts';
 import { type ConnectionProblem, reasonMayBeAlive, withoutRetry } from './connection-problem.ts';
-import { type Host, type HostState, hostNow, readingNow } from './host-state.ts';
+import { currentHost, currentReading, type Host, type HostState } from './host-state.ts';
 import type { HostAddress } from './inventory.ts';
 
 /** The states of a peer, as `status --json` prints them. `describePeer` has the words for the screen. */
@@ -51,13 +51,13 @@ export const isBeingChecked = ({
 
 /** Whether the host has a weave unit or container; null if not known. */
 export function isInstalled(state: HostState): boolean | null {
-  const { container, unit } = hostNow(state);
+  const { container, unit } = currentHost(state);
   if ((container && container.status !== 'absent') || (unit && unit.load !== 'not-found')) return true;
   return container && unit ? false : null;
 }
 
 /** Returns the state of a peer whose latest poll gave no report; null if it gave one. */
-export function silentState(host: HostState): PeerState | null {
+export function stateWithoutReport(host: HostState): PeerState | null {
   const { poll } = host;
   if (poll === null) return 'unseen';
   if (poll.kind === 'report') return null;
@@ -67,7 +67,7 @@ export function silentState(host: HostState): PeerState | null {
 }
 
 /** Returns the state of a peer that gave a report. `isLinked` is false if it is at fault for a missing link. */
-export function reportedState(report: PeerReport, isLinked: boolean): PeerState {
+export function stateFromReport(report: PeerReport, isLinked: boolean): PeerState {
   const phase = ipamPhase(report);
   if (phase === 'idle') return 'idle';
   if (phase === 'awaiting-consensus' || phase === 'priming') return 'waiting';
@@ -77,7 +77,7 @@ export function reportedState(report: PeerReport, isLinked: boolean): PeerState 
 /** Whether weave runs although it doesn't answer. If its port refuses, a reading from before that doesn't count. */
 function runsWithoutAnswering(state: HostState): boolean {
   const { poll, reading, lastReport, since } = state;
-  const host = hostNow(state);
+  const host = currentHost(state);
   const refused = poll?.kind === 'silent' && poll.why.kind === 'refused';
   const isOutdated = (reading?.at ?? 0) < Math.max(refused ? (since ?? 0) : 0, lastReport?.at ?? 0);
   if (host.container && !(isOutdated && refused)) return isRunning(host);
@@ -87,13 +87,13 @@ function runsWithoutAnswering(state: HostState): boolean {
 
 /** Whether weave runs on this host, by its report or its container. */
 export const runsWeave = (host: HostState): boolean =>
-  host.poll?.kind === 'report' || isRunning(hostNow(host));
+  host.poll?.kind === 'report' || isRunning(currentHost(host));
 
 /**
  * Whether weave is alive on a host. `unread`: the host was not read yet. `dead` only means that nothing shows life: a host
  * that is cut off looks the same.
  */
-export type Life =
+export type Liveness =
   | { readonly state: 'unknown'; readonly why: string }
   | { readonly state: 'alive' | 'unread' | 'dead' };
 
@@ -101,7 +101,10 @@ export type Life =
  * Decides whether weave on a host is alive or dead. `problem` is why the host can't be read, and `isSeen` is whether any
  * other peer sees it.
  */
-export const lifeOf = (host: Host & { readonly problem: ConnectionProblem | null }, isSeen = false): Life => {
+export const assessLiveness = (
+  host: Host & { readonly problem: ConnectionProblem | null },
+  isSeen = false,
+): Liveness => {
   const { id, report, problem, facts, unit, container } = host;
   if (report !== null || isSeen) return { state: 'alive' };
   if (problem !== null) {
@@ -118,8 +121,8 @@ export const lifeOf = (host: Host & { readonly problem: ConnectionProblem | null
 };
 
 /** Decides whether a peer is alive or dead from its latest poll and reading, and from the peers that see it. */
-export const polledLife = (host: HostState, seenBy: readonly HostAddress[]): Life => {
-  const reading = readingNow(host);
+export const polledLiveness = (host: HostState, seenBy: readonly HostAddress[]): Liveness => {
+  const reading = currentReading(host);
   const problem = reading?.kind === 'none' ? reading.why : null;
-  return lifeOf({ ...hostNow({ ...host, reading }), problem }, seenBy.length > 0);
+  return assessLiveness({ ...currentHost({ ...host, reading }), problem }, seenBy.length > 0);
 };

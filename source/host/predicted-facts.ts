@@ -1,11 +1,11 @@
 import { memoize } from '../base/memoize.ts';
 import { Secret } from '../base/text/secret.ts';
-import { directivesOf, inEffect } from './files/unit-directives.ts';
-import { environmentFilesIn } from './files/unit-file.ts';
+import { parseEnvironmentPaths } from './files/environment-paths.ts';
+import { effectiveDirectives, parseDirectives } from './files/unit-directives.ts';
 import type { FileState, HostFacts, Setup, UnitFacts } from './host-facts.ts';
-import { known } from './host-fields.ts';
-import { variablesIn, withListFile, withoutList } from './startup/read-setup.ts';
-import { filesOf } from './startup/startup.ts';
+import { knownFact } from './probe-fields.ts';
+import { mergeListIntoSettings, parseVariables, selectListFile } from './startup/read-setup.ts';
+import { environmentFiles } from './startup/startup.ts';
 
 // Predicts the facts of a host as a change would leave them. The results have secrets in plain text, so only checks may read
 // them.
@@ -35,27 +35,29 @@ const reparseFiles = (facts: HostFacts, files: readonly FileState[]): HostFacts 
           ...one,
           variable: '',
           peers: null,
-          settings: variablesIn(one.content.reveal()),
+          settings: parseVariables(one.content.reveal()),
           hidden: {},
           passwordDigest: null,
         }
-      : withoutList(one),
+      : mergeListIntoSettings(one),
   );
   const texts = unitTexts(facts);
   const { setup } = facts;
-  if (!setup) return withListFile({ ...facts, file });
-  const own = texts.flatMap(({ name, text }) => directivesOf(text, name));
+  if (!setup) return selectListFile({ ...facts, file });
+  const own = texts.flatMap(({ name, text }) => parseDirectives(text, name));
   const scripts = setup.directives?.filter(({ key }) => key.startsWith('Script')) ?? [];
   const unit: Partial<Setup> = {
     directives: [...own, ...scripts],
     hidden: {},
-    patterns: environmentFilesIn(texts.map(({ text }) => text).join('\n'), setup.unit, facts.hostname),
+    patterns: parseEnvironmentPaths(texts.map(({ text }) => text).join('\n'), setup.unit, facts.hostname),
   };
-  return withListFile({ ...facts, file, setup: { ...setup, otherFiles, ...(texts.length > 0 && unit) } });
+  return selectListFile({ ...facts, file, setup: { ...setup, otherFiles, ...(texts.length > 0 && unit) } });
 };
 
 /** Returns the facts with every value as it is in the files, secrets included. It needs facts that were read for a change. */
-export const revealed = memoize((facts: HostFacts): HostFacts => reparseFiles(facts, filesOf(facts)));
+export const withSecretsRevealed = memoize(
+  (facts: HostFacts): HostFacts => reparseFiles(facts, environmentFiles(facts)),
+);
 
 const withContent = (file: FileState, text: string | null): FileState => ({
   ...file,
@@ -71,20 +73,22 @@ const withContent = (file: FileState, text: string | null): FileState => ({
 export const withEnvironmentFile = (facts: HostFacts, name: string, text: string | null): HostFacts =>
   reparseFiles(
     facts,
-    filesOf(facts).map((file) => (file.name === name ? withContent(file, text) : file)),
+    environmentFiles(facts).map((file) => (file.name === name ? withContent(file, text) : file)),
   );
 
 /** Returns the facts with a changed state of the unit. An unknown state stays unknown. */
 export const withUnitState = (facts: HostFacts, change: Partial<UnitFacts>): HostFacts =>
-  facts.unit.known ? { ...facts, unit: known({ ...facts.unit.value, ...change }) } : facts;
+  facts.unit.known ? { ...facts, unit: knownFact({ ...facts.unit.value, ...change }) } : facts;
 
 /** Returns the facts as they will be once systemd has loaded the unit files again. */
 const afterDaemonReload = (facts: HostFacts): HostFacts => {
-  const directives = inEffect(unitTexts(facts).flatMap(({ name, text }) => directivesOf(text, name)));
+  const directives = effectiveDirectives(
+    unitTexts(facts).flatMap(({ name, text }) => parseDirectives(text, name)),
+  );
   const canBeEnabled = directives.some(({ key }) => /^(?:Wanted|Required)By$/.test(key));
   const wasEnabled = facts.unit.known && facts.unit.value.enabled === 'enabled';
   const enabled = !canBeEnabled ? 'static' : wasEnabled ? 'enabled' : 'disabled';
-  return reparseFiles(withUnitState(facts, { load: 'loaded', enabled }), filesOf(facts));
+  return reparseFiles(withUnitState(facts, { load: 'loaded', enabled }), environmentFiles(facts));
 };
 
 /** Returns the facts as they will be once this unit file is installed and loaded. */
@@ -95,7 +99,7 @@ export const withUnitFile = (facts: HostFacts, path: string, text: string): Host
   });
 
 /** Returns the facts as they will be once a drop-in, or another file of systemd, has this text and is loaded. */
-export const withUnitPart = (facts: HostFacts, name: string, text: string): HostFacts => {
+export const withSystemdFile = (facts: HostFacts, name: string, text: string): HostFacts => {
   const { setup } = facts;
   const unitFiles =
     setup?.unitFiles.map((file) => (file.name === name ? withContent(file, text) : file)) ?? [];

@@ -1,22 +1,29 @@
-import { MARK_ROWS } from '../base/limits.ts';
+import { MAX_TOMBSTONES } from '../base/limits.ts';
 import { clean } from '../base/text/clean.ts';
-import { jsonIn } from '../base/text/json.ts';
-import { withoutSecrets } from '../base/text/secret.ts';
-import type { ContainerFacts, HostFacts, Reach, StartFacts, UnitFacts, UnitFile } from './host-facts.ts';
+import { tryParseJson } from '../base/text/json.ts';
+import { redactUnknownWords } from '../base/text/secret.ts';
+import type {
+  ContainerFacts,
+  HostFacts,
+  PortReachability,
+  StartFacts,
+  UnitFacts,
+  UnitFile,
+} from './host-facts.ts';
 import {
-  Fields,
   HOST_BEGIN,
   HOST_END,
   type Known,
-  known,
-  pair,
-  sha256,
-  unknown,
-  wholeNumber,
-  yesNo,
-} from './host-fields.ts';
-import { readSetup, withListFile } from './startup/read-setup.ts';
-import { peersOf } from './startup/startup.ts';
+  knownFact,
+  ProbeFields,
+  parseInteger,
+  parseSha256,
+  parseYesNo,
+  splitFirstWord,
+  unknownFact,
+} from './probe-fields.ts';
+import { readSetup, selectListFile } from './startup/read-setup.ts';
+import { launchPeers } from './startup/startup.ts';
 import type { Tombstone } from './tombstone.ts';
 import { readTombstone } from './tombstone.ts';
 import { readUpgradeFacts } from './upgrade-facts.ts';
@@ -26,35 +33,35 @@ type ReadHostFacts =
   | { readonly kind: 'facts'; readonly facts: HostFacts }
   | { readonly kind: 'garbled'; readonly began: boolean; readonly why: string; readonly excerpt: string };
 
-const readUnit = (fields: Fields): Known<UnitFacts> => {
+const readUnit = (fields: ProbeFields): Known<UnitFacts> => {
   const lines = fields.all('unit');
-  if (lines.length === 0) return unknown(fields.why('unit'));
-  const properties = new Map(lines.map((line) => pair(line.replace('=', ' '))));
+  if (lines.length === 0) return unknownFact(fields.why('unit'));
+  const properties = new Map(lines.map((line) => splitFirstWord(line.replace('=', ' '))));
   const word = (name: string) => clean(properties.get(name) ?? '', 300);
-  return known({
+  return knownFact({
     load: word('LoadState'),
     active: word('ActiveState'),
     sub: word('SubState'),
     enabled: word('UnitFileState'),
     result: word('Result'),
-    mainStatus: wholeNumber(properties.get('ExecMainStatus')),
+    mainStatus: parseInteger(properties.get('ExecMainStatus')),
     restart: word('Restart'),
-    digest: sha256(fields.first('unit-digest')),
+    digest: parseSha256(fields.first('unit-digest')),
   });
 };
 
 /** Reads `{{json .State}} {{json .HostConfig.RestartPolicy}}` of `docker inspect`. */
-const readContainer = (fields: Fields): Known<ContainerFacts> => {
+const readContainer = (fields: ProbeFields): Known<ContainerFacts> => {
   const line = fields.first('container');
   if (line === undefined)
     return fields.first('container-absent') === 'yes'
-      ? known({ status: 'absent', exitCode: null, restartPolicy: null })
-      : unknown(fields.why('container'));
-  const json = jsonIn(`[${line.replace(/\} (\{|null)/, '},$1')}]`);
-  if (!Array.isArray(json)) return unknown('docker inspect did not print JSON');
+      ? knownFact({ status: 'absent', exitCode: null, restartPolicy: null })
+      : unknownFact(fields.why('container'));
+  const json = tryParseJson(`[${line.replace(/\} (\{|null)/, '},$1')}]`);
+  if (!Array.isArray(json)) return unknownFact('docker inspect did not print JSON');
   const [state, policy] = json;
-  if (typeof state?.Status !== 'string') return unknown('docker inspect did not say a status');
-  return known({
+  if (typeof state?.Status !== 'string') return unknownFact('docker inspect did not say a status');
+  return knownFact({
     status: clean(state.Status, 40),
     exitCode: typeof state.ExitCode === 'number' ? state.ExitCode : null,
     restartPolicy: typeof policy?.Name === 'string' ? clean(policy.Name, 40) : null,
@@ -65,19 +72,19 @@ const readContainer = (fields: Fields): Known<ContainerFacts> => {
  * The clock of a host. A reading in whole seconds is half a second late on average.
  * In older snapshots, `clock-ms` of a host with uutils has the seconds and then up to 9 digits that mean nothing.
  */
-const readClock = (fields: Fields): Known<number> => {
+const readClock = (fields: ProbeFields): Known<number> => {
   const [, overlong] = /^(\d{10})\d{4,9}$/.exec(fields.first('clock-ms') ?? '') ?? [];
-  const time = wholeNumber(fields.first('clock-ms'));
-  const seconds = wholeNumber(overlong ?? fields.first('clock-s'));
-  if (time !== null && overlong === undefined) return known(time);
-  return seconds === null ? unknown('date did not say a time') : known(seconds * 1000 + 500);
+  const time = parseInteger(fields.first('clock-ms'));
+  const seconds = parseInteger(overlong ?? fields.first('clock-s'));
+  if (time !== null && overlong === undefined) return knownFact(time);
+  return seconds === null ? unknownFact('date did not say a time') : knownFact(seconds * 1000 + 500);
 };
 
 /** Returns the fullest of the disks that Docker writes to; null if one of them is not known. */
-const readDisk = (fields: Fields): StartFacts['disk'] => {
-  const lines = fields.all('disk').map(pair);
+const readDisk = (fields: ProbeFields): StartFacts['disk'] => {
+  const lines = fields.all('disk').map(splitFirstWord);
   const disks = lines.flatMap(([free, folder]) => {
-    const freeKib = wholeNumber(free);
+    const freeKib = parseInteger(free);
     return freeKib === null ? [] : { folder: clean(folder, 300), freeKib };
   });
   return disks.length < lines.length ? null : (disks.toSorted((a, b) => a.freeKib - b.freeKib)[0] ?? null);
@@ -89,17 +96,17 @@ const readIptables = (said: string | undefined): StartFacts['iptables'] => {
   return said.includes('nf_tables') ? 'nft' : /v\d/.test(said) ? 'legacy' : null;
 };
 
-const readStart = (fields: Fields): StartFacts => {
+const readStart = (fields: ProbeFields): StartFacts => {
   const [, version, oldestApi, newestApi] =
     /^(\S{1,40}) (\d\.\d{1,3})(?: (\d\.\d{1,3}))?$/.exec(fields.first('docker') ?? '') ?? [];
   const docker = version && oldestApi ? { version: clean(version), oldestApi, newestApi } : null;
   const cleaned = (name: string) => fields.all(name).map((line) => clean(line, 300));
   return {
     docker: fields.first('podman') ? 'podman' : docker,
-    unitVariables: Object.fromEntries(cleaned('unit-variable').map(pair)),
+    unitVariables: Object.fromEntries(cleaned('unit-variable').map(splitFirstWord)),
     isRangeGiven: fields.first('range-given') === 'yes',
     isApiPassed: fields.first('api-passed') === 'yes',
-    systemd: wholeNumber(fields.first('systemd')),
+    systemd: parseInteger(fields.first('systemd')),
     missingScript: cleaned('script-missing')[0] ?? null,
     images: fields.first('images-known') ? cleaned('image') : null,
     disk: readDisk(fields),
@@ -107,18 +114,18 @@ const readStart = (fields: Fields): StartFacts => {
   };
 };
 
-const readUnitFile = (fields: Fields): UnitFile => ({
+const readUnitFile = (fields: ProbeFields): UnitFile => ({
   path: clean(fields.first('unit-path') ?? '', 300),
   content: fields.content('unit-content'),
-  digest: sha256(fields.first('unit-file-digest')),
+  digest: parseSha256(fields.first('unit-file-digest')),
   mode: clean(fields.first('unit-mode') ?? '', 20) || null,
-  unread: yesNo(fields.first('unit-reload')),
+  unread: parseYesNo(fields.first('unit-reload')),
 });
 
 /** Reads `ip route list` without the default route and, as `weave launch` does, without weave's own bridge. */
-const readRoutes = (fields: Fields): Known<readonly string[]> => {
-  if (fields.first('routes-known') !== 'yes') return unknown(fields.why('routes'));
-  return known(
+const readRoutes = (fields: ProbeFields): Known<readonly string[]> => {
+  if (fields.first('routes-known') !== 'yes') return unknownFact(fields.why('routes'));
+  return knownFact(
     fields.all('route').flatMap((line) => {
       const words = line.trim().split(/\s+/);
       if (words[words.indexOf('dev') + 1] === 'weave') return [];
@@ -129,10 +136,11 @@ const readRoutes = (fields: Fields): Known<readonly string[]> => {
 };
 
 /** Reads `weave ps`: container ids, which become names if docker knows them. */
-const readAttached = (fields: Fields): Known<readonly string[]> => {
-  if (fields.first('attached-known') !== 'yes') return unknown(fields.why('attached') ?? 'it was not asked');
-  const names = new Map(fields.all('container-name').map(pair));
-  return known(
+const readAttached = (fields: ProbeFields): Known<readonly string[]> => {
+  if (fields.first('attached-known') !== 'yes')
+    return unknownFact(fields.why('attached') ?? 'it was not asked');
+  const names = new Map(fields.all('container-name').map(splitFirstWord));
+  return knownFact(
     fields
       .all('attached')
       .map((line) => line.trim().split(/\s+/)[0] ?? '')
@@ -142,22 +150,22 @@ const readAttached = (fields: Fields): Known<readonly string[]> => {
 };
 
 /** Reads the tombstones. One unreadable line makes all of them unknown: a missing one could let rmpeer run twice. */
-const readTombstones = (fields: Fields): Known<readonly Tombstone[]> => {
-  if (fields.first('reclaimed-known') !== 'yes') return unknown(fields.why('reclaimed'));
+const readTombstones = (fields: ProbeFields): Known<readonly Tombstone[]> => {
+  if (fields.first('reclaimed-known') !== 'yes') return unknownFact(fields.why('reclaimed'));
   const lines = fields.all('reclaimed').filter((line) => line.trim() !== '');
-  if (lines.length > MARK_ROWS)
-    return unknown(`the file of reclaimed peers there has more than ${MARK_ROWS} lines`);
+  if (lines.length > MAX_TOMBSTONES)
+    return unknownFact(`the file of reclaimed peers there has more than ${MAX_TOMBSTONES} lines`);
   const marks = lines.flatMap((line) => readTombstone(line) ?? []);
   return marks.length === lines.length
-    ? known(marks)
-    : unknown('the file of reclaimed peers there has a line that can not be read');
+    ? knownFact(marks)
+    : unknownFact('the file of reclaimed peers there has a line that can not be read');
 };
 
-const REACHES: readonly Reach[] = ['open', 'refused', 'unreachable', 'timeout'];
+const REACHES: readonly PortReachability[] = ['open', 'refused', 'unreachable', 'timeout'];
 
 /** Reads `VALUE ADDRESS` lines. */
 const byAddress = <T>(lines: readonly string[], read: (value: string) => T): ReadonlyMap<string, T> =>
-  new Map(lines.map(pair).map(([value, address]) => [clean(address, 300), read(value)]));
+  new Map(lines.map(splitFirstWord).map(([value, address]) => [clean(address, 300), read(value)]));
 
 /** Parses the output of the host probe into facts. It ignores what a login shell prints around it. */
 export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFacts => {
@@ -169,53 +177,54 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
     return { kind: 'garbled', began: false, why: 'this is not the output of the probe', excerpt };
   if (end < begin) return { kind: 'garbled', began: true, why: 'the output of the probe was cut', excerpt };
   const said = lines.slice(begin + 1, end);
-  const fields = new Fields(said);
+  const fields = new ProbeFields(said);
   const { file, setup } = readSetup(said, fields, environmentFile);
   const version = fields.text('script-version');
   const facts: HostFacts = {
     hostname: clean(fields.first('hostname') ?? '', 300),
     user: clean(fields.first('user') ?? '', 300),
     root: fields.first('uid') === '0',
-    sudo: yesNo(fields.first('sudo')),
+    sudo: parseYesNo(fields.first('sudo')),
     sudoSaid: clean(fields.all('sudo-said').join(' '), 300) || undefined,
     machineId: fields.text('machine-id'),
     bootId: fields.text('boot-id'),
     clock: readClock(fields),
     unit: readUnit(fields),
     container: readContainer(fields),
-    scriptVersion: version.known ? known(version.value.replace(/^(["'])(.*)\1$/, '$2')) : version,
+    scriptVersion: version.known ? knownFact(version.value.replace(/^(["'])(.*)\1$/, '$2')) : version,
     file: {
       ...file,
       unresolved: fields.all('unresolved').map((name) => clean(name, 300)),
-      resolved: Object.fromEntries(fields.all('resolved').map((line) => pair(clean(line, 600)))),
-      runningPasswordDigest: sha256(fields.first('running-password-digest')),
+      resolved: Object.fromEntries(fields.all('resolved').map((line) => splitFirstWord(clean(line, 600)))),
+      runningPasswordDigest: parseSha256(fields.first('running-password-digest')),
     },
     ...(setup && { setup }),
     tools: fields.all('tool').map((tool) => clean(tool, 40)),
     reclaimed: readTombstones(fields),
     leftovers: {
-      container: yesNo(fields.first('left-container')),
-      volume: yesNo(fields.first('left-volume')),
-      bridge: yesNo(fields.first('left-bridge')),
+      container: parseYesNo(fields.first('left-container')),
+      volume: parseYesNo(fields.first('left-volume')),
+      bridge: parseYesNo(fields.first('left-bridge')),
     },
     routes: readRoutes(fields),
-    lastWords: fields
+    fatalLogLines: fields
       .all('last-words')
       .slice(0, 4)
-      .map((words) => withoutSecrets(clean(words, 300), fields.all('unresolved'))),
-    lastLine: withoutSecrets(clean(fields.first('last-line') ?? '', 300), fields.all('unresolved')) || null,
+      .map((words) => redactUnknownWords(clean(words, 300), fields.all('unresolved'))),
+    lastLine:
+      redactUnknownWords(clean(fields.first('last-line') ?? '', 300), fields.all('unresolved')) || null,
     start: readStart(fields),
     unitFile: readUnitFile(fields),
-    resolves: byAddress(fields.all('resolves'), yesNo),
+    resolves: byAddress(fields.all('resolves'), parseYesNo),
     reaches: byAddress(fields.all('reaches'), (value) => REACHES.find((one) => one === value) ?? 'unknown'),
     attached: readAttached(fields),
-    attachedCount: wholeNumber(fields.first('attached-count')) ?? undefined,
+    attachedCount: parseInteger(fields.first('attached-count')) ?? undefined,
     upgrade: readUpgradeFacts(fields),
     dockerUpdate: /^(?:\d+:)?(\d{1,3}(?:\.\d{1,3}){1,2})/.exec(fields.first('docker-update') ?? '')?.[1],
-    running: yesNo(fields.first('running')),
+    running: parseYesNo(fields.first('running')),
   };
-  const listed = withListFile(facts);
-  const unresolved = facts.file.unresolved.filter((name) => peersOf(listed)?.includes(name));
+  const listed = selectListFile(facts);
+  const unresolved = facts.file.unresolved.filter((name) => launchPeers(listed)?.includes(name));
   const isSame = unresolved.length === facts.file.unresolved.length;
   return { kind: 'facts', facts: isSame ? listed : { ...listed, file: { ...listed.file, unresolved } } };
 };

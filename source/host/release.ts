@@ -1,4 +1,4 @@
-import { sha256 } from './host-fields.ts';
+import { parseSha256 } from './probe-fields.ts';
 
 /**
  * A release of weave, identified by its script: the version, the script's sha256, and the Docker Hub account (`owner`)
@@ -11,13 +11,13 @@ export const isVersion = (version: string | null): version is string =>
   /^\d+\.\d+\.\d+[\w.+-]{0,40}$/.test(version ?? '');
 let collator: Intl.Collator | undefined;
 /** A comparator that orders the digits in texts as numbers: `2.8.9` before `2.8.10`, and `h2` before `h10`. */
-export const byNumbers = (a: string, b: string): number => {
+export const compareNumerically = (a: string, b: string): number => {
   // Creating a collator takes far longer than using it.
   collator ??= new Intl.Collator('en', { numeric: true });
   return collator.compare(a, b);
 };
 /** Whether version `a` is older than version `b`. */
-export const isBefore = (a: string, b: string): boolean => byNumbers(a, b) < 0;
+export const isOlderVersion = (a: string, b: string): boolean => compareNumerically(a, b) < 0;
 /** Whether a text is safe to use as the name of a Docker image or of its owner. */
 export const isImageName = (text: string): boolean => /^[A-Za-z0-9][\w.:/-]{0,200}$/.test(text);
 
@@ -25,8 +25,8 @@ export const isImageName = (text: string): boolean => /^[A-Za-z0-9][\w.:/-]{0,20
 export const shortImageName = (name: string): string => name.replace(/^docker\.io\//, '');
 
 /** Makes a release of the words `VERSION DIGEST OWNER` from a host, a file or a lock record; null if one is invalid. */
-export const releaseFrom = ([version = '', digest = '', owner = '']: readonly string[]): Release | null =>
-  isVersion(version) && sha256(digest) && isImageName(owner) ? { version, digest, owner } : null;
+export const parseRelease = ([version = '', digest = '', owner = '']: readonly string[]): Release | null =>
+  isVersion(version) && parseSha256(digest) && isImageName(owner) ? { version, digest, owner } : null;
 
 /** The first release that comes from the fork rajch/weave instead of weaveworks/weave. */
 export const FORK_SINCE = '2.8.2';
@@ -37,23 +37,25 @@ export const NEWER_API_SINCE = '2.8.3';
 export const LAST_WITH_LEGACY = '2.8.10';
 
 /** Returns the iptables backend in the images of a release. No setting changes it: the router ignores IPTABLES_BACKEND. */
-export const iptablesOf = (version: string): 'nft' | 'legacy' =>
-  /^2\.8\.[23](?!\d)/.test(version) || !isBefore(version, '2.9.0') ? 'nft' : 'legacy';
+export const iptablesBackend = (version: string): 'nft' | 'legacy' =>
+  /^2\.8\.[23](?!\d)/.test(version) || !isOlderVersion(version, '2.9.0') ? 'nft' : 'legacy';
 
 /** Returns the URL of the weave script of a release on GitHub. */
-export const downloadAddress = (version: string): string =>
-  `https://github.com/${isBefore(version, FORK_SINCE) ? 'weaveworks' : 'rajch'}/weave/releases/download/v${version}/weave`;
+export const downloadUrl = (version: string): string =>
+  `https://github.com/${isOlderVersion(version, FORK_SINCE) ? 'weaveworks' : 'rajch'}/weave/releases/download/v${version}/weave`;
 
 /** Returns a line with the defaults in which releases differ: the newest Docker, the iptables backend and the image owner. */
-export const traitsOf = ({ version, owner }: Release): string =>
-  `By default: Docker up to ${isBefore(version, NEWER_API_SINCE) ? 24 : 28}, iptables ${iptablesOf(version)}, images of ${owner}`;
+export const describeReleaseDefaults = ({ version, owner }: Release): string =>
+  `By default: Docker up to ${isOlderVersion(version, NEWER_API_SINCE) ? 24 : 28}, iptables ${iptablesBackend(version)}, images of ${owner}`;
 
 /**
  * Returns `3 of 5 peers on 2.9.0` if the peers run exactly two versions, which means an upgrade is under way; null
  * otherwise.
  */
 export const upgradeProgress = (peers: readonly { readonly version: string | null }[]): string | null => {
-  const [, newer, ...more] = [...new Set(peers.flatMap(({ version }) => version || []))].sort(byNumbers);
+  const [, newer, ...more] = [...new Set(peers.flatMap(({ version }) => version || []))].sort(
+    compareNumerically,
+  );
   if (newer === undefined || more.length > 0) return null;
   return `${peers.filter(({ version }) => version === newer).length} of ${peers.length} peers on ${newer}`;
 };

@@ -1,6 +1,6 @@
 import { clean } from '../base/text/clean.ts';
-import { type Fields, pair } from './host-fields.ts';
-import { isImageName, type Release, releaseFrom, shortImageName } from './release.ts';
+import { type ProbeFields, splitFirstWord } from './probe-fields.ts';
+import { isImageName, parseRelease, type Release, shortImageName } from './release.ts';
 
 /**
  * The copies of the weave script on a host: the one that the unit runs, `weave.new` before an upgrade, `weave.old` after
@@ -25,10 +25,10 @@ export type UpgradeFacts = {
 };
 
 /** Parses the facts for an upgrade from the probe's output; undefined if the probe was not asked for them. */
-export const readUpgradeFacts = (fields: Fields): UpgradeFacts | undefined => {
+export const readUpgradeFacts = (fields: ProbeFields): UpgradeFacts | undefined => {
   if (fields.first('upgrade') === undefined) return undefined;
   const text = (name: string) => clean(fields.first(name) ?? '', 200) || null;
-  const settings = new Map(fields.all('setting').map((line) => pair(line.replace('=', ' '))));
+  const settings = new Map(fields.all('setting').map((line) => splitFirstWord(line.replace('=', ' '))));
   const owner = [settings.get('DOCKERHUB_USER') ?? ''].find(isImageName) ?? null;
   const images = fields.all('image-for').flatMap((line) => {
     const [architecture = '', ...names] = line.split(' ');
@@ -37,7 +37,7 @@ export const readUpgradeFacts = (fields: Fields): UpgradeFacts | undefined => {
   return {
     scripts: Object.fromEntries(
       scriptPlaces.flatMap((place) => {
-        const release = releaseFrom(fields.first(`script-${place}`)?.split(' ') ?? []);
+        const release = parseRelease(fields.first(`script-${place}`)?.split(' ') ?? []);
         return release === null ? [] : [[place, release]];
       }),
     ),

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { jsonIn } from '../base/text/json.ts';
+import { tryParseJson } from '../base/text/json.ts';
 import { handover } from './handover.ts';
 
 const step = z.string();
@@ -154,24 +154,24 @@ export const journalEntry = z.lazy(() =>
 /** One line in the log of a change. */
 export type JournalEntry = z.infer<typeof journalEntry>;
 /** The first entry of each session in a log: who started or resumed which change. */
-export type Opened = z.infer<typeof opened>;
+export type OpenedEntry = z.infer<typeof opened>;
 
 /** The readable entries of a log file, and the problems of its other lines. */
-export type ReadJournal = {
+export type ParsedJournal = {
   readonly entries: readonly JournalEntry[];
   /** One message for each unreadable line, as `LINE: what is wrong`. */
   readonly problems: readonly string[];
 };
 
 /** Serialises an entry as one line of JSON, with its newline. */
-export const journalLine = (entry: JournalEntry): string => `${JSON.stringify(entry)}\n`;
+export const formatJournalLine = (entry: JournalEntry): string => `${JSON.stringify(entry)}\n`;
 
 /** Matches a line of a newer format. Lines of formats 1 and 2 have no `schema`: format 2 only added fields. */
 const newerFormat = z.object({ schema: z.number().gt(2) });
 
 /** Parses one line: returns its entry, or a message that says what is wrong with it. */
 const parseLine = (line: string): JournalEntry | string => {
-  const value = jsonIn(line);
+  const value = tryParseJson(line);
   if (value === undefined) return 'this line is cut off, or not JSON';
   const { schema } = newerFormat.safeParse(value).data ?? {};
   if (schema !== undefined) return `it has format ${schema} (field schema), written by a newer weave-console`;
@@ -180,7 +180,7 @@ const parseLine = (line: string): JournalEntry | string => {
 };
 
 /** Parses the text of a log file. Never throws. */
-export const readJournal = (file: string): ReadJournal => {
+export const parseJournal = (file: string): ParsedJournal => {
   const entries: JournalEntry[] = [];
   const problems: string[] = [];
   for (const [index, line] of file.split('\n').entries()) {

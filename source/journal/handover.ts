@@ -29,7 +29,7 @@ export const handover = z
 export type Handover = z.infer<typeof handover>;
 
 /** Shortens a list so that it fits into a hand-over, however large the cluster is. It then ends with "and N more". */
-export const shortened = (all: readonly string[]): readonly string[] => {
+export const shortenForHandover = (all: readonly string[]): readonly string[] => {
   let room = maxTotal;
   const kept = all
     .slice(0, all.length > maxItems ? maxItems - 1 : maxItems)

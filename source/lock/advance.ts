@@ -1,26 +1,26 @@
 import type { Millis } from '../base/time.ts';
 import type { HostAddress } from '../host/inventory.ts';
-import type { Expected } from '../remote/lock/swap.ts';
-import { recordIn } from './answers.ts';
-import { holding, isHeld } from './report.ts';
+import type { ExpectedRecord } from '../remote/lock/swap.ts';
+import { peerRecord } from './answers.ts';
+import { heldPeers, isHeld } from './report.ts';
 import {
   andThen,
-  ask,
+  askPeer,
+  filterVoters,
   forEachPeer,
+  type LockPhase,
+  type LockRefusal,
   type LockState,
-  type Next,
+  type LockUpdate,
+  lastPeerLocks,
   openLease,
-  type Phase,
-  peerLocksOf,
-  type Refusal,
   startLeaving,
   type Voter,
-  voterNames,
-  votersThat,
+  voterAddresses,
   withVoter,
   writeRecord,
 } from './state.ts';
-import { areEnough, decide } from './votes.ts';
+import { areEnoughVoters, decideLock } from './votes.ts';
 
 const allVoters = (state: LockState): Voter[] => [...state.voters.values()];
 
@@ -28,10 +28,10 @@ const allVoters = (state: LockState): Voter[] => [...state.voters.values()];
  * Gives up taking the lock. A refused takeover keeps its records: they describe the same unfinished change as those they
  * replaced.
  */
-const refuse = (state: LockState, why: Refusal): LockState =>
+const refuse = (state: LockState, why: LockRefusal): LockState =>
   startLeaving(state, { kind: 'refused', why, leftOn: [] }, state.options.takeover === null);
 
-const tooFew = (state: LockState, have: number, need: number): Refusal => {
+const tooFew = (state: LockState, have: number, need: number): LockRefusal => {
   const without = [...state.voters].filter(([, { writtenRevision }]) => writtenRevision === null);
   const missing = new Map(
     without.map(([peer, { problem }]) => [peer, problem ?? 'it did not get our record'] as const),
@@ -42,12 +42,12 @@ const tooFew = (state: LockState, have: number, need: number): Refusal => {
 };
 
 /** Reads the lock of every voter that hasn't been asked yet. */
-export const askOthers = (state: LockState): Next =>
-  forEachPeer(state, voterNames(state), (after, peer, { peerLock, asking }) =>
-    peerLock === null && !asking ? ask(after, peer) : [after, []],
+export const askRemainingPeers = (state: LockState): LockUpdate =>
+  forEachPeer(state, voterAddresses(state), (after, peer, { peerLock, asking }) =>
+    peerLock === null && !asking ? askPeer(after, peer) : [after, []],
   );
 
-const openLeases = (state: LockState, peers: readonly HostAddress[], now: Millis): Next =>
+const openLeases = (state: LockState, peers: readonly HostAddress[], now: Millis): LockUpdate =>
   forEachPeer(state, peers, (after, peer) => openLease(after, peer, now));
 
 /**
@@ -55,17 +55,17 @@ const openLeases = (state: LockState, peers: readonly HostAddress[], now: Millis
  * others, so in a race all but one session stop there. A takeover asks all peers first, because our own lease would look
  * like a sign of life (`too-soon`).
  */
-export const startAsking = (state: LockState, now: Millis): Next => {
-  if (state.options.takeover !== null) return askOthers(state);
-  for (const peer of voterNames(state)) {
+export const startAsking = (state: LockState, now: Millis): LockUpdate => {
+  if (state.options.takeover !== null) return askRemainingPeers(state);
+  for (const peer of voterAddresses(state)) {
     const voter = state.voters.get(peer);
-    if (voter === undefined || voter.peerLock === null) return ask(state, peer);
+    if (voter === undefined || voter.peerLock === null) return askPeer(state, peer);
     if (voter.peerLock.kind !== 'seen') continue;
     if (voter.lease.kind === 'none') return openLease(state, peer, now);
     if (voter.lease.kind === 'opening') return [state, []];
     return voter.lease.kind === 'refused' && voter.lease.busy
       ? [refuse(state, { kind: 'held', by: null, peers: [peer] }), []]
-      : askOthers(state);
+      : askRemainingPeers(state);
   }
   return [state, []];
 };
@@ -73,19 +73,19 @@ export const startAsking = (state: LockState, now: Millis): Next => {
 /** Whether the change to take over is gone from all peers: somebody finished or cancelled it. It must not start again. */
 const hasEndedMeanwhile = ({ options, voters }: LockState): boolean => {
   const locks = options.takeover?.locks ?? [];
-  const there = [...voters.values()].map(({ peerLock }) => recordIn(peerLock)?.id);
+  const there = [...voters.values()].map(({ peerLock }) => peerRecord(peerLock)?.id);
   return locks.length > 0 && !locks.some(({ id }) => there.includes(id));
 };
 
 /** Runs the `asking` phase: refuses at once if any peer has a live holder, otherwise decides when all have answered. */
-const decideWhenAsked = (state: LockState, now: Millis): Next => {
-  const peers = voterNames(state);
+const decideWhenAsked = (state: LockState, now: Millis): LockUpdate => {
+  const peers = voterAddresses(state);
   const held = allVoters(state).some(
     ({ peerLock }) => peerLock?.kind === 'seen' && peerLock.lease.kind === 'busy',
   );
   if (!held && allVoters(state).some((voter) => voter.asking)) return [state, []];
   if (!held && allVoters(state).some((voter) => voter.peerLock === null)) return startAsking(state, now);
-  const decision = decide(peers, peerLocksOf(state.voters), {
+  const decision = decideLock(peers, lastPeerLocks(state.voters), {
     ...state.options,
     leaseTimeout: state.options.timing.leaseTimeout,
   });
@@ -104,11 +104,11 @@ const decideWhenAsked = (state: LockState, now: Millis): Next => {
  */
 const advanceLeasing = (
   state: LockState,
-  from: ReadonlyMap<HostAddress, Expected>,
+  from: ReadonlyMap<HostAddress, ExpectedRecord>,
   need: number,
   now: Millis,
-): Next => {
-  const where = (is: (voter: Voter) => boolean) => votersThat(state, is).filter((peer) => from.has(peer));
+): LockUpdate => {
+  const where = (is: (voter: Voter) => boolean) => filterVoters(state, is).filter((peer) => from.has(peer));
   const is = (kind: Voter['lease']['kind']) => where(({ lease }) => lease.kind === kind);
   const busy = where(({ lease }) => lease.kind === 'refused' && lease.busy);
   if (busy.length > 0) return [refuse(state, { kind: 'held', by: null, peers: busy }), []];
@@ -118,7 +118,8 @@ const advanceLeasing = (
   if (live.length === 0 && untried.length > 0) return openLeases(state, untried.slice(0, 1), now);
   if (live.length > 0 && untried.length > 0 && live.length + untried.length >= need)
     return openLeases(state, untried, now);
-  if (!areEnough(live, need, state.options)) return [refuse(state, tooFew(state, live.length, need)), []];
+  if (!areEnoughVoters(live, need, state.options))
+    return [refuse(state, tooFew(state, live.length, need)), []];
   return forEachPeer({ ...state, phase: { kind: 'writing', need } }, live, (after, peer) => {
     const expected = from.get(peer);
     return expected === undefined ? [after, []] : writeRecord(after, peer, expected);
@@ -126,16 +127,19 @@ const advanceLeasing = (
 };
 
 /** Runs the `writing` phase: when all writes have ended, the lock is held if enough of them succeeded. */
-const advanceWriting = (state: LockState, need: number, now: Millis): Next => {
+const advanceWriting = (state: LockState, need: number, now: Millis): LockUpdate => {
   if (allVoters(state).some((voter) => voter.writingRevision !== null)) return [state, []];
-  const written = votersThat(state, (voter) => voter.writtenRevision !== null && voter.lease.kind === 'live');
-  if (!areEnough(written, need, state.options)) {
+  const written = filterVoters(
+    state,
+    (voter) => voter.writtenRevision !== null && voter.lease.kind === 'live',
+  );
+  if (!areEnoughVoters(written, need, state.options)) {
     const raced = [...state.voters].find(([, voter]) => voter.lease.kind === 'live' && voter.replaced);
-    const why: Refusal = raced ? { kind: 'raced', peer: raced[0] } : tooFew(state, written.length, need);
+    const why: LockRefusal = raced ? { kind: 'raced', peer: raced[0] } : tooFew(state, written.length, need);
     return [refuse(state, why), []];
   }
   // If leasing took too long, heartbeats must confirm the leases first.
-  if (!areEnough(holding(state, now), need, state.options)) return [state, []];
+  if (!areEnoughVoters(heldPeers(state, now), need, state.options)) return [state, []];
   return [{ ...state, phase: { kind: 'held', need } }, []];
 };
 
@@ -143,14 +147,14 @@ const advanceWriting = (state: LockState, need: number, now: Millis): Next => {
  * Locks a peer that we don't hold, or updates its record. A foreign record is replaced only while we hold the lock: then
  * its session can't hold it.
  */
-const maintainVoter = (state: LockState, peer: HostAddress, voter: Voter, now: Millis): Next => {
+const maintainVoter = (state: LockState, peer: HostAddress, voter: Voter, now: Millis): LockUpdate => {
   if (voter.asking || voter.writingRevision !== null || voter.lease.kind === 'opening') return [state, []];
   const live = voter.lease.kind === 'live';
   if (live && voter.writtenRevision === state.revision) return [state, []];
   const { expected, peerLock, retryAt } = voter;
   if (expected === null) {
     if (now < retryAt) return [state, []];
-    return ask(withVoter(state, peer, { retryAt: now + state.options.timing.retryInterval }), peer);
+    return askPeer(withVoter(state, peer, { retryAt: now + state.options.timing.retryInterval }), peer);
   }
   if (expected.kind === 'exact' && !isHeld(state, now))
     return [withVoter(state, peer, { expected: null }), []];
@@ -162,10 +166,10 @@ const maintainVoter = (state: LockState, peer: HostAddress, voter: Voter, now: M
 /**
  * Runs the `held` phase: keeps the lock on all peers. The lock is lost once our record was replaced on too many of them.
  */
-const advanceHeld = (state: LockState, need: number, now: Millis): Next => {
+const advanceHeld = (state: LockState, need: number, now: Millis): LockUpdate => {
   const replaced = [...state.voters.values()].filter((voter) => voter.replaced);
   if (replaced.length > state.voters.size - need) {
-    const records = replaced.flatMap(({ peerLock }) => recordIn(peerLock) ?? []);
+    const records = replaced.flatMap(({ peerLock }) => peerRecord(peerLock) ?? []);
     const to = records.toSorted((a, b) => b.epoch - a.epoch)[0] ?? null;
     return [startLeaving(state, { kind: 'lost', to }, false), []];
   }
@@ -178,15 +182,19 @@ const advanceHeld = (state: LockState, need: number, now: Millis): Next => {
 const CLOSE_LIMIT = 3_000;
 
 /** Runs the `leaving` phase: waits for writes in flight, removes our records if asked to, then closes the leases. */
-const advanceLeaving = (state: LockState, phase: Extract<Phase, { kind: 'leaving' }>, now: Millis): Next => {
+const advanceLeaving = (
+  state: LockState,
+  phase: Extract<LockPhase, { kind: 'leaving' }>,
+  now: Millis,
+): LockUpdate => {
   if (allVoters(state).some((voter) => voter.writingRevision !== null || voter.removing)) return [state, []];
-  const leftOn = votersThat(state, (voter) => voter.mayHoldRecord);
+  const leftOn = filterVoters(state, (voter) => voter.mayHoldRecord);
   if (phase.remove && !phase.asked)
     return forEachPeer({ ...state, phase: { ...phase, asked: true } }, leftOn, (after, peer) => [
       withVoter(after, peer, { removing: true }),
       [{ kind: 'remove', peer }],
     ]);
-  const [after, effects] = forEachPeer(state, voterNames(state), (next, peer, { lease }) => {
+  const [after, effects] = forEachPeer(state, voterAddresses(state), (next, peer, { lease }) => {
     if (lease.kind !== 'opening' && lease.kind !== 'live') return [next, []];
     const { channel } = lease;
     return [
@@ -200,7 +208,7 @@ const advanceLeaving = (state: LockState, phase: Extract<Phase, { kind: 'leaving
   return [{ ...after, phase: { kind: 'over', result } }, effects];
 };
 
-const advanceOnce = (state: LockState, now: Millis): Next => {
+const advanceOnce = (state: LockState, now: Millis): LockUpdate => {
   const { phase } = state;
   switch (phase.kind) {
     case 'asking':
@@ -219,7 +227,7 @@ const advanceOnce = (state: LockState, now: Millis): Next => {
 };
 
 /** Runs the phases of the lock until nothing changes any more. Returns the new state and all effects. */
-export const advance = (state: LockState, now: Millis): Next => {
+export const advance = (state: LockState, now: Millis): LockUpdate => {
   const [after, effects] = advanceOnce(state, now);
   const isStill = after === state || (after.phase === state.phase && effects.length === 0);
   return isStill ? [after, effects] : andThen([after, effects], (next) => advance(next, now));

@@ -1,11 +1,11 @@
 import { clean } from '../base/text/clean.ts';
-import { withoutSecrets } from '../base/text/secret.ts';
+import { redactUnknownWords } from '../base/text/secret.ts';
 import { reasonMayBeAlive } from '../host/connection-problem.ts';
-import { pair, wholeNumber } from '../host/host-fields.ts';
+import { parseInteger, splitFirstWord } from '../host/probe-fields.ts';
 import type { Outcome } from '../remote/command.ts';
 import { LEASE_WORD, LOCK_WORD, RECORD_WORD } from '../remote/lock/files.ts';
-import { meaningOf } from '../remote/refused-shell.ts';
-import { type LockRecord, type ReadRecord, readRecord } from './record.ts';
+import { explainShellError } from '../remote/shell-errors.ts';
+import { type LockRecord, type ParsedRecord, parseLockRecord } from './record.ts';
 
 /**
  * The lease of a peer. `beatAge`: seconds since the last heartbeat of any session, by the peer's own clock; null if nobody
@@ -22,7 +22,10 @@ export type LeaseSeen = { readonly beatAge: number | null } & (
  */
 export type RecordSeen =
   | { readonly kind: 'absent' }
-  | (Exclude<ReadRecord, { kind: 'absent' }> & { readonly sum: string | null; readonly age: number | null });
+  | (Exclude<ParsedRecord, { kind: 'absent' }> & {
+      readonly sum: string | null;
+      readonly age: number | null;
+    });
 
 /** The lock of one peer. `unknown`: the host answered but this account can't read the lock, or it isn't in the config. */
 export type PeerLock =
@@ -39,7 +42,7 @@ export type PeerLock =
   | { readonly kind: 'unreachable'; readonly why: string };
 
 /** Returns the record that a peer showed; null if it showed no readable one. */
-export const recordIn = (seen: PeerLock | null | undefined): LockRecord | null =>
+export const peerRecord = (seen: PeerLock | null | undefined): LockRecord | null =>
   seen?.kind === 'seen' && seen.record.kind === 'record' ? seen.record.record : null;
 
 /** A line from a lease channel. The first is `held`, `busy` or `cannot`; `beat` and `over` come later. */
@@ -75,12 +78,14 @@ const reasonFor = (word: string): string => REASONS[word] ?? `it said ${clean(wo
 /** Returns the reason why a script of the lock gave no usable answer. */
 export const whyNoAnswer = (outcome: Outcome): string => {
   if (outcome.kind === 'unsent' || outcome.kind === 'lost') return clean(outcome.why.text, 200);
-  const said = withoutSecrets(clean(outcome.stderr.trim(), 160));
-  return meaningOf(outcome.stderr) ?? `no answer from the lock's script${said === '' ? '' : `: ${said}`}`;
+  const said = redactUnknownWords(clean(outcome.stderr.trim(), 160));
+  return (
+    explainShellError(outcome.stderr) ?? `no answer from the lock's script${said === '' ? '' : `: ${said}`}`
+  );
 };
 
 /** Parses the output of `readLockCommand`. */
-export const readLockAnswer = (outcome: Outcome): PeerLock => {
+export const parsePeerLock = (outcome: Outcome): PeerLock => {
   if (outcome.kind === 'unsent' || outcome.kind === 'lost')
     return {
       kind: reasonMayBeAlive(outcome.why) === null ? 'unreachable' : 'unknown',
@@ -92,13 +97,13 @@ export const readLockAnswer = (outcome: Outcome): PeerLock => {
   if (begin < 0 || end < begin) return { kind: 'unknown', why: whyNoAnswer(outcome) };
   const body = stdout.slice(begin, end + 1);
   const follows = body.indexOf('\nrecord follows\n');
-  const fields = new Map((follows < 0 ? body : body.slice(0, follows)).split('\n').map(pair));
+  const fields = new Map((follows < 0 ? body : body.slice(0, follows)).split('\n').map(splitFirstWord));
   const cannot = fields.get('cannot');
   if (cannot !== undefined) return { kind: 'unknown', why: reasonFor(cannot) };
   const running = fields.get('running');
   const raw = follows < 0 ? null : body.slice(follows + '\nrecord follows\n'.length).replace(/\n+$/, '');
   const token = clean(fields.get('token') ?? '', 200);
-  const [beat, beatAge] = [wholeNumber(fields.get('beat')), wholeNumber(fields.get('beat-age'))];
+  const [beat, beatAge] = [parseInteger(fields.get('beat')), parseInteger(fields.get('beat-age'))];
   return {
     kind: 'seen',
     lease:
@@ -111,8 +116,8 @@ export const readLockAnswer = (outcome: Outcome): PeerLock => {
 
 const parseRecordSeen = (raw: string | null, fields: ReadonlyMap<string, string>): RecordSeen => {
   const sum = fields.get('sum') || null;
-  const age = wholeNumber(fields.get('record-age'));
-  const read = readRecord(raw);
+  const age = parseInteger(fields.get('record-age'));
+  const read = parseLockRecord(raw);
   if (read.kind !== 'broken') return read.kind === 'absent' ? read : { ...read, sum, age };
   const file = fields.get('file');
   const why = file === undefined ? read.why : `${clean(file, 200)}: ${read.why}`;
@@ -120,7 +125,7 @@ const parseRecordSeen = (raw: string | null, fields: ReadonlyMap<string, string>
 };
 
 /** Parses a line of a lease channel; null for anything else, such as a login banner. */
-export const readLeaseLine = (line: string): LeaseLine | null => {
+export const parseLeaseLine = (line: string): LeaseLine | null => {
   // A login shell may have printed something without a newline.
   const start = Math.max(0, line.indexOf(`${LEASE_WORD} `));
   const [word, state = '', rest = ''] = line.slice(start).trimEnd().split(' ');
@@ -132,7 +137,7 @@ export const readLeaseLine = (line: string): LeaseLine | null => {
     case 'busy':
       return { kind: 'busy', token: clean(rest, 200) };
     case 'beat': {
-      const beat = wholeNumber(rest);
+      const beat = parseInteger(rest);
       return beat === null ? null : { kind: 'beat', beat };
     }
     default:
@@ -141,7 +146,7 @@ export const readLeaseLine = (line: string): LeaseLine | null => {
 };
 
 /** Parses the output of `swapRecord` and `removeRecord`. */
-export const readSwap = (outcome: Outcome): SwapResult => {
+export const parseSwapResult = (outcome: Outcome): SwapResult => {
   if (outcome.kind === 'unsent') return { kind: 'unsent' };
   const lines = [...outcome.stdout.matchAll(new RegExp(`${RECORD_WORD} ([a-z-]+)\\n`, 'g'))];
   const said = lines.at(-1)?.[1];

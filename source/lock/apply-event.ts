@@ -1,24 +1,24 @@
 import type { Millis } from '../base/time.ts';
-import type { Expected } from '../remote/lock/swap.ts';
+import type { ExpectedRecord } from '../remote/lock/swap.ts';
 import type { LeaseLine, PeerLock, SwapResult } from './answers.ts';
 import { recordPrefix } from './record.ts';
 import {
-  isOurs,
+  isOwnRecord,
   type Lease,
   type LockEvent,
   type LockState,
-  tokenOf,
+  ownLeaseToken,
   type Voter,
   withVoter,
 } from './state.ts';
-import { unfinishedIn } from './unfinished.ts';
+import { findUnfinishedChange } from './unfinished.ts';
 
 /** Returns what the holder's next compare-and-swap must find on this peer; null if it must not write there. */
-const expectedRecord = (state: LockState, seen: PeerLock): Expected | null => {
+const expectedRecord = (state: LockState, seen: PeerLock): ExpectedRecord | null => {
   if (seen.kind !== 'seen' || seen.record.kind === 'broken') return null;
   if (seen.record.kind === 'absent') return { kind: 'absent' };
-  if (isOurs(state, seen.record.record)) return { kind: 'own', prefix: recordPrefix(state.record) };
-  if (unfinishedIn(state, seen) !== null) return null;
+  if (isOwnRecord(state, seen.record.record)) return { kind: 'own', prefix: recordPrefix(state.record) };
+  if (findUnfinishedChange(state, seen) !== null) return null;
   return seen.record.sum === null ? null : { kind: 'exact', sum: seen.record.sum };
 };
 
@@ -29,14 +29,14 @@ const voterAfterRead = (state: LockState, voter: Voter, peerLock: PeerLock): Par
       ? peerLock.why
       : peerLock.record.kind === 'broken'
         ? `its lock file is broken: ${peerLock.record.why}`
-        : state.phase.kind === 'held' && unfinishedIn(state, peerLock) !== null
+        : state.phase.kind === 'held' && findUnfinishedChange(state, peerLock) !== null
           ? 'it has an unfinished change of another session'
           : null;
   const seen = { peerLock, asking: false, problem };
   // While taking the lock, `decide` sets `expected` for all voters at once. Only a holder decides per peer.
   if (state.phase.kind !== 'held' || peerLock.kind !== 'seen') return seen;
   const { record } = peerLock;
-  const ours = record.kind === 'record' && isOurs(state, record.record);
+  const ours = record.kind === 'record' && isOwnRecord(state, record.record);
   return {
     ...seen,
     expected: expectedRecord(state, peerLock),
@@ -55,7 +55,7 @@ const leaseGone = (retryAt: Millis): Partial<Voter> => ({
 });
 
 /** Returns the update of a voter whose lease could not be opened or kept. `busy`: another session holds it. */
-export const refused = (problem: string, retryAt: Millis, busy = false): Partial<Voter> => ({
+export const leaseRefused = (problem: string, retryAt: Millis, busy = false): Partial<Voter> => ({
   ...leaseGone(retryAt),
   lease: { kind: 'refused', busy },
   problem,
@@ -88,9 +88,9 @@ const voterAfterLeaseLine = (
     case 'beat':
       return { lease: leaseAfterHeartbeat(lease, line.beat) };
     case 'busy':
-      return refused('another session is active there', later, line.token !== tokenOf(state));
+      return leaseRefused('another session is active there', later, line.token !== ownLeaseToken(state));
     case 'cannot':
-      return refused(line.why, later);
+      return leaseRefused(line.why, later);
     case 'over':
       return leaseGone(now);
   }
@@ -141,7 +141,7 @@ export const applyEvent = (state: LockState, event: LockEvent, now: Millis): Loc
     case 'line':
       return update(voterAfterLeaseLine(state, lease, event.line, now));
     case 'ended':
-      if (lease.kind === 'opening') return update(refused(event.why, later));
+      if (lease.kind === 'opening') return update(leaseRefused(event.why, later));
       return update({ ...leaseGone(now), problem: event.why });
     case 'wrote': {
       const change = voterAfterSwap(state, voter, event.revision, event.result, later);

@@ -2,13 +2,13 @@ import { majorityOf } from '../base/majority.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import type { LeaseSeen } from './answers.ts';
 import type { LockRecord } from './record.ts';
-import type { Decision, PeerLocks, SurvivorsConsent, TakeoverConsent } from './votes.ts';
+import type { LockDecision, PeerLocks, SurvivorsConsent, TakeoverConsent } from './votes.ts';
 
 /** Length of the part of the lock id that a person types to take over. */
-export const TYPED_LENGTH = 6;
+export const TYPED_ID_LENGTH = 6;
 
 /** What one peer shows of the lock, for a person who decides about a takeover. Null fields are not known. */
-export type Evidence = {
+export type LockEvidence = {
   readonly peer: HostAddress;
   /** Why its lock or its lock file can't be read; null if they can. */
   readonly problem: string | null;
@@ -21,7 +21,7 @@ export type Evidence = {
 };
 
 /** Returns the `LockEvidence` of each of these peers. */
-export const evidence = (peers: readonly HostAddress[], peerLocks: PeerLocks): Evidence[] =>
+export const collectEvidence = (peers: readonly HostAddress[], peerLocks: PeerLocks): LockEvidence[] =>
   peers.map((peer) => {
     const seen = peerLocks.get(peer);
     if (seen?.kind !== 'seen') {
@@ -43,7 +43,10 @@ export const evidence = (peers: readonly HostAddress[], peerLocks: PeerLocks): E
  * Returns a warning if a majority of peers doesn't have this lock file, since a single bad peer may have made it up;
  * otherwise null.
  */
-export const loneWords = (record: LockRecord, evidence: readonly Evidence[]): string | null => {
+export const minorityRecordWarning = (
+  record: LockRecord,
+  evidence: readonly LockEvidence[],
+): string | null => {
   const seen = evidence.filter((one) => one.record !== null);
   const on = seen.filter(
     ({ record: its }) =>
@@ -61,7 +64,7 @@ export const loneWords = (record: LockRecord, evidence: readonly Evidence[]): st
  * Returns what a person can consent to take over: the unfinished change, or the unreadable records. Null if there is
  * nothing.
  */
-export const shownToTakeOver = (decision: Decision, peerLocks: PeerLocks): TakeoverConsent | null => {
+export const takeoverOffer = (decision: LockDecision, peerLocks: PeerLocks): TakeoverConsent | null => {
   if (decision.kind !== 'left-behind' && decision.kind !== 'broken') return null;
   const records = [...peerLocks.values()].flatMap((seen) => (seen.kind === 'seen' ? [seen.record] : []));
   const broken = records.flatMap((one) => (one.kind === 'broken' && one.sum !== null ? [one.sum] : []));
@@ -79,16 +82,21 @@ export const shownToTakeOver = (decision: Decision, peerLocks: PeerLocks): Takeo
  * Returns what a person still has to enter for a takeover, or null. They must give a reason, and type the first
  * characters of the lock id, or the cluster's name if no record is readable.
  */
-export const noTakeover = (shown: TakeoverConsent, said: Record<'typed' | 'reason' | 'cluster', string>) => {
-  const word = shown.locks[0]?.id.slice(0, TYPED_LENGTH) ?? said.cluster;
+export const validateTakeover = (
+  shown: TakeoverConsent,
+  said: Record<'typed' | 'reason' | 'cluster', string>,
+) => {
+  const word = shown.locks[0]?.id.slice(0, TYPED_ID_LENGTH) ?? said.cluster;
   const what =
-    shown.locks.length === 0 ? "the cluster's name" : `the first ${TYPED_LENGTH} characters of the lock's id`;
+    shown.locks.length === 0
+      ? "the cluster's name"
+      : `the first ${TYPED_ID_LENGTH} characters of the lock's id`;
   if (said.typed.trim() !== word) return `type ${what} (${word}) to take it over`;
   return said.reason.trim() === '' ? 'give a reason: it is written to every peer' : null;
 };
 
 /** Returns the reason why a person can't continue without the missing peers, or null if they can. */
-export const noSurvivors = (decision: Decision): string | null => {
+export const whyMajorityRequired = (decision: LockDecision): string | null => {
   if (decision.kind !== 'too-few') return 'the lock is not short of peers; there is nothing to override';
   const [open] = decision.unknown;
   if (open !== undefined)
@@ -101,11 +109,11 @@ export const noSurvivors = (decision: Decision): string | null => {
  * typed the cluster's name, and all missing peers must be unreachable.
  */
 export const consentToSurvivors = (
-  seen: Decision,
+  seen: LockDecision,
   typed: string,
   cluster: string,
 ): SurvivorsConsent | string => {
-  const why = noSurvivors(seen);
+  const why = whyMajorityRequired(seen);
   if (seen.kind !== 'too-few' || why !== null) return why ?? '';
   if (typed.trim() !== cluster)
     return `type the cluster's name (${cluster}) to go on without the missing peers`;

@@ -1,7 +1,7 @@
 import type { Millis } from '../base/time.ts';
 import type { HostAddress } from '../host/inventory.ts';
-import { advance, askOthers, startAsking } from './advance.ts';
-import { applyEvent, refused } from './apply-event.ts';
+import { advance, askRemainingPeers, startAsking } from './advance.ts';
+import { applyEvent, leaseRefused } from './apply-event.ts';
 import { mayHaveChanged } from './record.ts';
 import {
   andThen,
@@ -9,13 +9,13 @@ import {
   type LockEvent,
   type LockOptions,
   type LockState,
-  type Next,
+  type LockUpdate,
   startLeaving,
   type Voter,
-  voterNames,
+  voterAddresses,
   withVoter,
 } from './state.ts';
-import { voters } from './votes.ts';
+import { mergeVoters } from './votes.ts';
 
 const NEW_VOTER: Voter = {
   peerLock: null,
@@ -35,7 +35,7 @@ const NEW_VOTER: Voter = {
 export const initialState = (options: LockOptions): LockState => ({
   options,
   phase: { kind: 'asking' },
-  voters: new Map(voters(options.record.peers).map((peer) => [peer, NEW_VOTER])),
+  voters: new Map(mergeVoters(options.record.peers).map((peer) => [peer, NEW_VOTER])),
   record: options.record,
   revision: 1,
   beat: 0,
@@ -44,7 +44,7 @@ export const initialState = (options: LockOptions): LockState => ({
 });
 
 /** Sends a heartbeat on live leases. Remembers at most 50 without an answer. */
-const sendHeartbeat = (state: LockState, peers: readonly HostAddress[], now: Millis): Next => {
+const sendHeartbeat = (state: LockState, peers: readonly HostAddress[], now: Millis): LockUpdate => {
   const number = state.beat + 1;
   return forEachPeer({ ...state, beat: number }, peers, (after, peer, { lease }) => {
     if (lease.kind !== 'live') return [after, []];
@@ -57,34 +57,37 @@ const sendHeartbeat = (state: LockState, peers: readonly HostAddress[], now: Mil
 };
 
 /** Drops leases that didn't open in time, or whose heartbeats have had no answer for too long. */
-const dropDeadLeases = (state: LockState, now: Millis): Next => {
+const dropDeadLeases = (state: LockState, now: Millis): LockUpdate => {
   const { timing } = state.options;
-  return forEachPeer(state, voterNames(state), (after, peer, { lease }) => {
+  return forEachPeer(state, voterAddresses(state), (after, peer, { lease }) => {
     const late = lease.kind === 'opening' && now >= lease.since + timing.openTimeout;
     const dead = lease.kind === 'live' && now >= lease.provenAt + 3 * timing.leaseTimeout;
     if (!late && !dead) return [after, []];
     const why = late ? 'the lock did not answer in time' : 'the lock does not answer any more';
-    return [withVoter(after, peer, refused(why, now)), [{ kind: 'close', peer, channel: lease.channel }]];
+    return [
+      withVoter(after, peer, leaseRefused(why, now)),
+      [{ kind: 'close', peer, channel: lease.channel }],
+    ];
   });
 };
 
 /** Handles the timer: asks the remaining peers, drops dead leases, and sends a heartbeat when one is due. */
-const tick = (state: LockState, now: Millis): Next => {
+const tick = (state: LockState, now: Millis): LockUpdate => {
   // Don't wait for a dead peer before asking the others.
-  const asked: Next = state.phase.kind === 'asking' ? askOthers(state) : [state, []];
+  const asked: LockUpdate = state.phase.kind === 'asking' ? askRemainingPeers(state) : [state, []];
   const swept = andThen(asked, (after) => dropDeadLeases(after, now));
   if (now < state.beatAt + state.options.timing.heartbeatInterval) return swept;
-  return andThen(swept, (after) => sendHeartbeat({ ...after, beatAt: now }, voterNames(after), now));
+  return andThen(swept, (after) => sendHeartbeat({ ...after, beatAt: now }, voterAddresses(after), now));
 };
 
-const handleEvent = (state: LockState, event: LockEvent, now: Millis): Next => {
+const handleEvent = (state: LockState, event: LockEvent, now: Millis): LockUpdate => {
   switch (event.kind) {
     case 'start':
       return startAsking(state, now);
     case 'tick':
       return tick(state, now);
     case 'prove':
-      return sendHeartbeat(state, voterNames(state), now);
+      return sendHeartbeat(state, voterAddresses(state), now);
     case 'line':
       // Opening may have taken long, so send a heartbeat at once.
       return event.line.kind === 'held'
@@ -111,7 +114,7 @@ const handleEvent = (state: LockState, event: LockEvent, now: Millis): Next => {
  * Applies an event to the lock's pure state machine, and returns the new state with the effects to run. `now` must never
  * go back, and must include the time for which the machine was suspended.
  */
-export const transition = (state: LockState, event: LockEvent, now: Millis): Next => {
+export const lockTransition = (state: LockState, event: LockEvent, now: Millis): LockUpdate => {
   if (state.phase.kind === 'over') return [state, []];
   return andThen(handleEvent(state, event, now), (after) => advance(after, now));
 };

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { clean } from '../base/text/clean.ts';
-import { jsonIn } from '../base/text/json.ts';
+import { tryParseJson } from '../base/text/json.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { handover } from '../journal/handover.ts';
 
@@ -69,30 +69,30 @@ const record = z
   .readonly();
 
 /** The number of a step as people see it: `index` of `of`. Index 0 is the pre-check, and `of` + 1 the final check. */
-export type Place = z.infer<typeof place>;
+export type StepPosition = z.infer<typeof place>;
 /** The step that a change is at, as its lock record stores it. */
 export type LockStep = z.infer<typeof step>;
 /** The content of `lock.json` on each peer: who holds the lock, for which change. All text is cleaned. */
 export type LockRecord = z.infer<typeof record>;
 
 /** Returns the position of a step as people see it. For a record of an older version, that is the raw step number. */
-export const placeOf = ({ place, index, of }: LockStep): Place => place ?? { index, of };
+export const stepPosition = ({ place, index, of }: LockStep): StepPosition => place ?? { index, of };
 
 /** Formats a position as `step 3 of 5` or `final check`; empty before the first step. */
-export const placeWords = ({ index, of }: Place): string =>
+export const formatStepPosition = ({ index, of }: StepPosition): string =>
   index === 0 ? '' : index > of ? 'final check' : `step ${index} of ${of}`;
 
 /** Returns the peers that were missing when a person continued without a majority. */
-export const goneWithout = ({ peers, survivors }: LockRecord): readonly HostAddress[] =>
+export const excludedPeers = ({ peers, survivors }: LockRecord): readonly HostAddress[] =>
   survivors === null ? [] : peers.filter((peer) => !survivors.includes(peer));
 
 /** The result of parsing a lock file. `isNewer`: a later release wrote it, so it is never replaced. */
-export type ReadRecord =
+export type ParsedRecord =
   | { readonly kind: 'record'; readonly record: LockRecord }
   | { readonly kind: 'absent' }
   | { readonly kind: 'broken'; readonly why: string; readonly isNewer?: true };
 
-const broken = (why: string): ReadRecord => ({ kind: 'broken', why });
+const broken = (why: string): ParsedRecord => ({ kind: 'broken', why });
 
 const format = z.object({ schema: z.number() });
 
@@ -119,10 +119,10 @@ const format1 = z.lazy(() =>
 );
 
 /** Parses a record; `raw` is null if there is no file. An empty file is broken, not absent. */
-export const readRecord = (raw: string | null): ReadRecord => {
+export const parseLockRecord = (raw: string | null): ParsedRecord => {
   if (raw === null) return { kind: 'absent' };
   if (raw.trim() === '') return broken('the file is empty');
-  const value = jsonIn(raw);
+  const value = tryParseJson(raw);
   if (value === undefined) return broken('it is not JSON');
   const schema = format.safeParse(value).data?.schema;
   if (schema !== undefined && schema > RECORD_SCHEMA)
@@ -162,7 +162,7 @@ type Identity = Pick<LockRecord, 'id' | 'epoch' | 'session'>;
 const identityFields = ({ id, epoch, session }: Identity) => ({ schema: RECORD_SCHEMA, id, epoch, session });
 
 /** Serialises a record as one line of JSON without a newline. The text starts with `recordPrefix`. */
-export const recordText = (of: LockRecord): string => JSON.stringify({ ...identityFields(of), ...of });
+export const serializeRecord = (of: LockRecord): string => JSON.stringify({ ...identityFields(of), ...of });
 
 /** Returns how the text of this record starts, by which a shell script recognizes our own record. */
 export const recordPrefix = (of: Identity): string => `${JSON.stringify(identityFields(of)).slice(0, -1)},`;

@@ -1,9 +1,16 @@
 import type { Millis } from '../base/time.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import type { LockRecord } from './record.ts';
-import { counts, foreignHolder, type LockResult, type LockState, type Voter, votersThat } from './state.ts';
+import {
+  filterVoters,
+  foreignHolder,
+  isVoterHeld,
+  type LockResult,
+  type LockState,
+  type Voter,
+} from './state.ts';
 import { describeUnfinished } from './unfinished.ts';
-import { areEnough } from './votes.ts';
+import { areEnoughVoters } from './votes.ts';
 
 /** A summary of our own lock, for the code that runs a change. */
 export type LockReport = {
@@ -25,12 +32,12 @@ export type LockReport = {
 const voterProblem = ({ problem }: Voter): string => problem ?? 'its lock does not answer';
 
 /** Returns the peers on which we hold the lock now. */
-export const holding = (state: LockState, now: Millis): readonly HostAddress[] =>
-  votersThat(state, (voter) => counts(voter, state.options.timing, now));
+export const heldPeers = (state: LockState, now: Millis): readonly HostAddress[] =>
+  filterVoters(state, (voter) => isVoterHeld(voter, state.options.timing, now));
 
 /** Whether the lock was taken, and these peers are enough to hold it. */
 const areEnoughToHold = ({ phase, options }: LockState, peers: readonly HostAddress[]): boolean =>
-  phase.kind === 'held' && areEnough(peers, phase.need, options);
+  phase.kind === 'held' && areEnoughVoters(peers, phase.need, options);
 
 /** Returns the reason why a lock that we took is suspended now, or null if it is held. It may be held again later. */
 const whySuspended = (state: LockState, need: number, now: Millis): string | null => {
@@ -40,7 +47,7 @@ const whySuspended = (state: LockState, need: number, now: Millis): string | nul
   }
   const unfinished = describeUnfinished(state);
   if (unfinished !== null) return `${unfinished}. Pause this change to decide about both`;
-  const held = holding(state, now);
+  const held = heldPeers(state, now);
   if (held.length < need) return `only ${held.length} of the ${need} peers needed hold it`;
   return areEnoughToHold(state, held) ? null : 'no majority of the current peers holds it';
 };
@@ -50,15 +57,15 @@ export const isHeld = (state: LockState, now: Millis): boolean =>
   state.phase.kind === 'held' && whySuspended(state, state.phase.need, now) === null;
 
 /** Whether the current step is written to enough peers. Only then may its commands be sent. */
-export const isSettled = (state: LockState, now: Millis): boolean =>
+export const isStepWritten = (state: LockState, now: Millis): boolean =>
   areEnoughToHold(
     state,
-    holding(state, now).filter((peer) => state.voters.get(peer)?.writtenRevision === state.revision),
+    heldPeers(state, now).filter((peer) => state.voters.get(peer)?.writtenRevision === state.revision),
   );
 
 /** Whether this peer, and enough peers to hold the lock, answered heartbeat `beat` or a later one. */
-export const hasAnswered = (state: LockState, peer: HostAddress, beat: number): boolean => {
-  const fresh = votersThat(
+export const hasAnsweredHeartbeat = (state: LockState, peer: HostAddress, beat: number): boolean => {
+  const fresh = filterVoters(
     state,
     ({ writtenRevision, lease }) =>
       writtenRevision !== null && lease.kind === 'live' && lease.answered >= beat,
@@ -67,17 +74,17 @@ export const hasAnswered = (state: LockState, peer: HostAddress, beat: number): 
 };
 
 /** Summarises the state of the lock at this moment. */
-export const reportOf = (state: LockState, now: Millis): LockReport => {
+export const buildLockReport = (state: LockState, now: Millis): LockReport => {
   const { phase, record } = state;
   const need = 'need' in phase ? phase.need : 0;
   const why = phase.kind === 'held' ? whySuspended(state, need, now) : null;
   const kind = why === null ? phase.kind : 'suspended';
   const isTaking = kind === 'asking' || kind === 'leasing' || kind === 'writing';
-  const unlocked = [...state.voters].filter(([, voter]) => !counts(voter, state.options.timing, now));
+  const unlocked = [...state.voters].filter(([, voter]) => !isVoterHeld(voter, state.options.timing, now));
   return {
     kind: isTaking ? 'taking' : kind,
     record,
-    have: holding(state, now).length,
+    have: heldPeers(state, now).length,
     need,
     why,
     unlocked: new Map(unlocked.map(([peer, voter]) => [peer, voterProblem(voter)])),
@@ -86,15 +93,15 @@ export const reportOf = (state: LockState, now: Millis): LockReport => {
 };
 
 /** Returns the reason why no command may be sent to this peer now, or null if it may. */
-export const whyNotSent = (state: LockState, peer: HostAddress, now: Millis): string | null => {
+export const whyCannotSend = (state: LockState, peer: HostAddress, now: Millis): string | null => {
   const { phase, record, options } = state;
   if (phase.kind === 'leaving' || phase.kind === 'over') return 'the lock is no longer held';
   if (phase.kind !== 'held') return 'the lock is not held yet';
   const suspended = whySuspended(state, phase.need, now);
   if (suspended !== null) return suspended;
   if (record.step?.sent !== 'this') return 'the command was not announced to the peers';
-  if (!isSettled(state, now)) return `the step is not yet written to ${phase.need} peers`;
+  if (!isStepWritten(state, now)) return `the step is not yet written to ${phase.need} peers`;
   const voter = state.voters.get(peer);
   if (voter === undefined) return `${peer} is not among the peers of this lock`;
-  return counts(voter, options.timing, now) ? null : `${peer} is not locked (${voterProblem(voter)})`;
+  return isVoterHeld(voter, options.timing, now) ? null : `${peer} is not locked (${voterProblem(voter)})`;
 };

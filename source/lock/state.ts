@@ -1,9 +1,9 @@
 import type { Millis } from '../base/time.ts';
 import type { HostAddress } from '../host/inventory.ts';
-import type { Expected } from '../remote/lock/swap.ts';
+import type { ExpectedRecord } from '../remote/lock/swap.ts';
 import type { LeaseLine, PeerLock, SwapResult } from './answers.ts';
 import { type LockRecord, type LockStep, leaseToken } from './record.ts';
-import type { Consent, Decision, PeerLocks } from './votes.ts';
+import type { DecisionOptions, LockDecision, PeerLocks } from './votes.ts';
 
 /** The timeouts and intervals of the lock. */
 export type LockTiming = {
@@ -28,7 +28,7 @@ export const LOCK_TIMING: LockTiming = {
 };
 
 /** The input of one attempt to take the lock: the record to write, the timing, and what a person consented to. */
-export type LockOptions = Omit<Consent, 'leaseTimeout'> & {
+export type LockOptions = Omit<DecisionOptions, 'leaseTimeout'> & {
   readonly record: LockRecord;
   readonly timing: LockTiming;
 };
@@ -61,7 +61,7 @@ export type Voter = {
   readonly asking: boolean;
   readonly lease: Lease;
   /** What our next compare-and-swap must find there; null until we have read the peer's lock. */
-  readonly expected: Expected | null;
+  readonly expected: ExpectedRecord | null;
   /** The revision of our record there; null unless it is certainly there. */
   readonly writtenRevision: number | null;
   /** The revision that is being written; null if no write is in flight. */
@@ -79,15 +79,15 @@ export type Voter = {
 };
 
 /** Why a session didn't get the lock. `raced`: another session was faster on this peer; a retry makes sense. */
-export type Refusal =
-  | Exclude<Decision, { kind: 'take' }>
+export type LockRefusal =
+  | Exclude<LockDecision, { kind: 'take' }>
   | { readonly kind: 'raced'; readonly peer: HostAddress };
 
 /**
  * How an attempt to take and hold the lock ended. `leftOn`: peers that didn't answer, so they may still have our record.
  */
 export type LockResult =
-  | { readonly kind: 'refused'; readonly why: Refusal; readonly leftOn: readonly HostAddress[] }
+  | { readonly kind: 'refused'; readonly why: LockRefusal; readonly leftOn: readonly HostAddress[] }
   | { readonly kind: 'released'; readonly leftOn: readonly HostAddress[] }
   /** The leases are free; the record stays for whoever resumes. */
   | { readonly kind: 'left' }
@@ -97,9 +97,13 @@ export type LockResult =
  * The phase of the lock: read the peers, lease them, write our record, hold, leave. `need`: how many voters must be
  * locked. `from`: the peers that may be locked, each with what its compare-and-swap must find.
  */
-export type Phase =
+export type LockPhase =
   | { readonly kind: 'asking' }
-  | { readonly kind: 'leasing'; readonly from: ReadonlyMap<HostAddress, Expected>; readonly need: number }
+  | {
+      readonly kind: 'leasing';
+      readonly from: ReadonlyMap<HostAddress, ExpectedRecord>;
+      readonly need: number;
+    }
   | { readonly kind: 'writing' | 'held'; readonly need: number }
   /** Waits for writes in flight, then removes the records (if `remove`), then frees the leases. */
   | {
@@ -113,7 +117,7 @@ export type Phase =
 /** The state of one attempt to take and hold the lock. */
 export type LockState = {
   readonly options: LockOptions;
-  readonly phase: Phase;
+  readonly phase: LockPhase;
   readonly voters: ReadonlyMap<HostAddress, Voter>;
   readonly record: LockRecord;
   /** The revision of `record`: plus 1 for each change of it. */
@@ -158,13 +162,13 @@ export type LockEffect =
       readonly kind: 'write';
       readonly peer: HostAddress;
       readonly revision: number;
-      readonly expected: Expected;
+      readonly expected: ExpectedRecord;
       readonly record: LockRecord;
     }
   | { readonly kind: 'remove'; readonly peer: HostAddress };
 
 /** The next state of the lock, and the effects to run. */
-export type Next = readonly [LockState, readonly LockEffect[]];
+export type LockUpdate = readonly [LockState, readonly LockEffect[]];
 
 /** Updates one voter. Unknown peers are ignored. */
 export const withVoter = (state: LockState, peer: HostAddress, change: Partial<Voter>): LockState => {
@@ -174,7 +178,7 @@ export const withVoter = (state: LockState, peer: HostAddress, change: Partial<V
 };
 
 /** Chains two updates: applies `act` to the state of the first, and joins their effects. */
-export const andThen = ([state, effects]: Next, act: (state: LockState) => Next): Next => {
+export const andThen = ([state, effects]: LockUpdate, act: (state: LockState) => LockUpdate): LockUpdate => {
   const [after, more] = act(state);
   return [after, [...effects, ...more]];
 };
@@ -183,9 +187,9 @@ export const andThen = ([state, effects]: Next, act: (state: LockState) => Next)
 export const forEachPeer = (
   state: LockState,
   peers: readonly HostAddress[],
-  act: (state: LockState, peer: HostAddress, voter: Voter) => Next,
-): Next => {
-  let next: Next = [state, []];
+  act: (state: LockState, peer: HostAddress, voter: Voter) => LockUpdate,
+): LockUpdate => {
+  let next: LockUpdate = [state, []];
   for (const peer of peers) {
     const voter = next[0].voters.get(peer);
     if (voter !== undefined) next = andThen(next, (after) => act(after, peer, voter));
@@ -194,17 +198,17 @@ export const forEachPeer = (
 };
 
 /** Returns the addresses of all voters, sorted. All sessions use the same order, so they race for the same first peer. */
-export const voterNames = (state: LockState): HostAddress[] => [...state.voters.keys()].sort();
+export const voterAddresses = (state: LockState): HostAddress[] => [...state.voters.keys()].sort();
 
 /** Returns the sorted addresses of the voters that match a predicate. */
-export const votersThat = (state: LockState, is: (voter: Voter) => unknown): HostAddress[] =>
+export const filterVoters = (state: LockState, is: (voter: Voter) => unknown): HostAddress[] =>
   [...state.voters].flatMap(([peer, voter]) => (is(voter) ? peer : [])).sort();
 
 /** Returns the lease token of our own session. */
-export const tokenOf = (state: LockState): string => leaseToken(state.record);
+export const ownLeaseToken = (state: LockState): string => leaseToken(state.record);
 
 /** Whether our own session wrote this record: it has our lock id, epoch and session. */
-export const isOurs = (state: LockState, record: LockRecord): boolean =>
+export const isOwnRecord = (state: LockState, record: LockRecord): boolean =>
   leaseToken(record) === leaseToken(state.record);
 
 /** Returns when our lease on this voter expires, by our own clock. */
@@ -214,36 +218,36 @@ const deadline = (voter: Voter, timing: LockTiming): Millis =>
     : Number.NEGATIVE_INFINITY;
 
 /** Whether we hold this voter: our record is there, and our lease is certainly alive. */
-export const counts = (voter: Voter, timing: LockTiming, now: Millis): boolean =>
+export const isVoterHeld = (voter: Voter, timing: LockTiming, now: Millis): boolean =>
   voter.writtenRevision !== null && now < deadline(voter, timing);
 
 /** Returns the record of another live session that holds this voter, or null. */
 export const foreignHolder = (state: LockState, voter: Voter): LockRecord | null => {
   const seen = voter.peerLock;
   if (seen?.kind !== 'seen' || voter.lease.kind === 'live') return null;
-  if (seen.lease.kind !== 'busy' || seen.lease.token === tokenOf(state)) return null;
-  return seen.record.kind === 'record' && !isOurs(state, seen.record.record) ? seen.record.record : null;
+  if (seen.lease.kind !== 'busy' || seen.lease.token === ownLeaseToken(state)) return null;
+  return seen.record.kind === 'record' && !isOwnRecord(state, seen.record.record) ? seen.record.record : null;
 };
 
 /** Returns the last known lock of each voter that has answered. */
-export const peerLocksOf = (asked: LockState['voters']): PeerLocks =>
+export const lastPeerLocks = (asked: LockState['voters']): PeerLocks =>
   new Map([...asked].flatMap(([peer, { peerLock }]) => (peerLock === null ? [] : [[peer, peerLock]])));
 
 /** Starts to read the lock of a peer. */
-export const ask = (state: LockState, peer: HostAddress): Next => [
+export const askPeer = (state: LockState, peer: HostAddress): LockUpdate => [
   withVoter(state, peer, { asking: true }),
   [{ kind: 'ask', peer }],
 ];
 
 /** Starts to open a lease on a peer, over a new channel. */
-export const openLease = (state: LockState, peer: HostAddress, now: Millis): Next => {
+export const openLease = (state: LockState, peer: HostAddress, now: Millis): LockUpdate => {
   const channel = state.channels + 1;
   const after = withVoter(state, peer, { lease: { kind: 'opening', channel, since: now } });
-  return [{ ...after, channels: channel }, [{ kind: 'open', peer, channel, token: tokenOf(state) }]];
+  return [{ ...after, channels: channel }, [{ kind: 'open', peer, channel, token: ownLeaseToken(state) }]];
 };
 
 /** Starts to write our record to a peer, by a compare-and-swap against `expected`. */
-export const writeRecord = (state: LockState, peer: HostAddress, expected: Expected): Next => {
+export const writeRecord = (state: LockState, peer: HostAddress, expected: ExpectedRecord): LockUpdate => {
   const { record, revision } = state;
   return [
     withVoter(state, peer, { writingRevision: revision }),

@@ -1,7 +1,7 @@
 import type { HostAddress } from '../host/inventory.ts';
 import type { PeerLock } from './answers.ts';
-import { type LockRecord, placeOf, placeWords } from './record.ts';
-import { isOurs, type LockState } from './state.ts';
+import { formatStepPosition, type LockRecord, stepPosition } from './record.ts';
+import { isOwnRecord, type LockState } from './state.ts';
 import { isConsented, isObsolete, type PeerLocks } from './votes.ts';
 
 /** Returns the last known lock of each peer, with our own record where we wrote it since. */
@@ -20,24 +20,24 @@ const currentPeerLocks = ({ voters, record }: LockState): PeerLocks =>
  * majority (`survivors`): the missing peers may have been the majority of that change, so nobody saw it. With a majority
  * of our own, a minority can't hide one.
  */
-export const unfinishedIn = (state: LockState, seen: PeerLock): LockRecord | 'unreadable' | null => {
+export const findUnfinishedChange = (state: LockState, seen: PeerLock): LockRecord | 'unreadable' | null => {
   const { survivors, takeover, members } = state.options;
   if (survivors === null || seen.kind !== 'seen' || seen.lease.kind !== 'free') return null;
   if (seen.record.kind === 'absent' || isConsented(takeover, seen.record)) return null;
   if (seen.record.kind === 'broken') return 'unreadable';
   const { record } = seen.record;
-  return isOurs(state, record) || isObsolete(record, currentPeerLocks(state), members) ? null : record;
+  return isOwnRecord(state, record) || isObsolete(record, currentPeerLocks(state), members) ? null : record;
 };
 
 /** Describes the first unfinished change on a peer that we don't hold. */
 export const describeUnfinished = (state: LockState): string | null => {
   for (const [peer, { peerLock, lease, writtenRevision }] of state.voters) {
     if (peerLock === null || lease.kind === 'live' || writtenRevision !== null) continue;
-    const found = unfinishedIn(state, peerLock);
+    const found = findUnfinishedChange(state, peerLock);
     if (found === 'unreadable') return `${peer} came back with an unreadable lock file`;
     if (found === null) continue;
     const { procedure, target, step, who } = found;
-    const place = step === null ? '' : placeWords(placeOf(step));
+    const place = step === null ? '' : formatStepPosition(stepPosition(step));
     const work = `${procedure}${target === null ? '' : ` of ${target}`}${place === '' ? '' : `, ${place}`}`;
     return `${peer} came back with an unfinished change of ${who} (${work})`;
   }

@@ -1,12 +1,12 @@
 import { majorityOf } from '../base/majority.ts';
 import type { Millis } from '../base/time.ts';
 import type { HostAddress } from '../host/inventory.ts';
-import type { Expected } from '../remote/lock/swap.ts';
+import type { ExpectedRecord } from '../remote/lock/swap.ts';
 import type { PeerLock, RecordSeen } from './answers.ts';
 import { type LockRecord, type LockStep, mayHaveChanged } from './record.ts';
 
 /** Merges lists of peers, such as the old and the new PEERS, into the sorted list of those that vote. */
-export const voters = (...lists: readonly (readonly HostAddress[])[]): HostAddress[] =>
+export const mergeVoters = (...lists: readonly (readonly HostAddress[])[]): HostAddress[] =>
   [...new Set(lists.flat())].sort();
 
 /** The lock that each peer showed, by its address. */
@@ -25,15 +25,15 @@ export type TakeoverConsent = {
 
 /** What the lock of one peer means for us. `free`: we may write our record there, if `expected` still matches. */
 type VoterState =
-  | { readonly kind: 'free'; readonly expected: Expected }
+  | { readonly kind: 'free'; readonly expected: ExpectedRecord }
   | { readonly kind: 'held'; readonly by: LockRecord | null }
   | { readonly kind: 'left-behind'; readonly record: LockRecord }
   | { readonly kind: 'broken'; readonly why: string }
   | { readonly kind: 'unknown' | 'unreachable'; readonly why: string };
 
 /** Whether we may take the lock. All answers but `take` are shown to a person. */
-export type Decision =
-  | { readonly kind: 'take'; readonly from: ReadonlyMap<HostAddress, Expected>; readonly need: number }
+export type LockDecision =
+  | { readonly kind: 'take'; readonly from: ReadonlyMap<HostAddress, ExpectedRecord>; readonly need: number }
   /** `by` is null while another session is just taking it; a retry makes sense then. */
   | { readonly kind: 'held'; readonly by: LockRecord | null; readonly peers: readonly HostAddress[] }
   | { readonly kind: 'left-behind'; readonly record: LockRecord; readonly peers: readonly HostAddress[] }
@@ -51,7 +51,7 @@ export type Decision =
     };
 
 /** The decision that too few peers can be locked, with the reason for each missing one. */
-export type TooFew = Extract<Decision, { kind: 'too-few' }>;
+export type TooFewDecision = Extract<LockDecision, { kind: 'too-few' }>;
 
 /** Whether a majority of the peers that count for this record has none, or one that `speaksAgainst` it. */
 const isDeniedByMajority = (
@@ -93,7 +93,7 @@ export const isConsented = (takeover: TakeoverConsent | null, seen: RecordSeen):
 const classifyVoter = (
   peer: HostAddress,
   peerLocks: PeerLocks,
-  { members, takeover }: Consent,
+  { members, takeover }: DecisionOptions,
 ): VoterState => {
   const seen = peerLocks.get(peer);
   if (seen === undefined) return { kind: 'unreachable', why: 'not asked yet' };
@@ -112,7 +112,10 @@ const classifyVoter = (
 };
 
 /** Returns how many voters must be locked: a majority, or with a person's consent all that aren't missing. */
-export const needed = (peers: readonly HostAddress[], survivors: SurvivorsConsent | null): number =>
+export const requiredVoterCount = (
+  peers: readonly HostAddress[],
+  survivors: SurvivorsConsent | null,
+): number =>
   survivors === null
     ? majorityOf(peers.length)
     : Math.max(1, peers.filter((peer) => !survivors.missing.includes(peer)).length);
@@ -122,10 +125,10 @@ export const needed = (peers: readonly HostAddress[], survivors: SurvivorsConsen
  * person waived that. Without the second rule, two consoles that each add a host to a cluster split 2:2 would both get 3
  * of 5.
  */
-export const areEnough = (
+export const areEnoughVoters = (
   held: readonly HostAddress[],
   need: number,
-  { members, survivors }: Pick<Consent, 'members' | 'survivors'>,
+  { members, survivors }: Pick<DecisionOptions, 'members' | 'survivors'>,
 ): boolean =>
   held.length >= need &&
   (survivors !== null ||
@@ -160,7 +163,7 @@ const isOutvoted = (record: LockRecord, peerLocks: PeerLocks, members: readonly 
 };
 
 /** The inputs of `decideLock` besides the peers' answers: what a person consented to, who is a member, and timing. */
-export type Consent = {
+export type DecisionOptions = {
   readonly takeover: TakeoverConsent | null;
   readonly survivors: SurvivorsConsent | null;
   readonly leaseTimeout: Millis;
@@ -177,8 +180,8 @@ export type Consent = {
  */
 const checkTakeoverDelay = (
   peerLocks: PeerLocks,
-  { takeover, leaseTimeout, silentFor }: Consent,
-): Decision | null => {
+  { takeover, leaseTimeout, silentFor }: DecisionOptions,
+): LockDecision | null => {
   const waits = [...peerLocks.values()].flatMap((seen) => {
     if (seen.kind !== 'seen' || seen.record.kind !== 'record' || seen.lease.kind !== 'free') return [];
     const { record } = seen.record;
@@ -195,7 +198,11 @@ const checkTakeoverDelay = (
  * Decides from the peers' answers whether we may take the lock. Of several obstacles it returns the most important: a
  * live holder, a later release, an unfinished change, a broken record, a takeover that is too soon, too few peers.
  */
-export const decide = (peers: readonly HostAddress[], peerLocks: PeerLocks, consent: Consent): Decision => {
+export const decideLock = (
+  peers: readonly HostAddress[],
+  peerLocks: PeerLocks,
+  consent: DecisionOptions,
+): LockDecision => {
   const states = peers.map((peer) => [peer, classifyVoter(peer, peerLocks, consent)] as const);
   const where = (kind: VoterState['kind']) =>
     states.filter(([, one]) => one.kind === kind).map(([peer]) => peer);
@@ -220,9 +227,15 @@ export const decide = (peers: readonly HostAddress[], peerLocks: PeerLocks, cons
   if (soon !== null) return soon;
   const from = new Map(states.flatMap(([peer, one]) => (one.kind === 'free' ? [[peer, one.expected]] : [])));
   // A peer that answers is alive, even if a person declared it dead. So lock all that can be locked.
-  const need = Math.max(needed(peers, consent.survivors), consent.survivors === null ? 0 : from.size);
+  const need = Math.max(
+    requiredVoterCount(peers, consent.survivors),
+    consent.survivors === null ? 0 : from.size,
+  );
   const unknown = where('unknown');
-  if (areEnough([...from.keys()], need, consent) && (consent.survivors === null || unknown.length === 0))
+  if (
+    areEnoughVoters([...from.keys()], need, consent) &&
+    (consent.survivors === null || unknown.length === 0)
+  )
     return { kind: 'take', from, need };
   const missing = new Map(states.flatMap(([peer, one]) => ('why' in one ? [[peer, one.why]] : [])));
   return { kind: 'too-few', have: from.size, need, missing, unknown };

@@ -87,10 +87,10 @@ export const commandLine = (command: Command, { sudo }: { readonly sudo: SudoMod
 };
 
 /** Returns a command's standard input in plain text. It may hold secrets. */
-export const inputOf = (command: Command): string => command.input?.reveal() ?? '';
+export const revealInput = (command: Command): string => command.input?.reveal() ?? '';
 
 /** Returns sentences that describe a command's standard input without revealing it; none if it has no input. */
-export const inputWords = ({ input, feed }: Command): readonly string[] =>
+export const describeInput = ({ input, feed }: Command): readonly string[] =>
   feed
     ? [`Its standard input comes from ${feed.from}: ${commandLine(feed.command, { sudo: false })}`]
     : input
@@ -98,13 +98,13 @@ export const inputWords = ({ input, feed }: Command): readonly string[] =>
       : [];
 
 /** Whether two commands are the same to the last byte, including their input. */
-export const sameCommand = (a: Command | null, b: Command | null): boolean => {
+export const isSameCommand = (a: Command | null, b: Command | null): boolean => {
   const whole = (one: Command | null) => [one?.name, one?.script, one?.feed, one?.args, one?.input?.reveal()];
   return JSON.stringify(whole(a)) === JSON.stringify(whole(b));
 };
 
 /** Returns how this account runs commands that need root. */
-export const needsSudo = (account: { readonly user: string; readonly sudo: string }): SudoMode => {
+export const sudoModeFor = (account: { readonly user: string; readonly sudo: string }): SudoMode => {
   if (account.user === 'root') return false;
   return account.sudo === 'prompt' ? 'password' : account.sudo === 'passwordless';
 };

@@ -1,11 +1,11 @@
-import { bytesOf } from '../base/text/bytes.ts';
+import { encodeLossless } from '../base/text/bytes.ts';
 import { Secret } from '../base/text/secret.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
-import { checked } from './quote.ts';
+import { requireMatch } from './quote.ts';
 import { scripts } from './scripts.ts';
 import { unitName } from './unit.ts';
-import { runId } from './weave.ts';
+import { requireChangeId } from './weave.ts';
 
 /** The exit codes of the scripts that edit files: see `scripts/lib/edit.sh`. None is 73, which the fence of the lock uses. */
 export const editExit = {
@@ -20,14 +20,14 @@ export const editExit = {
 } as const;
 
 /** The exit codes after which the file is unchanged. */
-export const editUnchanged: readonly number[] = Object.values(editExit).filter(
+export const fileUnchangedCodes: readonly number[] = Object.values(editExit).filter(
   (code) => code !== editExit.unsure,
 );
 
 /** Builds a command that edits a file. `base` is the sha256 that the file must still have, or `missing`. */
 const editCommand = (name: string, script: string, args: readonly string[], base: string, text?: Secret) => {
-  const content = text ? `${bytesOf(text.reveal()).length}\n${text.reveal()}` : '';
-  const input = new Secret(`${checked(base, /^(?:[0-9a-f]{64}|missing)$/, 'a sha256')}\n${content}`);
+  const content = text ? `${encodeLossless(text.reveal()).length}\n${text.reveal()}` : '';
+  const input = new Secret(`${requireMatch(base, /^(?:[0-9a-f]{64}|missing)$/, 'a sha256')}\n${content}`);
   return changes(name, script, args, 60_000, { input });
 };
 
@@ -47,14 +47,15 @@ export const writeEnvironmentFile = (
   text: Secret,
   mode: FileMode = '600',
 ): Command<'changes'> =>
-  editCommand('write-environment', scripts.fileWrite, [path, runId(id), mode], base, text);
+  editCommand('write-environment', scripts.fileWrite, [path, requireChangeId(id), mode], base, text);
 
 /** Builds the command that renames the environment file of a removed host, so that weave doesn't start with it. */
 export const retireEnvironmentFile = (
   { environmentFile: path }: WithFile,
   base: string,
   id: string,
-): Command<'changes'> => editCommand('retire-environment', scripts.fileRetire, [path, runId(id)], base);
+): Command<'changes'> =>
+  editCommand('retire-environment', scripts.fileRetire, [path, requireChangeId(id)], base);
 
 /** Builds the command that replaces the unit file and reloads systemd. The parameters are as for `writeEnvironmentFile`. */
 export const writeUnit = (
@@ -64,10 +65,10 @@ export const writeUnit = (
   text: Secret,
   mode: FileMode = '644',
 ): Command<'changes'> =>
-  editCommand('write-unit', scripts.unitWrite, [unitName(peer.unit), runId(id), mode], base, text);
+  editCommand('write-unit', scripts.unitWrite, [unitName(peer.unit), requireChangeId(id), mode], base, text);
 
 /** Builds the command that replaces another file of systemd, such as a drop-in, and reloads systemd. */
-export const writeUnitPart = (
+export const writeSystemdFile = (
   path: string,
   base: string,
   id: string,
@@ -77,7 +78,7 @@ export const writeUnitPart = (
   editCommand(
     'write-unit-part',
     `${scripts.fileWrite}exec systemctl daemon-reload </dev/null\n`,
-    [path, runId(id), mode],
+    [path, requireChangeId(id), mode],
     base,
     text,
   );

@@ -1,5 +1,5 @@
 import { Secret } from '../base/text/secret.ts';
-import { hostAndPort } from '../host/address.ts';
+import { parseHostPort } from '../host/address.ts';
 import type { HostConfig, StartSetting } from '../host/inventory.ts';
 import {
   ADDRESS_WORD,
@@ -7,6 +7,7 @@ import {
   EXPOSED_WORD,
   NUMERIC_SETTING,
   NUMERIC_VALUE,
+  OPTIONS_WITH_VALUE,
   PATH_WORD,
   PATTERN_SETTING,
   PEER_WORD,
@@ -15,9 +16,8 @@ import {
   SECRET_NAME,
   SHOWN_OPTION,
   SHOWN_VARIABLE,
-  TAKES_VALUE,
   UNIT_NAME,
-} from '../weave/readable-variables.ts';
+} from '../weave/harmless-patterns.ts';
 import { type Command, reads } from './command.ts';
 import { quote } from './quote.ts';
 import { scripts } from './scripts.ts';
@@ -69,7 +69,7 @@ const AWK_PATTERNS = {
   names_secret: SECRET_NAME,
   takes_number: NUMERIC_SETTING,
   takes_pattern: PATTERN_SETTING,
-  takes_value: `^--?(${[...TAKES_VALUE].join('|')})$`,
+  takes_value: `^--?(${[...OPTIONS_WITH_VALUE].join('|')})$`,
 };
 
 /** The shell variables that `scripts/probe.sh` expects. */
@@ -77,7 +77,7 @@ const PROBE_VARIABLES = {
   AWK_PATTERNS: Object.entries(AWK_PATTERNS)
     .map(([name, pattern]) => `function ${name}(s){return s~/${pattern}/}`)
     .join('\n'),
-  VALUE_OPTIONS: [...TAKES_VALUE].join(' '),
+  VALUE_OPTIONS: [...OPTIONS_WITH_VALUE].join(' '),
   CONTAINER_FORMAT,
 };
 
@@ -130,7 +130,7 @@ export const readHostCommand = (peer: HostConfig, salt = '', options?: ProbeOpti
       salt,
       ...(options ? [EXTRAS.filter((one) => options[one]).join() || '-', ...layoutArguments(peer)] : []),
       ...ask.flatMap((address) => {
-        const { host, port } = hostAndPort(address, options?.portOf?.(address));
+        const { host, port } = parseHostPort(address, options?.portOf?.(address));
         return [address, host, options?.ports ? String(port) : '-'];
       }),
     ],

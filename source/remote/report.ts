@@ -1,7 +1,7 @@
 import type { Millis } from '../base/time.ts';
-import { type HostConfig, hostPort } from '../host/inventory.ts';
-import { SUMMARY } from '../weave/report-summary.ts';
-import { type Command, needsSudo } from './command.ts';
+import { formatHostPort, type HostConfig } from '../host/inventory.ts';
+import { SUMMARY_TEMPLATE } from '../weave/report-summary.ts';
+import { type Command, sudoModeFor } from './command.ts';
 import { scripts } from './scripts.ts';
 import { unitName } from './unit.ts';
 
@@ -36,8 +36,8 @@ const pathWithFormat = (template: string): string => `${FULL_PATH}?format=${enco
 /** The URL path of the small report, `PROJECTION`. */
 export const projectionPath = pathWithFormat(PROJECTION);
 
-/** The URL path of the report as a `SUMMARY`. */
-export const summaryPath = pathWithFormat(SUMMARY);
+/** The URL path of the report as a `SUMMARY_TEMPLATE`. */
+export const summaryPath = pathWithFormat(SUMMARY_TEMPLATE);
 
 /**
  * Builds the command that gets weave's report by curl, on the host or in weave's container: see `scripts/report.sh`.
@@ -53,11 +53,11 @@ export const reportCommand = (
     String(Math.max(1, Math.ceil(timeout / 1000))),
     full ? 'Accept: application/json' : 'Accept:',
     full ? FULL_PATH : projectionPath,
-    hostPort(peer.statusAddress),
-    hostPort(peer.controlAddress),
+    formatHostPort(peer.statusAddress),
+    formatHostPort(peer.controlAddress),
     unitName(peer.unit),
     peer.environmentFile,
-    needsSudo(peer) === true ? 'sudo -n' : '',
+    sudoModeFor(peer) === true ? 'sudo -n' : '',
   ],
   effect: 'reads',
   timeout: timeout + 15_000,

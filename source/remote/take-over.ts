@@ -2,10 +2,10 @@ import type { HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
 import { scripts } from './scripts.ts';
 import { unitName } from './unit.ts';
-import { toPrepare } from './weave.ts';
+import { weaveSetupArguments } from './weave.ts';
 
 /** What must be done so that the unit is in charge of a weave that already runs. */
-export type TakeOver = {
+export type TakeOverOptions = {
   /** Whether to end Docker's own restarts of the container, since the unit launches it with `--no-restart`. */
   readonly endsDockerRestarts: boolean;
   /** How to start the unit: `attached` to the container, or without a process (`remains`). Null if it is active already. */
@@ -13,11 +13,14 @@ export type TakeOver = {
 };
 
 /** Builds the command that enables the unit and puts it in charge of the running weave, without a restart. */
-export const takeOver = (peer: HostConfig, { endsDockerRestarts, start }: TakeOver): Command<'changes'> =>
+export const unitTakeOver = (
+  peer: HostConfig,
+  { endsDockerRestarts, start }: TakeOverOptions,
+): Command<'changes'> =>
   changes(
     'unit-take-over',
     scripts.unitTakeOver,
-    [...toPrepare(peer), start ?? '-', endsDockerRestarts ? 'no' : 'keep'],
+    [...weaveSetupArguments(peer), start ?? '-', endsDockerRestarts ? 'no' : 'keep'],
     120_000,
     {
       says: [

@@ -1,47 +1,56 @@
 import type { HostConfig } from '../host/inventory.ts';
 import type { Tombstone } from '../host/tombstone.ts';
 import { type Command, changes } from './command.ts';
-import { FENCED } from './lock/files.ts';
+import { EXIT_FENCED } from './lock/files.ts';
 import { scripts } from './scripts.ts';
-import { peerName, runId, toPrepare, weaveAddress } from './weave.ts';
+import { requireChangeId, requirePeerName, requireWeaveAddress, weaveSetupArguments } from './weave.ts';
 
 /** Exit code: the tombstones could not be written, and are unchanged. */
-export const marksUnwritten = 74;
+export const EXIT_TOMBSTONES_UNWRITTEN = 74;
 
 /**
  * Exit code: the tombstones of this peer don't allow to go on, and are unchanged. Another change may have run rmpeer, or our own
  * tombstone is missing or names another host.
  */
-export const marksConflict = 78;
+export const EXIT_TOMBSTONE_CONFLICT = 78;
 
 /** The exit codes after which the tombstones are unchanged. */
-export const marksUnchanged: readonly number[] = [marksUnwritten, marksConflict];
+export const tombstonesUnchangedCodes: readonly number[] = [
+  EXIT_TOMBSTONES_UNWRITTEN,
+  EXIT_TOMBSTONE_CONFLICT,
+];
 
 /** A tombstone to write. `executor` is the address of the peer that runs rmpeer. Unusual characters in `nickname` are dropped. */
 type NewTombstone = Pick<Tombstone, 'name' | 'address' | 'nickname' | 'run'> & { readonly executor: string };
 
 const checkedNames = (names: readonly string[]): readonly string[] => {
   if (names.length === 0) throw new RangeError('a mark is of a peer name');
-  return names.map(peerName);
+  return names.map(requirePeerName);
 };
 
 /**
  * Builds the command that writes a tombstone on `peer`: this change removes a dead peer. Repeating it changes nothing.
  * It fails if another change may have run rmpeer for the same peer.
  */
-export const addMark = (peer: HostConfig, given: NewTombstone): Command<'changes'> => {
+export const addTombstone = (peer: HostConfig, given: NewTombstone): Command<'changes'> => {
   const { name, address, run, executor } = given;
   const nickname = given.nickname.replace(/[^\w.-]/g, '').slice(0, 64) || '-';
-  const fields = [peerName(name), weaveAddress(address), nickname, runId(run), weaveAddress(executor)];
+  const fields = [
+    requirePeerName(name),
+    requireWeaveAddress(address),
+    nickname,
+    requireChangeId(run),
+    requireWeaveAddress(executor),
+  ];
   return changes('mark-reclaimed', scripts.tombstoneAdd, [peer.stateDir, ...fields], 20_000);
 };
 
 /** Builds the command that removes the tombstones of these peer names on `peer`: their hosts were reset, and may join again. */
-export const removeMarks = (peer: HostConfig, names: readonly string[]): Command<'changes'> =>
+export const removeTombstones = (peer: HostConfig, names: readonly string[]): Command<'changes'> =>
   changes('unmark-reclaimed', scripts.tombstoneRemove, [peer.stateDir, ...checkedNames(names)], 20_000);
 
 /** Extends a command that edits a file: if the edit succeeds, it also removes the tombstones of these peer names. */
-export const thenRemoveMarks = (
+export const thenRemoveTombstones = (
   command: Command<'changes'>,
   peer: HostConfig,
   names: readonly string[],
@@ -52,10 +61,15 @@ export const thenRemoveMarks = (
 });
 
 /** Exit code: weave sees the peer, or didn't say whom it sees, so rmpeer didn't run. */
-export const peerInSight = 77;
+export const EXIT_PEER_MAY_BE_ALIVE = 77;
 
 /** The exit codes after which rmpeer certainly didn't run. */
-export const rmpeerNotRun: readonly number[] = [FENCED, marksUnwritten, peerInSight, marksConflict];
+export const rmpeerNotRunCodes: readonly number[] = [
+  EXIT_FENCED,
+  EXIT_TOMBSTONES_UNWRITTEN,
+  EXIT_PEER_MAY_BE_ALIVE,
+  EXIT_TOMBSTONE_CONFLICT,
+];
 
 /**
  * Builds the command that takes over the addresses of a dead peer. It refuses if weave sees that peer, or without a tombstone
@@ -65,6 +79,12 @@ export const weaveRmpeer = (
   peer: HostConfig,
   { name, run }: Pick<Tombstone, 'name' | 'run'>,
 ): Command<'changes'> => {
-  const args = [...toPrepare(peer), peer.stateDir, peerName(name), runId(run), weaveAddress(peer.address)];
+  const args = [
+    ...weaveSetupArguments(peer),
+    peer.stateDir,
+    requirePeerName(name),
+    requireChangeId(run),
+    requireWeaveAddress(peer.address),
+  ];
   return changes('weave-rmpeer', scripts.weaveRmpeer, args, 90_000, { says: `weave rmpeer ${name}` });
 };

@@ -1,5 +1,5 @@
 import type { Millis } from '../base/time.ts';
-import { ownPath } from '../cluster/layout.ts';
+import { pathOnHost } from '../cluster/host-layout.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
 
@@ -44,10 +44,10 @@ Documentation=http://docs.weave.works/weave/latest_release/
 Requires=docker.service
 After=docker.service
 [Service]
-EnvironmentFile=-${ownPath(peer.environmentFile, peer.layout?.root)}
-ExecStartPre=${ownPath(peer.weave, peer.layout?.root)} launch --no-restart $PEERS
+EnvironmentFile=-${pathOnHost(peer.environmentFile, peer.layout?.root)}
+ExecStartPre=${pathOnHost(peer.weave, peer.layout?.root)} launch --no-restart $PEERS
 ExecStart=${docker} attach weave
-ExecStop=${ownPath(peer.weave, peer.layout?.root)} stop
+ExecStop=${pathOnHost(peer.weave, peer.layout?.root)} stop
 [Install]
 WantedBy=multi-user.target
 `;
@@ -58,6 +58,6 @@ export const unitText = (peer: HostConfig): string => peer.siteUnit?.text ?? gui
 const PLAIN_PATH = /^\/[\w@+,./-]+$/;
 
 /** Whether the documented unit can have the paths of this host. Blanks, % and $ would have a meaning for systemd. */
-export const unitPathsArePlain = (peer: HostConfig): boolean =>
+export const hasPlainUnitPaths = (peer: HostConfig): boolean =>
   /^[\w@.-]+$/.test(peer.unit) &&
   (peer.siteUnit !== null || (PLAIN_PATH.test(peer.environmentFile) && PLAIN_PATH.test(peer.weave)));

@@ -3,10 +3,10 @@ import type { HostConfig } from '../host/inventory.ts';
 import type { ScriptPlace } from '../host/upgrade-facts.ts';
 import { BYTES_FOLLOW, type Command, changes, type Feed, reads } from './command.ts';
 import { scripts } from './scripts.ts';
-import { toPrepare } from './weave.ts';
+import { weaveSetupArguments } from './weave.ts';
 
 /** Exit code: the command failed, and the host is as it was. */
-export const leftAsItWas = 78;
+export const EXIT_HOST_UNCHANGED = 78;
 
 /** How long a pull or copy of images may take, in ms. `scripts/lib/time-limit.sh` has the same limit. */
 const IMAGE_TIMEOUT = 1_800_000;
@@ -37,7 +37,7 @@ export const sendScript = (peer: HostConfig, place: ScriptPlace): Command<'reads
 
 /** Builds the command that prints images of this host as an archive, to copy them to another. */
 export const sendImages = (peer: HostConfig, images: readonly string[]): Command<'reads'> =>
-  senderCommand('images-send', scripts.imagesSend, [...toPrepare(peer), ...images], IMAGE_TIMEOUT);
+  senderCommand('images-send', scripts.imagesSend, [...weaveSetupArguments(peer), ...images], IMAGE_TIMEOUT);
 
 /**
  * Builds the command that writes `weave.new`: whole and with this sha256, or not at all.
@@ -55,14 +55,14 @@ export const placeScript = (
 
 /** Builds the command that pulls images by `docker pull`. */
 export const pullImages = (peer: HostConfig, images: readonly string[]): Command<'changes'> =>
-  changes('images-pull', scripts.imagesPull, [...toPrepare(peer), ...images], IMAGE_TIMEOUT, {
+  changes('images-pull', scripts.imagesPull, [...weaveSetupArguments(peer), ...images], IMAGE_TIMEOUT, {
     says: images.map((image) => `docker pull ${image}`).join('; '),
     showsOutput: true,
   });
 
 /** Builds the command that loads into Docker the images that `feed` brings from another host. */
 export const loadImages = (peer: HostConfig, feed: Feed): Command<'changes'> =>
-  changes('images-load', scripts.imagesLoad, toPrepare(peer), IMAGE_TIMEOUT, {
+  changes('images-load', scripts.imagesLoad, weaveSetupArguments(peer), IMAGE_TIMEOUT, {
     says: `ssh ${feed.from} docker save | docker load`,
     feed,
   });
@@ -74,6 +74,6 @@ export const loadImages = (peer: HostConfig, feed: Feed): Command<'changes'> =>
 export const swapScript = (peer: HostConfig, from: 'new' | 'old', digest: string): Command<'changes'> => {
   const kept = from === 'new' ? 'old' : 'new';
   const says = `docker rm weave; ln weave weave.${kept}; mv weave.${from} weave`;
-  const args = [...toPrepare(peer), scriptPath(peer, from), scriptPath(peer, kept), digest];
+  const args = [...weaveSetupArguments(peer), scriptPath(peer, from), scriptPath(peer, kept), digest];
   return changes('script-swap', scripts.scriptSwap, args, 30_000, { says });
 };

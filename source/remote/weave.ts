@@ -1,7 +1,7 @@
 import type { Millis } from '../base/time.ts';
-import { type HostConfig, hostPort } from '../host/inventory.ts';
+import { formatHostPort, type HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
-import { checked } from './quote.ts';
+import { requireMatch } from './quote.ts';
 import { scripts } from './scripts.ts';
 import { unitName, unitStop } from './unit.ts';
 
@@ -12,7 +12,8 @@ const ADDRESS = /^(?:[A-Za-z0-9](?:[A-Za-z0-9._-]{0,252}[A-Za-z0-9])?|\[[0-9A-Fa
 export const isWeaveAddress = (text: string): boolean => ADDRESS.test(text);
 
 /** Returns the text if it is an address that is safe to pass to the weave script. Otherwise throws RangeError. */
-export const weaveAddress = (text: string): string => checked(text, ADDRESS, 'an address that weave takes');
+export const requireWeaveAddress = (text: string): string =>
+  requireMatch(text, ADDRESS, 'an address that weave takes');
 
 /** A peer name has six hex pairs. rmpeer takes nicknames, too, but several peers may have the same. */
 const PEER_NAME = /^[0-9a-f]{2}(?::[0-9a-f]{2}){5}$/;
@@ -20,15 +21,16 @@ const PEER_NAME = /^[0-9a-f]{2}(?::[0-9a-f]{2}){5}$/;
 export const isPeerName = (text: string): boolean => PEER_NAME.test(text);
 
 /** Returns the text if it is a peer name. Otherwise throws RangeError. */
-export const peerName = (text: string): string => checked(text, PEER_NAME, 'a peer name');
+export const requirePeerName = (text: string): string => requireMatch(text, PEER_NAME, 'a peer name');
 
 /** Returns the id of a change if it is safe in tombstones and file names. Otherwise throws RangeError. */
-export const runId = (text: string): string => checked(text, /^[A-Za-z0-9][\w-]{0,63}$/, 'the id of a run');
+export const requireChangeId = (text: string): string =>
+  requireMatch(text, /^[A-Za-z0-9][\w-]{0,63}$/, 'the id of a run');
 
 /** Returns the first four arguments of each script that calls weave or Docker: see `scripts/lib/weave-setup.sh`. */
-export const toPrepare = (peer: HostConfig): readonly string[] => [
+export const weaveSetupArguments = (peer: HostConfig): readonly string[] => [
   peer.weave,
-  hostPort(peer.controlAddress),
+  formatHostPort(peer.controlAddress),
   peer.environmentFile,
   unitName(peer.unit),
 ];
@@ -40,14 +42,17 @@ const weaveCommand = (
   script: string,
   words: readonly string[],
   timeout: Millis,
-) => changes(name, script, [...toPrepare(peer), ...words], timeout, { says: ['weave', ...words].join(' ') });
+) =>
+  changes(name, script, [...weaveSetupArguments(peer), ...words], timeout, {
+    says: ['weave', ...words].join(' '),
+  });
 
 /** Exit code: systemd would start weave again, so nothing was reset. */
-export const wouldRestart = 75;
+export const EXIT_WOULD_RESTART = 75;
 
 /** Builds the command that stops the unit and then weave, for a unit whose stop leaves weave running. */
 export const unitAndWeaveStop = (peer: HostConfig): Command<'changes'> =>
-  changes('weave-stop', scripts.weaveStop, toPrepare(peer), 180_000, {
+  changes('weave-stop', scripts.weaveStop, weaveSetupArguments(peer), 180_000, {
     says: `${unitStop(peer).says}; weave stop`,
   });
 
@@ -59,7 +64,7 @@ export const weaveReset = (peer: HostConfig): Command<'changes'> =>
   weaveCommand(peer, 'weave-reset', scripts.weaveReset, ['reset'], 120_000);
 
 /** Exit code: weave runs on the host, or docker doesn't answer, so nothing was reset. */
-export const weaveRunsThere = 76;
+export const EXIT_WEAVE_MAY_RUN = 76;
 
 /**
  * Builds `weave reset --force` for a host where weave is stopped. It removes container, data and bridge, and gives no addresses
@@ -69,21 +74,33 @@ export const weaveWipe = (peer: HostConfig): Command<'changes'> =>
   weaveCommand(peer, 'weave-wipe', scripts.weaveWipe, ['reset', '--force'], 120_000);
 
 /** The exit codes of `weavePrime` after which priming didn't start. From 125 on they are Docker's. */
-export const primeUnasked: readonly number[] = [7, 70, 125, 126, 127];
+export const primeNotStartedCodes: readonly number[] = [7, 70, 125, 126, 127];
 
 /**
  * Builds `weave prime`, which starts the first allocation of addresses. It ends with weave's result, or with 0 after 5 s while
  * weave keeps waiting on the host. It can be repeated safely.
  */
 export const weavePrime = (peer: HostConfig): Command<'changes'> =>
-  changes('weave-prime', scripts.weavePrime, toPrepare(peer), 60_000, { says: 'weave prime' });
+  changes('weave-prime', scripts.weavePrime, weaveSetupArguments(peer), 60_000, { says: 'weave prime' });
 
 /** Builds `weave connect`, which adds the addresses to weave's targets until the next launch. */
 export const weaveConnect = (peer: HostConfig, ...addresses: readonly string[]): Command<'changes'> =>
-  weaveCommand(peer, 'weave-connect', scripts.weave, ['connect', ...addresses.map(weaveAddress)], 30_000);
+  weaveCommand(
+    peer,
+    'weave-connect',
+    scripts.weave,
+    ['connect', ...addresses.map(requireWeaveAddress)],
+    30_000,
+  );
 
 /** Builds `weave forget`, which removes targets. Give exactly the strings of the report's `Targets`: weave ignores others, with exit 0. */
 export const weaveForget = (peer: HostConfig, targets: readonly string[]): Command<'changes'> => {
   if (targets.length === 0) throw new RangeError('weave forget needs a target');
-  return weaveCommand(peer, 'weave-forget', scripts.weave, ['forget', ...targets.map(weaveAddress)], 30_000);
+  return weaveCommand(
+    peer,
+    'weave-forget',
+    scripts.weave,
+    ['forget', ...targets.map(requireWeaveAddress)],
+    30_000,
+  );
 };

@@ -8,7 +8,7 @@ export const createEmitter = <News = void>() => {
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
-    tell: (news: News): void => {
+    emit: (news: News): void => {
       for (const listener of [...listeners]) listener(news);
     },
   };
@@ -18,7 +18,7 @@ export const createEmitter = <News = void>() => {
  * Calls `decide` now and after each event of `source`, and resolves with its first result that isn't null, or with that
  * of `stop`.
  */
-export const until = <T>(source: Subscribable, decide: () => T | null, stop?: Promise<T>): Promise<T> =>
+export const waitUntil = <T>(source: Subscribable, decide: () => T | null, stop?: Promise<T>): Promise<T> =>
   new Promise((resolve) => {
     const end = (result: T | null): void => {
       if (result === null) return;

@@ -1,6 +1,6 @@
 import { allHosts } from '../cluster/cluster-view.ts';
 import type { HostState } from '../host/host-state.ts';
-import { until } from './emitter.ts';
+import { waitUntil } from './emitter.ts';
 import type { Session } from './model.ts';
 
 /** Whether what is known of a host is still from before its login question was answered. */
@@ -14,7 +14,7 @@ const untilLoggedIn = async (session: Session): Promise<void> => {
   const isDone = () => !allHosts(session.snapshot().view).some(isBeforeLogin) || null;
   if (isDone()) return;
   const end = session.pollFast();
-  await until(session, isDone);
+  await waitUntil(session, isDone);
   end();
 };
 

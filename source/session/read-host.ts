@@ -1,6 +1,6 @@
-import { HOST_BYTES, LOG_BYTES } from '../base/limits.ts';
+import { MAX_HOST_BYTES, MAX_LOG_BYTES } from '../base/limits.ts';
 import { clean, cleanLines } from '../base/text/clean.ts';
-import { withoutSecrets } from '../base/text/secret.ts';
+import { redactUnknownWords } from '../base/text/secret.ts';
 import type { Clock } from '../base/time.ts';
 import type { Procedure, ReadPosition } from '../change/procedure.ts';
 import { hostAmong } from '../change/steps/step.ts';
@@ -11,7 +11,7 @@ import { readHostFacts } from '../host/read-host-facts.ts';
 import type { RemoteShell } from '../ports.ts';
 import { type Command, succeeded } from '../remote/command.ts';
 import { readLogCommand } from '../remote/read-host.ts';
-import { meaningOf, wantsPassword } from '../remote/refused-shell.ts';
+import { explainShellError, wantsPassword } from '../remote/shell-errors.ts';
 import type { LogLines } from './model.ts';
 
 /**
@@ -25,7 +25,7 @@ export const readHost = async (
   clock: Clock,
   raw?: { facts: string },
 ): Promise<HostReading> => {
-  const outcome = await shell.read(command, { maxBytes: HOST_BYTES });
+  const outcome = await shell.read(command, { maxBytes: MAX_HOST_BYTES });
   const ended = clock.wall();
   const at = clock.now();
   const problem = (kind: ConnectionProblem['kind'], text: string): HostReading => ({
@@ -45,8 +45,8 @@ export const readHost = async (
     return { kind: 'facts', at, facts: read.facts, skew };
   }
   if (read.began) return problem('protocol', `${read.why}.`);
-  const output = withoutSecrets(read.excerpt || clean(outcome.stderr.slice(0, 400), 200)) || 'nothing';
-  const reason = meaningOf(outcome.stderr) ?? `exit code ${outcome.code}; it said: ${output}`;
+  const output = redactUnknownWords(read.excerpt || clean(outcome.stderr.slice(0, 400), 200)) || 'nothing';
+  const reason = explainShellError(outcome.stderr) ?? `exit code ${outcome.code}; it said: ${output}`;
   return problem('no-shell', `this account can't run commands (${reason}), so the host can't be read.`);
 };
 
@@ -62,7 +62,7 @@ export const readHostAsRoot: typeof readHost = async (shell, peer, command, cloc
  * Returns a function that reads a host for a step of this procedure. A reading is dated at its start, since it may not
  * show what happened later.
  */
-export const hostReaderOf =
+export const createHostReader =
   (procedure: Procedure, read: (host: HostAddress) => RemoteShell, clock: Clock) =>
   async (host: HostAddress, position?: ReadPosition): Promise<HostReading> => {
     const peer = hostAmong(procedure.hosts, host);
@@ -72,18 +72,18 @@ export const hostReaderOf =
 
 /** Reads the last lines that weave's unit logged. */
 export const readHostLog = async (shell: RemoteShell, peer: HostConfig, lines: number): Promise<LogLines> => {
-  const outcome = await shell.read(readLogCommand(peer, lines), { maxBytes: LOG_BYTES });
+  const outcome = await shell.read(readLogCommand(peer, lines), { maxBytes: MAX_LOG_BYTES });
   if (succeeded(outcome))
     return {
       kind: 'there',
       lines: cleanLines(outcome.stdout, lines, 500).map((line) =>
-        withoutSecrets(line, [peer.host, peer.address]),
+        redactUnknownWords(line, [peer.host, peer.address]),
       ),
     };
   if ('why' in outcome) return { kind: 'failed', why: outcome.why.text };
   const end =
     outcome.kind === 'exited'
-      ? `ended with exit code ${outcome.code}: ${withoutSecrets(clean(outcome.stderr.slice(0, 600), 300))}`
+      ? `ended with exit code ${outcome.code}: ${redactUnknownWords(clean(outcome.stderr.slice(0, 600), 300))}`
       : `was killed by ${clean(outcome.signal, 40)}.`;
   return { kind: 'failed', why: `journalctl on ${peer.host} ${end}` };
 };

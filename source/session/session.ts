@@ -1,11 +1,11 @@
 import type { Clock, Millis } from '../base/time.ts';
 import { buildView } from '../cluster/build-view.ts';
 import type { RunningChange } from '../cluster/cluster-view.ts';
-import { followPrimeWaits } from '../cluster/ipam/election.ts';
+import { trackPrimeWaits } from '../cluster/ipam/election.ts';
 import { viewChanges } from '../findings/events.ts';
-import { followFindings } from '../findings/index.ts';
+import { trackFindingTimes } from '../findings/index.ts';
 import { type HostEvent, type HostState, newHostState, updateHost } from '../host/host-state.ts';
-import { type HostAddress, type HostConfig, type Inventory, isResolvedNow } from '../host/inventory.ts';
+import { type HostAddress, type HostConfig, type Inventory, isNewlyResolved } from '../host/inventory.ts';
 import { wasRead, wasReadSince } from '../host/peer-state.ts';
 import type { ClusterEvent, LogLines, Model, Session } from './model.ts';
 import type { RawAnswers } from './polling/host-poller.ts';
@@ -47,7 +47,7 @@ export const openSession = (parts: SessionParts): Session => {
     hosts = new Map(
       inventory.hosts.map((host) => {
         const state = hosts.get(host.address);
-        return [host.address, state && !isResolvedNow(state.peer, host) ? state : newHostState(host)];
+        return [host.address, state && !isNewlyResolved(state.peer, host) ? state : newHostState(host)];
       }),
     );
   };
@@ -119,8 +119,8 @@ export const openSession = (parts: SessionParts): Session => {
     isOpening &&= started - openedAt < openingTime && view.peers.some((peer) => peer.host.poll === null);
     publish({
       view,
-      found: followFindings(view, model.found),
-      elections: followPrimeWaits(model.elections, before, view, started),
+      found: trackFindingTimes(view, model.found),
+      elections: trackPrimeWaits(model.elections, before, view, started),
       events: events.length === 0 ? model.events : [...events.reverse(), ...model.events].slice(0, maxEvents),
     });
     // Spares that became members were polled slowly until now.

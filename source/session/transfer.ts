@@ -1,6 +1,6 @@
 import { clean } from '../base/text/clean.ts';
-import { withoutSecrets } from '../base/text/secret.ts';
-import { endSentence } from '../base/text/words.ts';
+import { endSentence } from '../base/text/formatting.ts';
+import { redactUnknownWords } from '../base/text/secret.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import type { ChangingShell, RemoteShell } from '../ports.ts';
 import {
@@ -15,13 +15,14 @@ import {
 const HEADER = new RegExp(`${BYTES_FOLLOW} (\\d{1,15})\n`);
 const LONGEST_BANNER = 65_536;
 
-const lastLine = (text: string): string => withoutSecrets(clean(text.trim().split('\n').at(-1) ?? '', 200));
+const lastLine = (text: string): string =>
+  redactUnknownWords(clean(text.trim().split('\n').at(-1) ?? '', 200));
 
 /**
  * Runs a command that sends a file or stream, and passes its bytes to `take` until that returns false. Resolves with why
  * the sender failed, or null.
  */
-export const receive = async (
+export const receiveBytes = async (
   shell: RemoteShell,
   command: Feed['command'],
   take: (bytes: Uint8Array, total: number) => Promise<boolean> | boolean,
@@ -65,7 +66,7 @@ export const changeWithProgress = async (
   let problem: string | null = null;
   const outcome = await shell.change(command, {
     moreInput: async (write) => {
-      problem = await receive(read(feed.from), feed.command, (bytes, total) => {
+      problem = await receiveBytes(read(feed.from), feed.command, (bytes, total) => {
         sent += bytes.length;
         onProgress({ sent, total });
         return write(bytes);

@@ -1,5 +1,5 @@
-import { FIELD_LINE, HOST_BEGIN, HOST_END } from '../host/host-fields.ts';
 import type { HostReading, PollResult } from '../host/host-state.ts';
+import { FIELD_LINE, HOST_BEGIN, HOST_END } from '../host/probe-fields.ts';
 import { readHostFacts } from '../host/read-host-facts.ts';
 import { whyNoAnswer } from '../lock/answers.ts';
 import type { Outcome } from '../remote/command.ts';
@@ -23,7 +23,7 @@ export const storedReport = (poll: PollResult, json: string): SnapshotHost['repo
 };
 
 /** Restores the result of a poll from a host in a snapshot. */
-export const pollIn = ({ report }: SnapshotHost): PollResult => {
+export const restorePoll = ({ report }: SnapshotHost): PollResult => {
   if ('problem' in report) return { kind: 'silent', at: 0, why: report.problem };
   if ('garbled' in report) return { kind: 'garbled', at: 0, via: report.via, why: report.garbled };
   const { json, ...how } = report;
@@ -37,7 +37,7 @@ export const storedFacts = (reading: HostReading, stdout: string): SnapshotHost[
     : { skew: reading.skew, lines: linesBetween(stdout, HOST_BEGIN, HOST_END) };
 
 /** Restores the reading from a host in a snapshot, by parsing the stored output of the probe. */
-export const readingIn = ({ facts, settings }: SnapshotHost): HostReading => {
+export const restoreReading = ({ facts, settings }: SnapshotHost): HostReading => {
   if ('problem' in facts) return { kind: 'none', at: 0, why: facts.problem };
   const read = readHostFacts([HOST_BEGIN, ...facts.lines, HOST_END].join('\n'), settings.environmentFile);
   return read.kind === 'facts'
@@ -57,7 +57,7 @@ export const storedLock = (outcome: Outcome): SnapshotHost['lock'] => {
 };
 
 /** Restores the outcome of the command that reads the lock from a host in a snapshot. */
-export const lockIn = ({ lock }: SnapshotHost): Outcome => {
+export const restoreLockOutcome = ({ lock }: SnapshotHost): Outcome => {
   if ('problem' in lock) return { kind: 'unsent', why: lock.problem };
   const record = lock.record === null ? [] : [RECORD_FOLLOWS, lock.record];
   const stdout = [LOCK_BEGIN, ...lock.lines, ...record, LOCK_END, ''].join('\n');

@@ -1,21 +1,21 @@
-import { shownPath, weaveCalls } from '../host/files/unit-directives.ts';
+import { displayPath, findWeaveCalls } from '../host/files/unit-directives.ts';
 import type { HostFacts } from '../host/host-facts.ts';
-import { type Argument, startupOf } from '../host/startup/startup.ts';
+import { type Argument, analyzeStartup } from '../host/startup/startup.ts';
 
 // Generates the unit and the environment file of a simulated copy of a host. Scripts on this machine read them, so they have
 // only plain words and serial numbers. All environment files of the host are merged into one.
 
 /** Whether a word from a host is safe to write into the files of a simulated host. */
-export const isPlain = (word: string | null | undefined): word is string =>
+export const isSafeWord = (word: string | null | undefined): word is string =>
   /^\w[\w.:-]{0,252}$/.test(word ?? '');
 /** Whether a word is an IPv4 range in CIDR notation, with a prefix of at most 30 bits. */
-export const isRange = (word: string | null | undefined): word is string =>
+export const isCidrRange = (word: string | null | undefined): word is string =>
   /^\d{1,3}(\.\d{1,3}){3}\/([12]?\d|30)$/.test(word ?? '');
 /** Removes the port from an entry of PEERS. The simulation has only weave's default port. */
 export const withoutPort = (entry: string): string => entry.replace(/^([^:]+):\d+$/, '$1');
 /** Returns the entries of PEERS without their ports, and drops those that are not safe words. */
-export const plainEntries = (entries: readonly string[]): readonly string[] =>
-  entries.map(withoutPort).filter(isPlain);
+export const safeEntries = (entries: readonly string[]): readonly string[] =>
+  entries.map(withoutPort).filter(isSafeWord);
 
 /** Matches the variables that are copied as they are. Any other, such as PATH, could steer a program of this machine. */
 const HARMLESS =
@@ -57,8 +57,8 @@ const optionWords = (options: readonly Argument[], password: string): readonly s
     if (option === 'password') return value === '' ? [] : `--password=${password}`;
     if (/^no-[a-z-]+$/.test(option ?? '')) return `--${option}`;
     const isKept = /^ipalloc-(?:range|default-subnet)$/.test(option ?? '')
-      ? isRange(value)
-      : /^(?:name|nickname|mtu|conn-limit|log-level)$/.test(option ?? '') && isPlain(value);
+      ? isCidrRange(value)
+      : /^(?:name|nickname|mtu|conn-limit|log-level)$/.test(option ?? '') && isSafeWord(value);
     return isKept ? `--${option}=${value}` : [];
   });
 
@@ -66,7 +66,7 @@ const listVariable = ({ file }: HostFacts): string =>
   /^\w*(?:PEER|OPT|ARG)\w*$/.test(file.variable) ? file.variable : 'PEERS';
 
 const environmentText = (facts: HostFacts, { serial }: Substitutes): string => {
-  const { variables, holders, options, list, peers, password } = startupOf(facts);
+  const { variables, holders, options, list, peers, password } = analyzeStartup(facts);
   const lines = [...variables].flatMap(([name, { value, digest }]) => {
     if (!/^\w+$/.test(name)) return [];
     if (name === facts.file.variable && list.kind === 'file') {
@@ -74,7 +74,7 @@ const environmentText = (facts: HostFacts, { serial }: Substitutes): string => {
         options.filter(({ holder }) => holder),
         serial(password?.digest ?? ''),
       );
-      return `${listVariable(facts)}="${[...words, ...plainEntries(peers ?? [])].join(' ')}"\n`;
+      return `${listVariable(facts)}="${[...words, ...safeEntries(peers ?? [])].join(' ')}"\n`;
     }
     if (holders.includes(name)) return [];
     if (HARMLESS.test(`${name}=${value}`)) return `${name}=${value}\n`;
@@ -84,19 +84,19 @@ const environmentText = (facts: HostFacts, { serial }: Substitutes): string => {
 };
 
 const unitText = (facts: HostFacts, path: string, { serial, variant, range }: Substitutes): string => {
-  const { options, list, peers, mode, stops, resets, password, directives } = startupOf(facts);
-  const restart = facts.unit.known && isPlain(facts.unit.value.restart) ? facts.unit.value.restart : 'no';
+  const { options, list, peers, mode, stops, resets, password, directives } = analyzeStartup(facts);
+  const restart = facts.unit.known && isSafeWord(facts.unit.value.restart) ? facts.unit.value.restart : 'no';
   const words = [
     ...optionWords(
       options.filter(({ holder }) => !holder || list.kind !== 'file'),
       serial(password?.digest ?? ''),
     ),
     ...(facts.start.isRangeGiven ? [`--ipalloc-range ${range}`] : []),
-    ...(list.kind === 'file' ? [`$${listVariable(facts)}`] : plainEntries(peers ?? [])),
+    ...(list.kind === 'file' ? [`$${listVariable(facts)}`] : safeEntries(peers ?? [])),
   ];
   const launch = `${SCRIPT} launch ${words.join(' ')}`;
-  const exposed = weaveCalls(directives, 'expose').flatMap((call) =>
-    call.words.map(({ text }) => text).filter(isRange),
+  const exposed = findWeaveCalls(directives, 'expose').flatMap((call) =>
+    call.words.map(({ text }) => text).filter(isCidrRange),
   );
   return [
     '[Unit]',
@@ -121,7 +121,7 @@ const unitText = (facts: HostFacts, path: string, { serial, variant, range }: Su
 /** Generates a unit and an environment file with which a simulated host starts weave as the real host does. */
 export const startupBlueprint = (facts: HostFacts, numbers: Substitutes): StartupBlueprint => {
   const { unit, setup, file } = facts;
-  const environmentPath = OWN_FILE.exec(shownPath(file.name))?.[0] ?? USUAL_FILE;
+  const environmentPath = OWN_FILE.exec(displayPath(file.name))?.[0] ?? USUAL_FILE;
   const text = environmentText(facts, numbers);
   return {
     unitName: /^\w[\w.-]*\.service$/.exec(setup?.unit ?? '')?.[0] ?? noStartup.unitName,

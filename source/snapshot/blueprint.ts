@@ -1,19 +1,19 @@
-import { numbering } from '../base/text/numbering.ts';
+import { createNumbering } from '../base/text/numbering.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
 import { isIpv4 } from '../host/address.ts';
 import { startsAtBoot } from '../host/host-facts.ts';
-import { type Host, hostNow } from '../host/host-state.ts';
+import { currentHost, type Host } from '../host/host-state.ts';
 import { DEFAULT_RANGE } from '../host/startup/start-obstacles.ts';
-import { peersOf, startupOf } from '../host/startup/startup.ts';
+import { analyzeStartup, launchPeers } from '../host/startup/startup.ts';
 import type { Tombstone } from '../host/tombstone.ts';
 import { isPeerName } from '../remote/weave.ts';
 import type { ConnectionFault, RingEntry } from '../weave/peer-report.ts';
 import {
-  isPlain,
-  isRange,
+  isCidrRange,
+  isSafeWord,
   noStartup,
-  plainEntries,
   type StartupBlueprint,
+  safeEntries,
   startupBlueprint,
   withoutPort,
 } from './blueprint-startup.ts';
@@ -70,7 +70,7 @@ export type Blueprint = readonly HostBlueprint[];
 const tombstoneLine = ({ name, address, nickname, at, run, executor, begun }: Tombstone): string => {
   const more = executor === null ? [] : [executor, begun ? 'begun' : 'marked'];
   const words = [name, address, nickname, String((at ?? 0) / 1000), run, ...more];
-  return `${words.map((word) => (isPlain(word) ? word : '-')).join(' ')}\n`;
+  return `${words.map((word) => (isSafeWord(word) ? word : '-')).join(' ')}\n`;
 };
 
 const hasFault = ({ report }: Host, ...faults: readonly (ConnectionFault | null)[]): boolean =>
@@ -95,14 +95,14 @@ const simulatedState = (
  * Describes each host of a view for the simulation. What a host didn't report is taken from the most typical peer. `spares`
  * are the addresses of further hosts, which get no weave.
  */
-export const blueprintOf = (view: ClusterView, spares: readonly string[]): Blueprint => {
-  const numberOf = numbering();
+export const createBlueprint = (view: ClusterView, spares: readonly string[]): Blueprint => {
+  const numberOf = createNumbering();
   const serial = (value: string) => `value-${numberOf(value)}`;
-  const variantOf = numbering();
-  const hosts = allHosts(view).map(hostNow);
+  const variantOf = createNumbering();
+  const hosts = allHosts(view).map(currentHost);
   const usual = view.peers
     .toSorted((a, b) => a.drift.length - b.drift.length)
-    .map(({ host }) => hostNow(host))
+    .map(({ host }) => currentHost(host))
     .find(({ facts }) => facts !== null);
   variantOf(usual?.unit?.digest ?? '');
   const { environmentPath } = usual?.facts
@@ -127,13 +127,13 @@ export const blueprintOf = (view: ClusterView, spares: readonly string[]): Bluep
     const peer = view.peers.find((one) => one.id === id);
     const like = facts === null && peer ? (usual ?? host) : host;
     const file = like.facts?.file;
-    const password = like.facts && startupOf(like.facts).password;
+    const password = like.facts && analyzeStartup(like.facts).password;
     const system = facts ?? usual?.facts;
     const docker = system?.start.docker ?? null;
     const scriptVersion = system?.scriptVersion.known ? system.scriptVersion.value : '';
     const ip = isIpv4(id) ? id : (resolved.get(id) ?? `198.19.${index >> 7}.${(index & 127) + 1}`);
     const aliases = [...resolved].flatMap(([entry, to]) => (to === ip ? entry : []));
-    const range = [report?.ipam?.range, view.space.range].find(isRange) ?? DEFAULT_RANGE;
+    const range = [report?.ipam?.range, view.space.range].find(isCidrRange) ?? DEFAULT_RANGE;
     const name = report?.name ?? peer?.name ?? '';
     const links = report?.connections.filter((link) => link.peer !== null) ?? [];
     const isEncrypted = (report ?? usual?.report)?.encryption ?? Boolean(password?.value);
@@ -143,7 +143,7 @@ export const blueprintOf = (view: ClusterView, spares: readonly string[]): Bluep
       address: id,
       ip,
       names: [facts?.hostname, peer?.nickname, ...aliases, isIpv4(id) ? `host-${index + 1}` : id].filter(
-        isPlain,
+        isSafeWord,
       ),
       isPeer: peer !== undefined,
       state: fresh.includes(host) ? 'stopped' : simulatedState(host, peer),
@@ -168,15 +168,15 @@ export const blueprintOf = (view: ClusterView, spares: readonly string[]): Bluep
       weave: hadWeave
         ? {
             name: isPeerName(name) ? name : null,
-            nickname: [report?.nickname, peer?.nickname].find(isPlain) ?? null,
+            nickname: [report?.nickname, peer?.nickname].find(isSafeWord) ?? null,
             version: report?.version ?? scriptVersion,
-            peers: plainEntries(report?.targets ?? peersOf(like.facts) ?? []),
+            peers: safeEntries(report?.targets ?? launchPeers(like.facts) ?? []),
             password: isEncrypted ? serial(file?.runningPasswordDigest ?? password?.digest ?? '') : null,
             range,
             restarts: (host.container?.restartPolicy || 'no') !== 'no',
             ring: ring
               .filter(({ token, owner }) => isIpv4(token) && isPeerName(owner))
-              .map((entry) => ({ ...entry, nickname: isPlain(entry.nickname) ? entry.nickname : '' })),
+              .map((entry) => ({ ...entry, nickname: isSafeWord(entry.nickname) ? entry.nickname : '' })),
             isPriming: report?.ipam?.paxos?.elector ?? false,
             isSeededApart: hosts.some((one) => hasFault(one, 'seeded-apart')),
           }

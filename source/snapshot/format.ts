@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { LOCK_BYTES, PEER_ROWS, REPORT_BYTES } from '../base/limits.ts';
+import { MAX_LOCK_BYTES, MAX_PEER_ROWS, MAX_REPORT_BYTES } from '../base/limits.ts';
 import { clean } from '../base/text/clean.ts';
-import { jsonIn } from '../base/text/json.ts';
+import { tryParseJson } from '../base/text/json.ts';
 import { problemKinds } from '../host/connection-problem.ts';
 
 /** The value of the field `format`, which marks a file as a snapshot. */
@@ -46,14 +46,14 @@ const host = z.lazy(() =>
     settings: z.object({ user: setting, unit: setting, weave: setting, environmentFile: setting }),
     /** Weave's answer to GET /report. */
     report: z.union([
-      z.object({ via, took: z.number(), json: z.string().max(REPORT_BYTES) }),
+      z.object({ via, took: z.number(), json: z.string().max(MAX_REPORT_BYTES) }),
       z.object({ via, garbled: text(500) }),
       noAnswer,
     ]),
     /** What the host script printed between its first and last line. */
     facts: z.union([z.object({ skew: z.number().nullable(), lines }), noAnswer]),
     /** What the script that reads the lock printed, and the lock file. */
-    lock: z.union([z.object({ lines, record: z.string().max(LOCK_BYTES).nullable() }), noAnswer]),
+    lock: z.union([z.object({ lines, record: z.string().max(MAX_LOCK_BYTES).nullable() }), noAnswer]),
   }),
 );
 
@@ -72,7 +72,7 @@ const snapshot = z.lazy(() =>
     at: z.iso.datetime(),
     cluster: text(200),
     events: list(event, MOST_LINES).default([]),
-    hosts: list(host, PEER_ROWS).refine(
+    hosts: list(host, MAX_PEER_ROWS).refine(
       (all) => all.length > 0 && new Set(all.map(({ address }) => address)).size === all.length,
     ),
   }),
@@ -91,7 +91,7 @@ export const parseSnapshot = (raw: string): Snapshot | { readonly why: string } 
   const foreign = { why: 'it is not a snapshot of weave-console' };
   if (!raw.includes(SNAPSHOT_FORMAT)) return foreign;
   if (raw.split(/[[{]/, MOST_BRACKETS).length === MOST_BRACKETS) return foreign;
-  const value = jsonIn(raw);
+  const value = tryParseJson(raw);
   if (value === undefined) return { why: 'it is damaged or cut off. Copy it again' };
   const schema = heading.safeParse(value).data?.schema;
   if (schema === undefined) return foreign;
@@ -101,4 +101,4 @@ export const parseSnapshot = (raw: string): Snapshot | { readonly why: string } 
 };
 
 /** Formats the time at which a snapshot was taken, as in `2025-03-01 14:05 UTC`. */
-export const takenAt = ({ at }: Snapshot): string => `${at.slice(0, 16).replace('T', ' ')} UTC`;
+export const formatSnapshotTime = ({ at }: Snapshot): string => `${at.slice(0, 16).replace('T', ' ')} UTC`;

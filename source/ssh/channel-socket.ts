@@ -6,7 +6,7 @@ import type { HostPort } from '../host/inventory.ts';
 export type ChannelError = Error & { readonly reason?: number | string };
 
 /** The reason code SSH_OPEN_ADMINISTRATIVELY_PROHIBITED. With any other code the server tried to connect, and failed. */
-export const prohibited = 1;
+export const administrativelyProhibited = 1;
 
 /** Wraps an SSH channel as the socket that ssh2 and Node's `http` expect. `destroy` doesn't wait for the server. */
 class ChannelSocket extends Duplex {

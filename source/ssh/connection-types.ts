@@ -58,7 +58,7 @@ export interface Connection {
 }
 
 /** Returns the time limits in ms for each phase of a login. A host that has accepted the connection gets more time. */
-export const timeoutsOf = ({ ssh }: HostConfig) => ({
+export const loginTimeouts = ({ ssh }: HostConfig) => ({
   // Two packets in a row may get lost.
   connect: ssh?.connectTimeout ?? 4_000,
   handshake: ssh?.connectTimeout ?? 20_000,

@@ -12,13 +12,13 @@ import { logIn } from './login/log-in.ts';
 import type { Ask, Questions, Reply } from './login/questions.ts';
 import type { SshClient } from './ssh-client.ts';
 import {
+  awaitingAnswerProblem,
   cancelledProblem,
   closedProblem,
-  notAnswered,
-  stillLoggingIn,
+  formatDestination,
+  questionCancelledProblem,
+  slowLoginProblem,
   timeoutProblem,
-  waitsForAnswer,
-  whereOf,
   withNextTry,
 } from './ssh-problems.ts';
 
@@ -68,7 +68,7 @@ export type ConnectionParts = Omit<LoginParts, 'ask' | 'fallbackReason'> & {
 /** Creates the connection to one host. It logs in on demand, backs off after failures, and asks the user if necessary. */
 export const createConnection = (peer: HostConfig, parts: ConnectionParts): Connection => {
   const { clock, questions } = parts;
-  const where = whereOf(peer);
+  const where = formatDestination(peer);
   const lost = new WeakMap<SshClient, ConnectionProblem>();
   let state: State = { kind: 'idle' };
   let failures = 0;
@@ -152,7 +152,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
         const login = await tryToLogIn({ ask, fallbackReason });
         // If the host hung up meanwhile, the answer holds for the next try.
         if (login.kind === 'open' || reply === null) return login;
-        if ((await reply) === null) return problem(notAnswered(where));
+        if ((await reply) === null) return problem(questionCancelledProblem(where));
       }
       return cancelled;
     });
@@ -162,13 +162,13 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
 
   const start = async (): Promise<LoginResult> => {
     // Behind a jump host there may be another host with the same address. All commands may lead through one host.
-    const way = peer.ssh?.hasProxyCommand ? 'ProxyCommand' : whereOf({ ...peer, user: '' });
+    const way = peer.ssh?.hasProxyCommand ? 'ProxyCommand' : formatDestination({ ...peer, user: '' });
     const login = await parts.logins(way)(() => (isClosed() ? cancelled : tryToLogIn()));
     if (login.kind === 'problem' && login.needsPerson && questions !== undefined && !isClosed()) {
       state = { kind: 'asking' };
       asking = 'open';
       void logInInteractively(questions, login.fallbackReason);
-      return problem(waitsForAnswer(where));
+      return problem(awaitingAnswerProblem(where));
     }
     settle(login, false);
     return isClosed() ? cancelled : login;
@@ -180,7 +180,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
       if (peer.unresolved) return problem(peer.unresolved);
       if (state.kind === 'open') return state;
       if (state.kind === 'opening') return state.login;
-      if (state.kind === 'asking') return problem(waitsForAnswer(where));
+      if (state.kind === 'asking') return problem(awaitingAnswerProblem(where));
       if (state.kind === 'closed') return cancelled;
       if (state.kind === 'waiting') {
         const left = state.until - clock.now();
@@ -189,8 +189,8 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
       }
       const login = new Promise<LoginResult>((resolve) => {
         const cancel = clock.after(slowLoginTime, () => {
-          parts.onSlow?.(stillLoggingIn(where));
-          if (questions !== undefined && !timedOut) resolve(problem(stillLoggingIn(where)));
+          parts.onSlow?.(slowLoginProblem(where));
+          if (questions !== undefined && !timedOut) resolve(problem(slowLoginProblem(where)));
         });
         void start().then(resolve).finally(cancel);
       });

@@ -1,5 +1,5 @@
 import type { ClientChannel } from 'ssh2';
-import { COMMAND_BYTES } from '../base/limits.ts';
+import { MAX_COMMAND_BYTES } from '../base/limits.ts';
 import { Secret } from '../base/text/secret.ts';
 import type { Clock } from '../base/time.ts';
 import type { ConnectionProblem } from '../host/connection-problem.ts';
@@ -8,22 +8,22 @@ import {
   type Command,
   commandLine,
   endOfPassword,
-  needsSudo,
   type Outcome,
   type SudoMode,
   sudoMarks,
+  sudoModeFor,
 } from '../remote/command.ts';
-import { forCsh } from '../remote/quote.ts';
-import { cshProbe, hasExpired, obstacleIn, wantsPassword } from '../remote/refused-shell.ts';
+import { escapeForCsh } from '../remote/quote.ts';
+import { cshProbe, explainAccountError, isPasswordExpired, wantsPassword } from '../remote/shell-errors.ts';
 import type { Connection } from './connection-types.ts';
+import { type ExecSessionOptions, startExecSession } from './exec-session.ts';
 import type { Passwords } from './login/passwords.ts';
 import type { Questions } from './login/questions.ts';
-import { type SessionOptions, startSession } from './session.ts';
-import { answeredProblem, passwordExpired, problemOf } from './ssh-problems.ts';
+import { createProblem, markAnswered, passwordExpiredProblem } from './ssh-problems.ts';
 import { createSudo } from './sudo.ts';
 
 /** How to feed, read and time out one command. */
-type ExecOptions = Omit<SessionOptions, 'onSend'> & {
+type ExecOptions = Omit<ExecSessionOptions, 'onSend'> & {
   /** At the time limit of the command: `kill` it, or `leave` it running. `none`: there is no limit. */
   readonly onTimeout: 'kill' | 'leave' | 'none';
 };
@@ -55,7 +55,7 @@ export const createExec = (
   { clock, spare, passwords, questions }: ExecParts,
 ): Exec & { readonly retry: () => void } => {
   const { where } = connection;
-  let usualSudo = needsSudo(peer);
+  let usualSudo = sudoModeFor(peer);
   let sessions = 0;
   /** Whether the host has opened a session before. If it then refuses one, too many are open. */
   let hasShell = false;
@@ -81,7 +81,7 @@ export const createExec = (
     const inTime = `within ${Math.round(command.timeout / 100) / 10} s`;
     const unsent = (kind: 'no-shell' | 'closed' | 'timeout', text: string): Outcome => ({
       kind: 'unsent',
-      why: behindJump(problemOf(kind, text)),
+      why: behindJump(createProblem(kind, text)),
     });
     let cancelTimeout = () => {};
     const timeout = new Promise<'timeout'>((resolve) => {
@@ -96,7 +96,7 @@ export const createExec = (
         hasShell = true;
       };
       sessions += 1;
-      const session = startSession(client, line, { ...options, onSend });
+      const session = startExecSession(client, line, { ...options, onSend });
       void session.ended.then(() => {
         sessions -= 1;
       });
@@ -106,7 +106,7 @@ export const createExec = (
         if (clock.now() - began > Math.min(sessionRetryFor, command.timeout / 2)) {
           cancelTimeout();
           const text = `${where} opened no session for ${name}: ${sessions} are open (MaxSessions).`;
-          return { kind: 'unsent', why: answeredProblem(problemOf('refused', text)) };
+          return { kind: 'unsent', why: markAnswered(createProblem('refused', text)) };
         }
         // sshd still counts a session for a moment after it ended.
         await new Promise<void>((resolve) => clock.after(sessionRetryEvery, resolve));
@@ -121,9 +121,14 @@ export const createExec = (
       cancelTimeout();
       if (end === 'timeout' && options.onTimeout === 'kill') session.kill();
       const [exit, stdout] = [session.exit(), session.stdout()];
-      if (exit?.kind === 'exited' && exit.code === 1 && stdout === '' && hasExpired(session.stderr())) {
-        dropExpired = () => via.drop(client, passwordExpired(peer));
-        return { kind: 'unsent', why: passwordExpired(peer) };
+      if (
+        exit?.kind === 'exited' &&
+        exit.code === 1 &&
+        stdout === '' &&
+        isPasswordExpired(session.stderr())
+      ) {
+        dropExpired = () => via.drop(client, passwordExpiredProblem(peer));
+        return { kind: 'unsent', why: passwordExpiredProblem(peer) };
       }
       if (exit !== null) return { ...exit, stdout, stderr: session.stderr(), took: clock.now() - began };
       if (end === 'no-session' || end === 'forbidden')
@@ -131,26 +136,26 @@ export const createExec = (
       if (end === 'timeout' && options.onTimeout === 'leave' && !isSent) {
         // ssh2 would send the command as soon as the server opens the session, however late that is.
         const text = `${where} opened no session for ${name} ${inTime}. It was not run. The connection was closed, so that it won't be.`;
-        via.drop(client, problemOf('timeout', text));
+        via.drop(client, createProblem('timeout', text));
         return unsent('timeout', text);
       }
       if (end === 'closed' && !isSent)
         return unsent('closed', `The SSH connection to ${where} was closed before ${name} was sent.`);
       const why =
         end === 'timeout'
-          ? problemOf('timeout', `${name} on ${where} did not end ${inTime}; it may still run there.`)
+          ? createProblem('timeout', `${name} on ${where} did not end ${inTime}; it may still run there.`)
           : (via.lostBecause(client) ??
-            answeredProblem(
-              problemOf('closed', `${where} closed the channel of ${name} without saying how it ended.`),
+            markAnswered(
+              createProblem('closed', `${where} closed the channel of ${name} without saying how it ended.`),
             ));
       const isAnswer = end === 'timeout' && isSent;
-      return { kind: 'lost', why: isAnswer ? answeredProblem(why) : behindJump(why), stdout };
+      return { kind: 'lost', why: isAnswer ? markAnswered(why) : behindJump(why), stdout };
     }
   };
 
   const probe = (name: string, line: string, input = ''): Promise<Outcome> =>
     run({ name, timeout: 20_000 }, line, {
-      maxBytes: COMMAND_BYTES,
+      maxBytes: MAX_COMMAND_BYTES,
       onTimeout: 'kill',
       onStart: (channel) => void channel.end(input),
     });
@@ -169,9 +174,9 @@ export const createExec = (
       line = commandLine(command, { sudo });
     } catch (error) {
       const text = `\`${command.name}\` can't be sent to ${where}: ${(error as Error).message}.`;
-      return { kind: 'unsent', why: problemOf('protocol', text) };
+      return { kind: 'unsent', why: createProblem('protocol', text) };
     }
-    if (isCsh) return run(command, forCsh(line), options);
+    if (isCsh) return run(command, escapeForCsh(line), options);
     const outcome = await run(command, line, options);
     // csh runs nothing of a line that it can't read. Only a command that reads is sent again.
     const mayBeCsh = options.onTimeout === 'kill' && outcome.kind === 'exited' && outcome.code === 1;
@@ -219,10 +224,10 @@ export const createExec = (
     if (outcome.kind !== 'exited') return outcome;
     if (hasStarted()) return { ...outcome, stderr: outcome.stderr.split(sudoMarks.started).at(-1) ?? '' };
     // An account that may run only some commands has the right password.
-    if (obstacleIn(outcome.stderr) !== null) return outcome;
+    if (explainAccountError(outcome.stderr) !== null) return outcome;
     sudo.refused(access);
     const text = `sudo on ${where} does not take the password any more. Nothing was run.`;
-    return { kind: 'unsent', why: problemOf('no-shell', text) };
+    return { kind: 'unsent', why: createProblem('no-shell', text) };
   };
   const retry = () => {
     sudo.retry();

@@ -8,7 +8,7 @@ import { createHostKeys } from './login/host-keys.ts';
 import { createKeyring } from './login/login-keys.ts';
 import { createPasswords } from './login/passwords.ts';
 import { createChangingShell, createShell } from './shells.ts';
-import { whereOf } from './ssh-problems.ts';
+import { formatDestination } from './ssh-problems.ts';
 import { createTunnel } from './tunnel.ts';
 
 /** The most concurrent logins to one sshd. It drops logins from the 10th on (MaxStartups), and others log in, too. */
@@ -98,7 +98,7 @@ export const createFleet = (inventory: Inventory, { clock, agent, questions, onS
     reach: (peer) => {
       if (hosts.get(peer.address)?.where === null) hosts.set(peer.address, connectTo(peer));
       // A host that is found under another address keeps its connection.
-      const same = () => first.find(([, { where }]) => where === whereOf(peer))?.[1];
+      const same = () => first.find(([, { where }]) => where === formatDestination(peer))?.[1];
       const host = hosts.get(peer.address) ?? same() ?? connectTo(peer);
       hosts.set(peer.address, host);
       return host.link;

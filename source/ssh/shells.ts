@@ -1,9 +1,9 @@
 import { StringDecoder } from 'node:string_decoder';
 import type { ClientChannel } from 'ssh2';
-import { COMMAND_BYTES } from '../base/limits.ts';
-import { bytesOf } from '../base/text/bytes.ts';
+import { MAX_COMMAND_BYTES } from '../base/limits.ts';
+import { encodeLossless } from '../base/text/bytes.ts';
 import type { ChangingShell, LiveChannel, RemoteShell, Sink } from '../ports.ts';
-import { type Command, inputOf } from '../remote/command.ts';
+import { type Command, revealInput } from '../remote/command.ts';
 import type { Exec } from './exec.ts';
 
 /** Passes a command's output to a sink, no faster than the sink takes it, so that an image is never held in memory. */
@@ -35,12 +35,12 @@ const inputSink = (channel: ClientChannel): Sink => {
 
 /** Creates the shell for commands that only read. One that takes too long is killed. */
 export const createShell = (exec: Exec): RemoteShell => ({
-  read: (command, { maxBytes = COMMAND_BYTES, into } = {}) =>
+  read: (command, { maxBytes = MAX_COMMAND_BYTES, into } = {}) =>
     exec(command, {
       maxBytes,
       onTimeout: 'kill',
       ...(into && { takeOutput: (channel) => streamOutputTo(channel, into) }),
-      onStart: (channel) => void channel.end(inputOf(command)),
+      onStart: (channel) => void channel.end(revealInput(command)),
     }),
 });
 
@@ -49,13 +49,13 @@ export const createShell = (exec: Exec): RemoteShell => ({
  * late one.
  */
 export const createChangingShell = (exec: Exec): ChangingShell => ({
-  change: (command, { maxBytes = COMMAND_BYTES, moreInput, onOutput } = {}) =>
+  change: (command, { maxBytes = MAX_COMMAND_BYTES, moreInput, onOutput } = {}) =>
     exec(command, {
       maxBytes,
       onTimeout: 'leave',
       onStart: (channel) => {
         if (onOutput) channel.on('data', (bytes: Buffer) => onOutput(String(bytes)));
-        const input = bytesOf(inputOf(command));
+        const input = encodeLossless(revealInput(command));
         if (moreInput === undefined) return void channel.end(input);
         channel.write(input);
         void moreInput(inputSink(channel)).then(() => channel.end());
@@ -77,14 +77,14 @@ const openLiveChannel = (
   let line = '';
   let channel: ClientChannel | null = null;
   /** What was written before the command started. */
-  let early = inputOf(command);
+  let early = revealInput(command);
   let isOpen = true;
 
   const take = (text: string): void => {
     line = `${line}${text}`.slice(0, maxLine);
   };
   const ended = exec(command, {
-    maxBytes: COMMAND_BYTES,
+    maxBytes: MAX_COMMAND_BYTES,
     onTimeout: 'none',
     onStart: (started) => {
       channel = started;

@@ -15,7 +15,7 @@ export type SshClient = Client & {
 };
 
 /** Adds the members of SshClient to an ssh2 client that has just logged in over `stream`. */
-export const sshClientOf = (client: Client, stream: Duplex, bySystemSsh?: string): SshClient => {
+export const extendClient = (client: Client, stream: Duplex, bySystemSsh?: string): SshClient => {
   let bytes = 0;
   stream.prependListener('data', (piece: Buffer) => {
     bytes += piece.length;

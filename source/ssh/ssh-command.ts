@@ -1,9 +1,9 @@
-import { type HostConfig, hostPort, type Jump } from '../host/inventory.ts';
+import { formatHostPort, type HostConfig, type Jump } from '../host/inventory.ts';
 import { quote } from '../remote/quote.ts';
 import { hasTokens } from './ssh-settings.ts';
 
 const formatJump = ({ user, host, port, ssh }: Jump): string =>
-  `${user}@${hostPort({ host: ssh?.name ?? host, port })}`;
+  `${user}@${formatHostPort({ host: ssh?.name ?? host, port })}`;
 
 const asOptions = (options: readonly string[]): readonly string[] => options.flatMap((one) => ['-o', one]);
 const pathOption = (path: string): string => (/\s/.test(path) ? `"${path}"` : path);
@@ -27,7 +27,7 @@ export const sshCommand = (peer: HostConfig): readonly string[] => {
 };
 
 /** Returns `sshCommand` as one quoted line, for the user to copy. */
-export const sshLine = (peer: HostConfig): string => sshCommand(peer).map(quote).join(' ');
+export const sshCommandLine = (peer: HostConfig): string => sshCommand(peer).map(quote).join(' ');
 
 /**
  * Returns an `ssh` command that only logs in, and shares its connection at `socket`. `seconds` is its ConnectTimeout, and

@@ -2,10 +2,10 @@ import { execFile } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createQueue } from '../base/queue.ts';
 import { clean } from '../base/text/clean.ts';
-import { UsageProblem } from '../base/text/problem.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
 import type { Jump } from '../host/inventory.ts';
-import { myName } from './names.ts';
-import { readSshSettings, type SshWay } from './ssh-settings.ts';
+import { localUserName } from './local-identity.ts';
+import { readSshSettings, type SshHostSettings } from './ssh-settings.ts';
 
 /** A host as it is named to `ssh`, with the options that override ssh_config. */
 export type SshTarget = {
@@ -16,7 +16,7 @@ export type SshTarget = {
 };
 
 /** Runs `ssh -G` with these arguments; null if ssh isn't installed. */
-type AskSsh = (args: readonly string[]) => Promise<string | null>;
+type SshQuery = (args: readonly string[]) => Promise<string | null>;
 
 /** The error for an `ssh -G` that did not end in time. */
 export class SlowSshConfig extends UsageProblem {}
@@ -25,8 +25,8 @@ export class SlowSshConfig extends UsageProblem {}
  * Creates the function that runs `ssh -G`. `options` are more options for ssh, such as `-F FILE`. `timeout` is in ms:
  * `Match exec` in ssh_config may run anything.
  */
-export const askSsh =
-  (options: readonly string[] = [], timeout = 30_000): AskSsh =>
+export const createSshQuery =
+  (options: readonly string[] = [], timeout = 30_000): SshQuery =>
   (args) =>
     new Promise((resolve, reject) => {
       execFile('ssh', [...options, '-G', ...args], { timeout }, (error, stdout, stderr) => {
@@ -60,7 +60,7 @@ export interface SshConfig {
   /** Reads the settings of these hosts and their jump hosts. Throws UsageProblem if ssh reports an error. */
   learn(targets: readonly SshTarget[]): Promise<void>;
   /** Returns the settings of a host; null before `learn`, or without ssh. */
-  way(target: SshTarget): SshWay | null;
+  way(target: SshTarget): SshHostSettings | null;
   /** Returns the jump hosts of a host, nearest first. Throws UsageProblem if they form a loop. */
   jumps(target: SshTarget): readonly Jump[];
 }
@@ -71,14 +71,14 @@ const targetKey = ({ host, user, port }: SshTarget): string => JSON.stringify([h
 const busyTime = 250;
 
 /** Creates an empty cache that reads ssh_config by `ssh -G`, once for each host. */
-export const createSshConfig = (ask: AskSsh = askSsh()): SshConfig => {
-  const known = new Map<string, SshWay | null>();
+export const createSshConfig = (ask: SshQuery = createSshQuery()): SshConfig => {
+  const known = new Map<string, SshHostSettings | null>();
   const asked = new Map<string, Promise<void>>();
-  let defaults: ReturnType<AskSsh> | undefined;
+  let defaults: ReturnType<SshQuery> | undefined;
   /** Limits the number of `ssh` processes, since there may be hundreds of hosts. */
   const queue = createQueue(8);
 
-  const way = (target: SshTarget): SshWay | null => known.get(targetKey(target)) ?? null;
+  const way = (target: SshTarget): SshHostSettings | null => known.get(targetKey(target)) ?? null;
   const jumpsOf = (target: SshTarget): readonly SshTarget[] =>
     parseJumps(target.jump ?? way(target)?.proxyJump ?? 'none');
 
@@ -114,7 +114,7 @@ export const createSshConfig = (ask: AskSsh = askSsh()): SshConfig => {
       throw new UsageProblem(
         `ssh_config: the way to ${target.host} leads through ${first.host} again and again. Fix its ProxyJump.`,
       );
-    const me = myName();
+    const me = localUserName();
     // For a jump host from our own config, our `user` is the default; ssh_config wins.
     const usual = (target.jump && target.user) || me;
     // Only the nearest can have jump hosts of its own: ssh reaches the others through it.

@@ -5,17 +5,17 @@ import {
   loginRefusal,
   withoutRetry,
 } from '../host/connection-problem.ts';
-import { type HostConfig, hostPort, type Jump } from '../host/inventory.ts';
+import { formatHostPort, type HostConfig, type Jump } from '../host/inventory.ts';
 import { quote } from '../remote/quote.ts';
-import { sshLine } from './ssh-command.ts';
+import { sshCommandLine } from './ssh-command.ts';
 
-const formatAccount = (to: Jump): string => `${to.user}@${hostPort(to)}`;
+const formatAccount = (to: Jump): string => `${to.user}@${formatHostPort(to)}`;
 
 /**
  * Returns `user@host:port`, followed by the last jump host if any. Messages name a host like this, and passwords are kept
  * under it.
  */
-export const whereOf = (peer: Jump & Pick<HostConfig, 'jump'>): string => {
+export const formatDestination = (peer: Jump & Pick<HostConfig, 'jump'>): string => {
   const last = peer.jump.at(-1);
   return last === undefined ? formatAccount(peer) : `${formatAccount(peer)} through ${formatAccount(last)}`;
 };
@@ -31,14 +31,14 @@ export type SshError = Error & {
 export type Phase = 'connect' | 'handshake' | 'login' | 'open';
 
 /** Creates a ConnectionProblem, by default of the SSH layer. */
-export const problemOf = (
+export const createProblem = (
   kind: ConnectionProblemKind,
   text: string,
   layer: ConnectionProblem['layer'] = 'ssh',
 ): ConnectionProblem => ({ kind, text, layer });
 
 /** Marks a problem as one in which the host itself answered, so it is up. */
-export const answeredProblem = (why: ConnectionProblem): ConnectionProblem => ({ ...why, answered: true });
+export const markAnswered = (why: ConnectionProblem): ConnectionProblem => ({ ...why, answered: true });
 
 /** Turns a problem with a jump host into a problem of the host behind it, which was never contacted. */
 export const jumpProblem = (
@@ -52,7 +52,7 @@ export const jumpProblem = (
 
 /** Marks a problem of the handshake or login as answered: the host has accepted the connection by then. */
 const markAnsweredIn = (phase: Phase, why: ConnectionProblem): ConnectionProblem =>
-  phase === 'handshake' || phase === 'login' ? answeredProblem(why) : why;
+  phase === 'handshake' || phase === 'login' ? markAnswered(why) : why;
 
 type ErrorKind = Exclude<ConnectionProblemKind, 'host-key' | 'no-shell'>;
 
@@ -99,45 +99,45 @@ const classifyError = ({ code, level }: SshError, phase: Phase): ErrorKind => {
 };
 
 /** Turns an error of Node or ssh2 into a problem with advice for the user. */
-export const sshProblem = (error: SshError, where: string, phase: Phase): ConnectionProblem => {
+export const problemFromError = (error: SshError, where: string, phase: Phase): ConnectionProblem => {
   const cause = error.errors?.at(-1) ?? error;
   const { code, message } = cause;
   const kind = classifyError(cause, phase);
   const detail = typeof code === 'string' ? code : clean(message, 160) || 'no reason given';
-  const why = problemOf(kind, advice[kind](where, detail));
+  const why = createProblem(kind, advice[kind](where, detail));
   return typeof code === 'string' && kind !== 'closed' ? why : markAnsweredIn(phase, why);
 };
 
 /** Returns the problem of a login that was under way when the console ended. */
 export const cancelledProblem = (where: string): ConnectionProblem =>
-  problemOf('closed', `The login to ${where} was cancelled.`);
+  createProblem('closed', `The login to ${where} was cancelled.`);
 
 /** Returns the problem of a login whose question the user cancelled. */
-export const notAnswered = (where: string): ConnectionProblem => ({
-  ...problemOf('auth', `Not logged in to ${where}: the question was cancelled. r asks again.`),
+export const questionCancelledProblem = (where: string): ConnectionProblem => ({
+  ...createProblem('auth', `Not logged in to ${where}: the question was cancelled. r asks again.`),
   help: 'Press r, and answer the question.',
 });
 
 /** Returns the problem of a login that waits for the user's answer. */
-export const waitsForAnswer = (where: string): ConnectionProblem => ({
-  ...problemOf('auth', `Not logged in to ${where} yet: it waits for your answer.`),
+export const awaitingAnswerProblem = (where: string): ConnectionProblem => ({
+  ...createProblem('auth', `Not logged in to ${where} yet: it waits for your answer.`),
   waitsFor: 'person',
   help: 'Answer the question.',
 });
 
 /** Returns the problem of a slow login that is still under way. */
-export const stillLoggingIn = (where: string): ConnectionProblem => ({
-  ...problemOf('timeout', `Still logging in to ${where}.`),
+export const slowLoginProblem = (where: string): ConnectionProblem => ({
+  ...createProblem('timeout', `Still logging in to ${where}.`),
   unasked: true,
   waitsFor: 'host',
   help: 'Wait. A slow LDAP or DNS there may be the cause.',
 });
 
 /** Returns the problem of an account whose password must be changed first. */
-export const passwordExpired = (peer: HostConfig): ConnectionProblem => ({
-  ...problemOf(
+export const passwordExpiredProblem = (peer: HostConfig): ConnectionProblem => ({
+  ...createProblem(
     'auth',
-    `The password of ${whereOf(peer)} has expired. Nothing was run. Change it: ${sshLine(peer)}`,
+    `The password of ${formatDestination(peer)} has expired. Nothing was run. Change it: ${sshCommandLine(peer)}`,
   ),
   help: 'Change the password, then press r.',
 });
@@ -163,7 +163,7 @@ export const closedProblem = (where: string, phase: Phase): ConnectionProblem =>
     login: `${where} closed the connection during the login. The log of its sshd says why.`,
     open: `The SSH connection to ${where} was closed.`,
   };
-  return markAnsweredIn(phase, problemOf('closed', texts[phase]));
+  return markAnsweredIn(phase, createProblem('closed', texts[phase]));
 };
 
 /** Returns the problem of a host that stayed silent for `seconds` in this phase. */
@@ -174,7 +174,7 @@ export const timeoutProblem = (where: string, phase: Phase, seconds: number): Co
     login: `${where} did not finish the login within ${seconds} s: its sshd hangs or is overloaded.`,
     open: `The SSH connection to ${where} gave no sign of life for ${seconds} s.`,
   };
-  return markAnsweredIn(phase, problemOf('timeout', texts[phase]));
+  return markAnsweredIn(phase, createProblem('timeout', texts[phase]));
 };
 
 /** Adds to the text of a problem when the next try is due. */
@@ -184,7 +184,7 @@ export const withNextTry = (why: ConnectionProblem, inMillis: number): Connectio
 });
 
 /** Matches what `ssh` prints if a host accepts the connection, but doesn't send its version in time. */
-export const lateGreeting = /timed out during banner exchange|^Connection to \S+ port \d+ timed out/m;
+export const bannerTimeoutPattern = /timed out during banner exchange|^Connection to \S+ port \d+ timed out/m;
 
 /**
  * The kind of problem for each message of `ssh`, and whether the host answered. `ssh` has one exit code for all problems,
@@ -194,7 +194,7 @@ const sshMessageKinds: readonly (readonly [RegExp, ConnectionProblemKind, isAnsw
   [/host key verification failed|revoked (?:by|keys) file/i, 'host-key', true],
   [loginRefusal, 'auth', true],
   [/unable to negotiate/i, 'protocol', true],
-  [lateGreeting, 'timeout', true],
+  [bannerTimeoutPattern, 'timeout', true],
   [/^ssh: connect to .*refused$(?!\n)/m, 'refused', false],
   [/^ssh: connect to .*timed out$(?!\n)/m, 'timeout', false],
   [/^ssh: connect to .*(?:No route to host|unreachable|is down)$(?!\n)/m, 'unreachable', false],
@@ -202,30 +202,30 @@ const sshMessageKinds: readonly (readonly [RegExp, ConnectionProblemKind, isAnsw
 ];
 
 /** Turns the standard error of a failed `ssh` into a problem. An unknown message never makes a host count as dead. */
-export const sshFailure = (peer: HostConfig, stderr: string): ConnectionProblem => {
-  const where = whereOf(peer);
+export const problemFromSshStderr = (peer: HostConfig, stderr: string): ConnectionProblem => {
+  const where = formatDestination(peer);
   const [, print, file, name] =
     /(SHA256:[\w+/]+)[\s\S]*^Offending \S+ key in (.+):\d+[\s\S]*ost key for (\S+) has changed.*\s+Host key verification failed.\s*$(?!\s)/m.exec(
       stderr,
     ) ?? [];
   if (file !== undefined && name !== undefined) {
     const text = `The host key of ${name} has changed: it showed ${print}. ${changedKeyAdvice(name, [file])}`;
-    return problemOf('host-key', clean(text, 1000));
+    return createProblem('host-key', clean(text, 1000));
   }
   // Lines with ** warn of a key exchange that is not post-quantum.
   const lines = stderr
     .split(/\r?\n/)
     .filter((line) => !/^(?:@|\*\* |Warning: (?:Identity file|Permanently added)|$)/.test(line));
-  const said = `${clean(lines.slice(-6).join(' ').slice(-600), 600).replace(/[.:]$/, '') || 'it gave no reason'}. To try it: ${sshLine(peer)}`;
+  const said = `${clean(lines.slice(-6).join(' ').slice(-600), 600).replace(/[.:]$/, '') || 'it gave no reason'}. To try it: ${sshCommandLine(peer)}`;
   // The banner of the host may stand before these.
   const end = lines.slice(-2).join('\n');
   const [, kind = 'closed', isAnswer] = sshMessageKinds.find(([known]) => known.test(end)) ?? [];
   // What the command says may be about another host.
   if (peer.ssh?.hasProxyCommand && (!isAnswer || /closed by UNKNOWN|banner exchange/.test(end)))
     return {
-      ...problemOf(
+      ...createProblem(
         'unreachable',
-        `${where} was not asked: its ProxyCommand ${lateGreeting.test(stderr) ? 'hangs' : 'failed'}: ${said}`,
+        `${where} was not asked: its ProxyCommand ${bannerTimeoutPattern.test(stderr) ? 'hangs' : 'failed'}: ${said}`,
       ),
       unasked: true,
       help: 'Fix the ProxyCommand of your ssh_config.',
@@ -234,7 +234,10 @@ export const sshFailure = (peer: HostConfig, stderr: string): ConnectionProblem 
     /^kex_exchange_identification: /m.test(stderr) && !loginRefusal.test(stderr)
       ? ` ${whyTurnedAway} It said`
       : '';
-  const why = problemOf(kind, `The system's ssh did not log in to ${where}${cause && `.${cause}`}: ${said}`);
+  const why = createProblem(
+    kind,
+    `The system's ssh did not log in to ${where}${cause && `.${cause}`}: ${said}`,
+  );
   if (isAnswer === undefined) return { ...why, unasked: true, help: 'Try that ssh command with -v.' };
-  return isAnswer ? answeredProblem(why) : why;
+  return isAnswer ? markAnswered(why) : why;
 };

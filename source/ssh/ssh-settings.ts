@@ -4,7 +4,7 @@ import type { Jump, SshOptions } from '../host/inventory.ts';
  * The settings by which `ssh` would connect to a host. Paths may begin with `~`. Without `identity` it only tries its
  * default files.
  */
-export type SshWay = Jump & {
+export type SshHostSettings = Jump & {
   readonly knownHosts: readonly string[];
   /** The jump hosts, in the format of `ssh -J`. */
   readonly proxyJump?: string;
@@ -72,7 +72,7 @@ const parseSettings = (output: string): Readonly<Record<string, string>> => {
 };
 
 /** Reads the output of `ssh -G NAME`. If it differs from `defaults` in a way that isn't known here, `ssh` must log in. */
-export const readSshSettings = (name: string, output: string, defaults: string): SshWay => {
+export const readSshSettings = (name: string, output: string, defaults: string): SshHostSettings => {
   const [set, usual] = [parseSettings(output), parseSettings(defaults)];
   const foreign = Object.keys({ ...usual, ...set }).filter(
     (key) =>

@@ -1,10 +1,10 @@
 import { Secret } from '../base/text/secret.ts';
 import type { ConnectionProblem } from '../host/connection-problem.ts';
 import { type Outcome, succeeded } from '../remote/command.ts';
-import { obstacleIn } from '../remote/refused-shell.ts';
-import { maxRounds, notAccepted, type Passwords } from './login/passwords.ts';
+import { explainAccountError } from '../remote/shell-errors.ts';
+import { maxPasswordPrompts, notAccepted, type Passwords } from './login/passwords.ts';
 import type { Questions } from './login/questions.ts';
-import { problemOf } from './ssh-problems.ts';
+import { createProblem } from './ssh-problems.ts';
 
 /** A password that sudo accepted, `free` if it wants none, or why commands can't become root. */
 type SudoAccess = Secret | 'free' | ConnectionProblem;
@@ -31,15 +31,15 @@ type Parts = {
 /** Creates the sudo state of one host. It tries sudo at the first use, and asks the user for a password if necessary. */
 export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo => {
   const problem = (text: string): ConnectionProblem =>
-    problemOf('no-shell', `sudo on ${where} ${text} Nothing was run.`);
-  const unusable = (stderr: string) => problem(`can't be used: ${obstacleIn(stderr)}.`);
+    createProblem('no-shell', `sudo on ${where} ${text} Nothing was run.`);
+  const unusable = (stderr: string) => problem(`can't be used: ${explainAccountError(stderr)}.`);
   const waits = problem('wants a password and waits for your answer.');
   let known: SudoAccess | null = null;
   let finding: Promise<SudoAccess> | null = null;
 
   const askPerson = ({ turn }: Questions): Promise<SudoAccess> =>
     turn(async (ask) => {
-      for (let round = 1; round <= maxRounds; round++) {
+      for (let round = 1; round <= maxPasswordPrompts; round++) {
         const about = round === 1 ? '' : notAccepted;
         const secret = await passwords.askFor({ where, text: 'Password for sudo', about }, ask);
         if (secret === null)
@@ -51,7 +51,7 @@ export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo =>
           return secret;
         }
         if (outcome.kind !== 'exited') return problem('could not be tried. r tries again.');
-        if (obstacleIn(outcome.stderr)) return unusable(outcome.stderr);
+        if (explainAccountError(outcome.stderr)) return unusable(outcome.stderr);
         passwords.refused(where, secret);
       }
       return problem('did not take the password. r asks again.');
@@ -61,7 +61,7 @@ export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo =>
     const outcome = await run('env LC_ALL=C sudo -k -n true', '');
     if (outcome.kind === 'unsent' || outcome.kind === 'lost') return outcome.why;
     if (succeeded(outcome)) known = 'free';
-    else if (obstacleIn(outcome.stderr)) known = unusable(outcome.stderr);
+    else if (explainAccountError(outcome.stderr)) known = unusable(outcome.stderr);
     else if (questions === undefined) known = problem('wants a password, which only the console asks for.');
     else {
       known = waits;

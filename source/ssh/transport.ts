@@ -3,27 +3,27 @@ import type { Duplex } from 'node:stream';
 import { clean } from '../base/text/clean.ts';
 import type { Clock, Millis } from '../base/time.ts';
 import type { ConnectionProblem } from '../host/connection-problem.ts';
-import { type HostConfig, type HostPort, hostPort } from '../host/inventory.ts';
-import { type ChannelError, openChannel, prohibited } from './channel-socket.ts';
-import { type Connection, timeoutsOf } from './connection-types.ts';
+import { formatHostPort, type HostConfig, type HostPort } from '../host/inventory.ts';
+import { administrativelyProhibited, type ChannelError, openChannel } from './channel-socket.ts';
+import { type Connection, loginTimeouts } from './connection-types.ts';
 import {
   cancelledProblem,
   closedProblem,
+  createProblem,
+  formatDestination,
   jumpProblem,
-  problemOf,
-  sshProblem,
+  problemFromError,
   timeoutProblem,
-  whereOf,
 } from './ssh-problems.ts';
 
 /** Opens a TCP connection to the host's sshd. Never rejects. */
-export const tcpTransport = (
+export const connectByTcp = (
   peer: HostConfig,
   clock: Clock,
   signal: AbortSignal,
 ): Promise<Duplex | ConnectionProblem> =>
   new Promise((resolve) => {
-    const [{ host, port }, where, timeouts] = [peer, whereOf(peer), timeoutsOf(peer)];
+    const [{ host, port }, where, timeouts] = [peer, formatDestination(peer), loginTimeouts(peer)];
     const socket = new Socket();
     let cancelTimer = () => {};
     const settle = (result: Duplex | ConnectionProblem) => {
@@ -41,19 +41,19 @@ export const tcpTransport = (
     signal.addEventListener('abort', cancel);
     allow(isIP(host) === 0 ? timeouts.handshake : timeouts.connect);
     socket.once('lookup', () => allow(timeouts.connect));
-    socket.once('error', (error) => settle(sshProblem(error, where, 'connect')));
+    socket.once('error', (error) => settle(problemFromError(error, where, 'connect')));
     socket.once('connect', () => settle(socket.setNoDelay(true)));
     // If the host has several addresses, the default of 250 ms for each is too short for slow links.
     socket.connect({ host, port, autoSelectFamily: true, autoSelectFamilyAttemptTimeout: 1_500 });
   });
 
 /** Opens a channel to the host's sshd through a jump host. Never rejects. */
-export const jumpTransport = async (
+export const connectThroughJump = async (
   jump: Connection,
   peer: HostConfig,
   signal: AbortSignal,
 ): Promise<Duplex | ConnectionProblem> => {
-  const where = whereOf(peer);
+  const where = formatDestination(peer);
   const login = await jump.open();
   if (login.kind === 'problem') return jumpProblem(login.why, where);
   const { client } = login;
@@ -63,7 +63,7 @@ export const jumpTransport = async (
       ? refusedProblem(jump.where, peer, reason, message)
       : jumpProblem(jump.lostBecause(client) ?? closedProblem(jump.where, 'open'), where),
   );
-  const timeout = timeoutsOf(peer).connect;
+  const timeout = loginTimeouts(peer).connect;
   const seconds = timeout / 1000;
   let cancel = () => {};
   const late = new Promise<ConnectionProblem>((resolve) => {
@@ -95,12 +95,12 @@ const triedToConnect =
 
 /** Returns the problem of a jump host that opens no channel to the host. */
 const refusedProblem = (jump: string, peer: HostPort, reason: number, message: string): ConnectionProblem => {
-  const to = hostPort(peer);
-  if (reason === prohibited) {
+  const to = formatHostPort(peer);
+  if (reason === administrativelyProhibited) {
     const text = `${jump} does not let this account on to ${to} (AllowTcpForwarding, or permitopen of its key).`;
-    return { ...problemOf('unreachable', text), unasked: true };
+    return { ...createProblem('unreachable', text), unasked: true };
   }
   const text = `${jump} finds no way on to ${to} (${clean(message, 120)}). Is the host up, and does sshd run there?`;
   const wasAsked = isIP(peer.host) !== 0 || triedToConnect.test(message);
-  return { ...problemOf('unreachable', text), ...(!wasAsked && { unasked: true }) };
+  return { ...createProblem('unreachable', text), ...(!wasAsked && { unasked: true }) };
 };

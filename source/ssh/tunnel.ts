@@ -1,13 +1,13 @@
 import http, { type Agent, type ClientRequestArgs, type IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { REPORT_BYTES } from '../base/limits.ts';
+import { MAX_REPORT_BYTES } from '../base/limits.ts';
 import type { ConnectionProblemKind } from '../host/connection-problem.ts';
-import { hostPort } from '../host/inventory.ts';
+import { formatHostPort } from '../host/inventory.ts';
 import type { Tunnel, TunnelAnswer } from '../ports.ts';
-import { type ChannelError, openChannel, prohibited } from './channel-socket.ts';
+import { administrativelyProhibited, type ChannelError, openChannel } from './channel-socket.ts';
 import type { Connection } from './connection-types.ts';
 import type { SshClient } from './ssh-client.ts';
-import { problemOf, type SshError, timeoutProblem } from './ssh-problems.ts';
+import { createProblem, type SshError, timeoutProblem } from './ssh-problems.ts';
 
 type Options = ClientRequestArgs & { readonly client: SshClient };
 
@@ -31,16 +31,16 @@ export const createTunnel = (connection: Connection): Tunnel => {
 
   const ask = (
     client: SshClient,
-    ...[to, { path, headers = {}, timeout, maxBytes = REPORT_BYTES }]: Parameters<Tunnel['get']>
+    ...[to, { path, headers = {}, timeout, maxBytes = MAX_REPORT_BYTES }]: Parameters<Tunnel['get']>
   ): Promise<TunnelAnswer | 'stale'> =>
     new Promise((resolve) => {
-      const name = `${hostPort(to)} on ${where}`;
+      const name = `${formatHostPort(to)} on ${where}`;
       const settle = (answer: TunnelAnswer | 'stale') => {
         cancel();
         resolve(answer);
       };
       const fail = (kind: ConnectionProblemKind, text: string) => {
-        settle({ kind: 'failed', why: problemOf(kind, `${name} ${text}`, 'weave') });
+        settle({ kind: 'failed', why: createProblem(kind, `${name} ${text}`, 'weave') });
         request.destroy();
       };
       const notWeave = (why: string) => fail('protocol', `did not answer as weave does: ${why}.`);
@@ -78,13 +78,17 @@ export const createTunnel = (connection: Connection): Tunnel => {
       request.on('error', (error: SshError & ChannelError) => {
         const lost = connection.lostBecause(client);
         if (typeof error.reason === 'number') {
-          const isProhibited = error.reason === prohibited;
+          const isProhibited = error.reason === administrativelyProhibited;
           const why = isProhibited
-            ? problemOf(
+            ? createProblem(
                 'refused',
                 `${where} does not let this account reach ${to.host}:${to.port} by forwarding (AllowTcpForwarding, or permitopen of its key).`,
               )
-            : problemOf('refused', `${name} refused the connection: weave does not listen there.`, 'weave');
+            : createProblem(
+                'refused',
+                `${name} refused the connection: weave does not listen there.`,
+                'weave',
+              );
           settle({ kind: 'closed-port', prohibited: isProhibited, why });
         } else if (lost) settle({ kind: 'failed', why: lost });
         else if (error.code !== 'ECONNRESET') notWeave('what answers there is not an HTTP server');

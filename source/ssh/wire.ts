@@ -1,12 +1,12 @@
 /** Encodes a string as SSH sends it: its length in 4 bytes, then its bytes (RFC 4251, 5). */
-export const field = (bytes: Buffer | string): Buffer => {
+export const encodeSshString = (bytes: Buffer | string): Buffer => {
   const length = Buffer.alloc(4);
   length.writeUInt32BE(Buffer.byteLength(bytes));
   return Buffer.concat([length, Buffer.from(bytes)]);
 };
 
 /** Returns a function that decodes the next SSH string at each call. It throws a RangeError if the bytes end too early. */
-export const fieldReader = (bytes: Buffer, start = 0): (() => Buffer) => {
+export const sshStringReader = (bytes: Buffer, start = 0): (() => Buffer) => {
   let at = start;
   return () => {
     const length = bytes.readUInt32BE(at);
@@ -19,7 +19,7 @@ export const fieldReader = (bytes: Buffer, start = 0): (() => Buffer) => {
 /** Returns the type at the beginning of a public key, such as `ssh-ed25519`; null if this is no key. */
 export const keyTypeOf = (publicKey: Buffer): string | null => {
   try {
-    const type = fieldReader(publicKey)().toString('latin1');
+    const type = sshStringReader(publicKey)().toString('latin1');
     return /^[\w@.-]{1,64}$/.test(type) ? type : null;
   } catch {
     return null;

@@ -1,16 +1,16 @@
 import { Box, Text, useApp, useIsScreenReaderEnabled, useWindowSize } from 'ink';
 import { memo, useCallback, useEffect, useMemo, useState } from 'react';
 import { memoize } from '../base/memoize.ts';
-import { messageOf } from '../base/text/words.ts';
+import { errorMessage } from '../base/text/formatting.ts';
 import { describeChange } from '../change/describe/describe.ts';
 import type { ChangeKind } from '../change/procedures/index.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import type { Faults } from '../ports.ts';
 import type { Model } from '../session/model.ts';
-import { type Need, needOf } from './attention.ts';
-import { painter } from './canvas/spans.ts';
+import { type Attention, neededAttention } from './attention.ts';
+import { createPainter } from './canvas/spans.ts';
 import { draw, screenReaderText } from './draw.ts';
-import { stateOf } from './drawing.ts';
+import { changeStateKey } from './drawing.ts';
 import { type MaintenanceState, type Sources, useMaintenance } from './hooks/use-change.ts';
 import { useFollowChange } from './hooks/use-follow-change.ts';
 import { type Frame, useFrame } from './hooks/use-frame.ts';
@@ -22,9 +22,17 @@ import type { Ui } from './keys/key-binding.ts';
 import { startChange } from './keys/start.ts';
 import { Menu } from './menu.tsx';
 import type { ScreenContext } from './screen-context.ts';
-import { labelsNow, linesAbove, menuItems } from './screens/menu.ts';
+import { linesAboveMenu, menuItems, refreshLabels } from './screens/menu.ts';
 import type { ShownFrame } from './shown-frame.ts';
-import { ask, back, home, type Opening, startWith, type UiState, type Update } from './ui-state.ts';
+import {
+  goBack,
+  goHome,
+  initialStateAt,
+  type Opening,
+  showDialog,
+  type UiState,
+  type Update,
+} from './ui-state.ts';
 
 /** The props of the console: its sources of data, and what it may ask of the terminal and the operating system. */
 export type AppProps = Sources & {
@@ -33,7 +41,7 @@ export type AppProps = Sources & {
   /** The faults that can be injected into the demo cluster; null for a real cluster. */
   readonly faults: Faults | null;
   /** Called when the console starts or stops needing a person's attention. */
-  readonly onNeed: (need: Need) => void;
+  readonly onNeed: (need: Attention) => void;
   /** The first screen. The default is the grid. */
   readonly opening?: Opening;
   /** Tracks which of the rendered frames is really on the terminal. */
@@ -71,13 +79,13 @@ const changeSnapshot = ({ change }: MaintenanceState) => change?.snapshot() ?? n
 export function App(props: AppProps) {
   const { session, options, faults, service, shownFrame, questions } = props;
   const { columns, rows } = useWindowSize();
-  const { state, current, set } = useLatest(startWith(props.opening));
+  const { state, current, set } = useLatest(initialStateAt(props.opening));
   const { at } = state;
   const baseScreen = at.screen === 'dialog' ? state.back.at(-1)?.screen : at.screen;
   const maintenance = useMaintenance(props, baseScreen === 'lock');
   const { suspendTerminal } = useApp();
   const hasScreenReader = useIsScreenReaderEnabled();
-  const paint = useMemo(() => painter(options), [options]);
+  const paint = useMemo(() => createPainter(options), [options]);
   const height = Math.max(1, rows - 1);
   const [canSave, setCanSave] = useState(props.save !== null);
 
@@ -127,9 +135,9 @@ export function App(props: AppProps) {
     update,
     say: (text) => {
       const { model, change } = currentContext();
-      update((state) => ({ ...state, notice: { text, at: model.now, during: stateOf(change) } }));
+      update((state) => ({ ...state, notice: { text, at: model.now, during: changeStateKey(change) } }));
     },
-    ask: (dialog) => update(ask(dialog)),
+    ask: (dialog) => update(showDialog(dialog)),
     copy: props.copy,
     save: () => {
       try {
@@ -137,7 +145,7 @@ export function App(props: AppProps) {
         setCanSave(false);
         return saved;
       } catch (error) {
-        return messageOf(error);
+        return errorMessage(error);
       }
     },
     shell: (id) => {
@@ -168,8 +176,8 @@ export function App(props: AppProps) {
           confirmationId:
             baseScreen === 'change' && change !== null && !drawn.cut ? answerableOf(change) : null,
           ask: at.screen === 'dialog' ? at.dialog : null,
-          need: needOf(context),
-          menu: items === null ? [] : labelsNow(items, menuItems(at.screen, context, faults) ?? []),
+          need: neededAttention(context),
+          menu: items === null ? [] : refreshLabels(items, menuItems(at.screen, context, faults) ?? []),
         };
       },
       [buildContext, state, at, baseScreen, maintenance.state, hasScreenReader, paint, items, faults],
@@ -181,7 +189,7 @@ export function App(props: AppProps) {
   const change = changeSnapshot(maintenance.state);
   useLoginQuestions(questions, at, change !== null && confirmationOf(change) !== null, {
     ...ui,
-    close: () => update(back),
+    close: () => update(goBack),
   });
   useEffect(() => (baseScreen === 'prime' ? session.pollFast() : undefined), [session, baseScreen]);
   // biome-ignore lint/correctness/useExhaustiveDependencies: what the command line asked for is done once.
@@ -197,10 +205,10 @@ export function App(props: AppProps) {
       await startChange(ui, kind, host, reason, args);
     };
     void open()
-      .catch((error: unknown) => ui.say(messageOf(error)))
+      .catch((error: unknown) => ui.say(errorMessage(error)))
       .then(() => {
         // Unlike `update`, this keeps the notice that says why.
-        if (maintenance.current().change === null) set(home(current(), drawing()));
+        if (maintenance.current().change === null) set(goHome(current(), drawing()));
       });
   }, []);
   useFollowChange(ui, at, change);
@@ -209,7 +217,7 @@ export function App(props: AppProps) {
   const { lines } = frame;
   return (
     <Box flexDirection="column">
-      {renderLines(items === null ? lines : lines.slice(0, linesAbove))}
+      {renderLines(items === null ? lines : lines.slice(0, linesAboveMenu))}
       {items !== null && (
         <>
           <Menu
@@ -222,7 +230,7 @@ export function App(props: AppProps) {
             onSelect={(item) => item.run(ui)}
             onRefused={refuseSeveral}
           />
-          {renderLines(lines.slice(linesAbove))}
+          {renderLines(lines.slice(linesAboveMenu))}
         </>
       )}
     </Box>

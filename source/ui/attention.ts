@@ -3,10 +3,10 @@ import type { Millis } from '../base/time.ts';
 import type { ScreenContext } from './screen-context.ts';
 
 /** Whether the console needs a person: `wait` while it works, a text for the window title once it does, or null if idle. */
-export type Need = 'wait' | `${string}: ${string}` | null;
+export type Attention = 'wait' | `${string}: ${string}` | null;
 
 /** Returns the attention that the change, or the prime screen, needs now. */
-export const needOf = ({ panel, change, state, model: { view } }: ScreenContext): Need => {
+export const neededAttention = ({ panel, change, state, model: { view } }: ScreenContext): Attention => {
   const watchesPrime = change?.run.ended !== null && state.at.screen === 'prime';
   if (watchesPrime && view.quorum.ipam.phase === 'awaiting-consensus') return 'wait';
   if (watchesPrime) return view.space.rings.length > 0 ? 'prime: done' : 'prime: not done';
@@ -28,10 +28,10 @@ const setTitle = (text: string): string => `\u001B]2;${clean(text, 120)}\u001B\\
  * Returns a listener for each new `Attention`. When a long wait ends, it rings the bell once and puts the reason into
  * the window title until that is dealt with.
  */
-export const callPerson = (write: (text: string) => void, now: () => Millis, bell: boolean) => {
+export const createAttentionSignal = (write: (text: string) => void, now: () => Millis, bell: boolean) => {
   let waitsSince: Millis | null = null;
   let hasTitle = false;
-  return (need: Need): void => {
+  return (need: Attention): void => {
     // A terminal that can't restore a title gets an empty one.
     if (hasTitle) write(`${setTitle('')}${restoreTitle}`);
     const isLate = waitsSince !== null && now() - waitsSince > longWait;

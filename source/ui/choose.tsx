@@ -1,5 +1,5 @@
 import { Box, render, Text, useInput } from 'ink';
-import { painter } from './canvas/spans.ts';
+import { createPainter } from './canvas/spans.ts';
 import { SingleKey } from './keys/key-names.ts';
 import { Menu } from './menu.tsx';
 
@@ -7,7 +7,7 @@ import { Menu } from './menu.tsx';
 export const chooseName = async (
   title: string,
   names: readonly string[],
-  terminal: Parameters<typeof painter>[0],
+  terminal: Parameters<typeof createPainter>[0],
 ): Promise<string | null> => {
   const singleKey = new SingleKey();
   let chosen: string | null = null;
@@ -28,7 +28,7 @@ export const chooseName = async (
           items={names.map((label) => ({ label }))}
           room={Math.min(15, names.length)}
           columns={40}
-          paint={painter(terminal)}
+          paint={createPainter(terminal)}
           singleKey={singleKey}
           onSelect={({ label }) => done(label)}
           onRefused={() => {}}

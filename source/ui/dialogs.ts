@@ -6,7 +6,7 @@ export type Dialog = {
   /** The paragraphs above the input: first the question, then what to know before answering it. */
   readonly about: readonly string[];
   /** The label of the input field; with `yes`, what `y` does. */
-  readonly wants: string;
+  readonly prompt: string;
   /** Identifies the dialogs that the screen below them draws in a special way. */
   readonly purpose?: 'ticket' | 'search';
   /** Makes it a yes/no question: `y` answers it, and nothing is typed. */
@@ -33,13 +33,13 @@ export type Dialog = {
 const needsReason = (text: string): string | null => (text === '' ? 'A reason is needed.' : null);
 
 /** The fields of a dialog that asks for a reason, which must not be empty. */
-export const aReason = { wants: 'Reason', refuse: needsReason, decides: true } as const;
+export const reasonField = { prompt: 'Reason', refuse: needsReason, decides: true } as const;
 /** Returns the fields of a dialog that is confirmed by typing `word`: "Type WORD to PURPOSE". */
-export const theWord = (word: string, purpose: string) =>
-  ({ wants: `Type ${word} to ${purpose}`, word, decides: true }) as const;
+export const confirmWordField = (word: string, purpose: string) =>
+  ({ prompt: `Type ${word} to ${purpose}`, word, decides: true }) as const;
 
 /** Returns the error message if a dialog doesn't accept this text, or null if it does. */
-export const whyWrong = ({ word, refuse }: Dialog, text: string): string | null =>
+export const validateAnswer = ({ word, refuse }: Dialog, text: string): string | null =>
   word !== undefined && text !== word ? `That is not ${word}. Nothing was done.` : (refuse?.(text) ?? null);
 
 /** Builds the dialog for a question of an SSH login: a password, a code, or whether to trust a host key. */
@@ -62,7 +62,7 @@ export const loginDialog = (
         `${login.name} is new here. Its key: ${login.print}`,
         `Compare it on the host: ssh-keygen -lf /etc/ssh/ssh_host_${/ed25519|ecdsa|rsa/.exec(login.print)?.[0]}_key.pub`,
       ],
-      wants: 'trust it, as ssh would',
+      prompt: 'trust it, as ssh would',
       yes: true,
       decides: true,
     };
@@ -74,7 +74,7 @@ export const loginDialog = (
       ...(login.about === '' ? [] : [login.about]),
       ...(login.sharable ? [shared] : []),
     ],
-    wants: login.text,
+    prompt: login.text,
     hidden: login.hidden,
     ...(login.sharable && {
       tab: {

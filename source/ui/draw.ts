@@ -1,8 +1,8 @@
 import { width } from '../base/text/width.ts';
-import { boxRoom, drawBox } from './canvas/box.ts';
+import { boxTextWidth, drawBox } from './canvas/box.ts';
 import { blank, type Line, line, paragraph, plainText, span, wrap } from './canvas/spans.ts';
 import type { Dialog } from './dialogs.ts';
-import { type Drawing, fullScreen, roomFor } from './drawing.ts';
+import { bodyHeight, type Drawing, fullScreen } from './drawing.ts';
 import { keyBar } from './key-bar.ts';
 import type { ScreenContext } from './screen-context.ts';
 import { addressesScreen } from './screens/addresses.ts';
@@ -60,7 +60,7 @@ export function draw(context: ScreenContext): Drawing {
 
 /** Draws the inside of a dialog: the question, an error if there is one, and the input field or the `y` and Esc keys. */
 function questionLines(
-  { about, wants, yes, hidden }: Dialog,
+  { about, prompt, yes, hidden }: Dialog,
   { text, wrong }: { readonly text: string; readonly wrong?: string },
   room: number,
 ): readonly Line[] {
@@ -72,39 +72,39 @@ function questionLines(
     ...(wrong === undefined ? [] : paragraph(wrong, room, 'critical')),
   ];
   if (yes) {
-    const answers = wrap(wants, room - 3).map((part, index) => [
+    const answers = wrap(prompt, room - 3).map((part, index) => [
       span(index === 0 ? 'y  ' : '   ', 'strong'),
       span(part),
     ]);
     const cancel = [span('Esc', 'strong'), span('  cancel')];
-    return width(wants) + 20 > room
+    return width(prompt) + 20 > room
       ? [...top, ...answers, cancel]
       : [...top, [...answers.flat(), span('      '), ...cancel]];
   }
   // A long name that must be typed has lines of its own, so that all of it can be read.
-  const needsOwnLine = width(wants) + 11 > room;
+  const needsOwnLine = width(prompt) + 11 > room;
   const typed = [...(hidden ? text.replaceAll(/./gsu, '*') : text)];
   const field: Line = [
-    span(typed.slice(-Math.max(1, needsOwnLine ? room - 1 : room - width(wants) - 3)).join('')),
+    span(typed.slice(-Math.max(1, needsOwnLine ? room - 1 : room - width(prompt) - 3)).join('')),
     span('_', 'strong'),
   ];
   return needsOwnLine
-    ? [...top, ...paragraph(`${wants}:`, room, 'strong'), field]
-    : [...top, [span(`${wants}: `, 'strong'), ...field]];
+    ? [...top, ...paragraph(`${prompt}:`, room, 'strong'), field]
+    : [...top, [span(`${prompt}: `, 'strong'), ...field]];
 }
 
 /** Draws a dialog inside the screen that it is about, or in a box of its own. */
 function dialogScreen(context: ScreenContext, at: ScreenOf<'dialog'>): Drawing {
   const { state, columns } = context;
   const below = state.back.at(-1);
-  const question = questionLines(at.dialog, at, boxRoom(columns));
+  const question = questionLines(at.dialog, at, boxTextWidth(columns));
   if (below?.screen === 'change' && context.panel !== null) return changeScreen(context, below, question);
   if (below?.screen === 'lock') return lockScreen(context, question);
   const isLogin = at.dialog.login !== undefined;
   if (below?.screen === 'command' && at.dialog.purpose === 'search')
     return commandScreen(context, below, question);
   const title = isLogin ? 'log in' : 'your decision';
-  const room = roomFor(context) - 1;
+  const room = bodyHeight(context) - 1;
   const box = drawBox({ title, tone: 'plain', lines: question }, columns).slice(-room);
   // A login question interrupts the person, so the grid stays visible below it.
   const rest = { ...context, state: { ...state, notice: null }, height: context.height - box.length - 1 };

@@ -14,7 +14,7 @@ export type Drawing = Viewport & {
 };
 
 /** Joins lines into the plain text that `c` copies. */
-export const copied = (lines: readonly Line[]): string =>
+export const clipboardText = (lines: readonly Line[]): string =>
   lines.map((parts) => plainText(parts).trimEnd()).join('\n');
 
 /**
@@ -22,18 +22,18 @@ export const copied = (lines: readonly Line[]): string =>
  * state, because it could mislead then.
  */
 const noticeLines = ({ state: { notice }, model, change }: ScreenContext): readonly Line[] =>
-  notice !== null && model.now - notice.at < 5_000 && notice.during === stateOf(change)
+  notice !== null && model.now - notice.at < 5_000 && notice.during === changeStateKey(change)
     ? [line(` ${notice.text} `, 'inverse')]
     : [];
 
 /** Returns a key that differs whenever the change has another step, phase or ending. */
-export const stateOf = (change: ChangeState | null): string =>
+export const changeStateKey = (change: ChangeState | null): string =>
   change === null
     ? ''
     : `${change.run.at} ${change.run.phases[change.run.at]?.phase} ${change.run.ended?.how}`;
 
 /** Returns how many lines a screen has between its header and the notice or key bar. */
-export const roomFor = (context: ScreenContext): number =>
+export const bodyHeight = (context: ScreenContext): number =>
   Math.max(1, context.height - 2 - noticeLines(context).length);
 
 /** Assembles a whole screen: the header, `body` as far as it fits, the notice, and `last` at the bottom. */
@@ -43,7 +43,7 @@ export const fullScreen = (
   last: Line,
   more: Partial<Drawing> = {},
 ): Drawing => {
-  const room = roomFor(context);
+  const room = bodyHeight(context);
   const filler = Array.from({ length: Math.max(0, room - body.length) }, () => blank);
   const lines = [header(context), ...body.slice(0, room), ...filler, ...noticeLines(context), last];
   return {

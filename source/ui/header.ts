@@ -1,11 +1,11 @@
+import { formatTimeAgo } from '../base/text/formatting.ts';
 import { width } from '../base/text/width.ts';
-import { ago } from '../base/text/words.ts';
-import { describeQuorum } from '../cluster/describe/describe.ts';
+import { describeQuorum } from '../cluster/describe/peer-status.ts';
 import { describeHealth } from '../findings/index.ts';
 import { isOwned, type LockView, ownerWords } from '../session/change/lock-view.ts';
 import { severityGlyph } from './canvas/glyphs.ts';
 import { badgeTone, type Tone } from './canvas/palette.ts';
-import { cell, cutLine, type Line, lineWidth, span } from './canvas/spans.ts';
+import { cutLine, fitText, type Line, lineWidth, span } from './canvas/spans.ts';
 import type { ScreenContext } from './screen-context.ts';
 
 /** A part of the header. `texts` has its full text first, then ever shorter ones for narrow terminals. */
@@ -35,7 +35,7 @@ function lockPart({ lock: { view }, can, change, model }: ScreenContext): Part {
 /** Returns the part for a lock that no open change of this console holds. */
 function holderPart(view: LockView | null): Part {
   const who = isOwned(view) ? ownerWords(view) : '';
-  const by = who === '' ? '' : ` by ${cell(who, Math.min(width(who), 24))}`;
+  const by = who === '' ? '' : ` by ${fitText(who, Math.min(width(who), 24))}`;
   switch (view?.kind) {
     case 'held':
       // Without a record somebody is just taking or releasing it. So is this console, as its change is over.
@@ -61,7 +61,7 @@ function dataAge({ model: { view, now, inventory } }: ScreenContext) {
     return span(`checked ${polls.length} of ${view.peers.length}`, 'info');
   const oldest = now - Math.min(now, ...polls);
   const late = oldest > inventory.interval * 2 + 1000;
-  return span(`updated ${ago(Math.max(1000, oldest))}`, late ? 'critical' : 'plain');
+  return span(`updated ${formatTimeAgo(Math.max(1000, oldest))}`, late ? 'critical' : 'plain');
 }
 
 /** Draws the first line of every screen: the cluster's name, health and quorum, the lock, and the age of the data. */
@@ -93,7 +93,7 @@ export function header(context: ScreenContext): Line {
       : [healthPart, ...(isSame ? [] : [quorumPart]), lockPart(context)];
   const copy = inventory.copy ? ` ${inventory.copy.kind.toUpperCase()}` : '';
   const name = span(
-    `${copy} ${cell(view.cluster, Math.min(width(view.cluster), 24))} `,
+    `${copy} ${fitText(view.cluster, Math.min(width(view.cluster), 24))} `,
     badgeTone(inventory.color),
   );
   let age = dataAge(context);

@@ -1,6 +1,6 @@
 import type { HostAddress } from '../host/inventory.ts';
 import { type Line, lineWidth, span } from './canvas/spans.ts';
-import { commands, labelOf } from './keys/index.ts';
+import { bindingLabel, keyBindings } from './keys/index.ts';
 import { type KeyName, keyLabel } from './keys/key-names.ts';
 import type { ScreenContext } from './screen-context.ts';
 import type { ScreenName } from './ui-state.ts';
@@ -16,9 +16,9 @@ export function keyBar(
   scrollKey?: readonly [key: KeyName, label: string],
 ): Line {
   const shown = new Map<string, { readonly keys: readonly KeyName[]; readonly label: string }>();
-  for (const command of commands) {
+  for (const command of keyBindings) {
     const { keys } = command;
-    const label = command.on.includes(on) ? labelOf(command, { scene: context, on, target }) : null;
+    const label = command.on.includes(on) ? bindingLabel(command, { context, on, target }) : null;
     if (typeof label === 'string' && label !== '' && !shown.has(keys.join()))
       shown.set(keys.join(), { keys, label });
   }
@@ -42,10 +42,10 @@ export function keyBar(
 
 /** Draws one line for each key that has an `offer` and works now, for the box of a screen. */
 export const offeredKeys = (context: ScreenContext, on: ScreenName): readonly Line[] =>
-  commands.flatMap((command) =>
+  keyBindings.flatMap((command) =>
     command.offer !== undefined &&
     command.on.includes(on) &&
-    typeof labelOf(command, { scene: context, on, target: null }) === 'string'
+    typeof bindingLabel(command, { context, on, target: null }) === 'string'
       ? [[span(command.keys.map(keyLabel).join(' '), 'strong'), span(`  ${command.offer}`)]]
       : [],
   );

@@ -1,8 +1,8 @@
 import { Box, Text, useInput } from 'ink';
 import SelectInput from 'ink-select-input';
-import { cell, type Line, line } from './canvas/spans.ts';
+import { fitText, type Line, line } from './canvas/spans.ts';
 import { useLatest } from './hooks/use-latest.ts';
-import { type KeyName, keyNames, type SingleKey } from './keys/key-names.ts';
+import { type KeyName, parseKeys, type SingleKey } from './keys/key-names.ts';
 
 const moves: Readonly<Record<KeyName, number>> = { down: 1, j: 1, up: -1, k: -1 };
 
@@ -27,7 +27,7 @@ export function Menu<Item extends { readonly label: string }>(props: {
     const item = items[cursor.current()];
     if (item === undefined) return;
     if (key.return) return singleKey.whenAlone(() => onSelect(item), onRefused);
-    const steps = keyNames(input, key).map((name) => moves[name]);
+    const steps = parseKeys(input, key).map((name) => moves[name]);
     if (steps.every((step) => step !== undefined))
       for (const step of steps) cursor.set((cursor.current() + step + items.length) % items.length);
   });
@@ -43,7 +43,10 @@ export function Menu<Item extends { readonly label: string }>(props: {
         itemComponent={({ label, isSelected }) => (
           <Text wrap="truncate">
             {paint(
-              line(cell(`${isSelected ? ' ▸ ' : '   '}${label}`, columns), isSelected ? 'inverse' : 'plain'),
+              line(
+                fitText(`${isSelected ? ' ▸ ' : '   '}${label}`, columns),
+                isSelected ? 'inverse' : 'plain',
+              ),
             )}
           </Text>
         )}

@@ -3,7 +3,7 @@ import { render, useStdout } from 'ink';
 import { useInsertionEffect } from 'react';
 import type { Millis } from '../base/time.ts';
 import { App, type AppProps } from './app.tsx';
-import { callPerson } from './attention.ts';
+import { createAttentionSignal } from './attention.ts';
 import { consoleModes, guardPastes, restoreRawMode } from './repair-terminal.ts';
 import { ShownFrame } from './shown-frame.ts';
 
@@ -42,7 +42,7 @@ export async function runConsole({
   const hasScreenReader = screenReader ?? process.env.INK_SCREEN_READER === 'true';
   const shownFrame = new ShownFrame(now, props.session.snapshot().inventory.quiet);
   const terminal = stdout ?? process.stdout;
-  const onNeed = callPerson((text) => terminal.write(text), now, bell);
+  const onNeed = createAttentionSignal((text) => terminal.write(text), now, bell);
   let away = false;
   /** Lets another program have the terminal. */
   const whileAway = <T,>(work: () => Promise<T>): Promise<T> => {

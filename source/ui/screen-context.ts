@@ -27,9 +27,9 @@ export type ScreenContext = {
 };
 
 /** Returns the dialog that is open, or null. */
-export const dialogOf = ({ state: { at } }: ScreenContext): Dialog | null =>
+export const currentDialog = ({ state: { at } }: ScreenContext): Dialog | null =>
   at.screen === 'dialog' ? at.dialog : null;
 
 /** Returns the records of all changes that this console knows, oldest first. */
-export const recordsOf = ({ earlier, change, lock }: ScreenContext): readonly ChangeRecord[] =>
+export const changeRecords = ({ earlier, change, lock }: ScreenContext): readonly ChangeRecord[] =>
   withRecord(earlier, change?.log ?? []).map((record) => recordNow(record, lock.view));

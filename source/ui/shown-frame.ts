@@ -10,7 +10,7 @@ export type Answerable = { readonly confirmationId: number | string | null; read
 export const nothingToAnswer: Answerable = { confirmationId: null, ask: null };
 
 /** The notice for a key that came before its question could have been read. */
-export const tooSoon = 'Key ignored: it came too soon. Read the question, then press the key again.';
+export const tooSoonNotice = 'Key ignored: it came too soon. Read the question, then press the key again.';
 
 /**
  * Tracks what the terminal really shows, and whether a person had time to read it. The newest model may be ahead of the

@@ -52,7 +52,7 @@ export type UiState = {
 };
 
 /** The state in which the console starts: the grid, without a filter. */
-export const start: UiState = {
+export const initialUiState: UiState = {
   at: { screen: 'grid' },
   back: [],
   cursor: null,
@@ -126,7 +126,7 @@ export const toTop: Update = move(() => 0);
 /** Moves to the last peer or page. */
 export const toEnd: Update = move(() => lastPage);
 /** Scrolls the table of links sideways by this many columns. */
-export const columnsBy =
+export const scrollColumnsBy =
   (by: number): Update =>
   (state, { maxLeft }) =>
     state.at.screen === 'links'
@@ -134,13 +134,13 @@ export const columnsBy =
       : state;
 
 /** Opens a screen, and remembers the current one for the way back. Does nothing if that screen is open already. */
-export const show =
+export const showScreen =
   (at: Screen): Update =>
   (state) =>
     state.at.screen === at.screen ? state : { ...state, at, back: [...state.back, state.at] };
 
 /** Goes back by one screen; on the grid it clears the filter. On the change screen it first closes the list of checks. */
-export const back: Update = (before) => {
+export const goBack: Update = (before) => {
   if (before.at.screen === 'change' && before.at.open !== undefined)
     return { ...before, at: { screen: 'change' } };
   const state = before.at.screen === 'filter' ? { ...before, filter: before.at.former } : before;
@@ -153,23 +153,23 @@ export const back: Update = (before) => {
 const resetCursor = { cursor: null };
 
 /** Goes to the grid, and forgets the way back. */
-export const home: Update = (state) => ({ ...state, at: start.at, back: [] });
+export const goHome: Update = (state) => ({ ...state, at: initialUiState.at, back: [] });
 
 /** Goes to the grid, with the cursor on the peer that has the worst problem now. */
-export const afterChange: Update = (state, reach) => ({ ...home(state, reach), ...resetCursor });
+export const goHomeAfterChange: Update = (state, reach) => ({ ...goHome(state, reach), ...resetCursor });
 
 /** Shows the current change or plan in place of any other screen. Help that was opened from the change stays open. */
 export const showChange: Update = (state, reach) =>
   state.at.screen === 'help' && state.back.at(-1)?.screen === 'change'
     ? state
-    : show({ screen: 'change' })(home(state, reach), reach);
+    : showScreen({ screen: 'change' })(goHome(state, reach), reach);
 
 /** Opens a dialog on top of the screen. It replaces another dialog, or the menu of hosts to add. */
-export const ask =
+export const showDialog =
   (dialog: Dialog): Update =>
   (state, reach) => {
-    const below = ['dialog', 'add'].includes(state.at.screen) ? back(state, reach) : state;
-    return show({ screen: 'dialog', dialog, text: '' })(below, reach);
+    const below = ['dialog', 'add'].includes(state.at.screen) ? goBack(state, reach) : state;
+    return showScreen({ screen: 'dialog', dialog, text: '' })(below, reach);
   };
 
 /** Changes the state of the open dialog, if there is one. */
@@ -182,7 +182,7 @@ export const updateDialog =
 export const fieldLength = { filter: 80, dialog: 400 } as const;
 
 /** Changes the text in the open field: the filter, or the answer of a dialog. */
-export const edit =
+export const editField =
   (change: (text: string) => string): Update =>
   (state, reach) =>
     state.at.screen === 'filter'
@@ -196,4 +196,5 @@ export const edit =
 export type Opening = Screen & { readonly request?: ChangeRequest };
 
 /** Returns the initial state with this screen open on top of the grid; without one, the grid itself. */
-export const startWith = (at?: Screen): UiState => (at ? { ...start, at, back: [start.at] } : start);
+export const initialStateAt = (at?: Screen): UiState =>
+  at ? { ...initialUiState, at, back: [initialUiState.at] } : initialUiState;

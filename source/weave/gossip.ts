@@ -11,7 +11,7 @@ const NEGLIGIBLE = 1e-6;
  * data to 2·log2(N) random neighbours (`randomNeighbours` in weave's mesh), which pass it on in their own next round. With
  * up to 6 peers, one round reaches all.
  */
-export const gossipTime = (peers: number): Millis => {
+export const maxGossipTime = (peers: number): Millis => {
   const chanceToBeLeftOut = Math.max(0, 1 - Math.floor(2 * Math.log2(peers)) / (peers - 1));
   let rounds = 0;
   for (let unaware = peers - 1; unaware > NEGLIGIBLE; rounds += 1)

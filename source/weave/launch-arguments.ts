@@ -1,4 +1,4 @@
-import { SHOWN_OPTION, TAKES_VALUE } from './readable-variables.ts';
+import { OPTIONS_WITH_VALUE, SHOWN_OPTION } from './harmless-patterns.ts';
 
 /** An argument of `weave launch` in a variable such as PEERS: one peer, or one option with its value. */
 export type LaunchArgument = {
@@ -27,7 +27,7 @@ export const parseArguments = <Word extends { readonly text: string }>(all: read
   return Array.from(words, (word): Omit<LaunchArgument, 'written'> & { readonly words: readonly Word[] } => {
     const [, name, attached] = /^--?([^=]*)(?:=(.*))?$/s.exec(word.text) ?? [];
     if (name === undefined) return { option: null, value: word.text, words: [word] };
-    const next = attached === undefined && TAKES_VALUE.has(name) ? words.next().value : undefined;
+    const next = attached === undefined && OPTIONS_WITH_VALUE.has(name) ? words.next().value : undefined;
     return {
       option: name === 'iprange' ? 'ipalloc-range' : name,
       value: attached ?? next?.text ?? '',
@@ -37,27 +37,27 @@ export const parseArguments = <Word extends { readonly text: string }>(all: read
 };
 
 /** Parses the value of a variable such as PEERS into peers and options. */
-export const launchArguments = (list: string): readonly LaunchArgument[] =>
+export const parseLaunchArguments = (list: string): readonly LaunchArgument[] =>
   parseArguments(splitArguments(list)).map(({ words, ...argument }) => ({
     ...argument,
     written: words.map(({ written }) => written).join(' '),
   }));
 
 /** Joins arguments into the value of a variable, each as it was written. */
-export const asWritten = (all: readonly LaunchArgument[]): string =>
+export const joinArguments = (all: readonly LaunchArgument[]): string =>
   all.map(({ written }) => written).join(' ');
 
 /** Returns the peers in the value of a variable such as PEERS, without the options. */
-export const peersIn = (list: string): readonly string[] =>
-  launchArguments(list).flatMap(({ option, value }) => (option === null ? [value] : []));
+export const parsePeers = (list: string): readonly string[] =>
+  parseLaunchArguments(list).flatMap(({ option, value }) => (option === null ? [value] : []));
 
 /** Returns the options in the value of a variable such as PEERS, without the peers. */
-export const optionsIn = (list: string): readonly LaunchArgument[] =>
-  launchArguments(list).filter(({ option }) => option !== null);
+export const parseLaunchOptions = (list: string): readonly LaunchArgument[] =>
+  parseLaunchArguments(list).filter(({ option }) => option !== null);
 
 /** Returns the value of an option such as `port` in a list of arguments; null if it isn't given. The last one counts. */
 export const optionValue = (list: string | undefined, name: string): string | null =>
-  launchArguments(list ?? '').findLast(({ option }) => option === name)?.value ?? null;
+  parseLaunchArguments(list ?? '').findLast(({ option }) => option === name)?.value ?? null;
 
 /** Matches a word that needs no quoting, for a shell or for systemd. */
 export const PLAIN_WORD = /^[\w@%+=:,./[\]-]+$/;
@@ -66,8 +66,8 @@ export const PLAIN_WORD = /^[\w@%+=:,./[\]-]+$/;
  * Whether a list of arguments has characters that a shell and systemd may read differently. Only patterns and passwords
  * have a reason for special characters. Elsewhere they suggest that a shell expands the file.
  */
-export const hasSpecialWord = (list: string): boolean =>
-  launchArguments(list).some(({ option, written }) =>
+export const hasSpecialCharacters = (list: string): boolean =>
+  parseLaunchArguments(list).some(({ option, written }) =>
     option === 'hostname-match' || option === 'hostname-replacement' || option === 'password'
       ? /["']/.test(written.replace(QUOTED, '')) || /`|\$\(|[^ -~]/.test(written)
       : !written.match(WORD)?.every((word) => PLAIN_WORD.test(unquoted(word))),
@@ -82,4 +82,4 @@ export const mayHoldPassword = (list: string): boolean => list.split(/[ \t\r\n"'
 
 /** Whether a list of arguments has an unknown option. The word after such an option may be its value, or a peer. */
 export const hasUnknownOption = (list: string): boolean =>
-  optionsIn(list).some(({ option }) => option !== 'password' && isUnknown(`--${option}`));
+  parseLaunchOptions(list).some(({ option }) => option !== 'password' && isUnknown(`--${option}`));

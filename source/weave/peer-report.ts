@@ -1,11 +1,18 @@
 import { memoize } from '../base/memoize.ts';
 
 /** The states of a connection, as in `connection_maker.go` of weave's mesh. */
-export const STATES = ['established', 'pending', 'connecting', 'retrying', 'failed', 'waiting'] as const;
-type ConnectionState = (typeof STATES)[number] | 'unknown';
+export const CONNECTION_STATES = [
+  'established',
+  'pending',
+  'connecting',
+  'retrying',
+  'failed',
+  'waiting',
+] as const;
+type ConnectionState = (typeof CONNECTION_STATES)[number] | 'unknown';
 
 /** The kinds of connection errors, each with the texts by which weave 2.8.1 reports it. The first match counts. */
-export const FAULTS = [
+export const FAULT_PATTERNS = [
   ['ourself', /cannot connect to ourself/],
   ['seeded-apart', /IP allocation was seeded by different peers/],
   ['range-mismatch', /Incompatible IP allocation (?:ranges|subnets)/],
@@ -30,7 +37,7 @@ export const FAULTS = [
   ['unresolvable', /no such host|server misbehaving|lookup \S+/],
 ] as const;
 /** The kind of error for which a connection between two peers failed. */
-export type ConnectionFault = (typeof FAULTS)[number][0] | 'other';
+export type ConnectionFault = (typeof FAULT_PATTERNS)[number][0] | 'other';
 
 /** A weave peer name: six hex pairs, or the value of `--name`. */
 export type PeerName = string;
@@ -145,51 +152,51 @@ export function ipamPhase({ ipam }: PeerReport): IpamPhase {
  * The IPAM phase of a peer. While it waits for a quorum, `quorum` is the number of peers that it needs, and `known` the
  * number that it has counted. Weave counts a restarted peer twice.
  */
-export type Vote = {
+export type IpamStatus = {
   readonly phase: IpamPhase | 'unknown';
   readonly quorum: number | null;
   readonly known: number | null;
 };
 
 /** Returns the IPAM phase and the quorum figures in a report. Without a report the phase is `unknown`. */
-export const voteOf = (report: PeerReport | null): Vote => {
+export const ipamStatus = (report: PeerReport | null): IpamStatus => {
   const phase = report === null ? 'unknown' : ipamPhase(report);
   const paxos = phase === 'awaiting-consensus' ? report?.ipam?.paxos : null;
   return { phase, quorum: paxos?.quorum ?? null, known: paxos?.known ?? null };
 };
 
 /** Returns the ring in a report; empty if the peer has none. */
-export const entriesOf = (report: PeerReport): readonly RingEntry[] => report.ipam?.entries ?? [];
+export const ringEntries = (report: PeerReport): readonly RingEntry[] => report.ipam?.entries ?? [];
 
 /** Returns how many addresses the named peer owns by this report. Without a name, it counts those of all owners. */
-export const ownedBy = (report: PeerReport, name?: PeerName): number =>
-  entriesOf(report)
+export const countOwnedAddresses = (report: PeerReport, name?: PeerName): number =>
+  ringEntries(report)
     .filter(({ owner }) => name === undefined || owner === name)
     .reduce((sum, { size }) => sum + size, 0);
 
 /** Whether the peer has address data, which it gets when the cluster is primed or when it joins. */
-export const hasRing = (report: PeerReport): boolean => entriesOf(report).length > 0;
+export const hasRing = (report: PeerReport): boolean => ringEntries(report).length > 0;
 
 // These two are cached, because checks use them for every pair of peers.
 const knownPeerNames = memoize(({ peers }: PeerReport) => new Set(peers.map(({ name }) => name)));
 /** Returns the names of the peers to which the reporting peer has an established connection. */
-export const linkedIn = memoize(({ connections }: PeerReport): ReadonlySet<PeerName> => {
+export const linkedPeerNames = memoize(({ connections }: PeerReport): ReadonlySet<PeerName> => {
   const linked = new Set<PeerName>();
   for (const { state, peer } of connections) if (state === 'established' && peer) linked.add(peer.name);
   return linked;
 });
 
 /** Whether the reporting peer knows the named peer, directly or through other peers. */
-export const sees = (report: PeerReport, name: PeerName): boolean => knownPeerNames(report).has(name);
+export const seesPeer = (report: PeerReport, name: PeerName): boolean => knownPeerNames(report).has(name);
 /** Whether the reporting peer has an established connection to the named peer. */
-export const isLinked = (report: PeerReport, name: PeerName): boolean => linkedIn(report).has(name);
+export const isLinked = (report: PeerReport, name: PeerName): boolean => linkedPeerNames(report).has(name);
 
 /** Returns the error of a connection; null while weave retries, because it then shows an error that may be long out of date. */
-export const faultOf = ({ state, fault }: Connection): ConnectionFault | null =>
+export const currentFault = ({ state, fault }: Connection): ConnectionFault | null =>
   state === 'retrying' ? null : fault;
 /** Whether any connection of the peer currently fails with this kind of error. */
 export const hasFault = ({ connections }: PeerReport, fault: ConnectionFault): boolean =>
-  connections.some((row) => faultOf(row) === fault);
+  connections.some((row) => currentFault(row) === fault);
 
 /** Whether both peers report an established connection to each other. */
 export const areLinked = (a: PeerReport, b: PeerReport): boolean =>

@@ -1,19 +1,19 @@
 import * as z from 'zod';
 import { compileFn } from 'zod/v4/core';
-import { PEER_ROWS } from '../base/limits.ts';
+import { MAX_PEER_ROWS } from '../base/limits.ts';
 import { clean } from '../base/text/clean.ts';
-import { fieldPath, jsonIn } from '../base/text/json.ts';
+import { formatFieldPath, tryParseJson } from '../base/text/json.ts';
 import {
+  CONNECTION_STATES,
   type Connection,
-  FAULTS,
+  FAULT_PATTERNS,
   type IpamReport,
   type KnownPeer,
   type PeerRef,
   type PeerReport,
-  STATES,
 } from './peer-report.ts';
-import { type WeaveIpam, type WeavePeer, type WeaveReport, weaveReport } from './report-schema.ts';
-import { type SummaryCheck, summaryCheck } from './report-summary.ts';
+import { createReportSchema, type WeaveIpam, type WeavePeer, type WeaveReport } from './report-schema.ts';
+import { createSummaryCheck, type SummaryCheck } from './report-summary.ts';
 
 /** A parsed report, or why the answer is none. `holdsBy` tests later whether the report is still current. */
 type ReadReport =
@@ -40,11 +40,11 @@ const compile = (schema: z.ZodType<WeaveReport>) => {
   }
 };
 
-const reportSchema = () => (compiled ??= compile(weaveReport()));
+const reportSchema = () => (compiled ??= compile(createReportSchema()));
 
 /** Parses and validates the answer to GET /report. Never throws. */
 export function readReport(bytes: string): ReadReport {
-  const json = jsonIn(bytes.replace(UID, '"UID":"$1"'));
+  const json = tryParseJson(bytes.replace(UID, '"UID":"$1"'));
   if (json === undefined)
     return garbled(bytes.trim() === '' ? 'the answer is empty' : 'the answer is not JSON, or was cut short');
   const { success, data, error } = reportSchema().safeParse(json);
@@ -52,7 +52,7 @@ export function readReport(bytes: string): ReadReport {
   if (!data.Router && !data.IPAM && typeof data.Version !== 'string')
     return garbled('JSON, but without Version, Router and IPAM');
   const report = peerReport(data);
-  return { kind: 'report', report, holdsBy: summaryCheck(data, report) };
+  return { kind: 'report', report, holdsBy: createSummaryCheck(data, report) };
 }
 
 /** The lists of the short report that weave makes from Go maps, each as its start, its row separator and its end. */
@@ -63,15 +63,15 @@ const UNORDERED = [
 ] as const;
 
 /** Sorts the rows in the JSON text of a short report, so that equal reports have equal text. Weave's own order is random. */
-export const inFixedOrder = (bytes: string): string => {
+export const sortReportRows = (bytes: string): string => {
   const parts: string[] = [];
   let done = 0;
   for (const [begin, between, end] of UNORDERED) {
     const from = bytes.indexOf(begin, done) + begin.length;
     const to = bytes.indexOf(end, from);
     if (from < begin.length || to < 0) continue;
-    const rows = bytes.slice(from, to).split(between, PEER_ROWS + 1);
-    if (rows.length > PEER_ROWS) return bytes;
+    const rows = bytes.slice(from, to).split(between, MAX_PEER_ROWS + 1);
+    if (rows.length > MAX_PEER_ROWS) return bytes;
     parts.push(bytes.slice(done, from), rows.sort().join(between));
     done = to;
   }
@@ -79,7 +79,7 @@ export const inFixedOrder = (bytes: string): string => {
 };
 
 /** Returns the JSON text of a valid report without the fields that `readReport` ignores, such as the names of containers. */
-export const usedPartOf = (bytes: string): string =>
+export const stripUnusedFields = (bytes: string): string =>
   JSON.stringify(reportSchema().parse(JSON.parse(bytes.replace(UID, '"UID":"$1"'))), (key, value) =>
     key.startsWith('Pending') ? value?.map(() => ({})) : value,
   );
@@ -87,7 +87,7 @@ export const usedPartOf = (bytes: string): string =>
 const garbled = (why: string): ReadReport => ({ kind: 'garbled', why });
 
 const wrongType = ({ path, message }: z.core.$ZodIssue): string =>
-  clean(`${fieldPath(path) || 'the answer'}: ${message}`, MAX_ERROR);
+  clean(`${formatFieldPath(path) || 'the answer'}: ${message}`, MAX_ERROR);
 
 const cleanName = (raw: string | null | undefined): string => (raw ? clean(raw, MAX_NAME) : '');
 
@@ -108,7 +108,7 @@ const matchedPeer = (found: RegExpExecArray | null | undefined): PeerRef | null 
 
 /** Parses the State and Info of a connection into its peer, its kind of error and its next retry. */
 export function readConnection(state: string, info: string): Omit<Connection, 'address' | 'outbound'> {
-  const known = STATES.find((one) => one === state) ?? 'unknown';
+  const known = CONNECTION_STATES.find((one) => one === state) ?? 'unknown';
   if (state === 'established' || state === 'pending')
     return { state: known, info, peer: matchedPeer(LIVE.exec(info)), fault: null, retry: null };
   const at = info.lastIndexOf(RETRY);
@@ -117,7 +117,7 @@ export function readConnection(state: string, info: string): Omit<Connection, 'a
     state: known,
     info,
     peer: matchedPeer(NAMED.exec(error)),
-    fault: error === '' ? null : (FAULTS.find(([, pattern]) => pattern.test(error))?.[0] ?? 'other'),
+    fault: error === '' ? null : (FAULT_PATTERNS.find(([, pattern]) => pattern.test(error))?.[0] ?? 'other'),
     // Without the monotonic clock that Go prints behind the time.
     retry: at < 0 ? null : info.slice(at + RETRY.length).replace(/ m=[+-][\d.]+$/, ''),
   };

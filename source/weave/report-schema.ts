@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { GOSSIP_ROWS, PEER_ROWS, RING_ROWS } from '../base/limits.ts';
+import { MAX_GOSSIP_ROWS, MAX_PEER_ROWS, MAX_RING_ROWS } from '../base/limits.ts';
 
 /** Every field is optional: Go writes `null` for an empty list, and old versions lack some. Only a wrong type is an error. */
 const text = z.string().nullish();
@@ -11,7 +11,7 @@ const rows = (value: unknown): number => (Array.isArray(value) ? value.length : 
 const atMost = (most: number, count = rows) =>
   z.unknown().refine((value) => count(value) <= most, `more than ${most} rows`);
 
-const list = <Item extends z.ZodType>(item: Item, most = PEER_ROWS) =>
+const list = <Item extends z.ZodType>(item: Item, most = MAX_PEER_ROWS) =>
   atMost(most).pipe(z.array(item).nullish()).optional();
 
 const gossipRows = (peers: unknown): number =>
@@ -38,7 +38,7 @@ const router = () =>
     TerminationCount: number,
     Targets: list(z.string()),
     Connections: list(connection()),
-    Peers: atMost(GOSSIP_ROWS, gossipRows).pipe(list(peer())).optional(),
+    Peers: atMost(MAX_GOSSIP_ROWS, gossipRows).pipe(list(peer())).optional(),
   });
 
 const entry = () =>
@@ -58,13 +58,13 @@ const ipam = () =>
     RangeNumIPs: number,
     ActiveIPs: number,
     DefaultSubnet: text,
-    Entries: list(entry(), RING_ROWS),
+    Entries: list(entry(), MAX_RING_ROWS),
     PendingClaims: list(z.unknown()),
     PendingAllocates: list(z.unknown()),
   });
 
 /** Creates the schema of the parts of GET /report that this program uses. It is made on demand, to keep startup fast. */
-export const weaveReport = () =>
+export const createReportSchema = () =>
   z.object({
     Ready: flag,
     Version: text,
@@ -73,7 +73,7 @@ export const weaveReport = () =>
   });
 
 /** A report with weave's own field names, as it is sent. `readReport` turns it into a `PeerReport`. */
-export type WeaveReport = z.infer<ReturnType<typeof weaveReport>>;
+export type WeaveReport = z.infer<ReturnType<typeof createReportSchema>>;
 /** An entry of Router.Peers, as weave sends it. */
 export type WeavePeer = z.infer<ReturnType<typeof peer>>;
 /** The IPAM part of a report, as weave sends it. */

@@ -1,4 +1,4 @@
-import { linkedIn, type PeerReport } from './peer-report.ts';
+import { linkedPeerNames, type PeerReport } from './peer-report.ts';
 import type { WeaveIpam, WeaveReport } from './report-schema.ts';
 
 /**
@@ -6,7 +6,7 @@ import type { WeaveIpam, WeaveReport } from './report-schema.ts';
  * and it need not be fetched again. Counts are enough for links, because weave also counts each link that ends. Versions
  * are enough for the ring, because a range gets a new version with each new owner.
  */
-export const SUMMARY: string = [
+export const SUMMARY_TEMPLATE: string = [
   '{{.Ready}} {{.Version}}',
   '{{with .Router}} {{.Name}} {{.NickName}} {{.Encryption}} {{.TerminationCount}} {{len .Connections}} {{len .Peers}}',
   '{{range .Targets}}\n{{.}}{{end}}',
@@ -28,7 +28,7 @@ const ipamLine = (ipam: WeaveIpam): string =>
   ].join(' ');
 
 /** Returns the text that weave prints for `SUMMARY_TEMPLATE` while this is its report. */
-export const summaryOf = ({ Ready, Version, Router, IPAM }: WeaveReport): string => {
+export const renderSummary = ({ Ready, Version, Router, IPAM }: WeaveReport): string => {
   const { Name, NickName, Encryption, TerminationCount, Connections, Peers, Targets } = Router ?? {};
   return [
     [Ready, Version, Name, NickName, Encryption, TerminationCount, count(Connections), count(Peers)].join(
@@ -58,9 +58,9 @@ const matchesSummary = (summary: string): SummaryCheck => {
  * Returns the test of whether this report is still current. Returns null unless the peer is linked to all peers that it
  * knows: those known only by gossip can come and go without a change in the summary.
  */
-export const summaryCheck = (raw: WeaveReport, report: PeerReport): SummaryCheck | null => {
-  const [{ name, peers }, linked] = [report, linkedIn(report)];
+export const createSummaryCheck = (raw: WeaveReport, report: PeerReport): SummaryCheck | null => {
+  const [{ name, peers }, linked] = [report, linkedPeerNames(report)];
   const isLinkedToAll =
     linked.size === peers.length - 1 && peers.every((peer) => peer.name === name || linked.has(peer.name));
-  return isLinkedToAll ? matchesSummary(summaryOf(raw)) : null;
+  return isLinkedToAll ? matchesSummary(renderSummary(raw)) : null;
 };

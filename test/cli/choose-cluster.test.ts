@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { chooseCluster, clusterFor, theCluster } from '../../source/cli/choose-cluster.ts';
+import { chooseCluster, clusterForChange, loadCluster } from '../../source/cli/choose-cluster.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'weave-console-choice-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -18,11 +18,11 @@ const color = true;
 it('takes the only cluster or the one that is named, or asks', async () => {
   const one = write('one.json', { prod: { hosts: [{ address: 'a' }] } });
   const two = write('two.json', { prod: { hosts: [{ address: 'a' }] }, test: { hosts: [{ address: 'b' }] } });
-  expect((await theCluster({ config: one, color })).inventory.cluster).toBe('prod');
-  expect((await theCluster({ config: two, cluster: 'test', color })).inventory.cluster).toBe('test');
+  expect((await loadCluster({ config: one, color })).inventory.cluster).toBe('prod');
+  expect((await loadCluster({ config: two, cluster: 'test', color })).inventory.cluster).toBe('test');
   expect(await chooseCluster({ config: two, color })).toEqual({ kind: 'several', names: ['prod', 'test'] });
-  await expect(theCluster({ config: two, color })).rejects.toThrow('Add --cluster NAME: prod, test');
-  await expect(theCluster({ config: two, cluster: 'constructor', color })).rejects.toThrow(
+  await expect(loadCluster({ config: two, color })).rejects.toThrow('Add --cluster NAME: prod, test');
+  await expect(loadCluster({ config: two, cluster: 'constructor', color })).rejects.toThrow(
     'there is no cluster "constructor". It has: prod, test',
   );
 });
@@ -30,7 +30,7 @@ it('takes the only cluster or the one that is named, or asks', async () => {
 it('writes a new peer into the file once, with the settings of the first one', async () => {
   const first = { address: 'a', host: 'x', port: 2222 };
   const path = write('add.json', { prod: { user: 'ops', hosts: [first] } });
-  const { addHost } = await theCluster({ config: path, color });
+  const { addHost } = await loadCluster({ config: path, color });
   for (const address of ['b', 'b', 'a']) addHost(address);
   expect(JSON.parse(readFileSync(path, 'utf8')).clusters.prod).toEqual({
     user: 'ops',
@@ -42,16 +42,16 @@ it('writes a new peer into the file once, with the settings of the first one', a
 
 it('takes host names and IP addresses in --peers, and nothing else', async () => {
   const peers = ['10.0.0.1', '::1', 'fd00::b', 'h1.example'];
-  expect(addresses((await theCluster({ peers, color })).inventory.hosts)).toEqual(peers);
+  expect(addresses((await loadCluster({ peers, color })).inventory.hosts)).toEqual(peers);
   for (const wrong of ['-x', '127.77.0.11:44145', 'root@10.0.0.11', '[::1]', '10.0.0.256', '10.0.0', '$(x)'])
-    await expect(theCluster({ peers: ['10.0.0.1', wrong], color })).rejects.toThrow(
+    await expect(loadCluster({ peers: ['10.0.0.1', wrong], color })).rejects.toThrow(
       `--peers: "${wrong}" is not a host name or an IP address. Use --port and --user for the rest.`,
     );
 });
 
 it('saves the cluster of --peers under a free name', async () => {
   const config = write('save.json', { unnamed: { hosts: [{ address: 'a' }] } });
-  const { save, addHost } = await theCluster({
+  const { save, addHost } = await loadCluster({
     peers: ['b', 'c'],
     config,
     user: 'ops',
@@ -68,11 +68,11 @@ it('saves the cluster of --peers under a free name', async () => {
 });
 
 it('takes any host for add, and only the named ones for create', async () => {
-  const cluster = await theCluster({ peers: ['10.0.0.1', '10.0.0.2'], user: 'me', port: 2200, color });
-  const added = await clusterFor('add-peer', ['10.0.0.9'], cluster);
+  const cluster = await loadCluster({ peers: ['10.0.0.1', '10.0.0.2'], user: 'me', port: 2200, color });
+  const added = await clusterForChange('add-peer', ['10.0.0.9'], cluster);
   expect(added.inventory.hosts[2]).toMatchObject({ address: '10.0.0.9', user: 'me', port: 2200 });
-  await expect(clusterFor('add-peer', ['$(x)'], cluster)).rejects.toThrow('is not an address');
-  const { inventory } = await clusterFor('bootstrap', ['10.0.0.9', '10.0.0.1'], cluster);
+  await expect(clusterForChange('add-peer', ['$(x)'], cluster)).rejects.toThrow('is not an address');
+  const { inventory } = await clusterForChange('bootstrap', ['10.0.0.9', '10.0.0.1'], cluster);
   expect(addresses(inventory.hosts)).toEqual(['10.0.0.1', '10.0.0.9']);
-  expect(await clusterFor('bootstrap', [], cluster)).toEqual(cluster);
+  expect(await clusterForChange('bootstrap', [], cluster)).toEqual(cluster);
 });

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Argument, Command, Option } from 'commander';
 import { afterAll, describe, expect, it } from 'vitest';
-import { complete, scripts } from '../../source/cli/completion.ts';
+import { complete, completionScripts } from '../../source/cli/completion.ts';
 
 const program = new Command('weave-console').option('--cluster <NAME>').option('--ascii');
 program.command('plan').addArgument(new Argument('<CHANGE>').choices(['add', 'reset']));
@@ -39,7 +39,7 @@ describe('the script for bash', () => {
   afterAll(() => rmSync(folder, { recursive: true }));
 
   it('asks the program with the words up to the cursor, and runs nothing that it answers', () => {
-    writeFileSync(join(folder, 'completion.bash'), scripts.bash);
+    writeFileSync(join(folder, 'completion.bash'), completionScripts.bash);
     const stub = join(folder, 'weave-console');
     writeFileSync(stub, `#!/bin/sh\nprintf '%s\\n' "$*" 'x$(touch ${folder}/ran)'\n`);
     chmodSync(stub, 0o755);

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { hostNamed, needsLogin } from '../../source/cli/find-host.ts';
+import { needsLogin, resolveHost } from '../../source/cli/find-host.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import { type HostState, newHostState } from '../../source/host/host-state.ts';
-import { problemOf } from '../../source/ssh/ssh-problems.ts';
+import { createProblem } from '../../source/ssh/ssh-problems.ts';
 import { inventoryOf } from '../support/fleet.ts';
 import { file } from '../support/host-mesh.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
@@ -21,7 +21,7 @@ const find = (word: string, names: readonly string[], twin = false) => {
     const poll = { ...host.poll, report: { ...host.poll.report, nickname: 'h5' } };
     return { ...host, poll, lastReport: poll };
   });
-  return hostNamed(word, inventoryOf(...hosts), buildView('c', states, { now: 1000 })).address;
+  return resolveHost(word, inventoryOf(...hosts), buildView('c', states, { now: 1000 })).address;
 };
 
 it.each(['h5', peerName, h5])('finds a dead host by what the other peers know: %s', (word) => {
@@ -38,10 +38,10 @@ it.each([
 
 it('does not deny a name while a host wants a login', () => {
   const peer = inventoryPeer();
-  const poll = { kind: 'silent', at: 0, why: problemOf('auth', 'No.') } as const;
+  const poll = { kind: 'silent', at: 0, why: createProblem('auth', 'No.') } as const;
   const view = buildView('c', [{ ...newHostState(peer), poll }], { now: 1000 });
   expect(needsLogin(view)).toBe(true);
-  expect(() => hostNamed('h2', inventoryOf(peer), view)).toThrow(
+  expect(() => resolveHost('h2', inventoryOf(peer), view)).toThrow(
     'No host that let us log in has the name "h2"',
   );
 });

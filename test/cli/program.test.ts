@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { ChangeKind } from '../../source/change/procedures/index.ts';
 import { parseChange, targetWord } from '../../source/cli/change-arguments.ts';
-import { sameCluster } from '../../source/cli/options.ts';
+import { formatCommandLine } from '../../source/cli/options.ts';
 import { parseArgv } from '../../source/cli/program.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { temporaryFolder } from '../support/keys.ts';
@@ -89,7 +89,7 @@ describe('a single word that is no command', () => {
 });
 
 it('prints a command with the options that lead to the same cluster', () => {
-  expect(sameCluster(['plan', 'restart', 'h1'], { ascii: true, config: '/a b', interval: 500 })).toBe(
+  expect(formatCommandLine(['plan', 'restart', 'h1'], { ascii: true, config: '/a b', interval: 500 })).toBe(
     "weave-console plan restart h1 --config '/a b'",
   );
   const options = {
@@ -99,7 +99,7 @@ it('prints a command with the options that lead to the same cluster', () => {
     jump: 'me@gate,inner:2222',
     identity: ['k', 'l'],
   };
-  expect(sameCluster(['resume'], options)).toBe(
+  expect(formatCommandLine(['resume'], options)).toBe(
     'weave-console resume --peers a,b --user ops --port 22 --jump me@gate,inner:2222 --identity k --identity l',
   );
 });

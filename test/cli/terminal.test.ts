@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { folded, terminalOf } from '../../source/cli/terminal.ts';
+import { detectTerminal, wrapForTerminal } from '../../source/cli/terminal.ts';
 
 const usual = { interactive: true, color: true, ascii: false, bell: true };
 
@@ -17,8 +17,8 @@ it.each([
 ])('%j with options %j is a terminal with %j', (env, options, expected) => {
   const tty = { isTTY: true };
   const surroundings = { env, stdin: tty, stdout: tty };
-  expect(terminalOf(surroundings, { color: true, ...options })).toEqual({ ...usual, ...expected });
-  expect(terminalOf({ ...surroundings, stdout: {} }, { color: true }).interactive).toBe(false);
+  expect(detectTerminal(surroundings, { color: true, ...options })).toEqual({ ...usual, ...expected });
+  expect(detectTerminal({ ...surroundings, stdout: {} }, { color: true }).interactive).toBe(false);
 });
 
 it.each([
@@ -31,5 +31,5 @@ it.each([
   ['  weave-console plan add h6', 12, ['  weave-console plan add h6']],
   ['no terminal', 0, ['no terminal']],
 ])('folds %j at %i columns', (line, columns, lines) => {
-  expect(folded([line], columns)).toEqual(lines);
+  expect(wrapForTerminal([line], columns)).toEqual(lines);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { buildView } from '../../source/cluster/build-view.ts';
-import { configTable, syncSources } from '../../source/cluster/describe/config.ts';
+import { configTable, syncSources } from '../../source/cluster/describe/config-table.ts';
 import type { HostFacts } from '../../source/host/host-facts.ts';
 import type { PeerReport } from '../../source/weave/peer-report.ts';
 import { file, known } from '../support/host-mesh.ts';

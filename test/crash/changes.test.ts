@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { DemoOptions } from '../../source/demo/cluster.ts';
-import { documentedUnit, places } from '../../source/demo/machine/files.ts';
+import { documentedUnit, hostPaths } from '../../source/demo/machine/files.ts';
 import type { ChangeRequest } from '../../source/session/change/model.ts';
 import type { ChildNews } from '../support/change-child.ts';
 import { openSite, type Site } from '../support/change-site.ts';
@@ -117,7 +117,7 @@ const cases: Readonly<Record<string, Case>> = {
     change: { kind: 'restart-peer', target: h2 },
     demo: { peers: 3 },
     // Weave doesn't start with the host, so the console has to start it.
-    prepare: ({ demo }) => demo.stage.machine('h2').files.remove(places.wants),
+    prepare: ({ demo }) => demo.stage.machine('h2').files.remove(hostPaths.wants),
     points: byTurns('stop', 'work', 'start'),
     again: ['stop', 'start'],
     expects: ['containers', 'enabled'],
@@ -125,7 +125,7 @@ const cases: Readonly<Record<string, Case>> = {
     commands: () => [...systemctl('stop', h2), ...systemctl('start', h2)],
     expectState: (at) => {
       const { files } = at.demo.stage.machine('h2');
-      files.link(places.wants, files.path(places.unit));
+      files.link(hostPaths.wants, files.path(hostPaths.unit));
       return expectRestarted(at, [h1, h2, h3]);
     },
   },
@@ -148,7 +148,7 @@ const cases: Readonly<Record<string, Case>> = {
     change: { kind: 'align', target: h1 },
     demo: { peers: 3 },
     prepare: ({ demo: { stage } }) => {
-      stage.machine('h1').files.remove(places.wants);
+      stage.machine('h1').files.remove(hostPaths.wants);
       stage.machine('h2').files.write('etc/sysconfig/weave', environmentOf([h1, h2]));
       stage
         .machine('h3')

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { systemClock } from '../../source/disk/clock.ts';
-import { readRecord } from '../../source/lock/record.ts';
+import { parseLockRecord } from '../../source/lock/record.ts';
 import { LOCK_TIMING } from '../../source/lock/state.ts';
 import type { HeldLock } from '../../source/session/lock/held-lock.ts';
 import { createLockClient, type LockClient } from '../../source/session/lock/lock-client.ts';
-import type { LockPorts } from '../../source/session/lock/perform.ts';
+import type { LockPorts } from '../../source/session/lock/lock-effects.ts';
 import { LocalLink } from '../support/local-shell.ts';
 import { names, request } from '../support/lock-request.ts';
 import { seeded } from '../support/lock-world.ts';
@@ -145,7 +145,8 @@ const recordAt = (peer: string): string | null => {
   return existsSync(path) ? readFileSync(path, 'utf8') : null;
 };
 
-it(`gives ${SESSIONS} racing sessions one holder at most, in ${ROUNDS} rounds with links that break`, { // Alone it takes a minute or two; the limit is for a machine on which much else runs.
+it(`gives ${SESSIONS} racing sessions one holder at most, in ${ROUNDS} rounds with links that break`, {
+  // Alone it takes a minute or two; the limit is for a machine on which much else runs.
   ...needs('flock'),
   timeout: 1_800_000,
 }, async () => {
@@ -159,7 +160,7 @@ it(`gives ${SESSIONS} racing sessions one holder at most, in ${ROUNDS} rounds wi
     for (const peer of PEERS) {
       const record = recordAt(peer);
       if (record === null) continue;
-      expect(readRecord(record).kind).toBe('record');
+      expect(parseLockRecord(record).kind).toBe('record');
       expect(left, `round ${round}: ${record}`).toContain(peer);
       seen.left += 1;
     }

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { documentedUnit, places } from '../../source/demo/machine/files.ts';
+import { documentedUnit, hostPaths } from '../../source/demo/machine/files.ts';
 import type { Weaver } from '../../source/demo/world/host.ts';
-import { reportOf } from '../../source/demo/world/report.ts';
+import { buildWeaveReport } from '../../source/demo/world/report.ts';
 import { openHosts } from './support.ts';
 
 it('adds and removes a peer with the same result as a real cluster', async () => {
   const { stage, run, close } = await openHosts('healthy');
-  const report = (host: string) => reportOf(stage.world, stage.world.host(host).weaver as Weaver);
+  const report = (host: string) => buildWeaveReport(stage.world, stage.world.host(host).weaver as Weaver);
   const targets = (host: string) => [...(report(host).Router.Targets ?? [])].sort();
   const owned = (host: string, of: string) =>
     (report(host).IPAM.Entries ?? []).reduce((sum, one) => sum + (one.Nickname === of ? one.Size : 0), 0);
@@ -15,7 +15,7 @@ it('adds and removes a peer with the same result as a real cluster', async () =>
 
   const six = [...stage.addresses, '127.77.0.16'];
   const added = stage.machine('h6');
-  added.files.write(places.unit, documentedUnit);
+  added.files.write(hostPaths.unit, documentedUnit);
   stage.writeList(added, six);
   await succeeds('h6', 'systemctl enable --now -- weave.service');
   await succeeds('h6', 'weave prime');

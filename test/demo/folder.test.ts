@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readdirSync, realpathSync, statSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { HostFiles, places } from '../../source/demo/machine/files.ts';
+import { HostFiles, hostPaths } from '../../source/demo/machine/files.ts';
 import { makeDemoFolder } from '../../source/demo/sandbox/folder.ts';
 import { temporaryFolder } from '../support/keys.ts';
 import { needs } from '../support/requirements.ts';
@@ -65,11 +65,11 @@ it('replaces a read-only machine id as an ordinary user with umask 077', () => {
   const [uid, umask] = [process.geteuid?.(), process.umask(0o077)];
   if (uid === 0) process.seteuid?.(65_534);
   try {
-    for (const id of ['first', 'second']) files.write(places.machineId, id, 0o444);
+    for (const id of ['first', 'second']) files.write(hostPaths.machineId, id, 0o444);
   } finally {
     if (uid === 0) process.seteuid?.(0);
     process.umask(umask);
   }
-  expect(files.read(places.machineId)).toBe('second');
-  expect(statSync(files.path(places.machineId)).mode & 0o777).toBe(0o444);
+  expect(files.read(hostPaths.machineId)).toBe('second');
+  expect(statSync(files.path(hostPaths.machineId)).mode & 0o777).toBe(0o444);
 });

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { documentedUnit, places } from '../../source/demo/machine/files.ts';
+import { documentedUnit, hostPaths } from '../../source/demo/machine/files.ts';
 import { projectionPath } from '../../source/remote/report.ts';
 import { openHosts, type TestHosts } from './support.ts';
 
@@ -64,7 +64,7 @@ describe('systemd', () => {
     hosts.stage.world.exit('h3', 137);
     expect(await state('h3')).toBe('ExecMainStatus=137\nActiveState=failed\n');
     await hosts.run('h3', 'systemctl start weave.service');
-    files.write(places.unit, documentedUnit.replace('[Install]', 'Restart=always\n[Install]'));
+    files.write(hostPaths.unit, documentedUnit.replace('[Install]', 'Restart=always\n[Install]'));
     hosts.stage.world.exit('h3', 137);
     await hosts.stage.pass(6000);
     expect(await state('h3')).toBe('ExecMainStatus=0\nActiveState=active\n');
@@ -79,11 +79,11 @@ describe('systemd', () => {
   it('starts weave at boot only if it is enabled, with a new boot id', async () => {
     const { files } = hosts.stage.machine('h2');
     for (const enabled of [true, false]) {
-      const before = files.read(places.bootId);
+      const before = files.read(hostPaths.bootId);
       if (!enabled) await hosts.run('h2', 'systemctl disable -- weave.service');
       hosts.stage.machine('h2').reboot();
       await hosts.stage.pass(60_000);
-      expect(files.read(places.bootId)).not.toBe(before);
+      expect(files.read(hostPaths.bootId)).not.toBe(before);
       expect(await state('h2')).toContain(`ActiveState=${enabled ? 'active' : 'inactive'}\n`);
     }
   });
@@ -92,17 +92,17 @@ describe('systemd', () => {
     const { files } = hosts.stage.machine('h7');
     const start = () => hosts.run('h7', 'systemctl start weave.service');
     expect(await start()).toMatchObject({ code: 5 });
-    files.write(places.unit, documentedUnit);
-    files.write(places.environmentFile, 'PEERS=nosuchhost\n');
+    files.write(hostPaths.unit, documentedUnit);
+    files.write(hostPaths.environmentFile, 'PEERS=nosuchhost\n');
     expect(await start()).toMatchObject({ code: 1 });
-    files.remove(places.environmentFile);
-    files.write(places.unit, documentedUnit.replace('=-/etc', '=/etc'));
+    files.remove(hostPaths.environmentFile);
+    files.write(hostPaths.unit, documentedUnit.replace('=-/etc', '=/etc'));
     expect(await start()).toMatchObject({ code: 1 });
     expect(await state('h7')).toContain('ActiveState=failed');
   });
 });
 
 it('systemctl show expands specifiers in the path of the environment file', async () => {
-  hosts.stage.machine('h4').files.write(places.unit, documentedUnit.replace('sysconfig/weave', '%N.env'));
+  hosts.stage.machine('h4').files.write(hostPaths.unit, documentedUnit.replace('sysconfig/weave', '%N.env'));
   expect(await out('h4', 'systemctl show weave.service -p EnvironmentFiles')).toContain('/etc/weave.env ');
 });

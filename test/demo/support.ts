@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Result } from '../../source/demo/programs/command.ts';
 import { standIns } from '../../source/demo/sandbox/sandbox.ts';
 import type { ScenarioName } from '../../source/demo/scenario-names.ts';
-import { play } from '../../source/demo/scenarios.ts';
+import { setUpScenario } from '../../source/demo/scenarios.ts';
 import { Stage } from '../../source/demo/stage.ts';
 import { seededRandom } from '../../source/demo/world/random.ts';
 
@@ -22,7 +22,7 @@ export const openHosts = async (scenario: ScenarioName, peers = 5): Promise<Test
   mkdirSync(join(folder, 'bin'));
   const stage = new Stage(seededRandom(7), Date.UTC(2026, 10, 22), folder);
   stage.populate(peers, 2, '2.8.1');
-  await play(scenario, stage);
+  await setUpScenario(scenario, stage);
   return {
     stage,
     run: (host, line) => {

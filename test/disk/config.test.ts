@@ -11,9 +11,9 @@ import {
 import { homedir, tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { UsageProblem } from '../../source/base/text/problem.ts';
+import { UsageProblem } from '../../source/base/text/usage-problem.ts';
 import { configPath, loadConfig, parseConfig } from '../../source/disk/config.ts';
-import { inventoryOf } from '../../source/disk/inventory.ts';
+import { buildInventory } from '../../source/disk/inventory.ts';
 import { addCluster, replaceConfig } from '../../source/disk/save-config.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'weave-console-config-'));
@@ -32,7 +32,7 @@ describe('the config file', () => {
   it('has defaults for all settings', () => {
     const loaded = loadConfig(file('good.json', config({ hosts: hosts('10.0.0.11') })));
     const cluster = loaded?.config.clusters.prod;
-    expect(cluster && inventoryOf('prod', cluster)).toEqual({
+    expect(cluster && buildInventory('prod', cluster)).toEqual({
       cluster: 'prod',
       color: null,
       readOnly: false,
@@ -85,11 +85,11 @@ describe('the config file', () => {
       'x',
     );
     const cluster = clusters.prod as NonNullable<(typeof clusters)['prod']>;
-    expect(inventoryOf('prod', cluster).hosts).toMatchObject([
+    expect(buildInventory('prod', cluster).hosts).toMatchObject([
       { user: 'root', port: 2200, statusAddress: { host: '::1', port: 16782 } },
       { user: 'ops', port: 2200 },
     ]);
-    expect(inventoryOf('prod', cluster, { user: 'me', port: 1, interval: 500 })).toMatchObject({
+    expect(buildInventory('prod', cluster, { user: 'me', port: 1, interval: 500 })).toMatchObject({
       interval: 500,
       hosts: [
         { user: 'me', port: 1 },
@@ -110,7 +110,7 @@ describe('the config file', () => {
         ),
       );
       const cluster = loaded?.config.clusters.prod;
-      expect(cluster && inventoryOf('prod', cluster).hosts.map(({ siteUnit }) => siteUnit)).toEqual([
+      expect(cluster && buildInventory('prod', cluster).hosts.map(({ siteUnit }) => siteUnit)).toEqual([
         { path: ours, text: unit },
         { path: other, text: `# other\n${unit}` },
       ]);
@@ -176,7 +176,7 @@ describe('the config file', () => {
 describe('jump hosts', () => {
   const jumpsOf = (cluster: object, over = {}) => {
     const { clusters } = parseConfig(config(cluster), 'x');
-    return clusters.prod && inventoryOf('prod', clusters.prod, over).hosts.map(({ jump }) => jump);
+    return clusters.prod && buildInventory('prod', clusters.prod, over).hosts.map(({ jump }) => jump);
   };
   const ops = { user: 'ops', hosts: hosts('10.0.0.1') };
   const bastion = { user: 'ops', host: 'bastion', port: 22 };

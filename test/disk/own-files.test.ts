@@ -3,7 +3,7 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { UsageProblem } from '../../source/base/text/problem.ts';
+import { UsageProblem } from '../../source/base/text/usage-problem.ts';
 import { editConfig } from '../../source/cli/config.ts';
 import { loadConfig } from '../../source/disk/config.ts';
 import { lastJournal, listJournals, loadJournal } from '../../source/disk/journal.ts';

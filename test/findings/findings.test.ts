@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { statusCode } from '../../source/cli/exit-code.ts';
+import { statusExitCode } from '../../source/cli/exit-code.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView } from '../../source/cluster/cluster-view.ts';
-import { describeQuorum, describeRow } from '../../source/cluster/describe/describe.ts';
+import { describeQuorum, describeRow } from '../../source/cluster/describe/peer-status.ts';
 import { fixCommand } from '../../source/findings/finding.ts';
-import { dangerDuringChange, describeHealth, findingsOf } from '../../source/findings/index.ts';
+import { collectFindings, dangerDuringChange, describeHealth } from '../../source/findings/index.ts';
 import type { HostFacts } from '../../source/host/host-facts.ts';
 import type { HostState } from '../../source/host/host-state.ts';
 import type { ConnectionFault } from '../../source/weave/peer-report.ts';
@@ -514,11 +514,11 @@ const problems: Readonly<Record<string, ClusterView>> = {
   ),
   'list-unresolvable: weave died': isDown({
     ...stoppedHost,
-    lastWords: ['FATA: 2026/11/22 12:11:20.583074 lookup h9 on 10.0.0.53:53: no such host'],
+    fatalLogLines: ['FATA: 2026/11/22 12:11:20.583074 lookup h9 on 10.0.0.53:53: no such host'],
   }),
   'range-overlap: weave died': isDown({
     ...stoppedHost,
-    lastWords: ['ERROR: Default --ipalloc-range 10.32.0.0/12 overlaps with existing route on host.'],
+    fatalLogLines: ['ERROR: Default --ipalloc-range 10.32.0.0/12 overlaps with existing route on host.'],
   }),
   'range-overlap: a member that is down': isDown({ ...stoppedHost, routes: known(['10.32.0.0/24']) }),
   'range-overlap: a spare': view([...hosts(3), spare({ routes: known(['10.0.0.0/8']) })]),
@@ -626,7 +626,7 @@ const textOf = (worlds: Readonly<Record<string, ClusterView>>): string =>
   Object.entries(worlds)
     .flatMap(([title, built]) => [
       title,
-      ...findingsOf(built).flatMap(({ id, severity, title, because, remedy, fix, blocked }) => [
+      ...collectFindings(built).flatMap(({ id, severity, title, because, remedy, fix, blocked }) => [
         `  ${severity} ${id}: ${title}`,
         `    ${because}`,
         `    ${remedy}${fix ? ` [${fixCommand(fix)}]` : ''}`,
@@ -666,7 +666,7 @@ describe('findings', () => {
 
   it('leave out an unknown peer only while somebody adds that one', () => {
     const whileAdding = (target: string) =>
-      findingsOf({
+      collectFindings({
         ...view(withUnknown(three)),
         change: { kind: 'add-peer', effect: 'adds' as const, target },
       }).map(({ id }) => id);
@@ -679,7 +679,7 @@ describe('findings', () => {
     const ids = rows.split('\n').flatMap((row) => /^\| ([a-z, -]+) \|/.exec(row)?.[1]?.split(', ') ?? []);
     const shown = Object.entries(problems).map(([title, built]) => {
       const id = title.replace(/:.*/, '');
-      expect([title, findingsOf(built).some((finding) => finding.id === id)]).toEqual([title, true]);
+      expect([title, collectFindings(built).some((finding) => finding.id === id)]).toEqual([title, true]);
       return id;
     });
     expect(
@@ -691,29 +691,32 @@ describe('findings', () => {
 
   it('never offer to remove a peer that may only be cut off', () => {
     const offering = Object.entries(problems).filter(([, built]) =>
-      findingsOf(built).some(({ fix }) => fix?.kind === 'reclaim-peer'),
+      collectFindings(built).some(({ fix }) => fix?.kind === 'reclaim-peer'),
     );
     expect(offering.map(([title]) => title)).toEqual(['owner-unreachable: one dead host']);
   });
 
   it('show an address conflict at the first poll, also to scripts', () => {
     const conflict = view(takenTwice(false));
-    expect([statusCode(conflict, 'free'), describeHealth(conflict).text]).toEqual([3, 'ADDRESS CONFLICT']);
+    expect([statusExitCode(conflict, 'free'), describeHealth(conflict).text]).toEqual([
+      3,
+      'ADDRESS CONFLICT',
+    ]);
   });
 
   it('wait for a report of the old owner before they call a new one a conflict', () => {
     const [, , owner] = mesh(3, {}, 1000);
     const [first, second] = removedAlive(2000);
     const during = view([first, second, owner] as HostState[], 2000, view(mesh(3), 1000));
-    expect(findingsOf(during)).toEqual([]);
+    expect(collectFindings(during)).toEqual([]);
     const after = view(removedAlive(3000), 3000, during);
-    expect(findingsOf(after).map(({ severity, id }) => `${severity} ${id}`)).toEqual([
+    expect(collectFindings(after).map(({ severity, id }) => `${severity} ${id}`)).toEqual([
       'critical ring-divergence',
     ]);
   });
 
   it('never offer to reset the owner whose newest data did not reach the others', () => {
-    const findings = findingsOf(series(lagging, 0, 45_000));
+    const findings = collectFindings(series(lagging, 0, 45_000));
     expect(findings.map(({ fix, peers }) => ({ fix, peers }))).toEqual([
       { fix: { kind: 'restart-peer', target: address(1) }, peers: [address(1), address(2)] },
     ]);
@@ -723,11 +726,11 @@ describe('findings', () => {
     const given = { ipam: { entries: taken(5, 4, 0) } };
     const known = (...ids: number[]) => Object.fromEntries(ids.map((id) => [id, given]));
     const fixes = [known(0), known(0, 1, 2, 3)].map(
-      (over) => findingsOf(series((at) => mesh(5, over, at), 1000, 3000))[0]?.fix,
+      (over) => collectFindings(series((at) => mesh(5, over, at), 1000, 3000))[0]?.fix,
     );
     expect(fixes).toEqual([undefined, { kind: 'wipe-peer', target: address(4) }]);
     // Two sides that both removed a peer differ for good.
-    const findings = findingsOf(series((at) => takenTwice(true, [104, 106], at), 0, 45_000));
+    const findings = collectFindings(series((at) => takenTwice(true, [104, 106], at), 0, 45_000));
     expect(findings[0]?.fix).toEqual({ kind: 'wipe-peer', target: address(3) });
   });
 
@@ -740,7 +743,7 @@ describe('findings', () => {
       });
       const behind = version(Math.max(0, round - 1));
       built = view(mesh(3, { 0: version(round), 1: behind, 2: behind }, at), at, built);
-      expect(findingsOf(built)).toEqual([]);
+      expect(collectFindings(built)).toEqual([]);
     }
   });
 });
@@ -768,7 +771,7 @@ describe('the state of a peer', () => {
     const [first, second, third] = hosts(3, { 2: stoppedHost }) as [HostState, HostState, HostState];
     const built = view([first, second, third]);
     expect(built.peers[2]?.state).toBe('garbled');
-    expect(statusCode(built, 'free')).not.toBe(0);
+    expect(statusExitCode(built, 'free')).not.toBe(0);
     // The host was read before weave started.
     const started = { ...third, poll: third.poll && { ...third.poll, at: 2000 }, since: 2000 };
     expect(view([first, second, started], 2000).peers[2]?.state).toBe('ready');
@@ -846,7 +849,7 @@ it('builds a view from any reports, with findings about known peers only', () =>
         });
         const built = view(hosts, at, before);
         expect({ ...view(hosts, at, before), memory: null }).toEqual({ ...built, memory: null });
-        for (const { peers } of findingsOf(built)) {
+        for (const { peers } of collectFindings(built)) {
           for (const peer of peers) expect(all(4)).toContain(peer);
           expect(new Set(peers).size).toBe(peers.length);
         }

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
-import { statusCode } from '../../source/cli/exit-code.ts';
+import { statusExitCode } from '../../source/cli/exit-code.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import { statusDocument } from '../../source/findings/status-document.ts';
 import { statusSchema } from '../../source/findings/status-schema.ts';
@@ -132,13 +132,13 @@ it.each<readonly [number, string, readonly HostState[]]>([
     healthy.map((host, index) => (index === 0 ? watch(host.peer.address, garbled) : host)),
   ],
 ])('the exit code of status is %i if %s', (code, _, hosts) => {
-  expect(statusCode(buildView('c', hosts, { now: 1000 }), 'free')).toBe(code);
+  expect(statusExitCode(buildView('c', hosts, { now: 1000 }), 'free')).toBe(code);
 });
 
 it('the exit code of status is 3 for an unfinished change, but not for a running one', () => {
   const view = buildView('c', healthy, { now: 1000 });
   const codes = (['held', 'unknown', 'left-behind', 'unreadable'] as const).map((lock) =>
-    statusCode(view, lock),
+    statusExitCode(view, lock),
   );
   expect(codes).toEqual([0, 0, 3, 3]);
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { statusCode } from '../../source/cli/exit-code.ts';
+import { statusExitCode } from '../../source/cli/exit-code.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView } from '../../source/cluster/cluster-view.ts';
-import { findingsOf } from '../../source/findings/index.ts';
+import { collectFindings } from '../../source/findings/index.ts';
 import type { HostState } from '../../source/host/host-state.ts';
 import { silent, traceFolders, traceWatches, watch } from '../support/watches.ts';
 
@@ -41,9 +41,9 @@ const summary = (view: ClusterView): readonly string[] => {
   const election = ipam.quorum === null ? '' : ` ${ipam.known}/${ipam.quorum}`;
   const groups = mesh.cliques.map((clique) => clique.map(nameOf).join(' ')).join(' | ');
   return [
-    `exit ${statusCode(view, 'free')}, IPAM ${ipam.phase}${election}, groups ${groups}`,
+    `exit ${statusExitCode(view, 'free')}, IPAM ${ipam.phase}${election}, groups ${groups}`,
     ...view.peers.map(({ id, state, ipam: { share } }) => `${nameOf(id)} ${state} ${fraction(share)}`),
-    ...findingsOf(view).map(({ severity, id, title }) => `${severity} ${id}: ${title}`),
+    ...collectFindings(view).map(({ severity, id, title }) => `${severity} ${id}: ${title}`),
   ].map((line) => `  ${line}`);
 };
 
@@ -54,7 +54,7 @@ describe('recordings of a real cluster', () => {
   });
 
   it.each(recordings)('$folder: give no new alarm if any peers are silent', ({ hosts }) => {
-    const allowed = new Set([...findingsOf(view(hosts)).map(({ id }) => id), 'unseen']);
+    const allowed = new Set([...collectFindings(view(hosts)).map(({ id }) => id), 'unseen']);
     // If only peers answer that nobody primed, the cluster looks not primed.
     if (allowed.has('awaiting-consensus')) allowed.add('not-primed');
     // If nobody tells what a dead peer owns, the links to it are the finding.
@@ -63,7 +63,7 @@ describe('recordings of a real cluster', () => {
       const some = hosts.map((host, index) =>
         answering & (1 << index) ? host : watch(host.peer.address, silent()),
       );
-      expect(findingsOf(view(some)).filter(({ id }) => !allowed.has(id))).toEqual([]);
+      expect(collectFindings(view(some)).filter(({ id }) => !allowed.has(id))).toEqual([]);
     }
   });
 });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { statusCode } from '../../source/cli/exit-code.ts';
+import { statusExitCode } from '../../source/cli/exit-code.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
-import { describeQuorum } from '../../source/cluster/describe/describe.ts';
-import { allocate, takeOver } from '../../source/demo/world/ipam.ts';
+import { describeQuorum } from '../../source/cluster/describe/peer-status.ts';
+import { allocate, takeOverAddresses } from '../../source/demo/world/ipam.ts';
 import { viewChanges } from '../../source/findings/events.ts';
-import { describeHealth, findingsOf, followFindings } from '../../source/findings/index.ts';
-import { gossipTime } from '../../source/weave/gossip.ts';
+import { collectFindings, describeHealth, trackFindingTimes } from '../../source/findings/index.ts';
+import { maxGossipTime } from '../../source/weave/gossip.ts';
 import { ids } from '../demo/world/build.ts';
 import { hosts } from '../support/host-mesh.ts';
 import { failed, live } from '../support/mesh.ts';
@@ -25,7 +25,7 @@ describe('a host in another cluster', () => {
     bench.create(['h4', 'h5']).world.heal();
     bench.pass(600);
     if (!isKnown) bench.config.delete('h5');
-    expect(findingsOf(bench.view()).map((one) => [one.title, one.fix])).toEqual([[title, undefined]]);
+    expect(collectFindings(bench.view()).map((one) => [one.title, one.fix])).toEqual([[title, undefined]]);
     for (const kind of ['wipe-peer', 'align', 'remove-peer', 'reclaim-peer', 'add-peer'] as const)
       expect(bench.plan(kind, 'h4')).toMatch(/^h4 .* is in another cluster/);
     expect(bench.plan('align', 'h1')).not.toMatch(/(on|to) h4/);
@@ -49,14 +49,14 @@ it.each(ids(4))('offers to reset a peer that made a cluster of its own, after %s
   const rest = ids(4).filter((id) => id !== gone);
   bench.world.wipe(gone);
   bench.config.delete(gone);
-  takeOver(bench.world, bench.weaver(rest[0] ?? ''), gone);
+  takeOverAddresses(bench.world, bench.weaver(rest[0] ?? ''), gone);
   for (const id of rest) bench.lists.set(id, [...rest, 'h5'].map(host).join(' '));
   bench.world.cut(rest, ['h5']);
   bench.create(['h5']).world.heal();
   bench.pass(600);
-  expect(findingsOf(bench.view())[0]?.blocked).toContain('PEERS on h5 names no other peer');
+  expect(collectFindings(bench.view())[0]?.blocked).toContain('PEERS on h5 names no other peer');
   bench.lists.set('h5', [...rest, 'h5'].map(host).join(' '));
-  expect(findingsOf(bench.view())[0]).toMatchObject({
+  expect(collectFindings(bench.view())[0]).toMatchObject({
     title: `2 clusters: ${rest.join(' ')} | h5`,
     fix: { kind: 'wipe-peer', target: host('h5') },
   });
@@ -75,7 +75,7 @@ it.each([
     if (stopped.includes(id)) bench.world.wipe(id);
   }
   bench.pass(10);
-  expect([describeQuorum(bench.view()).text, statusCode(bench.view(), 'free')]).toEqual([text, code]);
+  expect([describeQuorum(bench.view()).text, statusExitCode(bench.view(), 'free')]).toEqual([text, code]);
 });
 
 it('counts no peer as linked that weave only still lists', () => {
@@ -90,7 +90,9 @@ it('counts no peer as linked that weave only still lists', () => {
 });
 
 it('gives gossip more time where a round does not reach everybody', () => {
-  expect([1, 2, 6, 7, 12, 100].map((peers) => gossipTime(peers) / 1000)).toEqual([40, 40, 40, 100, 100, 130]);
+  expect([1, 2, 6, 7, 12, 100].map((peers) => maxGossipTime(peers) / 1000)).toEqual([
+    40, 40, 40, 100, 100, 130,
+  ]);
 });
 
 it('finds nothing in 12 busy peers for five minutes, with an add in the middle', () => {
@@ -109,11 +111,11 @@ it('finds nothing in 12 busy peers for five minutes, with an add in the middle',
     allocate(bench.world, bench.weaver(`h${1 + (turn % (turn < 64 ? 12 : 13))}`));
     bench.pass(3);
     const view = bench.view();
-    for (const { title } of findingsOf(view)) found.add(title);
+    for (const { title } of collectFindings(view)) found.add(title);
     longestLag = Math.max(longestLag, bench.world.now - Math.min(...view.memory.differences.values()));
   }
   expect([...found]).toEqual([]);
-  expect(longestLag).toBeGreaterThan(gossipTime(6));
+  expect(longestLag).toBeGreaterThan(maxGossipTime(6));
 });
 
 it('says only that there is no cluster yet, also if a host was reset before', () => {
@@ -134,9 +136,9 @@ describe('over time', () => {
   it('a finding is as old as its cause', () => {
     const bench = clusterOf(3);
     eventsOf(bench, () => bench.lists.set('h2', host('h1')));
-    const found = followFindings(bench.view());
+    const found = trackFindingTimes(bench.view());
     bench.pass(14);
-    expect([...followFindings(bench.view(), found)]).toEqual([
+    expect([...trackFindingTimes(bench.view(), found)]).toEqual([
       ['PEERS differs on h2', bench.world.now - 14_000],
     ]);
   });
@@ -195,7 +197,7 @@ describe('over time', () => {
 it('takes the quorum for right that the unit chose by consensus=N', () => {
   const ipam = { entries: [], paxos: { elector: true, known: 1, quorum: 3 } };
   const foundWith = (unitVariables: Record<string, string>) =>
-    findingsOf(
+    collectFindings(
       buildView('c', hosts(3, { 0: { start: startFacts({ unitVariables }) } }, [], { 0: { ipam } }), {
         now: 1000,
       }),
@@ -207,7 +209,7 @@ it('takes the quorum for right that the unit chose by consensus=N', () => {
 it('offers no start that a check blocks, and says why', () => {
   const bench = clusterOf(3);
   const docker = { version: '28.0.1', oldestApi: '1.24' };
-  const offer = () => findingsOf(bench.view()).find(({ id }) => id === 'launched-by-hand');
+  const offer = () => collectFindings(bench.view()).find(({ id }) => id === 'launched-by-hand');
   bench.facts.set('h3', { unit: unitOf({ active: 'inactive' }), start: startFacts({ docker }) });
   expect(offer()?.fix).toBeUndefined();
   expect(offer()?.blocked).toContain("can't start with Docker 28.0.1 on h3");
@@ -221,7 +223,7 @@ it.each([
   const cut = { 0: { connections: [live(1), failed(2, 'timeout', 'dial: timeout')] } };
   const view = buildView('c', hosts(3, { 1: { unit: unitOf(unit) } }, [], cut), { now: 1000 });
   expect(
-    findingsOf(view)
+    collectFindings(view)
       .slice(0, 2)
       .map(({ id }) => id),
   ).toEqual(['tcp-timeout', latent]);

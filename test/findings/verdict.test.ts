@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { onceSettled } from '../../source/cli/differences.ts';
-import { statusCode } from '../../source/cli/exit-code.ts';
+import { compareUntilSettled } from '../../source/cli/differences.ts';
+import { statusExitCode } from '../../source/cli/exit-code.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView, RunningChange } from '../../source/cluster/cluster-view.ts';
 import { describeJoining } from '../../source/cluster/members/joining.ts';
 import { allocate } from '../../source/demo/world/ipam.ts';
 import { viewChanges } from '../../source/findings/events.ts';
 import { remedyLines } from '../../source/findings/finding.ts';
-import { describeHealth, findingsOf } from '../../source/findings/index.ts';
+import { collectFindings, describeHealth } from '../../source/findings/index.ts';
 import type { HostFacts } from '../../source/host/host-facts.ts';
 import type { HostState } from '../../source/host/host-state.ts';
 import type { Connection } from '../../source/weave/peer-report.ts';
@@ -23,7 +23,7 @@ const view = (given: readonly HostState[], previous?: ClusterView, change: Runni
 /** The degraded peers, then each finding. */
 const verdict = (built: ClusterView): readonly string[] => [
   built.peers.flatMap(({ state, nickname }) => (state === 'degraded' ? (nickname ?? '') : [])).join(' '),
-  ...findingsOf(built).map(({ severity, title }) => `${severity}: ${title}`),
+  ...collectFindings(built).map(({ severity, title }) => `${severity}: ${title}`),
 ];
 
 /** Reports whose links are established, except where `rowOf` has another row; null is no row. */
@@ -181,15 +181,23 @@ describe('a single look', () => {
     ],
   ])('%s', (_, given, expected) => {
     const built = view(given);
-    expect([verdict(built), contradictionIn(built), statusCode(built, 'free')]).toEqual([expected, null, 3]);
+    expect([verdict(built), contradictionIn(built), statusExitCode(built, 'free')]).toEqual([
+      expected,
+      null,
+      3,
+    ]);
   });
 
   it('blames fresh hosts with a wrong password, not the primed peer that they try to join', () => {
     const built = view(joiningInVain());
-    const findings = findingsOf(built);
+    const findings = collectFindings(built);
     expect(built.peers.map(({ drift }) => drift.includes('encryption'))).toEqual([false, true, true]);
     expect(findings[0]).toMatchObject({ id: 'password-mismatch', peers: [address(1), address(2)] });
-    expect(findings.filter(({ id, cure }) => id === 'other-cluster' || cure?.kind === 'align')).toEqual([]);
+    expect(
+      findings.filter(
+        ({ id, suggestedChange }) => id === 'other-cluster' || suggestedChange?.kind === 'align',
+      ),
+    ).toEqual([]);
   });
 
   it('sees no split in the old report of a peer that started before the others', () => {
@@ -209,7 +217,7 @@ describe('a single look', () => {
   });
 
   it('names the clone with fewer links, and gives each command a line', () => {
-    const [finding] = findingsOf(view(mesh(3, { 0: { name: name(2), connections: [] } })));
+    const [finding] = collectFindings(view(mesh(3, { 0: { name: name(2), connections: [] } })));
     expect(finding && remedyLines(finding, finding.remedy)).toEqual([
       'Stop weave on a, run this there, then start it:',
       expect.stringMatching(/^ {2}rm -f [^;]*$/),
@@ -232,7 +240,7 @@ describe('second by second', () => {
     const bench = clusterOf(5);
     bench.world.blockUdp('h4', true);
     const views = follow(bench, 150);
-    expect(views.flatMap(findingsOf).filter(({ title }) => !title.includes('h4'))).toEqual([]);
+    expect(views.flatMap(collectFindings).filter(({ title }) => !title.includes('h4'))).toEqual([]);
     expect(views.map(verdict).at(-1)).toEqual(['h4', 'warning: UDP is blocked on h4']);
   });
 
@@ -280,7 +288,7 @@ describe('a running change', () => {
     ['a restart', 'restart-peer', byHand, 'Weave was started by hand on a'],
   ])('neither hides nor solves a finding before it has done anything: %s', (_, kind, given, title) => {
     const change = { kind, target: address(0) };
-    expect(findingsOf(view(given, undefined, change)).map((one) => one.title)).toEqual([title]);
+    expect(collectFindings(view(given, undefined, change)).map((one) => one.title)).toEqual([title]);
     expect(eventsOf([given, null], [given, change]).flat()).toEqual([]);
   });
 
@@ -314,5 +322,5 @@ it.each([
 ])('compares a rehearsal copy that %s', async (_, answers: string[][], expected) => {
   const left = [...answers];
   const compare = async () => left.shift() ?? ['asked too often'];
-  expect([await onceSettled(compare, async () => {}), left]).toEqual([expected, []]);
+  expect([await compareUntilSettled(compare, async () => {}), left]).toEqual([expected, []]);
 });

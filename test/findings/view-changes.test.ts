@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { buildView } from '../../source/cluster/build-view.ts';
 import { viewChanges } from '../../source/findings/events.ts';
-import { findingsOf } from '../../source/findings/index.ts';
+import { collectFindings } from '../../source/findings/index.ts';
 import type { HostState } from '../../source/host/host-state.ts';
 import { bareHost, down, hosts as readHosts } from '../support/host-mesh.ts';
 import { address, failed, live, mesh, type Over, others } from '../support/mesh.ts';
@@ -180,7 +180,7 @@ it('does not repeat a finding that more or fewer peers report', () => {
       returned: [{ ...mark, seenBy, isMember: false, isStale: true }],
     };
   };
-  expect(findingsOf(about('10.0.0.3'))).toMatchObject([{ peers: ['10.0.0.3'] }]);
+  expect(collectFindings(about('10.0.0.3'))).toMatchObject([{ peers: ['10.0.0.3'] }]);
   expect(viewChanges(about('10.0.0.3'), about('10.0.0.3', '10.0.0.1'))).toEqual([]);
   expect(viewChanges(about('10.0.0.3', '10.0.0.1'), about('10.0.0.3'))).toEqual([]);
 });

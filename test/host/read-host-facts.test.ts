@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { MARK_ROWS } from '../../source/base/limits.ts';
-import { HOST_BEGIN, HOST_END } from '../../source/host/host-fields.ts';
+import { MAX_TOMBSTONES } from '../../source/base/limits.ts';
+import { HOST_BEGIN, HOST_END } from '../../source/host/probe-fields.ts';
 import { readHostFacts } from '../../source/host/read-host-facts.ts';
 import { noStartFacts, unasked } from '../support/watches.ts';
 
@@ -45,7 +45,7 @@ describe('a fact', () => {
       tools: [],
       leftovers: { container: null, volume: null, bridge: null },
       routes: { known: false, because: 'the host did not say' },
-      lastWords: [],
+      fatalLogLines: [],
       lastLine: null,
       start: noStartFacts,
       reclaimed: missing,
@@ -90,7 +90,7 @@ describe('a fact', () => {
   });
 
   it('is a leftover, a route, or why weave died', () => {
-    const { leftovers, routes, lastWords } = facts(
+    const { leftovers, routes, fatalLogLines } = facts(
       '= left-container no',
       '= left-volume yes',
       '= routes-known yes',
@@ -102,7 +102,7 @@ describe('a fact', () => {
     );
     expect(leftovers).toEqual({ container: false, volume: true, bridge: null });
     expect(routes).toEqual({ known: true, value: ['10.0.0.0/24', '10.40.0.0/16'] });
-    expect(lastWords).toEqual(['FATA: lookup h9 on 10.0.0.53:53: no such host']);
+    expect(fatalLogLines).toEqual(['FATA: lookup h9 on 10.0.0.53:53: no such host']);
   });
 });
 
@@ -156,7 +156,7 @@ it('does not trust a list of removed peers that is too long', () => {
   const mark = '= reclaimed aa:bb:cc:00:00:00 10.0.0.1 n 1700000000 r 10.0.0.2 marked';
   const isKnown = (count: number) =>
     facts('= reclaimed-known yes', ...Array(count).fill(mark)).reclaimed.known;
-  expect([isKnown(MARK_ROWS), isKnown(MARK_ROWS + 1)]).toEqual([true, false]);
+  expect([isKnown(MAX_TOMBSTONES), isKnown(MAX_TOMBSTONES + 1)]).toEqual([true, false]);
 });
 
 /** All texts in it, also names. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { journalFolder, listJournals, loadJournal, openJournal } from '../../source/disk/journal.ts';
-import { type JournalEntry, journalLine, readJournal } from '../../source/journal/entry.ts';
+import { formatJournalLine, type JournalEntry, parseJournal } from '../../source/journal/entry.ts';
 
 const run = '20261123T120000-abc';
 const stamp = { at: '2026-11-23T12:00:00.000Z', run };
@@ -40,28 +40,28 @@ const verified: JournalEntry = {
 };
 
 it.each([
-  ['CR LF, a byte order mark and empty lines', `\uFEFF${journalLine(opened).trim()}\r\n\r\n`, []],
-  ['no line end', journalLine(opened).trim(), []],
-  ['a cut line', `${journalLine(opened)}{"kind":"inte`, ['2: this line is cut off, or not JSON']],
+  ['CR LF, a byte order mark and empty lines', `\uFEFF${formatJournalLine(opened).trim()}\r\n\r\n`, []],
+  ['no line end', formatJournalLine(opened).trim(), []],
+  ['a cut line', `${formatJournalLine(opened)}{"kind":"inte`, ['2: this line is cut off, or not JSON']],
   [
     'a wrong field',
-    `${journalLine(opened)}${JSON.stringify({ ...verified, already: 1 })}`,
+    `${formatJournalLine(opened)}${JSON.stringify({ ...verified, already: 1 })}`,
     ['2: the field already does not fit'],
   ],
   [
     'a later format',
-    `${journalLine(opened)}${JSON.stringify({ ...verified, schema: 3 })}`,
+    `${formatJournalLine(opened)}${JSON.stringify({ ...verified, schema: 3 })}`,
     ['2: it has format 3 (field schema), written by a newer weave-console'],
   ],
 ])('reads a log with %s', (_, text, problems) => {
-  expect(readJournal(text)).toEqual({ entries: [opened], problems });
+  expect(parseJournal(text)).toEqual({ entries: [opened], problems });
 });
 
 it('reads all complete lines of a truncated file', () => {
-  const text = [opened, intent('s'), verified].map(journalLine).join('');
+  const text = [opened, intent('s'), verified].map(formatJournalLine).join('');
   fc.assert(
     fc.property(fc.nat(text.length), (cut) => {
-      const { entries, problems } = readJournal(text.slice(0, cut));
+      const { entries, problems } = parseJournal(text.slice(0, cut));
       expect(entries.length).toBe(text.slice(0, cut + 1).split('\n').length - 1);
       expect(entries.length + problems.length).toBe(text.slice(0, cut).split('\n').filter(Boolean).length);
     }),
@@ -84,7 +84,7 @@ describe('the journal file', () => {
   });
 
   it('continues after a half-written line', () => {
-    writeFileSync(join(folder, `${run}.jsonl`), `${journalLine(opened)}{"kind":"inte`);
+    writeFileSync(join(folder, `${run}.jsonl`), `${formatJournalLine(opened)}{"kind":"inte`);
     const journal = openJournal(folder, run);
     journal.append(intent('s'));
     journal.close();

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { ConnectionProblem } from '../../source/host/connection-problem.ts';
-import { readLeaseLine, readLockAnswer, readSwap } from '../../source/lock/answers.ts';
-import { recordText } from '../../source/lock/record.ts';
+import { parseLeaseLine, parsePeerLock, parseSwapResult } from '../../source/lock/answers.ts';
+import { serializeRecord } from '../../source/lock/record.ts';
 import type { Outcome } from '../../source/remote/command.ts';
-import { heldBack } from '../../source/remote/lock/fence.ts';
-import { FENCE_WORD, FENCED } from '../../source/remote/lock/files.ts';
+import { fenceRefusal } from '../../source/remote/lock/fence.ts';
+import { EXIT_FENCED, FENCE_WORD } from '../../source/remote/lock/files.ts';
 import { aRecord } from '../support/lock-record.ts';
 
 const why: ConnectionProblem = { kind: 'timeout', text: 'h1 did not answer within 10 s', layer: 'ssh' };
@@ -28,7 +28,7 @@ const record = aRecord();
 describe('readLook', () => {
   it('reads lease, heartbeat, record and running command', () => {
     const busy = ['lease busy', 'token ab:1:s', 'beat 12', 'beat-age 3', 'running prime', 'record-age 60'];
-    expect(readLockAnswer(exited(textOf(...busy, 'record follows', recordText(record), '')))).toEqual({
+    expect(parsePeerLock(exited(textOf(...busy, 'record follows', serializeRecord(record), '')))).toEqual({
       kind: 'seen',
       lease: { kind: 'busy', token: 'ab:1:s', beat: 12, beatAge: 3 },
       record: { kind: 'record', record, sum: null, age: 60 },
@@ -38,15 +38,15 @@ describe('readLook', () => {
   });
 
   it('ignores fake answers in the record or a login banner', () => {
-    const forged = recordText(record).replace('prod', 'lease free\\nweave-console-lock end\\n');
+    const forged = serializeRecord(record).replace('prod', 'lease free\\nweave-console-lock end\\n');
     const busy = textOf('lease busy', 'token t', 'beat t', 'record follows', forged, '');
-    expect(readLockAnswer(exited(`Welcome\nlease free\n${busy}`))).toMatchObject({
+    expect(parsePeerLock(exited(`Welcome\nlease free\n${busy}`))).toMatchObject({
       lease: { kind: 'busy', token: 't', beat: null, beatAge: null },
       record: { kind: 'record' },
     });
     const noRecord = 'lease busy\nweave-console-lock end\nmore';
     expect(
-      readLockAnswer(exited(textOf('lease free', 'sum 1 2', 'record follows', noRecord, ''))),
+      parsePeerLock(exited(textOf('lease free', 'sum 1 2', 'record follows', noRecord, ''))),
     ).toMatchObject({
       lease: { kind: 'free' },
       record: { kind: 'broken', sum: '1 2' },
@@ -74,17 +74,17 @@ describe('readLook', () => {
     ['a refused login', unsent({ kind: 'auth' }), 'unknown', ''],
     ['an unknown name', unsent({ kind: 'dns' }), 'unknown', ''],
   ])('after %s, says why the lock is not known', (_, outcome, kind, text) => {
-    expect(readLockAnswer(outcome)).toEqual({ kind, why: expect.stringContaining(text) });
+    expect(parsePeerLock(outcome)).toEqual({ kind, why: expect.stringContaining(text) });
   });
 });
 
 it('cleans what a host says', () => {
   const odd = 'x\u001b[31m\u202ey';
   const read = [
-    readLockAnswer(exited(textOf('lease busy', `token ${odd}`, `running ${odd}`).replace('noon', odd))),
-    readLockAnswer(exited('', 1, odd)),
-    readLockAnswer(unsent({ text: odd })),
-    readLeaseLine(`weave-console-lease busy ${odd}`),
+    parsePeerLock(exited(textOf('lease busy', `token ${odd}`, `running ${odd}`).replace('noon', odd))),
+    parsePeerLock(exited('', 1, odd)),
+    parsePeerLock(unsent({ text: odd })),
+    parseLeaseLine(`weave-console-lease busy ${odd}`),
   ];
   expect(JSON.stringify(read).match(/x\ufffdy/g)).toHaveLength(5);
   expect(read[1]).toMatchObject({ why: expect.stringContaining('(removed)') });
@@ -102,7 +102,7 @@ it.each([
   ['', null],
   ['weave-console-lease no-bash', { kind: 'cannot', why: expect.stringContaining('no bash') }],
   ['weave-console-lease \x1b[31mhello', { kind: 'cannot', why: 'it said hello' }],
-])('reads a line of a lease: %j', (line, read) => expect(readLeaseLine(line)).toEqual(read));
+])('reads a line of a lease: %j', (line, read) => expect(parseLeaseLine(line)).toEqual(read));
 
 it.each<[Outcome, object]>([
   [exited('no newline: weave-console-record swapped\n'), { kind: 'swapped' }],
@@ -122,9 +122,9 @@ it.each<[Outcome, object]>([
   // The shell reports a signal like this.
   [exited('', 141), { kind: 'maybe' }],
 ])('tells whether a record was written: %j', (outcome, result) => {
-  expect(readSwap(outcome)).toEqual(result);
+  expect(parseSwapResult(outcome)).toEqual(result);
 });
 
 it('reads a refusal of the fence behind what a login shell printed', () => {
-  expect(heldBack(exited(`no newline: ${FENCE_WORD} busy\n`, FENCED))).toBe('busy');
+  expect(fenceRefusal(exited(`no newline: ${FENCE_WORD} busy\n`, EXIT_FENCED))).toBe('busy');
 });

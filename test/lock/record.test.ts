@@ -3,13 +3,13 @@ import { describe, expect, it } from 'vitest';
 import { clean } from '../../source/base/text/clean.ts';
 import {
   boundedNotes,
+  formatStepPosition,
   type LockRecord,
   NOTES_LIMIT,
-  placeOf,
-  placeWords,
-  readRecord,
+  parseLockRecord,
   recordPrefix,
-  recordText,
+  serializeRecord,
+  stepPosition,
 } from '../../source/lock/record.ts';
 import { aRecord } from '../support/lock-record.ts';
 
@@ -49,7 +49,7 @@ const records = fc.record<LockRecord>({
 });
 
 const withNotes = (notes: object) =>
-  recordText(aRecord({ step: { index: 1, of: 2, id: 'launch', sent: 'this', notes: notes as never } }));
+  serializeRecord(aRecord({ step: { index: 1, of: 2, id: 'launch', sent: 'this', notes: notes as never } }));
 
 describe('the lock record', () => {
   // Scripts on the peers recognize our own record by its start, and other consoles read the rest.
@@ -58,7 +58,7 @@ describe('the lock record', () => {
       step: { index: 2, of: 5, id: 'launch', sent: 'this' },
       survivors: ['10.0.0.11'],
     });
-    expect(recordText(record)).toBe(
+    expect(serializeRecord(record)).toBe(
       '{"schema":2,"id":"ab12cd-lock","epoch":1,"session":"session-1","cluster":"prod","who":"anna@laptop",' +
         '"user":"ops","version":"1.0.0","procedure":"add-peer","target":"10.0.0.16","step":{"index":2,"of":5,"id":"launch","sent":"this"},' +
         '"reason":"OPS-7","startedAt":"2026-11-23T12:00:00Z","beat":0,"peers":["10.0.0.11","10.0.0.12","10.0.0.13"],' +
@@ -67,16 +67,16 @@ describe('the lock record', () => {
     const prefix = recordPrefix(record);
     expect(prefix).toBe('{"schema":2,"id":"ab12cd-lock","epoch":1,"session":"session-1",');
     for (const other of [{ id: 'ab12cd-lock2' }, { epoch: 11 }, { session: 'session-12' }])
-      expect(recordText(aRecord(other)).startsWith(prefix)).toBe(false);
+      expect(serializeRecord(aRecord(other)).startsWith(prefix)).toBe(false);
   });
 
   it('is one line that reads back as the same record', () => {
     fc.assert(
       fc.property(records, (record) => {
-        const text = recordText(record);
+        const text = serializeRecord(record);
         expect(text).not.toContain('\n');
         expect(text.startsWith(recordPrefix(record))).toBe(true);
-        expect(readRecord(`${text}\n`)).toEqual({ kind: 'record', record });
+        expect(parseLockRecord(`${text}\n`)).toEqual({ kind: 'record', record });
       }),
     );
   });
@@ -91,11 +91,10 @@ describe('the lock record', () => {
 
   it('has the step number that people see. Older records only have the one per host', () => {
     const step = { index: 4, of: 15, id: 'launch', sent: 'this' } as const;
-    expect([placeOf({ ...step, place: { index: 3, of: 5 } }), placeOf(step)].map(placeWords)).toEqual([
-      'step 3 of 5',
-      'step 4 of 15',
-    ]);
-    expect([0, 6].map((index) => placeWords({ index, of: 5 }))).toEqual(['', 'final check']);
+    expect(
+      [stepPosition({ ...step, place: { index: 3, of: 5 } }), stepPosition(step)].map(formatStepPosition),
+    ).toEqual(['step 3 of 5', 'step 4 of 15']);
+    expect([0, 6].map((index) => formatStepPosition({ index, of: 5 }))).toEqual(['', 'final check']);
   });
 
   it.each([
@@ -108,19 +107,19 @@ describe('the lock record', () => {
       'it has format 3 (field schema), written by a newer weave-console. Use that one to resume or unlock it',
     ],
     ['{"schema":1,"id":"x"}', 'its field id does not fit'],
-    [recordText(aRecord({ id: "it's; reboot" })), 'its field id does not fit'],
-    [recordText(aRecord({ peers: [] })), 'its field peers does not fit'],
+    [serializeRecord(aRecord({ id: "it's; reboot" })), 'its field id does not fit'],
+    [serializeRecord(aRecord({ peers: [] })), 'its field peers does not fit'],
     [withNotes({ 'x\u001b[31m': 5 }), 'its field step.notes.x does not fit'],
   ])('is broken: %j', (raw, why) => {
-    expect(readRecord(raw)).toMatchObject({ kind: 'broken', why });
+    expect(parseLockRecord(raw)).toMatchObject({ kind: 'broken', why });
   });
 
   it('is cleaned, and nothing in it throws', () => {
-    const raw = recordText(aRecord({ who: '\x1b[2Janna', reason: 'a\r\nb' }));
-    expect(readRecord(raw)).toMatchObject({ record: { who: 'anna', reason: 'a b' } });
+    const raw = serializeRecord(aRecord({ who: '\x1b[2Janna', reason: 'a\r\nb' }));
+    expect(parseLockRecord(raw)).toMatchObject({ record: { who: 'anna', reason: 'a b' } });
     fc.assert(
       fc.property(fc.oneof(fc.string(), fc.json()), (text) => {
-        expect(['record', 'broken']).toContain(readRecord(text).kind);
+        expect(['record', 'broken']).toContain(parseLockRecord(text).kind);
       }),
     );
   });

@@ -1,15 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import type { PeerLock } from '../../source/lock/answers.ts';
-import { consentToSurvivors, evidence, noTakeover, shownToTakeOver } from '../../source/lock/consent.ts';
-import { areEnough, decide, needed, voters } from '../../source/lock/votes.ts';
+import {
+  collectEvidence,
+  consentToSurvivors,
+  takeoverOffer,
+  validateTakeover,
+} from '../../source/lock/consent.ts';
+import { areEnoughVoters, decideLock, mergeVoters, requiredVoterCount } from '../../source/lock/votes.ts';
 import { aRecord, shows } from '../support/lock-record.ts';
 
-type Consent = Parameters<typeof decide>[2];
+type Consent = Parameters<typeof decideLock>[2];
 const peersOf = (count: number) => Array.from({ length: count }, (_, at) => `p${at + 1}`);
 const named = (peerLocks: readonly PeerLock[]) =>
   new Map(peerLocks.map((one, at) => [`p${at + 1}`, one] as const));
 const decideOn = (peerLocks: readonly PeerLock[], more: Partial<Consent> = {}) =>
-  decide(peersOf(peerLocks.length), named(peerLocks), {
+  decideLock(peersOf(peerLocks.length), named(peerLocks), {
     takeover: null,
     survivors: null,
     leaseTimeout: 10_000,
@@ -17,7 +22,7 @@ const decideOn = (peerLocks: readonly PeerLock[], more: Partial<Consent> = {}) =
     members: peersOf(peerLocks.length),
     ...more,
   });
-const shownOn = (peerLocks: readonly PeerLock[]) => shownToTakeOver(decideOn(peerLocks), named(peerLocks));
+const shownOn = (peerLocks: readonly PeerLock[]) => takeoverOffer(decideOn(peerLocks), named(peerLocks));
 
 const at = (id: string, sent: 'nothing' | 'earlier' | 'this', index = 1) => ({ index, of: 5, id, sent });
 const record = aRecord({ peers: peersOf(3) });
@@ -27,9 +32,9 @@ const { free, gone, unknown, left, held, broken } = shows;
 const all = (one: PeerLock): readonly PeerLock[] => [one, one, one];
 
 it('gives two consoles that each add a host never both enough votes', () => {
-  expect(voters(['p3', 'p1'], ['p2', 'p3'])).toEqual(['p1', 'p2', 'p3']);
+  expect(mergeVoters(['p3', 'p1'], ['p2', 'p3'])).toEqual(['p1', 'p2', 'p3']);
   const members = peersOf(4);
-  const enough = (peers: readonly string[]) => areEnough(peers, 3, { members, survivors: null });
+  const enough = (peers: readonly string[]) => areEnoughVoters(peers, 3, { members, survivors: null });
   expect([enough(['p1', 'p2', 'new']), enough(['p3', 'p4', 'other'])]).toEqual([false, false]);
   expect(enough(['p1', 'p2', 'p3'])).toBe(true);
 });
@@ -133,7 +138,8 @@ describe('a takeover', () => {
 
   it('needs the first six characters of the id and a reason', () => {
     if (shown === null) throw new Error('nothing was shown');
-    const say = (typed: string, reason: string) => noTakeover(shown, { typed, reason, cluster: 'prod' });
+    const say = (typed: string, reason: string) =>
+      validateTakeover(shown, { typed, reason, cluster: 'prod' });
     expect(say('ab12c', 'why')).toContain('(ab12cd)');
     expect(say('ab12cd', ' ')).toContain('reason');
     const consent = { locks: [{ id: 'ab12cd-lock', epoch: 2 }], broken: [] };
@@ -177,7 +183,8 @@ describe('a takeover', () => {
     const onSum = (sum?: string | null) => [broken(sum), free, free];
     const takeover = shownOn(onSum());
     if (takeover === null) throw new Error('nothing was shown');
-    const say = (typed: string) => noTakeover(takeover, { typed, reason: 'disk', cluster: 'prod' }) === null;
+    const say = (typed: string) =>
+      validateTakeover(takeover, { typed, reason: 'disk', cluster: 'prod' }) === null;
     expect([say('ab12cd'), say('prod')]).toEqual([false, true]);
     expect(decideOn(onSum(), { takeover })).toMatchObject({ kind: 'take' });
     for (const sum of ['another sum', null])
@@ -199,7 +206,7 @@ describe('continuing without a majority', () => {
     expect(agree([free, gone])).toEqual(survivors);
     expect(decideOn([free, gone], { survivors })).toMatchObject({ kind: 'take', need: 1 });
     expect(decideOn([gone, gone], { survivors })).toMatchObject({ kind: 'too-few' });
-    expect(needed(peersOf(5), { missing: ['p4', 'p5'] })).toBe(3);
+    expect(requiredVoterCount(peersOf(5), { missing: ['p4', 'p5'] })).toBe(3);
   });
 
   it.each([
@@ -223,7 +230,7 @@ describe('continuing without a majority', () => {
 it('shows lease, record, age and running command of each peer as evidence', () => {
   const none = { problem: null, lease: null, record: null, recordAge: null, running: null };
   const running = { ...left(begun), running: 'prime' } as PeerLock;
-  expect(evidence(peersOf(4), named([running, held(null), broken(), gone]))).toEqual([
+  expect(collectEvidence(peersOf(4), named([running, held(null), broken(), gone]))).toEqual([
     {
       ...none,
       peer: 'p1',

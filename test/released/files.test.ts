@@ -4,12 +4,12 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { buildProcedure } from '../../source/change/build-procedure.ts';
 import { resumeRun } from '../../source/change/engine/open-run.ts';
 import { type ChangeKind, procedures } from '../../source/change/procedures/index.ts';
-import { clusterFor, theCluster } from '../../source/cli/choose-cluster.ts';
+import { clusterForChange, loadCluster } from '../../source/cli/choose-cluster.ts';
 import { loadConfig, parseConfig } from '../../source/disk/config.ts';
 import { addHost } from '../../source/disk/save-config.ts';
 import { readTombstone } from '../../source/host/tombstone.ts';
-import { readJournal } from '../../source/journal/entry.ts';
-import { readRecord } from '../../source/lock/record.ts';
+import { parseJournal } from '../../source/journal/entry.ts';
+import { parseLockRecord } from '../../source/lock/record.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { temporaryFolder } from '../support/keys.ts';
 
@@ -35,14 +35,14 @@ describe.each(readdirSync(released))('what release %s stored', (release) => {
       .trim()
       .split('\n')
       .map((line) => JSON.parse(line));
-    expect(readJournal(log)).toEqual({ entries, problems: [] });
+    expect(parseJournal(log)).toEqual({ entries, problems: [] });
   });
 
   it.each(['add', 'remove-dead'])(
     'an unfinished %s resumes at its step, and sends nothing by itself',
     (change) => {
       const stored = text(`lock-${change}.json`);
-      const read = readRecord(stored);
+      const read = parseLockRecord(stored);
       if (read.kind !== 'record') throw new Error(JSON.stringify(read));
       const { record } = read;
       expect({ ...record, schema: 0 }).toMatchObject({ ...JSON.parse(stored), schema: 0 });
@@ -87,15 +87,15 @@ describe('format 1', () => {
   });
 
   it('a new cluster is made of the peers, without the spares', async () => {
-    const cluster = await theCluster({ color: false, config: join(format1, 'config/demo.json') });
-    const created = await clusterFor('bootstrap', [], cluster);
+    const cluster = await loadCluster({ color: false, config: join(format1, 'config/demo.json') });
+    const created = await clusterForChange('bootstrap', [], cluster);
     expect([cluster, created].map(({ inventory }) => inventory.hosts.length)).toEqual([7, 5]);
   });
 
   it('an unfinished sync copies from the host that it had chosen', () => {
     const stored = JSON.parse(readFileSync(join(format1, 'lock-add.json'), 'utf8'));
     const step = { index: 3, of: 9, id: 'file:h2', notes: { reference: ['h1', 'stamp'] } };
-    const read = readRecord(JSON.stringify({ ...stored, procedure: 'align', target: null, step }));
+    const read = parseLockRecord(JSON.stringify({ ...stored, procedure: 'align', target: null, step }));
     expect(read).toMatchObject({ record: { target: 'h1', step: { sent: 'this' } } });
   });
 });

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { type Command, commandLine, needsSudo } from '../../source/remote/command.ts';
+import { type Command, commandLine, sudoModeFor } from '../../source/remote/command.ts';
 import { readHostCommand, readLogCommand } from '../../source/remote/read-host.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 
@@ -19,10 +19,10 @@ it('uses sudo only if the command needs root and the account isn’t root', () =
   expect(commandLine(command(), { sudo: true })).toBe("sudo -n sh -c 'exit 0' test");
   expect(commandLine(command(), { sudo: false })).toBe("sh -c 'exit 0' test");
   expect(commandLine(command({ privileged: false }), { sudo: true })).toBe("sh -c 'exit 0' test");
-  expect(needsSudo({ user: 'ops', sudo: 'passwordless' })).toBe(true);
-  expect(needsSudo({ user: 'ops', sudo: 'prompt' })).toBe('password');
-  expect(needsSudo({ user: 'ops', sudo: 'never' })).toBe(false);
-  expect(needsSudo({ user: 'root', sudo: 'passwordless' })).toBe(false);
+  expect(sudoModeFor({ user: 'ops', sudo: 'passwordless' })).toBe(true);
+  expect(sudoModeFor({ user: 'ops', sudo: 'prompt' })).toBe('password');
+  expect(sudoModeFor({ user: 'ops', sudo: 'never' })).toBe(false);
+  expect(sudoModeFor({ user: 'root', sudo: 'passwordless' })).toBe(false);
 });
 
 it('brings any arguments through a real shell', () => {

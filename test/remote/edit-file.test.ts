@@ -1,16 +1,16 @@
 import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { Secret } from '../../source/base/text/secret.ts';
-import { type Command, commandLine, inputOf, sameCommand } from '../../source/remote/command.ts';
+import { type Command, commandLine, isSameCommand, revealInput } from '../../source/remote/command.ts';
 import {
   editExit,
-  editUnchanged,
+  fileUnchangedCodes,
   retireEnvironmentFile,
   writeEnvironmentFile,
   writeUnit,
 } from '../../source/remote/edit-file.ts';
 import { fence } from '../../source/remote/lock/fence.ts';
-import { FENCED } from '../../source/remote/lock/files.ts';
+import { EXIT_FENCED } from '../../source/remote/lock/files.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 
 // test/system/edit-file.test.ts runs the scripts.
@@ -34,9 +34,9 @@ describe('commands that edit files', () => {
       expect(line.endsWith(`' ${args}`)).toBe(true);
       for (const shown of [line, JSON.stringify(command), inspect(command, { depth: 9 })])
         expect(shown).not.toMatch(/aaaa|ä/);
-      expect(inputOf(command)).toBe(input);
+      expect(revealInput(command)).toBe(input);
       const fenced = fence(command, { runtimeDir: '/r', stateDir: '/s' }, { token: 't', prefix: 'p' });
-      expect(inputOf(fenced)).toBe(`t\np\n${input}`);
+      expect(revealInput(fenced)).toBe(`t\np\n${input}`);
     },
   );
 
@@ -50,17 +50,17 @@ describe('commands that edit files', () => {
 
   it('have exit codes of their own. After all but one, the file is unchanged', () => {
     const codes = Object.values(editExit);
-    expect(new Set([...codes, FENCED]).size).toBe(codes.length + 1);
-    expect(codes.filter((code) => !editUnchanged.includes(code))).toEqual([editExit.unsure]);
+    expect(new Set([...codes, EXIT_FENCED]).size).toBe(codes.length + 1);
+    expect(codes.filter((code) => !fileUnchangedCodes.includes(code))).toEqual([editExit.unsure]);
   });
 
   it('differ if only their input differs', () => {
     const [one, other] = [base, 'b'.repeat(64)].map((each) => retireEnvironmentFile(peer, each, 'r1'));
     if (one === undefined || other === undefined) throw new Error('no commands');
     const { input: _, ...without } = one;
-    expect(sameCommand(one, { ...one })).toBe(true);
+    expect(isSameCommand(one, { ...one })).toBe(true);
     for (const different of [other, without, { ...one, args: [...one.args, 'x'] }])
-      expect(sameCommand(one, different)).toBe(false);
+      expect(isSameCommand(one, different)).toBe(false);
   });
 });
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { Secret } from '../../source/base/text/secret.ts';
-import { type Command, commandLine, inputOf, type Outcome } from '../../source/remote/command.ts';
-import { fence, heldBack } from '../../source/remote/lock/fence.ts';
-import { leasePlaces } from '../../source/remote/lock/files.ts';
+import { type Command, commandLine, type Outcome, revealInput } from '../../source/remote/command.ts';
+import { fence, fenceRefusal } from '../../source/remote/lock/fence.ts';
+import { leasePaths } from '../../source/remote/lock/files.ts';
 import { leaseCommand } from '../../source/remote/lock/lease.ts';
 import { readLockCommand } from '../../source/remote/lock/read.ts';
 import { removeRecord, swapRecord } from '../../source/remote/lock/swap.ts';
@@ -53,7 +53,7 @@ it.each<[Command, args: string, input: string]>([
     expect(line).toMatch(/^sudo -n sh -c '/);
     expect(line.endsWith(`' ${args}`)).toBe(true);
     expect(line).not.toMatch(/TOKEN|PREFIX|NOTE|RECORD/);
-    expect(inputOf(command)).toBe(input);
+    expect(revealInput(command)).toBe(input);
   },
 );
 
@@ -62,7 +62,7 @@ it('never writes a record of two lines', () => {
   expect(() => swapRecord(folders, { token, expected, record: 'a\nb', note })).toThrow(RangeError);
 });
 
-it.each<[code: number, stdout: string, why: ReturnType<typeof heldBack>]>([
+it.each<[code: number, stdout: string, why: ReturnType<typeof fenceRefusal>]>([
   [73, 'weave-console-fence lease\n', 'lease'],
   [73, 'Welcome to h1\nweave-console-fence record\n', 'record'],
   [73, '', null],
@@ -70,7 +70,7 @@ it.each<[code: number, stdout: string, why: ReturnType<typeof heldBack>]>([
   [0, 'weave-console-fence lease\n', null],
 ])('tells a command that the fence blocked from one that exits with 73: %i %j', (code, stdout, why) => {
   const outcome: Outcome = { kind: 'exited', code, stdout, stderr: '', took: 1 };
-  expect(heldBack(outcome)).toBe(why);
+  expect(fenceRefusal(outcome)).toBe(why);
 });
 
 it.each([
@@ -83,5 +83,5 @@ it.each([
   ['/tmp', '/tmp/weave-console', '/tmp/weave-console.lock /tmp/lock'],
   ['/srv/mine', '/srv/mine', '/srv/mine/weave-console.lock'],
 ])('with runtimeDir %s the lease is in %s, and where other releases look', (runtimeDir, folder, others) => {
-  expect(leasePlaces(runtimeDir)).toEqual({ folder, others: others.split(' ') });
+  expect(leasePaths(runtimeDir)).toEqual({ folder, others: others.split(' ') });
 });

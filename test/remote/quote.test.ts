@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { forCsh, quote } from '../../source/remote/quote.ts';
+import { escapeForCsh, quote } from '../../source/remote/quote.ts';
 import { skipWithout } from '../support/requirements.ts';
 
 it.each([
@@ -27,7 +27,7 @@ it('refuses NUL, which no argument can contain', () => {
 it.for([
   ['sh', quote],
   ['fish', quote],
-  ['tcsh', (word: string) => forCsh(quote(word))],
+  ['tcsh', (word: string) => escapeForCsh(quote(word))],
 ] as const)('a real %s reads back the same bytes', ([shell, written], context) => {
   if (shell !== 'sh') skipWithout(context, shell);
   const text = fc.string({ unit: 'binary' }).filter((made) => !/[\0\p{Cs}]/u.test(made));

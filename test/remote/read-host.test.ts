@@ -340,13 +340,13 @@ esac`,
     expect(facts).toMatchObject({
       leftovers: { container: false, volume: true, bridge: false },
       routes: { known: true, value: ['10.32.0.0/24'] },
-      lastWords: [
+      fatalLogLines: [
         'ERROR: Default --ipalloc-range 10.32.0.0/12 overlaps with existing route on host.',
         'FATA: 2026/11/22 lookup h9 on 10.0.0.53:53: no such host',
       ],
     });
     expect(facts.stdout).not.toContain('hunter2');
-    expect(read({ stubs: stubs({ ...others, docker: docker(0) }) }).lastWords).toEqual([]);
+    expect(read({ stubs: stubs({ ...others, docker: docker(0) }) }).fatalLogLines).toEqual([]);
   });
 
   it('reads only the routes while weave runs', () => {

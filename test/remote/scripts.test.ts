@@ -1,15 +1,26 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { HOST_BEGIN, HOST_END } from '../../source/host/host-fields.ts';
+import { HOST_BEGIN, HOST_END } from '../../source/host/probe-fields.ts';
 import { assembleScript } from '../../source/remote/assemble-script.ts';
 import { BYTES_FOLLOW } from '../../source/remote/command.ts';
 import { editExit } from '../../source/remote/edit-file.ts';
-import { FENCE_WORD, FENCED, LEASE_WORD, LOCK_WORD, RECORD_WORD } from '../../source/remote/lock/files.ts';
+import {
+  EXIT_FENCED,
+  FENCE_WORD,
+  LEASE_WORD,
+  LOCK_WORD,
+  RECORD_WORD,
+} from '../../source/remote/lock/files.ts';
 import { scripts } from '../../source/remote/scripts.ts';
-import { marksConflict, marksUnwritten, peerInSight, rmpeerNotRun } from '../../source/remote/tombstones.ts';
-import { leftAsItWas, loadImages, previewDownload } from '../../source/remote/upgrade.ts';
-import { weaveRunsThere, wouldRestart } from '../../source/remote/weave.ts';
-import { NAME_ALIAS } from '../../source/weave/readable-variables.ts';
+import {
+  EXIT_PEER_MAY_BE_ALIVE,
+  EXIT_TOMBSTONE_CONFLICT,
+  EXIT_TOMBSTONES_UNWRITTEN,
+  rmpeerNotRunCodes,
+} from '../../source/remote/tombstones.ts';
+import { EXIT_HOST_UNCHANGED, loadImages, previewDownload } from '../../source/remote/upgrade.ts';
+import { EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART } from '../../source/remote/weave.ts';
+import { NAME_ALIAS } from '../../source/weave/harmless-patterns.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 
 const filesIn = (folder: string, pattern: RegExp): string[] =>
@@ -49,22 +60,22 @@ describe('TypeScript and the scripts agree', () => {
   it.each<[keyof typeof scripts, string]>([
     ['probe', `'${HOST_BEGIN}' "$output" '${HOST_END}'`],
     ['probe', `"${NAME_ALIAS}%d"`],
-    ['lockFence', `echo "${FENCE_WORD} $1"; exit ${FENCED};`],
+    ['lockFence', `echo "${FENCE_WORD} $1"; exit ${EXIT_FENCED};`],
     ['lockLeaseLaunch', `printf "${LEASE_WORD} %s`],
     ['lockLeaseLaunch', `echo ${LEASE_WORD} no-bash`],
     ['lockRead', `emit ${LOCK_WORD} 1`],
     ['lockRead', `emit ${LOCK_WORD} end`],
     ['lockSwap', `echo "${RECORD_WORD} $1"`],
-    ['weaveReset', `exit ${wouldRestart};`],
-    ['weaveWipe', `exit ${weaveRunsThere}\n`],
-    ['weaveRmpeer', `exit ${peerInSight}\n`],
-    ['weaveRmpeer', `case $code in ${rmpeerNotRun.join(' | ')}) exit 1`],
-    ['tombstoneAdd', `fail() { abort ${marksUnwritten} `],
-    ['tombstoneAdd', `conflict() { abort ${marksConflict} `],
-    ['scriptPlace', `exit ${leftAsItWas};`],
+    ['weaveReset', `exit ${EXIT_WOULD_RESTART};`],
+    ['weaveWipe', `exit ${EXIT_WEAVE_MAY_RUN}\n`],
+    ['weaveRmpeer', `exit ${EXIT_PEER_MAY_BE_ALIVE}\n`],
+    ['weaveRmpeer', `case $code in ${rmpeerNotRunCodes.join(' | ')}) exit 1`],
+    ['tombstoneAdd', `fail() { abort ${EXIT_TOMBSTONES_UNWRITTEN} `],
+    ['tombstoneAdd', `conflict() { abort ${EXIT_TOMBSTONE_CONFLICT} `],
+    ['scriptPlace', `exit ${EXIT_HOST_UNCHANGED};`],
     ['scriptPlace', download.script.replace(/.*exec (.*)"\$1"/, '$1')],
-    ['imagesPull', `exit ${leftAsItWas};`],
-    ['imagesLoad', `exit ${leftAsItWas}\n`],
+    ['imagesPull', `exit ${EXIT_HOST_UNCHANGED};`],
+    ['imagesLoad', `exit ${EXIT_HOST_UNCHANGED}\n`],
     ['imagesLoad', `"timeout ${copySeconds}"`],
     ['imagesSend', `echo ${BYTES_FOLLOW} `],
   ])('%s has %j', (name, text) => expect(scripts[name]).toContain(text));

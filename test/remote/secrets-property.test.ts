@@ -4,8 +4,8 @@ import { Secret } from '../../source/base/text/secret.ts';
 import { printed } from '../../source/change/history/entries.ts';
 import { seededRandom } from '../../source/demo/world/random.ts';
 import { fileDiff } from '../../source/host/files/file-diff.ts';
-import { environmentParts, type FilePart, unitParts } from '../../source/host/files/redaction.ts';
-import { inputOf } from '../../source/remote/command.ts';
+import { type FilePart, redactEnvironmentFile, redactUnit } from '../../source/host/files/redaction.ts';
+import { revealInput } from '../../source/remote/command.ts';
 import { readHostCommand } from '../../source/remote/read-host.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { LINES, leaksIn, type Planted, plantIn, SECRET_SEED } from '../support/planted-secrets.ts';
@@ -40,7 +40,7 @@ const look = (
   const { stdout } = host.run({
     ...command,
     script: edit(command.script),
-    input: new Secret(edit(inputOf(command))),
+    input: new Secret(edit(revealInput(command))),
   });
   expect(stdout).toMatch(/^= unit-line /m);
   expect(stdout).toMatch(/^= environment /m);
@@ -66,7 +66,7 @@ describe(`a secret at any position of a line (seed ${SECRET_SEED})`, { timeout: 
   );
 
   it('is in no diff', () => {
-    const places = { file: diffs(environment, environmentParts), unit: diffs(unit, unitParts) };
+    const places = { file: diffs(environment, redactEnvironmentFile), unit: diffs(unit, redactUnit) };
     expect(leaksIn(places, [...environment, ...unit])).toEqual([]);
   });
 
@@ -92,7 +92,7 @@ describe('the search finds a planted leak', { timeout: 60_000 }, () => {
 
   it('in a diff that shows comments', () => {
     const leaky = (text: string) =>
-      unitParts(text).map((part) => (part.sets === null ? { ...part, shown: part.text } : part));
+      redactUnit(text).map((part) => (part.sets === null ? { ...part, shown: part.text } : part));
     expect(leaksIn({ unit: diffs(unit, leaky) }, unit)).not.toEqual([]);
   });
 });

@@ -13,16 +13,16 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Secret } from '../../source/base/text/secret.ts';
 import { readHostFacts } from '../../source/host/read-host-facts.ts';
 import { readTombstone } from '../../source/host/tombstone.ts';
-import { type Command, commandLine, inputOf } from '../../source/remote/command.ts';
+import { type Command, commandLine, revealInput } from '../../source/remote/command.ts';
 import { writeEnvironmentFile } from '../../source/remote/edit-file.ts';
 import { readHostCommand } from '../../source/remote/read-host.ts';
 import {
-  addMark,
-  marksConflict,
-  marksUnchanged,
-  marksUnwritten,
-  removeMarks,
-  thenRemoveMarks,
+  addTombstone,
+  EXIT_TOMBSTONE_CONFLICT,
+  EXIT_TOMBSTONES_UNWRITTEN,
+  removeTombstones,
+  thenRemoveTombstones,
+  tombstonesUnchangedCodes,
   weaveRmpeer,
 } from '../../source/remote/tombstones.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
@@ -47,7 +47,7 @@ afterEach(() => folder.remove());
 const state = () => join(folder.path, 'var/state');
 const peer = () => inventoryPeer({ stateDir: state(), environmentFile: join(folder.path, 'weave') });
 const run = (command: Command, line = commandLine(command, { sudo: false }), env = process.env) =>
-  spawnSync('dash', ['-c', line], { encoding: 'utf8', input: inputOf(command), env });
+  spawnSync('dash', ['-c', line], { encoding: 'utf8', input: revealInput(command), env });
 const file = () => readFileSync(join(state(), 'reclaimed'), 'utf8');
 const write = (text: string) => {
   mkdirSync(state(), { recursive: true });
@@ -61,7 +61,7 @@ const marksRead = () => {
 describe('a mark', () => {
   it('is written once per name and run, for root only, and is read back', () => {
     for (const one of [given, given, { ...given, run: 'run2' }, { ...given, name: OTHER }])
-      expect(run(addMark(peer(), one))).toMatchObject({ status: 0, stdout: '', stderr: '' });
+      expect(run(addTombstone(peer(), one))).toMatchObject({ status: 0, stdout: '', stderr: '' });
     expect(statSync(join(state(), 'reclaimed')).mode & 0o777).toBe(0o600);
     expect(statSync(state()).mode & 0o777).toBe(0o700);
     expect(readdirSync(state())).toEqual(['reclaimed']);
@@ -74,33 +74,37 @@ describe('a mark', () => {
 
   it.each([
     ['is written beside one of another change', 'run0 10.0.0.12 marked', 0],
-    ['is refused if another change ran rmpeer', 'run0 10.0.0.12 begun', marksConflict],
-    ['is refused if another change may have run rmpeer', 'run0', marksConflict],
-    ['is refused if this change has one for another host', 'run1 10.0.0.12 marked', marksConflict],
+    ['is refused if another change ran rmpeer', 'run0 10.0.0.12 begun', EXIT_TOMBSTONE_CONFLICT],
+    ['is refused if another change may have run rmpeer', 'run0', EXIT_TOMBSTONE_CONFLICT],
+    ['is refused if this change has one for another host', 'run1 10.0.0.12 marked', EXIT_TOMBSTONE_CONFLICT],
   ])('%s', (_, rest, status) => {
     const line = `${NAME} 10.0.0.15 h5 1 ${rest}\n`;
     write(line);
-    expect(run(addMark(peer(), given)).status).toBe(status);
+    expect(run(addTombstone(peer(), given)).status).toBe(status);
     expect(file().startsWith(line)).toBe(true);
     expect(file() === line).toBe(status !== 0);
   });
 
   it('is removed with all others of its name, and only with those', () => {
-    expect(run(removeMarks(peer(), [NAME]))).toMatchObject({ status: 0, stderr: '' });
+    expect(run(removeTombstones(peer(), [NAME]))).toMatchObject({ status: 0, stderr: '' });
     expect(existsSync(state())).toBe(false);
     // The last line has no line end.
     write(`${NAME} 10.0.0.15 h5 1 a 10.0.0.12 marked\n${OTHER} 10.0.0.9 - 0 b`);
-    expect(run(addMark(peer(), given)).status).toBe(0);
-    expect(run(removeMarks(peer(), [NAME])).status).toBe(0);
+    expect(run(addTombstone(peer(), given)).status).toBe(0);
+    expect(run(removeTombstones(peer(), [NAME])).status).toBe(0);
     expect(file()).toBe(`${OTHER} 10.0.0.9 - 0 b\n`);
   });
 
   it('is removed together with an edit of PEERS, if that succeeds', () => {
-    run(addMark(peer(), given));
+    run(addTombstone(peer(), given));
     writeFileSync(peer().environmentFile, 'PEERS="10.0.0.11"\n');
     const sum = spawnSync('sha256sum', [peer().environmentFile], { encoding: 'utf8' }).stdout.slice(0, 64);
     const edit = (base: string) =>
-      run(thenRemoveMarks(writeEnvironmentFile(peer(), base, 'r', new Secret('PEERS=a\n')), peer(), [NAME]));
+      run(
+        thenRemoveTombstones(writeEnvironmentFile(peer(), base, 'r', new Secret('PEERS=a\n')), peer(), [
+          NAME,
+        ]),
+      );
     expect(edit('a'.repeat(64)).status).toBe(65);
     expect(file()).toContain(NAME);
     expect(edit(sum)).toMatchObject({ status: 0, stderr: '' });
@@ -116,26 +120,26 @@ describe('a mark', () => {
     tool('weave', `case $1 in status) echo '12:e0:96:5c:ff:26(h1)' ;; *) mkdir '${folder.path}/ran' ;; esac`);
     const host = { ...peer(), weave: join(folder.path, 'weave') };
     for (const command of [
-      addMark(host, given),
-      removeMarks(host, [OTHER]),
+      addTombstone(host, given),
+      removeTombstones(host, [OTHER]),
       weaveRmpeer(host, { name: NAME, run: 'run0' }),
     ]) {
       const full = `trap '' XFSZ; ulimit -f 0; ${commandLine(command, { sudo: false })}`;
       const { status, stderr } = run(command, full, { PATH: `${folder.path}:${process.env.PATH}` });
       expect(stderr).toContain('is the disk full, or read-only? It is what it was.');
-      expect(status).toBe(marksUnwritten);
+      expect(status).toBe(EXIT_TOMBSTONES_UNWRITTEN);
       expect(file()).toBe(line);
     }
-    expect(marksUnchanged).toContain(marksUnwritten);
+    expect(tombstonesUnchangedCodes).toContain(EXIT_TOMBSTONES_UNWRITTEN);
     expect([readdirSync(state()), existsSync(join(folder.path, 'ran'))]).toEqual([['reclaimed'], false]);
   });
 
   it('takes only valid names, and cleans the nickname', () => {
-    expect(addMark(peer(), { ...given, nickname: 'h 5;$(x)é' }).args[3]).toBe('h5x');
-    expect(addMark(peer(), { ...given, nickname: '' }).args[3]).toBe('-');
+    expect(addTombstone(peer(), { ...given, nickname: 'h 5;$(x)é' }).args[3]).toBe('h5x');
+    expect(addTombstone(peer(), { ...given, nickname: '' }).args[3]).toBe('-');
     for (const invalid of [{ name: 'h5' }, { address: 'a b' }, { executor: 'a b' }, { run: '../x' }])
-      expect(() => addMark(peer(), { ...given, ...invalid })).toThrow(RangeError);
-    for (const names of [[], ['* ']]) expect(() => removeMarks(peer(), names)).toThrow(RangeError);
+      expect(() => addTombstone(peer(), { ...given, ...invalid })).toThrow(RangeError);
+    for (const names of [[], ['* ']]) expect(() => removeTombstones(peer(), names)).toThrow(RangeError);
   });
 });
 

@@ -4,18 +4,24 @@ import { dirname } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { Secret } from '../../source/base/text/secret.ts';
 import { standInScript } from '../../source/demo/sandbox/scripts.ts';
-import { readScript, releaseIn } from '../../source/disk/weave-script.ts';
+import { parseScriptRelease, readWeaveScript } from '../../source/disk/weave-script.ts';
 import { readHostFacts } from '../../source/host/read-host-facts.ts';
 import type { RemoteShell } from '../../source/ports.ts';
-import { type Command, commandLine, inputOf } from '../../source/remote/command.ts';
+import { type Command, commandLine, revealInput } from '../../source/remote/command.ts';
 import { readHostCommand } from '../../source/remote/read-host.ts';
-import { leftAsItWas, placeScript, pullImages, sendScript, swapScript } from '../../source/remote/upgrade.ts';
-import { receive } from '../../source/session/transfer.ts';
+import {
+  EXIT_HOST_UNCHANGED,
+  placeScript,
+  pullImages,
+  sendScript,
+  swapScript,
+} from '../../source/remote/upgrade.ts';
+import { receiveBytes } from '../../source/session/transfer.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { stubHost } from '../support/stub-host.ts';
 
 const script = standInScript('weave', '2.9.0');
-const digestOf = (text: string) => releaseIn(text, '').digest;
+const digestOf = (text: string) => parseScriptRelease(text, '').digest;
 
 const openHost = (stubs = {}) => {
   const host = stubHost({ docker: 'exit 1', ...stubs });
@@ -32,7 +38,7 @@ const openHost = (stubs = {}) => {
     send: (command: Command, before = '') =>
       spawnSync('sh', ['-c', before + commandLine(command, { sudo: false })], {
         env: { PATH: `${host.folder}/bin:${process.env.PATH}` },
-        input: inputOf(command),
+        input: revealInput(command),
         encoding: 'utf8',
       }),
   };
@@ -45,7 +51,7 @@ it.each([
 ])('leaves the host as it was: %s', (why, sent, planned, limits) => {
   const { peer, send, files } = openHost();
   expect(send(placeScript(peer, digestOf(planned), { input: new Secret(sent) }), limits)).toMatchObject({
-    status: leftAsItWas,
+    status: EXIT_HOST_UNCHANGED,
     stderr: expect.stringContaining(why),
   });
   expect(files()).toEqual({ weave: 'old' });
@@ -54,7 +60,7 @@ it.each([
 it('doesn’t install a script that changed after it was placed', () => {
   const { peer, send, files, write } = openHost();
   write("it's here/weave.new", 'rm "$0"', 0o755);
-  expect(send(swapScript(peer, 'new', digestOf(script))).status).toBe(leftAsItWas);
+  expect(send(swapScript(peer, 'new', digestOf(script))).status).toBe(EXIT_HOST_UNCHANGED);
   expect(files()).toEqual({ weave: 'old', 'weave.new': 'rm "$0"' });
 });
 
@@ -76,7 +82,7 @@ it.each([1, 7, 1000])('passes on no banner of the sender, in pieces of %i bytes'
     },
   };
   const pieces: Uint8Array[] = [];
-  await receive(shell, sendScript(peer, 'installed'), (bytes) => pieces.push(bytes) > 0);
+  await receiveBytes(shell, sendScript(peer, 'installed'), (bytes) => pieces.push(bytes) > 0);
   expect(String(Buffer.concat(pieces))).toBe('old');
 });
 
@@ -88,18 +94,18 @@ it.each([
   { text: script.repeat(5_000), why: 'it is no plain file of at most 1 MB' },
 ])('refuses a file that is no weave script: $why', ({ text, why }) => {
   const path = openHost().write('file', text);
-  expect(() => readScript(path)).toThrow(`${path} is not a weave script: ${why}. Nothing was changed.`);
+  expect(() => readWeaveScript(path)).toThrow(`${path} is not a weave script: ${why}. Nothing was changed.`);
 });
 
 it('takes a script in UTF-16', () => {
   const path = openHost().write('file', '');
   writeFileSync(path, `\ufeff${script}`, 'utf16le');
-  expect(readScript(path).text?.reveal()).toBe(script);
+  expect(readWeaveScript(path).text?.reveal()).toBe(script);
 });
 
 it('takes a script that was saved on Windows', () => {
   expect(
-    readScript(openHost().write('file', `\ufeff${script.replaceAll('\n', '\r\n')}`)).text?.reveal(),
+    readWeaveScript(openHost().write('file', `\ufeff${script.replaceAll('\n', '\r\n')}`)).text?.reveal(),
   ).toBe(script);
 });
 
@@ -121,7 +127,7 @@ it.each([
 
 it.each([
   ['all are pulled', 'echo "$*"', 0, 'pull site/weave:2.9.0\npull site/weavedb:latest\n'],
-  ['the first fails', 'echo "$*"; exit 1', leftAsItWas, 'pull site/weave:2.9.0\n'],
+  ['the first fails', 'echo "$*"; exit 1', EXIT_HOST_UNCHANGED, 'pull site/weave:2.9.0\n'],
 ])('pulls images without running a weave script: %s', (_, docker, status, stdout) => {
   const { peer, send } = openHost({ docker });
   expect(send(pullImages(peer, ['site/weave:2.9.0', 'site/weavedb:latest']))).toMatchObject({

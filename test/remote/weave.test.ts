@@ -4,21 +4,21 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Command, commandLine } from '../../source/remote/command.ts';
 import {
-  marksConflict,
-  marksUnwritten,
-  peerInSight,
-  rmpeerNotRun,
+  EXIT_PEER_MAY_BE_ALIVE,
+  EXIT_TOMBSTONE_CONFLICT,
+  EXIT_TOMBSTONES_UNWRITTEN,
+  rmpeerNotRunCodes,
   weaveRmpeer,
 } from '../../source/remote/tombstones.ts';
-import { unitDisable, unitPathsArePlain, unitStop, unitText } from '../../source/remote/unit.ts';
+import { hasPlainUnitPaths, unitDisable, unitStop, unitText } from '../../source/remote/unit.ts';
 import {
+  EXIT_WEAVE_MAY_RUN,
   isWeaveAddress,
-  primeUnasked,
+  primeNotStartedCodes,
   weaveConnect,
   weaveForget,
   weavePrime,
   weaveReset,
-  weaveRunsThere,
   weaveWipe,
 } from '../../source/remote/weave.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
@@ -104,8 +104,8 @@ describe('right before a command runs, its script', () => {
   it.each([
     ['resets a stopped weave', 'case $1 in inspect) echo false ;; esac', 0, 'reset --force'],
     ['resets a host without a container', 'case $1 in inspect) exit 1 ;; esac', 0, 'reset --force'],
-    ['doesn’t reset a running weave', 'case $1 in inspect) echo true ;; esac', weaveRunsThere, null],
-    ['doesn’t reset if docker doesn’t answer', 'exit 1', weaveRunsThere, null],
+    ['doesn’t reset a running weave', 'case $1 in inspect) echo true ;; esac', EXIT_WEAVE_MAY_RUN, null],
+    ['doesn’t reset if docker doesn’t answer', 'exit 1', EXIT_WEAVE_MAY_RUN, null],
   ])('%s', (_, docker, code, called) => {
     expect(run(weaveWipe(host()), { docker })).toMatchObject({ code, called });
   });
@@ -126,7 +126,7 @@ describe('right before a command runs, its script', () => {
   it('says that prime changed nothing because docker is stopped', () => {
     const { code, stderr } = run(weavePrime(host()), { code: 125, docker: 'exit 1' });
     expect(stderr).toBe('Docker is stopped on this host. Start it first.\n');
-    expect(primeUnasked).toContain(code);
+    expect(primeNotStartedCodes).toContain(code);
   });
 
   const marks = () => join(folder.path, 'reclaimed');
@@ -160,7 +160,7 @@ describe('right before a command runs, its script', () => {
   ])('doesn’t run rmpeer if weave %s', (_, status, why) => {
     const lines = [mark('run1', 'marked')];
     const result = rmpeer(status, lines);
-    expect(result).toMatchObject({ code: peerInSight, called: null, marks: lines });
+    expect(result).toMatchObject({ code: EXIT_PEER_MAY_BE_ALIVE, called: null, marks: lines });
     expect(result.stderr).toContain(why);
   });
 
@@ -176,18 +176,22 @@ describe('right before a command runs, its script', () => {
     ],
   ])('doesn’t run rmpeer if %s', (_, lines, why) => {
     const result = rmpeer(others, lines);
-    expect(result).toMatchObject({ code: marksConflict, called: null, marks: lines });
+    expect(result).toMatchObject({ code: EXIT_TOMBSTONE_CONFLICT, called: null, marks: lines });
     expect(result.stderr).toContain(why);
   });
 
   it('doesn’t run rmpeer if the mark can’t be written', () => {
     mkdirSync(join(folder.path, '.reclaimed.new'));
     const lines = [mark('run1', 'marked')];
-    expect(rmpeer(others, lines)).toMatchObject({ code: marksUnwritten, called: null, marks: lines });
+    expect(rmpeer(others, lines)).toMatchObject({
+      code: EXIT_TOMBSTONES_UNWRITTEN,
+      called: null,
+      marks: lines,
+    });
   });
 
   it('never passes on an exit code of weave that would mean that rmpeer didn’t run', () => {
-    for (const code of rmpeerNotRun)
+    for (const code of rmpeerNotRunCodes)
       expect(rmpeer(others, [mark('run1', 'marked')], code)).toMatchObject({
         code: 1,
         marks: [mark('run1', 'begun')],
@@ -209,7 +213,7 @@ ExecStop=/usr/local/bin/weave stop
 [Install]
 WantedBy=multi-user.target
 `);
-  expect(unitPathsArePlain(peer)).toBe(true);
+  expect(hasPlainUnitPaths(peer)).toBe(true);
 });
 
 it.each([
@@ -218,5 +222,5 @@ it.each([
   { weave: '/opt/$weave' },
   { unit: '../weave' },
 ])('has no unit for paths that mean something else to systemd: %j', (given) =>
-  expect(unitPathsArePlain(inventoryPeer(given))).toBe(false),
+  expect(hasPlainUnitPaths(inventoryPeer(given))).toBe(false),
 );

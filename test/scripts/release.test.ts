@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { Command, Option } from 'commander';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import packageJson from '../../package.json' with { type: 'json' };
-import { bundledPackages, licenceList, readPart } from '../../scripts/licences.ts';
-import { manPage, roff } from '../../scripts/release/man-page.ts';
+import { bundledPackages, licenceList, readLicence } from '../../scripts/licences.ts';
+import { escapeRoff, manPage } from '../../scripts/release/man-page.ts';
 import { releaseNotes } from '../../scripts/release/notes.ts';
 
 describe('release notes', () => {
@@ -58,10 +58,10 @@ describe('the licence list', () => {
       join(folder, 'package.json'),
       '{"name": "a", "version": "1", "licenses": [{"type": "ISC"}]}',
     );
-    expect(() => readPart(folder)).toThrow('Put it into scripts/licences/a.txt');
+    expect(() => readLicence(folder)).toThrow('Put it into scripts/licences/a.txt');
     writeFileSync(join(folder, 'LICENSE.md'), 'terms\n');
     writeFileSync(join(folder, 'NOTICE'), 'thanks\n');
-    expect(readPart(folder)).toEqual({ name: 'a', version: '1', licence: 'ISC', text: 'terms\n\nthanks' });
+    expect(readLicence(folder)).toEqual({ name: 'a', version: '1', licence: 'ISC', text: 'terms\n\nthanks' });
   });
 
   test('names each version once, in order', () => {
@@ -84,7 +84,7 @@ describe('the man page', () => {
     ["'~\\n", '\\(aq\\(ti\\en'],
     ['é…', '\\[u00E9]\\[u2026]'],
   ])('escapes %j', (text, escaped) => {
-    expect(roff(text)).toBe(escaped);
+    expect(escapeRoff(text)).toBe(escaped);
   });
 
   test('has nested commands, explains common options once, and leaves out what is hidden', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { findingsOf } from '../../source/findings/index.ts';
+import { collectFindings } from '../../source/findings/index.ts';
 import type { HostReading, PollResult } from '../../source/host/host-state.ts';
 import type { HostAddress, HostConfig } from '../../source/host/inventory.ts';
 import { pollOnce } from '../../source/session/polling/poll-once.ts';
@@ -329,7 +329,7 @@ describe('a spare', () => {
     end();
     state.runs = true;
     await time.advance(32_000);
-    expect(findingsOf(session.snapshot().view).map(({ id }) => id)).toContain('not-in-peers');
+    expect(collectFindings(session.snapshot().view).map(({ id }) => id)).toContain('not-in-peers');
     await session.stop();
   });
 

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { type Command, commandLine, inputOf } from '../../source/remote/command.ts';
+import { type Command, commandLine, revealInput } from '../../source/remote/command.ts';
 import { readHostCommand } from '../../source/remote/read-host.ts';
 import { reportCommand } from '../../source/remote/report.ts';
 import { FOLDER, type Recording, unconfigured } from './recordings.ts';
@@ -16,7 +16,7 @@ const answersOf = (address: string): Recording[string] => {
   const run = (command: Command) =>
     execFileSync('ssh', [...sshOptions, `root@${address}`, commandLine(command, { sudo: false })], {
       encoding: 'utf8',
-      input: inputOf(command),
+      input: revealInput(command),
     });
   return {
     report: run(reportCommand(peer, { full: false, timeout: 5000 })).replace(/\n[^\n]*\n$/, ''),

@@ -3,8 +3,8 @@ import { isBlocked, planPage } from '../../source/change/describe/plan.ts';
 import { planOf } from '../../source/change/planning.ts';
 import type { ChangeKind } from '../../source/change/procedures/index.ts';
 import { allHosts } from '../../source/cluster/cluster-view.ts';
-import { findingsOf } from '../../source/findings/index.ts';
-import { startupOf } from '../../source/host/startup/startup.ts';
+import { collectFindings } from '../../source/findings/index.ts';
+import { analyzeStartup } from '../../source/host/startup/startup.ts';
 import { recordedWorld, setupNames } from './recordings.ts';
 
 const planIn = (name: string, kind: ChangeKind, target: number | null) => {
@@ -44,8 +44,8 @@ it('has a row for each recording', () => {
 it.each(setups)('understands what real hosts answered: %s', (name, source, findings) => {
   const { view, readings } = recordedWorld(name);
   expect(view.peers.map(({ state }) => state)).toEqual(Array(5).fill('ready'));
-  expect(findingsOf(view).map(({ id }) => id)).toEqual(findings);
-  const lists = [...readings.values()].map(({ facts }) => startupOf(facts).list);
+  expect(collectFindings(view).map(({ id }) => id)).toEqual(findings);
+  const lists = [...readings.values()].map(({ facts }) => analyzeStartup(facts).list);
   expect(
     lists.map((list) => (list.kind === 'file' ? `${list.variable} in ${list.file.name}` : list.kind)).at(-1),
   ).toBe(source);

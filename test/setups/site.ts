@@ -1,14 +1,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import { UsageProblem } from '../../source/base/text/problem.ts';
+import { UsageProblem } from '../../source/base/text/usage-problem.ts';
 import { isBlocked, planPage } from '../../source/change/describe/plan.ts';
 import { connect } from '../../source/cli/connect.ts';
 import { planFrom } from '../../source/cli/plan.ts';
 import { wantsLink } from '../../source/demo/machine/files.ts';
-import { launchOptions } from '../../source/demo/machine/launch.ts';
+import { parseWeaverOptions } from '../../source/demo/machine/launch.ts';
 import { allocate, prime } from '../../source/demo/world/ipam.ts';
-import { findingsOf } from '../../source/findings/index.ts';
+import { collectFindings } from '../../source/findings/index.ts';
 import type { ChangeRequest } from '../../source/session/change/model.ts';
 import { pollOnce } from '../../source/session/polling/poll-once.ts';
 import { inventoryAt, openConsole } from '../support/change-console.ts';
@@ -38,7 +38,7 @@ export const siteWith = async (setup: Setup, change: Files = (files) => files) =
       if (setup.type === 'none')
         return stage.world.launch(
           machine.host.id,
-          launchOptions(argumentsByHand(setup, listOf(setup, at + 1, all))),
+          parseWeaverOptions(argumentsByHand(setup, listOf(setup, at + 1, all))),
           '2.8.1',
         );
       for (const [path, text] of Object.entries(change(filesOf(setup, at + 1, all), at + 1)))
@@ -108,7 +108,7 @@ export const siteWith = async (setup: Setup, change: Files = (files) => files) =
     view,
     plan,
     attempt,
-    findings: async () => findingsOf(await view()),
+    findings: async () => collectFindings(await view()),
     machine: (address: string) => stage.machine(`h${addresses(4).indexOf(address) + 1}`),
   };
 };

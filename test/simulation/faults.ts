@@ -1,4 +1,4 @@
-import { places } from '../../source/demo/machine/files.ts';
+import { hostPaths } from '../../source/demo/machine/files.ts';
 import { allocate } from '../../source/demo/world/ipam.ts';
 import type { Host } from './world/host.ts';
 
@@ -28,7 +28,7 @@ export const hostFaults = {
   stall: (host, lasts) => host.stall.shut(lasts),
   allocate: ({ machine, weaver }) => weaver && allocate(machine.world, weaver),
   drift: ({ machine: { files } }) => {
-    for (const place of [places.environmentFile, places.unit]) {
+    for (const place of [hostPaths.environmentFile, hostPaths.unit]) {
       const text = files.read(place);
       if (text)
         files.write(place, text.replace('CHECKPOINT_DISABLE=1\n', '').replace('Weave Network', 'Weave'));

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { seededRandom } from '../../source/demo/world/random.ts';
-import { FENCED } from '../../source/remote/lock/files.ts';
+import { EXIT_FENCED } from '../../source/remote/lock/files.ts';
 import { blinding, happen } from './happen.ts';
 import { commandJudge } from './invariants/commands.ts';
 import { onRecord, peersKept } from './invariants/files.ts';
@@ -88,7 +88,7 @@ export const playNight = async ({ seed, peers, events }: Schedule): Promise<Log>
         ran: (ended) => {
           hasRun = true;
           log.say(`${host.id} ends ${person.name}'s ${name} with exit code ${ended.code}`);
-          log.count('commands', ended.code === FENCED ? 'stopped by the fence' : 'run');
+          log.count('commands', ended.code === EXIT_FENCED ? 'stopped by the fence' : 'run');
           judge.ran(ended);
           reach('ran');
         },

@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { withPoll } from '../../source/cli/connect.ts';
-import { replay } from '../../source/cli/replay.ts';
+import { replaySnapshot } from '../../source/cli/replay.ts';
 import { loadSnapshot, saveSnapshot } from '../../source/disk/snapshot-file.ts';
-import { findingsOf } from '../../source/findings/index.ts';
-import { anonymous } from '../../source/snapshot/anonymous.ts';
+import { collectFindings } from '../../source/findings/index.ts';
+import { anonymizeSnapshot } from '../../source/snapshot/anonymize.ts';
 import { type Snapshot, snapshotText } from '../../source/snapshot/format.ts';
-import { safeToShare } from '../../source/snapshot/secrets.ts';
+import { removeSecrets } from '../../source/snapshot/remove-secrets.ts';
 import { snapshotOf, deadPeerText as text } from '../support/snapshots.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'snapshot-'));
@@ -16,11 +16,11 @@ const path = join(folder, 'file');
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const picture = (snapshot: Snapshot) =>
-  withPoll(replay(snapshot), (view) => ({
+  withPoll(replaySnapshot(snapshot), (view) => ({
     peers: view.peers.map(({ state, links, ipam, drift }) =>
       [state, links.established, ipam.owned, ...drift].join(' '),
     ),
-    findings: findingsOf(view).map(({ id }) => id),
+    findings: collectFindings(view).map(({ id }) => id),
   }));
 
 describe('a snapshot file', () => {
@@ -77,7 +77,7 @@ describe('a snapshot file', () => {
 
   it('brings no terminal sequence to the screen', async () => {
     const hostile = text.replace(/"(cluster|text|user|unit)": "|= hostname /g, '$&\\u001b[2J');
-    expect(await withPoll(replay(snapshotOf(hostile)), (view) => JSON.stringify(view))).not.toContain(
+    expect(await withPoll(replaySnapshot(snapshotOf(hostile)), (view) => JSON.stringify(view))).not.toContain(
       'u001b',
     );
   });
@@ -96,7 +96,7 @@ it.each([
 ])('keeps no secret from %s', (_, place, planted) => {
   const snapshot = snapshotOf(text.replace(place, planted));
   expect(snapshotText(snapshot)).toContain('otter');
-  expect(snapshotText(safeToShare(snapshot))).not.toContain('otter');
+  expect(snapshotText(removeSecrets(snapshot))).not.toContain('otter');
 });
 
 it.each([
@@ -104,13 +104,13 @@ it.each([
   ['names', text.replace(/(?<=PEERS=.*|"address": ")10\.7\d\.0\.1(\d)/g, 'h$1.corp.example')],
   ['a host that is named like a state', text.replace(/\bh2\b/g, 'active')],
 ])('is the same cluster when anonymous, with %s', async (_, given) => {
-  const hidden = snapshotText(anonymous(snapshotOf(given)));
+  const hidden = snapshotText(anonymizeSnapshot(snapshotOf(given)));
   expect(hidden).not.toMatch(/10\.7\d\.0|\b(h\d|ops|lab|corp)\b|(?!02:00)(\w\w:){5}/);
   expect(await picture(snapshotOf(hidden))).toEqual(await picture(snapshotOf(given)));
 });
 
 it('gives a target the alias of its host', () => {
-  const { hosts } = anonymous(snapshotOf(text));
+  const { hosts } = anonymizeSnapshot(snapshotOf(text));
   const targets = hosts.flatMap(({ report }) =>
     'json' in report ? JSON.parse(report.json).Router.Targets : [],
   );
@@ -123,6 +123,9 @@ it.each([
   ['Remove db9.corp (10.9.9.9): started by anna@desk', /^Remove … \(…\): started by …$/],
   ['Update PEERS on 4 peers: skipped: ask Zoë, 张伟 or fe80::1', /^Update PEERS on 4 peers: skipped: …, …$/],
 ])('keeps no name of the event "%s" when anonymous', (said, kept) => {
-  const { events } = anonymous({ ...snapshotOf(text), events: [{ wall: 1, severity: 'info', text: said }] });
+  const { events } = anonymizeSnapshot({
+    ...snapshotOf(text),
+    events: [{ wall: 1, severity: 'info', text: said }],
+  });
   expect(events[0]?.text).toMatch(kept);
 });

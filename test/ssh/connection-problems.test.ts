@@ -1,13 +1,18 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, it } from 'vitest';
-import { closedProblem, type SshError, sshProblem, timeoutProblem } from '../../source/ssh/ssh-problems.ts';
+import {
+  closedProblem,
+  problemFromError,
+  type SshError,
+  timeoutProblem,
+} from '../../source/ssh/ssh-problems.ts';
 import { fleetOf, hello } from '../support/fleet.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 
 const error = (given: Partial<SshError>): SshError => Object.assign(new Error('\u001b[31mred'), given);
 const where = 'ops@h1:22';
-type Phase = Parameters<typeof sshProblem>[2];
+type Phase = Parameters<typeof problemFromError>[2];
 
 it.each<[Partial<SshError>, Phase, string]>([
   [{ code: 'ECONNREFUSED' }, 'connect', 'refused'],
@@ -24,7 +29,7 @@ it.each<[Partial<SshError>, Phase, string]>([
   [{ code: 12 }, 'handshake', 'refused'],
   [{ code: 14 }, 'login', 'auth'],
 ])('%j while %s is %s', (given, phase, kind) => {
-  const why = sshProblem(error(given), where, phase);
+  const why = problemFromError(error(given), where, phase);
   expect(why).toMatchObject({ kind, layer: 'ssh' });
   expect(why.text).toContain(where);
   expect(why.text).not.toContain('\u001b');
@@ -39,7 +44,7 @@ it.each<[Phase, boolean]>([
   const problems = [
     timeoutProblem(where, phase, 10),
     closedProblem(where, phase),
-    sshProblem(error({ code: 'ECONNRESET' }), where, phase),
+    problemFromError(error({ code: 'ECONNRESET' }), where, phase),
   ];
   expect(problems.map((why) => why.answered ?? false)).toEqual([answered, answered, answered]);
 });

@@ -9,7 +9,7 @@ import { createKeyring } from '../../source/ssh/login/login-keys.ts';
 import { createPasswords } from '../../source/ssh/login/passwords.ts';
 import { createQuestions, type Question } from '../../source/ssh/login/questions.ts';
 import type { SshClient } from '../../source/ssh/ssh-client.ts';
-import { problemOf, sshFailure } from '../../source/ssh/ssh-problems.ts';
+import { createProblem, problemFromSshStderr } from '../../source/ssh/ssh-problems.ts';
 import { fakeClock } from '../support/fake-clock.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 
@@ -28,7 +28,7 @@ const fakeClient = () => {
   return { client, state, login: { kind: 'open', client } as const };
 };
 
-const refused: LoginResult = { kind: 'problem', why: problemOf('refused', 'Nobody there.') };
+const refused: LoginResult = { kind: 'problem', why: createProblem('refused', 'Nobody there.') };
 
 const connect = (
   logins: (LoginResult | Promise<LoginResult>)[],
@@ -82,10 +82,10 @@ it.each([
 });
 
 it.each([
-  ['the host', problemOf('auth', 'No.')],
+  ['the host', createProblem('auth', 'No.')],
   [
     'a jump host of the system ssh',
-    sshFailure(
+    problemFromSshStderr(
       inventoryPeer(),
       'ops@jump: Permission denied (publickey).\nkex_exchange_identification: Connection closed by remote host\nConnection closed by UNKNOWN port 65535\n',
     ),
@@ -185,7 +185,7 @@ it('limits logins by the way to a host, not by its address', async () => {
 it('asks again if that is wanted while a cancelled login is still ending', async () => {
   const questions = createQuestions();
   const ended = Promise.withResolvers<void>();
-  const wantsPassword: LoginResult = { kind: 'problem', why: problemOf('auth', '?'), needsPerson: true };
+  const wantsPassword: LoginResult = { kind: 'problem', why: createProblem('auth', '?'), needsPerson: true };
   const question = { kind: 'text', where: 'h1', text: 'Password', about: '', hidden: true, sharable: false };
   const { connection } = connect(
     [],

@@ -3,8 +3,8 @@ import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { configSchema } from '../../source/disk/config-schema.ts';
-import { inventoryOf, readInventory, sshTargets } from '../../source/disk/inventory.ts';
-import { askSsh, createSshConfig, SlowSshConfig } from '../../source/ssh/ssh-config.ts';
+import { buildInventory, readInventory, sshTargets } from '../../source/disk/inventory.ts';
+import { createSshConfig, createSshQuery, SlowSshConfig } from '../../source/ssh/ssh-config.ts';
 import { temporaryFolder } from '../support/keys.ts';
 
 const folder = temporaryFolder();
@@ -14,10 +14,10 @@ const file = join(folder.path, 'ssh_config');
 /** A cluster of one host, which only this ssh_config describes. */
 const inventory = async (text: string, host: string, settings: object = {}) => {
   writeFileSync(file, text);
-  const ssh = createSshConfig(askSsh(['-F', file]));
+  const ssh = createSshConfig(createSshQuery(['-F', file]));
   const cluster = { ...settings, hosts: [{ address: host }] };
   await ssh.learn(sshTargets(cluster));
-  return inventoryOf('test', cluster, {}, ssh);
+  return buildInventory('test', cluster, {}, ssh);
 };
 const peer = async (...of: Parameters<typeof inventory>) => (await inventory(...of)).hosts[0];
 
@@ -111,7 +111,7 @@ describe('ssh_config', () => {
 
   it('that is too slow for all hosts is refused', async () => {
     writeFileSync(file, 'Match exec "sleep 2"');
-    const ssh = createSshConfig(askSsh(['-F', file], 100));
+    const ssh = createSshConfig(createSshQuery(['-F', file], 100));
     await expect(readInventory('test', { hosts: [{ address: 'web' }] }, {}, ssh, 60_000)).rejects.toThrow(
       '(Match exec?)',
     );
@@ -152,7 +152,7 @@ describe('ssh_config', () => {
   it('is not needed without ssh', async () => {
     const ssh = createSshConfig(async () => null);
     await ssh.learn([{ host: 'web' }]);
-    expect(inventoryOf('test', { hosts: [{ address: 'web' }] }, {}, ssh).hosts[0]).toMatchObject({
+    expect(buildInventory('test', { hosts: [{ address: 'web' }] }, {}, ssh).hosts[0]).toMatchObject({
       host: 'web',
       port: 22,
       jump: [],

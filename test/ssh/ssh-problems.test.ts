@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { sshFailure } from '../../source/ssh/ssh-problems.ts';
+import { problemFromSshStderr } from '../../source/ssh/ssh-problems.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 
 it('tells why ssh failed, without its warning of a key exchange that is not post-quantum', () => {
@@ -10,7 +10,7 @@ it('tells why ssh failed, without its warning of a key exchange that is not post
     'ops@h1: Permission denied (publickey).',
     '',
   ].join('\r\n');
-  expect(sshFailure(inventoryPeer({ user: 'ops', host: 'h1' }), stderr)).toMatchObject({
+  expect(problemFromSshStderr(inventoryPeer({ user: 'ops', host: 'h1' }), stderr)).toMatchObject({
     kind: 'auth',
     text: expect.stringContaining(
       'did not log in to ops@h1:22: ops@h1: Permission denied (publickey). To try it',

@@ -4,7 +4,7 @@ import { PassThrough } from 'node:stream';
 import ssh2 from 'ssh2';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { execOptionsWithSendHook, replaceTransport, watchRefusals } from '../../source/ssh/ssh2-internals.ts';
-import { field } from '../../source/ssh/wire.ts';
+import { encodeSshString } from '../../source/ssh/wire.ts';
 import { type Ssh2ServerOptions, startSsh2Server } from '../support/ssh2-server.ts';
 
 const logIn = async (options: Ssh2ServerOptions) => {
@@ -67,7 +67,7 @@ it('replaceTransport lets a client open and close a channel in plain messages', 
   await new Promise((opened) => {
     client.forwardOut('127.0.0.1', 0, '127.0.0.1', 22, opened);
     // Both ids of the channel, its window and its packet size are zero.
-    sock.write(Buffer.concat([Buffer.of(openConfirmation), ...['', '', '', ''].map(field)]));
+    sock.write(Buffer.concat([Buffer.of(openConfirmation), ...['', '', '', ''].map(encodeSshString)]));
   });
   expect(transport.hasOpenChannels()).toBe(true);
   client.end();

@@ -3,7 +3,7 @@ import { procedures } from '../../source/change/procedures/index.ts';
 import { resolveParams } from '../../source/cli/resolve-params.ts';
 import { systemClock } from '../../source/disk/clock.ts';
 import { loadConfig } from '../../source/disk/config.ts';
-import { inventoryOf } from '../../source/disk/inventory.ts';
+import { buildInventory } from '../../source/disk/inventory.ts';
 import { openJournal } from '../../source/disk/journal.ts';
 import type { HostAddress, Inventory } from '../../source/host/inventory.ts';
 import { LOCK_TIMING, type LockTiming } from '../../source/lock/state.ts';
@@ -15,8 +15,8 @@ import type { Session } from '../../source/session/model.ts';
 import { createHostPoller } from '../../source/session/polling/host-poller.ts';
 import { openSession } from '../../source/session/session.ts';
 import { createFleet } from '../../source/ssh/fleet.ts';
+import { newUniqueId } from '../../source/ssh/local-identity.ts';
 import type { Questions } from '../../source/ssh/login/questions.ts';
-import { newName } from '../../source/ssh/names.ts';
 
 /** The clock of the machine, so many times faster; what it calls back is called that much sooner. */
 const fastClock = (speed: number): Clock => ({
@@ -61,7 +61,7 @@ export const inventoryAt = (config: string): Inventory => {
   const loaded = loadConfig(config);
   const [name, cluster] = Object.entries(loaded?.config.clusters ?? {})[0] ?? [];
   if (name === undefined || cluster === undefined) throw new Error(`${config} has no cluster`);
-  return inventoryOf(name, cluster);
+  return buildInventory(name, cluster);
 };
 
 /** Opens a console as the program wires it, but for its clock and its journal's place. */
@@ -84,7 +84,7 @@ export const openConsole = (parts: ConsoleParts): TestConsole => {
   const service = openMaintenance({
     session,
     clock,
-    lockClient: (ports) => createLockClient(ports, systemClock, newName, pace),
+    lockClient: (ports) => createLockClient(ports, systemClock, newUniqueId, pace),
     read: (id) => fleet.peer(id).shell,
     change: (id) => parts.onChange?.(id, fleet.changing(id)) ?? fleet.changing(id),
     resolveParams: (kind, args) =>

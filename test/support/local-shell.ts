@@ -1,8 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { ConnectionProblem } from '../../source/host/connection-problem.ts';
 import type { LiveChannel } from '../../source/ports.ts';
-import { type Command, commandLine, inputOf, type Outcome } from '../../source/remote/command.ts';
-import type { LockPeerPorts } from '../../source/session/lock/perform.ts';
+import { type Command, commandLine, type Outcome, revealInput } from '../../source/remote/command.ts';
+import type { LockPeerPorts } from '../../source/session/lock/lock-effects.ts';
 
 /** A link to one "peer": a folder of this machine. Commands run by a real `sh`, each in a process group of its own. */
 export class LocalLink {
@@ -83,7 +83,7 @@ export class LocalLink {
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       said.err += text;
     });
-    child.stdin?.end(inputOf(command));
+    child.stdin?.end(revealInput(command));
     return this.finished(child, said);
   }
 
@@ -101,7 +101,7 @@ export class LocalLink {
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       said.err += text;
     });
-    child.stdin?.write(inputOf(command));
+    child.stdin?.write(revealInput(command));
     return {
       write: (text) => child.stdin?.write(text) ?? false,
       end: () => void child.stdin?.end(),

@@ -2,7 +2,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { systemClock } from '../../source/disk/clock.ts';
 import { LOCK_TIMING } from '../../source/lock/state.ts';
-import { heldBack } from '../../source/remote/lock/fence.ts';
+import { fenceRefusal } from '../../source/remote/lock/fence.ts';
 import { createLockClient } from '../../source/session/lock/lock-client.ts';
 import { LocalLink } from './local-shell.ts';
 import { names, request } from './lock-request.ts';
@@ -44,7 +44,7 @@ for await (const _ of createInterface({ input: process.stdin })) {
   const now = lock.fenceOf(peer);
   const outcome = await links.get(peer)?.ports.change.change(wrapped);
   const code = outcome?.kind === 'exited' ? outcome.code : null;
-  const why = outcome ? heldBack(outcome) : null;
+  const why = outcome ? fenceRefusal(outcome) : null;
   process.stdout.write(`${JSON.stringify({ allowed: now.ok, code, why })}\n`);
 }
 for (const link of links.values()) link.cut();

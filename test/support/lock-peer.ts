@@ -1,6 +1,6 @@
-import { type Command, inputOf } from '../../source/remote/command.ts';
+import { type Command, revealInput } from '../../source/remote/command.ts';
 import { LEASE_WORD, LOCK_WORD, RECORD_WORD } from '../../source/remote/lock/files.ts';
-import type { Expected } from '../../source/remote/lock/swap.ts';
+import type { ExpectedRecord } from '../../source/remote/lock/swap.ts';
 
 export type HeldLease = { readonly token: string; readonly channel: object };
 
@@ -15,8 +15,8 @@ export class LockPeer {
 
   answer(command: Command, now: number): string {
     const { name, args } = command;
-    const lines = inputOf(command).split('\n');
-    const expected = (kind = '', value = ''): Expected => {
+    const lines = revealInput(command).split('\n');
+    const expected = (kind = '', value = ''): ExpectedRecord => {
       if (kind === 'own') return { kind, prefix: value };
       return kind === 'exact' ? { kind, sum: value } : { kind: 'absent' };
     };
@@ -83,7 +83,7 @@ export class LockPeer {
     this.running = null;
   }
 
-  private fits(expected: Expected): boolean {
+  private fits(expected: ExpectedRecord): boolean {
     if (this.record === null) return expected.kind === 'absent';
     if (expected.kind === 'own') return this.record.startsWith(expected.prefix);
     return expected.kind === 'exact' && sumOf(this.record) === expected.sum;
@@ -93,7 +93,7 @@ export class LockPeer {
     return this.lease !== null && this.file?.token === token;
   }
 
-  swap(swap: { token: string; expected: Expected; record: string; note: string }): string {
+  swap(swap: { token: string; expected: ExpectedRecord; record: string; note: string }): string {
     if (!this.fits(swap.expected)) return `${RECORD_WORD} differs\n`;
     if (!this.isMine(swap.token)) return `${RECORD_WORD} no-lease\n`;
     if (swap.expected.kind !== 'own' && this.running !== null) return `${RECORD_WORD} running\n`;
@@ -102,7 +102,7 @@ export class LockPeer {
     return `${RECORD_WORD} swapped\n`;
   }
 
-  remove(expected: Expected, note: string): string {
+  remove(expected: ExpectedRecord, note: string): string {
     if (!this.fits(expected)) return `${RECORD_WORD} differs\n`;
     this.record = null;
     if (note !== '') this.log.push(note);

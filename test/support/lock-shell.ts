@@ -1,7 +1,7 @@
 import type { Clock } from '../../source/base/time.ts';
 import type { LiveChannel } from '../../source/ports.ts';
-import { type Command, inputOf, type Outcome } from '../../source/remote/command.ts';
-import type { LockPeerPorts } from '../../source/session/lock/perform.ts';
+import { type Command, type Outcome, revealInput } from '../../source/remote/command.ts';
+import type { LockPeerPorts } from '../../source/session/lock/lock-effects.ts';
 import { LockPeer } from './lock-peer.ts';
 
 const CUT = { kind: 'closed', text: 'the link was cut', layer: 'ssh' } as const;
@@ -68,7 +68,7 @@ export class LockShell {
       this.ran.push(name);
       this.onRun(name);
       this.open.add(finish);
-      const said = this.peer.open(inputOf(command).trimEnd(), channel, this.clock.now());
+      const said = this.peer.open(revealInput(command).trimEnd(), channel, this.clock.now());
       onLine('Welcome to this host');
       onLine(said);
       if (!said.endsWith(' held')) finish({ kind: 'exited', code: 75, stdout: '', stderr: '', took: 1 });

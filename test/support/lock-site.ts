@@ -5,11 +5,11 @@ import { createInterface } from 'node:readline';
 import { startDemo } from '../../source/demo/cluster.ts';
 import { systemClock } from '../../source/disk/clock.ts';
 import { loadConfig } from '../../source/disk/config.ts';
-import { inventoryOf } from '../../source/disk/inventory.ts';
+import { buildInventory } from '../../source/disk/inventory.ts';
 import type { HostAddress, Inventory } from '../../source/host/inventory.ts';
 import { LOCK_TIMING, type LockTiming } from '../../source/lock/state.ts';
 import { createLockClient, type LockClient } from '../../source/session/lock/lock-client.ts';
-import type { LockPorts } from '../../source/session/lock/perform.ts';
+import type { LockPorts } from '../../source/session/lock/lock-effects.ts';
 import { createFleet } from '../../source/ssh/fleet.ts';
 import { names } from './lock-request.ts';
 import { built } from './programs.ts';
@@ -21,7 +21,7 @@ export type LockSite = { readonly config: string; readonly stop: () => Promise<v
 export const inventoryAt = (config: string): Inventory => {
   const [name, cluster] = Object.entries(loadConfig(config)?.config.clusters ?? {})[0] ?? [];
   if (name === undefined || cluster === undefined) throw new Error(`${config} has no cluster`);
-  return inventoryOf(name, cluster);
+  return buildInventory(name, cluster);
 };
 
 export const lockPortsOver = (fleet: ReturnType<typeof createFleet>, inventory: Inventory): LockPorts =>

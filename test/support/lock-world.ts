@@ -1,17 +1,17 @@
-import { readLeaseLine, readLockAnswer, readSwap } from '../../source/lock/answers.ts';
-import { shownToTakeOver } from '../../source/lock/consent.ts';
-import { initialState, transition } from '../../source/lock/lock.ts';
-import { type LockRecord, recordPrefix, recordText } from '../../source/lock/record.ts';
-import { isHeld, whyNotSent } from '../../source/lock/report.ts';
+import { parseLeaseLine, parsePeerLock, parseSwapResult } from '../../source/lock/answers.ts';
+import { takeoverOffer } from '../../source/lock/consent.ts';
+import { initialState, lockTransition } from '../../source/lock/lock.ts';
+import { type LockRecord, recordPrefix, serializeRecord } from '../../source/lock/record.ts';
+import { isHeld, whyCannotSend } from '../../source/lock/report.ts';
 import {
   LOCK_TIMING,
   type LockEffect,
   type LockEvent,
   type LockState,
-  peerLocksOf,
-  tokenOf,
+  lastPeerLocks,
+  ownLeaseToken,
 } from '../../source/lock/state.ts';
-import { decide, type TakeoverConsent } from '../../source/lock/votes.ts';
+import { decideLock, type TakeoverConsent } from '../../source/lock/votes.ts';
 import { LockPeer } from './lock-peer.ts';
 
 /** Seeded random numbers, 0 <= x < 1 (mulberry32). */
@@ -143,7 +143,7 @@ export class LockWorld {
       this.later(actor.frozenUntil - this.now, () => this.give(actor, event, of));
       return;
     }
-    const [state, effects] = transition(actor.state, event, this.now);
+    const [state, effects] = lockTransition(actor.state, event, this.now);
     const before = actor.state.phase.kind;
     actor.state = state;
     for (const effect of effects) this.perform(actor, effect);
@@ -201,15 +201,15 @@ export class LockWorld {
     actor.takeover = null;
     const { phase } = state;
     if (phase.kind === 'over' && phase.result.kind === 'refused') {
-      const peerLocks = peerLocksOf(state.voters);
-      const decision = decide([...this.peers.keys()], peerLocks, {
+      const peerLocks = lastPeerLocks(state.voters);
+      const decision = decideLock([...this.peers.keys()], peerLocks, {
         takeover: null,
         survivors: null,
         leaseTimeout: LOCK_TIMING.leaseTimeout,
         members: [...this.peers.keys()],
         silentFor: 0,
       });
-      actor.takeover = shownToTakeOver(decision, peerLocks);
+      actor.takeover = takeoverOffer(decision, peerLocks);
     }
     if (!this.closing || (actor.name === 'last' && actor.wins === 0))
       this.later(300 + this.random() * 6_000, () => this.attempt(actor));
@@ -244,15 +244,15 @@ export class LockWorld {
   mayChange(actor: Actor): boolean {
     const { state } = actor;
     if (!actor.alive || state === null || state.phase.kind !== 'held') return false;
-    return [...this.peers.keys()].some((peer) => whyNotSent(state, peer, this.now) === null);
+    return [...this.peers.keys()].some((peer) => whyCannotSend(state, peer, this.now) === null);
   }
 
   private command(actor: Actor): void {
     const { state } = actor;
     if (state === null || actor.frozenUntil > this.now) return;
     const peer = this.pick([...this.peers.keys()]);
-    if (whyNotSent(state, peer, this.now) !== null) return;
-    const [token, prefix] = [tokenOf(state), recordPrefix(state.record)];
+    if (whyCannotSend(state, peer, this.now) !== null) return;
+    const [token, prefix] = [ownLeaseToken(state), recordPrefix(state.record)];
     this.later(this.delay(), () => {
       if (!this.reaches(actor, peer) || this.peers.get(peer)?.passes(token, prefix) !== null) return;
       this.ran += 1;
@@ -369,10 +369,10 @@ export class LockWorld {
       this.later(delay, () => this.give(actor, event, state));
     switch (effect.kind) {
       case 'ask': {
-        const token = tokenOf(state);
+        const token = ownLeaseToken(state);
         this.later(this.delay(), () => {
           const peerLock = this.reaches(actor, effect.peer)
-            ? readLockAnswer({
+            ? parsePeerLock({
                 kind: 'exited',
                 code: 0,
                 stdout: peer.look(this.now, token),
@@ -401,7 +401,7 @@ export class LockWorld {
             return;
           }
           const said = peer.open(effect.token, channel, this.now);
-          const line = readLeaseLine(said);
+          const line = parseLeaseLine(said);
           if (line === null) throw new Error(said);
           if (line.kind === 'held') this.hear(actor, channel);
           else channel.peerAlive = false;
@@ -416,7 +416,7 @@ export class LockWorld {
         if (channel === undefined) return;
         this.carry(actor, channel, () => {
           const said = channel.peerAlive ? peer.beat(channel, effect.beat, this.now) : null;
-          const line = said === null ? null : readLeaseLine(said);
+          const line = said === null ? null : parseLeaseLine(said);
           if (line === null) return;
           this.hear(actor, channel);
           this.carry(actor, channel, () =>
@@ -433,18 +433,18 @@ export class LockWorld {
       }
       case 'write':
       case 'remove': {
-        const swapped = (result: ReturnType<typeof readSwap>): LockEvent =>
+        const swapped = (result: ReturnType<typeof parseSwapResult>): LockEvent =>
           effect.kind === 'write'
             ? { kind: 'wrote', peer: effect.peer, revision: effect.revision, result }
             : { kind: 'removed', peer: effect.peer, result };
-        const token = tokenOf(state);
+        const token = ownLeaseToken(state);
         const own = { kind: 'own', prefix: recordPrefix(state.record) } as const;
         const run = (): string =>
           effect.kind === 'write'
             ? peer.swap({
                 token,
                 expected: effect.expected,
-                record: recordText(effect.record),
+                record: serializeRecord(effect.record),
                 note: '',
               })
             : peer.remove(own, '');
@@ -463,7 +463,7 @@ export class LockWorld {
           const stdout = run();
           this.later(this.delay(), () => {
             const result = this.reaches(actor, effect.peer)
-              ? readSwap({ kind: 'exited', code: 0, stdout, stderr: '', took: 1 })
+              ? parseSwapResult({ kind: 'exited', code: 0, stdout, stderr: '', took: 1 })
               : ({ kind: 'maybe' } as const);
             this.give(actor, swapped(result), state);
           });

@@ -1,7 +1,7 @@
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView } from '../../source/cluster/cluster-view.ts';
-import { followPrimeWaits } from '../../source/cluster/ipam/election.ts';
-import { followFindings } from '../../source/findings/index.ts';
+import { trackPrimeWaits } from '../../source/cluster/ipam/election.ts';
+import { trackFindingTimes } from '../../source/findings/index.ts';
 import type { HostState } from '../../source/host/host-state.ts';
 import type { Model, Session } from '../../source/session/model.ts';
 import { file } from './host-mesh.ts';
@@ -31,8 +31,8 @@ export function modelOf(
     },
     view,
     events: [],
-    found: followFindings(view, previous && followFindings(previous)),
-    elections: followPrimeWaits(new Map(), view, view, now),
+    found: trackFindingTimes(view, previous && trackFindingTimes(previous)),
+    elections: trackPrimeWaits(new Map(), view, view, now),
     logs: new Map(),
     now,
     ...rest,

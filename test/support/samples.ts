@@ -1,6 +1,6 @@
 import { withRecord } from '../../source/change/history/record.ts';
 import type { HostState } from '../../source/host/host-state.ts';
-import type { Evidence } from '../../source/lock/consent.ts';
+import type { LockEvidence } from '../../source/lock/consent.ts';
 import { editExit } from '../../source/remote/edit-file.ts';
 import type { LockView } from '../../source/session/change/lock-view.ts';
 import type { Screen } from '../../source/ui/ui-state.ts';
@@ -78,7 +78,7 @@ export const models = {
   unseen: () => generated(hosts(5).map((one) => ({ ...one, ...unknown }))),
 } as const;
 
-const evidence = (peer: string, over: Partial<Evidence> = {}): Evidence => ({
+const evidence = (peer: string, over: Partial<LockEvidence> = {}): LockEvidence => ({
   peer,
   problem: null,
   lease: { kind: 'free', beatAge: 720 },
@@ -291,7 +291,7 @@ export const screens: Readonly<Record<string, () => Shown>> = {
     back: [start, { screen: 'change' }],
     at: {
       screen: 'dialog',
-      dialog: { about: [], wants: 'Type h3 to confirm', word: 'h3', decides: true, onAnswer: () => {} },
+      dialog: { about: [], prompt: 'Type h3 to confirm', word: 'h3', decides: true, onAnswer: () => {} },
       text: 'h',
     },
   }),

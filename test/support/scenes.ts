@@ -1,12 +1,12 @@
 import { describeChange } from '../../source/change/describe/describe.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
 import type { Model } from '../../source/session/model.ts';
-import { painter } from '../../source/ui/canvas/spans.ts';
+import { createPainter } from '../../source/ui/canvas/spans.ts';
 import { draw } from '../../source/ui/draw.ts';
-import { stateOf as changeState } from '../../source/ui/drawing.ts';
+import { changeStateKey as changeState } from '../../source/ui/drawing.ts';
 import { type LockInfo, unknownLock } from '../../source/ui/hooks/use-change.ts';
 import type { ScreenContext } from '../../source/ui/screen-context.ts';
-import { type Screen, start, type UiState } from '../../source/ui/ui-state.ts';
+import { initialUiState, type Screen, type UiState } from '../../source/ui/ui-state.ts';
 
 /** What is to be drawn, and on which screen. */
 export type Shown = {
@@ -23,10 +23,10 @@ export type Shown = {
   readonly notice?: string;
 };
 
-const stateOf = ({ at = start.at, back, filter = '', model, change, notice }: Shown): UiState => ({
-  ...start,
+const stateOf = ({ at = initialUiState.at, back, filter = '', model, change, notice }: Shown): UiState => ({
+  ...initialUiState,
   at,
-  back: back ?? (at.screen === 'grid' ? [] : [start.at]),
+  back: back ?? (at.screen === 'grid' ? [] : [initialUiState.at]),
   filter,
   notice:
     notice === undefined
@@ -34,7 +34,7 @@ const stateOf = ({ at = start.at, back, filter = '', model, change, notice }: Sh
       : { text: notice, at: model.now, during: changeState(change?.snapshot() ?? null) },
 });
 
-export const sceneOf = (shown: Shown, columns: number, rows: number): ScreenContext => {
+export const screenContextFor = (shown: Shown, columns: number, rows: number): ScreenContext => {
   const change = shown.change?.snapshot() ?? null;
   return {
     model: shown.model,
@@ -62,8 +62,8 @@ export const frame = (
   rows: number,
   options: { readonly color?: boolean; readonly ascii?: boolean } = {},
 ): readonly string[] =>
-  draw(sceneOf(shown, columns, rows)).lines.map(
-    painter({ color: options.color ?? false, ascii: options.ascii ?? false }),
+  draw(screenContextFor(shown, columns, rows)).lines.map(
+    createPainter({ color: options.color ?? false, ascii: options.ascii ?? false }),
   );
 
 /** Without bold and the like. */

@@ -6,7 +6,7 @@ import { openSession } from '../../source/session/session.ts';
 import { plainText } from '../../source/ui/canvas/spans.ts';
 import { draw } from '../../source/ui/draw.ts';
 import { unknownLock } from '../../source/ui/hooks/use-change.ts';
-import { start } from '../../source/ui/ui-state.ts';
+import { initialUiState } from '../../source/ui/ui-state.ts';
 import { fakeClock } from './fake-clock.ts';
 import { facts } from './watches.ts';
 
@@ -88,7 +88,7 @@ export const primeScreenOf = (session: Session, id: HostAddress): (() => string)
       panel: null,
       earlier: [],
       lock: unknownLock,
-      state: { ...start, at: { screen: 'prime', id } },
+      state: { ...initialUiState, at: { screen: 'prime', id } },
     } as const;
     const { lines } = draw(context);
     const text = lines

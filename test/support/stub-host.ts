@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { type Command, commandLine, inputOf } from '../../source/remote/command.ts';
+import { type Command, commandLine, revealInput } from '../../source/remote/command.ts';
 import { temporaryFolder } from './keys.ts';
 
 /** PATH comes first, because CI puts other shells and tools there. */
@@ -66,7 +66,7 @@ export const stubHost = (
       const { stdout, status } = spawnSync(options.shell ?? '/bin/sh', ['-c', line], {
         encoding: 'utf8',
         env: { PATH: bin },
-        input: withoutPath(inputOf(command)) || 'must not be read',
+        input: withoutPath(revealInput(command)) || 'must not be read',
       });
       return { stdout, status };
     },

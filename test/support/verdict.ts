@@ -1,15 +1,15 @@
-import { statusCode } from '../../source/cli/exit-code.ts';
+import { statusExitCode } from '../../source/cli/exit-code.ts';
 import type { ClusterView } from '../../source/cluster/cluster-view.ts';
-import { describePeer } from '../../source/cluster/describe/describe.ts';
-import { describeHealth, findingsOf } from '../../source/findings/index.ts';
+import { describePeer } from '../../source/cluster/describe/peer-status.ts';
+import { collectFindings, describeHealth } from '../../source/findings/index.ts';
 
 /** How header, rows, findings and exit code of a view contradict each other; null if they agree. */
 export const contradictionIn = (view: ClusterView): string | null => {
   const { peers, change } = view;
   const header = describeHealth(view);
-  const findings = findingsOf(view);
+  const findings = collectFindings(view);
   const problems = findings.filter(({ severity }) => severity !== 'info');
-  const code = statusCode(view, 'free');
+  const code = statusExitCode(view, 'free');
   const unready = peers.filter(({ state }) => state !== 'ready');
   // Until a host was polled and read, its row is a first guess.
   const unnamed = unready.filter(

@@ -1,15 +1,15 @@
 import { planPage } from '../../source/change/describe/plan.ts';
 import { planOf } from '../../source/change/planning.ts';
 import type { ChangeKind } from '../../source/change/procedures/index.ts';
-import { targetNamed } from '../../source/cli/find-host.ts';
+import { resolveTarget } from '../../source/cli/find-host.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView, RunningChange } from '../../source/cluster/cluster-view.ts';
 import { allocate } from '../../source/demo/world/ipam.ts';
-import { findingsOf } from '../../source/findings/index.ts';
+import { collectFindings } from '../../source/findings/index.ts';
 import type { HostFacts } from '../../source/host/host-facts.ts';
 import type { HostState } from '../../source/host/host-state.ts';
 import type { HostConfig } from '../../source/host/inventory.ts';
-import { asWritten, optionsIn } from '../../source/weave/launch-arguments.ts';
+import { joinArguments, parseLaunchOptions } from '../../source/weave/launch-arguments.ts';
 import { Bench, ids } from '../demo/world/build.ts';
 import { inventoryOf } from './fleet.ts';
 import { down } from './host-mesh.ts';
@@ -53,7 +53,7 @@ export class WatchedBench extends Bench {
     const file =
       list === undefined
         ? noFile
-        : fileOf([`PEERS="${list}"`], { settings: { PEERS: asWritten(optionsIn(list)) } });
+        : fileOf([`PEERS="${list}"`], { settings: { PEERS: joinArguments(parseLaunchOptions(list)) } });
     const resolved = Object.fromEntries(
       [...this.dns].filter(([name]) => asked.includes(name) || file.peers?.includes(name)),
     );
@@ -87,13 +87,13 @@ export class WatchedBench extends Bench {
   }
 
   titles(): readonly string[] {
-    return findingsOf(this.view()).map(({ title }) => title);
+    return collectFindings(this.view()).map(({ title }) => title);
   }
 
   /** What `weave-console plan` prints. */
   plan(kind: ChangeKind, word?: string): string {
     const [view, inventory] = [this.view(), inventoryOf(...this.config.values())];
-    const target = word === undefined ? null : targetNamed(kind, word, inventory, view);
+    const target = word === undefined ? null : resolveTarget(kind, word, inventory, view);
     const procedure = planOf(kind, target, { inventory, view });
     if (typeof procedure === 'string') return procedure;
     const readings = [...this.config]

@@ -150,7 +150,7 @@ export const unasked = {
 export const notAsked = {
   leftovers: { container: null, volume: null, bridge: null },
   routes: unknownFact,
-  lastWords: [],
+  fatalLogLines: [],
   lastLine: null,
 } as const;
 

@@ -8,15 +8,15 @@ import type { SavedState } from '../../source/change/saved-state.ts';
 import type { Step } from '../../source/change/steps/step.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import type { ClusterView, PeerView } from '../../source/cluster/cluster-view.ts';
-import { answering } from '../../source/cluster/ipam/owners.ts';
+import { currentReports } from '../../source/cluster/ipam/owners.ts';
 import { buildPeerDirectory } from '../../source/cluster/members/peer-directory.ts';
-import { obstacleIn } from '../../source/host/files/environment-file.ts';
+import { whyListNotEditable } from '../../source/host/files/environment-file.ts';
 import type { FileState, HostFacts, UnitFile } from '../../source/host/host-facts.ts';
 import type { HostReading, HostState, PollResult } from '../../source/host/host-state.ts';
 import type { HostAddress, HostConfig } from '../../source/host/inventory.ts';
-import { variablesIn } from '../../source/host/startup/read-setup.ts';
+import { parseVariables } from '../../source/host/startup/read-setup.ts';
 import { unitText } from '../../source/remote/unit.ts';
-import { asWritten, optionsIn, peersIn } from '../../source/weave/launch-arguments.ts';
+import { joinArguments, parseLaunchOptions, parsePeers } from '../../source/weave/launch-arguments.ts';
 import type { PeerReport } from '../../source/weave/peer-report.ts';
 import { readReport } from '../../source/weave/read-report.ts';
 import { inventoryPeer } from './inventory-peer.ts';
@@ -112,10 +112,10 @@ export const worldOf = (given: {
   const view: ClusterView = {
     ...buildView('prod', [], { now }),
     peers,
-    reports: answering(peers.map((peer) => peer.host)),
+    reports: currentReports(peers.map((peer) => peer.host)),
     quorum: {
       ipam: { phase: 'unknown', quorum: null, known: null },
-      mesh: { configured: 0, connected: 0, majority: 0, cliques: [], answering: 0, standing: 'unknown' },
+      mesh: { configured: 0, connected: 0, majority: 0, cliques: [], answering: 0, majorityState: 'unknown' },
     },
     removed: given.removed ?? [],
     outside: Object.entries(given.outside ?? {}).map(([id, look]) => watched(id, look, at)),
@@ -139,8 +139,8 @@ const sha256 = (text: string): string => createHash('sha256').update(text).diges
 /** An environment file with these lines; what a member's has, without an argument. */
 export const fileOf = (lines: readonly string[], given: Partial<FileState> = {}): FileState => {
   const text = lines.map((line) => `${line}\n`).join('');
-  const list = variablesIn(text).PEERS;
-  const settings = Object.entries(variablesIn(text)).filter(([name]) => name !== 'PEERS');
+  const list = parseVariables(text).PEERS;
+  const settings = Object.entries(parseVariables(text)).filter(([name]) => name !== 'PEERS');
   const hidden = Object.fromEntries(
     settings.filter(([name]) => /PASS|TOKEN/.test(name)).map(([name, value]) => [name, sha256(value)]),
   );
@@ -149,10 +149,10 @@ export const fileOf = (lines: readonly string[], given: Partial<FileState> = {})
     variable: 'PEERS',
     path: '/etc/sysconfig/weave',
     state: 'there',
-    peers: list === undefined ? null : peersIn(list),
+    peers: list === undefined ? null : parsePeers(list),
     settings: {
       ...Object.fromEntries(settings),
-      ...(list !== undefined && { PEERS: asWritten(optionsIn(list)) }),
+      ...(list !== undefined && { PEERS: joinArguments(parseLaunchOptions(list)) }),
     },
     hidden,
     flaws: [],
@@ -162,7 +162,7 @@ export const fileOf = (lines: readonly string[], given: Partial<FileState> = {})
     runningPasswordDigest: null,
     digest: sha256(text),
     content: new Secret(text),
-    obstacle: obstacleIn(text),
+    obstacle: whyListNotEditable(text),
     mode: '644',
     writable: true,
     ...given,

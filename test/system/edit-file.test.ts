@@ -19,7 +19,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Secret } from '../../source/base/text/secret.ts';
-import { type Command, commandLine, inputOf } from '../../source/remote/command.ts';
+import { type Command, commandLine, revealInput } from '../../source/remote/command.ts';
 import {
   editExit,
   retireEnvironmentFile,
@@ -53,10 +53,10 @@ const run = (
 ) => {
   const line = commandLine(command, { sudo: false });
   // Behind a whole content nothing may come.
-  const rest = /\n./s.test(inputOf(command)) ? '' : 'not to be read';
+  const rest = /\n./s.test(revealInput(command)) ? '' : 'not to be read';
   const { status, stdout, stderr } = spawnSync('/bin/sh', ['-c', `${options.before ?? ''}${line}`], {
     encoding: 'utf8',
-    input: options.instead ?? `${inputOf(command)}${options.input ?? rest}`,
+    input: options.instead ?? `${revealInput(command)}${options.input ?? rest}`,
     cwd: '/',
     ...(options.uid === undefined || !root ? {} : { uid: options.uid, gid: options.uid }),
   });

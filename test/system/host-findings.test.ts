@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { startDemo } from '../../source/demo/cluster.ts';
-import { places } from '../../source/demo/machine/files.ts';
+import { hostPaths } from '../../source/demo/machine/files.ts';
 import type { ScenarioName } from '../../source/demo/scenario-names.ts';
 import type { Stage } from '../../source/demo/stage.ts';
 import { runCli } from '../support/cli.ts';
@@ -19,7 +19,7 @@ const look = async (scenario: ScenarioName, change: (stage: Stage) => void, form
 
 const append = (stage: Stage, index: number, lines: string): void => {
   const files = stage.peers[index]?.files;
-  files?.write(places.environmentFile, `${files.read(places.environmentFile)}${lines}`);
+  files?.write(hostPaths.environmentFile, `${files.read(hostPaths.environmentFile)}${lines}`);
 };
 
 describe('what only the hosts can tell', () => {

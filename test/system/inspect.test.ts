@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { HostFacts } from '../../source/host/host-facts.ts';
 import type { HostConfig } from '../../source/host/inventory.ts';
 import { readHostFacts } from '../../source/host/read-host-facts.ts';
-import { commandLine, inputOf } from '../../source/remote/command.ts';
+import { commandLine, revealInput } from '../../source/remote/command.ts';
 import { type ProbeOptions, readHostCommand } from '../../source/remote/read-host.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 
@@ -53,7 +53,7 @@ const inspect = (
   const command = readHostCommand(peer, options.salt ?? 's', { ports: true, ...options });
   const { stdout, status } = spawnSync('/bin/sh', ['-c', commandLine(command, { sudo: false })], {
     encoding: 'utf8',
-    input: inputOf(command),
+    input: revealInput(command),
     env: { ...process.env, PATH: `${at('bin')}:${process.env.PATH}` },
   });
   return { stdout, status, read: readHostFacts(stdout, peer.environmentFile) };

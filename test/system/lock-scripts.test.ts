@@ -16,11 +16,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Secret } from '../../source/base/text/secret.ts';
-import { readLockAnswer, readSwap } from '../../source/lock/answers.ts';
-import { type LockRecord, leaseToken, recordPrefix, recordText } from '../../source/lock/record.ts';
+import { parsePeerLock, parseSwapResult } from '../../source/lock/answers.ts';
+import { type LockRecord, leaseToken, recordPrefix, serializeRecord } from '../../source/lock/record.ts';
 import type { LiveChannel } from '../../source/ports.ts';
-import { type Command, commandLine, inputOf, type Outcome } from '../../source/remote/command.ts';
-import { fence, heldBack } from '../../source/remote/lock/fence.ts';
+import { type Command, commandLine, type Outcome, revealInput } from '../../source/remote/command.ts';
+import { fence, fenceRefusal } from '../../source/remote/lock/fence.ts';
 import type { LockFolders } from '../../source/remote/lock/files.ts';
 import { leaseCommand } from '../../source/remote/lock/lease.ts';
 import { readLockCommand } from '../../source/remote/lock/read.ts';
@@ -84,16 +84,16 @@ const formerLease = (runtimeName = 'weave-console') => {
 beforeEach(() => openLink());
 afterEach(() => link.cut());
 
-const look = async (ours = '') => readLockAnswer(await link.ports.read.read(readLockCommand(folders, ours)));
+const look = async (ours = '') => parsePeerLock(await link.ports.read.read(readLockCommand(folders, ours)));
 const change = (command: Command<'changes'>, more = ''): Promise<Outcome> =>
-  link.ports.change.change({ ...command, input: new Secret(`${inputOf(command)}${more}`) });
+  link.ports.change.change({ ...command, input: new Secret(`${revealInput(command)}${more}`) });
 const swap = async (more: Partial<Parameters<typeof swapRecord>[1]> = {}) =>
-  readSwap(
+  parseSwapResult(
     await change(
       swapRecord(folders, {
         token,
         expected: { kind: 'absent' },
-        record: recordText(record),
+        record: serializeRecord(record),
         note: '',
         ...more,
       }),
@@ -227,7 +227,7 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
     const held = await lease();
     expect(await swap({ token: 'other' })).toBe('no-lease');
     expect(await swap({ note: 'taken' })).toBe('swapped');
-    expect(readFileSync(file('lock.json'), 'utf8')).toBe(`${recordText(record)}\n`);
+    expect(readFileSync(file('lock.json'), 'utf8')).toBe(`${serializeRecord(record)}\n`);
     expect(readFileSync(file('lock.log'), 'utf8')).toBe('taken\n');
     expect((statSync(file('lock.json')).mode & 0o777).toString(8)).toBe('600');
     expect((statSync(folders.stateDir).mode & 0o777).toString(8)).toBe('700');
@@ -249,18 +249,18 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
       'differs',
     );
     const next = { ...record, beat: 9 };
-    expect(await swap({ expected: { kind: 'own', prefix }, record: recordText(next) })).toBe('swapped');
+    expect(await swap({ expected: { kind: 'own', prefix }, record: serializeRecord(next) })).toBe('swapped');
     const seen = await look(token);
     const sum = seen.kind === 'seen' && seen.record.kind === 'record' ? seen.record.sum : null;
     expect(await swap({ expected: { kind: 'exact', sum: sum ?? '' } })).toBe('swapped');
-    expect(readFileSync(file('lock.before'), 'utf8')).toBe(`${recordText(next)}\n`);
+    expect(readFileSync(file('lock.before'), 'utf8')).toBe(`${serializeRecord(next)}\n`);
   });
 
   it.each([
     ['empty', ''],
-    ['half written', recordText(record).slice(0, 40)],
+    ['half written', serializeRecord(record).slice(0, 40)],
     ['bytes that are no text', Buffer.from([0x7b, 0, 0xff, 0xfe, 10, 10])],
-    ['without a line end', recordText({ ...record, epoch: 9 }).slice(0, -1)],
+    ['without a line end', serializeRecord({ ...record, epoch: 9 }).slice(0, -1)],
   ])('replaces a broken record (%s) by its sum only', async (_, bytes) => {
     mkdirSync(folders.stateDir, { recursive: true, mode: 0o700 });
     writeFileSync(file('lock.json'), bytes);
@@ -286,12 +286,15 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
     const outcome = await change(
       removeRecord({ ...folders, stateDir: linked }, { expected: { kind: 'own', prefix }, note: '' }),
     );
-    expect(readSwap(outcome)).toMatchObject({ kind: 'cannot', why: expect.stringContaining('is a link') });
+    expect(parseSwapResult(outcome)).toMatchObject({
+      kind: 'cannot',
+      why: expect.stringContaining('is a link'),
+    });
   });
 
   it('removes our record only', async () => {
     const remove = async (own: string) =>
-      readSwap(
+      parseSwapResult(
         await change(removeRecord(folders, { expected: { kind: 'own', prefix: own }, note: 'released' })),
       ).kind;
     expect(await remove(prefix)).toBe('differs');
@@ -321,7 +324,7 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
     const outcome = await change(fence(command, folders, claim), input);
     const args = [command.name, ...command.args].map((arg) => `|${arg}`).join('');
     expect(outcome).toMatchObject({ kind: 'exited', code: 5, stdout: `${input}${args}`, stderr: '' });
-    expect(heldBack(outcome)).toBeNull();
+    expect(fenceRefusal(outcome)).toBeNull();
   });
 
   it('holds a command back when lease or record are another’s, or gone', async () => {
@@ -329,7 +332,7 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
       const outcome = await change(
         fence({ ...command, script: 'touch "$1"', args: [file('ran')] }, folders, with_),
       );
-      return [outcome.kind === 'exited' ? outcome.code : outcome.kind, heldBack(outcome)];
+      return [outcome.kind === 'exited' ? outcome.code : outcome.kind, fenceRefusal(outcome)];
     };
     expect(await run()).toEqual([73, 'record']);
     const held = await lease();
@@ -369,7 +372,7 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
     const takeover = {
       token: leaseToken(next),
       expected: { kind: 'exact', sum } as const,
-      record: recordText(next),
+      record: serializeRecord(next),
     };
     const taken = await lease(takeover.token);
     expect(await swap(takeover)).toBe('running');
@@ -421,7 +424,7 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
         stdout += text;
       });
       child.stdin.on('error', () => {});
-      child.stdin.end(inputOf(command));
+      child.stdin.end(revealInput(command));
       await once(child, 'close');
       return stdout;
     };
@@ -429,7 +432,7 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
       'weave-console-lease no-flock\n',
     );
     const stdout = await run(readLockCommand(folders));
-    expect(readLockAnswer({ kind: 'exited', code: 0, stdout, stderr: '', took: 0 })).toMatchObject({
+    expect(parsePeerLock({ kind: 'exited', code: 0, stdout, stderr: '', took: 0 })).toMatchObject({
       kind: 'unknown',
       why: expect.stringContaining('util-linux'),
     });
@@ -446,13 +449,14 @@ describe('another user of the host', needs('flock', 'root'), () => {
   beforeEach(() => {
     chmodSync(root, 0o755);
   });
-  const mine = (command: Command) => asNobody(commandLine(command, { sudo: false }), inputOf(command)).stdout;
+  const mine = (command: Command) =>
+    asNobody(commandLine(command, { sudo: false }), revealInput(command)).stdout;
 
   it('sees in the process list nothing by which the lock is known', () => {
     const swapped = {
       token,
       expected: { kind: 'own', prefix },
-      record: recordText(record),
+      record: serializeRecord(record),
       note: 'N',
     } as const;
     const commands = [
@@ -474,7 +478,7 @@ describe('another user of the host', needs('flock', 'root'), () => {
   it('can neither see nor take the lock, and leaves nothing', async () => {
     const take = leaseCommand(folders.runtimeDir, { token, leaseTimeout: 1_000 });
     const seen = () =>
-      readLockAnswer({
+      parsePeerLock({
         kind: 'exited',
         code: 0,
         stdout: mine(readLockCommand(folders)),
@@ -521,11 +525,11 @@ describe('another user of the host', needs('flock', 'root'), () => {
     ['a FIFO', 'mkfifo lock.running'],
     ['a link', 'ln -s ../made lock.running'],
   ])('gets nothing by %s in a folder of root that was open once', async (_, text) => {
-    plant(folders.stateDir, text, `${recordText(record)}\n`);
+    plant(folders.stateDir, text, `${serializeRecord(record)}\n`);
     await lease();
     expect(await look()).toMatchObject({ kind: 'unknown', why: expect.stringContaining('no plain file') });
     expect(await swap()).toBe('cannot');
-    expect(heldBack(await runFenced())).toBe('record');
+    expect(fenceRefusal(await runFenced())).toBe('record');
     expect(existsSync(join(folders.stateDir, '../made'))).toBe(false);
   });
 
@@ -560,7 +564,7 @@ describe('another user of the host', needs('flock', 'root'), () => {
     folders = { ...folders, runtimeDir: join(open, 'run') };
     const holder = spawn('flock', [join(open, 'run/lock'), 'sh', '-c', 'echo held; cat'], nobody);
     await once(holder.stdout, 'data');
-    expect(heldBack(await runFenced())).toBe('lease');
+    expect(fenceRefusal(await runFenced())).toBe('lease');
     holder.stdin.end();
   });
 
@@ -585,7 +589,7 @@ describe('another user of the host', needs('flock', 'root'), () => {
       why: expect.stringContaining('not only root may write there'),
     });
     expect(await swap()).toBe('no-lease');
-    expect(heldBack(await runFenced())).toBe('lease');
+    expect(fenceRefusal(await runFenced())).toBe('lease');
     expect(existsSync(join(open, 'made'))).toBe(false);
   });
 });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../source/disk/clock.ts';
-import { noTakeover } from '../../source/lock/consent.ts';
+import { validateTakeover } from '../../source/lock/consent.ts';
 import { LOCK_TIMING } from '../../source/lock/state.ts';
 import { createLockClient, type LockClient, type LockStatus } from '../../source/session/lock/lock-client.ts';
 import { LocalLink } from '../support/local-shell.ts';
@@ -68,7 +68,8 @@ const isLeftEverywhere = ({ decision, evidence }: LockStatus): boolean =>
 
 const takeOver = async (status: LockStatus) => {
   const said = { typed: 'first-', reason: 'she went home', cluster: 'prod' };
-  if (status.takeover === null || noTakeover(status.takeover, said) !== null) throw new Error('no consent');
+  if (status.takeover === null || validateTakeover(status.takeover, said) !== null)
+    throw new Error('no consent');
   const left = status.decision.kind === 'left-behind' ? status.decision.record : null;
   const takeover = { consent: status.takeover, step: left?.step ?? null };
   for (;;) {

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { runningOn } from '../../source/demo/world/host.ts';
+import { runningWeaver } from '../../source/demo/world/host.ts';
 import { listJournals, loadJournal } from '../../source/disk/journal.ts';
-import { readRecord, recordText } from '../../source/lock/record.ts';
+import { parseLockRecord, serializeRecord } from '../../source/lock/record.ts';
 import type { ChangeRequest, Refusal, TypedConsent } from '../../source/session/change/model.ts';
 import type { TestConsole } from '../support/change-console.ts';
 import { drive } from '../support/change-driver.ts';
@@ -22,7 +22,7 @@ beforeEach(async () => {
   site = await openSite({ scenario: 'dead-peer', peers: 2 });
 });
 const consoleOf = (who: string) => openConsole(who, { pace: quickPace });
-const recordOn = (host: string) => readRecord(fileOn(site, host, lockFile));
+const recordOn = (host: string) => parseLockRecord(fileOn(site, host, lockFile));
 
 const refusal = async ({ service }: TestConsole, request = removeDead): Promise<Refusal> => {
   const begun = await service.begin(request);
@@ -66,7 +66,7 @@ describe('two peers, one of them dead', () => {
     const left = recordOn(h1);
     if (left.kind !== 'record' || left.record.step === null) throw new Error('There is no record.');
     const step = { ...left.record.step, sent: 'earlier' } as const;
-    site.demo.stage.machine('h1').files.write(lockFile, recordText({ ...left.record, step }), 0o600);
+    site.demo.stage.machine('h1').files.write(lockFile, serializeRecord({ ...left.record, step }), 0o600);
     const record = await unfinished(ben);
     const refused = await ben.service.resume(record);
     expect(refused).toMatchObject({ ok: false, lock: { kind: 'left-behind' }, shortage: { whyNot: null } });
@@ -89,7 +89,7 @@ describe('two peers, one of them dead', () => {
     await expectDeadRemoved(site, [h1, h2], h2, name);
     await closeConsole(anna);
     await faults.run('boot h2');
-    await expect.poll(() => runningOn(host)).not.toBeNull();
+    await expect.poll(() => runningWeaver(host)).not.toBeNull();
     const reset = { kind: 'wipe-peer', target: h2, reason: 'T-10' } as const;
     expect(await run(consoleOf('ben'), reset)).toMatchObject({ how: 'finished' });
     expect(site.done.slice(-3)).toEqual([
@@ -131,7 +131,7 @@ describe('two peers, one of them dead', () => {
     const step = { index: 2, of: 8, id: 'reset', sent: 'this' } as const;
     const peers = [h1, h2];
     const left = aRecord({ procedure: 'remove-peer', target: h2, step, peers, cluster: 'demo-dead-peer' });
-    site.demo.stage.machine('h1').files.write(lockFile, recordText(left), 0o600);
+    site.demo.stage.machine('h1').files.write(lockFile, serializeRecord(left), 0o600);
     const { service } = consoleOf('anna');
     const shown = await service.lock();
     expect(shown).toMatchObject({ kind: 'left-behind', record: { id: left.id } });

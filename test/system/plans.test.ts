@@ -1,18 +1,18 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { UsageProblem } from '../../source/base/text/problem.ts';
+import { UsageProblem } from '../../source/base/text/usage-problem.ts';
 import { allPass, type CheckContext, runChecks } from '../../source/change/checks/check.ts';
 import { isBlocked } from '../../source/change/describe/plan.ts';
 import { commandOf, runPreconditions } from '../../source/change/engine/evaluate-step.ts';
 import { plannedNotes } from '../../source/change/engine/open-run.ts';
 import { type ChangeKind, changeKinds, procedures } from '../../source/change/procedures/index.ts';
 import type { Step } from '../../source/change/steps/step.ts';
-import { theCluster } from '../../source/cli/choose-cluster.ts';
+import { loadCluster } from '../../source/cli/choose-cluster.ts';
 import { connect } from '../../source/cli/connect.ts';
 import { planFrom } from '../../source/cli/plan.ts';
-import { syncSources } from '../../source/cluster/describe/config.ts';
+import { syncSources } from '../../source/cluster/describe/config-table.ts';
 import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
 import { type ScenarioName, scenarioNames } from '../../source/demo/scenario-names.ts';
-import { findingsOf } from '../../source/findings/index.ts';
+import { collectFindings } from '../../source/findings/index.ts';
 import type { RemoteShell } from '../../source/ports.ts';
 import { commandLine } from '../../source/remote/command.ts';
 import { pollOnce } from '../../source/session/polling/poll-once.ts';
@@ -99,7 +99,7 @@ describe('plans', () => {
       // Its time goes slowly, so that a busy machine sees the links in the same state as a quick one.
       // With seed 7 it depends on the order of the targets which clone is forgotten.
       demo = await startDemo({ scenario, seed: scenario === 'clones' ? 8 : 7, speed: 0.2 });
-      const { inventory } = await theCluster({ config: demo.configFile, color: false });
+      const { inventory } = await loadCluster({ config: demo.configFile, color: false });
       const { parts, read } = await connect(inventory);
       const view = await pollOnce(inventory, parts.pollerOf, parts.clock, '127.77.0.16');
       const shells = new Map(inventory.hosts.map(({ address }) => [address, readingOnce(read(address))]));
@@ -129,19 +129,20 @@ describe('plans', () => {
             return [title, ...steps, ''].join('\n');
           }),
       );
-      // A finding offers its cure exactly if the plan lets it through.
-      for (const { title, cure, fix } of findingsOf(view)) {
-        if (cure === undefined) continue;
-        const word = cure.kind === 'align' ? (syncSources(view)[0]?.id ?? null) : cure.target;
+      // A finding offers its suggested change exactly if the plan lets it through.
+      for (const { title, suggestedChange, fix } of collectFindings(view)) {
+        if (suggestedChange === undefined) continue;
+        const word =
+          suggestedChange.kind === 'align' ? (syncSources(view)[0]?.id ?? null) : suggestedChange.target;
         const { procedure, context } = await planFrom(inventory, view, {
-          kind: cure.kind,
+          kind: suggestedChange.kind,
           word,
           read: shell,
           clock: parts.clock,
         });
         expect
           .soft(fix, title)
-          .toEqual(isBlocked(procedure, { ...context, now: view.at }) ? undefined : cure);
+          .toEqual(isBlocked(procedure, { ...context, now: view.at }) ? undefined : suggestedChange);
       }
       await parts.close();
       const root = demo.configFile.replace(/\/config\.json$/, '');

@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { commandLine } from '../../source/remote/command.ts';
-import { primeUnasked, weavePrime } from '../../source/remote/weave.ts';
+import { primeNotStartedCodes, weavePrime } from '../../source/remote/weave.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 
 const shells = ['sh', 'dash', 'busybox sh', 'bash --norc'].filter(
@@ -67,7 +67,7 @@ describe.concurrent.each(shells)('weave prime, by %s', (shell) => {
   it('hands on why it could not begin', async () => {
     const { pid: _, ...ended } = await run(shell, 'echo "weave container is not running." >&2; exit 7');
     expect(ended).toEqual({ code: 7, stdout: '', stderr: 'weave container is not running.\n', rests: [] });
-    expect(primeUnasked).toContain(7);
+    expect(primeNotStartedCodes).toContain(7);
   });
 
   it('does not wait for one that blocks, which goes on without us', async () => {
@@ -116,6 +116,6 @@ describe('weave prime on a host that is not as it should be', () => {
       env: { PATH: process.env.PATH, ...env },
     });
     expect([status, stdout]).toEqual([code, '']);
-    expect(primeUnasked).toContain(code);
+    expect(primeNotStartedCodes).toContain(code);
   });
 });

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { electionLines } from '../../source/cluster/describe/election.ts';
+import { describeElection } from '../../source/cluster/describe/prime-progress.ts';
 import { readElection } from '../../source/cluster/ipam/election.ts';
 import type { DemoOptions } from '../../source/demo/cluster.ts';
 import type { Machine } from '../../source/demo/machine/machine.ts';
 import type { ScenarioName } from '../../source/demo/scenario-names.ts';
-import { runningOn } from '../../source/demo/world/host.ts';
+import { runningWeaver } from '../../source/demo/world/host.ts';
 import { prime } from '../../source/demo/world/ipam.ts';
 import type { TestConsole } from '../support/change-console.ts';
 import { drive } from '../support/change-driver.ts';
@@ -29,7 +29,7 @@ const explain = ({ session }: TestConsole, peer: string): string => {
   const election = readElection(view, peer);
   return election === null
     ? ''
-    : electionLines(view, election)
+    : describeElection(view, election)
         .map(({ text }) => text)
         .join('\n');
 };
@@ -70,7 +70,7 @@ const restart = async (name: string, list: readonly string[]): Promise<void> => 
 };
 
 const primeOn = (name: string): void => {
-  const weaver = runningOn(machine(name).host);
+  const weaver = runningWeaver(machine(name).host);
   if (weaver === null) throw new Error(`no weave on ${name}`);
   prime(site.demo.stage.world, weaver, () => {});
 };
@@ -78,13 +78,13 @@ const primeOn = (name: string): void => {
 const until = (holds: () => boolean) => expect.poll(holds, { timeout: patience }).toBe(true);
 
 const metItself = (name: string): boolean =>
-  [...(runningOn(machine(name).host)?.targets.values() ?? [])].some(
+  [...(runningWeaver(machine(name).host)?.targets.values() ?? [])].some(
     ({ lastError }) => lastError === 'cannot connect to ourself',
   );
 
 /** Whether weave there knows so many peers, itself included. */
 const sees = (name: string, count: number): boolean =>
-  runningOn(machine(name).host)?.known.size === count - 1;
+  runningWeaver(machine(name).host)?.known.size === count - 1;
 
 type Cause = {
   readonly on?: string;

@@ -3,14 +3,14 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { withPoll } from '../../source/cli/connect.ts';
-import { differences } from '../../source/cli/differences.ts';
+import { describeDifferences } from '../../source/cli/differences.ts';
 import { startRehearsal } from '../../source/cli/rehearsal-cluster.ts';
-import { replay } from '../../source/cli/replay.ts';
+import { replaySnapshot } from '../../source/cli/replay.ts';
 import { resolveParams } from '../../source/cli/resolve-params.ts';
 import { takeSnapshot } from '../../source/cli/snapshot.ts';
 import { startDemo } from '../../source/demo/cluster.ts';
-import { places } from '../../source/demo/machine/files.ts';
-import { findingsOf } from '../../source/findings/index.ts';
+import { hostPaths } from '../../source/demo/machine/files.ts';
+import { collectFindings } from '../../source/findings/index.ts';
 import type { Snapshot } from '../../source/snapshot/format.ts';
 import { walk } from '../support/change-journey.ts';
 import { runCli } from '../support/cli.ts';
@@ -19,13 +19,13 @@ import { openScreen } from '../support/pty.ts';
 import { deadPeerFile, deadPeerText, snapshotOf } from '../support/snapshots.ts';
 
 const copyOf = async (snapshot: Snapshot) => {
-  const real = await withPoll(replay(snapshot), (view) => view);
+  const real = await withPoll(replaySnapshot(snapshot), (view) => view);
   const copy = await startRehearsal(real, { speed: 1 });
   onTestFinished(copy.demo.stop);
   return {
     ...copy,
     real,
-    unlike: async () => withPoll(copy.cluster.inventory, (view) => differences(real, view)),
+    unlike: async () => withPoll(copy.cluster.inventory, (view) => describeDifferences(real, view)),
   };
 };
 
@@ -68,7 +68,7 @@ it('copies names in PEERS, a range of its own, and which password differs', asyn
     .replace(/(?="= tool flock)/g, more);
   const { real, unlike } = await copyOf(snapshotOf(text));
   expect(
-    findingsOf(real)
+    collectFindings(real)
       .map(({ title }) => title)
       .join(),
   ).toMatch(/WEAVE_PASSWORD.* h2/);
@@ -80,7 +80,7 @@ it('copies how SSH failed, and tells what it could not copy', async () => {
   const { cluster, real } = await copyOf(snapshotOf(text));
   const view = await withPoll(cluster.inventory, (seen) => seen);
   expect(view.peers[3]?.host.poll).toMatchObject({ why: { kind: 'timeout' } });
-  expect(differences(real, view)).toContain('  10.78.0.11: weave 2.9.0 (was 2.8.9)');
+  expect(describeDifferences(real, view)).toContain('  10.78.0.11: weave 2.9.0 (was 2.8.9)');
 });
 
 it('takes no path, command or address to connect to from a snapshot', async () => {
@@ -98,13 +98,13 @@ it('takes no path, command or address to connect to from a snapshot', async () =
   expect(
     JSON.stringify([
       inventory,
-      [places.environmentFile, places.unit, 'bin/weave'].map((one) => files.read(one)),
+      [hostPaths.environmentFile, hostPaths.unit, 'bin/weave'].map((one) => files.read(one)),
     ]),
   ).not.toContain('planted');
-  expect(files.read(places.environmentFile)).toMatch(/^COPY_OF_BASH_ENV=value-\d+$/m);
+  expect(files.read(hostPaths.environmentFile)).toMatch(/^COPY_OF_BASH_ENV=value-\d+$/m);
   expect(inventory.hosts.filter(({ host }) => !host.startsWith('127.'))).toEqual([]);
   await expect(cluster.hostAt('127.77.0.99')).rejects.toThrow('--spare 127.77.0.99');
-  const { read } = replay(snapshotOf(text));
+  const { read } = replaySnapshot(snapshotOf(text));
   await expect(
     resolveParams('upgrade', { from: files.path('bin/weave') }, { inventory, view: real, read }),
   ).rejects.toThrow('would run on this machine');

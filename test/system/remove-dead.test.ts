@@ -1,7 +1,7 @@
 import { readFileSync, watch } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { findingsOf } from '../../source/findings/index.ts';
+import { collectFindings } from '../../source/findings/index.ts';
 import type { TestConsole } from '../support/change-console.ts';
 import { drive, type Human } from '../support/change-driver.ts';
 import { fileOn, quickPace, type Site } from '../support/change-site.ts';
@@ -105,7 +105,7 @@ it('takes back the addresses of the old name of a reinstalled host, also if a co
   machine.host.machineId = 'f'.repeat(32);
   site.demo.stage.world.boot('h3');
   const [anna, ben] = [openConsole('anna', { pace: quickPace }), openConsole('ben', { pace: quickPace })];
-  const titles = () => findingsOf(ben.session.snapshot().view).map(({ title }) => title);
+  const titles = () => collectFindings(ben.session.snapshot().view).map(({ title }) => title);
   await expect.poll(titles).toEqual(['An old name of h3 owns addresses']);
   const change = await begin(anna, { ...request, target: name });
   await drive(change, { onReady: (step) => step === `mark:${h2}` && change.send({ kind: 'pause' }) });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { places } from '../../source/demo/machine/files.ts';
+import { hostPaths } from '../../source/demo/machine/files.ts';
 import type { ChangeRequest } from '../../source/session/change/model.ts';
 import { type Driven, drive, type Human } from '../support/change-driver.ts';
 import { dropWhileRunning, quickPace, type Site } from '../support/change-site.ts';
@@ -45,7 +45,7 @@ describe('restarting a peer', () => {
     const site = await openSite({ peers: 3 });
     const { host, files } = site.demo.stage.machine('h2');
     const { bootId } = host;
-    files.remove(places.wants);
+    files.remove(hostPaths.wants);
     const done = await runAndWatchLock(restart, {
       expects: ['containers', 'enabled'],
       onVerifying: reboot(site, 'h2'),
@@ -56,7 +56,7 @@ describe('restarting a peer', () => {
     });
     expect(host.bootId).not.toBe(bootId);
     expect(site.done).toEqual(stopAndStart(h2));
-    files.link(places.wants, files.path(places.unit));
+    files.link(hostPaths.wants, files.path(hostPaths.unit));
     await expectRestarted(site, three);
   });
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { runningOn } from '../../source/demo/world/host.ts';
+import { runningWeaver } from '../../source/demo/world/host.ts';
 import { seededRandom } from '../../source/demo/world/random.ts';
 import { PASSWORD, randomSetup, type Setup } from '../setups/generate.ts';
 import { type Change, h1, h2, h3, h4, siteWith } from '../setups/site.ts';
@@ -60,7 +60,9 @@ it.each(seeds.map((seed) => [seed, randomSetup(seededRandom(seed))] as const))(
     const added = await tried({ kind: 'add-peer', target: h4 });
     expect(added.isDone, added.text).toBe(canGrow(setup));
     if (added.isDone) {
-      const [{ password, range } = {}, theirs] = [h4, h1].map((id) => runningOn(machine(id).host)?.options);
+      const [{ password, range } = {}, theirs] = [h4, h1].map(
+        (id) => runningWeaver(machine(id).host)?.options,
+      );
       expect({ password, range }).toEqual({ password: theirs?.password, range: theirs?.range });
       expect(machine(h4).enabled).toBe(true);
     }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { changePage } from '../../source/change/describe/record.ts';
 import { recordOf } from '../../source/change/history/record.ts';
-import { runningOn } from '../../source/demo/world/host.ts';
+import { runningWeaver } from '../../source/demo/world/host.ts';
 import { guide, RANGE, type Setup } from '../setups/generate.ts';
 import { type Change, h1, h2, h3, h4, siteWith } from '../setups/site.ts';
 
@@ -39,7 +39,7 @@ describe('a value of one host', () => {
 it('starts a new host with the options in the unit of the peers', async () => {
   const { attempt, machine } = await siteWith({ ...guide, range: 'launch-line', password: 'launch-line' });
   expect(await attempt(add)).toMatchObject({ isRefused: false });
-  const [options, theirs] = [h4, h1].map((id) => runningOn(machine(id).host)?.options);
+  const [options, theirs] = [h4, h1].map((id) => runningWeaver(machine(id).host)?.options);
   expect(options).toMatchObject({ range: RANGE, password: theirs?.password });
 });
 
@@ -118,7 +118,7 @@ it('says in one sentence that it cannot change a weave that Kubernetes runs', as
   for (const { files, host } of [h1, h2, h3].map(machine)) {
     for (const folder of ['kubelet', 'weave']) files.folder(`var/lib/${folder}`);
     files.write('bin/docker', '#!/bin/sh\nexit 1\n', 0o755);
-    expect(runningOn(host)).toBeDefined();
+    expect(runningWeaver(host)).toBeDefined();
   }
   const sentence =
     "Kubernetes runs weave on h1 h2 h3, so weave-console can show this cluster but can't change it.";

@@ -1,19 +1,24 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { Secret } from '../../source/base/text/secret.ts';
 import { startDemo } from '../../source/demo/cluster.ts';
-import { places } from '../../source/demo/machine/files.ts';
+import { hostPaths } from '../../source/demo/machine/files.ts';
 import type { Result } from '../../source/demo/programs/command.ts';
 import { systemClock } from '../../source/disk/clock.ts';
 import type { HostConfig } from '../../source/host/inventory.ts';
 import { readHostFacts } from '../../source/host/read-host-facts.ts';
-import { type Command, inputOf } from '../../source/remote/command.ts';
+import { type Command, revealInput } from '../../source/remote/command.ts';
 import { retireEnvironmentFile, writeEnvironmentFile, writeUnit } from '../../source/remote/edit-file.ts';
 import { fence } from '../../source/remote/lock/fence.ts';
 import { leaseCommand } from '../../source/remote/lock/lease.ts';
 import { readLockCommand } from '../../source/remote/lock/read.ts';
-import { type Expected, removeRecord, swapRecord } from '../../source/remote/lock/swap.ts';
+import { type ExpectedRecord, removeRecord, swapRecord } from '../../source/remote/lock/swap.ts';
 import { readHostCommand } from '../../source/remote/read-host.ts';
-import { addMark, removeMarks, thenRemoveMarks, weaveRmpeer } from '../../source/remote/tombstones.ts';
+import {
+  addTombstone,
+  removeTombstones,
+  thenRemoveTombstones,
+  weaveRmpeer,
+} from '../../source/remote/tombstones.ts';
 import * as unit from '../../source/remote/unit.ts';
 import * as weave from '../../source/remote/weave.ts';
 import { createFleet } from '../../source/ssh/fleet.ts';
@@ -45,7 +50,7 @@ const openSite = async (by: 'script' | 'model') => {
     new Promise<string>((resolve) => {
       const command = leaseCommand(peer.runtimeDir, { token, leaseTimeout: 600_000 });
       if (by === 'script') shell.open(command, resolve);
-      else resolve(model.lock.open(inputOf(command).trim(), {}, 0));
+      else resolve(model.lock.open(revealInput(command).trim(), {}, 0));
     });
   return { stage: demo.stage, peer, machine: model.machine, run, lease };
 };
@@ -80,7 +85,7 @@ const changeTour = async (by: 'script' | 'model') => {
   };
   const [live = '', name = ''] = ['h2', 'h3'].map((id) => stage.world.host(id).volume?.name);
   const mark = { name, address: '127.77.0.13', nickname: 'h3', run: 'one', executor: peer.address };
-  const [file = '', service = ''] = [places.environmentFile, places.unit].map(
+  const [file = '', service = ''] = [hostPaths.environmentFile, hostPaths.unit].map(
     (place) => files.read(place) ?? '',
   );
   const write = (base: string) => writeEnvironmentFile(peer, base, 'one', new Secret(file), '644');
@@ -88,17 +93,17 @@ const changeTour = async (by: 'script' | 'model') => {
   for (const command of [
     weaveRmpeer(peer, { name: live, run: 'one' }),
     weaveRmpeer(peer, mark),
-    addMark(peer, { ...mark, run: 'elsewhere', executor: '127.77.0.12' }),
+    addTombstone(peer, { ...mark, run: 'elsewhere', executor: '127.77.0.12' }),
     weaveRmpeer(peer, { name, run: 'elsewhere' }),
-    addMark(peer, mark),
-    addMark(peer, mark),
+    addTombstone(peer, mark),
+    addTombstone(peer, mark),
     weaveRmpeer(peer, mark),
-    addMark(peer, { ...mark, run: 'two' }),
-    removeMarks(peer, [name]),
-    addMark(peer, { ...mark, run: 'two' }),
+    addTombstone(peer, { ...mark, run: 'two' }),
+    removeTombstones(peer, [name]),
+    addTombstone(peer, { ...mark, run: 'two' }),
     write('missing'),
     retireEnvironmentFile(peer, sha256(file), 'one'),
-    thenRemoveMarks(write('missing'), peer, [name]),
+    thenRemoveTombstones(write('missing'), peer, [name]),
     weave.weaveForget(peer, [mark.address]),
     weave.weaveConnect(peer, mark.address),
     weave.weavePrime(peer),
@@ -111,7 +116,7 @@ const changeTour = async (by: 'script' | 'model') => {
     weave.weaveReset(peer),
   ])
     await step(command);
-  files.remove(places.unit);
+  files.remove(hostPaths.unit);
   for (const command of [
     weave.weaveWipe(peer),
     writeUnit(peer, 'missing', 'one', new Secret(service)),
@@ -130,7 +135,7 @@ const lockTour = async (by: 'script' | 'model') => {
     seen.push(stdout.replace(/^(clock|sum|\w+-age) .*/gm, '$1').replace(/^file .*\n/m, ''));
     return stdout;
   };
-  const swap = (token: string, expected: Expected, record: string) =>
+  const swap = (token: string, expected: ExpectedRecord, record: string) =>
     step(swapRecord(peer, { token, expected, record, note: '' }));
   const fenced = (token: string, prefix: string) =>
     step(fence(unit.unitEnable(peer), peer, { token, prefix }));

@@ -2,8 +2,8 @@ import { cpSync, existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
-import { places } from '../../source/demo/machine/files.ts';
-import { recordText } from '../../source/lock/record.ts';
+import { hostPaths } from '../../source/demo/machine/files.ts';
+import { serializeRecord } from '../../source/lock/record.ts';
 import { runCli } from '../support/cli.ts';
 import { aRecord } from '../support/lock-record.ts';
 import { openScreen } from '../support/pty.ts';
@@ -31,12 +31,12 @@ beforeAll(async () => {
   for (const { files, host } of demo.stage.peers) {
     const secrets = `# comment-gecko\nWEAVE_PASSWORD=${host.id === 'h3' ? 'zebra' : 'horse'}-battery\nPROXY=http://a:walrus@b/\n`;
     files.write(
-      places.environmentFile,
-      files.read(places.environmentFile)?.replace('"', '"--token badger ') + secrets,
+      hostPaths.environmentFile,
+      files.read(hostPaths.environmentFile)?.replace('"', '"--token badger ') + secrets,
     );
-    files.write(places.unit, `${files.read(places.unit)}[Service]\nEnvironment=KEY=heron\n`);
-    files.folder(places.stateDir, 0o700);
-    files.write(`${places.stateDir}/lock.json`, recordText(record), 0o600);
+    files.write(hostPaths.unit, `${files.read(hostPaths.unit)}[Service]\nEnvironment=KEY=heron\n`);
+    files.folder(hostPaths.stateDir, 0o700);
+    files.write(`${hostPaths.stateDir}/lock.json`, serializeRecord(record), 0o600);
   }
   expect(await runCli(snapshot('plain.json'))).toMatchObject({ code: 0, stderr: '' });
 });

@@ -3,18 +3,18 @@ import { chmodSync, chownSync, cpSync, readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Secret } from '../../source/base/text/secret.ts';
 import { standInScript } from '../../source/demo/sandbox/scripts.ts';
-import { releaseIn } from '../../source/disk/weave-script.ts';
+import { parseScriptRelease } from '../../source/disk/weave-script.ts';
 import { readHostFacts } from '../../source/host/read-host-facts.ts';
 import {
   type Command,
   commandLine,
   endOfPassword,
-  inputOf,
+  revealInput,
   type SudoMode,
 } from '../../source/remote/command.ts';
 import { readHostCommand } from '../../source/remote/read-host.ts';
-import { meaningOf } from '../../source/remote/refused-shell.ts';
 import { reportCommand } from '../../source/remote/report.ts';
+import { explainShellError } from '../../source/remote/shell-errors.ts';
 import { placeScript, swapScript } from '../../source/remote/upgrade.ts';
 import { inventoryPeer } from '../support/inventory-peer.ts';
 import { ops } from '../support/ops-account.ts';
@@ -61,7 +61,7 @@ const ubuntu = (rule: string) => {
       {
         cwd: '/',
         encoding: 'utf8',
-        input: `${sudo === 'password' ? `typed-otter\n${endOfPassword}\n` : ''}${inputOf(command)}`,
+        input: `${sudo === 'password' ? `typed-otter\n${endOfPassword}\n` : ''}${revealInput(command)}`,
       },
     );
   return { peer, send };
@@ -97,7 +97,7 @@ describe('with uutils and sudo-rs', needs('uutils and sudo-rs', 'mounts'), () =>
     it('places and swaps the script', () => {
       const { peer, send } = ubuntu(rule);
       const script = standInScript('weave', '2.9.0');
-      const { digest } = releaseIn(script, '');
+      const { digest } = parseScriptRelease(script, '');
       const commands = [
         placeScript(peer, digest, { input: new Secret(script) }),
         swapScript(peer, 'new', digest),
@@ -112,6 +112,6 @@ describe('with uutils and sudo-rs', needs('uutils and sudo-rs', 'mounts'), () =>
     ['a rule with a password', 'ops ALL=(ALL) ALL', /^sudo there wants a password/],
   ])('understands the refusal of an account with %s', (_, rule, meaning) => {
     const { peer, send } = ubuntu(rule);
-    expect(meaningOf(send(swapScript(peer, 'new', ''), true).stderr)).toMatch(meaning);
+    expect(explainShellError(send(swapScript(peer, 'new', ''), true).stderr)).toMatch(meaning);
   });
 });

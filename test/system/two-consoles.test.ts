@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { listJournals, loadJournal } from '../../source/disk/journal.ts';
-import { recordText } from '../../source/lock/record.ts';
+import { serializeRecord } from '../../source/lock/record.ts';
 import { LOCK_TIMING } from '../../source/lock/state.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
 import type { TestConsole } from '../support/change-console.ts';
@@ -70,7 +70,7 @@ it('ignores an unfinished change that only one peer claims', async () => {
   const site = await openSite({ peers: 3 });
   const step = { index: 2, of: 9, id: `list:${three[0]}`, sent: 'this' } as const;
   const invented = aRecord({ cluster: site.demo.cluster, peers: [h3], step, target: h4 });
-  site.demo.stage.machine('h3').files.write('var/lib/weave-console/lock.json', recordText(invented));
+  site.demo.stage.machine('h3').files.write('var/lib/weave-console/lock.json', serializeRecord(invented));
   const change = await begin(openConsole(), addition);
   change.send({ kind: 'pause' });
   await change.ended;
@@ -82,7 +82,7 @@ it('resumes no change that one peer alone claims to have survived', async () => 
   const step = { index: 2, of: 9, id: 'launch', sent: 'this' } as const;
   const alone = { peers: [...three, h4], survivors: [h3], cluster: site.demo.cluster };
   const invented = aRecord({ ...alone, step, target: h4 });
-  site.demo.stage.machine('h3').files.write('var/lib/weave-console/lock.json', recordText(invented));
+  site.demo.stage.machine('h3').files.write('var/lib/weave-console/lock.json', serializeRecord(invented));
   const warning = `Only ${h3} has this lock file.`;
   expect((await runCli(['lock', '--config', site.demo.configFile])).stdout).toContain(warning);
   expect(await openConsole().service.resume(invented)).toMatchObject({

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { describeChange } from '../../source/change/describe/describe.ts';
-import { places } from '../../source/demo/machine/files.ts';
+import { hostPaths } from '../../source/demo/machine/files.ts';
 import { drive } from '../support/change-driver.ts';
 import { folderOn, replaceProgram, type Site } from '../support/change-site.ts';
 import { addresses, begin, changeTest, run } from '../support/change-test.ts';
@@ -41,15 +41,16 @@ describe('an upgrade', () => {
   it('rolls back a peer that does not start', async () => {
     const site = await oldWeave();
     const { files } = site.demo.stage.machine('h1');
-    const settings = files.read(places.environmentFile) ?? '';
+    const settings = files.read(hostPaths.environmentFile) ?? '';
     site.onCommand.add(
-      (_, line) => line.includes('fenced-unit-start') && files.write(places.environmentFile, 'PEERS=typo\n'),
+      (_, line) =>
+        line.includes('fenced-unit-start') && files.write(hostPaths.environmentFile, 'PEERS=typo\n'),
     );
     const anna = openConsole('anna', { speed: 8 });
     const change = await begin(anna, upgrade);
     await expect(drive(change, { expects })).rejects.toThrow(/Weave did not start on .*no such host/);
     site.onCommand.clear();
-    files.write(places.environmentFile, settings);
+    files.write(hostPaths.environmentFile, settings);
     change.send({ kind: 'give-up' });
     await change.ended;
     await run(anna, { ...back, args: { peer: h1 } });

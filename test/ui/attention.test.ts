@@ -1,12 +1,14 @@
 import { expect, it } from 'vitest';
 import type { Model } from '../../source/session/model.ts';
-import { callPerson, needOf } from '../../source/ui/attention.ts';
+import { createAttentionSignal, neededAttention } from '../../source/ui/attention.ts';
 import type { PlayedChange } from '../support/played-change.ts';
 import { changes, models } from '../support/samples.ts';
-import { sceneOf } from '../support/scenes.ts';
+import { screenContextFor } from '../support/scenes.ts';
 
-const during = (change: PlayedChange) => needOf(sceneOf({ model: models.healthy(), change }, 80, 24));
-const onPrime = (model: Model) => needOf(sceneOf({ model, at: { screen: 'prime' } }, 80, 24));
+const during = (change: PlayedChange) =>
+  neededAttention(screenContextFor({ model: models.healthy(), change }, 80, 24));
+const onPrime = (model: Model) =>
+  neededAttention(screenContextFor({ model, at: { screen: 'prime' } }, 80, 24));
 
 it('knows what a person is needed for', () => {
   const { running, priming, typed, failed, done, paused } = changes;
@@ -28,7 +30,7 @@ it.each([
 ])('calls a person: %j', ({ waited, bell, rings, titled }) => {
   const written: string[] = [];
   let now = 0;
-  const tell = callPerson(
+  const tell = createAttentionSignal(
     (text) => written.push(text),
     () => now,
     bell,

@@ -3,10 +3,10 @@ import type { Dialog } from '../../source/ui/dialogs.ts';
 import type { Drawing } from '../../source/ui/drawing.ts';
 import { unknownLock } from '../../source/ui/hooks/use-change.ts';
 import { answerableOf } from '../../source/ui/keys/change.ts';
-import { commands } from '../../source/ui/keys/index.ts';
+import { keyBindings } from '../../source/ui/keys/index.ts';
 import type { Ui } from '../../source/ui/keys/key-binding.ts';
 import { ShownFrame } from '../../source/ui/shown-frame.ts';
-import { ask, start, type UiState, type Update } from '../../source/ui/ui-state.ts';
+import { initialUiState, showDialog, type UiState, type Update } from '../../source/ui/ui-state.ts';
 import { sampleSession } from '../support/models.ts';
 import { type PlayedChange, playChange, procedureFor } from '../support/played-change.ts';
 import { changes, models } from '../support/samples.ts';
@@ -26,7 +26,7 @@ const drawing: Drawing = {
 /** The keys of a change without a terminal: a test says what is painted. `quiet`: how long a question must be shown, in ms. */
 const withKeys = (change: PlayedChange, quiet = 0) => {
   let now = 0;
-  let state: UiState = { ...start, at: { screen: 'change' } };
+  let state: UiState = { ...initialUiState, at: { screen: 'change' } };
   let message = '';
   let left = 0;
   const shownFrame = new ShownFrame(() => now, quiet);
@@ -43,7 +43,7 @@ const withKeys = (change: PlayedChange, quiet = 0) => {
     say: (text: string) => {
       message = text;
     },
-    ask: (dialog: Dialog) => ui.update(ask(dialog)),
+    ask: (dialog: Dialog) => ui.update(showDialog(dialog)),
     quit: () => {
       left += 1;
     },
@@ -51,7 +51,7 @@ const withKeys = (change: PlayedChange, quiet = 0) => {
   return {
     press: (key: string) => {
       shownFrame.keyed();
-      commands.find(({ keys, on }) => keys.includes(key) && on.includes(state.at.screen))?.run(ui);
+      keyBindings.find(({ keys, on }) => keys.includes(key) && on.includes(state.at.screen))?.run(ui);
     },
     paint: (shown: PlayedChange = change) => {
       const ask = state.at.screen === 'dialog' ? state.at.dialog : null;

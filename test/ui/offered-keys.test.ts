@@ -2,25 +2,25 @@ import { expect, it } from 'vitest';
 import { plainText } from '../../source/ui/canvas/spans.ts';
 import { draw } from '../../source/ui/draw.ts';
 import { answerableOf } from '../../source/ui/keys/change.ts';
-import { commands, commandsFor, labelOf } from '../../source/ui/keys/index.ts';
+import { bindingLabel, findBindings, keyBindings } from '../../source/ui/keys/index.ts';
 import { keyLabel } from '../../source/ui/keys/key-names.ts';
-import { dialogOf } from '../../source/ui/screen-context.ts';
+import { currentDialog } from '../../source/ui/screen-context.ts';
 import { ShownFrame } from '../../source/ui/shown-frame.ts';
 import { sampleSession } from '../support/models.ts';
 import { screens } from '../support/samples.ts';
 import type { Shown } from '../support/scenes.ts';
-import { frame, plain, sceneOf } from '../support/scenes.ts';
+import { frame, plain, screenContextFor } from '../support/scenes.ts';
 
 /** Presses a key on this screen, and returns what came of it. */
 const press = (shown: Shown, label: string): readonly string[] => {
-  const scene = sceneOf(shown, 200, 60);
-  const drawing = draw(scene);
-  const { at } = scene.state;
-  const context = { scene, on: at.screen, target: drawing.cursor };
-  const key = commands.flatMap(({ keys }) => keys).find((one) => keyLabel(one) === label) ?? label;
-  const [command] = commandsFor([key], context);
+  const context = screenContextFor(shown, 200, 60);
+  const drawing = draw(context);
+  const { at } = context.state;
+  const where = { context, on: at.screen, target: drawing.cursor };
+  const key = keyBindings.flatMap(({ keys }) => keys).find((one) => keyLabel(one) === label) ?? label;
+  const [command] = findBindings([key], where);
   if (command === undefined) return [];
-  const state = labelOf(command, context);
+  const state = bindingLabel(command, where);
   if (typeof state === 'object') return [`refused: ${state?.no}`];
   const did: string[] = [];
   const note = (what: string) => () => {
@@ -29,10 +29,15 @@ const press = (shown: Shown, label: string): readonly string[] => {
   };
   const change = shown.change ? { ...shown.change, send: note('send') } : null;
   const planned =
-    scene.change?.run.lock.kind === 'none' ? ({ kind: 'add-peer', target: null, reason: '' } as const) : null;
-  const now = { change, planned, lock: scene.lock, earlier: scene.earlier };
+    context.change?.run.lock.kind === 'none'
+      ? ({ kind: 'add-peer', target: null, reason: '' } as const)
+      : null;
+  const now = { change, planned, lock: context.lock, earlier: context.earlier };
   const shownFrame = new ShownFrame(() => 0, 0);
-  shownFrame.drawn({ confirmationId: scene.change && answerableOf(scene.change), ask: dialogOf(scene) });
+  shownFrame.drawn({
+    confirmationId: context.change && answerableOf(context.change),
+    ask: currentDialog(context),
+  });
   shownFrame.written();
   command.run({
     session: sampleSession(shown.model),
@@ -47,10 +52,10 @@ const press = (shown: Shown, label: string): readonly string[] => {
       checkLock: note('check'),
     },
     shownFrame,
-    state: () => scene.state,
+    state: () => context.state,
     drawing: () => drawing,
     update: (update) => {
-      const next = update(scene.state, drawing).at;
+      const next = update(context.state, drawing).at;
       if (next !== at) did.push(`show ${next.screen}`);
     },
     say: () => {},
@@ -67,8 +72,8 @@ const press = (shown: Shown, label: string): readonly string[] => {
 
 it.each(Object.entries(screens))('every key that %s offers works, and is in its help', (_, sample) => {
   const shown = sample();
-  const scene = sceneOf(shown, 200, 60);
-  const { lines } = draw(scene);
+  const context = screenContextFor(shown, 200, 60);
+  const { lines } = draw(context);
   // The bar and the boxes print a key in bold, and then what it does.
   const offered = lines
     .filter((parts) => parts === lines.at(-1) || plainText(parts).includes('┃'))
@@ -77,7 +82,7 @@ it.each(Object.entries(screens))('every key that %s offers works, and is in its 
     .map(({ text }) => text);
   expect(offered.length).toBeGreaterThan(1);
   const [help] = plain(
-    frame({ ...shown, at: { screen: 'help' }, back: [scene.state.at] }, 200, 99).join('\n'),
+    frame({ ...shown, at: { screen: 'help' }, back: [context.state.at] }, 200, 99).join('\n'),
   ).split('STATES');
   for (const key of new Set(offered)) {
     expect(press(shown, key).join(), key).toMatch(/^(?!refused)./);

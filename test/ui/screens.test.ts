@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
-  back,
+  goBack,
+  initialUiState,
   lastPage,
   moveBy,
   pageBy,
-  show,
-  start,
+  showScreen,
   toEnd,
   toTop,
   type UiState,
@@ -29,11 +29,11 @@ describe('the cursor', () => {
     ['to the end, and a page up', [toEnd, pageBy(-1)], 'e', 4],
     ['to the end, and to the top', [toEnd, toTop], 'a', 0],
   ])('goes %s', (_name, updates, cursor, top) => {
-    expect(after(start, ...updates)).toMatchObject({ cursor, top });
+    expect(after(initialUiState, ...updates)).toMatchObject({ cursor, top });
   });
 
   it('stays on its peer when rows change, and falls to the first when it is gone', () => {
-    const state = { ...start, cursor: 'c' };
+    const state = { ...initialUiState, cursor: 'c' };
     expect(down(state, { ...reach, ids: ['c', 'x', 'a'] }).cursor).toBe('x');
     expect(down(state, { ...reach, ids: ['x', 'y'] }).cursor).toBe('y');
     expect(down(state, { ...reach, ids: [] }).cursor).toBeNull();
@@ -56,19 +56,19 @@ describe('the cursor', () => {
 
 it('first closes what is open below a question', () => {
   const opened = {
-    ...after(start, show({ screen: 'change' })),
+    ...after(initialUiState, showScreen({ screen: 'change' })),
     at: { screen: 'change', open: 'checks' },
   } as const;
-  expect(after(opened, back).at).toEqual({ screen: 'change' });
-  expect(after(opened, back, back).at).toEqual(start.at);
+  expect(after(opened, goBack).at).toEqual({ screen: 'change' });
+  expect(after(opened, goBack, goBack).at).toEqual(initialUiState.at);
 });
 
 it('goes back screen by screen, and a held key opens a screen once', () => {
-  const links = show({ screen: 'links' });
-  const deep = after(start, show({ screen: 'peer', id: 'b' }), links, links);
+  const links = showScreen({ screen: 'links' });
+  const deep = after(initialUiState, showScreen({ screen: 'peer', id: 'b' }), links, links);
   expect(deep.back).toHaveLength(2);
-  expect(after(deep, back).at).toEqual({ screen: 'peer', id: 'b' });
-  expect(after(deep, back, back)).toMatchObject({ at: { screen: 'grid' }, back: [] });
+  expect(after(deep, goBack).at).toEqual({ screen: 'peer', id: 'b' });
+  expect(after(deep, goBack, goBack)).toMatchObject({ at: { screen: 'grid' }, back: [] });
 });
 
 it.each<[string, number, Update, number]>([
@@ -77,5 +77,5 @@ it.each<[string, number, Update, number]>([
   ['from a place that is gone', 99, up, 9],
   ['to the end, wherever that will be', 0, toEnd, lastPage],
 ])('a page scrolls %s', (_name, scroll, update, to) => {
-  expect(after({ ...start, at: { screen: 'help', scroll } }, update).at.scroll).toBe(to);
+  expect(after({ ...initialUiState, at: { screen: 'help', scroll } }, update).at.scroll).toBe(to);
 });

@@ -1,29 +1,29 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { formatDuration, formatPercent, formatTimeout } from '../../source/base/text/formatting.ts';
 import { width } from '../../source/base/text/width.ts';
-import { age, limit, percent } from '../../source/base/text/words.ts';
-import { asciiFor, bar, toAscii } from '../../source/ui/canvas/glyphs.ts';
-import { cell, cutLine, lineWidth, painter, plainText, span } from '../../source/ui/canvas/spans.ts';
+import { asciiFor, shareBar, toAscii } from '../../source/ui/canvas/glyphs.ts';
+import { createPainter, cutLine, fitText, lineWidth, plainText, span } from '../../source/ui/canvas/spans.ts';
 import { linkSign } from '../../source/ui/screens/links.ts';
 
 it.each([
-  [age(59_999), '59s'],
-  [age(60_000), '1 min'],
-  [age(3_599_999), '59 min'],
-  [age(86_400_000 * 12), '12d'],
-  [limit(60_000), '1 min'],
-  [limit(90_000), '90s'],
-  [percent(0), '0%'],
-  [percent(0.0004), '<.1%'],
-  [percent(0.2), '20%'],
-  [percent(0.9999), '99%'],
-  [percent(1), '100%'],
-  [bar(0.001, 4), '▏   '],
-  [bar(0.53, 4), '██▏ '],
-  [bar(7, 4), '████'],
-  [cell('abcdef', 5), 'abcd…'],
-  [cell('宇宙船', 4), '宇… '],
-  [cell('4/4', 5, 'right'), '  4/4'],
+  [formatDuration(59_999), '59s'],
+  [formatDuration(60_000), '1 min'],
+  [formatDuration(3_599_999), '59 min'],
+  [formatDuration(86_400_000 * 12), '12d'],
+  [formatTimeout(60_000), '1 min'],
+  [formatTimeout(90_000), '90s'],
+  [formatPercent(0), '0%'],
+  [formatPercent(0.0004), '<.1%'],
+  [formatPercent(0.2), '20%'],
+  [formatPercent(0.9999), '99%'],
+  [formatPercent(1), '100%'],
+  [shareBar(0.001, 4), '▏   '],
+  [shareBar(0.53, 4), '██▏ '],
+  [shareBar(7, 4), '████'],
+  [fitText('abcdef', 5), 'abcd…'],
+  [fitText('宇宙船', 4), '宇… '],
+  [fitText('4/4', 5, 'right'), '  4/4'],
 ])('%s is written as %s', (text, expected) => expect(text).toBe(expected));
 
 it('has an ASCII stand-in of one column for each sign, and tells links apart', () => {
@@ -69,7 +69,7 @@ it('paints neighbours of one tone as one, and keeps only bold and inverse withou
     span('d', 'critical'),
     span('e', 'badge-red'),
   ];
-  const paint = (color: boolean) => painter({ color, ascii: false })(parts).replaceAll('\u001B', '^');
+  const paint = (color: boolean) => createPainter({ color, ascii: false })(parts).replaceAll('\u001B', '^');
   expect(paint(true)).toBe('^[32mab^[39mc^[1m^[31md^[39m^[22m^[41m^[97me^[39m^[49m');
   expect(paint(false)).toBe('abc^[1md^[22m^[7me^[27m');
 });

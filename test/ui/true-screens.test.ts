@@ -4,10 +4,10 @@ import { changePage } from '../../source/change/describe/record.ts';
 import { recordOf } from '../../source/change/history/record.ts';
 import { lockPage } from '../../source/cli/lock.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
-import { displayName } from '../../source/cluster/describe/describe.ts';
-import { readLockAnswer } from '../../source/lock/answers.ts';
+import { displayName } from '../../source/cluster/describe/peer-status.ts';
+import { parsePeerLock } from '../../source/lock/answers.ts';
 import { lockViewOf } from '../../source/session/change/lock-view.ts';
-import { lockStatus } from '../../source/session/lock/lock-client.ts';
+import { readLockStatus } from '../../source/session/lock/lock-client.ts';
 import { ids } from '../demo/world/build.ts';
 import { playChange, procedureFor } from '../support/played-change.ts';
 import { five } from '../support/recorded-changes.ts';
@@ -22,14 +22,14 @@ const textOf = (shown: Shown) => plain(frame(shown, 119, 40).join('\n'));
 
 it('says once that sudo refuses on all peers', async () => {
   const peers = five.map(host);
-  const answer = readLockAnswer({
+  const answer = parsePeerLock({
     kind: 'exited',
     code: 1,
     stdout: '',
     stderr: 'sudo: a password is required\n',
     took: 1,
   });
-  const view = lockViewOf(await lockStatus(peers, peers, () => answer), { who: '', session: null });
+  const view = lockViewOf(await readLockStatus(peers, peers, () => answer), { who: '', session: null });
   const model = models.healthy();
   const printed = lockPage(view, (id) => displayName(model.view, id), { color: false }).join('\n');
   for (const text of [printed, textOf({ model, at: { screen: 'lock' }, lock: { view } })])
@@ -84,9 +84,9 @@ it('marks the connections of a peer that does not answer as old', () => {
 
 it.each(['auth', 'timeout'] as const)('advises no removal if all peers fail by %s', async (kind) => {
   const peers = five.map(host);
-  const status = await lockStatus(peers, peers, (id) => {
+  const status = await readLockStatus(peers, peers, (id) => {
     const text = kind === 'auth' ? `ops@${id}:22 did not let us log in.` : 'No answer.';
-    return readLockAnswer({ kind: 'unsent', why: { kind, layer: 'ssh', text } });
+    return parsePeerLock({ kind: 'unsent', why: { kind, layer: 'ssh', text } });
   });
   expect(lockPage(lockViewOf(status, { who: '', session: null }), (id) => id, { color: false })).toEqual([
     'lock not known',

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import {
-  hasSpecialWord,
+  hasSpecialCharacters,
   mayHoldPassword,
   optionValue,
-  peersIn,
+  parsePeers,
 } from '../../source/weave/launch-arguments.ts';
 
 it.each([
@@ -17,11 +17,15 @@ it.each([
   '-iprange 10.2.0.0/16 --awsvpc',
 ])('takes nothing of %s for a peer or an obstacle', (options) => {
   for (const list of [`${options} a b`, `a ${options} b`, `a b ${options}`])
-    expect([peersIn(list), hasSpecialWord(list), mayHoldPassword(list)]).toEqual([['a', 'b'], false, false]);
+    expect([parsePeers(list), hasSpecialCharacters(list), mayHoldPassword(list)]).toEqual([
+      ['a', 'b'],
+      false,
+      false,
+    ]);
 });
 
 it('splits words as systemd does for $PEERS', () => {
-  expect(peersIn(` a  'b c'd "e" f"`)).toEqual(['a', 'b cd', 'e', 'f"']);
+  expect(parsePeers(` a  'b c'd "e" f"`)).toEqual(['a', 'b cd', 'e', 'f"']);
 });
 
 it.each([
@@ -36,6 +40,6 @@ it.each([
 it.each(['--nickname $(hostname) a', '--hostname-match `id` a', `--hostname-match 'open a`, 'a;b'])(
   'sees special characters in %s',
   (list) => {
-    expect(hasSpecialWord(list)).toBe(true);
+    expect(hasSpecialCharacters(list)).toBe(true);
   },
 );

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { PEER_ROWS, REPORT_BYTES } from '../../source/base/limits.ts';
-import { readSeeds } from '../../source/findings/addresses.ts';
+import { MAX_PEER_ROWS, MAX_REPORT_BYTES } from '../../source/base/limits.ts';
+import { readSeeds } from '../../source/findings/address-allocation.ts';
 import { ipamPhase, type PeerReport } from '../../source/weave/peer-report.ts';
 import { readConnection, readReport } from '../../source/weave/read-report.ts';
 import { reportOf, traceBytes } from '../support/watches.ts';
@@ -167,14 +167,14 @@ describe('the limits', () => {
       },
       IPAM: { ...IPAM, Entries: times(1500, IPAM.Entries[0]) },
     });
-    expect(bytes.length * 2).toBeLessThan(REPORT_BYTES);
+    expect(bytes.length * 2).toBeLessThan(MAX_REPORT_BYTES);
     expect(reportOf(bytes).peers).toHaveLength(500);
   });
 
   it.each([
-    ['Router', { Targets: times(PEER_ROWS + 1, '') }],
-    ['Router', { Connections: times(PEER_ROWS + 1, {}) }],
-    ['Router', { Peers: times(PEER_ROWS, { Connections: times(100, {}) }) }],
+    ['Router', { Targets: times(MAX_PEER_ROWS + 1, '') }],
+    ['Router', { Connections: times(MAX_PEER_ROWS + 1, {}) }],
+    ['Router', { Peers: times(MAX_PEER_ROWS, { Connections: times(100, {}) }) }],
     ['IPAM', { Entries: times(100_000, {}) }],
     ['IPAM', { PendingClaims: times(100_000, {}) }],
   ])('refuse a longer list in %s', (part, value) => {

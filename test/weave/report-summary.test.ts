@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { readReport } from '../../source/weave/read-report.ts';
-import { SUMMARY, summaryOf } from '../../source/weave/report-summary.ts';
+import { renderSummary, SUMMARY_TEMPLATE } from '../../source/weave/report-summary.ts';
 import { primed } from '../demo/world/build.ts';
 
 const read = (json: object) => {
@@ -13,10 +13,10 @@ const read = (json: object) => {
 // Each line is one answer of weave to the projection and the summary in one template.
 it('expects what weave 2.8.1 and 2.9.0 answered', () => {
   const file = 'test/fixtures/traces/16-http/report-summary';
-  expect(readFileSync(`${file}.template.txt`, 'utf8').trimEnd()).toBe(SUMMARY);
+  expect(readFileSync(`${file}.template.txt`, 'utf8').trimEnd()).toBe(SUMMARY_TEMPLATE);
   for (const line of readFileSync(`${file}.jsonl`, 'utf8').trimEnd().split('\n')) {
     const { report, summary } = JSON.parse(line);
-    expect(summaryOf(report)).toBe(summary);
+    expect(renderSummary(report)).toBe(summary);
   }
 });
 
@@ -39,7 +39,7 @@ it.each<[string, boolean, (json: typeof healthy) => unknown]>([
 ])('after %s, the report holds: %s', (_, holds, change) => {
   const later = structuredClone(healthy);
   change(later);
-  expect(read(healthy).holdsBy?.(summaryOf(later))).toBe(holds);
+  expect(read(healthy).holdsBy?.(renderSummary(later))).toBe(holds);
 });
 
 it('has no check for a peer that knows another one only through a third', () => {

@@ -7,7 +7,7 @@ export const BYTE_ORDER_MARK = '\ufeff';
 const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** Decodes bytes as UTF-8 and keeps invalid bytes, so that `encodeLossless` restores a file of any encoding exactly. */
-export const textOf = (bytes: Uint8Array): string => {
+export const decodeLossless = (bytes: Uint8Array): string => {
   let text = '';
   for (let at = 0; at < bytes.length; ) {
     const first = bytes[at] ?? 0;
@@ -24,7 +24,7 @@ export const textOf = (bytes: Uint8Array): string => {
 };
 
 /** Encodes a text as UTF-8, and restores the invalid bytes that `decodeLossless` kept in it. */
-export const bytesOf = (text: string): Uint8Array =>
+export const encodeLossless = (text: string): Uint8Array =>
   Uint8Array.from(
     text
       .split(STRAY_BYTE)
@@ -34,11 +34,11 @@ export const bytesOf = (text: string): Uint8Array =>
   );
 
 /** Detects UTF-16 and its byte order by the byte order mark or the first character. Returns null for any other file. */
-export const utf16Of = ([first, second]: Uint8Array): 'utf-16le' | 'utf-16be' | null => {
+export const detectUtf16 = ([first, second]: Uint8Array): 'utf-16le' | 'utf-16be' | null => {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? 'utf-16be' : null;
 };
 
 /** Decodes a file in UTF-8, or in the UTF-16 of Windows programs, and drops its byte order mark. */
 export const decodeFile = (bytes: Uint8Array): string =>
-  new TextDecoder(utf16Of(bytes) ?? 'utf-8').decode(bytes);
+  new TextDecoder(detectUtf16(bytes) ?? 'utf-8').decode(bytes);

@@ -47,7 +47,7 @@ const readString = (token: string): string | { readonly why: string } => {
  * Finds the first mistake in a JSON text; null if it has none. Unlike `JSON.parse` it always tells the line, and it refuses
  * what JavaScript would silently drop: a name that occurs twice in one object, and the name `__proto__`.
  */
-export const jsonMistake = (text: string): JsonMistake | null => {
+export const findJsonMistake = (text: string): JsonMistake | null => {
   const at = (index: number, why: string): JsonMistake => {
     const lines = text.slice(0, index).split('\n');
     return { line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1, why };

@@ -1,5 +1,5 @@
 /** Parses JSON. Returns undefined if the text is not valid JSON. */
-export const jsonIn = (text: string): unknown => {
+export const tryParseJson = (text: string): unknown => {
   try {
     return JSON.parse(text);
   } catch {
@@ -8,5 +8,5 @@ export const jsonIn = (text: string): unknown => {
 };
 
 /** Formats the path of a field in a JSON document, as in `clusters.prod.hosts[2].port`. */
-export const fieldPath = (path: readonly PropertyKey[]): string =>
+export const formatFieldPath = (path: readonly PropertyKey[]): string =>
   path.map((key, at) => (typeof key === 'number' ? `[${key}]` : `${at ? '.' : ''}${String(key)}`)).join('');

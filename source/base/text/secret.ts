@@ -1,4 +1,4 @@
-import { isOrdinary } from './ordinary-words.ts';
+import { isHarmlessText } from './harmless-words.ts';
 
 /** Text that must never reach the screen, a log, JSON output or a command line. It prints as `<hidden>`. */
 export class Secret {
@@ -37,7 +37,7 @@ export class Secret {
 }
 
 /** The placeholder that is shown in place of text that may be secret. */
-export const BLANK = '(removed)';
+export const REDACTED = '(removed)';
 
 /** Matches `user:password@` in a URL. Go and Docker take the last `@` as its end, and accept a proxy without a scheme. */
 const ACCOUNT = /(:\/\/)\S*@|(^|[\s="'])[^\s="':/]+:(?!\/\/)\S*@/g;
@@ -46,8 +46,8 @@ const LABELLED_SECRET =
   /((?:passw(?:or)?d|passphrase|secret|credential)[\w-]*["']?\s*[=:]\s*|--?(?:[\w-]*passw(?:or)?d|passphrase|[\w-]*secret|token)(?:\s+|=)).*$/i;
 
 /** Redacts the credentials in URLs, and all after a label such as `password=`. Enough only for text that this program wrote. */
-export const withoutNamedSecrets = (line: string): string =>
-  line.replace(ACCOUNT, `$1$2${BLANK}@`).replace(LABELLED_SECRET, `$1${BLANK}`);
+export const redactLabelledSecrets = (line: string): string =>
+  line.replace(ACCOUNT, `$1$2${REDACTED}@`).replace(LABELLED_SECRET, `$1${REDACTED}`);
 
 /** Matches the nickname that weave prints after a peer name. It may be shown, since reports have it anyway. */
 const NICKNAME = /(?<=(?:[0-9a-f]{2}:){5}[0-9a-f]{2})\([\w.-]+\)/g;
@@ -56,15 +56,15 @@ const NICKNAME = /(?<=(?:[0-9a-f]{2}:){5}[0-9a-f]{2})\([\w.-]+\)/g;
  * Redacts every word of a line from a host that is not known to be harmless. Our commands print no secrets, but a failed
  * unit or a modified weave script may. `names` are further harmless words, such as the name of the host.
  */
-export const withoutSecrets = (line: string, names: readonly string[] = []): string =>
-  withoutNamedSecrets(line)
+export const redactUnknownWords = (line: string, names: readonly string[] = []): string =>
+  redactLabelledSecrets(line)
     .replace(/\S+/g, (word) => {
       if (
         names.includes(word.replace(/[:,.]$/, '')) ||
-        isOrdinary(word.replace(NICKNAME, '').replace(`${BLANK}@`, ''))
+        isHarmlessText(word.replace(NICKNAME, '').replace(`${REDACTED}@`, ''))
       )
         return word;
       const name = /^[\w-]+=/.exec(word)?.[0] ?? '';
-      return (isOrdinary(name) ? name : '') + BLANK;
+      return (isHarmlessText(name) ? name : '') + REDACTED;
     })
-    .replace(/\(removed\)(?: \(removed\))+/g, BLANK);
+    .replace(/\(removed\)(?: \(removed\))+/g, REDACTED);

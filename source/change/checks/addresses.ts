@@ -1,8 +1,8 @@
-import { say } from '../../base/text/words.ts';
-import { agreementOf, lostOwners, type Reported } from '../../cluster/ipam/owners.ts';
-import { oldNames } from '../../cluster/members/old-names.ts';
+import { namesWithVerb } from '../../base/text/formatting.ts';
+import { findUnreachableOwners, groupByOwnership, type HostReport } from '../../cluster/ipam/owners.ts';
+import { findOldNames } from '../../cluster/members/old-names.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { entriesOf, hasFault, ownedBy, type PeerName } from '../../weave/peer-report.ts';
+import { countOwnedAddresses, hasFault, type PeerName, ringEntries } from '../../weave/peer-report.ts';
 import type { SavedState } from '../saved-state.ts';
 import { hostState } from '../saved-state.ts';
 import {
@@ -22,12 +22,12 @@ import { namesUnique, nothingPending, sameSettings } from './peers.ts';
 import { byOthers, byReports, notAnswering, reportsCheck, reportsOf } from './reports.ts';
 
 /** What two peers disagree on, without a full stop. */
-export const disagreement = (a: Reported, b: Reported): string => {
-  const owner = ({ report }: Reported, token: string) => {
-    const entry = entriesOf(report).find((one) => one.token === token);
+export const disagreement = (a: HostReport, b: HostReport): string => {
+  const owner = ({ report }: HostReport, token: string) => {
+    const entry = ringEntries(report).find((one) => one.token === token);
     return entry === undefined ? 'nobody' : entry.nickname || entry.owner;
   };
-  const tokens = [...entriesOf(a.report), ...entriesOf(b.report)].map(({ token }) => token).sort();
+  const tokens = [...ringEntries(a.report), ...ringEntries(b.report)].map(({ token }) => token).sort();
   const token = tokens.find((one) => owner(a, one) !== owner(b, one)) ?? tokens[0] ?? '';
   return `${a.id} says ${owner(a, token)} owns ${token}, ${b.id} says ${owner(b, token)}`;
 };
@@ -47,12 +47,12 @@ export const sameRing = (
   reportsCheck(ids, 'same-ring', 'All peers agree on who owns which addresses', (reports) => {
     const refusing = reports.filter(({ report }) => hasFault(report, 'seeded-apart'));
     if (refusing.length > 0 && !byTokens)
-      return `${say(refusing, 'meets', 'meet')} a peer of another cluster: there are two. Reset the smaller one first: weave-console reset HOST.`;
-    const { sides, without } = agreementOf(reports);
+      return `${namesWithVerb(refusing, 'meets', 'meet')} a peer of another cluster: there are two. Reset the smaller one first: weave-console reset HOST.`;
+    const { sides, without } = groupByOwnership(reports);
     if (sides.length === 0)
       return orNone ? null : 'No addresses are allocated yet: weave prime must finish first.';
     if (without.length > 0)
-      return `${say(without, "doesn't", "don't")} know who owns which addresses yet. Wait a few seconds.`;
+      return `${namesWithVerb(without, "doesn't", "don't")} know who owns which addresses yet. Wait a few seconds.`;
     const [[one] = [], [other] = []] = sides;
     return one === undefined || other === undefined
       ? null
@@ -62,17 +62,18 @@ export const sameRing = (
 /** Ignores the peers that were accepted as absent. */
 export const ownersReachable = (ids: readonly HostAddress[]): Check =>
   reportsCheck(ids, 'owners-in-sight', 'Every owner of addresses is reachable', (reports, context) => {
-    const old = oldNames(context.view)
+    const old = findOldNames(context.view)
       .filter(({ isSure }) => isSure)
       .map(({ name }) => name);
     const absent = away(context).map((id) => nameOf(context, id));
-    const lost = lostOwners(reports).filter(
+    const lost = findUnreachableOwners(reports).filter(
       ({ name, size }) => size > 0 && !absent.includes(name) && !old.includes(name),
     );
     const members = ids.map((id) => nameOf(context, id));
     const others = lost.filter(({ name }) => !members.includes(name));
     const called = (some: typeof lost) => some.map(({ name, nickname }) => nickname || name);
-    const words = (some: typeof lost) => `${say(called(some), 'owns', 'own')} addresses and can't be reached`;
+    const words = (some: typeof lost) =>
+      `${namesWithVerb(called(some), 'owns', 'own')} addresses and can't be reached`;
     // A member that never answered has no name here: it may be any of them.
     if (others.length > members.filter((name) => name === null).length)
       return `${words(others)}, and is not in the config here. Bring it back, or add it to the config and use weave-console remove-dead.`;
@@ -92,7 +93,9 @@ export const othersOwn = (id: HostAddress, others: readonly HostAddress[]): Chec
       if (others.length === 0 || isDown(context, id)) return null;
       const name = nameOf(context, id);
       return byReports(context, [id, ...others], (reports) => {
-        const rings = reports.map(({ report }) => entriesOf(report)).filter((entries) => entries.length > 0);
+        const rings = reports
+          .map(({ report }) => ringEntries(report))
+          .filter((entries) => entries.length > 0);
         if (rings.length === 0) return null;
         if (name === null) return unknown(`The peer name of ${id} is not known, so neither is what it owns.`);
         return rings.every((entries) => entries.some(({ owner, size }) => owner !== name && size > 0))
@@ -111,7 +114,7 @@ export const ownedThere = (
   const { report: own, facts } = hostIn(context, id);
   const name = own?.name ?? nameOf(context, id);
   const sums = reportsOf(context, [id, ...others]).map(({ report }) =>
-    entriesOf(report)
+    ringEntries(report)
       .filter(({ owner, nickname }) =>
         name === null ? nickname !== '' && nickname === facts?.hostname : owner === name,
       )
@@ -167,27 +170,31 @@ export const shareBack = (id: HostAddress, { exactly = false } = {}): Check =>
     const { report } = hostIn(context, id);
     if (report === null) return notAnswering(context, id, exactly ? unknown : block);
     const before = hostState.read(context.notes, id).addressCount ?? 0;
-    const now = ownedBy(report, report.name);
+    const now = countOwnedAddresses(report, report.name);
     if (before === 0 || before === now || (!exactly && now > 0)) return null;
     return (exactly ? warn : block)(`${id} owned ${before} addresses, and owns ${now} now.`);
   });
 
 /** Null if no address is without an owner. */
-export const rangeWhole = (reports: readonly Reported[]): Issue => {
-  const broken = reports.filter(({ report }) => ownedBy(report) !== (report.ipam?.rangeSize ?? 0));
-  return broken.length === 0 ? null : `${say(broken, 'says', 'say')} that some addresses belong to nobody.`;
+export const rangeWhole = (reports: readonly HostReport[]): Issue => {
+  const broken = reports.filter(
+    ({ report }) => countOwnedAddresses(report) !== (report.ipam?.rangeSize ?? 0),
+  );
+  return broken.length === 0
+    ? null
+    : `${namesWithVerb(broken, 'says', 'say')} that some addresses belong to nobody.`;
 };
 
 /** Null if all say that a removed peer owns nothing, and no address got lost with it. */
 export const ownsNothing = (
-  reports: readonly Reported[],
+  reports: readonly HostReport[],
   id: HostAddress,
   name: PeerName | undefined,
   advice = '',
 ): Issue => {
-  const holding = reports.filter(({ report }) => entriesOf(report).some(({ owner }) => owner === name));
+  const holding = reports.filter(({ report }) => ringEntries(report).some(({ owner }) => owner === name));
   return holding.length > 0
-    ? `${say(holding, 'says', 'say')} that ${id} still owns addresses.${advice}`
+    ? `${namesWithVerb(holding, 'says', 'say')} that ${id} still owns addresses.${advice}`
     : rangeWhole(reports);
 };
 

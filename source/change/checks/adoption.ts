@@ -1,20 +1,25 @@
 import { mostCommon } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import { clean } from '../../base/text/clean.ts';
-import { type Adoption, adoptionOf, type ByHand } from '../../cluster/adoption.ts';
+import { type Adoption, type ByHand, planAdoption } from '../../cluster/adoption.ts';
+import { ADMIN_UNIT_DIR } from '../../cluster/host-layout.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../../cluster/ipam/owners.ts';
-import { ADMIN_UNITS } from '../../cluster/layout.ts';
-import { entryOf } from '../../cluster/members/entries.ts';
+import { listEntryFor } from '../../cluster/members/list-entries.ts';
 import { hostPart, isIp } from '../../host/address.ts';
-import { shownName } from '../../host/files/redaction.ts';
+import { redactSettingName } from '../../host/files/redaction.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { revealed, withEnvironmentFile, withUnitFile, withUnitPart } from '../../host/predicted-facts.ts';
-import { byNumbers } from '../../host/release.ts';
-import { launchOption, peersOf, startupOf } from '../../host/startup/startup.ts';
+import {
+  withEnvironmentFile,
+  withSecretsRevealed,
+  withSystemdFile,
+  withUnitFile,
+} from '../../host/predicted-facts.ts';
+import { compareNumerically } from '../../host/release.ts';
+import { analyzeStartup, launchOption, launchPeers } from '../../host/startup/startup.ts';
 import { settingsOfHost } from '../../host/startup/startup-settings.ts';
-import type { TakeOver } from '../../remote/take-over.ts';
-import { guideUnit, unitPathsArePlain } from '../../remote/unit.ts';
+import type { TakeOverOptions } from '../../remote/take-over.ts';
+import { guideUnit, hasPlainUnitPaths } from '../../remote/unit.ts';
 import { changeState } from '../saved-state.ts';
 import { type Check, type CheckContext, check, readsOn, withReads, worst } from './check.ts';
 import { hostCheck, hostIn, hostsInList, readable } from './host-lookup.ts';
@@ -31,13 +36,13 @@ const entryFor = (context: CheckContext, id: HostAddress, ids: readonly HostAddr
     ),
   );
   return (isIp(id) && linked.includes(id)) || linked.length === 0
-    ? entryOf(context.view, id)
+    ? listEntryFor(context.view, id)
     : (mostCommon(linked) ?? id);
 };
 
 /** Every host once, in the words of the lists that name it. An entry that means no host here stays. */
 export const completeList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] => {
-  const entries = [...new Set(ids.flatMap((id) => peersOf(hostIn(context, id).lastFacts) ?? []))];
+  const entries = [...new Set(ids.flatMap((id) => launchPeers(hostIn(context, id).lastFacts) ?? []))];
   const hosts = hostsInList(context, entries);
   const isRemoved = (host: string) =>
     !ids.includes(host) && context.view.removed.some(({ address }) => address === host);
@@ -45,14 +50,14 @@ export const completeList = (context: CheckContext, ids: readonly HostAddress[])
     (_, at) => hosts.indexOf(hosts[at] ?? '') === at && !isRemoved(hosts[at] ?? ''),
   );
   return [...listed, ...ids.flatMap((id) => (hosts.includes(id) ? [] : entryFor(context, id, ids)))].sort(
-    byNumbers,
+    compareNumerically,
   );
 };
 
 /** A list that lacks at most the host itself stays as it is. */
 export const listFor = (context: CheckContext, id: HostAddress): readonly string[] => {
   const [own, all] = [
-    peersOf(hostIn(context, id).lastFacts) ?? [],
+    launchPeers(hostIn(context, id).lastFacts) ?? [],
     changeState.read(context.notes).peerList ?? [],
   ];
   const has = hostsInList(context, own);
@@ -63,7 +68,7 @@ export const listFor = (context: CheckContext, id: HostAddress): readonly string
 const usualVariable = memoize((context: CheckContext) =>
   mostCommon(
     [...context.readings.values()].map((reading) => {
-      const list = reading.kind === 'facts' ? startupOf(reading.facts).list : null;
+      const list = reading.kind === 'facts' ? analyzeStartup(reading.facts).list : null;
       return list && 'variable' in list ? list.variable : null;
     }),
   ),
@@ -86,18 +91,18 @@ export const adoptionOn = (host: HostConfig) =>
   memoize((context: CheckContext): HostAdoption | ByHand | null => {
     const read = hostIn(context, host.address).facts;
     if (read === null || read.file.state === 'unreadable') return null;
-    const facts = revealed(read);
-    const adoption = adoptionOf(facts, listFor(context, host.address), usualVariable(context));
+    const facts = withSecretsRevealed(read);
+    const adoption = planAdoption(facts, listFor(context, host.address), usualVariable(context));
     if ('byHand' in adoption) return adoption;
-    if (adoption.unit === 'guide' && !unitPathsArePlain({ ...host, siteUnit: null }))
+    if (adoption.unit === 'guide' && !hasPlainUnitPaths({ ...host, siteUnit: null }))
       return { byHand: "the path of the weave script can't stand in a unit. Write the unit by hand" };
     const unit = unitOf(adoption, facts, host);
     const withFile = withEnvironmentFile(facts, facts.file.name, adoption.environment);
     const after = !unit
       ? withFile
       : unit.path === null
-        ? withUnitFile(withFile, `${ADMIN_UNITS}/${host.unit}`, unit.text)
-        : withUnitPart(withFile, unit.path, unit.text);
+        ? withUnitFile(withFile, `${ADMIN_UNIT_DIR}/${host.unit}`, unit.text)
+        : withSystemdFile(withFile, unit.path, unit.text);
     return { environment: adoption.environment, unit, after };
   });
 
@@ -108,7 +113,7 @@ export const planned = (adoption: ReturnType<AdoptionIn>): HostAdoption | null =
 
 /** What weave gets besides its peers, and whether Docker restarts it. */
 const launchSettings = (facts: HostFacts): ReadonlyMap<string, string> => {
-  const { variables } = startupOf(facts);
+  const { variables } = analyzeStartup(facts);
   const all = [...settingsOfHost(facts)];
   return new Map(
     all.filter(([name, value]) =>
@@ -119,20 +124,20 @@ const launchSettings = (facts: HostFacts): ReadonlyMap<string, string> => {
 
 const whyNotAdoptable = (context: CheckContext, id: HostAddress, adoptionIn: AdoptionIn): string | null => {
   const [{ facts }, adoption] = [hostIn(context, id), adoptionIn(context)];
-  if (facts === null || adoption === null || startupOf(facts).list.kind === 'unclear') return null;
+  if (facts === null || adoption === null || analyzeStartup(facts).list.kind === 'unclear') return null;
   if ('byHand' in adoption) return `On ${id}, ${adoption.byHand}.`;
   const [starter] = facts.setup?.otherStarters ?? [];
   if (starter !== undefined)
     return `${starter} on ${id} launches weave, and would compete with a unit. Delete that line first.`;
-  if (startupOf(facts).list.kind === 'no-unit')
+  if (analyzeStartup(facts).list.kind === 'no-unit')
     return facts.scriptVersion.known
       ? null
       : `The weave script on ${id} was not found: ${facts.scriptVersion.because}. Set "weave" in the config to its path.`;
-  const [before, after] = [launchSettings(revealed(facts)), launchSettings(adoption.after)];
+  const [before, after] = [launchSettings(withSecretsRevealed(facts)), launchSettings(adoption.after)];
   const changed = [...after.keys()].filter((name) => before.get(name) !== after.get(name));
   return changed.length === 0
     ? null
-    : `${facts.file.name} on ${id} sets ${changed.map((name) => clean(shownName(name, undefined, facts.file.content?.reveal()), 80)).join(', ')}, which weave doesn't get now. Delete that there first.`;
+    : `${facts.file.name} on ${id} sets ${changed.map((name) => clean(redactSettingName(name, undefined, facts.file.content?.reveal()), 80)).join(', ')}, which weave doesn't get now. Delete that there first.`;
 };
 
 export const adoptable = (adoptions: ReadonlyMap<HostAddress, AdoptionIn>): Check =>
@@ -162,9 +167,13 @@ export const allPeersKnown = (ids: readonly HostAddress[]): Check =>
   });
 
 /** What the unit still lacks to be in charge of weave; null if nothing. `after`: the host with its new files. */
-export const takeOverOf = (context: CheckContext, id: HostAddress, after: HostFacts): TakeOver | null => {
+export const takeOverOf = (
+  context: CheckContext,
+  id: HostAddress,
+  after: HostFacts,
+): TakeOverOptions | null => {
   const { unit, container } = hostIn(context, id);
-  const { mode } = startupOf(after);
+  const { mode } = analyzeStartup(after);
   const endsDockerRestarts =
     launchOption(after, 'no-restart') !== null && (container?.restartPolicy || 'no') !== 'no';
   const start =

@@ -1,18 +1,18 @@
 import { mostCommon } from '../../base/majority.ts';
 import { clean } from '../../base/text/clean.ts';
-import { names } from '../../base/text/words.ts';
-import { fileAt } from '../../cluster/layout.ts';
-import { hasNoFullList } from '../../cluster/rules/lists.ts';
-import { settingsIn, withOwnSettings } from '../../host/files/environment-edit.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import { findFile } from '../../cluster/host-layout.ts';
+import { hasNoFullList } from '../../cluster/rules/peer-list-rules.ts';
+import { copyEnvironmentFile, sharedSettings } from '../../host/files/environment-edit.ts';
 import { parseEnvironmentFile } from '../../host/files/environment-file.ts';
 import type { FileDiff, WrittenFile } from '../../host/files/file-diff.ts';
-import { asSetting, isOwnListener } from '../../host/files/own-settings.ts';
-import { shownName } from '../../host/files/redaction.ts';
+import { asSetting, isHostSpecificListener } from '../../host/files/host-specific-settings.ts';
+import { redactSettingName } from '../../host/files/redaction.ts';
 import type { FileState } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { passedVariables, peersOf } from '../../host/startup/startup.ts';
+import { launchPeers, passedVariables } from '../../host/startup/startup.ts';
 import { mentions } from '../../host/startup/startup-settings.ts';
-import { optionsIn } from '../../weave/launch-arguments.ts';
+import { parseLaunchOptions } from '../../weave/launch-arguments.ts';
 import { type Check, type CheckContext, check, predictable, reading, unknown, warn, worst } from './check.ts';
 import { type Copy, membersBut, sourceFile } from './copies.ts';
 import { whyNotEditable } from './files.ts';
@@ -28,7 +28,7 @@ import {
 } from './host-lookup.ts';
 
 export const settingsOf = (context: CheckContext, id: HostAddress): ReadonlyMap<string, string> =>
-  settingsIn(hostIn(context, id).facts?.file.content?.reveal() ?? '');
+  sharedSettings(hostIn(context, id).facts?.file.content?.reveal() ?? '');
 
 export const sourceReady = (from: HostAddress): Check =>
   hostCheck(from, 'reference', `${from} has the files to copy`, ({ file, unitFile }) => {
@@ -47,8 +47,8 @@ export const listComplete = (from: HostAddress, members: readonly HostAddress[])
     const lacks = members.filter((id) => id !== from && !listed.includes(id));
     const extra = listed.filter((host) => !members.includes(host));
     const wrong = [
-      ...(lacks.length === 0 ? [] : [`lacks ${names(lacks)}`]),
-      ...(extra.length === 0 ? [] : [`names ${names(extra)}, which is no peer`]),
+      ...(lacks.length === 0 ? [] : [`lacks ${listNames(lacks)}`]),
+      ...(extra.length === 0 ? [] : [`names ${listNames(extra)}, which is no peer`]),
     ];
     // `listInFile` says so.
     if (hasNoFullList(clusterOf(context), members)) return null;
@@ -65,7 +65,7 @@ export const newHostFile = (from: HostAddress | null, id: HostAddress, path: str
       check('new-file', `The file on ${id} can be written`, (context) => {
         if (from === '') return unknown('Which host to copy from is not known.');
         return onHost(context, id, (facts) => {
-          const own = fileAt(facts, path);
+          const own = findFile(facts, path);
           if (own === undefined) return unknown(`${path} on ${id} was not read. Open the plan again.`);
           const source = from === null ? null : hostIn(context, from);
           if (source !== null && source.facts === null) return notRead(source);
@@ -95,8 +95,8 @@ export const nothingHidden = (from: HostAddress, diff: (context: CheckContext) =
 
 const listenersIn = (text = ''): readonly string[] =>
   parseEnvironmentFile(text)
-    .entries.flatMap((entry) => [entry, ...optionsIn(entry.value).map(asSetting)])
-    .filter(isOwnListener)
+    .entries.flatMap((entry) => [entry, ...parseLaunchOptions(entry.value).map(asSetting)])
+    .filter(isHostSpecificListener)
     .map(({ name }) => name);
 
 type CopyIn = (context: CheckContext) => Copy | null;
@@ -112,14 +112,14 @@ export const staysItself = (copyIn: CopyIn, id: HostAddress, path: string, writt
         rules,
         from: { address: from },
       } = copy;
-      const content = fileAt(copy.ours, path)?.content?.reveal() ?? '';
+      const content = findFile(copy.ours, path)?.content?.reveal() ?? '';
       const text = written(context)?.text.reveal();
-      const kept = withOwnSettings(text ?? '', content, { ...rules, derive: ({ value }) => value });
+      const kept = copyEnvironmentFile(text ?? '', content, { ...rules, derive: ({ value }) => value });
       if (kept === null || (text !== undefined && kept !== text))
         return `${path} on ${id} can't keep its own name or address. Edit it by hand.`;
-      const [before, after] = [settingsIn(content, rules), settingsIn(text ?? '', rules)];
+      const [before, after] = [sharedSettings(content, rules), sharedSettings(text ?? '', rules)];
       const others = membersBut(context, from, id).map(({ facts }) =>
-        settingsIn(facts.file.content?.reveal() ?? '', rules),
+        sharedSettings(facts.file.content?.reveal() ?? '', rules),
       );
       const own = (
         a: typeof before,
@@ -135,7 +135,7 @@ export const staysItself = (copyIn: CopyIn, id: HostAddress, path: string, writt
               SETS_NAME.test(value) ||
               (mentions(value, namesOf(context, host)) && !mentions(value, namesOf(context, other))),
           )
-          .map(([name]) => clean(shownName(name, passedVariables(copy.theirs), file), 80))
+          .map(([name]) => clean(redactSettingName(name, passedVariables(copy.theirs), file), 80))
           .join(', ');
       const [takes, loses] = [
         own(after, before, from, id, sourceFile(copy, path)?.content?.reveal()),
@@ -170,7 +170,7 @@ const MODE = ['mode', 'No password becomes readable for others'] as const;
 export const secretStaysSecret = (copyIn: CopyIn, id: HostAddress, path: string, written: Written): Check =>
   check(...MODE, (context) => {
     const copy = copyIn(context);
-    const [theirs, ours] = [copy && sourceFile(copy, path), fileAt(copy?.ours, path)];
+    const [theirs, ours] = [copy && sourceFile(copy, path), findFile(copy?.ours, path)];
     const hidden = (written(context)?.diff.hidden ?? []).filter(
       (name) => (theirs && !isOpen(theirs)) || ours?.settings[name] === undefined,
     );
@@ -203,13 +203,13 @@ export const sameFiles = (ids: readonly HostAddress[]): Check =>
     check('same-files', 'Every host has the same environment file', (context) => {
       const read = readable(context, ids).filter((id) => hostIn(context, id).facts !== null);
       const texts = read.map((id) =>
-        withOwnSettings(hostIn(context, id).facts?.file.content?.reveal() ?? '', ''),
+        copyEnvironmentFile(hostIn(context, id).facts?.file.content?.reveal() ?? '', ''),
       );
       const usual = mostCommon(texts);
       const odd = read.filter((_, at) => texts[at] !== usual);
       return odd.length === 0
         ? null
-        : `The environment file on ${names(odd)} differs from the others. Make them the same by hand.`;
+        : `The environment file on ${listNames(odd)} differs from the others. Make them the same by hand.`;
     }),
   );
 
@@ -232,7 +232,7 @@ export const filesFit = (ids: readonly HostAddress[]): Check =>
             const odd = [...settingsOf(context, id)].filter(([name, value]) => kept.get(name) !== value);
             return odd.length === 0
               ? whyNotEditable(id, file)
-              : `${file.path} on ${id} sets ${odd.map(([name]) => clean(shownName(name, undefined, file.content?.reveal()), 80)).join(', ')} otherwise than ${from}. Make them the same by hand.`;
+              : `${file.path} on ${id} sets ${odd.map(([name]) => clean(redactSettingName(name, undefined, file.content?.reveal()), 80)).join(', ')} otherwise than ${from}. Make them the same by hand.`;
           }),
         ),
       );
@@ -245,13 +245,13 @@ export const nobodyDropped = (ids: readonly HostAddress[]): Check =>
     check('strangers', 'PEERS names nobody else', (context) =>
       worst(
         readable(context, ids).map((host) => {
-          const others = hostsInList(context, peersOf(hostIn(context, host).facts) ?? []).filter(
+          const others = hostsInList(context, launchPeers(hostIn(context, host).facts) ?? []).filter(
             (entry) => !ids.includes(entry),
           );
           return others.length === 0
             ? null
             : warn(
-                `PEERS on ${host} names ${names(others)}, which the config here doesn't have. The new list drops it.`,
+                `PEERS on ${host} names ${listNames(others)}, which the config here doesn't have. The new list drops it.`,
               );
         }),
       ),

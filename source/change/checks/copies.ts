@@ -1,15 +1,20 @@
 import { memoize } from '../../base/memoize.ts';
-import { asDetected, counterpart, fileAt, ownPath } from '../../cluster/layout.ts';
-import { entryOf } from '../../cluster/members/entries.ts';
+import { correspondingPath, findFile, pathOnHost, withDetectedSetup } from '../../cluster/host-layout.ts';
+import { listEntryFor } from '../../cluster/members/list-entries.ts';
 import { isIpv4, shortName } from '../../host/address.ts';
-import { type CopyRules, sameList, withList, withOwnSettings } from '../../host/files/environment-edit.ts';
-import type { OwnRule } from '../../host/files/own-settings.ts';
+import {
+  type CopyRules,
+  copyEnvironmentFile,
+  isSameList,
+  withPeerList,
+} from '../../host/files/environment-edit.ts';
+import type { HostSpecificTest } from '../../host/files/host-specific-settings.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { revealed } from '../../host/predicted-facts.ts';
-import { copyRules, haveSameUnit, type NamedHost, unitTextFor } from '../../host/startup/host-copy.ts';
-import { filesOf, peersOf } from '../../host/startup/startup.ts';
-import { ownRuleOf } from '../../host/startup/startup-settings.ts';
+import { withSecretsRevealed } from '../../host/predicted-facts.ts';
+import { copyRules, copyUnitText, haveSameUnit, type NamedHost } from '../../host/startup/copy-unit.ts';
+import { environmentFiles, launchPeers } from '../../host/startup/startup.ts';
+import { inferHostSpecificTest } from '../../host/startup/startup-settings.ts';
 import type { CheckContext } from './check.ts';
 import { hostIn, hostsInList } from './host-lookup.ts';
 
@@ -21,7 +26,10 @@ const namedHost = (context: CheckContext, id: HostAddress): NamedHost | null => 
     (one) => isIpv4(one ?? ''),
   );
   return (
-    facts && { facts: revealed(facts), names: [facts.hostname, shortName(facts.hostname), address ?? ''] }
+    facts && {
+      facts: withSecretsRevealed(facts),
+      names: [facts.hostname, shortName(facts.hostname), address ?? ''],
+    }
   );
 };
 
@@ -37,8 +45,8 @@ const completeMembers = memoize((context: CheckContext): ReadonlyMap<HostAddress
 
 /** What belongs to one host in this cluster, by the contents of the members' files. */
 export const ownRuleIn = memoize(
-  (context: CheckContext): OwnRule =>
-    ownRuleOf([...completeMembers(context).values()].map(({ facts }) => facts)),
+  (context: CheckContext): HostSpecificTest =>
+    inferHostSpecificTest([...completeMembers(context).values()].map(({ facts }) => facts)),
 );
 
 /** The other members, to tell what all have in common. */
@@ -62,7 +70,7 @@ export const copyBetween = (context: CheckContext, from: HostAddress, to: HostCo
   ];
   if (!source || !target || !peer) return null;
   return {
-    from: asDetected(peer, hostIn(context, from).facts ?? source.facts),
+    from: withDetectedSetup(peer, hostIn(context, from).facts ?? source.facts),
     to,
     theirs: source.facts,
     ours: target.facts,
@@ -72,7 +80,7 @@ export const copyBetween = (context: CheckContext, from: HostAddress, to: HostCo
 
 /** Whether the list of a member names the others only, as Weave's guide allows. Null if it lacks more than itself. */
 export const omitsItself = (context: CheckContext, id: HostAddress): boolean | null => {
-  const hosts = new Set(hostsInList(context, peersOf(hostIn(context, id).lastFacts) ?? []));
+  const hosts = new Set(hostsInList(context, launchPeers(hostIn(context, id).lastFacts) ?? []));
   if (hosts.has(id)) return false;
   return context.view.peers.every((peer) => peer.id === id || hosts.has(peer.id)) || null;
 };
@@ -83,20 +91,20 @@ export const listInOwnForm = (
   from: HostAddress,
   id: HostAddress,
 ): readonly string[] => {
-  const list = peersOf(hostIn(context, from).lastFacts) ?? [];
-  const all = omitsItself(context, from) ? [entryOf(context.view, from), ...list] : list;
+  const list = launchPeers(hostIn(context, from).lastFacts) ?? [];
+  const all = omitsItself(context, from) ? [listEntryFor(context.view, from), ...list] : list;
   if (!(omitsItself(context, id) ?? omitsItself(context, from))) return all;
   const wanted = all.filter((entry) => hostsInList(context, [entry])[0] !== id);
-  const own = peersOf(hostIn(context, id).lastFacts) ?? [];
-  return own.length === wanted.length && sameList(own, wanted) ? own : wanted;
+  const own = launchPeers(hostIn(context, id).lastFacts) ?? [];
+  return own.length === wanted.length && isSameList(own, wanted) ? own : wanted;
 };
 
 /** The source's file for `path` on the target. */
 export const sourceFile = ({ from, to, theirs }: Copy, path: string) =>
   path === to.environmentFile
     ? theirs.file
-    : [...filesOf(theirs), ...(theirs.setup?.unitFiles ?? [])].find(
-        ({ name }) => counterpart(name, from, to) === path,
+    : [...environmentFiles(theirs), ...(theirs.setup?.unitFiles ?? [])].find(
+        ({ name }) => correspondingPath(name, from, to) === path,
       );
 
 /** The environment file `path` of the target. `list` replaces the peers in the file that has them. */
@@ -105,14 +113,17 @@ export const environmentText = (copy: Copy, path: string, list: readonly string[
   const source = file?.content?.reveal();
   if (!file || source === undefined) return null;
   const isSame = list === null || file !== copy.theirs.file || file.peers?.join() === list.join();
-  const text = isSame ? source : withList(source, list, file.variable);
-  return text && withOwnSettings(text, fileAt(copy.ours, path)?.content?.reveal() ?? '', copy.rules);
+  const text = isSame ? source : withPeerList(source, list, file.variable);
+  return text && copyEnvironmentFile(text, findFile(copy.ours, path)?.content?.reveal() ?? '', copy.rules);
 };
 
 /** Paths that the config sets for the target win over those of the source. */
 const withConfiguredPaths = (text: string, { from, to }: Copy): string =>
   (['weave', 'environmentFile'] as const).reduce((rest, setting) => {
-    const [theirs, ours] = [ownPath(from[setting], from.layout?.root), ownPath(to[setting], to.layout?.root)];
+    const [theirs, ours] = [
+      pathOnHost(from[setting], from.layout?.root),
+      pathOnHost(to[setting], to.layout?.root),
+    ];
     return to.detect?.includes(setting) ? rest : rest.replaceAll(theirs, () => ours);
   }, text);
 
@@ -125,7 +136,7 @@ export const unitText = (copy: Copy, path: string | null, part: 'all' | 'launch'
   const file =
     path === null ? { name: theirs.unitFile.path, content: theirs.unitFile.content } : sourceFile(copy, path);
   if (!file?.content) return null;
-  const own = (path === null ? ours.unitFile : fileAt(ours, path))?.content?.reveal();
+  const own = (path === null ? ours.unitFile : findFile(ours, path))?.content?.reveal();
   if (own !== undefined && haveSameUnit(theirs, ours, rules.isOwn, part)) return own;
-  return withConfiguredPaths(unitTextFor(file.content.reveal(), file.name, theirs, ours, rules), copy);
+  return withConfiguredPaths(copyUnitText(file.content.reveal(), file.name, theirs, ours, rules), copy);
 };

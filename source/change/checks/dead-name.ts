@@ -1,9 +1,9 @@
-import { lostOwners } from '../../cluster/ipam/owners.ts';
-import { oldNames } from '../../cluster/members/old-names.ts';
+import { findUnreachableOwners } from '../../cluster/ipam/owners.ts';
+import { findOldNames } from '../../cluster/members/old-names.ts';
 import { isIpv4 } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isPeerName } from '../../remote/weave.ts';
-import { entriesOf, type PeerName, type PeerRef } from '../../weave/peer-report.ts';
+import { type PeerName, type PeerRef, ringEntries } from '../../weave/peer-report.ts';
 import { removalState } from '../saved-state.ts';
 import { type Check, type CheckContext, mandatoryCheck, reading, unknown, warn } from './check.ts';
 import { hostIn, nameOf } from './host-lookup.ts';
@@ -22,7 +22,7 @@ export const unknownOwners = (
   id: HostAddress,
 ): readonly PeerRef[] => {
   const members = [...others, id].map((one) => nameOf(context, one));
-  return lostOwners(reportsOf(context, others)).filter(({ name }) => !members.includes(name));
+  return findUnreachableOwners(reportsOf(context, others)).filter(({ name }) => !members.includes(name));
 };
 
 /** The host may never have answered here. Then its host name decides, or that no other owner is missing. */
@@ -39,7 +39,7 @@ export const deadName = (
   const { nickname: own, state } = hostIn(context, id);
   const name = isPeerName(id) ? id : nameOf(context, id);
   if (name !== null) {
-    const entries = reportsOf(context, others).flatMap(({ report }) => entriesOf(report));
+    const entries = reportsOf(context, others).flatMap(({ report }) => ringEntries(report));
     const nickname = own || entries.find((entry) => entry.owner === name && entry.nickname)?.nickname || '';
     return { kind: 'known', ref: { name, nickname }, sure: true };
   }
@@ -88,7 +88,7 @@ export const nameKnown = (id: HostAddress, others: readonly HostAddress[]): Chec
         .flatMap(({ report }) => [
           report,
           ...report.peers,
-          ...entriesOf(report).map(({ owner, nickname }) => ({ name: owner, nickname })),
+          ...ringEntries(report).map(({ owner, nickname }) => ({ name: owner, nickname })),
         ])
         .find(({ name, nickname }) => nickname === ref.name && name !== ref.name);
       if (namesake)
@@ -108,7 +108,7 @@ export const nobodyHas = (name: PeerName, members: readonly HostAddress[]): Chec
     mandatoryCheck('dead', `No host has the peer name ${name}`, (context) => {
       if ((removalState.read(context.notes).peerName ?? name) !== name)
         return `This change was begun for another name than ${name}.`;
-      if (!oldNames(context.view).some((old) => old.name === name))
+      if (!findOldNames(context.view).some((old) => old.name === name))
         return `${name} is in use, or owns no addresses any more. See the findings.`;
       const stopped = members.find((id) => {
         const { name: own, facts } = hostIn(context, id);

@@ -1,10 +1,10 @@
-import { say } from '../../base/text/words.ts';
+import { namesWithVerb } from '../../base/text/formatting.ts';
 import type { Millis } from '../../base/time.ts';
-import { whoSees } from '../../cluster/ipam/owners.ts';
-import { oldNames } from '../../cluster/members/old-names.ts';
+import { reportsSeeingPeer } from '../../cluster/ipam/owners.ts';
+import { findOldNames } from '../../cluster/members/old-names.ts';
 import { isIp } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { type Life, lifeOf } from '../../host/peer-state.ts';
+import { assessLiveness, type Liveness } from '../../host/peer-state.ts';
 import { isPeerName } from '../../remote/weave.ts';
 import { removalState } from '../saved-state.ts';
 import {
@@ -25,7 +25,7 @@ import { byReports, notAnswering, reportsOf } from './reports.ts';
 // `weave rmpeer` of a living peer gives its addresses to a second owner for good, and doesn't refuse it. So nearly all of
 // these checks are mandatory.
 
-const unlessDead = (id: HostAddress, life: Life, ifAlive: string): Issue => {
+const unlessDead = (id: HostAddress, life: Liveness, ifAlive: string): Issue => {
   if (life.state === 'unknown') return unknown(life.why);
   if (life.state === 'unread') return unread(`${id} was not checked yet.`);
   return life.state === 'alive' ? ifAlive : null;
@@ -56,13 +56,13 @@ const isDead = (id: HostAddress): Check =>
     [id],
     mandatoryCheck('dead', `Nothing shows that weave runs on ${id}`, (context) => {
       const { report, silence, state } = hostIn(context, id);
-      const old = oldNames(context.view).find(({ successor }) => successor === id);
+      const old = findOldNames(context.view).find(({ successor }) => successor === id);
       if (old) return `Weave on ${id} lives. To remove its old name: weave-console remove-dead ${old.name}.`;
       const advice = adviceIfAlive(context, id);
       if (report !== null || (silence !== null && state?.poll?.kind === 'garbled'))
         return `Weave on ${id} answers, so it lives. ${advice}`;
       if (silence === null) return notAnswering(context, id);
-      return unlessDead(id, lifeOf(hostIn(context, id)), `Weave still runs on ${id}. ${advice}`);
+      return unlessDead(id, assessLiveness(hostIn(context, id)), `Weave still runs on ${id}. ${advice}`);
     }),
   );
 
@@ -108,10 +108,10 @@ export const unseen = (id: HostAddress, others: readonly HostAddress[]): Check =
       const { name } = found.ref;
       const twin = reports.find(({ report }) => report.name === name);
       if (twin) return `${twin.id} itself has the peer name ${name}, so it lives.`;
-      const seeing = whoSees(reports, name);
+      const seeing = reportsSeeingPeer(reports, name);
       return seeing.length === 0
         ? null
-        : `${say(seeing, 'still sees', 'still see')} ${id}: it lives, or died just now. Wait a minute.`;
+        : `${namesWithVerb(seeing, 'still sees', 'still see')} ${id}: it lives, or died just now. Wait a minute.`;
     }),
   );
 
@@ -128,11 +128,11 @@ const othersTell = (id: HostAddress, others: readonly HostAddress[]): readonly C
         // If its name is unknown, any peer that is not a member here may be it.
         const seeing =
           name !== null
-            ? whoSees(reports, name)
+            ? reportsSeeingPeer(reports, name)
             : reports.filter(({ report }) => report.peers.some((peer) => !known.includes(peer.name)));
         const life = unlessDead(
           one,
-          lifeOf(hostIn(context, one), seeing.length > 0),
+          assessLiveness(hostIn(context, one), seeing.length > 0),
           `${one} lives and doesn't answer: it may still see ${id}. Fix it first.`,
         );
         return life !== null || away(context).includes(one)
@@ -152,7 +152,7 @@ export const noOtherOwnerMissing = (id: HostAddress, others: readonly HostAddres
     return missing.length === 0
       ? null
       : warn(
-          `${say(missing.map(refWords), 'owns', 'own')} addresses and can't be reached either. Accept only if weave is stopped there.`,
+          `${namesWithVerb(missing.map(refWords), 'owns', 'own')} addresses and can't be reached either. Accept only if weave is stopped there.`,
         );
   });
 

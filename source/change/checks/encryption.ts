@@ -1,7 +1,7 @@
 import { mostCommon } from '../../base/majority.ts';
-import { say } from '../../base/text/words.ts';
+import { namesWithVerb } from '../../base/text/formatting.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { startupOf } from '../../host/startup/startup.ts';
+import { analyzeStartup } from '../../host/startup/startup.ts';
 import { type Check, type CheckContext, check, type Issue, reading, unknown, warn } from './check.ts';
 import { hostIn } from './host-lookup.ts';
 import { reportsOf } from './reports.ts';
@@ -10,7 +10,7 @@ import { reportsOf } from './reports.ts';
 const willEncrypt = (context: CheckContext, id: HostAddress): boolean | null => {
   const { facts } = hostIn(context, id);
   const password =
-    facts?.file.state === 'missing' && !facts.setup ? null : facts && startupOf(facts).password;
+    facts?.file.state === 'missing' && !facts.setup ? null : facts && analyzeStartup(facts).password;
   return password && password.value !== '';
 };
 
@@ -48,14 +48,14 @@ const passwordIssue = (context: CheckContext, id: HostAddress, others: readonly 
     return reading?.kind === 'facts' ? reading.facts : null;
   };
   const own = polled(id);
-  const file = (own && startupOf(own).password?.digest) ?? null;
+  const file = (own && analyzeStartup(own).password?.digest) ?? null;
   const apart = others.filter((other) => {
     const running = polled(other)?.file.runningPasswordDigest ?? null;
     return ours && file !== null && running !== null && running !== file;
   });
   return apart.length === 0
     ? null
-    : `The file on ${id} has another password than ${say(apart, 'runs', 'run')} with. ${advice}`;
+    : `The file on ${id} has another password than ${namesWithVerb(apart, 'runs', 'run')} with. ${advice}`;
 };
 
 /** For a peer that restarts alone: the others still run with the password that they were started with. */

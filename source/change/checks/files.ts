@@ -1,13 +1,13 @@
-import { names } from '../../base/text/words.ts';
-import { fileAt } from '../../cluster/layout.ts';
-import { entryOf } from '../../cluster/members/entries.ts';
-import { hasNoFullList, lists, notInConfig } from '../../cluster/rules/lists.ts';
-import { problems, sentences } from '../../cluster/rules/rule.ts';
-import { sameList } from '../../host/files/environment-edit.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import { findFile } from '../../cluster/host-layout.ts';
+import { listEntryFor } from '../../cluster/members/list-entries.ts';
+import { findUnconfiguredPeers, hasNoFullList, peerListRule } from '../../cluster/rules/peer-list-rules.ts';
+import { describeProblems, failedResults } from '../../cluster/rules/rule.ts';
+import { isSameList } from '../../host/files/environment-edit.ts';
 import type { FileState } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { peersOf, startupOf } from '../../host/startup/startup.ts';
-import { NO_FULL_LIST } from '../../host/startup/startup-obstacles.ts';
+import { NO_FULL_LIST } from '../../host/startup/peer-list-obstacles.ts';
+import { analyzeStartup, launchPeers } from '../../host/startup/startup.ts';
 import { changeState } from '../saved-state.ts';
 import {
   type Check,
@@ -35,7 +35,7 @@ import {
 
 /** The list that a host launches weave with. Empty if it has none, null if that is unknown. */
 export const listOf = (context: CheckContext, id: HostAddress): readonly string[] | null =>
-  peersOf(hostIn(context, id).lastFacts);
+  launchPeers(hostIn(context, id).lastFacts);
 
 /** The first PEERS that any present host has; else the hosts themselves. */
 export const firstList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] =>
@@ -51,7 +51,7 @@ export const listWithout = (
   const list = firstList(context, ids);
   const hosts = hostsInList(context, list);
   // That list may leave its own host out.
-  const missing = ids.flatMap((id) => (hosts.includes(id) ? [] : entryOf(context.view, id)));
+  const missing = ids.flatMap((id) => (hosts.includes(id) ? [] : listEntryFor(context.view, id)));
   return [...list.filter((_, at) => hosts[at] !== removed), ...missing];
 };
 
@@ -72,25 +72,26 @@ export const sameLists = (
         if (members.length === 1 && only !== null) return null;
         const cluster = clusterOf(context, leaving);
         const asked = only === null ? readable(context, members) : [only];
-        const results = lists.check(cluster, members).filter(({ host }) => asked.includes(host));
+        const results = peerListRule.check(cluster, members).filter(({ host }) => asked.includes(host));
         if (results.length === 0) return unknown('No other peer can tell PEERS.');
         // For changes of all lists, `listInFile` says so.
         if (hasNoFullList(clusterOf(context), leaving === null ? members : [...members, leaving]))
           return only === null ? null : `${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
-        if (problems(results).length > 0) return `${sentences(lists, results).join(' ')} ${lists.action}`;
+        if (failedResults(results).length > 0)
+          return `${describeProblems(peerListRule, results).join(' ')} ${peerListRule.action}`;
         const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
-        if (open.length > 0) return unknown(`PEERS on ${names(open)} is not known.`);
-        const { hosts, by } = notInConfig(cluster, members);
+        if (open.length > 0) return unknown(`PEERS on ${listNames(open)} is not known.`);
+        const { hosts, by } = findUnconfiguredPeers(cluster, members);
         // A single peer needs no list.
         if (by === 'peers') return null;
         if (hosts.length > 0)
-          return `PEERS names ${names(hosts)}, which the config here doesn't have. Add it there first.`;
+          return `PEERS names ${listNames(hosts)}, which the config here doesn't have. Add it there first.`;
         // The lists agree, but all may lack a peer that can't be read. An entry that matches no host may be that one.
         const listed = (listOf(context, asked[0] ?? '') ?? []).map((entry) => cluster.hostOf(entry));
         const lacking = members.filter((id) => id !== leaving && !asked.includes(id) && !listed.includes(id));
         return lacking.length === 0 || listed.includes(null)
           ? null
-          : `PEERS on ${names(asked)} lacks ${names(lacking)}. Correct it, or start anew if that is no peer any more.`;
+          : `PEERS on ${listNames(asked)} lacks ${listNames(lacking)}. Correct it, or start anew if that is no peer any more.`;
       },
     ),
   );
@@ -104,7 +105,7 @@ export const listsOthers = (id: HostAddress, others: readonly HostAddress[]): Ch
         if (others.length === 0) return null;
         return onHost(context, id, (facts) => {
           const { file } = facts;
-          const { peers, list } = startupOf(facts);
+          const { peers, list } = analyzeStartup(facts);
           // The plan warns of that.
           if (list.kind === 'unclear') return null;
           if (peers === null) return unknown(`${file.path} on ${id} can't be read.`);
@@ -161,7 +162,7 @@ const samePeers = (
   id: HostAddress,
   a: readonly string[],
   b: readonly string[],
-): boolean => sameList([id, ...hostsInList(context, a)], [id, ...hostsInList(context, b)]);
+): boolean => isSameList([id, ...hostsInList(context, a)], [id, ...hostsInList(context, b)]);
 
 /** The file names these peers, each once. */
 export const fileLists = (id: HostAddress, wanted: (context: CheckContext) => readonly string[]): Check =>
@@ -181,7 +182,7 @@ export const fileLists = (id: HostAddress, wanted: (context: CheckContext) => re
 
 export const fileRetired = (id: HostAddress, path: string): Check =>
   hostCheck(id, 'file-retired', `${id} has no PEERS any more`, (facts) => {
-    const state = fileAt(facts, path)?.state ?? 'unreadable';
+    const state = findFile(facts, path)?.state ?? 'unreadable';
     if (state === 'missing') return null;
     return state === 'unreadable'
       ? unknown(`${path} on ${id} can't be read.`)
@@ -197,5 +198,5 @@ export const leftToDo = (): Check =>
     );
     return open.length === 0
       ? null
-      : warn(`Correct PEERS on ${names(open)} before weave starts there again.`);
+      : warn(`Correct PEERS on ${listNames(open)} before weave starts there again.`);
   });

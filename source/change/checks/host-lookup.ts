@@ -1,17 +1,17 @@
 import { memoize } from '../../base/memoize.ts';
-import { endSentence } from '../../base/text/words.ts';
+import { endSentence } from '../../base/text/formatting.ts';
 import type { Millis } from '../../base/time.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
-import { hostsByEntry } from '../../cluster/members/hosts-by-entry.ts';
-import type { Cluster } from '../../cluster/rules/rule.ts';
-import { bareEntry } from '../../host/address.ts';
+import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
+import type { RuleContext } from '../../cluster/rules/rule.ts';
+import { withoutDefaultPort } from '../../host/address.ts';
 import {
   type ConnectionProblem,
   type ConnectionProblemKind,
   withoutRetry,
 } from '../../host/connection-problem.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
-import { type Host, type HostState, hostFrom } from '../../host/host-state.ts';
+import { createHost, type Host, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
 import { changeState, hostState, removalState } from '../saved-state.ts';
@@ -62,7 +62,7 @@ const checkedHost = (
   const { facts, skew } = reading?.kind === 'facts' ? reading : { facts: null, skew: null };
   const poll = state?.poll && context.now - state.poll.at <= maxReportAge ? state.poll : null;
   return {
-    ...hostFrom({ id, report: poll?.kind === 'report' ? poll.report : null, facts, skew }),
+    ...createHost({ id, report: poll?.kind === 'report' ? poll.report : null, facts, skew }),
     silence: poll?.kind === 'silent' ? silenceOf(poll.why) : poll?.kind === 'garbled' ? 'bad reply' : null,
     problem: reading?.kind === 'none' ? reading.why : null,
     lastFacts: facts ?? state?.lastReading?.facts ?? null,
@@ -82,7 +82,7 @@ const clusterIn = memoize((context: CheckContext) => {
     const reading = context.readings.get(id);
     return state && reading?.kind === 'facts' ? { ...state, lastReading: reading } : (state ?? []);
   });
-  return { hosts, hostOf: hostsByEntry(states) };
+  return { hosts, hostOf: createEntryResolver(states) };
 });
 
 /** The one way in which checks read a host. */
@@ -90,14 +90,14 @@ export const hostIn = (context: CheckContext, id: HostAddress): CheckedHost =>
   clusterIn(context).hosts.get(id) ?? checkedHost(context, id);
 
 /** The hosts for the rules of `cluster/rules`. PEERS may have the `changing` host or not. */
-export const clusterOf = (context: CheckContext, changing: HostAddress | null = null): Cluster => ({
+export const clusterOf = (context: CheckContext, changing: HostAddress | null = null): RuleContext => ({
   ...clusterIn(context),
   changing,
 });
 
 /** The hosts that the entries of a PEERS list mean. An unknown entry stays, without weave's port. */
 export const hostsInList = (context: CheckContext, list: readonly string[]): readonly string[] =>
-  list.map((entry) => clusterIn(context).hostOf(entry) ?? bareEntry(entry));
+  list.map((entry) => clusterIn(context).hostOf(entry) ?? withoutDefaultPort(entry));
 
 /** Why a host can't be read, as a sentence. Always the same words for the same problem, like `silences`. */
 export const whyNotRead = ({ problem }: CheckedHost): string =>

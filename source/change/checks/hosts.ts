@@ -1,9 +1,13 @@
-import { names } from '../../base/text/words.ts';
-import { CLOCK_LIMIT, clockSpread, clocks } from '../../cluster/rules/same.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import { CLOCK_LIMIT, clockRule, clockSpread } from '../../cluster/rules/consistency-rules.ts';
 import { leftoverNames } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { givenName, NEW_MACHINE_ID, ownSettings } from '../../host/startup/startup-settings.ts';
-import { meaningOf } from '../../remote/refused-shell.ts';
+import {
+  configuredPeerName,
+  hostSpecificSettings,
+  NEW_MACHINE_ID_COMMAND,
+} from '../../host/startup/startup-settings.ts';
+import { explainShellError } from '../../remote/shell-errors.ts';
 import { isWeaveAddress } from '../../remote/weave.ts';
 import { hasRing } from '../../weave/peer-report.ts';
 import {
@@ -82,7 +86,7 @@ const rootThere = (hosts: readonly HostAddress[]): Check =>
         const why =
           sudo === null
             ? 'the config says "sudo": "never"'
-            : (meaningOf(sudoSaid) ?? `sudo refused, and said: ${sudoSaid}`);
+            : (explainShellError(sudoSaid) ?? `sudo refused, and said: ${sudoSaid}`);
         return `${user || 'This account'} can't become root on ${id}: ${why.replace(':USER ', `:${user || 'USER'} `)}.`;
       }
       const missing = ['flock', 'awk'].filter((tool) => !tools.includes(tool));
@@ -165,23 +169,24 @@ const uniqueHost = (hosts: readonly HostAddress[], members: readonly HostAddress
       const { machineId: own, hostname } = facts;
       for (const other of others) {
         const theirs = hostIn(context, other).lastFacts;
-        const same = ownSettings(facts).find(
+        const same = hostSpecificSettings(facts).find(
           (one) =>
-            theirs && ownSettings(theirs).some(({ name, value }) => name === one.name && value === one.value),
+            theirs &&
+            hostSpecificSettings(theirs).some(({ name, value }) => name === one.name && value === one.value),
         );
         if (same) return `${id} has the same ${same.name} as ${other}. Change it on ${id} first.`;
-        if (givenName(facts) !== null) continue;
+        if (configuredPeerName(facts) !== null) continue;
         if (!own.known) return unknown(`The machine id of ${id} is not known: ${own.because}.`);
         if (!theirs?.machineId.known) return unknown(`The machine id of ${other} is not known.`);
         if (theirs.machineId.value === own.value)
-          return `${id} is a clone of ${other}: same machine id. Run on ${id} first: ${NEW_MACHINE_ID}`;
+          return `${id} is a clone of ${other}: same machine id. Run on ${id} first: ${NEW_MACHINE_ID_COMMAND}`;
       }
       const namesakes = others.filter((other) => {
         const { report, lastFacts } = hostIn(context, other);
         return (report?.nickname ?? lastFacts?.hostname) === hostname;
       });
       return namesakes.length > 0
-        ? warn(`${names([...namesakes, id])} have the same host name, ${hostname}.`)
+        ? warn(`${listNames([...namesakes, id])} have the same host name, ${hostname}.`)
         : null;
     });
   });
@@ -189,9 +194,9 @@ const uniqueHost = (hosts: readonly HostAddress[], members: readonly HostAddress
 export const clocksNear = (ids: readonly HostAddress[]): Check =>
   reading(
     ids,
-    check('clock', clocks.title, (context) => {
+    check('clock', clockRule.title, (context) => {
       const asked = readable(context, ids);
-      const result = holds(clocks, asked, { level: warn }).run(context);
+      const result = holds(clockRule, asked, { level: warn }).run(context);
       return clockSpread(asked.map((id) => hostIn(context, id))) >= CLOCK_LIMIT
         ? `${result.because} Weave refuses links beyond 15 min.`
         : result;
@@ -236,7 +241,7 @@ export const addressPlain = (texts: readonly string[]): Check =>
 export const notAloneByMistake = (ids: readonly HostAddress[]): Check =>
   check('alone', 'All peers are in the config', () =>
     ids.length === 1
-      ? warn(`${names(ids)} is the only host in the config. Add the others first, if there are any.`)
+      ? warn(`${listNames(ids)} is the only host in the config. Add the others first, if there are any.`)
       : null,
   );
 

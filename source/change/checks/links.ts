@@ -1,6 +1,6 @@
-import { names, say } from '../../base/text/words.ts';
-import { whoSees } from '../../cluster/ipam/owners.ts';
-import { partitionOf } from '../../cluster/links.ts';
+import { listNames, namesWithVerb } from '../../base/text/formatting.ts';
+import { reportsSeeingPeer } from '../../cluster/ipam/owners.ts';
+import { detectPartition } from '../../cluster/link-states.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { areLinked, hasFault, isLinked } from '../../weave/peer-report.ts';
 import { removalState } from '../saved-state.ts';
@@ -11,13 +11,13 @@ import { byOthers, byReports, notAnswering, peerCheck, reportsCheck, reportsOf }
 
 export const noPartition = (ids: readonly HostAddress[]): Check =>
   reportsCheck(ids, 'no-partition', 'All peers see each other', (reports) => {
-    const { state, parts } = partitionOf(reports);
+    const { state, parts } = detectPartition(reports);
     if (state === 'whole') return null;
     const isByPassword =
       reports.some(({ report }) => hasFault(report, 'password')) ||
       new Set(reports.flatMap(({ report }) => report.encryption ?? [])).size > 1;
     const advice = isByPassword ? 'They run with different passwords.' : 'Fix the network between them.';
-    return `The cluster is partitioned: ${parts.map(names).join(' | ')}. ${advice}`;
+    return `The cluster is partitioned: ${parts.map(listNames).join(' | ')}. ${advice}`;
   });
 
 export const fullMesh = (ids: readonly HostAddress[], level = warn): Check =>
@@ -30,7 +30,7 @@ export const fullMesh = (ids: readonly HostAddress[], level = warn): Check =>
       );
       return missing.length === 0
         ? null
-        : level(`No direct link: ${names([...new Set(missing)])}. Traffic takes a detour or none.`);
+        : level(`No direct link: ${listNames([...new Set(missing)])}. Traffic takes a detour or none.`);
     }),
   );
 
@@ -40,13 +40,13 @@ export const gone = (id: HostAddress, others: readonly HostAddress[], as = 'gone
       const name = removedName(context, id);
       const seeing =
         name !== null
-          ? whoSees(reports, name)
+          ? reportsSeeingPeer(reports, name)
           : reports.filter(({ report }) =>
               report.connections.some(
                 ({ state, address }) => state === 'established' && address.startsWith(`${id}:`),
               ),
             );
-      return seeing.length === 0 ? null : `${say(seeing, 'still sees', 'still see')} ${id}.`;
+      return seeing.length === 0 ? null : `${namesWithVerb(seeing, 'still sees', 'still see')} ${id}.`;
     }),
   );
 
@@ -58,7 +58,7 @@ export const joined = (id: HostAddress, others: readonly HostAddress[]): Check =
   peerCheck(block)(id, 'joined', `${id} and the other peers are linked both ways`, (report, context) =>
     byOthers(context, others, (reports) => {
       const open = reports.filter((other) => !areLinked(report, other.report));
-      return open.length === 0 ? null : `${id} is not linked with ${names(open)} yet.`;
+      return open.length === 0 ? null : `${id} is not linked with ${listNames(open)} yet.`;
     }),
   );
 
@@ -70,11 +70,11 @@ export const runsThere = (id: HostAddress): Check =>
       const { problem, lastFacts, name } = hostIn(context, id);
       if (problem !== null) {
         const members = context.view.peers.filter((peer) => peer.id !== id).map((peer) => peer.id);
-        const seeing = name === null ? [] : whoSees(reportsOf(context, members), name);
+        const seeing = name === null ? [] : reportsSeeingPeer(reportsOf(context, members), name);
         const advice =
           seeing.length === 0
             ? `If the host is dead for good: weave-console remove-dead ${id}.`
-            : `${say(seeing, 'still sees', 'still see')} it, so it lives: fix SSH first.`;
+            : `${namesWithVerb(seeing, 'still sees', 'still see')} it, so it lives: fix SSH first.`;
         return `${id} can't be reached: ${whyNotRead(hostIn(context, id))} ${advice}`;
       }
       const container = lastFacts?.container;
@@ -104,7 +104,7 @@ export const inTargets = (on: HostAddress, address: string): Check =>
 export const forgotten = (on: HostAddress, id: HostAddress, strings: readonly string[]): Check =>
   peerCheck(unknown)(on, `forgotten:${on}`, `${on} doesn't connect to ${id}`, (report, context) => {
     const left = report.targets.filter((target) => strings.includes(target));
-    if (left.length > 0) return `${on} still connects to ${names(left)}.`;
+    if (left.length > 0) return `${on} still connects to ${listNames(left)}.`;
     const name = removedName(context, id);
     const row = report.connections.find(
       ({ outbound, address, peer }) =>

@@ -1,8 +1,8 @@
 import { groupsBy } from '../../base/majority.ts';
-import { names } from '../../base/text/words.ts';
+import { listNames } from '../../base/text/formatting.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { firewallPorts, portAfterCopy, portOf } from '../../cluster/weave-port.ts';
-import { hostAndPort, isIpv4 } from '../../host/address.ts';
+import { findWeavePort, firewallPorts, portAfterCopy } from '../../cluster/weave-port.ts';
+import { isIpv4, parseHostPort } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { nameObstacle } from '../../host/startup/start-obstacles.ts';
 import type { HostRead } from './check.ts';
@@ -38,11 +38,11 @@ export const listResolves = (
             (entry) => (hostIn(context, on).facts?.resolves.get(entry) ?? (isIpv4(entry) || null)) === answer,
           );
       const asked = readable(context, all);
-      const open = Map.groupBy(asked, (on) => names(entries(on, null)));
+      const open = Map.groupBy(asked, (on) => listNames(entries(on, null)));
       return worst([
         ...issuesOf(asked.map((on) => [on, nameObstacle(entries(on, false))])),
         ...[...open].map(([words, on]) =>
-          words === '' ? null : unknown(`Whether ${names(on)} can resolve ${words} is not known.`),
+          words === '' ? null : unknown(`Whether ${listNames(on)} can resolve ${words} is not known.`),
         ),
       ]);
     }),
@@ -68,7 +68,7 @@ const issueOf = (context: CheckContext, ways: readonly Way[]): Issue => {
   const [first] = ways;
   if (first === undefined) return null;
   const { port, reach } = first;
-  const hostsAt = (end: 'on' | 'to') => names([...new Set(ways.map((way) => way[end]))]);
+  const hostsAt = (end: 'on' | 'to') => listNames([...new Set(ways.map((way) => way[end]))]);
   if (reach === 'open')
     return `Something listens on port ${port} of ${hostsAt('to')} already.${ways.every(({ to }) => hostIn(context, to).report === null) ? ' Stop it first.' : ''}`;
   const where = `port ${port} of ${ways.some(({ to }) => to === first.on) ? 'each other' : hostsAt('to')}`;
@@ -90,7 +90,7 @@ export const portsOpen = (
       const newPort = portAfterCopy(context.view, hosts, members);
       const wrong = [...old, ...fresh].flatMap((to): readonly Way[] => {
         const [isNew, entry] = [fresh.includes(to), peerEntries.chosen(context, to)];
-        const { port } = hostAndPort(entry, isNew ? newPort : portOf(context.view, to));
+        const { port } = parseHostPort(entry, isNew ? newPort : findWeavePort(context.view, to));
         const fine = isNew
           ? ['refused']
           : hostIn(context, to).report === null

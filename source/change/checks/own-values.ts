@@ -1,14 +1,23 @@
 import { clean } from '../../base/text/clean.ts';
-import { ADMIN_UNITS, counterpart, fileAt } from '../../cluster/layout.ts';
-import { isOwnListener, isOwnSetting, type Setting } from '../../host/files/own-settings.ts';
-import { shownName } from '../../host/files/redaction.ts';
-import { placeText, shownPath } from '../../host/files/unit-directives.ts';
+import { ADMIN_UNIT_DIR, correspondingPath, findFile } from '../../cluster/host-layout.ts';
+import {
+  isHostSpecific,
+  isHostSpecificListener,
+  type Setting,
+} from '../../host/files/host-specific-settings.ts';
+import { redactSettingName } from '../../host/files/redaction.ts';
+import { displayPath, formatLocation } from '../../host/files/unit-directives.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { withEnvironmentFile, withUnitFile, withUnitPart } from '../../host/predicted-facts.ts';
-import { settingsInUnit } from '../../host/startup/host-copy.ts';
-import { passedVariables, startupOf } from '../../host/startup/startup.ts';
-import { EXPOSE, ownSettings, settingsOfHost, userOf } from '../../host/startup/startup-settings.ts';
+import { withEnvironmentFile, withSystemdFile, withUnitFile } from '../../host/predicted-facts.ts';
+import { settingsInUnit } from '../../host/startup/copy-unit.ts';
+import { analyzeStartup, passedVariables } from '../../host/startup/startup.ts';
+import {
+  EXPOSE,
+  findVariableUse,
+  hostSpecificSettings,
+  settingsOfHost,
+} from '../../host/startup/startup-settings.ts';
 import { type Check, type CheckContext, check, type Issue, reading, warn, worst } from './check.ts';
 import { type Copy, copyBetween, environmentText, unitText } from './copies.ts';
 
@@ -21,44 +30,49 @@ const afterCopy = (copy: Copy, part: 'all' | 'launch'): HostFacts => {
   let facts = ours;
   for (const path of [to.environmentFile, ...environmentFiles]) {
     const text = environmentText(copy, path, null);
-    if (text !== null) facts = withEnvironmentFile(facts, fileAt(ours, path)?.name ?? path, text);
+    if (text !== null) facts = withEnvironmentFile(facts, findFile(ours, path)?.name ?? path, text);
   }
   const unit = unitText(copy, null, part);
-  if (unit !== null) facts = withUnitFile(facts, `${ADMIN_UNITS}/${to.unit}`, unit);
+  if (unit !== null) facts = withUnitFile(facts, `${ADMIN_UNIT_DIR}/${to.unit}`, unit);
   for (const path of unitFiles) {
     const text = unitText(copy, path, part);
-    if (text !== null) facts = withUnitPart(facts, fileAt(ours, path)?.name ?? path, text);
+    if (text !== null) facts = withSystemdFile(facts, findFile(ours, path)?.name ?? path, text);
   }
   return facts;
 };
 
 const lacking = (copy: Copy, setting: Setting): Issue => {
   const { from, to, theirs } = copy;
-  const { variables, options } = startupOf(theirs);
+  const { variables, options } = analyzeStartup(theirs);
   const name = clean(
-    shownName(setting.name, passedVariables(theirs), variables.get(setting.name)?.file?.content?.reveal()),
+    redactSettingName(
+      setting.name,
+      passedVariables(theirs),
+      variables.get(setting.name)?.file?.content?.reveal(),
+    ),
     80,
   );
   const holder = options.find(({ option }) => `--${option}` === setting.name)?.holder;
   const file = variables.get(holder ?? setting.name)?.file;
   const place = settingsInUnit(theirs).find((one) => one.name === setting.name)?.directive;
   const isNeeded =
-    userOf(theirs, setting.name) !== undefined || !(isOwnSetting(setting) || name.startsWith(EXPOSE));
+    findVariableUse(theirs, setting.name) !== undefined ||
+    !(isHostSpecific(setting) || name.startsWith(EXPOSE));
   const id = to.address;
   if (file) {
-    const path = file === theirs.file ? to.environmentFile : counterpart(file.name, from, to);
+    const path = file === theirs.file ? to.environmentFile : correspondingPath(file.name, from, to);
     const written = holder ? `${clean(holder, 80)}="${name} VALUE"` : `${name}=VALUE`;
     const line = name === setting.name ? written : `that line of ${from.address}`;
     // `staysItself` warns of the others.
     return isNeeded
-      ? `${name} differs on every host, and ${id} has none. Write ${line} with its own value into ${shownPath(path)} on ${id}: this change keeps it.`
+      ? `${name} differs on every host, and ${id} has none. Write ${line} with its own value into ${displayPath(path)} on ${id}: this change keeps it.`
       : null;
   }
   if (!place) return null;
-  const where = `${name} in ${placeText(place)} on ${from.address}`;
+  const where = `${name} in ${formatLocation(place)} on ${from.address}`;
   if (isNeeded)
     return `${where} differs on every host, and ${id} has none. Copy that file to ${id} with its own value there, and run systemctl daemon-reload: this change keeps the value.`;
-  return name.startsWith(EXPOSE) || isOwnListener(setting) || name === '--host'
+  return name.startsWith(EXPOSE) || isHostSpecificListener(setting) || name === '--host'
     ? warn(
         `${where} has an address of that host, so ${id} gets the unit without it. If ${id} needs its own, add it there afterwards.`,
       )
@@ -82,9 +96,9 @@ export const ownValuesFit = (
       const lost = settingsInUnit(ours).filter((one) => rules.isOwn(one) && !after.has(one.name));
       // An option that takes its value from a variable is told by that variable.
       const isTold = ({ name }: Setting) =>
-        startupOf(theirs).options.some((one) => `--${one.option}` === name && one.valueFrom);
+        analyzeStartup(theirs).options.some((one) => `--${one.option}` === name && one.valueFrom);
       return worst([
-        ...ownSettings(theirs, rules.isOwn)
+        ...hostSpecificSettings(theirs, rules.isOwn)
           .filter((one) => !after.get(one.name) && !isTold(one))
           .map((one) => lacking(copy, one))
           // A peer that does without it already needs no warning.
@@ -94,7 +108,7 @@ export const ownValuesFit = (
           ),
         ...lost.map(
           ({ name, directive }) =>
-            `The copy would lose ${clean(shownName(name, passedVariables(ours)), 80)} in ${placeText(directive)} on ${to.address}. Edit the unit there by hand.`,
+            `The copy would lose ${clean(redactSettingName(name, passedVariables(ours)), 80)} in ${formatLocation(directive)} on ${to.address}. Edit the unit there by hand.`,
         ),
       ]);
     }),

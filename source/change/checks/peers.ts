@@ -1,9 +1,9 @@
 import { majorityOf } from '../../base/majority.ts';
-import { names, say } from '../../base/text/words.ts';
-import type { Reported } from '../../cluster/ipam/owners.ts';
-import { encryption, ranges, versions } from '../../cluster/rules/same.ts';
+import { listNames, namesWithVerb } from '../../base/text/formatting.ts';
+import type { HostReport } from '../../cluster/ipam/owners.ts';
+import { encryptionRule, rangeRule, versionRule } from '../../cluster/rules/consistency-rules.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { cloneRemedy } from '../../host/startup/startup-settings.ts';
+import { cloneAdvice } from '../../host/startup/startup-settings.ts';
 import { hasFault, type PeerReport } from '../../weave/peer-report.ts';
 import { type Check, type CheckContext, check, mandatoryCheck, pass, reading, warn, worst } from './check.ts';
 import { away, hostIn, isDown, present } from './host-lookup.ts';
@@ -30,29 +30,29 @@ export const allAnswer = (ids: readonly HostAddress[], { strictly = false } = {}
   );
 
 export const sameSettings = (ids: readonly HostAddress[], { version = true } = {}): readonly Check[] => [
-  ...(version ? [holds(versions, ids, { level: warn })] : []),
-  holds(ranges, ids),
-  holds(encryption, ids),
+  ...(version ? [holds(versionRule, ids, { level: warn })] : []),
+  holds(rangeRule, ids),
+  holds(encryptionRule, ids),
 ];
 
 /** Two peers with one peer name break the mesh. Two with one host name only confuse people. */
 export const namesUnique = (ids: readonly HostAddress[]): Check =>
   check('names-unique', 'Every peer has a name of its own', (context) => {
     const reports = reportsOf(context, ids);
-    const twins = (field: 'name' | 'nickname'): readonly Reported[] => {
+    const twins = (field: 'name' | 'nickname'): readonly HostReport[] => {
       const values = reports.map(({ report }) => report[field]);
       const twice = values.find((value, at) => value !== '' && values.indexOf(value) < at);
       return reports.filter(({ report }) => report[field] === twice);
     };
     const clones = twins('name');
     if (clones[1])
-      return `${names(clones)} have the same peer name: one is a clone. ${cloneRemedy(hostIn(context, clones[1].id).lastFacts)}`;
+      return `${listNames(clones)} have the same peer name: one is a clone. ${cloneAdvice(hostIn(context, clones[1].id).lastFacts)}`;
     const refusing = reports.filter(({ report }) => hasFault(report, 'name-collision'));
     if (refusing.length > 0)
-      return `${say(refusing, 'refuses', 'refuse')} a peer whose name is taken: some host is a clone. Fix it first.`;
+      return `${namesWithVerb(refusing, 'refuses', 'refuse')} a peer whose name is taken: some host is a clone. Fix it first.`;
     const [first, ...more] = twins('nickname');
     return first
-      ? warn(`${names([first, ...more])} have the same host name, ${first.report.nickname}.`)
+      ? warn(`${listNames([first, ...more])} have the same host name, ${first.report.nickname}.`)
       : null;
   });
 
@@ -62,11 +62,11 @@ export const nothingPending = (ids: readonly HostAddress[]): Check =>
   reportsCheck(ids, 'nothing-pending', 'Nobody waits for a quorum or for addresses', (reports) => {
     const voting = reports.filter(({ report }) => waitsForQuorum(report));
     if (voting.length > 0)
-      return `Prime on ${names(voting)} waits for a quorum. Start the missing peers first.`;
+      return `Prime on ${listNames(voting)} waits for a quorum. Start the missing peers first.`;
     const waiting = reports.filter(
       ({ report: { ipam } }) => (ipam?.pendingAllocates ?? 0) + (ipam?.pendingClaims ?? 0) > 0,
     );
-    return waiting.length === 0 ? null : warn(`Containers on ${names(waiting)} wait for an address.`);
+    return waiting.length === 0 ? null : warn(`Containers on ${listNames(waiting)} wait for an address.`);
   });
 
 /** The same for a restart. It may end a prime, unless the peer is down: then prime may wait just for it. */

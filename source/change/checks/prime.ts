@@ -1,8 +1,8 @@
 import { majorityOf } from '../../base/majority.ts';
-import { names, say } from '../../base/text/words.ts';
-import { consensusOf, wrongQuorum } from '../../cluster/ipam/election.ts';
+import { listNames, namesWithVerb } from '../../base/text/formatting.ts';
+import { configuredConsensus, findWrongQuorum } from '../../cluster/ipam/election.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../../cluster/ipam/owners.ts';
-import { sameList } from '../../host/files/environment-edit.ts';
+import { isSameList } from '../../host/files/environment-edit.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { hasFault, hasRing, ipamPhase } from '../../weave/peer-report.ts';
 import { rangeWhole, sameRing } from './addresses.ts';
@@ -14,10 +14,10 @@ import { byReports, notAnswering, reportsCheck, reportsOf } from './reports.ts';
 export const startedWith = (ids: readonly HostAddress[]): Check =>
   mandatoryCheck('started-with', 'Every peer was started with the complete PEERS', (context) =>
     byReports(context, ids, (reports) => {
-      const odd = reports.filter(({ report }) => !sameList(hostsInList(context, report.targets), ids));
+      const odd = reports.filter(({ report }) => !isSameList(hostsInList(context, report.targets), ids));
       return odd.length === 0
         ? null
-        : `${say(odd, 'was', 'were')} started with another PEERS. Correct it, and restart weave there.`;
+        : `${namesWithVerb(odd, 'was', 'were')} started with another PEERS. Correct it, and restart weave there.`;
     }),
   );
 
@@ -33,18 +33,18 @@ export const noRing = (ids: readonly HostAddress[]): Check =>
       new Set(known),
     ).filter(({ address }) => (address === null ? !known.includes(null) : !ids.includes(address)));
     return others.length === 0
-      ? `${say(ringed, 'has', 'have')} addresses already, by old data or an earlier prime. Reset weave there first.`
-      : `${say(ringed, 'got', 'got')} addresses from ${others.map(describeUnknownPeer).join(', ')}, which is not in PEERS. Stop weave there, then reset ${names(ringed)}.`;
+      ? `${namesWithVerb(ringed, 'has', 'have')} addresses already, by old data or an earlier prime. Reset weave there first.`
+      : `${namesWithVerb(ringed, 'got', 'got')} addresses from ${others.map(describeUnknownPeer).join(', ')}, which is not in PEERS. Stop weave there, then reset ${listNames(ringed)}.`;
   });
 
 export const allIdle = (ids: readonly HostAddress[]): Check =>
   reportsCheck(ids, 'all-idle', 'Nobody was primed yet', (reports) => {
     const busy = reports.filter(({ report }) => ipamPhase(report) !== 'idle');
-    return busy.length === 0 ? null : `${say(busy, 'was', 'were')} primed already.`;
+    return busy.length === 0 ? null : `${namesWithVerb(busy, 'was', 'were')} primed already.`;
   });
 
 const consensusOn = (context: CheckContext, id: HostAddress): number | null =>
-  consensusOf(hostIn(context, id).lastFacts);
+  configuredConsensus(hostIn(context, id).lastFacts);
 
 export const enoughElectors = (ids: readonly HostAddress[]): Check =>
   check('electors', 'Enough peers run for a quorum', (context) => {
@@ -96,7 +96,7 @@ export const selfRecognised = (asked: readonly HostAddress[]): Check =>
     );
     return open.length === 0
       ? null
-      : `${say(open, "doesn't know its", "don't know their")} own address yet. Wait a few seconds.`;
+      : `${namesWithVerb(open, "doesn't know its", "don't know their")} own address yet. Wait a few seconds.`;
   });
 
 /** Also of each peer on which a prime waits already. With a smaller quorum the cluster can split. */
@@ -106,7 +106,9 @@ export const quorumFits = (id: HostAddress, ids: readonly HostAddress[]): Check 
     const count = Math.max(ids.length, context.view.quorum.mesh.configured);
     const wrong = reportsOf(context, ids)
       .filter((one) => one.id === id || one.report.ipam?.paxos?.elector)
-      .flatMap((one) => wrongQuorum(one.report, one.id, one.id, count, consensusOn(context, one.id)) ?? [])
+      .flatMap(
+        (one) => findWrongQuorum(one.report, one.id, one.id, count, consensusOn(context, one.id)) ?? [],
+      )
       .toSorted((a, b) => Number(b.isSmall) - Number(a.isSmall))[0];
     const chosen = majorityOf(consensusOn(context, id) ?? count);
     if (wrong === undefined)

@@ -1,6 +1,6 @@
-import { names, say } from '../../base/text/words.ts';
-import type { Reported } from '../../cluster/ipam/owners.ts';
-import { problems, type Rule, sentences } from '../../cluster/rules/rule.ts';
+import { listNames, namesWithVerb } from '../../base/text/formatting.ts';
+import type { HostReport } from '../../cluster/ipam/owners.ts';
+import { describeProblems, failedResults, type Rule } from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import {
   block,
@@ -26,13 +26,13 @@ export const notAnswering = (context: CheckContext, id: HostAddress, level = blo
 
 /** By the report of one peer. `level`: of its silence. */
 export const peerCheck = (level: typeof block) =>
-  checkBy<HostAddress, Reported['report']>((context, id, run) => {
+  checkBy<HostAddress, HostReport['report']>((context, id, run) => {
     const { report } = hostIn(context, id);
     return report === null ? notAnswering(context, id, level) : run(report);
   });
 
 /** The reports of those that answer now. */
-export const reportsOf = (context: CheckContext, ids: readonly HostAddress[]): readonly Reported[] =>
+export const reportsOf = (context: CheckContext, ids: readonly HostAddress[]): readonly HostReport[] =>
   ids.flatMap((id) => {
     const { report } = hostIn(context, id);
     return report === null ? [] : [{ id, report }];
@@ -42,7 +42,7 @@ export const reportsOf = (context: CheckContext, ids: readonly HostAddress[]): r
 export const byReports = (
   context: CheckContext,
   ids: readonly HostAddress[],
-  run: (reports: readonly Reported[]) => Issue,
+  run: (reports: readonly HostReport[]) => Issue,
 ): Issue => {
   const reports = reportsOf(context, ids);
   return reports.length === 0 ? unknown('No peer answers.') : run(reports);
@@ -54,11 +54,11 @@ export const reportsCheck = checkBy(byReports);
 export const byOthers = (
   context: CheckContext,
   others: readonly HostAddress[],
-  run: (reports: readonly Reported[]) => Issue,
+  run: (reports: readonly HostReport[]) => Issue,
 ): Issue => {
   const silent = present(context, others).filter((id) => hostIn(context, id).report === null);
   return silent.length > 0
-    ? unknown(`${say(silent, "doesn't", "don't")} answer now.`)
+    ? unknown(`${namesWithVerb(silent, "doesn't", "don't")} answer now.`)
     : byReports(context, present(context, others), run);
 };
 
@@ -77,10 +77,11 @@ export const holds = (
       if (asked.length === 0)
         return unknown(rule.from === 'weave' ? 'No peer answers.' : 'No host can be read.');
       const results = rule.check(clusterOf(context), asked);
-      if (problems(results).length > 0) return level(`${sentences(rule, results).join(' ')} ${rule.action}`);
+      if (failedResults(results).length > 0)
+        return level(`${describeProblems(rule, results).join(' ')} ${rule.action}`);
       const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
       return open.length === 0 || (rule.from === 'weave' && open.length < results.length)
         ? null
-        : doubt(`${rule.subject} on ${names(open)} is not known.`);
+        : doubt(`${rule.subject} on ${listNames(open)} is not known.`);
     }),
   );

@@ -1,10 +1,10 @@
 import { majorityOf } from '../../base/majority.ts';
-import { names } from '../../base/text/words.ts';
-import { agreementOf, type Reported } from '../../cluster/ipam/owners.ts';
-import { hasStaleRing, isProven } from '../../cluster/ipam/ring-conflicts.ts';
-import { hasStaleData } from '../../cluster/members/removed.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import { groupByOwnership, type HostReport } from '../../cluster/ipam/owners.ts';
+import { hasStaleRing, isProvenConflict } from '../../cluster/ipam/ring-conflicts.ts';
+import { hasStaleData } from '../../cluster/members/removed-peers.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { entriesOf, ownedBy } from '../../weave/peer-report.ts';
+import { countOwnedAddresses, ringEntries } from '../../weave/peer-report.ts';
 import { disagreement, ownedThere, sameRing } from './addresses.ts';
 import { type Check, type CheckContext, check, type Issue, mandatoryCheck, unknown, warn } from './check.ts';
 import { unknownOwners } from './dead-name.ts';
@@ -55,7 +55,7 @@ const agreeing = (
   context: CheckContext,
   others: readonly HostAddress[],
 ): readonly (readonly HostAddress[])[] =>
-  agreementOf(reportsOf(context, others)).sides.map((group) => group.map(({ id }) => id));
+  groupByOwnership(reportsOf(context, others)).sides.map((group) => group.map(({ id }) => id));
 
 /** Else it would be chance whose data the peer gets. */
 export const othersAgree = (stale: Stale): Check => {
@@ -65,7 +65,7 @@ export const othersAgree = (stale: Stale): Check => {
     const result = same.run(context);
     const [most = [], ...rest] = agreeing(context, others);
     return result.level === 'block' && rest.length > 0 && most.length >= majorityOf(count(context, stale).all)
-      ? `${result.because} If ${names(rest.flat())} is stale, too: stop weave there, and reset it after ${id}.`
+      ? `${result.because} If ${listNames(rest.flat())} is stale, too: stop weave there, and reset it after ${id}.`
       : result;
   });
 };
@@ -80,10 +80,10 @@ export const othersConnected = ({ others }: Stale): Check => ({
 const differsForGood = (
   context: CheckContext,
   { id, others }: Stale,
-  own: Reported,
-  theirs: Reported,
+  own: HostReport,
+  theirs: HostReport,
 ): boolean => {
-  const refuses = (one: Reported, other: Reported) =>
+  const refuses = (one: HostReport, other: HostReport) =>
     one.report.connections.some(
       ({ fault, peer, address }) =>
         (fault === 'seeded-apart' || fault === 'ring-conflict') &&
@@ -94,28 +94,28 @@ const differsForGood = (
     reportsOf(context, others).some((other) => refuses(own, other) || refuses(other, own)) ||
     others.some((on) => markedNames(context, on, id).includes(own.report.name)) ||
     hasStaleData(context.view, id) ||
-    context.view.conflicts.some((conflict) => isProven(conflict) && conflict.peers.includes(id)) ||
+    context.view.conflicts.some((conflict) => isProvenConflict(conflict) && conflict.peers.includes(id)) ||
     context.view.faults.some(({ fault, from }) => fault === 'ring-conflict' && from === id)
   );
 };
 
-const byOwnReport = (context: CheckContext, stale: Stale, own: Reported, theirs: Reported): Issue => {
+const byOwnReport = (context: CheckContext, stale: Stale, own: HostReport, theirs: HostReport): Issue => {
   const { id, member } = stale;
-  if (entriesOf(own.report).length === 0)
+  if (ringEntries(own.report).length === 0)
     return member ? `${id} has no address data, so there is nothing to reset. See its links instead.` : null;
-  if (agreementOf([own, theirs]).sides.length > 1)
+  if (groupByOwnership([own, theirs]).sides.length > 1)
     return differsForGood(context, stale, own, theirs)
       ? null
       : `${disagreement(own, theirs)}. That may pass: check again in a minute.`;
-  return member || ownedBy(theirs.report, own.report.name) > 0
+  return member || countOwnedAddresses(theirs.report, own.report.name) > 0
     ? `${id} agrees with the other peers, so its data is not stale. To remove it: weave-console remove ${id}.`
     : null;
 };
 
 /** What the others say it owns. Null if its name is unknown and it may be an owner that nobody knows. */
-const shareOf = (context: CheckContext, { id, others }: Stale, { report }: Reported): number | null => {
+const shareOf = (context: CheckContext, { id, others }: Stale, { report }: HostReport): number | null => {
   const name = nameOf(context, id) ?? others.flatMap((on) => markedNames(context, on, id))[0];
-  if (name !== undefined) return ownedBy(report, name);
+  if (name !== undefined) return countOwnedAddresses(report, name);
   const share = ownedThere(context, id, others);
   return share === 0 && unknownOwners(context, others, id).length > 0 ? null : share;
 };

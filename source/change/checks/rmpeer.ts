@@ -1,14 +1,14 @@
-import { names } from '../../base/text/words.ts';
-import { agreementOf } from '../../cluster/ipam/owners.ts';
-import { addressConflict } from '../../cluster/ipam/quorum.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import { groupByOwnership } from '../../cluster/ipam/owners.ts';
+import { describeAddressConflict } from '../../cluster/ipam/quorum.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import {
   areLinked,
-  entriesOf,
   hasFault,
   isLinked,
   type PeerName,
   type PeerReport,
+  ringEntries,
 } from '../../weave/peer-report.ts';
 import { removalState } from '../saved-state.ts';
 import { disagreement, ownsNothing, sameRing } from './addresses.ts';
@@ -31,7 +31,7 @@ import { notRemovedBefore } from './tombstones.ts';
 
 /** The addresses that a peer owns, as they are noted and compared: `10.38.0.0 131072 v2`. */
 export const tokensOf = (report: PeerReport, name: PeerName): readonly string[] =>
-  entriesOf(report)
+  ringEntries(report)
     .filter(({ owner }) => owner === name)
     .map(({ token, size, version }) => `${token} ${size} v${version}`)
     .sort();
@@ -62,7 +62,8 @@ const executorFit = (id: HostAddress, others: readonly HostAddress[]): Check =>
     if (report === null) return `${on} must run rmpeer, and no other peer. Wait until it answers.`;
     if (report.name === nameToRemove(context, id, others)) return `${on} has the same peer name as ${id}.`;
     const reports = reportsOf(context, others);
-    const [apart] = agreementOf(reports).sides.find((group) => !group.some((one) => one.id === on)) ?? [];
+    const [apart] =
+      groupByOwnership(reports).sides.find((group) => !group.some((one) => one.id === on)) ?? [];
     if (apart)
       return `${disagreement({ id: on, report }, apart)}. Wait a few seconds; if it stays, see the findings.`;
     return reports.length > 1 && !reports.some((other) => isLinked(report, other.report.name))
@@ -77,7 +78,7 @@ const sameTokens = (id: HostAddress, others: readonly HostAddress[]): Check =>
       const name = nameToRemove(context, id, others);
       if (name === null) return null;
       const refusing = reports.some(({ report }) => hasFault(report, 'ring-conflict'));
-      if (refusing || addressConflict(context.view) !== null)
+      if (refusing || describeAddressConflict(context.view) !== null)
         return 'Two peers may own the same addresses. Fix that first: see the findings.';
       return new Set(reports.map(({ report }) => tokensOf(report, name).join())).size === 1
         ? null
@@ -93,7 +94,7 @@ export const inRing = (id: HostAddress, others: readonly HostAddress[]): Check =
       const without = reports.filter(({ report }) => name === null || tokensOf(report, name).length === 0);
       return without.length === 0
         ? null
-        : `By ${names(without)}, ${id} owns no addresses: there is nothing to take over.`;
+        : `By ${listNames(without)}, ${id} owns no addresses: there is nothing to take over.`;
     }),
   );
 
@@ -110,7 +111,7 @@ export const takenOver = (id: HostAddress, others: readonly HostAddress[]): Chec
       const elsewhere = reports.filter(({ report }) =>
         owned.some((noted) => {
           const [token = '', , version = 'v0'] = noted.split(' ');
-          const entry = entriesOf(report).find((one) => one.token === token);
+          const entry = ringEntries(report).find((one) => one.token === token);
           // What the heir passed on since has a still higher version, and a reachable owner.
           const isPassedOn = entry?.known && entry.version > Number(version.slice(1)) + 101;
           return entry?.owner !== heir && !isPassedOn;
@@ -118,7 +119,7 @@ export const takenOver = (id: HostAddress, others: readonly HostAddress[]): Chec
       );
       return elsewhere.length === 0
         ? null
-        : `By ${names(elsewhere)}, not ${on} has taken over the addresses of ${id}.`;
+        : `By ${listNames(elsewhere)}, not ${on} has taken over the addresses of ${id}.`;
     });
   });
 
@@ -137,7 +138,7 @@ export const didNothing = (others: readonly HostAddress[]): Check =>
       const changed = reportsOf(context, others).filter((one) => tokensOf(one.report, name).join() !== noted);
       return changed.length === 0
         ? null
-        : `rmpeer was sent before, and changed something by ${names(changed)}. It is not sent again.`;
+        : `rmpeer was sent before, and changed something by ${listNames(changed)}. It is not sent again.`;
     }),
   );
 

@@ -1,9 +1,9 @@
-import { count, plural } from '../../base/text/words.ts';
+import { formatCount, plural } from '../../base/text/formatting.ts';
 import { startsAtBoot, type UnitFacts } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { FORK_SINCE, isBefore } from '../../host/release.ts';
-import { launchOption, startupOf, variable } from '../../host/startup/startup.ts';
-import { ADOPT } from '../../host/startup/startup-obstacles.ts';
+import { FORK_SINCE, isOlderVersion } from '../../host/release.ts';
+import { ADOPT_COMMAND } from '../../host/startup/peer-list-obstacles.ts';
+import { analyzeStartup, launchOption, launchVariable } from '../../host/startup/startup.ts';
 import type { SavedState } from '../saved-state.ts';
 import { hostState } from '../saved-state.ts';
 import {
@@ -55,8 +55,8 @@ export const unitLoaded = (id: HostAddress): Check =>
     unitCheck(id, 'unit-loaded', `${id} has a weave unit`, (unit, context) => {
       const { facts } = hostIn(context, id);
       const why = whyNotLoaded(id, unit);
-      return why && facts && startupOf(facts).list.kind === 'no-unit'
-        ? `${why} To give it one: ${ADOPT}.`
+      return why && facts && analyzeStartup(facts).list.kind === 'no-unit'
+        ? `${why} To give it one: ${ADOPT_COMMAND}.`
         : why;
     }),
   );
@@ -73,7 +73,7 @@ export const canBeEnabled = (id: HostAddress): Check =>
 /** Whether the unit ends once it has launched weave. */
 export const endsAfterLaunch = (context: CheckContext, id: HostAddress): boolean => {
   const { facts } = hostIn(context, id);
-  return facts !== null && startupOf(facts).mode === 'ended';
+  return facts !== null && analyzeStartup(facts).mode === 'ended';
 };
 
 /** Whether Docker brings weave back by itself, because the unit launches it without `--no-restart`. */
@@ -86,7 +86,7 @@ const restartsByDocker = (context: CheckContext, id: HostAddress): boolean => {
 export const outlivesUnit = (context: CheckContext, id: HostAddress): boolean => {
   const { facts, unit } = hostIn(context, id);
   if (facts === null || !facts.setup) return false;
-  return !startupOf(facts).stops || endsAfterLaunch(context, id) || unit?.active !== 'active';
+  return !analyzeStartup(facts).stops || endsAfterLaunch(context, id) || unit?.active !== 'active';
 };
 
 /** `atBoot`: also after a reboot. */
@@ -178,7 +178,7 @@ export const containersTold = (id: HostAddress, { until = false } = {}): Check =
         const total = attachedCount ?? attached.value.length;
         if (total === 0) return null;
         const named = attached.value.slice(0, NAMED_CONTAINERS);
-        const list = `${named.join(' ')}${total > named.length ? ` and ${count(total - named.length)} more` : ''}`;
+        const list = `${named.join(' ')}${total > named.length ? ` and ${formatCount(total - named.length)} more` : ''}`;
         const loss = `${plural(total, 'container')} on ${id} will lose the weave network`;
         const advice = total > named.length ? ' weave ps there lists all.' : '';
         return warn(
@@ -231,8 +231,8 @@ export const versionStays = (id: HostAddress): Check =>
       const installed = facts?.scriptVersion;
       if (!report || !facts || !installed?.known || report.version === installed.value) return null;
       const isRenamed =
-        isBefore(report.version, FORK_SINCE) !== isBefore(installed.value, FORK_SINCE) &&
-        !variable(facts, 'DOCKERHUB_USER');
+        isOlderVersion(report.version, FORK_SINCE) !== isOlderVersion(installed.value, FORK_SINCE) &&
+        !launchVariable(facts, 'DOCKERHUB_USER');
       return isRenamed
         ? `${id} runs weave ${report.version}, and its script of ${installed.value} would abort at the old container. Use weave-console upgrade --from ${id}.`
         : warn(`${id} runs weave ${report.version} and comes back with ${installed.value}.`);

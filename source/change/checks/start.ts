@@ -1,15 +1,16 @@
-import { names } from '../../base/text/words.ts';
+import { listNames } from '../../base/text/formatting.ts';
 import type { Millis } from '../../base/time.ts';
-import { lastRange } from '../../cluster/cluster-view.ts';
+import { lastKnownRange } from '../../cluster/cluster-view.ts';
 import { isIp } from '../../host/address.ts';
-import { type HostFacts, whyUnitFailed } from '../../host/host-facts.ts';
+import { describeUnitFailure, type HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import {
   copiedApiObstacle,
+  describeDockerUpdate,
   diskObstacle,
   dockerObstacle,
-  dockerUpdateWords,
   fileObstacle,
+  groupObstacles,
   imageObstacle,
   iptablesObstacle,
   nameObstacle,
@@ -17,10 +18,9 @@ import {
   type Obstacle,
   routeObstacle,
   scriptObstacle,
-  shared,
-  withFileOf,
+  withCopiedFiles,
 } from '../../host/startup/start-obstacles.ts';
-import { peersOf } from '../../host/startup/startup.ts';
+import { launchPeers } from '../../host/startup/startup.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
 import {
@@ -45,7 +45,7 @@ import { endsAfterLaunch } from './service.ts';
 export type Template = (context: CheckContext) => HostAddress | null;
 
 export const issuesOf = (found: readonly (readonly [HostAddress, Obstacle | null])[]): readonly Issue[] =>
-  shared(found).map(({ because, remedy, weight }) =>
+  groupObstacles(found).map(({ because, remedy, weight }) =>
     (weight === 'fatal' ? block : warn)(`${because} ${remedy}`.trim()),
   );
 
@@ -82,7 +82,7 @@ const question =
         const source = hostIn(context, template?.(context) ?? '').facts;
         return obstaclesOn(
           hosts,
-          (own) => obstacle(source ? withFileOf(own, source) : own, context, source ?? undefined),
+          (own) => obstacle(source ? withCopiedFiles(own, source) : own, context, source ?? undefined),
           untold,
         );
       }),
@@ -103,7 +103,7 @@ const file = question(...FILE_READ, fileObstacle);
 const routes = question(
   'range-free',
   'No route overlaps the IP range',
-  (facts, { view }) => routeObstacle(facts, lastRange(view)),
+  (facts, { view }) => routeObstacle(facts, lastKnownRange(view)),
   ({ routes }, id) => (routes.known ? null : `The routes of ${id} are not known: ${routes.because}.`),
 );
 
@@ -113,10 +113,10 @@ const ownNames = question(
   ({ file }) => nameObstacle(file.unresolved),
   (facts, id) => {
     const { resolved, unresolved } = facts.file;
-    const open = (peersOf(facts) ?? []).filter(
+    const open = (launchPeers(facts) ?? []).filter(
       (one) => !isIp(one) && !resolved[one] && !unresolved.includes(one),
     );
-    return open.length === 0 ? null : `Whether ${id} resolves ${names(open)} is not known.`;
+    return open.length === 0 ? null : `Whether ${id} resolves ${listNames(open)} is not known.`;
   },
 );
 
@@ -163,7 +163,7 @@ export const copyIsRead = (ids: readonly HostAddress[], template: Template): Che
       const { id, facts: source } = hostIn(context, template(context) ?? '');
       const obstacles = ids.flatMap((one) => {
         const { facts } = hostIn(context, one);
-        return (facts && source && fileObstacle(withFileOf(facts, source))) ?? [];
+        return (facts && source && fileObstacle(withCopiedFiles(facts, source))) ?? [];
       });
       return worst(issuesOf([[id, obstacles[0] ?? null]]));
     }),
@@ -198,7 +198,7 @@ export const willStartWithCopy = (ids: readonly HostAddress[], template: Templat
 const updateNotes = (context: CheckContext, ids: readonly HostAddress[]): SavedState => {
   const hosts = Map.groupBy(ids, (id) => {
     const { facts } = hostIn(context, id);
-    return facts && dockerUpdateWords(facts);
+    return facts && describeDockerUpdate(facts);
   });
   return Object.fromEntries(
     [...hosts].flatMap(([words, same], index) => (words ? [[`update:${index}`, [words, ...same]]] : [])),
@@ -223,6 +223,6 @@ export const startFailed =
     if (endsAfterLaunch(context, id) && container?.status === 'running') return null;
     if (unit === null || (context.readings.get(id)?.at ?? 0) < since) return null;
     return ['failed', 'inactive'].includes(unit.active) || unit.sub === 'auto-restart'
-      ? `Weave did not start on ${id}. ${whyUnitFailed(unit, facts?.lastLine ?? null)}`
+      ? `Weave did not start on ${id}. ${describeUnitFailure(unit, facts?.lastLine ?? null)}`
       : null;
   };

@@ -1,16 +1,21 @@
-import { names } from '../../base/text/words.ts';
+import { listNames } from '../../base/text/formatting.ts';
 import { containerLaunch } from '../../cluster/adoption.ts';
-import { lastRange } from '../../cluster/cluster-view.ts';
-import { ownPath } from '../../cluster/layout.ts';
-import { hasNoFullList } from '../../cluster/rules/lists.ts';
-import { placeText, shownPath } from '../../host/files/unit-directives.ts';
-import { meansFile } from '../../host/files/unit-file.ts';
+import { lastKnownRange } from '../../cluster/cluster-view.ts';
+import { pathOnHost } from '../../cluster/host-layout.ts';
+import { hasNoFullList } from '../../cluster/rules/peer-list-rules.ts';
+import { matchesFilePattern } from '../../host/files/environment-paths.ts';
+import { displayPath, formatLocation } from '../../host/files/unit-directives.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { revealed } from '../../host/predicted-facts.ts';
+import { withSecretsRevealed } from '../../host/predicted-facts.ts';
+import { adoptionObstacle, manualFixObstacle, NO_FULL_LIST } from '../../host/startup/peer-list-obstacles.ts';
 import { DEFAULT_RANGE } from '../../host/startup/start-obstacles.ts';
-import { filesOf, launchOption, startupOf, variable } from '../../host/startup/startup.ts';
-import { adoptionObstacle, NO_FULL_LIST, unclearObstacle } from '../../host/startup/startup-obstacles.ts';
+import {
+  analyzeStartup,
+  environmentFiles,
+  launchOption,
+  launchVariable,
+} from '../../host/startup/startup.ts';
 import {
   type Check,
   type CheckContext,
@@ -41,7 +46,7 @@ export const listInFile = (ids: readonly HostAddress[], { isComplete = true } = 
   reads: readsOn(ids),
   ...check('list-in-file', 'Weave gets all its peers from an environment file', (context) => {
     const obstacles = readFacts(context, ids).map(
-      ({ id, facts }) => [id, unclearObstacle(facts) ?? adoptionObstacle(facts)] as const,
+      ({ id, facts }) => [id, manualFixObstacle(facts) ?? adoptionObstacle(facts)] as const,
     );
     const isShort =
       isComplete &&
@@ -57,7 +62,7 @@ export const setupUnderstood = (ids: readonly HostAddress[]): Check =>
   reading(
     ids,
     check('setup-understood', 'The way in which each host starts weave is understood', (context) =>
-      worst(issuesOf(readFacts(context, ids).map(({ id, facts }) => [id, unclearObstacle(facts)]))),
+      worst(issuesOf(readFacts(context, ids).map(({ id, facts }) => [id, manualFixObstacle(facts)]))),
     ),
   );
 
@@ -67,38 +72,40 @@ export const startsPlainly = (ids: readonly HostAddress[]): Check =>
     ids,
     check('plain-start', 'A start by the unit keeps the data and the peers of weave', (context) => {
       const sentences = readFacts(context, ids).flatMap(({ id, facts }) => {
-        const { resets, list } = startupOf(facts);
-        const reset = `${resets && placeText(resets)} runs weave reset on HOSTS. Weave forgets the addresses that it gave out there, and running containers lose the weave network for good.`;
+        const { resets, list } = analyzeStartup(facts);
+        const reset = `${resets && formatLocation(resets)} runs weave reset on HOSTS. Weave forgets the addresses that it gave out there, and running containers lose the weave network for good.`;
         const unclear =
           list.kind === 'unclear' &&
-          `${placeText(list.place)} on HOSTS ${list.why}, so the next start can't be checked.`;
+          `${formatLocation(list.place)} on HOSTS ${list.why}, so the next start can't be checked.`;
         return [resets && reset, unclear].flatMap((text) => (text ? { id, text } : []));
       });
       return worst(
         [...Map.groupBy(sentences, ({ text }) => text)].map(([text, same]) =>
-          warn(text.replace('HOSTS', () => names(same))),
+          warn(text.replace('HOSTS', () => listNames(same))),
         ),
       );
     }),
   );
 
 const whyNoList = (id: HostAddress, facts: HostFacts): Issue => {
-  const { list, files } = startupOf(facts);
+  const { list, files } = analyzeStartup(facts);
   const { setup, file } = facts;
   const missing = setup?.patterns.find(
     ({ path, optional }) =>
       !optional &&
-      !meansFile(path, file.name) &&
-      !filesOf(facts).some(({ name, state }) => state !== 'missing' && meansFile(path, name)),
+      !matchesFilePattern(path, file.name) &&
+      !environmentFiles(facts).some(
+        ({ name, state }) => state !== 'missing' && matchesFilePattern(path, name),
+      ),
   );
   if (missing)
-    return `The unit of ${id} needs ${shownPath(missing.path)}, which is not there. Correct it first.`;
+    return `The unit of ${id} needs ${displayPath(missing.path)}, which is not there. Correct it first.`;
   if (list.kind !== 'file') return null;
   if (list.file !== file)
-    return `The unit of ${id} takes ${list.variable} from ${shownPath(list.file.name)}, not ${shownPath(file.name)}. Correct it first.`;
+    return `The unit of ${id} takes ${list.variable} from ${displayPath(list.file.name)}, not ${displayPath(file.name)}. Correct it first.`;
   return files.includes(file)
     ? null
-    : `The unit of ${id} doesn't read ${shownPath(file.name)}, so weave would start without ${list.variable}. Correct it first.`;
+    : `The unit of ${id} doesn't read ${displayPath(file.name)}, so weave would start without ${list.variable}. Correct it first.`;
 };
 
 /** Else weave would start without its peers. After a reboot the files on disk count, whatever systemd has loaded. */
@@ -113,7 +120,7 @@ export const unitReadsList = (id: HostAddress): Check =>
       if (!unitFile.unread) return why;
       return typeof why === 'string'
         ? `${why} Then run systemctl daemon-reload.`
-        : whyNoList(id, revealed(facts));
+        : whyNoList(id, withSecretsRevealed(facts));
     }),
   );
 
@@ -127,7 +134,7 @@ export const needsMet = (
     const source = from(context);
     const theirs = hostIn(context, source ?? '').facts?.setup;
     const lacks = [...(theirs?.has ?? [])].flatMap(([name, isThere]) =>
-      isThere && setup?.has.get(name) === false && !isReplaced(ownPath(name, theirs?.root)) ? name : [],
+      isThere && setup?.has.get(name) === false && !isReplaced(pathOnHost(name, theirs?.root)) ? name : [],
     );
     return lacks.length === 0
       ? null
@@ -139,8 +146,9 @@ export const copyKeepsRange = (from: (context: CheckContext) => HostAddress | nu
   check('copy-keeps-range', 'The new host gets the IP range that the peers run with', (context) => {
     const source = from(context);
     const { facts } = hostIn(context, source ?? '');
-    const running = lastRange(context.view);
-    if (!facts?.setup?.directives || running === null || startupOf(facts).list.kind !== 'file') return null;
+    const running = lastKnownRange(context.view);
+    if (!facts?.setup?.directives || running === null || analyzeStartup(facts).list.kind !== 'file')
+      return null;
     const next = launchOption(facts, 'ipalloc-range') ?? DEFAULT_RANGE;
     return next === running || !/^[\d./]+$/.test(next)
       ? null
@@ -165,13 +173,13 @@ export const startsAsItRuns = (id: HostAddress): Check =>
     readsOn([id], 'launch'),
     predictable(
       hostCheck(id, 'same-launch', `The unit of ${id} starts weave as it runs now`, (read) => {
-        const [facts, running] = [revealed(read), containerLaunch(read)];
-        const { password, list } = startupOf(facts);
+        const [facts, running] = [withSecretsRevealed(read), containerLaunch(read)];
+        const { password, list } = analyzeStartup(facts);
         if (running === null || password === null || list.kind !== 'file' || password.value.includes('$'))
           return null;
         const next = essentials(
           (name) => launchOption(facts, name),
-          variable(facts, 'WEAVE_PORT'),
+          launchVariable(facts, 'WEAVE_PORT'),
           password.value,
         );
         const now = essentials(
@@ -184,7 +192,7 @@ export const startsAsItRuns = (id: HostAddress): Check =>
         );
         return others.length === 0
           ? null
-          : `Weave on ${id} runs with another ${others.join(' and ')} than its unit and ${shownPath(facts.file.name)} give it. Correct these first.`;
+          : `Weave on ${id} runs with another ${others.join(' and ')} than its unit and ${displayPath(facts.file.name)} give it. Correct these first.`;
       }),
     ),
   );

@@ -1,5 +1,5 @@
-import { names } from '../../base/text/words.ts';
-import { neverBegun } from '../../cluster/members/removed.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import { hasRmpeerNeverStarted } from '../../cluster/members/removed-peers.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Tombstone } from '../../host/tombstone.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
@@ -95,17 +95,17 @@ export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[]
     others,
     mandatoryCheck('not-before', `${id} was not removed before`, (context) => {
       const { marks, earlier } = earlierMarks(context, id, others, run);
-      const begun = earlier.filter(({ mark }) => !neverBegun(marks, mark));
+      const begun = earlier.filter(({ mark }) => !hasRmpeerNeverStarted(marks, mark));
       const [first] = begun;
       if (first) {
         const same = begun.filter(({ mark }) => mark.run === first.mark.run);
-        return `${names(same.map(({ on }) => on))} already marked ${id} as removed. rmpeer must never run twice: see weave-console history show ${first.mark.run}.`;
+        return `${listNames(same.map(({ on }) => on))} already marked ${id} as removed. rmpeer must never run twice: see weave-console history show ${first.mark.run}.`;
       }
       const open = reportsOf(context, others).filter((one) => marksOn(context, one.id) === null);
       const level = open.some((one) => context.readings.has(one.id)) ? unknown : unread;
       return open.length === 0
         ? null
-        : level(`Whether ${id} was removed before is not known on ${names(open)}.`);
+        : level(`Whether ${id} was removed before is not known on ${listNames(open)}.`);
     }),
   );
 
@@ -123,7 +123,7 @@ export const earlierEnded = (id: HostAddress, others: readonly HostAddress[], ru
         .filter((on) => !marksOn(context, on)?.some((mark) => mark.name === name && mark.run === run));
       return open.length === 0
         ? null
-        : `An earlier rmpeer may still run on ${names([...new Set(open)])}. Mark the peer there first.`;
+        : `An earlier rmpeer may still run on ${listNames([...new Set(open)])}. Mark the peer there first.`;
     }),
   );
 

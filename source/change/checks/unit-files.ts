@@ -1,16 +1,16 @@
 import { clean } from '../../base/text/clean.ts';
-import { ADMIN_UNITS, ownPath } from '../../cluster/layout.ts';
-import { units } from '../../cluster/rules/same.ts';
+import { ADMIN_UNIT_DIR, pathOnHost } from '../../cluster/host-layout.ts';
+import { unitRule } from '../../cluster/rules/consistency-rules.ts';
+import { matchesFilePattern, parseEnvironmentPaths } from '../../host/files/environment-paths.ts';
 import type { FileDiff } from '../../host/files/file-diff.ts';
-import { shownName, unitParts } from '../../host/files/redaction.ts';
-import { shownPath } from '../../host/files/unit-directives.ts';
-import { environmentFilesIn, meansFile } from '../../host/files/unit-file.ts';
+import { redactSettingName, redactUnit } from '../../host/files/redaction.ts';
+import { displayPath } from '../../host/files/unit-directives.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { revealed } from '../../host/predicted-facts.ts';
-import { haveSameUnit, settingsInUnit } from '../../host/startup/host-copy.ts';
-import { passedVariables, startupOf } from '../../host/startup/startup.ts';
+import { withSecretsRevealed } from '../../host/predicted-facts.ts';
+import { haveSameUnit, settingsInUnit } from '../../host/startup/copy-unit.ts';
+import { analyzeStartup, passedVariables } from '../../host/startup/startup.ts';
 import { mentions, settingsOfHost } from '../../host/startup/startup-settings.ts';
-import { unitName, unitPathsArePlain, unitText } from '../../remote/unit.ts';
+import { hasPlainUnitPaths, unitName, unitText } from '../../remote/unit.ts';
 import {
   type Check,
   type CheckContext,
@@ -36,7 +36,7 @@ export const unitsFit = (hosts: readonly HostAddress[], members: readonly HostAd
       if (fresh.length === 0) return notRead(hostIn(context, hosts[0] ?? ''));
       const hasUnit = (id: HostAddress) => (hostIn(context, id).unit?.load ?? 'not-found') !== 'not-found';
       const there = [...readable(context, members), ...fresh].filter(hasUnit);
-      const results = units.check(clusterOf(context), there);
+      const results = unitRule.check(clusterOf(context), there);
       const someGetStandard = fresh.some((id) => !there.includes(id));
       const [peer] = members.length > 0 ? membersBut(context) : [];
       return worst(
@@ -49,7 +49,7 @@ export const unitsFit = (hosts: readonly HostAddress[], members: readonly HostAd
               peer &&
               facts &&
               !state?.peer.siteUnit &&
-              !haveSameUnit(peer.facts, revealed(facts), ownRuleIn(context), 'launch');
+              !haveSameUnit(peer.facts, withSecretsRevealed(facts), ownRuleIn(context), 'launch');
             const isStandard =
               state !== null &&
               !facts?.setup?.dropIns.length &&
@@ -84,9 +84,9 @@ export const unitReplaceable = (
         const { ours, rules, from } = copy;
         if (ours.unitFile.content === null) return unknown(`The unit file on ${id} can't be read.`);
         const extra = settingsInUnit(ours).find((one) => {
-          const path = ownPath(one.directive.path, ours.setup?.root);
+          const path = pathOnHost(one.directive.path, ours.setup?.root);
           return (
-            path.startsWith(`${ADMIN_UNITS}/`) &&
+            path.startsWith(`${ADMIN_UNIT_DIR}/`) &&
             path.endsWith('.conf') &&
             !layout?.unitFiles.includes(path) &&
             !rules.isOwn(one)
@@ -94,7 +94,7 @@ export const unitReplaceable = (
         });
         return extra === undefined
           ? null
-          : `${id} has the drop-in ${shownPath(extra.directive.path)}, and ${from.address} doesn't. Make these the same by hand.`;
+          : `${id} has the drop-in ${displayPath(extra.directive.path)}, and ${from.address} doesn't. Make these the same by hand.`;
       },
     ),
   );
@@ -104,16 +104,16 @@ export const unitWorks = (host: HostConfig): Check =>
   reading(
     [host.address],
     check('plain-paths', `The unit works on ${host.address}`, (context) => {
-      if (!unitPathsArePlain(host))
+      if (!hasPlainUnitPaths(host))
         return `A path in the config of ${host.address} can't stand in a unit file.`;
       const text = unitText(host);
-      const files = environmentFilesIn(
+      const files = parseEnvironmentPaths(
         text,
         unitName(host.unit),
         hostIn(context, host.address).facts?.hostname ?? '',
       );
       return text.includes(host.environmentFile) ||
-        files.some(({ path }) => meansFile(path, host.environmentFile))
+        files.some(({ path }) => matchesFilePattern(path, host.environmentFile))
         ? null
         : `${host.siteUnit?.path} doesn't name ${host.environmentFile}: weave would start without PEERS.`;
     }),
@@ -139,10 +139,10 @@ export const unitFitsThere = (
 ): Check =>
   predictable(
     hostCheck(from, 'unit-fits', `The unit file works on ${id}`, (_, context) => {
-      const others = membersBut(context, from, id).map(({ facts }) => startupOf(facts).directives);
+      const others = membersBut(context, from, id).map(({ facts }) => analyzeStartup(facts).directives);
       const isShared = (line: string) =>
         others.some((all) => all.some(({ value }) => value !== '' && line.trim().endsWith(value)));
-      const own = unitParts(text(context) ?? '').find(
+      const own = redactUnit(text(context) ?? '').find(
         ({ text: line, sets }) =>
           sets !== null &&
           mentions(line, namesOf(context, from)) &&
@@ -178,8 +178,13 @@ export const launchesLike = (from: HostAddress, id: HostAddress): Check =>
   predictable(
     hostCheck(id, 'same-launch', `${id} launches weave as ${from} does`, (target, context) =>
       onHost(context, from, (source) => {
-        const [theirs, ours] = [settingsOfHost(revealed(source)), settingsOfHost(revealed(target))];
-        const passed = [source, target].flatMap((facts) => [...startupOf(revealed(facts)).variables.keys()]);
+        const [theirs, ours] = [
+          settingsOfHost(withSecretsRevealed(source)),
+          settingsOfHost(withSecretsRevealed(target)),
+        ];
+        const passed = [source, target].flatMap((facts) => [
+          ...analyzeStartup(withSecretsRevealed(facts)).variables.keys(),
+        ]);
         const isOwn = ownRuleIn(context);
         const others = [...new Set([...theirs.keys(), ...ours.keys()])].filter(
           (name) =>
@@ -190,7 +195,7 @@ export const launchesLike = (from: HostAddress, id: HostAddress): Check =>
         );
         return others.length === 0
           ? null
-          : `${id} would launch weave with another ${others.map((name) => clean(shownName(name, passedVariables(source)), 80)).join(', ')} than ${from}. Correct its unit first.`;
+          : `${id} would launch weave with another ${others.map((name) => clean(redactSettingName(name, passedVariables(source)), 80)).join(', ')} than ${from}. Correct its unit first.`;
       }),
     ),
   );

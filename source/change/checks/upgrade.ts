@@ -1,16 +1,16 @@
-import { names } from '../../base/text/words.ts';
+import { listNames } from '../../base/text/formatting.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
-import { known } from '../../host/host-fields.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { FORK_SINCE, isBefore, type Release, shortImageName } from '../../host/release.ts';
+import { knownFact } from '../../host/probe-fields.ts';
+import { FORK_SINCE, isOlderVersion, type Release, shortImageName } from '../../host/release.ts';
 import {
   dockerObstacle,
-  doubt,
-  fatal,
+  fatalObstacle,
   iptablesObstacle,
   type Obstacle,
+  possibleObstacle,
 } from '../../host/startup/start-obstacles.ts';
-import { variable } from '../../host/startup/startup.ts';
+import { launchVariable } from '../../host/startup/startup.ts';
 import { type ScriptPlace, scriptPlaces, type UpgradeFacts } from '../../host/upgrade-facts.ts';
 import {
   block,
@@ -90,18 +90,20 @@ export const scriptThere = (ids: readonly HostAddress[], target: Target): Check 
   const { version, place } = target;
   const missing =
     place === 'old'
-      ? fatal(
+      ? fatalObstacle(
           (on) => `No weave.old of ${version} is on ${on}.`,
           'Upgrade to the old script instead: weave-console upgrade --from FILE.',
         )
-      : fatal((on) => `No weave.new with the checksum of the plan is on ${on}.`, '');
+      : fatalObstacle((on) => `No weave.new with the checksum of the plan is on ${on}.`, '');
   const title = `The script of ${version} is there`;
   return mandatory(onEach('next-script', title, ids, (own) => (placeOf(own, target) ? null : missing)));
 };
 
 export const scriptInstalled = (id: HostAddress, target: Target): Check =>
   onEach('script-installed', `${id} has the script of ${target.version}`, [id], (own) =>
-    placeOf(own, target) === 'installed' ? null : fatal((on) => `${on} still has another weave script.`, ''),
+    placeOf(own, target) === 'installed'
+      ? null
+      : fatalObstacle((on) => `${on} still has another weave script.`, ''),
   );
 
 export const containerGone = (id: HostAddress): Check =>
@@ -122,7 +124,7 @@ export const imagesThere = (ids: readonly HostAddress[], target: Target): Check 
       const missing = lacking(own, own, target);
       return missing.length === 0
         ? null
-        : fatal((on) => `Docker on ${on} lacks ${missing.join(', ')} for ${own.architecture}.`, '');
+        : fatalObstacle((on) => `Docker on ${on} lacks ${missing.join(', ')} for ${own.architecture}.`, '');
     }),
   );
 
@@ -138,7 +140,7 @@ export const roomForImages = (ids: readonly HostAddress[], target: Target): Chec
   onEach('image-room', 'Docker has room for the images', ids, (own, { start: { disk } }) =>
     disk === null || disk.freeKib >= ROOM_MIB * 1024 || lacking(own, own, target).length === 0
       ? null
-      : fatal(
+      : fatalObstacle(
           (on) => `The disk of ${disk.folder} on ${on} is too full for the images.`,
           `Free ${ROOM_MIB} MiB there first.`,
         ),
@@ -147,18 +149,18 @@ export const roomForImages = (ids: readonly HostAddress[], target: Target): Chec
 /** The hosts as they are, with the other script. */
 export const targetStarts = (ids: readonly HostAddress[], { version }: Release): readonly Check[] => [
   onEach('docker-fits', `Docker and weave ${version} fit together`, ids, (_, facts) =>
-    dockerObstacle({ ...facts, scriptVersion: known(version) }),
+    dockerObstacle({ ...facts, scriptVersion: knownFact(version) }),
   ),
   onEach('unit-follows', `The unit will start weave ${version}`, ids, ({ owner, otherScript }, facts) => {
     const unset = 'Remove that setting first.';
-    const pinned = variable(facts, 'WEAVE_VERSION') ?? version;
+    const pinned = launchVariable(facts, 'WEAVE_VERSION') ?? version;
     if (pinned !== version)
-      return fatal((on) => `WEAVE_VERSION keeps ${on} on ${pinned}, with any script.`, unset);
-    if (owner === 'weaveworks' && !isBefore(version, FORK_SINCE))
-      return fatal((on) => `DOCKERHUB_USER on ${on} is weaveworks, which has no ${version}.`, unset);
+      return fatalObstacle((on) => `WEAVE_VERSION keeps ${on} on ${pinned}, with any script.`, unset);
+    if (owner === 'weaveworks' && !isOlderVersion(version, FORK_SINCE))
+      return fatalObstacle((on) => `DOCKERHUB_USER on ${on} is weaveworks, which has no ${version}.`, unset);
     return otherScript === null
       ? null
-      : fatal(
+      : fatalObstacle(
           (on) => `The unit on ${on} launches ${otherScript}.`,
           'Set "weave" in the config to that path.',
         );
@@ -171,12 +173,12 @@ export const targetFits = (ids: readonly HostAddress[], { version, place }: Targ
     onEach('version-step', `Weave ${version} may follow what runs`, ids, (_, __, running = version) => {
       const [from, to] = [Number.parseInt(running, 10), Number.parseInt(version, 10)];
       if (Math.abs(to - from) > 1)
-        return fatal(
+        return fatalObstacle(
           (on) => `Weave ${version} can't link with ${running} on ${on}: only neighboring major versions do.`,
           `Bring all peers to ${from + Math.sign(to - from)}.x first.`,
         );
-      return place === 'new' && isBefore(version, running)
-        ? doubt(
+      return place === 'new' && isOlderVersion(version, running)
+        ? possibleObstacle(
             (on) => `Weave ${version} is older than ${running} on ${on}.`,
             'Accept only if you want a downgrade.',
           )
@@ -186,7 +188,7 @@ export const targetFits = (ids: readonly HostAddress[], { version, place }: Targ
   onEach(...IPTABLES, ids, (_, facts) => iptablesObstacle(facts, version)),
   check('architectures', 'All hosts have the same architecture', (context) => {
     const kinds = [...Map.groupBy(ids, (id) => factsOf(context, id)?.architecture)].flatMap(
-      ([kind, hosts]) => (kind ? `${kind} on ${names(hosts)}` : []),
+      ([kind, hosts]) => (kind ? `${kind} on ${listNames(hosts)}` : []),
     );
     return kinds.length < 2
       ? null

@@ -1,6 +1,6 @@
 import { groupsBy } from '../../base/majority.ts';
 import { clean } from '../../base/text/clean.ts';
-import { type Command, commandLine, inputWords, needsSudo } from '../../remote/command.ts';
+import { type Command, commandLine, describeInput, sudoModeFor } from '../../remote/command.ts';
 import { fence } from '../../remote/lock/fence.ts';
 import { commandOf } from '../engine/evaluate-step.ts';
 import { withPlannedNotes } from '../engine/open-run.ts';
@@ -39,7 +39,7 @@ const callOf = (run: Run, step: Step) => {
   if (command === null || host === undefined) return [];
   // The claim goes by standard input, so it is no part of the line.
   const fenced = fence({ ...command, script: 'SCRIPT' }, host, { token: '', prefix: '' });
-  const sent = commandLine({ ...fenced, script: 'LOCK_CHECK' }, { sudo: needsSudo(host) });
+  const sent = commandLine({ ...fenced, script: 'LOCK_CHECK' }, { sudo: sudoModeFor(host) });
   return [{ on: step.on, command, sent, lockCheck: fenced.script }];
 };
 
@@ -49,7 +49,7 @@ const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] =>
     ...groupsBy(calls, ({ command }) => command.script).flatMap((same) => [
       ...groupsBy(same, ({ sent }) => sent).map((sameLine) => {
         const [{ command, sent }] = sameLine;
-        const input = inputWords(command).map((text) => inside(text));
+        const input = describeInput(command).map((text) => inside(text));
         return {
           title: `COMMAND LINE ON ${hostNames(run, sameLine)}`,
           lines: [exact(clean(sent)), inside('Arguments of SCRIPT:'), ...argumentLines(command), ...input],

@@ -1,4 +1,4 @@
-import { endSentence, lower } from '../../base/text/words.ts';
+import { endSentence, lowerFirst } from '../../base/text/formatting.ts';
 import type { Millis } from '../../base/time.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { openChecks } from '../engine/evaluate-step.ts';
@@ -37,7 +37,7 @@ const panelOf = (before: Run, steps: readonly Step[], now: Millis, ticket: strin
       ? 'Checking whether this is possible. Nothing is changed.'
       : run.at === 0
         ? 'Checking all hosts once more before the first step.'
-        : `Checking before the next step: ${lower(stage?.title ?? step.title)}`;
+        : `Checking before the next step: ${lowerFirst(stage?.title ?? step.title)}`;
     return panel('busy', 'checking', [text], [leave]);
   };
   switch (phase.phase) {

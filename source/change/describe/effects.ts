@@ -1,6 +1,6 @@
 import { type Group, groupsBy } from '../../base/majority.ts';
-import { endSentence } from '../../base/text/words.ts';
-import type { StyledText } from '../../cluster/describe/describe.ts';
+import { endSentence } from '../../base/text/formatting.ts';
+import type { StyledText } from '../../cluster/describe/peer-status.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import type { CheckContext } from '../checks/check.ts';

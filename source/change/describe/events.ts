@@ -1,5 +1,5 @@
-import { lower } from '../../base/text/words.ts';
-import type { Happening } from '../../host/inventory.ts';
+import { lowerFirst } from '../../base/text/formatting.ts';
+import type { EventLine } from '../../host/inventory.ts';
 import type { ChangeRecord } from '../history/record.ts';
 
 /** Newest first. */
@@ -10,14 +10,14 @@ export const eventsOf = ({
   end,
   result,
   endedAt,
-}: ChangeRecord): readonly Happening[] => {
-  const event = (at: string, severity: Happening['severity'], text: string) => ({
+}: ChangeRecord): readonly EventLine[] => {
+  const event = (at: string, severity: EventLine['severity'], text: string) => ({
     wall: Date.parse(at),
     severity,
     text,
   });
   return [
-    ...turns.map(({ at, text }) => event(at, 'info', `${title}: ${lower(text)}`)),
+    ...turns.map(({ at, text }) => event(at, 'info', `${title}: ${lowerFirst(text)}`)),
     ...steps.map((step) => event(step.at, step.fine ? 'good' : 'info', `${step.title}: ${step.result}`)),
     ...(end === 'open'
       ? []

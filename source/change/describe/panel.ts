@@ -1,4 +1,4 @@
-import type { StyledText } from '../../cluster/describe/describe.ts';
+import type { StyledText } from '../../cluster/describe/peer-status.ts';
 import type { Run } from '../engine/run.ts';
 import {
   canRollBack,

@@ -1,6 +1,6 @@
+import { plural } from '../../base/text/formatting.ts';
 import { width } from '../../base/text/width.ts';
-import { plural } from '../../base/text/words.ts';
-import { commandLine, inputWords, needsSudo } from '../../remote/command.ts';
+import { commandLine, describeInput, sudoModeFor } from '../../remote/command.ts';
 import { type CheckContext, type CheckRecord, runChecks } from '../checks/check.ts';
 import { commandOf } from '../engine/evaluate-step.ts';
 import { openPlan, withPlannedNotes } from '../engine/open-run.ts';
@@ -95,8 +95,8 @@ const commandLines = ({ hosts }: Procedure, step: Step, context: CheckContext): 
   if (command === null) return [`Not known yet: it depends on what ${step.on} says then.`];
   const host = hosts.find(({ address }) => address === step.on);
   return [
-    ...commandLine(command, { sudo: host !== undefined && needsSudo(host) }).split('\n'),
-    ...inputWords(command),
+    ...commandLine(command, { sudo: host !== undefined && sudoModeFor(host) }).split('\n'),
+    ...describeInput(command),
   ];
 };
 

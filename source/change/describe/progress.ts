@@ -1,4 +1,4 @@
-import { age, endSentence, limit, lower } from '../../base/text/words.ts';
+import { endSentence, formatDuration, formatTimeout, lowerFirst } from '../../base/text/formatting.ts';
 import type { Millis } from '../../base/time.ts';
 import { succeeded } from '../../remote/command.ts';
 import type { CheckRecord } from '../checks/check.ts';
@@ -55,7 +55,7 @@ export const runningPanel = (run: Run, step: Step, stage: Stage | undefined, sin
   const done = indexes.filter((index) => index < run.at && !isSkipped(index)).length;
   const title = group.length > 0 ? `${stage?.title}: ${done} of ${group.length} done` : step.title;
   const after = group.length > 0 && step.on !== null ? hostName(run, step.on) : 'this step';
-  const took = since === null ? '' : age(since);
+  const took = since === null ? '' : formatDuration(since);
   return panel(
     'busy',
     'running',
@@ -75,7 +75,7 @@ const usualWait: Millis = 45_000;
 
 const outlook = (step: Step, { outcome, heldSince, since }: PhaseOf<'verifying'>, now: Millis): string => {
   const most = step.timeout + step.stableFor;
-  const then = most === Number.POSITIVE_INFINITY ? '' : `, or asks you after ${limit(most)}`;
+  const then = most === Number.POSITIVE_INFINITY ? '' : `, or asks you after ${formatTimeout(most)}`;
   if (step.action.kind === 'human') return `When that is done, it continues by itself${then}.`;
   const hasFailed = outcome !== null && !succeeded(outcome);
   if (heldSince !== null || (!hasFailed && now - since < usualWait))
@@ -87,23 +87,25 @@ export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>
   const isManual = step.action.kind === 'human';
   const says =
     run.context === null || step.continues !== undefined ? undefined : commandOf(step, run.context)?.says;
-  const held = phase.heldSince === null ? null : age(now - phase.heldSince);
+  const held = phase.heldSince === null ? null : formatDuration(now - phase.heldSince);
   const facts = [
     ...checkLines(phase.checks, '◐'),
-    ...(held ? [inside(`◐ true for ${held}, must stay true for ${limit(step.stableFor)}`, 'info')] : []),
+    ...(held
+      ? [inside(`◐ true for ${held}, must stay true for ${formatTimeout(step.stableFor)}`, 'info')]
+      : []),
     ...((run.context && step.waitsFor?.(run.context)) ?? []).map((text) => inside(text)),
   ];
   const help = (run.context && step.needsHelp?.(run.context)) ?? null;
   const start = isOnlyWatching(run) ? help?.start : undefined;
   const doing = isManual ? 'Waiting until this is done' : 'Checking the result';
-  const head = says ? `${says} ended${onHost(run, step)}. ${doing}.` : `${doing}: ${lower(step.title)}.`;
+  const head = says ? `${says} ended${onHost(run, step)}. ${doing}.` : `${doing}: ${lowerFirst(step.title)}.`;
   const how = start ? ' (R)' : help?.start ? ' by hand, with systemctl' : '';
   const next = run.pausing ? 'Pauses when this is true.' : outlook(step, phase, now);
   return panel(
     'busy',
     'verifying',
     [
-      line(head, { right: age(now - phase.since) }),
+      line(head, { right: formatDuration(now - phase.since) }),
       '',
       ...facts,
       ...(facts.length > 0 ? [''] : []),

@@ -1,4 +1,4 @@
-import { lower } from '../../base/text/words.ts';
+import { lowerFirst } from '../../base/text/formatting.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import type { PhaseOf, Run } from '../engine/run.ts';
 import { stepsOf } from '../engine/run-steps.ts';
@@ -39,7 +39,7 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): Panel => {
     [
       step.action.kind === 'human'
         ? act('yes', step.action.when, step.action.when.replace(/:.*$/, ''))
-        : act('yes', `${lower(title)}${many ? ', one after the other' : ''}`, shortTitle(title)),
+        : act('yes', `${lowerFirst(title)}${many ? ', one after the other' : ''}`, shortTitle(title)),
       ...(many ? [act('first', `only ${host}, then ask again`, `only ${host}`)] : []),
       ...backAction(run, step),
       ...skipAction(run, step, many),

@@ -1,5 +1,5 @@
 import { clean, cleanLines } from '../../base/text/clean.ts';
-import { age, plural } from '../../base/text/words.ts';
+import { formatDuration, plural } from '../../base/text/formatting.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import type { Handover } from '../../journal/handover.ts';
 import { type ChangeRecord, recordOf } from '../history/record.ts';
@@ -177,7 +177,7 @@ export const rehearsalLines = (log: readonly JournalEntry[]): readonly string[] 
   const record = recordOf(log);
   if (record === null) return [];
   const { title, result, opened, endedAt, accepted } = record;
-  const took = age(Date.parse(endedAt) - Date.parse(opened.at));
+  const took = formatDuration(Date.parse(endedAt) - Date.parse(opened.at));
   const count = log.filter((entry) => 'confirmed' in entry && entry.confirmed).length;
   const failures = log.flatMap((entry) =>
     entry.kind === 'not-verified' || entry.kind === 'uncertain' ? `Went wrong: ${entry.why}` : [],

@@ -1,6 +1,6 @@
-import { withNaming } from '../../base/text/commands.ts';
-import { lower } from '../../base/text/words.ts';
-import { displayName } from '../../cluster/describe/describe.ts';
+import { lowerFirst } from '../../base/text/formatting.ts';
+import { addClusterOptions } from '../../base/text/printed-commands.ts';
+import { displayName } from '../../cluster/describe/peer-status.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Run } from '../engine/run.ts';
 import { stepAt, stepsOf } from '../engine/run-steps.ts';
@@ -24,7 +24,7 @@ export const acceptedWords = (warning: string): string =>
 
 /** At most three words for the key bar: `start h6`, `update PEERS`, `remove mark`. */
 export const shortTitle = (title: string): string =>
-  lower(title)
+  lowerFirst(title)
     .replace(/ weave on /, ' ')
     .replace(/(?::| (?:on|of|to|from|as|at|that)) .*$/, '')
     .replace(' the ', ' ');
@@ -53,7 +53,7 @@ export const named = (names: ReturnType<typeof namesOf>, text: string): string =
   );
 
 export const withNames = (run: Run, text: string): string =>
-  withNaming(named(namesOf(run), text), run.context?.view.naming);
+  addClusterOptions(named(namesOf(run), text), run.context?.view.naming);
 
 /** `Restart 10.0.0.12`, or `Start 10.0.0.12` if weave was stopped there. */
 export const titleOfChange = (run: Run): string => {

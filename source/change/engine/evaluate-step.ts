@@ -1,7 +1,7 @@
 import { Secret } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import type { Confirmation } from '../../journal/entry.ts';
-import { type Command, sameCommand } from '../../remote/command.ts';
+import { type Command, isSameCommand } from '../../remote/command.ts';
 import { type CheckContext, type CheckRecord, runChecks } from '../checks/check.ts';
 import { isDone, type Step } from '../steps/step.ts';
 import type { PhaseOf, Run } from './run.ts';
@@ -176,7 +176,7 @@ export const evaluateStep = (
   const sameAsBefore =
     phase.phase === 'ready' &&
     sameResults(phase.checks, checks) &&
-    sameCommand(phase.command, command) &&
+    isSameCommand(phase.command, command) &&
     sameShown(phase.shown, shown);
   if (sameAsBefore) return [run, wanted];
   const confirmationId = run.lastNumber + 1;

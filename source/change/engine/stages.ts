@@ -1,6 +1,6 @@
-import { age } from '../../base/text/words.ts';
+import { formatDuration } from '../../base/text/formatting.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { Place } from '../../lock/record.ts';
+import type { StepPosition } from '../../lock/record.ts';
 import { isDone, type Step } from '../steps/step.ts';
 import type { Run, StepPhase } from './run.ts';
 import { stepsOf } from './run-steps.ts';
@@ -48,7 +48,7 @@ const noteOf = (steps: readonly Step[], phases: readonly StepPhase[]): string =>
   if (steps[0]?.action.kind === 'check-only') return 'automatic';
   if (hostCount(steps) > 1 && !isWaiting) return `${over}/${steps.length}`;
   const took = phases.reduce((sum, one) => sum + ((one.phase === 'done' && one.took) || 0), 0);
-  if (took > 0 && over === steps.length) return age(Math.max(1_000, took));
+  if (took > 0 && over === steps.length) return formatDuration(Math.max(1_000, took));
   return isWaiting && steps.every(({ optional }) => typeof optional === 'string') ? 'optional' : '';
 };
 
@@ -109,7 +109,7 @@ export const stageAt = (run: Run): Stage | undefined =>
   stagesOf(run).find(({ first, last }) => first <= run.at && run.at <= last);
 
 /** Where a change is, as people count it. */
-export const placeIn = (stages: readonly Stage[], at: number): Place => {
+export const placeIn = (stages: readonly Stage[], at: number): StepPosition => {
   const own = confirmedStages(stages);
   // A step that has nothing to do belongs to the next stage.
   const stage = own.findIndex(({ last }) => at <= last);

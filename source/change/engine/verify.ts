@@ -1,9 +1,9 @@
 import { clean } from '../../base/text/clean.ts';
-import { withoutSecrets } from '../../base/text/secret.ts';
+import { redactUnknownWords } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import { type Outcome, succeeded } from '../../remote/command.ts';
-import { heldBack } from '../../remote/lock/fence.ts';
-import { FENCED } from '../../remote/lock/files.ts';
+import { fenceRefusal } from '../../remote/lock/fence.ts';
+import { EXIT_FENCED } from '../../remote/lock/files.ts';
 import { allPass, type CheckContext, runChecks } from '../checks/check.ts';
 import type { Step } from '../steps/step.ts';
 import { skip } from './evaluate-step.ts';
@@ -29,7 +29,7 @@ const errorOf = ({ stdout, stderr }: Extract<Outcome, { kind: 'exited' }>): stri
   const line = `${stdout}\n${stderr}`
     .split('\n')
     .findLast((one) => one.trim() !== '' && !one.includes('docker run --help'));
-  return withoutSecrets(clean(line ?? '', 300).trim());
+  return redactUnknownWords(clean(line ?? '', 300).trim());
 };
 
 const fenceWords = (outcome: Outcome, on: string): string =>
@@ -39,13 +39,13 @@ const fenceWords = (outcome: Outcome, on: string): string =>
     busy: `A command that was sent before still runs on ${on}, so this one did not run there. Wait for it to end, then try again.`,
     'no-flock': `${on} has no flock (util-linux), by which the lock is kept, so the command did not run there.`,
     other: `The lock on ${on} could not be confirmed (no reason given), so the command did not run there.`,
-  })[heldBack(outcome) ?? 'other'];
+  })[fenceRefusal(outcome) ?? 'other'];
 
 /** Why the command certainly changed nothing. Null if it ran, or may have. */
 const whyNothingChanged = (outcome: Outcome, { action, on }: Step): string | null => {
   if (outcome.kind === 'unsent') return `It was not sent: ${outcome.why.text}`;
   if (outcome.kind !== 'exited') return null;
-  if (outcome.code === FENCED) return fenceWords(outcome, on ?? '');
+  if (outcome.code === EXIT_FENCED) return fenceWords(outcome, on ?? '');
   return action.kind === 'command' && action.unchanged?.includes(outcome.code)
     ? errorOf(outcome) || `It refused with exit code ${outcome.code}.`
     : null;
@@ -65,7 +65,7 @@ const afterCommand = (before: Run, step: Step, outcome: Outcome, began: Millis, 
   const why = whyNothingChanged(outcome, step);
   if (why !== null) {
     const [run, effects] = failed(before, step, now, { why, changed: 'no' });
-    if (heldBack(outcome) !== 'record' || run.lock.kind === 'lost') return [run, effects];
+    if (fenceRefusal(outcome) !== 'record' || run.lock.kind === 'lost') return [run, effects];
     return next(
       { ...run, lock: { kind: 'lost', why } },
       ...effects,

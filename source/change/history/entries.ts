@@ -1,7 +1,7 @@
 import { clean, cleanLines } from '../../base/text/clean.ts';
-import { withoutSecrets } from '../../base/text/secret.ts';
+import { redactUnknownWords } from '../../base/text/secret.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
-import { commandLine, needsSudo, type Outcome } from '../../remote/command.ts';
+import { commandLine, type Outcome, sudoModeFor } from '../../remote/command.ts';
 import { undoOf } from '../describe/effects.ts';
 import { fullTitle, namesOf, shownTitle } from '../describe/titles.ts';
 import type { Run, RunEffect, RunNote } from '../engine/run.ts';
@@ -70,7 +70,7 @@ export const entryFor = (
         attempt,
         on,
         says: command.says,
-        command: commandLine(command, { sudo: host !== undefined && needsSudo(host) }),
+        command: commandLine(command, { sudo: host !== undefined && sudoModeFor(host) }),
         confirmed,
         undo: current && undoOf(current, run.context),
       };
@@ -87,7 +87,9 @@ const maxColumns = 400;
 export const printed = (outcome: Outcome): readonly string[] => {
   if (outcome.kind === 'unsent') return [];
   const text = outcome.kind === 'lost' ? outcome.stdout : `${outcome.stdout}${outcome.stderr}`;
-  return text.trim() === '' ? [] : cleanLines(text, maxLines, maxColumns).map((line) => withoutSecrets(line));
+  return text.trim() === ''
+    ? []
+    : cleanLines(text, maxLines, maxColumns).map((line) => redactUnknownWords(line));
 };
 
 const problemOf = (outcome: Outcome): string => {

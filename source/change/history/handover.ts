@@ -1,6 +1,6 @@
 import type { JournalEntry } from '../../journal/entry.ts';
-import { type Handover, shortened } from '../../journal/handover.ts';
-import { type LockRecord, mayHaveChanged, placeOf } from '../../lock/record.ts';
+import { type Handover, shortenForHandover } from '../../journal/handover.ts';
+import { type LockRecord, mayHaveChanged, stepPosition } from '../../lock/record.ts';
 import { hostNames } from '../describe/effects.ts';
 import { named, namesOf } from '../describe/titles.ts';
 import type { Run, StepPhase } from '../engine/run.ts';
@@ -25,7 +25,7 @@ export const progressOf = (run: Run): Progress => {
   const stages = stagesOf(run);
   const names = namesOf(run);
   const titles = (state: keyof Progress) =>
-    shortened(
+    shortenForHandover(
       stages
         .flatMap(({ title, steps }) => {
           const part = steps.filter((step) => stateOf(run, step, phases.get(step)) === state);
@@ -49,8 +49,8 @@ export const handoverOf = (run: Run, log: readonly JournalEntry[]): Handover => 
   return {
     // Before the hosts are read, the last holder knew more.
     ...(run.context === null && taken !== undefined ? taken : progressOf(run)),
-    people: shortened(peopleIn(log)),
-    accepted: shortened(acceptedIn(log)),
+    people: shortenForHandover(peopleIn(log)),
+    accepted: shortenForHandover(acceptedIn(log)),
   };
 };
 
@@ -58,9 +58,12 @@ export const handoverOf = (run: Run, log: readonly JournalEntry[]): Handover => 
 export const handoverIn = ({ who, step }: LockRecord): Handover => {
   if (step?.handover !== undefined) {
     const { people } = step.handover;
-    return { ...step.handover, people: people.at(-1) === who ? people : shortened([...people, who]) };
+    return {
+      ...step.handover,
+      people: people.at(-1) === who ? people : shortenForHandover([...people, who]),
+    };
   }
-  const { index, of } = step === null ? { index: 0, of: 0 } : placeOf(step);
+  const { index, of } = step === null ? { index: 0, of: 0 } : stepPosition(step);
   const steps = (first: number, last: number) =>
     first > last ? [] : [first === last ? `step ${first}` : `steps ${first} to ${last}`];
   // A step for several hosts may be done on some of them.

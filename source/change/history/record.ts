@@ -1,7 +1,7 @@
 import { memoize } from '../../base/memoize.ts';
-import { upper } from '../../base/text/words.ts';
+import { upperFirst } from '../../base/text/formatting.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { JournalEntry, Opened } from '../../journal/entry.ts';
+import type { JournalEntry, OpenedEntry } from '../../journal/entry.ts';
 import type { Handover } from '../../journal/handover.ts';
 import type { LockRecord } from '../../lock/record.ts';
 import { undoSentences } from '../describe/effects.ts';
@@ -27,7 +27,7 @@ export type ChangeRecord = {
   readonly title: string;
   readonly end: keyof typeof results;
   readonly result: string;
-  readonly opened: Opened;
+  readonly opened: OpenedEntry;
   /** Of the lock, when this log held it last. */
   readonly epoch?: number;
   readonly endedAt: string;
@@ -142,7 +142,7 @@ export const recordOf = memoize((log: Log): ChangeRecord | null => {
   const undo =
     doneElsewhere.length > 0 ? ['Read the log of the earlier steps first: they may not allow it.'] : [];
   return {
-    title: log.findLast((entry) => entry.kind === 'closed')?.title ?? upper(words),
+    title: log.findLast((entry) => entry.kind === 'closed')?.title ?? upperFirst(words),
     end,
     result: results[end],
     opened,

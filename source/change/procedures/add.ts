@@ -1,8 +1,13 @@
 import { memoize } from '../../base/memoize.ts';
-import { bootTargets, laidOutLike, ownPath } from '../../cluster/layout.ts';
-import { asListed, entryOf, newEntry, possibleEntries } from '../../cluster/members/entries.ts';
-import { password } from '../../cluster/rules/same.ts';
-import { portAfterCopy, portOf } from '../../cluster/weave-port.ts';
+import { bootTargets, pathOnHost, withLayoutOf } from '../../cluster/host-layout.ts';
+import {
+  chooseNewEntry,
+  listEntryFor,
+  matchListStyle,
+  possibleEntries,
+} from '../../cluster/members/list-entries.ts';
+import { passwordRule } from '../../cluster/rules/consistency-rules.ts';
+import { findWeavePort, portAfterCopy } from '../../cluster/weave-port.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { unitEnableNow, unitName } from '../../remote/unit.ts';
 import { healthy, sameRing, settled } from '../checks/addresses.ts';
@@ -43,13 +48,13 @@ const newList = (
   const list = [...new Set(firstList(context, members))];
   const hosts = hostsInList(context, list);
   const missing = [...members, id].filter((one) => !hosts.includes(one));
-  return [...list, ...missing.map((one) => (one === id ? entry : entryOf(context.view, one)))];
+  return [...list, ...missing.map((one) => (one === id ? entry : listEntryFor(context.view, one)))];
 };
 
 const buildChecklist = (plan: TargetedInput): Checklist => {
   const { id: run, others: members } = plan;
   const model = members.find(({ layout }) => layout?.hasUnit);
-  const target = laidOutLike(plan.target, model);
+  const target = withLayoutOf(plan.target, model);
   const id = target.address;
   const ids = idsOf(members);
   const all = [...ids, id];
@@ -61,15 +66,17 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   const fromIn = (notes: SavedState) =>
     ids.find((one) => one === changeState.read(notes).copySource) ?? ids[0] ?? '';
   const isScript = (path: string) =>
-    !target.detect?.includes('weave') && path === ownPath(model?.weave ?? '', model?.layout?.root);
+    !target.detect?.includes('weave') && path === pathOnHost(model?.weave ?? '', model?.layout?.root);
   const memberFacts = (context: CheckContext) => ids.flatMap((one) => hostIn(context, one).facts ?? []);
   const ownEntry = memoize((context: CheckContext) =>
-    newEntry(context.view, target, hostIn(context, id).facts, memberFacts(context)),
+    chooseNewEntry(context.view, target, hostIn(context, id).facts, memberFacts(context)),
   );
   const entries: PeerEntries = {
-    chosen: (context, host) => (host === id ? ownEntry(context) : entryOf(context.view, host)),
+    chosen: (context, host) => (host === id ? ownEntry(context) : listEntryFor(context.view, host)),
     candidates: (on, view) => {
-      const ofPeers = new Map(ids.map((one) => [view ? entryOf(view, one) : one, portOf(view, one)]));
+      const ofPeers = new Map(
+        ids.map((one) => [view ? listEntryFor(view, one) : one, findWeavePort(view, one)]),
+      );
       const asked = [...(on === id ? ofPeers.keys() : []), ...(view ? possibleEntries(view, target) : [id])];
       return new Map(asked.map((entry) => [entry, ofPeers.get(entry) ?? portAfterCopy(view, [id], ids)]));
     },
@@ -89,7 +96,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           ...healthy(ids, mandatory(sameRing(ids))),
           listInFile(ids),
           sameLists(ids),
-          holds(password, ids),
+          holds(passwordRule, ids),
           copyEncrypts(templateIn, ids),
           ...readyForWeave([id], templateIn, ids, entries),
           ...(target.siteUnit
@@ -100,7 +107,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           filesEditable(ids),
         ],
         saveState: (context) => {
-          const entry = asListed(context.view, ownEntry(context), memberFacts(context));
+          const entry = matchListStyle(context.view, ownEntry(context), memberFacts(context));
           return changeState.write({
             absentPeers: awayNow(context, ids),
             peerList: newList(context, ids, id, entry),

@@ -1,7 +1,7 @@
-import { ADMIN_UNITS } from '../../cluster/layout.ts';
+import { ADMIN_UNIT_DIR } from '../../cluster/host-layout.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { editUnchanged } from '../../remote/edit-file.ts';
-import { takeOver } from '../../remote/take-over.ts';
+import { fileUnchangedCodes } from '../../remote/edit-file.ts';
+import { unitTakeOver } from '../../remote/take-over.ts';
 import { unitName } from '../../remote/unit.ts';
 import { isWeaveAddress, weaveConnect } from '../../remote/weave.ts';
 import { sameRing } from '../checks/addresses.ts';
@@ -77,7 +77,7 @@ const listFileStep = (adopted: Adopted): Step => {
       newHostFile(null, host.address, host.environmentFile),
       passwordStaysSecret(host.address, written),
     ],
-    action: sends(command, editUnchanged),
+    action: sends(command, fileUnchangedCodes),
     postconditions: [fileWritten(host.address, host.environmentFile, written)],
   });
 };
@@ -97,7 +97,7 @@ const unitStep = (adopted: Adopted): Step => {
   return step({
     ...common('unit', adopted, (who) => `Write the unit on ${who}`),
     why: 'It launches weave with the list from that file. Nothing restarts.',
-    file: host.layout?.listIn ?? `${ADMIN_UNITS}/${unitName(host.unit)}`,
+    file: host.layout?.listIn ?? `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`,
     ...edit,
     preconditions: asRoot(id),
     postconditions: [
@@ -123,7 +123,7 @@ const takeOverStep = (adopted: Adopted): Step => {
     preconditions: [...asRoot(id), unitLoaded(id), startsAsItRuns(id)],
     action: sends((context) => {
       const need = needIn(context);
-      return need && takeOver(host, need);
+      return need && unitTakeOver(host, need);
     }),
     postconditions: [unitInCharge(id, adoptionIn)],
     stableFor: 2_000,

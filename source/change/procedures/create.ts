@@ -1,6 +1,6 @@
 import { majorityOf } from '../../base/majority.ts';
-import { firstEntries } from '../../cluster/members/entries.ts';
-import { units } from '../../cluster/rules/same.ts';
+import { possibleInitialEntries } from '../../cluster/members/list-entries.ts';
+import { unitRule } from '../../cluster/rules/consistency-rules.ts';
 import { portAfterCopy } from '../../cluster/weave-port.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitName } from '../../remote/unit.ts';
@@ -39,7 +39,7 @@ import { standardUnitStep } from '../steps/unit.ts';
 
 const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
   const ids = idsOf(members);
-  const possible = new Map(members.map((host) => [host.address, firstEntries(host, members)]));
+  const possible = new Map(members.map((host) => [host.address, possibleInitialEntries(host, members)]));
   const entryIn = (context: CheckContext, id: HostAddress): string =>
     possible
       .get(id)
@@ -186,7 +186,7 @@ const linkedStep = (ids: readonly HostAddress[], present: readonly HostAddress[]
       namesUnique(ids),
       ...sameSettings(ids),
       sameFiles(ids),
-      { ...holds(units, ids, { level: warn, doubt: warn }), reads: readsOn(present) },
+      { ...holds(unitRule, ids, { level: warn, doubt: warn }), reads: readsOn(present) },
     ],
     saveState: (context) =>
       changeState.write({

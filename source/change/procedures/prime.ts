@@ -1,4 +1,4 @@
-import { password } from '../../cluster/rules/same.ts';
+import { passwordRule } from '../../cluster/rules/consistency-rules.ts';
 import { warningsAs } from '../checks/check.ts';
 import { sameLists } from '../checks/files.ts';
 import { awayNow } from '../checks/host-lookup.ts';
@@ -26,7 +26,7 @@ const buildChecklist = ({ members, target, others }: TargetedInput): Checklist =
           sameLists(ids),
           namesUnique(ids),
           ...sameSettings(ids),
-          holds(password, ids),
+          holds(passwordRule, ids),
           selfRecognised([id]),
           quorumFits(id, ids),
         ],

@@ -1,5 +1,5 @@
 import type { HostAddress } from '../../host/inventory.ts';
-import { weaveReset, wouldRestart } from '../../remote/weave.ts';
+import { EXIT_WOULD_RESTART, weaveReset } from '../../remote/weave.ts';
 import { handedOver, healthy, sameRing, settled } from '../checks/addresses.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { filesEditable, leftToDo, listWithout, sameLists } from '../checks/files.ts';
@@ -82,7 +82,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           unitDisabled(id),
           staysDown(id),
         ],
-        action: sends(() => weaveReset(target), [wouldRestart]),
+        action: sends(() => weaveReset(target), [EXIT_WOULD_RESTART]),
         postconditions: [handedOver(id, ids), gone(id, ids), nothingLeft(id), unitDisabled(id)],
         timeout: 60_000,
         stableFor: 30_000,

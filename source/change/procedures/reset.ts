@@ -1,8 +1,8 @@
-import { password } from '../../cluster/rules/same.ts';
+import { passwordRule } from '../../cluster/rules/consistency-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { marksUnchanged, removeMarks } from '../../remote/tombstones.ts';
+import { removeTombstones, tombstonesUnchangedCodes } from '../../remote/tombstones.ts';
 import { unitName } from '../../remote/unit.ts';
-import { isPeerName, weaveRunsThere, weaveWipe, wouldRestart } from '../../remote/weave.ts';
+import { EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART, isPeerName, weaveWipe } from '../../remote/weave.ts';
 import { ownersReachable, restartNotes, sameRing, settled } from '../checks/addresses.ts';
 import { mandatory, onlyInPlan } from '../checks/check.ts';
 import { awayNow, typedName } from '../checks/host-lookup.ts';
@@ -84,7 +84,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
                 ...willStart([id]),
                 namesUnique(all),
                 ...sameSettings(all),
-                holds(password, all),
+                holds(passwordRule, all),
               ]
             : [staysDown(id), dockerFits(id)]),
           containersTold(id),
@@ -121,7 +121,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           ...(member ? [] : [unitDisabled(id)]),
           lockedThere(id),
         ],
-        action: sends(() => weaveWipe(target), [weaveRunsThere, wouldRestart]),
+        action: sends(() => weaveWipe(target), [EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART]),
         postconditions: [nothingLeft(id)],
         timeout: 60_000,
         confirm: { kind: 'type', word: changeState.read(notes).confirmWord ?? id },
@@ -165,8 +165,8 @@ const unmarkStep = (peer: HostConfig, id: HostAddress): Step => {
     action: sends((context) => {
       const noted = [hostState.read(context.notes, id).peerName ?? ''].filter(isPeerName);
       const names = [...new Set([...markedNames(context, on, id), ...noted])];
-      return names.length === 0 ? null : removeMarks(peer, names);
-    }, marksUnchanged),
+      return names.length === 0 ? null : removeTombstones(peer, names);
+    }, tombstonesUnchangedCodes),
     postconditions: [unmarked(on, id)],
     undo: nothingToUndo('the mark is only a warning'),
   });

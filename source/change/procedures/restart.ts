@@ -1,4 +1,4 @@
-import { password, variables } from '../../cluster/rules/same.ts';
+import { passwordRule, settingsRule } from '../../cluster/rules/consistency-rules.ts';
 import { othersOwn, restartNotes, sameRing, shareBack } from '../checks/addresses.ts';
 import { warn } from '../checks/check.ts';
 import { awayNow } from '../checks/host-lookup.ts';
@@ -51,9 +51,9 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         linked,
         namesUnique(all),
         ...sameSettings(all),
-        holds(password, all),
+        holds(passwordRule, all),
         // Weave reads its file at this start. Another port, say, would cut it off.
-        holds(variables, all, { level: warn, doubt: warn }),
+        holds(settingsRule, all, { level: warn, doubt: warn }),
         clocksNear(all),
         ...restartWarnings(id),
       ],

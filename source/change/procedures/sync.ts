@@ -1,6 +1,6 @@
-import { syncSources } from '../../cluster/describe/config.ts';
-import { laidOutLike } from '../../cluster/layout.ts';
-import { sameRules } from '../../cluster/rules/same.ts';
+import { syncSources } from '../../cluster/describe/config-table.ts';
+import { withLayoutOf } from '../../cluster/host-layout.ts';
+import { consistencyRules } from '../../cluster/rules/consistency-rules.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { withUnitState } from '../../host/predicted-facts.ts';
 import { unitEnable, unitName } from '../../remote/unit.ts';
@@ -28,7 +28,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   const { id: run, members } = plan;
   const from = plan.target.address;
   const ids = idsOf(members);
-  const others = plan.others.map((host) => laidOutLike(host, plan.target));
+  const others = plan.others.map((host) => withLayoutOf(host, plan.target));
   const files = { id: 'files', title: (hosts: number) => `Copy the config file to ${hosts} hosts` };
   return {
     title: `Sync config from ${from}`,
@@ -92,7 +92,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       finalCheck({
         why: 'Nothing was restarted: running peers keep their old settings until then.',
         preconditions: [
-          ...sameRules.map((rule) => holds(rule, ids, { level: warn, doubt: warn })),
+          ...consistencyRules.map((rule) => holds(rule, ids, { level: warn, doubt: warn })),
           leftToDo(),
         ],
       }),

@@ -1,15 +1,15 @@
 import { majorityOf, mostCommon } from '../../base/majority.ts';
-import { UsageProblem } from '../../base/text/problem.ts';
+import { errorMessage } from '../../base/text/formatting.ts';
 import type { Secret } from '../../base/text/secret.ts';
-import { messageOf } from '../../base/text/words.ts';
+import { UsageProblem } from '../../base/text/usage-problem.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import {
-  downloadAddress,
-  isBefore,
+  downloadUrl,
+  isOlderVersion,
   isVersion,
+  parseRelease,
   type Release,
-  releaseFrom,
   upgradeProgress,
 } from '../../host/release.ts';
 import type { UpgradeFacts } from '../../host/upgrade-facts.ts';
@@ -57,7 +57,7 @@ export const storeUpgradeTarget = ({
 
 const restoreTarget = ({ saved, secret }: StoredParams): UpgradeTarget | undefined => {
   const { release: words = [], source: [kind = '', from = ''] = [], down, only } = targetState.read(saved);
-  const release = releaseFrom(words);
+  const release = parseRelease(words);
   const source = (['file', 'host', 'download'] as const).find((one) => one === kind);
   return release && source && down && only !== undefined
     ? { release, source, from, down, only: only ?? undefined, text: secret }
@@ -73,7 +73,7 @@ export const nextRelease = (hosts: readonly Scripts[]): Release | undefined => {
   if (!next || all.filter(({ digest }) => digest === next.digest).length < majorityOf(hosts.length))
     return undefined;
   const isWaiting = hosts.some((one) => one.new?.digest === next.digest);
-  return isWaiting || !all.some(({ version }) => isBefore(next.version, version)) ? next : undefined;
+  return isWaiting || !all.some(({ version }) => isOlderVersion(next.version, version)) ? next : undefined;
 };
 
 /** What they had before. While `weave.new` waits, a host has not had its turn, and its `weave.old` is of an earlier upgrade. */
@@ -98,11 +98,11 @@ const parseVersion = (word: string): string => {
 };
 
 const neitherFileNorHost = (word: string, error: unknown) =>
-  new UsageProblem(`There is no file "${word}", and ${messageOf(error)}`);
+  new UsageProblem(`There is no file "${word}", and ${errorMessage(error)}`);
 
 /** Releases come without a checksum. So one peer downloads the script first, and all must then get the same bytes. */
 const fromDownload = async (version: string, { view, fetchScript, scripts }: Lookups): Promise<Source> => {
-  const address = downloadAddress(version);
+  const address = downloadUrl(version);
   const peer = view.peers.find(({ host }) => host.reading?.kind === 'facts') ?? view.peers[0];
   if (peer === undefined) throw new UsageProblem(`${view.cluster} has no peers.`);
   const answer = await fetchScript(peer.id, previewDownload(address));

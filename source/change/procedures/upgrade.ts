@@ -1,7 +1,12 @@
-import { password } from '../../cluster/rules/same.ts';
+import { passwordRule } from '../../cluster/rules/consistency-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { byNumbers, downloadAddress, traitsOf, upgradeProgress } from '../../host/release.ts';
-import { leftAsItWas, swapScript } from '../../remote/upgrade.ts';
+import {
+  compareNumerically,
+  describeReleaseDefaults,
+  downloadUrl,
+  upgradeProgress,
+} from '../../host/release.ts';
+import { EXIT_HOST_UNCHANGED, swapScript } from '../../remote/upgrade.ts';
 import { restartNotes, shareBack } from '../checks/addresses.ts';
 import {
   allPass,
@@ -93,7 +98,7 @@ const turnSteps = (turn: Turn, target: Target, supplied: readonly HostAddress[])
     preconditions: [mandatory(stoppedThere(id)), scriptThere([id], target), lockedThere(id)],
     action: sends(
       (context) => swapScript(peer, target.place, scriptOn(context, id, target).digest),
-      [leftAsItWas],
+      [EXIT_HOST_UNCHANGED],
     ),
     postconditions: [scriptInstalled(id, target), unlessArrived(id, target, containerGone(id))],
     undo: '',
@@ -141,7 +146,9 @@ const checklistFor =
     // Not in the order of the config: whoever resumes may have another.
     const peers = members
       .filter(({ address }) => address === (goal.only ?? address))
-      .sort(({ address: a }, { address: b }) => Number(isDown(b)) - Number(isDown(a)) || byNumbers(a, b));
+      .sort(
+        ({ address: a }, { address: b }) => Number(isDown(b)) - Number(isDown(a)) || compareNumerically(a, b),
+      );
     const [all, changed] = [idsOf(members), idsOf(peers)];
     const upAfter = (turns: number) =>
       all.filter((id) => !isDown(id) || changed.slice(0, turns).includes(id));
@@ -166,7 +173,7 @@ const checklistFor =
           ...targetFits(changed, target),
           ...allWell(upAfter(0)),
           ...(upAfter(0).length === 0 ? [] : sameSettings(upAfter(0), { version: false })),
-          holds(password, all),
+          holds(passwordRule, all),
           together(
             'come-back',
             'Every peer can be stopped, and comes back as it is',
@@ -204,10 +211,13 @@ const checklistFor =
         ],
       }),
     ];
-    const origin = goal.source === 'download' ? downloadAddress(target.version) : goal.from;
+    const origin = goal.source === 'download' ? downloadUrl(target.version) : goal.from;
     return {
       title: `${place === 'old' ? 'Roll back' : 'Upgrade'} ${goal.only ?? 'all peers'} to weave ${target.version}`,
-      about: [...(place === 'old' ? [] : [`From: ${origin}`, `sha256: ${target.digest}`]), traitsOf(target)],
+      about: [
+        ...(place === 'old' ? [] : [`From: ${origin}`, `sha256: ${target.digest}`]),
+        describeReleaseDefaults(target),
+      ],
       target: goal.only ?? null,
       hosts,
       steps: () => steps,

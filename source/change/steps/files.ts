@@ -1,16 +1,16 @@
 import { memoize } from '../../base/memoize.ts';
 import { BYTE_ORDER_MARK } from '../../base/text/bytes.ts';
 import { Secret } from '../../base/text/secret.ts';
-import { fileAt } from '../../cluster/layout.ts';
-import { withList } from '../../host/files/environment-edit.ts';
+import { findFile } from '../../cluster/host-layout.ts';
+import { withPeerList } from '../../host/files/environment-edit.ts';
 import { fileDiff, type WrittenFile } from '../../host/files/file-diff.ts';
-import { environmentParts, type FilePart } from '../../host/files/redaction.ts';
+import { type FilePart, redactEnvironmentFile } from '../../host/files/redaction.ts';
 import { type FileState, type HostFacts, hasByteOrderMark } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { withEnvironmentFile } from '../../host/predicted-facts.ts';
 import { passedVariables } from '../../host/startup/startup.ts';
 import type { Command } from '../../remote/command.ts';
-import { editUnchanged, retireEnvironmentFile, writeEnvironmentFile } from '../../remote/edit-file.ts';
+import { fileUnchangedCodes, retireEnvironmentFile, writeEnvironmentFile } from '../../remote/edit-file.ts';
 import type { CheckContext } from '../checks/check.ts';
 import {
   fileWritten,
@@ -41,7 +41,7 @@ type FileEdit = {
 export const fileEdit = (run: string, id: HostAddress, { path, text: make, like }: FileEdit) => {
   const fileIn = (context: CheckContext) => {
     const { facts } = hostIn(context, id);
-    return path === undefined ? facts?.file : fileAt(facts, path);
+    return path === undefined ? facts?.file : findFile(facts, path);
   };
   const written = memoize((context: CheckContext): WrittenFile | null => {
     const [own, facts] = [fileIn(context), like?.(context)?.facts ?? hostIn(context, id).facts];
@@ -50,9 +50,9 @@ export const fileEdit = (run: string, id: HostAddress, { path, text: make, like 
     const passed = passedVariables(facts);
     const before = [
       ...(hasByteOrderMark(own) ? [MARK] : []),
-      ...environmentParts(own.content?.reveal() ?? '', passed),
+      ...redactEnvironmentFile(own.content?.reveal() ?? '', passed),
     ];
-    return { text: new Secret(text), diff: fileDiff(before, environmentParts(text, passed)) };
+    return { text: new Secret(text), diff: fileDiff(before, redactEnvironmentFile(text, passed)) };
   });
   const command = (context: CheckContext): Command<'changes'> | null => {
     const [made, own] = [written(context), fileIn(context)];
@@ -95,7 +95,7 @@ export const fileStep = (
   const { written, command, diff, predict, undo } = fileEdit(run, id, {
     path,
     text: (context) => {
-      if (from === null) return withList('', list?.(context) ?? []);
+      if (from === null) return withPeerList('', list?.(context) ?? []);
       const copy = copyIn(context);
       return copy && environmentText(copy, path, list?.(context) ?? null);
     },
@@ -124,7 +124,7 @@ export const fileStep = (
         nothingHidden(source, diff),
       ]),
     ],
-    action: sends(command, editUnchanged),
+    action: sends(command, fileUnchangedCodes),
     postconditions: [fileWritten(id, path, written)],
     undo,
     ...given,
@@ -145,7 +145,7 @@ export const otherFileSteps = (run: string, host: HostConfig, given: FileStep): 
 /** Renames the environment file of a removed host. */
 export const retireStep = ({ target, id: run }: Pick<TargetedInput, 'target' | 'id'>): Step => {
   const id = target.address;
-  const fileIn = (context: CheckContext) => fileAt(hostIn(context, id).facts, target.environmentFile);
+  const fileIn = (context: CheckContext) => findFile(hostIn(context, id).facts, target.environmentFile);
   return step({
     id: 'retire-file',
     title: `Rename the config file on ${id}`,
@@ -157,7 +157,7 @@ export const retireStep = ({ target, id: run }: Pick<TargetedInput, 'target' | '
     action: sends((context) => {
       const file = fileIn(context);
       return file?.digest ? retireEnvironmentFile({ environmentFile: file.name }, file.digest, run) : null;
-    }, editUnchanged),
+    }, fileUnchangedCodes),
     predict: (facts, context) => {
       const file = fileIn(context);
       return file?.digest ? withEnvironmentFile(facts, file.name, null) : null;
@@ -197,7 +197,7 @@ export const editEnvironmentFile = (
     file: peer.environmentFile,
     ...effects,
     preconditions: [...asRoot(id), fileEditable(id)],
-    action: sends(command, editUnchanged),
+    action: sends(command, fileUnchangedCodes),
     postconditions: [fileWritten(id, peer.environmentFile, written)],
   });
 };

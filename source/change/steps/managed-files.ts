@@ -1,9 +1,9 @@
 import { clean } from '../../base/text/clean.ts';
-import { environmentParts, unitParts } from '../../host/files/redaction.ts';
-import { shownPath } from '../../host/files/unit-directives.ts';
+import { redactEnvironmentFile, redactUnit } from '../../host/files/redaction.ts';
+import { displayPath } from '../../host/files/unit-directives.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { unitTexts } from '../../host/predicted-facts.ts';
-import { passedVariables, startupOf } from '../../host/startup/startup.ts';
+import { analyzeStartup, passedVariables } from '../../host/startup/startup.ts';
 import { type Check, type CheckContext, check, onlyInPlan, warn } from '../checks/check.ts';
 import { hostIn } from '../checks/host-lookup.ts';
 import type { SavedState } from '../saved-state.ts';
@@ -19,7 +19,9 @@ const managedEdits = (planned: Planned, now: CheckContext) => {
   const { steps, context } = planned(now);
   return steps.flatMap(({ on, file, diff }) => {
     const { lines = [], managedBy } = diff?.(context) ?? {};
-    return on && file && managedBy && lines.length > 0 ? { on, path: shownPath(file), tool: managedBy } : [];
+    return on && file && managedBy && lines.length > 0
+      ? { on, path: displayPath(file), tool: managedBy }
+      : [];
   });
 };
 
@@ -60,13 +62,13 @@ export const managedLines = (
   const facts = hostIn(context, host ?? '').lastFacts;
   if (!tool || !host || !facts) return undefined;
   const linesOf = (path: string): readonly string[] => {
-    const file = startupOf(facts).files.find(({ name }) => name.endsWith(path));
+    const file = analyzeStartup(facts).files.find(({ name }) => name.endsWith(path));
     if (file)
-      return environmentParts(file.content?.reveal() ?? '', passedVariables(facts))
+      return redactEnvironmentFile(file.content?.reveal() ?? '', passedVariables(facts))
         .filter(({ sets }) => sets !== null && (!isListOnly || sets === facts.file.variable))
         .map(({ shown }) => shown);
     const text = unitTexts(facts).find(({ name }) => name.endsWith(path))?.text ?? '';
-    return unitParts(text).flatMap(({ sets, shown }) =>
+    return redactUnit(text).flatMap(({ sets, shown }) =>
       /^(?:Exec|Environment|Type)/.test(sets ?? '') ? shown : [],
     );
   };

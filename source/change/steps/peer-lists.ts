@@ -1,12 +1,12 @@
-import { endpointOf, hostPart, isIpv4 } from '../../host/address.ts';
-import { changedList, type ListChange, withChange } from '../../host/files/environment-edit.ts';
+import { hostPart, isIpv4, weaveEndpoint } from '../../host/address.ts';
+import { applyListChange, type ListChange, withListChange } from '../../host/files/environment-edit.ts';
 import { listValue } from '../../host/files/environment-file.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { startupOf } from '../../host/startup/startup.ts';
-import { editUnchanged } from '../../remote/edit-file.ts';
-import { thenRemoveMarks } from '../../remote/tombstones.ts';
+import { analyzeStartup } from '../../host/startup/startup.ts';
+import { fileUnchangedCodes } from '../../remote/edit-file.ts';
+import { thenRemoveTombstones } from '../../remote/tombstones.ts';
 import { isWeaveAddress, weaveConnect, weaveForget } from '../../remote/weave.ts';
-import { peersIn } from '../../weave/launch-arguments.ts';
+import { parsePeers } from '../../weave/launch-arguments.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { fileEditable, fileLists, listOf } from '../checks/files.ts';
 import { awayNow, clusterOf, hostIn, hostsInList } from '../checks/host-lookup.ts';
@@ -40,18 +40,22 @@ const listStep = (
       const file = hostIn(context, on).facts?.file;
       const text = file?.state === 'missing' ? '' : file?.content?.reveal();
       if (!file || text === undefined) return null;
-      return withChange(text, changeIn(context, peersIn(listValue(text, file.variable))), file.variable);
+      return withListChange(
+        text,
+        changeIn(context, parsePeers(listValue(text, file.variable))),
+        file.variable,
+      );
     },
   });
   const wanted = (context: CheckContext): readonly string[] => {
     const list = listOf(context, on) ?? [];
-    return peerList ?? changedList(list, changeIn(context, list));
+    return peerList ?? applyListChange(list, changeIn(context, list));
   };
   const later = `${on} is away. Correct PEERS there before weave starts again.`;
   // Who overrides the plan's refusal must be able to go on.
   const byHand = (context: CheckContext) => {
     const { facts } = hostIn(context, on);
-    return facts && startupOf(facts).list.kind !== 'file'
+    return facts && analyzeStartup(facts).list.kind !== 'file'
       ? `Correct the list of peers on ${on} by hand.`
       : null;
   };
@@ -76,8 +80,8 @@ const listStep = (
     action: sends((context) => {
       const write = command(context);
       const marked = how === 'add' ? markedNames(context, on, id) : [];
-      return write === null || marked.length === 0 ? write : thenRemoveMarks(write, peer, marked);
-    }, editUnchanged),
+      return write === null || marked.length === 0 ? write : thenRemoveTombstones(write, peer, marked);
+    }, fileUnchangedCodes),
     postconditions: [fileLists(on, wanted), ...(how === 'add' ? [unmarked(on, id)] : [])],
     undo,
   });
@@ -116,7 +120,7 @@ export const targetStrings = (
   const isIt = (target: string): boolean => {
     const host = clusterOf(context).hostOf(target);
     return host === null
-      ? hostPart(target) === hostIn(context, id).nickname || endpoints.includes(endpointOf(target))
+      ? hostPart(target) === hostIn(context, id).nickname || endpoints.includes(weaveEndpoint(target))
       : host === id;
   };
   return reportsOf(context, [on]).flatMap(({ report }) => report.targets.filter(isIt));

@@ -1,10 +1,10 @@
-import { names } from '../../base/text/words.ts';
-import { displayName, stoppedPeers } from '../../cluster/describe/describe.ts';
-import { electionLines, endedByStop } from '../../cluster/describe/election.ts';
-import { primeGoesOn, readElection } from '../../cluster/ipam/election.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import { displayName, stoppedPeers } from '../../cluster/describe/peer-status.ts';
+import { describeElection, describePrimeStopped } from '../../cluster/describe/prime-progress.ts';
+import { mayStillBePriming, readElection } from '../../cluster/ipam/election.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { primeUnasked, weavePrime } from '../../remote/weave.ts';
-import { entriesOf, ipamPhase } from '../../weave/peer-report.ts';
+import { primeNotStartedCodes, weavePrime } from '../../remote/weave.ts';
+import { ipamPhase, ringEntries } from '../../weave/peer-report.ts';
 import { sameRing } from '../checks/addresses.ts';
 import { type Check, type CheckContext, check, unknown } from '../checks/check.ts';
 import { hostIn } from '../checks/host-lookup.ts';
@@ -19,9 +19,9 @@ export const ringThere = (ids: readonly HostAddress[]): Check =>
       const { report, silence } = hostIn(context, id);
       return report === null && silence === null;
     });
-    if (open.length > 0) return unknown(`Still checking ${names(open)}.`);
+    if (open.length > 0) return unknown(`Still checking ${listNames(open)}.`);
     const reports = reportsOf(context, ids);
-    return reports.length > 0 && reports.every(({ report }) => entriesOf(report).length === 0)
+    return reports.length > 0 && reports.every(({ report }) => ringEntries(report).length === 0)
       ? 'Addresses are not allocated yet.'
       : sameRing(ids).run(context);
   });
@@ -36,7 +36,9 @@ const whyEnded = (context: CheckContext, id: HostAddress, since: number): string
   const name = displayName(context.view, id);
   if (poll.kind === 'report' && ipamPhase(poll.report) === 'idle')
     return `weave prime no longer waits on ${name}: weave was restarted there. Prime again.`;
-  return context.view.peers.find((peer) => peer.id === id)?.state === 'stopped' ? endedByStop(name) : null;
+  return context.view.peers.find((peer) => peer.id === id)?.state === 'stopped'
+    ? describePrimeStopped(name)
+    : null;
 };
 
 const helpFor =
@@ -73,18 +75,18 @@ export const primeStep = (
     why: 'Allocates the addresses, once. It waits until more than half of the peers are up.',
     on: id,
     preconditions: [answers(id)],
-    action: sends(() => weavePrime(target), primeUnasked),
+    action: sends(() => weavePrime(target), primeNotStartedCodes),
     postconditions: [answers(id), ringThere(ids)],
     timeout: Number.POSITIVE_INFINITY,
     undo: `${nothingToUndo()} Priming again does no harm.`,
     waitsFor: ({ view }) => {
       const election = readElection(view, id);
-      return election === null ? [] : electionLines(view, election).map(({ text }) => text);
+      return election === null ? [] : describeElection(view, election).map(({ text }) => text);
     },
     needsHelp: helpFor(id),
     failFastReason: (context, since) => whyEnded(context, id, since),
     continues: ({ view }) =>
-      primeGoesOn(view, id) ? `weave prime keeps waiting on ${displayName(view, id)}.` : null,
+      mayStillBePriming(view, id) ? `weave prime keeps waiting on ${displayName(view, id)}.` : null,
     ...given,
   });
 };

@@ -1,6 +1,11 @@
-import { NO_HOST } from '../../cluster/members/removed.ts';
+import { NO_HOST } from '../../cluster/members/removed-peers.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { addMark, marksUnchanged, rmpeerNotRun, weaveRmpeer } from '../../remote/tombstones.ts';
+import {
+  addTombstone,
+  rmpeerNotRunCodes,
+  tombstonesUnchangedCodes,
+  weaveRmpeer,
+} from '../../remote/tombstones.ts';
 import { isPeerName, isWeaveAddress } from '../../remote/weave.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { confirmedLately, noSignOfLife, notTurnedOn } from '../checks/dead.ts';
@@ -95,14 +100,14 @@ export const markStep = ({ run, id }: Removal, peer: HostConfig, notes: SavedSta
       const { peerName: name, executor, nickname } = removalState.read(context.notes);
       return !name || !isPeerName(name) || !executor || !isWeaveAddress(executor)
         ? null
-        : addMark(peer, {
+        : addTombstone(peer, {
             name,
             address: isPeerName(id) ? NO_HOST : id,
             nickname: nickname ?? '',
             run,
             executor,
           });
-    }, marksUnchanged),
+    }, tombstonesUnchangedCodes),
     postconditions: [marked(on, run)],
     undo: `Delete its line in ${peer.stateDir}/reclaimed on ${on}, but only if rmpeer did not run.`,
   });
@@ -141,7 +146,7 @@ export const rmpeerStep = ({ run, id, others }: Removal, notes: SavedState): Ste
           ? null
           : weaveRmpeer(executor, { name, run });
       },
-      unchanged: rmpeerNotRun,
+      unchanged: rmpeerNotRunCodes,
       // The weave script prints this with exit code 0.
       didNothing: (stdout) =>
         /(?<!\d)0+ IPs taken over from /m.test(stdout) && notedSize({ notes }) > 0

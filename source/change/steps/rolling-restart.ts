@@ -1,4 +1,4 @@
-import { password } from '../../cluster/rules/same.ts';
+import { passwordRule } from '../../cluster/rules/consistency-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { ownersReachable, restartNotes, shareBack } from '../checks/addresses.ts';
 import type { Check, CheckContext } from '../checks/check.ts';
@@ -42,7 +42,7 @@ export const rollingRestart = (
     preconditions: [
       ...clusterIsHealthy,
       ...sameSettings(all),
-      holds(password, all),
+      holds(passwordRule, all),
       ...turns.map(({ peer, others }) => encryptsAsOthers(peer.address, others)),
       together(
         'come-back',

@@ -1,13 +1,13 @@
 import { memoize } from '../../base/memoize.ts';
 import { Secret } from '../../base/text/secret.ts';
-import { ADMIN_UNITS, fileAt } from '../../cluster/layout.ts';
+import { ADMIN_UNIT_DIR, findFile } from '../../cluster/host-layout.ts';
 import { fileDiff } from '../../host/files/file-diff.ts';
-import { unitParts } from '../../host/files/redaction.ts';
+import { redactUnit } from '../../host/files/redaction.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { withUnitFile, withUnitPart, withUnitState } from '../../host/predicted-facts.ts';
+import { withSystemdFile, withUnitFile, withUnitState } from '../../host/predicted-facts.ts';
 import type { Command } from '../../remote/command.ts';
-import { editUnchanged, type FileMode, writeUnit, writeUnitPart } from '../../remote/edit-file.ts';
-import { guideUnit, unitDisable, unitName, unitPathsArePlain, unitText } from '../../remote/unit.ts';
+import { type FileMode, fileUnchangedCodes, writeSystemdFile, writeUnit } from '../../remote/edit-file.ts';
+import { guideUnit, hasPlainUnitPaths, unitDisable, unitName, unitText } from '../../remote/unit.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { nothingHidden } from '../checks/copied-files.ts';
 import { unitText as copiedText, copyBetween, sourceFile } from '../checks/copies.ts';
@@ -40,17 +40,17 @@ export const unitEdit = (
   changeIn: (context: CheckContext) => UnitChange | null,
 ) => {
   const id = host.address;
-  const adminUnit = `${ADMIN_UNITS}/${unitName(host.unit)}`;
+  const adminUnit = `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`;
   const edit = memoize((context: CheckContext) => {
     const [change, { facts, unit }] = [changeIn(context), hostIn(context, id)];
     if (change === null || facts === null) return null;
-    const part = change.path === null ? undefined : fileAt(facts, change.path);
+    const part = change.path === null ? undefined : findFile(facts, change.path);
     if (change.path !== null && (!part || part.state === 'unreadable')) return null;
     const old = part ?? facts.unitFile;
     const isNew = part
       ? part.state === 'missing'
       : unit?.load === 'not-found' || !old.path.endsWith(adminUnit);
-    const diff = fileDiff(unitParts(old.content?.reveal() ?? ''), unitParts(change.text));
+    const diff = fileDiff(redactUnit(old.content?.reveal() ?? ''), redactUnit(change.text));
     return { ...change, part, diff, base: isNew ? 'missing' : old.digest };
   });
   const command = (context: CheckContext): Command<'changes'> | null => {
@@ -58,14 +58,14 @@ export const unitEdit = (
     if (!made?.base) return null;
     const [text, mode] = [new Secret(made.text), modeFor(made.mode)];
     return made.part
-      ? writeUnitPart(made.part.name, made.base, run, text, mode)
+      ? writeSystemdFile(made.part.name, made.base, run, text, mode)
       : writeUnit(host, made.base, run, text, mode);
   };
   const predict: Step['predict'] = (facts, context) => {
     const made = edit(context);
     if (!made?.base) return null;
     return made.part
-      ? withUnitPart(facts, made.part.name, made.text)
+      ? withSystemdFile(facts, made.part.name, made.text)
       : withUnitFile(facts, adminUnit, made.text);
   };
   const undo = (context: CheckContext): string => {
@@ -75,7 +75,7 @@ export const unitEdit = (
     return `On ${id}, ${how}, then systemctl daemon-reload.`;
   };
   return {
-    action: sends(command, editUnchanged),
+    action: sends(command, fileUnchangedCodes),
     predict,
     undo,
     diff: (context: CheckContext) => edit(context)?.diff ?? null,
@@ -90,9 +90,9 @@ export const standardUnitStep = (run: string, host: HostConfig, given: Partial<S
     title: `Install ${unitName(host.unit)} on ${id}`,
     why: host.siteUnit === null ? 'The standard unit.' : `The unit of ${host.siteUnit.path}.`,
     on: id,
-    file: `${ADMIN_UNITS}/${unitName(host.unit)}`,
+    file: `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`,
     ...unitEdit(run, host, (context) =>
-      hostIn(context, id).unit?.load === 'not-found' && unitPathsArePlain(host)
+      hostIn(context, id).unit?.load === 'not-found' && hasPlainUnitPaths(host)
         ? { path: null, text: unitText(host) }
         : null,
     ),
@@ -125,7 +125,7 @@ const copyStep = (
     const text =
       copiedText(copy, path, part) ??
       (path && source && 'state' in source && source.state === 'missing'
-        ? (fileAt(copy.ours, path)?.content?.reveal() ?? '')
+        ? (findFile(copy.ours, path)?.content?.reveal() ?? '')
         : null);
     return text === null ? null : { path, text, mode: source?.mode };
   };
@@ -135,7 +135,7 @@ const copyStep = (
     title: `Install ${(path ?? unitName(host.unit)).replace(/.*\//, '')} on ${id}`,
     why: `It is that of ${from}, without what belongs to that host alone. Nothing restarts.`,
     on: id,
-    file: path ?? `${ADMIN_UNITS}/${unitName(host.unit)}`,
+    file: path ?? `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`,
     ...edit,
     knownAs: (context) => (isStandard(changeIn(context)?.text, host) ? STANDARD : null),
     copies: true,

@@ -1,7 +1,7 @@
 import type { HostConfig } from '../../host/inventory.ts';
-import { downloadAddress } from '../../host/release.ts';
+import { downloadUrl } from '../../host/release.ts';
 import {
-  leftAsItWas,
+  EXIT_HOST_UNCHANGED,
   loadImages,
   placeScript,
   pullImages,
@@ -51,7 +51,7 @@ const donorReads = (donors: readonly HostConfig[], age: Pick<HostRead, 'mayBeOld
 const placeStep = (peer: HostConfig, { goal, target, donors }: Supply): Step => {
   const command = (context: CheckContext) => {
     if (goal.source === 'download')
-      return placeScript(peer, target.digest, { address: downloadAddress(target.version) });
+      return placeScript(peer, target.digest, { address: downloadUrl(target.version) });
     if (goal.text) return placeScript(peer, target.digest, { input: goal.text });
     for (const donor of liveFirst(context, donors)) {
       const place = placeOf(factsOf(context, donor.address), target);
@@ -76,7 +76,7 @@ const placeStep = (peer: HostConfig, { goal, target, donors }: Supply): Step => 
         ),
       ),
     ],
-    action: sends(command, [leftAsItWas]),
+    action: sends(command, [EXIT_HOST_UNCHANGED]),
     postconditions: [scriptThere([peer.address], target)],
     undo: nothingToUndo('weave.new is not in use'),
   });
@@ -98,7 +98,7 @@ const pullStep = (peer: HostConfig, { target }: Supply): Step =>
       kind: 'command',
       command: (context) =>
         pullImages(peer, imagesFor(factsOf(context, peer.address), scriptOn(context, peer.address, target))),
-      skipsAt: leftAsItWas,
+      skipsAt: EXIT_HOST_UNCHANGED,
     },
     postconditions: [imagesThere([peer.address], target)],
     undo: unused,
@@ -134,7 +134,7 @@ const copyStep = (peer: HostConfig, { target, donors }: Supply, index: number): 
         }),
       ),
     ],
-    action: sends(command, [leftAsItWas]),
+    action: sends(command, [EXIT_HOST_UNCHANGED]),
     postconditions: [imagesThere([id], target)],
     undo: unused,
   });

@@ -1,18 +1,18 @@
 import { majorityOf } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
-import { plural } from '../../base/text/words.ts';
+import { plural } from '../../base/text/formatting.ts';
 import type { Millis } from '../../base/time.ts';
-import { endpointOf } from '../../host/address.ts';
+import { weaveEndpoint } from '../../host/address.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { launchOption } from '../../host/startup/startup.ts';
-import { type PeerReport, type Vote, voteOf } from '../../weave/peer-report.ts';
+import { type IpamStatus, ipamStatus, type PeerReport } from '../../weave/peer-report.ts';
 import type { ClusterView, PeerView } from '../cluster-view.ts';
-import { type LinkFault, reportedLinks } from '../links.ts';
-import { agreementOf, type Reported } from './owners.ts';
+import { type LinkFault, reportedLinks } from '../link-states.ts';
+import { groupByOwnership, type HostReport } from './owners.ts';
 
 /** The state of `weave prime` on one peer, by its last report. Prime holds the election that first divides the addresses. */
-export type Election = Vote & {
+export type Election = IpamStatus & {
   readonly peer: HostAddress;
   readonly report: PeerReport | null;
   /** Whether the latest poll gave a report. If not, `report` is an older one. */
@@ -42,11 +42,11 @@ type Allocated = {
 };
 
 /** Whether prime still waits for a quorum, as far as this peer shows. */
-export const waits = ({ phase, stopped }: Pick<Election, 'phase' | 'stopped'>): boolean =>
+export const isPrimeWaiting = ({ phase, stopped }: Pick<Election, 'phase' | 'stopped'>): boolean =>
   !stopped && (phase === 'awaiting-consensus' || phase === 'priming');
 
 /** Returns the peer on which prime waits; null if there is none. Of several, it takes the one that lacks the fewest peers. */
-export const electedPeer = ({ peers }: Pick<ClusterView, 'peers'>): HostAddress | null => {
+export const findPrimingPeer = ({ peers }: Pick<ClusterView, 'peers'>): HostAddress | null => {
   const lacks = ({ ipam }: PeerView) => (ipam.quorum ?? 0) - (ipam.known ?? 0);
   const [nearest] = peers
     .filter(({ ipam }) => ipam.phase === 'awaiting-consensus')
@@ -67,7 +67,7 @@ export const readElection = (view: ClusterView, peer: HostAddress): Election | n
   const split = view.quorum.ipam.phase === 'split';
   const allAgree = allocated.differ.length + allocated.without.length === 0;
   return {
-    ...voteOf(report),
+    ...ipamStatus(report),
     peer,
     report,
     answers,
@@ -83,16 +83,16 @@ export const readElection = (view: ClusterView, peer: HostAddress): Election | n
 };
 
 /** Whether prime may still wait on a peer: weave is not stopped there, and has reported no address data. */
-export const primeGoesOn = (view: ClusterView, peer: HostAddress): boolean => {
+export const mayStillBePriming = (view: ClusterView, peer: HostAddress): boolean => {
   const { agree, differ } = groupByAllocation(view);
   const isStopped = view.peers.some(({ id, state }) => id === peer && state === 'stopped');
   return !isStopped && !agree.includes(peer) && !differ.includes(peer);
 };
 
 const groupByAllocation = memoize((view: ClusterView): Allocated => {
-  const { sides, without } = agreementOf(view.reports.filter(({ report }) => report.ipam));
+  const { sides, without } = groupByOwnership(view.reports.filter(({ report }) => report.ipam));
   const [agree = [], ...differ] = sides;
-  const ids = (peers: readonly Reported[]) => peers.map(({ id }) => id);
+  const ids = (peers: readonly HostReport[]) => peers.map(({ id }) => id);
   return { agree: ids(agree), differ: ids(differ.flat()), without: ids(without) };
 });
 
@@ -103,13 +103,14 @@ const groupByAllocation = memoize((view: ClusterView): Allocated => {
 export type PrimeWaits = ReadonlyMap<HostAddress, Millis | null>;
 
 /** Updates the times at which prime began to wait, by comparing a new view with the previous one. */
-export const followPrimeWaits = (
+export const trackPrimeWaits = (
   before: PrimeWaits,
   previous: ClusterView,
   view: ClusterView,
   now: Millis,
 ): PrimeWaits => {
-  const isWaiting = ({ ipam: { phase }, state }: PeerView) => waits({ phase, stopped: state === 'stopped' });
+  const isWaiting = ({ ipam: { phase }, state }: PeerView) =>
+    isPrimeWaiting({ phase, stopped: state === 'stopped' });
   return new Map(
     view.peers.flatMap((peer) => {
       const { id } = peer;
@@ -122,14 +123,15 @@ export const followPrimeWaits = (
 };
 
 /** Returns the peer that the prime screen shows: the chosen one, else the one that waits or waited, else the first. */
-export const electionSubject = (
+export const primeScreenPeer = (
   view: ClusterView,
   waiting: PrimeWaits,
   chosen: HostAddress | null,
-): HostAddress | null => chosen ?? electedPeer(view) ?? [...waiting.keys()][0] ?? view.peers[0]?.id ?? null;
+): HostAddress | null =>
+  chosen ?? findPrimingPeer(view) ?? [...waiting.keys()][0] ?? view.peers[0]?.id ?? null;
 
 /** Returns N of `--ipalloc-init consensus=N`; null if it isn't set. Weave then assumes N peers, whatever PEERS lists. */
-export const consensusOf = (facts: HostFacts | null | undefined): number | null => {
+export const configuredConsensus = (facts: HostFacts | null | undefined): number | null => {
   const mode = launchOption(facts, 'ipalloc-init');
   const count = mode === null ? facts?.start.unitVariables.consensus : /^consensus=(\d+)$/.exec(mode)?.[1];
   return Number(count) || null;
@@ -149,7 +151,7 @@ type WrongQuorum = {
  * Returns why prime on a peer needs the wrong number of peers; null if the number is right for `count` peers. When prime
  * begins, weave takes it from the list that it was started with: (entries without itself + 1) / 2 + 1.
  */
-export const wrongQuorum = (
+export const findWrongQuorum = (
   { ipam, targets, connections }: PeerReport,
   own: HostAddress,
   name: string,
@@ -157,7 +159,8 @@ export const wrongQuorum = (
   consensus: number | null,
 ): WrongQuorum | null => {
   const listsItself =
-    targets.map(endpointOf).includes(endpointOf(own)) || connections.some(({ fault }) => fault === 'ourself');
+    targets.map(weaveEndpoint).includes(weaveEndpoint(own)) ||
+    connections.some(({ fault }) => fault === 'ourself');
   const listed = targets.length + (listsItself ? 0 : 1);
   const right = majorityOf(count);
   const quorum = ipam?.paxos?.elector ? ipam.paxos.quorum : majorityOf(consensus ?? listed);

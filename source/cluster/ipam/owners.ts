@@ -4,29 +4,29 @@ import { hostPart } from '../../host/address.ts';
 import type { HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import {
-  entriesOf,
+  countOwnedAddresses,
   hasRing,
-  ownedBy,
   type PeerName,
   type PeerRef,
   type PeerReport,
-  sees,
+  ringEntries,
+  seesPeer,
 } from '../../weave/peer-report.ts';
 
 /** A report with the address of the host that gave it. */
-export type Reported = { readonly id: HostAddress; readonly report: PeerReport };
+export type HostReport = { readonly id: HostAddress; readonly report: PeerReport };
 
 /** Returns the reports of the hosts whose latest poll gave one. */
-export const answering = (hosts: readonly HostState[]): readonly Reported[] =>
+export const currentReports = (hosts: readonly HostState[]): readonly HostReport[] =>
   hosts.flatMap(({ peer, poll }) =>
     poll?.kind === 'report' ? { id: peer.address, report: poll.report } : [],
   );
 
 /** Returns the reports that show the named peer alive: by gossip, by a link, or as a reachable owner of addresses. */
-export const whoSees = (reports: readonly Reported[], name: PeerName): readonly Reported[] =>
+export const reportsSeeingPeer = (reports: readonly HostReport[], name: PeerName): readonly HostReport[] =>
   reports.filter(
     ({ report }) =>
-      sees(report, name) ||
+      seesPeer(report, name) ||
       report.connections.some(
         ({ state, peer }) => peer?.name === name && (state === 'established' || state === 'pending'),
       ) ||
@@ -34,7 +34,7 @@ export const whoSees = (reports: readonly Reported[], name: PeerName): readonly 
   );
 
 /** An owner of addresses that some peers can't reach. */
-export type LostOwner = PeerRef & {
+export type UnreachableOwner = PeerRef & {
   /** The number of addresses that it owns. */
   readonly size: number;
   /** The peers that can't reach it. */
@@ -43,14 +43,14 @@ export type LostOwner = PeerRef & {
 
 const unreachableEntriesByOwner = memoize((report: PeerReport) =>
   Map.groupBy(
-    entriesOf(report).filter(({ known }) => !known),
+    ringEntries(report).filter(({ known }) => !known),
     ({ owner }) => owner,
   ),
 );
 
 /** Returns the owners of addresses that at least one of the reporting peers can't reach. */
-export const lostOwners = (reports: readonly Reported[]): readonly LostOwner[] => {
-  const lost = new Map<PeerName, LostOwner>();
+export const findUnreachableOwners = (reports: readonly HostReport[]): readonly UnreachableOwner[] => {
+  const lost = new Map<PeerName, UnreachableOwner>();
   for (const { id, report } of reports) {
     for (const [name, entries] of unreachableEntriesByOwner(report)) {
       const { size = 0, by = [], nickname = '' } = lost.get(name) ?? {};
@@ -68,7 +68,7 @@ export const lostOwners = (reports: readonly Reported[]): readonly LostOwner[] =
 
 /** Returns the owner of each range as a text for comparison. Versions are left out: they change with each container. */
 const ownersText = memoize((report: PeerReport): string =>
-  entriesOf(report)
+  ringEntries(report)
     .map(({ token, owner }) => `${token} ${owner}`)
     .sort()
     .join('\n'),
@@ -78,14 +78,14 @@ const ownersText = memoize((report: PeerReport): string =>
  * Groups the reports by who they say owns the addresses, or only the range at `token`. `sides` are the groups that agree,
  * largest first. `without` are the reports that have no ring.
  */
-export const agreementOf = (
-  reports: readonly Reported[],
+export const groupByOwnership = (
+  reports: readonly HostReport[],
   token?: string,
-): { readonly sides: readonly (readonly Reported[])[]; readonly without: readonly Reported[] } => {
-  const said = ({ report }: Reported) =>
+): { readonly sides: readonly (readonly HostReport[])[]; readonly without: readonly HostReport[] } => {
+  const said = ({ report }: HostReport) =>
     token === undefined
       ? ownersText(report)
-      : entriesOf(report).find((entry) => entry.token === token)?.owner;
+      : ringEntries(report).find((entry) => entry.token === token)?.owner;
   const ringed = reports.filter(({ report }) => hasRing(report));
   const without = reports.filter(({ report }) => !hasRing(report));
   return { sides: groupsBy(ringed, said).sort(largestFirst), without };
@@ -101,7 +101,7 @@ type UnknownPeer = PeerRef & {
 
 const mentionedNames = memoize((report: PeerReport): string => {
   const linked = report.connections.flatMap(({ peer }) => peer?.name ?? []);
-  return [...new Set([...linked, ...entriesOf(report).map(({ owner }) => owner)])].sort().join('\n');
+  return [...new Set([...linked, ...ringEntries(report).map(({ owner }) => owner)])].sort().join('\n');
 });
 
 /** Finds all peers with a connection or with addresses in these reports, except those with a known name. */
@@ -125,8 +125,8 @@ export function findUnknownPeers(
     for (const { peer, fault, address } of report.connections)
       if (peer && fault === null && !known.has(peer.name) && !found.get(peer.name)?.address)
         add(peer, { address: hostPart(address) });
-    for (const { owner: name, nickname, known: isReached } of entriesOf(report)) {
-      const size = isReached && !known.has(name) ? ownedBy(report, name) : 0;
+    for (const { owner: name, nickname, known: isReached } of ringEntries(report)) {
+      const size = isReached && !known.has(name) ? countOwnedAddresses(report, name) : 0;
       const share = size / (report.ipam?.rangeSize || size);
       if (size > 0) add({ name, nickname }, { share: Math.max(share, found.get(name)?.share ?? 0) });
     }

@@ -1,10 +1,10 @@
 import { majorityOf } from '../../base/majority.ts';
 import { currentReport } from '../../host/host-state.ts';
-import { linkedIn } from '../../weave/peer-report.ts';
+import { linkedPeerNames } from '../../weave/peer-report.ts';
 import type { ClusterView, IpamConsensus, MeshMajority, PeerView } from '../cluster-view.ts';
-import { electedPeer } from './election.ts';
+import { findPrimingPeer } from './election.ts';
 import type { AddressSpace } from './ring.ts';
-import { isProven } from './ring-conflicts.ts';
+import { isProvenConflict } from './ring-conflicts.ts';
 
 /** Returns the cluster-wide state of the election. If several peers wait for a quorum, the one that lacks the fewest counts. */
 export function ipamConsensus(
@@ -16,7 +16,7 @@ export function ipamConsensus(
   if (peers.every(({ ipam }) => ipam.phase === 'unknown' || ipam.phase === 'absent')) return only('unknown');
   if (isSplit) return only('split');
   if (space.rings.length > 0) return only('ready');
-  const elected = electedPeer({ peers });
+  const elected = findPrimingPeer({ peers });
   const { phase, quorum = null, known = null } = peers.find(({ id }) => id === elected)?.ipam ?? {};
   return phase === 'awaiting-consensus' || phase === 'priming' ? { phase, quorum, known } : only('idle');
 }
@@ -27,11 +27,11 @@ export const ADDRESS_CONFLICT = 'ADDRESS CONFLICT';
 /** Whether it is proven that two peers hand out the same addresses. */
 export const hasAddressConflict = ({ conflicts, faults, returned }: ClusterView): boolean =>
   faults.some(({ fault }) => fault === 'ring-conflict') ||
-  conflicts.some(isProven) ||
+  conflicts.some(isProvenConflict) ||
   returned.some(({ isStale }) => isStale);
 
 /** Returns a headline if two containers can or may get the same address; null if there is no sign of that. */
-export const addressConflict = (view: ClusterView): string | null => {
+export const describeAddressConflict = (view: ClusterView): string | null => {
   if (hasAddressConflict(view)) return ADDRESS_CONFLICT;
   return view.conflicts.length > 0 ? 'possible address conflict' : null;
 };
@@ -40,8 +40,9 @@ export const addressConflict = (view: ClusterView): string | null => {
 const strangersSeenBy = (group: readonly string[], peers: readonly PeerView[]): number => {
   const members = new Set(peers.map(({ name }) => name));
   const reports = peers.flatMap(({ id, host }) => (group.includes(id) && currentReport(host)) || []);
-  return new Set(reports.flatMap((report) => [...linkedIn(report)]).filter((name) => !members.has(name)))
-    .size;
+  return new Set(
+    reports.flatMap((report) => [...linkedPeerNames(report)]).filter((name) => !members.has(name)),
+  ).size;
 };
 
 /**
@@ -68,6 +69,6 @@ export function meshMajority(
     connected + open.filter(({ seenBy }) => seenBy.length > 0).length,
     open.length + notInConfig - Math.max(0, ...strangers),
   );
-  const standing = connected >= majority ? 'held' : most < majority ? 'lost' : 'unknown';
-  return { configured, connected, majority, cliques, answering, standing };
+  const majorityState = connected >= majority ? 'held' : most < majority ? 'lost' : 'unknown';
+  return { configured, connected, majority, cliques, answering, majorityState };
 }

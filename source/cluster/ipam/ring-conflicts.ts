@@ -1,10 +1,10 @@
 import type { Millis } from '../../base/time.ts';
 import type { HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { gossipTime } from '../../weave/gossip.ts';
+import { maxGossipTime } from '../../weave/gossip.ts';
 import type { PeerName, PeerReport, RingEntry } from '../../weave/peer-report.ts';
 import type { PeerDirectory } from '../members/peer-directory.ts';
-import { byToken, type Groups, type RingVersion, TAKEOVER } from './ring.ts';
+import { entriesByToken, type PeerGroups, type RingVersion, TAKEOVER_VERSION_STEP } from './ring.ts';
 
 /** A range of addresses on whose owner the peers disagree. */
 export type RingConflict = {
@@ -26,15 +26,15 @@ export type RingConflict = {
 };
 
 /** Whether a conflict proves that two peers hand out the same addresses. Old data alone does no harm yet. */
-export const isProven = ({ kind, certain }: RingConflict): boolean => certain && kind !== 'stuck';
+export const isProvenConflict = ({ kind, certain }: RingConflict): boolean => certain && kind !== 'stuck';
 
 /** When each difference between ring versions was first seen. */
-export type Differences = ReadonlyMap<string, Millis>;
+export type RingDifferenceTimes = ReadonlyMap<string, Millis>;
 
 type Comparison = {
   readonly hosts: readonly HostState[];
   readonly directory: PeerDirectory;
-  readonly groups: Groups;
+  readonly groups: PeerGroups;
   readonly now: Millis;
   /** How long gossip may take. */
   readonly lag: Millis;
@@ -47,11 +47,11 @@ type Comparison = {
  * Finds differences between the rings of a cluster that are more than the lag of gossip. Only the owner of a range may change
  * it, so its own report is the proof.
  */
-export function ringConflicts(
+export function findRingConflicts(
   clusters: readonly (readonly RingVersion[])[],
   given: Omit<Comparison, 'since' | 'lag' | 'isFirstView'>,
-  before: Differences | undefined,
-): { readonly conflicts: readonly RingConflict[]; readonly differences: Differences } {
+  before: RingDifferenceTimes | undefined,
+): { readonly conflicts: readonly RingConflict[]; readonly differences: RingDifferenceTimes } {
   const differences = new Map<string, Millis>();
   const since = (difference: string): Millis => {
     const start = before?.get(difference) ?? given.now;
@@ -60,7 +60,7 @@ export function ringConflicts(
   };
   // Peers gossip whether the config here has them or not.
   const seen = given.hosts.map(({ lastReport }) => lastReport?.report.peers.length ?? 0);
-  const lag = gossipTime(Math.max(given.hosts.length, ...seen));
+  const lag = maxGossipTime(Math.max(given.hosts.length, ...seen));
   const all = { ...given, lag, since, isFirstView: before === undefined };
   const conflicts = clusters
     .filter(({ length }) => length > 1)
@@ -101,14 +101,14 @@ function findClaimedRanges(
     pollStart: Millis,
   ): RingConflict[] => {
     for (const other of rings) {
-      const theirs = byToken(other).get(token);
+      const theirs = entriesByToken(other).get(token);
       if (theirs === undefined || theirs.owner === owner || theirs.version <= version) continue;
       const start = since(`claimed ${token} ${owner}`);
       const certain = pollStart > start;
       const taker = directory.byRef({ name: theirs.owner, nickname: '' });
       // While a range changes hands, both owners report it as theirs for a few ms only.
       const bothOwn = taker !== null && other.observers.includes(taker);
-      const isLikely = theirs.version - version >= TAKEOVER - 1 || bothOwn;
+      const isLikely = theirs.version - version >= TAKEOVER_VERSION_STEP - 1 || bothOwn;
       if (!certain && !(isFirstView && isLikely)) continue;
       const peers = taker === null ? [id] : [id, taker];
       return [
@@ -140,7 +140,7 @@ function findStuckRanges(
       if (entry.version > (newest.get(entry.token)?.version ?? -1)) newest.set(entry.token, entry);
     return held.flatMap((ring) =>
       [...newest.values()].flatMap(({ token, owner, version }): RingConflict[] => {
-        const entry = byToken(ring).get(token);
+        const entry = entriesByToken(ring).get(token);
         if (entry?.owner === owner && entry.version === version) return [];
         if (now - since(`stuck ${token} ${entry?.owner} ${entry?.version}`) < lag) return [];
         const peers = ring.observers.filter((id) => group.includes(id));
@@ -159,7 +159,11 @@ export const hasStaleRing = (own: PeerReport, other: PeerReport): boolean => {
   const byToken = new Map(theirs.map((entry) => [entry.token, entry]));
   const wasTaken = ours.some(({ token, owner, version }) => {
     const entry = byToken.get(token);
-    return owner === own.name && entry?.owner !== owner && (entry?.version ?? 0) - version >= TAKEOVER - 1;
+    return (
+      owner === own.name &&
+      entry?.owner !== owner &&
+      (entry?.version ?? 0) - version >= TAKEOVER_VERSION_STEP - 1
+    );
   });
   return wasTaken || ours.every(({ owner }) => !owners.has(owner));
 };

@@ -2,11 +2,11 @@ import { groupsBy, mostCommon } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { PeerName, PeerRef, PeerReport, RingEntry } from '../../weave/peer-report.ts';
-import type { LinkFault } from '../links.ts';
-import type { Reported } from './owners.ts';
+import type { LinkFault } from '../link-states.ts';
+import type { HostReport } from './owners.ts';
 
 /** An owner of addresses, with how many it owns. */
-export type Share = PeerRef & {
+export type OwnerShare = PeerRef & {
   readonly size: number;
   /** Its share of the address range, from 0 to 1. */
   readonly share: number;
@@ -18,7 +18,7 @@ export type Share = PeerRef & {
 export type RingVersion = {
   /** The peers that report this version. */
   readonly observers: readonly HostAddress[];
-  readonly shares: readonly Share[];
+  readonly shares: readonly OwnerShare[];
   readonly entries: readonly RingEntry[];
 };
 
@@ -38,7 +38,7 @@ const ringText = memoize(({ ipam }: PeerReport): string =>
 );
 
 /** Collects the versions of the ring that the peers report. */
-export function readAddressSpace(all: readonly Reported[]): AddressSpace {
+export function readAddressSpace(all: readonly HostReport[]): AddressSpace {
   const reports = all.flatMap(({ id, report }) =>
     report.ipam ? { id, ipam: report.ipam, text: ringText(report) } : [],
   );
@@ -60,9 +60,12 @@ export function readAddressSpace(all: readonly Reported[]): AddressSpace {
   };
 }
 
-function computeShares(entries: readonly RingEntry[], reachable: ReadonlySet<PeerName>): readonly Share[] {
+function computeShares(
+  entries: readonly RingEntry[],
+  reachable: ReadonlySet<PeerName>,
+): readonly OwnerShare[] {
   const total = entries.reduce((sum, { size }) => sum + size, 0);
-  const shares = new Map<PeerName, Share>();
+  const shares = new Map<PeerName, OwnerShare>();
   for (const { owner: name, nickname, size: more } of entries) {
     const size = (shares.get(name)?.size ?? 0) + more;
     shares.set(name, { name, nickname, size, share: total && size / total, known: reachable.has(name) });
@@ -71,14 +74,14 @@ function computeShares(entries: readonly RingEntry[], reachable: ReadonlySet<Pee
 }
 
 /** Groups of peers that see each other. */
-export type Groups = readonly (readonly HostAddress[])[];
+export type PeerGroups = readonly (readonly HostAddress[])[];
 
 /** What `weave rmpeer` and `reset` add to the version of a ring entry. An allocation adds only 1. */
-export const TAKEOVER = 100;
+export const TAKEOVER_VERSION_STEP = 100;
 
 const ownersOf = memoize(({ shares }: RingVersion) => new Set(shares.map(({ name }) => name)));
 /** Returns the entries of a ring by the first address of their range. */
-export const byToken = memoize(
+export const entriesByToken = memoize(
   ({ entries }: RingVersion) => new Map(entries.map((entry) => [entry.token, entry])),
 );
 
@@ -89,7 +92,7 @@ export const byToken = memoize(
 const wereSeededApart = (
   a: RingVersion,
   b: RingVersion,
-  groups: Groups,
+  groups: PeerGroups,
   faults: readonly LinkFault[],
 ): boolean => {
   if (b.shares.some(({ name }) => ownersOf(a).has(name))) return false;
@@ -102,9 +105,11 @@ const wereSeededApart = (
       ({ fault, from, to }) =>
         fault === 'seeded-apart' && sides.every((side) => side.some((id) => id === from || id === to)),
     ) ||
-    [...a.entries, ...b.entries].every(({ version }) => version < TAKEOVER) ||
+    [...a.entries, ...b.entries].every(({ version }) => version < TAKEOVER_VERSION_STEP) ||
     a.entries.some(
-      ({ token, version }) => Math.max(version, byToken(b).get(token)?.version ?? TAKEOVER) < TAKEOVER,
+      ({ token, version }) =>
+        Math.max(version, entriesByToken(b).get(token)?.version ?? TAKEOVER_VERSION_STEP) <
+        TAKEOVER_VERSION_STEP,
     )
   );
 };
@@ -112,7 +117,7 @@ const wereSeededApart = (
 /** Splits the rings into clusters that can never merge. Normally there is one. */
 export function separateClusters(
   rings: readonly RingVersion[],
-  groups: Groups,
+  groups: PeerGroups,
   faults: readonly LinkFault[],
 ): readonly RingVersion[][] {
   const clusters: RingVersion[][] = [];

@@ -2,7 +2,7 @@ import { currentReport } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isLinked } from '../../weave/peer-report.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { fullName } from '../describe/describe.ts';
+import { nameWithAddress } from '../describe/peer-status.ts';
 
 /** Returns the host that a running change adds, until it counts as a peer. `links` is how many peers report a link to it. */
 export const joiningHost = ({
@@ -22,6 +22,7 @@ export const joiningHost = ({
 export const describeJoining = (view: ClusterView): string | null => {
   const host = joiningHost(view);
   return (
-    host && `joining: ${fullName(view, host.id)}, linked with ${host.links} of ${view.peers.length} peers`
+    host &&
+    `joining: ${nameWithAddress(view, host.id)}, linked with ${host.links} of ${view.peers.length} peers`
   );
 };

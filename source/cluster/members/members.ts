@@ -1,18 +1,18 @@
 import { groupsBy, largestFirst, majorityOf } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
-import { bareEntry, hostPart, isIp, shortName } from '../../host/address.ts';
-import { currentReport, type HostState, hostNow } from '../../host/host-state.ts';
+import { hostPart, isIp, shortName, withoutDefaultPort } from '../../host/address.ts';
+import { currentHost, currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
 import { runsWeave } from '../../host/peer-state.ts';
-import { byNumbers } from '../../host/release.ts';
-import { peersOf } from '../../host/startup/startup.ts';
+import { compareNumerically } from '../../host/release.ts';
+import { launchPeers } from '../../host/startup/startup.ts';
 import { allHosts, type ClusterView, type RunningChange } from '../cluster-view.ts';
-import { type HostByEntry, hostsByEntry, oncePerList } from './hosts-by-entry.ts';
-import type { Removed } from './removed.ts';
+import { createEntryResolver, type EntryResolver, memoizeByList } from './entry-resolver.ts';
+import type { RemovedPeer } from './removed-peers.ts';
 
 /** Whether weave ever ran on this host. */
 const everRan = (host: HostState): boolean => {
-  const { container } = hostNow(host);
+  const { container } = currentHost(host);
   return (
     host.lastReport !== null ||
     (container !== null && container.status !== 'absent') ||
@@ -27,7 +27,7 @@ export const isFresh = (hosts: readonly HostState[]): boolean =>
 
 /** Returns PEERS of a host if `inFiles` is set and PEERS is known, or else the targets of its running weave. */
 const peerListOf = (host: HostState, inFiles: boolean): readonly string[] | null =>
-  (inFiles ? peersOf(host.lastReading?.facts) : null) ?? currentReport(host)?.targets ?? null;
+  (inFiles ? launchPeers(host.lastReading?.facts) : null) ?? currentReport(host)?.targets ?? null;
 
 /**
  * Returns the hosts that were never read, but are linked with a member. They count as members while only a minority has
@@ -35,7 +35,7 @@ const peerListOf = (host: HostState, inFiles: boolean): readonly string[] | null
  */
 const linkedHosts = (
   hosts: readonly HostState[],
-  hostOf: HostByEntry,
+  hostOf: EntryResolver,
   members: ReadonlySet<HostAddress>,
 ): readonly HostAddress[] => {
   const unread = new Set(hosts.flatMap(({ peer, lastReading }) => (lastReading ? [] : peer.address)));
@@ -47,8 +47,10 @@ const linkedHosts = (
 };
 
 /** Whether most running hosts have the same list, with or without themselves. If not, weave finds its peers by discovery. */
-const isUniform = (hosts: readonly HostState[], hostOf: HostByEntry): boolean => {
-  const named = oncePerList((list) => new Set(list.map((entry) => hostOf(entry) ?? bareEntry(entry))));
+const isUniform = (hosts: readonly HostState[], hostOf: EntryResolver): boolean => {
+  const named = memoizeByList(
+    (list) => new Set(list.map((entry) => hostOf(entry) ?? withoutDefaultPort(entry))),
+  );
   const textOf = memoize((ids: ReadonlySet<string>) => [...ids].sort().join(' '));
   const circles = hosts.filter(runsWeave).flatMap((host) => {
     const list = peerListOf(host, true);
@@ -80,11 +82,11 @@ export const withMeshPeers = (
 /** Returns the members according to the lists of the hosts; null if no host has a list, or if an entry is ambiguous. */
 const listedHosts = (
   hosts: readonly HostState[],
-  hostOf: HostByEntry,
-  removed: readonly Removed[],
+  hostOf: EntryResolver,
+  removed: readonly RemovedPeer[],
 ): ReadonlySet<HostAddress> | null => {
   if (isFresh(hosts)) return new Set(hosts.map(({ peer }) => peer.address));
-  const inFiles = hosts.some(({ lastReading }) => peersOf(lastReading?.facts)?.length);
+  const inFiles = hosts.some(({ lastReading }) => launchPeers(lastReading?.facts)?.length);
   const lists = hosts.flatMap((host) => {
     const id = host.peer.address;
     const list = removed.some(({ address }) => address === id) ? null : peerListOf(host, inFiles);
@@ -95,7 +97,7 @@ const listedHosts = (
   const counted = (running.length >= majorityOf(lists.length) ? running : lists).map(({ id, list, runs }) =>
     runs ? list : list.filter((entry) => hostOf(entry) !== id),
   );
-  const entries = new Set([...new Set(counted.map(oncePerList((list) => list)))].flat());
+  const entries = new Set([...new Set(counted.map(memoizeByList((list) => list)))].flat());
   const known = new Map([...entries].map((entry) => [entry, hostOf(entry)]));
   // An unknown name may be any host. So may an unknown address, if no entry is an address of the config.
   const byAddress = [...known].some(([entry, id]) => entry === id);
@@ -115,8 +117,8 @@ const listedHosts = (
  */
 export const findMembers = (
   hosts: readonly HostState[],
-  hostOf: HostByEntry,
-  removed: readonly Removed[],
+  hostOf: EntryResolver,
+  removed: readonly RemovedPeer[],
   {
     before,
     change,
@@ -140,7 +142,7 @@ export const findMembers = (
 export type MemberSelection = 'new' | 'linked';
 
 /** Returns the hosts that a change works with: the members, unless `selection` names others. */
-export const hostsFor = (
+export const hostsForChange = (
   selection: MemberSelection | undefined,
   { hosts }: Pick<Inventory, 'hosts'>,
   view: ClusterView,
@@ -161,10 +163,10 @@ export const hostsFor = (
 /** Returns the peers that vote for the lock: the members, and all others that their files list. */
 export const lockMembers = ({ peers, outside }: ClusterView): readonly HostAddress[] => {
   const hosts = peers.map(({ host }) => host);
-  const hostOf = hostsByEntry([...hosts, ...outside]);
+  const hostOf = createEntryResolver([...hosts, ...outside]);
   const listed = hosts
-    .flatMap(({ lastReading }) => peersOf(lastReading?.facts) ?? [])
-    .map((entry) => hostOf(entry) ?? bareEntry(entry));
+    .flatMap(({ lastReading }) => launchPeers(lastReading?.facts) ?? [])
+    .map((entry) => hostOf(entry) ?? withoutDefaultPort(entry));
   return [...new Set([...peers.map(({ id }) => id), ...listed])];
 };
 
@@ -197,11 +199,11 @@ const unlistedLinks = (
 export const listedMembers = (host: HostState): ListedMembers | null => {
   const id = host.peer.address;
   const { lastReport, lastReading } = host;
-  const own = peersOf(lastReading?.facts);
+  const own = launchPeers(lastReading?.facts);
   const list = (own?.length ? own : (lastReport?.report.targets ?? [])).map((entry) =>
     entry.replace(/:\d+$/, ''),
   );
-  const hostOf = hostsByEntry([host]);
+  const hostOf = createEntryResolver([host]);
   const itself = list.find((entry) => hostOf(entry) === id) ?? null;
   // A peer may connect from another address than the listed one, so links count only if the list is too short.
   const isShort = (lastReport?.report.peers.length ?? 0) > new Set(list).size + (itself === null ? 1 : 0);
@@ -210,6 +212,6 @@ export const listedMembers = (host: HostState): ListedMembers | null => {
   const resolved = lastReading?.facts.file.resolved ?? {};
   // A running weave meets itself if it is in its own list. Otherwise the list is without its own address, which weave allows.
   return itself === null && lastReport !== null
-    ? { members: [...members, id].sort(byNumbers), itself: id, resolved }
-    : { members: members.sort(byNumbers), itself, resolved };
+    ? { members: [...members, id].sort(compareNumerically), itself: id, resolved }
+    : { members: members.sort(compareNumerically), itself, resolved };
 };

@@ -1,12 +1,12 @@
 import type { HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { givenName } from '../../host/startup/startup-settings.ts';
+import { configuredPeerName } from '../../host/startup/startup-settings.ts';
 import type { PeerRef } from '../../weave/peer-report.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { type LostOwner, lostOwners, whoSees } from '../ipam/owners.ts';
+import { findUnreachableOwners, reportsSeeingPeer, type UnreachableOwner } from '../ipam/owners.ts';
 
 /** A peer name that owns addresses, and that no known host has any more. */
-export type OldName = LostOwner & {
+export type OldName = UnreachableOwner & {
   /** The peer that has its nickname now, as after a new installation; null unless there is exactly one. */
   readonly successor: HostAddress | null;
   /** False if the name may also belong to a member whose name is not known here. */
@@ -17,18 +17,26 @@ export type OldName = LostOwner & {
 const mayHaveName = ({ lastReport, lastReading }: HostState, { name, nickname }: PeerRef): boolean => {
   const facts = lastReading?.facts;
   if (lastReport) return lastReport.report.name === name;
-  return givenName(facts) === name || (facts?.hostname === nickname && facts.leftovers.volume !== false);
+  return (
+    configuredPeerName(facts) === name || (facts?.hostname === nickname && facts.leftovers.volume !== false)
+  );
 };
 
 /** Finds the peer names that still own addresses, but that no peer sees and no known host has any more. */
-export const oldNames = ({ peers, outside, elsewhere, quorum, reports }: ClusterView): readonly OldName[] => {
+export const findOldNames = ({
+  peers,
+  outside,
+  elsewhere,
+  quorum,
+  reports,
+}: ClusterView): readonly OldName[] => {
   const members = peers.map(({ host }) => host);
   const hosts = [...members, ...outside.filter(({ peer }) => !elsewhere.has(peer.address))];
   const allAreNamed = peers.length === quorum.mesh.configured && peers.every(({ name }) => name !== null);
-  return lostOwners(reports)
+  return findUnreachableOwners(reports)
     .filter(
       (owner) =>
-        whoSees(reports, owner.name).length === 0 &&
+        reportsSeeingPeer(reports, owner.name).length === 0 &&
         !peers.some(({ name }) => name === owner.name) &&
         !hosts.some((host) => mayHaveName(host, owner)),
     )

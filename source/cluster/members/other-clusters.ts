@@ -1,25 +1,27 @@
 import { type Group, groupsBy } from '../../base/majority.ts';
-import { bareEntry } from '../../host/address.ts';
+import { withoutDefaultPort } from '../../host/address.ts';
 import type { HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { peersOf } from '../../host/startup/startup.ts';
+import { launchPeers } from '../../host/startup/startup.ts';
 import { hasRing } from '../../weave/peer-report.ts';
-import { type HostByEntry, oncePerList } from './hosts-by-entry.ts';
+import { type EntryResolver, memoizeByList } from './entry-resolver.ts';
 
 /** The hosts of the config that belong to another cluster, each with its peers there. */
-export type Elsewhere = ReadonlyMap<HostAddress, readonly string[]>;
+export type ForeignHosts = ReadonlyMap<HostAddress, readonly string[]>;
 
 /** A host and all that its PEERS names. */
 type Circle = readonly string[];
 
 /** Returns a function that gives the circle of a host. Hosts with equal circles get the very same array. */
-const createCircleReader = (hostOf: HostByEntry) => {
-  const shared = oncePerList((list) => list.toSorted());
+const createCircleReader = (hostOf: EntryResolver) => {
+  const shared = memoizeByList((list) => list.toSorted());
   const circle = (ids: readonly string[]) =>
     shared([...new Set(ids)].filter((one) => one !== 'localhost' && one !== '127.0.0.1'));
-  const namedBy = oncePerList((list) => circle(list.map((entry) => hostOf(entry) ?? bareEntry(entry))));
+  const namedBy = memoizeByList((list) =>
+    circle(list.map((entry) => hostOf(entry) ?? withoutDefaultPort(entry))),
+  );
   return ({ peer, lastReading, lastReport }: HostState): Circle => {
-    const listed = peersOf(lastReading?.facts);
+    const listed = launchPeers(lastReading?.facts);
     const named = namedBy(listed?.length ? listed : (lastReport?.report.targets ?? []));
     return named.includes(peer.address) ? named : circle([peer.address, ...named]);
   };
@@ -33,7 +35,7 @@ const mainCircle = (circles: readonly Circle[], ids: ReadonlySet<HostAddress>): 
 };
 
 /** Finds the hosts that are in another cluster: their PEERS names no peer of this one, and their weave knows none either. */
-export const inOtherClusters = (hosts: readonly HostState[], hostOf: HostByEntry): Elsewhere => {
+export const findForeignHosts = (hosts: readonly HostState[], hostOf: EntryResolver): ForeignHosts => {
   const circleOf = createCircleReader(hostOf);
   const listing = hosts
     .map((host) => ({ host, circle: circleOf(host) }))

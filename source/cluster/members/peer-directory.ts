@@ -1,11 +1,11 @@
 import { memoize } from '../../base/memoize.ts';
-import { DEFAULT_PORT, endpointOf } from '../../host/address.ts';
-import { currentReport, type HostState, hostNow } from '../../host/host-state.ts';
+import { DEFAULT_PORT, weaveEndpoint } from '../../host/address.ts';
+import { currentHost, currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { launchOption } from '../../host/startup/startup.ts';
 import type { PeerName, PeerRef, PeerReport } from '../../weave/peer-report.ts';
-import { answering, lostOwners } from '../ipam/owners.ts';
-import { hostsByEntry, metItselfAt } from './hosts-by-entry.ts';
+import { currentReports, findUnreachableOwners } from '../ipam/owners.ts';
+import { createEntryResolver, selfConnectionAddresses } from './entry-resolver.ts';
 
 /** The mapping between members and their weave peer names. A wrong match is worse than none, so any doubt gives null. */
 export type PeerDirectory = {
@@ -90,7 +90,7 @@ function likelyOwner(
   const [nameless, ...others] = hosts.filter(({ peer }) => !refs.has(peer.address));
   if (nameless === undefined || others.length > 0 || nameless.lastReading || nameless.lastReport) return null;
   const names = new Set([...refs.values()].map(({ name }) => name));
-  const [ref, ...more] = lostOwners(answering(hosts))
+  const [ref, ...more] = findUnreachableOwners(currentReports(hosts))
     .filter((owner) => !names.has(owner.name))
     .map(({ name, nickname }) => ({ name, nickname }));
   return ref === undefined || more.length > 0 ? null : { id: nameless.peer.address, ref };
@@ -101,13 +101,13 @@ function indexEndpoints(hosts: readonly HostState[]): ReadonlyMap<string, HostAd
   const endpoints = new Map<string, HostAddress | null>();
   for (const host of hosts) {
     const id = host.peer.address;
-    for (const endpoint of [endpointOf(id), ...metItselfAt(host)])
+    for (const endpoint of [weaveEndpoint(id), ...selfConnectionAddresses(host)])
       endpoints.set(endpoint, !endpoints.has(endpoint) || endpoints.get(endpoint) === id ? id : null);
   }
   // A host that is down can't say where it listens, and the config may have only a name for it.
   const down = new Set(hosts.flatMap(({ peer, lastReport }) => (lastReport ? [] : peer.address)));
   if (down.size === 0) return endpoints;
-  const hostOf = hostsByEntry(hosts);
+  const hostOf = createEntryResolver(hosts);
   for (const { address, outbound } of hosts.flatMap((host) => currentReport(host)?.connections ?? [])) {
     const id = outbound && !endpoints.has(address) ? hostOf(address) : null;
     if (id !== null && down.has(id)) endpoints.set(address, id);
@@ -156,7 +156,7 @@ function namesByPeers(
 
 /** Finds the name of a peer whose weave is down but whose SSH works: the only name that others know with its host name. */
 function refByHostname(host: HostState, hosts: readonly HostState[]): PeerRef | null {
-  const { facts } = hostNow(host);
+  const { facts } = currentHost(host);
   const hostname = launchOption(facts, 'nickname') ?? facts?.hostname ?? '';
   if (hostname === '') return null;
   const names = new Set<PeerName>();

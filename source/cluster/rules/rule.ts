@@ -1,31 +1,31 @@
 import { groupsBy } from '../../base/majority.ts';
-import { names } from '../../base/text/words.ts';
-import { type Host, type HostState, hostFrom, hostNow } from '../../host/host-state.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import { createHost, currentHost, type Host, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { type HostByEntry, hostsByEntry } from '../members/hosts-by-entry.ts';
+import { createEntryResolver, type EntryResolver } from '../members/entry-resolver.ts';
 
 /** The input of rules: the hosts that they compare. */
-export type Cluster = {
+export type RuleContext = {
   readonly hosts: ReadonlyMap<HostAddress, Host>;
   /** Finds the host that an entry of PEERS means. */
-  readonly hostOf: HostByEntry;
+  readonly hostOf: EntryResolver;
   /** The target of a running change. Some lists have it already, some don't. */
   readonly changing: HostAddress | null;
 };
 
 /** Creates the input of rules from the latest poll and reading of each host. */
-export const clusterNow = (
+export const createRuleContext = (
   states: readonly HostState[],
-  hostOf = hostsByEntry(states),
+  hostOf = createEntryResolver(states),
   changing: HostAddress | null = null,
-): Cluster => ({
-  hosts: new Map(states.map((host) => [host.peer.address, hostNow(host)])),
+): RuleContext => ({
+  hosts: new Map(states.map((host) => [host.peer.address, currentHost(host)])),
   hostOf,
   changing,
 });
 
 /** The result of a rule for one host. Unknown never counts as a problem. */
-export type Result = {
+export type RuleResult = {
   readonly host: HostAddress;
   readonly state: 'ok' | 'problem' | 'unknown';
   /** A few words for a table. */
@@ -50,20 +50,25 @@ export type Rule = {
   /** What the user should do if it fails. */
   readonly action: string;
   /** Returns one result for each of `hosts`, in their order. */
-  readonly check: (cluster: Cluster, hosts: readonly HostAddress[]) => readonly Result[];
+  readonly check: (cluster: RuleContext, hosts: readonly HostAddress[]) => readonly RuleResult[];
 };
 
 /** Creates the result for a host on which a rule holds. */
-export const ok = (host: HostAddress, word = 'same'): Result => ({ host, state: 'ok', word, reason: '' });
+export const okResult = (host: HostAddress, word = 'same'): RuleResult => ({
+  host,
+  state: 'ok',
+  word,
+  reason: '',
+});
 /** Creates the result for a host on which a rule fails. */
-export const problem = (host: HostAddress, reason: string, word = 'differs'): Result => ({
+export const problemResult = (host: HostAddress, reason: string, word = 'differs'): RuleResult => ({
   host,
   state: 'problem',
   word,
   reason,
 });
 /** Creates the result for a host whose data is missing. */
-export const unknown = (host: HostAddress): Result => ({
+export const unknownResult = (host: HostAddress): RuleResult => ({
   host,
   state: 'unknown',
   word: 'unknown',
@@ -71,15 +76,15 @@ export const unknown = (host: HostAddress): Result => ({
 });
 
 /** Returns the results that are problems. */
-export const problems = (results: readonly Result[]): readonly Result[] =>
+export const failedResults = (results: readonly RuleResult[]): readonly RuleResult[] =>
   results.filter(({ state }) => state === 'problem');
 
 /** Returns the hosts with these addresses. An address that is not there gives a host of which nothing is known. */
-export const hostsOf = ({ hosts }: Cluster, ids: readonly HostAddress[]): readonly Host[] =>
-  ids.map((id) => hosts.get(id) ?? hostFrom({ id, report: null, facts: null, skew: null }));
+export const selectHosts = ({ hosts }: RuleContext, ids: readonly HostAddress[]): readonly Host[] =>
+  ids.map((id) => hosts.get(id) ?? createHost({ id, report: null, facts: null, skew: null }));
 
 /** Returns one sentence for each distinct problem of a rule, as in `PEERS on h1 h2: lacks h6.` */
-export const sentences = ({ subject }: Rule, results: readonly Result[]): readonly string[] =>
-  groupsBy(problems(results), ({ reason }) => reason).map(
-    (same) => `${subject} on ${names(same.map(({ host }) => host))}: ${same[0].reason}.`,
+export const describeProblems = ({ subject }: Rule, results: readonly RuleResult[]): readonly string[] =>
+  groupsBy(failedResults(results), ({ reason }) => reason).map(
+    (same) => `${subject} on ${listNames(same.map(({ host }) => host))}: ${same[0].reason}.`,
   );

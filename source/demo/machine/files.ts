@@ -22,7 +22,7 @@ export const documentedUnit = guideUnit({
 export const wantsLink = (unit: string): string => `etc/systemd/system/multi-user.target.wants/${unit}`;
 
 /** Paths on a host, relative to its root folder. */
-export const places = {
+export const hostPaths = {
   environmentFile: 'etc/sysconfig/weave',
   unit: 'etc/systemd/system/weave.service',
   wants: wantsLink('weave.service'),

@@ -1,13 +1,13 @@
 import { parseEnvironmentFile } from '../../host/files/environment-file.ts';
+import { parseEnvironmentPaths } from '../../host/files/environment-paths.ts';
 import {
   type Directive,
-  directivesOf,
-  inEffect,
+  effectiveDirectives,
+  findWeaveCalls,
+  parseDirectives,
+  splitUnitWords,
   type Word,
-  weaveCalls,
-  wordsIn,
 } from '../../host/files/unit-directives.ts';
-import { environmentFilesIn } from '../../host/files/unit-file.ts';
 import { parseArguments } from '../../weave/launch-arguments.ts';
 import type { LaunchOptions } from '../world/host.ts';
 import type { HostFiles } from './files.ts';
@@ -38,8 +38,8 @@ export const readUnit = (files: HostFiles, name: string, hostname: string): Unit
     name,
     path: files.path(path),
     dropIns: dropIns.map((place) => files.path(place)),
-    directives: inEffect(texts.flatMap((text) => directivesOf(text, path))),
-    environmentFiles: environmentFilesIn(texts.join('\n'), name, hostname).map((one) => ({
+    directives: effectiveDirectives(texts.flatMap((text) => parseDirectives(text, path))),
+    environmentFiles: parseEnvironmentPaths(texts.join('\n'), name, hostname).map((one) => ({
       ...one,
       path: files.path(one.path),
     })),
@@ -71,11 +71,11 @@ const expandWords = (
       .replace(/\$\{?(\w+)\}?/g, (_, name: string) => variables.get(name) ?? '')
       .replace('%H', hostname);
     const isPassword = words[at - 1]?.text === '--password' && !/^\$\w/.test(text);
-    return isPassword ? filled : wordsIn(filled).map((word) => word.text);
+    return isPassword ? filled : splitUnitWords(filled).map((word) => word.text);
   });
 
 /** Parses the arguments of `weave launch`. */
-export const launchOptions = (
+export const parseWeaverOptions = (
   args: readonly string[],
   environment: ReadonlyMap<string, string> = new Map(),
 ): LaunchOptions => {
@@ -95,8 +95,10 @@ export const launchOptions = (
 };
 
 /** Returns the options with which a unit launches weave. Null if it has no `weave launch` line, or a required file is missing. */
-export const unitLaunch = (files: HostFiles, unit: Unit, hostname: string): LaunchOptions | null => {
-  const assigned = unit.directives.flatMap(({ key, value }) => (key === 'Environment' ? wordsIn(value) : []));
+export const unitLaunchOptions = (files: HostFiles, unit: Unit, hostname: string): LaunchOptions | null => {
+  const assigned = unit.directives.flatMap(({ key, value }) =>
+    key === 'Environment' ? splitUnitWords(value) : [],
+  );
   const variables = new Map(
     assigned.map(({ text }) => [text.replace(/=.*/s, ''), text.replace(/^[^=]*=/, '')]),
   );
@@ -105,6 +107,6 @@ export const unitLaunch = (files: HostFiles, unit: Unit, hostname: string): Laun
     if (text === null && !optional) return null;
     for (const { name, value } of parseEnvironmentFile(text ?? '').entries) variables.set(name, value);
   }
-  const [launch] = weaveCalls(unit.directives, 'launch');
-  return launch ? launchOptions(expandWords(launch.words, variables, hostname), variables) : null;
+  const [launch] = findWeaveCalls(unit.directives, 'launch');
+  return launch ? parseWeaverOptions(expandWords(launch.words, variables, hostname), variables) : null;
 };

@@ -1,10 +1,17 @@
 import type { Millis } from '../../base/time.ts';
-import { weaveCalls } from '../../host/files/unit-directives.ts';
-import { apiTooOld, imagesOf, isFork, type Release, type System, systemOf } from '../releases.ts';
-import { type Host, log, restartsAtBoot, runningOn } from '../world/host.ts';
+import { findWeaveCalls } from '../../host/files/unit-directives.ts';
+import {
+  apiTooOldError,
+  isFork,
+  type Release,
+  releaseImages,
+  type System,
+  systemByRelease,
+} from '../releases.ts';
+import { appendToJournal, type Host, restartsAtBoot, runningWeaver } from '../world/host.ts';
 import type { World } from '../world/world.ts';
-import { type HostFiles, places, wantsLink } from './files.ts';
-import { readUnit, type Unit, unitLaunch, unitValue, weaveUnitName } from './launch.ts';
+import { type HostFiles, hostPaths, wantsLink } from './files.ts';
+import { readUnit, type Unit, unitLaunchOptions, unitValue, weaveUnitName } from './launch.ts';
 
 /** The state of weave.service, in the words of systemctl. */
 type UnitState = {
@@ -35,8 +42,8 @@ export class Machine {
 
   constructor(world: World, host: Host, files: HostFiles, release: Release) {
     this.#release = release;
-    this.system = systemOf[release];
-    this.images = new Set(imagesOf(release));
+    this.system = systemByRelease[release];
+    this.images = new Set(releaseImages(release));
     this.world = world;
     this.host = host;
     this.files = files;
@@ -76,8 +83,8 @@ export class Machine {
 
   /** Writes the machine id and the boot id to their files. */
   writeIds(): void {
-    this.files.write(places.machineId, `${this.host.machineId}\n`, 0o444);
-    this.files.write(places.bootId, `${this.host.bootId}\n`);
+    this.files.write(hostPaths.machineId, `${this.host.machineId}\n`, 0o444);
+    this.files.write(hostPaths.bootId, `${this.host.bootId}\n`);
   }
 
   /** Whether the unit stays active without a process, and so doesn't notice when weave ends. */
@@ -86,25 +93,25 @@ export class Machine {
   }
 
   #log(text: string, from = 'systemd'): void {
-    log(this.host, this.world.now, text, from);
+    appendToJournal(this.host, this.world.now, text, from);
   }
 
   /** Runs the `weave launch` line of the unit. Returns an error message if it fails. */
   async #launch(): Promise<string | null> {
     const { world, host } = this;
     const unit = this.readUnit();
-    const runs = (verb: string) => weaveCalls(unit?.directives ?? [], verb).length > 0;
+    const runs = (verb: string) => findWeaveCalls(unit?.directives ?? [], verb).length > 0;
     // It only attaches to a weave that runs.
-    if (!runs('launch') && runningOn(host) !== null) return null;
-    const options = unit && unitLaunch(this.files, unit, host.name);
+    if (!runs('launch') && runningWeaver(host) !== null) return null;
+    const options = unit && unitLaunchOptions(this.files, unit, host.name);
     if (options === null) return 'Failed to load environment files';
     await this.sleep(700);
     if (host.up && runs('reset')) {
       world.exit(host.id, 0);
       world.wipe(host.id);
     }
-    if (!host.up || runningOn(host) !== null) return '';
-    if (this.dockerRefusesWeave) return `unable to create container: ${apiTooOld('1.18')}`;
+    if (!host.up || runningWeaver(host) !== null) return '';
+    if (this.dockerRefusesWeave) return `unable to create container: ${apiTooOldError('1.18')}`;
     if (host.weaver !== null && isFork(host.weaver.version) !== isFork(this.scriptVersion))
       return "Found another container named 'weave'. Aborting.";
     const weaver = world.launch(host.id, options, this.scriptVersion);
@@ -198,7 +205,7 @@ export class Machine {
       if (host.up) this.#boot();
       return;
     }
-    const running = runningOn(host) !== null;
+    const running = runningWeaver(host) !== null;
     const ended = this.#wasRunning && !running;
     this.#wasRunning = running;
     if (!ended || this.unit.active !== 'active' || this.#remains) return;

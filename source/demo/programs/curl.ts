@@ -1,9 +1,9 @@
-import { downloadAddress } from '../../host/release.ts';
+import { downloadUrl } from '../../host/release.ts';
 import { reportAnswer } from '../http.ts';
 import type { Machine } from '../machine/machine.ts';
 import { releases } from '../releases.ts';
 import { standInScript } from '../sandbox/scripts.ts';
-import { runningOn } from '../world/host.ts';
+import { runningWeaver } from '../world/host.ts';
 import { failure, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 
 /** Answers one kind of URL. `format` is the value of `-w`, and `wait` waits until curl would give up. */
@@ -24,7 +24,7 @@ const testPort: Request = async ({ world, host, system }, { hostname, port }, fo
     await wait();
     return answer(28, trying, `Failed to connect to ${hostname} port ${port}: Timeout was reached`);
   }
-  if (port !== '6783' || runningOn(target) === null)
+  if (port !== '6783' || runningWeaver(target) === null)
     return answer(7, trying, `connect to ${target.address} port ${port} failed: Connection refused`);
   // It hangs up at the unknown telnet option.
   return answer(48, trying, system.curlConnected(hostname, target.address, port));
@@ -36,7 +36,7 @@ const getReport: Request = async ({ world, host, system }, url, format, wait) =>
     const end = format.replaceAll('\\n', '\n').replace('%{http_code}', String(status).padStart(3, '0'));
     return code === 0 ? result(0, text + end) : result(code, end, `curl: (${code}) ${text}\n`);
   };
-  const weaver = runningOn(host);
+  const weaver = runningWeaver(host);
   if (weaver === null) return answer(7, 0, system.curlRefused(url.hostname, url.port));
   if (weaver.hung) {
     await wait();
@@ -49,7 +49,7 @@ const getReport: Request = async ({ world, host, system }, url, format, wait) =>
 /** Answers the download of a release's weave script. */
 const download = ({ system }: Machine, { href, hostname, port }: URL): Result => {
   if (port !== '') return failure(7, `curl: (7) ${system.curlRefused(hostname, port)}`);
-  const release = releases.find((one) => downloadAddress(one) === href);
+  const release = releases.find((one) => downloadUrl(one) === href);
   return release
     ? result(0, standInScript('weave', release))
     : failure(22, 'curl: (22) The requested URL returned error: 404');

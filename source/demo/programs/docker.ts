@@ -1,7 +1,7 @@
 import { CONTAINER_FORMAT } from '../../remote/read-host.ts';
 import type { Machine } from '../machine/machine.ts';
-import { dockerIsStopped, imagesOf, releases } from '../releases.ts';
-import { restartsAtBoot, runningOn, type Weaver } from '../world/host.ts';
+import { dockerStoppedError, releaseImages, releases } from '../releases.ts';
+import { restartsAtBoot, runningWeaver, type Weaver } from '../world/host.ts';
 import { failure, optionValue, result, type StandIn, unknownCall } from './command.ts';
 import { curl } from './curl.ts';
 
@@ -26,7 +26,7 @@ const formats: Readonly<Record<string, (weaver: Weaver, running: boolean) => str
 
 /** Returns the images on a host. A script that somebody installs by hand brings its images along. */
 const imagesOn = ({ images, scriptVersion }: Machine): readonly string[] => [
-  ...new Set([...imagesOf(scriptVersion), ...images]),
+  ...new Set([...releaseImages(scriptVersion), ...images]),
 ];
 
 const lines = (texts: readonly string[]): string => texts.map((text) => `${text}\n`).join('');
@@ -37,7 +37,7 @@ const imageVerbs: Readonly<Record<string, StandIn>> = {
   image: (_, [_inspect, _f, _format, ...names]) => result(0, lines(names.map((name) => `amd64 ${name}`))),
   pull: async (machine, [name = '']) => {
     await machine.sleep(500);
-    if (!machine.reachesRegistry || !releases.flatMap(imagesOf).includes(name)) {
+    if (!machine.reachesRegistry || !releases.flatMap(releaseImages).includes(name)) {
       const registry = /^[^/]*[.:][^/]*(?=\/)/.exec(name)?.[0] ?? 'registry-1.docker.io';
       return failure(
         1,
@@ -64,8 +64,8 @@ const imageVerbs: Readonly<Record<string, StandIn>> = {
 export const docker: StandIn = (machine, [verb, ...args]) => {
   const { host, files, system } = machine;
   if (verb === '--version') return result(0, `Docker version ${system.docker}, build 297e128\n`);
-  if (!machine.dockerRuns) return failure(1, dockerIsStopped);
-  const running = runningOn(host) !== null;
+  if (!machine.dockerRuns) return failure(1, dockerStoppedError);
+  const running = runningWeaver(host) !== null;
   switch (verb) {
     case 'inspect': {
       const print = formats[optionValue(args, '-f') ?? ''];

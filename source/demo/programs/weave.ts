@@ -1,7 +1,7 @@
 import type { Machine } from '../machine/machine.ts';
-import { apiTooOld, dockerIsStopped, isFork } from '../releases.ts';
-import { peerText, runningOn, type Weaver } from '../world/host.ts';
-import { handOver, prime, takeOver } from '../world/ipam.ts';
+import { apiTooOldError, dockerStoppedError, isFork } from '../releases.ts';
+import { formatPeer, runningWeaver, type Weaver } from '../world/host.ts';
+import { handOverAddresses, prime, takeOverAddresses } from '../world/ipam.ts';
 import { addTarget, removeTarget } from '../world/mesh.ts';
 import { failure, type Result, result, type StandIn, unknownCall } from './command.ts';
 
@@ -14,14 +14,14 @@ const withWeaver = async (
   code: number,
   act: (weaver: Weaver) => Result | Promise<Result>,
 ): Promise<Result> => {
-  let weaver = runningOn(machine.host);
+  let weaver = runningWeaver(machine.host);
   if (weaver === null) {
     const why = machine.host.weaver === null ? 'not present. Have you launched it?' : 'not running.';
     return failure(code, `weave container is ${why}`);
   }
   while (weaver?.hung) {
     await machine.sleep(200);
-    weaver = runningOn(machine.host);
+    weaver = runningWeaver(machine.host);
   }
   return weaver === null ? emptyReply : act(weaver);
 };
@@ -29,12 +29,12 @@ const withWeaver = async (
 /** The failure of `weave reset` if Docker is too new for this weave. */
 const resetRefused = failure(
   1,
-  `unable to connect to docker: ${apiTooOld('1.21')}\n\n${notRunning}unable to list containers: ${apiTooOld('1.18')}\n`,
+  `unable to connect to docker: ${apiTooOldError('1.21')}\n\n${notRunning}unable to list containers: ${apiTooOldError('1.18')}\n`,
 );
 
 const reset = async (machine: Machine, args: readonly string[]): Promise<Result> => {
   const { world, host } = machine;
-  if (runningOn(host) === null) {
+  if (runningWeaver(host) === null) {
     if (host.weaver !== null && !args.includes('--force'))
       return failure(
         1,
@@ -46,7 +46,7 @@ const reset = async (machine: Machine, args: readonly string[]): Promise<Result>
     return result(0, '', notRunning);
   }
   // The script ignores the result.
-  await withWeaver(machine, 7, (weaver) => result(handOver(world, weaver) ? 0 : 1));
+  await withWeaver(machine, 7, (weaver) => result(handOverAddresses(world, weaver) ? 0 : 1));
   if (machine.dockerRefusesWeave) return resetRefused;
   await machine.sleep(900);
   world.exit(host.id, 0);
@@ -58,10 +58,10 @@ const reset = async (machine: Machine, args: readonly string[]): Promise<Result>
 /** Formats a peer and its connections as `weave status peers` does. */
 const peerWithLinks = (weaver: Weaver): string =>
   [
-    `${peerText(weaver)}\n`,
+    `${formatPeer(weaver)}\n`,
     ...[...weaver.ends].map(
       ({ outbound, address, peer, link }) =>
-        `   ${outbound ? '->' : '<-'} ${address.padEnd(21)} ${peerText(peer).padEnd(37)} ${link.established ? 'established' : 'pending'}\n`,
+        `   ${outbound ? '->' : '<-'} ${address.padEnd(21)} ${formatPeer(peer).padEnd(37)} ${link.established ? 'established' : 'pending'}\n`,
     ),
   ].join('');
 
@@ -74,7 +74,7 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
     case 'ps':
       if (host.bridge === null) return failure(1, 'Link not found');
       return machine.dockerRefusesWeave
-        ? failure(1, `${apiTooOld('1.18')}\n`)
+        ? failure(1, `${apiTooOldError('1.18')}\n`)
         : result(0, `weave:expose ${host.bridge}\n`);
     case 'status':
       if (peer !== 'peers') return unknownCall('weave status', args);
@@ -97,10 +97,10 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
       });
     case 'rmpeer':
       return withWeaver(machine, 1, (weaver) =>
-        result(0, `${takeOver(world, weaver, peer)} IPs taken over from ${peer}\n`),
+        result(0, `${takeOverAddresses(world, weaver, peer)} IPs taken over from ${peer}\n`),
       );
     case 'stop':
-      if (runningOn(host) === null) return result(0, '', notRunning);
+      if (runningWeaver(host) === null) return result(0, '', notRunning);
       world.exit(host.id, 0);
       return result(0);
     case 'reset':
@@ -112,7 +112,7 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
 
 /** The simulated weave script. The fork runs its container with a terminal, so it has one output and ends lines with CR LF. */
 export const weave: StandIn = async (machine, args) => {
-  if (!machine.dockerRuns) return failure(125, `docker: ${dockerIsStopped}${machine.system.dockerHint}`);
+  if (!machine.dockerRuns) return failure(125, `docker: ${dockerStoppedError}${machine.system.dockerHint}`);
   const answer = await weaveexec(machine, args);
   if (!isFork(machine.scriptVersion)) return answer;
   return result(answer.code, (answer.stdout + answer.stderr).replaceAll('\n', '\r\n'));

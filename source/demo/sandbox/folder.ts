@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, realpathSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { UsageProblem } from '../../base/text/problem.ts';
+import { UsageProblem } from '../../base/text/usage-problem.ts';
 
 const MEGABYTES_NEEDED = 32;
 

@@ -2,7 +2,7 @@ import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { assembleScript } from '../../remote/assemble-script.ts';
 import { quote } from '../../remote/quote.ts';
-import { ownerOf, type Release } from '../releases.ts';
+import { imageOwner, type Release } from '../releases.ts';
 import flockScript from './flock.pl' with { type: 'text' };
 import standIn from './stand-in.sh' with { type: 'text' };
 
@@ -10,7 +10,7 @@ const STAND_IN = assembleScript(standIn, {});
 
 /** The lines of the real weave script that the console reads. */
 const releaseLines = (release: Release): string =>
-  `SCRIPT_VERSION="${release}"\nDOCKERHUB_USER=\${DOCKERHUB_USER:-${ownerOf(release)}}\n`;
+  `SCRIPT_VERSION="${release}"\nDOCKERHUB_USER=\${DOCKERHUB_USER:-${imageOwner(release)}}\n`;
 
 /** Returns the script that stands in for the program `name` on a simulated host. Only weave's depends on the release. */
 export const standInScript = (name: string, release: Release): string =>

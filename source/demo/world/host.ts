@@ -51,14 +51,14 @@ export const newHost = (id: HostId, address: string, random: Random, name = id):
 });
 
 /** Returns the peer name (a MAC address) that weave derives from a host's machine id. So cloned hosts get the same name. */
-export const nameOf = ({ machineId }: Host): PeerName => {
+export const derivePeerName = ({ machineId }: Host): PeerName => {
   const digest = createHash('sha256').update(machineId).digest('hex');
   // Locally administered, unicast.
   return [`${digest.slice(0, 1)}2`, ...(digest.slice(2, 12).match(/../g) ?? [])].join(':');
 };
 
 /** Adds a line to a host's journal, which keeps at most 400. `from` is the program that wrote it. */
-export const log = (host: Host, at: Millis, text: string, from = 'docker'): void => {
+export const appendToJournal = (host: Host, at: Millis, text: string, from = 'docker'): void => {
   host.log.push({ at, from, text });
   if (host.log.length > 400) host.log.splice(0, 100);
 };
@@ -88,7 +88,7 @@ export type Target = {
 };
 
 /** One end of a TCP connection. Each end notices by itself, and late, that the other one is gone. */
-export type End = {
+export type LinkEnd = {
   readonly link: Link;
   readonly owner: Weaver;
   readonly peer: Weaver;
@@ -104,8 +104,8 @@ export type End = {
 
 /** A TCP connection between two weavers, with the end that dialled and the end that accepted. */
 export type Link = {
-  readonly dialer: End;
-  readonly acceptor: End;
+  readonly dialer: LinkEnd;
+  readonly acceptor: LinkEnd;
   /** UDP heartbeats work in both directions. */
   established: boolean;
 };
@@ -141,7 +141,7 @@ export type Weaver = {
   /** `Targets` in the report: PEERS, plus `weave connect`, minus `weave forget`. */
   direct: string[];
   readonly targets: Map<string, Target>;
-  readonly ends: Set<End>;
+  readonly ends: Set<LinkEnd>;
   /** The other peers it knows, and since when each is unreachable. */
   readonly known: Map<Weaver, Millis | null>;
   /** How many of its connections have ended: `TerminationCount` in the report. */
@@ -159,18 +159,19 @@ export type Weaver = {
 export const seedOf = (weaver: Weaver): Seed => ({ name: weaver.name, nickname: weaver.nickname });
 
 /** Formats a peer as weave does: `12:e0:96:5c:ff:26(h1)`. */
-export const peerText = (weaver: Weaver): string => `${weaver.name}(${weaver.nickname})`;
+export const formatPeer = (weaver: Weaver): string => `${weaver.name}(${weaver.nickname})`;
 
 /** Whether Docker starts the container again at boot. */
 export const restartsAtBoot = ({ options, staysDown }: Weaver): boolean =>
   options.restarts === true && !staysDown;
 
 /** Returns the weaver that runs on a host, even if it hangs. Null if there is none, or the host is down. */
-export const runningOn = (host: Host): Weaver | null =>
+export const runningWeaver = (host: Host): Weaver | null =>
   host.up && host.weaver?.running === true ? host.weaver : null;
 
 /** Returns the opposite end of the same connection. */
-export const otherEnd = (end: End): End => (end === end.link.dialer ? end.link.acceptor : end.link.dialer);
+export const otherEnd = (end: LinkEnd): LinkEnd =>
+  end === end.link.dialer ? end.link.acceptor : end.link.dialer;
 
 /** Whether a weaver runs and doesn't hang. */
-export const alive = (weaver: Weaver) => weaver.running && !weaver.hung;
+export const isResponsive = (weaver: Weaver) => weaver.running && !weaver.hung;

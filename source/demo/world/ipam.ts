@@ -1,19 +1,19 @@
 import type { Millis } from '../../base/time.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
-import { type End, type Link, otherEnd, seedOf, type Waiter, type Weaver } from './host.ts';
+import { type Link, type LinkEnd, otherEnd, seedOf, type Waiter, type Weaver } from './host.ts';
 import { refuseLink } from './links.ts';
 import type { Network } from './network.ts';
-import { reachOf } from './reach.ts';
+import { computeReachability } from './reach.ts';
 import {
-  addressText,
-  claim,
+  bumpTokenVersion,
+  countAddressesInRing,
   donate,
+  formatIpv4,
   isEmpty,
-  merge,
-  owned,
+  mergeRings,
   type Ring,
-  shares,
-  touch,
+  seedRing,
+  tokensWithSize,
   transfer,
 } from './ring.ts';
 
@@ -35,8 +35,8 @@ const refusals = new WeakMap<Weaver, Map<Weaver, Millis>>();
  * Merges the ring of the other end into that of this end's owner. Returns false at a conflict, which may close the connection.
  * `fresh` says that the connection is new.
  */
-const receiveRing = (world: Network, end: End, fresh: boolean): boolean => {
-  const result = merge(end.owner.ring, end.peer.ring, end.owner.name);
+const receiveRing = (world: Network, end: LinkEnd, fresh: boolean): boolean => {
+  const result = mergeRings(end.owner.ring, end.peer.ring, end.owner.name);
   if ('ring' in result) {
     if (result.ring !== end.owner.ring) setRing(end.owner, result.ring);
     return true;
@@ -50,7 +50,7 @@ const receiveRing = (world: Network, end: End, fresh: boolean): boolean => {
   return false;
 };
 
-const canTalk = (world: Network, end: End): boolean =>
+const canTalk = (world: Network, end: LinkEnd): boolean =>
   end.up &&
   otherEnd(end).up &&
   !end.owner.hung &&
@@ -62,19 +62,19 @@ const canTalk = (world: Network, end: End): boolean =>
  * Every 30 s it sends its ring to 2 log2(peers) random neighbours, who don't pass it on (`randomNeighbours`).
  * Allocations spread only in this way, so from 7 peers on they can take several rounds.
  */
-export const gossip = (world: Network, weaver: Weaver): void => {
+export const startGossip = (world: Network, weaver: Weaver): void => {
   world.after(world.random.between(28_000, 32_000), () => {
     if (!weaver.running) return;
     const count = Math.floor(2 * Math.log2(weaver.known.size + 1));
     for (const end of world.random.shuffle([...weaver.ends]).slice(0, count))
       if (canTalk(world, end)) receiveRing(world, otherEnd(end), false);
-    tally(world, weaver);
-    gossip(world, weaver);
+    tallyElection(world, weaver);
+    startGossip(world, weaver);
   });
 };
 
 /** Lets both ends of a new connection send each other their rings. Closes the connection if their passwords differ. */
-export const exchange = (world: Network, { dialer, acceptor }: Link): void => {
+export const exchangeRings = (world: Network, { dialer, acceptor }: Link): void => {
   if (!canTalk(world, dialer)) return;
   if (dialer.owner.options.password !== acceptor.owner.options.password)
     return void refuseLink(world, dialer, 'Unable to decrypt TCP msg');
@@ -85,7 +85,7 @@ export const exchange = (world: Network, { dialer, acceptor }: Link): void => {
   ends.forEach(({ owner }, index) => {
     if (owner.ring !== before[index]) broadcast(world, owner);
   });
-  for (const { owner } of ends) tally(world, owner);
+  for (const { owner } of ends) tallyElection(world, owner);
 };
 
 /** Sends a changed ring from neighbour to neighbour. A peer with a conflict drops the connection and doesn't forward it. */
@@ -127,19 +127,19 @@ export const prime = (world: Network, weaver: Weaver, waiter: Waiter = () => {})
     world.log(weaver, `Assuming quorum size of ${quorum}`);
     weaver.election = { quorum, known: new Set([weaver]), forming: false };
   }
-  tally(world, weaver);
+  tallyElection(world, weaver);
 };
 
 /** Counts the votes of a weaver's election, if it runs one, and makes the first ring once a quorum is reachable. */
-export const tally = (world: Network, weaver: Weaver): void => {
+export const tallyElection = (world: Network, weaver: Weaver): void => {
   const { election } = weaver;
   if (election === null || !weaver.running) return;
   for (const other of weaver.known.keys()) election.known.add(other);
-  if (election.forming || reachOf(world.weavers())(weaver).size < election.quorum) return;
+  if (election.forming || computeReachability(world.weavers())(weaver).size < election.quorum) return;
   election.forming = true;
   world.after(world.random.between(80, 250) + 2 * world.latency, () => {
     election.forming = false;
-    const present = [...reachOf(world.weavers())(weaver)].filter(({ hung }) => !hung);
+    const present = [...computeReachability(world.weavers())(weaver)].filter(({ hung }) => !hung);
     if (weaver.election !== election || !weaver.running || present.length < election.quorum) return;
     const ready = present.find(({ ring }) => !isEmpty(ring));
     // Late votes get no share. On a real cluster that was one peer of five and one of three.
@@ -147,23 +147,23 @@ export const tally = (world: Network, weaver: Weaver): void => {
       present.length > election.quorum ? election.quorum + (present.length > 3 ? 1 : 0) : present.length;
     const others = world.random.shuffle(present.filter((one) => one !== weaver));
     const seeds = [weaver, ...others].slice(0, places).map(seedOf);
-    if (ready === undefined) setRing(weaver, claim(weaver.ring.range, seeds));
+    if (ready === undefined) setRing(weaver, seedRing(weaver.ring.range, seeds));
     broadcast(world, ready ?? weaver);
   });
 };
 
 /** Allocates an address for a new container, from the weaver's own share or from space that a neighbour gives. Null if there is none. */
 export const allocate = (world: Network, weaver: Weaver): string | null => {
-  if (owned(weaver.ring, weaver.name) === 0 && !askForSpace(world, weaver)) return null;
-  for (const { owner, start, size } of shares(weaver.ring)) {
+  if (countAddressesInRing(weaver.ring, weaver.name) === 0 && !askForSpace(world, weaver)) return null;
+  for (const { owner, start, size } of tokensWithSize(weaver.ring)) {
     if (owner !== weaver.name) continue;
     // The first address of the range is the network address.
     let address = start === weaver.ring.range.start ? start + 1 : start;
     while (weaver.allocated.includes(address)) address++;
     if (address >= start + size) continue;
     weaver.allocated.push(address);
-    setRing(weaver, touch(weaver.ring, start));
-    return addressText(address);
+    setRing(weaver, bumpTokenVersion(weaver.ring, start));
+    return formatIpv4(address);
   }
   return null;
 };
@@ -172,13 +172,13 @@ export const allocate = (world: Network, weaver: Weaver): string | null => {
 const askForSpace = (world: Network, weaver: Weaver): boolean => {
   const donors = [...weaver.known.keys()]
     .filter((one) => one.running && !one.hung && world.reaches(weaver.host.id, one.host.id))
-    .sort((a, b) => owned(b.ring, b.name) - owned(a.ring, a.name));
+    .sort((a, b) => countAddressesInRing(b.ring, b.name) - countAddressesInRing(a.ring, a.name));
   for (const donor of donors) {
     const ring = donate(donor.ring, donor.name, seedOf(weaver), donor.allocated);
     if (ring === null) continue;
     setRing(donor, ring);
     broadcast(world, donor, 60);
-    const merged = merge(weaver.ring, ring, weaver.name);
+    const merged = mergeRings(weaver.ring, ring, weaver.name);
     if (!('ring' in merged)) continue;
     setRing(weaver, merged.ring);
     return true;
@@ -191,14 +191,14 @@ const withAddressesFreed = (ring: Ring, heir: PeerName, before: Ring, from: Peer
   before.tokens
     .filter(({ owner, version }) => owner === from && version > 0)
     .filter(({ start }) => ring.tokens.some((now) => now.start === start && now.owner === heir))
-    .reduce((next, { start }) => touch(next, start), ring);
+    .reduce((next, { start }) => bumpTokenVersion(next, start), ring);
 
 /** Simulates `weave rmpeer`: takes over all addresses of a peer, dead or alive. Returns their number. */
-export const takeOver = (world: Network, weaver: Weaver, id: string): number => {
+export const takeOverAddresses = (world: Network, weaver: Weaver, id: string): number => {
   const name: PeerName | undefined = [...weaver.ring.nicknames].find(
     ([one, nickname]) => one !== weaver.name && (one === id || nickname === id),
   )?.[0];
-  const count = name === undefined ? 0 : owned(weaver.ring, name);
+  const count = name === undefined ? 0 : countAddressesInRing(weaver.ring, name);
   if (name === undefined || count === 0) return 0;
   setRing(
     weaver,
@@ -209,7 +209,7 @@ export const takeOver = (world: Network, weaver: Weaver, id: string): number => 
 };
 
 /** Simulates `weave reset`: gives all the weaver's addresses to the first connected owner, or any connected peer. False if there is none. */
-export const handOver = (world: Network, weaver: Weaver): boolean => {
+export const handOverAddresses = (world: Network, weaver: Weaver): boolean => {
   const near = [...weaver.ends].filter(({ link }) => link.established).map(({ peer }) => peer);
   const { ring } = weaver;
   const heir = ring.tokens.flatMap(({ owner }) => near.filter(({ name }) => name === owner))[0] ?? near[0];

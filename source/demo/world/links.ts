@@ -1,4 +1,4 @@
-import { alive, type End, otherEnd, peerText, type Target, type Weaver } from './host.ts';
+import { formatPeer, isResponsive, type LinkEnd, otherEnd, type Target, type Weaver } from './host.ts';
 import type { Network } from './network.ts';
 
 /** The first interval between attempts to connect, in ms. This and the next two are from weave's `connection_maker.go`. */
@@ -19,7 +19,7 @@ export const nextTryLater = (world: Network, target: Target): void => {
 };
 
 /** Closes one end of a connection, and schedules the next attempt if that end had dialled (weave's `connectionTerminated`). */
-export const drop = (world: Network, end: End, error: string): void => {
+export const closeEnd = (world: Network, end: LinkEnd, error: string): void => {
   if (!end.up) return;
   end.up = false;
   const { owner } = end;
@@ -28,7 +28,7 @@ export const drop = (world: Network, end: End, error: string): void => {
   owner.terminations++;
   world.log(
     owner,
-    `->[${end.address}|${peerText(end.peer)}]: connection shutting down due to error: ${error}`,
+    `->[${end.address}|${formatPeer(end.peer)}]: connection shutting down due to error: ${error}`,
   );
   const target = end.outbound ? owner.targets.get(end.address) : undefined;
   if (target !== undefined) {
@@ -41,22 +41,22 @@ export const drop = (world: Network, end: End, error: string): void => {
   world.redial(owner);
 };
 
-const dropByReset = (world: Network, end: End): void =>
-  drop(world, end, `read tcp ${end.local}->${end.address}: read: connection reset by peer`);
+const dropByReset = (world: Network, end: LinkEnd): void =>
+  closeEnd(world, end, `read tcp ${end.local}->${end.address}: read: connection reset by peer`);
 
 /** Closes a connection at one end with an error. The other end gets a TCP reset, if packets reach it. */
-export const refuseLink = (world: Network, by: End, error: string): void => {
+export const refuseLink = (world: Network, by: LinkEnd, error: string): void => {
   const other = otherEnd(by);
-  drop(world, by, error);
+  closeEnd(world, by, error);
   if (world.reaches(by.owner.host.id, other.owner.host.id)) dropByReset(world, other);
 };
 
 /** Closes all connections of a weaver that has stopped. Reachable neighbours get a TCP reset, the others run into a timeout. */
-export const lose = (world: Network, weaver: Weaver): void => {
+export const closeAllLinks = (world: Network, weaver: Weaver): void => {
   weaver.cancelCheck();
   for (const end of [...weaver.ends]) {
     const other = otherEnd(end);
-    drop(world, end, 'weaver ended');
+    closeEnd(world, end, 'weaver ended');
     if (world.reaches(weaver.host.id, other.owner.host.id))
       world.after(world.random.between(1, 10), () => dropByReset(world, other));
   }
@@ -69,9 +69,9 @@ export const lose = (world: Network, weaver: Weaver): void => {
  * its peer gives up after 34 to 53 s (TCP) or 45 to 60 s (only UDP blocked), as seen on a real cluster.
  */
 export const networkChanged = (world: Network): void => {
-  const lost = (end: End): 'tcp' | 'udp' | null => {
+  const lost = (end: LinkEnd): 'tcp' | 'udp' | null => {
     const [mine, theirs] = [end.owner.host, end.peer.host];
-    if (!world.reaches(mine.id, theirs.id) || !alive(end.peer)) return 'tcp';
+    if (!world.reaches(mine.id, theirs.id) || !isResponsive(end.peer)) return 'tcp';
     return end.link.established && (mine.udpBlocked || theirs.udpBlocked) ? 'udp' : null;
   };
   for (const end of [...world.hosts.values()].flatMap(({ weaver }) => [...(weaver?.ends ?? [])])) {
@@ -92,15 +92,15 @@ export const networkChanged = (world: Network): void => {
     end.cancelTimeout ??= world.after(timeout, () => {
       end.cancelTimeout = null;
       const still = lost(end);
-      if (still === null || !alive(end.owner)) return;
-      if (still === 'tcp') drop(world, end, `read tcp ${end.local}->${end.address}: i/o timeout`);
-      else refuseLink(world, end, `no working forwarders to ${peerText(end.peer)}`);
+      if (still === null || !isResponsive(end.owner)) return;
+      if (still === 'tcp') closeEnd(world, end, `read tcp ${end.local}->${end.address}: i/o timeout`);
+      else refuseLink(world, end, `no working forwarders to ${formatPeer(end.peer)}`);
     });
   }
 };
 
 /** Lets a weaver that hung find the connections that its peers have closed meanwhile, and dial again. */
-export const wake = (world: Network, weaver: Weaver): void => {
+export const resumeLinks = (world: Network, weaver: Weaver): void => {
   for (const end of [...weaver.ends]) if (!otherEnd(end).up) dropByReset(world, end);
   world.topologyChanged();
   world.redial(weaver);

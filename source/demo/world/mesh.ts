@@ -1,16 +1,16 @@
 import type { Millis } from '../../base/time.ts';
 import {
-  alive,
-  type End,
+  formatPeer,
   type Host,
+  isResponsive,
   type Link,
-  peerText,
-  runningOn,
+  type LinkEnd,
+  runningWeaver,
   type Target,
   type Weaver,
 } from './host.ts';
-import { exchange } from './ipam.ts';
-import { drop, initialInterval, nextTryLater, nextTryNow, refuseLink } from './links.ts';
+import { exchangeRings } from './ipam.ts';
+import { closeEnd, initialInterval, nextTryLater, nextTryNow, refuseLink } from './links.ts';
 import type { Network } from './network.ts';
 
 const port = 6783;
@@ -23,9 +23,9 @@ const dialAddress = (world: Network, peer: string): string => {
 };
 
 /** Connects to all targets that are due, and sets a timer for the next ones (`checkStateAndAttemptConnections`). */
-export const check = (world: Network, weaver: Weaver): void => {
+export const dialDueTargets = (world: Network, weaver: Weaver): void => {
   weaver.cancelCheck();
-  if (!alive(weaver)) return;
+  if (!isResponsive(weaver)) return;
   const connectedPeers = new Set([...weaver.ends].map(({ peer }) => peer.name));
   const connectedTargets = new Set([...weaver.ends].map(({ address }) => address));
   const inbound = new Set([...weaver.ends].flatMap((end) => (end.outbound ? [] : [end.peer.host.address])));
@@ -69,7 +69,9 @@ export const check = (world: Network, weaver: Weaver): void => {
     else dial(world, weaver, address, target);
   }
   weaver.cancelCheck =
-    next < Number.POSITIVE_INFINITY ? world.after(next - world.now, () => check(world, weaver)) : () => {};
+    next < Number.POSITIVE_INFINITY
+      ? world.after(next - world.now, () => dialDueTargets(world, weaver))
+      : () => {};
 };
 
 /** Records a failed attempt to connect, and schedules the next one (weave's `connectionAborted`). */
@@ -78,7 +80,7 @@ const recordFailedAttempt = (world: Network, weaver: Weaver, target: Target, err
   target.lastError = error;
   if (error === ourself || error.endsWith('peer names collision')) target.tryAfter = null;
   else nextTryLater(world, target);
-  check(world, weaver);
+  dialDueTargets(world, weaver);
 };
 
 /** Attempts a TCP connection to a target. It fails as on a real network, or goes on to the handshake. */
@@ -104,7 +106,7 @@ const dial = (world: Network, weaver: Weaver, address: string, target: Target): 
   else if (host === null || !world.reaches(weaver.host.id, host.id))
     // In the same network: no answer to ARP for 3 s.
     fail(world.random.between(2900, 3100), `dial tcp :0->${address}: connect: no route to host`);
-  else if (runningOn(host) === null || !address.endsWith(`:${port}`))
+  else if (runningWeaver(host) === null || !address.endsWith(`:${port}`))
     fail(trip, `dial tcp :0->${address}: connect: connection refused`);
   else later(2 * trip, () => handshake(world, weaver, host, address, target));
 };
@@ -113,7 +115,7 @@ const ephemeralPort = (world: Network) => 32_768 + world.random.below(28_000);
 
 /** Connects two weavers, unless the other hangs, only one has a password, their names collide, or they are connected already. */
 const handshake = (world: Network, weaver: Weaver, host: Host, address: string, target: Target) => {
-  const peer = runningOn(host);
+  const peer = runningWeaver(host);
   const local = `${weaver.host.address}:${ephemeralPort(world)}`;
   const refuse = (error: string): void => {
     world.log(weaver, `->[${address}] connection shutting down due to error during handshake: ${error}`);
@@ -124,7 +126,7 @@ const handshake = (world: Network, weaver: Weaver, host: Host, address: string, 
   if (peer.hung) {
     const error = `failed to receive remote protocol header: read tcp ${local}->${address}: i/o timeout`;
     world.after(10_000, () => {
-      if (alive(weaver) && weaver.targets.get(address) === target) refuse(error);
+      if (isResponsive(weaver) && weaver.targets.get(address) === target) refuse(error);
     });
     return;
   }
@@ -134,12 +136,12 @@ const handshake = (world: Network, weaver: Weaver, host: Host, address: string, 
   if (ours === null && theirs !== null)
     return refuse('no password specified, but peer requested an encrypted connection');
   if (weaver.name === peer.name)
-    return refuse(`local "${peerText(weaver)}" and remote "${peerText(peer)}" peer names collision`);
+    return refuse(`local "${formatPeer(weaver)}" and remote "${formatPeer(peer)}" peer names collision`);
   const double = (side: Weaver, other: Weaver) =>
     [...side.ends].filter((end) => end.peer.name === other.name);
   const [here, there] = [double(weaver, peer), double(peer, weaver)];
-  const multiple = (end: Pick<End, 'owner' | 'peer'>) =>
-    `Multiple connections to ${peerText(end.peer)} added to ${peerText(end.owner)}`;
+  const multiple = (end: Pick<LinkEnd, 'owner' | 'peer'>) =>
+    `Multiple connections to ${formatPeer(end.peer)} added to ${formatPeer(end.owner)}`;
   if (here.length + there.length > 0) {
     // Either of two connections may win. The same for two peers with one name.
     const clones = [...here, ...there].some((end) => end.peer !== peer && end.peer !== weaver);
@@ -177,7 +179,7 @@ const connect = (
   target.state = 'connected';
   const ends = [link.dialer, link.acceptor];
   const logAll = (text: string) => {
-    for (const end of ends) world.log(end.owner, `->[${end.address}|${peerText(end.peer)}]: ${text}`);
+    for (const end of ends) world.log(end.owner, `->[${end.address}|${formatPeer(end.peer)}]: ${text}`);
   };
   for (const end of ends) {
     end.owner.ends.add(end);
@@ -192,13 +194,13 @@ const connect = (
     link.established = true;
     logAll('connection fully established');
     // The acceptor stops retrying a peer that has called.
-    if (peer.targets.get(`${weaver.host.address}:${port}`)?.state === 'waiting') check(world, peer);
+    if (peer.targets.get(`${weaver.host.address}:${port}`)?.state === 'waiting') dialDueTargets(world, peer);
     world.topologyChanged();
   });
-  world.after(world.random.between(60, 100) + world.latency, () => exchange(world, link));
+  world.after(world.random.between(60, 100) + world.latency, () => exchangeRings(world, link));
   world.after(60_000 + world.random.between(0, 1500), () => {
     if (!link.established)
-      for (const end of ends) drop(world, end, `no working forwarders to ${peerText(end.peer)}`);
+      for (const end of ends) closeEnd(world, end, `no working forwarders to ${formatPeer(end.peer)}`);
   });
 };
 
@@ -207,11 +209,11 @@ export const addTarget = (world: Network, weaver: Weaver, peer: string): void =>
   weaver.direct = [...new Set([...weaver.direct, peer])];
   const target = weaver.targets.get(dialAddress(world, peer));
   if (target?.state === 'waiting' && target.tryAfter !== null) nextTryNow(world, target);
-  check(world, weaver);
+  dialDueTargets(world, weaver);
 };
 
 /** Simulates `weave forget`: removes the target with exactly this text. Any other text is silently ignored, as by weave. */
 export const removeTarget = (world: Network, weaver: Weaver, peer: string): void => {
   weaver.direct = weaver.direct.filter((one) => one !== peer);
-  check(world, weaver);
+  dialDueTargets(world, weaver);
 };

@@ -1,7 +1,7 @@
 import type { Millis } from '../../base/time.ts';
-import { type Host, type HostId, log, newHost, runningOn, type Weaver } from './host.ts';
+import { appendToJournal, type Host, type HostId, newHost, runningWeaver, type Weaver } from './host.ts';
 import { type Random, seededRandom } from './random.ts';
-import { goLogTime, Timeline } from './timeline.ts';
+import { formatGoLogTime, Timeline } from './timeline.ts';
 
 const pair = (a: HostId, b: HostId) => (a < b ? `${a} ${b}` : `${b} ${a}`);
 
@@ -42,7 +42,7 @@ export abstract class Network {
   /** Adds a line in weave's format to the journal of the weaver's host. */
   log(weaver: Weaver, text: string, level: 'INFO' | 'FATA' = 'INFO'): void {
     /** Adds a line in weave's format to the journal of the weaver's host. */
-    log(weaver.host, this.now, `${level}: ${goLogTime(this.epoch + this.now)} ${text}`);
+    appendToJournal(weaver.host, this.now, `${level}: ${formatGoLogTime(this.epoch + this.now)} ${text}`);
   }
 
   addHost(id: HostId, address: string, names: readonly string[] = [id]): Host {
@@ -66,7 +66,7 @@ export abstract class Network {
 
   /** The running weavers. */
   weavers(): Weaver[] {
-    return [...this.hosts.values()].flatMap((host) => runningOn(host) ?? []);
+    return [...this.hosts.values()].flatMap((host) => runningWeaver(host) ?? []);
   }
 
   get isCut(): boolean {

@@ -25,7 +25,7 @@ const connectedGroups = (weavers: readonly Weaver[]): Map<Weaver, number> => {
  * Returns a function that tells which weavers one believes to reach, directly or through others, itself included.
  * That also counts connections that are already dead at the other end.
  */
-export const reachOf = (weavers: readonly Weaver[]): ((from: Weaver) => ReadonlySet<Weaver>) => {
+export const computeReachability = (weavers: readonly Weaver[]): ((from: Weaver) => ReadonlySet<Weaver>) => {
   const group = connectedGroups(weavers);
   const members = new Map<number, Weaver[]>();
   const edges = new Map<number, Set<number>>();

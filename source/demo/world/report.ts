@@ -1,6 +1,6 @@
-import { peerText, type Weaver } from './host.ts';
-import { addressText, shares } from './ring.ts';
-import { goTime } from './timeline.ts';
+import { formatPeer, type Weaver } from './host.ts';
+import { formatIpv4, tokensWithSize } from './ring.ts';
+import { formatGoTime } from './timeline.ts';
 import type { World } from './world.ts';
 
 type Connection = {
@@ -15,7 +15,7 @@ type Connection = {
 const connections = (world: World, weaver: Weaver): Connection[] => {
   const encrypted = weaver.options.password !== null;
   const open = [...weaver.ends].map(({ address, outbound, link, peer }): Connection => {
-    const info = `sleeve ${peerText(peer)}`;
+    const info = `sleeve ${formatPeer(peer)}`;
     return {
       Address: address,
       Outbound: outbound,
@@ -32,7 +32,8 @@ const connections = (world: World, weaver: Weaver): Connection[] => {
     const row = (State: string, Info: string) => [{ Address, Outbound: true, State, Info, Attrs: null }];
     if (state === 'attempting') return row(lastError === null ? 'connecting' : 'retrying', lastError ?? '');
     if (state !== 'waiting') return [];
-    const next = tryAfter === null ? 'never' : goTime(world.epoch + tryAfter, tryAfter - weaver.startedAt);
+    const next =
+      tryAfter === null ? 'never' : formatGoTime(world.epoch + tryAfter, tryAfter - weaver.startedAt);
     return lastError === null
       ? row('waiting', `until: ${next}`)
       : row('failed', `${lastError}, retry: ${next}`);
@@ -53,7 +54,7 @@ const peersOf = (weaver: Weaver): Weaver[] => {
 const orNull = <T>(items: T[]): T[] | null => (items.length === 0 ? null : items);
 
 /** Builds the report of a simulated weaver, with the fields of `PROJECTION`. The order of the lists is random, as in weave. */
-export const reportOf = (world: World, weaver: Weaver) => {
+export const buildWeaveReport = (world: World, weaver: Weaver) => {
   const { election, options, ring } = weaver;
   const peers = peersOf(weaver);
   const names = new Set(peers.map(({ name }) => name));
@@ -79,8 +80,8 @@ export const reportOf = (world: World, weaver: Weaver) => {
       ActiveIPs: weaver.allocated.length,
       DefaultSubnet: options.range,
       Entries: orNull(
-        shares(ring).map(({ start, size, owner, version }) => ({
-          Token: addressText(start),
+        tokensWithSize(ring).map(({ start, size, owner, version }) => ({
+          Token: formatIpv4(start),
           Size: size,
           Peer: owner,
           Nickname: ring.nicknames.get(owner) ?? '',
@@ -94,4 +95,4 @@ export const reportOf = (world: World, weaver: Weaver) => {
   };
 };
 
-export type WeaveReport = ReturnType<typeof reportOf>;
+export type WeaveReport = ReturnType<typeof buildWeaveReport>;

@@ -4,7 +4,7 @@ import type { PeerName } from '../../weave/peer-report.ts';
 export type Range = { readonly cidr: string; readonly start: number; readonly size: number };
 
 /** Formats a number as an IPv4 address: 169869312 becomes `10.32.0.0`. */
-export const addressText = (value: number): string =>
+export const formatIpv4 = (value: number): string =>
   [24, 16, 8, 0].map((shift) => Math.floor(value / 2 ** shift) % 256).join('.');
 
 /** Parses a CIDR block such as `10.32.0.0/12`. Throws for any other text. */
@@ -37,7 +37,7 @@ export const emptyRing = (range: Range): Ring => ({ range, seeds: [], tokens: []
 export const isEmpty = (ring: Ring): boolean => ring.tokens.length === 0;
 
 /** Makes the first ring: halves the range again and again among the seeds, sorted by name. */
-export const claim = (range: Range, electorate: readonly Seed[]): Ring => {
+export const seedRing = (range: Range, electorate: readonly Seed[]): Ring => {
   const seeds = electorate.toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const tokens: Token[] = [];
   const divide = (start: number, size: number, part: readonly Seed[]): void => {
@@ -56,15 +56,15 @@ export const claim = (range: Range, electorate: readonly Seed[]): Ring => {
 };
 
 /** Returns the tokens of a ring, each with its number of addresses. */
-export const shares = (ring: Ring): readonly (Token & { readonly size: number })[] =>
+export const tokensWithSize = (ring: Ring): readonly (Token & { readonly size: number })[] =>
   ring.tokens.map((token, index) => {
     const next = ring.tokens[index + 1]?.start ?? ring.range.start + ring.range.size;
     return { ...token, size: next - token.start };
   });
 
 /** Returns how many addresses a peer owns. */
-export const owned = (ring: Ring, name: PeerName): number =>
-  shares(ring).reduce((sum, { owner, size }) => (owner === name ? sum + size : sum), 0);
+export const countAddressesInRing = (ring: Ring, name: PeerName): number =>
+  tokensWithSize(ring).reduce((sum, { owner, size }) => (owner === name ? sum + size : sum), 0);
 
 /** Returns the ring in which `to` owns all that `from` had. As in weave, that adds 100 to the versions. */
 export const transfer = (ring: Ring, from: PeerName, to: Seed): Ring => ({
@@ -76,7 +76,7 @@ export const transfer = (ring: Ring, from: PeerName, to: Seed): Ring => ({
 });
 
 /** Returns the ring with the version of the token at `start` raised by 1, as an allocation does. */
-export const touch = (ring: Ring, start: number): Ring => ({
+export const bumpTokenVersion = (ring: Ring, start: number): Ring => ({
   ...ring,
   tokens: ring.tokens.map((token) =>
     token.start === start ? { ...token, version: token.version + 1 } : token,
@@ -94,7 +94,7 @@ const largestBlock = (from: number, end: number, size = 2 ** 32): { start: numbe
  * Null if it has too little. `used` are the donor's allocated addresses.
  */
 export const donate = (ring: Ring, donor: PeerName, to: Seed, used: readonly number[] = []): Ring | null => {
-  const [block] = shares(ring)
+  const [block] = tokensWithSize(ring)
     .filter(({ owner }) => owner === donor)
     .map((share) => {
       const end = share.start + share.size;
@@ -105,7 +105,8 @@ export const donate = (ring: Ring, donor: PeerName, to: Seed, used: readonly num
   if (block === undefined || block.size < 2) return null;
   const { size: had, ...old } = block.share;
   const end = block.start + block.size;
-  const start = block.size > (owned(ring, donor) - used.length) / 2 ? end - block.size / 2 : block.start;
+  const start =
+    block.size > (countAddressesInRing(ring, donor) - used.length) / 2 ? end - block.size / 2 : block.start;
   const tokens = [
     ...ring.tokens.filter((token) => token.start !== old.start),
     ...(start > old.start ? [{ ...old, version: old.version + (block.isUsed ? 2 : 1) }] : []),
@@ -122,7 +123,7 @@ const seedList = (seeds: readonly Seed[]) =>
 type Merge = { readonly ring: Ring } | { readonly conflict: string };
 
 /** Merges a ring received by gossip into our own (weave `ring.Merge`). */
-export const merge = (mine: Ring, theirs: Ring, self: PeerName): Merge => {
+export const mergeRings = (mine: Ring, theirs: Ring, self: PeerName): Merge => {
   if (theirs === mine || isEmpty(theirs)) return { ring: mine };
   if (theirs.range.cidr !== mine.range.cidr)
     return {
@@ -141,13 +142,13 @@ export const merge = (mine: Ring, theirs: Ring, self: PeerName): Merge => {
     if (own === undefined || own.version < token.version) {
       if (own?.owner === self)
         return {
-          conflict: `Received update for IP range I own at ${addressText(token.start)} v${own.version}: incoming message says owner ${token.owner} v${token.version}`,
+          conflict: `Received update for IP range I own at ${formatIpv4(token.start)} v${own.version}: incoming message says owner ${token.owner} v${token.version}`,
         };
       merged.set(token.start, token);
       ours = false;
     } else if (own.version === token.version && own.owner !== token.owner) {
       return {
-        conflict: `Inconsistent entries for ${addressText(token.start)}: owned by ${own.owner} but incoming message says ${token.owner}`,
+        conflict: `Inconsistent entries for ${formatIpv4(token.start)}: owned by ${own.owner} but incoming message says ${token.owner}`,
       };
     }
   }

@@ -43,14 +43,14 @@ export class Timeline {
 const digits = (value: number, width: number) => String(value).padStart(width, '0');
 
 /** Formats a time as Go's `time.Time.String` does: `2026-11-22 11:41:55.572 +0000 UTC m=+419.770369709`. Both arguments are in ms. */
-export const goTime = (wall: number, sinceStart: number): string => {
+export const formatGoTime = (wall: number, sinceStart: number): string => {
   const [date, time] = new Date(wall).toISOString().slice(0, 23).split('T');
   const monotonic = `${Math.floor(sinceStart / 1000)}.${digits(Math.round((sinceStart % 1000) * 1e6), 9)}`;
   return `${date} ${time?.replace(/\.?0+$/, '')} +0000 UTC m=+${monotonic}`;
 };
 
 /** Formats a time as in weave's log: `2026/11/22 12:23:19.338710`. */
-export const goLogTime = (wall: number): string => {
+export const formatGoLogTime = (wall: number): string => {
   const iso = new Date(wall).toISOString();
   const micros = digits(Math.floor((wall * 1000) % 1000), 3);
   return `${iso.slice(0, 10).replaceAll('-', '/')} ${iso.slice(11, 23)}${micros}`;

@@ -1,7 +1,7 @@
-import { tally } from './ipam.ts';
-import { check } from './mesh.ts';
+import { tallyElection } from './ipam.ts';
+import { dialDueTargets } from './mesh.ts';
 import type { Network } from './network.ts';
-import { reachOf } from './reach.ts';
+import { computeReachability } from './reach.ts';
 
 /** How long an unreachable peer stays in Peers, as seen on a real cluster. */
 const lingering = 2000;
@@ -33,7 +33,7 @@ export const topologyChanged = (world: Network): void => {
 const refresh = (world: Network): void => {
   const weavers = world.weavers();
   const half = weavers.flatMap((weaver) => [...weaver.ends].map(({ peer }) => peer));
-  const reach = reachOf([...new Set([...weavers, ...half])]);
+  const reach = computeReachability([...new Set([...weavers, ...half])]);
   for (const weaver of weavers) {
     if (weaver.hung) continue;
     let news = false;
@@ -54,8 +54,8 @@ const refresh = (world: Network): void => {
     }
     if ([...weaver.known.values()].some((lostAt) => lostAt !== null)) topologyChanged(world);
     if (news) {
-      check(world, weaver);
-      tally(world, weaver);
+      dialDueTargets(world, weaver);
+      tallyElection(world, weaver);
     }
   }
 };

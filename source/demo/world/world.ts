@@ -1,15 +1,15 @@
 import {
+  derivePeerName,
   type Host,
   type HostId,
   type LaunchOptions,
-  nameOf,
   newBootId,
-  runningOn,
+  runningWeaver,
   type Weaver,
 } from './host.ts';
-import { gossip } from './ipam.ts';
-import { lose, networkChanged, wake } from './links.ts';
-import { check } from './mesh.ts';
+import { startGossip } from './ipam.ts';
+import { closeAllLinks, networkChanged, resumeLinks } from './links.ts';
+import { dialDueTargets } from './mesh.ts';
 import { Network } from './network.ts';
 import { emptyRing, parseRange } from './ring.ts';
 import { topologyChanged } from './topology.ts';
@@ -30,7 +30,7 @@ export class World extends Network {
   }
 
   redial(weaver: Weaver): void {
-    check(this, weaver);
+    dialDueTargets(this, weaver);
   }
 
   onChange(listener: HostListener): void {
@@ -44,7 +44,7 @@ export class World extends Network {
   /** Starts weave on a host, as `weave launch` does. It uses the ring of the volume, if there is one. */
   launch(id: HostId, options: LaunchOptions, version: string): Weaver {
     const host = this.host(id);
-    const name = options.name ?? host.bridge ?? host.volume?.name ?? nameOf(host);
+    const name = options.name ?? host.bridge ?? host.volume?.name ?? derivePeerName(host);
     const saved = host.volume?.name === name ? host.volume.ring : null;
     const range = parseRange(options.range);
     const weaver: Weaver = {
@@ -74,8 +74,8 @@ export class World extends Network {
     host.volume = { name, ring: weaver.ring };
     this.log(weaver, `Our name is ${weaver.name}(${weaver.nickname})`);
     this.log(weaver, `Launch detected - using supplied peer list: [${weaver.direct.join(' ')}]`);
-    check(this, weaver);
-    gossip(this, weaver);
+    dialDueTargets(this, weaver);
+    startGossip(this, weaver);
     this.#changed(host);
     return weaver;
   }
@@ -94,7 +94,7 @@ export class World extends Network {
     if (!weaver?.running) return;
     if (code === 0) this.log(weaver, '=== received SIGINT/SIGTERM ===');
     this.#end(weaver, code);
-    lose(this, weaver);
+    closeAllLinks(this, weaver);
     this.#changed(weaver.host);
   }
 
@@ -110,10 +110,10 @@ export class World extends Network {
 
   /** Makes weave hang or continue, as SIGSTOP and SIGCONT do. */
   hang(id: HostId, hung: boolean): void {
-    const weaver = runningOn(this.host(id));
+    const weaver = runningWeaver(this.host(id));
     if (weaver === null || weaver.hung === hung) return;
     weaver.hung = hung;
-    if (!hung) wake(this, weaver);
+    if (!hung) resumeLinks(this, weaver);
     networkChanged(this);
     this.#changed(weaver.host);
   }

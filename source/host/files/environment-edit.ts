@@ -1,26 +1,32 @@
 import {
-  asWritten,
-  hasSpecialWord,
+  hasSpecialCharacters,
+  joinArguments,
   type LaunchArgument,
-  launchArguments,
-  optionsIn,
   PLAIN_WORD,
-  peersIn,
+  parseLaunchArguments,
+  parseLaunchOptions,
+  parsePeers,
 } from '../../weave/launch-arguments.ts';
-import { listValue, obstacleIn, parseEnvironmentFile } from './environment-file.ts';
-import { asSetting, isOwnSetting, type OwnRule, type Setting, sharedOptions } from './own-settings.ts';
+import { listValue, parseEnvironmentFile, whyListNotEditable } from './environment-file.ts';
+import {
+  asSetting,
+  type HostSpecificTest,
+  isHostSpecific,
+  type Setting,
+  sharedOptions,
+} from './host-specific-settings.ts';
 
 /** A change to a list of peers: add one entry, or remove some. */
 export type ListChange = { readonly add: string } | { readonly remove: readonly string[] };
 
 /** Returns a list of peers after a change. An entry that is there already is not added again. */
-export const changedList = (list: readonly string[], change: ListChange): readonly string[] => {
+export const applyListChange = (list: readonly string[], change: ListChange): readonly string[] => {
   if ('remove' in change) return list.filter((entry) => !change.remove.includes(entry));
   return list.includes(change.add) ? list : [...list, change.add];
 };
 
 /** Whether two lists have the same peers. Order and repetitions don't matter to weave. */
-export const sameList = (a: readonly string[], b: readonly string[]): boolean => {
+export const isSameList = (a: readonly string[], b: readonly string[]): boolean => {
   const [ours, theirs] = [new Set(a), new Set(b)];
   return ours.size === theirs.size && [...ours].every((one) => theirs.has(one));
 };
@@ -44,16 +50,16 @@ export const withVariable = (text: string, variable: string, value: string): str
 
 /** Returns the file with these arguments in the variable; null if they can't be written safely. */
 const withArguments = (text: string, all: readonly LaunchArgument[], variable: string): string | null =>
-  obstacleIn(text, variable) !== null ||
+  whyListNotEditable(text, variable) !== null ||
   all.some(({ option, value }) => option === null && !PLAIN_WORD.test(value))
     ? null
-    : withVariable(text, variable, asWritten(all));
+    : withVariable(text, variable, joinArguments(all));
 
 /** Returns the text of an environment file after a change to its list of peers; null if the list can't be edited safely. */
-export const withChange = (text: string, change: ListChange, variable = 'PEERS'): string | null => {
+export const withListChange = (text: string, change: ListChange, variable = 'PEERS'): string | null => {
   const list = listValue(text, variable);
-  if (sameList(peersIn(list), changedList(peersIn(list), change))) return text;
-  const all = launchArguments(list);
+  if (isSameList(parsePeers(list), applyListChange(parsePeers(list), change))) return text;
+  const all = parseLaunchArguments(list);
   return withArguments(
     text,
     'add' in change
@@ -68,8 +74,8 @@ export const withChange = (text: string, change: ListChange, variable = 'PEERS')
 };
 
 /** Returns the text of an environment file with its peers replaced and its launch options kept; null if that isn't safe. */
-export const withList = (text: string, list: readonly string[], variable = 'PEERS'): string | null =>
-  withArguments(text, [...optionsIn(listValue(text, variable)), ...list.map(asPeer)], variable);
+export const withPeerList = (text: string, list: readonly string[], variable = 'PEERS'): string | null =>
+  withArguments(text, [...parseLaunchOptions(listValue(text, variable)), ...list.map(asPeer)], variable);
 
 /** Returns `all` with `ours` in place of the elements that `isOwn` picks. If it picks none, `ours` go to index `otherwise`. */
 const replaceMatching = <T>(
@@ -87,12 +93,12 @@ export type CopyRules = {
   /** The variables that hold arguments of `weave launch`. */
   readonly holders: readonly string[];
   /** Tells which settings are host-specific. These are not copied. */
-  readonly isOwn: OwnRule;
+  readonly isOwn: HostSpecificTest;
   /** Returns the value for a target that lacks this setting of the source, if it follows from the target's name or address. */
   readonly derive?: (setting: Setting) => string | null;
 };
 
-const usualRules: CopyRules = { holders: ['PEERS'], isOwn: isOwnSetting };
+const usualRules: CopyRules = { holders: ['PEERS'], isOwn: isHostSpecific };
 
 const findHostSpecificLines = (text: string, { holders, isOwn }: CopyRules) => {
   const { lines, entries } = parseEnvironmentFile(text);
@@ -117,17 +123,17 @@ const deriveMissingSettings = (
 const withOwnOptions = (text: string, own: string, holder: string, rules: CopyRules): string | null => {
   const isOwn = (one: LaunchArgument) => one.option !== null && rules.isOwn(asSetting(one));
   const [all, has] = [
-    launchArguments(listValue(text, holder)),
-    optionsIn(listValue(own, holder)).filter(isOwn),
+    parseLaunchArguments(listValue(text, holder)),
+    parseLaunchOptions(listValue(own, holder)).filter(isOwn),
   ];
   const more = deriveMissingSettings(all.filter(isOwn).map(asSetting), has.map(asSetting), rules);
   const kept = [
     ...has,
-    ...more.flatMap(({ name, value }) => launchArguments(`${name.replace('--H', '-H')} ${value}`)),
+    ...more.flatMap(({ name, value }) => parseLaunchArguments(`${name.replace('--H', '-H')} ${value}`)),
   ];
-  if (asWritten(all.filter(isOwn)) === asWritten(kept)) return text;
+  if (joinArguments(all.filter(isOwn)) === joinArguments(kept)) return text;
   // Weaver reads options only before the first peer.
-  return hasSpecialWord(asWritten(kept))
+  return hasSpecialCharacters(joinArguments(kept))
     ? null
     : withArguments(text, replaceMatching(all, isOwn, kept, 0), holder);
 };
@@ -136,7 +142,7 @@ const withOwnOptions = (text: string, own: string, holder: string, rules: CopyRu
  * Returns the text of the environment file `source`, adapted for the host whose current file is `own`: that host keeps its
  * host-specific settings. Returns null if the result can't be written safely.
  */
-export const withOwnSettings = (source: string, own: string, rules = usualRules): string | null => {
+export const copyEnvironmentFile = (source: string, own: string, rules = usualRules): string | null => {
   const [theirs, ours] = [findHostSpecificLines(source, rules), findHostSpecificLines(own, rules)];
   const kept = [
     ...ours.lines.filter(ours.isOwnLine),
@@ -152,7 +158,7 @@ export const withOwnSettings = (source: string, own: string, rules = usualRules)
 };
 
 /** Returns all that an environment file sets, except the peers and host-specific settings. The values include secrets. */
-export const settingsIn = (text: string, { holders, isOwn } = usualRules): ReadonlyMap<string, string> =>
+export const sharedSettings = (text: string, { holders, isOwn } = usualRules): ReadonlyMap<string, string> =>
   new Map(
     parseEnvironmentFile(text).entries.flatMap((entry) => {
       if (!holders.includes(entry.name)) return isOwn(entry) ? [] : [[entry.name, entry.value] as const];

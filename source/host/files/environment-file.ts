@@ -1,4 +1,4 @@
-import { hasSpecialWord, hasUnknownOption } from '../../weave/launch-arguments.ts';
+import { hasSpecialCharacters, hasUnknownOption } from '../../weave/launch-arguments.ts';
 
 /** One `NAME=value`. `firstLine` and `lastLine` are indexes into `lines`. */
 type EnvironmentEntry = {
@@ -69,7 +69,7 @@ export const listValue = (text: string, variable = 'PEERS'): string =>
   parseEnvironmentFile(text).entries.findLast(({ name }) => name === variable)?.value ?? '';
 
 /** Returns why this program can't edit the list of peers in a file, as in `sets PEERS more than once`; null if it can. */
-export const obstacleIn = (text: string, variable = 'PEERS'): string | null => {
+export const whyListNotEditable = (text: string, variable = 'PEERS'): string | null => {
   const lists = parseEnvironmentFile(text).entries.filter(({ name }) => name === variable);
   if (/\r(?!\n)/.test(text)) return 'has carriage returns inside its lines';
   if (lists.length > 1) return `sets ${variable} more than once`;
@@ -77,7 +77,8 @@ export const obstacleIn = (text: string, variable = 'PEERS'): string | null => {
   const last = parseEnvironmentFile(`${text.replace(/\n$/, '')}\nLAST=1\n`).entries.at(-1);
   if (lists.length === 0 && last?.name !== 'LAST') return 'ends inside a quotation or after a \\';
   if (lists[0]?.value.includes('#')) return `has a comment in the value of ${variable}`;
-  if (hasSpecialWord(listValue(text, variable))) return `has quotes or special characters in ${variable}`;
+  if (hasSpecialCharacters(listValue(text, variable)))
+    return `has quotes or special characters in ${variable}`;
   return hasUnknownOption(lists[0]?.value ?? '')
     ? `has an option in ${variable} that may carry a password`
     : null;

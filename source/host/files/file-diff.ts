@@ -1,5 +1,5 @@
 import { clean } from '../../base/text/clean.ts';
-import { BLANK, Secret } from '../../base/text/secret.ts';
+import { REDACTED, Secret } from '../../base/text/secret.ts';
 import type { FilePart } from './redaction.ts';
 
 type Change = { readonly sign: '- ' | '+ ' | '  '; readonly part: FilePart | undefined };
@@ -89,7 +89,8 @@ export const fileDiff = (before: readonly FilePart[], after: readonly FilePart[]
       if (sign === '  ') return [];
       const shown = part?.shown ?? '';
       // The same blank on both sides would look as if nothing had changed.
-      const text = sign === '+ ' && removed.has(shown) ? shown.replace(BLANK, '(removed, another)') : shown;
+      const text =
+        sign === '+ ' && removed.has(shown) ? shown.replace(REDACTED, '(removed, another)') : shown;
       return text.split('\n').map((line) => `${sign}${visible(line)}`);
     }),
     whole: new Secret(JSON.stringify(changes.map(({ sign, part }) => [sign, part?.text]))),

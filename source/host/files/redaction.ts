@@ -1,6 +1,5 @@
-import { isOrdinary } from '../../base/text/ordinary-words.ts';
-import { BLANK } from '../../base/text/secret.ts';
-import { parseArguments, splitArguments } from '../../weave/launch-arguments.ts';
+import { isHarmlessText } from '../../base/text/harmless-words.ts';
+import { REDACTED } from '../../base/text/secret.ts';
 import {
   ADDRESS_WORD,
   COMMON_NAME,
@@ -8,6 +7,7 @@ import {
   NAME_ALIAS,
   NUMERIC_SETTING,
   NUMERIC_VALUE,
+  OPTIONS_WITH_VALUE,
   PATH_WORD,
   PATTERN_SETTING,
   PEER_WORD,
@@ -16,11 +16,17 @@ import {
   SECRET_NAME,
   SHOWN_OPTION,
   SHOWN_VARIABLE,
-  TAKES_VALUE,
   UNIT_NAME,
-} from '../../weave/readable-variables.ts';
+} from '../../weave/harmless-patterns.ts';
+import { parseArguments, splitArguments } from '../../weave/launch-arguments.ts';
 import { parseEnvironmentFile } from './environment-file.ts';
-import { type Directive, directivesOf, variableIn, weaveCalls, wordsIn } from './unit-directives.ts';
+import {
+  type Directive,
+  findWeaveCalls,
+  parseDirectives,
+  referencedVariable,
+  splitUnitWords,
+} from './unit-directives.ts';
 
 // Redacts environment files and systemd units for display: each line is shown up to the first word that is not known to be
 // harmless.
@@ -73,9 +79,9 @@ export type PassedVariables = {
 const USUAL_VARIABLES: PassedVariables = { holders: ['PEERS'], values: [], names: [] };
 
 /** Returns the names of the variables that `weave launch` and `weave expose` refer to in a unit. */
-export const namesUsedIn = (directives: readonly Directive[]): readonly string[] =>
+export const referencedVariables = (directives: readonly Directive[]): readonly string[] =>
   ['launch', 'expose']
-    .flatMap((verb) => weaveCalls(directives, verb))
+    .flatMap((verb) => findWeaveCalls(directives, verb))
     .flatMap(({ words }) => words.flatMap(({ text }) => text.match(/(?<=\$\{?)[A-Za-z_]\w*/g) ?? []));
 
 const isHarmlessName = (name: string, { holders, names }: PassedVariables): boolean =>
@@ -85,7 +91,7 @@ const UNNAMED = 'a variable with a hidden name';
 const variableInLine = (index: number): string => `the variable in line ${index + 1}`;
 
 /** Replaces each alias that a host sent for a hidden variable name by "a variable with a hidden name". */
-export const withoutAliases = (text: string): string =>
+export const describeHiddenNames = (text: string): string =>
   text.replace(new RegExp(`${NAME_ALIAS}\\d+`, 'g'), UNNAMED);
 
 /** Matches the names of settings that are neither variables nor options: directives, and the parts of a launch line. */
@@ -96,7 +102,7 @@ const PART_OF_UNIT =
  * Returns the name of a setting for a message, or a description if the name may be secret. Checks read whole files, so they
  * know such names. If the environment file with the text `file` sets the variable, its line number is given instead.
  */
-export const shownName = (name: string, passed = USUAL_VARIABLES, file = ''): string => {
+export const redactSettingName = (name: string, passed = USUAL_VARIABLES, file = ''): string => {
   if (/^--/.test(name))
     return isShownOption(name) || isCommonName(name) ? name : 'an option with a hidden name';
   if (PART_OF_UNIT.test(name) || isHarmlessName(name.replace(/^\$|^options in /, ''), passed)) return name;
@@ -110,7 +116,7 @@ type Word = { readonly text: string; readonly written: string };
 /** The words of a line that may be shown. `isCut`: an unknown word was met, so the rest of the line is hidden. */
 type ShownWords = { readonly words: readonly string[]; readonly isCut: boolean };
 
-const cutAfter = (words: readonly string[]): ShownWords => ({ words: [...words, BLANK], isCut: true });
+const cutAfter = (words: readonly string[]): ShownWords => ({ words: [...words, REDACTED], isCut: true });
 
 const keepWhileHarmless = (
   all: readonly Word[],
@@ -132,16 +138,16 @@ const redactArguments = (all: readonly Word[]): ShownWords => {
       words.push(written);
       continue;
     }
-    const takesValue = TAKES_VALUE.has(option.replace(/^--?/, ''));
+    const takesValue = OPTIONS_WITH_VALUE.has(option.replace(/^--?/, ''));
     if (!takesValue && !isShownOption(option)) return cutAfter(words);
     const next = takesValue && attached === undefined ? rest.next().value : undefined;
     const value = attached ?? next?.text ?? '';
     const isHarmless = isShownOption(option)
       ? hasExpectedFormat(option, value) && !/^-./.test(value)
-      : value === '' || variableIn(value) !== undefined;
+      : value === '' || referencedVariable(value) !== undefined;
     if (isHarmless) words.push(written, ...(next ? [next.written] : []));
     else if (!/^--?password$/.test(option) || /[$`]/.test(value)) return cutAfter([...words, option]);
-    else words.push(`${option}${next ? ' ' : '='}${BLANK}`);
+    else words.push(`${option}${next ? ' ' : '='}${REDACTED}`);
   }
   return { words, isCut: false };
 };
@@ -152,30 +158,30 @@ const redactValue = (name: string, value: string, { holders, values }: PassedVar
   const isHarmless = isShownVariable(name)
     ? hasExpectedFormat(name, value)
     : values.includes(name) && isPlain(value);
-  if (!holders.includes(name)) return isHarmless ? value : BLANK;
-  if (value.includes('\\')) return BLANK;
+  if (!holders.includes(name)) return isHarmless ? value : REDACTED;
+  if (value.includes('\\')) return REDACTED;
   const { words } = redactArguments(splitArguments(value));
-  return words.some((word) => word.endsWith(BLANK)) ? words.join(' ') : value;
+  return words.some((word) => word.endsWith(REDACTED)) ? words.join(' ') : value;
 };
 
 /** Redacts an assignment of an environment file. The result has as many lines as the original. */
 const assignmentPart = (text: string, line: number, passed: PassedVariables): FilePart => {
   const [{ name, value } = { name: '', value: '' }, second] = parseEnvironmentFile(text).entries;
   const lineEnds = '\n'.repeat(text.split('\n').length - 1);
-  if (!isHarmlessName(name, passed)) return { text, shown: BLANK + lineEnds, sets: variableInLine(line) };
+  if (!isHarmlessName(name, passed)) return { text, shown: REDACTED + lineEnds, sets: variableInLine(line) };
   // A carriage return ends a line for systemd, too.
-  const shown = second || /\r(?!\n)/.test(text) ? BLANK : redactValue(name, value, passed);
+  const shown = second || /\r(?!\n)/.test(text) ? REDACTED : redactValue(name, value, passed);
   const key = /^[^\r=]*=/.exec(text)?.[0] ?? `${name}=`;
   return { text, shown: shown === value ? text : `${key}"${shown}${lineEnds}"`, sets: name };
 };
 
 /** Hides the text of a comment, which may hold an old password. */
-const redactComment = (text: string): string => text.replace(/^(\s*[#;])\s*\S.*$/s, `$1 ${BLANK}`);
+const redactComment = (text: string): string => text.replace(/^(\s*[#;])\s*\S.*$/s, `$1 ${REDACTED}`);
 
 const UNPARSABLE = { shown: '(unparsable line)', sets: 'an unparsable line' };
 
 /** Splits an environment file into parts, each with its original and its redacted text. */
-export const environmentParts = (text: string, passed = USUAL_VARIABLES): readonly FilePart[] => {
+export const redactEnvironmentFile = (text: string, passed = USUAL_VARIABLES): readonly FilePart[] => {
   const { lines, entries } = parseEnvironmentFile(text);
   const parts: FilePart[] = [];
   for (let at = 0; at < lines.length; at += 1) {
@@ -196,7 +202,7 @@ export const environmentParts = (text: string, passed = USUAL_VARIABLES): readon
 };
 
 const unitWords = (value: string): readonly Word[] =>
-  wordsIn(value).map(({ text, start, end }) => ({ text, written: value.slice(start, end) }));
+  splitUnitWords(value).map(({ text, start, end }) => ({ text, written: value.slice(start, end) }));
 
 /** Redacts `NAME=VALUE` in a unit; null if the name is not known to be harmless. */
 const redactAssignment = ({ text, written }: Word, passed: PassedVariables): string | null => {
@@ -245,7 +251,7 @@ const redactCommands = (all: readonly Word[], passed: PassedVariables): ShownWor
     if (/(?:^|[/-])(?:env|exec)$/.test(first.text)) return redactCommands(all.slice(1), passed);
     if (/sh$/.test(first.text) && second && third && /^-[elux]*c$/.test(second.text)) {
       const script = redactCommands(unitWords(third.text.replace(/;(?=\s)/g, ' ;')), passed);
-      const isWhole = !script.words.some((word) => word.includes(BLANK));
+      const isWhole = !script.words.some((word) => word.includes(REDACTED));
       const words = [second.written, isWhole ? third.written : `'${script.words.join(' ')}'`];
       return followedBy({ words, isCut: script.isCut }, () => keepWhileHarmless(all.slice(3), () => false));
     }
@@ -265,7 +271,7 @@ const redactCommands = (all: readonly Word[], passed: PassedVariables): ShownWor
         USUAL_ARGUMENT.test(text) ||
         isPath(text) ||
         isAddress(text) ||
-        isHarmlessName(variableIn(text) ?? '', passed),
+        isHarmlessName(referencedVariable(text) ?? '', passed),
     );
   });
 };
@@ -285,7 +291,7 @@ const redactDirective = (key: string, all: readonly Word[], passed: PassedVariab
     if (TAKES_NAME.test(key)) return at === 0 && /^[a-z_][a-z\d_-]*$/.test(text);
     // The word after one such as "password" may be an ordinary word, too.
     if (PROSE.test(key) && namesSecret(all[at - 1]?.text ?? '')) return false;
-    return isOrdinary(text) || isUnitName(text) || isPath(text.replace(/^[-!|+]+/, ''));
+    return isHarmlessText(text) || isUnitName(text) || isPath(text.replace(/^[-!|+]+/, ''));
   });
 };
 
@@ -300,9 +306,9 @@ const unitPart = (lines: readonly string[], passed: PassedVariables): FilePart =
   const joined = code.map((line, at) => (at < code.length - 1 ? line.replace(/\\$/, ' ') : line)).join('');
   const [, start = '', key, value = ''] = /^(\s*([^=\s[]+)\s*=)(.*)$/s.exec(joined) ?? [];
   if (key === undefined) return { text, ...UNPARSABLE };
-  if (!isOrdinary(key)) return { text, shown: BLANK, sets: 'a directive with a hidden name' };
+  if (!isHarmlessText(key)) return { text, shown: REDACTED, sets: 'a directive with a hidden name' };
   const { words } = redactDirective(key, unitWords(value), passed);
-  const isWhole = !words.some((word) => word.includes(BLANK));
+  const isWhole = !words.some((word) => word.includes(REDACTED));
   const shown = isWhole
     ? lines.map((line) => (isComment(line) ? redactComment(line) : line)).join('\n')
     : start + words.join(' ');
@@ -311,25 +317,25 @@ const unitPart = (lines: readonly string[], passed: PassedVariables): FilePart =
 
 /** Returns the variables that the launch line in the text of a unit passes to weave. */
 const findPassedVariables = (text: string): PassedVariables => {
-  const directives = directivesOf(text, '');
-  const all = weaveCalls(directives, 'launch').flatMap(({ words }) => parseArguments(words));
+  const directives = parseDirectives(text, '');
+  const all = findWeaveCalls(directives, 'launch').flatMap(({ words }) => parseArguments(words));
   // The word after an unknown option may be its value.
   const isSwitchUnknown = (at: number) =>
     Boolean(all[at]?.option) && all[at]?.value === '' && !isShownOption(`--${all[at]?.option}`);
   const used = (isWanted: (option: string | null) => boolean) =>
     all.flatMap(({ option, value }, at) => {
-      const name = variableIn(value);
+      const name = referencedVariable(value);
       return name && !namesSecret(name) && !isSwitchUnknown(at - 1) && isWanted(option) ? name : [];
     });
   return {
     holders: [...USUAL_VARIABLES.holders, ...used((option) => option === null)],
     values: used((option) => isShownOption(`--${option}`)),
-    names: namesUsedIn(directives),
+    names: referencedVariables(directives),
   };
 };
 
 /** Splits a unit or a drop-in into parts, each with its original and its redacted text. */
-export const unitParts = (text: string): readonly FilePart[] => {
+export const redactUnit = (text: string): readonly FilePart[] => {
   const passed = findPassedVariables(text);
   const parts: FilePart[] = [];
   let open: string[] = [];

@@ -1,8 +1,8 @@
 /** A line of a file on a host, counted from 1. */
-export type Place = { readonly path: string; readonly line: number };
+export type FileLocation = { readonly path: string; readonly line: number };
 
 /** `KEY=VALUE` of a unit, a drop-in, or a script that the unit runs. */
-export type Directive = Place & {
+export type Directive = FileLocation & {
   readonly key: string;
   readonly value: string;
   /** Offsets into the file: of the directive, of its value, and of the end of its line. Set only if the whole file is known. */
@@ -13,10 +13,10 @@ export type Directive = Place & {
 export type Word = { readonly text: string; readonly start: number; readonly end: number };
 
 /** Formats a location as `/etc/systemd/system/weave.service:7`, with the path as `displayPath` gives it. */
-export const placeText = ({ path, line }: Place): string => `${shownPath(path)}:${line}`;
+export const formatLocation = ({ path, line }: FileLocation): string => `${displayPath(path)}:${line}`;
 
 /** Returns a path for display: without the folder in which a simulated host keeps its files. */
-export const shownPath = (path: string): string => path.replace(/^\/.*\/hosts\/h\d+(?=\/)/, '');
+export const displayPath = (path: string): string => path.replace(/^\/.*\/hosts\/h\d+(?=\/)/, '');
 
 const LINE =
   /^\ufeff?[ \t]*(?:[#;].*|\[(.*)\][ \t]*|(\w[\w-]*)[ \t]*=[ \t]*((?:.*\\\r?\n(?:[ \t]*[#;].*\r?\n)*)*.*))(?:\r?\n)?/gm;
@@ -27,7 +27,7 @@ const SECTIONS: readonly (readonly [section: string, keys: RegExp])[] = [
 ];
 
 /** Parses a unit file as systemd does. Continued lines are joined by spaces of the same length, so that offsets stay valid. */
-export const directivesOf = (text: string, path: string): readonly Directive[] => {
+export const parseDirectives = (text: string, path: string): readonly Directive[] => {
   let section = '';
   return [...text.matchAll(LINE)].flatMap(({ 0: whole, 1: heading, 2: key, 3: raw = '', index }) => {
     section = heading ?? section;
@@ -40,7 +40,7 @@ export const directivesOf = (text: string, path: string): readonly Directive[] =
 };
 
 /** Returns the directives that take effect. As in systemd, an empty value resets the earlier directives with its key. */
-export const inEffect = (all: readonly Directive[]): readonly Directive[] =>
+export const effectiveDirectives = (all: readonly Directive[]): readonly Directive[] =>
   all.filter(
     ({ key }, at) =>
       key === 'ScriptSets' || !all.slice(at).some((one) => one.key === key && one.value === ''),
@@ -62,7 +62,7 @@ const split = (text: string, pattern: RegExp, offset: number): readonly Word[] =
   }));
 
 /** Splits the value of `Environment=` or of a command into words, as systemd does. */
-export const wordsIn = (value: string): readonly Word[] => split(value, UNIT_WORD, 0);
+export const splitUnitWords = (value: string): readonly Word[] => split(value, UNIT_WORD, 0);
 
 /** Splits a shell script into words, without redirections. `$$` becomes `$`, as systemd passes it to the shell. */
 const shellWords = (text: string, offset: number): readonly Word[] =>
@@ -71,9 +71,9 @@ const shellWords = (text: string, offset: number): readonly Word[] =>
     .map((word) => ({ ...word, text: word.text.replaceAll('$$', () => '$').replace(/^"(.*)"$/, '$1') }));
 
 /** Returns the commands that a directive runs, each as its words. For `sh -c` these are the commands of its script. */
-export const commandsIn = ({ key, value }: Directive): readonly (readonly Word[])[] => {
+export const parseCommands = ({ key, value }: Directive): readonly (readonly Word[])[] => {
   if (!/^Exec|^Script$/.test(key)) return [];
-  const outer = key === 'Script' ? shellWords(value, 0) : wordsIn(value);
+  const outer = key === 'Script' ? shellWords(value, 0) : splitUnitWords(value);
   const [program, flag, script] = outer;
   const words =
     program && script && SHELL.test(program.text) && /^-[a-z]*c[a-z]*$/.test(flag?.text ?? '')
@@ -100,9 +100,9 @@ export type WeaveCall = {
 };
 
 /** Finds the calls of the weave script with this subcommand, such as `launch`. */
-export const weaveCalls = (directives: readonly Directive[], verb: string): readonly WeaveCall[] =>
+export const findWeaveCalls = (directives: readonly Directive[], verb: string): readonly WeaveCall[] =>
   directives.flatMap((directive) =>
-    commandsIn(directive).flatMap((all) => {
+    parseCommands(directive).flatMap((all) => {
       const at = all.findIndex(
         ({ text }, index) => /^[^=]*weave[^/=]*$/i.test(text) && all[index + 1]?.text === verb,
       );
@@ -114,13 +114,14 @@ export const weaveCalls = (directives: readonly Directive[], verb: string): read
   );
 
 /** Returns the name in `$NAME` or `${NAME}`; undefined for any other word. */
-export const variableIn = (word: string): string | undefined => /^\$\{?([A-Za-z_]\w*)\}?$/.exec(word)?.[1];
+export const referencedVariable = (word: string): string | undefined =>
+  /^\$\{?([A-Za-z_]\w*)\}?$/.exec(word)?.[1];
 
 /** An edit that replaces the text between two offsets. */
 export type TextEdit = { readonly start: number; readonly end: number; readonly text: string };
 
 /** Applies edits to a text. They must not overlap. Insertions at the same offset keep their order. */
-export const edited = (text: string, edits: readonly TextEdit[]): string =>
+export const applyEdits = (text: string, edits: readonly TextEdit[]): string =>
   edits
     .toReversed()
     .toSorted((a, b) => b.start - a.start || b.end - a.end)

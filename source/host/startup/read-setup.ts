@@ -1,8 +1,8 @@
 import { BYTE_ORDER_MARK } from '../../base/text/bytes.ts';
 import { clean } from '../../base/text/clean.ts';
 import { Secret } from '../../base/text/secret.ts';
-import { asWritten, optionsIn, peersIn } from '../../weave/launch-arguments.ts';
-import { obstacleIn, parseEnvironmentFile } from '../files/environment-file.ts';
+import { joinArguments, parseLaunchOptions, parsePeers } from '../../weave/launch-arguments.ts';
+import { parseEnvironmentFile, whyListNotEditable } from '../files/environment-file.ts';
 import type { Directive } from '../files/unit-directives.ts';
 import {
   type FileFlaw,
@@ -11,8 +11,8 @@ import {
   hasByteOrderMark,
   type Setup,
 } from '../host-facts.ts';
-import { Fields, pair, sha256, yesNo } from '../host-fields.ts';
-import { DEFAULT_VARIABLE, filesOf, startupOf } from './startup.ts';
+import { ProbeFields, parseSha256, parseYesNo, splitFirstWord } from '../probe-fields.ts';
+import { analyzeStartup, DEFAULT_VARIABLE, environmentFiles } from './startup.ts';
 
 // Parses what the host probe reports about the unit and its files. `startup.ts` interprets the result.
 
@@ -31,7 +31,7 @@ const sections = (lines: readonly string[], field: string) => {
   return found.slice(0, MOST_FILES);
 };
 
-const readFlaws = (fields: Fields): readonly FileFlaw[] =>
+const readFlaws = (fields: ProbeFields): readonly FileFlaw[] =>
   fields.all('file-flaw').flatMap((text) => {
     const [, kind, line, variable = ''] =
       /^(byte-order-mark|continued-comment|trailing-comment|not-utf-8) (\d{1,5})(?: (\w{1,80}))?$/.exec(
@@ -42,11 +42,13 @@ const readFlaws = (fields: Fields): readonly FileFlaw[] =>
 
 const parseDigests = (lines: readonly string[]): Readonly<Record<string, string>> =>
   Object.fromEntries(
-    lines.map(pair).filter(([name, digest]) => /^(?:\w+|--password)$/.test(name) && sha256(digest)),
+    lines
+      .map(splitFirstWord)
+      .filter(([name, digest]) => /^(?:\w+|--password)$/.test(name) && parseSha256(digest)),
   );
 
 /** Returns the variables of an environment file by name. `read` transforms each value. */
-export const variablesIn = (
+export const parseVariables = (
   text: string,
   read = (value: string) => value,
 ): Readonly<Record<string, string>> =>
@@ -54,9 +56,9 @@ export const variablesIn = (
     parseEnvironmentFile(text).entries.map(({ name, value }) => [clean(name, 300), read(value)]),
   );
 
-const readFile = (fields: Fields, name: string, isUnit = false): FileState => {
+const readFile = (fields: ProbeFields, name: string, isUnit = false): FileState => {
   const forChange = fields.first('file-path');
-  const digest = sha256(fields.first('file-digest'));
+  const digest = parseSha256(fields.first('file-digest'));
   const flaws = readFlaws(fields);
   const whole = digest === null ? null : fields.content('file-content');
   const content =
@@ -71,14 +73,14 @@ const readFile = (fields: Fields, name: string, isUnit = false): FileState => {
     state: isThere ? 'there' : fields.why('environment') === 'missing' ? 'missing' : 'unreadable',
     variable: '',
     peers: null,
-    settings: variablesIn(lines.map((line) => `${line}\n`).join(''), (value) =>
+    settings: parseVariables(lines.map((line) => `${line}\n`).join(''), (value) =>
       clean(value.replace(/[\t\r\n]/g, ' '), MOST_CHARACTERS),
     ),
     hidden,
     flaws,
     unresolved: [],
     resolved: {},
-    passwordDigest: hidden.WEAVE_PASSWORD ?? sha256(fields.first('password-digest')),
+    passwordDigest: hidden.WEAVE_PASSWORD ?? parseSha256(fields.first('password-digest')),
     runningPasswordDigest: null,
     content,
     digest: content && digest,
@@ -91,7 +93,7 @@ const readFile = (fields: Fields, name: string, isUnit = false): FileState => {
 const readDirectives = (lines: readonly string[]): readonly Directive[] =>
   sections(lines, 'unit-source')
     .flatMap(({ heading, lines: own }) =>
-      new Fields(own).all('unit-line').flatMap((text) => {
+      new ProbeFields(own).all('unit-line').flatMap((text) => {
         const [, line, key, value = ''] = /^(\d{1,6}) (\w{1,40})=(.*)$/s.exec(text) ?? [];
         return key
           ? { path: clean(heading, 300), line: Number(line), key, value: clean(value, MOST_CHARACTERS) }
@@ -108,12 +110,12 @@ const PLATFORMS = ['kubernetes', 'plugin', 'no-systemd'] as const;
  */
 export const readSetup = (
   lines: readonly string[],
-  fields: Fields,
+  fields: ProbeFields,
   expected: string,
 ): Pick<HostFacts, 'file' | 'setup'> => {
   const all = sections(lines, 'file').map(({ heading, lines: own }) => {
-    const [kind, name] = pair(heading);
-    return { kind, file: readFile(new Fields(own), name, kind === 'unit') };
+    const [kind, name] = splitFirstWord(heading);
+    return { kind, file: readFile(new ProbeFields(own), name, kind === 'unit') };
   });
   if (all.length === 0) return { file: readFile(fields, expected) };
   const filesOfKind = (wanted: string) => all.flatMap(({ kind, file }) => (kind === wanted ? file : []));
@@ -126,7 +128,7 @@ export const readSetup = (
   ];
   const wanted = [configured, expected, root + expected];
   const file =
-    files.find(({ name }) => wanted.includes(name)) ?? files[0] ?? readFile(new Fields([]), expected);
+    files.find(({ name }) => wanted.includes(name)) ?? files[0] ?? readFile(new ProbeFields([]), expected);
   const setup: Setup = {
     platform: PLATFORMS.find((one) => fields.all('platform').includes(one)) ?? null,
     root,
@@ -147,8 +149,8 @@ export const readSetup = (
     unitFiles: filesOfKind('unit'),
     has: new Map(
       texts('has')
-        .map(pair)
-        .map(([answer, name]) => [name, yesNo(answer) === true]),
+        .map(splitFirstWord)
+        .map(([answer, name]) => [name, parseYesNo(answer) === true]),
     ),
     otherUnits: texts('other-unit'),
     otherStarters: texts('other-starter'),
@@ -159,7 +161,7 @@ export const readSetup = (
 };
 
 /** Returns a file with its `peers` moved back into the variable in `settings`. It undoes `selectListFile` for one file. */
-export const withoutList = (file: FileState): FileState => ({
+export const mergeListIntoSettings = (file: FileState): FileState => ({
   ...file,
   variable: '',
   peers: null,
@@ -172,8 +174,8 @@ export const withoutList = (file: FileState): FileState => ({
  * Makes the environment file with the list of peers the `file` of the host, unless the config names one, and moves the list
  * from its `settings` to its `peers`. No file in `facts` may have `peers` yet.
  */
-export const withListFile = (facts: HostFacts): HostFacts => {
-  const { list } = startupOf(facts);
+export const selectListFile = (facts: HostFacts): HostFacts => {
+  const { list } = analyzeStartup(facts);
   const { setup, file: before } = facts;
   const chosen = list.kind === 'file' && setup?.isFileConfigured === false ? list.file : before;
   const variable = ('variable' in list && list.variable) || DEFAULT_VARIABLE;
@@ -181,17 +183,21 @@ export const withListFile = (facts: HostFacts): HostFacts => {
   const file: FileState = {
     ...chosen,
     variable,
-    peers: value === undefined ? null : peersIn(value).map((peer) => clean(peer, 300)),
+    peers: value === undefined ? null : parsePeers(value).map((peer) => clean(peer, 300)),
     settings:
-      value === undefined ? chosen.settings : { ...chosen.settings, [variable]: asWritten(optionsIn(value)) },
+      value === undefined
+        ? chosen.settings
+        : { ...chosen.settings, [variable]: joinArguments(parseLaunchOptions(value)) },
     unresolved: before.unresolved,
     resolved: before.resolved,
     runningPasswordDigest: before.runningPasswordDigest,
-    obstacle: chosen.content && obstacleIn(chosen.content.reveal(), variable),
+    obstacle: chosen.content && whyListNotEditable(chosen.content.reveal(), variable),
   };
   return {
     ...facts,
     file,
-    ...(setup && { setup: { ...setup, otherFiles: filesOf(facts).filter((one) => one !== chosen) } }),
+    ...(setup && {
+      setup: { ...setup, otherFiles: environmentFiles(facts).filter((one) => one !== chosen) },
+    }),
   };
 };

@@ -1,11 +1,18 @@
 import { groupsBy } from '../../base/majority.ts';
-import { names } from '../../base/text/words.ts';
-import { overlaps } from '../address.ts';
-import { withoutAliases } from '../files/redaction.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import { rangesOverlap } from '../address.ts';
+import { describeHiddenNames } from '../files/redaction.ts';
 import type { Docker, FileFlaw, HostFacts } from '../host-facts.ts';
 import type { HostAddress } from '../inventory.ts';
-import { byNumbers, iptablesOf, isBefore, isVersion, LAST_WITH_LEGACY, NEWER_API_SINCE } from '../release.ts';
-import { launchOption, startupOf, variable } from './startup.ts';
+import {
+  compareNumerically,
+  iptablesBackend,
+  isOlderVersion,
+  isVersion,
+  LAST_WITH_LEGACY,
+  NEWER_API_SINCE,
+} from '../release.ts';
+import { analyzeStartup, launchOption, launchVariable } from './startup.ts';
 
 /** A reason why weave won't start on a host, or not as its files say. Both findings and checks report it. */
 export type Obstacle = {
@@ -23,24 +30,24 @@ type SharedObstacle = Omit<Obstacle, 'because'> & {
 };
 
 /** Groups equal obstacles, and returns each once with all hosts that have it. */
-export const shared = (
+export const groupObstacles = (
   found: readonly (readonly [HostAddress, Obstacle | null])[],
 ): readonly SharedObstacle[] =>
   groupsBy(found, ([, obstacle]) => obstacle?.because('')).flatMap((same) => {
     const [obstacle, hosts] = [same[0][1], same.map(([id]) => id)];
-    return obstacle ? { ...obstacle, hosts, because: obstacle.because(names(hosts)) } : [];
+    return obstacle ? { ...obstacle, hosts, because: obstacle.because(listNames(hosts)) } : [];
   });
 
 type ObstacleFactory = (because: Obstacle['because'], remedy: string) => Obstacle;
 
 /** Creates an obstacle that is certain. */
-export const fatal: ObstacleFactory = (because, remedy) => ({ because, remedy, weight: 'fatal' });
+export const fatalObstacle: ObstacleFactory = (because, remedy) => ({ because, remedy, weight: 'fatal' });
 /** Creates an obstacle despite which weave may start. */
-export const doubt: ObstacleFactory = (because, remedy) => ({ because, remedy, weight: 'doubt' });
+export const possibleObstacle: ObstacleFactory = (because, remedy) => ({ because, remedy, weight: 'doubt' });
 
 /** Returns the version of weave that the next start uses: WEAVE_VERSION, or else that of the script; null if not known. */
 export const nextVersion = (facts: HostFacts): string | null =>
-  variable(facts, 'WEAVE_VERSION') ?? (facts.scriptVersion.known ? facts.scriptVersion.value : null);
+  launchVariable(facts, 'WEAVE_VERSION') ?? (facts.scriptVersion.known ? facts.scriptVersion.value : null);
 
 const API = 'DOCKER_API_VERSION';
 /** The API version that weave speaks since `NEWER_API_SINCE`, if nothing is set. */
@@ -48,7 +55,7 @@ const DEFAULT_API = '1.24';
 
 const dockerOf = ({ start: { docker } }: HostFacts): Docker | null => (docker === 'podman' ? null : docker);
 const isTooNew = (api: string, { newestApi }: Docker): boolean =>
-  newestApi !== undefined && isBefore(newestApi, api);
+  newestApi !== undefined && isOlderVersion(newestApi, api);
 
 /** Returns advice on the API version that suits this Docker, and also the Docker of `source`, whose files this host gets. */
 const apiRemedy = (facts: HostFacts, docker: Docker, source?: HostFacts): string => {
@@ -56,14 +63,14 @@ const apiRemedy = (facts: HostFacts, docker: Docker, source?: HostFacts): string
   const api =
     dockers
       .map(({ oldestApi }) => oldestApi)
-      .toSorted(byNumbers)
+      .toSorted(compareNumerically)
       .at(-1) ?? DEFAULT_API;
-  const set = startupOf(facts).variables.get(API);
+  const set = analyzeStartup(facts).variables.get(API);
   const path = (set?.file ?? set?.place ?? facts.file).path;
   const place = source ? `${path} on ${source.hostname}, which is copied` : path;
   if (source && dockers.some((one) => isTooNew(api, one)))
     return `The files are copied from ${source.hostname}, and no API version suits both Dockers. Update the older Docker first.`;
-  return isBefore(DEFAULT_API, api)
+  return isOlderVersion(DEFAULT_API, api)
     ? `Set ${API}=${api} and WEAVE_DOCKER_ARGS="-e ${API}=${api}" in ${place}.`
     : `Remove ${API}, also from WEAVE_DOCKER_ARGS, in ${place}.`;
 };
@@ -75,15 +82,15 @@ const apiRemedy = (facts: HostFacts, docker: Docker, source?: HostFacts): string
 export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle | null => {
   const { docker, isApiPassed } = facts.start;
   if (docker === 'podman')
-    return fatal((on) => `The docker command on ${on} is Podman, and weave needs Docker.`, '');
+    return fatalObstacle((on) => `The docker command on ${on} is Podman, and weave needs Docker.`, '');
   if (docker === null)
-    return doubt((on) => `The version of Docker on ${on} is not known.`, 'It may refuse weave.');
+    return possibleObstacle((on) => `The version of Docker on ${on} is not known.`, 'It may refuse weave.');
   const { version, oldestApi, newestApi } = docker;
-  const takes = (api: string) => !isBefore(api, oldestApi);
+  const takes = (api: string) => !isOlderVersion(api, oldestApi);
   // The docker commands in the script of every release obey the variable.
-  const set = variable(facts, API);
+  const set = launchVariable(facts, API);
   if (set !== null && isTooNew(set, docker))
-    return fatal(
+    return fatalObstacle(
       (on) =>
         `Weave can't start with Docker ${version} on ${on}: ${API} is ${set}, and this Docker takes at most ${newestApi}.`,
       apiRemedy(facts, docker, source),
@@ -92,27 +99,30 @@ export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle |
   const weave = nextVersion(facts);
   if (
     !isVersion(weave) ||
-    (facts.file.state === 'unreadable' && !isBefore(weave, NEWER_API_SINCE) && !takes(DEFAULT_API))
+    (facts.file.state === 'unreadable' && !isOlderVersion(weave, NEWER_API_SINCE) && !takes(DEFAULT_API))
   )
-    return doubt(
+    return possibleObstacle(
       (on) => `Whether weave starts with Docker ${version} on ${on} is not known.`,
       `It must speak API ${oldestApi}.`,
     );
   const refuses = (api: string) => (on: string) =>
     `Weave ${weave} can't start with Docker ${version} on ${on}: client version ${api} is too old.`;
-  if (isBefore(weave, NEWER_API_SINCE))
-    return fatal(refuses('1.18'), `Install weave ${NEWER_API_SINCE} or later first: weave-console upgrade.`);
+  if (isOlderVersion(weave, NEWER_API_SINCE))
+    return fatalObstacle(
+      refuses('1.18'),
+      `Install weave ${NEWER_API_SINCE} or later first: weave-console upgrade.`,
+    );
   // The script's own calls get the variable. Weave's container gets it only by WEAVE_DOCKER_ARGS.
   const refused = [set, isApiPassed ? set : null].map((api) => api ?? DEFAULT_API).find((api) => !takes(api));
-  return refused === undefined ? null : fatal(refuses(refused), apiRemedy(facts, docker, source));
+  return refused === undefined ? null : fatalObstacle(refuses(refused), apiRemedy(facts, docker, source));
 };
 
-const apiSettingOf = (facts: HostFacts): string => `${variable(facts, API)} ${facts.start.isApiPassed}`;
+const apiSettingOf = (facts: HostFacts): string => `${launchVariable(facts, API)} ${facts.start.isApiPassed}`;
 
 /** Returns the obstacle that a host would newly get from the Docker API version in the files of `source`; null if none. */
 export const copiedApiObstacle = (own: HostFacts, source: HostFacts): Obstacle | null => {
   if (apiSettingOf(own) === apiSettingOf(source)) return null;
-  const obstacle = dockerObstacle(withFileOf(own, source), source);
+  const obstacle = dockerObstacle(withCopiedFiles(own, source), source);
   const isOld = obstacle?.weight === 'fatal' && obstacle.because('') === dockerObstacle(own)?.because('');
   return isOld ? null : obstacle;
 };
@@ -121,8 +131,10 @@ export const copiedApiObstacle = (own: HostFacts, source: HostFacts): Obstacle |
  * Returns the variables that differ between these hosts because only some of their Dockers need them. Making them the same
  * would stop weave.
  */
-export const variablesForDocker = (hosts: readonly HostFacts[]): readonly string[] => {
-  const isNeeded = hosts.some((facts) => isBefore(DEFAULT_API, dockerOf(facts)?.oldestApi ?? DEFAULT_API));
+export const dockerSpecificVariables = (hosts: readonly HostFacts[]): readonly string[] => {
+  const isNeeded = hosts.some((facts) =>
+    isOlderVersion(DEFAULT_API, dockerOf(facts)?.oldestApi ?? DEFAULT_API),
+  );
   return isNeeded && new Set(hosts.map(apiSettingOf)).size > 1 ? [API, 'WEAVE_DOCKER_ARGS'] : [];
 };
 
@@ -134,15 +146,15 @@ const OLDEST_APIS = [
 ] as const;
 
 /** Says which Docker a package update would install, and whether weave starts with it; null if no update is known. */
-export const dockerUpdateWords = (facts: HostFacts): string | null => {
+export const describeDockerUpdate = (facts: HostFacts): string | null => {
   const [version, weave] = [facts.dockerUpdate, nextVersion(facts)];
   if (version === undefined || !isVersion(weave)) return null;
-  const oldestApi = OLDEST_APIS.find(([since]) => !isBefore(version, since))?.[1] ?? '1.12';
+  const oldestApi = OLDEST_APIS.find(([since]) => !isOlderVersion(version, since))?.[1] ?? '1.12';
   const obstacle = dockerObstacle({ ...facts, start: { ...facts.start, docker: { version, oldestApi } } });
   const verdict = obstacle ? `won't start with it. ${obstacle.remedy}` : 'starts with it.';
   const now = dockerOf(facts);
   const when =
-    obstacle && now && isTooNew(oldestApi, now) && !isBefore(weave, NEWER_API_SINCE)
+    obstacle && now && isTooNew(oldestApi, now) && !isOlderVersion(weave, NEWER_API_SINCE)
       ? ` Do that after the update: Docker ${now.version} refuses this value.`
       : '';
   return `An update would bring Docker ${version}. Weave ${weave} ${verdict}${when}`;
@@ -154,14 +166,14 @@ export const dockerUpdateWords = (facts: HostFacts): string | null => {
  */
 export const iptablesObstacle = (facts: HostFacts, weave = nextVersion(facts)): Obstacle | null => {
   const { iptables } = facts.start;
-  if (!isVersion(weave) || iptablesOf(weave) === 'legacy') return null;
+  if (!isVersion(weave) || iptablesBackend(weave) === 'legacy') return null;
   if (iptables === null)
-    return doubt(
+    return possibleObstacle(
       (on) => `The iptables backend on ${on} is not known, and weave ${weave} needs nft.`,
       'Check that iptables -V there says nf_tables.',
     );
   return iptables === 'legacy'
-    ? doubt(
+    ? possibleObstacle(
         (on) =>
           `iptables on ${on} is legacy, and weave ${weave} always uses nft. Weave may not start, or traffic may be dropped.`,
         `Use weave ${LAST_WITH_LEGACY}, or switch the host to iptables-nft and reboot it first.`,
@@ -172,7 +184,7 @@ export const iptablesObstacle = (facts: HostFacts, weave = nextVersion(facts)): 
 /** Returns a warning of the Docker versions that break these versions of weave, for a user who is about to update packages. */
 export const dockerUpgradeWarning = (versions: readonly string[]): string | null => {
   const known = versions.filter(isVersion);
-  const old = known.find((version) => isBefore(version, NEWER_API_SINCE));
+  const old = known.find((version) => isOlderVersion(version, NEWER_API_SINCE));
   if (old !== undefined) return `Careful with updates: weave ${old} won't start on Docker 25 or later.`;
   return known.length === 0
     ? null
@@ -190,22 +202,23 @@ export const routeObstacle = (facts: HostFacts, running: string | null): Obstacl
   const { routes, file, start } = facts;
   const option = launchOption(facts, 'ipalloc-range');
   const range = option ?? running ?? DEFAULT_RANGE;
-  const taken = routes.known ? routes.value.filter((route) => overlaps(route, range)) : [];
+  const taken = routes.known ? routes.value.filter((route) => rangesOverlap(route, range)) : [];
   if (taken.length === 0) return null;
-  const overlap = (on: string) => `The route to ${names(taken)} on ${on} overlaps weave's range ${range}.`;
+  const overlap = (on: string) =>
+    `The route to ${listNames(taken)} on ${on} overlaps weave's range ${range}.`;
   const remedy = 'Delete the route, or give all peers another --ipalloc-range.';
   return option !== null || start.isRangeGiven || range !== DEFAULT_RANGE || file.state === 'unreadable'
-    ? doubt((on) => `${overlap(on)} Traffic may go the wrong way.`, remedy)
-    : fatal((on) => `${overlap(on)} Weave can't start there.`, remedy);
+    ? possibleObstacle((on) => `${overlap(on)} Traffic may go the wrong way.`, remedy)
+    : fatalObstacle((on) => `${overlap(on)} Weave can't start there.`, remedy);
 };
 
 /** Returns an obstacle if there are names in PEERS that don't resolve on a host. */
 export const nameObstacle = (unresolved: readonly string[]): Obstacle | null =>
   unresolved.length === 0
     ? null
-    : fatal(
+    : fatalObstacle(
         (on) =>
-          `${names(unresolved.toSorted())} ${unresolved.length === 1 ? "doesn't" : "don't"} resolve on ${on} by /etc/hosts or DNS, so weave can't start there.`,
+          `${listNames(unresolved.toSorted())} ${unresolved.length === 1 ? "doesn't" : "don't"} resolve on ${on} by /etc/hosts or DNS, so weave can't start there.`,
         'Use addresses in PEERS, or fix name resolution there.',
       );
 
@@ -228,13 +241,13 @@ const FLAWS: Readonly<Record<FileFlaw['kind'], readonly [what: string, remedy: s
 /** Returns an obstacle if systemd misreads an environment file of the host. Flaws that would isolate the peer come first. */
 export const fileObstacle = (facts: HostFacts): Obstacle | null => {
   const list = facts.file.variable;
-  const flaws = [...new Set([facts.file, ...startupOf(facts).files])].flatMap((file) =>
+  const flaws = [...new Set([facts.file, ...analyzeStartup(facts).files])].flatMap((file) =>
     file.flaws
       .filter(({ kind }) => kind !== 'continued-comment' || (facts.start.systemd ?? 0) < COMMENTS_END_SINCE)
       .map((flaw) => ({
         ...flaw,
         path: file.path,
-        lost: withoutAliases(flaw.variable) || (file === facts.file ? list : 'its settings'),
+        lost: describeHiddenNames(flaw.variable) || (file === facts.file ? list : 'its settings'),
       })),
   );
   const keepsApart = ({ lost }: { readonly lost: string }) =>
@@ -243,12 +256,12 @@ export const fileObstacle = (facts: HostFacts): Obstacle | null => {
   if (flaw === undefined) return null;
   const [what, remedy] = FLAWS[flaw.kind];
   if (flaw.kind === 'trailing-comment')
-    return (flaw.lost === list ? fatal : doubt)(
+    return (flaw.lost === list ? fatalObstacle : possibleObstacle)(
       (on) => `Line ${flaw.line} of ${flaw.path} on ${on} ${what} of ${flaw.lost}.`,
       flaw.lost === 'WEAVE_PASSWORD' ? `${remedy} That changes the password, so do it on all hosts.` : remedy,
     );
   const result = flaw.lost === list ? ', as a cluster of its own' : '';
-  return (keepsApart(flaw) ? fatal : doubt)(
+  return (keepsApart(flaw) ? fatalObstacle : possibleObstacle)(
     (on) =>
       `Line ${flaw.line} of ${flaw.path} on ${on} ${what}. Weave would start without ${flaw.lost}${result}.`,
     remedy,
@@ -256,7 +269,7 @@ export const fileObstacle = (facts: HostFacts): Obstacle | null => {
 };
 
 /** Returns the facts of a host as they will be with a copy of another host's unit and files. A copy has no byte order mark. */
-export const withFileOf = (own: HostFacts, { file, start, setup, unitFile }: HostFacts): HostFacts => ({
+export const withCopiedFiles = (own: HostFacts, { file, start, setup, unitFile }: HostFacts): HostFacts => ({
   ...own,
   file: { ...file, flaws: file.flaws.filter(({ kind }) => kind !== 'byte-order-mark') },
   setup,
@@ -268,19 +281,20 @@ export const withFileOf = (own: HostFacts, { file, start, setup, unitFile }: Hos
 export const scriptObstacle = ({ start: { missingScript } }: HostFacts): Obstacle | null =>
   missingScript === null
     ? null
-    : fatal((on) => `${missingScript} is not there on ${on}.`, 'Install weave first.');
+    : fatalObstacle((on) => `${missingScript} is not there on ${on}.`, 'Install weave first.');
 
 /** Returns an obstacle if Docker lacks, or may lack, the images that weave needs for its next start. */
 export const imageObstacle = (facts: HostFacts): Obstacle | null => {
   const [{ images }, tag] = [facts.start, nextVersion(facts)];
   if (!isVersion(tag)) return null;
   const remedy = 'Run weave setup there first.';
-  if (images === null) return doubt((on) => `Whether the images of weave are on ${on} is not known.`, remedy);
+  if (images === null)
+    return possibleObstacle((on) => `Whether the images of weave are on ${on} is not known.`, remedy);
   const missing = [`weave:${tag}`, `weaveexec:${tag}`].filter((image) => !images.includes(image));
   if (missing.length === 0) return null;
   // A stopped weave loses nothing by trying.
   const runs = facts.container.known && facts.container.value.status === 'running';
-  return (runs ? fatal : doubt)(
+  return (runs ? fatalObstacle : possibleObstacle)(
     (on) => `Docker on ${on} has no image ${missing.join(' or ')}. Weave stays down if the pull fails.`,
     remedy,
   );
@@ -292,10 +306,10 @@ const LEAST_FREE_MIB = 16;
 /** Returns an obstacle if Docker's disk is full, or if its free space is not known. */
 export const diskObstacle = ({ start: { disk } }: HostFacts): Obstacle | null => {
   if (disk === null)
-    return doubt((on) => `Docker's free disk space on ${on} is not known.`, 'Check it with df.');
+    return possibleObstacle((on) => `Docker's free disk space on ${on} is not known.`, 'Check it with df.');
   return disk.freeKib >= LEAST_FREE_MIB * 1024
     ? null
-    : fatal(
+    : fatalObstacle(
         (on) => `The disk of ${disk.folder} on ${on} is full: less than ${LEAST_FREE_MIB} MiB are free.`,
         'Make room for Docker first.',
       );

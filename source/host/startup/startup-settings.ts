@@ -1,9 +1,20 @@
 import { memoize } from '../../base/memoize.ts';
 import { parseArguments } from '../../weave/launch-arguments.ts';
-import { isListener, isOwnSetting, type OwnRule, type Setting } from '../files/own-settings.ts';
-import { type Directive, variableIn, type Word, weaveCalls, wordsIn } from '../files/unit-directives.ts';
+import {
+  type HostSpecificTest,
+  isHostSpecific,
+  isListener,
+  type Setting,
+} from '../files/host-specific-settings.ts';
+import {
+  type Directive,
+  findWeaveCalls,
+  referencedVariable,
+  splitUnitWords,
+  type Word,
+} from '../files/unit-directives.ts';
 import type { HostFacts } from '../host-facts.ts';
-import { launchOption, startupOf } from './startup.ts';
+import { analyzeStartup, launchOption } from './startup.ts';
 
 type Span = readonly [start: number, end: number];
 
@@ -39,20 +50,23 @@ export const unitSettings = (directives: readonly Directive[]): readonly UnitSet
       valueSpan: findValueSpan(words, value, text),
       span: [words[0]?.start ?? 0, words.at(-1)?.end ?? 0],
     });
-    const [[launch], [expose]] = [weaveCalls([directive], 'launch'), weaveCalls([directive], 'expose')];
+    const [[launch], [expose]] = [
+      findWeaveCalls([directive], 'launch'),
+      findWeaveCalls([directive], 'expose'),
+    ];
     if (launch)
       return [
         part(`${key} launch`, text.slice(0, launch.verb.end), [launch.verb]),
         ...parseArguments(launch.words).flatMap(({ option, value, words }) => {
           if (option !== null) return part(`--${option}`, value, words);
-          return variableIn(value) ? part(`$${variableIn(value)}`, '', words) : [];
+          return referencedVariable(value) ? part(`$${referencedVariable(value)}`, '', words) : [];
         }),
         ...(text.slice(launch.words.at(-1)?.end ?? launch.verb.end).trim().length > 1
           ? [part('after launch', text.slice(launch.words.at(-1)?.end ?? launch.verb.end), [])]
           : []),
       ];
     if (key === 'Environment')
-      return wordsIn(text).map((word) =>
+      return splitUnitWords(text).map((word) =>
         part(word.text.replace(/=.*/s, ''), word.text.replace(/^[^=]*=/, ''), [word]),
       );
     const kind = expose?.words.some((word) => /^(?:ip:)?\d+\.\d/.test(word.text)) ? EXPOSE : key;
@@ -75,7 +89,7 @@ export const unitSettings = (directives: readonly Directive[]): readonly UnitSet
  * and an empty one is left out.
  */
 export const settingsOfHost = memoize((facts: HostFacts): ReadonlyMap<string, string> => {
-  const { directives, variables, holders, options } = startupOf(facts);
+  const { directives, variables, holders, options } = analyzeStartup(facts);
   return new Map([
     ...unitSettings(directives.filter(({ key }) => key !== 'Environment')).map(
       ({ name, value }) => [name, value] as const,
@@ -88,11 +102,11 @@ export const settingsOfHost = memoize((facts: HostFacts): ReadonlyMap<string, st
 });
 
 /** Returns the option, or `weave expose`, that takes its value from this variable; undefined if there is none. */
-export const userOf = (facts: HostFacts, name: string): string | undefined => {
-  const { options, directives } = startupOf(facts);
+export const findVariableUse = (facts: HostFacts, name: string): string | undefined => {
+  const { options, directives } = analyzeStartup(facts);
   const option = options.find(({ valueFrom }) => valueFrom === name)?.option;
   if (option) return `--${option}`;
-  const isExposed = weaveCalls(directives, 'expose').some(({ words }) =>
+  const isExposed = findWeaveCalls(directives, 'expose').some(({ words }) =>
     words.some(({ text }) => new RegExp(`^(?:ip:)?\\$\\{?${name.replace(/\W/g, '')}\\b`).test(text)),
   );
   return isExposed ? EXPOSE : undefined;
@@ -108,7 +122,7 @@ const SUBNET = '--ipalloc-default-subnet';
  * Whether there are at least `least` values, all set and all different. Two are too few by default: one may simply be
  * wrong.
  */
-export const differsOnEach = (values: readonly (string | null | undefined)[], least = 3): boolean =>
+export const areAllDistinct = (values: readonly (string | null | undefined)[], least = 3): boolean =>
   values.length >= least && values.every(Boolean) && new Set(values).size === values.length;
 
 /** Whether a text has one of these names or addresses as a whole word. */
@@ -119,7 +133,7 @@ export const mentions = (text: string, names: readonly string[]): boolean =>
  * Returns a test of which settings are host-specific in this cluster: those that identify a host by their nature, and those
  * that differ on every host. An option whose value has a variable or a specifier is the same for all hosts.
  */
-export const ownRuleOf = (hosts: readonly HostFacts[]): OwnRule => {
+export const inferHostSpecificTest = (hosts: readonly HostFacts[]): HostSpecificTest => {
   const all = hosts.map(settingsOfHost);
   const verdicts = new Map<string, boolean>();
   const differs = (name: string): boolean => {
@@ -127,13 +141,13 @@ export const ownRuleOf = (hosts: readonly HostFacts[]): OwnRule => {
     const namesItsHost = hosts.every(
       ({ hostname }, at) => hostname !== 'weave' && mentions(values[at] ?? '', [hostname]),
     );
-    return differsOnEach(values, namesItsHost ? 1 : name === SUBNET ? 2 : 3);
+    return areAllDistinct(values, namesItsHost ? 1 : name === SUBNET ? 2 : 3);
   };
-  const isOwn: OwnRule = ({ name, value }) => {
+  const isOwn: HostSpecificTest = ({ name, value }) => {
     if (ALWAYS_SHARED.test(name) || (name.startsWith('--') && /[$%]/.test(value))) return false;
-    if (name.startsWith(EXPOSE) || isOwnSetting({ name, value })) return true;
+    if (name.startsWith(EXPOSE) || isHostSpecific({ name, value })) return true;
     if (isListener(name)) return false;
-    const user = hosts[0] && userOf(hosts[0], name);
+    const user = hosts[0] && findVariableUse(hosts[0], name);
     if (user !== undefined && (user !== EXPOSE || !value.startsWith('net:')))
       return isOwn({ name: user, value });
     if (!verdicts.has(name)) verdicts.set(name, differs(name));
@@ -143,7 +157,10 @@ export const ownRuleOf = (hosts: readonly HostFacts[]): OwnRule => {
 };
 
 /** Returns the host-specific settings of a host: those whose values no other host may have. */
-export const ownSettings = (facts: HostFacts, isOwn: OwnRule = isOwnSetting): readonly Setting[] =>
+export const hostSpecificSettings = (
+  facts: HostFacts,
+  isOwn: HostSpecificTest = isHostSpecific,
+): readonly Setting[] =>
   [...settingsOfHost(facts)]
     .map(([name, value]) => ({ name, value }))
     .filter((one) => one.value !== '' && isOwn(one));
@@ -151,13 +168,13 @@ export const ownSettings = (facts: HostFacts, isOwn: OwnRule = isOwnSetting): re
 type Facts = HostFacts | null | undefined;
 
 /** Returns the peer name that `--name` sets; null without the option, when weave derives the name from the machine-id. */
-export const givenName = (facts: Facts): string | null => launchOption(facts, 'name');
+export const configuredPeerName = (facts: Facts): string | null => launchOption(facts, 'name');
 
 /**
  * The shell command that gives a host a new machine-id. `systemd-machine-id-setup` won't do: it keeps a valid id, and
  * otherwise takes that of D-Bus, the VM or the container, which may bring the old id back. This needs no systemd, either.
  */
-export const NEW_MACHINE_ID =
+export const NEW_MACHINE_ID_COMMAND =
   'rm -f /etc/machine-id /var/lib/dbus/machine-id; tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id';
 
 /**
@@ -165,7 +182,9 @@ export const NEW_MACHINE_ID =
  * running clone gives away the addresses of the original. The name comes back from the old bridge and volume, so `--force`
  * has to delete them.
  */
-export const cloneRemedy = (facts: Facts, where = 'the newer host'): string =>
+export const cloneAdvice = (facts: Facts, where = 'the newer host'): string =>
   `Stop weave on ${where}. ${
-    givenName(facts) === null ? `Run there: ${NEW_MACHINE_ID};` : 'Give it another --name, and run'
+    configuredPeerName(facts) === null
+      ? `Run there: ${NEW_MACHINE_ID_COMMAND};`
+      : 'Give it another --name, and run'
   } weave reset --force. Then start it.`;

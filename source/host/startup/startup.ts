@@ -1,22 +1,22 @@
 import { memoize } from '../../base/memoize.ts';
-import { BLANK } from '../../base/text/secret.ts';
-import { mayHoldPassword, parseArguments, peersIn, splitArguments } from '../../weave/launch-arguments.ts';
-import { SECRET_NAME } from '../../weave/readable-variables.ts';
-import { namesUsedIn, type PassedVariables } from '../files/redaction.ts';
+import { REDACTED } from '../../base/text/secret.ts';
+import { SECRET_NAME } from '../../weave/harmless-patterns.ts';
+import { mayHoldPassword, parseArguments, parsePeers, splitArguments } from '../../weave/launch-arguments.ts';
+import { matchesFilePattern, parseEnvironmentPaths } from '../files/environment-paths.ts';
+import { type PassedVariables, referencedVariables } from '../files/redaction.ts';
 import {
-  commandsIn,
   type Directive,
-  directivesOf,
-  inEffect,
-  type Place,
-  variableIn,
+  effectiveDirectives,
+  type FileLocation,
+  findWeaveCalls,
+  parseCommands,
+  parseDirectives,
+  referencedVariable,
+  splitUnitWords,
   type WeaveCall,
-  weaveCalls,
-  wordsIn,
 } from '../files/unit-directives.ts';
-import { environmentFilesIn, meansFile } from '../files/unit-file.ts';
 import type { FileState, HostFacts } from '../host-facts.ts';
-import { launchOfContainer } from './running-launch.ts';
+import { reconstructLaunch } from './container-launch.ts';
 
 /**
  * A variable that the unit gives to weave, with the environment `file` or the `place` in the unit that sets it. `digest` is
@@ -24,7 +24,7 @@ import { launchOfContainer } from './running-launch.ts';
  */
 export type Variable = { readonly value: string; readonly digest: string | null } & (
   | { readonly file: FileState; readonly place?: undefined }
-  | { readonly file?: undefined; readonly place: Place }
+  | { readonly file?: undefined; readonly place: FileLocation }
 );
 
 /** One peer, or one option with its value, as `weave launch` gets it. */
@@ -44,10 +44,10 @@ export type Argument = {
  */
 export type ListSource =
   | { readonly kind: 'file'; readonly variable: string; readonly file: FileState }
-  | { readonly kind: 'unit'; readonly variable: string | null; readonly place: Place }
+  | { readonly kind: 'unit'; readonly variable: string | null; readonly place: FileLocation }
   | { readonly kind: 'no-unit' }
   /** `why` continues a sentence that begins with the place: "/etc/x:3 runs ...". */
-  | { readonly kind: 'unclear'; readonly place: Place; readonly why: string };
+  | { readonly kind: 'unclear'; readonly place: FileLocation; readonly why: string };
 
 /** The model of how a host starts weave. All code that depends on the unit or its files reads this model. */
 export type Startup = {
@@ -62,7 +62,7 @@ export type Startup = {
   /** Whether a stop of the unit stops weave. */
   readonly stops: boolean;
   /** Where the unit runs `weave reset`, so that a restart deletes weave's data. */
-  readonly resets: Place | null;
+  readonly resets: FileLocation | null;
   readonly variables: ReadonlyMap<string, Variable>;
   /** The variables that stand for arguments of `weave launch`. */
   readonly holders: readonly string[];
@@ -78,14 +78,14 @@ export type Startup = {
 export const DEFAULT_VARIABLE = 'PEERS';
 
 /** Returns all environment files that were read on a host. */
-export const filesOf = ({ file, setup }: HostFacts): readonly FileState[] => [
+export const environmentFiles = ({ file, setup }: HostFacts): readonly FileState[] => [
   file,
   ...(setup?.otherFiles ?? []),
 ];
 
 /** Returns the unit of weave's guide. A host without a unit will get it, and hosts in older snapshots are taken to have it. */
 const guideDirectives = ({ variable }: FileState): readonly Directive[] =>
-  directivesOf(
+  parseDirectives(
     `[Service]\nExecStartPre=weave launch --no-restart $${variable || DEFAULT_VARIABLE}\nExecStart=docker attach weave\nExecStop=weave stop\n[Install]\nWantedBy=multi-user.target`,
     'the unit',
   );
@@ -93,13 +93,13 @@ const guideDirectives = ({ variable }: FileState): readonly Directive[] =>
 const resolveUnit = (facts: HostFacts): Pick<Startup, 'directives' | 'files'> => {
   const { setup, file, unitFile, hostname } = facts;
   const text = setup ? undefined : unitFile.content?.reveal();
-  const directives = setup?.directives ?? (text === undefined ? null : directivesOf(text, unitFile.path));
+  const directives = setup?.directives ?? (text === undefined ? null : parseDirectives(text, unitFile.path));
   if (directives === null) return { directives: guideDirectives(file), files: [file] };
-  const patterns = setup?.patterns ?? environmentFilesIn(text ?? '', 'weave.service', hostname);
-  const all = filesOf(facts);
+  const patterns = setup?.patterns ?? parseEnvironmentPaths(text ?? '', 'weave.service', hostname);
+  const all = environmentFiles(facts);
   return {
-    directives: inEffect(directives),
-    files: patterns.flatMap(({ path }) => all.filter(({ name }) => meansFile(path, name))),
+    directives: effectiveDirectives(directives),
+    files: patterns.flatMap(({ path }) => all.filter(({ name }) => matchesFilePattern(path, name))),
   };
 };
 
@@ -108,13 +108,15 @@ const collectVariables = (
   { directives, files, launch }: Pick<Startup, 'directives' | 'files' | 'launch'>,
   hidden: Readonly<Record<string, string>>,
 ): ReadonlyMap<string, Variable> => {
-  const assigned = (place: Place, words: readonly { readonly text: string }[]) =>
+  const assigned = (place: FileLocation, words: readonly { readonly text: string }[]) =>
     words.flatMap(({ text }): readonly (readonly [string, Variable])[] => {
       const [, name, value = ''] = /^(\w+)=(.*)$/s.exec(text) ?? [];
       return name ? [[name, { value, digest: hidden[name.toUpperCase()] ?? null, place }]] : [];
     });
   return new Map<string, Variable>([
-    ...directives.flatMap((one) => (one.key === 'Environment' ? assigned(one, wordsIn(one.value)) : [])),
+    ...directives.flatMap((one) =>
+      one.key === 'Environment' ? assigned(one, splitUnitWords(one.value)) : [],
+    ),
     ...files.flatMap((file) =>
       Object.entries(file.settings).map(([name, text]): readonly [string, Variable] => {
         const value = name === file.variable ? [text, ...(file.peers ?? [])].join(' ').trim() : text;
@@ -141,9 +143,13 @@ const expandArguments = (launch: WeaveCall, variables: Startup['variables']) => 
     text.replace(/\$\{?([A-Za-z_]\w*)\}?/g, (_, name: string) => variables.get(name)?.value ?? '');
   const words = parseArguments(launch.words).flatMap(
     ({ option, value, words: written }): readonly ExpandedWord[] => {
-      const holder = option === null ? variableIn(value) : undefined;
+      const holder = option === null ? referencedVariable(value) : undefined;
       if (holder === undefined)
-        return written.map(({ text }) => ({ text: filled(text), holder, valueFrom: variableIn(value) }));
+        return written.map(({ text }) => ({
+          text: filled(text),
+          holder,
+          valueFrom: referencedVariable(value),
+        }));
       holders.push(holder);
       return splitArguments(filled(value)).map(({ text }) => ({ text, holder, valueFrom: undefined }));
     },
@@ -163,8 +169,8 @@ const whyUnclear = (
   all: readonly Argument[],
   path: string,
 ): Extract<ListSource, { kind: 'unclear' }> | null => {
-  const unclear = (place: Place, why: string) => ({ kind: 'unclear', place, why }) as const;
-  const [launch, second] = weaveCalls(directives, 'launch');
+  const unclear = (place: FileLocation, why: string) => ({ kind: 'unclear', place, why }) as const;
+  const [launch, second] = findWeaveCalls(directives, 'launch');
   const sets = directives.find(({ key }) => key === 'ScriptSets');
   if (!launch)
     return unclear(
@@ -185,7 +191,7 @@ const findListSource = (
   facts: HostFacts,
   { files, variables, holders }: Pick<Startup, 'files' | 'variables' | 'holders'>,
   peers: readonly Argument[],
-  place: Place,
+  place: FileLocation,
 ): ListSource => {
   const from = [...new Set(peers.map(({ holder }) => holder))];
   const unset =
@@ -206,7 +212,7 @@ const detectUnitMode = (directives: readonly Directive[], launch: WeaveCall | nu
   const last = (name: string) => directives.findLast(({ key }) => key === name)?.value ?? '';
   if (/^(?:yes|true|on|1)$/i.test(last('RemainAfterExit'))) return 'remains';
   if (['oneshot', 'forking'].includes(last('Type'))) return 'ended';
-  const main = directives.filter(({ key }) => key === 'ExecStart' || key === 'Script').flatMap(commandsIn);
+  const main = directives.filter(({ key }) => key === 'ExecStart' || key === 'Script').flatMap(parseCommands);
   const waits = main.some((words) =>
     words.some(({ text }) => /^(?:attach|logs|wait)$|(?:sleep|tail)$/.test(text)),
   );
@@ -218,7 +224,7 @@ const detectUnitMode = (directives: readonly Directive[], launch: WeaveCall | nu
 const stopsWeave = (directives: readonly Directive[]): boolean =>
   directives
     .filter(({ key }) => key.startsWith('ExecStop'))
-    .flatMap(commandsIn)
+    .flatMap(parseCommands)
     .some((words) => words.some(({ text }) => /^(?:stop|reset|kill|rm)$/.test(text)));
 
 /** Finds the password of weave. `--password` overrides the variable, and weave takes an empty password for none. */
@@ -237,15 +243,15 @@ const findPassword = (
 /** Returns the peers in the file that has the list, even if the unit doesn't read it. A missing file lists none. */
 const peersInFile = ({ file, variable }: Extract<ListSource, { kind: 'file' }>): readonly string[] | null => {
   if (file.state === 'unreadable') return null;
-  return file.variable === variable ? (file.peers ?? []) : peersIn(file.settings[variable] ?? '');
+  return file.variable === variable ? (file.peers ?? []) : parsePeers(file.settings[variable] ?? '');
 };
 
 /** Works out from the facts of a host how it starts weave: its launch line, variables, password and list of peers. */
-export const startupOf = memoize((facts: HostFacts): Startup => {
+export const analyzeStartup = memoize((facts: HostFacts): Startup => {
   const { setup, unit, container, file } = facts;
   const hidden = setup?.hidden ?? {};
   const { directives, files } = resolveUnit(facts);
-  const launch = weaveCalls(directives, 'launch')[0] ?? null;
+  const launch = findWeaveCalls(directives, 'launch')[0] ?? null;
   const variables = collectVariables({ directives, files, launch }, hidden);
   const { holders, all } = launch ? expandArguments(launch, variables) : { holders: [], all: [] };
   const [options, named] = [
@@ -258,7 +264,7 @@ export const startupOf = memoize((facts: HostFacts): Startup => {
     launch,
     mode: detectUnitMode(directives, launch),
     stops: stopsWeave(directives),
-    resets: weaveCalls(directives, 'reset')[0]?.directive ?? null,
+    resets: findWeaveCalls(directives, 'reset')[0]?.directive ?? null,
     variables,
     holders,
     options,
@@ -279,7 +285,7 @@ export const startupOf = memoize((facts: HostFacts): Startup => {
   }
   // Only the container tells what weave gets.
   const running = setup?.runningArguments
-    ? launchOfContainer(splitArguments(setup.runningArguments), facts.hostname)
+    ? reconstructLaunch(splitArguments(setup.runningArguments), facts.hostname)
     : null;
   const digest = file.runningPasswordDigest;
   return {
@@ -287,34 +293,35 @@ export const startupOf = memoize((facts: HostFacts): Startup => {
     options: running?.options ?? options,
     list: other ?? { kind: 'no-unit' },
     peers: running?.peers ?? file.peers,
-    password: digest === null ? null : { value: BLANK, digest },
+    password: digest === null ? null : { value: REDACTED, digest },
   };
 });
 
 type Facts = HostFacts | null | undefined;
 
 /** Returns the peers that weave is launched with on a host; null if that is not known. */
-export const peersOf = (facts: Facts): readonly string[] | null => (facts ? startupOf(facts).peers : null);
+export const launchPeers = (facts: Facts): readonly string[] | null =>
+  facts ? analyzeStartup(facts).peers : null;
 
 /** Returns the value of an option of `weave launch` on a host, such as `port`; null if it isn't given. */
 export const launchOption = (facts: Facts, name: string): string | null =>
   (facts &&
-    startupOf(facts)
+    analyzeStartup(facts)
       .options.findLast(({ option }) => option === name)
       ?.value.replace(/%[Hl]/, facts.hostname)) ??
   null;
 
 /** Returns the value of an environment variable that weave gets on a host; null if it is not set, or empty. */
-export const variable = (facts: HostFacts, name: string): string | null =>
-  startupOf(facts).variables.get(name)?.value || facts.start.unitVariables[name] || null;
+export const launchVariable = (facts: HostFacts, name: string): string | null =>
+  analyzeStartup(facts).variables.get(name)?.value || facts.start.unitVariables[name] || null;
 
 /** Returns the variables that the unit of a host passes to weave. They decide what may be shown of its files. */
 export const passedVariables = (facts: HostFacts): PassedVariables => {
-  const { holders, options, directives } = startupOf(facts);
+  const { holders, options, directives } = analyzeStartup(facts);
   const isHarmless = (name: string) =>
     name === facts.file.variable || !new RegExp(SECRET_NAME, 'i').test(name);
   return {
-    names: namesUsedIn(directives),
+    names: referencedVariables(directives),
     holders: [DEFAULT_VARIABLE, facts.file.variable, ...holders].filter(isHarmless),
     values: options.flatMap(({ option, valueFrom }) =>
       valueFrom && !mayHoldPassword(`--${option}`) ? valueFrom : [],

@@ -1,7 +1,7 @@
 import { Secret } from '../../base/text/secret.ts';
-import { type Command, changes, inputOf, type Outcome } from '../command.ts';
+import { type Command, changes, type Outcome, revealInput } from '../command.ts';
 import { scripts } from '../scripts.ts';
-import { type Claim, FENCE_WORD, FENCED, inputLines, type LockFolders, leasePlaces } from './files.ts';
+import { type Claim, EXIT_FENCED, FENCE_WORD, inputLines, type LockFolders, leasePaths } from './files.ts';
 
 /**
  * Wraps a command so that it runs only while this peer's lease and lock file match `claim`. Otherwise it prints
@@ -13,16 +13,16 @@ export const fence = (
   claim: Claim,
 ): Command<'changes'> => {
   const { name, script, timeout, feed, showsOutput } = command;
-  const args = [leasePlaces(folders.runtimeDir).folder, folders.stateDir, name, script, ...command.args];
-  const input = new Secret(`${inputLines(claim.token, claim.prefix).reveal()}${inputOf(command)}`);
+  const args = [leasePaths(folders.runtimeDir).folder, folders.stateDir, name, script, ...command.args];
+  const input = new Secret(`${inputLines(claim.token, claim.prefix).reveal()}${revealInput(command)}`);
   return changes(`fenced-${name}`, scripts.lockFence, args, timeout + 5_000, { input, feed, showsOutput });
 };
 
 const REFUSALS = ['lease', 'record', 'busy', 'no-flock'] as const;
 
 /** Returns why the fence blocked a command. Null if the command ran, or if the outcome didn't come from the fence. */
-export const heldBack = (outcome: Outcome): (typeof REFUSALS)[number] | null => {
-  if (outcome.kind !== 'exited' || outcome.code !== FENCED) return null;
+export const fenceRefusal = (outcome: Outcome): (typeof REFUSALS)[number] | null => {
+  if (outcome.kind !== 'exited' || outcome.code !== EXIT_FENCED) return null;
   // A login shell may print a banner first, even without a newline.
   const output = outcome.stdout.trimEnd();
   return REFUSALS.find((why) => output.endsWith(`${FENCE_WORD} ${why}`)) ?? null;

@@ -28,7 +28,7 @@ const privateFolder = (runtimeDir: string): string =>
  * Format 1 has its lease in `RUNTIMEDIR/weave-console.lock`, by default in /run/lock. Format 2 has it in `RUNTIMEDIR/lock`, by
  * default in /run/weave-console. A colleague's console may have our setting, or its own default.
  */
-export const leasePlaces = (runtimeDir: string): LeasePlaces => {
+export const leasePaths = (runtimeDir: string): LeasePlaces => {
   const given = runtimeDir.replace(/(?<=.)\/+$/, '');
   const folder = privateFolder(given);
   const files = new Set([
@@ -50,7 +50,7 @@ export const RECORD_WORD = 'weave-console-record';
 export const FENCE_WORD = 'weave-console-fence';
 
 /** Exit code of a fenced command that did not run. */
-export const FENCED = 73;
+export const EXIT_FENCED = 73;
 
 /** Builds the input of a script, one value per line. Arguments would not do: every user of a host can see those in `ps`. */
 export const inputLines = (...lines: readonly string[]): Secret => {

@@ -1,7 +1,7 @@
 import type { Millis } from '../../base/time.ts';
 import { type Command, changes } from '../command.ts';
 import { scripts } from '../scripts.ts';
-import { inputLines, leasePlaces } from './files.ts';
+import { inputLines, leasePaths } from './files.ts';
 
 /**
  * Builds the command that holds the lease of a peer while heartbeats (a number per line) arrive on its input. It echoes each one.
@@ -12,7 +12,7 @@ export const leaseCommand = (
   runtimeDir: string,
   lease: { readonly token: string; readonly leaseTimeout: Millis },
 ): Command<'changes'> => {
-  const { folder, others } = leasePlaces(runtimeDir);
+  const { folder, others } = leasePaths(runtimeDir);
   const args = [folder, String(Math.max(1, Math.ceil(lease.leaseTimeout / 1000))), ...others];
   return changes('lock-lease', scripts.lockLeaseLaunch, args, 20_000, { input: inputLines(lease.token) });
 };

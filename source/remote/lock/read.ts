@@ -1,6 +1,6 @@
 import { type Command, reads } from '../command.ts';
 import { scripts } from '../scripts.ts';
-import { inputLines, type LockFolders, leasePlaces } from './files.ts';
+import { inputLines, type LockFolders, leasePaths } from './files.ts';
 
 /**
  * Builds the command that reads the lock of a peer: lease, last heartbeat, a fenced command that still runs, and record.
@@ -8,7 +8,7 @@ import { inputLines, type LockFolders, leasePlaces } from './files.ts';
  * somebody else holds the lease.
  */
 export const readLockCommand = (folders: LockFolders, token = ''): Command<'reads'> => {
-  const { folder, others } = leasePlaces(folders.runtimeDir);
+  const { folder, others } = leasePaths(folders.runtimeDir);
   return reads('lock-look', scripts.lockRead, [folder, folders.stateDir, ...others], 15_000, {
     input: inputLines(token),
   });

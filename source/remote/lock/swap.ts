@@ -1,19 +1,19 @@
 import { type Command, changes } from '../command.ts';
 import { scripts } from '../scripts.ts';
-import { inputLines, type LockFolders, leasePlaces } from './files.ts';
+import { inputLines, type LockFolders, leasePaths } from './files.ts';
 
 /** What the lock record must be for a compare-and-swap: absent, our own, or one with this checksum. */
-export type Expected =
+export type ExpectedRecord =
   | { readonly kind: 'absent' }
   | { readonly kind: 'own'; readonly prefix: string }
   | { readonly kind: 'exact'; readonly sum: string };
 
-const expectedValue = (expected: Expected): string => {
+const expectedValue = (expected: ExpectedRecord): string => {
   if (expected.kind === 'own') return expected.prefix;
   return expected.kind === 'exact' ? expected.sum : '';
 };
 
-type Removal = { readonly expected: Expected; readonly note: string };
+type Removal = { readonly expected: ExpectedRecord; readonly note: string };
 type Swap = Removal & { readonly token: string; readonly record: string };
 
 /**
@@ -24,7 +24,7 @@ export const swapRecord = ({ runtimeDir, stateDir }: LockFolders, swap: Swap): C
   changes(
     'lock-record',
     scripts.lockSwap,
-    [leasePlaces(runtimeDir).folder, stateDir, swap.expected.kind],
+    [leasePaths(runtimeDir).folder, stateDir, swap.expected.kind],
     20_000,
     {
       input: inputLines(swap.token, expectedValue(swap.expected), swap.note, swap.record),

@@ -1,6 +1,6 @@
-import { oneByOne } from '../../base/queue.ts';
+import { createSerialHandler } from '../../base/queue.ts';
 import { cleanLines } from '../../base/text/clean.ts';
-import { messageOf } from '../../base/text/words.ts';
+import { errorMessage } from '../../base/text/formatting.ts';
 import type { Clock, Millis } from '../../base/time.ts';
 import type { CheckContext } from '../../change/checks/check.ts';
 import type { RunEffect, RunEvent } from '../../change/engine/run.ts';
@@ -90,7 +90,7 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
 
   const publish = () => {
     model = { run, steps: stepsOf(run), log: entries, output, reason: parts.reason, now: clock.now() };
-    news.tell();
+    news.emit();
   };
 
   const print = (lines: readonly string[]) => {
@@ -105,7 +105,7 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
       changing.append(entry);
       return null;
     } catch (error) {
-      return `The log could not be written (${messageOf(error)}).`;
+      return `The log could not be written (${errorMessage(error)}).`;
     }
   };
   const logOrPrint = (entry: JournalEntry) => {
@@ -252,7 +252,7 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
     }
   };
 
-  const dispatch = oneByOne((event: RunEvent) => {
+  const dispatch = createSerialHandler((event: RunEvent) => {
     const [after, effects] = transition(run, event, clock.now());
     run = after;
     for (const effect of effects) perform(effect, event.kind === 'retry');
@@ -280,7 +280,9 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
       try {
         changing?.onFinished();
       } catch (error) {
-        print(cleanLines(`The change is done, but the config was not updated: ${messageOf(error)}`, 10, 400));
+        print(
+          cleanLines(`The change is done, but the config was not updated: ${errorMessage(error)}`, 10, 400),
+        );
       }
     }
     logOrPrint(entryOf({ kind: 'close', how }));

@@ -5,8 +5,8 @@ import { isStepOn } from '../../change/steps/step.ts';
 import type { Finding } from '../../findings/finding.ts';
 import type { StatusDocument } from '../../findings/status-schema.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { Evidence } from '../../lock/consent.ts';
-import { type LockRecord, placeOf, placeWords } from '../../lock/record.ts';
+import type { LockEvidence } from '../../lock/consent.ts';
+import { formatStepPosition, type LockRecord, stepPosition } from '../../lock/record.ts';
 import type { LockStatus } from '../lock/lock-client.ts';
 import type { Session } from '../model.ts';
 
@@ -14,7 +14,7 @@ import type { Session } from '../model.ts';
 type LockOwner = 'this-console' | 'you' | 'other';
 
 /** The state of the lock, for people. */
-export type LockView = { readonly kind: 'free' } | (Unfree & { readonly evidence: readonly Evidence[] });
+export type LockView = { readonly kind: 'free' } | (Unfree & { readonly evidence: readonly LockEvidence[] });
 
 type Unfree =
   /** `record` is null while somebody is just taking the lock. */
@@ -92,7 +92,7 @@ export const lockDocument = (view: LockView): StatusDocument['lock'] => {
     own: record === null || !('whose' in view) ? null : view.whose !== 'other',
     procedure: record?.procedure ?? null,
     target: record?.target ?? null,
-    step: record?.step ? { ...placeOf(record.step), id: record.step.id } : null,
+    step: record?.step ? { ...stepPosition(record.step), id: record.step.id } : null,
     why: 'why' in view ? view.why : null,
   };
 };
@@ -104,7 +104,7 @@ export type NameOf = (id: HostAddress) => string;
 export const workWords = ({ procedure, target, step, reason }: LockRecord, nameOf: NameOf): string => {
   const host = target === null ? null : nameOf(target);
   const work = isChangeKind(procedure) ? changeWords(procedure, host) : `${procedure} ${host ?? ''}`.trim();
-  const place = (step !== null && placeWords(placeOf(step))) || 'nothing was changed yet';
+  const place = (step !== null && formatStepPosition(stepPosition(step))) || 'nothing was changed yet';
   return `${work}: ${place}${reason === '' ? '' : ` (${reason})`}`;
 };
 
@@ -148,7 +148,7 @@ export const lockLine = (view: LockView, nameOf: NameOf): string => {
  */
 export const remedyNow = (
   lock: LockView | null,
-  { id, peers, because, remedy, cure }: Finding,
+  { id, peers, because, remedy, suggestedChange }: Finding,
   nameOf: NameOf,
   how: { readonly see: string; readonly resume: string },
 ): string => {
@@ -157,10 +157,11 @@ export const remedyNow = (
   const { target, who, step } = record;
   const isAboutItsHost =
     target === null
-      ? cure?.kind === restartPeer.kind && peers.some((peer) => step !== null && isStepOn(step.id, peer))
+      ? suggestedChange?.kind === restartPeer.kind &&
+        peers.some((peer) => step !== null && isStepOn(step.id, peer))
       : (id === 'not-in-config' ? because.split(/[ (),]/) : peers).includes(target);
   // Most changes write PEERS on all peers.
-  const isAffected = cure?.kind === syncConfig.kind || isAboutItsHost;
+  const isAffected = suggestedChange?.kind === syncConfig.kind || isAboutItsHost;
   if (!isAffected) return remedy;
   return lock?.kind === 'held'
     ? `${isAboutItsHost ? '' : 'Fix it afterwards. '}${who} is changing ${target === null ? 'the cluster' : nameOf(target)} now: ${how.see} shows it.`

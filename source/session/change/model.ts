@@ -7,10 +7,10 @@ import type { Step } from '../../change/steps/step.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import type { LockRecord } from '../../lock/record.ts';
-import type { TooFew } from '../../lock/votes.ts';
+import type { TooFewDecision } from '../../lock/votes.ts';
 import type { ChangingShell, Journal, RemoteShell } from '../../ports.ts';
 import type { LockClient } from '../lock/lock-client.ts';
-import type { LockPorts } from '../lock/perform.ts';
+import type { LockPorts } from '../lock/lock-effects.ts';
 import type { Session } from '../model.ts';
 import type { LockView } from './lock-view.ts';
 
@@ -54,10 +54,10 @@ export type ChangeRequest = {
 };
 
 /** Too few peers can be locked. `whyNot`: why a person can't continue without a majority; null if they can. */
-type TooFewPeers = { readonly seen: TooFew; readonly whyNot: string | null };
+type TooFewPeers = { readonly seen: TooFewDecision; readonly whyNot: string | null };
 
 /** A person's consent to continue without a majority: what they saw, and the cluster's name as they typed it. */
-export type TypedConsent = { readonly seen: TooFew; readonly typed: string };
+export type TypedConsent = { readonly seen: TooFewDecision; readonly typed: string };
 
 /** Why a change can't start. `lock` and `shortage` are set if the lock is the reason. */
 export type Refusal = {

@@ -2,11 +2,11 @@ import type { Clock } from '../../base/time.ts';
 import { openRun, resumeRun } from '../../change/engine/open-run.ts';
 import { planOf, procedureIn, whyImpossible } from '../../change/planning.ts';
 import { type ChangeKind, changeWords, isChangeKind, procedures } from '../../change/procedures/index.ts';
-import { hostsFor, lockMembers } from '../../cluster/members/members.ts';
+import { hostsForChange, lockMembers } from '../../cluster/members/members.ts';
 import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
-import { loneWords, noTakeover } from '../../lock/consent.ts';
+import { minorityRecordWarning, validateTakeover } from '../../lock/consent.ts';
 import { isPeerName } from '../../remote/weave.ts';
-import { until } from '../emitter.ts';
+import { waitUntil } from '../emitter.ts';
 import type { LockRequest, LockStatus } from '../lock/lock-client.ts';
 import type { Session } from '../model.ts';
 import { followLock, type LockView, lockViewOf } from './lock-view.ts';
@@ -21,7 +21,7 @@ const patience = 20_000;
 const untilFilesRead = async (session: Session, clock: Clock): Promise<void> => {
   const { promise: tooLate, resolve } = Promise.withResolvers<boolean>();
   const cancel = clock.after(patience, () => resolve(false));
-  await until(session, () => session.filesRead() || null, tooLate);
+  await waitUntil(session, () => session.filesRead() || null, tooLate);
   cancel();
 };
 
@@ -53,7 +53,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
   const members = () => lockMembers(session.snapshot().view);
   const hostsOf = (kind: ChangeKind): readonly HostConfig[] => {
     const { inventory, view } = session.snapshot();
-    return hostsFor(procedures[kind].members, inventory, view);
+    return hostsForChange(procedures[kind].members, inventory, view);
   };
   const procedureFor = (change: ChangeRequest, id: string, hosts: Inventory['hosts']) =>
     procedureIn(session.snapshot(), change, id, hosts);
@@ -137,7 +137,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       if (record === null || takeover === null || record.id !== shown.id || record.epoch !== shown.epoch)
         return refuse(outdated, view);
       const { id, procedure: kind, target, reason } = record;
-      const lone = loneWords(record, status.evidence);
+      const lone = minorityRecordWarning(record, status.evidence);
       if (lone !== null)
         return refuse(`${lone} So it can't be resumed. Force unlock, then start it anew.`, view);
       if (!isChangeKind(kind) || (target === null) !== (procedures[kind].scope === 'cluster'))
@@ -183,7 +183,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       const [before, now] = [recordOf(shown), recordOf(view)];
       if (before?.id !== now?.id || before?.epoch !== now?.epoch) return refuse(outdated, view);
       const { cluster } = session.snapshot().view;
-      const wrong = noTakeover(takeover, { typed, reason, cluster });
+      const wrong = validateTakeover(takeover, { typed, reason, cluster });
       if (wrong !== null) return refuse(wrong, view);
       const request = requestOf('break-lock', [], { target: null, reason });
       const taken = await take(

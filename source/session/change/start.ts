@@ -1,14 +1,14 @@
-import { messageOf } from '../../base/text/words.ts';
+import { errorMessage } from '../../base/text/formatting.ts';
 import { openPlan } from '../../change/engine/open-run.ts';
 import type { Next } from '../../change/engine/run-steps.ts';
 import { handoverIn } from '../../change/history/handover.ts';
 import type { Procedure } from '../../change/procedure.ts';
 import { runningChange } from '../../change/procedures/index.ts';
-import type { Opened } from '../../journal/entry.ts';
-import { goneWithout, type LockRecord } from '../../lock/record.ts';
+import type { OpenedEntry } from '../../journal/entry.ts';
+import { excludedPeers, type LockRecord } from '../../lock/record.ts';
 import type { Journal } from '../../ports.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
-import { hostReaderOf } from '../read-host.ts';
+import { createHostReader } from '../read-host.ts';
 import { runEffects } from './effect-runner.ts';
 import { type ActiveChange, type ChangeState, refuse, type ServiceParts } from './model.ts';
 
@@ -19,7 +19,7 @@ export const startPlan = ({ session, clock, read }: ServiceParts, procedure: Pro
     session,
     clock,
     reason: '',
-    readHost: hostReaderOf(procedure, read, clock),
+    readHost: createHostReader(procedure, read, clock),
     changing: null,
     onEnded: endPolling,
   });
@@ -38,8 +38,8 @@ export const startChange = async (parts: ServiceParts, lock: HeldLock, first: Ne
   const { record } = lock.report();
   const [{ id, procedure }] = first;
   const { kind, target } = procedure;
-  const missing = goneWithout(record);
-  const opened: Opened = {
+  const missing = excludedPeers(record);
+  const opened: OpenedEntry = {
     kind: 'opened',
     at: new Date(clock.wall()).toISOString(),
     run: id,
@@ -64,7 +64,7 @@ export const startChange = async (parts: ServiceParts, lock: HeldLock, first: Ne
   } catch (error) {
     await lock.leave('keep');
     journal?.close();
-    return refuse(`The log can't be written (${messageOf(error)}). Fix that, or set XDG_STATE_HOME.`);
+    return refuse(`The log can't be written (${errorMessage(error)}). Fix that, or set XDG_STATE_HOME.`);
   }
   const running = runningChange(kind, target);
   const changesMembership = running.effect === 'adds' || running.effect === 'removes';
@@ -75,7 +75,7 @@ export const startChange = async (parts: ServiceParts, lock: HeldLock, first: Ne
     session,
     clock,
     reason: record.reason,
-    readHost: hostReaderOf(procedure, parts.read, clock),
+    readHost: createHostReader(procedure, parts.read, clock),
     changing: {
       lock,
       shellOf: parts.change,

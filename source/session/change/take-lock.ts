@@ -1,7 +1,7 @@
-import { endSentence, upper } from '../../base/text/words.ts';
+import { endSentence, upperFirst } from '../../base/text/formatting.ts';
 import type { Clock } from '../../base/time.ts';
-import { consentToSurvivors, noSurvivors } from '../../lock/consent.ts';
-import { type TooFew, voters } from '../../lock/votes.ts';
+import { consentToSurvivors, whyMajorityRequired } from '../../lock/consent.ts';
+import { mergeVoters, type TooFewDecision } from '../../lock/votes.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import type { LockClient, LockRequest, LockStatus } from '../lock/lock-client.ts';
 import type { LockView } from './lock-view.ts';
@@ -14,7 +14,7 @@ export type Minority = {
   readonly consent: TypedConsent | undefined;
 };
 
-const sentence = (clause: string): string => endSentence(upper(clause));
+const sentence = (clause: string): string => endSentence(upperFirst(clause));
 
 export const outdated = 'The lock has changed in the meantime: check it again.';
 
@@ -28,10 +28,10 @@ export const takeLock = async (
   { forbidden, consent }: Minority,
   viewOf: (status: LockStatus) => LockView,
 ): Promise<{ readonly ok: true; readonly lock: HeldLock } | Refusal> => {
-  const refuseNow = async (why: string, seen?: TooFew): Promise<Refusal> => {
+  const refuseNow = async (why: string, seen?: TooFewDecision): Promise<Refusal> => {
     const view = viewOf(await lockClient.status(request.peers, request.members));
     if (seen === undefined) return refuse(why, view);
-    const whyNot = forbidden ?? noSurvivors(seen);
+    const whyNot = forbidden ?? whyMajorityRequired(seen);
     return refuse(why, view, { seen, whyNot: whyNot === null ? null : sentence(whyNot) });
   };
   let wanted = request;
@@ -52,7 +52,7 @@ export const takeLock = async (
     if (!isTemporary || clock.now() > started + retryTime) {
       const failed = 'The cluster could not be locked';
       if (why?.kind === 'too-few') {
-        const count = voters(request.peers).length;
+        const count = mergeVoters(request.peers).length;
         return refuseNow(`${failed}: ${why.have} of ${count} can be locked, ${why.need} are needed.`, why);
       }
       const isOutdated = why?.kind === 'raced' && request.takeover !== undefined;

@@ -1,15 +1,21 @@
-import { oneByOne } from '../../base/queue.ts';
+import { createSerialHandler } from '../../base/queue.ts';
 import type { Clock, Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { initialState, transition } from '../../lock/lock.ts';
+import { initialState, lockTransition } from '../../lock/lock.ts';
 import { type LockStep, leaseToken, recordPrefix } from '../../lock/record.ts';
-import { hasAnswered, isSettled, type LockReport, reportOf, whyNotSent } from '../../lock/report.ts';
+import {
+  buildLockReport,
+  hasAnsweredHeartbeat,
+  isStepWritten,
+  type LockReport,
+  whyCannotSend,
+} from '../../lock/report.ts';
 import type { LockEvent, LockOptions, LockResult } from '../../lock/state.ts';
 import type { LiveChannel } from '../../ports.ts';
 import type { Command } from '../../remote/command.ts';
 import { fence } from '../../remote/lock/fence.ts';
-import { createEmitter, until } from '../emitter.ts';
-import { type LockPorts, perform } from './perform.ts';
+import { createEmitter, waitUntil } from '../emitter.ts';
+import { type LockPorts, runLockEffect } from './lock-effects.ts';
 
 /** Permission to send one command to a peer now, or why not. */
 type Fence =
@@ -65,20 +71,20 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
   const channels = new Map<number, LiveChannel>();
   const [reports, events] = [createEmitter<LockReport>(), createEmitter()];
   let state = initialState(options);
-  let kind = reportOf(state, now()).kind;
+  let kind = buildLockReport(state, now()).kind;
   let cancelTick = () => {};
 
-  const dispatch = oneByOne((event: LockEvent) => {
+  const dispatch = createSerialHandler((event: LockEvent) => {
     if (state.phase.kind === 'over') return;
-    const [after, effects] = transition(state, event, now());
+    const [after, effects] = lockTransition(state, event, now());
     state = after;
-    for (const effect of effects) perform(effect, state, channels, ports, dispatch);
+    for (const effect of effects) runLockEffect(effect, state, channels, ports, dispatch);
     if (after.phase.kind === 'over') cancelTick();
-    const report = reportOf(state, now());
+    const report = buildLockReport(state, now());
     const isNews = report.kind !== kind && ['held', 'suspended', 'over'].includes(report.kind);
     kind = report.kind;
-    if (isNews) reports.tell(report);
-    events.tell();
+    if (isNews) reports.emit(report);
+    events.emit();
   });
 
   const tick = (): void => {
@@ -93,30 +99,30 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
   dispatch({ kind: 'start' });
 
   return {
-    taken: until<LockResult | 'held'>(events, () => (kind === 'held' ? kind : result())),
-    report: () => reportOf(state, now()),
+    taken: waitUntil<LockResult | 'held'>(events, () => (kind === 'held' ? kind : result())),
+    report: () => buildLockReport(state, now()),
     subscribe: reports.subscribe,
     announce: (step, limit = 15_000) => {
       const ends = now() + limit;
       dispatch({ kind: 'step', step });
       const wanted = state.revision;
-      return until(events, () => {
-        if (state.revision !== wanted || now() >= ends || reportOf(state, now()).kind !== 'held')
+      return waitUntil(events, () => {
+        if (state.revision !== wanted || now() >= ends || buildLockReport(state, now()).kind !== 'held')
           return false;
-        return isSettled(state, now()) ? true : null;
+        return isStepWritten(state, now()) ? true : null;
       });
     },
     prove: (peer, limit = 5_000) => {
       const ends = now() + limit;
       dispatch({ kind: 'prove' });
       const { beat } = state;
-      return until(events, () => {
-        if (hasAnswered(state, peer, beat)) return true;
+      return waitUntil(events, () => {
+        if (hasAnsweredHeartbeat(state, peer, beat)) return true;
         return state.phase.kind !== 'held' || now() >= ends ? false : null;
       });
     },
     fenceOf: (peer) => {
-      const why = whyNotSent(state, peer, now());
+      const why = whyCannotSend(state, peer, now());
       const folders = ports.get(peer)?.folders;
       if (why !== null || folders === undefined)
         return { ok: false, why: why ?? `${peer} is not in the config` };
@@ -125,7 +131,7 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
     },
     leave: (how) => {
       dispatch({ kind: 'leave', how });
-      return until(events, result);
+      return waitUntil(events, result);
     },
   };
 };

@@ -1,23 +1,23 @@
 import type { Clock, Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { PeerLock } from '../../lock/answers.ts';
-import { type Evidence, evidence, shownToTakeOver } from '../../lock/consent.ts';
+import { collectEvidence, type LockEvidence, takeoverOffer } from '../../lock/consent.ts';
 import type { LockRecord, LockStep } from '../../lock/record.ts';
 import { LOCK_TIMING, type LockOptions, type LockResult, type LockTiming } from '../../lock/state.ts';
 import {
-  type Decision,
-  decide,
+  decideLock,
+  type LockDecision,
+  mergeVoters,
   type SurvivorsConsent,
   type TakeoverConsent,
-  voters,
 } from '../../lock/votes.ts';
 import { type HeldLock, startLock } from './held-lock.ts';
-import { type LockPorts, notInConfig, readPeerLock } from './perform.ts';
+import { type LockPorts, notInConfig, readPeerLock } from './lock-effects.ts';
 
 /** The lock as the peers show it: whether it could be taken, and what each peer shows. */
 export type LockStatus = {
-  readonly decision: Decision;
-  readonly evidence: readonly Evidence[];
+  readonly decision: LockDecision;
+  readonly evidence: readonly LockEvidence[];
   /** What a person can take over; null if there is nothing. */
   readonly takeover: TakeoverConsent | null;
 };
@@ -57,7 +57,7 @@ const buildLockOptions = (
   timing: LockTiming,
 ): LockOptions => {
   const over = takeover?.consent.locks[0];
-  const peers = voters(asked);
+  const peers = mergeVoters(asked);
   return {
     record: {
       ...about,
@@ -70,7 +70,7 @@ const buildLockOptions = (
       peers,
       survivors: survivors && peers.filter((peer) => !survivors.missing.includes(peer)),
     },
-    members: voters(members),
+    members: mergeVoters(members),
     silentFor,
     takeover: takeover?.consent ?? null,
     survivors,
@@ -79,21 +79,25 @@ const buildLockOptions = (
 };
 
 /** Reads the lock of each of these peers with `read`, and judges their answers. Changes nothing. */
-export const lockStatus = async (
+export const readLockStatus = async (
   peers: readonly HostAddress[],
   members: readonly HostAddress[],
   read: (peer: HostAddress) => Promise<PeerLock> | PeerLock,
 ): Promise<LockStatus> => {
-  const asked = voters(peers);
+  const asked = mergeVoters(peers);
   const peerLocks = new Map(await Promise.all(asked.map(async (peer) => [peer, await read(peer)] as const)));
-  const decision = decide(asked, peerLocks, {
+  const decision = decideLock(asked, peerLocks, {
     takeover: null,
     survivors: null,
     leaseTimeout: LOCK_TIMING.leaseTimeout,
-    members: voters(members),
+    members: mergeVoters(members),
     silentFor: 0,
   });
-  return { decision, evidence: evidence(asked, peerLocks), takeover: shownToTakeOver(decision, peerLocks) };
+  return {
+    decision,
+    evidence: collectEvidence(asked, peerLocks),
+    takeover: takeoverOffer(decision, peerLocks),
+  };
 };
 
 /**
@@ -107,7 +111,7 @@ export const createLockClient = (
   timing: LockTiming = LOCK_TIMING,
 ): LockClient => ({
   status: (peers, members = peers) =>
-    lockStatus(peers, members, (peer) => {
+    readLockStatus(peers, members, (peer) => {
       const at = ports.get(peer);
       return at ? readPeerLock(at) : notInConfig;
     }),

@@ -1,10 +1,10 @@
-import { REPORT_BYTES } from '../../base/limits.ts';
+import { MAX_REPORT_BYTES } from '../../base/limits.ts';
 import { clean } from '../../base/text/clean.ts';
-import { withoutSecrets } from '../../base/text/secret.ts';
+import { redactUnknownWords } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import type { ConnectionProblem } from '../../host/connection-problem.ts';
-import type { Via } from '../../host/host-state.ts';
-import { type HostConfig, hostPort } from '../../host/inventory.ts';
+import type { ReportTransport } from '../../host/host-state.ts';
+import { formatHostPort, type HostConfig } from '../../host/inventory.ts';
 import type { PeerLink } from '../../ports.ts';
 import { ACCEPT_JSON, FULL_PATH, projectionPath, reportCommand } from '../../remote/report.ts';
 
@@ -12,9 +12,14 @@ import { ACCEPT_JSON, FULL_PATH, projectionPath, reportCommand } from '../../rem
 type ReportRequest = { readonly full: boolean; readonly timeout: Millis };
 
 /** The unparsed answer to a request for weave's report, or why there is none. */
-export type Answer =
+export type ReportAnswer =
   /** `problem`: why this can't be a report, if the answer itself says so. */
-  | { readonly kind: 'answer'; readonly via: Via; readonly body: string; readonly problem: string | null }
+  | {
+      readonly kind: 'answer';
+      readonly via: ReportTransport;
+      readonly body: string;
+      readonly problem: string | null;
+    }
   | {
       /**
        * - `refused`: nothing listens there.
@@ -22,11 +27,11 @@ export type Answer =
        * - `failed`: no other way would work, because SSH is broken or weave hangs.
        */
       readonly kind: 'refused' | 'barred' | 'failed';
-      readonly via: Via;
+      readonly via: ReportTransport;
       readonly why: ConnectionProblem;
     };
 
-const httpAnswer = (via: Via, status: number, body: string, from: string): Answer => ({
+const httpAnswer = (via: ReportTransport, status: number, body: string, from: string): ReportAnswer => ({
   kind: 'answer',
   via,
   body,
@@ -36,19 +41,19 @@ const httpAnswer = (via: Via, status: number, body: string, from: string): Answe
 });
 
 /** Requests weave's report from its status port, through a tunnel in the SSH connection. */
-export const askPort = async (
+export const askStatusPort = async (
   { tunnel }: PeerLink,
   { statusAddress }: HostConfig,
   { full, timeout }: ReportRequest,
   path = full ? FULL_PATH : projectionPath,
-): Promise<Answer> => {
+): Promise<ReportAnswer> => {
   const via = 'status-port';
   const got = await tunnel.get(statusAddress, {
     path,
     ...(full ? { headers: ACCEPT_JSON } : {}),
     timeout,
   });
-  if (got.kind === 'answered') return httpAnswer(via, got.status, got.body, hostPort(statusAddress));
+  if (got.kind === 'answered') return httpAnswer(via, got.status, got.body, formatHostPort(statusAddress));
   const { why } = got;
   if (got.kind === 'closed-port') return { kind: got.prohibited ? 'barred' : 'refused', via, why };
   // Something other than HTTP answers there.
@@ -66,13 +71,13 @@ const CURL: Readonly<Record<number, readonly ['refused' | 'failed', ConnectionPr
 };
 
 /** Requests weave's report by running curl on the host. It is the fallback if the tunnel is refused or prohibited. */
-export const askHost = async (
+export const askByCurl = async (
   { shell }: PeerLink,
   peer: HostConfig,
   request: ReportRequest,
-): Promise<Answer> => {
+): Promise<ReportAnswer> => {
   const via = 'curl';
-  const outcome = await shell.read(reportCommand(peer, request), { maxBytes: REPORT_BYTES });
+  const outcome = await shell.read(reportCommand(peer, request), { maxBytes: MAX_REPORT_BYTES });
   if (outcome.kind === 'unsent' || outcome.kind === 'lost') {
     const { why } = outcome;
     return { kind: why.kind === 'no-shell' ? 'barred' : 'failed', via, why };
@@ -88,7 +93,8 @@ export const askHost = async (
     const text = `${clean(from, 100)} on ${peer.host} ${words}`;
     return { kind, via, why: { kind: problem, layer: 'weave', text } };
   }
-  const output = withoutSecrets(clean((outcome.stderr || outcome.stdout).slice(0, 400), 160)) || 'nothing';
+  const output =
+    redactUnknownWords(clean((outcome.stderr || outcome.stdout).slice(0, 400), 160)) || 'nothing';
   const ended = outcome.kind === 'exited' ? `exit code ${code}` : `killed by ${clean(outcome.signal, 40)}`;
   const text = `This account can't ask weave on ${peer.host} (${ended}; it said: ${output}).`;
   return {

@@ -1,15 +1,15 @@
 import type { Clock, Millis } from '../../base/time.ts';
-import { asDetected } from '../../cluster/layout.ts';
+import { withDetectedSetup } from '../../cluster/host-layout.ts';
 import type { PollResult } from '../../host/host-state.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import type { PeerLink } from '../../ports.ts';
 import { readHostCommand } from '../../remote/read-host.ts';
 import { summaryPath } from '../../remote/report.ts';
 import type { PeerReport } from '../../weave/peer-report.ts';
-import { inFixedOrder, readReport } from '../../weave/read-report.ts';
+import { readReport, sortReportRows } from '../../weave/read-report.ts';
 import type { SummaryCheck } from '../../weave/report-summary.ts';
 import { readHost, readHostLog } from '../read-host.ts';
-import { type Answer, askHost, askPort } from './ask-report.ts';
+import { askByCurl, askStatusPort, type ReportAnswer } from './ask-report.ts';
 import type { HostPoller } from './polling.ts';
 
 const timeout: Millis = 5_000;
@@ -31,7 +31,9 @@ type SteadyReport = {
 };
 
 /** The result of a poll, or why nobody answered. */
-type PollAttempt = Extract<PollResult, { kind: 'report' | 'garbled' }> | Exclude<Answer, { kind: 'answer' }>;
+type PollAttempt =
+  | Extract<PollResult, { kind: 'report' | 'garbled' }>
+  | Exclude<ReportAnswer, { kind: 'answer' }>;
 
 /** A holder into which a poller writes the last answers of its host, unparsed. Snapshots store them. */
 export type RawAnswers = { report: string; facts: string };
@@ -57,12 +59,12 @@ export const createHostPoller = (
 
   /** Parses a report. An unchanged text gives the same object, so that all that was memoized for it stays valid. */
   const parseCached = (body: string) => {
-    const text = inFixedOrder(body);
+    const text = sortReportRows(body);
     if (text !== last.text) last = { text, read: readReport(body) };
     return last.read;
   };
 
-  const ask = async (by: typeof askPort): Promise<PollAttempt> => {
+  const ask = async (by: typeof askStatusPort): Promise<PollAttempt> => {
     const started = clock.now();
     const request = async (full: boolean) => {
       const answer = await by(link, detected, { full, timeout });
@@ -85,7 +87,7 @@ export const createHostPoller = (
   /** Confirms the steady report by a summary. Returns null if the report must be fetched. */
   const askSummary = async ({ report, holdsBy }: SteadyReport): Promise<PollAttempt | null> => {
     const started = clock.now();
-    const answer = await askPort(link, peer, { full: false, timeout }, summaryPath);
+    const answer = await askStatusPort(link, peer, { full: false, timeout }, summaryPath);
     const holds = answer.kind === 'answer' && answer.problem === null && holdsBy(answer.body);
     const at = clock.now();
     if (holds) return { kind: 'report', at, took: at - started, via: answer.via, report };
@@ -97,7 +99,7 @@ export const createHostPoller = (
     const bySummary = steady && clock.now() < steady.until ? await askSummary(steady) : null;
     if (bySummary !== null) return bySummary;
     const { read } = last;
-    const asked = await ask(askPort);
+    const asked = await ask(askStatusPort);
     const isSame = asked.kind === 'report' && read.kind === 'report' && asked.report === read.report;
     steady = null;
     if (isSame && !needsFull && read.report.peers.length >= peersForSummary) {
@@ -111,12 +113,12 @@ export const createHostPoller = (
 
   const poll = async (onlyWatching: boolean): Promise<PollResult> => {
     if (!onlyWatching) steady = null;
-    const port = await (onlyWatching ? watchPort() : ask(askPort));
+    const port = await (onlyWatching ? watchPort() : ask(askStatusPort));
     if (port.kind === 'report' || port.kind === 'garbled') return port;
     if (port.kind === 'failed') return { kind: 'silent', at: clock.now(), why: port.why };
     let host = reused !== null && clock.now() < reused.until ? reused.asked : null;
     if (host === null) {
-      host = await ask(askHost);
+      host = await ask(askByCurl);
       // The port answers as soon as weave is back.
       const isReused = host.kind === 'barred' || (host.kind === 'refused' && port.kind === 'refused');
       reused = isReused ? { until: clock.now() + reuseTime, asked: host } : null;
@@ -145,7 +147,7 @@ export const createHostPoller = (
         clock,
         raw,
       );
-      if (reading.kind === 'facts') detected = asDetected(peer, reading.facts);
+      if (reading.kind === 'facts') detected = withDetectedSetup(peer, reading.facts);
       return reading;
     },
     log: (lines) => readHostLog(link.shell, detected, lines),

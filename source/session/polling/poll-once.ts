@@ -1,7 +1,7 @@
 import type { Clock, Millis } from '../../base/time.ts';
 import { buildView } from '../../cluster/build-view.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { hostsByEntry } from '../../cluster/members/hosts-by-entry.ts';
+import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { isIp } from '../../host/address.ts';
 import { type HostState, newHostState, updateHost } from '../../host/host-state.ts';
 import type { HostConfig, Inventory } from '../../host/inventory.ts';
@@ -36,7 +36,7 @@ export const pollOnce = async (
     const wait = (): void => {
       cancel = clock.after(spareCheckInterval, () => {
         const { peers, outside } = view();
-        const found = target === null ? null : hostsByEntry([...states.values()])(target);
+        const found = target === null ? null : createEntryResolver([...states.values()])(target);
         const isUntold = target !== null && found === null && !isIp(target);
         const needed = outside.filter(({ peer }) => isUntold || peer.address === found);
         if ([...peers.map(({ host }) => host), ...needed].every(({ reading }) => reading !== null)) resolve();

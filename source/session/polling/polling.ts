@@ -1,7 +1,7 @@
 import { createQueue, type Queue } from '../../base/queue.ts';
 import type { Clock, Millis } from '../../base/time.ts';
 import { answerKind, type HostEvent, type HostReading, type PollResult } from '../../host/host-state.ts';
-import { type HostAddress, type HostConfig, isResolvedNow } from '../../host/inventory.ts';
+import { type HostAddress, type HostConfig, isNewlyResolved } from '../../host/inventory.ts';
 import type { LogLines } from '../model.ts';
 
 /** Asks one host. Never rejects: a failure is an answer, too. */
@@ -189,7 +189,7 @@ export const startPolling = (
     const peers = new Map(wanted.map((peer) => [peer.address, peer]));
     for (const [id, host] of watched) {
       const peer = peers.get(id);
-      if (peer !== undefined && !isResolvedNow(host.peer, peer)) continue;
+      if (peer !== undefined && !isNewlyResolved(host.peer, peer)) continue;
       host.stop();
       watched.delete(id);
     }

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import ssh2, { type ParsedKey, type SigningRequestOptions } from 'ssh2';
-import { field, fieldReader } from '../wire.ts';
+import { encodeSshString, sshStringReader } from '../wire.ts';
 
 /** Messages of an SSH agent (draft-miller-ssh-agent). */
 const listRequest = 11;
@@ -24,7 +24,7 @@ const requestKeyList = (socketPath: string): Promise<Buffer> =>
     socket.setTimeout(listTimeout, () => fail('did not answer'));
     socket.once('error', ({ code }: NodeJS.ErrnoException) => fail(`can't be reached (${code})`));
     socket.once('close', () => fail('hung up'));
-    socket.write(field(Buffer.of(listRequest)));
+    socket.write(encodeSshString(Buffer.of(listRequest)));
     socket.on('data', (piece: Buffer) => {
       answer = Buffer.concat([answer, piece]);
       if (answer.length < 4 || answer.length < 4 + answer.readUInt32BE(0)) return;
@@ -40,7 +40,7 @@ const requestKeyList = (socketPath: string): Promise<Buffer> =>
 export const listAgentKeys = async (socketPath: string): Promise<readonly AgentKey[]> => {
   const answer = await requestKeyList(socketPath);
   if (answer[0] !== listAnswer) throw new Error('the agent refuses to list its keys (is it locked?)');
-  const next = fieldReader(answer, 5);
+  const next = sshStringReader(answer, 5);
   const keys: AgentKey[] = [];
   for (let left = answer.readUInt32BE(1); left > 0; left--)
     keys.push({ publicKey: next(), comment: next().toString('utf8') });

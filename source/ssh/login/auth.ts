@@ -4,9 +4,9 @@ import type { Secret } from '../../base/text/secret.ts';
 import type { ConnectionProblem } from '../../host/connection-problem.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { wantsNewPassword } from '../openssh/answers.ts';
-import { notAnswered, passwordExpired } from '../ssh-problems.ts';
+import { passwordExpiredProblem, questionCancelledProblem } from '../ssh-problems.ts';
 import type { LoginKeys, Sign } from './login-keys.ts';
-import { maxRounds, notAccepted, type Passwords } from './passwords.ts';
+import { maxPasswordPrompts, notAccepted, type Passwords } from './passwords.ts';
 import type { Ask } from './questions.ts';
 
 /** The methods that the server accepts next; null if ssh2 didn't pass them on. */
@@ -70,7 +70,7 @@ export const wantsKerberos = 'it wants a Kerberos ticket';
 /** Creates the sequence of methods for one login: first the keys, then up to three rounds of questions or passwords. */
 export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end, note }: Parts): Auth => {
   const username = peer.user;
-  const cancel = () => end(notAnswered(where), ask === undefined);
+  const cancel = () => end(questionCancelledProblem(where), ask === undefined);
   let needsPerson = keys.needsPassphrase;
   let takesKerberos = false;
   let wasRight = false;
@@ -114,7 +114,7 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
     }
     // The answer to `none` is what else the server accepts.
     allowed ??= yield { type: 'none', username };
-    for (let round = 1; round <= maxRounds; round++) {
+    for (let round = 1; round <= maxPasswordPrompts; round++) {
       const type = (['keyboard-interactive', 'password'] as const).find((one) => allowed?.includes(one));
       if (type === undefined) {
         if (!allowed?.includes('publickey')) note(`it accepts only ${allowed?.join(', ')}`);
@@ -132,7 +132,7 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
           username,
           prompt: (_name, instructions, _language, prompts, finish) =>
             prompts.some(({ prompt }) => wantsNewPassword(prompt))
-              ? end(passwordExpired(peer), false)
+              ? end(passwordExpiredProblem(peer), false)
               : void answer(prompts, again || instructions).then((answers) =>
                   answers === null ? cancel() : finish(answers),
                 ),

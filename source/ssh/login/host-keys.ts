@@ -12,11 +12,17 @@ import { dirname } from 'node:path';
 import type { ServerHostKeyAlgorithm } from 'ssh2';
 import type { ConnectionProblem } from '../../host/connection-problem.ts';
 import type { HostConfig } from '../../host/inventory.ts';
-import { sshLine } from '../ssh-command.ts';
-import { changedKeyAdvice, problemOf } from '../ssh-problems.ts';
+import { sshCommandLine } from '../ssh-command.ts';
+import { changedKeyAdvice, createProblem } from '../ssh-problems.ts';
 import { keyAlgorithms } from '../ssh-settings.ts';
 import { isBuiltInType, keyTypeOf } from '../wire.ts';
-import { hashedName, type KnownHost, type KnownHosts, lookupName, parseKnownHosts } from './known-hosts.ts';
+import {
+  hashedName,
+  type KnownHost,
+  type KnownHosts,
+  knownHostsEntryName,
+  parseKnownHosts,
+} from './known-hosts.ts';
 
 /** Why a host key is not accepted. */
 export type HostKeyProblem = {
@@ -43,7 +49,7 @@ export interface HostKeys {
 export const fingerprint = (key: Buffer): string =>
   `SHA256:${createHash('sha256').update(key).digest('base64').replace(/=+$/, '')}`;
 
-const knownHostsName = ({ host, port }: HostConfig): string => lookupName(host, port);
+const knownHostsName = ({ host, port }: HostConfig): string => knownHostsEntryName(host, port);
 
 /** Whether a known_hosts file can be written or created, and is not /dev/null. */
 const canStoreKeys = (path: string): boolean => {
@@ -65,9 +71,9 @@ export const unknownKeyProblem = (
   // Where `ssh` would add it, and where it could be already.
   const [first = '/dev/null', ...others] = host.knownHosts;
   const advice = canStoreKeys(first)
-    ? `log in once: ${sshLine({ ...host, identity: [] }).replace('ssh', host.ssh?.refusesNewHostKeys ? 'ssh -o StrictHostKeyChecking=ask' : 'ssh')}`
+    ? `log in once: ${sshCommandLine({ ...host, identity: [] }).replace('ssh', host.ssh?.refusesNewHostKeys ? 'ssh -o StrictHostKeyChecking=ask' : 'ssh')}`
     : `accept it in the console. ${first} can't keep it: for that, use a file such as ~/.ssh/known_hosts.`;
-  return problemOf(
+  return createProblem(
     'host-key',
     `The host key of ${name} is not known: it showed ${print}. There is no line for it in ${[first, ...others.filter(existsSync)].join(', ')}.${notes.length > 0 ? ` (${notes.join('; ')}.)` : ''} Nothing was sent. Compare the fingerprint on the host, then ${advice}`,
   );
@@ -130,7 +136,7 @@ export const createHostKeys = (): HostKeys => {
       const print = () => `${keyTypeOf(key) ?? 'key'} ${fingerprint(key)}`;
       const lines = linesFor(name, host);
       // As for ssh: a key that is known for port 22 is good on any port.
-      const forPort22 = host.port === 22 ? [] : linesFor(lookupName(host.host, 22), host);
+      const forPort22 = host.port === 22 ? [] : linesFor(knownHostsEntryName(host.host, 22), host);
       const authority = lines.find(({ marker }) => marker === 'cert-authority');
       const known = lines.filter(({ marker }) => marker === undefined);
       const foreign = known.filter(({ type }) => !isBuiltInType(type));
@@ -138,7 +144,7 @@ export const createHostKeys = (): HostKeys => {
         ? 'its host key is a certificate'
         : foreign[0] && `its host key has the type ${foreign[0].type}`;
       const problem = (text: string): HostKeyProblem => ({
-        why: problemOf('host-key', text),
+        why: createProblem('host-key', text),
         question: null,
         fallbackReason,
       });
@@ -156,7 +162,7 @@ export const createHostKeys = (): HostKeys => {
       if (known.some((line) => same.includes(line))) return null;
       if (foreign[0] && foreign.length === known.length)
         return problem(
-          `The host key of ${name} could not be verified: ${foreign[0].at} has a key of the type ${foreign[0].type}, which only ssh can check. Nothing was sent. To see why ssh fails: ${sshLine(host)}`,
+          `The host key of ${name} could not be verified: ${foreign[0].at} has a key of the type ${foreign[0].type}, which only ssh can check. Nothing was sent. To see why ssh fails: ${sshCommandLine(host)}`,
         );
       if (known.length > 0) {
         const others = known.map((line) => `${line.at} has ${line.type} ${fingerprint(line.key)}`);

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import ssh2, { type ParsedKey } from 'ssh2';
 import { quote } from '../../remote/quote.ts';
-import { fieldReader, isBuiltInType, keyTypeOf } from '../wire.ts';
+import { isBuiltInType, keyTypeOf, sshStringReader } from '../wire.ts';
 
 /** A private key file: its key, or why it can't be used. */
 type KeyFile =
@@ -21,11 +21,11 @@ const readHead = (text: string): { readonly cipher?: string; readonly publicKey?
   const bytes = Buffer.from(body, 'base64');
   const start = 'openssh-key-v1\0'.length;
   try {
-    const next = fieldReader(bytes, start);
+    const next = sshStringReader(bytes, start);
     const [cipher, kdf, kdfOptions] = [next(), next(), next()];
     // Each of these has a length of 4 bytes before it, and the number of keys follows in 4 bytes.
     const keys = start + cipher.length + kdf.length + kdfOptions.length + 16;
-    return { cipher: cipher.toString('latin1'), publicKey: fieldReader(bytes, keys)() };
+    return { cipher: cipher.toString('latin1'), publicKey: sshStringReader(bytes, keys)() };
   } catch {
     return {};
   }

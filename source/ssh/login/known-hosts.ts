@@ -55,7 +55,7 @@ export const parseKnownHosts = (text: string, file: string): KnownHosts => {
 };
 
 /** Returns the name under which known_hosts lists a host: `host`, or `[host]:port`. */
-export const lookupName = (host: string, port: number): string =>
+export const knownHostsEntryName = (host: string, port: number): string =>
   port === 22 ? host.toLowerCase() : `[${host.toLowerCase()}]:${port}`;
 
 /** Hashes a host name as HashKnownHosts does. */

@@ -3,23 +3,23 @@ import ssh2, { type AuthHandlerMiddleware, type CipherAlgorithm } from 'ssh2';
 import type { Millis } from '../../base/time.ts';
 import type { ConnectionProblem } from '../../host/connection-problem.ts';
 import type { HostConfig } from '../../host/inventory.ts';
-import { type LoginParts, type LoginResult, timeoutsOf } from '../connection-types.ts';
+import { type LoginParts, type LoginResult, loginTimeouts } from '../connection-types.ts';
 import { joinConnection } from '../openssh/control-socket.ts';
 import { logInBySystemSsh } from '../openssh/system-ssh.ts';
-import { sshClientOf } from '../ssh-client.ts';
+import { extendClient } from '../ssh-client.ts';
 import {
   cancelledProblem,
   closedProblem,
+  createProblem,
+  formatDestination,
   isTurnedAway,
   type Phase,
-  passwordExpired,
-  problemOf,
+  passwordExpiredProblem,
+  problemFromError,
   type SshError,
-  sshProblem,
   timeoutProblem,
-  whereOf,
 } from '../ssh-problems.ts';
-import { jumpTransport, tcpTransport } from '../transport.ts';
+import { connectByTcp, connectThroughJump } from '../transport.ts';
 import { createAuth, wantsKerberos } from './auth.ts';
 import type { HostKeyProblem } from './host-keys.ts';
 import type { Ask } from './questions.ts';
@@ -68,8 +68,8 @@ const logInAnew: LogIn = async (peer, parts, signal) => {
 
 const logInBySsh2: LogIn = async (peer, parts, signal) => {
   const way = await (parts.jump
-    ? jumpTransport(parts.jump, peer, signal)
-    : tcpTransport(peer, parts.clock, signal));
+    ? connectThroughJump(parts.jump, peer, signal)
+    : connectByTcp(peer, parts.clock, signal));
   return 'kind' in way ? { kind: 'problem', why: way } : logInOver(way, peer, parts, signal);
 };
 
@@ -97,9 +97,9 @@ const logInOver = (
 ): Promise<LoginResult> =>
   new Promise((resolve) => {
     const { clock, hostKeys, passwords, ask: person } = parts;
-    const where = whereOf(peer);
+    const where = formatDestination(peer);
     const client = new ssh2.Client();
-    const timeouts = timeoutsOf(peer);
+    const timeouts = loginTimeouts(peer);
     let phase: Phase = 'handshake';
     let isOver = false;
     /** The beginning of what the server has sent. */
@@ -156,7 +156,7 @@ const logInOver = (
     });
     const authHandler: AuthHandlerMiddleware = (allowed, partial, next) => {
       void auth.next(allowed, partial).then((method) => {
-        if (method === false) fail(problemOf('auth', `${where} did not let us log in.`));
+        if (method === false) fail(createProblem('auth', `${where} did not let us log in.`));
         else if (!isOver) next(method);
       });
     };
@@ -176,10 +176,10 @@ const logInOver = (
       phase = 'login';
       allow(timeouts.login);
     });
-    client.once('change password', () => settle({ kind: 'problem', why: passwordExpired(peer) }));
+    client.once('change password', () => settle({ kind: 'problem', why: passwordExpiredProblem(peer) }));
     client.once('ready', () => {
       passwords.accepted(where);
-      settle({ kind: 'open', client: sshClientOf(client, stream) });
+      settle({ kind: 'open', client: extendClient(client, stream) });
     });
     client.on('close', () => fail(closedProblem(where, phase)));
     client.on('error', (error: SshError) => {
@@ -189,7 +189,7 @@ const logInOver = (
       else if (phase === 'handshake' && isTurnedAway(greeting)) fail(closedProblem(where, phase));
       else
         fail(
-          sshProblem(error, where, phase),
+          problemFromError(error, where, phase),
           error.level === 'handshake' ? 'it wants algorithms that the console lacks' : undefined,
         );
     });

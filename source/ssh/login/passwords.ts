@@ -2,7 +2,7 @@ import type { Secret } from '../../base/text/secret.ts';
 import type { Ask, Question, Reply } from './questions.ts';
 
 /** How often a password is asked for, as by NumberOfPasswordPrompts of ssh. */
-export const maxRounds = 3;
+export const maxPasswordPrompts = 3;
 /** The note above a question that is asked again. */
 export const notAccepted = 'That was not accepted.';
 

@@ -3,17 +3,17 @@ import type { Secret } from '../../base/text/secret.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { notAccepted, type Passwords } from '../login/passwords.ts';
 import type { Ask, Question } from '../login/questions.ts';
-import { whereOf } from '../ssh-problems.ts';
+import { formatDestination } from '../ssh-problems.ts';
 
 /** Whether this prompt of `ssh` waits for a touch on a hardware key, and so takes no answer. */
-export const isTouch = (question: string): boolean => question.startsWith('Confirm user presence');
+export const isTouchPrompt = (question: string): boolean => question.startsWith('Confirm user presence');
 
 /** Whether a prompt belongs to the change of an expired password. sshd runs PAM without a locale, so it asks in English. */
 export const wantsNewPassword = (question: string): boolean =>
   /(?:^|\s)\(?(?:current|old|new)\)? (?:\w+ )?password:\s*$/i.test(question);
 
 /** Returns the host and fingerprint in a prompt of `ssh` about an unknown host key; null for any other prompt. */
-export const hostKeyIn = (question: string) => {
+export const parseHostKeyPrompt = (question: string) => {
   const [, host = '', type, print] =
     /^The authenticity of host '([^\s']+)[\s\S]*?(\S+) key fingerprint is:? (SHA256:[\w+/]+)/.exec(
       question,
@@ -25,14 +25,14 @@ export const hostKeyIn = (question: string) => {
  * Creates the function that answers the prompts of `ssh` during one login, from memory or by asking the user. It resolves
  * with null if there is no answer. `ssh` never translates its prompts.
  */
-export const createAnswers = (peer: HostConfig, passwords: Passwords, ask?: Ask) => {
-  const where = whereOf(peer);
+export const createPromptAnswerer = (peer: HostConfig, passwords: Passwords, ask?: Ask) => {
+  const where = formatDestination(peer);
   let last: { readonly question: string; readonly secret: Secret } | null = null;
   return async (question: string): Promise<string | null> => {
-    const key = hostKeyIn(question);
+    const key = parseHostKeyPrompt(question);
     const wasWrong = last?.question === question;
     const text = clean(question, 200).replace(/^\(\S+\) |:\s*$/g, '');
-    const about = isTouch(question) ? 'Touch your hardware key.' : wasWrong ? notAccepted : '';
+    const about = isTouchPrompt(question) ? 'Touch your hardware key.' : wasWrong ? notAccepted : '';
     const isPassphrase = question.startsWith('Enter passphrase for ');
     // A ProxyCommand may log in to another host, which must not get the password of this one.
     const isOwn =

@@ -1,9 +1,9 @@
 import { connect } from 'node:net';
 import ssh2 from 'ssh2';
 import type { LoginResult } from '../connection-types.ts';
-import { sshClientOf } from '../ssh-client.ts';
+import { extendClient } from '../ssh-client.ts';
 import { replaceTransport } from '../ssh2-internals.ts';
-import { field } from '../wire.ts';
+import { encodeSshString } from '../wire.ts';
 
 /** Messages of the control socket of `ssh` (PROTOCOL.mux of OpenSSH). */
 const hello = 1;
@@ -30,9 +30,9 @@ const numbers = (...values: readonly number[]): Buffer => {
   for (const [index, value] of values.entries()) bytes.writeUInt32BE(value, 4 * index);
   return bytes;
 };
-const muxMessage = (...values: readonly number[]): Buffer => field(numbers(...values));
+const muxMessage = (...values: readonly number[]): Buffer => encodeSshString(numbers(...values));
 
-const probe = Buffer.concat([Buffer.of(channelOpen), field(probeKind), numbers(probeId, 0, 0)]);
+const probe = Buffer.concat([Buffer.of(channelOpen), encodeSshString(probeKind), numbers(probeId, 0, 0)]);
 
 /**
  * Opens an ssh2 client on the connection that `ssh` shares at the socket `path`. `ssh` passes on plain SSH packets, so
@@ -56,7 +56,7 @@ export const joinConnection = (path: string, why: string): Promise<LoginResult> 
         // A caller that asks again at once has opened its channel by then.
         if (refused > maxRefused) setImmediate(() => !transport.hasOpenChannels() && socket.destroy());
       } else if (packet.readUInt32BE(0) === proxyStarted) {
-        resolve({ kind: 'open', client: sshClientOf(client, socket.setTimeout(0), why) });
+        resolve({ kind: 'open', client: extendClient(client, socket.setTimeout(0), why) });
       } else if (packet.readUInt32BE(0) !== hello) socket.destroy(new Error('ssh refused to share'));
     };
 
@@ -75,7 +75,7 @@ export const joinConnection = (path: string, why: string): Promise<LoginResult> 
         // `ssh` hangs up on global requests. Here they only ask for a sign of life, and the probe does that, too.
         const sent = message[0] === globalRequest ? probe : message;
         // The zero is the length of the padding.
-        if (socket.writable) socket.write(field(Buffer.concat([Buffer.of(0), sent])));
+        if (socket.writable) socket.write(encodeSshString(Buffer.concat([Buffer.of(0), sent])));
       },
     });
   });

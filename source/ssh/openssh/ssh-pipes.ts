@@ -14,13 +14,13 @@ exec head -n 1
 `;
 
 /** Removes the folder of a login. */
-export const removeFolder = (folder: string): void => rmSync(folder, { recursive: true, force: true });
+export const removeLoginFolder = (folder: string): void => rmSync(folder, { recursive: true, force: true });
 
 /**
  * Creates a private folder for one login, with the askpass program and its named pipes. Programs may run there, and its
  * path is short and plain enough for a socket.
  */
-export const makeFolder = async (): Promise<string> => {
+export const makeLoginFolder = async (): Promise<string> => {
   const places = [tmpdir(), process.env.XDG_RUNTIME_DIR ?? '', '/tmp', '/var/tmp', homedir(), '/dev/shm'];
   for (const place of places.filter((path) => /^[\w/.@-]{1,56}$/.test(path))) {
     const folder = await mkdtemp(`${place}/weave-console-ssh-`).catch(() => null);
@@ -31,7 +31,7 @@ export const makeFolder = async (): Promise<string> => {
       await promisify(execFile)('mkfifo', ['ask.in', 'ask.out', 'way.in', 'way.out'], { cwd: folder });
       return folder;
     } catch {
-      removeFolder(folder);
+      removeLoginFolder(folder);
     }
   }
   throw new Error(`${tmpdir()} is full, read-only or mounted noexec. Set TMPDIR to another folder`);

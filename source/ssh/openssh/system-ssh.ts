@@ -3,23 +3,23 @@ import { existsSync } from 'node:fs';
 import { clean } from '../../base/text/clean.ts';
 import type { ConnectionProblem } from '../../host/connection-problem.ts';
 import type { HostConfig } from '../../host/inventory.ts';
-import { type LoginParts, type LoginResult, timeoutsOf } from '../connection-types.ts';
+import { type LoginParts, type LoginResult, loginTimeouts } from '../connection-types.ts';
 import { unknownKeyProblem } from '../login/host-keys.ts';
-import { masterCommand, sshLine } from '../ssh-command.ts';
+import { masterCommand, sshCommandLine } from '../ssh-command.ts';
 import {
+  bannerTimeoutPattern,
   cancelledProblem,
-  lateGreeting,
-  notAnswered,
-  passwordExpired,
-  problemOf,
-  sshFailure,
+  createProblem,
+  formatDestination,
+  passwordExpiredProblem,
+  problemFromSshStderr,
+  questionCancelledProblem,
   timeoutProblem,
-  whereOf,
 } from '../ssh-problems.ts';
-import { jumpTransport } from '../transport.ts';
-import { createAnswers, hostKeyIn, isTouch, wantsNewPassword } from './answers.ts';
+import { connectThroughJump } from '../transport.ts';
+import { createPromptAnswerer, isTouchPrompt, parseHostKeyPrompt, wantsNewPassword } from './answers.ts';
 import { joinConnection } from './control-socket.ts';
-import { listenForQuestions, makeFolder, proxyThrough, removeFolder } from './ssh-pipes.ts';
+import { listenForQuestions, makeLoginFolder, proxyThrough, removeLoginFolder } from './ssh-pipes.ts';
 
 /**
  * A shell line that runs a command, and ends all of it when standard input closes. So `ssh` doesn't outlive a killed
@@ -29,12 +29,12 @@ const whileInputIsOpen = 'exec 3<&0; (read -r _ <&3; kill 0) 2>/dev/null & exec 
 
 /** Returns the problem of a prompt of `ssh` when nobody may be asked. */
 const unansweredProblem = (peer: HostConfig, question: string): ConnectionProblem => {
-  const key = hostKeyIn(question);
+  const key = parseHostKeyPrompt(question);
   if (key !== null) return unknownKeyProblem(peer, key.name, key.print);
   const text = clean(question, 200).replace(/[.:\s]*$/, '');
-  return problemOf(
+  return createProblem(
     'auth',
-    `The system's ssh has a question for ${whereOf(peer)}: ${text}. To try it: ${sshLine(peer)}`,
+    `The system's ssh has a question for ${formatDestination(peer)}: ${text}. To try it: ${sshCommandLine(peer)}`,
   );
 };
 
@@ -50,31 +50,31 @@ export const logInBySystemSsh = async (
   isUp = false,
 ): Promise<LoginResult> => {
   const { clock, passwords, ask, jump } = parts;
-  const where = whereOf(peer);
-  const channel = jump && (await jumpTransport(jump, peer, signal));
+  const where = formatDestination(peer);
+  const channel = jump && (await connectThroughJump(jump, peer, signal));
   if (channel && 'kind' in channel) return { kind: 'problem', why: channel };
-  const timeouts = timeoutsOf(peer);
+  const timeouts = loginTimeouts(peer);
   // `ssh` has one limit for TCP and for the greeting. It also runs while a person answers a ProxyCommand.
   const limit = timeouts[ask ? 'login' : isUp || jump || peer.ssh?.hasProxyCommand ? 'handshake' : 'connect'];
   const { promise: ended, resolve: end } = Promise.withResolvers<LoginResult>();
   const fail = (why: ConnectionProblem, more = {}) => end({ kind: 'problem', why, fallbackReason, ...more });
-  const crash = ({ message }: Error) => fail(sshFailure(peer, message));
+  const crash = ({ message }: Error) => fail(problemFromSshStderr(peer, message));
   const startTimeout = () =>
     clock.after(timeouts.login, () => fail(timeoutProblem(where, 'login', timeouts.login / 1000)));
-  const folder = await makeFolder().catch(crash);
+  const folder = await makeLoginFolder().catch(crash);
   if (!folder) return ended.finally(() => channel?.destroy());
 
   let cancelTimeout = startTimeout();
-  const answer = createAnswers(peer, passwords, ask);
+  const answer = createPromptAnswerer(peer, passwords, ask);
   const { env, stop } = listenForQuestions(folder, async (question) => {
     cancelTimeout();
     const isExpired = wantsNewPassword(question);
     const text = isExpired ? null : await answer(question);
     cancelTimeout = startTimeout();
     void ended.then(cancelTimeout);
-    if (text !== null) return isTouch(question) ? null : text;
-    if (isExpired) fail(passwordExpired(peer));
-    else if (ask) fail(notAnswered(where));
+    if (text !== null) return isTouchPrompt(question) ? null : text;
+    if (isExpired) fail(passwordExpiredProblem(peer));
+    else if (ask) fail(questionCancelledProblem(where));
     else fail(unansweredProblem(peer, question), { needsPerson: true });
     return null;
   });
@@ -94,7 +94,7 @@ export const logInBySystemSsh = async (
   child.stderr.on('data', (piece: Buffer) => {
     stderr = `${stderr}${piece}`.slice(-4000);
   });
-  child.once('error', crash).once('close', () => fail(sshFailure(peer, stderr)));
+  child.once('error', crash).once('close', () => fail(problemFromSshStderr(peer, stderr)));
   // Not before `ssh` has ended: it would send an empty password.
   child.once('exit', stop).once('exit', () => channel?.destroy());
   // `ssh` makes the socket when it has logged in.
@@ -104,7 +104,7 @@ export const logInBySystemSsh = async (
     joinConnection(socket, fallbackReason).then(end, crash);
   }, 20);
   const cancel = () => {
-    removeFolder(folder);
+    removeLoginFolder(folder);
     fail(cancelledProblem(where));
   };
   signal.addEventListener('abort', cancel);
@@ -113,7 +113,7 @@ export const logInBySystemSsh = async (
   const result = await ended;
   clearInterval(watching);
   cancelTimeout();
-  removeFolder(folder);
+  removeLoginFolder(folder);
   if (result.kind === 'open') {
     stop();
     passwords.accepted(where);
@@ -124,7 +124,7 @@ export const logInBySystemSsh = async (
   const tried = passwords.of(where);
   // With NumberOfPasswordPrompts 1 no second question tells that.
   if (tried && /Permission denied \(.*(?:password|interactive)/.test(stderr)) passwords.refused(where, tried);
-  return limit < timeouts.handshake && lateGreeting.test(stderr)
+  return limit < timeouts.handshake && bannerTimeoutPattern.test(stderr)
     ? logInBySystemSsh(peer, fallbackReason, parts, signal, true)
     : result;
 };

@@ -20,16 +20,16 @@ const rightColumnStart = 96;
 export const boxWidth = (columns: number): number => (columns >= wideColumns ? 92 : Math.max(8, columns - 2));
 
 /** Returns the width of the text inside a box, in a terminal of this width. */
-export const boxRoom = (columns: number): number => boxWidth(columns) - 4;
+export const boxTextWidth = (columns: number): number => boxWidth(columns) - 4;
 
 /** Returns a line of `columns` with `left` at its start and `right` at its end. `left` is cut if both don't fit. */
-export const spread = (left: Line, right: string, columns: number): Line => {
+export const alignLeftRight = (left: Line, right: string, columns: number): Line => {
   const cut = cutLine(left, Math.max(1, columns - right.length - 1));
   return [...cut, span(' '.repeat(Math.max(1, columns - lineWidth(cut) - right.length))), span(right)];
 };
 
 /** Wraps a text to `columns` with a hanging indent: the first line begins with `label`, the others with as many spaces. */
-export const labelled = (
+export const wrapWithLabel = (
   label: string | Span,
   text: string,
   columns: number,
@@ -43,7 +43,7 @@ export const labelled = (
 /** Draws a box with its frame, for a terminal of `columns`. Lines that are too long are cut. */
 export const drawBox = ({ title, tone, lines, alarming }: Box, columns: number): readonly Line[] => {
   const width = boxWidth(columns);
-  const room = boxRoom(columns);
+  const room = boxTextWidth(columns);
   const head = cutLine([span('┏━', tone), span(` ${title} `, alarming ? 'inverse' : tone)], width - 2);
   return [
     [span(' '), ...head, span(`${'━'.repeat(Math.max(0, width - lineWidth(head) - 1))}┓`, tone)],

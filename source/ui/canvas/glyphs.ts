@@ -1,5 +1,5 @@
 import { isPlainAscii, width } from '../../base/text/width.ts';
-import type { StyledText } from '../../cluster/describe/describe.ts';
+import type { StyledText } from '../../cluster/describe/peer-status.ts';
 
 /** The one-character symbol for each severity. */
 export const severityGlyph: Readonly<Record<StyledText['tone'], string>> = {
@@ -31,7 +31,7 @@ export function toAscii(text: string): string {
 const eighths = ['', '▏', '▎', '▍', '▌', '▋', '▊', '▉'];
 
 /** Draws a share from 0 to 1 as a horizontal bar in `columns`. Anything above zero shows at least a sliver. */
-export function bar(share: number, columns: number): string {
+export function shareBar(share: number, columns: number): string {
   const parts = Math.max(share > 0 ? 1 : 0, Math.round(Math.min(1, Math.max(0, share)) * columns * 8));
   return ('█'.repeat(Math.floor(parts / 8)) + (eighths[parts % 8] ?? '')).padEnd(columns);
 }

@@ -48,7 +48,7 @@ const styleForTone = (tone: Tone, color: boolean): Style => {
 };
 
 /** Wraps `text` in the escape codes of a tone. The text must have no line break. */
-export const tint = (text: string, tone: Tone, color: boolean): string => {
+export const colorize = (text: string, tone: Tone, color: boolean): string => {
   const style = text === '' ? [] : styleForTone(tone, color);
   const codes = (list: readonly number[]): string => list.map((code) => `\u001B[${code}m`).join('');
   return codes(style.map(([on]) => on)) + text + codes(style.map(([, off]) => off).toReversed());

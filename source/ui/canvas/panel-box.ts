@@ -1,6 +1,6 @@
 import type { Panel, PanelLine } from '../../change/describe/panel.ts';
 import { keyOf } from '../keys/change.ts';
-import { type Box, boxRoom, labelled, spread } from './box.ts';
+import { alignLeftRight, type Box, boxTextWidth, wrapWithLabel } from './box.ts';
 import type { Tone } from './palette.ts';
 import { blank, exactWrap, type Line, line, lineWidth, span } from './spans.ts';
 
@@ -39,12 +39,12 @@ function shortenPeersDiff(lines: readonly PanelLine[], room: number): readonly P
  * keys.
  */
 export function panelBox(panel: Panel, columns: number, field: readonly Line[] | null = null): Box {
-  const room = boxRoom(columns);
+  const room = boxTextWidth(columns);
   const drawn = shortenPeersDiff(panel.lines, room - 2).flatMap((one, index): readonly Line[] => {
     if (one.text === '') return [blank];
     const tone: Tone = index === 0 && one.tone === 'plain' ? 'strong' : one.tone;
     const indent = ' '.repeat(one.indent ?? 0);
-    if (one.right !== undefined) return [spread([span(indent + one.text, tone)], one.right, room)];
+    if (one.right !== undefined) return [alignLeftRight([span(indent + one.text, tone)], one.right, room)];
     // A command or a line of a file is never cut: a person must see all that they confirm.
     if (one.keep)
       return exactWrap(one.text, room - indent.length - 2).map((part, index) =>
@@ -52,7 +52,7 @@ export function panelBox(panel: Panel, columns: number, field: readonly Line[] |
       );
     // Text after a label or a symbol wraps with a hanging indent.
     const label = /^(?:\w+(?: \w+){0,2} {2,}|[✔✖▲?◐·] )/.exec(one.text)?.[0] ?? '';
-    return labelled(indent + label, one.text.slice(label.length), room, tone);
+    return wrapWithLabel(indent + label, one.text.slice(label.length), room, tone);
   });
   const keys: Line[] = [];
   for (const { action, does } of panel.actions.filter((one) => one.does !== '')) {

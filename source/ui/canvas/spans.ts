@@ -1,7 +1,7 @@
 import wrapAnsi from 'wrap-ansi';
 import { truncate, width } from '../../base/text/width.ts';
 import { toAscii } from './glyphs.ts';
-import { type Tone, tint } from './palette.ts';
+import { colorize, type Tone } from './palette.ts';
 
 /** A piece of a line in one tone. Never holds a line break or an escape sequence. */
 export type Span = { readonly text: string; readonly tone: Tone };
@@ -23,7 +23,7 @@ export const plainText = (parts: Line): string => parts.map((part) => part.text)
 export const lineWidth = (parts: Line): number => parts.reduce((sum, part) => sum + width(part.text), 0);
 
 /** Fits `text` into exactly `columns`: cuts it with `…`, or fills it with spaces. */
-export function cell(text: string, columns: number, align: 'left' | 'right' = 'left'): string {
+export function fitText(text: string, columns: number, align: 'left' | 'right' = 'left'): string {
   const cut = width(text) > columns ? truncate(text, columns) : text;
   const fill = ' '.repeat(Math.max(0, columns - width(cut)));
   return align === 'left' ? cut + fill : fill + cut;
@@ -47,7 +47,7 @@ export function cutLine(parts: Line, columns: number): Line {
 }
 
 /** Returns a function that turns a line into text with escape codes. Adjacent spans of one tone share their codes. */
-export const painter =
+export const createPainter =
   ({ color, ascii }: { readonly color: boolean; readonly ascii: boolean }) =>
   (parts: Line): string => {
     const runs: Span[] = [];
@@ -56,7 +56,7 @@ export const painter =
       if (last?.tone === tone) runs[runs.length - 1] = { tone, text: last.text + text };
       else runs.push({ tone, text });
     }
-    return runs.map(({ text, tone }) => tint(ascii ? toAscii(text) : text, tone, color)).join('');
+    return runs.map(({ text, tone }) => colorize(ascii ? toAscii(text) : text, tone, color)).join('');
   };
 
 /** Wraps a text between words into lines of at most `columns`. A word that is longer than a line is broken. */

@@ -1,5 +1,5 @@
 import { width } from '../../base/text/width.ts';
-import { cell, type Line, line, type Span, span } from './spans.ts';
+import { fitText, type Line, line, type Span, span } from './spans.ts';
 
 /** One column of a table. Without `width` it is as wide as its widest cell, within `minWidth` and `maxWidth`. */
 export type Column<Row> = {
@@ -47,16 +47,16 @@ export function layOutTable<Row>(columns: readonly Column<Row>[], rows: readonly
   let titles = '';
   let offset = 0;
   for (const { column, size, before, after } of sized) {
-    if (column.title !== undefined) titles = cell(titles, offset + before.length) + column.title;
+    if (column.title !== undefined) titles = fitText(titles, offset + before.length) + column.title;
     offset += before.length + (size ?? 0) + after.length;
   }
 
   return {
-    header: line(hasOpenEnd ? titles : cell(titles, offset), 'strong'),
+    header: line(hasOpenEnd ? titles : fitText(titles, offset), 'strong'),
     drawRow: (row, isSelected = false) =>
       sized.map(({ column, size, before, after }) => {
         const { text, tone } = toSpan(column.cell(row, isSelected));
-        return span(before + (size === null ? text : cell(text, size, column.align)) + after, tone);
+        return span(before + (size === null ? text : fitText(text, size, column.align)) + after, tone);
       }),
   };
 }

@@ -1,11 +1,11 @@
 import { useEffect, useMemo } from 'react';
-import { messageOf } from '../../base/text/words.ts';
+import { errorMessage } from '../../base/text/formatting.ts';
 import type { Millis } from '../../base/time.ts';
 import { isOnlyWatching } from '../../change/engine/run-steps.ts';
 import { type ChangeRecord, withRecord } from '../../change/history/record.ts';
 import { procedures } from '../../change/procedures/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { needsSudo } from '../../remote/command.ts';
+import { sudoModeFor } from '../../remote/command.ts';
 import { isOwned, type LockView } from '../../session/change/lock-view.ts';
 import {
   type ActiveChange,
@@ -136,7 +136,7 @@ export function useMaintenance(
           if (procedures[kind].params)
             request = { ...asked, params: await whenLoggedIn(() => service.resolveParams(kind, args)) };
         } catch (error) {
-          return messageOf(error);
+          return errorMessage(error);
         }
         const planned = service.plan(request);
         if (!planned.ok) {
@@ -154,7 +154,7 @@ export function useMaintenance(
       withLock: async (busy: string, work: LockWork) => {
         if (service === null) return 'refused';
         updateLock({ busy, refused: null });
-        const answer = await work(service).catch((error: unknown) => refuse(messageOf(error)));
+        const answer = await work(service).catch((error: unknown) => refuse(errorMessage(error)));
         if (!answer.ok) {
           updateLock({ busy: null, refused: { ...answer, busy, retry: work }, view: answer.lock });
           return 'refused';
@@ -169,7 +169,7 @@ export function useMaintenance(
         const before = current().lock;
         if (before.busy !== null) return;
         const view = await readLock().catch(
-          (error: unknown): LockView => ({ kind: 'unknown', why: messageOf(error), evidence: [] }),
+          (error: unknown): LockView => ({ kind: 'unknown', why: errorMessage(error), evidence: [] }),
         );
         // Whatever happened to the lock meanwhile is newer.
         if (current().lock !== before) return;
@@ -200,7 +200,8 @@ export function useMaintenance(
       const maxAge = maxLockAge(lock.view, view.peers.length, hasNews);
       if (now - checked < (onLockScreen ? Math.min(maxAge, 5_000) : maxAge)) return;
       // Who only watches is not asked for a password of sudo before they ask for the lock.
-      const wouldAsk = service === null && view.peers.some(({ host }) => needsSudo(host.peer) === 'password');
+      const wouldAsk =
+        service === null && view.peers.some(({ host }) => sudoModeFor(host.peer) === 'password');
       if (wouldAsk && !onLockScreen && (lock.view === null || lock.view.kind === 'unknown')) return;
       // The hosts are read first. While a change runs here, it watches the lock itself.
       const isReading = view.peers.some(({ host }) => host.reading === null && host.poll?.kind !== 'silent');

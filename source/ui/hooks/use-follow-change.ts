@@ -1,9 +1,9 @@
 import { useEffect } from 'react';
-import { stateOf } from '../drawing.ts';
+import { changeStateKey } from '../drawing.ts';
 import type { Ui } from '../keys/key-binding.ts';
-import { giveWay, locksOut } from '../keys/lock.ts';
+import { closePlanForLock, isLockedOut } from '../keys/lock.ts';
 import type { ScreenContext } from '../screen-context.ts';
-import { back, type Screen, toTop } from '../ui-state.ts';
+import { goBack, type Screen, toTop } from '../ui-state.ts';
 
 /**
  * Keeps the screen in step with the change. It closes a plan when somebody else has the lock, scrolls to the top at each
@@ -13,12 +13,12 @@ export function useFollowChange(ui: Ui, at: Screen, change: ScreenContext['chang
   const { maintenance, update } = ui;
   const { planned, lock } = maintenance.state;
   const mustClosePlan =
-    planned !== null && at.screen === 'change' && lock.busy === null && locksOut(lock.view);
+    planned !== null && at.screen === 'change' && lock.busy === null && isLockedOut(lock.view);
   // biome-ignore lint/correctness/useExhaustiveDependencies: only that moment counts.
   useEffect(() => {
-    if (mustClosePlan) giveWay(ui);
+    if (mustClosePlan) closePlanForLock(ui);
   }, [mustClosePlan]);
-  const question = stateOf(change);
+  const question = changeStateKey(change);
   // biome-ignore lint/correctness/useExhaustiveDependencies: another question begins at its top.
   useEffect(() => {
     const { at: now } = ui.state();
@@ -29,6 +29,6 @@ export function useFollowChange(ui: Ui, at: Screen, change: ScreenContext['chang
     at.screen === 'dialog' && at.dialog.leaves === true && change?.run.ended !== null;
   // biome-ignore lint/correctness/useExhaustiveDependencies: only that moment counts.
   useEffect(() => {
-    if (isQuitDialogObsolete) update(back);
+    if (isQuitDialogObsolete) update(goBack);
   }, [isQuitDialogObsolete]);
 }

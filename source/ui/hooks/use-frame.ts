@@ -1,13 +1,13 @@
 import { useCallback, useRef, useSyncExternalStore } from 'react';
 import type { ActiveChange } from '../../session/change/model.ts';
 import type { Model, Session } from '../../session/model.ts';
-import type { Need } from '../attention.ts';
+import type { Attention } from '../attention.ts';
 import type { Answerable } from '../shown-frame.ts';
 
 /** One rendered screen: its painted lines, what on it can be answered, and the attention that it needs. */
 export type Frame = Answerable & {
   readonly lines: readonly string[];
-  readonly need: Need;
+  readonly need: Attention;
   /** Labels of the menu; none on other screens. */
   readonly menu: readonly string[];
 };

@@ -1,12 +1,12 @@
 import { useApp, useInput, usePaste } from 'ink';
 import { useMemo } from 'react';
-import { commandsFor, labelOf } from '../keys/index.ts';
-import { type KeyBinding, typing, type Ui } from '../keys/key-binding.ts';
-import { keyLabel, keyNames, printable, SingleKey, typedAtOnce } from '../keys/key-names.ts';
+import { bindingLabel, findBindings } from '../keys/index.ts';
+import { inputScreens, type KeyBinding, type Ui } from '../keys/key-binding.ts';
+import { keyLabel, maxTypedAtOnce, parseKeys, printable, SingleKey } from '../keys/key-names.ts';
 import { askAddress } from '../keys/start.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { MenuItem } from '../screens/menu.ts';
-import { edit, fieldLength, updateDialog } from '../ui-state.ts';
+import { editField, fieldLength, updateDialog } from '../ui-state.ts';
 
 const onlyYes = 'Only y and Esc answer this.';
 
@@ -20,8 +20,8 @@ export function useKeys(ui: Ui, currentContext: () => ScreenContext, items: read
   const singleKey = useMemo(() => new SingleKey(), []);
   const refuseSeveral = () => ui.say('Several keys came at once: none was taken.');
   const run = (command: KeyBinding): void => {
-    const label = labelOf(command, {
-      scene: currentContext(),
+    const label = bindingLabel(command, {
+      context: currentContext(),
       on: current().at.screen,
       target: drawing().cursor,
     });
@@ -32,7 +32,7 @@ export function useKeys(ui: Ui, currentContext: () => ScreenContext, items: read
   const type = (text: string, pasted: boolean) => {
     if (current().at.screen === 'add') askAddress(ui);
     const { at: now, filter } = current();
-    const isPaste = pasted || [...text].length > typedAtOnce;
+    const isPaste = pasted || [...text].length > maxTypedAtOnce;
     if (now.screen === 'dialog' && now.dialog.yes) return ui.say(onlyYes);
     if (now.screen === 'dialog' && now.dialog.word !== undefined && isPaste)
       return update(updateDialog(() => ({ text: '', wrong: 'Pasted text is not taken here: type it.' })));
@@ -44,7 +44,7 @@ export function useKeys(ui: Ui, currentContext: () => ScreenContext, items: read
       ui.say('The text was not taken: it has several lines. Paste one line.');
     else if ((now.screen === 'dialog' ? now.text : filter).length + added.length > room)
       ui.say(`The text was not taken: this field holds at most ${room} characters.`);
-    else update(edit((before) => before + added));
+    else update(editField((before) => before + added));
   };
 
   useInput((input, key) => {
@@ -53,17 +53,21 @@ export function useKeys(ui: Ui, currentContext: () => ScreenContext, items: read
     const { at: now, cursor } = current();
     // From the first key on, only keys move the cursor.
     if (now.screen === 'grid' && cursor === null) update(() => ({ ...current(), cursor: drawing().cursor }));
-    const names = keyNames(input, key);
-    const isTyping = typing.includes(now.screen);
+    const names = parseKeys(input, key);
+    const isTyping = inputScreens.includes(now.screen);
     const wantsYes = now.screen === 'dialog' && now.dialog.yes === true;
     const isText = !key.ctrl && names.every((name) => name.length === 1);
     // Not every terminal marks a paste, and an address may be typed straight into the list of hosts. There j and k move.
-    const mostKeys = now.screen === 'add' ? 0 : typedAtOnce;
+    const mostKeys = now.screen === 'add' ? 0 : maxTypedAtOnce;
     const isUnmarkedText = printable(input).length > mostKeys && /[^jk]/.test(input);
     if (isText && ((isTyping && !wantsYes) || isUnmarkedText)) {
       type(input, false);
     } else {
-      const found = commandsFor(names, { scene: currentContext(), on: now.screen, target: drawing().cursor });
+      const found = findBindings(names, {
+        context: currentContext(),
+        on: now.screen,
+        target: drawing().cursor,
+      });
       for (const command of found) {
         if (command.decides) singleKey.whenAlone(() => run(command), refuseSeveral);
         else run(command);

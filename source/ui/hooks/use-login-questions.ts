@@ -1,7 +1,7 @@
 import { useEffect, useSyncExternalStore } from 'react';
 import type { Questions } from '../../ssh/login/questions.ts';
 import { loginDialog } from '../dialogs.ts';
-import { type Ui, watching } from '../keys/key-binding.ts';
+import { type Ui, watchScreens } from '../keys/key-binding.ts';
 import type { Screen } from '../ui-state.ts';
 
 const noChanges = () => () => {};
@@ -21,7 +21,7 @@ export function useLoginQuestions(
     () => questions?.current() ?? null,
   );
   const asked = at.screen === 'dialog' ? (at.dialog.login ?? null) : null;
-  const isFree = watching.includes(at.screen) || (at.screen === 'change' && !awaitsConfirmation);
+  const isFree = watchScreens.includes(at.screen) || (at.screen === 'change' && !awaitsConfirmation);
   // biome-ignore lint/correctness/useExhaustiveDependencies: only a new question or another screen counts.
   useEffect(() => {
     if (asked !== null && asked !== question) ui.close();

@@ -1,4 +1,4 @@
-import { upper } from '../../base/text/words.ts';
+import { upperFirst } from '../../base/text/formatting.ts';
 import { firstWarning } from '../../change/describe/blocked.ts';
 import type { ChangeAction } from '../../change/describe/panel.ts';
 import { withNames } from '../../change/describe/titles.ts';
@@ -9,10 +9,10 @@ import { restartPeer } from '../../change/procedures/restart.ts';
 import { rollBackUpgrade } from '../../change/procedures/upgrade.ts';
 import { type Step, whyOptional } from '../../change/steps/step.ts';
 import type { ActiveChange, ChangeState, HumanEvent } from '../../session/change/model.ts';
-import { aReason, theWord } from '../dialogs.ts';
-import { tooSoon } from '../shown-frame.ts';
-import { afterChange, back, home, lastPage, show, type Update } from '../ui-state.ts';
-import { go, type KeyBinding, type KeyContext, type Label, type Ui, updates } from './key-binding.ts';
+import { confirmWordField, reasonField } from '../dialogs.ts';
+import { tooSoonNotice } from '../shown-frame.ts';
+import { goBack, goHome, goHomeAfterChange, lastPage, showScreen, type Update } from '../ui-state.ts';
+import { goTo, type KeyBinding, type KeyContext, type Label, runUpdate, type Ui } from './key-binding.ts';
 import { type KeyName, keyLabel } from './key-names.ts';
 import { withLock } from './lock.ts';
 import { copyShown } from './pages.ts';
@@ -48,7 +48,7 @@ type Now = {
 const ifRead = (decide: (now: Now) => void) => (now: Now) => {
   const { ui, model } = now;
   const answerable = answerableOf(model);
-  if (ui.shownFrame.tooSoon) ui.say(tooSoon);
+  if (ui.shownFrame.tooSoon) ui.say(tooSoonNotice);
   else if (ui.drawing().cut) ui.say('Read to the end first: Space. Nothing was done.');
   else if (answerable === null || answerable !== ui.shownFrame.shown.confirmationId) ui.say(changed);
   else decide(now);
@@ -74,7 +74,7 @@ const confirm = (now: Now, group: boolean) => {
   const isStillAsked = (newest: ChangeState) => confirmationOf(newest) === confirmationId;
   const onAnswer = (typed: string) =>
     sendAbout(now, { kind: 'confirmed', confirmationId, typed }, isStillAsked);
-  ui.ask({ about: [], ...theWord(step.confirm.word, 'confirm'), onAnswer });
+  ui.ask({ about: [], ...confirmWordField(step.confirm.word, 'confirm'), onAnswer });
 };
 
 const override = (now: Now) => {
@@ -89,10 +89,10 @@ const override = (now: Now) => {
   const askName = (reason: string) =>
     ui.ask({
       about: [question],
-      ...theWord(cluster, 'override it'),
+      ...confirmWordField(cluster, 'override it'),
       onAnswer: (typed) => sendAbout(now, { kind: 'overridden', check, reason, typed }, isStillOpen),
     });
-  ui.ask({ about: [question, 'The log keeps your reason.'], ...aReason, onAnswer: askName });
+  ui.ask({ about: [question, 'The log keeps your reason.'], ...reasonField, onAnswer: askName });
 };
 
 const skip = (now: Now) => {
@@ -100,8 +100,8 @@ const skip = (now: Now) => {
   const skipped = skippedTogether(run, now.step);
   const why = withNames(run, whyOptional(now.step, run.context) ?? '');
   now.ui.ask({
-    about: [`Skip this step: ${withNames(run, titleOf(run, skipped))}?`, `${upper(why)}.`],
-    wants: 'skip it',
+    about: [`Skip this step: ${withNames(run, titleOf(run, skipped))}?`, `${upperFirst(why)}.`],
+    prompt: 'skip it',
     yes: true,
     decides: true,
     onAnswer: () => sendAbout(now, { kind: 'skip', reason: why }),
@@ -115,9 +115,9 @@ const toggleChecks: Update = (state) =>
 
 const cancelPlan = ({ state, maintenance, update }: Ui) => {
   const { at } = state();
-  if (at.screen === 'change' && at.open !== undefined) return update(back);
+  if (at.screen === 'change' && at.open !== undefined) return update(goBack);
   maintenance.cancelPlan();
-  update(home);
+  update(goHome);
 };
 
 /** A key that works while the box of the change offers its action. */
@@ -126,7 +126,7 @@ const command = (action: ChangeAction, key: KeyName, help: string, run: (ui: Ui)
   on: ['change'],
   help,
   action,
-  label: ({ scene }) => scene.panel?.actions.find((one) => one.action === action)?.label ?? null,
+  label: ({ context }) => context.panel?.actions.find((one) => one.action === action)?.label ?? null,
   run,
   decides: true,
 });
@@ -139,13 +139,13 @@ const ofStep = (run: (now: Now) => void) => (ui: Ui) => {
 };
 
 /** Whether the change that is shown has ended: then nothing more is checked or run. */
-export const isOver = ({ on, scene }: KeyContext): boolean =>
-  on === 'change' && scene.change !== null && scene.change.run.ended !== null;
+export const isOver = ({ on, context }: KeyContext): boolean =>
+  on === 'change' && context.change !== null && context.change.run.ended !== null;
 
 const whileOpen =
   (label: string) =>
-  (context: KeyContext): Label =>
-    isOver(context) ? null : label;
+  (where: KeyContext): Label =>
+    isOver(where) ? null : label;
 
 const yes = (now: Now) => {
   const { planned } = now.ui.maintenance.current();
@@ -162,7 +162,7 @@ const accept = ({ change, model }: Now) => {
 const showLog = ({ ui, step: { on } }: Now) => {
   if (on === null) return;
   ui.session.readLog(on);
-  ui.update(show({ screen: 'peer', id: on, scroll: lastPage }));
+  ui.update(showScreen({ screen: 'peer', id: on, scroll: lastPage }));
 };
 
 const checkAgain = ({ change }: Now) => change.send({ kind: 'retry' });
@@ -181,9 +181,9 @@ const rollBack = ({ ui, change, step: { on }, model: { reason } }: Now) => {
 };
 
 const enterTicket = ({ ask, maintenance }: Ui) =>
-  ask({ about: [], wants: 'Ticket or reason', purpose: 'ticket', onAnswer: maintenance.setTicket });
+  ask({ about: [], prompt: 'Ticket or reason', purpose: 'ticket', onAnswer: maintenance.setTicket });
 
-export const changeCommands: readonly KeyBinding[] = [
+export const changeKeys: readonly KeyBinding[] = [
   command('yes', 'y', 'do what the box asks', ofStep(ifRead(yes))),
   command('first', '1', 'only the first host, then ask again', ofStep(ifRead((now) => confirm(now, false)))),
   command('accept', 'a', 'accept the warning', ofStep(ifRead(accept))),
@@ -200,23 +200,23 @@ export const changeCommands: readonly KeyBinding[] = [
     on: ['change'],
     help: 'all checks',
     label: whileOpen('checks'),
-    run: updates(toggleChecks),
+    run: runUpdate(toggleChecks),
   },
   {
     keys: ['x'],
     on: ['change'],
     help: 'what will happen, and the exact command',
     label: whileOpen('command'),
-    run: go({ screen: 'command' }),
+    run: goTo({ screen: 'command' }),
   },
   command('cancel', 'esc', 'cancel a plan', cancelPlan),
-  command('close', 'enter', 'back to the grid, after the end', updates(afterChange)),
+  command('close', 'enter', 'back to the grid, after the end', runUpdate(goHomeAfterChange)),
   command('copy', 'c', 'copy the record of the change, for a ticket', copyShown),
 ];
 
 /** The key for what can be done about a change, as its box names it. */
 export const keyOf = (wanted: ChangeAction): string =>
-  changeCommands
+  changeKeys
     .find(({ action }) => action === wanted)
     ?.keys.map(keyLabel)
     .join() ?? '';

@@ -1,18 +1,18 @@
-import { names } from '../../base/text/words.ts';
+import { listNames } from '../../base/text/formatting.ts';
 import { hostName } from '../../change/describe/titles.ts';
 import { needsNoResume } from '../../change/engine/run-steps.ts';
-import { displayName, stoppedPeers } from '../../cluster/describe/describe.ts';
-import { whyWrong } from '../dialogs.ts';
-import { dialogOf } from '../screen-context.ts';
-import { tooSoon } from '../shown-frame.ts';
+import { displayName, stoppedPeers } from '../../cluster/describe/peer-status.ts';
+import { validateAnswer } from '../dialogs.ts';
+import { currentDialog } from '../screen-context.ts';
+import { tooSoonNotice } from '../shown-frame.ts';
 import {
-  back,
-  columnsBy,
-  edit,
+  editField,
+  goBack,
+  initialUiState,
   moveBy,
   pageBy,
   type ScreenName,
-  start,
+  scrollColumnsBy,
   toEnd,
   toTop,
   type Update,
@@ -20,33 +20,34 @@ import {
 } from '../ui-state.ts';
 import { isOver } from './change.ts';
 import {
-  always,
-  go,
+  browseScreens,
+  fixedLabel,
+  goTo,
+  inputScreens,
   type KeyBinding,
-  menus,
-  reading,
-  typing,
+  menuScreens,
+  runUpdate,
   type Ui,
-  updates,
-  watching,
+  watchScreens,
 } from './key-binding.ts';
 import type { KeyName } from './key-names.ts';
 
 /** Keeps the typed filter, or answers the open dialog if it is the one that was on the terminal when the key came. */
 const submitAnswer = ({ state, shownFrame, drawing, say, update }: Ui) => {
   const { at } = state();
-  if (at.screen === 'filter') return update((before, reach) => back({ ...before, at: start.at }, reach));
+  if (at.screen === 'filter')
+    return update((before, reach) => goBack({ ...before, at: initialUiState.at }, reach));
   if (at.screen !== 'dialog') return;
   const { dialog } = at;
   if (shownFrame.shown.ask !== dialog) return;
-  if (at.text === '' && shownFrame.tooSoon) return say(tooSoon);
+  if (at.text === '' && shownFrame.tooSoon) return say(tooSoonNotice);
   if (dialog.decides && drawing().cut)
     return say('Make the terminal larger: not all of the question is shown. Nothing was done.');
   // A password may begin with a space.
   const text = dialog.login === undefined ? at.text.trim() : at.text;
-  const why = whyWrong(dialog, text);
+  const why = validateAnswer(dialog, text);
   if (why !== null) return update(updateDialog(() => ({ text: '', wrong: why })));
-  update(back);
+  update(goBack);
   dialog.onAnswer(text);
 };
 
@@ -81,12 +82,14 @@ const askToQuit = (ui: Ui) => {
           ]),
       ...(stopped.length === 0
         ? []
-        : [`Weave is stopped on ${names(stopped)}. Containers there have no network until it starts again.`]),
+        : [
+            `Weave is stopped on ${listNames(stopped)}. Containers there have no network until it starts again.`,
+          ]),
       needsNoResume(run)
         ? 'Nothing is half done: the lock is released.'
         : 'Anyone can resume it. Until then nobody can start another change.',
     ],
-    wants: 'leave',
+    prompt: 'leave',
     yes: true,
     leaves: true,
     onAnswer: () => quitNow(ui),
@@ -94,20 +97,20 @@ const askToQuit = (ui: Ui) => {
 };
 
 /** The key bindings for text fields and dialogs. */
-export const typingCommands: readonly KeyBinding[] = [
+export const typingKeys: readonly KeyBinding[] = [
   {
     keys: ['y'],
     on: ['dialog'],
     help: 'yes',
-    label: ({ scene }) => (dialogOf(scene)?.yes ? (dialogOf(scene)?.wants ?? '') : null),
+    label: ({ context }) => (currentDialog(context)?.yes ? (currentDialog(context)?.prompt ?? '') : null),
     decides: true,
     run: submitAnswer,
   },
   {
     keys: ['enter'],
-    on: typing,
+    on: inputScreens,
     help: 'take what was typed',
-    label: ({ scene, on }) => (dialogOf(scene)?.yes ? null : on === 'filter' ? 'keep' : 'done'),
+    label: ({ context, on }) => (currentDialog(context)?.yes ? null : on === 'filter' ? 'keep' : 'done'),
     decides: true,
     run: submitAnswer,
   },
@@ -115,16 +118,16 @@ export const typingCommands: readonly KeyBinding[] = [
     keys: ['tab'],
     on: ['dialog'],
     help: 'at a login: use the answer for all hosts that ask',
-    label: ({ scene }) => dialogOf(scene)?.tab?.label ?? null,
-    run: updates(updateDialog(({ dialog }) => ({ dialog: dialog.tab?.dialog() ?? dialog }))),
+    label: ({ context }) => currentDialog(context)?.tab?.label ?? null,
+    run: runUpdate(updateDialog(({ dialog }) => ({ dialog: dialog.tab?.dialog() ?? dialog }))),
   },
   {
     keys: ['backspace'],
-    on: typing,
+    on: inputScreens,
     help: 'delete a character',
-    run: updates(edit((text) => [...text].slice(0, -1).join(''))),
+    run: runUpdate(editField((text) => [...text].slice(0, -1).join(''))),
   },
-  { keys: ['ctrl-u'], on: typing, help: 'clear the field', run: updates(edit(() => '')) },
+  { keys: ['ctrl-u'], on: inputScreens, help: 'clear the field', run: runUpdate(editField(() => '')) },
 ];
 
 const moveKey = (
@@ -137,68 +140,67 @@ const moveKey = (
   on,
   help,
   moves: true,
-  run: updates(update),
+  run: runUpdate(update),
 });
 
 /** The key bindings that most screens share: back, help, quit, suspend, redraw and scrolling. */
-export const generalCommands: readonly KeyBinding[] = [
+export const generalKeys: readonly KeyBinding[] = [
   {
     keys: ['esc'],
-    on: [...reading, ...typing, ...menus],
+    on: [...browseScreens, ...inputScreens, ...menuScreens],
     help: 'back',
-    label: (context) => {
-      const { on, scene } = context;
-      if (typing.includes(on)) return on === 'filter' ? 'undo' : 'cancel';
-      return on === 'grid' || isOver(context) ? '' : scene.state.back.length > 1 ? 'back' : 'grid';
+    label: (where) => {
+      const { on, context } = where;
+      if (inputScreens.includes(on)) return on === 'filter' ? 'undo' : 'cancel';
+      return on === 'grid' || isOver(where) ? '' : context.state.back.length > 1 ? 'back' : 'grid';
     },
     run: ({ state, update }) => {
       const { at } = state();
-      update(back);
+      update(goBack);
       if (at.screen === 'dialog') at.dialog.onCancel?.();
     },
   },
   {
     keys: [':'],
-    on: watching,
+    on: watchScreens,
     help: 'actions for the whole cluster',
     label: ({ on }) => (on === 'grid' ? 'actions' : ''),
-    run: go({ screen: 'actions' }),
+    run: goTo({ screen: 'actions' }),
   },
   {
     keys: ['?'],
-    on: reading.filter((on) => on !== 'help'),
+    on: browseScreens.filter((on) => on !== 'help'),
     help: 'help',
-    label: always('help'),
-    run: go({ screen: 'help' }),
+    label: fixedLabel('help'),
+    run: goTo({ screen: 'help' }),
   },
-  { keys: ['?'], on: ['help'], help: 'back', run: updates(back) },
+  { keys: ['?'], on: ['help'], help: 'back', run: runUpdate(goBack) },
   {
     keys: ['q'],
-    on: reading,
+    on: browseScreens,
     help: 'quit',
-    label: (context) =>
-      context.on === 'grid' || (context.on === 'change' && !isOver(context)) ? 'quit' : '',
+    label: (where) => (where.on === 'grid' || (where.on === 'change' && !isOver(where)) ? 'quit' : ''),
     run: askToQuit,
   },
-  { keys: ['ctrl-c'], on: [...reading, ...typing, ...menus], help: 'quit', run: askToQuit },
+  { keys: ['ctrl-c'], on: [...browseScreens, ...inputScreens, ...menuScreens], help: 'quit', run: askToQuit },
   {
     keys: ['ctrl-z'],
-    on: [...reading, ...typing, ...menus],
+    on: [...browseScreens, ...inputScreens, ...menuScreens],
     help: 'suspend; fg goes on',
     run: ({ suspend }) => suspend(),
   },
   {
     keys: ['ctrl-l'],
-    on: [...reading, ...typing, ...menus],
+    on: [...browseScreens, ...inputScreens, ...menuScreens],
     help: 'redraw the screen',
     run: ({ redraw }) => redraw(),
   },
-  moveKey(['down', 'j'], reading, 'down', moveBy(1)),
-  moveKey(['up', 'k'], reading, 'up', moveBy(-1)),
-  moveKey(['page-down', ' '], reading, 'one page down', pageBy(1)),
-  moveKey(['page-up', 'b'], reading, 'one page up', pageBy(-1)),
-  moveKey(['home', 'g'], [...watching, 'command'], 'to the top', toTop),
-  moveKey(['end', 'G'], [...watching, 'command'], 'to the end', toEnd),
-  moveKey(['left'], ['links'], 'columns to the left', columnsBy(-1)),
-  moveKey(['right'], ['links'], 'columns to the right', columnsBy(1)),
+  moveKey(['down', 'j'], browseScreens, 'down', moveBy(1)),
+  moveKey(['up', 'k'], browseScreens, 'up', moveBy(-1)),
+  moveKey(['page-down', ' '], browseScreens, 'one page down', pageBy(1)),
+  moveKey(['page-up', 'b'], browseScreens, 'one page up', pageBy(-1)),
+  moveKey(['home', 'g'], [...watchScreens, 'command'], 'to the top', toTop),
+  moveKey(['end', 'G'], [...watchScreens, 'command'], 'to the end', toEnd),
+  moveKey(['left'], ['links'], 'columns to the left', scrollColumnsBy(-1)),
+  moveKey(['right'], ['links'], 'columns to the right', scrollColumnsBy(1)),
 ];

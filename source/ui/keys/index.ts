@@ -5,49 +5,50 @@ import { syncConfig } from '../../change/procedures/sync.ts';
 import type { Finding } from '../../findings/finding.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ScreenContext } from '../screen-context.ts';
-import { changeCommands } from './change.ts';
-import { generalCommands, typingCommands } from './general.ts';
+import { changeKeys } from './change.ts';
+import { generalKeys, typingKeys } from './general.ts';
 import type { KeyBinding, KeyContext, Label } from './key-binding.ts';
 import { type KeyName, keyLabel } from './key-names.ts';
-import { lockCommands } from './lock.ts';
-import { gridCommands, pageCommands } from './pages.ts';
-import { searchCommands } from './search.ts';
-import { startCommands, whyNotNow } from './start.ts';
+import { lockKeys } from './lock.ts';
+import { gridKeys, pageKeys } from './pages.ts';
+import { searchKeys } from './search.ts';
+import { startKeys, whyNotNow } from './start.ts';
 
 /** All key bindings, in the order of the key bar. The bar, the help and the list of actions are made from these. */
-export const commands: readonly KeyBinding[] = [
-  ...changeCommands,
-  ...searchCommands,
-  ...gridCommands,
-  ...startCommands,
-  ...lockCommands,
-  ...pageCommands,
-  ...typingCommands,
-  ...generalCommands,
+export const keyBindings: readonly KeyBinding[] = [
+  ...changeKeys,
+  ...searchKeys,
+  ...gridKeys,
+  ...startKeys,
+  ...lockKeys,
+  ...pageKeys,
+  ...typingKeys,
+  ...generalKeys,
 ];
 
 /** Returns the current label of a binding, which also says whether its key works. See `Label`. */
-export const labelOf = (command: KeyBinding, context: KeyContext): Label =>
-  command.label === undefined ? '' : command.label(context);
+export const bindingLabel = (command: KeyBinding, where: KeyContext): Label =>
+  command.label === undefined ? '' : command.label(where);
 
 /** Returns the bindings to run for keys that came at once. Several keys count only if all of them move, or all are Esc. */
-export function commandsFor(keys: readonly KeyName[], context: KeyContext): readonly KeyBinding[] {
-  const here = commands.filter(({ on }) => on.includes(context.on));
+export function findBindings(keys: readonly KeyName[], where: KeyContext): readonly KeyBinding[] {
+  const here = keyBindings.filter(({ on }) => on.includes(where.on));
   const found = keys.map((key) =>
-    here.find((command) => command.keys.includes(key) && labelOf(command, context) !== null),
+    here.find((command) => command.keys.includes(key) && bindingLabel(command, where) !== null),
   );
   const together = found.every((command) => command?.moves) || keys.every((key) => key === 'esc');
   return keys.length > 1 && !together ? [] : found.flatMap((command) => command ?? []);
 }
 
 /** Returns the bindings that the list of actions offers now. Those for one peer are about the peer under the cursor. */
-export const listedCommands = (scene: ScreenContext): readonly KeyBinding[] => {
-  const target = scene.state.cursor ?? scene.model.view.peers[0]?.id ?? null;
+export const actionMenuBindings = (context: ScreenContext): readonly KeyBinding[] => {
+  const target = context.state.cursor ?? context.model.view.peers[0]?.id ?? null;
   return (
-    [...gridCommands, ...startCommands, ...pageCommands]
+    [...gridKeys, ...startKeys, ...pageKeys]
       .filter(
         (command) =>
-          command.on.includes('grid') && typeof labelOf(command, { scene, on: 'grid', target }) === 'string',
+          command.on.includes('grid') &&
+          typeof bindingLabel(command, { context, on: 'grid', target }) === 'string',
       )
       // Restarting all peers has no key, and is the last.
       .toSorted((a, b) => b.keys.length - a.keys.length)
@@ -55,15 +56,15 @@ export const listedCommands = (scene: ScreenContext): readonly KeyBinding[] => {
 };
 
 /** Returns the key that fixes a finding, what it does, and the peer to select for it; null if no change can be started. */
-export function fixOf(
-  scene: ScreenContext,
+export function findFixKey(
+  context: ScreenContext,
   { fix, peers }: Finding,
 ): { readonly key: string; readonly does: string; readonly target: HostAddress | null } | null {
-  if (fix === undefined || whyNotNow(scene) !== null) return null;
+  if (fix === undefined || whyNotNow(context) !== null) return null;
   const target = fix.target ?? peers[0] ?? null;
-  const command = commands.find(({ starts }) => starts === fix.kind);
+  const command = keyBindings.find(({ starts }) => starts === fix.kind);
   const [key] = command?.keys ?? [];
-  const label = command && labelOf(command, { scene, on: command.on[0] ?? 'grid', target });
+  const label = command && bindingLabel(command, { context, on: command.on[0] ?? 'grid', target });
   if (key === undefined || typeof label !== 'string') return null;
   const only = fix.kind === removeDeadPeer.kind ? ': only if it is gone for good' : '';
   // The key first opens the page where the files are compared.

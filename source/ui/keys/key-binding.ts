@@ -7,7 +7,7 @@ import type { Drawing } from '../drawing.ts';
 import type { MaintenanceControls } from '../hooks/use-change.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { ShownFrame } from '../shown-frame.ts';
-import { type Screen, type ScreenName, show, type UiState, type Update } from '../ui-state.ts';
+import { type Screen, type ScreenName, showScreen, type UiState, type Update } from '../ui-state.ts';
 import type { KeyName } from './key-names.ts';
 
 /** The handle through which key bindings read and control the console. */
@@ -39,7 +39,7 @@ export type Ui = {
 
 /** The situation in which a key is pressed. `on` is the screen; `target` is the peer that it shows or its cursor is on. */
 export type KeyContext = {
-  readonly scene: ScreenContext;
+  readonly context: ScreenContext;
   readonly on: ScreenName;
   readonly target: HostAddress | null;
 };
@@ -59,7 +59,7 @@ export type KeyBinding = {
   /** One line for the help screen and the list of actions. */
   readonly help: string;
   /** Returns its current label. Without this function the key always works, and is not on the bar. */
-  readonly label?: (context: KeyContext) => Label;
+  readonly label?: (where: KeyContext) => Label;
   /** The text beside the key in the box of its screen, while it works. */
   readonly offer?: string;
   readonly run: (ui: Ui) => void;
@@ -76,7 +76,7 @@ export type KeyBinding = {
 };
 
 /** The screens that only show the cluster. */
-export const watching: readonly ScreenName[] = [
+export const watchScreens: readonly ScreenName[] = [
   'grid',
   'peer',
   'links',
@@ -89,15 +89,15 @@ export const watching: readonly ScreenName[] = [
   'help',
 ];
 /** The screens without a text field or a menu, where letters are commands. */
-export const reading: readonly ScreenName[] = [...watching, 'change', 'command', 'lock'];
+export const browseScreens: readonly ScreenName[] = [...watchScreens, 'change', 'command', 'lock'];
 /** The screens that wait for typed text or an answer. */
-export const typing: readonly ScreenName[] = ['filter', 'dialog'];
+export const inputScreens: readonly ScreenName[] = ['filter', 'dialog'];
 /** The screens that show a menu. */
-export const menus: readonly ScreenName[] = ['actions', 'faults', 'add', 'sync'];
+export const menuScreens: readonly ScreenName[] = ['actions', 'faults', 'add', 'sync'];
 
 /** Returns the `run` of a binding that only changes the UI state. */
-export const updates = (update: Update) => (ui: Ui) => ui.update(update);
+export const runUpdate = (update: Update) => (ui: Ui) => ui.update(update);
 /** Returns the `run` of a binding that opens a screen. */
-export const go = (to: Screen) => updates(show(to));
+export const goTo = (to: Screen) => runUpdate(showScreen(to));
 /** Returns the `label` of a binding whose label never changes. */
-export const always = (label: string) => (): Label => label;
+export const fixedLabel = (label: string) => (): Label => label;

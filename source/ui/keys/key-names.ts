@@ -4,7 +4,7 @@ import type { Key } from 'ink';
 export type KeyName = string;
 
 /** The most characters in one input event that count as fast typing over a slow link. More are a paste. */
-export const typedAtOnce = 8;
+export const maxTypedAtOnce = 8;
 
 const specialKeys: readonly (readonly [flag: keyof Key, name: KeyName, label: string])[] = [
   ['upArrow', 'up', 'Up'],
@@ -34,17 +34,17 @@ export const keyLabel = (name: KeyName): string => {
  * Returns the keys in one input event of Ink. A slow link joins key presses (`jj`), so a short text is split. Text that
  * is longer or has control characters was pasted, and gives no keys.
  */
-export function keyNames(input: string, key: Key): readonly KeyName[] {
+export function parseKeys(input: string, key: Key): readonly KeyName[] {
   if (key.eventType === 'release') return [];
   // No key is bound to Alt: what looks like it is Esc and the next key, joined by a slow link.
-  if (key.meta) return ['esc', ...keyNames(input, { ...key, meta: false })];
+  if (key.meta) return ['esc', ...parseKeys(input, { ...key, meta: false })];
   const name = specialKeys.find(([flag]) => key[flag] === true)?.[1];
   if (name !== undefined) return [name];
   if (key.ctrl) return input.length === 1 ? [`ctrl-${input}`] : [];
   // Ctrl-L repeats when held down, and a terminal that has left raw mode sends it only with Enter.
   if (/^\f+[\r\n]?$/.test(input)) return ['ctrl-l'];
   const characters = [...input];
-  if (characters.length > typedAtOnce || /[\u0000-\u001F\u007F-\u009F]/.test(input)) return [];
+  if (characters.length > maxTypedAtOnce || /[\u0000-\u001F\u007F-\u009F]/.test(input)) return [];
   return characters;
 }
 

@@ -1,9 +1,9 @@
-import { TYPED_LENGTH } from '../../lock/consent.ts';
+import { TYPED_ID_LENGTH } from '../../lock/consent.ts';
 import { isOwned, type LockView } from '../../session/change/lock-view.ts';
-import { aReason, theWord } from '../dialogs.ts';
+import { confirmWordField, reasonField } from '../dialogs.ts';
 import type { LockWork } from '../hooks/use-change.ts';
-import { home, show, showChange } from '../ui-state.ts';
-import { always, go, type KeyBinding, type Ui, watching } from './key-binding.ts';
+import { goHome, showChange, showScreen } from '../ui-state.ts';
+import { fixedLabel, goTo, type KeyBinding, type Ui, watchScreens } from './key-binding.ts';
 import { whyReadOnly } from './start.ts';
 
 /**
@@ -16,25 +16,25 @@ export const withLock = (ui: Ui, doing: string, work: LockWork) => {
   ui.update((state) => ({ ...state, notice: null }));
   void ui.maintenance.withLock(doing, work).then((outcome) => {
     if (outcome === 'started') ui.update(showChange);
-    else if (outcome === 'refused') ui.update(show({ screen: 'lock' }));
+    else if (outcome === 'refused') ui.update(showScreen({ screen: 'lock' }));
     else {
-      ui.update(home);
+      ui.update(goHome);
       ui.say('The lock was removed.');
     }
   });
 };
 
 /** Whether the lock keeps this console from starting a change: it is unreadable, or belongs to another session. */
-export const locksOut = (view: LockView | null): boolean =>
+export const isLockedOut = (view: LockView | null): boolean =>
   view?.kind === 'broken' || (isOwned(view) && view.whose !== 'this-console');
 
 /**
  * Closes the plan and shows the lock screen. The plan's checks would take another, half done change for faults, and
  * advise to repair them.
  */
-export const giveWay = ({ maintenance, update, say }: Ui) => {
+export const closePlanForLock = ({ maintenance, update, say }: Ui) => {
   maintenance.cancelPlan();
-  update((state, reach) => show({ screen: 'lock' })(home(state, reach), reach));
+  update((state, reach) => showScreen({ screen: 'lock' })(goHome(state, reach), reach));
   say('The cluster is locked, so your plan was closed. Nothing was changed.');
 };
 
@@ -45,16 +45,16 @@ const canUnlock = (view: LockView | null): boolean =>
 const askToUnlock = (ui: Ui) => {
   const { view } = ui.maintenance.current().lock;
   if (view === null || !canUnlock(view)) return;
-  const word = isOwned(view) ? view.record.id.slice(0, TYPED_LENGTH) : ui.session.snapshot().view.cluster;
+  const word = isOwned(view) ? view.record.id.slice(0, TYPED_ID_LENGTH) : ui.session.snapshot().view.cluster;
   const remove = (reason: string) =>
     withLock(ui, 'Removing the lock', (service, consent) => service.breakLock(view, word, reason, consent));
   const about = [
     "Force unlock? The change stays half done. Resume it instead, unless you repaired the cluster or it can't finish.",
   ];
-  const wants = `Type ${word}${view.kind === 'broken' ? '' : ", the start of the lock's id,"} to unlock`;
+  const prompt = `Type ${word}${view.kind === 'broken' ? '' : ", the start of the lock's id,"} to unlock`;
   const onAnswer = () =>
-    ui.ask({ about: ['Force unlock: the log keeps your reason.'], ...aReason, onAnswer: remove });
-  ui.ask({ about, wants, word, decides: true, onAnswer });
+    ui.ask({ about: ['Force unlock: the log keeps your reason.'], ...reasonField, onAnswer: remove });
+  ui.ask({ about, prompt, word, decides: true, onAnswer });
 };
 
 /** Asks for consent to ignore the missing peers, then retries what was refused because too few peers answered. */
@@ -69,7 +69,7 @@ const askToGoOnWithoutMajority = (ui: Ui) => {
       `Go on without ${[...seen.missing.keys()].join(' ')}?`,
       'Only if they are dead. If one lives and is only cut off, a console there can change the cluster at the same time.',
     ],
-    ...theWord(cluster, 'go on'),
+    ...confirmWordField(cluster, 'go on'),
     onAnswer: (typed) => withLock(ui, busy, (service, consent = { seen, typed }) => retry(service, consent)),
   });
 };
@@ -77,21 +77,21 @@ const askToGoOnWithoutMajority = (ui: Ui) => {
 const nothingToResume = { no: 'There is no change to resume.' };
 
 /** The key bindings for the lock: resume, force unlock, go on without a majority, and check again. */
-export const lockCommands: readonly KeyBinding[] = [
+export const lockKeys: readonly KeyBinding[] = [
   {
     keys: ['u'],
-    on: [...watching, 'change'],
+    on: [...watchScreens, 'change'],
     help: 'show the unfinished change; there u resumes it',
-    label: ({ scene }) =>
-      scene.lock.view?.kind === 'free' || scene.change?.run.ended === null ? nothingToResume : '',
-    run: go({ screen: 'lock' }),
+    label: ({ context }) =>
+      context.lock.view?.kind === 'free' || context.change?.run.ended === null ? nothingToResume : '',
+    run: goTo({ screen: 'lock' }),
   },
   {
     keys: ['u'],
     on: ['lock'],
     help: 'resume the unfinished change',
     offer: 'resume: checks everything first, runs nothing twice',
-    label: ({ scene: { can, lock, model } }) => {
+    label: ({ context: { can, lock, model } }) => {
       if (!can.change) return { no: whyReadOnly(model) };
       if (lock.view === null) return null;
       return lock.view.kind === 'left-behind' ? 'resume' : nothingToResume;
@@ -109,7 +109,7 @@ export const lockCommands: readonly KeyBinding[] = [
     on: ['lock'],
     help: 'force unlock',
     offer: "force unlock: only after a repair by hand, or if it can't finish",
-    label: ({ scene: { can, lock, model } }) =>
+    label: ({ context: { can, lock, model } }) =>
       !can.change ? { no: whyReadOnly(model) } : canUnlock(lock.view) ? 'force unlock' : null,
     decides: true,
     run: askToUnlock,
@@ -119,8 +119,8 @@ export const lockCommands: readonly KeyBinding[] = [
     on: ['lock'],
     help: 'go on without the missing peers',
     offer: 'go on without the missing peers: only if they are dead',
-    label: ({ scene }) => {
-      const whyNot = scene.lock.refused?.shortage?.whyNot;
+    label: ({ context }) => {
+      const whyNot = context.lock.refused?.shortage?.whyNot;
       if (whyNot === undefined) return null;
       return whyNot === null ? 'go on without them' : { no: whyNot };
     },
@@ -131,7 +131,7 @@ export const lockCommands: readonly KeyBinding[] = [
     keys: ['r'],
     on: ['lock'],
     help: 'check the lock again',
-    label: always('check now'),
+    label: fixedLabel('check now'),
     run: ({ maintenance, say }) => {
       void maintenance.checkLock();
       say('Checking now.');

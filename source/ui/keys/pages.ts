@@ -1,12 +1,12 @@
 import { changeMarkdown } from '../../change/describe/record.ts';
 import { recordNow, recordOf } from '../../change/history/record.ts';
-import { displayName } from '../../cluster/describe/describe.ts';
-import { findingsOf } from '../../findings/index.ts';
+import { displayName } from '../../cluster/describe/peer-status.ts';
+import { collectFindings } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isOwned, type LockView } from '../../session/change/lock-view.ts';
 import type { ChangeState } from '../../session/change/model.ts';
-import { home, show, showChange, toEnd } from '../ui-state.ts';
-import { always, go, type KeyBinding, reading, type Ui, watching } from './key-binding.ts';
+import { goHome, showChange, showScreen, toEnd } from '../ui-state.ts';
+import { browseScreens, fixedLabel, goTo, type KeyBinding, type Ui, watchScreens } from './key-binding.ts';
 
 /** Returns a `run` that acts on the peer that is shown or under the cursor, if there is one. */
 const withPeer = (run: (ui: Ui, id: HostAddress) => void) => (ui: Ui) => {
@@ -15,7 +15,7 @@ const withPeer = (run: (ui: Ui, id: HostAddress) => void) => (ui: Ui) => {
 };
 
 const startFilter = ({ state, update }: Ui) => {
-  update(show({ screen: 'filter', former: state().filter }));
+  update(showScreen({ screen: 'filter', former: state().filter }));
 };
 
 /** Copies the content of the screen to the clipboard. On the change screen that is the change's record, as Markdown. */
@@ -37,38 +37,38 @@ const isOtherConsolesChange = (change: ChangeState | null, lock: LockView | null
 
 const showLastChange = ({ maintenance, update }: Ui) => {
   const { change, lock } = maintenance.current();
-  if (isOtherConsolesChange(change?.snapshot() ?? null, lock.view)) update(show({ screen: 'lock' }));
-  else if (change === null) update(show({ screen: 'record' }));
-  else update((state, reach) => showChange(home(state, reach), reach));
+  if (isOtherConsolesChange(change?.snapshot() ?? null, lock.view)) update(showScreen({ screen: 'lock' }));
+  else if (change === null) update(showScreen({ screen: 'record' }));
+  else update((state, reach) => showChange(goHome(state, reach), reach));
 };
 
 /** The key bindings that change nothing in the cluster by themselves: open a screen, poll, copy, filter, open a shell. */
-export const pageCommands: readonly KeyBinding[] = [
+export const pageKeys: readonly KeyBinding[] = [
   {
     keys: ['P'],
     on: ['grid', 'peer', 'findings'],
     help: 'what weave prime waits for',
-    label: ({ scene }) => {
-      const { space, quorum } = scene.model.view;
+    label: ({ context }) => {
+      const { space, quorum } = context.model.view;
       if (space.rings.length > 0) return { no: 'The cluster is primed. To see its addresses: i.' };
       if (quorum.ipam.phase === 'unknown') return null;
       return quorum.ipam.phase === 'awaiting-consensus' ? 'why prime waits' : 'prime';
     },
-    run: go({ screen: 'prime' }),
+    run: goTo({ screen: 'prime' }),
   },
   {
     keys: ['f'],
-    on: watching,
+    on: watchScreens,
     help: 'findings: what is wrong, and what to do',
-    label: ({ scene, on }) =>
-      on !== 'findings' && findingsOf(scene.model.view).length > 0 ? 'findings' : '',
-    run: go({ screen: 'findings' }),
+    label: ({ context, on }) =>
+      on !== 'findings' && collectFindings(context.model.view).length > 0 ? 'findings' : '',
+    run: goTo({ screen: 'findings' }),
   },
   {
     keys: ['w'],
-    on: [...watching, 'lock', 'command'],
+    on: [...watchScreens, 'lock', 'command'],
     help: 'the change in progress, or the last one',
-    label: ({ scene: { change, earlier, lock }, on }) => {
+    label: ({ context: { change, earlier, lock }, on }) => {
       if (isOtherConsolesChange(change, lock.view) || on === 'record' || on === 'command') return '';
       if (change?.run.ended === null) return 'back to change';
       return change !== null || earlier.length > 0
@@ -79,40 +79,40 @@ export const pageCommands: readonly KeyBinding[] = [
   },
   {
     keys: ['m'],
-    on: watching,
+    on: watchScreens,
     help: 'links between all peers',
     label: ({ on }) => (on === 'links' ? '' : 'links'),
-    run: go({ screen: 'links' }),
+    run: goTo({ screen: 'links' }),
   },
   {
     keys: ['A'],
     on: ['grid', 'peer', 'findings'],
     help: 'config differences',
-    label: always('config'),
-    run: go({ screen: 'config' }),
+    label: fixedLabel('config'),
+    run: goTo({ screen: 'config' }),
   },
-  { keys: ['i'], on: watching, help: 'who owns which addresses', run: go({ screen: 'addresses' }) },
+  { keys: ['i'], on: watchScreens, help: 'who owns which addresses', run: goTo({ screen: 'addresses' }) },
   {
     keys: ['e'],
-    on: watching,
+    on: watchScreens,
     help: 'what happened lately, and the steps of your changes',
-    run: go({ screen: 'events' }),
+    run: goTo({ screen: 'events' }),
   },
   {
     keys: ['l'],
-    on: [...watching, 'change'],
+    on: [...watchScreens, 'change'],
     help: 'the lock: who is changing the cluster',
-    label: ({ scene: { lock } }) =>
+    label: ({ context: { lock } }) =>
       lock.view === null || lock.view.kind === 'free'
         ? ''
         : lock.view.kind === 'left-behind'
           ? 'unfinished change'
           : 'lock',
-    run: go({ screen: 'lock' }),
+    run: goTo({ screen: 'lock' }),
   },
   {
     keys: ['r'],
-    on: watching,
+    on: watchScreens,
     help: 'check all peers now',
     run: ({ state, session, say }) => {
       const { at } = state();
@@ -131,34 +131,34 @@ export const pageCommands: readonly KeyBinding[] = [
     keys: ['o'],
     on: ['peer'],
     help: 'the last log lines of the peer',
-    label: always('log'),
+    label: fixedLabel('log'),
     run: withPeer(({ session, update }, id) => {
       session.readLog(id);
       update(toEnd);
     }),
   },
-  { keys: ['c'], on: reading, help: 'copy what is shown', run: copyShown },
+  { keys: ['c'], on: browseScreens, help: 'copy what is shown', run: copyShown },
   { keys: ['/'], on: ['grid'], help: 'filter the peers', run: startFilter },
   {
     keys: ['!'],
-    on: [...watching, 'change'],
+    on: [...watchScreens, 'change'],
     help: 'demo: break or repair something',
     requires: 'faults',
-    label: ({ scene, on }) => (!scene.can.faults ? null : on === 'grid' ? 'break something' : ''),
-    run: go({ screen: 'faults' }),
+    label: ({ context, on }) => (!context.can.faults ? null : on === 'grid' ? 'break something' : ''),
+    run: goTo({ screen: 'faults' }),
   },
 ];
 
 /** The key bindings of the grid that open the selected peer, and save the hosts as a cluster. */
-export const gridCommands: readonly KeyBinding[] = [
+export const gridKeys: readonly KeyBinding[] = [
   {
     keys: ['enter'],
     on: ['grid'],
     help: 'details of the peer',
-    label: ({ scene, target }) =>
-      target === null ? null : `${displayName(scene.model.view, target)} details`,
+    label: ({ context, target }) =>
+      target === null ? null : `${displayName(context.model.view, target)} details`,
     run: withPeer(({ update }, id) => {
-      update((state, reach) => show({ screen: 'peer', id })({ ...state, cursor: id }, reach));
+      update((state, reach) => showScreen({ screen: 'peer', id })({ ...state, cursor: id }, reach));
     }),
   },
   {
@@ -166,7 +166,7 @@ export const gridCommands: readonly KeyBinding[] = [
     on: ['grid'],
     help: 'save these hosts as a cluster',
     requires: 'save',
-    label: ({ scene }) => (scene.can.save ? 'save cluster' : null),
+    label: ({ context }) => (context.can.save ? 'save cluster' : null),
     run: ({ save, say }) => say(save()),
   },
 ];

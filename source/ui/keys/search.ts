@@ -1,7 +1,7 @@
 import type { Update } from '../ui-state.ts';
-import { back } from '../ui-state.ts';
+import { goBack } from '../ui-state.ts';
 import type { KeyBinding, KeyContext, Label, Ui } from './key-binding.ts';
-import { always, updates } from './key-binding.ts';
+import { fixedLabel, runUpdate } from './key-binding.ts';
 
 /** Moves forward or back by this many search matches. After the last match comes the first. */
 const moveToMatch =
@@ -15,7 +15,7 @@ const moveToMatch =
 const search = ({ ask, update }: Ui) =>
   ask({
     about: [],
-    wants: 'Search',
+    prompt: 'Search',
     purpose: 'search',
     onAnswer: (text) => {
       update((state) => ({ ...state, at: { screen: 'command', scroll: state.at.scroll, search: text } }));
@@ -26,25 +26,25 @@ const search = ({ ask, update }: Ui) =>
 /** Returns a label for a key that works only after a search. */
 const afterSearch =
   (label: string) =>
-  ({ scene: { state } }: KeyContext): Label =>
+  ({ context: { state } }: KeyContext): Label =>
     state.at.screen === 'command' && state.at.search ? label : { no: 'Search first: /.' };
 
 /** The key bindings of the command screen: search, next and previous match, and back. */
-export const searchCommands: readonly KeyBinding[] = [
-  { keys: ['/'], on: ['command'], help: 'search', label: always('search'), run: search },
+export const searchKeys: readonly KeyBinding[] = [
+  { keys: ['/'], on: ['command'], help: 'search', label: fixedLabel('search'), run: search },
   {
     keys: ['n'],
     on: ['command'],
     help: 'next match',
     label: afterSearch('next'),
-    run: updates(moveToMatch(1)),
+    run: runUpdate(moveToMatch(1)),
   },
   {
     keys: ['N'],
     on: ['command'],
     help: 'previous match',
     label: afterSearch('previous'),
-    run: updates(moveToMatch(-1)),
+    run: runUpdate(moveToMatch(-1)),
   },
-  { keys: ['x'], on: ['command'], help: 'back to the change', run: updates(back) },
+  { keys: ['x'], on: ['command'], help: 'back to the change', run: runUpdate(goBack) },
 ];

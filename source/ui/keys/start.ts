@@ -1,4 +1,4 @@
-import { upper } from '../../base/text/words.ts';
+import { upperFirst } from '../../base/text/formatting.ts';
 import { isOnlyWatching } from '../../change/engine/run-steps.ts';
 import type { Arguments, ParamsSpec } from '../../change/params.ts';
 import { assignWords, positionalSpecs } from '../../change/params.ts';
@@ -14,16 +14,21 @@ import { resetPeer } from '../../change/procedures/reset.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
-import { needsSync } from '../../cluster/describe/config.ts';
-import { displayName, nameOf, type PeerStatus, peerStatus } from '../../cluster/describe/describe.ts';
-import { findingsOf } from '../../findings/index.ts';
-import { isPartition } from '../../findings/owners.ts';
+import { needsSync } from '../../cluster/describe/config-table.ts';
+import {
+  displayName,
+  hostDisplayName,
+  type PeerStatus,
+  peerStatus,
+} from '../../cluster/describe/peer-status.ts';
+import { collectFindings } from '../../findings/index.ts';
+import { isPartition } from '../../findings/unreachable-owners.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { polledLife } from '../../host/peer-state.ts';
+import { polledLiveness } from '../../host/peer-state.ts';
 import { isWeaveAddress } from '../../remote/weave.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { showChange } from '../ui-state.ts';
-import { go, type KeyBinding, type KeyContext, type Label, type Ui } from './key-binding.ts';
+import { goTo, type KeyBinding, type KeyContext, type Label, type Ui } from './key-binding.ts';
 import type { KeyName } from './key-names.ts';
 
 /** Shows the plan of a change, as soon as the hosts say who is a peer. */
@@ -45,7 +50,7 @@ export const startChange = async (
 export const askAddress = (ui: Ui) =>
   ui.ask({
     about: ['Add which host? Its address, as it should be in PEERS.'],
-    wants: 'Address',
+    prompt: 'Address',
     refuse: (text) => {
       if (text === '') return 'Type an address, or press Esc.';
       return isWeaveAddress(text) ? null : `"${text}" is not an address.`;
@@ -98,37 +103,37 @@ const forRemoval: Refusals = {
 
 /** What a host that SSH reaches doesn't tell to polling is left to the plan. */
 const aliveRefusal = ({ host, seenBy, state }: PeerView, status: PeerStatus): string | undefined => {
-  const life = polledLife(host, seenBy).state;
+  const life = polledLiveness(host, seenBy).state;
   if (status in notReady) return notReady[status];
   if (life === 'unknown' && state === 'silent') return 'This peer may be alive. Fix SSH to it first.';
   if (life !== 'alive' && state !== 'garbled') return undefined;
   return state === 'hung' ? hangs : 'This peer is alive: remove it with d.';
 };
 
-const peerAt = ({ scene, target }: KeyContext) => scene.model.view.peers.find(({ id }) => id === target);
+const peerAt = ({ context, target }: KeyContext) => context.model.view.peers.find(({ id }) => id === target);
 
 /** `remove h1`: the change of the peer at hand, or why it makes no sense. */
 const ofPeer =
   (verb: string, refuse: Refusals | typeof aliveRefusal) =>
-  ({ scene, target }: KeyContext): Label => {
-    const { view } = scene.model;
+  ({ context, target }: KeyContext): Label => {
+    const { view } = context.model;
     const peer = view.peers.find(({ id }) => id === target);
     if (peer === undefined) return null;
     const status = peerStatus(peer, view);
-    const no = whyNotNow(scene) ?? (typeof refuse === 'function' ? refuse(peer, status) : refuse[status]);
+    const no = whyNotNow(context) ?? (typeof refuse === 'function' ? refuse(peer, status) : refuse[status]);
     return no === undefined ? `${verb} ${displayName(view, peer.id)}` : { no };
   };
 
 /** The same for a change of the whole cluster. */
 export const ofCluster =
   (label: string) =>
-  ({ scene }: KeyContext): Label => {
-    const no = whyNotNow(scene);
+  ({ context }: KeyContext): Label => {
+    const no = whyNotNow(context);
     return no === null ? label : { no };
   };
 
 /** Whether there is no cluster yet. */
-const isNew = ({ scene }: KeyContext): boolean => scene.model.view.isFresh;
+const isNew = ({ context }: KeyContext): boolean => context.model.view.isFresh;
 
 const keysOf = (kind: ChangeKind): readonly KeyName[] => [procedures[kind].key?.name ?? []].flat();
 
@@ -141,27 +146,27 @@ const starts = (kind: ChangeKind): Pick<KeyBinding, 'keys' | 'starts' | 'decides
 
 /** The host whose old data must be reset: the one at hand, if it is such a host. It may be no peer any more. */
 const staleHost = (view: ClusterView, target: HostAddress | null): HostAddress | null => {
-  const stale = findingsOf(view).flatMap(({ cure }) =>
-    cure?.kind === resetPeer.kind ? (cure.target ?? []) : [],
+  const stale = collectFindings(view).flatMap(({ suggestedChange }) =>
+    suggestedChange?.kind === resetPeer.kind ? (suggestedChange.target ?? []) : [],
   );
   return stale.find((id) => id === target) ?? stale[0] ?? null;
 };
 
 /** The old peer name that a finding offers to remove. All peers are alive then, so the key can mean nothing else. */
 const offeredName = (view: ClusterView): string | null =>
-  findingsOf(view).find(({ fix }) => fix && targetsOldName(fix.kind, fix.target))?.fix?.target ?? null;
+  collectFindings(view).find(({ fix }) => fix && targetsOldName(fix.kind, fix.target))?.fix?.target ?? null;
 
 /** The keys whose label or target depends on the cluster's state. Starting a stopped peer is offered before removing it. */
 const specialKeys: readonly KeyBinding[] = [
   {
     on: ['grid', 'peer', 'findings'],
     help: 'reset a host that came back with old data',
-    label: (context) => {
-      const { view } = context.scene.model;
-      const stale = staleHost(view, context.target);
-      return stale === null || (context.on === 'peer' && stale !== context.target)
+    label: (where) => {
+      const { view } = where.context.model;
+      const stale = staleHost(view, where.target);
+      return stale === null || (where.on === 'peer' && stale !== where.target)
         ? null
-        : ofCluster(`reset ${nameOf(view, stale)}`)(context);
+        : ofCluster(`reset ${hostDisplayName(view, stale)}`)(where);
     },
     ...starts(resetPeer.kind),
     run: (ui) =>
@@ -171,24 +176,23 @@ const specialKeys: readonly KeyBinding[] = [
     keys: keysOf(addPeer.kind),
     on: ['grid'],
     help: 'add a peer',
-    label: (context) => (isNew(context) ? null : ofCluster('add')(context)),
-    run: go({ screen: 'add' }),
+    label: (where) => (isNew(where) ? null : ofCluster('add')(where)),
+    run: goTo({ screen: 'add' }),
   },
   {
     on: ['grid', 'peer', 'findings', 'prime'],
     help: 'restart a peer, or start a stopped one',
-    label: (context) =>
-      ofPeer(peerAt(context)?.state === 'stopped' ? 'start' : 'restart', forRestart)(context),
+    label: (where) => ofPeer(peerAt(where)?.state === 'stopped' ? 'start' : 'restart', forRestart)(where),
     ...starts(restartPeer.kind),
   },
   {
     on: ['grid', 'peer', 'findings'],
     help: 'remove a dead peer',
-    label: (context) => {
-      if (offeredName(context.scene.model.view) !== null) return ofCluster('remove old name')(context);
-      const label = ofPeer('remove dead', aliveRefusal)(context);
+    label: (where) => {
+      if (offeredName(where.context.model.view) !== null) return ofCluster('remove old name')(where);
+      const label = ofPeer('remove dead', aliveRefusal)(where);
       // To start a stopped peer is more likely right. The key works all the same.
-      return typeof label === 'string' && peerAt(context)?.state === 'stopped' ? '' : label;
+      return typeof label === 'string' && peerAt(where)?.state === 'stopped' ? '' : label;
     },
     ...starts(removeDeadPeer.kind),
     run: (ui) =>
@@ -201,45 +205,49 @@ const specialKeys: readonly KeyBinding[] = [
   {
     on: ['grid', 'peer'],
     help: 'remove a peer',
-    label: (context) => {
-      const label = ofPeer('remove', forRemoval)(context);
+    label: (where) => {
+      const label = ofPeer('remove', forRemoval)(where);
       // The finding of a split says to remove no peer, so the bar doesn't offer it. The plan tells why.
-      return typeof label === 'string' && findingsOf(context.scene.model.view).some(isPartition) ? '' : label;
+      return typeof label === 'string' && collectFindings(where.context.model.view).some(isPartition)
+        ? ''
+        : label;
     },
     ...starts(removePeer.kind),
   },
   {
     on: ['grid'],
     help: 'create a cluster of new hosts',
-    label: (context) => (isNew(context) ? ofCluster('create cluster')(context) : null),
+    label: (where) => (isNew(where) ? ofCluster('create cluster')(where) : null),
     ...starts(createCluster.kind),
   },
   {
     on: ['config'],
     help: 'copy the config files of one peer to all others',
-    label: (context) =>
-      needsSync(context.scene.model.view)
-        ? ofCluster('sync config')(context)
+    label: (where) =>
+      needsSync(where.context.model.view)
+        ? ofCluster('sync config')(where)
         : { no: 'Nothing to sync: all peers have the same files and start at boot.' },
     ...starts(syncConfig.kind),
-    run: go({ screen: 'sync' }),
+    run: goTo({ screen: 'sync' }),
   },
   {
     on: ['grid', 'findings'],
     help: 'adopt a cluster whose list of peers is in no file',
-    label: (context) =>
-      findingsOf(context.scene.model.view).some(({ cure }) => cure?.kind === adoptCluster.kind)
-        ? ofCluster('adopt')(context)
+    label: (where) =>
+      collectFindings(where.context.model.view).some(
+        ({ suggestedChange }) => suggestedChange?.kind === adoptCluster.kind,
+      )
+        ? ofCluster('adopt')(where)
         : null,
     ...starts(adoptCluster.kind),
   },
   {
     on: ['prime'],
     help: 'run weave prime',
-    label: (context) =>
-      context.scene.model.view.quorum.ipam.phase === 'awaiting-consensus'
+    label: (where) =>
+      where.context.model.view.quorum.ipam.phase === 'awaiting-consensus'
         ? null
-        : ofPeer('prime', unreachable)(context),
+        : ofPeer('prime', unreachable)(where),
     ...starts(primePeer.kind),
   },
 ];
@@ -251,7 +259,7 @@ const argumentsPrompt = ({ params, description }: ProcedureSpec): ParamsSpec<unk
   const forms = required.map(([, { syntax }]) => syntax.slice(1, -1));
   return {
     about: () => [
-      `${upper(description)}.`,
+      `${upperFirst(description)}.`,
       ...required.map(([, spec], index) => `${forms[index]}: ${spec.description}`),
     ],
     label: forms.join(' '),
@@ -273,7 +281,7 @@ const declaredKey = (kind: ChangeKind): KeyBinding => {
     const { cursor } = ui.drawing();
     ui.ask({
       about: about(ui.session.snapshot().view),
-      wants: label,
+      prompt: label,
       onAnswer: (answer) => void startChange(ui, kind, cursor, '', toArguments(answer)),
     });
   };
@@ -281,16 +289,16 @@ const declaredKey = (kind: ChangeKind): KeyBinding => {
     ...starts(kind),
     on: key ? ['grid', 'findings'] : ['grid'],
     help: description,
-    label: (context) => {
-      if (scope !== 'cluster') return ofPeer(command, unreachable)(context);
-      return ofCluster(key?.isOffered?.(context.scene.model.view) ? command : '')(context);
+    label: (where) => {
+      if (scope !== 'cluster') return ofPeer(command, unreachable)(where);
+      return ofCluster(key?.isOffered?.(where.context.model.view) ? command : '')(where);
     },
     ...(prompt && { decides: undefined, run: (ui: Ui) => askThenStart(ui, prompt) }),
   };
 };
 
 /** The keys that start changes: one for every procedure. Adding a peer starts from a menu of hosts. */
-export const startCommands: readonly KeyBinding[] = [
+export const startKeys: readonly KeyBinding[] = [
   ...specialKeys,
   ...changeKinds
     .filter((kind) => kind !== addPeer.kind && !specialKeys.some((key) => key.starts === kind))

@@ -1,19 +1,19 @@
-import { plural } from '../../base/text/words.ts';
+import { plural } from '../../base/text/formatting.ts';
 import type { Panel } from '../../change/describe/panel.ts';
 import { fullTitle, withNames } from '../../change/describe/titles.ts';
 import { withPlannedNotes } from '../../change/engine/open-run.ts';
 import type { Run } from '../../change/engine/run.ts';
 import { confirmedStages, numberOf, placeIn, type Stage, stagesOf } from '../../change/engine/stages.ts';
 import { dangerDuringChange } from '../../findings/index.ts';
-import { placeWords } from '../../lock/record.ts';
+import { formatStepPosition } from '../../lock/record.ts';
 import type { ChangeState } from '../../session/change/model.ts';
-import { boxWidth, drawBox, labelled, sideBySide, spread, wideColumns } from '../canvas/box.ts';
+import { alignLeftRight, boxWidth, drawBox, sideBySide, wideColumns, wrapWithLabel } from '../canvas/box.ts';
 import type { Tone } from '../canvas/palette.ts';
 import { panelBox } from '../canvas/panel-box.ts';
 import { blank, type Line, line, span } from '../canvas/spans.ts';
-import { type Drawing, fullScreen, roomFor } from '../drawing.ts';
+import { bodyHeight, type Drawing, fullScreen } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
-import { dialogOf, type ScreenContext } from '../screen-context.ts';
+import { currentDialog, type ScreenContext } from '../screen-context.ts';
 import type { ScreenOf } from '../ui-state.ts';
 
 const phaseSigns: Readonly<Record<Stage['phase'], readonly [sign: string, tone: Tone]>> = {
@@ -34,11 +34,11 @@ function stageColumn({ run: given, reason }: ChangeState): readonly Line[] {
   const run = withPlannedNotes(given);
   const stages = stagesOf(run);
   return [
-    spread([span(fullTitle(run), 'strong')], reason, 42),
+    alignLeftRight([span(fullTitle(run), 'strong')], reason, 42),
     ...stages.map((stage): Line => {
       const { phase, title, note } = stage;
       const [sign, tone] = phaseSigns[phase];
-      return spread(
+      return alignLeftRight(
         [span(`${sign} `, tone), span(`${numberOf(stages, stage) ?? ' '} ${withNames(run, title)}`)],
         note,
         42,
@@ -51,7 +51,7 @@ function stageColumn({ run: given, reason }: ChangeState): readonly Line[] {
 function stageLine(model: ChangeState): Line {
   const run = withPlannedNotes(model.run);
   const stages = stagesOf(run);
-  const where = run.ended?.how === 'finished' ? '' : placeWords(placeIn(stages, run.at));
+  const where = run.ended?.how === 'finished' ? '' : formatStepPosition(placeIn(stages, run.at));
   return [
     span(` ${fullTitle(run)}`, 'strong'),
     span(`${where && '   '}${where}   `),
@@ -70,7 +70,7 @@ function checkLines(model: ChangeState, columns: number): readonly Line[] {
     line(' CHECKS', 'strong'),
     ...[...open, ...checks.filter((one) => !open.includes(one))].flatMap(({ level, title, because }) => {
       const text = withNames(model.run, level === 'pass' ? title : because);
-      return labelled(span(marks[level], tones[level]), text, columns - 2);
+      return wrapWithLabel(span(marks[level], tones[level]), text, columns - 2);
     }),
     ...(checks.length === 0 ? [line('   none now')] : []),
   ];
@@ -79,12 +79,13 @@ function checkLines(model: ChangeState, columns: number): readonly Line[] {
 /** Draws the lines under the box: what is dangerous now, how many checks passed, and how to undo the step. */
 function linesBelowBox({ model: { view }, columns }: ScreenContext, run: Run, panel: Panel): readonly Line[] {
   const danger = dangerDuringChange(view);
-  const isResetLockedOut = danger?.id === 'removed-came-back' && danger.cure && run.ended?.how !== 'finished';
+  const isResetLockedOut =
+    danger?.id === 'removed-came-back' && danger.suggestedChange && run.ended?.how !== 'finished';
   const remedy = isResetLockedOut ? 'Stop weave there now, and reset it after this change.' : danger?.remedy;
   const phase = run.phases[run.at];
   const isAsked = run.ended === null && (phase?.phase === 'ready' || phase?.phase === 'blocked');
   const passed = isAsked ? phase.checks.filter(({ level }) => level === 'pass').length : 0;
-  const say = (text: string, tone?: Tone) => labelled(' ', text, boxWidth(columns) + 1, tone);
+  const say = (text: string, tone?: Tone) => wrapWithLabel(' ', text, boxWidth(columns) + 1, tone);
   return [
     ...(danger ? say(`✖ ${danger.title}. ${danger.because} ${remedy}`, 'critical') : []),
     ...(passed > 0 ? [line(` ✔ ${plural(passed, 'check')} passed just now (v)`, 'good')] : []),
@@ -105,8 +106,8 @@ export function changeScreen(
   if (model === null || panel === null)
     return fullScreen(context, [blank, line(' Checking the hosts…')], keyBar(context, 'change'));
   const planning = model.run.lock.kind === 'none';
-  const room = roomFor(context) - 1;
-  const asked = dialogOf(context)?.about[0] ?? '';
+  const room = bodyHeight(context) - 1;
+  const asked = currentDialog(context)?.about[0] ?? '';
   // A question that quotes a line of the box takes its place.
   const lines = panel.lines
     .filter(({ text, indent }) => !indent || text === '' || !asked.endsWith(`? ${text}`))

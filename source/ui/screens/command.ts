@@ -4,7 +4,7 @@ import { blank, exactWrap, type Line, plainText, span, wrap } from '../canvas/sp
 import type { Drawing } from '../drawing.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { ScreenOf } from '../ui-state.ts';
-import { page } from './page.ts';
+import { drawPage } from './page.ts';
 
 /**
  * Draws the searchable page that shows what a step will do, and its exact command. `field`: the search dialog, while it
@@ -36,7 +36,7 @@ export function commandScreen(
   }
   const found =
     matches.length === 0 ? 'not found' : `${Math.min(match + 1, matches.length)} of ${matches.length}`;
-  const drawn = page(context, field === null ? 'command' : 'dialog', {
+  const drawn = drawPage(context, field === null ? 'command' : 'dialog', {
     title: field?.map(plainText).join(' ') ?? `WHAT WILL HAPPEN${search && `   "${search}": ${found}`}`,
     lines,
     scroll,

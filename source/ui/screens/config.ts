@@ -1,15 +1,15 @@
-import { plural } from '../../base/text/words.ts';
-import { type ConfigTable, configTable } from '../../cluster/describe/config.ts';
-import { displayName } from '../../cluster/describe/describe.ts';
-import { problems } from '../../cluster/rules/rule.ts';
+import { plural } from '../../base/text/formatting.ts';
+import { type ConfigTable, configTable } from '../../cluster/describe/config-table.ts';
+import { displayName } from '../../cluster/describe/peer-status.ts';
+import { failedResults } from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { labelled } from '../canvas/box.ts';
+import { wrapWithLabel } from '../canvas/box.ts';
 import type { Tone } from '../canvas/palette.ts';
 import { blank, type Line, span } from '../canvas/spans.ts';
 import { type Column, columnWidth, drawTable } from '../canvas/table.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenContext } from '../screen-context.ts';
-import { page } from './page.ts';
+import { drawPage } from './page.ts';
 
 const signs = { ok: '✔', problem: '▲', unknown: '?' } as const;
 const tones: Readonly<Record<keyof typeof signs, Tone>> = { ok: 'good', problem: 'warning', unknown: 'info' };
@@ -44,12 +44,12 @@ function tableLines(
 export function configScreen(context: ScreenContext): Drawing {
   const table = configTable(context.model.view);
   const ids = context.model.view.peers.map(({ id }) => id);
-  const differing = problems(table.columns.flatMap(({ cells }) => cells)).map(({ host }) => host);
+  const differing = failedResults(table.columns.flatMap(({ cells }) => cells)).map(({ host }) => host);
   const isUnread = table.columns.some(({ cells }) => cells.every(({ state }) => state === 'unknown'));
   const differingPeers = ids.filter((id) => differing.includes(id));
-  const words = table.differences.flatMap((text) => labelled(' ▲ ', text, context.columns - 1));
+  const words = table.differences.flatMap((text) => wrapWithLabel(' ▲ ', text, context.columns - 1));
   const same = isUnread ? 'no difference found' : 'the same on all peers';
-  return page(context, 'config', {
+  return drawPage(context, 'config', {
     title: `CONFIG: ${differingPeers.length === 0 ? same : plural(differingPeers.length, 'peer differs', 'peers differ')}`,
     lines: [
       ...tableLines(context, table, [...differingPeers, ...ids.filter((id) => !differingPeers.includes(id))]),

@@ -1,19 +1,19 @@
-import { plural } from '../../base/text/words.ts';
+import { plural } from '../../base/text/formatting.ts';
 import { eventsOf } from '../../change/describe/events.ts';
 import { changeMarkdown, changePage } from '../../change/describe/record.ts';
-import type { Happening } from '../../host/inventory.ts';
-import { labelled } from '../canvas/box.ts';
+import type { EventLine } from '../../host/inventory.ts';
+import { wrapWithLabel } from '../canvas/box.ts';
 import { severityGlyph } from '../canvas/glyphs.ts';
 import { type Line, line, span } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
-import { recordsOf, type ScreenContext } from '../screen-context.ts';
-import { page } from './page.ts';
+import { changeRecords, type ScreenContext } from '../screen-context.ts';
+import { drawPage } from './page.ts';
 
 /** Formats a wall-clock time as HH:MM, in local time. */
 const timeOfDay = (wall: number): string => new Date(wall).toTimeString().slice(0, 5);
 
 /** Draws one event: its time, its severity and its text. */
-export const eventLine = ({ wall, severity, text }: Happening): Line => [
+export const eventLine = ({ wall, severity, text }: EventLine): Line => [
   span(`   ${timeOfDay(wall)}   `),
   span(`${severityGlyph[severity]} `, severity),
   span(text),
@@ -23,10 +23,10 @@ export const eventLine = ({ wall, severity, text }: Happening): Line => [
 export function eventsScreen(context: ScreenContext): Drawing {
   const { copy } = context.model.inventory;
   const stored = copy?.kind === 'snapshot' ? copy.events : null;
-  const earlier = stored ?? recordsOf(context).flatMap(eventsOf);
+  const earlier = stored ?? changeRecords(context).flatMap(eventsOf);
   const events = [...context.model.events, ...earlier].sort((a, b) => b.wall - a.wall);
   const days = Map.groupBy(events, ({ wall }) => new Date(wall).toDateString());
-  return page(context, 'events', {
+  return drawPage(context, 'events', {
     title: 'RECENT, newest first',
     lines:
       events.length === 0
@@ -38,12 +38,12 @@ export function eventsScreen(context: ScreenContext): Drawing {
 
 /** Draws the screen with the record of the last change, as `history show` prints it. */
 export function recordScreen(context: ScreenContext): Drawing {
-  const record = recordsOf(context).at(-1);
+  const record = changeRecords(context).at(-1);
   const lines = (record === undefined ? [] : changePage(record)).flatMap((text) => {
     const indent = ' '.repeat(1 + text.length - text.trimStart().length);
-    return labelled(indent, text, context.columns);
+    return wrapWithLabel(indent, text, context.columns);
   });
-  const drawn = page(context, 'record', { title: 'LAST CHANGE', lines, name: 'the change' });
+  const drawn = drawPage(context, 'record', { title: 'LAST CHANGE', lines, name: 'the change' });
   return {
     ...drawn,
     subject: record ? { name: 'the change', text: changeMarkdown(record).join('\n') } : null,

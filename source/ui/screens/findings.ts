@@ -1,18 +1,18 @@
-import { age, plural } from '../../base/text/words.ts';
-import { displayName, nameOf } from '../../cluster/describe/describe.ts';
+import { formatDuration, plural } from '../../base/text/formatting.ts';
+import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { type Finding, remedyLines } from '../../findings/finding.ts';
-import { findingsOf } from '../../findings/index.ts';
+import { collectFindings } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isBeingChecked } from '../../host/peer-state.ts';
 import { remedyNow } from '../../session/change/lock-view.ts';
-import { type Box, boxRoom, labelled, spread } from '../canvas/box.ts';
+import { alignLeftRight, type Box, boxTextWidth, wrapWithLabel } from '../canvas/box.ts';
 import { severityGlyph } from '../canvas/glyphs.ts';
 import { blank, indented, type Line, line, paragraph, span, wrap } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
-import { fixOf } from '../keys/index.ts';
+import { findFixKey } from '../keys/index.ts';
 import { whyNotNow } from '../keys/start.ts';
 import type { ScreenContext } from '../screen-context.ts';
-import { page } from './page.ts';
+import { drawPage } from './page.ts';
 
 /**
  * Formats how long this console has seen a finding about one peer; empty for other findings. A peer counts as down since
@@ -22,7 +22,7 @@ function findingAge({ id, peers, title }: Finding, { model: { view, now, found }
   const host = view.peers.find((peer) => peer.id === peers[0])?.host;
   const isDown = id === 'owner-unreachable' && host?.poll?.kind === 'silent';
   const since = (isDown ? host.since : found.get(title)) ?? now;
-  return peers.length === 1 && since < now ? age(now - since) : '';
+  return peers.length === 1 && since < now ? formatDuration(now - since) : '';
 }
 
 /**
@@ -38,8 +38,8 @@ export function findingLines(
 ): readonly Line[] {
   const tone = finding.severity;
   const [title = '', ...rest] = wrap(finding.title, columns - 10);
-  const fix = fixOf(context, finding);
-  const remedy = remedyNow(context.lock.view, finding, (id) => nameOf(context.model.view, id), {
+  const fix = findFixKey(context, finding);
+  const remedy = remedyNow(context.lock.view, finding, (id) => hostDisplayName(context.model.view, id), {
     see: 'l',
     resume: context.can.change ? 'u' : 'weave-console resume',
   });
@@ -49,14 +49,14 @@ export function findingLines(
       : `Select ${displayName(context.model.view, fix.target)}, then `;
   const between = isSpaced ? [blank] : [];
   return [
-    spread(
+    alignLeftRight(
       [span(`${severityGlyph[finding.severity]} ${title}`, tone)],
       findingAge(finding, context),
       columns,
     ),
     ...rest.map((text) => line(`  ${text}`, tone)),
     ...between,
-    ...labelled('  ', finding.because, columns),
+    ...wrapWithLabel('  ', finding.because, columns),
     ...between,
     ...remedyLines(finding, remedy).flatMap((text) => paragraph(text, columns)),
     ...(finding.blocked && whyNotNow(context) === null
@@ -78,10 +78,10 @@ const findingsTitle = (findings: readonly Finding[]): string => {
  * Returns the box of the grid with the worst finding, in at most `room` lines; null if there is no finding above a note.
  */
 export function findingBox(context: ScreenContext, room: number, target: HostAddress | null): Box | null {
-  const findings = findingsOf(context.model.view).filter(({ severity }) => severity !== 'info');
+  const findings = collectFindings(context.model.view).filter(({ severity }) => severity !== 'info');
   const [worst] = findings;
   if (worst === undefined) return null;
-  const columns = boxRoom(context.columns);
+  const columns = boxTextWidth(context.columns);
   const spaced = findingLines(context, worst, columns, target, true);
   const lines = spaced.length <= room ? spaced : findingLines(context, worst, columns, target).slice(0, room);
   const title = findings.length === 1 ? '1 finding' : `1 of ${findings.length} findings (f)`;
@@ -90,14 +90,14 @@ export function findingBox(context: ScreenContext, room: number, target: HostAdd
 
 /** Draws the screen that lists all findings. */
 export function findingsScreen(context: ScreenContext): Drawing {
-  const findings = findingsOf(context.model.view);
+  const findings = collectFindings(context.model.view);
   const target =
-    findings.map((finding) => fixOf(context, finding)?.target ?? null).find((id) => id !== null) ?? null;
+    findings.map((finding) => findFixKey(context, finding)?.target ?? null).find((id) => id !== null) ?? null;
   const lines = findings.flatMap((finding) => [
     ...findingLines(context, finding, context.columns - 2, target).map(indented),
     blank,
   ]);
-  return page(context, 'findings', {
+  return drawPage(context, 'findings', {
     title: findingsTitle(findings),
     lines:
       findings.length === 0

@@ -1,16 +1,16 @@
-import { plural } from '../../base/text/words.ts';
+import { plural } from '../../base/text/formatting.ts';
 import { minute } from '../../change/describe/record.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
-import { describePeer, displayName, nameOf } from '../../cluster/describe/describe.ts';
+import { describePeer, displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { describeJoining, joiningHost } from '../../cluster/members/joining.ts';
-import { findingsOf } from '../../findings/index.ts';
+import { collectFindings } from '../../findings/index.ts';
 import { isOwned, lockLine } from '../../session/change/lock-view.ts';
 import { drawBox, sideBySide, wideColumns } from '../canvas/box.ts';
 import { severityGlyph } from '../canvas/glyphs.ts';
 import { blank, type Line, line, span } from '../canvas/spans.ts';
-import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
+import { bodyHeight, clipboardText, type Drawing, fullScreen } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
-import { recordsOf, type ScreenContext } from '../screen-context.ts';
+import { changeRecords, type ScreenContext } from '../screen-context.ts';
 import { cursorIndex, windowTop } from '../ui-state.ts';
 import { eventLine } from './events.ts';
 import { findingBox } from './findings.ts';
@@ -29,7 +29,7 @@ function shownPeers({ model: { view }, state: { filter } }: ScreenContext): read
     return words.every((word) => text.toLowerCase().includes(word));
   });
   if (peers.length <= smallClusterSize) return peers;
-  const found = new Set(findingsOf(view).flatMap((finding) => finding.peers));
+  const found = new Set(collectFindings(view).flatMap((finding) => finding.peers));
   return [...peers.filter(({ id }) => found.has(id)), ...peers.filter(({ id }) => !found.has(id))];
 }
 
@@ -55,7 +55,7 @@ function spareHosts({ model: { view }, columns }: ScreenContext): readonly Line[
   const spares = view.outside
     .map(({ peer }) => peer.address)
     .filter((id) => id !== joiningHost(view)?.id && !view.removed.some(({ address }) => address === id))
-    .map((id) => [...new Set([nameOf(view, id), id])].join(' '));
+    .map((id) => [...new Set([hostDisplayName(view, id), id])].join(' '));
   if (spares.length === 0) return [];
   if (columns < wideColumns) return [line(` spare hosts   ${spares.join('   ')}`)];
   const more = spares.length > 4 ? [line(`and ${spares.length - 4} more`)] : [];
@@ -76,8 +76,9 @@ function recentEvents({ model: { events }, columns }: ScreenContext, room: numbe
 function changeLine(context: ScreenContext): Line {
   const { view } = context.lock;
   if (context.change?.run.ended === null) return blank;
-  if (isOwned(view)) return line(` ▲ ${lockLine(view, (id) => nameOf(context.model.view, id))}`, 'warning');
-  const last = recordsOf(context)
+  if (isOwned(view))
+    return line(` ▲ ${lockLine(view, (id) => hostDisplayName(context.model.view, id))}`, 'warning');
+  const last = changeRecords(context)
     .toSorted((a, b) => a.endedAt.localeCompare(b.endedAt))
     .at(-1);
   return last === undefined
@@ -104,7 +105,7 @@ export function gridScreen(context: ScreenContext): Drawing {
   const linkCounts = new Map(view.peers.map(({ id, links }) => [id, links.established]));
   const byLinks = (a: string, b: string) => (linkCounts.get(a) ?? 0) - (linkCounts.get(b) ?? 0);
   const defaultCursor = [
-    ...findingsOf(view).flatMap((finding) => finding.peers.toSorted(byLinks)),
+    ...collectFindings(view).flatMap((finding) => finding.peers.toSorted(byLinks)),
     ...peers.flatMap(({ id, state: is }) =>
       ['silent', 'hung', 'stopped', 'garbled'].includes(is) ? id : [],
     ),
@@ -116,7 +117,7 @@ export function gridScreen(context: ScreenContext): Drawing {
   const links = linksBeside(context);
   const spares = spareHosts(context);
 
-  const height = roomFor(context);
+  const height = bodyHeight(context);
   const found = findingBox(context, Math.max(5, height - 2 - Math.min(8, peers.length)), at?.id ?? null);
   const box = found === null ? [] : [...drawBox(found, columns), blank];
   const top = sideBySide(box, box.length > 0 ? links : [], columns);
@@ -148,6 +149,6 @@ export function gridScreen(context: ScreenContext): Drawing {
     subject:
       at === undefined
         ? null
-        : { name: displayName(view, at.id), text: copied([table.drawRow(at, false)]).trimStart() },
+        : { name: displayName(view, at.id), text: clipboardText([table.drawRow(at, false)]).trimStart() },
   });
 }

@@ -1,13 +1,13 @@
 import { width } from '../../base/text/width.ts';
-import { labelled } from '../canvas/box.ts';
-import { blank, cell, type Line, line, span } from '../canvas/spans.ts';
+import { wrapWithLabel } from '../canvas/box.ts';
+import { blank, fitText, type Line, line, span } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
-import { commands } from '../keys/index.ts';
+import { keyBindings } from '../keys/index.ts';
 import type { KeyBinding } from '../keys/key-binding.ts';
 import { keyLabel } from '../keys/key-names.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { ScreenName } from '../ui-state.ts';
-import { page } from './page.ts';
+import { drawPage } from './page.ts';
 
 const peerStateLegend: readonly (readonly [string, string])[] = [
   ['ready', 'running, with no fault of its own'],
@@ -35,7 +35,11 @@ export function helpScreen(context: ScreenContext): Drawing {
   const table = (rows: readonly (readonly [string, string])[]): readonly Line[] => {
     const label = Math.max(...rows.map(([key]) => width(key)));
     return rows.flatMap(([key, text]) =>
-      labelled(span(` ${cell(key, label)}  `, 'strong'), text, Math.max(label + 11, context.columns - 1)),
+      wrapWithLabel(
+        span(` ${fitText(key, label)}  `, 'strong'),
+        text,
+        Math.max(label + 11, context.columns - 1),
+      ),
     );
   };
   const seen = new Set<string>();
@@ -48,12 +52,12 @@ export function helpScreen(context: ScreenContext): Drawing {
     return [[key, help]];
   };
   const section = (on: ScreenName): readonly Line[] => {
-    const rows = commands.filter((command) => command.on.includes(on)).flatMap(keyRow);
+    const rows = keyBindings.filter((command) => command.on.includes(on)).flatMap(keyRow);
     return rows.length === 0
       ? []
       : [line(` ${titles[on] ?? `ON THE ${on.toUpperCase()} SCREEN`}`, 'strong'), ...table(rows), blank];
   };
-  return page(context, 'help', {
+  return drawPage(context, 'help', {
     title: 'HELP',
     lines: [
       ...section(from),

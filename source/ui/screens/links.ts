@@ -1,15 +1,15 @@
 import { width } from '../../base/text/width.ts';
-import { displayName } from '../../cluster/describe/describe.ts';
-import { type LinkState, linkState } from '../../cluster/links.ts';
+import { displayName } from '../../cluster/describe/peer-status.ts';
+import { type LinkState, linkState } from '../../cluster/link-states.ts';
 import { describeJoining } from '../../cluster/members/joining.ts';
 import type { Model } from '../../session/model.ts';
-import { labelled } from '../canvas/box.ts';
+import { wrapWithLabel } from '../canvas/box.ts';
 import { blank, indented, type Line, line, type Span, span } from '../canvas/spans.ts';
 import { type Column, drawTable } from '../canvas/table.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { ScreenOf } from '../ui-state.ts';
-import { page } from './page.ts';
+import { drawPage } from './page.ts';
 
 const [pending, broken] = [span('◐', 'warning'), span('✖', 'critical')];
 
@@ -89,7 +89,7 @@ function groupLines({ model: { view }, columns }: ScreenContext): readonly Line[
       : [line(' All peers are linked.', 'good')];
   }
   const named = (label: string, ids: readonly string[]): readonly Line[] =>
-    labelled(' ', `${label}: ${ids.map((id) => displayName(view, id)).join(' ')}`, columns);
+    wrapWithLabel(' ', `${label}: ${ids.map((id) => displayName(view, id)).join(' ')}`, columns);
   return [
     ...cliques.flatMap((ids, index) => named(`group ${index + 1}`, ids)),
     ...(alone.length === 0 ? [] : named('no link to anybody', alone)),
@@ -105,7 +105,7 @@ export function linksScreen(context: ScreenContext, at: ScreenOf<'links'>): Draw
   const left = Math.min(at.left ?? 0, maxLeft);
   const table = linkTable(model, columns - 1, left).map(indented);
   const joining = describeJoining(model.view);
-  const drawn = page(context, 'links', {
+  const drawn = drawPage(context, 'links', {
     title: maxLeft === 0 ? 'LINKS' : `LINKS   columns ${left + 1}-${left + fits} of ${all} (Left, Right)`,
     lines: [
       ...table,

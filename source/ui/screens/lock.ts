@@ -1,21 +1,21 @@
-import { ago, endSentence, plural } from '../../base/text/words.ts';
+import { endSentence, formatTimeAgo, plural } from '../../base/text/formatting.ts';
 import { type Fact, factLine, progressFacts, warningFacts } from '../../change/describe/record.ts';
 import { handoverIn } from '../../change/history/handover.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { displayName, nameOf } from '../../cluster/describe/describe.ts';
-import { type Evidence, loneWords } from '../../lock/consent.ts';
+import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { type LockEvidence, minorityRecordWarning } from '../../lock/consent.ts';
 import type { LockRecord } from '../../lock/record.ts';
 import { byHosts, holderWords, isOwned, type LockView, workWords } from '../../session/change/lock-view.ts';
-import { type Box, besideOrBelow, boxRoom, drawBox, labelled, wideColumns } from '../canvas/box.ts';
+import { type Box, besideOrBelow, boxTextWidth, drawBox, wideColumns, wrapWithLabel } from '../canvas/box.ts';
 import { blank, type Line, line, paragraph } from '../canvas/spans.ts';
-import { copied, type Drawing, fullScreen, roomFor } from '../drawing.ts';
+import { bodyHeight, clipboardText, type Drawing, fullScreen } from '../drawing.ts';
 import { keyBar, offeredKeys } from '../key-bar.ts';
 import type { ScreenContext } from '../screen-context.ts';
 
 /** Formats how long ago the holder was last active, by the clocks of the peers. */
-function lastActive(evidence: readonly Evidence[]): string {
+function lastActive(evidence: readonly LockEvidence[]): string {
   const ages = evidence.flatMap(({ lease }) => lease?.beatAge ?? []);
-  return ages.length === 0 ? 'not known' : ago(Math.min(...ages) * 1000);
+  return ages.length === 0 ? 'not known' : formatTimeAgo(Math.min(...ages) * 1000);
 }
 
 /** Returns the title of the step that the holder is at, as a list that is empty if the record doesn't say. */
@@ -28,24 +28,24 @@ const currentStepTitle = (record: LockRecord | null): readonly string[] => {
 function describeRunningCommand(
   view: ClusterView,
   { target }: LockRecord,
-  evidence: readonly Evidence[],
+  evidence: readonly LockEvidence[],
 ): string {
   if (evidence.some(({ running }) => running !== null)) return 'a command is still running on a peer';
   const unknown = evidence.flatMap(({ peer, lease }) => (lease === null ? peer : []));
   if (target !== null && !evidence.some(({ peer }) => peer === target)) unknown.push(target);
   if (unknown.length === 0) return 'no command is running on any peer';
-  return `not known whether a command still runs on ${unknown.map((id) => nameOf(view, id)).join(' ')}`;
+  return `not known whether a command still runs on ${unknown.map((id) => hostDisplayName(view, id)).join(' ')}`;
 }
 
 /** Returns the box that describes the state of the lock. */
 function lockBox(context: ScreenContext, view: LockView): Box {
-  const room = boxRoom(context.columns);
+  const room = boxTextWidth(context.columns);
   const head = (text: string): readonly Line[] => [...paragraph(text, room, 'strong'), blank];
-  const inside = (text: string): readonly Line[] => labelled('  ', text, room);
+  const inside = (text: string): readonly Line[] => wrapWithLabel('  ', text, room);
   const facts = (all: readonly Fact[]): readonly Line[] =>
-    all.flatMap(([name, value]) => labelled(`  ${factLine([name, ''])}`, value, room));
+    all.flatMap(([name, value]) => wrapWithLabel(`  ${factLine([name, ''])}`, value, room));
   const work = (record: LockRecord | null): readonly Line[] =>
-    record === null ? [] : inside(workWords(record, (id) => nameOf(context.model.view, id)));
+    record === null ? [] : inside(workWords(record, (id) => hostDisplayName(context.model.view, id)));
   switch (view.kind) {
     case 'free':
       return { title: 'lock free', tone: 'good', lines: [line('Nobody is changing the cluster.', 'strong')] };
@@ -70,7 +70,7 @@ function lockBox(context: ScreenContext, view: LockView): Box {
     }
     case 'left-behind': {
       const { record, evidence } = view;
-      const lone = loneWords(record, evidence);
+      const lone = minorityRecordWarning(record, evidence);
       const handover = handoverIn(record);
       return {
         title: 'unfinished change',
@@ -106,7 +106,10 @@ function lockBox(context: ScreenContext, view: LockView): Box {
 }
 
 /** Draws what each peer shows of the lock. Peers that show the same share a line. */
-function evidenceLines({ columns, model }: ScreenContext, evidence: readonly Evidence[]): readonly Line[] {
+function evidenceLines(
+  { columns, model }: ScreenContext,
+  evidence: readonly LockEvidence[],
+): readonly Line[] {
   const files = { none: 'no lock file', broken: 'lock file unreadable' };
   const shown = evidence.map(({ peer, record, lease, running, problem }) => {
     const file =
@@ -122,7 +125,7 @@ function evidenceLines({ columns, model }: ScreenContext, evidence: readonly Evi
   const width = columns >= wideColumns ? columns - 98 : columns - 3;
   return [
     line('LOCK ON THE PEERS', 'strong'),
-    ...byHosts(shown).flatMap((words) => labelled(' ', words, width + 1)),
+    ...byHosts(shown).flatMap((words) => wrapWithLabel(' ', words, width + 1)),
   ];
 }
 
@@ -133,7 +136,7 @@ function evidenceLines({ columns, model }: ScreenContext, evidence: readonly Evi
 export function lockScreen(context: ScreenContext, field: readonly Line[] | null = null): Drawing {
   const { columns } = context;
   const { busy, refused, view } = context.lock;
-  const text = (words: string): readonly Line[] => paragraph(words, boxRoom(columns));
+  const text = (words: string): readonly Line[] => paragraph(words, boxTextWidth(columns));
   const boxes: readonly Box[] = [
     ...(refused === null
       ? []
@@ -148,7 +151,7 @@ export function lockScreen(context: ScreenContext, field: readonly Line[] | null
     drawBox(end.length > 0 && box === last ? { ...box, lines: [...box.lines, blank, ...end] } : box, columns),
   );
   const evidence = view === null || view.kind === 'free' ? [] : evidenceLines(context, view.evidence);
-  const room = roomFor(context) - 1;
+  const room = bodyHeight(context) - 1;
   // The question is at the end of the last box.
   const shown = field === null ? lines : lines.slice(-room);
   const body = besideOrBelow(shown, evidence, columns);
@@ -164,7 +167,7 @@ export function lockScreen(context: ScreenContext, field: readonly Line[] | null
       page: room,
       maxScroll,
       cut: field !== null && field.length + 1 > room,
-      subject: { name: 'the lock', text: copied(last?.lines ?? []) },
+      subject: { name: 'the lock', text: clipboardText(last?.lines ?? []) },
     },
   );
 }

@@ -1,19 +1,19 @@
-import { messageOf } from '../../base/text/words.ts';
+import { errorMessage } from '../../base/text/formatting.ts';
 import { addPeer } from '../../change/procedures/add.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
-import { syncSources } from '../../cluster/describe/config.ts';
-import { nameOf } from '../../cluster/describe/describe.ts';
+import { syncSources } from '../../cluster/describe/config-table.ts';
+import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Faults } from '../../ports.ts';
 import { blank, line, span } from '../canvas/spans.ts';
 import { type Drawing, fullScreen } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
-import { listedCommands } from '../keys/index.ts';
+import { actionMenuBindings } from '../keys/index.ts';
 import type { Ui } from '../keys/key-binding.ts';
 import { type KeyName, keyLabel } from '../keys/key-names.ts';
 import { askAddress, startChange } from '../keys/start.ts';
 import type { ScreenContext } from '../screen-context.ts';
-import { back, type ScreenName } from '../ui-state.ts';
+import { goBack, type ScreenName } from '../ui-state.ts';
 
 /** One entry of a menu, and what choosing it does. */
 export type MenuItem = {
@@ -37,30 +37,32 @@ export function menuItems(
       return (faults?.items() ?? []).map(({ id, label }) => ({
         label,
         run: ({ update, say }) => {
-          update(back);
-          faults?.run(id).then(say, (error: unknown) => say(messageOf(error)));
+          update(goBack);
+          faults?.run(id).then(say, (error: unknown) => say(errorMessage(error)));
         },
       }));
     case 'add':
       return [
         ...view.outside.map(({ peer: { address } }) => ({
-          label: [...new Set([nameOf(view, address), address])].join('  '),
+          label: [...new Set([hostDisplayName(view, address), address])].join('  '),
           run: (ui: Ui) => void startChange(ui, addPeer.kind, address),
         })),
         { label: 'another host: type its address', run: askAddress },
       ];
     case 'sync':
       return syncSources(view).map(({ id, differences }) => ({
-        label: [...new Set([nameOf(view, id), id]), differences.join(', ') || 'looks right'].join('  '),
+        label: [...new Set([hostDisplayName(view, id), id]), differences.join(', ') || 'looks right'].join(
+          '  ',
+        ),
         host: id,
         run: (ui) => void startChange(ui, syncConfig.kind, id),
       }));
     case 'actions':
-      return listedCommands(context).map(({ keys, help, run }) => ({
+      return actionMenuBindings(context).map(({ keys, help, run }) => ({
         label: `${keys.map(keyLabel).join(' ').padEnd(3)} ${help}`,
         keys,
         run: (ui) => {
-          ui.update(back);
+          ui.update(goBack);
           run(ui);
         },
       }));
@@ -73,11 +75,11 @@ export function menuItems(
  * Returns the current labels for the items of an open menu. The items keep their places, so that Enter never chooses
  * another one than a moment ago.
  */
-export const labelsNow = (items: readonly MenuItem[], now: readonly MenuItem[]): readonly string[] =>
+export const refreshLabels = (items: readonly MenuItem[], now: readonly MenuItem[]): readonly string[] =>
   items.map(({ host, label }) => now.find((one) => host !== undefined && one.host === host)?.label ?? label);
 
 /** The number of lines above a menu: the header, a blank line and the title. */
-export const linesAbove = 3;
+export const linesAboveMenu = 3;
 
 const titles = {
   actions: 'ACTIONS',
@@ -90,5 +92,5 @@ const titles = {
 export const menuScreen = (context: ScreenContext, screen: keyof typeof titles): Drawing => {
   const keys = [span(' Enter', 'strong'), span(' choose '), ...keyBar(context, screen)];
   const drawn = fullScreen(context, [blank, line(` ${titles[screen]}`, 'strong')], keys);
-  return { ...drawn, lines: drawn.lines.filter((parts, at) => at < linesAbove || parts.length > 0) };
+  return { ...drawn, lines: drawn.lines.filter((parts, at) => at < linesAboveMenu || parts.length > 0) };
 };

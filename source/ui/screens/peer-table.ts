@@ -1,8 +1,8 @@
 import { memoize } from '../../base/memoize.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
-import { describeRow, type PeerRow } from '../../cluster/describe/describe.ts';
+import { describeRow, type PeerRow } from '../../cluster/describe/peer-status.ts';
 import { wideColumns } from '../canvas/box.ts';
-import { bar, severityGlyph } from '../canvas/glyphs.ts';
+import { severityGlyph, shareBar } from '../canvas/glyphs.ts';
 import { type Line, span } from '../canvas/spans.ts';
 import { type Column, layOutTable } from '../canvas/table.ts';
 import type { ScreenContext } from '../screen-context.ts';
@@ -38,7 +38,7 @@ const identityColumns = (maxName: number, maxAddress: number): readonly Column<R
 const wideLayout: readonly Column<Row>[] = [
   ...identityColumns(20, 24),
   { title: 'links', cell: ({ links }) => links, width: 11 },
-  { title: 'addresses', cell: ({ fraction }) => bar(fraction, 10), width: 10 },
+  { title: 'addresses', cell: ({ fraction }) => shareBar(fraction, 10), width: 10 },
   { cell: ({ share }) => share, width: 4, align: 'right', padding: [1, 3] },
   { title: 'config', cell: ({ files }) => span(files.text, files.tone) },
 ];

@@ -1,23 +1,23 @@
-import { ago, count, percent } from '../../base/text/words.ts';
+import { formatCount, formatPercent, formatTimeAgo } from '../../base/text/formatting.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
-import { describePeer, displayName, fullName } from '../../cluster/describe/describe.ts';
-import { findingsOf } from '../../findings/index.ts';
+import { describePeer, displayName, nameWithAddress } from '../../cluster/describe/peer-status.ts';
+import { collectFindings } from '../../findings/index.ts';
 import type { ContainerFacts, HostFacts, UnitFacts } from '../../host/host-facts.ts';
-import type { Known } from '../../host/host-fields.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import type { Known } from '../../host/probe-fields.ts';
 import { describeStartup } from '../../host/startup/describe-startup.ts';
 import type { Model } from '../../session/model.ts';
 import type { Connection } from '../../weave/peer-report.ts';
-import { labelled } from '../canvas/box.ts';
+import { wrapWithLabel } from '../canvas/box.ts';
 import { severityGlyph } from '../canvas/glyphs.ts';
 import type { Tone } from '../canvas/palette.ts';
-import { blank, cell, hardWrap, indented, type Line, line, span } from '../canvas/spans.ts';
+import { blank, fitText, hardWrap, indented, type Line, line, span } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { ScreenOf } from '../ui-state.ts';
 import { findingLines } from './findings.ts';
 import { linkSign } from './links.ts';
-import { page } from './page.ts';
+import { drawPage } from './page.ts';
 
 type Field = readonly [label: string, text: string, tone?: Tone];
 
@@ -26,13 +26,13 @@ const formatFact = <T>(fact: Known<T>, say: (value: T) => string): string =>
 
 function weaveFields({ host, ipam, links, version, name, seenBy }: PeerView, model: Model): readonly Field[] {
   const { poll, lastReport } = host;
-  const share = ipam.share === null ? '' : ` (${percent(ipam.share)})`;
-  const owned = ipam.owned === null ? 'not known' : `${count(ipam.owned)}${share}`;
+  const share = ipam.share === null ? '' : ` (${formatPercent(ipam.share)})`;
+  const owned = ipam.owned === null ? 'not known' : `${formatCount(ipam.owned)}${share}`;
   return [
     ...(poll?.kind === 'silent' ? [['error', poll.why.text, 'critical'] as const] : []),
     ...(poll?.kind === 'garbled' ? [['bad reply', poll.why, 'critical'] as const] : []),
     ...(poll?.kind !== 'report' && lastReport !== null
-      ? [['', `last report ${ago(model.now - lastReport.at)}`, 'warning'] as const]
+      ? [['', `last report ${formatTimeAgo(model.now - lastReport.at)}`, 'warning'] as const]
       : []),
     ['weave', version ?? 'not known'],
     ['peer name', name ?? 'not known'],
@@ -74,8 +74,11 @@ function connectionLines(connection: Connection, columns: number): readonly Line
   if (fault === 'ourself') return [];
   const other = `${outbound ? 'to' : 'from'} ${address}${peer === null ? '' : `  ${peer.nickname}`}`;
   return [
-    [span(`   ${cell(state, 12)}`, linkSign[state === 'waiting' ? 'connecting' : state].tone), span(other)],
-    ...(state === 'established' || info === '' ? [] : labelled('      ', info, columns)),
+    [
+      span(`   ${fitText(state, 12)}`, linkSign[state === 'waiting' ? 'connecting' : state].tone),
+      span(other),
+    ],
+    ...(state === 'established' || info === '' ? [] : wrapWithLabel('      ', info, columns)),
   ];
 }
 
@@ -83,7 +86,7 @@ function logLines({ model, columns }: ScreenContext, id: HostAddress): readonly 
   const log = model.logs.get(id);
   if (log === undefined) return [];
   if (log.kind === 'asking') return [line('   reading')];
-  if (log.kind === 'failed') return labelled('   ', log.why, columns, 'critical');
+  if (log.kind === 'failed') return wrapWithLabel('   ', log.why, columns, 'critical');
   if (log.lines.length === 0) return [line('   The log is empty.')];
   return log.lines.flatMap((text) => hardWrap(text, columns - 3).map((part) => line(`   ${part}`)));
 }
@@ -94,18 +97,23 @@ export function peerScreen(context: ScreenContext, { id, scroll }: ScreenOf<'pee
   const { view } = model;
   const peer = view.peers.find((one) => one.id === id);
   if (peer === undefined)
-    return page(context, 'peer', { title: id, lines: [line(' This host is no peer.')], scroll: 0, name: id });
+    return drawPage(context, 'peer', {
+      title: id,
+      lines: [line(' This host is no peer.')],
+      scroll: 0,
+      name: id,
+    });
   const table = (fields: readonly Field[]): readonly Line[] =>
     fields.flatMap(([label, text, tone]) =>
-      labelled(span(` ${cell(label, 12)}`), text, Math.max(21, columns), tone),
+      wrapWithLabel(span(` ${fitText(label, 12)}`), text, Math.max(21, columns), tone),
     );
   const section = (title: string, lines: readonly Line[]): readonly Line[] =>
     lines.length === 0 ? [] : [blank, line(` ${title}`, 'strong'), ...lines];
   const state = describePeer(peer, view);
-  const findings = findingsOf(view).filter(({ peers }) => peers.includes(id));
+  const findings = collectFindings(view).filter(({ peers }) => peers.includes(id));
   const connections = peer.host.lastReport?.report.connections ?? [];
-  return page(context, 'peer', {
-    title: fullName(view, id),
+  return drawPage(context, 'peer', {
+    title: nameWithAddress(view, id),
     lines: [
       ...table([['state', `${severityGlyph[state.tone]} ${state.text}`, state.tone]]),
       ...findings.flatMap((finding) => [

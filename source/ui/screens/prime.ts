@@ -1,13 +1,21 @@
-import { age } from '../../base/text/words.ts';
+import { formatDuration } from '../../base/text/formatting.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
-import { describePeer, displayName, stoppedPeers } from '../../cluster/describe/describe.ts';
-import { electionLines } from '../../cluster/describe/election.ts';
-import { electionSubject, readElection, waits } from '../../cluster/ipam/election.ts';
-import { type Box, besideOrBelow, boxRoom, drawBox, labelled, spread, wideColumns } from '../canvas/box.ts';
+import { describePeer, displayName, stoppedPeers } from '../../cluster/describe/peer-status.ts';
+import { describeElection } from '../../cluster/describe/prime-progress.ts';
+import { isPrimeWaiting, primeScreenPeer, readElection } from '../../cluster/ipam/election.ts';
+import {
+  alignLeftRight,
+  type Box,
+  besideOrBelow,
+  boxTextWidth,
+  drawBox,
+  wideColumns,
+  wrapWithLabel,
+} from '../canvas/box.ts';
 import { severityGlyph } from '../canvas/glyphs.ts';
 import { blank, type Line, line, span, wrap } from '../canvas/spans.ts';
 import { drawRows } from '../canvas/table.ts';
-import { copied, type Drawing, fullScreen } from '../drawing.ts';
+import { clipboardText, type Drawing, fullScreen } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
 import { whyNotNow } from '../keys/start.ts';
 import type { ScreenContext } from '../screen-context.ts';
@@ -28,17 +36,17 @@ function stateLines({ model: { view } }: ScreenContext): readonly Line[] {
 export function primeScreen(context: ScreenContext, at: ScreenOf<'prime'>): Drawing {
   const { model, columns } = context;
   const { view, elections, now } = model;
-  const id = electionSubject(view, elections, at.id ?? null);
+  const id = primeScreenPeer(view, elections, at.id ?? null);
   const election = id === null ? null : readElection(view, id);
-  const [first, ...rest] = election === null ? [] : electionLines(view, election);
+  const [first, ...rest] = election === null ? [] : describeElection(view, election);
   if (id === null || election === null || first === undefined)
     return fullScreen(context, [blank, line(' No peer answers.')], keyBar(context, 'prime', id));
 
   const name = displayName(view, id);
-  const isWaiting = waits(election);
+  const isWaiting = isPrimeWaiting(election);
   const since = elections.get(id) ?? null;
-  const waiting = since === null ? '' : `waiting ${age(now - since)}`;
-  const room = boxRoom(columns);
+  const waiting = since === null ? '' : `waiting ${formatDuration(now - since)}`;
+  const room = boxTextWidth(columns);
   const [title = '', ...more] = wrap(`${severityGlyph[first.tone]} ${first.text}`, room - waiting.length - 2);
   // While prime waits, starting a stopped peer helps.
   const stopped = stoppedPeers(view);
@@ -49,7 +57,7 @@ export function primeScreen(context: ScreenContext, at: ScreenOf<'prime'>): Draw
     title: election.done ? 'prime: done' : `weave prime ${isWaiting ? 'is waiting ' : ''}on ${name}`,
     tone: first.tone,
     lines: [
-      spread(line(title, 'strong'), waiting, room),
+      alignLeftRight(line(title, 'strong'), waiting, room),
       ...more.map((text) => line(text)),
       blank,
       ...stateLines(context),
@@ -58,10 +66,12 @@ export function primeScreen(context: ScreenContext, at: ScreenOf<'prime'>): Draw
     ],
   };
   const beside = columns - (columns >= wideColumns ? 97 : 2);
-  const details = rest.flatMap(({ tone, text }) => labelled(`${severityGlyph[tone]} `, text, beside, tone));
+  const details = rest.flatMap(({ tone, text }) =>
+    wrapWithLabel(`${severityGlyph[tone]} `, text, beside, tone),
+  );
   const body = besideOrBelow(drawBox(box, columns), details, columns);
   return fullScreen(context, [blank, ...body], keyBar(context, 'prime', target), {
     cursor: target,
-    subject: { name: 'prime', text: copied([...box.lines, ...details]) },
+    subject: { name: 'prime', text: clipboardText([...box.lines, ...details]) },
   });
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { jsonIn } from '../../../source/base/text/json.ts';
-import { jsonMistake } from '../../../source/base/text/json-mistake.ts';
+import { tryParseJson } from '../../../source/base/text/json.ts';
+import { findJsonMistake } from '../../../source/base/text/json-mistake.ts';
 
 it.each([
   ['a name twice', '{"prod": 1,\n"prod": 2}', 2, '"prod" occurs twice, first in line 1'],
@@ -20,7 +20,7 @@ it.each([
   ['a second document', '{}\n{}', 2, 'the end of the file is expected'],
   ['endless nesting', '['.repeat(100_000), 1, 'nested too deeply'],
 ])('names line and cause of %s', (_, text, line, why) => {
-  expect(jsonMistake(text)).toMatchObject({ line, why: expect.stringContaining(why) });
+  expect(findJsonMistake(text)).toMatchObject({ line, why: expect.stringContaining(why) });
 });
 
 it('agrees with JSON.parse on every change of one character', () => {
@@ -29,6 +29,6 @@ it('agrees with JSON.parse on every change of one character', () => {
     for (const put of ['', ...'{}[]:,"\\/ 0\n\t'])
       for (const drop of [0, 1]) {
         const text = good.slice(0, at) + put + good.slice(at + drop);
-        expect(jsonMistake(text) === null, text).toBe(jsonIn(text) !== undefined);
+        expect(findJsonMistake(text) === null, text).toBe(tryParseJson(text) !== undefined);
       }
 });

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { withoutSecrets } from '../../../source/base/text/secret.ts';
+import { endSentence } from '../../../source/base/text/formatting.ts';
+import { redactUnknownWords } from '../../../source/base/text/secret.ts';
 import { truncate, width } from '../../../source/base/text/width.ts';
-import { endSentence } from '../../../source/base/text/words.ts';
 
 it.each([
   ['It broke', 'It broke.'],
@@ -27,7 +27,7 @@ it.each([
   ['+ aHVudGVyMg==', '+ (removed)'],
   ['Passphrase: hunter2', 'Passphrase: (removed)'],
 ])('removes the secret from %j', (line, wanted) => {
-  expect(withoutSecrets(line)).toBe(wanted);
+  expect(redactUnknownWords(line)).toBe(wanted);
 });
 
 it.each([
@@ -36,11 +36,13 @@ it.each([
   'INFO: 2026/03/01 10:00:01.123456 ->[10.0.0.2:6783|82:93:65:46:db:ca(db-fra-2)]: connection ready',
   'Expired token 10.32.0.0 at http://10.0.0.1:6784/ip',
 ])('leaves %j unchanged', (line) => {
-  expect(withoutSecrets(line)).toBe(line);
+  expect(redactUnknownWords(line)).toBe(line);
 });
 
 it('shows the names that it is given', () => {
-  expect(withoutSecrets('lookup kiwi.lan: no such host', ['kiwi.lan'])).toBe('lookup kiwi.lan: no such host');
+  expect(redactUnknownWords('lookup kiwi.lan: no such host', ['kiwi.lan'])).toBe(
+    'lookup kiwi.lan: no such host',
+  );
 });
 
 it.each([

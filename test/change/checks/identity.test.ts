@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { allocate } from '../../../source/demo/world/ipam.ts';
-import { findingsOf } from '../../../source/findings/index.ts';
+import { collectFindings } from '../../../source/findings/index.ts';
 import { ids } from '../../demo/world/build.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
 import { clusterOf, WatchedBench } from '../../support/watched-bench.ts';
@@ -155,7 +155,7 @@ describe('a reinstalled host', () => {
   it('lives, and only its old name is removed', () => {
     const bench = clusterOf(3, 1);
     const old = reinstall(bench);
-    expect(findingsOf(bench.view())).toMatchObject([
+    expect(collectFindings(bench.view())).toMatchObject([
       { title: 'An old name of h3 owns addresses', fix: { kind: 'reclaim-peer', target: old } },
     ]);
     expectOnlyRmpeer(bench.plan('reclaim-peer', old), old);
@@ -168,7 +168,7 @@ describe('a reinstalled host', () => {
   it('may have another nickname', () => {
     const bench = clusterOf(3);
     const old = reinstall(bench, '--name 02:00:00:00:00:01 --nickname db');
-    expect(findingsOf(bench.view())[0]?.remedy).toContain(`remove-dead ${old}`);
+    expect(collectFindings(bench.view())[0]?.remedy).toContain(`remove-dead ${old}`);
     expectOnlyRmpeer(bench.plan('reclaim-peer', old), old);
   });
 
@@ -198,7 +198,7 @@ it.each([
   bench.start(['h4'], bench.lists.get('h1')).world.powerOff('h5');
   for (const id of ['h4', 'h5']) bench.config.delete(id);
   bench.config.set(sshTo, inventoryPeer({ address }));
-  expect(findingsOf(bench.view()).filter(({ fix }) => fix?.kind === 'reclaim-peer')).toEqual([]);
+  expect(collectFindings(bench.view()).filter(({ fix }) => fix?.kind === 'reclaim-peer')).toEqual([]);
   expect(bench.plan('reclaim-peer', address)).toMatch(new RegExp(`blocked: .*${why}`));
 });
 
@@ -216,5 +216,5 @@ it('tells each host its own reason why weave will not start', () => {
   const bench = clusterOf(3);
   bench.facts.set('h1', { routes: { known: true, value: ['10.0.0.0/8'] } });
   bench.facts.set('h2', { routes: { known: true, value: ['10.40.0.0/16'] } });
-  expect(findingsOf(bench.view())[0]?.because).toMatch(/10.0.0.0\/8 on h1 .* 10.40.0.0\/16 on h2 /);
+  expect(collectFindings(bench.view())[0]?.because).toMatch(/10.0.0.0\/8 on h1 .* 10.40.0.0\/16 on h2 /);
 });

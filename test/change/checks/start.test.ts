@@ -4,11 +4,11 @@ import { planPage } from '../../../source/change/describe/plan.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
 import type { FileFlaw, StartFacts } from '../../../source/host/host-facts.ts';
 import {
+  describeDockerUpdate,
   dockerObstacle,
-  dockerUpdateWords,
+  dockerSpecificVariables,
   iptablesObstacle,
-  variablesForDocker,
-  withFileOf,
+  withCopiedFiles,
 } from '../../../source/host/startup/start-obstacles.ts';
 import { changeOf, five, including, issues, withIpam, worldAt } from '../../support/steps.ts';
 import { containerFacts, known, startFacts } from '../../support/watches.ts';
@@ -246,18 +246,18 @@ describe('DOCKER_API_VERSION', () => {
     ],
   ])('the advice for a copy if %s', (_, from, to, remedy) => {
     const source = facts('h1', from);
-    expect(dockerObstacle(withFileOf(facts('h2', to), source), source)?.remedy).toBe(remedy);
+    expect(dockerObstacle(withCopiedFiles(facts('h2', to), source), source)?.remedy).toBe(remedy);
   });
 
   it.each([
     ['one Docker needs it', on(29, '1.44'), ['DOCKER_API_VERSION', 'WEAVE_DOCKER_ARGS']],
     ['no Docker needs it', on(28, '1.44'), []],
   ])('may differ between hosts only for a reason: %s', (_, h1, expected) => {
-    expect(variablesForDocker([facts('h1', h1), facts('h2', on(20))])).toEqual(expected);
+    expect(dockerSpecificVariables([facts('h1', h1), facts('h2', on(20))])).toEqual(expected);
   });
 
   it('is not advised before an update if the present Docker refuses it', () => {
-    expect(dockerUpdateWords({ ...facts('h1', on(20)), dockerUpdate: '29.0.1' })).toMatch(
+    expect(describeDockerUpdate({ ...facts('h1', on(20)), dockerUpdate: '29.0.1' })).toMatch(
       /Do that after the update: Docker 20.10.24 refuses this value.$/,
     );
   });

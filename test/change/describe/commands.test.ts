@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { Secret } from '../../../source/base/text/secret.ts';
 import { argumentNames, commandSections } from '../../../source/change/describe/commands.ts';
-import { commandLine, needsSudo } from '../../../source/remote/command.ts';
+import { commandLine, sudoModeFor } from '../../../source/remote/command.ts';
 import { retireEnvironmentFile, writeEnvironmentFile, writeUnit } from '../../../source/remote/edit-file.ts';
 import { fence } from '../../../source/remote/lock/fence.ts';
 import { quote } from '../../../source/remote/quote.ts';
-import { removeMarks, thenRemoveMarks, weaveRmpeer } from '../../../source/remote/tombstones.ts';
+import { removeTombstones, thenRemoveTombstones, weaveRmpeer } from '../../../source/remote/tombstones.ts';
 import { weaveWipe } from '../../../source/remote/weave.ts';
 import { playChange, procedureFor } from '../../support/played-change.ts';
 import { unprimed } from '../../support/samples.ts';
@@ -31,7 +31,7 @@ it.each([
       quote(section(name).join('\n')),
     );
     expect(shown).toBe(
-      commandLine(fence(phase.command, on, { token: 't', prefix: 'p' }), { sudo: needsSudo(on) }),
+      commandLine(fence(phase.command, on, { token: 't', prefix: 'p' }), { sudo: sudoModeFor(on) }),
     );
   }
 });
@@ -40,10 +40,10 @@ const [h1, name] = [peer('h1'), 'aa:bb:cc:dd:ee:ff'];
 it.each([
   ['file id mode', writeEnvironmentFile(h1, 'missing', 'r', new Secret(''))],
   ['unit id mode', writeUnit(h1, 'missing', 'r', new Secret(''))],
-  ['file id state -', thenRemoveMarks(retireEnvironmentFile(h1, 'missing', 'r'), h1, [name])],
+  ['file id state -', thenRemoveTombstones(retireEnvironmentFile(h1, 'missing', 'r'), h1, [name])],
   ['weave control settings_file unit - -', weaveWipe(h1)],
   ['weave control settings_file unit state name run on', weaveRmpeer(h1, { name, run: 'r' })],
-  ['state - -', removeMarks(h1, [name, name])],
+  ['state - -', removeTombstones(h1, [name, name])],
 ])('names the arguments as their script does: %s', (names, command) => {
   expect(
     argumentNames(command)

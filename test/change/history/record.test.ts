@@ -4,9 +4,9 @@ import { changeMarkdown } from '../../../source/change/describe/record.ts';
 import { notesToRecord } from '../../../source/change/engine/run-steps.ts';
 import { handoverIn, handoverOf } from '../../../source/change/history/handover.ts';
 import { type ChangeRecord, recordOf } from '../../../source/change/history/record.ts';
-import { journalLine, readJournal } from '../../../source/journal/entry.ts';
-import { shortened } from '../../../source/journal/handover.ts';
-import { readRecord } from '../../../source/lock/record.ts';
+import { formatJournalLine, parseJournal } from '../../../source/journal/entry.ts';
+import { shortenForHandover } from '../../../source/journal/handover.ts';
+import { parseLockRecord } from '../../../source/lock/record.ts';
 import { lockRecord, type PlayedChange, playChange, procedureFor } from '../../support/played-change.ts';
 import { addStage } from '../../support/recorded-changes.ts';
 import { changes, models } from '../../support/samples.ts';
@@ -19,12 +19,12 @@ const adding = (given: Parameters<typeof playChange>[1] = {}) =>
 
 /** From the text of the log, as `history` reads it. */
 const recordIn = (text: string): ChangeRecord => {
-  const { entries, problems } = readJournal(text);
+  const { entries, problems } = parseJournal(text);
   const record = recordOf(entries);
   if (record === null || problems.length > 0) throw new Error(`no record: ${problems}`);
   return record;
 };
-const logged = (change: PlayedChange) => recordIn(change.snapshot().log.map(journalLine).join(''));
+const logged = (change: PlayedChange) => recordIn(change.snapshot().log.map(formatJournalLine).join(''));
 const screenOf = (shown: Omit<Shown, 'model'>) =>
   plain(frame({ model: models.healthy(), ...shown }, 119, 40).join('\n'));
 const shownOf = (change: PlayedChange) => screenOf({ change, at: { screen: 'change' } });
@@ -42,7 +42,7 @@ const lockOf = (
     notes: notesToRecord(run),
     handover,
   };
-  const read = readRecord(JSON.stringify({ schema: 2, ...lockRecord, step }));
+  const read = parseLockRecord(JSON.stringify({ schema: 2, ...lockRecord, step }));
   if (read.kind !== 'record') throw new Error(JSON.stringify(read));
   return read.record;
 };
@@ -92,7 +92,7 @@ describe('an add with a warning, a pause, and a resume by somebody else', () => 
     expect(handoverIn(lockOf(change, { done: 7 })).mayHaveRun).toEqual(['step 3']);
     const hostile = { ...lockOf(change).step?.handover, done: ['\u001B[2Jall'] };
     expect(handoverIn(lockOf(change, hostile)).done).toEqual(['all']);
-    expect(shortened(Array(300).fill('x'.repeat(900))).slice(3)).toEqual(['and 297 more']);
+    expect(shortenForHandover(Array(300).fill('x'.repeat(900))).slice(3)).toEqual(['and 297 more']);
   });
 });
 
@@ -157,7 +157,7 @@ describe.each(['34ef388', '15eb60d'])('a log of %s', (release) => {
     const text = readFileSync(`${folder}/${name}`, 'utf8');
     const markdown = changeMarkdown(recordIn(text)).join('\n');
     expect(markdown).not.toMatch(/confirmed "|Undo|Continue|Not done|undefined/);
-    const sent = readJournal(text).entries.filter((entry) => entry.kind === 'intent');
+    const sent = parseJournal(text).entries.filter((entry) => entry.kind === 'intent');
     expect(sent.length).toBeGreaterThan(0);
     for (const { command, says = 'Sent to' } of sent)
       expect(markdown).toContain(

@@ -4,7 +4,7 @@ import { planPage } from '../../../source/change/describe/plan.ts';
 import { commandOf, runPreconditions } from '../../../source/change/engine/evaluate-step.ts';
 import { procedures } from '../../../source/change/procedures/index.ts';
 import { whyOptional } from '../../../source/change/steps/step.ts';
-import { inputOf } from '../../../source/remote/command.ts';
+import { revealInput } from '../../../source/remote/command.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
 import { playChange, procedureFor } from '../../support/played-change.ts';
 import {
@@ -236,7 +236,7 @@ describe('PEERS on a member', () => {
     const command = commandOf(step, adding());
     const text = `${peersLine(...six)}\nWEAVE_MTU=1400\n`;
     const { digest } = inspectionOf('h2').facts.file;
-    expect(command && inputOf(command)).toBe(`${digest}\n${text.length}\n${text}`);
+    expect(command && revealInput(command)).toBe(`${digest}\n${text.length}\n${text}`);
   });
 
   it('also loses the mark of the new peer as a removed one', () => {

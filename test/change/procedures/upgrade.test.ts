@@ -9,9 +9,9 @@ import {
   type UpgradeTarget,
   upgradeParams,
 } from '../../../source/change/procedures/upgrade-params.ts';
-import { imagesOf, ownerOf } from '../../../source/demo/releases.ts';
+import { imageOwner, releaseImages } from '../../../source/demo/releases.ts';
 import type { StartFacts } from '../../../source/host/host-facts.ts';
-import { traitsOf, upgradeProgress } from '../../../source/host/release.ts';
+import { describeReleaseDefaults, upgradeProgress } from '../../../source/host/release.ts';
 import type { UpgradeFacts } from '../../../source/host/upgrade-facts.ts';
 import { changeOf, five, issues, worldAt } from '../../support/steps.ts';
 import { factsOf, host, peer, stepOf } from '../../support/world.ts';
@@ -19,7 +19,7 @@ import { factsOf, host, peer, stepOf } from '../../support/world.ts';
 const release = (version: string) => ({
   version,
   digest: version.replaceAll('.', '').padEnd(64, '0'),
-  owner: ownerOf(version),
+  owner: imageOwner(version),
 });
 const [older, old, next] = [release('2.7.0'), release('2.8.1'), release('2.9.0')];
 const goal: UpgradeTarget = { release: next, source: 'file', from: './weave', down: [] };
@@ -32,7 +32,7 @@ const upgrade = (given: Partial<UpgradeTarget> = {}, members = five) =>
 const supplied: UpgradeFacts = {
   scripts: { installed: old, new: next },
   architecture: 'amd64',
-  images: new Map(imagesOf('2.9.0').map((name) => [name, 'amd64'])),
+  images: new Map(releaseImages('2.9.0').map((name) => [name, 'amd64'])),
   owner: null,
   otherScript: null,
 };
@@ -165,7 +165,7 @@ it.each([
   ['2.9.0', 'nft', 'warn iptables'],
 ])('weave %s uses iptables %s', (version, backend, onLegacyHost) => {
   const context = withH3({ start: { iptables: 'legacy' } });
-  expect(traitsOf(release(version))).toContain(`iptables ${backend},`);
+  expect(describeReleaseDefaults(release(version))).toContain(`iptables ${backend},`);
   expect(issues(upgrade({ release: release(version) }), 'preflight', context)).toBe(onLegacyHost);
 });
 

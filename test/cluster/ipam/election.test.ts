@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { buildView } from '../../../source/cluster/build-view.ts';
-import { electionLines } from '../../../source/cluster/describe/election.ts';
+import { describeElection } from '../../../source/cluster/describe/prime-progress.ts';
 import {
-  electedPeer,
-  electionSubject,
-  followPrimeWaits,
+  findPrimingPeer,
+  mayStillBePriming,
   type PrimeWaits,
-  primeGoesOn,
+  primeScreenPeer,
   readElection,
+  trackPrimeWaits,
 } from '../../../source/cluster/ipam/election.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import { bareHost, down, mute, stoppedHost } from '../../support/host-mesh.ts';
@@ -97,7 +97,7 @@ const worlds: Readonly<Record<string, readonly HostState[]>> = {
 const linesOf = (hosts: readonly HostState[]): readonly string[] => {
   const built = view(hosts);
   const found = readElection(built, hosts[0]?.peer.address ?? '');
-  return found === null ? [] : electionLines(built, found).map(({ tone, text }) => `  ${tone}: ${text}`);
+  return found === null ? [] : describeElection(built, found).map(({ tone, text }) => `  ${tone}: ${text}`);
 };
 
 it('says what weave prime waits for', async () => {
@@ -120,7 +120,7 @@ describe('the peer on which prime waits', () => {
     let waits: PrimeWaits = new Map();
     for (const [index, hosts] of steps.entries()) {
       const next = buildView('prod', hosts, { now: index, previous: before });
-      waits = followPrimeWaits(waits, before, next, index);
+      waits = trackPrimeWaits(waits, before, next, index);
       before = next;
     }
     return waits;
@@ -138,17 +138,17 @@ describe('the peer on which prime waits', () => {
   it('is shown, unless another one was chosen', () => {
     const waiting = view(twoOfFive());
     const done = view(mesh(3));
-    expect(electionSubject(waiting, new Map(), address(3))).toBe(address(3));
-    expect(electionSubject(waiting, new Map(), null)).toBe(address(0));
-    expect(electionSubject(done, new Map([[address(2), null]]), null)).toBe(address(2));
-    expect(electionSubject(done, new Map(), null)).toBe(address(0));
-    expect(electedPeer(done)).toBeNull();
+    expect(primeScreenPeer(waiting, new Map(), address(3))).toBe(address(3));
+    expect(primeScreenPeer(waiting, new Map(), null)).toBe(address(0));
+    expect(primeScreenPeer(done, new Map([[address(2), null]]), null)).toBe(address(2));
+    expect(primeScreenPeer(done, new Map(), null)).toBe(address(0));
+    expect(findPrimingPeer(done)).toBeNull();
   });
 
   it('waits until addresses are allocated, or weave is stopped', () => {
-    expect(primeGoesOn(view(twoOfFive()), address(0))).toBe(true);
-    expect(primeGoesOn(view(mesh(3, { 1: { ipam: none } })), address(0))).toBe(false);
-    expect(primeGoesOn(view(twoOfFive()), address(4))).toBe(false);
+    expect(mayStillBePriming(view(twoOfFive()), address(0))).toBe(true);
+    expect(mayStillBePriming(view(mesh(3, { 1: { ipam: none } })), address(0))).toBe(false);
+    expect(mayStillBePriming(view(twoOfFive()), address(4))).toBe(false);
     expect(readElection(view(mesh(2)), traceAddress('h1'))).toBeNull();
   });
 });

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { buildView } from '../../../source/cluster/build-view.ts';
 import type { ClusterView, RunningChange } from '../../../source/cluster/cluster-view.ts';
-import { describeQuorum } from '../../../source/cluster/describe/describe.ts';
-import { hostsByEntry } from '../../../source/cluster/members/hosts-by-entry.ts';
+import { describeQuorum } from '../../../source/cluster/describe/peer-status.ts';
+import { createEntryResolver } from '../../../source/cluster/members/entry-resolver.ts';
 import { listedMembers } from '../../../source/cluster/members/members.ts';
-import { findingsOf } from '../../../source/findings/index.ts';
+import { collectFindings } from '../../../source/findings/index.ts';
 import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import { all, bareHost, down, file, hosts, known, stoppedHost, withLook } from '../../support/host-mesh.ts';
@@ -88,7 +88,9 @@ it.each<readonly [string, HostState[], readonly string[]]>([
     ['not-primed bootstrap'],
   ],
 ])('the only findings about %s', (_, hosts, expected) => {
-  expect(findingsOf(view(hosts)).map(({ id, cure }) => `${id} ${cure?.kind}`)).toEqual(expected);
+  expect(
+    collectFindings(view(hosts)).map(({ id, suggestedChange }) => `${id} ${suggestedChange?.kind}`),
+  ).toEqual(expected);
 });
 
 describe('a running change', () => {
@@ -102,7 +104,7 @@ describe('a running change', () => {
     ['remove-peer', withLists([five, five, without, without, five], { stopped: [1] })],
   ])('%s causes only a note about its target', (kind, hosts) => {
     const about = (change: RunningChange | null) =>
-      findingsOf(view(hosts, before, change)).filter(({ peers }) => peers.includes(h2));
+      collectFindings(view(hosts, before, change)).filter(({ peers }) => peers.includes(h2));
     expect(about(null)).not.toEqual([]);
     expect(about(change(kind)).map(({ severity, id }) => `${severity} ${id}`)).toEqual([
       'info being-changed',
@@ -117,7 +119,7 @@ describe('a running change', () => {
 
   it('hides no finding about other peers', () => {
     const hosts = withLists(Array(5).fill(five), { stopped: [1, 4] });
-    const findings = findingsOf(view(hosts, before, change('restart-peer')));
+    const findings = collectFindings(view(hosts, before, change('restart-peer')));
     expect(findings.find(({ id }) => id === 'tcp-refused')).toMatchObject({
       peers: [h5],
       fix: { target: h5 },
@@ -159,7 +161,7 @@ it.each([
   ['10.0.0.99', null],
 ])('the entry %s in PEERS means %s', (entry, id) => {
   const resolvedByA = { 'a.example': '127.0.1.1', 'b.example': address(1), 'x.example': address(1) };
-  const hostOf = hostsByEntry([
+  const hostOf = createEntryResolver([
     read(address(0), { hostname: 'a', ...resolving(resolvedByA) }),
     read(address(1), { hostname: 'b', ...resolving({ 'a.example': address(0), 'x.example': address(2) }) }),
     read(address(2), { hostname: 'same' }),

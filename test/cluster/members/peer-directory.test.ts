@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { buildPeerDirectory } from '../../../source/cluster/members/peer-directory.ts';
-import { endpointOf } from '../../../source/host/address.ts';
+import { weaveEndpoint } from '../../../source/host/address.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import type { Connection, PeerReport } from '../../../source/weave/peer-report.ts';
 import { facts, reportOf, silent, told, traceBytes, watch } from '../../support/watches.ts';
@@ -138,5 +138,5 @@ it.each([
   ['10.0.0.3:7783', '10.0.0.3:7783'],
   ['fd00::3', '[fd00::3]:6783'],
 ])('weave connects to %s at %s', (address, endpoint) => {
-  expect(endpointOf(address)).toBe(endpoint);
+  expect(weaveEndpoint(address)).toBe(endpoint);
 });

@@ -3,11 +3,11 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { startDemo } from '../../../source/demo/cluster.ts';
-import { imagesOf, type Release, releases } from '../../../source/demo/releases.ts';
+import { type Release, releaseImages, releases } from '../../../source/demo/releases.ts';
 import { loginEnvironment } from '../../../source/demo/sandbox/sandbox.ts';
 import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
-import { heldBack } from '../../../source/remote/lock/fence.ts';
+import { fenceRefusal } from '../../../source/remote/lock/fence.ts';
 import * as unit from '../../../source/remote/unit.ts';
 import * as weave from '../../../source/remote/weave.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
@@ -19,7 +19,7 @@ import { tour } from './tour.ts';
 const simulated = async (release: Release): Promise<Hosts> => {
   const demo = await startDemo({ scenario: 'fresh-hosts', peers: 2, release, speed: 100, seed: 7 });
   onTestFinished(demo.stop);
-  for (const { images } of demo.stage.peers) for (const name of imagesOf('2.8.1')) images.add(name);
+  for (const { images } of demo.stage.peers) for (const name of releaseImages('2.8.1')) images.add(name);
   const [first, second] = JSON.parse(readFileSync(demo.configFile, 'utf8')).clusters[demo.cluster].hosts;
   const idOf = ({ address }: HostConfig) => demo.stage.world.resolve(address)?.id;
   return {
@@ -67,21 +67,21 @@ it('leaves out a field with all its lines, and no other', () => {
 });
 
 /** The files of `source/remote` that build no command for a host. */
-const helperFiles = ['assemble-script.ts', 'command.ts', 'quote.ts', 'refused-shell.ts', 'lock/files.ts'];
+const helperFiles = ['assemble-script.ts', 'command.ts', 'quote.ts', 'shell-errors.ts', 'lock/files.ts'];
 
 /** The functions of the other files that build no command. */
 const helpers: readonly unknown[] = [
-  heldBack,
+  fenceRefusal,
   unit.guideUnit,
   unit.unitName,
-  unit.unitPathsArePlain,
+  unit.hasPlainUnitPaths,
   unit.unitText,
   weave.isPeerName,
   weave.isWeaveAddress,
-  weave.peerName,
-  weave.runId,
-  weave.toPrepare,
-  weave.weaveAddress,
+  weave.requirePeerName,
+  weave.requireChangeId,
+  weave.weaveSetupArguments,
+  weave.requireWeaveAddress,
 ];
 
 it('the recorded tour has every command of the console', async () => {

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import type { Result } from '../../../source/demo/programs/command.ts';
 import type { Release } from '../../../source/demo/releases.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
-import { type Command, commandLine, inputOf } from '../../../source/remote/command.ts';
+import { type Command, commandLine, revealInput } from '../../../source/remote/command.ts';
 
 /** Two hosts, real or simulated, with Docker and the weave script and nothing else. */
 export type Hosts = {
@@ -32,7 +32,7 @@ export const send = (hosts: Hosts, peer: HostConfig, command: Command) => {
       output[stream] += text;
     });
   const closed = once(child, 'close');
-  child.stdin.on('error', () => {}).write(inputOf(command));
+  child.stdin.on('error', () => {}).write(revealInput(command));
   return {
     firstOutput: once(child.stdout, 'data'),
     end: async (): Promise<Result> => {

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { type Release, releases } from '../../../source/demo/releases.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { dockerObstacle, imageObstacle } from '../../../source/host/startup/start-obstacles.ts';
-import { rmpeerNotRun } from '../../../source/remote/tombstones.ts';
-import { primeUnasked } from '../../../source/remote/weave.ts';
+import { rmpeerNotRunCodes } from '../../../source/remote/tombstones.ts';
+import { primeNotStartedCodes } from '../../../source/remote/weave.ts';
 import { recorded } from './hosts.ts';
 
 const factsOf = (release: Release, title: string) => {
@@ -43,10 +43,10 @@ describe.each(releases)('what real hosts with weave %s answered', (release) => {
   });
 
   it.each([
-    ['weave stopped: weave-prime', primeUnasked],
-    ['docker stopped: weave-prime', primeUnasked],
-    ['running: weave-rmpeer', rmpeerNotRun],
-    ['weave stopped: weave-rmpeer', rmpeerNotRun],
+    ['weave stopped: weave-prime', primeNotStartedCodes],
+    ['docker stopped: weave-prime', primeNotStartedCodes],
+    ['running: weave-rmpeer', rmpeerNotRunCodes],
+    ['weave stopped: weave-rmpeer', rmpeerNotRunCodes],
   ])('says that nothing changed: %s', (title, codes) =>
     expect(codes).toContain(recorded(release)[title]?.code),
   );

@@ -5,8 +5,8 @@ import type { Command } from '../../../source/remote/command.ts';
 import {
   retireEnvironmentFile,
   writeEnvironmentFile,
+  writeSystemdFile,
   writeUnit,
-  writeUnitPart,
 } from '../../../source/remote/edit-file.ts';
 import { fence } from '../../../source/remote/lock/fence.ts';
 import { leaseCommand } from '../../../source/remote/lock/lease.ts';
@@ -14,8 +14,13 @@ import { readLockCommand } from '../../../source/remote/lock/read.ts';
 import { removeRecord, swapRecord } from '../../../source/remote/lock/swap.ts';
 import { readHostCommand, readLogCommand } from '../../../source/remote/read-host.ts';
 import { reportCommand } from '../../../source/remote/report.ts';
-import { takeOver } from '../../../source/remote/take-over.ts';
-import { addMark, removeMarks, thenRemoveMarks, weaveRmpeer } from '../../../source/remote/tombstones.ts';
+import { unitTakeOver } from '../../../source/remote/take-over.ts';
+import {
+  addTombstone,
+  removeTombstones,
+  thenRemoveTombstones,
+  weaveRmpeer,
+} from '../../../source/remote/tombstones.ts';
 import * as unit from '../../../source/remote/unit.ts';
 import * as upgrade from '../../../source/remote/upgrade.ts';
 import * as weave from '../../../source/remote/weave.ts';
@@ -90,12 +95,12 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
     weave.weaveWipe(b),
     unit.unitDisable(b),
     unit.unitEnable(b),
-    takeOver(b, { endsDockerRestarts: true, start: null }),
-    writeUnitPart(`${b.environmentFile}.conf`, 'missing', 'tour', new Secret('[Service]\n'), '644'),
+    unitTakeOver(b, { endsDockerRestarts: true, start: null }),
+    writeSystemdFile(`${b.environmentFile}.conf`, 'missing', 'tour', new Secret('[Service]\n'), '644'),
   );
   const [, name = ''] = /"Name":"(.*?)"/.exec(answers['running: report']?.stdout ?? '') ?? [];
   const mark = { name, address: b.address, nickname: 'b', run: 'tour', executor: a.address };
-  await ask('running', a, addMark(a, mark), weaveRmpeer(a, mark));
+  await ask('running', a, addTombstone(a, mark), weaveRmpeer(a, mark));
 
   const scripts = readHostCommand(a, '', { upgrade: true, packages: true });
   const own = (await send(hosts, a, upgrade.sendScript(a, 'installed')).end()).stdout.replace(/.*\n/, '');
@@ -152,7 +157,7 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
     readHostCommand(b),
     weave.weaveWipe(b),
   );
-  await ask('peer is gone', a, weaveRmpeer(a, mark), removeMarks(a, [name]));
+  await ask('peer is gone', a, weaveRmpeer(a, mark), removeTombstones(a, [name]));
 
   await hosts.stopDocker(b);
   await ask(
@@ -170,7 +175,7 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
     b,
     weave.weaveReset(b),
     readHostCommand(b),
-    thenRemoveMarks(retireEnvironmentFile(b, sha256(both), 'tour'), b, [name]),
+    thenRemoveTombstones(retireEnvironmentFile(b, sha256(both), 'tour'), b, [name]),
   );
 
   if (hosts.release === '2.8.1') return answers;

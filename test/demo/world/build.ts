@@ -1,8 +1,8 @@
-import { launchOptions } from '../../../source/demo/machine/launch.ts';
-import { runningOn, type Weaver } from '../../../source/demo/world/host.ts';
+import { parseWeaverOptions } from '../../../source/demo/machine/launch.ts';
+import { runningWeaver, type Weaver } from '../../../source/demo/world/host.ts';
 import { prime } from '../../../source/demo/world/ipam.ts';
 import { seededRandom } from '../../../source/demo/world/random.ts';
-import { reportOf, type WeaveReport } from '../../../source/demo/world/report.ts';
+import { buildWeaveReport, type WeaveReport } from '../../../source/demo/world/report.ts';
 import { World } from '../../../source/demo/world/world.ts';
 
 /** A simulated cluster without files: hosts h1 to hN at 10.77.0.11 and up. */
@@ -16,7 +16,7 @@ export class Bench {
   }
 
   launch(id: string, args: readonly string[] = this.addresses): Weaver {
-    return this.world.launch(id, launchOptions(args), '2.8.1');
+    return this.world.launch(id, parseWeaverOptions(args), '2.8.1');
   }
 
   /** Starts weave on these hosts and waits until they are connected. */
@@ -30,13 +30,13 @@ export class Bench {
   }
 
   weaver(id: string): Weaver {
-    const weaver = runningOn(this.world.host(id));
+    const weaver = runningWeaver(this.world.host(id));
     if (weaver === null) throw new Error(`no weave runs on ${id}`);
     return weaver;
   }
 
   report(id: string): WeaveReport {
-    return reportOf(this.world, this.weaver(id));
+    return buildWeaveReport(this.world, this.weaver(id));
   }
 
   prime(id: string): void {

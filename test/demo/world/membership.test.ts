@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { allocate, handOver, takeOver } from '../../../source/demo/world/ipam.ts';
+import { allocate, handOverAddresses, takeOverAddresses } from '../../../source/demo/world/ipam.ts';
 import { addTarget, removeTarget } from '../../../source/demo/world/mesh.ts';
 import { Bench, ids, primed } from './build.ts';
 
@@ -34,7 +34,7 @@ describe('reset', () => {
     const [before] = entries(bench, 'h1', 'h5');
     const had = size(bench, 'h1', 'h5');
     const others = new Map(ids(4).map((id) => [id, size(bench, 'h1', id)]));
-    expect(handOver(bench.world, bench.weaver('h5'))).toBe(true);
+    expect(handOverAddresses(bench.world, bench.weaver('h5'))).toBe(true);
     bench.pass(1);
     bench.world.wipe('h5');
     bench.pass(20);
@@ -50,7 +50,7 @@ describe('reset', () => {
     const bench = used(3);
     bench.world.cut(['h3'], ['h1', 'h2']);
     bench.pass(70);
-    expect(handOver(bench.world, bench.weaver('h3'))).toBe(false);
+    expect(handOverAddresses(bench.world, bench.weaver('h3'))).toBe(false);
     bench.world.wipe('h3');
     bench.pass(10);
     expect(entries(bench, 'h1', 'h3')[0]).toMatchObject({ IsKnownPeer: false });
@@ -60,7 +60,7 @@ describe('reset', () => {
 describe('rmpeer', () => {
   it.each(['nonesuch', '10.77.0.13', 'h1'])('takes nothing from %s', (id) => {
     const bench = used(3);
-    expect(takeOver(bench.world, bench.weaver('h1'), id)).toBe(0);
+    expect(takeOverAddresses(bench.world, bench.weaver('h1'), id)).toBe(0);
   });
 
   it('takes over a dead peer once. If that peer comes back, it still believes in its old addresses', () => {
@@ -68,9 +68,9 @@ describe('rmpeer', () => {
     const had = size(bench, 'h1', 'h3');
     bench.world.exit('h3', 137);
     bench.pass(5);
-    expect(takeOver(bench.world, bench.weaver('h1'), 'h3')).toBe(had);
+    expect(takeOverAddresses(bench.world, bench.weaver('h1'), 'h3')).toBe(had);
     bench.pass(5);
-    for (const id of ['h1', 'h2']) expect(takeOver(bench.world, bench.weaver(id), 'h3')).toBe(0);
+    for (const id of ['h1', 'h2']) expect(takeOverAddresses(bench.world, bench.weaver(id), 'h3')).toBe(0);
     bench.launch('h3');
     bench.pass(10);
     expect(bench.owners('h3')).toContain('h3');
@@ -79,7 +79,7 @@ describe('rmpeer', () => {
 
   it('accepts a live peer: the rings conflict and its connections drop again and again', () => {
     const bench = used(4);
-    takeOver(bench.world, bench.weaver('h1'), 'h3');
+    takeOverAddresses(bench.world, bench.weaver('h1'), 'h3');
     bench.pass(10);
     expect(size(bench, 'h2', 'h3')).toBe(0);
     expect(size(bench, 'h3', 'h3')).toBeGreaterThan(0);

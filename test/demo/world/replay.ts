@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { expect } from 'vitest';
-import { allocate, handOver, takeOver } from '../../../source/demo/world/ipam.ts';
+import { allocate, handOverAddresses, takeOverAddresses } from '../../../source/demo/world/ipam.ts';
 import type { WeaveReport } from '../../../source/demo/world/report.ts';
 import { traceBytes } from '../../support/watches.ts';
 import { Bench, ids } from './build.ts';
@@ -87,13 +87,13 @@ export class Replay extends Bench {
   }
 
   reset(id: string): void {
-    handOver(this.world, this.weaver(id));
+    handOverAddresses(this.world, this.weaver(id));
     this.pass(1);
     this.world.wipe(id);
   }
 
   rmpeer(on: string, id: string): number {
-    const count = takeOver(this.world, this.weaver(on), id);
+    const count = takeOverAddresses(this.world, this.weaver(on), id);
     this.pass(1);
     return count;
   }

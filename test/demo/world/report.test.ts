@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { reportAnswer } from '../../../source/demo/http.ts';
-import { goTime } from '../../../source/demo/world/timeline.ts';
+import { formatGoTime } from '../../../source/demo/world/timeline.ts';
 import { PROJECTION, projectionPath } from '../../../source/remote/report.ts';
 import { Bench, ids } from './build.ts';
 
@@ -35,5 +35,5 @@ it.each([
   ],
   [Date.UTC(2026, 10, 22, 11, 41, 50), 0.5, '2026-11-22 11:41:50 +0000 UTC m=+0.000500000'],
 ])('writes the time %i, %d ms after the start, like Go', (wall, since, text) =>
-  expect(goTime(wall, since)).toBe(text),
+  expect(formatGoTime(wall, since)).toBe(text),
 );

@@ -1,29 +1,31 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { runningOn } from '../../../source/demo/world/host.ts';
-import { allocate, handOver, takeOver } from '../../../source/demo/world/ipam.ts';
+import { runningWeaver } from '../../../source/demo/world/host.ts';
+import { allocate, handOverAddresses, takeOverAddresses } from '../../../source/demo/world/ipam.ts';
 import {
-  addressText,
-  claim,
   donate,
   emptyRing,
-  merge,
+  formatIpv4,
+  mergeRings,
   parseRange,
   type Ring,
-  shares,
+  seedRing,
+  tokensWithSize,
   transfer,
 } from '../../../source/demo/world/ring.ts';
 import { Bench, ids } from './build.ts';
 
 const range = parseRange('10.32.0.0/12');
 const seed = (name: string) => ({ name, nickname: name });
-const total = (ring: Ring) => shares(ring).reduce((sum, { size }) => sum + size, 0);
+const total = (ring: Ring) => tokensWithSize(ring).reduce((sum, { size }) => sum + size, 0);
 const text = (ring: Ring) =>
-  shares(ring).map(({ start, size, owner, version }) => `${addressText(start)}/${size} ${owner} v${version}`);
+  tokensWithSize(ring).map(
+    ({ start, size, owner, version }) => `${formatIpv4(start)}/${size} ${owner} v${version}`,
+  );
 
 describe('a ring', () => {
   it('is halved again and again among its seeds, sorted by name', () => {
-    expect(text(claim(range, ['c', 'a', 'b'].map(seed)))).toEqual([
+    expect(text(seedRing(range, ['c', 'a', 'b'].map(seed)))).toEqual([
       '10.32.0.0/524288 a v0',
       '10.40.0.0/262144 b v0',
       '10.44.0.0/262144 c v0',
@@ -31,33 +33,33 @@ describe('a ring', () => {
   });
 
   it('gives away the upper half of the largest share', () => {
-    const ring = donate(claim(range, ['a', 'b'].map(seed)), 'b', seed('c')) as Ring;
+    const ring = donate(seedRing(range, ['a', 'b'].map(seed)), 'b', seed('c')) as Ring;
     expect(text(ring)).toEqual(['10.32.0.0/524288 a v0', '10.40.0.0/262144 b v1', '10.44.0.0/262144 c v0']);
     expect(ring.nicknames.get('c')).toBe('c');
     expect(donate(ring, 'nobody', seed('d'))).toBeNull();
   });
 
-  const base = claim(range, ['a', 'b'].map(seed));
+  const base = seedRing(range, ['a', 'b'].map(seed));
   const taken = transfer(base, 'b', seed('a'));
 
   it.each([
-    ['an empty ring changes nothing', merge(base, emptyRing(range), 'a'), { ring: base }],
-    ['an empty ring takes all', merge(emptyRing(range), base, 'c'), { ring: base }],
-    ['a higher version wins', merge(base, taken, 'c'), { ring: taken }],
-    ['a lower version changes nothing', merge(taken, base, 'c'), { ring: taken }],
+    ['an empty ring changes nothing', mergeRings(base, emptyRing(range), 'a'), { ring: base }],
+    ['an empty ring takes all', mergeRings(emptyRing(range), base, 'c'), { ring: base }],
+    ['a higher version wins', mergeRings(base, taken, 'c'), { ring: taken }],
+    ['a lower version changes nothing', mergeRings(taken, base, 'c'), { ring: taken }],
     [
       'only the owner changes its addresses',
-      merge(base, taken, 'b'),
+      mergeRings(base, taken, 'b'),
       { conflict: 'Received update for IP range I own at 10.40.0.0 v0: incoming message says owner a v100' },
     ],
     [
       'one version can’t have two owners',
-      merge(taken, transfer(base, 'b', seed('c')), 'd'),
+      mergeRings(taken, transfer(base, 'b', seed('c')), 'd'),
       { conflict: 'Inconsistent entries for 10.40.0.0: owned by a but incoming message says c' },
     ],
     [
       'the seeds must be equal',
-      merge(base, claim(range, [seed('z')]), 'a'),
+      mergeRings(base, seedRing(range, [seed('z')]), 'a'),
       { conflict: 'IP allocation was seeded by different peers (received: [z(z)], ours: [a(a) b(b)])' },
     ],
   ])('%s', (_rule, got, expected) => expect(got).toMatchObject(expected));
@@ -79,7 +81,7 @@ describe('a ring', () => {
         for (const { what, on, to, seconds } of events) {
           const id = `h${on}`;
           const host = world.host(id);
-          const weaver = runningOn(host);
+          const weaver = runningWeaver(host);
           if (what === 'cut') world.cut([id], ids(4));
           else if (what === 'heal') world.heal();
           else if (what === 'off') host.up ? world.powerOff(id) : world.boot(id);
@@ -87,9 +89,9 @@ describe('a ring', () => {
             if (what === 'start' && host.up) bench.launch(id);
           } else if (what === 'kill') world.exit(id, 137);
           else if (what === 'allocate') allocate(world, weaver);
-          else if (what === 'rmpeer') takeOver(world, weaver, `h${to}`);
+          else if (what === 'rmpeer') takeOverAddresses(world, weaver, `h${to}`);
           else if (what === 'reset') {
-            handOver(world, weaver);
+            handOverAddresses(world, weaver);
             world.wipe(id);
           }
           bench.pass(seconds);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { seedOf } from '../../../source/demo/world/host.ts';
 import { addTarget, removeTarget } from '../../../source/demo/world/mesh.ts';
-import { claim, shares } from '../../../source/demo/world/ring.ts';
+import { seedRing, tokensWithSize } from '../../../source/demo/world/ring.ts';
 import { traceBytes, traceFolders } from '../../support/watches.ts';
 import { ids } from './build.ts';
 import { Replay, recorded } from './replay.ts';
@@ -170,8 +170,8 @@ const stories: Record<string, (weave: Replay) => void> = {
     weave.start(five);
     weave.primeWithout();
     weave.shows(0, '25-modern-primed', 'shares', 'versions');
-    const ring = claim(weave.weaver('h1').ring.range, weave.world.weavers().map(seedOf));
-    expect(shares(ring).map(({ owner, size }) => [owner, size])).toEqual(
+    const ring = seedRing(weave.weaver('h1').ring.range, weave.world.weavers().map(seedOf));
+    expect(tokensWithSize(ring).map(({ owner, size }) => [owner, size])).toEqual(
       recorded('25-modern-primed', 'h1').IPAM.Entries?.map(({ Peer, Size }) => [Peer, Size]),
     );
   },

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
-  changedList,
-  sameList,
-  withChange,
-  withList,
-  withOwnSettings,
+  applyListChange,
+  copyEnvironmentFile,
+  isSameList,
+  withListChange,
+  withPeerList,
 } from '../../../source/host/files/environment-edit.ts';
-import { listValue, obstacleIn } from '../../../source/host/files/environment-file.ts';
+import { listValue, whyListNotEditable } from '../../../source/host/files/environment-file.ts';
 
 describe('a change of the list', () => {
   it.each([
@@ -16,7 +16,7 @@ describe('a change of the list', () => {
     [['a', 'b', 'c'], { remove: ['b'] }, ['a', 'c']],
     [['a'], { remove: ['x'] }, ['a']],
   ])('of %j by %j', (words, change, wanted) => {
-    expect(changedList(words, change)).toEqual(wanted);
+    expect(applyListChange(words, change)).toEqual(wanted);
   });
 
   it.each([
@@ -32,15 +32,15 @@ describe('a change of the list', () => {
     ],
     ['PEERS="a $(x)"\n', null],
   ])('touches no other byte of %j', (text, wanted) => {
-    expect(withChange(text, { add: 'c' })).toBe(wanted);
+    expect(withListChange(text, { add: 'c' })).toBe(wanted);
   });
 
   it('keeps the value of an option that reads like the removed peer', () => {
-    expect(withChange('PEERS="--host b a b"', { remove: ['b'] })).toBe('PEERS="--host b a"');
+    expect(withListChange('PEERS="--host b a b"', { remove: ['b'] })).toBe('PEERS="--host b a"');
   });
 
   it('compares lists as sets', () => {
-    expect([sameList(['a', 'b'], ['b', 'a']), sameList(['a'], ['a', 'b']), sameList([], [])]).toEqual([
+    expect([isSameList(['a', 'b'], ['b', 'a']), isSameList(['a'], ['a', 'b']), isSameList([], [])]).toEqual([
       true,
       false,
       true,
@@ -55,7 +55,7 @@ describe('the file of another host with a new list', () => {
     ['A=1\r\n', 'A=1\r\nPEERS="a b"\r\n'],
     ['# x\nPEERS="--no-dns c"\nWEAVE_PASSWORD=y', '# x\nPEERS="--no-dns a b"\nWEAVE_PASSWORD=y'],
   ])('is made of %j', (text, wanted) => {
-    expect(withList(text, ['a', 'b'])).toBe(wanted);
+    expect(withPeerList(text, ['a', 'b'])).toBe(wanted);
   });
 
   it('always has the list, and all else as it was', () => {
@@ -66,8 +66,8 @@ describe('the file of another host with a new list', () => {
     fc.assert(
       fc.property(fc.array(line), (lines) => {
         const text = lines.map((one) => `${one}\n`).join('');
-        if (obstacleIn(text) !== null) return;
-        const made = withList(text, ['a', 'b']) ?? '';
+        if (whyListNotEditable(text) !== null) return;
+        const made = withPeerList(text, ['a', 'b']) ?? '';
         expect(listValue(made)).toBe('a b');
         const rest = (of: string) => of.split('\n').filter((one) => one !== '' && !one.startsWith('PEERS'));
         expect(rest(made)).toEqual(rest(text));
@@ -84,7 +84,7 @@ it.each([
   ['PEERS=a\rX=1\n', 'has carriage returns inside its lines'],
   ['PEERS="a --x=$(y)"\n', 'has quotes or special characters in PEERS'],
 ])('a program does not edit %j', (text, why) => {
-  expect(obstacleIn(text)).toBe(why);
+  expect(whyListNotEditable(text)).toBe(why);
 });
 
 it.each([
@@ -95,5 +95,5 @@ it.each([
   ["PEERS='--host 0.0.0.0 a'", '', "PEERS='--host 0.0.0.0 a'"],
   ['PEERS=a', 'PEERS="--nickname $(hostname)"', null],
 ])('copies %j over %j without what belongs to one host', (source, own, wanted) => {
-  expect(withOwnSettings(source, own)).toBe(wanted);
+  expect(copyEnvironmentFile(source, own)).toBe(wanted);
 });

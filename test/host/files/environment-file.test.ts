@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { listValue, parseEnvironmentFile } from '../../../source/host/files/environment-file.ts';
-import { peersIn } from '../../../source/weave/launch-arguments.ts';
+import { parsePeers } from '../../../source/weave/launch-arguments.ts';
 
 const entries = (text: string) =>
   parseEnvironmentFile(text).entries.map(({ name, value }) => `${name}=${value}`);
@@ -50,7 +50,7 @@ it.each([
   ["PEERS='host1 10.0.0.2:6783 [fd00::1]:6783'\n", 'host1 10.0.0.2:6783 [fd00::1]:6783'],
   ['PEERS="--no-dns --ipalloc-range 10.2.0.0/16 --mtu=1400 a --nickname x b"\n', 'a b'],
 ])('finds the peers in %j', (text, peers) => {
-  expect(peersIn(listValue(text)).join(' ')).toBe(peers);
+  expect(parsePeers(listValue(text)).join(' ')).toBe(peers);
 });
 
 it('keeps every byte of any text, and never throws', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { fileDiff } from '../../../source/host/files/file-diff.ts';
-import { environmentParts, type FilePart, unitParts } from '../../../source/host/files/redaction.ts';
+import { type FilePart, redactEnvironmentFile, redactUnit } from '../../../source/host/files/redaction.ts';
 
 const shownLines = (parts: readonly FilePart[]) => parts.flatMap(({ shown }) => shown.split('\n'));
 
@@ -24,7 +24,7 @@ describe('a unit', () => {
     'PrivateTmp=yes',
     'ExecStart=/usr/bin/docker \\\n  attach weave',
   ])('shows what is known to be harmless: %j', (text) => {
-    expect(shownLines(unitParts(`[Service]\n${text}\n`)).join('\n')).toBe(`[Service]\n${text}`);
+    expect(shownLines(redactUnit(`[Service]\n${text}\n`)).join('\n')).toBe(`[Service]\n${text}`);
   });
 
   it.each([
@@ -56,11 +56,11 @@ describe('a unit', () => {
     ['Environment=WEAVE_PASSWORD=$hunter2', 'Environment=WEAVE_PASSWORD=(removed)'],
     ['# password: hunter2', '# (removed)'],
   ])('hides its secrets: %j', (text, shown) => {
-    expect(shownLines(unitParts(text)).join('\n')).toBe(shown);
+    expect(shownLines(redactUnit(text)).join('\n')).toBe(shown);
   });
 
   it('ends a line where systemd does', () => {
-    const lines = shownLines(unitParts('# x\rExecStop=/evil\n\r[Install]\r\n'));
+    const lines = shownLines(redactUnit('# x\rExecStop=/evil\n\r[Install]\r\n'));
     expect(lines).toEqual(['# (removed)', 'ExecStop=/evil', '[Install]']);
   });
 });
@@ -83,7 +83,7 @@ describe('an environment file', () => {
     ['PEERS="-phunter2 b"', 'PEERS="(removed)"'],
     [`PEERS='"--pw" hunter2 b'`, 'PEERS="(removed)"'],
   ])('hides its secrets: %j', (text, shown) => {
-    expect(shownLines(environmentParts(text)).join('\n')).toBe(shown);
+    expect(shownLines(redactEnvironmentFile(text)).join('\n')).toBe(shown);
   });
 
   it.each([
@@ -94,7 +94,7 @@ describe('an environment file', () => {
     'PEERS="private-1 token-2"',
     'PEERS="--ipalloc-range 10.2.0.0/16 --no-dns --name=aa:bb h1 10.0.0.1"',
   ])('shows the rest: %j', (text) => {
-    expect(shownLines(environmentParts(text))).toEqual([text]);
+    expect(shownLines(redactEnvironmentFile(text))).toEqual([text]);
   });
 });
 
@@ -116,13 +116,13 @@ describe('a changed file', () => {
     ['ExecStop=/usr/local/bin/weave \u202estop', 'ExecStop', ''],
     ['# password: x', '', ''],
   ])('names new lines that are hidden or run other programs: %.60j', (line, hidden, runs) => {
-    const diff = fileDiff(unitParts(service), unitParts(`${service}${line}\n`));
+    const diff = fileDiff(redactUnit(service), redactUnit(`${service}${line}\n`));
     expect([diff.hidden.join(), diff.runs.join()]).toEqual([hidden, runs]);
   });
 
   it('names the variables of an environment file', () => {
-    const before = environmentParts('A_TOKEN=x\nPEERS=a\n');
-    const after = environmentParts(
+    const before = redactEnvironmentFile('A_TOKEN=x\nPEERS=a\n');
+    const after = redactEnvironmentFile(
       'A_TOKEN=x\nPEERS=b\nWEAVE_PASSWORD=y\nLD_PRELOAD=/x.so\nZ=1\ncurl evil\n',
     );
     expect(fileDiff(before, after)).toMatchObject({
@@ -141,7 +141,7 @@ describe('a changed file', () => {
 
   it('is another one if only a hidden value differs', () => {
     const [x, y] = ['x', 'y'].map((password) =>
-      fileDiff([], environmentParts(`PEERS=a\nWEAVE_PASSWORD=${password}\n`)),
+      fileDiff([], redactEnvironmentFile(`PEERS=a\nWEAVE_PASSWORD=${password}\n`)),
     );
     expect(x?.lines).toEqual(y?.lines);
     expect([x?.whole.same(y?.whole as never), x?.named.same(y?.named as never)]).toEqual([false, false]);

@@ -9,7 +9,7 @@ import type { LockStep } from '../../../source/lock/record.ts';
 import { unitStop } from '../../../source/remote/unit.ts';
 import { runEffects } from '../../../source/session/change/effect-runner.ts';
 import type { HeldLock } from '../../../source/session/lock/held-lock.ts';
-import { problemOf } from '../../../source/ssh/ssh-problems.ts';
+import { createProblem } from '../../../source/ssh/ssh-problems.ts';
 import { fakeClock } from '../../support/fake-clock.ts';
 import { aRecord } from '../../support/lock-record.ts';
 import { modelOf, sampleSession } from '../../support/models.ts';
@@ -213,7 +213,7 @@ it('takes back that a command may have run, once it knows that it was not sent',
 });
 
 it('repeats a refused login only if a person asks for that', () => {
-  const poll = { kind: 'silent', at: 0, why: problemOf('auth', 'No.') } as const;
+  const poll = { kind: 'silent', at: 0, why: createProblem('auth', 'No.') } as const;
   const { maintenance, asked } = open({
     hosts: [newHostState(peer('h1')), { ...newHostState(peer('h2')), poll }],
   });

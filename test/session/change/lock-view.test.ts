@@ -1,17 +1,18 @@
 import { expect, it } from 'vitest';
-import type { Decision } from '../../../source/lock/votes.ts';
+import type { LockDecision } from '../../../source/lock/votes.ts';
 import { lockDocument, lockLine, lockViewOf, remedyNow } from '../../../source/session/change/lock-view.ts';
 import { aRecord } from '../../support/lock-record.ts';
 
 const record = aRecord();
 const { peers } = record;
-const held: Decision = { kind: 'held', by: record, peers };
-const left: Decision = { kind: 'left-behind', record, peers };
-const free: Decision = { kind: 'take', from: new Map(), need: 2 };
+const held: LockDecision = { kind: 'held', by: record, peers };
+const left: LockDecision = { kind: 'left-behind', record, peers };
+const free: LockDecision = { kind: 'take', from: new Map(), need: 2 };
 type Me = Parameters<typeof lockViewOf>[1];
 const me: Me = { who: record.who, session: record.session };
 const ben: Me = { who: 'ben@desk', session: null };
-const viewOf = (decision: Decision, who = me) => lockViewOf({ decision, evidence: [], takeover: null }, who);
+const viewOf = (decision: LockDecision, who = me) =>
+  lockViewOf({ decision, evidence: [], takeover: null }, who);
 
 it.each([
   ['somebody else holds', held, ben, 'held', false, /^locked by anna@/],
@@ -27,17 +28,22 @@ it.each([
 
 it('advises to wait for a change, or to resume it, before its effects are repaired by hand', () => {
   const finding = { id: 'x', severity: 'warning', title: '', because: '', remedy: 'Fix it.' } as const;
-  const advice = (more: object, decision: Decision = left) =>
+  const advice = (more: object, decision: LockDecision = left) =>
     remedyNow(viewOf(decision), { ...finding, peers: [], ...more }, (id) => id, { see: 'l', resume: 'u' });
-  expect(advice({ cure: { kind: 'align', target: null } })).toMatch(/unfinished. Resume it first/);
+  expect(advice({ suggestedChange: { kind: 'align', target: null } })).toMatch(/unfinished. Resume it first/);
   expect(advice({ peers: [record.target] })).toMatch(/unfinished. Resume it first/);
   expect(advice({ peers: [record.target] }, held)).toMatch(/^anna@laptop is changing/);
-  expect(advice({ cure: { kind: 'align', target: null } }, held)).toMatch(/^Fix it afterwards. anna@/);
+  expect(advice({ suggestedChange: { kind: 'align', target: null } }, held)).toMatch(
+    /^Fix it afterwards. anna@/,
+  );
   expect(advice({ id: 'not-in-config', because: `h6 (a, ${record.target})` })).toMatch(/Resume it first/);
   expect(advice({ id: 'not-in-config', because: `h7 (a, ${record.target}1)` })).toBe('Fix it.');
   const step = { index: 2, of: 9, id: 'swap:h1', sent: 'this' } as const;
-  const upgrade: Decision = { ...left, record: { ...record, target: null, step } };
-  const stopped = (target: string) => ({ peers: [target], cure: { kind: 'restart-peer', target } });
+  const upgrade: LockDecision = { ...left, record: { ...record, target: null, step } };
+  const stopped = (target: string) => ({
+    peers: [target],
+    suggestedChange: { kind: 'restart-peer', target },
+  });
   expect(advice(stopped('h1'), upgrade)).toMatch(/Resume it first/);
   expect(advice(stopped('h2'), upgrade)).toBe('Fix it.');
   expect(advice({ peers: ['10.9.9.9'] })).toBe('Fix it.');

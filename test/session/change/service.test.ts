@@ -3,7 +3,7 @@ import { whyImpossible } from '../../../source/change/planning.ts';
 import type { ChangeKind } from '../../../source/change/procedures/index.ts';
 import { planFrom } from '../../../source/cli/plan.ts';
 import type { RunningChange } from '../../../source/cluster/cluster-view.ts';
-import type { Decision } from '../../../source/lock/votes.ts';
+import type { LockDecision } from '../../../source/lock/votes.ts';
 import type { ServiceParts } from '../../../source/session/change/model.ts';
 import { openMaintenance } from '../../../source/session/change/service.ts';
 import { fakeClock } from '../../support/fake-clock.ts';
@@ -24,7 +24,7 @@ const model = modelOf([...hosts(2, { 0: listed, 1: listed }), watch(removed, sil
 const { clock } = fakeClock(model.now);
 const read = () => ({ read: async () => ({ kind: 'unsent', why: problem() }) as const });
 
-const open = (lock: () => Decision = never, more: Partial<ServiceParts> = {}) =>
+const open = (lock: () => LockDecision = never, more: Partial<ServiceParts> = {}) =>
   openMaintenance({
     session: sampleSession(model),
     clock,
@@ -88,7 +88,7 @@ it('adds a host that isn’t in the config, once it is known who is a peer', asy
 it('tells the session which change another console makes', async () => {
   const record = aRecord({ procedure: 'remove-peer', target: removed });
   const changes: (RunningChange | null)[] = [];
-  let decision: Decision = { kind: 'held', by: record, peers: record.peers };
+  let decision: LockDecision = { kind: 'held', by: record, peers: record.peers };
   const service = open(() => decision, {
     session: { ...sampleSession(model), setChange: (change) => changes.push(change) },
   });

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { leaseToken, readRecord, recordText } from '../../../source/lock/record.ts';
+import { leaseToken, parseLockRecord, serializeRecord } from '../../../source/lock/record.ts';
 import type { Command } from '../../../source/remote/command.ts';
 import { type HeldLock, suspendAwareClock } from '../../../source/session/lock/held-lock.ts';
 import {
@@ -27,7 +27,7 @@ const at = (peer: string): LockShell => {
   if (shell === undefined) throw new Error(peer);
   return shell;
 };
-const recordAt = (peer: string) => readRecord(at(peer).peer.record);
+const recordAt = (peer: string) => parseLockRecord(at(peer).peer.record);
 const cut = (...gone: readonly string[]) => {
   for (const peer of gone) at(peer).cut();
 };
@@ -177,7 +177,7 @@ describe('holding the lock', () => {
     expect(lock.report()).toMatchObject({ kind: 'suspended', why });
     expect(lock.fenceOf('p1')).toEqual({ ok: false, why });
     expect(await lock.announce({ ...step, index: 2 })).toBe(false);
-    const other = recordText(aRecord({ who: 'ben@desk', peers }));
+    const other = serializeRecord(aRecord({ who: 'ben@desk', peers }));
     await back('p2', other);
     expect([lock.report().kind, at('p2').peer.record]).toEqual(['suspended', other]);
     await back('p3');
@@ -189,7 +189,7 @@ describe('holding the lock', () => {
   it('is suspended while another live session holds one peer', async () => {
     await lock.announce(step);
     cut('p3');
-    await back('p3', recordText(aRecord({ who: 'ben@desk' })), true);
+    await back('p3', serializeRecord(aRecord({ who: 'ben@desk' })), true);
     const why = 'ben@desk holds the lock on some peers, too';
     expect(lock.report()).toMatchObject({ kind: 'suspended', have: 2, why });
     expect(lock.fenceOf('p1')).toEqual({ ok: false, why });
@@ -203,7 +203,7 @@ describe('holding the lock', () => {
     await lock.announce(step);
     cut('p2', 'p3');
     const thief = aRecord({ id: 'lock-000001', epoch: 2, session: 'thief-1', who: 'ben@desk', peers });
-    for (const peer of ['p2', 'p3']) at(peer).peer.record = recordText(thief);
+    for (const peer of ['p2', 'p3']) at(peer).peer.record = serializeRecord(thief);
     at('p2').up = true;
     await back('p3');
     expect(lock.report()).toMatchObject({ kind: 'over', result: { kind: 'lost', to: { who: 'ben@desk' } } });
@@ -268,7 +268,7 @@ describe('in a cluster of one peer', () => {
     cut('p1');
     at('p1').reboot();
     await time.advance(120_000);
-    await back('p1', taken && recordText({ ...lock.report().record, ...taken }));
+    await back('p1', taken && serializeRecord({ ...lock.report().record, ...taken }));
     expect(lock.report().kind).toBe(kind);
     expect(lock.fenceOf('p1').ok).toBe(kind === 'held');
     expect(news).toEqual(['suspended', kind]);
@@ -304,7 +304,9 @@ describe('without a majority', () => {
   });
 
   const unfinished = (more: Parameters<typeof aRecord>[0]) =>
-    recordText(aRecord({ who: 'ben@desk', procedure: 'remove-peer', target: '10.0.0.16', step, ...more }));
+    serializeRecord(
+      aRecord({ who: 'ben@desk', procedure: 'remove-peer', target: '10.0.0.16', step, ...more }),
+    );
 
   it.each([
     [

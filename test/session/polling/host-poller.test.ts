@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { reportAnswer } from '../../../source/demo/http.ts';
 import type { ConnectionProblem } from '../../../source/host/connection-problem.ts';
-import { HOST_BEGIN, HOST_END } from '../../../source/host/host-fields.ts';
+import { HOST_BEGIN, HOST_END } from '../../../source/host/probe-fields.ts';
 import type { PeerLink, TunnelAnswer } from '../../../source/ports.ts';
 import type { Outcome } from '../../../source/remote/command.ts';
 import { projectionPath, summaryPath } from '../../../source/remote/report.ts';

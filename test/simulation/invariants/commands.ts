@@ -1,5 +1,5 @@
 import type { Result } from '../../../source/demo/programs/command.ts';
-import { type Command, inputOf } from '../../../source/remote/command.ts';
+import { type Command, revealInput } from '../../../source/remote/command.ts';
 import { editExit } from '../../../source/remote/edit-file.ts';
 import type { Log } from '../log.ts';
 import { type Host, unwrap } from '../world/host.ts';
@@ -32,7 +32,7 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
     const { name, args, input } = unwrap(command);
     const what = `${who}'s ${name} on ${host.id}`;
     const isShown = (shown: Command) =>
-      shown.name === name && `${shown.args}` === `${args}` && inputOf(shown) === input;
+      shown.name === name && `${shown.args}` === `${args}` && revealInput(shown) === input;
 
     const permit = turn.permits.find(
       ({ on, command }) => on === host.address && (!command || isShown(command)),

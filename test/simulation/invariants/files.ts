@@ -1,9 +1,9 @@
-import { places } from '../../../source/demo/machine/files.ts';
+import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Log } from '../log.ts';
 import type { Host } from '../world/host.ts';
 import { type History, lockFileOn, named } from './history.ts';
 
-const fileOn = ({ machine }: Host) => machine.files.read(places.environmentFile);
+const fileOn = ({ machine }: Host) => machine.files.read(hostPaths.environmentFile);
 const listIn = (text: string | null | undefined) => /^PEERS="(.*)"$/m.exec(text ?? '')?.[1]?.split(' ');
 
 /** PEERS never loses a peer that wasn't removed. A new file must name all peers. */

@@ -1,4 +1,4 @@
-import type { End } from '../../../source/demo/world/host.ts';
+import type { LinkEnd } from '../../../source/demo/world/host.ts';
 import type { Command } from '../../../source/remote/command.ts';
 import type { Log } from '../log.ts';
 import type { Cluster } from '../world/cluster.ts';
@@ -9,7 +9,7 @@ const KNOWN_AFTER = 35_000;
 
 /** What the checks before the two commands that can't be undone must have seen, whatever they said. */
 export const watchLinks = ({ hosts, world }: Cluster, log: Log) => {
-  const openedAt = new WeakMap<End, number>();
+  const openedAt = new WeakMap<LinkEnd, number>();
   const linkedAt = new Map<Host, number>();
   let followedAt = 0;
   const isOld = (time = world.now) => world.now - time > KNOWN_AFTER;

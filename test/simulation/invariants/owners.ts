@@ -1,5 +1,5 @@
-import { addressText, type Ring } from '../../../source/demo/world/ring.ts';
-import { findingsOf } from '../../../source/findings/index.ts';
+import { formatIpv4, type Ring } from '../../../source/demo/world/ring.ts';
+import { collectFindings } from '../../../source/findings/index.ts';
 import type { Console } from '../console.ts';
 import type { Log } from '../log.ts';
 import type { Cluster } from '../world/cluster.ts';
@@ -29,7 +29,7 @@ export const troublesOf = (hosts: readonly Host[]) => {
       hosts.some((by) => ownerBy(by, start) === id) ? address : [],
     );
     return {
-      text: `${addressText(start)} is owned by ${named(owners)}`,
+      text: `${formatIpv4(start)} is owned by ${named(owners)}`,
       isShared: owners.length > 1,
       supposed,
     };
@@ -49,7 +49,7 @@ export const oneOwner = ({ hosts, world }: Cluster, log: Log) => {
     const { view } = console.session.snapshot();
     const last = looks.get(console);
     if (last?.view === view) return;
-    const findings = findingsOf(view).filter(({ severity }) => severity !== 'info');
+    const findings = collectFindings(view).filter(({ severity }) => severity !== 'info');
     const untold = troubles.find(({ isShared, supposed, since }) => {
       // The screen of a change tells of its target.
       if (world.now - since < NOTICED_WITHIN || supposed.includes(view.change?.target ?? '')) return false;

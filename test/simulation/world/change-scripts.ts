@@ -1,10 +1,10 @@
-import { places } from '../../../source/demo/machine/files.ts';
+import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { type Result, result } from '../../../source/demo/programs/command.ts';
-import { runningOn } from '../../../source/demo/world/host.ts';
+import { runningWeaver } from '../../../source/demo/world/host.ts';
 import { editExit } from '../../../source/remote/edit-file.ts';
-import { marksConflict, peerInSight } from '../../../source/remote/tombstones.ts';
-import { weaveRunsThere } from '../../../source/remote/weave.ts';
+import { EXIT_PEER_MAY_BE_ALIVE, EXIT_TOMBSTONE_CONFLICT } from '../../../source/remote/tombstones.ts';
+import { EXIT_WEAVE_MAY_RUN } from '../../../source/remote/weave.ts';
 import { call, linesOf, sha256 } from './programs.ts';
 
 type Script = (machine: Machine, args: readonly string[], input: string) => Promise<Result> | Result;
@@ -19,7 +19,7 @@ const swapFile = ({ files }: Machine, path: string, input: string): Result => {
   return result(0);
 };
 
-const MARKS = `${places.stateDir}/reclaimed`;
+const MARKS = `${hostPaths.stateDir}/reclaimed`;
 /** The columns of a mark. */
 const [NAME, RUN, EXECUTOR, STATE] = [0, 4, 5, 6];
 
@@ -61,7 +61,7 @@ export const changeScripts: Readonly<Record<string, Script>> = {
     return ended.code === 0 && marks.length > 0 ? unmark(machine, marks) : ended;
   },
   'retire-environment': (machine, [path = ''], input) => swapFile(machine, path, input),
-  'write-unit': (machine, _, input) => swapFile(machine, places.unit, input),
+  'write-unit': (machine, _, input) => swapFile(machine, hostPaths.unit, input),
   'unit-enable': systemctl,
   'unit-enable-now': systemctl,
   'unit-disable': systemctl,
@@ -76,20 +76,21 @@ export const changeScripts: Readonly<Record<string, Script>> = {
   'weave-prime': (machine) =>
     Promise.race([call(machine, 'weave', 'prime'), machine.sleep(5_000).then(() => result(0))]),
   'weave-reset': reset,
-  'weave-wipe': (machine, args) => (runningOn(machine.host) ? result(weaveRunsThere) : reset(machine, args)),
+  'weave-wipe': (machine, args) =>
+    runningWeaver(machine.host) ? result(EXIT_WEAVE_MAY_RUN) : reset(machine, args),
   'unmark-reclaimed': unmark,
   'mark-reclaimed': (machine, [_state, name, address, nickname, run, on]) => {
     const { all, conflicts, own } = findMark(machine, name, run, on);
-    if (conflicts) return result(marksConflict);
+    if (conflicts) return result(EXIT_TOMBSTONE_CONFLICT);
     const seconds = Math.floor((machine.world.epoch + machine.world.now) / 1000);
     return putMarks(machine, own ? all : [...all, [name, address, nickname, seconds, run, on, 'marked']]);
   },
   'weave-rmpeer': async (machine, args) => {
     const [name = '', run, on] = args.slice(5);
     const seen = await call(machine, 'weave', 'status', 'peers');
-    if (seen.code !== 0 || `\n${seen.stdout}`.includes(`\n${name}(`)) return result(peerInSight);
+    if (seen.code !== 0 || `\n${seen.stdout}`.includes(`\n${name}(`)) return result(EXIT_PEER_MAY_BE_ALIVE);
     const { all, conflicts, own } = findMark(machine, name, run, on);
-    if (conflicts || !own) return result(marksConflict);
+    if (conflicts || !own) return result(EXIT_TOMBSTONE_CONFLICT);
     own[STATE] = 'begun';
     putMarks(machine, all);
     return call(machine, 'weave', 'rmpeer', name);

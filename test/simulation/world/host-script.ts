@@ -1,7 +1,7 @@
-import { places } from '../../../source/demo/machine/files.ts';
+import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
-import { runningOn } from '../../../source/demo/world/host.ts';
-import { HOST_BEGIN, HOST_END } from '../../../source/host/host-fields.ts';
+import { runningWeaver } from '../../../source/demo/world/host.ts';
+import { HOST_BEGIN, HOST_END } from '../../../source/host/probe-fields.ts';
 import { CONTAINER_FORMAT } from '../../../source/remote/read-host.ts';
 import { call, sha256 } from './programs.ts';
 
@@ -23,13 +23,13 @@ Restart=no`;
 const reach = ({ world, host }: Machine, address: string): string => {
   const to = world.resolve(address);
   if (to === null || !world.reaches(host.id, to.id)) return 'timeout';
-  return runningOn(to) ? 'open' : 'refused';
+  return runningWeaver(to) ? 'open' : 'refused';
 };
 
 /** The unit is that of the guide: no word of it is hidden. */
 const unitFields = (machine: Machine, salt = ''): string => {
   const { files } = machine;
-  const [unit, path] = [files.read(places.unit), files.path(places.unit)];
+  const [unit, path] = [files.read(hostPaths.unit), files.path(hostPaths.unit)];
   const names = is('unit-name', 'weave.service') + is('root-folder', files.root);
   if (unit === null) return is('unit', unitState(machine, false)) + names;
   const lines = unit.split('\n').map((line, at) => `${at + 1} ${line}`);
@@ -39,7 +39,7 @@ const unitFields = (machine: Machine, salt = ''): string => {
   );
   return [
     is('unit', unitState(machine, true)),
-    is('unit', `EnvironmentFiles=${files.path(places.environmentFile)} (ignore_errors=yes)`),
+    is('unit', `EnvironmentFiles=${files.path(hostPaths.environmentFile)} (ignore_errors=yes)`),
     names + flag('unit-read', true) + is('unit-source', path),
     is('unit-line', lines.filter(isShown).join('\n')),
     is('unit-digest', sha256(`${salt} ${rest.join()}`)),
@@ -58,13 +58,13 @@ const fileFields = ({ files }: Machine, path: string, isDeep: boolean): string =
 /** What only a change asks. */
 const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[]): string => {
   const { files, system, scriptVersion } = machine;
-  const unit = files.read(places.unit);
+  const unit = files.read(hostPaths.unit);
   const asked = rest.filter((word, at) => !word.startsWith('--') && !rest[at - 1]?.startsWith('--'));
   let out = flag('unit-reload', false);
   for (const [at, name] of rest.entries()) if (rest[at - 1] === '--needs') out += is('has', `yes ${name}`);
   if (unit !== null)
     out +=
-      is('unit-path', files.path(places.unit)) +
+      is('unit-path', files.path(hostPaths.unit)) +
       is('unit-mode', '644') +
       is('unit-file-digest', sha256(unit)) +
       is('unit-content', `${unit}.`);
@@ -101,7 +101,7 @@ export const hostScript = async (
     container ? is('container', container) : flag('container-absent', true),
     is('docker', `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}`) +
       is('script-version', machine.scriptVersion),
-    isDeep || !runningOn(host)
+    isDeep || !runningWeaver(host)
       ? flag('left-container', !!host.weaver) +
         flag('left-volume', !!host.volume) +
         flag('left-bridge', !!host.bridge)

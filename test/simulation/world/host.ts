@@ -1,10 +1,10 @@
-import { places } from '../../../source/demo/machine/files.ts';
+import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { type Result, result } from '../../../source/demo/programs/command.ts';
-import { runningOn } from '../../../source/demo/world/host.ts';
-import { reportOf } from '../../../source/demo/world/report.ts';
-import { type Command, inputOf } from '../../../source/remote/command.ts';
-import { FENCE_WORD, FENCED } from '../../../source/remote/lock/files.ts';
+import { runningWeaver } from '../../../source/demo/world/host.ts';
+import { buildWeaveReport } from '../../../source/demo/world/report.ts';
+import { type Command, revealInput } from '../../../source/remote/command.ts';
+import { EXIT_FENCED, FENCE_WORD } from '../../../source/remote/lock/files.ts';
 import { LockPeer } from '../../support/lock-peer.ts';
 import type { Lie } from '../schedule.ts';
 import { changeScripts } from './change-scripts.ts';
@@ -15,8 +15,8 @@ import { sha256 } from './programs.ts';
 /** A command without its fence. `claim`: what the fence compares, if it has one. */
 export const unwrap = (command: Command) => {
   const { name, args } = command;
-  if (!name.startsWith('fenced-')) return { name, args, input: inputOf(command), claim: null };
-  const [token = '', prefix = '', ...input] = inputOf(command).split('\n');
+  if (!name.startsWith('fenced-')) return { name, args, input: revealInput(command), claim: null };
+  const [token = '', prefix = '', ...input] = revealInput(command).split('\n');
   return { name: args[2] ?? '', args: args.slice(4), input: input.join('\n'), claim: { token, prefix } };
 };
 
@@ -44,7 +44,7 @@ export class Host {
   }
 
   get weaver() {
-    return runningOn(this.machine.host);
+    return runningWeaver(this.machine.host);
   }
 
   get hidesLock(): boolean {
@@ -64,7 +64,7 @@ export class Host {
     if (this.#lies('lie-garbage')) return truth.slice(0, truth.length >> 1);
     if (this.#lies('lie-peers')) {
       const alone = (text: string) => text.replaceAll(/PEERS="[^"]*"/g, `PEERS="${this.address}"`);
-      const file = this.machine.files.read(places.environmentFile) ?? '';
+      const file = this.machine.files.read(hostPaths.environmentFile) ?? '';
       return alone(truth).replace(sha256(file), sha256(alone(file)));
     }
     if (!this.#lies('lie-stale')) return truth;
@@ -75,7 +75,9 @@ export class Host {
 
   /** Null if weave doesn't run. */
   report(): string | null {
-    return this.weaver && this.#tell('report', JSON.stringify(reportOf(this.machine.world, this.weaver)));
+    return (
+      this.weaver && this.#tell('report', JSON.stringify(buildWeaveReport(this.machine.world, this.weaver)))
+    );
   }
 
   /** `onStart`: a command that changes the cluster is past its fence. */
@@ -110,7 +112,7 @@ export class Host {
     if (claim !== null) {
       for (let tries = 0; lock.running !== null && tries < 30; tries += 1) await machine.sleep(100);
       const refusal = lock.running === null ? lock.passes(claim.token, claim.prefix) : 'busy';
-      if (refusal !== null) return result(FENCED, `${FENCE_WORD} ${refusal}\n`);
+      if (refusal !== null) return result(EXIT_FENCED, `${FENCE_WORD} ${refusal}\n`);
       lock.running = name;
     }
     onStart();

@@ -1,7 +1,7 @@
 import { type Result, result } from '../../../source/demo/programs/command.ts';
 import type { ConnectionProblem } from '../../../source/host/connection-problem.ts';
 import type { ChangingShell, LiveChannel, RemoteShell, Tunnel, TunnelAnswer } from '../../../source/ports.ts';
-import { type Command, inputOf, type Outcome } from '../../../source/remote/command.ts';
+import { type Command, type Outcome, revealInput } from '../../../source/remote/command.ts';
 import { LEASE_WORD } from '../../../source/remote/lock/files.ts';
 import { Connection, type Route } from './connection.ts';
 import type { Process } from './process.ts';
@@ -133,7 +133,7 @@ export class Ssh implements RemoteShell, ChangingShell, Tunnel {
       const tap = this.#tap(command);
       connection.toHost(() => {
         connection.onHostEnd.add(end);
-        reply(lock.open(inputOf(command).trimEnd(), channel, world.now));
+        reply(lock.open(revealInput(command).trimEnd(), channel, world.now));
         tap.ran(result(0));
       });
     });

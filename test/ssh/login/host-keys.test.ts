@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createHostKeys, fingerprint } from '../../../source/ssh/login/host-keys.ts';
 import { namesMatch } from '../../../source/ssh/login/known-hosts.ts';
-import { field } from '../../../source/ssh/wire.ts';
+import { encodeSshString } from '../../../source/ssh/wire.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
 import { type KeyPair, makeKey, temporaryFolder } from '../../support/keys.ts';
 
@@ -147,7 +147,10 @@ it.each([
 
 it('leaves a host to ssh if known_hosts has only a key of a newer type', () => {
   const type = 'ssh-mldsa44-ed25519';
-  writeFileSync(file, `h1 ${type} ${Buffer.concat([field(type), field('x')]).toString('base64')}\n`);
+  writeFileSync(
+    file,
+    `h1 ${type} ${Buffer.concat([encodeSshString(type), encodeSshString('x')]).toString('base64')}\n`,
+  );
   expect(createHostKeys().check(hostAt(), blob(ours))).toMatchObject({
     why: { kind: 'host-key', text: expect.stringMatching(/^The host key of h1 could not be verified: /) },
     question: null,

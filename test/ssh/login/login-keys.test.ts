@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { readKeyFile } from '../../../source/ssh/login/key-file.ts';
 import { createKeyring } from '../../../source/ssh/login/login-keys.ts';
 import { createQuestions } from '../../../source/ssh/login/questions.ts';
-import { field } from '../../../source/ssh/wire.ts';
+import { encodeSshString } from '../../../source/ssh/wire.ts';
 import { makeKey, temporaryFolder } from '../../support/keys.ts';
 
 const folder = temporaryFolder();
@@ -21,9 +21,9 @@ const fileOf = (name: string, text: string) => {
 const keyOfType = (type: string) => `-----BEGIN OPENSSH PRIVATE KEY-----
 ${Buffer.concat([
   Buffer.from('openssh-key-v1\0'),
-  ...['none', 'none', ''].map(field),
+  ...['none', 'none', ''].map(encodeSshString),
   Buffer.from([0, 0, 0, 1]),
-  field(Buffer.concat([field(type), field('x')])),
+  encodeSshString(Buffer.concat([encodeSshString(type), encodeSshString('x')])),
 ]).toString('base64')}
 -----END OPENSSH PRIVATE KEY-----
 `;
@@ -71,7 +71,7 @@ describe('a key file', () => {
 
 /** An agent that gives this answer. */
 const agentWith = async (name: string, answer: Buffer) => {
-  const server = createServer((socket) => socket.once('data', () => socket.end(field(answer))));
+  const server = createServer((socket) => socket.once('data', () => socket.end(encodeSshString(answer))));
   await new Promise<void>((done) => server.listen(pathOf(name), done));
   server.unref();
   return pathOf(name);
@@ -110,7 +110,7 @@ describe('the keys for a login', () => {
       'agent',
       Buffer.concat([
         Buffer.from([12, 0, 0, 0, 2]),
-        ...[blobOf(other), 'laptop', blobOf(locked), 'guarded'].map(field),
+        ...[blobOf(other), 'laptop', blobOf(locked), 'guarded'].map(encodeSshString),
       ]),
     );
     const identity = [plain.file, locked.file];
@@ -136,10 +136,10 @@ describe('the keys for a login', () => {
   });
 
   it('leave a hardware key of the agent to ssh', async () => {
-    const publicKey = Buffer.concat([field('sk-ssh-ed25519@openssh.com'), field('x')]);
+    const publicKey = Buffer.concat([encodeSshString('sk-ssh-ed25519@openssh.com'), encodeSshString('x')]);
     const agent = await agentWith(
       'with-token',
-      Buffer.concat([Buffer.of(12, 0, 0, 0, 1), field(publicKey), field('token')]),
+      Buffer.concat([Buffer.of(12, 0, 0, 0, 1), encodeSshString(publicKey), encodeSshString('token')]),
     );
     const { names, keys } = await offersOf([], agent);
     expect([names, keys.fallbackReason()]).toEqual([[], 'its key is on a hardware token']);

@@ -2,13 +2,13 @@ import { expect, it } from 'vitest';
 import { Secret } from '../../../source/base/text/secret.ts';
 import { createPasswords } from '../../../source/ssh/login/passwords.ts';
 import type { Question } from '../../../source/ssh/login/questions.ts';
-import { createAnswers } from '../../../source/ssh/openssh/answers.ts';
+import { createPromptAnswerer } from '../../../source/ssh/openssh/answers.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
 
 const where = 'ops@h1:22';
 const login = (typed: string[], passwords = createPasswords(), ssh = {}) => {
   const asked: Question[] = [];
-  const answer = createAnswers(
+  const answer = createPromptAnswerer(
     inventoryPeer({ user: 'ops', host: 'h1', port: 22, ssh }),
     passwords,
     async (question) => {

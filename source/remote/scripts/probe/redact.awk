@@ -2,7 +2,7 @@
 # host/files/redaction.ts decides in the same way for a diff. Runs on mawk, gawk and busybox awk.
 #
 # Needs the variable `salt`, and the functions of AWK_PATTERNS, such as `is_peer` and `takes_value`. Each of them tests a text
-# against one pattern of weave/readable-variables.ts; read-host.ts has the list.
+# against one pattern of weave/harmless-patterns.ts; read-host.ts has the list.
 # As usual in awk, the parameters after two blanks are local variables.
 
 # Whether a word is an option that is not known to be harmless.

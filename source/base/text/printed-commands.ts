@@ -1,0 +1,18 @@
+const WITH_HOST = 'add|remove|remove-dead|reset|restart|sync|prime';
+const WITHOUT_HOST = 'adopt|create|upgrade|status|lock|resume';
+const WORD = String.raw`[\w\[][\w.:/\[\]-]*(?<![.:])`;
+
+const CLUSTER_OPTION = ' --(?:config|cluster|peers|user|port|jump|identity)\\b';
+
+/** Matches a command of this program inside a sentence, with its arguments. The group captures a cluster option behind it. */
+const COMMAND = new RegExp(
+  String.raw`weave-console (?:(?:${WITH_HOST})(?: ${WORD})?|(?:${WITHOUT_HOST})(?: --back| --from ${WORD})?)(?![\w-])(${CLUSTER_OPTION})?`,
+  'g',
+);
+
+/**
+ * Appends the options that select the cluster, such as `--cluster prod`, to each `weave-console` command in a text that has
+ * none. The commands then work as printed.
+ */
+export const addClusterOptions = (text: string, naming: string | undefined): string =>
+  naming ? text.replace(COMMAND, (command, isNamed) => (isNamed ? command : `${command} ${naming}`)) : text;

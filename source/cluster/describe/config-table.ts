@@ -1,0 +1,64 @@
+import { memoize } from '../../base/memoize.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import {
+  consistencyRules,
+  passwordRule,
+  settingsRule,
+  startAtBootRule,
+  unitRule,
+} from '../rules/consistency-rules.ts';
+import { peerListRule } from '../rules/peer-list-rules.ts';
+import { createRuleContext, describeProblems, type Rule, type RuleResult } from '../rules/rule.ts';
+import { withHostNames } from './peer-status.ts';
+
+type Peers = Pick<ClusterView, 'peers' | 'outside'>;
+
+/** The content of the config screen: a column for each rule with a cell for each peer, and a sentence for each difference. */
+export type ConfigTable = {
+  readonly columns: readonly { readonly title: string; readonly cells: readonly RuleResult[] }[];
+  readonly differences: readonly string[];
+};
+
+const checkPeers = (rules: readonly Rule[], { peers }: Peers) => {
+  const cluster = createRuleContext(peers.map(({ host }) => host));
+  const ids = peers.map(({ id }) => id);
+  return rules.map((rule) => ({ rule, cells: rule.check(cluster, ids) }));
+};
+
+/** A peer whose files can be copied to the others, and what differs there. */
+type SyncSource = { readonly id: HostAddress; readonly differences: readonly string[] };
+
+/** The rules whose differences a sync removes. */
+const synced = [peerListRule, passwordRule, settingsRule, unitRule, startAtBootRule];
+
+/** Whether a sync may have something to do. */
+export const needsSync = (view: Peers): boolean =>
+  syncSources(view).some((one) => one.differences.length > 0);
+
+/** Returns all peers as possible sources of a sync, those with the fewest differences from the others first. */
+export const syncSources = memoize((view: Peers): readonly SyncSource[] => {
+  const checked = checkPeers(synced, view);
+  const differencesOn = (id: HostAddress) =>
+    checked.flatMap(({ rule, cells }) =>
+      cells
+        .filter(({ host, state }) => host === id && state !== 'ok')
+        .map(({ state, reason }) =>
+          withHostNames(view, `${rule.subject} ${state === 'unknown' ? 'not known' : reason}`),
+        ),
+    );
+  return view.peers
+    .map(({ id }) => ({ id, differences: differencesOn(id) }))
+    .toSorted((a, b) => a.differences.length - b.differences.length);
+});
+
+/** Checks all consistency rules on the peers, and returns the content of the config screen. */
+export const configTable = (view: Peers): ConfigTable => {
+  const checked = checkPeers(consistencyRules, view);
+  return {
+    columns: checked.map(({ rule, cells }) => ({ title: rule.column ?? rule.id, cells })),
+    differences: checked
+      .flatMap(({ rule, cells }) => describeProblems(rule, cells))
+      .map((text) => withHostNames(view, text)),
+  };
+};

@@ -1,0 +1,187 @@
+import { memoize } from '../../base/memoize.ts';
+import { formatPercent } from '../../base/text/formatting.ts';
+import { loginWaitsFor } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { isInstalled, type PeerState, polledLiveness } from '../../host/peer-state.ts';
+import type { ClusterView, PeerView } from '../cluster-view.ts';
+import { isFresh } from '../members/members.ts';
+import { hasStaleData } from '../members/removed-peers.ts';
+import { driftRules } from '../rules/consistency-rules.ts';
+
+/** How serious a problem is. `info`: good to know. `warning`: fix it. `critical`: fix it before any change. */
+export type Severity = 'info' | 'warning' | 'critical';
+
+/** A text and its severity. Screens and `status` only lay these out. */
+export type StyledText = { readonly tone: Severity | 'good' | 'plain'; readonly text: string };
+
+/** A styled text, with a `short` form for narrow screens. */
+export type StatusText = StyledText & { readonly short?: string };
+
+/** Returns the nickname of a peer, or else its host name, which weave uses as the default nickname. */
+const ownName = ({ nickname, host }: PeerView): string | null =>
+  nickname || host.lastReading?.facts.hostname || null;
+
+const displayNames = memoize((peers: readonly PeerView[]) => {
+  const holders = Map.groupBy(peers, ownName);
+  return new Map(
+    peers.map((peer) => {
+      const name = ownName(peer) ?? peer.id;
+      const isClear = holders.get(name)?.length === 1 || name === peer.id;
+      return [peer.id, isClear ? name : `${name} (${peer.id})`] as const;
+    }),
+  );
+});
+
+/** Returns the nickname of a peer. Its address is added if the nickname isn't unique, and stands alone if there is none. */
+export const displayName = ({ peers }: Pick<ClusterView, 'peers'>, id: HostAddress): string =>
+  displayNames(peers).get(id) ?? id;
+
+/** Returns the name to show for any host: `displayName` for a peer, otherwise its host name unless a peer has the same one. */
+export const hostDisplayName = (
+  { peers, outside }: Pick<ClusterView, 'peers' | 'outside'>,
+  id: HostAddress,
+): string => {
+  const spare = outside.find(({ peer }) => peer.address === id)?.lastReading?.facts.hostname;
+  return spare && !peers.some((peer) => ownName(peer) === spare) ? spare : displayName({ peers }, id);
+};
+
+/** Replaces the addresses in a text with names. */
+export const withHostNames = (view: Pick<ClusterView, 'peers' | 'outside'>, text: string): string =>
+  /** Replaces the addresses of known hosts in a text by their display names. */
+  text.replace(/[\w.:-]*\w/g, (word) => hostDisplayName(view, word));
+
+/** Returns the display name of a host with its address, as in `h5 (10.0.0.15)`. */
+export const nameWithAddress = (view: Pick<ClusterView, 'peers' | 'outside'>, id: HostAddress): string => {
+  const name = hostDisplayName(view, id);
+  return name === id || name.includes(id) ? name : `${name} (${id})`;
+};
+
+/** Whether a peer seems to be down: SSH fails as on a dead host, and none of the peers that answer sees it. */
+export const appearsDown = ({ state, host, seenBy }: PeerView, { reports }: ClusterView): boolean =>
+  state === 'silent' && reports.length > 0 && polledLiveness(host, seenBy).state === 'dead';
+
+/** The status of a peer as people see it: its `PeerState`, or a more exact one where the cause is known. */
+export type PeerStatus =
+  | PeerState
+  | 'stale-data'
+  | 'login-failed'
+  | 'reading-ssh-config'
+  | 'logging-in'
+  | 'down'
+  | 'not-installed';
+
+const stateWords: Readonly<Record<PeerStatus, StyledText>> = {
+  unseen: { tone: 'plain', text: 'checking' },
+  silent: { tone: 'warning', text: 'no SSH' },
+  hung: { tone: 'critical', text: 'not responding' },
+  stopped: { tone: 'critical', text: 'stopped' },
+  garbled: { tone: 'critical', text: 'bad reply' },
+  degraded: { tone: 'warning', text: 'degraded' },
+  idle: { tone: 'plain', text: 'not primed' },
+  waiting: { tone: 'warning', text: 'waiting for quorum' },
+  ready: { tone: 'good', text: 'ready' },
+  'stale-data': { tone: 'critical', text: 'stale data' },
+  'login-failed': { tone: 'warning', text: 'not logged in' },
+  'reading-ssh-config': { tone: 'plain', text: 'reading ssh_config' },
+  'logging-in': { tone: 'plain', text: 'logging in' },
+  down: { tone: 'critical', text: 'down' },
+  'not-installed': { tone: 'plain', text: 'not installed' },
+};
+
+/** Returns the status of a peer. Logic compares this value, never the text of `describePeer`. */
+export const peerStatus = (peer: PeerView, view: ClusterView): PeerStatus => {
+  if (hasStaleData(view, peer.id)) return 'stale-data';
+  const { poll } = peer.host;
+  if (poll?.kind === 'silent' && poll.why.kind === 'auth') return 'login-failed';
+  if (loginWaitsFor(poll) === 'ssh_config') return 'reading-ssh-config';
+  if (loginWaitsFor(poll) === 'host') return 'logging-in';
+  if (appearsDown(peer, view)) return 'down';
+  return peer.state === 'stopped' && isInstalled(peer.host) === false ? 'not-installed' : peer.state;
+};
+
+/** Returns the status of a peer in a word or two, with its severity. */
+export const describePeer = (peer: PeerView, view: ClusterView): StyledText =>
+  stateWords[peerStatus(peer, view)];
+
+/** Returns the peers on which weave is installed but stopped, and that only need a start. */
+export const stoppedPeers = (view: ClusterView): readonly HostAddress[] =>
+  view.peers.filter((peer) => peerStatus(peer, view) === 'stopped').map(({ id }) => id);
+
+/** Returns the name of the peer that a running change has stopped; null if there is none, or other peers are missing, too. */
+const stoppedByChange = ({ change, peers, quorum }: ClusterView): string | null => {
+  const [missing, ...more] = peers.filter(({ id }) => !quorum.mesh.cliques[0]?.includes(id));
+  return missing !== undefined &&
+    more.length === 0 &&
+    (change?.target === missing.id || change?.effect === 'restarts-all')
+    ? displayName({ peers }, missing.id)
+    : null;
+};
+
+/** Returns the line that says whether the cluster has a quorum, or how far prime has come. */
+export const describeQuorum = (view: ClusterView): StatusText => {
+  const { ipam, mesh } = view.quorum;
+  const up = view.reports.length;
+  if (isFresh(view.peers.map(({ host }) => host)))
+    return { tone: 'plain', text: 'no cluster yet: weave runs on no host', short: '' };
+  if (ipam.phase === 'awaiting-consensus')
+    return {
+      tone: 'warning',
+      text: `prime is waiting: ${ipam.known} of ${ipam.quorum} needed peers up`,
+      short: `prime waits: ${ipam.known} of ${ipam.quorum} needed`,
+    };
+  if (ipam.phase === 'idle' || ipam.phase === 'priming')
+    return { tone: 'plain', text: `not primed: ${up} of ${mesh.configured} peers up` };
+  const { majorityState, connected, configured, majority } = mesh;
+  if (majorityState === 'unknown')
+    return { tone: 'warning', text: `quorum not known: ${mesh.answering} of ${configured} answer` };
+  const linked = (tone: StyledText['tone'], before: string, after = `, ${majority} needed`): StatusText => ({
+    tone,
+    text: `${before}${connected} of ${configured} peers linked${after}`,
+    short: `${before}${connected} of ${configured}${after}`,
+  });
+  if (majorityState === 'held') return linked(connected < configured ? 'warning' : 'good', 'quorum ok: ');
+  const stopped = stoppedByChange(view);
+  return stopped === null
+    ? linked('critical', 'QUORUM LOST: ')
+    : linked('warning', '', `: a change stopped ${stopped}`);
+};
+
+const describeFiles = ({ drift, host: { reading } }: PeerView): StyledText => {
+  const words = drift.map((kind) => driftRules.find((one) => one.kind === kind)?.word);
+  if (words.length > 0) return { tone: 'warning', text: `differs: ${words.join(', ')}` };
+  if (reading?.kind === 'none' && reading.why.kind === 'no-shell') return { tone: 'info', text: 'no shell' };
+  return reading?.kind === 'facts' ? { tone: 'plain', text: 'same' } : { tone: 'info', text: 'not known' };
+};
+
+const describeLinks = ({ links: { established, expected }, host: { poll }, seenBy }: PeerView): string => {
+  if (expected === 0) return '-';
+  if (poll === null || (poll.kind !== 'report' && seenBy.length > 0)) return '?';
+  return poll.kind === 'report' ? `${established} of ${expected}` : 'none';
+};
+
+/** A row of the table of peers, on the screen and in `status`. */
+export type PeerRow = {
+  readonly state: StyledText;
+  /** The nickname; `-` if the peer has only an address. */
+  readonly name: string;
+  readonly address: string;
+  readonly links: string;
+  /** Its share of the addresses, as a percentage. */
+  readonly share: string;
+  /** Whether its files and settings are the same as on other peers. */
+  readonly files: StyledText;
+};
+
+/** Returns the texts of a peer's row in the table of peers. */
+export const describeRow = (view: ClusterView, peer: PeerView): PeerRow => {
+  const { id, ipam } = peer;
+  const name = displayName(view, id);
+  return {
+    state: describePeer(peer, view),
+    name: name === id ? '-' : name.replace(` (${id})`, ''),
+    address: id,
+    links: describeLinks(peer),
+    share: ipam.share === null ? (ipam.phase === 'unknown' ? '?' : '-') : formatPercent(ipam.share),
+    files: describeFiles(peer),
+  };
+};

@@ -1,0 +1,152 @@
+import { plural } from '../../base/text/formatting.ts';
+import { weaveEndpoint } from '../../host/address.ts';
+import { withoutRetry } from '../../host/connection-problem.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { isInstalled } from '../../host/peer-state.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { configuredConsensus, type Election, findWrongQuorum, isPrimeWaiting } from '../ipam/election.ts';
+import { detectPartition, type LinkFault } from '../link-states.ts';
+import { findWeavePort, udpPorts } from '../weave-port.ts';
+import { displayName, type StyledText } from './peer-status.ts';
+
+const styled = (tone: StyledText['tone'], text: string): StyledText => ({ tone, text });
+
+/** Returns the lines that say what `weave prime` waits for: a summary, then a line for each missing peer or other problem. */
+export const describeElection = (view: ClusterView, election: Election): readonly StyledText[] => {
+  const { peer, allocated, missing, pending, stopped, split } = election;
+  if (split) return [styled('critical', "There are 2 clusters, which can't merge. Don't run weave prime.")];
+  const udp = pending.map((id) =>
+    styled(
+      'warning',
+      `UDP is blocked between ${displayName(view, peer)} and ${displayName(view, id)}: prime works, container traffic doesn't. Open ${udpPorts(findWeavePort(view, id))}.`,
+    ),
+  );
+  if (allocated.agree.length > 0) return [describeAllocation(view, election), ...udp];
+  if (stopped) return [summary(view, election)];
+  return [
+    summary(view, election),
+    ...quorumProblems(view, election),
+    ...describePartition(view, peer),
+    ...missing.map((id) => styled('warning', whyMissing(view, election, id))),
+    ...udp,
+  ];
+};
+
+/** Returns the message that prime has ended because weave was stopped on the named peer. */
+export const describePrimeStopped = (name: string): string =>
+  `Weave on ${name} is stopped: prime ended with it. Start it, then prime again.`;
+
+const summary = (view: ClusterView, election: Election): StyledText => {
+  const { peer, phase, answers, stopped } = election;
+  const name = displayName(view, peer);
+  if (stopped && isPrimeWaiting({ phase, stopped: false }))
+    return styled('critical', describePrimeStopped(name));
+  if (stopped) return styled('critical', `Weave on ${name} is stopped. Start it, then prime.`);
+  if (phase === 'unknown') return styled('warning', `${name} hasn't answered yet`);
+  if (phase === 'absent')
+    return styled('warning', `Weave on ${name} allocates no addresses: it runs without IPAM`);
+  const state = phaseLine(name, election);
+  return answers ? state : styled('warning', `${name} doesn't answer now. Its last report: ${state.text}`);
+};
+
+const phaseLine = (name: string, { phase, quorum, up }: Election): StyledText => {
+  if (phase === 'idle') return styled('info', `weave prime was not run on ${name} yet`);
+  if (phase === 'priming') return styled('info', `weave prime waits on another peer, not on ${name}`);
+  const more = (quorum ?? 0) - up;
+  return more > 0
+    ? styled('warning', `${plural(more, 'more peer')} needed: ${up} of ${quorum} are up`)
+    : styled('info', `Enough peers are up, ${quorum} needed: addresses are being allocated`);
+};
+
+const describeAllocation = (view: ClusterView, election: Election): StyledText => {
+  const { peer, allocated, answers, stopped, done } = election;
+  const { agree, differ, without } = allocated;
+  const names = (ids: readonly HostAddress[]) => ids.map((id) => displayName(view, id)).join(' ');
+  if (!done) {
+    const open = [
+      ...(without.length > 0 ? [`not yet on ${names(without)}`] : []),
+      ...(answers ? [] : [`${displayName(view, peer)} ${stopped ? 'is stopped' : "doesn't answer"}`]),
+      ...(differ.length > 0 ? [`different on ${names(differ)}`] : []),
+    ];
+    return styled(
+      open.length > 0 ? 'warning' : 'info',
+      [`Addresses are allocated on ${names(agree)}`, ...open].join(', '),
+    );
+  }
+  const later = view.peers.length - agree.length;
+  if (later === 0) return styled('good', `Addresses are allocated: all ${agree.length} peers agree`);
+  return styled(
+    'good',
+    `Addresses are allocated: ${agree.length === 1 ? `only ${names(agree)} answers` : `all ${agree.length} reachable peers agree`}. The other ${later === 1 ? 'one joins when it is' : `${later} join when they are`} up.`,
+  );
+};
+
+const quorumProblems = (view: ClusterView, election: Election): readonly StyledText[] => {
+  const { peer, report, phase, known, quorum, up } = election;
+  if (report === null || phase !== 'awaiting-consensus') return [];
+  const name = displayName(view, peer);
+  const facts = view.peers.find(({ id }) => id === peer)?.host.lastReading?.facts;
+  const wrong = findWrongQuorum(report, peer, name, view.quorum.mesh.configured, configuredConsensus(facts));
+  return [
+    ...(wrong === null ? [] : [styled(wrong.isSmall ? 'critical' : 'warning', wrong.text)]),
+    ...((known ?? 0) > up
+      ? [
+          styled(
+            'info',
+            `${name} reports ${known} of ${quorum}, but counts restarted peers twice: ${up} are up`,
+          ),
+        ]
+      : []),
+  ];
+};
+
+const describePartition = (
+  { peers, reports, quorum }: ClusterView,
+  peer: HostAddress,
+): readonly StyledText[] => {
+  if (detectPartition(reports).state !== 'split') return [];
+  const groups = quorum.mesh.cliques.filter((group) => group.length > 1);
+  if (groups.length < 2 || !groups.some((group) => group.includes(peer))) return [];
+  const names = groups.map((group) => group.map((id) => displayName({ peers }, id)).join(' '));
+  return [
+    styled('warning', `The cluster is partitioned: ${names.join(' | ')}. Fix the network between them.`),
+  ];
+};
+
+/** Says why a peer doesn't count towards the quorum of the peer on which prime waits. */
+const whyMissing = (view: ClusterView, { peer: elector, faults }: Election, id: HostAddress): string => {
+  const name = displayName(view, id);
+  const from = displayName(view, elector);
+  const peer = view.peers.find((one) => one.id === id);
+  const poll = peer?.host.poll;
+  switch (peer?.state) {
+    case 'unseen':
+      return `${name} is being checked`;
+    case 'silent':
+      return `${name} doesn't answer SSH: ${poll?.kind === 'silent' ? withoutRetry(poll.why.text).replace(/\.$/, '') : ''}`;
+    case 'stopped':
+      return isInstalled(peer.host) === false ? `${name} has no weave installed` : `${name} is stopped`;
+    case 'hung':
+      return `${name} is not responding: weave runs there, but gives no answer`;
+    case 'garbled':
+      return `${name} gives a bad reply`;
+  }
+  const fault = faults.find(({ to }) => to === id);
+  const twin = view.peers.find((one) => one.id !== id && one.name !== null && one.name === peer?.name);
+  if (twin !== undefined || fault?.fault === 'name-collision')
+    return `${name} has the same peer name as ${twin ? displayName(view, twin.id) : 'another peer'}: one is a clone, and only one can join`;
+  if (fault !== undefined) return `${name} runs, but ${from} can't connect: ${errorText(fault)}`;
+  const lists = (source: typeof poll, target: HostAddress) =>
+    source?.kind === 'report' && source.report.targets.map(weaveEndpoint).includes(weaveEndpoint(target));
+  const own = view.peers.find((one) => one.id === elector)?.host.poll;
+  return own?.kind !== 'report' || lists(own, id) || lists(poll, elector)
+    ? `${name} runs, but is not connected to ${from} yet`
+    : `${name} runs, but is not in PEERS of ${from}`;
+};
+
+/** Formats the error of a link as `connection refused, next try 03:19`. The time is by the clock of the reporting host. */
+const errorText = ({ info, retry }: LinkFault): string => {
+  const error = info.replace(/^dial tcp.*?: (?:connect: )?/, '');
+  const time = /\b\d\d:\d\d\b/.exec(retry ?? '')?.[0];
+  return time === undefined ? error : `${error}, next try ${time}`;
+};

@@ -1,0 +1,137 @@
+import { mostCommon } from '../base/majority.ts';
+import { memoize } from '../base/memoize.ts';
+import { type Directive, parseCommands } from '../host/files/unit-directives.ts';
+import type { FileState, HostFacts } from '../host/host-facts.ts';
+import type { HostConfig, HostLayout, StartSetting } from '../host/inventory.ts';
+import { analyzeStartup, environmentFiles } from '../host/startup/startup.ts';
+import { allHosts, type ClusterView } from './cluster-view.ts';
+
+// Works out which files a host has for weave, and where a copy of them goes on another host.
+
+/** The folder for the systemd units that an administrator installs. */
+export const ADMIN_UNIT_DIR = '/etc/systemd/system';
+
+/** Units that every host with Docker has. */
+const USUAL_UNIT =
+  /^(?:docker\.(?:service|socket)|(?:multi-user|default|graphical|basic|network(?:-online)?)\.target)$/;
+/** Matches the names and paths from a host that are safe to pass on. */
+const PLAIN = /^[\w/][\w@+,./:-]*$/;
+
+/** Returns a path as the host itself sees it: without the `root` folder of a simulated host. */
+export const pathOnHost = (path: string, root = ''): string =>
+  path.startsWith(`${root}/`) ? path.slice(root.length) : path;
+
+const referencedUnits = (directives: readonly Directive[], keys: RegExp): readonly string[] =>
+  directives
+    .flatMap(({ key, value }) => (keys.test(key) ? value.split(/\s+/) : []))
+    .filter((name) => PLAIN.test(name) && !USUAL_UNIT.test(name));
+
+/** Returns the site's own systemd targets by which the unit starts at boot. Standard targets are left out. */
+export const bootTargets = (facts: HostFacts): readonly string[] =>
+  referencedUnits(analyzeStartup(facts).directives, /^(?:Wanted|Required)By$/).filter((name) =>
+    name.endsWith('.target'),
+  );
+
+const detectLayout = memoize((facts: HostFacts): HostLayout => {
+  const { directives, files, list } = analyzeStartup(facts);
+  const root = facts.setup?.root ?? '';
+  const plain = (paths: readonly string[]) =>
+    [...new Set(paths.map((path) => pathOnHost(path, root)))].filter((path) => PLAIN.test(path));
+  const programs = directives
+    .filter(({ value }) => !value.startsWith('-'))
+    .flatMap(parseCommands)
+    .flat()
+    .flatMap(({ text }) => /^(?:[@:+!]*|\$\()(\/[^)]*)/.exec(text)?.[1] ?? []);
+  return {
+    hostname: facts.hostname,
+    root,
+    hasUnit: facts.unit.known && facts.unit.value.load !== 'not-found',
+    listIn: list.kind === 'unit' && list.place.path.endsWith('.conf') ? list.place.path : undefined,
+    environmentFiles: plain(
+      files.flatMap(({ name, state }) => (name === facts.file.name || state === 'missing' ? [] : name)),
+    ),
+    unitFiles: plain([
+      ...(facts.setup?.dropIns ?? []),
+      ...bootTargets(facts).map((name) => `${ADMIN_UNIT_DIR}/${name}`),
+    ]).filter((path) => path.startsWith(`${ADMIN_UNIT_DIR}/`)),
+    needs: plain([...programs, ...referencedUnits(directives, /^(?:Requires|Requisite|BindsTo)$/)]),
+  };
+});
+
+const withDetected = (peer: HostConfig, found: Partial<Record<StartSetting, string | null>>): HostConfig => ({
+  ...peer,
+  ...Object.fromEntries((peer.detect ?? []).flatMap((name) => (found[name] ? [[name, found[name]]] : []))),
+});
+
+/** Returns the config of a host with the unit, script and files that its facts show. What the config sets explicitly stays. */
+export const withDetectedSetup = (peer: HostConfig, facts: HostFacts): HostConfig =>
+  facts.setup
+    ? {
+        ...withDetected(peer, {
+          unit: /^\w[\w@.:-]*\.service$/.test(facts.setup.unit) ? facts.setup.unit : null,
+          weave: facts.setup.script,
+          environmentFile: facts.file.name,
+        }),
+        layout: detectLayout(facts),
+      }
+    : peer;
+
+/** Applies `withDetectedSetup` to each host, by its last reading. A host that was never read gets the most common unit. */
+export const withDetectedSetups = (
+  view: ClusterView,
+  peers: readonly HostConfig[],
+): readonly HostConfig[] => {
+  const facts = new Map(allHosts(view).map(({ peer, lastReading }) => [peer.address, lastReading?.facts]));
+  const unit = mostCommon(view.peers.map(({ id }) => facts.get(id)?.setup?.unit ?? null));
+  return peers.map((peer) => {
+    const own = facts.get(peer.address);
+    return own ? withDetectedSetup(peer, own) : withDetected(peer, { unit });
+  });
+};
+
+/**
+ * Returns the path that a file of one host has on another. A host name in the file name, as in `/etc/weave.h1.env`, is
+ * replaced, and drop-ins go to the folder of the other host's unit.
+ */
+export const correspondingPath = (path: string, from: HostConfig, to: HostConfig): string => {
+  const [theirs = '', ours = ''] = [from.layout?.hostname, to.layout?.hostname];
+  const moved = pathOnHost(path, from.layout?.root).replace(`/${from.unit}.d/`, `/${to.unit}.d/`);
+  const name = [theirs, theirs.replace(/\..*/, '')].find(
+    (one) => one !== '' && one !== 'weave' && moved.includes(one),
+  );
+  if (name === undefined || ours === '') return moved;
+  const whole = new RegExp(`(?<![a-z0-9])${name.replace(/\W/g, '\\$&')}(?![a-z0-9])(?=[^/]*$)`, 'i');
+  return moved.replace(whole, name === theirs ? ours : ours.replace(/\..*/, ''));
+};
+
+/**
+ * Returns the config of a host with the paths that it has once it starts weave as `template` does. If the host has a unit
+ * already, that unit keeps its name.
+ */
+export const withLayoutOf = (peer: HostConfig, template: HostConfig | undefined): HostConfig => {
+  const [own, theirs] = [peer.layout, template?.layout];
+  if (!template || !theirs || !own) return peer;
+  const named = withDetected(peer, { unit: own.hasUnit ? null : template.unit });
+  const moved = (path: string) => correspondingPath(path, template, named);
+  return {
+    ...withDetected(named, {
+      weave: own.root + pathOnHost(template.weave, theirs.root),
+      environmentFile: own.root + moved(template.environmentFile),
+    }),
+    layout: {
+      ...own,
+      environmentFiles: theirs.environmentFiles.map(moved),
+      unitFiles: theirs.unitFiles.map(moved),
+      needs: theirs.needs,
+    },
+  };
+};
+
+/** Finds an environment file or a systemd file that was read on a host, by its path there. */
+export const findFile = (facts: HostFacts | null | undefined, path: string): FileState | undefined => {
+  if (!facts?.setup) return facts?.file;
+  const { root, unitFiles } = facts.setup;
+  return [...environmentFiles(facts), ...unitFiles].find(
+    ({ name }) => pathOnHost(name, root) === pathOnHost(path, root),
+  );
+};

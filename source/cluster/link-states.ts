@@ -1,0 +1,231 @@
+import { largestFirst } from '../base/majority.ts';
+import { memoize } from '../base/memoize.ts';
+import type { Millis } from '../base/time.ts';
+import type { HostState } from '../host/host-state.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import {
+  type Connection,
+  type ConnectionFault,
+  currentFault,
+  type PeerReport,
+  seesPeer,
+} from '../weave/peer-report.ts';
+import type { HostReport } from './ipam/owners.ts';
+import type { PeerDirectory } from './members/peer-directory.ts';
+
+/** State of a link as one of its ends reports it. */
+export type LinkState = 'established' | 'pending' | 'connecting' | 'retrying' | 'failed' | 'none' | 'unknown';
+
+/** A link that a peer can't make, and why. */
+export type LinkFault = {
+  readonly from: HostAddress;
+  /** Null if the other end is no peer of this cluster. */
+  readonly to: HostAddress | null;
+  /** `IP:PORT` of the other end. */
+  readonly address: string;
+  readonly fault: ConnectionFault;
+  /** The error text of weave. */
+  readonly info: string;
+  /** When the peer tries again, by its own clock. */
+  readonly retry: string | null;
+};
+
+/** What one peer reports about the others. */
+export type ReportedLinks = {
+  /** The state of its link to each peer. A peer to which it has no link has no entry. */
+  readonly states: ReadonlyMap<HostAddress, LinkState>;
+  readonly established: readonly HostAddress[];
+  readonly pending: readonly HostAddress[];
+  /** All peers in its Router.Peers, and itself. */
+  readonly sees: ReadonlySet<HostAddress>;
+  readonly faults: readonly LinkFault[];
+};
+
+/** Returns the state of a peer's link to another one, by the peer's own report. */
+export const linkState = (
+  { reported }: { readonly reported: ReportedLinks | null },
+  to: HostAddress,
+): LinkState => (reported === null ? 'unknown' : (reported.states.get(to) ?? 'none'));
+
+const RANK: Readonly<Record<Connection['state'], number>> = {
+  established: 6,
+  pending: 5,
+  connecting: 4,
+  retrying: 3,
+  failed: 2,
+  waiting: 2,
+  unknown: 1,
+};
+
+/**
+ * Returns the links in a peer's report, matched to the members. It is cached: most reports are the same as in the last
+ * view.
+ */
+export const reportedLinks = memoize(readLinks);
+
+function readLinks(report: PeerReport, from: HostAddress, directory: PeerDirectory): ReportedLinks {
+  const faults: LinkFault[] = [];
+  const addFault = (to: HostAddress | null, row: Connection): void => {
+    const [{ address, info, retry }, fault] = [row, currentFault(row)];
+    const error = retry === null ? info : info.slice(0, info.lastIndexOf(', retry: '));
+    if (fault !== null) faults.push({ from, to, address, fault, info: error, retry });
+  };
+  // After a broken link is back, its old failure stays listed for a while: the best state counts.
+  const best = new Map<HostAddress, Connection>();
+  const elsewhere: Connection[] = [];
+  for (const row of report.connections) {
+    if (row.fault === 'ourself') continue;
+    const to = otherEnd(row, directory);
+    if (to === null) elsewhere.push(row);
+    if (to === null || to === from) continue;
+    const before = best.get(to);
+    if (before === undefined || RANK[row.state] > RANK[before.state]) best.set(to, row);
+  }
+  const states = new Map<HostAddress, LinkState>();
+  for (const to of directory.ids) {
+    const row = best.get(to);
+    if (row === undefined) continue;
+    states.set(to, row.state === 'waiting' ? 'unknown' : row.state);
+    addFault(to, row);
+  }
+  for (const row of elsewhere) addFault(null, row);
+  const { established = [], pending = [] } = Object.groupBy(states.keys(), (to) => states.get(to) ?? 'none');
+  return {
+    states,
+    established,
+    pending,
+    faults,
+    sees: new Set([from, ...report.peers.map(directory.byRef).filter((id) => id !== null)]),
+  };
+}
+
+/**
+ * Returns the peer at the other end of a connection. For a live connection the peer name decides. The address counts only
+ * for outbound connections, because inbound ones have ephemeral ports.
+ */
+function otherEnd(row: Connection, directory: PeerDirectory): HostAddress | null {
+  const named = row.peer && directory.byRef(row.peer);
+  const dialled = row.outbound ? directory.byEndpoint(row.address) : null;
+  if (row.fault) return dialled ?? named;
+  if (named !== null || dialled === null || !row.peer) return named ?? dialled;
+  const name = directory.refs.get(dialled)?.name;
+  return name === undefined || directory.shared.has(name) ? dialled : null;
+}
+
+/** Whether two peers see each other. Both must say so. */
+type Linked<T> = (a: T, b: T) => boolean;
+
+const reportingGroups = memoize((reported: ReadonlyMap<HostAddress, Pick<ReportedLinks, 'sees'>>) =>
+  splitIntoCliques([...reported], (a, b) => a[1].sees.has(b[0]) && b[1].sees.has(a[0])).map((group) =>
+    [...group].map(([id]) => id),
+  ),
+);
+
+/**
+ * Returns the groups of peers that see each other, largest first. They show who can gossip, not whether containers reach
+ * each other. A peer without a report joins the group that sees it, unless weave is stopped there.
+ */
+export function findConnectedGroups(
+  ids: readonly HostAddress[],
+  reported: ReadonlyMap<HostAddress, Pick<ReportedLinks, 'sees'>>,
+  stopped: ReadonlySet<HostAddress>,
+): readonly (readonly HostAddress[])[] {
+  const reporting = reportingGroups(reported);
+  const groups = reporting.map((group) => new Set(group));
+  for (const id of ids) {
+    if (reported.has(id) || stopped.has(id)) continue;
+    const votes = reporting.map((group) => {
+      const count = group.filter((other) => reported.get(other)?.sees.has(id)).length;
+      return count * 2 > group.length ? count : 0;
+    });
+    const most = Math.max(...votes);
+    if (most > 0) groups[votes.indexOf(most)]?.add(id);
+  }
+  const inOrder = groups.map((group) => ids.filter((id) => group.has(id)));
+  const place = ([first = '']: readonly HostAddress[]): number => ids.indexOf(first);
+  return inOrder.sort((a, b) => b.length - a.length || place(a) - place(b));
+}
+
+/**
+ * Splits the reporting peers into parts that see each other, and says whether that is a partition (`split`). It is only
+ * `settling` if every part touches the largest: weave routes around missing links, so the reports just differ in age.
+ */
+export const detectPartition = (
+  reports: readonly HostReport[],
+): { readonly state: 'whole' | 'settling' | 'split'; readonly parts: readonly (readonly HostReport[])[] } => {
+  const linked: Linked<HostReport> = ({ report: a }, { report: b }) =>
+    seesPeer(a, b.name) && seesPeer(b, a.name);
+  const parts = splitIntoCliques(reports, linked)
+    .map((part) => reports.filter((one) => part.has(one)))
+    .sort(largestFirst);
+  const [first = [], ...rest] = parts;
+  if (rest.length === 0) return { state: 'whole', parts };
+  const touch = rest.every((part) => part.some((a) => first.some((b) => linked(a, b))));
+  return { state: touch ? 'settling' : 'split', parts };
+};
+
+const splitIntoCliques = <T>(ids: readonly T[], linked: Linked<T>): Set<T>[] => {
+  const groups: Set<T>[] = [];
+  for (let left = ids; left.length > 0; ) {
+    const group = largestGroup(left, linked);
+    groups.push(group);
+    left = left.filter((id) => !group.has(id));
+  }
+  return groups;
+};
+
+/**
+ * Finds a large group in which all see each other, greedily from the peer with most links. That is enough in a real mesh,
+ * where peers that see a third one nearly always see each other.
+ */
+function largestGroup<T>(left: readonly T[], linked: Linked<T>): Set<T> {
+  let best: readonly T[] = [];
+  for (const seed of left) {
+    const around = [seed, ...left.filter((other) => other !== seed && linked(seed, other))];
+    if (around.length > best.length) best = around;
+    if (best.length === left.length) break;
+  }
+  const group: T[] = [];
+  for (const id of best) if (group.every((member) => linked(member, id))) group.push(id);
+  return new Set(group);
+}
+
+/** The links that are `pending`, by their two ends, each with the times when it was first and last seen so. */
+export type PendingLinks = ReadonlyMap<
+  HostAddress,
+  ReadonlyMap<HostAddress, { readonly since: Millis; readonly last: Millis }>
+>;
+
+/**
+ * The longest gap after which a link still counts as pending without a break. Weave replaces a blocked link every 60 s by a
+ * new one that is pending again, and a poll may find none in between.
+ */
+const GAP: Millis = 10_000;
+
+/** Updates the times of pending links. A peer without a report keeps its times. */
+export const trackPendingLinks = (
+  hosts: readonly HostState[],
+  reported: ReadonlyMap<HostAddress, ReportedLinks>,
+  before: PendingLinks = new Map(),
+): PendingLinks =>
+  new Map(
+    hosts.map(({ peer: { address: from }, poll }) => {
+      const earlier = before.get(from) ?? new Map();
+      const links = reported.get(from);
+      if (links === undefined || poll === null) return [from, earlier];
+      const kept = [...earlier].filter(
+        ([to, { last }]) => links.states.get(to) !== 'established' && poll.at - last <= GAP,
+      );
+      const times = new Map(kept);
+      for (const to of links.pending)
+        times.set(to, { since: earlier.get(to)?.since ?? poll.at, last: poll.at });
+      return [from, times];
+    }),
+  );
+
+/** Whether a peer reports a link that its other end doesn't. Mostly one of the two reports is just older. */
+export const hasOneSidedLink = memoize((reported: ReadonlyMap<HostAddress, ReportedLinks>): boolean =>
+  [...reported].some(([from, { established }]) =>
+    established.some((to) => reported.has(to) && reported.get(to)?.states.get(from) !== 'established'),
+  ),
+);

@@ -1,0 +1,138 @@
+import { memoize } from '../../base/memoize.ts';
+import { hostPart, LOOPBACK, portSuffix, shortName } from '../../host/address.ts';
+import type { HostState } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { launchOption, launchVariable } from '../../host/startup/startup.ts';
+import type { PeerReport } from '../../weave/peer-report.ts';
+
+/** A function that finds the host that an entry of PEERS means; null if it is none of ours, or could be several. */
+export type EntryResolver = (entry: string) => HostAddress | null;
+
+/** Hosts by a name or an address. The value is null where several hosts have the same one. */
+type Index = ReadonlyMap<string, HostAddress | null>;
+
+const buildIndex = (
+  words: readonly (readonly [word: string | undefined, id: HostAddress | null | undefined])[],
+): Index => {
+  const found = new Map<string, HostAddress | null>();
+  for (const [word, id] of words) {
+    if (!word || !id) continue;
+    const key = hostPart(word);
+    found.set(key, found.has(key) && found.get(key) !== id ? null : id);
+  }
+  return found;
+};
+
+const indexBy = (
+  hosts: readonly HostState[],
+  wordsOf: (host: HostState) => readonly (string | undefined)[],
+): Index =>
+  buildIndex(hosts.flatMap((host) => wordsOf(host).map((word) => [word, host.peer.address] as const)));
+
+const ownEndpoints = memoize(({ connections }: PeerReport) =>
+  connections.filter(({ outbound, fault }) => outbound && fault === 'ourself').map(({ address }) => address),
+);
+
+/** Returns the addresses at which a peer connected to itself. These are its own addresses. */
+export const selfConnectionAddresses = ({ lastReport }: HostState): readonly string[] =>
+  lastReport ? ownEndpoints(lastReport.report) : [];
+
+const namesOf = ({ peer, lastReport, lastReading }: HostState): readonly string[] => [
+  peer.address,
+  peer.host,
+  lastReading?.facts.hostname ?? '',
+  lastReport?.report.nickname ?? '',
+];
+
+const portsOf = (host: HostState): readonly string[] => {
+  const facts = host.lastReading?.facts;
+  const port = facts && (launchOption(facts, 'port') ?? launchVariable(facts, 'WEAVE_PORT'));
+  return [...selfConnectionAddresses(host).map(portSuffix), ...(port ? [`:${port}`] : [])];
+};
+
+/** Returns a test of whether a statement is new. Each host reports on every other one, and nearly all say the same. */
+const createRepeatFilter = () => {
+  const last = new Map<string, string>();
+  return (about: string, said: string): boolean => {
+    const isNew = last.get(about) !== said;
+    if (isNew) last.set(about, said);
+    return isNew;
+  };
+};
+
+/** Indexes the hosts by the addresses at which other peers reach them. */
+const indexByDialledAddress = memoize((hosts: readonly HostState[]): Index => {
+  const byPeerName = indexBy(hosts, ({ lastReport }) => [lastReport?.report.name]);
+  const isNew = createRepeatFilter();
+  const dialled = hosts.flatMap(({ lastReport }) =>
+    (lastReport?.report.connections ?? []).filter(
+      ({ outbound, address, peer, fault }) => outbound && peer && !fault && isNew(address, peer.name),
+    ),
+  );
+  return buildIndex(
+    dialled.map(({ address, peer }) => [address, byPeerName.get(hostPart(peer?.name ?? ''))]),
+  );
+});
+
+const buildIndexes = memoize((hosts: readonly HostState[]) => {
+  const configured = indexBy(hosts, ({ peer }) => [peer.address]);
+  const own = indexBy(hosts, (host) => [host.peer.host, ...selfConnectionAddresses(host)]);
+  const byAddress = (word: string) =>
+    configured.get(word) ?? own.get(word) ?? indexByDialledAddress(hosts).get(word);
+  const answers: (readonly [entry: string, ip: string, on: HostAddress])[] = [];
+  const isNew = createRepeatFilter();
+  for (const { peer, lastReading } of hosts)
+    for (const [entry, ip] of Object.entries(lastReading?.facts.file.resolved ?? {}))
+      if (isNew(entry, ip) || LOOPBACK.includes(ip)) answers.push([entry, ip, peer.address]);
+  return {
+    ports: new Set(['', ':6783', ...hosts.flatMap(portsOf)]),
+    byAddress,
+    resolved: buildIndex(
+      answers.map(([entry, ip, on]) => [entry, byAddress(ip) ?? (LOOPBACK.includes(ip) ? on : null)]),
+    ),
+    resolvedTo: buildIndex(
+      answers.map(([entry, ip]) => [ip, LOOPBACK.includes(ip) ? null : byAddress(hostPart(entry))]),
+    ),
+    // `db1.other.example` is not our db1 if it resolves to another address.
+    strangers: new Set(answers.flatMap(([entry, ip]) => (byAddress(ip) ? [] : hostPart(entry)))),
+    names: indexBy(hosts, namesOf),
+    shortNames: indexBy(hosts, (host) => namesOf(host).map(shortName)),
+  };
+});
+
+/**
+ * Returns the function that finds the host for an entry of PEERS. The address that an entry resolves to counts before the
+ * names that hosts give themselves.
+ */
+export const createEntryResolver = (hosts: readonly HostState[]): EntryResolver => {
+  const found = new Map<string, HostAddress | null>(hosts.map(({ peer }) => [peer.address, peer.address]));
+  const find: EntryResolver = (entry) => {
+    const { ports, byAddress, resolved, resolvedTo, strangers, names, shortNames } = buildIndexes(hosts);
+    if (!ports.has(portSuffix(entry))) return null;
+    const word = hostPart(entry);
+    return (
+      byAddress(word) ??
+      resolved.get(word) ??
+      resolvedTo.get(word) ??
+      names.get(word) ??
+      shortNames.get(word) ??
+      (strangers.has(word) ? null : names.get(shortName(word))) ??
+      null
+    );
+  };
+  return (entry) => {
+    if (!found.has(entry)) found.set(entry, find(entry));
+    return found.get(entry) ?? null;
+  };
+};
+
+const listKey = memoize((list: readonly string[]): string => list.toSorted().join('\n'));
+
+/** Caches a function of a list of peers, whatever their order. Most hosts have the same list, so it is read only once. */
+export const memoizeByList = <Result>(read: (list: readonly string[]) => Result): typeof read => {
+  const known = new Map<string, Result>();
+  return (list) => {
+    if (!known.has(listKey(list))) known.set(listKey(list), read(list));
+    return known.get(listKey(list)) as Result;
+  };
+};

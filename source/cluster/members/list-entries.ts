@@ -1,0 +1,88 @@
+import { mostCommon } from '../../base/majority.ts';
+import { memoize } from '../../base/memoize.ts';
+import { hostPart, isIp, isIpv4, isLoopback, portSuffix, shortName } from '../../host/address.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { launchPeers } from '../../host/startup/startup.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { createEntryResolver } from './entry-resolver.ts';
+
+/** Returns the entry that PEERS has for each host. */
+const entriesByHost = memoize(({ peers, outside }: ClusterView): ReadonlyMap<HostAddress | null, string> => {
+  const hostOf = createEntryResolver([...peers.map(({ host }) => host), ...outside]);
+  const entries = new Set(peers.flatMap(({ host }) => launchPeers(host.lastReading?.facts) ?? []));
+  return new Map([...entries].reverse().map((entry) => [hostOf(entry), entry]));
+});
+
+/**
+ * Returns the entry that PEERS has for a host, or its address if there is none. The config may call the host by another
+ * name, which only this machine knows.
+ */
+export const listEntryFor = (view: ClusterView, id: HostAddress): string => entriesByHost(view).get(id) ?? id;
+
+/** Returns the entries by which PEERS could name a new host. Those most like the existing entries come first. */
+export const possibleEntries = (view: ClusterView, { address, host }: HostConfig): readonly string[] => {
+  const listed = entriesByHost(view).get(address);
+  if (listed !== undefined) return [listed];
+  const entries = view.peers.map(({ id }) => listEntryFor(view, id));
+  const domain = mostCommon(entries.map((entry) => !isIp(entry) && hostPart(entry).replace(/^[^.]*/, '')));
+  const hostname = view.outside.find(({ peer }) => peer.address === address)?.lastReading?.facts.hostname;
+  // SSH may use another network than weave does.
+  const isSshAddress =
+    isIp(host) && view.peers.some((peer) => hostPart(listEntryFor(view, peer.id)) === peer.host.peer.host);
+  const inListStyle =
+    typeof domain === 'string'
+      ? [address, hostname, host].flatMap((name) =>
+          name && !isIp(name) ? shortName(hostPart(name)) + domain : [],
+        )
+      : isSshAddress && !isIp(address)
+        ? [host]
+        : [];
+  const port = portSuffix(address) || (mostCommon(entries.map(portSuffix)) ?? '');
+  const words = [...inListStyle, address, ...(isIp(address) || isLoopback(host) ? [] : [host])];
+  return [...new Set(words.map((word) => (word.includes(':') ? word : word + port)))];
+};
+
+/**
+ * Chooses the entry in PEERS for a new host: the first of `possibleEntries` that works on all hosts, or else its address. A
+ * name that the config doesn't give must resolve to this very host on all members.
+ */
+export const chooseNewEntry = (
+  view: ClusterView,
+  target: HostConfig,
+  own: HostFacts | null,
+  members: readonly HostFacts[],
+): string => {
+  const possible = possibleEntries(view, target);
+  const given = [target.address, target.host].map(hostPart);
+  const isGiven = (entry: string): boolean => given.includes(hostPart(entry));
+  const leadsThere = (entry: string, { file: { resolved } }: HostFacts): boolean => {
+    const ip = resolved[entry];
+    return (
+      ip !== undefined && (isGiven(ip) || possible.some((other) => isGiven(other) && resolved[other] === ip))
+    );
+  };
+  const works = (entry: string): boolean =>
+    [own, ...members].every((facts) => facts?.resolves.get(entry) !== false) &&
+    (isGiven(entry) || (members.length > 0 && members.every((facts) => leadsThere(entry, facts))));
+  return possible.find(works) ?? target.address;
+};
+
+/** Returns the IP address that all members resolve a new entry to, if PEERS has only addresses. Otherwise the entry stays. */
+export const matchListStyle = (view: ClusterView, entry: string, members: readonly HostFacts[]): string => {
+  const [ip = '', ...others] = new Set(members.map(({ file }) => file.resolved[entry]));
+  const hasOnlyAddresses = [...entriesByHost(view).values()].every(isIp);
+  return hasOnlyAddresses && others.length === 0 && isIpv4(ip) && !isLoopback(ip)
+    ? ip + portSuffix(entry)
+    : entry;
+};
+
+/** Returns the entries by which PEERS of a new cluster could name a host: its address, then the target of its SSH alias. */
+export const possibleInitialEntries = (
+  { address, host }: HostConfig,
+  all: readonly HostConfig[],
+): readonly string[] => {
+  const isForwarded =
+    isLoopback(host) || all.some((other) => other.address !== address && other.host === host);
+  return isIp(address) || isForwarded ? [address] : [...new Set([address, host + portSuffix(address)])];
+};

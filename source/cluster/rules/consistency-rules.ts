@@ -1,0 +1,346 @@
+import { mostCommon } from '../../base/majority.ts';
+import { memoize } from '../../base/memoize.ts';
+import { clean } from '../../base/text/clean.ts';
+import { REDACTED } from '../../base/text/secret.ts';
+import type { Millis } from '../../base/time.ts';
+import { type HostSpecificTest, sharedOptions } from '../../host/files/host-specific-settings.ts';
+import { describeHiddenNames } from '../../host/files/redaction.ts';
+import { type HostFacts, startsAtBoot } from '../../host/host-facts.ts';
+import type { Host } from '../../host/host-state.ts';
+import { dockerSpecificVariables } from '../../host/startup/start-obstacles.ts';
+import { analyzeStartup } from '../../host/startup/startup.ts';
+import { areAllDistinct, inferHostSpecificTest, unitSettings } from '../../host/startup/startup-settings.ts';
+import { activePeerListRule, peerListRule } from './peer-list-rules.ts';
+import { okResult, problemResult, type Rule, selectHosts, unknownResult } from './rule.ts';
+
+/** The difference from the median clock that is still normal. */
+const CLOCK_TOLERANCE: Millis = 60_000;
+/** The difference between two clocks beyond which weave refuses a link. */
+export const CLOCK_LIMIT: Millis = 900_000;
+
+const PASSWORD = 'WEAVE_PASSWORD';
+
+type SameValue = Omit<Rule, 'check'> & {
+  /** Returns the value of a host; null if it is not known. */
+  readonly read: (host: Host, all: readonly Host[]) => string | null;
+  readonly reason: (own: string, usual: string) => string;
+  readonly word?: (own: string) => string;
+};
+
+/** Creates a rule that all hosts have the same value. The most common value counts as the right one. */
+const majorityRule = ({ read, reason, word, ...given }: SameValue): Rule => ({
+  ...given,
+  check: (cluster, ids) => {
+    const hosts = selectHosts(cluster, ids);
+    const values = hosts.map((host) => read(host, hosts));
+    const usual = mostCommon(values);
+    return ids.map((id, index) => {
+      const own = values[index] ?? null;
+      if (own === null || usual === null) return unknownResult(id);
+      return own === usual ? okResult(id, word?.(own)) : problemResult(id, reason(own, usual), word?.(own));
+    });
+  },
+});
+
+const bothValues = (own: string, usual: string): string => `${own}, the others ${usual}`;
+
+const lacksFile = (host: Host | undefined): boolean =>
+  host?.facts?.file.state === 'missing' && !passwordOf(host)?.value;
+
+/** Makes a rule about the environment file pass on hosts without that file. `peerListRule` reports those already. */
+const unlessFileMissing = (rule: Rule): Rule => ({
+  ...rule,
+  check: (cluster, ids) =>
+    rule
+      .check(cluster, ids)
+      .map((result) =>
+        lacksFile(cluster.hosts.get(result.host)) ? okResult(result.host, 'no file') : result,
+      ),
+});
+
+/** Returns the password of a host; null if it is not known. */
+const passwordOf = ({ facts }: Host) => facts && analyzeStartup(facts).password;
+
+const ownRuleFor = (hosts: readonly Host[]) =>
+  inferHostSpecificTest(hosts.flatMap(({ facts }) => facts ?? []));
+
+/**
+ * The rule that all hosts have the same password. It compares salted digests, or only whether one is set if a host has
+ * none.
+ */
+export const passwordRule: Rule = unlessFileMissing(
+  majorityRule({
+    id: 'password',
+    subject: PASSWORD,
+    title: `${PASSWORD} is the same on all hosts`,
+    from: 'host',
+    action: 'Sync the config.',
+    read: (host, all) => {
+      const own = passwordOf(host);
+      if (own === null || own.value === '') return own?.value ?? null;
+      const hasDigests = all.map(passwordOf).every((other) => !other?.value || other.digest);
+      return (hasDigests && own.digest) || 'set';
+    },
+    word: (own) => (own === '' ? 'none' : 'set'),
+    reason: (own, usual) => {
+      if (own === '') return 'not set';
+      return usual === '' ? 'set, the others have none' : 'another one than the others have';
+    },
+  }),
+);
+
+/**
+ * The rule that weave runs with the password that is in its file. Otherwise a peer that is restarted alone gets the new
+ * password, and no link to the peers that still run with the old one.
+ */
+export const passwordInUseRule: Rule = {
+  id: 'password-in-use',
+  subject: PASSWORD,
+  headline: 'Old password in use',
+  column: 'in use',
+  title: 'Weave runs with the password of its file',
+  from: 'host',
+  action: 'Restart no peer alone: stop weave on all hosts, then start all.',
+  check: (cluster, ids) =>
+    selectHosts(cluster, ids).map((host) => {
+      const own = passwordOf(host);
+      if (own === null || host.report === null) return unknownResult(host.id);
+      const running = host.facts?.file.runningPasswordDigest ?? null;
+      if (own.digest !== null && running !== null && own.digest !== running)
+        return problemResult(host.id, 'changed in the file since weave started', 'old');
+      return own.value !== '' && host.report.encryption === false
+        ? problemResult(host.id, 'set in the file, but weave runs without it', 'not used')
+        : okResult(host.id);
+    }),
+};
+
+/**
+ * Returns the variables in a host's environment files, as they are compared and as they are shown; null if one is
+ * unreadable.
+ */
+const fileVariables = ({ facts }: Host, isOwn: HostSpecificTest) => {
+  if (facts === null || facts.file.state !== 'there') return null;
+  const { files, variables: all, holders } = analyzeStartup(facts);
+  if (files.some(({ state }) => state === 'unreadable')) return null;
+  const entries = [...all].flatMap(([name, { value, digest, file }]) => {
+    const isList = holders.includes(name) || name === facts.file.variable;
+    const shown = isList ? sharedOptions(value, isOwn) : value;
+    if (!file || shown === '' || name === PASSWORD) return [];
+    const title = !isList
+      ? name
+      : name === facts.file.variable
+        ? 'launch options'
+        : `launch options in ${name}`;
+    const isHidden = shown.includes(REDACTED);
+    return [
+      [
+        title,
+        {
+          compared: `${digest ?? ''} ${shown}`,
+          shown: isHidden ? 'another value (hidden)' : clean(shown, 300),
+          isOwn: !isList && isOwn({ name, value }),
+        },
+      ] as const,
+    ];
+  });
+  return new Map(entries);
+};
+
+/**
+ * The rule that all environment files set the same variables and launch options. The password, the peers and host-specific
+ * settings are left out, and an empty variable counts as not set.
+ */
+export const settingsRule: Rule = unlessFileMissing({
+  id: 'variables',
+  subject: 'Settings',
+  headline: 'Settings differ',
+  title: 'All environment files set the same',
+  from: 'host',
+  action: 'Sync the config.',
+  check: (cluster, ids) => {
+    const hosts = selectHosts(cluster, ids);
+    const isOwn = ownRuleFor(hosts);
+    const files = hosts.map((host) => fileVariables(host, isOwn));
+    const reasons = files.map((): string[] => []);
+    const forDocker = dockerSpecificVariables(hosts.flatMap(({ facts }) => facts ?? []));
+    for (const name of new Set(files.flatMap((file) => [...(file?.keys() ?? [])]))) {
+      if (forDocker.includes(name) || files.some((file) => file?.get(name)?.isOwn)) continue;
+      const values = files.map((file) => file && (file.get(name)?.compared ?? ''));
+      const usual = mostCommon(values);
+      const shown = (index: number) => files[index]?.get(name)?.shown ?? 'not set';
+      values.forEach((value, index) => {
+        if (value !== null && value !== usual)
+          reasons[index]?.push(
+            `${describeHiddenNames(name)} ${bothValues(shown(index), shown(values.indexOf(usual)))}`,
+          );
+      });
+    }
+    return ids.map((id, index) => {
+      if (!files[index]) return unknownResult(id);
+      return reasons[index]?.length ? problemResult(id, reasons[index].join('; ')) : okResult(id);
+    });
+  },
+});
+
+const settingsOfUnit = memoize((facts: HostFacts) =>
+  facts.setup ? unitSettings(analyzeStartup(facts).directives) : [],
+);
+
+/** Returns a function that gives a host's unit as a text for comparison, without the peers and host-specific settings. */
+const unitReader = memoize((all: readonly Host[]) => {
+  const isOwn = ownRuleFor(all);
+  const digests = all.flatMap(({ facts, unit }) => (facts?.setup ? [unit?.digest] : []));
+  const isRestOwn = areAllDistinct(digests);
+  return ({ facts, unit }: Host): string | null => {
+    if (unit?.load === 'not-found') return 'no unit';
+    if (!facts || !unit?.digest) return null;
+    const { holders } = analyzeStartup(facts);
+    const settings = settingsOfUnit(facts)
+      .map(({ name, value }) => ({
+        name,
+        value: holders.includes(name) ? sharedOptions(value, isOwn) : value,
+      }))
+      .filter((one) => !isOwn(one))
+      .map(({ name, value }) => `${name} ${facts.setup?.hidden[name] ?? ''} ${value}`);
+    return [isRestOwn ? '' : unit.digest, ...settings].join('\n');
+  };
+});
+
+/** The rule that all hosts have the same unit and drop-ins. */
+export const unitRule: Rule = majorityRule({
+  id: 'unit',
+  subject: 'Unit file',
+  title: 'The unit file is the same on all hosts',
+  from: 'host',
+  action: 'Sync the config, unless the difference is intended.',
+  read: (host, all) => unitReader(all)(host),
+  reason: () => 'differs from the others',
+});
+
+/** The rule that weave's unit is enabled on every host. */
+export const startAtBootRule: Rule = {
+  id: 'boot',
+  subject: 'Start at boot',
+  headline: "Weave doesn't start at boot",
+  title: 'Weave starts at boot on all hosts',
+  from: 'host',
+  action: 'Enable the unit (sync config), unless the peer is about to be removed.',
+  check: (cluster, ids) =>
+    selectHosts(cluster, ids).map(({ id, unit }) => {
+      const starts = unit === null || unit.load === 'not-found' ? null : startsAtBoot(unit.enabled);
+      if (unit === null || starts === null) return unknownResult(id);
+      return starts ? okResult(id, unit.enabled) : problemResult(id, unit.enabled, unit.enabled);
+    }),
+};
+
+/** The rule that all peers run the same version of weave. */
+export const versionRule: Rule = majorityRule({
+  id: 'version',
+  subject: 'Weave version',
+  title: 'All peers run the same version of weave',
+  from: 'weave',
+  action: 'Finish the upgrade, one peer at a time.',
+  read: ({ report }) => report?.version || null,
+  word: String,
+  reason: bothValues,
+});
+
+/** Whether each host gives its containers addresses from a subnet of its own. */
+const hasOwnSubnets = memoize((all: readonly Host[]): boolean => {
+  const reports = all.flatMap(({ report }) => report?.ipam ?? []);
+  return areAllDistinct(
+    reports.map(({ range, defaultSubnet }) => (defaultSubnet === range ? null : defaultSubnet)),
+    2,
+  );
+});
+
+/** The rule that all peers have the same address range, and the same default subnet unless each has its own. */
+export const rangeRule: Rule = majorityRule({
+  id: 'range',
+  subject: 'IP range',
+  title: 'All peers have the same IP range',
+  from: 'weave',
+  action: 'Start every peer with the same --ipalloc-range and --ipalloc-default-subnet.',
+  read: ({ report }, all) => {
+    if (!report?.ipam?.range) return null;
+    return hasOwnSubnets(all)
+      ? report.ipam.range
+      : `${report.ipam.range} (default subnet ${report.ipam.defaultSubnet})`;
+  },
+  reason: bothValues,
+});
+
+/** The rule that all peers encrypt their links, or none does. */
+export const encryptionRule: Rule = majorityRule({
+  id: 'encryption',
+  subject: 'Encryption',
+  title: 'All peers encrypt, or none does',
+  from: 'weave',
+  action: `Set the same ${PASSWORD} everywhere (sync config), then restart the peers that differ.`,
+  read: ({ report }) => (report?.encryption == null ? null : report.encryption ? 'on' : 'off'),
+  word: String,
+  reason: bothValues,
+});
+
+/** The rule that the clock of every host is close to the median of all clocks. */
+export const clockRule: Rule = {
+  id: 'clock',
+  subject: 'Clock',
+  headline: 'Wrong time',
+  title: 'All clocks agree',
+  from: 'host',
+  action: 'Fix time synchronization.',
+  check: (cluster, ids) => {
+    const hosts = selectHosts(cluster, ids);
+    const known = hosts.flatMap(({ skew }) => skew ?? []).sort((a, b) => a - b);
+    const middle = known[Math.floor((known.length - 1) / 2)] ?? 0;
+    return hosts.map(({ id, skew }) => {
+      if (skew === null || (known.length < 2 && ids.length > 1)) return unknownResult(id);
+      const off = Math.round((skew - middle) / 1000);
+      return Math.abs(skew - middle) <= CLOCK_TOLERANCE
+        ? okResult(id)
+        : problemResult(
+            id,
+            `${Math.abs(off)} s ${off < 0 ? 'behind' : 'ahead'}`,
+            `${off > 0 ? '+' : ''}${off} s`,
+          );
+    });
+  },
+};
+
+/** Returns the largest difference between the clocks of two hosts. */
+export const clockSpread = (hosts: readonly Host[]): Millis => {
+  const skews = hosts.flatMap(({ skew }) => skew ?? []);
+  return skews.length === 0 ? 0 : Math.max(...skews) - Math.min(...skews);
+};
+
+/** All rules that compare the peers, in the order of the columns of the config screen. */
+export const consistencyRules: readonly Rule[] = [
+  peerListRule,
+  passwordRule,
+  settingsRule,
+  unitRule,
+  startAtBootRule,
+  versionRule,
+  rangeRule,
+  encryptionRule,
+  passwordInUseRule,
+  clockRule,
+  activePeerListRule,
+];
+
+/** The rules by which a peer counts as different from the others: `kind` for `status --json`, `word` for the CONFIG column. */
+export const driftRules = [
+  { rule: peerListRule, kind: 'peers', word: 'PEERS' },
+  { rule: settingsRule, kind: 'settings', word: 'settings' },
+  { rule: unitRule, kind: 'unit', word: 'unit' },
+  { rule: startAtBootRule, kind: 'boot', word: 'start at boot' },
+  { rule: versionRule, kind: 'version', word: 'version' },
+  { rule: rangeRule, kind: 'range', word: 'IP range' },
+  { rule: encryptionRule, kind: 'encryption', word: 'password' },
+  { rule: passwordRule, kind: 'encryption', word: 'password' },
+  { rule: activePeerListRule, kind: 'targets', word: 'peer list in use' },
+  { rule: clockRule, kind: 'clock', word: 'clock' },
+] as const;
+/** A kind of setting in which a peer differs from the others. */
+export type DriftKind = (typeof driftRules)[number]['kind'];

@@ -1,0 +1,142 @@
+import { majorityOf, mostCommon } from '../../base/majority.ts';
+import { listNames } from '../../base/text/formatting.ts';
+import { withoutDefaultPort } from '../../host/address.ts';
+import type { Host } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { launchPeers } from '../../host/startup/startup.ts';
+import { memoizeByList } from '../members/entry-resolver.ts';
+import { okResult, problemResult, type Rule, type RuleContext, selectHosts, unknownResult } from './rule.ts';
+
+type List = readonly string[] | null;
+
+/** The list that a host launches weave with. */
+const fileList = ({ facts }: Host): List => launchPeers(facts);
+/** Returns the peers that a running weave dials: those it was started with, as changed by `weave connect` and `forget`. */
+const targetList = ({ report }: Host): List => report?.targets ?? null;
+
+const ifSet = (list: List): List => (list?.length ? list : null);
+
+/**
+ * Compares lists of peers. Neither the order nor the own address matters to weave. `expected`: the peers themselves if any host
+ * lists exactly these, else what most hosts list; null without any list.
+ */
+const compareLists = (cluster: RuleContext, ids: readonly HostAddress[], listOf: (host: Host) => List) => {
+  const { hostOf, changing } = cluster;
+  const lists = selectHosts(cluster, ids).map(listOf);
+  const members = new Set(ids);
+  const keyOf = (peers: readonly string[]): string =>
+    peers
+      .filter((peer) => peer !== changing)
+      .sort()
+      .join(' ');
+  const read = memoizeByList((list) => {
+    const peers = [...new Set(list.map((entry) => hostOf(entry) ?? withoutDefaultPort(entry)))];
+    // Names that match no host can't be compared with an address.
+    const isComparable = peers.length === 0 || peers.some((peer) => members.has(peer));
+    return { peers: new Set(peers), isComparable, key: keyOf(peers) };
+  });
+  const keys = lists.map((list, index) => {
+    if (list === null) return null;
+    const { peers, isComparable, key } = read(list);
+    const own = ids[index] ?? '';
+    return isComparable && !peers.has(own) ? keyOf([...peers, own]) : key;
+  });
+  const all = keyOf(ids);
+  const wanted = keys.includes(all) ? all : mostCommon(keys);
+  const expected = wanted === null ? null : wanted.split(' ').filter((peer) => peer !== '');
+  // Such as hosts that all name only the first one.
+  const areAlike =
+    wanted !== all && new Set(lists.flatMap((list) => (list ? read(list).key : []))).size === 1;
+  const results = ids.map((id, index) => {
+    const key = keys[index] ?? null;
+    if (key === null || expected === null) return unknownResult(id);
+    if (key === wanted || areAlike) return okResult(id);
+    const own = key.split(' ');
+    const lacks = expected.filter((peer) => !own.includes(peer));
+    const extra = own.filter((peer) => peer !== '' && !expected.includes(peer));
+    const differences = [
+      ...(lacks.length > 0 ? [`lacks ${listNames(lacks)}`] : []),
+      ...(extra.length > 0 ? [`has ${listNames(extra)}, which the others don't`] : []),
+    ];
+    return problemResult(id, differences.join(' and '));
+  });
+  return { expected, results };
+};
+
+/** Whether no host lists all running peers. Weave then finds the rest by discovery, and a sync has no list to copy. */
+export const hasNoFullList = (cluster: RuleContext, ids: readonly HostAddress[]): boolean => {
+  const named = memoizeByList((list) => new Set(list.map((entry) => cluster.hostOf(entry))));
+  const known = selectHosts(cluster, ids).filter((host) => fileList(host) !== null);
+  const running = selectHosts(cluster, ids).flatMap(({ id, report }) => (report ? id : []));
+  // An entry that matches no host may be any of them.
+  const isFull = (host: Host) => {
+    const own = named(fileList(host) ?? []);
+    return own.has(null) || running.every((id) => id === host.id || id === cluster.changing || own.has(id));
+  };
+  return known.length >= majorityOf(ids.length) && !known.some(isFull);
+};
+
+/** The rule that PEERS is the same on all hosts. Weave that starts with a wrong PEERS can create a second cluster. */
+export const peerListRule: Rule = {
+  id: 'lists',
+  subject: 'PEERS',
+  column: 'PEERS',
+  title: 'PEERS is the same on all hosts',
+  from: 'host',
+  action: 'Sync the config.',
+  check: (cluster, ids) => {
+    const { expected, results } = compareLists(cluster, ids, (host) => ifSet(fileList(host)));
+    const namedTwice = memoizeByList((list) =>
+      list.toSorted().find((entry, at, all) => entry === all[at + 1]),
+    );
+    return selectHosts(cluster, ids).map((host, index) => {
+      const [{ id }, list] = [host, fileList(host)];
+      if (list === null) return unknownResult(id);
+      // If no host sets PEERS, weave gets it from elsewhere.
+      if (list.length === 0) return expected === null ? okResult(id) : problemResult(id, 'not set');
+      const twice = namedTwice(list);
+      return twice === undefined
+        ? (results[index] ?? unknownResult(id))
+        : problemResult(id, `names ${twice} twice`);
+    });
+  },
+};
+
+/** The rule that all running peers dial the same peers. Weave doesn't read its file again, so an old list stays in use. */
+export const activePeerListRule: Rule = {
+  id: 'targets',
+  subject: 'Peer list in use',
+  headline: 'Old peer list in use',
+  title: 'All running peers connect to the same peers',
+  from: 'weave',
+  action: 'Weave reads PEERS again at its next start.',
+  check: (cluster, ids) => compareLists(cluster, ids, targetList).results,
+};
+
+/** The peers that the cluster lists, but that the config of this console doesn't have. */
+export type UnconfiguredPeers = {
+  /** The entries that match no member. */
+  readonly hosts: readonly string[];
+  /** How many more peers the list has than there are members. */
+  readonly count: number;
+  /** Where the list is from: PEERS in the files, or else the targets of the running peers. */
+  readonly by: 'files' | 'peers';
+};
+
+/** Finds the peers that the cluster lists, but that are not among the members `ids`. */
+export const findUnconfiguredPeers = (
+  cluster: RuleContext,
+  ids: readonly HostAddress[],
+): UnconfiguredPeers => {
+  const files = compareLists(cluster, ids, (host) => ifSet(fileList(host))).expected;
+  const expected = files ?? compareLists(cluster, ids, (host) => ifSet(targetList(host))).expected ?? [];
+  const isComparable = expected.some((entry) => ids.includes(entry));
+  return {
+    hosts: isComparable ? expected.filter((entry) => !ids.includes(entry)) : [],
+    // An entry that matches no host may be a member under another name.
+    count: isComparable
+      ? Math.max(0, expected.length - ids.filter((id) => id !== cluster.changing).length)
+      : 0,
+    by: files === null ? 'peers' : 'files',
+  };
+};

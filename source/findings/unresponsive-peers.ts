@@ -1,0 +1,147 @@
+import { groupsBy, largestFirst } from '../base/majority.ts';
+import { clean } from '../base/text/clean.ts';
+import { endSentence, listNames, namesWithVerb } from '../base/text/formatting.ts';
+import { createCluster } from '../change/procedures/create.ts';
+import { restartPeer } from '../change/procedures/restart.ts';
+import { appearsDown } from '../cluster/describe/peer-status.ts';
+import { type ConnectionProblemKind, withoutRetry } from '../host/connection-problem.ts';
+import { describeUnitFailure } from '../host/host-facts.ts';
+import { loginWaitsFor, type PollResult } from '../host/host-state.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import { isInstalled, isRunning } from '../host/peer-state.ts';
+import {
+  type FindingContext,
+  findingAbout,
+  findMember,
+  type Member,
+  membersWhere,
+  type RawFinding,
+  suggestChange,
+} from './finding.ts';
+
+const HELP: Readonly<Record<ConnectionProblemKind | 'garbled', string>> = {
+  'host-key': 'Compare its host key with the host itself before you accept it.',
+  auth: 'Check user and identity in the config, and authorized_keys there.',
+  dns: 'Check host in the config, and that the name resolves from here.',
+  refused: 'Check host and port in the config, and that sshd runs there.',
+  timeout: 'Check that the host is up, and the firewalls on the way.',
+  unreachable: 'Check routes and VPN from here, and host in the config.',
+  'no-shell': 'Allow this account a shell there, or to forward the status port (permitopen).',
+  closed: 'Read the log of sshd there.',
+  protocol: 'Check that host and port in the config lead to sshd.',
+  garbled: 'Check what listens on the status port there, and statusAddress in the config.',
+};
+
+/** Returns the advice for failed polls, that for the most frequent problem first. */
+function helpFor(polls: readonly (PollResult | null)[]): string {
+  const helps = polls.flatMap((poll) => {
+    if (poll?.kind === 'silent') return poll.why.help ?? HELP[poll.why.kind];
+    return poll?.kind === 'garbled' ? HELP.garbled : [];
+  });
+  return [...new Set(groupsBy(helps, String).sort(largestFirst).flat())].join(' ');
+}
+
+const pollErrorText = (context: FindingContext, id: HostAddress | undefined): string => {
+  const poll = findMember(context, id)?.host.poll;
+  const text =
+    poll?.kind === 'silent' ? withoutRetry(poll.why.text) : poll?.kind === 'garbled' ? poll.why : '';
+  return endSentence(clean(text, 1000));
+};
+
+/** Reports that the cluster is still to be created. */
+export const reportNoCluster = (context: FindingContext): readonly RawFinding[] =>
+  findingAbout(context.isFresh ? membersWhere(context, ({ facts }) => facts !== null) : [], {
+    id: 'not-primed',
+    title: 'There is no cluster yet',
+    because: 'Weave never ran on any of these hosts.',
+    remedy: 'Create the cluster.',
+    suggestedChange: suggestChange(createCluster.kind, null),
+  });
+
+/** Reports peers on which weave runs, but doesn't answer. */
+export const reportHungPeers = (context: FindingContext): readonly RawFinding[] => {
+  const peers = membersWhere(context, ({ state }) => state === 'hung');
+  return findingAbout(peers, {
+    id: 'weaver-hangs',
+    severity: 'critical',
+    title: `Weave on ${listNames(peers)} doesn't respond`,
+    because: `SSH works, but weave doesn't: ${pollErrorText(context, peers[0])}`,
+    remedy: 'Check load and memory there, then restart weave.',
+    suggestedChange: suggestChange(restartPeer.kind, peers[0]),
+  });
+};
+
+/** Whether weave's unit has failed and weave is still down. A report that is newer than the reading shows that it is back. */
+const hasUnitFailed = (peer: Member): boolean => {
+  const { poll, reading } = peer.host;
+  const isBack = poll?.kind === 'report' && poll.at > (reading?.at ?? 0);
+  return peer.unit?.active === 'failed' && !isBack && !isRunning(peer);
+};
+
+/** Reports peers on which weave has failed, was stopped, or is not installed. */
+export const reportStoppedPeers = (context: FindingContext): readonly RawFinding[] => {
+  const failed = membersWhere(context, hasUnitFailed);
+  const first = findMember(context, failed[0]);
+  // Only the first reading of the host tells whether weave failed, was stopped or is not installed.
+  const isDown = ({ state, host, unit }: Member) =>
+    state === 'stopped' && host.reading !== null && unit?.active !== 'failed';
+  const halted = membersWhere(context, (peer) => isDown(peer) && isInstalled(peer.host) !== false);
+  const bare = membersWhere(context, (peer) => isDown(peer) && isInstalled(peer.host) === false);
+  return [
+    ...findingAbout(failed, {
+      id: 'unit-failed',
+      severity: 'critical',
+      title: `Weave failed on ${listNames(failed)}`,
+      because: first?.unit ? describeUnitFailure(first.unit, first.facts?.lastLine ?? null) : '',
+      remedy: "Read the unit's log there and fix the cause, then start it.",
+      suggestedChange: suggestChange(restartPeer.kind, failed[0]),
+    }),
+    ...findingAbout(halted, {
+      id: 'tcp-refused',
+      title: `Weave is stopped on ${listNames(halted)}`,
+      because: 'SSH works, and nothing answers for weave.',
+      remedy: 'Start it, unless somebody stopped it on purpose.',
+      suggestedChange: suggestChange(restartPeer.kind, halted[0]),
+    }),
+    ...findingAbout(bare, {
+      id: 'tcp-refused',
+      title: `Weave is not installed on ${listNames(bare)}`,
+      because: 'There is neither a weave unit nor a container.',
+      remedy: findMember(context, bare[0])?.ipam.owned
+        ? `Its old name still owns addresses. If it was reinstalled: weave-console remove-dead ${bare[0]}, then add it.`
+        : `Take it out of the config here, or add it: weave-console add ${bare[0]}.`,
+    }),
+  ];
+};
+
+/** Reports peers that SSH doesn't reach, or whose answer can't be read. A peer is called down only if no other peer sees it. */
+export const reportSilentPeers = (context: FindingContext): readonly RawFinding[] => {
+  const { duplicates, brokenLinks, peers: all } = context;
+  const waiting = membersWhere(context, ({ host }) => loginWaitsFor(host.poll) !== undefined);
+  const isSilent = ({ id, state }: Member) =>
+    !waiting.includes(id) &&
+    (state === 'silent' || state === 'garbled') &&
+    !duplicates.some((group) => group.includes(id));
+  const isDown = (peer: Member) => appearsDown(peer, context);
+  // `reportTcpFailures` and `reportBlockedUdp` explain such a peer.
+  const hasBrokenLink = (id: HostAddress) =>
+    brokenLinks.some(({ to }) => to === id) ||
+    all.some(({ reported }) => reported?.states.get(id) === 'pending');
+  const finding = (peers: readonly HostAddress[], title: string): readonly RawFinding[] => {
+    const members = peers.flatMap((id) => findMember(context, id) ?? []);
+    const seen = members.some(({ seenBy }) => seenBy.length > 0) ? ' Other peers still see it.' : '';
+    return findingAbout(peers, {
+      id: 'unseen',
+      title,
+      because: `${pollErrorText(context, peers[0])}${seen}`,
+      remedy: helpFor(members.map(({ host }) => host.poll)),
+    });
+  };
+  const down = membersWhere(context, (peer) => isSilent(peer) && isDown(peer) && !hasBrokenLink(peer.id));
+  const silent = membersWhere(context, (peer) => isSilent(peer) && !isDown(peer));
+  return [
+    ...finding(down, `${namesWithVerb(down, 'is', 'are')} down`),
+    ...finding(silent, `No answer from ${listNames(silent)}`),
+    ...finding(waiting, `Still logging in to ${listNames(waiting)}`),
+  ];
+};

@@ -1,0 +1,46 @@
+import { redactUnit } from './redaction.ts';
+
+/** The specifiers of systemd.unit(5) that make sense in a path of a system unit. */
+const specifiers = (unit: string, hostname: string): Readonly<Record<string, string>> => {
+  const N = unit.replace(/\.\w+$/, '');
+  const [p = '', i = ''] = N.split('@');
+  const [j = '', l = ''] = [p.split('-').at(-1), hostname.split('.')[0]];
+  const folders = { E: '/etc', S: '/var/lib', t: '/run', h: '/root' };
+  return { ...folders, n: unit, N, p, P: p, i, I: i, j, J: j, H: hostname, l, '%': '%' };
+};
+
+type ReadFile = { readonly path: string; readonly optional: boolean };
+
+/**
+ * Returns the paths that a unit names in `EnvironmentFile=`, with specifiers such as `%H` expanded. As in systemd, an empty
+ * value clears the list, and a path in quotes or outside of [Service] is ignored.
+ */
+export const parseEnvironmentPaths = (text: string, unit: string, hostname: string): readonly ReadFile[] => {
+  const meaning = specifiers(unit, hostname);
+  let files: readonly ReadFile[] = [];
+  let section = '';
+  for (const part of redactUnit(text)) {
+    section = /^\s*\[(.*)\]\s*$/.exec(part.text)?.[1] ?? section;
+    if (section !== 'Service' || part.sets !== 'EnvironmentFile') continue;
+    const value = part.text
+      .replace(/^[^=]*=/, '')
+      .replaceAll('\\\n', ' ')
+      .trim();
+    const path = value.replace(/^-/, '').replace(/%(.)/g, (both, letter: string) => meaning[letter] ?? both);
+    files = value === '' ? [] : [...files, { path, optional: value.startsWith('-') }];
+  }
+  return files.filter(({ path }) => path.startsWith('/'));
+};
+
+/**
+ * Whether a path of `EnvironmentFile=`, which may have wildcards, matches a file. The file's path may have a prefix, as the
+ * files of a simulated host do.
+ */
+export const matchesFilePattern = (pattern: string, path: string): boolean => {
+  // Many wildcards from a hostile host would take for ever to match.
+  if (pattern.split('*').length > 4) return false;
+  const signs = [...pattern].map((sign) =>
+    sign === '*' ? '[^/]*' : sign === '?' ? '[^/]' : sign.replace(/[^\w]/, '\\$&'),
+  );
+  return new RegExp(`${signs.join('')}$`).test(path);
+};

@@ -1,0 +1,95 @@
+import { decodeLossless } from '../base/text/bytes.ts';
+import { clean } from '../base/text/clean.ts';
+import { Secret } from '../base/text/secret.ts';
+
+/** Matches a line of the probe's output: `= FIELD TEXT`, or `! FIELD REASON` for a fact that is not known. */
+export const FIELD_LINE = /^([=!]) ([a-z-]+) ?(.*)$/s;
+
+/** A fact, or the reason why it is not known. Unknown never means absent or failed. */
+export type Known<T> =
+  | { readonly known: true; readonly value: T }
+  | { readonly known: false; readonly because: string };
+
+/** The first and last line of the probe's output. Without both, the output is cut off or doesn't come from the probe. */
+export const HOST_BEGIN = 'weave-console-host 1';
+
+export const HOST_END = 'weave-console-host 1 end';
+
+/** The most lines of a file that are accepted. Longer files are too slow to compare. */
+const MAX_FILE_LINES = 1_000;
+/** The most bytes of a file that the probe sends, including the dot that marks its end. */
+const MAX_FILE_BYTES = 65_537;
+
+/** Wraps a value as a known fact. */
+export const knownFact = <T>(value: T): Known<T> => ({ known: true, value });
+/** Returns a fact that is not known, with the reason. */
+export const unknownFact = (because = 'the host did not say'): Known<never> => ({ known: false, because });
+
+/** Parses a decimal integer; null for anything else. */
+export const parseInteger = (text: string | undefined): number | null =>
+  text !== undefined && /^-?\d{1,15}$/.test(text) ? Number(text) : null;
+/** Parses `yes` or `no`; null for anything else. */
+export const parseYesNo = (text: string | undefined): boolean | null =>
+  text === 'yes' ? true : text === 'no' ? false : null;
+/** Returns the text if it is a SHA-256 digest in hex; null otherwise. */
+export const parseSha256 = (text: string | undefined): string | null =>
+  text && /^[0-9a-f]{64}$/.test(text) ? text : null;
+
+/** Splits a line at its first space. Without a space, the rest is empty. */
+export const splitFirstWord = (line: string): readonly [key: string, rest: string] => {
+  const at = line.indexOf(' ');
+  return at < 0 ? [line, ''] : [line.slice(0, at), line.slice(at + 1)];
+};
+
+/** The output of the host probe, indexed by field name. A field may occur on several lines. */
+export class ProbeFields {
+  readonly #values = new Map<string, string[]>();
+  readonly #reasons = new Map<string, string>();
+
+  constructor(lines: readonly string[]) {
+    for (const line of lines) {
+      const [, sign, name, text] = FIELD_LINE.exec(line) ?? [];
+      if (name === undefined || text === undefined) continue;
+      if (sign === '!') this.#reasons.set(name, clean(text, 300));
+      else if (!this.#values.get(name)?.push(text)) this.#values.set(name, [text]);
+    }
+  }
+
+  /** Returns the raw texts of all lines of a field. */
+  all(name: string): readonly string[] {
+    return this.#values.get(name) ?? [];
+  }
+
+  /** Returns the raw text of the first line of a field. */
+  first(name: string): string | undefined {
+    return this.#values.get(name)?.[0];
+  }
+
+  /** Returns the reason that the probe gave for not knowing a field. */
+  why(name: string): string | undefined {
+    return this.#reasons.get(name) || undefined;
+  }
+
+  /** Returns the first text of a field, made safe to print, or why it is not known. */
+  text(name: string): Known<string> {
+    const value = this.first(name);
+    return value ? knownFact(clean(value, 300)) : unknownFact(this.why(name));
+  }
+
+  /** Returns a file that the probe printed, with a dot behind its last byte. Null if it can't be written back exactly. */
+  content(name: string): Secret | null {
+    const hex = this.all(`${name}-hex`)
+      .join('')
+      .match(/[0-9a-f]{2}/g);
+    const plain = this.all(name).join('\n');
+    const text = hex
+      ? decodeLossless(Uint8Array.from(hex.slice(0, MAX_FILE_BYTES), (byte) => Number.parseInt(byte, 16)))
+      : plain;
+    const isWhole =
+      text.endsWith('.') &&
+      text.split('\n').length <= MAX_FILE_LINES &&
+      !text.includes('\0') &&
+      !plain.includes('\ufffd');
+    return isWhole ? new Secret(text.slice(0, -1)) : null;
+  }
+}

@@ -1,0 +1,99 @@
+import type { CopyRules } from '../files/environment-edit.ts';
+import type { HostSpecificTest, Setting } from '../files/host-specific-settings.ts';
+import { applyEdits, type TextEdit } from '../files/unit-directives.ts';
+import type { HostFacts } from '../host-facts.ts';
+import { analyzeStartup } from './startup.ts';
+import { settingsOfHost, type UnitSetting, unitSettings } from './startup-settings.ts';
+
+// Adapts the unit files of one host for another one. All facts here must come from `withSecretsRevealed`.
+
+/** The facts of a host with its `names`: the host name, the short host name and the address, in this order. */
+export type NamedHost = { readonly facts: HostFacts; readonly names: readonly string[] };
+
+/** Replaces each name or address of `from` in a text by the corresponding one of `to`. */
+const replaceHostNames = (text: string, from: NamedHost, to: NamedHost): string =>
+  text.replace(/\d+(?:\.\d+){3}|[A-Za-z0-9][A-Za-z0-9-]*/g, (word) => {
+    const at = word === 'weave' ? -1 : from.names.indexOf(word);
+    return to.names[at] || word;
+  });
+
+/**
+ * Returns the rules for copying files from one host to another. A host-specific value that the target lacks is derived from
+ * its name or address only if the values of all `others` follow the same pattern.
+ */
+export const copyRules = (
+  from: NamedHost,
+  to: NamedHost,
+  others: readonly NamedHost[],
+  isOwn: HostSpecificTest,
+): CopyRules => ({
+  holders: [...new Set([...analyzeStartup(from.facts).holders, from.facts.file.variable])],
+  isOwn,
+  derive: ({ name, value }) => {
+    const isPattern = others.every(
+      (one) => settingsOfHost(one.facts).get(name) === replaceHostNames(value, from, one),
+    );
+    const own = replaceHostNames(value, from, to);
+    return isPattern && own !== value ? own : null;
+  },
+});
+
+/** Returns the settings in the unit and drop-ins of a host that have a position in their file; none if the unit wasn't read. */
+export const settingsInUnit = (facts: HostFacts): readonly UnitSetting[] =>
+  facts.unitFile.content === null
+    ? []
+    : unitSettings(analyzeStartup(facts).directives).filter(({ directive }) => directive.at);
+
+/**
+ * Returns the `text` of the unit or drop-in `path` of `from`, adapted for `to`. Host-specific settings get the values of
+ * `to`, and are left out if it has none and none can be derived.
+ */
+export const copyUnitText = (
+  text: string,
+  path: string,
+  from: HostFacts,
+  to: HostFacts,
+  rules: CopyRules,
+): string => {
+  const all = settingsInUnit(from).filter(({ directive }) => directive.path === path);
+  const has = new Map(settingsInUnit(to).map(({ name, value }) => [name, value]));
+  const values = new Map(
+    all.filter(rules.isOwn).map((one) => [one, has.get(one.name) ?? rules.derive?.(one) ?? null]),
+  );
+  const edits = [...Map.groupBy(all, ({ directive }) => directive)].flatMap(
+    ([{ at }, settings]): readonly TextEdit[] => {
+      if (at === undefined) return [];
+      if (settings.every((one) => values.get(one) === null))
+        return [{ start: at.start, end: at.end, text: '' }];
+      return settings.flatMap((one) => {
+        const value = values.get(one);
+        if (value === undefined) return [];
+        const [start, end] = value === null ? (one.span ?? one.valueSpan) : one.valueSpan;
+        const blank = value === null && start > 0 ? 1 : 0;
+        return { start: at.value + start - blank, end: at.value + end, text: value ?? '' };
+      });
+    },
+  );
+  return applyEdits(text, edits);
+};
+
+const isAboutLaunch = ({ directive: { key }, span, name }: UnitSetting): boolean =>
+  (span !== null && !name.endsWith(' launch')) || key === 'EnvironmentFile';
+
+/**
+ * Whether two hosts have the same unit and drop-ins, apart from host-specific settings. With `launch` as `part`, only the
+ * settings that reach weave are compared.
+ */
+export const haveSameUnit = (
+  a: HostFacts,
+  b: HostFacts,
+  isOwn: HostSpecificTest,
+  part: 'all' | 'launch',
+): boolean => {
+  const textOf = (facts: HostFacts) =>
+    settingsInUnit(facts)
+      .filter((one) => !isOwn(one) && (part === 'all' || isAboutLaunch(one)))
+      .map(({ name, value }: Setting) => `${name} ${value}`)
+      .join('\n');
+  return a.unitFile.content !== null && b.unitFile.content !== null && textOf(a) === textOf(b);
+};

@@ -1,0 +1,74 @@
+import { displayPath, formatLocation } from '../files/unit-directives.ts';
+import type { HostFacts, Setup } from '../host-facts.ts';
+import { fatalObstacle, type Obstacle } from './start-obstacles.ts';
+import { analyzeStartup } from './startup.ts';
+
+// The reasons why a change can't edit the list of peers on a host. Both findings and checks report them.
+
+/** The command that moves the list of peers into an environment file on every host. */
+export const ADOPT_COMMAND = 'weave-console adopt';
+
+const PLATFORMS: Readonly<Record<NonNullable<Setup['platform']>, string>> = {
+  kubernetes: 'Kubernetes runs weave on HOSTS',
+  plugin: "Weave runs as Docker's plugin (v2) on HOSTS",
+  'no-systemd': 'There is no systemd on HOSTS',
+};
+
+/** Returns the sentence that says why these hosts can be watched but not changed, such as that Kubernetes runs weave. */
+export const describeUnsupportedPlatform = (platform: keyof typeof PLATFORMS, hosts: string): string =>
+  `${PLATFORMS[platform].replace('HOSTS', () => hosts)}, so weave-console can show this cluster but can't change it.`;
+
+/** Returns an obstacle if the list of peers is in the unit or only in the container. `adopt` fixes both. */
+export const adoptionObstacle = (facts: HostFacts): Obstacle | null => {
+  const { list, peers } = analyzeStartup(facts);
+  if (facts.setup?.platform) return null;
+  if (list.kind === 'no-unit')
+    return fatalObstacle(
+      (on) => `Weave on ${on} has no systemd unit, and its list of peers is only in its container.`,
+      `To give it a unit and an environment file: ${ADOPT_COMMAND}.`,
+    );
+  if (list.kind !== 'unit') return null;
+  const where =
+    peers?.length === 0
+      ? 'takes no list of peers from an environment file'
+      : 'has the list of peers itself, where changes do not edit it';
+  return fatalObstacle(
+    (on) => `The unit of ${on} ${where} (${formatLocation(list.place)}).`,
+    `To move the list to an environment file: ${ADOPT_COMMAND}.`,
+  );
+};
+
+/**
+ * Returns an obstacle that the user must fix by hand: the unit is not understood, it takes its list from another file than
+ * the config names, or a second unit launches weave.
+ */
+export const manualFixObstacle = (facts: HostFacts): Obstacle | null => {
+  const { list } = analyzeStartup(facts);
+  const { setup, file } = facts;
+  if (setup?.platform) return null;
+  if (list.kind === 'unclear')
+    return fatalObstacle(
+      (on) =>
+        `How weave gets its peers on ${on} is not understood: ${formatLocation(list.place)} ${list.why}.`,
+      'Change the unit by hand: let it run weave launch $PEERS itself, and set PEERS in a file that it names in EnvironmentFile=.',
+    );
+  if (list.kind === 'file' && list.file !== file)
+    return fatalObstacle(
+      (on) =>
+        `The unit of ${on} takes ${list.variable} from ${displayPath(list.file.name)}, but the config here names ${displayPath(file.name)}.`,
+      'Remove "environmentFile" from the config.',
+    );
+  const [other] = setup?.otherUnits ?? [];
+  return other === undefined
+    ? null
+    : fatalObstacle(
+        (on) => `Both ${setup?.unit} and ${other} launch weave on ${on}.`,
+        'Disable one of them there.',
+      );
+};
+
+/** The explanation and advice for a cluster in which no host lists all peers. */
+export const NO_FULL_LIST = {
+  because: 'No host lists all peers: weave has found the others by itself.',
+  remedy: `To write the complete list on every host: ${ADOPT_COMMAND}.`,
+} as const;

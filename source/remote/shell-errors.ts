@@ -1,0 +1,41 @@
+/** A command line that tells csh from other login shells, in any language: only there `$?shell` is one word. */
+export const cshProbe = { line: 'echo is-csh-$?shell.', answer: /is-csh-[01]\./ } as const;
+
+/** Whether sshd ran no command because the account's password has expired. Its message is never translated. */
+export const isPasswordExpired = (stderr: string): boolean =>
+  /^Password change required but no TTY/m.test(stderr);
+
+/** Error messages of hosts on which our script didn't start: what they mean, and what helps. */
+const MEANINGS: readonly (readonly [message: RegExp, meaning: string])[] = [
+  [
+    /you must have a tty/,
+    'sudo there wants a terminal: put "Defaults:USER !requiretty" into sudoers for this account',
+  ],
+  [
+    /not in the sudoers|not allowed to (?:execute|run)|may not run sudo|I'm afraid I can't do that/,
+    'sudoers there does not let this account run commands as root: allow that, or log in as root',
+  ],
+  [/sudo'?: (?:(?:command )?not found|No such file)/i, 'the host has no sudo: log in as root'],
+  [
+    /password is expired|password expired/i,
+    'the password of this account has expired: log in with ssh and change it',
+  ],
+  [
+    /account (?:is|temporarily) locked/i,
+    'this account is locked after wrong passwords: wait, or have root run faillock --reset',
+  ],
+];
+
+/** Explains an error of sudo or login that no password would solve, as a clause without a full stop. Null if it is unknown. */
+export const explainAccountError = (stderr: string): string | null =>
+  MEANINGS.find(([message]) => message.test(stderr))?.[1] ?? null;
+
+/** Whether `sudo -n` has failed for want of a password. */
+export const wantsPassword = (stderr: string): boolean =>
+  /(?:terminal|password|authentication) is required/.test(stderr);
+
+/** Explains why a command that was sent without a password didn't start, as a clause without a full stop. Null if that is unknown. */
+export const explainShellError = (stderr: string): string | null =>
+  wantsPassword(stderr)
+    ? 'sudo there wants a password: type it when the console asks, or the account needs NOPASSWD in sudoers'
+    : explainAccountError(stderr);

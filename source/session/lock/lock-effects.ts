@@ -1,0 +1,108 @@
+import { MAX_LOCK_BYTES } from '../../base/limits.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import {
+  type PeerLock,
+  parseLeaseLine,
+  parsePeerLock,
+  parseSwapResult,
+  type SwapResult,
+  whyNoAnswer,
+} from '../../lock/answers.ts';
+import { type LockRecord, leaseToken, recordPrefix, serializeRecord } from '../../lock/record.ts';
+import type { LockEffect, LockEvent, LockState } from '../../lock/state.ts';
+import type { ChangingShell, LiveChannel, RemoteShell } from '../../ports.ts';
+import type { Command } from '../../remote/command.ts';
+import type { LockFolders } from '../../remote/lock/files.ts';
+import { leaseCommand } from '../../remote/lock/lease.ts';
+import { readLockCommand } from '../../remote/lock/read.ts';
+import { removeRecord, swapRecord } from '../../remote/lock/swap.ts';
+
+/** What the lock needs of one peer: a shell to read, a shell to change, and the folders of its lock files. */
+export type LockPeerPorts = {
+  readonly read: RemoteShell;
+  readonly change: ChangingShell;
+  readonly folders: LockFolders;
+};
+
+/** Looks up the `LockPeerPorts` of a peer by its address. A peer that isn't in the config has none. */
+export type LockPorts = Pick<ReadonlyMap<HostAddress, LockPeerPorts>, 'get'>;
+
+/** The lock of a peer that is in somebody's PEERS but not in the config: it votes, but we can't reach it. */
+export const notInConfig = { kind: 'unknown', why: 'it is not in the config' } as const;
+
+/** Reads the lock of one peer. `token`: our own lease token, if we have one. */
+export const readPeerLock = async (
+  { read, folders }: Pick<LockPeerPorts, 'read' | 'folders'>,
+  token = '',
+): Promise<PeerLock> =>
+  parsePeerLock(await read.read(readLockCommand(folders, token), { maxBytes: MAX_LOCK_BYTES }));
+
+/** Formats a line for `lock.log` on the peer. */
+const formatLogNote = (did: string, record: LockRecord): string => {
+  const { id, epoch, who, procedure, target, reason, startedAt, survivors } = record;
+  const note = { did, id, epoch, who, procedure, target, reason, startedAt };
+  return JSON.stringify(survivors === null ? note : { ...note, survivors });
+};
+
+/** Runs an effect of the state machine and dispatches the answer. `channels`: open leases by number. */
+export const runLockEffect = (
+  effect: LockEffect,
+  { options, record }: LockState,
+  channels: Map<number, LiveChannel>,
+  ports: LockPorts,
+  dispatch: (event: LockEvent) => void,
+): void => {
+  const { peer } = effect;
+  const at = ports.get(peer);
+  if (at === undefined) {
+    if (effect.kind !== 'ask') throw new Error(`the lock has no way to reach ${peer}`);
+    queueMicrotask(() => dispatch({ kind: 'seen', peer, peerLock: notInConfig }));
+    return;
+  }
+  const swap = (command: Command<'changes'>, event: (result: SwapResult) => LockEvent): void =>
+    void at.change.change(command).then((outcome) => dispatch(event(parseSwapResult(outcome))));
+  switch (effect.kind) {
+    case 'ask':
+      void readPeerLock(at, leaseToken(record)).then((peerLock) =>
+        dispatch({ kind: 'seen', peer, peerLock }),
+      );
+      return;
+    case 'open': {
+      const { channel, token } = effect;
+      const command = leaseCommand(at.folders.runtimeDir, { ...options.timing, token });
+      const live = at.change.open(command, (raw) => {
+        const line = parseLeaseLine(raw);
+        if (line !== null) dispatch({ kind: 'line', peer, channel, line });
+      });
+      channels.set(channel, live);
+      void live.ended.then((outcome) => {
+        channels.delete(channel);
+        dispatch({ kind: 'ended', peer, channel, why: whyNoAnswer(outcome) });
+      });
+      return;
+    }
+    case 'beat':
+      channels.get(effect.channel)?.write(`${effect.beat}\n`);
+      return;
+    case 'close':
+      channels.get(effect.channel)?.end();
+      return;
+    case 'write': {
+      const { revision, expected } = effect;
+      const isFirst = expected.kind !== 'own';
+      const write = swapRecord(at.folders, {
+        token: leaseToken(effect.record),
+        expected,
+        record: serializeRecord(effect.record),
+        note: isFirst ? formatLogNote(options.takeover === null ? 'taken' : 'taken over', effect.record) : '',
+      });
+      swap(write, (result) => ({ kind: 'wrote', peer, revision, result }));
+      return;
+    }
+    case 'remove': {
+      const expected = { kind: 'own', prefix: recordPrefix(record) } as const;
+      const removal = removeRecord(at.folders, { expected, note: formatLogNote('released', record) });
+      swap(removal, (result) => ({ kind: 'removed', peer, result }));
+    }
+  }
+};

@@ -1,0 +1,73 @@
+import { createNumbering } from '../base/text/numbering.ts';
+import { redactLabelledSecrets, redactUnknownWords } from '../base/text/secret.ts';
+import { ProbeFields } from '../host/probe-fields.ts';
+import { parseLockRecord, serializeRecord } from '../lock/record.ts';
+import { NAME_ALIAS } from '../weave/harmless-patterns.ts';
+import { stripUnusedFields } from '../weave/read-report.ts';
+import { rewriteFacts } from './answers.ts';
+import type { Snapshot, SnapshotHost } from './format.ts';
+
+const DIGEST = /\b[0-9a-f]{64}\b/g;
+const NAME_CHECKSUM = new RegExp(`(?<=${NAME_ALIAS})\\d+`, 'g');
+
+const safeText = (text: string): string => redactLabelledSecrets(text).replace(DIGEST, '(removed)');
+
+/**
+ * Redacts a lock record. Its notes go: they are only for a resume, and may have digests of files. Of an unreadable record,
+ * which may hold anything, at most the schema number stays.
+ */
+const safeRecord = (raw: string | null): string | null => {
+  const read = parseLockRecord(raw);
+  if (read.kind === 'absent') return null;
+  if (read.kind === 'broken') return read.isNewer ? JSON.stringify(JSON.parse(raw ?? ''), ['schema']) : '{}';
+  return JSON.stringify(JSON.parse(serializeRecord(read.record)), (key, value) =>
+    key === 'notes' ? undefined : typeof value === 'string' ? safeText(value) : value,
+  );
+};
+
+/**
+ * Returns a snapshot that is safe to share. Hosts send digests in place of their secrets, and here each digest becomes a
+ * serial number: hosts can still be compared, but no guess of a password can be tested.
+ */
+export const removeSecrets = (snapshot: Snapshot): Snapshot => {
+  const numberOf = createNumbering();
+  const serial = (text: string) => String(numberOf(text)).padStart(text.length, '0');
+  const unresolved = snapshot.hosts.flatMap(({ facts }) =>
+    'lines' in facts ? new ProbeFields(facts.lines).all('unresolved') : [],
+  );
+  const safeFact = (field: string, text: string): string => {
+    // machine-id(5) calls it confidential.
+    if (field === 'machine-id') return text.replace(/^[0-9a-f]{32}$/, serial);
+    if (field === 'container') return text.replace(/"(Error|Output)":"(?:[^"\\]|\\.)*"/g, '"$1":""');
+    if (/^(?:last-line|last-words)$/.test(field)) return redactUnknownWords(text, unresolved);
+    // The host has cut these already, and more would cut the list of peers short.
+    return (
+      /^(?:environment|unit-line|running-arguments|\w+-secret)$/.test(field)
+        ? text
+        : redactLabelledSecrets(text)
+    )
+      .replace(DIGEST, serial)
+      .replace(NAME_CHECKSUM, (sum) => String(numberOf(sum)));
+  };
+  const safeHost = ({ report, facts, lock, ...host }: SnapshotHost): SnapshotHost => ({
+    ...host,
+    report: 'json' in report ? { ...report, json: stripUnusedFields(report.json) } : report,
+    facts:
+      'lines' in facts
+        ? { ...facts, lines: rewriteFacts(facts.lines, safeFact) }
+        : { problem: { ...facts.problem, text: redactLabelledSecrets(facts.problem.text) } },
+    lock:
+      'lines' in lock
+        ? {
+            lines: lock.lines.map((line) => line.replace(/(?<=^sum ).+/, serial)),
+            record: safeRecord(lock.record),
+          }
+        : { problem: { ...lock.problem, text: redactLabelledSecrets(lock.problem.text) } },
+  });
+  const events = snapshot.events.map(({ wall, severity, text }) => ({
+    wall,
+    severity,
+    text: safeText(text),
+  }));
+  return { ...snapshot, events, hosts: snapshot.hosts.map(safeHost) };
+};
