@@ -43,9 +43,9 @@ export const plants = {
   // The header overlooks the symptom of a missing link, and waits for its cause.
   'green-header': {
     file: 'source/findings/index.ts',
-    right: "const open = findingsOf(view).filter(({ severity }) => severity !== 'info');",
+    right: "const open = collectFindings(view).filter(({ severity }) => severity !== 'info');",
     wrong:
-      "const open = findingsOf(view).filter(({ severity, id }) => severity !== 'info' && id !== 'link-missing');",
+      "const open = collectFindings(view).filter(({ severity, id }) => severity !== 'info' && id !== 'link-missing');",
   },
 } satisfies Record<string, Plant>;
 

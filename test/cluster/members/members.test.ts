@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { runningChange } from '../../../source/change/procedures/index.ts';
 import { buildView } from '../../../source/cluster/build-view.ts';
 import type { ClusterView, RunningChange } from '../../../source/cluster/cluster-view.ts';
 import { describeQuorum } from '../../../source/cluster/describe/peer-status.ts';
@@ -95,7 +96,7 @@ it.each<readonly [string, HostState[], readonly string[]]>([
 
 describe('a running change', () => {
   const before = view(hosts(5));
-  const change = (kind: string): RunningChange => ({ kind, target: h2 });
+  const change = (kind: string): RunningChange => runningChange(kind, h2);
   const without = [h1, h3, h4, h5];
 
   it.each<readonly [string, HostState[]]>([
