@@ -21,7 +21,7 @@ import { fullMesh, noPartition } from './links.ts';
 import { namesUnique, nothingPending, sameSettings } from './peers.ts';
 import { byOthers, byReports, notAnswering, reportsCheck, reportsOf } from './reports.ts';
 
-/** What two peers disagree on, without a full stop. */
+/** Describes the first range on whose owner two peers disagree, as a sentence without a full stop. */
 export const disagreement = (a: HostReport, b: HostReport): string => {
   const owner = ({ report }: HostReport, token: string) => {
     const entry = ringEntries(report).find((one) => one.token === token);
@@ -33,13 +33,13 @@ export const disagreement = (a: HostReport, b: HostReport): string => {
 };
 
 type RingOptions = {
-  /** It is fine if nothing is allocated yet. */
+  /** Lets the check pass if no addresses are allocated yet. */
   readonly orNone?: boolean;
-  /** Ignores what connections say: they may show an old error. */
+  /** Compares only the rings, and ignores the errors of connections, which may be old. */
   readonly byTokens?: boolean;
 };
 
-/** Gossip may be behind: such a difference goes away by itself. */
+/** Checks that all peers agree on who owns which addresses. A difference may only mean that gossip is seconds behind. */
 export const sameRing = (
   ids: readonly HostAddress[],
   { orNone = false, byTokens = false }: RingOptions = {},
@@ -59,7 +59,7 @@ export const sameRing = (
       : `${disagreement(one, other)}. Wait a few seconds; if it stays, see the findings.`;
   });
 
-/** Ignores the peers that were accepted as absent. */
+/** Checks that every owner of addresses is reachable, except for the peers that were accepted as absent. */
 export const ownersReachable = (ids: readonly HostAddress[]): Check =>
   reportsCheck(ids, 'owners-in-sight', 'Every owner of addresses is reachable', (reports, context) => {
     const old = findOldNames(context.view)
@@ -85,7 +85,10 @@ export const ownersReachable = (ids: readonly HostAddress[]): Check =>
     ]);
   });
 
-/** Else no container could get an address while this peer is down. If it doesn't answer, the others know what it owns. */
+/**
+ * Checks that another peer owns addresses, too. Otherwise no container could get an address while this peer is
+ * stopped. If the peer doesn't answer, the reports of the others tell what it owns.
+ */
 export const othersOwn = (id: HostAddress, others: readonly HostAddress[]): Check =>
   reading(
     [id],
@@ -105,7 +108,10 @@ export const othersOwn = (id: HostAddress, others: readonly HostAddress[]): Chec
     }),
   );
 
-/** The most that any peer says a host owns: one that lost its data doesn't know it itself. Null if nobody answers. */
+/**
+ * Returns the highest number of addresses that any peer says the host owns, or null if none answers. The others are
+ * asked because a host that lost its data doesn't know it itself.
+ */
 export const ownedThere = (
   context: CheckContext,
   id: HostAddress,
@@ -123,7 +129,10 @@ export const ownedThere = (
   return sums.length === 0 ? null : Math.max(...sums);
 };
 
-/** What can't be read any more once the peer is stopped. */
+/**
+ * Returns, as saved state, what can't be read after a stop: the peer's name, its address count, and whether it was
+ * stopped.
+ */
 export const restartNotes = (
   context: CheckContext,
   id: HostAddress,
@@ -141,7 +150,10 @@ export const restartNotes = (
   );
 };
 
-/** A peer that lost its data doesn't know which of its addresses are in use. */
+/**
+ * Checks that a host that owns addresses still has its weave data. Without it, it would hand out addresses that are in
+ * use.
+ */
 export const ringKept = (id: HostAddress, others: readonly HostAddress[]): Check =>
   hostCheck(id, 'ring-kept', `${id} keeps its weave data`, ({ leftovers: { volume } }, context) => {
     if (volume) return null;
@@ -154,7 +166,7 @@ export const ringKept = (id: HostAddress, others: readonly HostAddress[]): Check
       : `${id} owns ${owned} addresses and has lost its data (weavedb): it would hand out used ones again.`;
   });
 
-/** With another name it would not own its addresses. */
+/** Checks that the peer answers with its saved peer name. Under another name it would not own its addresses. */
 export const sameName = (id: HostAddress): Check =>
   check('same-name', `${id} has its old peer name`, (context) => {
     const { report } = hostIn(context, id);
@@ -164,7 +176,7 @@ export const sameName = (id: HostAddress): Check =>
       : `${id} came back as ${report.name}, and its addresses belong to ${before}. Start it with --name ${before}.`;
   });
 
-/** `exactly`: at the end another number is worth a warning. Before that, owning any addresses is enough. */
+/** Checks that a restarted peer that owned addresses owns some again. With `exactly`, it warns if their number differs. */
 export const shareBack = (id: HostAddress, { exactly = false } = {}): Check =>
   check(exactly ? `share:${id}` : 'share-back', `${id} has its addresses`, (context) => {
     const { report } = hostIn(context, id);
@@ -175,7 +187,7 @@ export const shareBack = (id: HostAddress, { exactly = false } = {}): Check =>
     return (exactly ? warn : block)(`${id} owned ${before} addresses, and owns ${now} now.`);
   });
 
-/** Null if no address is without an owner. */
+/** Returns an issue if any report says that some addresses have no owner, or else null. */
 export const rangeWhole = (reports: readonly HostReport[]): Issue => {
   const broken = reports.filter(
     ({ report }) => countOwnedAddresses(report) !== (report.ipam?.rangeSize ?? 0),
@@ -185,7 +197,7 @@ export const rangeWhole = (reports: readonly HostReport[]): Issue => {
     : `${namesWithVerb(broken, 'says', 'say')} that some addresses belong to nobody.`;
 };
 
-/** Null if all say that a removed peer owns nothing, and no address got lost with it. */
+/** Returns an issue if any report says that the removed peer still owns addresses, or that some have no owner. */
 export const ownsNothing = (
   reports: readonly HostReport[],
   id: HostAddress,
@@ -198,7 +210,10 @@ export const ownsNothing = (
     : rangeWhole(reports);
 };
 
-/** `weave reset` ends with exit code 0 even if it handed nothing over. */
+/**
+ * Checks that the other peers own all addresses of the removed peer. `weave reset` exits with 0 even if it handed none
+ * over.
+ */
 export const handedOver = (id: HostAddress, others: readonly HostAddress[]): Check =>
   check('handed-over', `The other peers own all addresses of ${id}`, (context) => {
     const name = removedName(context, id);
@@ -210,7 +225,10 @@ export const handedOver = (id: HostAddress, others: readonly HostAddress[]): Che
     return byOthers(context, others, (reports) => ownsNothing(reports, id, name, advice));
   });
 
-/** The state that every change needs, and leaves behind. */
+/**
+ * Checks that the peers agree on the ring, wait for no allocation, and are all linked. Changes need and restore this
+ * state.
+ */
 export const settled = (ids: readonly HostAddress[], ring = sameRing(ids)): readonly Check[] => [
   ring,
   nothingPending(ids),
@@ -218,7 +236,10 @@ export const settled = (ids: readonly HostAddress[], ring = sameRing(ids)): read
   fullMesh(ids),
 ];
 
-/** Before a peer is added or removed. */
+/**
+ * Checks that the cluster is settled, with reachable owners, unique names and equal settings, as adding or removing
+ * needs.
+ */
 export const healthy = (ids: readonly HostAddress[], ring = sameRing(ids)): readonly Check[] => [
   ...settled(ids, ring),
   ownersReachable(ids),

@@ -25,9 +25,9 @@ import { type Check, type CheckContext, check, readsOn, withReads, worst } from 
 import { hostCheck, hostIn, hostsInList, readable } from './host-lookup.ts';
 import { reportsOf } from './reports.ts';
 
-// What `adopt` does on each host, and what it can't do.
+// Plans the files that `adopt` writes on each host, and checks whether it can write them.
 
-/** How the other peers can reach a host: as a list calls it, or else by the address of its links. */
+/** Returns a PEERS entry by which the other peers can reach a host: its usual entry, or else the address of its links. */
 const entryFor = (context: CheckContext, id: HostAddress, ids: readonly HostAddress[]): string => {
   const { name } = hostIn(context, id);
   const linked = reportsOf(context, ids).flatMap(({ report }) =>
@@ -40,7 +40,10 @@ const entryFor = (context: CheckContext, id: HostAddress, ids: readonly HostAddr
     : (mostCommon(linked) ?? id);
 };
 
-/** Every host once, in the words of the lists that name it. An entry that means no host here stays. */
+/**
+ * Returns a sorted PEERS list that names every host once, spelled as in the existing lists. Entries of unknown hosts
+ * are kept, and those of removed hosts are dropped.
+ */
 export const completeList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] => {
   const entries = [...new Set(ids.flatMap((id) => launchPeers(hostIn(context, id).lastFacts) ?? []))];
   const hosts = hostsInList(context, entries);
@@ -54,7 +57,7 @@ export const completeList = (context: CheckContext, ids: readonly HostAddress[])
   );
 };
 
-/** A list that lacks at most the host itself stays as it is. */
+/** Returns the PEERS list that `adopt` gives a host: its own if that names each other peer once, or else the saved one. */
 export const listFor = (context: CheckContext, id: HostAddress): readonly string[] => {
   const [own, all] = [
     launchPeers(hostIn(context, id).lastFacts) ?? [],
@@ -65,6 +68,7 @@ export const listFor = (context: CheckContext, id: HostAddress): readonly string
   return isComplete && own.length > 0 && new Set(has).size === has.length ? own : all;
 };
 
+/** Returns the name of the variable that most hosts keep their list of peers in. */
 const usualVariable = memoize((context: CheckContext) =>
   mostCommon(
     [...context.readings.values()].map((reading) => {
@@ -74,19 +78,26 @@ const usualVariable = memoize((context: CheckContext) =>
   ),
 );
 
-/** The new files of a host, and the host with them. `unit.path` is null for the unit itself. */
+/** The files that `adopt` writes on one host. */
 export type HostAdoption = {
+  /** The new text of the environment file. */
   readonly environment: string;
+  /** The systemd file to write, if any. `path` is null for the unit file itself. */
   readonly unit: { readonly path: string | null; readonly text: string } | null;
+  /** The facts that the host will have with these files. */
   readonly after: HostFacts;
 };
 
+/** Returns the systemd file that an adoption writes: the unit from Weave's guide, an edited file, or none. */
 const unitOf = ({ unit }: Adoption, facts: HostFacts, host: HostConfig): HostAdoption['unit'] => {
   if (unit === 'guide') return { path: null, text: guideUnit(host, facts.setup?.dockerPath ?? undefined) };
   return unit && { path: unit.name === facts.unitFile.path ? null : unit.name, text: unit.text };
 };
 
-/** Null if the host was not read. */
+/**
+ * Returns a memoised function that plans the adoption of a host. That function returns the new files, or what must be
+ * done by hand, or null if the host or its environment file was not read.
+ */
 export const adoptionOn = (host: HostConfig) =>
   memoize((context: CheckContext): HostAdoption | ByHand | null => {
     const read = hostIn(context, host.address).facts;
@@ -108,10 +119,11 @@ export const adoptionOn = (host: HostConfig) =>
 
 type AdoptionIn = ReturnType<typeof adoptionOn>;
 
+/** Returns the planned files of an adoption, or null if the host was not read or must be changed by hand. */
 export const planned = (adoption: ReturnType<AdoptionIn>): HostAdoption | null =>
   adoption && 'after' in adoption ? adoption : null;
 
-/** What weave gets besides its peers, and whether Docker restarts it. */
+/** Returns the options and variables that weave is launched with, except for its peers and `--no-restart`. */
 const launchSettings = (facts: HostFacts): ReadonlyMap<string, string> => {
   const { variables } = analyzeStartup(facts);
   const all = [...settingsOfHost(facts)];
@@ -122,8 +134,8 @@ const launchSettings = (facts: HostFacts): ReadonlyMap<string, string> => {
   );
 };
 
-const whyNotAdoptable = (context: CheckContext, id: HostAddress, adoptionIn: AdoptionIn): string | null => {
-  const [{ facts }, adoption] = [hostIn(context, id), adoptionIn(context)];
+const whyNotAdoptable = (context: CheckContext, id: HostAddress, planner: AdoptionIn): string | null => {
+  const [{ facts }, adoption] = [hostIn(context, id), planner(context)];
   if (facts === null || adoption === null || analyzeStartup(facts).list.kind === 'unclear') return null;
   if ('byHand' in adoption) return `On ${id}, ${adoption.byHand}.`;
   const [starter] = facts.setup?.otherStarters ?? [];
@@ -140,6 +152,7 @@ const whyNotAdoptable = (context: CheckContext, id: HostAddress, adoptionIn: Ado
     : `${facts.file.name} on ${id} sets ${changed.map((name) => clean(redactSettingName(name, undefined, facts.file.content?.reveal()), 80)).join(', ')}, which weave doesn't get now. Delete that there first.`;
 };
 
+/** Checks that each readable host's list of peers can be moved to an environment file without changing other settings. */
 export const adoptable = (adoptions: ReadonlyMap<HostAddress, AdoptionIn>): Check =>
   withReads(
     readsOn([...adoptions.keys()], 'launch'),
@@ -147,14 +160,14 @@ export const adoptable = (adoptions: ReadonlyMap<HostAddress, AdoptionIn>): Chec
       const ids = [...adoptions.keys()];
       const context = { ...now, notes: changeState.write({ peerList: completeList(now, ids) }) };
       return worst(
-        [...adoptions].map(([id, adoptionIn]) =>
-          readable(now, ids).includes(id) ? whyNotAdoptable(context, id, adoptionIn) : null,
+        [...adoptions].map(([id, planner]) =>
+          readable(now, ids).includes(id) ? whyNotAdoptable(context, id, planner) : null,
         ),
       );
     }),
   );
 
-/** A peer that the config lacks would be missing in the complete list. */
+/** Checks that every linked peer is in the config. Any other peer would be missing from the complete PEERS list. */
 export const allPeersKnown = (ids: readonly HostAddress[]): Check =>
   check('peers-known', 'Every linked peer is in the config', (context) => {
     const reports = reportsOf(context, ids).map(({ report }) => report);
@@ -166,7 +179,10 @@ export const allPeersKnown = (ids: readonly HostAddress[]): Check =>
       : `${unknown.map(describeUnknownPeer).join(', ')} is linked with the peers, and not in the config here. Add it there first.`;
   });
 
-/** What the unit still lacks to be in charge of weave; null if nothing. `after`: the host with its new files. */
+/**
+ * Returns what must still be done for the unit to manage weave, or null if nothing. `after` are the facts of the host
+ * with its new files.
+ */
 export const takeOverOf = (
   context: CheckContext,
   id: HostAddress,
@@ -183,11 +199,12 @@ export const takeOverOf = (
   return isEnabled && !endsDockerRestarts && start === null ? null : { endsDockerRestarts, start };
 };
 
-export const unitInCharge = (id: HostAddress, adoptionIn: AdoptionIn): Check =>
+/** Checks that after an adoption the unit runs weave on the host and starts it at boot. */
+export const unitInCharge = (id: HostAddress, planner: AdoptionIn): Check =>
   withReads(
     readsOn([id], 'launch'),
     hostCheck(id, 'unit-in-charge', `The unit runs weave on ${id} and starts it at boot`, (facts, context) =>
-      takeOverOf(context, id, planned(adoptionIn(context))?.after ?? facts) === null
+      takeOverOf(context, id, planned(planner(context))?.after ?? facts) === null
         ? null
         : `The unit is not in charge of weave on ${id} yet.`,
     ),

@@ -6,29 +6,30 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { ProbeOptions } from '../../remote/read-host.ts';
 import type { SavedState } from '../saved-state.ts';
 
-/** All that checks go by. They read hosts through `hostIn` of `known-hosts.ts`. */
+/** Everything that a check may look at. Checks get at a host through `lookUpHost` in `host-lookup.ts`. */
 export type CheckContext = {
   readonly now: Millis;
   readonly view: ClusterView;
   /** The hosts of the change, as they were read for it. */
   readonly readings: ReadonlyMap<HostAddress, HostReading>;
+  /** What earlier steps of the change have saved. */
   readonly notes: SavedState;
-  /** Hosts where our lock is not held now, and why. Missing in a plan. */
+  /** The hosts where our lock is not held now, and why. It is missing while a change is only planned. */
   readonly unlocked?: ReadonlyMap<HostAddress, string>;
-  /** When a person confirmed each manual step in this session, by step id. Missing in a plan. */
+  /** When a person confirmed each manual step in this session, by step id. It is missing while a change is only planned. */
   readonly doneByHand?: ReadonlyMap<string, Millis>;
 };
 
-/** A `warn` must be accepted by a person. `unknown`: it could not be checked, so it blocks, too. */
+/** The outcome of a check. A person must accept a `warn`. `unknown` means that it could not be checked, and blocks, too. */
 export type Level = 'pass' | 'warn' | 'block' | 'unknown';
 
 type CheckResult = {
   readonly level: Level;
-  /** One sentence that names the hosts. */
+  /** The explanation for the user, which names the hosts. */
   readonly because: string;
-  /** The bytes that a warning is about. Who accepts it accepts exactly these, on every host. */
+  /** The bytes that a warning is about. Accepting the warning accepts exactly these bytes, on every host. */
   readonly about?: Secret;
-  /** It is unknown only because nobody has asked the host yet. */
+  /** Set if the result is unknown only because the host has not been read yet. */
   readonly unread?: true;
 };
 
@@ -45,49 +46,56 @@ export type HostRead = {
   readonly mayBeOld?: true;
 };
 
-/** A condition before a step, or for its result. */
+/** A condition that must hold before a step runs, or that proves the step's result. */
 export type Check = {
   readonly id: string;
-  /** The sentence that is true if it passes. */
+  /** The statement that is true if the check passes. */
   readonly title: string;
-  /** Nobody can override it: what it prevents can't be undone. */
+  /** Set if nobody can override the check, because what it prevents can't be undone. */
   readonly mandatory?: true;
-  /** Polling doesn't read what it needs, so it has no say in what a finding offers. */
+  /** Set if polling doesn't read what the check needs. It then has no effect on which change a finding offers. */
   readonly onlyInPlan?: true;
-  /** It reads only files and settings of hosts, so it can be tried on what earlier steps will leave. */
+  /** Set if the check reads only files and settings, so a plan can run it on the predicted result of earlier steps. */
   readonly predictable?: true;
-  /** If it refuses, the later steps would only refuse for the same cause. */
+  /** Set if a failure makes it pointless to check later steps in advance: they would fail for the same cause. */
   readonly precedesLookAhead?: true;
   /** The hosts that are read before it runs. Weave's reports need no entry, because they are polled all the time. */
   readonly reads?: readonly HostRead[];
   readonly run: (context: CheckContext) => CheckResult;
 };
 
+/** The result of one run of a check, with the id (`check`) and the title of that check. */
 export type CheckRecord = CheckResult & {
   readonly check: string;
   readonly title: string;
   readonly mandatory: boolean;
 };
 
-/** What a check finds wrong: nothing, a sentence that blocks, or a result of another level. */
+/** What a check finds: null if all is well, a sentence that blocks, or a result with its own level. */
 export type Issue = CheckResult | string | null;
 
+/** Returns a result that lets the step go on. */
 export const pass = (because: string): CheckResult => ({ level: 'pass', because });
+/** Returns a result that a person must accept before the step goes on. */
 export const warn = (because: string): CheckResult => ({ level: 'warn', because });
+/** Returns a result that stops the step. */
 export const block = (because: string): CheckResult => ({ level: 'block', because });
+/** Returns the result for a condition that could not be checked. It stops the step, too. */
 export const unknown = (because: string): CheckResult => ({ level: 'unknown', because });
+/** Returns an unknown result whose only cause is that the host has not been read yet. */
 export const unread = (because: string): CheckResult => ({ ...unknown(because), unread: true });
 
 const asResult = (issue: Exclude<Issue, null>): CheckResult =>
   typeof issue === 'string' ? block(issue) : issue;
 
+/** Creates a check. `title` is the statement that it checks, and `run` returns what is wrong, or null to pass. */
 export const check = (id: string, title: string, run: (context: CheckContext) => Issue): Check => ({
   id,
   title,
   run: (context) => asResult(run(context) ?? pass(title)),
 });
 
-/** Adds reads to a check. */
+/** Returns the check with more hosts and facts that must be read before it runs. */
 export const withReads = (reads: readonly HostRead[], one: Check): Check => ({
   ...one,
   reads: [...(one.reads ?? []), ...reads],
@@ -99,27 +107,34 @@ export const readsOn = (
   ...extraFacts: readonly ExtraFact[]
 ): readonly HostRead[] => hosts.map((host) => (extraFacts.length === 0 ? { host } : { host, extraFacts }));
 
-/** Declares that a check reads the usual facts of these hosts. */
+/** Returns the check with the declaration that it reads the usual facts of these hosts. */
 export const reading = (hosts: readonly HostAddress[], one: Check): Check => withReads(readsOn(hosts), one);
 
+/** Returns the check as one that nobody can override. */
 export const mandatory = (one: Check): Check => ({ ...one, mandatory: true });
+/** Returns the check as one that findings ignore, because polling doesn't read what it needs. */
 export const onlyInPlan = (one: Check): Check => ({ ...one, onlyInPlan: true });
+/** Returns the check as one that a plan can run on the predicted result of earlier steps. */
 export const predictable = (one: Check): Check => ({ ...one, predictable: true });
+/** Creates a check that nobody can override. */
 export const mandatoryCheck: typeof check = (...given) => mandatory(check(...given));
 
-/** Makes checks of one kind of fact. `read` answers where that fact is not known, and `hostsOf` names the hosts to read. */
+/**
+ * Returns a function that creates checks of one kind of fact, such as a host's unit. `read` passes the fact to the
+ * check, or returns an issue if the fact is not known. `hostsOf` names the hosts to read.
+ */
 export const checkBy =
-  <Whom, Fact>(
-    read: (context: CheckContext, whom: Whom, run: (fact: Fact) => Issue) => Issue,
-    hostsOf: (whom: Whom) => readonly HostAddress[] = () => [],
+  <Subject, Fact>(
+    read: (context: CheckContext, subject: Subject, run: (fact: Fact) => Issue) => Issue,
+    hostsOf: (subject: Subject) => readonly HostAddress[] = () => [],
   ) =>
-  (whom: Whom, id: string, title: string, run: (fact: Fact, context: CheckContext) => Issue): Check =>
+  (subject: Subject, id: string, title: string, run: (fact: Fact, context: CheckContext) => Issue): Check =>
     reading(
-      hostsOf(whom),
-      check(id, title, (context) => read(context, whom, (fact) => run(fact, context))),
+      hostsOf(subject),
+      check(id, title, (context) => read(context, subject, (fact) => run(fact, context))),
     );
 
-/** The same check, with its warnings as another level. */
+/** Returns the check with its warnings turned into results of the given level. */
 export const warningsAs = (level: 'pass' | 'block', one: Check): Check => ({
   ...one,
   run: (context) => {
@@ -131,7 +146,7 @@ export const warningsAs = (level: 'pass' | 'block', one: Check): Check => ({
 const mostSentences = 5;
 const worstFirst: readonly Level[] = ['block', 'unknown', 'warn'];
 
-/** Several results as one: the worst level, with all sentences, the worst first. Null if nothing is wrong. */
+/** Merges issues into one result with the worst level and their sentences, the worst first. Returns null if all pass. */
 export const worst = (issues: readonly Issue[]): CheckResult | null => {
   const results = issues.flatMap((issue) => (issue === null ? [] : asResult(issue)));
   const wrong = worstFirst.flatMap((level) => results.filter((one) => one.level === level));
@@ -145,7 +160,10 @@ export const worst = (issues: readonly Issue[]): CheckResult | null => {
   return { ...first, because: shown.join(' ') };
 };
 
-/** Combines checks into one that has their worst result. If a function chooses them, declare their reads with `reading`. */
+/**
+ * Combines checks into one that has their worst result. If a function chooses them, declare their reads with
+ * `readsHosts`.
+ */
 export const together = (
   id: string,
   title: string,
@@ -158,6 +176,7 @@ export const together = (
     ),
   );
 
+/** Runs the checks and returns a record of each result. */
 export const runChecks = (checks: readonly Check[], context: CheckContext): readonly CheckRecord[] =>
   checks.map((one) => ({
     check: one.id,
@@ -166,6 +185,6 @@ export const runChecks = (checks: readonly Check[], context: CheckContext): read
     ...one.run(context),
   }));
 
-/** For the result of a step a warning is not good enough. */
+/** Whether every check passed without a warning, which the result of a step requires. */
 export const allPass = (checks: readonly CheckRecord[]): boolean =>
   checks.every(({ level }) => level === 'pass');

@@ -27,9 +27,11 @@ import {
   readable,
 } from './host-lookup.ts';
 
+/** Returns the settings in a host's environment file that should be the same on all hosts. */
 export const settingsOf = (context: CheckContext, id: HostAddress): ReadonlyMap<string, string> =>
   sharedSettings(hostIn(context, id).facts?.file.content?.reveal() ?? '');
 
+/** Checks that the source host has an environment file and a unit that can be copied. */
 export const sourceReady = (from: HostAddress): Check =>
   hostCheck(from, 'reference', `${from} has the files to copy`, ({ file, unitFile }) => {
     if (file.state === 'unreadable') return unknown(`${file.path} on ${from} can't be read.`);
@@ -40,7 +42,10 @@ export const sourceReady = (from: HostAddress): Check =>
       : null;
   });
 
-/** All hosts get this list. It must lack no peer, and must not bring back a removed one. */
+/**
+ * Checks that PEERS on the source names all members and nobody else. All hosts get this list, so it must neither drop
+ * a peer nor bring back a removed one.
+ */
 export const listComplete = (from: HostAddress, members: readonly HostAddress[]): Check =>
   hostCheck(from, 'strangers', `PEERS on ${from} names all peers, and nobody else`, ({ file }, context) => {
     const listed = hostsInList(context, file.peers ?? []);
@@ -50,14 +55,17 @@ export const listComplete = (from: HostAddress, members: readonly HostAddress[])
       ...(lacks.length === 0 ? [] : [`lacks ${listNames(lacks)}`]),
       ...(extra.length === 0 ? [] : [`names ${listNames(extra)}, which is no peer`]),
     ];
-    // `listInFile` says so.
+    // `peersComeFromFile` reports that no host has a full list.
     if (hasNoFullList(clusterOf(context), members)) return null;
     return wrong.length === 0
       ? null
       : `PEERS on ${from} ${wrong.join(' and ')}. Choose another host, or correct it there first.`;
   });
 
-/** `from`: whose file is copied. Null: nobody's. Empty: unknown. */
+/**
+ * Checks that the file `path` can be written on the host, and that the environment file of `from` can be copied.
+ * `from` is null if nothing is copied, and empty if the source is unknown.
+ */
 export const newHostFile = (from: HostAddress | null, id: HostAddress, path: string): Check =>
   reading(
     from ? [id, from] : [id],
@@ -81,7 +89,10 @@ export const newHostFile = (from: HostAddress | null, id: HostAddress, path: str
     ),
   );
 
-/** A person must accept what is copied and not shown, or what runs programs that weave doesn't need. */
+/**
+ * Checks that the diff shows all that is copied, and that the copy runs no programs that weave doesn't need. Otherwise
+ * a person must accept that content.
+ */
 export const nothingHidden = (from: HostAddress, diff: (context: CheckContext) => FileDiff | null): Check =>
   check('hidden', `All that comes from ${from} is shown`, (context) => {
     const { hidden = [], runs = [], named } = diff(context) ?? {};
@@ -93,6 +104,7 @@ export const nothingHidden = (from: HostAddress, diff: (context: CheckContext) =
     return { ...warn(sentences.join(' ')), about: named };
   });
 
+/** Returns the names of the settings in an environment file that make weave listen on an address of its own host. */
 const listenersIn = (text = ''): readonly string[] =>
   parseEnvironmentFile(text)
     .entries.flatMap((entry) => [entry, ...parseLaunchOptions(entry.value).map(asSetting)])
@@ -102,11 +114,14 @@ const listenersIn = (text = ''): readonly string[] =>
 type CopyIn = (context: CheckContext) => Copy | null;
 type Written = (context: CheckContext) => WrittenFile | null;
 
-/** Two peers that start with one name break the mesh. */
-export const staysItself = (copyIn: CopyIn, id: HostAddress, path: string, written: Written): Check =>
+/**
+ * Checks that a copied environment file leaves the target its own name and address, and doesn't give it those of the
+ * source. Two peers that start with the same name break the mesh.
+ */
+export const staysItself = (getCopy: CopyIn, id: HostAddress, path: string, written: Written): Check =>
   predictable(
     check('stays-itself', `${id} keeps its own name and address`, (context) => {
-      const copy = copyIn(context);
+      const copy = getCopy(context);
       if (copy === null) return null;
       const {
         rules,
@@ -156,20 +171,24 @@ export const staysItself = (copyIn: CopyIn, id: HostAddress, path: string, writt
     }),
   );
 
+/** Matches a `--name` or `--nickname` option. */
 const SETS_NAME = /(?:^|[\s"'])--?(?:nick)?name(?:[\s="']|$)/;
 
 const isOpen = ({ mode }: FileState): boolean => /[4-7]$/.test(mode ?? '');
 
+/** Returns a warning if the `hidden` settings would be written to a file that every user can read. */
 const readableByAll = (id: HostAddress, file: FileState | undefined, hidden: readonly string[]) =>
   file && hidden.length > 0 && isOpen(file)
     ? warn(`Every user on ${id} can read ${file.path}, which gets ${hidden.join(', ')}. Run chmod 600 there.`)
     : null;
 
+/** The id and title that the two checks of file permissions share. */
 const MODE = ['mode', 'No password becomes readable for others'] as const;
 
-export const secretStaysSecret = (copyIn: CopyIn, id: HostAddress, path: string, written: Written): Check =>
+/** Checks that a copy writes no secret into a file that every user on the target can read. */
+export const secretStaysSecret = (getCopy: CopyIn, id: HostAddress, path: string, written: Written): Check =>
   check(...MODE, (context) => {
-    const copy = copyIn(context);
+    const copy = getCopy(context);
     const [theirs, ours] = [copy && sourceFile(copy, path), findFile(copy?.ours, path)];
     const hidden = (written(context)?.diff.hidden ?? []).filter(
       (name) => (theirs && !isOpen(theirs)) || ours?.settings[name] === undefined,
@@ -177,7 +196,7 @@ export const secretStaysSecret = (copyIn: CopyIn, id: HostAddress, path: string,
     return readableByAll(id, ours, hidden);
   });
 
-/** The same for a password that comes from the running weave. */
+/** Checks that the password of the running weave is not written into a file that every user on the host can read. */
 export const passwordStaysSecret = (id: HostAddress, written: Written): Check =>
   check(...MODE, (context) => {
     const file = hostIn(context, id).facts?.file;
@@ -188,6 +207,7 @@ export const passwordStaysSecret = (id: HostAddress, written: Written): Check =>
     );
   });
 
+/** Checks that the file `path` on the host now has the content that the diff showed. */
 export const fileWritten = (id: HostAddress, path: string, written: Written): Check =>
   predictable(
     hostCheck(id, 'same-settings', `The file on ${id} is as it was shown`, (_, context) => {
@@ -197,7 +217,7 @@ export const fileWritten = (id: HostAddress, path: string, written: Written): Ch
     }),
   );
 
-/** Byte by byte, but for what belongs to one host. */
+/** Checks that all readable hosts have the same environment file, byte for byte, except for host-specific settings. */
 export const sameFiles = (ids: readonly HostAddress[]): Check =>
   predictable(
     check('same-files', 'Every host has the same environment file', (context) => {
@@ -213,13 +233,13 @@ export const sameFiles = (ids: readonly HostAddress[]): Check =>
     }),
   );
 
-/** The host whose file sets the most: a new cluster gets its settings. Null if no host has a file. */
+/** Returns the host whose environment file has the most settings, which a new cluster gets. Null if no host has a file. */
 export const fullestFile = (context: CheckContext, ids: readonly HostAddress[]): HostAddress | null =>
   readable(context, ids)
     .filter((id) => hostIn(context, id).facts?.file.state === 'there')
     .toSorted((a, b) => settingsOf(context, b).size - settingsOf(context, a).size)[0] ?? null;
 
-/** No file sets what the fullest of them doesn't: it replaces all of them. */
+/** Checks that every environment file can be replaced by the one with the most settings, without losing or changing any. */
 export const filesFit = (ids: readonly HostAddress[]): Check =>
   reading(
     ids,
@@ -239,6 +259,7 @@ export const filesFit = (ids: readonly HostAddress[]): Check =>
     }),
   );
 
+/** Checks that PEERS on each host names only these hosts, because the new list drops any other entry. */
 export const nobodyDropped = (ids: readonly HostAddress[]): Check =>
   reading(
     ids,

@@ -18,8 +18,12 @@ import { inferHostSpecificTest } from '../../host/startup/startup-settings.ts';
 import type { CheckContext } from './check.ts';
 import { hostIn, hostsInList } from './host-lookup.ts';
 
-// The texts that a host gets when it is given the files of another one. Steps write them, and checks judge them.
+// Computes the files that a host gets as copies from another host. Steps write them, and checks verify them.
 
+/**
+ * Returns a host's facts with secrets revealed, and the names and address that its files may use. Null if it was not
+ * read.
+ */
 const namedHost = (context: CheckContext, id: HostAddress): NamedHost | null => {
   const { facts, state } = hostIn(context, id);
   const address = [id, state?.peer.host, ...(facts?.file.resolved[id] ? [facts.file.resolved[id]] : [])].find(
@@ -33,7 +37,7 @@ const namedHost = (context: CheckContext, id: HostAddress): NamedHost | null => 
   );
 };
 
-/** The members that have a unit and a file to compare. */
+/** Returns the members whose unit and environment file were both read, so that they can be compared. */
 const completeMembers = memoize((context: CheckContext): ReadonlyMap<HostAddress, NamedHost> => {
   const hosts = context.view.peers.map(({ id }) => [id, namedHost(context, id)] as const);
   return new Map(
@@ -43,25 +47,29 @@ const completeMembers = memoize((context: CheckContext): ReadonlyMap<HostAddress
   );
 });
 
-/** What belongs to one host in this cluster, by the contents of the members' files. */
+/** Returns the test for whether a setting is host-specific in this cluster, inferred from the members' files. */
 export const ownRuleIn = memoize(
   (context: CheckContext): HostSpecificTest =>
     inferHostSpecificTest([...completeMembers(context).values()].map(({ facts }) => facts)),
 );
 
-/** The other members, to tell what all have in common. */
+/** Returns the members whose files were read, except for `ids`. Their files show what all hosts have in common. */
 export const membersBut = (context: CheckContext, ...ids: readonly HostAddress[]): readonly NamedHost[] =>
   [...completeMembers(context)].flatMap(([id, host]) => (ids.includes(id) ? [] : host));
 
-/** A source and a target that were both read. Their facts are `revealed`. */
+/** The source and target of a copy of weave's config files. Both hosts were read, and their facts have secrets revealed. */
 export type Copy = {
   readonly from: HostConfig;
   readonly to: HostConfig;
+  /** The facts of the source. */
   readonly theirs: HostFacts;
+  /** The facts of the target. */
   readonly ours: HostFacts;
+  /** How host-specific settings are recognised and adapted for the target. */
   readonly rules: CopyRules;
 };
 
+/** Returns what is needed to copy the files of `from` to the host `to`, or null if either was not read. */
 export const copyBetween = (context: CheckContext, from: HostAddress, to: HostConfig): Copy | null => {
   const [source, target, peer] = [
     namedHost(context, from),
@@ -78,14 +86,17 @@ export const copyBetween = (context: CheckContext, from: HostAddress, to: HostCo
   };
 };
 
-/** Whether the list of a member names the others only, as Weave's guide allows. Null if it lacks more than itself. */
+/** Whether a member's PEERS names only the other peers, as Weave's guide allows. Null if it omits another peer, too. */
 export const omitsItself = (context: CheckContext, id: HostAddress): boolean | null => {
   const hosts = new Set(hostsInList(context, launchPeers(hostIn(context, id).lastFacts) ?? []));
   if (hosts.has(id)) return false;
   return context.view.peers.every((peer) => peer.id === id || hosts.has(peer.id)) || null;
 };
 
-/** The list of `from` for another member, with or without that host: as its own list is, or else as that of `from`. */
+/**
+ * Returns the PEERS list of `from`, adapted for the member `id`. It includes `id` itself if that host's own list does.
+ * If that is unclear, it follows the style of `from`.
+ */
 export const listInOwnForm = (
   context: CheckContext,
   from: HostAddress,
@@ -99,7 +110,7 @@ export const listInOwnForm = (
   return own.length === wanted.length && isSameList(own, wanted) ? own : wanted;
 };
 
-/** The source's file for `path` on the target. */
+/** Returns the file on the source that corresponds to `path` on the target. */
 export const sourceFile = ({ from, to, theirs }: Copy, path: string) =>
   path === to.environmentFile
     ? theirs.file
@@ -107,7 +118,10 @@ export const sourceFile = ({ from, to, theirs }: Copy, path: string) =>
         ({ name }) => correspondingPath(name, from, to) === path,
       );
 
-/** The environment file `path` of the target. `list` replaces the peers in the file that has them. */
+/**
+ * Returns the new text of the target's environment file `path`, or null if it can't be copied. If given, `list`
+ * replaces the peers in the file that has them.
+ */
 export const environmentText = (copy: Copy, path: string, list: readonly string[] | null): string | null => {
   const file = sourceFile(copy, path);
   const source = file?.content?.reveal();
@@ -117,7 +131,7 @@ export const environmentText = (copy: Copy, path: string, list: readonly string[
   return text && copyEnvironmentFile(text, findFile(copy.ours, path)?.content?.reveal() ?? '', copy.rules);
 };
 
-/** Paths that the config sets for the target win over those of the source. */
+/** Replaces the source's paths of the weave script and environment file with those that the config sets for the target. */
 const withConfiguredPaths = (text: string, { from, to }: Copy): string =>
   (['weave', 'environmentFile'] as const).reduce((rest, setting) => {
     const [theirs, ours] = [
@@ -128,8 +142,8 @@ const withConfiguredPaths = (text: string, { from, to }: Copy): string =>
   }, text);
 
 /**
- * The unit of the target, or its drop-in or target `path`. It stays as it is if the units are the same in `part`. Null if
- * the source has no such file.
+ * Returns the new text of the target's unit, or of its drop-in or systemd target `path`. The text stays as it is if
+ * the two units are the same in `part`. Returns null if the source has no such file.
  */
 export const unitText = (copy: Copy, path: string | null, part: 'all' | 'launch'): string | null => {
   const { theirs, ours, rules } = copy;

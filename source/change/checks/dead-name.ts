@@ -9,13 +9,16 @@ import { type Check, type CheckContext, mandatoryCheck, reading, unknown, warn }
 import { hostIn, nameOf } from './host-lookup.ts';
 import { byReports, reportsOf } from './reports.ts';
 
-/** The peer name of the dead host. `none`: it owns no addresses. `sure`: not only the last one that is left over. */
+/**
+ * The result of looking for a dead host's peer name. `none` means that the host owns no addresses. `sure` is false if
+ * the name is a guess: that of the only missing owner.
+ */
 type DeadName =
   | { readonly kind: 'known'; readonly ref: PeerRef; readonly sure: boolean }
   | { readonly kind: 'none' }
   | { readonly kind: 'unknown'; readonly candidates: readonly PeerRef[] };
 
-/** Unreachable owners of addresses that are none of these peers. */
+/** Returns the unreachable owners of addresses whose peer name is not known to belong to `id` or one of `others`. */
 export const unknownOwners = (
   context: CheckContext,
   others: readonly HostAddress[],
@@ -25,7 +28,10 @@ export const unknownOwners = (
   return findUnreachableOwners(reportsOf(context, others)).filter(({ name }) => !members.includes(name));
 };
 
-/** The host may never have answered here. Then its host name decides, or that no other owner is missing. */
+/**
+ * Finds the peer name of a dead host, from the saved state or from earlier reports. If the host never answered this
+ * console, it takes the missing owner of addresses that has its host name, or else the only missing owner.
+ */
 export const deadName = (
   context: CheckContext,
   id: HostAddress,
@@ -55,7 +61,7 @@ export const deadName = (
   return only === undefined ? { kind: 'none' } : { kind: 'known', ref: only, sure: false };
 };
 
-/** Null while it is unknown, or if the peer owns no addresses. */
+/** Returns the peer name to pass to rmpeer. Returns null if it is unknown, or if no owner of addresses is missing. */
 export const nameToRemove = (
   context: CheckContext,
   id: HostAddress,
@@ -65,11 +71,14 @@ export const nameToRemove = (
   return found.kind === 'known' ? found.ref.name : null;
 };
 
-/** `82:93:65:46:db:ca (h5)` */
+/** Formats a peer name with its nickname: `82:93:65:46:db:ca (h5)`. */
 export const refWords = ({ name, nickname }: PeerRef): string =>
   nickname === '' ? name : `${name} (${nickname})`;
 
-/** A wrong name may be that of a living peer. So may the right one: rmpeer first looks for a peer with this nickname. */
+/**
+ * Checks that the dead host's peer name is known, because a wrong name may belong to a living peer. Also checks that
+ * no other peer has that name as its nickname, because rmpeer looks for nicknames first.
+ */
 export const nameKnown = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('name', `The peer name of ${id} is known`, (context) =>
     byReports(context, others, (reports) => {
@@ -101,7 +110,7 @@ export const nameKnown = (id: HostAddress, others: readonly HostAddress[]): Chec
     }),
   );
 
-/** A stopped weave would come back with the name that its data has. */
+/** Checks that no host has this old peer name, not even a stopped one: it would come back with the name in its data. */
 export const nobodyHas = (name: PeerName, members: readonly HostAddress[]): Check =>
   reading(
     members,

@@ -25,16 +25,18 @@ import { byReports, notAnswering, reportsOf } from './reports.ts';
 // `weave rmpeer` of a living peer gives its addresses to a second owner for good, and doesn't refuse it. So nearly all of
 // these checks are mandatory.
 
+/** Returns null if the host is dead, the sentence `ifAlive` if it lives, and an unknown result otherwise. */
 const unlessDead = (id: HostAddress, life: Liveness, ifAlive: string): Issue => {
   if (life.state === 'unknown') return unknown(life.why);
   if (life.state === 'unread') return unread(`${id} was not checked yet.`);
   return life.state === 'alive' ? ifAlive : null;
 };
 
+/** Returns the command with which a person stops and disables weave on the host. */
 const stopCommand = (context: CheckContext, id: HostAddress): string =>
   `systemctl disable --now ${hostIn(context, id).lastFacts?.setup?.unit ?? hostIn(context, id).state?.peer.unit ?? 'weave'}`;
 
-/** The peer that runs rmpeer notes that in its mark first. */
+/** Whether rmpeer may have begun. Its executor records that in the tombstone first. */
 const mayHaveRun = (context: CheckContext): boolean => {
   const { peerName: name, executor: on = null } = removalState.read(context.notes);
   if (on === null) return false;
@@ -42,7 +44,7 @@ const mayHaveRun = (context: CheckContext): boolean => {
   return !marks?.known || marks.value.some((mark) => mark.name === name && mark.begun);
 };
 
-/** While the lock is held, no other change can start. */
+/** Returns what to do about a host that turns out to be alive. While our lock is held, no other change can start. */
 const adviceIfAlive = (context: CheckContext, id: HostAddress): string => {
   if (context.unlocked === undefined) return `To remove a live peer: weave-console remove ${id}.`;
   const goOn = `To go on, stop it there: ${stopCommand(context, id)}.`;
@@ -51,6 +53,7 @@ const adviceIfAlive = (context: CheckContext, id: HostAddress): string => {
     : `${goOn} To keep it: leave this change (p), and force unlock if the lock stays (l, x).`;
 };
 
+/** Checks that neither weave's report nor the host's facts show that weave runs there. */
 const isDead = (id: HostAddress): Check =>
   reading(
     [id],
@@ -66,12 +69,13 @@ const isDead = (id: HostAddress): Check =>
     }),
   );
 
-/** Unless a firewall refuses for it, the host is on, and weave may run there. */
+/** Whether the host refuses SSH connections. Unless a firewall does that, the host is on, and weave may run there. */
 export const refusesSsh = (context: CheckContext, id: HostAddress): boolean =>
   hostIn(context, id).problem?.kind === 'refused';
 
 const onlyIfStopped = 'Accept only if you switched it off, or saw on its own screen that weave is stopped.';
 
+/** Checks that the supposedly dead host does not refuse SSH, which would suggest that it is switched on. */
 export const notRefused = (id: HostAddress): Check =>
   reading(
     [id],
@@ -82,7 +86,7 @@ export const notRefused = (id: HostAddress): Check =>
     ),
   );
 
-/** By the notes of the first check, where a person accepted what was true then. */
+/** Checks that the dead host has not begun to refuse SSH since the pre-check, where a person accepted what was true then. */
 export const notTurnedOn = (id: HostAddress): Check =>
   reading(
     [id],
@@ -93,11 +97,13 @@ export const notTurnedOn = (id: HostAddress): Check =>
     ),
   );
 
+/** Checks that no other peer sees the supposedly dead host, or an unidentified peer that may be that host. */
 export const unseen = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('unseen', `No other peer sees ${id}`, (context) =>
     byReports(context, others, (reports) => {
       const found = deadName(context, id, others);
-      // A peer without addresses is no missing owner, so only this shows that it lives. Links name it only by its IP.
+      // A peer without addresses is never a missing owner, so only an unidentified peer in the mesh shows that it lives.
+      // Links identify a host only by its IP.
       const members = others.map((one) => nameOf(context, one));
       const stranger = reports
         .flatMap(({ report }) => report.peers)
@@ -115,7 +121,7 @@ export const unseen = (id: HostAddress, others: readonly HostAddress[]): Check =
     }),
   );
 
-/** One check for each other peer. One that doesn't answer must be as dead as the one that is removed. */
+/** Checks that each other peer answers, with one check for each. One that doesn't must be as dead as the removed host. */
 const othersTell = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] =>
   others.map((one) =>
     reading(
@@ -144,7 +150,7 @@ const othersTell = (id: HostAddress, others: readonly HostAddress[]): readonly C
     ),
   );
 
-/** Another missing owner may be cut off together with the dead peer, and live. */
+/** Checks that no unidentified owner of addresses is missing, too. It may be alive, cut off together with the dead peer. */
 export const noOtherOwnerMissing = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('strangers', 'No other owner of addresses is missing', (context) => {
     const dead = nameToRemove(context, id, others);
@@ -156,9 +162,10 @@ export const noOtherOwnerMissing = (id: HostAddress, others: readonly HostAddres
         );
   });
 
+/** How long a person's confirmation that a host is dead stays valid. */
 const confirmationHolds: Millis = 30 * 60_000;
 
-/** A person must have confirmed the death in this session, and not long ago, unless SSH shows it. */
+/** Checks that a person confirmed the host's death at `step`, recently and in this session, unless SSH can read the host. */
 export const confirmedLately = (step: { readonly id: string }, id: HostAddress): Check =>
   mandatoryCheck('said', `Somebody confirmed that ${id} is dead`, (context) => {
     const at = context.doneByHand?.get(step.id);
@@ -168,7 +175,7 @@ export const confirmedLately = (step: { readonly id: string }, id: HostAddress):
       : warn(`It is long ago that somebody confirmed that ${id} is dead. Check it once more.`);
   });
 
-/** Two peers use the same addresses while a host that was removed as dead is back. */
+/** Checks that weave does not run again on a host that was removed as dead. Two peers would use the same addresses. */
 export const notBack = (id: HostAddress): Check =>
   reading(
     [id],
@@ -180,6 +187,7 @@ export const notBack = (id: HostAddress): Check =>
     }),
   );
 
+/** Checks that neither the host itself nor any other peer shows that it lives. `id` is a host or an old peer name. */
 export const noSignOfLife = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] => [
   isPeerName(id) ? nobodyHas(id, others) : isDead(id),
   unseen(id, others),

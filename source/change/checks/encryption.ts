@@ -14,11 +14,14 @@ const willEncrypt = (context: CheckContext, id: HostAddress): boolean | null => 
   return password && password.value !== '';
 };
 
-/** Whether most of them encrypt now. */
+/** Whether most of these peers encrypt their traffic now. Null if that is not known. */
 const encrypt = (context: CheckContext, ids: readonly HostAddress[]): boolean | null =>
   mostCommon(reportsOf(context, ids).map(({ report }) => report.encryption));
 
-/** For files that all hosts get: peers that encrypt refuse those that don't. */
+/**
+ * Checks that the files of `from`, which all hosts get, turn encryption neither on nor off. Peers that encrypt refuse
+ * those that don't.
+ */
 export const encryptionKept = (from: HostAddress, members: readonly HostAddress[]): Check =>
   reading(
     [from],
@@ -33,7 +36,7 @@ export const encryptionKept = (from: HostAddress, members: readonly HostAddress[
     }),
   );
 
-/** What keeps a weave that starts with the files of `id` from linking with the others. */
+/** Returns the password mismatch that would keep a weave with the files of `id` from linking with the others, if any. */
 const passwordIssue = (context: CheckContext, id: HostAddress, others: readonly HostAddress[]): Issue => {
   const [theirs, ours] = [encrypt(context, others), willEncrypt(context, id)];
   if (others.length === 0) return null;
@@ -58,7 +61,7 @@ const passwordIssue = (context: CheckContext, id: HostAddress, others: readonly 
     : `The file on ${id} has another password than ${namesWithVerb(apart, 'runs', 'run')} with. ${advice}`;
 };
 
-/** For a peer that restarts alone: the others still run with the password that they were started with. */
+/** Checks that a peer that restarts alone comes back with the password that the other peers still run with. */
 export const encryptsAsOthers = (id: HostAddress, others: readonly HostAddress[]): Check =>
   reading(
     [id],
@@ -67,7 +70,7 @@ export const encryptsAsOthers = (id: HostAddress, others: readonly HostAddress[]
     ),
   );
 
-/** For a new host, which gets the files of `from`. */
+/** Checks that a new host, which gets the files of `from`, gets the password that the members run with. */
 export const copyEncrypts = (
   from: (context: CheckContext) => HostAddress | null,
   members: readonly HostAddress[],

@@ -33,16 +33,17 @@ import {
   whyNotRead,
 } from './host-lookup.ts';
 
-/** The list that a host launches weave with. Empty if it has none, null if that is unknown. */
+/** Returns the list of peers that a host launches weave with. It is empty if there is none, and null if it is unknown. */
 export const listOf = (context: CheckContext, id: HostAddress): readonly string[] | null =>
   launchPeers(hostIn(context, id).lastFacts);
 
-/** The first PEERS that any present host has; else the hosts themselves. */
+/** Returns the first non-empty PEERS list among the present hosts, or else the addresses of the hosts. */
 export const firstList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] =>
   present(context, ids)
     .map((id) => listOf(context, id))
     .find((list) => list?.length) ?? ids;
 
+/** Returns the PEERS list for the remaining hosts `ids`: the current list without `removed`, plus any host that it omits. */
 export const listWithout = (
   context: CheckContext,
   ids: readonly HostAddress[],
@@ -50,12 +51,15 @@ export const listWithout = (
 ): readonly string[] => {
   const list = firstList(context, ids);
   const hosts = hostsInList(context, list);
-  // That list may leave its own host out.
+  // The list may omit the host that it was read from.
   const missing = ids.flatMap((id) => (hosts.includes(id) ? [] : listEntryFor(context.view, id)));
   return [...list.filter((_, at) => hosts[at] !== removed), ...missing];
 };
 
-/** `only`: asks one host. `leaving`: a host that PEERS may name or not, since it is being removed. */
+/**
+ * Checks that PEERS on every member names all peers, and no host that the config lacks. `only` limits the check to one
+ * host. `leaving` is a host that is being removed, which PEERS may list or omit.
+ */
 export const sameLists = (
   members: readonly HostAddress[],
   {
@@ -74,7 +78,7 @@ export const sameLists = (
         const asked = only === null ? readable(context, members) : [only];
         const results = peerListRule.check(cluster, members).filter(({ host }) => asked.includes(host));
         if (results.length === 0) return unknown('No other peer can tell PEERS.');
-        // For changes of all lists, `listInFile` says so.
+        // For changes of all lists, `peersComeFromFile` reports that no host has a full list.
         if (hasNoFullList(clusterOf(context), leaving === null ? members : [...members, leaving]))
           return only === null ? null : `${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
         if (failedResults(results).length > 0)
@@ -96,7 +100,7 @@ export const sameLists = (
     ),
   );
 
-/** With no list, or only itself in it, weave has a quorum of 1 and makes a cluster of its own at once. */
+/** Checks that PEERS on the host names another peer. Otherwise weave has a quorum of 1 and makes its own cluster at once. */
 export const listsOthers = (id: HostAddress, others: readonly HostAddress[]): Check =>
   reading(
     [id],
@@ -106,7 +110,7 @@ export const listsOthers = (id: HostAddress, others: readonly HostAddress[]): Ch
         return onHost(context, id, (facts) => {
           const { file } = facts;
           const { peers, list } = analyzeStartup(facts);
-          // The plan warns of that.
+          // The plan already warns of an unclear list.
           if (list.kind === 'unclear') return null;
           if (peers === null) return unknown(`${file.path} on ${id} can't be read.`);
           const isOther = (host: string) => host !== id && !/^(?:localhost|127\.0\.0\.1)$/.test(host);
@@ -118,7 +122,7 @@ export const listsOthers = (id: HostAddress, others: readonly HostAddress[]): Ch
     ),
   );
 
-/** Why a file can't be edited; null if it can. */
+/** Returns why a file can't be edited, or null if it can. */
 export const whyNotEditable = (id: HostAddress, { path, state, obstacle, writable }: FileState): Issue => {
   if (state === 'unreadable')
     return unknown(`${path} on ${id} can't be read: this account needs sudo, or it is no text file.`);
@@ -126,6 +130,7 @@ export const whyNotEditable = (id: HostAddress, { path, state, obstacle, writabl
   return writable ? null : `${path} on ${id} can't be written. Is its folder read-only?`;
 };
 
+/** Checks that the host's environment file can be edited, and that it sets PEERS unless the host is the only peer. */
 export const fileEditable = (id: HostAddress): Check =>
   reading(
     [id],
@@ -142,7 +147,10 @@ export const fileEditable = (id: HostAddress): Check =>
     ),
   );
 
-/** For the pre-check. Other checks name the hosts that can't be read, or have no PEERS. */
+/**
+ * Checks that PEERS can be edited on all present hosts, for the pre-check. Other checks report the hosts that can't be
+ * read or have no PEERS.
+ */
 export const filesEditable = (ids: readonly HostAddress[]): Check =>
   reading(
     ids,
@@ -164,7 +172,7 @@ const samePeers = (
   b: readonly string[],
 ): boolean => isSameList([id, ...hostsInList(context, a)], [id, ...hostsInList(context, b)]);
 
-/** The file names these peers, each once. */
+/** Checks that PEERS in the host's environment file names the `wanted` peers, with no entry twice. */
 export const fileLists = (id: HostAddress, wanted: (context: CheckContext) => readonly string[]): Check =>
   predictable(
     hostCheck(
@@ -180,6 +188,7 @@ export const fileLists = (id: HostAddress, wanted: (context: CheckContext) => re
     ),
   );
 
+/** Checks that the environment file of a removed host is no longer at `path`. */
 export const fileRetired = (id: HostAddress, path: string): Check =>
   hostCheck(id, 'file-retired', `${id} has no PEERS any more`, (facts) => {
     const state = findFile(facts, path)?.state ?? 'unreadable';
@@ -189,7 +198,7 @@ export const fileRetired = (id: HostAddress, path: string): Check =>
       : `${path} on ${id} is still there.`;
   });
 
-/** The files of absent peers have to be corrected by hand. */
+/** Checks that the peers accepted as absent have the new PEERS. If not, a person must correct their files by hand. */
 export const leftToDo = (): Check =>
   check('left-to-do', 'Nothing is left to do by hand', (context) => {
     const open = away(context).filter(

@@ -17,25 +17,25 @@ import type { PeerName } from '../../weave/peer-report.ts';
 import { changeState, hostState, removalState } from '../saved-state.ts';
 import { type CheckContext, checkBy, type Issue, unknown, unread } from './check.ts';
 
-/** Checks ignore older reports. */
+/** The age beyond which checks ignore a report. */
 const maxReportAge: Millis = 15_000;
 
-/** A host as checks see it: what its weave and the host itself said for this change. */
+/** A host as checks see it: the recent report of its weave, and the facts that were read for this change. */
 export type CheckedHost = Host & {
-  /** Why weave doesn't answer. Null if it does, or if nobody asked just now. */
+  /** Why weave doesn't answer. Null if it answers, or if it was not polled recently. */
   readonly silence: string | null;
   /** Why the host can't be read. Null if it was read, or not yet. */
   readonly problem: ConnectionProblem | null;
-  /** What the host said last, however long ago. */
+  /** The facts that were last read from the host, however long ago. */
   readonly lastFacts: HostFacts | null;
-  /** By its last report, or by what the other peers call its address. */
+  /** The peer name, from the host's last report or else from what the other peers report about its address. */
   readonly name: PeerName | null;
   readonly nickname: string;
-  /** What the session remembers of it. Null if the session doesn't poll it. */
+  /** What the session remembers of the host. Null if the session doesn't poll it. */
   readonly state: HostState | null;
 };
 
-/** Always the same words for the same problem: an accepted warning must not change. */
+/** The text for each kind of connection problem. It is fixed, because a warning that a person accepted must not change. */
 const silences: Readonly<Record<ConnectionProblemKind, string>> = {
   refused: 'connection refused',
   timeout: 'no answer in time',
@@ -48,7 +48,7 @@ const silences: Readonly<Record<ConnectionProblemKind, string>> = {
   protocol: 'bad reply',
 };
 
-/** A refused SSH connection doesn't mean that weave is stopped. */
+/** Says why weave doesn't answer. A refusal by SSH is named as such, because it doesn't mean that weave is stopped. */
 const silenceOf = ({ kind, layer }: ConnectionProblem): string =>
   `${kind === 'refused' && layer === 'ssh' ? 'SSH ' : ''}${silences[kind]}`;
 
@@ -72,6 +72,7 @@ const checkedHost = (
   };
 };
 
+/** Returns all hosts of a context by address, and a function that finds the host for an entry of PEERS. */
 const clusterIn = memoize((context: CheckContext) => {
   const { peers, outside } = context.view;
   const hosts = new Map<HostAddress, CheckedHost>();
@@ -85,36 +86,38 @@ const clusterIn = memoize((context: CheckContext) => {
   return { hosts, hostOf: createEntryResolver(states) };
 });
 
-/** The one way in which checks read a host. */
+/** Returns what is known about the host with this address. For an unknown host, its report and facts are null. */
 export const hostIn = (context: CheckContext, id: HostAddress): CheckedHost =>
   clusterIn(context).hosts.get(id) ?? checkedHost(context, id);
 
-/** The hosts for the rules of `cluster/rules`. PEERS may have the `changing` host or not. */
+/** Returns the input for the rules of `cluster/rules`. `changing` is a host that PEERS may list or omit. */
 export const clusterOf = (context: CheckContext, changing: HostAddress | null = null): RuleContext => ({
   ...clusterIn(context),
   changing,
 });
 
-/** The hosts that the entries of a PEERS list mean. An unknown entry stays, without weave's port. */
+/** Returns the host address for each entry of a PEERS list. An unknown entry is kept, without weave's default port. */
 export const hostsInList = (context: CheckContext, list: readonly string[]): readonly string[] =>
   list.map((entry) => clusterIn(context).hostOf(entry) ?? withoutDefaultPort(entry));
 
-/** Why a host can't be read, as a sentence. Always the same words for the same problem, like `silences`. */
+/** Returns why a host can't be read, as a sentence that stays the same while the problem does. */
 export const whyNotRead = ({ problem }: CheckedHost): string =>
   problem === null ? 'not checked yet.' : endSentence(withoutRetry(problem.text));
 
+/** Returns the unknown result for a host that can't be read, or has not been read yet. */
 export const notRead = (host: CheckedHost): Issue =>
   (host.problem === null ? unread : unknown)(`${host.id} can't be read: ${whyNotRead(host)}`);
 
-/** By what the host itself says; unknown if it can't be read. */
+/** Runs `run` on the facts of a host. Returns an unknown result if the host was not read. */
 export const onHost = (context: CheckContext, id: HostAddress, run: (facts: HostFacts) => Issue): Issue => {
   const host = hostIn(context, id);
   return host.facts === null ? notRead(host) : run(host.facts);
 };
 
+/** Creates a check of one host's facts. Its result is unknown if the host was not read. */
 export const hostCheck = checkBy(onHost, (id) => [id]);
 
-/** Whether neither the unit nor the container runs there, by what the host itself says. Null if that is unknown. */
+/** Whether neither the unit nor the container of weave runs on the host, according to its facts. Null if that is unknown. */
 export const isDown = (context: CheckContext, id: HostAddress): boolean | null => {
   const { unit, container } = hostIn(context, id);
   if (unit === null || container === null) return null;
@@ -124,13 +127,16 @@ export const isDown = (context: CheckContext, id: HostAddress): boolean | null =
   );
 };
 
-/** What a host may call itself in its own settings. */
+/** Returns the names that a host may use for itself in its settings: its address and, if known, its host name. */
 export const namesOf = (context: CheckContext, id: HostAddress): readonly string[] => {
   const hostname = hostIn(context, id).lastFacts?.hostname;
   return hostname ? [id, hostname] : [id];
 };
 
-/** What a person types to name this host: its host name, unless another one has the same. */
+/**
+ * Returns the name that a person types to confirm an action on a host: `own` or its host name. If that name is shared
+ * with another peer or has unusual characters, returns the address.
+ */
 export const typedName = (context: CheckContext, id: HostAddress, own?: string): string => {
   const host = hostIn(context, id);
   const name = own ?? (host.nickname || (host.lastFacts?.hostname ?? ''));
@@ -142,28 +148,28 @@ export const typedName = (context: CheckContext, id: HostAddress, own?: string):
   return /^[\w.-]+$/.test(name) && !isShared ? name : id;
 };
 
-/** The peer name that a host had when the change began; else the last one that is known. */
+/** Returns the peer name of a host from the saved state of the change, or else the last one that is known. */
 export const nameOf = (context: CheckContext, id: HostAddress): PeerName | null =>
   hostState.read(context.notes, id).peerName ?? hostIn(context, id).name;
 
-/** The same for the peer that is removed: its name is noted by itself. */
+/** Returns the peer name of the host that is being removed. The name that the removal saved takes precedence. */
 export const removedName = (context: CheckContext, id: HostAddress): PeerName | null =>
   removalState.read(context.notes).peerName ?? nameOf(context, id);
 
-/** The peers that were accepted as absent. */
+/** Returns the peers whose absence a person has accepted for this change. */
 export const away = (context: CheckContext): readonly HostAddress[] =>
   changeState.read(context.notes).absentPeers ?? [];
 
-/** Those that were never away. If all were at some time, those that are back. */
+/** Returns the hosts that were never accepted as absent. If all of them were, returns those that answer now. */
 export const present = (context: CheckContext, ids: readonly HostAddress[]): readonly HostAddress[] => {
   const stayed = ids.filter((id) => !away(context).includes(id));
   return stayed.length > 0 ? stayed : ids.filter((id) => hostIn(context, id).report !== null);
 };
 
-/** Those of the present hosts that can be read, or were not read yet. */
+/** Returns the hosts that count as present (see `presentPeers`), except those whose reading failed. */
 export const readable = (context: CheckContext, ids: readonly HostAddress[]): readonly HostAddress[] =>
   present(context, ids).filter((id) => hostIn(context, id).problem === null);
 
-/** To be noted by the pre-check, where a person accepts their absence. */
+/** Returns the hosts whose weave doesn't answer now. The pre-check saves them as absent once a person accepts that. */
 export const awayNow = (context: CheckContext, ids: readonly HostAddress[]): readonly HostAddress[] =>
   ids.filter((id) => hostIn(context, id).report === null);

@@ -33,10 +33,14 @@ import { onUnit } from './service.ts';
 import { type Template, willStartWithCopy } from './start.ts';
 import { unitsFit } from './unit-files.ts';
 
+/** Returns the subject for the title of a check: the address of a single host, or else "Every host". */
 const subject = (hosts: readonly HostAddress[]): string =>
   hosts.length === 1 ? `${hosts[0]}` : 'Every host';
 
-/** One check for several hosts, but for those that can't be read: `host-reached` names them. */
+/**
+ * Creates one check that runs on each host. Of several hosts it skips the unreadable ones, which `hostsReachable`
+ * reports.
+ */
 const onEach = (
   hosts: readonly HostAddress[],
   id: string,
@@ -53,6 +57,7 @@ const onEach = (
     }),
   );
 
+/** Returns an issue of the given level if the host can't be read, with `more` appended to its sentence. */
 const notReached = (context: CheckContext, id: HostAddress, level = block, more = ''): Issue => {
   const host = hostIn(context, id);
   if (host.facts !== null) return null;
@@ -61,6 +66,7 @@ const notReached = (context: CheckContext, id: HostAddress, level = block, more 
     : level(`${id} can't be reached: ${whyNotRead(host)}${more}`);
 };
 
+/** Checks that every host can be reached and read. */
 export const hostsReached = (hosts: readonly HostAddress[]): Check =>
   reading(
     hosts,
@@ -69,7 +75,10 @@ export const hostsReached = (hosts: readonly HostAddress[]): Check =>
     ),
   );
 
-/** For each host by itself, so that a person accepts each that can't be read. Weave need not run there. */
+/**
+ * Checks that one host can be reached, and only warns if not, so that a person accepts each unreachable host
+ * separately. Weave need not run there.
+ */
 export const reachedOrLeft = (id: HostAddress): Check =>
   reading(
     [id],
@@ -78,7 +87,7 @@ export const reachedOrLeft = (id: HostAddress): Check =>
     ),
   );
 
-/** Also the tools by which files are replaced safely. */
+/** Checks that every host runs commands as root, and has flock and awk, which are needed to replace files safely. */
 const rootThere = (hosts: readonly HostAddress[]): Check =>
   onEach(hosts, 'root', `${subject(hosts)} runs commands as root`, (context, id) =>
     onHost(context, id, ({ root, sudo, sudoSaid = 'nothing', user, tools }) => {
@@ -94,13 +103,14 @@ const rootThere = (hosts: readonly HostAddress[]): Check =>
     }),
   );
 
-/** Commands can be run as root there. */
+/** Checks that every host can be reached and runs commands as root. */
 export const asRoot = (...hosts: readonly HostAddress[]): readonly Check[] => [
   hostsReached(hosts),
-  // Polling asks for no password of sudo.
+  // Polling never asks for the sudo password, so it can't tell whether root access works.
   onlyInPlan(rootThere(hosts)),
 ];
 
+/** Checks that Docker answers on every host. */
 export const dockerRuns = (...hosts: readonly HostAddress[]): Check =>
   onEach(hosts, 'docker', `${subject(hosts)} runs docker`, (context, id) =>
     onHost(context, id, ({ leftovers }) =>
@@ -108,7 +118,7 @@ export const dockerRuns = (...hosts: readonly HostAddress[]): Check =>
     ),
   );
 
-/** The version that runs already; before the first start the same on all hosts. */
+/** Checks that the new hosts have a weave version that the members run. In a new cluster, all must have the same one. */
 const sameWeave = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
   onEach(hosts, 'weave-version', 'The same version of weave is installed', (context, id) => {
     const running = reportsOf(context, members).map(({ report }) => report.version);
@@ -126,12 +136,13 @@ const sameWeave = (hosts: readonly HostAddress[], members: readonly HostAddress[
     });
   });
 
-/** Never advises to reset a weave that runs. */
+/** Returns advice about old weave data on a host. It never advises to reset a weave that runs. */
 const resetAdvice = (context: CheckContext, id: HostAddress): string =>
   hostIn(context, id).report === null
     ? 'If nobody needs it: weave reset --force there.'
     : 'Weave runs there and uses it.';
 
+/** Returns an issue that lists what is left of weave on a host, followed by `advice`. */
 const leftovers = (context: CheckContext, id: HostAddress, advice: string): Issue =>
   onHost(context, id, ({ leftovers: parts, container }) => {
     const left = container.known ? { ...parts, container: container.value.status !== 'absent' } : parts;
@@ -141,13 +152,13 @@ const leftovers = (context: CheckContext, id: HostAddress, advice: string): Issu
     return open.length > 0 ? unknown(`Whether ${id} still has ${open.join(', ')} is not known.`) : null;
   });
 
-/** An earlier weave would bring its old name and addresses with it. */
+/** Checks that nothing of an earlier weave is on the hosts, because it would bring its old name and addresses with it. */
 const noLeftovers = (hosts: readonly HostAddress[]): Check =>
   onEach(hosts, 'clean', `${subject(hosts)} has nothing of an earlier weave`, (context, id) =>
     leftovers(context, id, ` ${resetAdvice(context, id)}`),
   );
 
-/** After a reset. */
+/** Checks that a reset has left nothing of weave on the host, and that its unit is not active. */
 export const nothingLeft = (id: HostAddress): Check =>
   reading(
     [id],
@@ -161,7 +172,10 @@ export const nothingLeft = (id: HostAddress): Check =>
     ),
   );
 
-/** Weave makes the peer name from the machine id, unless it is given one. */
+/**
+ * Checks that each new host has its own machine id, host-specific settings and host name. Weave derives the peer name
+ * from the machine id, unless it is given one.
+ */
 const uniqueHost = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
   onEach(hosts, 'unique-host', `${subject(hosts)} has a machine id and name of its own`, (context, id) => {
     const others = readable(context, [...members, ...hosts.slice(0, hosts.indexOf(id))]);
@@ -191,6 +205,7 @@ const uniqueHost = (hosts: readonly HostAddress[], members: readonly HostAddress
     });
   });
 
+/** Checks that the clocks of the hosts agree. A difference is a warning, and blocks if weave would refuse links for it. */
 export const clocksNear = (ids: readonly HostAddress[]): Check =>
   reading(
     ids,
@@ -203,6 +218,7 @@ export const clocksNear = (ids: readonly HostAddress[]): Check =>
     }),
   );
 
+/** Checks that weave runs on none of the hosts yet. */
 export const nothingRuns = (ids: readonly HostAddress[]): Check =>
   onEach(ids, 'nothing-runs', 'Weave runs on no host yet', (context, id) => {
     const { report } = hostIn(context, id);
@@ -219,7 +235,10 @@ export const nothingRuns = (ids: readonly HostAddress[]): Check =>
     });
   });
 
-/** With old data weave would start as the peer that it was, and the others would take its addresses for theirs. */
+/**
+ * Checks that the hosts have no data of an earlier weave. With it, weave would start as the peer that it was before,
+ * and the other peers would adopt its address allocations.
+ */
 export const noRingData = (...hosts: readonly HostAddress[]): Check =>
   onEach(hosts, 'no-ring-data', `${subject(hosts)} has no data of an earlier weave`, (context, id) => {
     const { report } = hostIn(context, id);
@@ -231,13 +250,14 @@ export const noRingData = (...hosts: readonly HostAddress[]): Check =>
     });
   });
 
+/** Checks that each text is an address that weave accepts for a peer. */
 export const addressPlain = (texts: readonly string[]): Check =>
   mandatoryCheck('plain-address', 'Weave can take the address', () => {
     const strange = texts.find((text) => !isWeaveAddress(text));
     return strange === undefined ? null : `Weave can't take the address ${JSON.stringify(strange)}.`;
   });
 
-/** A host that is started alone makes a cluster of its own at once. */
+/** Checks that the config has more than one host, because a host that starts alone makes its own cluster at once. */
 export const notAloneByMistake = (ids: readonly HostAddress[]): Check =>
   check('alone', 'All peers are in the config', () =>
     ids.length === 1
@@ -245,7 +265,7 @@ export const notAloneByMistake = (ids: readonly HostAddress[]): Check =>
       : null,
   );
 
-/** All that new hosts need before weave starts there for the first time. `members` run it already. */
+/** Checks that new hosts have all that they need for the first start of weave. `members` run it already. */
 export const readyForWeave = (
   hosts: readonly HostAddress[],
   template: Template,

@@ -9,6 +9,7 @@ import { hostIn, present, removedName, whyNotRead } from './host-lookup.ts';
 import { whereOthers } from './peers.ts';
 import { byOthers, byReports, notAnswering, peerCheck, reportsCheck, reportsOf } from './reports.ts';
 
+/** Checks that the peers that answer all see each other, directly or through other peers. */
 export const noPartition = (ids: readonly HostAddress[]): Check =>
   reportsCheck(ids, 'no-partition', 'All peers see each other', (reports) => {
     const { state, parts } = detectPartition(reports);
@@ -20,6 +21,7 @@ export const noPartition = (ids: readonly HostAddress[]): Check =>
     return `The cluster is partitioned: ${parts.map(listNames).join(' | ')}. ${advice}`;
   });
 
+/** Checks that every pair of present peers that answer has a direct link. `level` makes the result for a missing link. */
 export const fullMesh = (ids: readonly HostAddress[], level = warn): Check =>
   check('full-mesh', 'Every pair of peers is linked', (context) =>
     byReports(context, present(context, ids), (reports) => {
@@ -34,6 +36,7 @@ export const fullMesh = (ids: readonly HostAddress[], level = warn): Check =>
     }),
   );
 
+/** Checks that no other peer sees the host any more. `as` is the id of the check. */
 export const gone = (id: HostAddress, others: readonly HostAddress[], as = 'gone'): Check =>
   check(as, `No other peer sees ${id}`, (context) =>
     byOthers(context, others, (reports) => {
@@ -50,10 +53,11 @@ export const gone = (id: HostAddress, others: readonly HostAddress[], as = 'gone
     }),
   );
 
-/** For a peer that is only stopped. It may be the only one. */
+/** Checks that no other peer sees a stopped peer any more. It passes if no other peer is present. */
 export const outOfSight = (id: HostAddress, others: readonly HostAddress[]): Check =>
   whereOthers(others, gone(id, others, 'out-of-sight'));
 
+/** Checks that the host is linked in both directions with every other peer that is present. */
 export const joined = (id: HostAddress, others: readonly HostAddress[]): Check =>
   peerCheck(block)(id, 'joined', `${id} and the other peers are linked both ways`, (report, context) =>
     byOthers(context, others, (reports) => {
@@ -62,7 +66,10 @@ export const joined = (id: HostAddress, others: readonly HostAddress[]): Check =
     }),
   );
 
-/** Reset of a stopped peer refuses, and of a dead one loses its addresses. */
+/**
+ * Checks that weave runs and answers on a host that is to be removed, so that it can hand its addresses over. `weave
+ * reset` refuses on a stopped peer, and loses the addresses of a dead one.
+ */
 export const runsThere = (id: HostAddress): Check =>
   reading(
     [id],
@@ -84,7 +91,7 @@ export const runsThere = (id: HostAddress): Check =>
     }),
   );
 
-/** Else its addresses are lost with it. */
+/** Checks that the host is linked with a peer that can take over its addresses. Otherwise a reset would lose them. */
 export const hasHeir = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('heir', `Another peer can take over the addresses of ${id}`, (context) => {
     const { report } = hostIn(context, id);
@@ -94,13 +101,16 @@ export const hasHeir = (id: HostAddress, others: readonly HostAddress[]): Check 
       : `${id} is linked with no other peer: its addresses would be lost. Fix its links first.`;
   });
 
-/** A peer connects by itself to what is in its targets. */
+/** Checks that the peer `on` has the address among its targets, which it connects to automatically. */
 export const inTargets = (on: HostAddress, address: string): Check =>
   peerCheck(unknown)(on, `target:${on}`, `${on} connects to ${address}`, (report) =>
     report.targets.includes(address) ? null : `${on} doesn't connect to ${address} by itself yet.`,
   );
 
-/** `strings`: how the targets of `on` may name the removed peer. */
+/**
+ * Checks that the peer `on` has neither a target for the removed host nor a connection to it. `strings` are the
+ * targets that may stand for that host.
+ */
 export const forgotten = (on: HostAddress, id: HostAddress, strings: readonly string[]): Check =>
   peerCheck(unknown)(on, `forgotten:${on}`, `${on} doesn't connect to ${id}`, (report, context) => {
     const left = report.targets.filter((target) => strings.includes(target));

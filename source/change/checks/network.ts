@@ -18,10 +18,11 @@ export type PeerEntries = {
   readonly candidates: (on: HostAddress, view: ClusterView | undefined) => ReadonlyMap<string, number>;
 };
 
+/** Returns the reads that make each host resolve and connect to its candidate entries. */
 const entryReads = (hosts: readonly HostAddress[], { candidates }: PeerEntries): readonly HostRead[] =>
   hosts.map((host) => ({ host, entries: (view) => candidates(host, view) }));
 
-/** All entries on the new hosts, and the new ones on the members. */
+/** Checks that the new hosts can resolve all entries of PEERS, and that the members can resolve the new entries. */
 export const listResolves = (
   hosts: readonly HostAddress[],
   members: readonly HostAddress[],
@@ -48,6 +49,10 @@ export const listResolves = (
     }),
   );
 
+/**
+ * One attempt of the host `on` to connect to a port of the host `to`. `reach` is the outcome, such as `open` or
+ * `refused`.
+ */
 type Way = {
   readonly on: HostAddress;
   readonly to: HostAddress;
@@ -55,29 +60,33 @@ type Way = {
   readonly reach: string;
 };
 
-/** Ways that fail for the same reason, so that one sentence is true of all their hosts. */
-const byFailure = (ways: readonly Way[]): readonly (readonly Way[])[] =>
-  groupsBy(ways, ({ port, reach }) => `${port} ${reach}`).flatMap<readonly Way[]>((same) => {
+/** Groups the probes that fail for the same reason, so that one sentence is true of all hosts in a group. */
+const byFailure = (probes: readonly Way[]): readonly (readonly Way[])[] =>
+  groupsBy(probes, ({ port, reach }) => `${port} ${reach}`).flatMap<readonly Way[]>((same) => {
     const byTarget = groupsBy(same, ({ to }) => to);
     const { size } = new Set(same.flatMap(({ on, to }) => [on, to]));
     if (size > 2 && same.length === size * (size - 1)) return [same];
     return groupsBy(byTarget, (some) => some.map(({ on }) => on).join()).map((some) => some.flat());
   });
 
-const issueOf = (context: CheckContext, ways: readonly Way[]): Issue => {
-  const [first] = ways;
+/** Returns the issue for a group of probes that fail for the same reason. */
+const issueOf = (context: CheckContext, probes: readonly Way[]): Issue => {
+  const [first] = probes;
   if (first === undefined) return null;
   const { port, reach } = first;
-  const hostsAt = (end: 'on' | 'to') => listNames([...new Set(ways.map((way) => way[end]))]);
+  const hostsAt = (end: 'on' | 'to') => listNames([...new Set(probes.map((probe) => probe[end]))]);
   if (reach === 'open')
-    return `Something listens on port ${port} of ${hostsAt('to')} already.${ways.every(({ to }) => hostIn(context, to).report === null) ? ' Stop it first.' : ''}`;
-  const where = `port ${port} of ${ways.some(({ to }) => to === first.on) ? 'each other' : hostsAt('to')}`;
+    return `Something listens on port ${port} of ${hostsAt('to')} already.${probes.every(({ to }) => hostIn(context, to).report === null) ? ' Stop it first.' : ''}`;
+  const where = `port ${port} of ${probes.some(({ to }) => to === first.on) ? 'each other' : hostsAt('to')}`;
   return reach === 'unknown'
     ? unknown(`Whether ${hostsAt('on')} can reach ${where} is not known.`)
     : `${hostsAt('on')} can't reach ${where} (${reach}).`;
 };
 
-/** Both ways between the new hosts and all others. Where nothing listens yet, a refusal is fine. */
+/**
+ * Checks that weave's port can be reached in both directions between the new hosts and all others. Where weave doesn't
+ * listen yet, a refused connection is fine.
+ */
 export const portsOpen = (
   hosts: readonly HostAddress[],
   members: readonly HostAddress[],
@@ -102,7 +111,7 @@ export const portsOpen = (
       });
       const closed = wrong.filter(({ reach }) => reach !== 'open' && reach !== 'unknown');
       return worst([
-        ...byFailure(wrong).map((ways) => issueOf(context, ways)),
+        ...byFailure(wrong).map((probes) => issueOf(context, probes)),
         ...closed.map(({ port }) => `Open ${firewallPorts(port)}.`),
       ]);
     }),

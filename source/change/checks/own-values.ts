@@ -21,9 +21,7 @@ import {
 import { type Check, type CheckContext, check, type Issue, reading, warn, worst } from './check.ts';
 import { type Copy, copyBetween, environmentText, unitText } from './copies.ts';
 
-// Whether a host that gets the files of another one has all values that belong to it alone, and loses none.
-
-/** The target with all of its new files. */
+/** Returns the facts that the target will have once all of its new files are written. */
 const afterCopy = (copy: Copy, part: 'all' | 'launch'): HostFacts => {
   const { to, ours } = copy;
   const { environmentFiles = [], unitFiles = [] } = to.layout ?? {};
@@ -41,6 +39,7 @@ const afterCopy = (copy: Copy, part: 'all' | 'launch'): HostFacts => {
   return facts;
 };
 
+/** Returns the issue for a host-specific setting that the source has and the target lacks. Null if that is harmless. */
 const lacking = (copy: Copy, setting: Setting): Issue => {
   const { from, to, theirs } = copy;
   const { variables, options } = analyzeStartup(theirs);
@@ -63,7 +62,7 @@ const lacking = (copy: Copy, setting: Setting): Issue => {
     const path = file === theirs.file ? to.environmentFile : correspondingPath(file.name, from, to);
     const written = holder ? `${clean(holder, 80)}="${name} VALUE"` : `${name}=VALUE`;
     const line = name === setting.name ? written : `that line of ${from.address}`;
-    // `staysItself` warns of the others.
+    // `keepsOwnIdentity` warns of the settings that are not required.
     return isNeeded
       ? `${name} differs on every host, and ${id} has none. Write ${line} with its own value into ${displayPath(path)} on ${id}: this change keeps it.`
       : null;
@@ -79,7 +78,10 @@ const lacking = (copy: Copy, setting: Setting): Issue => {
     : null;
 };
 
-/** `part`: in what the unit of the target must be like that of the source to stay as it is. */
+/**
+ * Checks that a host that gets the files of `from` has its own value for each host-specific setting, and loses none.
+ * `part` says how much of its unit must match the source's for the unit to be kept.
+ */
 export const ownValuesFit = (
   from: (context: CheckContext) => HostAddress | null,
   to: HostConfig,
@@ -94,12 +96,12 @@ export const ownValuesFit = (
       const facts = afterCopy(copy, part);
       const [before, after] = [settingsOfHost(ours), settingsOfHost(facts)];
       const lost = settingsInUnit(ours).filter((one) => rules.isOwn(one) && !after.has(one.name));
-      // An option that takes its value from a variable is told by that variable.
-      const isTold = ({ name }: Setting) =>
+      // An option that takes its value from a variable is reported under the name of that variable.
+      const comesFromVariable = ({ name }: Setting) =>
         analyzeStartup(theirs).options.some((one) => `--${one.option}` === name && one.valueFrom);
       return worst([
         ...hostSpecificSettings(theirs, rules.isOwn)
-          .filter((one) => !after.get(one.name) && !isTold(one))
+          .filter((one) => !after.get(one.name) && !comesFromVariable(one))
           .map((one) => lacking(copy, one))
           // A peer that does without it already needs no warning.
           .filter(

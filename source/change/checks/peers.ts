@@ -9,7 +9,10 @@ import { type Check, type CheckContext, check, mandatoryCheck, pass, reading, wa
 import { away, hostIn, isDown, present } from './host-lookup.ts';
 import { holds, notAnswering, reportsCheck, reportsOf } from './reports.ts';
 
-/** One check for each peer, so that a person accepts each absence by itself. */
+/**
+ * Checks that each peer answers, unless it was accepted as absent. There is one check for each peer, so that a person
+ * accepts each absence separately. `consequence` returns the sentence that ends the warning.
+ */
 export const everyoneAnswers = (
   ids: readonly HostAddress[],
   consequence = (_: CheckContext) => 'Its PEERS must be updated before weave starts there again.',
@@ -20,22 +23,24 @@ export const everyoneAnswers = (
     ),
   );
 
+/** Checks that weave answers on the host. */
 export const answers = (id: HostAddress): Check =>
   check(`answers:${id}`, `Weave on ${id} answers`, (context) => notAnswering(context, id));
 
-/** `strictly`: also those that were accepted as absent. */
+/** Checks that weave answers on every host. Peers that were accepted as absent count only if `strictly` is set. */
 export const allAnswer = (ids: readonly HostAddress[], { strictly = false } = {}): Check =>
   check(strictly ? 'all-there' : 'all-report', 'Weave answers on every host', (context) =>
     worst((strictly ? ids : present(context, ids)).map((id) => notAnswering(context, id))),
   );
 
+/** Checks that the peers agree on the IP range, on encryption and, unless `version` is false, on the weave version. */
 export const sameSettings = (ids: readonly HostAddress[], { version = true } = {}): readonly Check[] => [
   ...(version ? [holds(versionRule, ids, { level: warn })] : []),
   holds(rangeRule, ids),
   holds(encryptionRule, ids),
 ];
 
-/** Two peers with one peer name break the mesh. Two with one host name only confuse people. */
+/** Checks that no two peers share a peer name, which breaks the mesh. A shared host name is only a warning. */
 export const namesUnique = (ids: readonly HostAddress[]): Check =>
   check('names-unique', 'Every peer has a name of its own', (context) => {
     const reports = reportsOf(context, ids);
@@ -56,8 +61,10 @@ export const namesUnique = (ids: readonly HostAddress[]): Check =>
       : null;
   });
 
+/** Whether a prime on this peer still waits for a quorum. */
 const waitsForQuorum = ({ ipam }: PeerReport): boolean => ipam?.paxos != null && ipam.entries.length === 0;
 
+/** Checks that no prime waits for a quorum, and warns if containers wait for an address. */
 export const nothingPending = (ids: readonly HostAddress[]): Check =>
   reportsCheck(ids, 'nothing-pending', 'Nobody waits for a quorum or for addresses', (reports) => {
     const voting = reports.filter(({ report }) => waitsForQuorum(report));
@@ -69,7 +76,10 @@ export const nothingPending = (ids: readonly HostAddress[]): Check =>
     return waiting.length === 0 ? null : warn(`Containers on ${listNames(waiting)} wait for an address.`);
   });
 
-/** The same for a restart. It may end a prime, unless the peer is down: then prime may wait just for it. */
+/**
+ * Checks that restarting the host interrupts no prime that waits for a quorum. It passes if weave is stopped there,
+ * because the prime may wait for just this peer. If no prime waits, it is the same as `noPendingAllocations`.
+ */
 export const nothingCutShort = (id: HostAddress, ids: readonly HostAddress[]): Check => {
   const strict = nothingPending(ids);
   return reading(
@@ -83,7 +93,10 @@ export const nothingCutShort = (id: HostAddress, ids: readonly HostAddress[]): C
   );
 };
 
-/** One of two peers is never a majority. That is only a warning. */
+/**
+ * Checks that a majority of the peers still answers without this one. In a cluster of two, where that is impossible,
+ * it only warns.
+ */
 export const majorityWithout = (id: HostAddress, others: readonly HostAddress[]): Check =>
   reading(
     [id],
@@ -96,12 +109,13 @@ export const majorityWithout = (id: HostAddress, others: readonly HostAddress[])
     }),
   );
 
-/** A check of what the others say. It passes if no other peer was there when the change began. */
+/** Returns the check, changed so that it passes if none of the other peers is present to report anything. */
 export const whereOthers = (others: readonly HostAddress[], one: Check): Check => ({
   ...one,
   run: (context) => (present(context, others).length === 0 ? pass(one.title) : one.run(context)),
 });
 
+/** Checks that the host is not the last peer of the cluster. */
 export const notLast = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('not-last', `${id} is not the last peer`, () =>
     others.length > 0 ? null : `${id} is the last peer. To end the cluster, run weave reset there by hand.`,

@@ -10,7 +10,10 @@ import { type Check, type CheckContext, check, mandatoryCheck, unknown, warn } f
 import { hostIn, hostsInList, nameOf } from './host-lookup.ts';
 import { byReports, notAnswering, reportsCheck, reportsOf } from './reports.ts';
 
-/** Weave counts the quorum from the list it was started with. A later edit of the file changes nothing. */
+/**
+ * Checks that every peer was started with the complete PEERS. Weave computes the quorum from the list that it was
+ * started with, so a later edit of the file changes nothing.
+ */
 export const startedWith = (ids: readonly HostAddress[]): Check =>
   mandatoryCheck('started-with', 'Every peer was started with the complete PEERS', (context) =>
     byReports(context, ids, (reports) => {
@@ -21,7 +24,7 @@ export const startedWith = (ids: readonly HostAddress[]): Check =>
     }),
   );
 
-/** Prime would make a second cluster beside the one that has addresses. */
+/** Checks that no peer has a ring of allocated addresses yet. Otherwise prime would make a second cluster beside it. */
 export const noRing = (ids: readonly HostAddress[]): Check =>
   mandatoryCheck('no-ring', 'No addresses are allocated yet', (context) => {
     const reports = reportsOf(context, ids);
@@ -37,15 +40,18 @@ export const noRing = (ids: readonly HostAddress[]): Check =>
       : `${namesWithVerb(ringed, 'got', 'got')} addresses from ${others.map(describeUnknownPeer).join(', ')}, which is not in PEERS. Stop weave there, then reset ${listNames(ringed)}.`;
   });
 
+/** Checks that address allocation is still idle on every peer, so none was primed yet. */
 export const allIdle = (ids: readonly HostAddress[]): Check =>
   reportsCheck(ids, 'all-idle', 'Nobody was primed yet', (reports) => {
     const busy = reports.filter(({ report }) => ipamPhase(report) !== 'idle');
     return busy.length === 0 ? null : `${namesWithVerb(busy, 'was', 'were')} primed already.`;
   });
 
+/** Returns the peer count that a host's `--ipalloc-init` option sets for the consensus, or null if it sets none. */
 const consensusOn = (context: CheckContext, id: HostAddress): number | null =>
   configuredConsensus(hostIn(context, id).lastFacts);
 
+/** Checks that enough peers answer for prime to reach its quorum. */
 export const enoughElectors = (ids: readonly HostAddress[]): Check =>
   check('electors', 'Enough peers run for a quorum', (context) => {
     const reports = reportsOf(context, ids);
@@ -56,7 +62,7 @@ export const enoughElectors = (ids: readonly HostAddress[]): Check =>
       : `${there} of ${ids.length} peers run, and prime needs ${quorum}. Start the others first.`;
   });
 
-/** What it means for a prime on `id` that a peer is away. */
+/** Returns a sentence on what an absent peer means for a prime on `id`: whether the prime will have to wait. */
 export const withoutAbsent = (
   context: CheckContext,
   id: HostAddress,
@@ -69,10 +75,11 @@ export const withoutAbsent = (
     : `Prime will wait: ${up} of ${needed} needed peers ${up === 1 ? 'is' : 'are'} up.`;
 };
 
+/** Checks that every address of the IP range has an owner, according to each peer that answers. */
 export const wholeRange = (ids: readonly HostAddress[]): Check =>
   reportsCheck(ids, 'whole-range', 'Every address has an owner', rangeWhole);
 
-/** With one cluster prime only joins it. With two it would hide the damage. */
+/** Checks that the peers have at most one ring. Prime only joins a single ring, but with two it would hide the damage. */
 export const atMostOneRing = (ids: readonly HostAddress[]): Check =>
   mandatoryCheck('at-most-one-ring', 'There is one cluster', (context) =>
     byReports(context, ids, (reports) => {
@@ -83,7 +90,10 @@ export const atMostOneRing = (ids: readonly HostAddress[]): Check =>
     }),
   );
 
-/** Until a peer recognises its own address, it counts itself twice and asks for too big a quorum. */
+/**
+ * Checks that each unprimed peer has recognised its own address in PEERS. Until then, it counts itself twice and asks
+ * for too big a quorum.
+ */
 export const selfRecognised = (asked: readonly HostAddress[]): Check =>
   check('self-recognised', 'Every peer knows its own address', (context) => {
     const reports = reportsOf(context, asked);
@@ -99,7 +109,10 @@ export const selfRecognised = (asked: readonly HostAddress[]): Check =>
       : `${namesWithVerb(open, "doesn't know its", "don't know their")} own address yet. Wait a few seconds.`;
   });
 
-/** Also of each peer on which a prime waits already. With a smaller quorum the cluster can split. */
+/**
+ * Checks that the quorum is a majority of the peers, on `id` and on each peer where a prime waits already. With a
+ * smaller quorum the cluster can split.
+ */
 export const quorumFits = (id: HostAddress, ids: readonly HostAddress[]): Check =>
   check('quorum-fits', 'Prime needs more than half of the peers', (context) => {
     if (hostIn(context, id).report === null) return notAnswering(context, id, unknown);

@@ -15,7 +15,10 @@ import {
 } from './check.ts';
 import { clusterOf, hostIn, present, readable } from './host-lookup.ts';
 
-/** Null if weave answers there; else what `level` makes of that. Unknown if nobody asked just now. */
+/**
+ * Returns an issue of the given level if weave doesn't answer on the host, with `more` appended to its sentence. The
+ * result is null if weave answers, and unknown if it was not polled recently.
+ */
 export const notAnswering = (context: CheckContext, id: HostAddress, level = block, more = ''): Issue => {
   const { report, silence } = hostIn(context, id);
   if (report !== null) return null;
@@ -24,21 +27,21 @@ export const notAnswering = (context: CheckContext, id: HostAddress, level = blo
     : level(`Weave on ${id} doesn't answer: ${silence}.${more}`);
 };
 
-/** By the report of one peer. `level`: of its silence. */
+/** Returns a function that creates checks of one peer's report. `level` makes the result if that peer doesn't answer. */
 export const peerCheck = (level: typeof block) =>
   checkBy<HostAddress, HostReport['report']>((context, id, run) => {
     const { report } = hostIn(context, id);
     return report === null ? notAnswering(context, id, level) : run(report);
   });
 
-/** The reports of those that answer now. */
+/** Returns the weave reports of those hosts that answer now. */
 export const reportsOf = (context: CheckContext, ids: readonly HostAddress[]): readonly HostReport[] =>
   ids.flatMap((id) => {
     const { report } = hostIn(context, id);
     return report === null ? [] : [{ id, report }];
   });
 
-/** By those that answer; unknown if nobody does. */
+/** Runs `run` on the reports of the peers that answer. Returns an unknown result if none does. */
 export const byReports = (
   context: CheckContext,
   ids: readonly HostAddress[],
@@ -48,9 +51,10 @@ export const byReports = (
   return reports.length === 0 ? unknown('No peer answers.') : run(reports);
 };
 
+/** Creates a check of the reports of the peers that answer. Its result is unknown if none does. */
 export const reportsCheck = checkBy(byReports);
 
-/** By all that are present; unknown if one of them doesn't answer. */
+/** Runs `run` on the reports of all present peers. Returns an unknown result if any of them doesn't answer. */
 export const byOthers = (
   context: CheckContext,
   others: readonly HostAddress[],
@@ -62,7 +66,10 @@ export const byOthers = (
     : byReports(context, present(context, others), run);
 };
 
-/** A rule as a check. Other checks name the hosts that can't be asked; what else is unknown blocks, too. */
+/**
+ * Checks that a rule of `cluster/rules` holds on the hosts. It skips hosts that can't be asked, which other checks
+ * report. `level` makes the result for a violation, and `doubt` the one for a value that is unknown.
+ */
 export const holds = (
   rule: Rule,
   ids: readonly HostAddress[],

@@ -13,26 +13,28 @@ import { noPartition } from './links.ts';
 import { reportsOf } from './reports.ts';
 import { markedNames } from './tombstones.ts';
 
-/** The peer whose data is reset. `others`: the members that stay as they are. */
+/** The host whose stale weave data is to be reset. */
 export type Stale = {
   readonly id: HostAddress;
+  /** The members that stay as they are. */
   readonly others: readonly HostAddress[];
-  /** A member joins the others anew. A host that is none stays out. */
+  /** Whether the host is a member, which rejoins the others after the reset. Any other host stays out. */
   readonly member: boolean;
 };
 
+/** Counts the other peers that answer (`there`), and all peers of the cluster, including those that the config lacks. */
 const count = (context: CheckContext, { others, member }: Stale) => {
   const notInConfig = context.view.missingInConfig.count;
   return { there: reportsOf(context, others).length, all: others.length + (member ? 1 : 0) + notInConfig };
 };
 
-/** The host may have joined another cluster while this change was paused. */
+/** Checks that the host is in no other cluster. It may have joined one while this change was paused. */
 export const inNoOtherCluster = ({ id }: Stale): Check =>
   mandatoryCheck('other-cluster', `${id} is in no other cluster`, ({ view }) =>
     view.elsewhere.has(id) ? `${id} is in another cluster. Take it out of this config.` : null,
   );
 
-/** The data of the larger side stays. */
+/** Checks that the other peers that answer are at least half of the cluster, because the larger side's data must be kept. */
 export const notLargerPart = (stale: Stale): Check =>
   mandatoryCheck('larger-part', `${stale.id} is not the larger side`, (context) => {
     const { there, all } = count(context, stale);
@@ -42,7 +44,10 @@ export const notLargerPart = (stale: Stale): Check =>
       : null;
   });
 
-/** Of two peers neither is a majority: a person has to know whose data is right. */
+/**
+ * Checks that the other peers that answer are a majority. Of two peers neither is, so a person must know whose data is
+ * right, and override the check.
+ */
 export const othersMajority = (stale: Stale): Check =>
   check('majority', 'The others are a majority', (context) => {
     const { there, all } = count(context, stale);
@@ -51,13 +56,14 @@ export const othersMajority = (stale: Stale): Check =>
       : `${there} of ${all} peers are no majority. Override only if you know that ${stale.id} has the wrong data.`;
   });
 
+/** Groups the peers that answer by their view of who owns which addresses, with the largest group first. */
 const agreeing = (
   context: CheckContext,
   others: readonly HostAddress[],
 ): readonly (readonly HostAddress[])[] =>
   groupByOwnership(reportsOf(context, others)).sides.map((group) => group.map(({ id }) => id));
 
-/** Else it would be chance whose data the peer gets. */
+/** Checks that the other peers agree on who owns which addresses. Otherwise chance would decide whose data the host gets. */
 export const othersAgree = (stale: Stale): Check => {
   const { id, others } = stale;
   const same = sameRing(others, { byTokens: true });
@@ -70,13 +76,13 @@ export const othersAgree = (stale: Stale): Check => {
   });
 };
 
-/** Those of the others that agree see each other. */
+/** Checks that the largest group of other peers that agree on the ring is not partitioned. */
 export const othersConnected = ({ others }: Stale): Check => ({
   ...noPartition(others),
   run: (context) => noPartition(agreeing(context, others)[0] ?? others).run(context),
 });
 
-/** Whether the data differs for good. Gossip alone may be some seconds behind. */
+/** Whether the host's data differs permanently from that of the others, and not only because gossip is seconds behind. */
 const differsForGood = (
   context: CheckContext,
   { id, others }: Stale,
@@ -99,6 +105,7 @@ const differsForGood = (
   );
 };
 
+/** Returns why a running peer should not be reset, by comparing its report with another peer's. Null if it may be reset. */
 const byOwnReport = (context: CheckContext, stale: Stale, own: HostReport, theirs: HostReport): Issue => {
   const { id, member } = stale;
   if (ringEntries(own.report).length === 0)
@@ -112,7 +119,10 @@ const byOwnReport = (context: CheckContext, stale: Stale, own: HostReport, their
     : null;
 };
 
-/** What the others say it owns. Null if its name is unknown and it may be an owner that nobody knows. */
+/**
+ * Returns how many addresses the others say the host owns. Null if its name is unknown and it may be an unidentified
+ * owner.
+ */
 const shareOf = (context: CheckContext, { id, others }: Stale, { report }: HostReport): number | null => {
   const name = nameOf(context, id) ?? others.flatMap((on) => markedNames(context, on, id))[0];
   if (name !== undefined) return countOwnedAddresses(report, name);
@@ -120,6 +130,7 @@ const shareOf = (context: CheckContext, { id, others }: Stale, { report }: HostR
   return share === 0 && unknownOwners(context, others, id).length > 0 ? null : share;
 };
 
+/** Returns the issue that the host may be one of the unidentified owners of addresses. */
 const mayOwn = (context: CheckContext, { id, others, member }: Stale): Issue => {
   const owners = unknownOwners(context, others, id).map(({ name, nickname }) => nickname || name);
   const words = `${id} may be ${owners.join(' or ')}, which owns addresses.`;
@@ -128,7 +139,7 @@ const mayOwn = (context: CheckContext, { id, others, member }: Stale): Issue => 
     : warn(`${words} Accept only if it is not.`);
 };
 
-/** The others count on nothing that a reset deletes. */
+/** Checks that the host's data is stale, so that a reset deletes nothing that the other peers rely on. */
 export const inMinority = (stale: Stale): Check =>
   mandatoryCheck('minority', `The data of ${stale.id} is stale`, (context) => {
     const { id, others } = stale;
@@ -143,7 +154,10 @@ export const inMinority = (stale: Stale): Check =>
       : null;
   });
 
-/** A member gets its addresses back by its name. A host that stays out must own none. */
+/**
+ * Checks that the reset leaves no addresses without an owner. A member gets its addresses back by its peer name, but a
+ * host that stays out must own none.
+ */
 export const nothingOrphaned = (stale: Stale): Check =>
   mandatoryCheck('orphans', 'No addresses get lost', (context) => {
     const [other] = reportsOf(context, stale.others);

@@ -29,21 +29,24 @@ import { nothingPending } from './peers.ts';
 import { byOthers, byReports, reportsOf } from './reports.ts';
 import { notRemovedBefore } from './tombstones.ts';
 
-/** The addresses that a peer owns, as they are noted and compared: `10.38.0.0 131072 v2`. */
+/** Returns the ranges that a peer owns, sorted, in the form that is saved and compared: `10.38.0.0 131072 v2`. */
 export const tokensOf = (report: PeerReport, name: PeerName): readonly string[] =>
   ringEntries(report)
     .filter(({ owner }) => owner === name)
     .map(({ token, size, version }) => `${token} ${size} v${version}`)
     .sort();
 
-/** How many addresses the dead peer owned, by the notes. */
+/** Returns how many addresses the dead peer owned, according to the saved state. */
 export const notedSize = ({ notes }: Pick<CheckContext, 'notes'>): number =>
   (removalState.read(notes).ownedRanges ?? []).reduce(
     (sum, token) => sum + Number(token.split(' ')[1] ?? 0),
     0,
   );
 
-/** The peer that runs rmpeer: the first that answers and is linked with another, or that is alone. */
+/**
+ * Returns the peer that runs rmpeer: the saved one, or else the first that answers and is linked with another peer, or
+ * the only one that answers. Null if there is none.
+ */
 export const chosenExecutor = (context: CheckContext, others: readonly HostAddress[]): HostAddress | null => {
   const reports = reportsOf(context, others);
   const fit = reports.find(
@@ -53,7 +56,7 @@ export const chosenExecutor = (context: CheckContext, others: readonly HostAddre
   return removalState.read(context.notes).executor ?? fit?.id ?? null;
 };
 
-/** rmpeer never runs on another peer instead. */
+/** Checks that the chosen peer answers, is linked, and agrees with the others on the ring. No other peer may replace it. */
 const executorFit = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('executor', 'One remaining peer can run rmpeer', (context) => {
     const on = chosenExecutor(context, others);
@@ -71,7 +74,7 @@ const executorFit = (id: HostAddress, others: readonly HostAddress[]): Check =>
       : null;
   });
 
-/** Versions, too: a dead peer gives nothing away, so none of them may differ. */
+/** Checks that all peers agree on the dead peer's ranges, including their versions: a dead peer can't change any of them. */
 const sameTokens = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('tokens', `All agree on the addresses of ${id}`, (context) =>
     byReports(context, others, (reports) => {
@@ -86,7 +89,7 @@ const sameTokens = (id: HostAddress, others: readonly HostAddress[]): Check =>
     }),
   );
 
-/** For a name that owns nothing rmpeer does nothing, with exit code 0. */
+/** Checks that the dead peer owns addresses. For a name that owns none, rmpeer does nothing and still exits with 0. */
 export const inRing = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('in-ring', `${id} owns addresses`, (context) =>
     byReports(context, others, (reports) => {
@@ -98,7 +101,7 @@ export const inRing = (id: HostAddress, others: readonly HostAddress[]): Check =
     }),
   );
 
-/** The peer that ran rmpeer owns now what the dead one did. */
+/** Checks that the peer that ran rmpeer now owns the dead peer's ranges, or has passed them on since. */
 export const takenOver = (id: HostAddress, others: readonly HostAddress[]): Check =>
   check('taken-over', `The other peers own all addresses of ${id}`, (context) => {
     const { peerName: name, ownedRanges: owned = [], executor } = removalState.read(context.notes);
@@ -112,7 +115,7 @@ export const takenOver = (id: HostAddress, others: readonly HostAddress[]): Chec
         owned.some((noted) => {
           const [token = '', , version = 'v0'] = noted.split(' ');
           const entry = ringEntries(report).find((one) => one.token === token);
-          // What the heir passed on since has a still higher version, and a reachable owner.
+          // A range that the executor has passed on since has a still higher version, and a reachable owner.
           const isPassedOn = entry?.known && entry.version > Number(version.slice(1)) + 101;
           return entry?.owner !== heir && !isPassedOn;
         }),
@@ -123,7 +126,7 @@ export const takenOver = (id: HostAddress, others: readonly HostAddress[]): Chec
     });
   });
 
-/** Before a second attempt: the first one ended, and nothing has changed. */
+/** Checks that the rmpeer that was sent before has ended and changed nothing, so that a second attempt is safe. */
 export const didNothing = (others: readonly HostAddress[]): Check =>
   reading(
     others,
@@ -142,7 +145,7 @@ export const didNothing = (others: readonly HostAddress[]): Check =>
     }),
   );
 
-/** All that must be true when rmpeer is sent. `id`: a host, or an old peer name. `run`: the id of this change. */
+/** Checks that rmpeer can be sent safely. `id` is a host or an old peer name, and `run` is the id of this change. */
 export const safeToRemove = (
   id: HostAddress,
   others: readonly HostAddress[],

@@ -23,15 +23,16 @@ import {
 } from './check.ts';
 import { hostIn, isDown, onHost } from './host-lookup.ts';
 
-/** By what systemd says of the unit. */
+/** Runs `run` on what systemd reports about a host's weave unit. Returns an unknown result if that is not known. */
 export const onUnit = (context: CheckContext, id: HostAddress, run: (unit: UnitFacts) => Issue): Issue =>
   onHost(context, id, ({ unit }) =>
     unit.known ? run(unit.value) : unknown(`The unit of ${id} is not known: ${unit.because}.`),
   );
 
+/** Creates a check of one host's weave unit. Its result is unknown if the state of the unit is. */
 export const unitCheck = checkBy(onUnit, (id) => [id]);
 
-/** By the states of the unit and the container together. */
+/** Creates a check of the states of a host's weave unit and weave container together. */
 const weaveCheck = checkBy<HostAddress, Record<'active' | 'container' | 'enabled', string>>(
   (context, id, run) =>
     onHost(context, id, ({ unit, container }) => {
@@ -42,6 +43,7 @@ const weaveCheck = checkBy<HostAddress, Record<'active' | 'container' | 'enabled
   (id) => [id],
 );
 
+/** Returns the message that a host's unit is masked and must be unmasked first. */
 export const unmaskFirst = (id: HostAddress): string =>
   `The unit of ${id} is masked. Run systemctl unmask there first.`;
 
@@ -50,6 +52,7 @@ const whyNotLoaded = (id: HostAddress, { load }: UnitFacts): string | null => {
   return load === 'masked' ? unmaskFirst(id) : `${id} has no weave unit (${load}).`;
 };
 
+/** Checks that the host has a weave unit that systemd has loaded. */
 export const unitLoaded = (id: HostAddress): Check =>
   predictable(
     unitCheck(id, 'unit-loaded', `${id} has a weave unit`, (unit, context) => {
@@ -61,6 +64,7 @@ export const unitLoaded = (id: HostAddress): Check =>
     }),
   );
 
+/** Checks that the host's unit is loaded and has an [Install] section, which `systemctl enable` needs. */
 export const canBeEnabled = (id: HostAddress): Check =>
   predictable(
     unitCheck(id, 'can-be-enabled', `The unit of ${id} can be enabled`, (unit) =>
@@ -70,7 +74,7 @@ export const canBeEnabled = (id: HostAddress): Check =>
     ),
   );
 
-/** Whether the unit ends once it has launched weave. */
+/** Whether the host's unit exits once it has launched weave, so that it is inactive while weave runs. */
 export const endsAfterLaunch = (context: CheckContext, id: HostAddress): boolean => {
   const { facts } = hostIn(context, id);
   return facts !== null && analyzeStartup(facts).mode === 'ended';
@@ -82,14 +86,14 @@ const restartsByDocker = (context: CheckContext, id: HostAddress): boolean => {
   return (container?.restartPolicy || 'no') !== 'no' && launchOption(facts, 'no-restart') === null;
 };
 
-/** Whether weave goes on after a stop of its unit. */
+/** Whether weave keeps running on the host after its unit is stopped. */
 export const outlivesUnit = (context: CheckContext, id: HostAddress): boolean => {
   const { facts, unit } = hostIn(context, id);
   if (facts === null || !facts.setup) return false;
   return !analyzeStartup(facts).stops || endsAfterLaunch(context, id) || unit?.active !== 'active';
 };
 
-/** `atBoot`: also after a reboot. */
+/** Checks that the unit and the container of weave run on the host and, unless `atBoot` is false, start at boot. */
 export const unitRuns = (id: HostAddress, { atBoot = true } = {}): Check =>
   weaveCheck(
     id,
@@ -104,6 +108,7 @@ export const unitRuns = (id: HostAddress, { atBoot = true } = {}): Check =>
     },
   );
 
+/** Checks that neither the unit nor the container of weave runs on the host. */
 export const stoppedThere = (id: HostAddress): Check =>
   weaveCheck(id, 'stopped', `Weave is stopped on ${id}`, ({ active, container }, context) =>
     isDown(context, id)
@@ -111,7 +116,7 @@ export const stoppedThere = (id: HostAddress): Check =>
       : `Weave on ${id} is not stopped: the unit is ${active}, the container ${container}.`,
   );
 
-/** `systemctl stop` would not stop a weave that was started by hand. */
+/** Checks that a running weave was started by its unit, because `systemctl stop` would not stop one started by hand. */
 export const underUnit = (id: HostAddress): Check =>
   weaveCheck(id, 'under-unit', `The unit runs weave on ${id}`, ({ active, container }, context) => {
     if (isDown(context, id) || active === 'active') return null;
@@ -125,7 +130,7 @@ export const underUnit = (id: HostAddress): Check =>
     return isFine ? null : `Weave on ${id} was started by hand. Run weave stop there first.`;
   });
 
-/** `enabling`: for the result of a step that enables it. */
+/** Checks that weave starts at boot on the host. It only warns, unless `enabling` says that a step has just enabled it. */
 export const startsWithHost = (id: HostAddress, { enabling = false } = {}): Check =>
   unitCheck(id, enabling ? 'unit-enabled' : `enabled:${id}`, `Weave starts at boot on ${id}`, (unit) => {
     if (startsAtBoot(unit.enabled) || (!enabling && unit.load !== 'loaded')) return null;
@@ -133,7 +138,10 @@ export const startsWithHost = (id: HostAddress, { enabling = false } = {}): Chec
     return level(`Weave doesn't start at boot on ${id}: its unit is ${unit.enabled || 'not enabled'}.`);
   });
 
-/** `orAway`: passes for a host that SSH can't reach, because a person vouched for it. */
+/**
+ * Checks that weave doesn't start at boot on the host. With `orAway` it passes for a host that SSH can't reach,
+ * because a person has vouched for that host.
+ */
 export const unitDisabled = (id: HostAddress, { orAway = false } = {}): Check =>
   reading(
     [id],
@@ -149,7 +157,7 @@ export const unitDisabled = (id: HostAddress, { orAway = false } = {}): Check =>
     ),
   );
 
-/** Without a unit, nobody knows what starts weave. */
+/** Checks that the host has a weave unit. Without one, it is not known what might start weave again. */
 export const staysDown = (id: HostAddress): Check =>
   unitCheck(id, 'restart-policy', `Nothing restarts weave on ${id}`, ({ load }) =>
     load === 'not-found'
@@ -157,16 +165,20 @@ export const staysDown = (id: HostAddress): Check =>
       : null,
   );
 
-/** Without our lock on that very host its fence refuses the command. A reboot ends the lock there. */
+/** Checks that our lock is held on the host, whose fence refuses commands otherwise. A reboot ends the lock there. */
 export const lockedThere = (id: HostAddress): Check =>
   mandatoryCheck('locked', `The lock is held on ${id}`, ({ unlocked }) => {
     const why = unlocked?.get(id);
     return why === undefined ? null : `The lock is not held on ${id}: ${why}. It is taken again by itself.`;
   });
 
+/** How many containers a warning lists by name. */
 const NAMED_CONTAINERS = 5;
 
-/** `until`: weave comes back later. Else the containers lose their network for good. */
+/**
+ * Checks that no container on the host uses the weave network, and warns with the names of those that would lose it.
+ * Set `until` if they lose it only until weave is back.
+ */
 export const containersTold = (id: HostAddress, { until = false } = {}): Check =>
   withReads(
     readsOn([id], 'attached'),
@@ -190,12 +202,16 @@ export const containersTold = (id: HostAddress, { until = false } = {}): Check =
     }),
   );
 
+/** Returns the host's boot id as saved state, so that `hasRebooted` can compare it later. */
 export const bootNotes = (context: CheckContext, id: HostAddress): SavedState => {
   const boot = hostIn(context, id).facts?.bootId;
   return boot?.known ? hostState.write({ bootId: boot.value }, id) : {};
 };
 
-/** By the newest that the host said: polling may see it before the change reads it again. */
+/**
+ * Checks that the host's boot id differs from the saved one. It uses the newest reading, because polling may see the
+ * reboot before the change reads the host again.
+ */
 export const rebooted = (id: HostAddress): Check =>
   reading(
     [id],
@@ -211,7 +227,10 @@ export const rebooted = (id: HostAddress): Check =>
     }),
   );
 
-/** A reboot would cut the links of a running weave at once. */
+/**
+ * Checks that weave is stopped before the host reboots, because a reboot would cut its links abruptly. It passes if
+ * the host can't be read or has rebooted already.
+ */
 export const downForWork = (id: HostAddress): Check =>
   reading(
     [id],
@@ -222,7 +241,7 @@ export const downForWork = (id: HostAddress): Check =>
     ),
   );
 
-/** A restart may upgrade weave by accident. */
+/** Checks that the installed weave script has the version that runs now, so that a restart doesn't upgrade by accident. */
 export const versionStays = (id: HostAddress): Check =>
   reading(
     [id],

@@ -41,38 +41,43 @@ import {
 import { type CheckedHost, hostIn, notRead, readable } from './host-lookup.ts';
 import { endsAfterLaunch } from './service.ts';
 
-/** The host whose environment file the others will get. Null: each keeps its own. */
+/** A function that returns the host whose environment file the others will get, or null if each keeps its own. */
 export type Template = (context: CheckContext) => HostAddress | null;
 
+/** Turns the start obstacles of hosts into issues, one for hosts with the same obstacle. Fatal ones block, others warn. */
 export const issuesOf = (found: readonly (readonly [HostAddress, Obstacle | null])[]): readonly Issue[] =>
   groupObstacles(found).map(({ because, remedy, weight }) =>
     (weight === 'fatal' ? block : warn)(`${because} ${remedy}`.trim()),
   );
 
-/** What the host didn't tell, as a sentence. */
+/** A function that returns a sentence about a fact that the host didn't report, or null if none is missing. */
 type Untold = (facts: HostFacts, id: HostAddress) => string | null;
 
-/** The obstacles on these hosts, each told once, and what is not known of them. */
+/** Looks for an obstacle on each host, and returns one merged issue. It also covers unread hosts and missing facts. */
 export const obstaclesOn = (
   hosts: readonly CheckedHost[],
   obstacle: (facts: HostFacts, host: CheckedHost) => Obstacle | null,
-  untold?: Untold,
+  describeMissing?: Untold,
 ): Issue =>
   worst([
     ...issuesOf(hosts.map((host) => [host.id, host.facts && obstacle(host.facts, host)])),
     ...hosts.map((host) => {
       if (host.facts === null) return notRead(host);
-      const open = untold?.(host.facts, host.id);
+      const open = describeMissing?.(host.facts, host.id);
       return open ? unknown(open) : null;
     }),
   ]);
 
+/**
+ * Returns a function that creates a check for one kind of start obstacle. Given a `template`, the check judges each
+ * host as if it had the files of that source.
+ */
 const question =
   (
     id: string,
     title: string,
     obstacle: (facts: HostFacts, context: CheckContext, source?: HostFacts) => Obstacle | null,
-    untold?: Untold,
+    describeMissing?: Untold,
   ) =>
   (ids: readonly HostAddress[], template?: Template): Check =>
     withReads(
@@ -83,13 +88,14 @@ const question =
         return obstaclesOn(
           hosts,
           (own) => obstacle(source ? withCopiedFiles(own, source) : own, context, source ?? undefined),
-          untold,
+          describeMissing,
         );
       }),
     );
 
 const FILE_READ = ['file-read', 'systemd reads all of the environment file'] as const;
 
+/** The id and title of the iptables check, which first starts and upgrades share. */
 export const IPTABLES = ['iptables', 'Weave will use the iptables of its host'] as const;
 const DOCKER_FITS = ['docker-fits', 'Docker and weave fit together'] as const;
 
@@ -120,10 +126,10 @@ const ownNames = question(
   },
 );
 
-/** `weave reset` needs Docker as much as a start does. */
+/** Checks that the host's Docker works with its weave version. `weave reset` needs that as much as a start does. */
 export const dockerFits = (id: HostAddress): Check => ({ ...docker([id]), reads: readsOn([id]) });
 
-/** The checks that don't depend on the version that will start. `routeCheck` decides how much a doubtful route weighs. */
+/** Checks that nothing blocks a start of any weave version. `routeCheck` decides how much a doubtful route weighs. */
 const hostAllowsStart = (ids: readonly HostAddress[], routeCheck: Check): readonly Check[] => [
   disk(ids),
   ownNames(ids),
@@ -131,31 +137,35 @@ const hostAllowsStart = (ids: readonly HostAddress[], routeCheck: Check): readon
   predictable(mandatory(file(ids))),
 ];
 
+/** Checks that the installed weave version has its script and images, and works with the host's Docker. */
 const installedVersionStarts = (ids: readonly HostAddress[]): readonly Check[] => [
   predictable(docker(ids)),
   predictable(script(ids)),
   images(ids),
 ];
 
-/** Checks for the pre-check that weave will start on these hosts with the files that they have. */
+/** Checks that weave will start on these hosts with the files that they have. The pre-check uses it. */
 export const willStart = (ids: readonly HostAddress[]): readonly Check[] => [
   ...installedVersionStarts(ids),
   ...hostAllowsStart(ids, warningsAs('block', routes(ids))),
 ];
 
-/** Checks the same for an upgrade, where it doesn't matter whether the installed version would start again. */
+/** Checks that the hosts allow a start of weave, for an upgrade: whether the installed version would start doesn't matter. */
 export const willStartAnyVersion = (ids: readonly HostAddress[]): readonly Check[] => [
   predictable(script(ids)),
   ...hostAllowsStart(ids, warningsAs('block', routes(ids))),
 ];
 
-/** Checks again before a stop or start that weave will start. Warnings pass, because the pre-check has settled them. */
+/** Checks that weave will still start, just before a stop or start. Warnings pass, because the pre-check has settled them. */
 export const willStillStart = (id: HostAddress): readonly Check[] =>
   [...installedVersionStarts([id]), ...hostAllowsStart([id], routes([id]))].map((one) =>
     warningsAs('pass', one),
   );
 
-/** A flaw is told of the host where it must be corrected, and judged by the systemd of those that get the copy. */
+/**
+ * Checks that systemd on each target will read all of the copied environment file. A flaw is reported for the source
+ * host, where it must be corrected.
+ */
 export const copyIsRead = (ids: readonly HostAddress[], template: Template): Check =>
   withReads(
     readsOn(ids, 'starts'),
@@ -169,7 +179,7 @@ export const copyIsRead = (ids: readonly HostAddress[], template: Template): Che
     }),
   );
 
-/** For a sync: each Docker accepts the API version in the files that its host gets. Hosts that are away get none. */
+/** Checks that each host's Docker accepts the API version in the files that a sync copies. It skips unread hosts. */
 export const copyFitsDocker = (ids: readonly HostAddress[], from: HostAddress): Check =>
   withReads(
     readsOn(ids, 'starts'),
@@ -185,7 +195,7 @@ export const copyFitsDocker = (ids: readonly HostAddress[], from: HostAddress): 
     }),
   );
 
-/** For the pre-check of new hosts. A first start pulls the images. */
+/** Checks that weave will start on new hosts with the copied files. Images are not checked: a first start pulls them. */
 export const willStartWithCopy = (ids: readonly HostAddress[], template: Template): readonly Check[] => [
   docker(ids, template),
   iptables(ids, template),
@@ -194,7 +204,10 @@ export const willStartWithCopy = (ids: readonly HostAddress[], template: Templat
   copyIsRead(ids, template),
 ];
 
-/** Each sentence once, followed by its hosts: the lock record has little room. */
+/**
+ * Returns the hosts' notices about Docker updates as saved state. Each sentence is stored once, followed by its hosts,
+ * because the lock record has little room.
+ */
 const updateNotes = (context: CheckContext, ids: readonly HostAddress[]): SavedState => {
   const hosts = Map.groupBy(ids, (id) => {
     const { facts } = hostIn(context, id);
@@ -205,9 +218,11 @@ const updateNotes = (context: CheckContext, ids: readonly HostAddress[]): SavedS
   );
 };
 
+/** Returns the notice about a Docker update that was saved for the host, if any. */
 export const notedUpdate = (notes: SavedState, id: HostAddress): string | undefined =>
   Object.entries(notes).find(([name, values]) => name.startsWith('update:') && values.includes(id))?.[1][0];
 
+/** Returns, as saved state, the weave versions that the hosts will start next, and their notices about Docker updates. */
 export const versionNotes = (context: CheckContext, ids: readonly HostAddress[]): SavedState => {
   const versions = ids
     .flatMap((id) => hostIn(context, id).facts ?? [])
@@ -215,7 +230,10 @@ export const versionNotes = (context: CheckContext, ids: readonly HostAddress[])
   return { ...updateNotes(context, ids), ...changeState.write({ nextVersions: [...new Set(versions)] }) };
 };
 
-/** `systemctl start` waits as long as systemd does. So if the unit has failed after it, there is nothing to wait for. */
+/**
+ * Returns a function that says why weave failed to start, by a reading not older than `since`, or else returns null.
+ * `systemctl start` waits as long as systemd does, so if the unit has failed after it, there is nothing to wait for.
+ */
 export const startFailed =
   (id: HostAddress) =>
   (context: CheckContext, since: Millis): string | null => {

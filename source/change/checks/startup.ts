@@ -40,7 +40,10 @@ const readFacts = (context: CheckContext, ids: readonly HostAddress[]) =>
     return facts ? { id, facts } : [];
   });
 
-/** For changes that edit the list. Other checks name the hosts that can't be read. */
+/**
+ * Checks that each readable host takes its peers from an environment file, which changes that edit PEERS need. Unless
+ * `isComplete` is false, it also fails if no host lists all peers.
+ */
 export const listInFile = (ids: readonly HostAddress[], { isComplete = true } = {}): Check => ({
   precedesLookAhead: true,
   reads: readsOn(ids),
@@ -58,6 +61,7 @@ export const listInFile = (ids: readonly HostAddress[], { isComplete = true } = 
   }),
 });
 
+/** Checks that no readable host starts weave in a way that this program can't analyse, and a person must fix first. */
 export const setupUnderstood = (ids: readonly HostAddress[]): Check =>
   reading(
     ids,
@@ -66,7 +70,7 @@ export const setupUnderstood = (ids: readonly HostAddress[]): Check =>
     ),
   );
 
-/** For a restart: what the unit does besides, or what nobody can check. */
+/** Checks that a restart by the unit is harmless. It warns if a unit runs `weave reset`, or if its peers are unclear. */
 export const startsPlainly = (ids: readonly HostAddress[]): Check =>
   reading(
     ids,
@@ -87,6 +91,7 @@ export const startsPlainly = (ids: readonly HostAddress[]): Check =>
     }),
   );
 
+/** Returns why the unit would not get the peers from the host's environment file, or null if nothing prevents that. */
 const whyNoList = (id: HostAddress, facts: HostFacts): Issue => {
   const { list, files } = analyzeStartup(facts);
   const { setup, file } = facts;
@@ -108,7 +113,10 @@ const whyNoList = (id: HostAddress, facts: HostFacts): Issue => {
     : `The unit of ${id} doesn't read ${displayPath(file.name)}, so weave would start without ${list.variable}. Correct it first.`;
 };
 
-/** Else weave would start without its peers. After a reboot the files on disk count, whatever systemd has loaded. */
+/**
+ * Checks that the host's unit reads its environment file, without which weave would start with no peers. The files on
+ * disk are checked, too, because they count after a reboot, whatever systemd has loaded now.
+ */
 export const unitReadsList = (id: HostAddress): Check =>
   predictable(
     hostCheck(id, 'unit-reads-list', `The unit of ${id} reads its environment file`, (facts) => {
@@ -124,7 +132,10 @@ export const unitReadsList = (id: HostAddress): Check =>
     }),
   );
 
-/** The programs, files and units that the unit of `from` uses. No change installs them. */
+/**
+ * Checks that the host has the programs, files and units that the unit of `from` uses, because no change installs
+ * them. `isReplaced` tells which paths the change writes itself.
+ */
 export const needsMet = (
   from: (context: CheckContext) => HostAddress | null,
   id: HostAddress,
@@ -141,7 +152,10 @@ export const needsMet = (
       : `The unit of ${source} needs ${lacks.join(' and ')}, which ${id} doesn't have. Install the same there first.`;
   });
 
-/** A new host with the files of `from` links only if they give it the range that the peers run with. */
+/**
+ * Checks that the files of `from` give a new host the IP range that the peers run with. Otherwise it can't link with
+ * them.
+ */
 export const copyKeepsRange = (from: (context: CheckContext) => HostAddress | null): Check =>
   check('copy-keeps-range', 'The new host gets the IP range that the peers run with', (context) => {
     const source = from(context);
@@ -155,7 +169,7 @@ export const copyKeepsRange = (from: (context: CheckContext) => HostAddress | nu
       : `The unit of ${source} starts weave with the IP range ${next}, but the peers run with ${running}. Give weave launch --ipalloc-range ${running} on all peers first.`;
   });
 
-/** The settings by which a peer is the same peer, and links with the others. */
+/** Returns the settings that decide a peer's identity and whether it can link with the others. */
 const essentials = (
   option: (name: string) => string | null | undefined,
   port: string | null | undefined,
@@ -167,7 +181,7 @@ const essentials = (
   password,
 });
 
-/** The unit would start the weave that runs now. */
+/** Checks that the unit would start weave with the IP range, port, peer name and password that it runs with now. */
 export const startsAsItRuns = (id: HostAddress): Check =>
   withReads(
     readsOn([id], 'launch'),

@@ -18,15 +18,15 @@ import { nameToRemove } from './dead-name.ts';
 import { hostIn, onHost } from './host-lookup.ts';
 import { reportsOf } from './reports.ts';
 
-// Each peer keeps marks of the peers that rmpeer removed. So nobody removes one twice, and all notice if it comes back.
+// Each peer keeps a tombstone for every peer that rmpeer removed, so that none is removed twice or comes back unnoticed.
 
-/** Null if they are unknown. */
+/** Returns the tombstones that a host keeps, or null if they are unknown. */
 const marksOn = (context: CheckContext, on: HostAddress): readonly Tombstone[] | null => {
   const marks = hostIn(context, on).facts?.reclaimed;
   return marks?.known ? marks.value : null;
 };
 
-/** The names under which a host has this address marked. */
+/** Returns the peer names in the tombstones that the host `on` keeps for this address. */
 export const markedNames = (
   context: CheckContext,
   on: HostAddress,
@@ -35,6 +35,7 @@ export const markedNames = (
   ...new Set((marksOn(context, on) ?? []).flatMap((mark) => (mark.address === address ? mark.name : []))),
 ];
 
+/** Runs `run` on the tombstones of a host. Returns an unknown result if they can't be read. */
 const byMarks = (
   context: CheckContext,
   on: HostAddress,
@@ -44,6 +45,7 @@ const byMarks = (
     reclaimed.known ? run(reclaimed.value) : unknown(`The marks on ${on} can't be read.`),
   );
 
+/** Checks that the host `on` keeps no tombstone for this address. */
 export const unmarked = (on: HostAddress, address: HostAddress): Check =>
   reading(
     [on],
@@ -54,7 +56,7 @@ export const unmarked = (on: HostAddress, address: HostAddress): Check =>
     ),
   );
 
-/** By this change (`run`), and with the same executor. */
+/** Checks that the host `on` has the dead peer's tombstone from this change (`run`), naming the saved executor of rmpeer. */
 export const marked = (on: HostAddress, run: string): Check =>
   reading(
     [on],
@@ -72,7 +74,7 @@ export const marked = (on: HostAddress, run: string): Check =>
     }),
   );
 
-/** The marks that other changes made of this peer, by host. */
+/** Returns the dead peer's name, all tombstones by host, and the tombstones that other changes wrote for this peer. */
 const earlierMarks = (
   context: CheckContext,
   id: HostAddress,
@@ -89,7 +91,10 @@ const earlierMarks = (
   return { name, marks, earlier };
 };
 
-/** A second rmpeer gives the same addresses to two peers. A mark is fine if its rmpeer certainly never began. */
+/**
+ * Checks that no other change has removed this peer, because a second rmpeer gives the same addresses to two peers. An
+ * earlier tombstone is harmless if its rmpeer certainly never began.
+ */
 export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[], run: string): Check =>
   reading(
     others,
@@ -110,8 +115,8 @@ export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[]
   );
 
 /**
- * An earlier rmpeer may still be on its way to its executor. Our mark there proves that it is not: the command that adds
- * marks runs under our lock, and refuses if rmpeer began.
+ * Checks that no rmpeer of an earlier change can still be on its way to its executor. Our tombstone on that host
+ * proves it: the command that adds tombstones runs under our lock, and refuses if rmpeer began.
  */
 export const earlierEnded = (id: HostAddress, others: readonly HostAddress[], run: string): Check =>
   reading(
@@ -127,7 +132,10 @@ export const earlierEnded = (id: HostAddress, others: readonly HostAddress[], ru
     }),
   );
 
-/** With its old data a removed peer would take back what belongs to others now. */
+/**
+ * Checks that the host was not removed as dead, or has been reset since. With its old data it would take back
+ * addresses that belong to other peers now.
+ */
 export const notRemoved = (id: HostAddress): Check =>
   reading(
     [id],

@@ -27,7 +27,10 @@ import { clusterOf, hostCheck, hostIn, namesOf, notRead, onHost, readable } from
 import { onUnit, unitCheck, unmaskFirst } from './service.ts';
 import { unitReadsList } from './startup.ts';
 
-/** New hosts may have units already. One that launches weave as the peers do stays; any other is replaced. */
+/**
+ * Checks that the units that new hosts already have can be used: none is masked, and those that are kept match the
+ * others. A unit is kept if it launches weave as the peers do, and is replaced otherwise.
+ */
 export const unitsFit = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
   reading(
     [...members, ...hosts],
@@ -67,9 +70,12 @@ export const unitsFit = (hosts: readonly HostAddress[], members: readonly HostAd
     }),
   );
 
-/** A copy deletes no drop-in. One that only has what belongs to its host may stay. */
+/**
+ * Checks that a copy can replace the host's unit: it is not masked, and has no drop-in that the source lacks, because
+ * a copy deletes none. A drop-in with only host-specific settings may stay.
+ */
 export const unitReplaceable = (
-  copyIn: (context: CheckContext) => Copy | null,
+  getCopy: (context: CheckContext) => Copy | null,
   { address: id, layout }: HostConfig,
 ): Check =>
   predictable(
@@ -78,7 +84,7 @@ export const unitReplaceable = (
       'unit-replaceable',
       `The unit file on ${id} can be replaced`,
       ({ load, enabled }, context) => {
-        const copy = copyIn(context);
+        const copy = getCopy(context);
         if (load === 'masked' || enabled.startsWith('masked')) return unmaskFirst(id);
         if (load === 'not-found' || copy === null) return null;
         const { ours, rules, from } = copy;
@@ -99,7 +105,7 @@ export const unitReplaceable = (
     ),
   );
 
-/** The unit that a host without one gets. */
+/** Checks that the unit to be written for a host without one has valid paths and reads the environment file. */
 export const unitWorks = (host: HostConfig): Check =>
   reading(
     [host.address],
@@ -119,7 +125,7 @@ export const unitWorks = (host: HostConfig): Check =>
     }),
   );
 
-/** For the pre-check: the unit that each new host has, or gets. */
+/** Checks that the unit that each new host has, or will get, reads the environment file. The pre-check uses it. */
 export const unitsWork = (hosts: readonly HostConfig[]): Check =>
   reading(
     hosts.map(({ address }) => address),
@@ -131,7 +137,7 @@ export const unitsWork = (hosts: readonly HostConfig[]): Check =>
     ),
   );
 
-/** The copy doesn't name the host that it comes from, unless other members have the same line. */
+/** Checks that the unit copied to `id` doesn't name the source host, except in lines that other members have, too. */
 export const unitFitsThere = (
   from: HostAddress,
   id: HostAddress,
@@ -155,7 +161,7 @@ export const unitFitsThere = (
     }),
   );
 
-/** The file is as it was shown, and systemd has read it. */
+/** Checks that the unit file on the host is as the diff showed it, and that systemd has loaded it. */
 export const unitWritten = (id: HostAddress, diff: (context: CheckContext) => FileDiff | null): Check =>
   predictable(
     hostCheck(
@@ -173,7 +179,7 @@ export const unitWritten = (id: HostAddress, diff: (context: CheckContext) => Fi
     ),
   );
 
-/** The new host gives weave the options and variables that `from` does, but for those of one host. */
+/** Checks that the host gives weave the same options and variables as `from` does, except for host-specific ones. */
 export const launchesLike = (from: HostAddress, id: HostAddress): Check =>
   predictable(
     hostCheck(id, 'same-launch', `${id} launches weave as ${from} does`, (target, context) =>

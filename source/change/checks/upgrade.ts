@@ -28,31 +28,40 @@ import { hostIn } from './host-lookup.ts';
 import { peerCheck } from './reports.ts';
 import { IPTABLES, obstaclesOn } from './start.ts';
 
-/** The release to reach, and where it waits on each host. */
+/** The release to install, and which script holds it on each host: `weave.new`, or `weave.old` for a rollback. */
 export type Target = Release & { readonly place: 'new' | 'old' };
 
+/** Returns what a host reported about its weave scripts and images, if that was read. */
 export const factsOf = (context: CheckContext, id: HostAddress): UpgradeFacts | undefined =>
   hostIn(context, id).facts?.upgrade;
 
-/** On the way back each host gets its own script again, so their bytes may differ. */
+/**
+ * Returns where a host has the target's script, installed or waiting. A rollback compares versions and not digests,
+ * because each host gets its own old script back.
+ */
 export const placeOf = (facts: UpgradeFacts | undefined, target: Target): ScriptPlace | undefined =>
   scriptPlaces.find((place) => {
     const field = target.place === 'old' ? 'version' : 'digest';
     return ['installed', target.place].includes(place) && facts?.scripts[place]?.[field] === target[field];
   });
 
+/** Returns the host's own copy of the target's script, or the target itself if the host has none. */
 export const scriptOn = (context: CheckContext, id: HostAddress, target: Target): Release => {
   const own = factsOf(context, id);
   const place = placeOf(own, target);
   return (place && own?.scripts[place]) ?? target;
 };
 
+/** Returns the names of the Docker images that a host needs to run a release. */
 export const imagesFor = (own: UpgradeFacts | undefined, release: Release): readonly string[] =>
   [`weave:${release.version}`, `weaveexec:${release.version}`, 'weavedb:latest'].map((image) =>
     shortImageName(`${own?.owner ?? release.owner}/${image}`),
   );
 
-/** Of the images that `user` needs. Nothing runs in weavedb, so its architecture doesn't matter. */
+/**
+ * Returns the images that the host `user` needs and the host `holder` lacks for the architecture of `user`. Nothing
+ * runs in weavedb, so its architecture doesn't matter.
+ */
 export const lacking = (
   holder: UpgradeFacts | undefined,
   user: UpgradeFacts,
@@ -64,8 +73,10 @@ export const lacking = (
       : holder?.images?.get(image) !== user.architecture,
   );
 
+/** Whether Docker reported its images and its architecture. */
 const isTold = (own?: UpgradeFacts): own is UpgradeFacts => Boolean(own?.images && own.architecture);
 
+/** Creates a check that looks for an obstacle to the upgrade on each host. `running` is the version that it has now. */
 const onEach = (
   id: string,
   title: string,
@@ -86,6 +97,7 @@ const onEach = (
     ),
   );
 
+/** Checks that every host has the script of the target release, installed or waiting. */
 export const scriptThere = (ids: readonly HostAddress[], target: Target): Check => {
   const { version, place } = target;
   const missing =
@@ -99,6 +111,7 @@ export const scriptThere = (ids: readonly HostAddress[], target: Target): Check 
   return mandatory(onEach('next-script', title, ids, (own) => (placeOf(own, target) ? null : missing)));
 };
 
+/** Checks that the host's installed weave script is that of the target release. */
 export const scriptInstalled = (id: HostAddress, target: Target): Check =>
   onEach('script-installed', `${id} has the script of ${target.version}`, [id], (own) =>
     placeOf(own, target) === 'installed'
@@ -106,6 +119,7 @@ export const scriptInstalled = (id: HostAddress, target: Target): Check =>
       : fatalObstacle((on) => `${on} still has another weave script.`, ''),
   );
 
+/** Checks that the stopped weave container has been removed from the host. */
 export const containerGone = (id: HostAddress): Check =>
   reading(
     [id],
@@ -118,6 +132,7 @@ export const containerGone = (id: HostAddress): Check =>
     }),
   );
 
+/** Checks that every host has the Docker images of the target release, for its own architecture. */
 export const imagesThere = (ids: readonly HostAddress[], target: Target): Check =>
   mandatory(
     onEach('next-images', `The images of ${target.version} are there`, ids, (own) => {
@@ -128,14 +143,16 @@ export const imagesThere = (ids: readonly HostAddress[], target: Target): Check 
     }),
   );
 
+/** Checks that weave answers on the host with the version of this release. */
 export const runsVersion = (id: HostAddress, { version }: Release): Check =>
   peerCheck(block)(id, `runs:${id}`, `${id} runs weave ${version}`, (report) =>
     report.version === version ? null : `${id} runs weave ${report.version}, not ${version}.`,
   );
 
-/** Docker unpacks an archive before it loads it, so images need their size twice. */
+/** The free disk space that loading the images needs. Docker unpacks an archive first, so they need their size twice. */
 const ROOM_MIB = 512;
 
+/** Checks that every host that lacks images of the target release has the disk space to load them. */
 export const roomForImages = (ids: readonly HostAddress[], target: Target): Check =>
   onEach('image-room', 'Docker has room for the images', ids, (own, { start: { disk } }) =>
     disk === null || disk.freeKib >= ROOM_MIB * 1024 || lacking(own, own, target).length === 0
@@ -146,7 +163,7 @@ export const roomForImages = (ids: readonly HostAddress[], target: Target): Chec
         ),
   );
 
-/** The hosts as they are, with the other script. */
+/** Checks that the target release works with each host's Docker, and that each unit will really launch that release. */
 export const targetStarts = (ids: readonly HostAddress[], { version }: Release): readonly Check[] => [
   onEach('docker-fits', `Docker and weave ${version} fit together`, ids, (_, facts) =>
     dockerObstacle({ ...facts, scriptVersion: knownFact(version) }),
@@ -167,7 +184,10 @@ export const targetStarts = (ids: readonly HostAddress[], { version }: Release):
   }),
 ];
 
-/** Asked once, in the plan. */
+/**
+ * Checks that the target release may follow the running version and fits each host's iptables. It warns of a downgrade
+ * and of mixed architectures. Only the plan runs these checks.
+ */
 export const targetFits = (ids: readonly HostAddress[], { version, place }: Target): readonly Check[] => [
   mandatory(
     onEach('version-step', `Weave ${version} may follow what runs`, ids, (_, __, running = version) => {
