@@ -28,7 +28,7 @@ import { reportsOf } from './reports.ts';
 // Plans the files that `adopt` writes on each host, and checks whether it can write them.
 
 /** Returns a PEERS entry by which the other peers can reach a host: its usual entry, or else the address of its links. */
-const entryFor = (context: CheckContext, id: HostAddress, ids: readonly HostAddress[]): string => {
+const reachableEntry = (context: CheckContext, id: HostAddress, ids: readonly HostAddress[]): string => {
   const { name } = hostIn(context, id);
   const linked = reportsOf(context, ids).flatMap(({ report }) =>
     report.connections.flatMap(({ peer, address, state }) =>
@@ -52,9 +52,10 @@ export const completeList = (context: CheckContext, ids: readonly HostAddress[])
   const listed = entries.filter(
     (_, at) => hosts.indexOf(hosts[at] ?? '') === at && !isRemoved(hosts[at] ?? ''),
   );
-  return [...listed, ...ids.flatMap((id) => (hosts.includes(id) ? [] : entryFor(context, id, ids)))].sort(
-    compareNumerically,
-  );
+  return [
+    ...listed,
+    ...ids.flatMap((id) => (hosts.includes(id) ? [] : reachableEntry(context, id, ids))),
+  ].sort(compareNumerically);
 };
 
 /** Returns the PEERS list that `adopt` gives a host: its own if that names each other peer once, or else the saved one. */
@@ -69,7 +70,7 @@ export const listFor = (context: CheckContext, id: HostAddress): readonly string
 };
 
 /** Returns the name of the variable that most hosts keep their list of peers in. */
-const usualVariable = memoize((context: CheckContext) =>
+const mostCommonPeerVariable = memoize((context: CheckContext) =>
   mostCommon(
     [...context.readings.values()].map((reading) => {
       const list = reading.kind === 'facts' ? analyzeStartup(reading.facts).list : null;
@@ -89,7 +90,7 @@ export type HostAdoption = {
 };
 
 /** Returns the systemd file that an adoption writes: the unit from Weave's guide, an edited file, or none. */
-const unitOf = ({ unit }: Adoption, facts: HostFacts, host: HostConfig): HostAdoption['unit'] => {
+const adoptedUnitFile = ({ unit }: Adoption, facts: HostFacts, host: HostConfig): HostAdoption['unit'] => {
   if (unit === 'guide') return { path: null, text: guideUnit(host, facts.setup?.dockerPath ?? undefined) };
   return unit && { path: unit.name === facts.unitFile.path ? null : unit.name, text: unit.text };
 };
@@ -103,11 +104,11 @@ export const adoptionOn = (host: HostConfig) =>
     const read = hostIn(context, host.address).facts;
     if (read === null || read.file.state === 'unreadable') return null;
     const facts = withSecretsRevealed(read);
-    const adoption = planAdoption(facts, listFor(context, host.address), usualVariable(context));
+    const adoption = planAdoption(facts, listFor(context, host.address), mostCommonPeerVariable(context));
     if ('byHand' in adoption) return adoption;
     if (adoption.unit === 'guide' && !hasPlainUnitPaths({ ...host, siteUnit: null }))
       return { byHand: "the path of the weave script can't stand in a unit. Write the unit by hand" };
-    const unit = unitOf(adoption, facts, host);
+    const unit = adoptedUnitFile(adoption, facts, host);
     const withFile = withEnvironmentFile(facts, facts.file.name, adoption.environment);
     const after = !unit
       ? withFile
@@ -117,10 +118,10 @@ export const adoptionOn = (host: HostConfig) =>
     return { environment: adoption.environment, unit, after };
   });
 
-type AdoptionIn = ReturnType<typeof adoptionOn>;
+type AdoptionPlanner = ReturnType<typeof adoptionOn>;
 
 /** Returns the planned files of an adoption, or null if the host was not read or must be changed by hand. */
-export const planned = (adoption: ReturnType<AdoptionIn>): HostAdoption | null =>
+export const planned = (adoption: ReturnType<AdoptionPlanner>): HostAdoption | null =>
   adoption && 'after' in adoption ? adoption : null;
 
 /** Returns the options and variables that weave is launched with, except for its peers and `--no-restart`. */
@@ -134,7 +135,7 @@ const launchSettings = (facts: HostFacts): ReadonlyMap<string, string> => {
   );
 };
 
-const whyNotAdoptable = (context: CheckContext, id: HostAddress, planner: AdoptionIn): string | null => {
+const whyNotAdoptable = (context: CheckContext, id: HostAddress, planner: AdoptionPlanner): string | null => {
   const [{ facts }, adoption] = [hostIn(context, id), planner(context)];
   if (facts === null || adoption === null || analyzeStartup(facts).list.kind === 'unclear') return null;
   if ('byHand' in adoption) return `On ${id}, ${adoption.byHand}.`;
@@ -153,7 +154,7 @@ const whyNotAdoptable = (context: CheckContext, id: HostAddress, planner: Adopti
 };
 
 /** Checks that each readable host's list of peers can be moved to an environment file without changing other settings. */
-export const adoptable = (adoptions: ReadonlyMap<HostAddress, AdoptionIn>): Check =>
+export const adoptable = (adoptions: ReadonlyMap<HostAddress, AdoptionPlanner>): Check =>
   withReads(
     readsOn([...adoptions.keys()], 'launch'),
     check('adoptable', 'The list of peers can be moved to an environment file', (now) => {
@@ -200,7 +201,7 @@ export const takeOverOf = (
 };
 
 /** Checks that after an adoption the unit runs weave on the host and starts it at boot. */
-export const unitInCharge = (id: HostAddress, planner: AdoptionIn): Check =>
+export const unitInCharge = (id: HostAddress, planner: AdoptionPlanner): Check =>
   withReads(
     readsOn([id], 'launch'),
     hostCheck(id, 'unit-in-charge', `The unit runs weave on ${id} and starts it at boot`, (facts, context) =>

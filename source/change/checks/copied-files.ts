@@ -105,20 +105,25 @@ export const nothingHidden = (from: HostAddress, diff: (context: CheckContext) =
   });
 
 /** Returns the names of the settings in an environment file that make weave listen on an address of its own host. */
-const listenersIn = (text = ''): readonly string[] =>
+const hostSpecificListeners = (text = ''): readonly string[] =>
   parseEnvironmentFile(text)
     .entries.flatMap((entry) => [entry, ...parseLaunchOptions(entry.value).map(asSetting)])
     .filter(isHostSpecificListener)
     .map(({ name }) => name);
 
-type CopyIn = (context: CheckContext) => Copy | null;
-type Written = (context: CheckContext) => WrittenFile | null;
+type CopyLookup = (context: CheckContext) => Copy | null;
+type WrittenFileLookup = (context: CheckContext) => WrittenFile | null;
 
 /**
  * Checks that a copied environment file leaves the target its own name and address, and doesn't give it those of the
  * source. Two peers that start with the same name break the mesh.
  */
-export const staysItself = (getCopy: CopyIn, id: HostAddress, path: string, written: Written): Check =>
+export const staysItself = (
+  getCopy: CopyLookup,
+  id: HostAddress,
+  path: string,
+  written: WrittenFileLookup,
+): Check =>
   predictable(
     check('stays-itself', `${id} keeps its own name and address`, (context) => {
       const copy = getCopy(context);
@@ -160,8 +165,8 @@ export const staysItself = (getCopy: CopyIn, id: HostAddress, path: string, writ
         return `The file on ${from} has its own name or address in ${takes}. Edit the file by hand.`;
       if (loses !== '')
         return `The file on ${id} has its own name or address in ${loses}. Edit the file by hand.`;
-      const lacks = listenersIn(sourceFile(copy, path)?.content?.reveal()).filter(
-        (name) => !listenersIn(text).includes(name),
+      const lacks = hostSpecificListeners(sourceFile(copy, path)?.content?.reveal()).filter(
+        (name) => !hostSpecificListeners(text).includes(name),
       );
       return lacks.length === 0
         ? null
@@ -174,33 +179,38 @@ export const staysItself = (getCopy: CopyIn, id: HostAddress, path: string, writ
 /** Matches a `--name` or `--nickname` option. */
 const SETS_NAME = /(?:^|[\s"'])--?(?:nick)?name(?:[\s="']|$)/;
 
-const isOpen = ({ mode }: FileState): boolean => /[4-7]$/.test(mode ?? '');
+const isWorldReadable = ({ mode }: FileState): boolean => /[4-7]$/.test(mode ?? '');
 
 /** Returns a warning if the `hidden` settings would be written to a file that every user can read. */
-const readableByAll = (id: HostAddress, file: FileState | undefined, hidden: readonly string[]) =>
-  file && hidden.length > 0 && isOpen(file)
+const exposedSecretsIssue = (id: HostAddress, file: FileState | undefined, hidden: readonly string[]) =>
+  file && hidden.length > 0 && isWorldReadable(file)
     ? warn(`Every user on ${id} can read ${file.path}, which gets ${hidden.join(', ')}. Run chmod 600 there.`)
     : null;
 
 /** The id and title that the two checks of file permissions share. */
-const MODE = ['mode', 'No password becomes readable for others'] as const;
+const FILE_MODE_CHECK = ['mode', 'No password becomes readable for others'] as const;
 
 /** Checks that a copy writes no secret into a file that every user on the target can read. */
-export const secretStaysSecret = (getCopy: CopyIn, id: HostAddress, path: string, written: Written): Check =>
-  check(...MODE, (context) => {
+export const secretStaysSecret = (
+  getCopy: CopyLookup,
+  id: HostAddress,
+  path: string,
+  written: WrittenFileLookup,
+): Check =>
+  check(...FILE_MODE_CHECK, (context) => {
     const copy = getCopy(context);
     const [theirs, ours] = [copy && sourceFile(copy, path), findFile(copy?.ours, path)];
     const hidden = (written(context)?.diff.hidden ?? []).filter(
-      (name) => (theirs && !isOpen(theirs)) || ours?.settings[name] === undefined,
+      (name) => (theirs && !isWorldReadable(theirs)) || ours?.settings[name] === undefined,
     );
-    return readableByAll(id, ours, hidden);
+    return exposedSecretsIssue(id, ours, hidden);
   });
 
 /** Checks that the password of the running weave is not written into a file that every user on the host can read. */
-export const passwordStaysSecret = (id: HostAddress, written: Written): Check =>
-  check(...MODE, (context) => {
+export const passwordStaysSecret = (id: HostAddress, written: WrittenFileLookup): Check =>
+  check(...FILE_MODE_CHECK, (context) => {
     const file = hostIn(context, id).facts?.file;
-    return readableByAll(
+    return exposedSecretsIssue(
       id,
       file,
       (written(context)?.diff.hidden ?? []).filter((name) => file?.settings[name] === undefined),
@@ -208,7 +218,7 @@ export const passwordStaysSecret = (id: HostAddress, written: Written): Check =>
   });
 
 /** Checks that the file `path` on the host now has the content that the diff showed. */
-export const fileWritten = (id: HostAddress, path: string, written: Written): Check =>
+export const fileWritten = (id: HostAddress, path: string, written: WrittenFileLookup): Check =>
   predictable(
     hostCheck(id, 'same-settings', `The file on ${id} is as it was shown`, (_, context) => {
       const left = written(context)?.diff.lines.length;

@@ -13,7 +13,7 @@ import { byReports, reportsOf } from './reports.ts';
  * The result of looking for a dead host's peer name. `none` means that the host owns no addresses. `sure` is false if
  * the name is a guess: that of the only missing owner.
  */
-type DeadName =
+type DeadPeerName =
   | { readonly kind: 'known'; readonly ref: PeerRef; readonly sure: boolean }
   | { readonly kind: 'none' }
   | { readonly kind: 'unknown'; readonly candidates: readonly PeerRef[] };
@@ -36,7 +36,7 @@ export const deadName = (
   context: CheckContext,
   id: HostAddress,
   others: readonly HostAddress[],
-): DeadName => {
+): DeadPeerName => {
   const { peerName: noted, nickname: notedNickname } = removalState.read(context.notes);
   if (noted !== undefined)
     return noted === null

@@ -26,18 +26,18 @@ import { byReports, notAnswering, reportsOf } from './reports.ts';
 // these checks are mandatory.
 
 /** Returns null if the host is dead, the sentence `ifAlive` if it lives, and an unknown result otherwise. */
-const unlessDead = (id: HostAddress, life: Liveness, ifAlive: string): Issue => {
+const livenessIssue = (id: HostAddress, life: Liveness, ifAlive: string): Issue => {
   if (life.state === 'unknown') return unknown(life.why);
   if (life.state === 'unread') return unread(`${id} was not checked yet.`);
   return life.state === 'alive' ? ifAlive : null;
 };
 
 /** Returns the command with which a person stops and disables weave on the host. */
-const stopCommand = (context: CheckContext, id: HostAddress): string =>
+const disableUnitCommand = (context: CheckContext, id: HostAddress): string =>
   `systemctl disable --now ${hostIn(context, id).lastFacts?.setup?.unit ?? hostIn(context, id).state?.peer.unit ?? 'weave'}`;
 
 /** Whether rmpeer may have begun. Its executor records that in the tombstone first. */
-const mayHaveRun = (context: CheckContext): boolean => {
+const mayHaveRunRmpeer = (context: CheckContext): boolean => {
   const { peerName: name, executor: on = null } = removalState.read(context.notes);
   if (on === null) return false;
   const marks = hostIn(context, on).facts?.reclaimed;
@@ -47,14 +47,14 @@ const mayHaveRun = (context: CheckContext): boolean => {
 /** Returns what to do about a host that turns out to be alive. While our lock is held, no other change can start. */
 const adviceIfAlive = (context: CheckContext, id: HostAddress): string => {
   if (context.unlocked === undefined) return `To remove a live peer: weave-console remove ${id}.`;
-  const goOn = `To go on, stop it there: ${stopCommand(context, id)}.`;
-  return mayHaveRun(context)
+  const goOn = `To go on, stop it there: ${disableUnitCommand(context, id)}.`;
+  return mayHaveRunRmpeer(context)
     ? goOn
     : `${goOn} To keep it: leave this change (p), and force unlock if the lock stays (l, x).`;
 };
 
 /** Checks that neither weave's report nor the host's facts show that weave runs there. */
-const isDead = (id: HostAddress): Check =>
+const hostShowsNoLife = (id: HostAddress): Check =>
   reading(
     [id],
     mandatoryCheck('dead', `Nothing shows that weave runs on ${id}`, (context) => {
@@ -65,7 +65,7 @@ const isDead = (id: HostAddress): Check =>
       if (report !== null || (silence !== null && state?.poll?.kind === 'garbled'))
         return `Weave on ${id} answers, so it lives. ${advice}`;
       if (silence === null) return notAnswering(context, id);
-      return unlessDead(id, assessLiveness(hostIn(context, id)), `Weave still runs on ${id}. ${advice}`);
+      return livenessIssue(id, assessLiveness(hostIn(context, id)), `Weave still runs on ${id}. ${advice}`);
     }),
   );
 
@@ -122,7 +122,7 @@ export const unseen = (id: HostAddress, others: readonly HostAddress[]): Check =
   );
 
 /** Checks that each other peer answers, with one check for each. One that doesn't must be as dead as the removed host. */
-const othersTell = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] =>
+const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] =>
   others.map((one) =>
     reading(
       [one],
@@ -136,7 +136,7 @@ const othersTell = (id: HostAddress, others: readonly HostAddress[]): readonly C
           name !== null
             ? reportsSeeingPeer(reports, name)
             : reports.filter(({ report }) => report.peers.some((peer) => !known.includes(peer.name)));
-        const life = unlessDead(
+        const life = livenessIssue(
           one,
           assessLiveness(hostIn(context, one), seeing.length > 0),
           `${one} lives and doesn't answer: it may still see ${id}. Fix it first.`,
@@ -163,14 +163,14 @@ export const noOtherOwnerMissing = (id: HostAddress, others: readonly HostAddres
   });
 
 /** How long a person's confirmation that a host is dead stays valid. */
-const confirmationHolds: Millis = 30 * 60_000;
+const maxConfirmationAge: Millis = 30 * 60_000;
 
 /** Checks that a person confirmed the host's death at `step`, recently and in this session, unless SSH can read the host. */
 export const confirmedLately = (step: { readonly id: string }, id: HostAddress): Check =>
   mandatoryCheck('said', `Somebody confirmed that ${id} is dead`, (context) => {
     const at = context.doneByHand?.get(step.id);
     if (context.doneByHand === undefined || hostIn(context, id).facts !== null) return null;
-    return at !== undefined && context.now - at <= confirmationHolds
+    return at !== undefined && context.now - at <= maxConfirmationAge
       ? null
       : warn(`It is long ago that somebody confirmed that ${id} is dead. Check it once more.`);
   });
@@ -182,14 +182,14 @@ export const notBack = (id: HostAddress): Check =>
     check('not-back', `Weave does not run on ${id}`, (context) => {
       const { report, container } = hostIn(context, id);
       return report !== null || container?.status === 'running'
-        ? `${id} is back, and weave there still uses its old addresses. Stop it now: ${stopCommand(context, id)}.`
+        ? `${id} is back, and weave there still uses its old addresses. Stop it now: ${disableUnitCommand(context, id)}.`
         : null;
     }),
   );
 
 /** Checks that neither the host itself nor any other peer shows that it lives. `id` is a host or an old peer name. */
 export const noSignOfLife = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] => [
-  isPeerName(id) ? nobodyHas(id, others) : isDead(id),
+  isPeerName(id) ? nobodyHas(id, others) : hostShowsNoLife(id),
   unseen(id, others),
-  ...othersTell(id, others),
+  ...othersAnswerOrAreDead(id, others),
 ];

@@ -15,7 +15,7 @@ const willEncrypt = (context: CheckContext, id: HostAddress): boolean | null => 
 };
 
 /** Whether most of these peers encrypt their traffic now. Null if that is not known. */
-const encrypt = (context: CheckContext, ids: readonly HostAddress[]): boolean | null =>
+const majorityEncrypts = (context: CheckContext, ids: readonly HostAddress[]): boolean | null =>
   mostCommon(reportsOf(context, ids).map(({ report }) => report.encryption));
 
 /**
@@ -26,7 +26,7 @@ export const encryptionKept = (from: HostAddress, members: readonly HostAddress[
   reading(
     [from],
     check('encryption-kept', 'The new settings fit the encryption of the running peers', (context) => {
-      const [now, later] = [encrypt(context, members), willEncrypt(context, from)];
+      const [now, later] = [majorityEncrypts(context, members), willEncrypt(context, from)];
       if (now === null || later === null || now === later) return null;
       return now
         ? `The running peers encrypt, and ${from} sets no WEAVE_PASSWORD. Set it there first.`
@@ -38,7 +38,7 @@ export const encryptionKept = (from: HostAddress, members: readonly HostAddress[
 
 /** Returns the password mismatch that would keep a weave with the files of `id` from linking with the others, if any. */
 const passwordIssue = (context: CheckContext, id: HostAddress, others: readonly HostAddress[]): Issue => {
-  const [theirs, ours] = [encrypt(context, others), willEncrypt(context, id)];
+  const [theirs, ours] = [majorityEncrypts(context, others), willEncrypt(context, id)];
   if (others.length === 0) return null;
   if (theirs === null) return unknown('Whether the other peers encrypt is not known.');
   if (ours === null) return null;

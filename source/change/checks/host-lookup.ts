@@ -36,7 +36,7 @@ export type CheckedHost = Host & {
 };
 
 /** The text for each kind of connection problem. It is fixed, because a warning that a person accepted must not change. */
-const silences: Readonly<Record<ConnectionProblemKind, string>> = {
+const silenceTexts: Readonly<Record<ConnectionProblemKind, string>> = {
   refused: 'connection refused',
   timeout: 'no answer in time',
   unreachable: 'host unreachable',
@@ -49,8 +49,8 @@ const silences: Readonly<Record<ConnectionProblemKind, string>> = {
 };
 
 /** Says why weave doesn't answer. A refusal by SSH is named as such, because it doesn't mean that weave is stopped. */
-const silenceOf = ({ kind, layer }: ConnectionProblem): string =>
-  `${kind === 'refused' && layer === 'ssh' ? 'SSH ' : ''}${silences[kind]}`;
+const describeSilence = ({ kind, layer }: ConnectionProblem): string =>
+  `${kind === 'refused' && layer === 'ssh' ? 'SSH ' : ''}${silenceTexts[kind]}`;
 
 const checkedHost = (
   context: CheckContext,
@@ -63,7 +63,8 @@ const checkedHost = (
   const poll = state?.poll && context.now - state.poll.at <= maxReportAge ? state.poll : null;
   return {
     ...createHost({ id, report: poll?.kind === 'report' ? poll.report : null, facts, skew }),
-    silence: poll?.kind === 'silent' ? silenceOf(poll.why) : poll?.kind === 'garbled' ? 'bad reply' : null,
+    silence:
+      poll?.kind === 'silent' ? describeSilence(poll.why) : poll?.kind === 'garbled' ? 'bad reply' : null,
     problem: reading?.kind === 'none' ? reading.why : null,
     lastFacts: facts ?? state?.lastReading?.facts ?? null,
     name: state?.lastReport?.report.name || (byOthers?.name ?? null),
@@ -73,7 +74,7 @@ const checkedHost = (
 };
 
 /** Returns all hosts of a context by address, and a function that finds the host for an entry of PEERS. */
-const clusterIn = memoize((context: CheckContext) => {
+const indexHosts = memoize((context: CheckContext) => {
   const { peers, outside } = context.view;
   const hosts = new Map<HostAddress, CheckedHost>();
   for (const peer of peers) hosts.set(peer.id, checkedHost(context, peer.id, peer.host, peer));
@@ -88,17 +89,17 @@ const clusterIn = memoize((context: CheckContext) => {
 
 /** Returns what is known about the host with this address. For an unknown host, its report and facts are null. */
 export const hostIn = (context: CheckContext, id: HostAddress): CheckedHost =>
-  clusterIn(context).hosts.get(id) ?? checkedHost(context, id);
+  indexHosts(context).hosts.get(id) ?? checkedHost(context, id);
 
 /** Returns the input for the rules of `cluster/rules`. `changing` is a host that PEERS may list or omit. */
 export const clusterOf = (context: CheckContext, changing: HostAddress | null = null): RuleContext => ({
-  ...clusterIn(context),
+  ...indexHosts(context),
   changing,
 });
 
 /** Returns the host address for each entry of a PEERS list. An unknown entry is kept, without weave's default port. */
 export const hostsInList = (context: CheckContext, list: readonly string[]): readonly string[] =>
-  list.map((entry) => clusterIn(context).hostOf(entry) ?? withoutDefaultPort(entry));
+  list.map((entry) => indexHosts(context).hostOf(entry) ?? withoutDefaultPort(entry));
 
 /** Returns why a host can't be read, as a sentence that stays the same while the problem does. */
 export const whyNotRead = ({ problem }: CheckedHost): string =>

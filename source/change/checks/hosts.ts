@@ -34,14 +34,14 @@ import { type Template, willStartWithCopy } from './start.ts';
 import { unitsFit } from './unit-files.ts';
 
 /** Returns the subject for the title of a check: the address of a single host, or else "Every host". */
-const subject = (hosts: readonly HostAddress[]): string =>
+const titleSubject = (hosts: readonly HostAddress[]): string =>
   hosts.length === 1 ? `${hosts[0]}` : 'Every host';
 
 /**
  * Creates one check that runs on each host. Of several hosts it skips the unreadable ones, which `hostsReachable`
  * reports.
  */
-const onEach = (
+const checkEachHost = (
   hosts: readonly HostAddress[],
   id: string,
   title: string,
@@ -58,7 +58,7 @@ const onEach = (
   );
 
 /** Returns an issue of the given level if the host can't be read, with `more` appended to its sentence. */
-const notReached = (context: CheckContext, id: HostAddress, level = block, more = ''): Issue => {
+const unreachableIssue = (context: CheckContext, id: HostAddress, level = block, more = ''): Issue => {
   const host = hostIn(context, id);
   if (host.facts !== null) return null;
   return host.problem === null
@@ -70,8 +70,8 @@ const notReached = (context: CheckContext, id: HostAddress, level = block, more 
 export const hostsReached = (hosts: readonly HostAddress[]): Check =>
   reading(
     hosts,
-    check('host-reached', `${subject(hosts)} can be reached`, (context) =>
-      worst(hosts.map((id) => notReached(context, id))),
+    check('host-reached', `${titleSubject(hosts)} can be reached`, (context) =>
+      worst(hosts.map((id) => unreachableIssue(context, id))),
     ),
   );
 
@@ -83,13 +83,13 @@ export const reachedOrLeft = (id: HostAddress): Check =>
   reading(
     [id],
     check(`reached:${id}`, `${id} can be reached`, (context) =>
-      notReached(context, id, warn, ' Its files stay as they are.'),
+      unreachableIssue(context, id, warn, ' Its files stay as they are.'),
     ),
   );
 
 /** Checks that every host runs commands as root, and has flock and awk, which are needed to replace files safely. */
-const rootThere = (hosts: readonly HostAddress[]): Check =>
-  onEach(hosts, 'root', `${subject(hosts)} runs commands as root`, (context, id) =>
+const hasRootAndTools = (hosts: readonly HostAddress[]): Check =>
+  checkEachHost(hosts, 'root', `${titleSubject(hosts)} runs commands as root`, (context, id) =>
     onHost(context, id, ({ root, sudo, sudoSaid = 'nothing', user, tools }) => {
       if (!root && sudo !== true) {
         const why =
@@ -107,20 +107,20 @@ const rootThere = (hosts: readonly HostAddress[]): Check =>
 export const asRoot = (...hosts: readonly HostAddress[]): readonly Check[] => [
   hostsReached(hosts),
   // Polling never asks for the sudo password, so it can't tell whether root access works.
-  onlyInPlan(rootThere(hosts)),
+  onlyInPlan(hasRootAndTools(hosts)),
 ];
 
 /** Checks that Docker answers on every host. */
 export const dockerRuns = (...hosts: readonly HostAddress[]): Check =>
-  onEach(hosts, 'docker', `${subject(hosts)} runs docker`, (context, id) =>
+  checkEachHost(hosts, 'docker', `${titleSubject(hosts)} runs docker`, (context, id) =>
     onHost(context, id, ({ leftovers }) =>
       leftovers.container === null ? `Docker doesn't answer on ${id}. Start it first.` : null,
     ),
   );
 
 /** Checks that the new hosts have a weave version that the members run. In a new cluster, all must have the same one. */
-const sameWeave = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
-  onEach(hosts, 'weave-version', 'The same version of weave is installed', (context, id) => {
+const sameVersionInstalled = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
+  checkEachHost(hosts, 'weave-version', 'The same version of weave is installed', (context, id) => {
     const running = reportsOf(context, members).map(({ report }) => report.version);
     if (members.length > 0 && running.length === 0) return unknown('No peer tells its version.');
     return onHost(context, id, ({ scriptVersion: own }) => {
@@ -143,7 +143,7 @@ const resetAdvice = (context: CheckContext, id: HostAddress): string =>
     : 'Weave runs there and uses it.';
 
 /** Returns an issue that lists what is left of weave on a host, followed by `advice`. */
-const leftovers = (context: CheckContext, id: HostAddress, advice: string): Issue =>
+const leftoversIssue = (context: CheckContext, id: HostAddress, advice: string): Issue =>
   onHost(context, id, ({ leftovers: parts, container }) => {
     const left = container.known ? { ...parts, container: container.value.status !== 'absent' } : parts;
     const there = leftoverNames(left, true);
@@ -154,8 +154,8 @@ const leftovers = (context: CheckContext, id: HostAddress, advice: string): Issu
 
 /** Checks that nothing of an earlier weave is on the hosts, because it would bring its old name and addresses with it. */
 const noLeftovers = (hosts: readonly HostAddress[]): Check =>
-  onEach(hosts, 'clean', `${subject(hosts)} has nothing of an earlier weave`, (context, id) =>
-    leftovers(context, id, ` ${resetAdvice(context, id)}`),
+  checkEachHost(hosts, 'clean', `${titleSubject(hosts)} has nothing of an earlier weave`, (context, id) =>
+    leftoversIssue(context, id, ` ${resetAdvice(context, id)}`),
   );
 
 /** Checks that a reset has left nothing of weave on the host, and that its unit is not active. */
@@ -164,7 +164,7 @@ export const nothingLeft = (id: HostAddress): Check =>
     [id],
     check('nothing-left', `Nothing of weave is left on ${id}`, (context) =>
       worst([
-        leftovers(context, id, ''),
+        leftoversIssue(context, id, ''),
         onUnit(context, id, ({ active }) =>
           active === 'active' ? `The unit of ${id} is still active.` : null,
         ),
@@ -176,34 +176,41 @@ export const nothingLeft = (id: HostAddress): Check =>
  * Checks that each new host has its own machine id, host-specific settings and host name. Weave derives the peer name
  * from the machine id, unless it is given one.
  */
-const uniqueHost = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
-  onEach(hosts, 'unique-host', `${subject(hosts)} has a machine id and name of its own`, (context, id) => {
-    const others = readable(context, [...members, ...hosts.slice(0, hosts.indexOf(id))]);
-    return onHost(context, id, (facts) => {
-      const { machineId: own, hostname } = facts;
-      for (const other of others) {
-        const theirs = hostIn(context, other).lastFacts;
-        const same = hostSpecificSettings(facts).find(
-          (one) =>
-            theirs &&
-            hostSpecificSettings(theirs).some(({ name, value }) => name === one.name && value === one.value),
-        );
-        if (same) return `${id} has the same ${same.name} as ${other}. Change it on ${id} first.`;
-        if (configuredPeerName(facts) !== null) continue;
-        if (!own.known) return unknown(`The machine id of ${id} is not known: ${own.because}.`);
-        if (!theirs?.machineId.known) return unknown(`The machine id of ${other} is not known.`);
-        if (theirs.machineId.value === own.value)
-          return `${id} is a clone of ${other}: same machine id. Run on ${id} first: ${NEW_MACHINE_ID_COMMAND}`;
-      }
-      const namesakes = others.filter((other) => {
-        const { report, lastFacts } = hostIn(context, other);
-        return (report?.nickname ?? lastFacts?.hostname) === hostname;
+const hasUniqueIdentity = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
+  checkEachHost(
+    hosts,
+    'unique-host',
+    `${titleSubject(hosts)} has a machine id and name of its own`,
+    (context, id) => {
+      const others = readable(context, [...members, ...hosts.slice(0, hosts.indexOf(id))]);
+      return onHost(context, id, (facts) => {
+        const { machineId: own, hostname } = facts;
+        for (const other of others) {
+          const theirs = hostIn(context, other).lastFacts;
+          const same = hostSpecificSettings(facts).find(
+            (one) =>
+              theirs &&
+              hostSpecificSettings(theirs).some(
+                ({ name, value }) => name === one.name && value === one.value,
+              ),
+          );
+          if (same) return `${id} has the same ${same.name} as ${other}. Change it on ${id} first.`;
+          if (configuredPeerName(facts) !== null) continue;
+          if (!own.known) return unknown(`The machine id of ${id} is not known: ${own.because}.`);
+          if (!theirs?.machineId.known) return unknown(`The machine id of ${other} is not known.`);
+          if (theirs.machineId.value === own.value)
+            return `${id} is a clone of ${other}: same machine id. Run on ${id} first: ${NEW_MACHINE_ID_COMMAND}`;
+        }
+        const namesakes = others.filter((other) => {
+          const { report, lastFacts } = hostIn(context, other);
+          return (report?.nickname ?? lastFacts?.hostname) === hostname;
+        });
+        return namesakes.length > 0
+          ? warn(`${listNames([...namesakes, id])} have the same host name, ${hostname}.`)
+          : null;
       });
-      return namesakes.length > 0
-        ? warn(`${listNames([...namesakes, id])} have the same host name, ${hostname}.`)
-        : null;
-    });
-  });
+    },
+  );
 
 /** Checks that the clocks of the hosts agree. A difference is a warning, and blocks if weave would refuse links for it. */
 export const clocksNear = (ids: readonly HostAddress[]): Check =>
@@ -220,7 +227,7 @@ export const clocksNear = (ids: readonly HostAddress[]): Check =>
 
 /** Checks that weave runs on none of the hosts yet. */
 export const nothingRuns = (ids: readonly HostAddress[]): Check =>
-  onEach(ids, 'nothing-runs', 'Weave runs on no host yet', (context, id) => {
+  checkEachHost(ids, 'nothing-runs', 'Weave runs on no host yet', (context, id) => {
     const { report } = hostIn(context, id);
     if (report !== null)
       return hasRing(report)
@@ -240,15 +247,20 @@ export const nothingRuns = (ids: readonly HostAddress[]): Check =>
  * and the other peers would adopt its address allocations.
  */
 export const noRingData = (...hosts: readonly HostAddress[]): Check =>
-  onEach(hosts, 'no-ring-data', `${subject(hosts)} has no data of an earlier weave`, (context, id) => {
-    const { report } = hostIn(context, id);
-    // A running weave that owns nothing has no old data.
-    if (report !== null && !report.ipam?.entries.length) return null;
-    return onHost(context, id, ({ leftovers: { volume } }) => {
-      if (volume === null) return unknown(`Whether ${id} has old weave data (weavedb) is not known.`);
-      return volume ? `${id} has weave data (weavedb). ${resetAdvice(context, id)}` : null;
-    });
-  });
+  checkEachHost(
+    hosts,
+    'no-ring-data',
+    `${titleSubject(hosts)} has no data of an earlier weave`,
+    (context, id) => {
+      const { report } = hostIn(context, id);
+      // A running weave that owns nothing has no old data.
+      if (report !== null && !report.ipam?.entries.length) return null;
+      return onHost(context, id, ({ leftovers: { volume } }) => {
+        if (volume === null) return unknown(`Whether ${id} has old weave data (weavedb) is not known.`);
+        return volume ? `${id} has weave data (weavedb). ${resetAdvice(context, id)}` : null;
+      });
+    },
+  );
 
 /** Checks that each text is an address that weave accepts for a peer. */
 export const addressPlain = (texts: readonly string[]): Check =>
@@ -274,11 +286,11 @@ export const readyForWeave = (
 ): readonly Check[] => [
   // Nothing else can be checked without the new host. A new cluster can do without a minority of its hosts.
   members.length > 0 ? mandatory(hostsReached(hosts)) : hostsReached(hosts),
-  onlyInPlan(rootThere(hosts)),
+  onlyInPlan(hasRootAndTools(hosts)),
   dockerRuns(...hosts),
-  sameWeave(hosts, members),
+  sameVersionInstalled(hosts, members),
   noLeftovers(hosts),
-  uniqueHost(hosts, members),
+  hasUniqueIdentity(hosts, members),
   ...willStartWithCopy(hosts, template),
   listResolves(hosts, members, entries),
   clocksNear([...members, ...hosts]),

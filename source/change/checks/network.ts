@@ -53,7 +53,7 @@ export const listResolves = (
  * One attempt of the host `on` to connect to a port of the host `to`. `reach` is the outcome, such as `open` or
  * `refused`.
  */
-type Way = {
+type PortProbe = {
   readonly on: HostAddress;
   readonly to: HostAddress;
   readonly port: number;
@@ -61,8 +61,8 @@ type Way = {
 };
 
 /** Groups the probes that fail for the same reason, so that one sentence is true of all hosts in a group. */
-const byFailure = (probes: readonly Way[]): readonly (readonly Way[])[] =>
-  groupsBy(probes, ({ port, reach }) => `${port} ${reach}`).flatMap<readonly Way[]>((same) => {
+const groupProbesByFailure = (probes: readonly PortProbe[]): readonly (readonly PortProbe[])[] =>
+  groupsBy(probes, ({ port, reach }) => `${port} ${reach}`).flatMap<readonly PortProbe[]>((same) => {
     const byTarget = groupsBy(same, ({ to }) => to);
     const { size } = new Set(same.flatMap(({ on, to }) => [on, to]));
     if (size > 2 && same.length === size * (size - 1)) return [same];
@@ -70,7 +70,7 @@ const byFailure = (probes: readonly Way[]): readonly (readonly Way[])[] =>
   });
 
 /** Returns the issue for a group of probes that fail for the same reason. */
-const issueOf = (context: CheckContext, probes: readonly Way[]): Issue => {
+const failedProbesIssue = (context: CheckContext, probes: readonly PortProbe[]): Issue => {
   const [first] = probes;
   if (first === undefined) return null;
   const { port, reach } = first;
@@ -97,7 +97,7 @@ export const portsOpen = (
     check('ports', "Weave's port is open between all hosts", (context) => {
       const [fresh, old] = [readable(context, hosts), readable(context, members)];
       const newPort = portAfterCopy(context.view, hosts, members);
-      const wrong = [...old, ...fresh].flatMap((to): readonly Way[] => {
+      const wrong = [...old, ...fresh].flatMap((to): readonly PortProbe[] => {
         const [isNew, entry] = [fresh.includes(to), peerEntries.chosen(context, to)];
         const { port } = parseHostPort(entry, isNew ? newPort : findWeavePort(context.view, to));
         const fine = isNew
@@ -111,7 +111,7 @@ export const portsOpen = (
       });
       const closed = wrong.filter(({ reach }) => reach !== 'open' && reach !== 'unknown');
       return worst([
-        ...byFailure(wrong).map((probes) => issueOf(context, probes)),
+        ...groupProbesByFailure(wrong).map((probes) => failedProbesIssue(context, probes)),
         ...closed.map(({ port }) => `Open ${firewallPorts(port)}.`),
       ]);
     }),

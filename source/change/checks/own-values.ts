@@ -22,7 +22,7 @@ import { type Check, type CheckContext, check, type Issue, reading, warn, worst 
 import { type Copy, copyBetween, environmentText, unitText } from './copies.ts';
 
 /** Returns the facts that the target will have once all of its new files are written. */
-const afterCopy = (copy: Copy, part: 'all' | 'launch'): HostFacts => {
+const predictFactsAfterCopy = (copy: Copy, part: 'all' | 'launch'): HostFacts => {
   const { to, ours } = copy;
   const { environmentFiles = [], unitFiles = [] } = to.layout ?? {};
   let facts = ours;
@@ -40,7 +40,7 @@ const afterCopy = (copy: Copy, part: 'all' | 'launch'): HostFacts => {
 };
 
 /** Returns the issue for a host-specific setting that the source has and the target lacks. Null if that is harmless. */
-const lacking = (copy: Copy, setting: Setting): Issue => {
+const missingSettingIssue = (copy: Copy, setting: Setting): Issue => {
   const { from, to, theirs } = copy;
   const { variables, options } = analyzeStartup(theirs);
   const name = clean(
@@ -93,7 +93,7 @@ export const ownValuesFit = (
       const copy = copyBetween(context, from(context) ?? '', to);
       if (copy === null || (to.siteUnit !== null && part === 'launch')) return null;
       const { theirs, ours, rules } = copy;
-      const facts = afterCopy(copy, part);
+      const facts = predictFactsAfterCopy(copy, part);
       const [before, after] = [settingsOfHost(ours), settingsOfHost(facts)];
       const lost = settingsInUnit(ours).filter((one) => rules.isOwn(one) && !after.has(one.name));
       // An option that takes its value from a variable is reported under the name of that variable.
@@ -102,7 +102,7 @@ export const ownValuesFit = (
       return worst([
         ...hostSpecificSettings(theirs, rules.isOwn)
           .filter((one) => !after.get(one.name) && !comesFromVariable(one))
-          .map((one) => lacking(copy, one))
+          .map((one) => missingSettingIssue(copy, one))
           // A peer that does without it already needs no warning.
           .filter(
             (issue) =>

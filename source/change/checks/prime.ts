@@ -48,14 +48,14 @@ export const allIdle = (ids: readonly HostAddress[]): Check =>
   });
 
 /** Returns the peer count that a host's `--ipalloc-init` option sets for the consensus, or null if it sets none. */
-const consensusOn = (context: CheckContext, id: HostAddress): number | null =>
+const consensusSetting = (context: CheckContext, id: HostAddress): number | null =>
   configuredConsensus(hostIn(context, id).lastFacts);
 
 /** Checks that enough peers answer for prime to reach its quorum. */
 export const enoughElectors = (ids: readonly HostAddress[]): Check =>
   check('electors', 'Enough peers run for a quorum', (context) => {
     const reports = reportsOf(context, ids);
-    const consensus = reports[0] && consensusOn(context, reports[0].id);
+    const consensus = reports[0] && consensusSetting(context, reports[0].id);
     const [there, quorum] = [reports.length, majorityOf(consensus ?? ids.length)];
     return there >= quorum
       ? null
@@ -69,7 +69,7 @@ export const withoutAbsent = (
   ids: readonly HostAddress[],
 ): string => {
   const reports = reportsOf(context, ids);
-  const [up, needed] = [reports.length, majorityOf(consensusOn(context, id) ?? ids.length)];
+  const [up, needed] = [reports.length, majorityOf(consensusSetting(context, id) ?? ids.length)];
   return up >= needed || reports.some(({ report }) => hasRing(report))
     ? "Prime doesn't count it. It joins when it is up."
     : `Prime will wait: ${up} of ${needed} needed peers ${up === 1 ? 'is' : 'are'} up.`;
@@ -120,10 +120,10 @@ export const quorumFits = (id: HostAddress, ids: readonly HostAddress[]): Check 
     const wrong = reportsOf(context, ids)
       .filter((one) => one.id === id || one.report.ipam?.paxos?.elector)
       .flatMap(
-        (one) => findWrongQuorum(one.report, one.id, one.id, count, consensusOn(context, one.id)) ?? [],
+        (one) => findWrongQuorum(one.report, one.id, one.id, count, consensusSetting(context, one.id)) ?? [],
       )
       .toSorted((a, b) => Number(b.isSmall) - Number(a.isSmall))[0];
-    const chosen = majorityOf(consensusOn(context, id) ?? count);
+    const chosen = majorityOf(consensusSetting(context, id) ?? count);
     if (wrong === undefined)
       return chosen < majorityOf(count)
         ? warn(

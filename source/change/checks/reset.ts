@@ -23,7 +23,7 @@ export type Stale = {
 };
 
 /** Counts the other peers that answer (`there`), and all peers of the cluster, including those that the config lacks. */
-const count = (context: CheckContext, { others, member }: Stale) => {
+const countResetPeers = (context: CheckContext, { others, member }: Stale) => {
   const notInConfig = context.view.missingInConfig.count;
   return { there: reportsOf(context, others).length, all: others.length + (member ? 1 : 0) + notInConfig };
 };
@@ -37,7 +37,7 @@ export const inNoOtherCluster = ({ id }: Stale): Check =>
 /** Checks that the other peers that answer are at least half of the cluster, because the larger side's data must be kept. */
 export const notLargerPart = (stale: Stale): Check =>
   mandatoryCheck('larger-part', `${stale.id} is not the larger side`, (context) => {
-    const { there, all } = count(context, stale);
+    const { there, all } = countResetPeers(context, stale);
     if (there === 0) return `No other peer answers: ${stale.id} may have the only data that is left.`;
     return 2 * there < all
       ? `Only ${there} of ${all} other peers answer. Bring back the missing ones first.`
@@ -50,14 +50,14 @@ export const notLargerPart = (stale: Stale): Check =>
  */
 export const othersMajority = (stale: Stale): Check =>
   check('majority', 'The others are a majority', (context) => {
-    const { there, all } = count(context, stale);
+    const { there, all } = countResetPeers(context, stale);
     return there >= majorityOf(all)
       ? null
       : `${there} of ${all} peers are no majority. Override only if you know that ${stale.id} has the wrong data.`;
   });
 
 /** Groups the peers that answer by their view of who owns which addresses, with the largest group first. */
-const agreeing = (
+const groupAgreeingPeers = (
   context: CheckContext,
   others: readonly HostAddress[],
 ): readonly (readonly HostAddress[])[] =>
@@ -69,8 +69,10 @@ export const othersAgree = (stale: Stale): Check => {
   const same = sameRing(others, { byTokens: true });
   return mandatoryCheck('others-agree', same.title, (context) => {
     const result = same.run(context);
-    const [most = [], ...rest] = agreeing(context, others);
-    return result.level === 'block' && rest.length > 0 && most.length >= majorityOf(count(context, stale).all)
+    const [most = [], ...rest] = groupAgreeingPeers(context, others);
+    return result.level === 'block' &&
+      rest.length > 0 &&
+      most.length >= majorityOf(countResetPeers(context, stale).all)
       ? `${result.because} If ${listNames(rest.flat())} is stale, too: stop weave there, and reset it after ${id}.`
       : result;
   });
@@ -79,11 +81,11 @@ export const othersAgree = (stale: Stale): Check => {
 /** Checks that the largest group of other peers that agree on the ring is not partitioned. */
 export const othersConnected = ({ others }: Stale): Check => ({
   ...noPartition(others),
-  run: (context) => noPartition(agreeing(context, others)[0] ?? others).run(context),
+  run: (context) => noPartition(groupAgreeingPeers(context, others)[0] ?? others).run(context),
 });
 
 /** Whether the host's data differs permanently from that of the others, and not only because gossip is seconds behind. */
-const differsForGood = (
+const differsPermanently = (
   context: CheckContext,
   { id, others }: Stale,
   own: HostReport,
@@ -106,12 +108,17 @@ const differsForGood = (
 };
 
 /** Returns why a running peer should not be reset, by comparing its report with another peer's. Null if it may be reset. */
-const byOwnReport = (context: CheckContext, stale: Stale, own: HostReport, theirs: HostReport): Issue => {
+const issueFromOwnReport = (
+  context: CheckContext,
+  stale: Stale,
+  own: HostReport,
+  theirs: HostReport,
+): Issue => {
   const { id, member } = stale;
   if (ringEntries(own.report).length === 0)
     return member ? `${id} has no address data, so there is nothing to reset. See its links instead.` : null;
   if (groupByOwnership([own, theirs]).sides.length > 1)
-    return differsForGood(context, stale, own, theirs)
+    return differsPermanently(context, stale, own, theirs)
       ? null
       : `${disagreement(own, theirs)}. That may pass: check again in a minute.`;
   return member || countOwnedAddresses(theirs.report, own.report.name) > 0
@@ -123,7 +130,11 @@ const byOwnReport = (context: CheckContext, stale: Stale, own: HostReport, their
  * Returns how many addresses the others say the host owns. Null if its name is unknown and it may be an unidentified
  * owner.
  */
-const shareOf = (context: CheckContext, { id, others }: Stale, { report }: HostReport): number | null => {
+const addressCountByOthers = (
+  context: CheckContext,
+  { id, others }: Stale,
+  { report }: HostReport,
+): number | null => {
   const name = nameOf(context, id) ?? others.flatMap((on) => markedNames(context, on, id))[0];
   if (name !== undefined) return countOwnedAddresses(report, name);
   const share = ownedThere(context, id, others);
@@ -131,7 +142,7 @@ const shareOf = (context: CheckContext, { id, others }: Stale, { report }: HostR
 };
 
 /** Returns the issue that the host may be one of the unidentified owners of addresses. */
-const mayOwn = (context: CheckContext, { id, others, member }: Stale): Issue => {
+const possibleOwnerIssue = (context: CheckContext, { id, others, member }: Stale): Issue => {
   const owners = unknownOwners(context, others, id).map(({ name, nickname }) => nickname || name);
   const words = `${id} may be ${owners.join(' or ')}, which owns addresses.`;
   return member
@@ -146,9 +157,9 @@ export const inMinority = (stale: Stale): Check =>
     const [other] = reportsOf(context, others);
     if (other === undefined) return unknown('No other peer answers.');
     const { report } = hostIn(context, id);
-    if (report !== null) return byOwnReport(context, stale, { id, report }, other);
-    const share = shareOf(context, stale, other);
-    if (share === null) return mayOwn(context, stale);
+    if (report !== null) return issueFromOwnReport(context, stale, { id, report }, other);
+    const share = addressCountByOthers(context, stale, other);
+    if (share === null) return possibleOwnerIssue(context, stale);
     return share > 0
       ? `${id} is down and owns ${share} addresses. Start it (systemctl start), and check again.`
       : null;
@@ -162,9 +173,9 @@ export const nothingOrphaned = (stale: Stale): Check =>
   mandatoryCheck('orphans', 'No addresses get lost', (context) => {
     const [other] = reportsOf(context, stale.others);
     if (other === undefined) return unknown('No other peer answers.');
-    const share = stale.member ? 0 : shareOf(context, stale, other);
+    const share = stale.member ? 0 : addressCountByOthers(context, stale, other);
     if (share === 0) return null;
     return share === null
-      ? mayOwn(context, stale)
+      ? possibleOwnerIssue(context, stale)
       : `${stale.id} still owns ${share} addresses. Stop weave there, then: weave-console remove-dead ${stale.id}.`;
   });

@@ -57,7 +57,7 @@ export const chosenExecutor = (context: CheckContext, others: readonly HostAddre
 };
 
 /** Checks that the chosen peer answers, is linked, and agrees with the others on the ring. No other peer may replace it. */
-const executorFit = (id: HostAddress, others: readonly HostAddress[]): Check =>
+const executorCanRunRmpeer = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('executor', 'One remaining peer can run rmpeer', (context) => {
     const on = chosenExecutor(context, others);
     if (on === null) return unknown('No remaining peer answers and is linked with another one.');
@@ -75,7 +75,7 @@ const executorFit = (id: HostAddress, others: readonly HostAddress[]): Check =>
   });
 
 /** Checks that all peers agree on the dead peer's ranges, including their versions: a dead peer can't change any of them. */
-const sameTokens = (id: HostAddress, others: readonly HostAddress[]): Check =>
+const agreeOnDeadPeerRanges = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('tokens', `All agree on the addresses of ${id}`, (context) =>
     byReports(context, others, (reports) => {
       const name = nameToRemove(context, id, others);
@@ -156,8 +156,8 @@ export const safeToRemove = (
   noOtherOwnerMissing(id, others),
   mandatory(noPartition(others)),
   mandatory(sameRing(others)),
-  sameTokens(id, others),
-  executorFit(id, others),
+  agreeOnDeadPeerRanges(id, others),
+  executorCanRunRmpeer(id, others),
   notRemovedBefore(id, others, run),
   nothingPending(others),
 ];

@@ -33,7 +33,7 @@ export const onUnit = (context: CheckContext, id: HostAddress, run: (unit: UnitF
 export const unitCheck = checkBy(onUnit, (id) => [id]);
 
 /** Creates a check of the states of a host's weave unit and weave container together. */
-const weaveCheck = checkBy<HostAddress, Record<'active' | 'container' | 'enabled', string>>(
+const unitAndContainerCheck = checkBy<HostAddress, Record<'active' | 'container' | 'enabled', string>>(
   (context, id, run) =>
     onHost(context, id, ({ unit, container }) => {
       if (!unit.known || !container.known) return unknown(`Whether weave runs on ${id} is not known.`);
@@ -95,7 +95,7 @@ export const outlivesUnit = (context: CheckContext, id: HostAddress): boolean =>
 
 /** Checks that the unit and the container of weave run on the host and, unless `atBoot` is false, start at boot. */
 export const unitRuns = (id: HostAddress, { atBoot = true } = {}): Check =>
-  weaveCheck(
+  unitAndContainerCheck(
     id,
     'unit-runs',
     `Weave runs on ${id}${atBoot ? ' and starts at boot' : ''}`,
@@ -110,7 +110,7 @@ export const unitRuns = (id: HostAddress, { atBoot = true } = {}): Check =>
 
 /** Checks that neither the unit nor the container of weave runs on the host. */
 export const stoppedThere = (id: HostAddress): Check =>
-  weaveCheck(id, 'stopped', `Weave is stopped on ${id}`, ({ active, container }, context) =>
+  unitAndContainerCheck(id, 'stopped', `Weave is stopped on ${id}`, ({ active, container }, context) =>
     isDown(context, id)
       ? null
       : `Weave on ${id} is not stopped: the unit is ${active}, the container ${container}.`,
@@ -118,17 +118,22 @@ export const stoppedThere = (id: HostAddress): Check =>
 
 /** Checks that a running weave was started by its unit, because `systemctl stop` would not stop one started by hand. */
 export const underUnit = (id: HostAddress): Check =>
-  weaveCheck(id, 'under-unit', `The unit runs weave on ${id}`, ({ active, container }, context) => {
-    if (isDown(context, id) || active === 'active') return null;
-    if (container !== 'running' || (active !== 'inactive' && active !== 'failed'))
-      return `The unit of ${id} is ${active}, the container ${container}. Wait until that ends.`;
-    // Without a unit, another check says what to do.
-    const isFine =
-      endsAfterLaunch(context, id) ||
-      restartsByDocker(context, id) ||
-      hostIn(context, id).unit?.load === 'not-found';
-    return isFine ? null : `Weave on ${id} was started by hand. Run weave stop there first.`;
-  });
+  unitAndContainerCheck(
+    id,
+    'under-unit',
+    `The unit runs weave on ${id}`,
+    ({ active, container }, context) => {
+      if (isDown(context, id) || active === 'active') return null;
+      if (container !== 'running' || (active !== 'inactive' && active !== 'failed'))
+        return `The unit of ${id} is ${active}, the container ${container}. Wait until that ends.`;
+      // Without a unit, another check says what to do.
+      const isFine =
+        endsAfterLaunch(context, id) ||
+        restartsByDocker(context, id) ||
+        hostIn(context, id).unit?.load === 'not-found';
+      return isFine ? null : `Weave on ${id} was started by hand. Run weave stop there first.`;
+    },
+  );
 
 /** Checks that weave starts at boot on the host. It only warns, unless `enabling` says that a step has just enabled it. */
 export const startsWithHost = (id: HostAddress, { enabling = false } = {}): Check =>

@@ -51,13 +51,13 @@ export const issuesOf = (found: readonly (readonly [HostAddress, Obstacle | null
   );
 
 /** A function that returns a sentence about a fact that the host didn't report, or null if none is missing. */
-type Untold = (facts: HostFacts, id: HostAddress) => string | null;
+type DescribeMissingFact = (facts: HostFacts, id: HostAddress) => string | null;
 
 /** Looks for an obstacle on each host, and returns one merged issue. It also covers unread hosts and missing facts. */
 export const obstaclesOn = (
   hosts: readonly CheckedHost[],
   obstacle: (facts: HostFacts, host: CheckedHost) => Obstacle | null,
-  describeMissing?: Untold,
+  describeMissing?: DescribeMissingFact,
 ): Issue =>
   worst([
     ...issuesOf(hosts.map((host) => [host.id, host.facts && obstacle(host.facts, host)])),
@@ -72,12 +72,12 @@ export const obstaclesOn = (
  * Returns a function that creates a check for one kind of start obstacle. Given a `template`, the check judges each
  * host as if it had the files of that source.
  */
-const question =
+const obstacleCheck =
   (
     id: string,
     title: string,
     obstacle: (facts: HostFacts, context: CheckContext, source?: HostFacts) => Obstacle | null,
-    describeMissing?: Untold,
+    describeMissing?: DescribeMissingFact,
   ) =>
   (ids: readonly HostAddress[], template?: Template): Check =>
     withReads(
@@ -93,27 +93,29 @@ const question =
       }),
     );
 
-const FILE_READ = ['file-read', 'systemd reads all of the environment file'] as const;
+const FILE_READ_CHECK = ['file-read', 'systemd reads all of the environment file'] as const;
 
 /** The id and title of the iptables check, which first starts and upgrades share. */
 export const IPTABLES = ['iptables', 'Weave will use the iptables of its host'] as const;
-const DOCKER_FITS = ['docker-fits', 'Docker and weave fit together'] as const;
+const DOCKER_FITS_CHECK = ['docker-fits', 'Docker and weave fit together'] as const;
 
-const docker = question(...DOCKER_FITS, (facts, _, source) => dockerObstacle(facts, source));
-const iptables = question(...IPTABLES, (facts) => iptablesObstacle(facts));
-const script = question('script', 'The weave script is there', scriptObstacle);
-const images = question('images', 'The images of weave are there', imageObstacle);
-const disk = question('disk', 'Docker has free disk space', diskObstacle);
-const file = question(...FILE_READ, fileObstacle);
+const dockerFitsWeave = obstacleCheck(...DOCKER_FITS_CHECK, (facts, _, source) =>
+  dockerObstacle(facts, source),
+);
+const usesHostIptables = obstacleCheck(...IPTABLES, (facts) => iptablesObstacle(facts));
+const scriptPresent = obstacleCheck('script', 'The weave script is there', scriptObstacle);
+const imagesPresent = obstacleCheck('images', 'The images of weave are there', imageObstacle);
+const hasDiskSpace = obstacleCheck('disk', 'Docker has free disk space', diskObstacle);
+const systemdReadsWholeFile = obstacleCheck(...FILE_READ_CHECK, fileObstacle);
 
-const routes = question(
+const noRouteOverlaps = obstacleCheck(
   'range-free',
   'No route overlaps the IP range',
   (facts, { view }) => routeObstacle(facts, lastKnownRange(view)),
   ({ routes }, id) => (routes.known ? null : `The routes of ${id} are not known: ${routes.because}.`),
 );
 
-const ownNames = question(
+const ownPeerListResolves = obstacleCheck(
   'resolves',
   'Every entry of PEERS resolves',
   ({ file }) => nameObstacle(file.unresolved),
@@ -127,38 +129,38 @@ const ownNames = question(
 );
 
 /** Checks that the host's Docker works with its weave version. `weave reset` needs that as much as a start does. */
-export const dockerFits = (id: HostAddress): Check => ({ ...docker([id]), reads: readsOn([id]) });
+export const dockerFits = (id: HostAddress): Check => ({ ...dockerFitsWeave([id]), reads: readsOn([id]) });
 
 /** Checks that nothing blocks a start of any weave version. `routeCheck` decides how much a doubtful route weighs. */
 const hostAllowsStart = (ids: readonly HostAddress[], routeCheck: Check): readonly Check[] => [
-  disk(ids),
-  ownNames(ids),
+  hasDiskSpace(ids),
+  ownPeerListResolves(ids),
   predictable(routeCheck),
-  predictable(mandatory(file(ids))),
+  predictable(mandatory(systemdReadsWholeFile(ids))),
 ];
 
 /** Checks that the installed weave version has its script and images, and works with the host's Docker. */
 const installedVersionStarts = (ids: readonly HostAddress[]): readonly Check[] => [
-  predictable(docker(ids)),
-  predictable(script(ids)),
-  images(ids),
+  predictable(dockerFitsWeave(ids)),
+  predictable(scriptPresent(ids)),
+  imagesPresent(ids),
 ];
 
 /** Checks that weave will start on these hosts with the files that they have. The pre-check uses it. */
 export const willStart = (ids: readonly HostAddress[]): readonly Check[] => [
   ...installedVersionStarts(ids),
-  ...hostAllowsStart(ids, warningsAs('block', routes(ids))),
+  ...hostAllowsStart(ids, warningsAs('block', noRouteOverlaps(ids))),
 ];
 
 /** Checks that the hosts allow a start of weave, for an upgrade: whether the installed version would start doesn't matter. */
 export const willStartAnyVersion = (ids: readonly HostAddress[]): readonly Check[] => [
-  predictable(script(ids)),
-  ...hostAllowsStart(ids, warningsAs('block', routes(ids))),
+  predictable(scriptPresent(ids)),
+  ...hostAllowsStart(ids, warningsAs('block', noRouteOverlaps(ids))),
 ];
 
 /** Checks that weave will still start, just before a stop or start. Warnings pass, because the pre-check has settled them. */
 export const willStillStart = (id: HostAddress): readonly Check[] =>
-  [...installedVersionStarts([id]), ...hostAllowsStart([id], routes([id]))].map((one) =>
+  [...installedVersionStarts([id]), ...hostAllowsStart([id], noRouteOverlaps([id]))].map((one) =>
     warningsAs('pass', one),
   );
 
@@ -169,7 +171,7 @@ export const willStillStart = (id: HostAddress): readonly Check[] =>
 export const copyIsRead = (ids: readonly HostAddress[], template: Template): Check =>
   withReads(
     readsOn(ids, 'starts'),
-    check(...FILE_READ, (context) => {
+    check(...FILE_READ_CHECK, (context) => {
       const { id, facts: source } = hostIn(context, template(context) ?? '');
       const obstacles = ids.flatMap((one) => {
         const { facts } = hostIn(context, one);
@@ -183,7 +185,7 @@ export const copyIsRead = (ids: readonly HostAddress[], template: Template): Che
 export const copyFitsDocker = (ids: readonly HostAddress[], from: HostAddress): Check =>
   withReads(
     readsOn(ids, 'starts'),
-    check(...DOCKER_FITS, (context) => {
+    check(...DOCKER_FITS_CHECK, (context) => {
       const source = hostIn(context, from).facts;
       const found = ids.map((id) => {
         const { facts } = hostIn(context, id);
@@ -197,10 +199,10 @@ export const copyFitsDocker = (ids: readonly HostAddress[], from: HostAddress): 
 
 /** Checks that weave will start on new hosts with the copied files. Images are not checked: a first start pulls them. */
 export const willStartWithCopy = (ids: readonly HostAddress[], template: Template): readonly Check[] => [
-  docker(ids, template),
-  iptables(ids, template),
-  disk(ids),
-  warningsAs('block', routes(ids, template)),
+  dockerFitsWeave(ids, template),
+  usesHostIptables(ids, template),
+  hasDiskSpace(ids),
+  warningsAs('block', noRouteOverlaps(ids, template)),
   copyIsRead(ids, template),
 ];
 
@@ -208,7 +210,7 @@ export const willStartWithCopy = (ids: readonly HostAddress[], template: Templat
  * Returns the hosts' notices about Docker updates as saved state. Each sentence is stored once, followed by its hosts,
  * because the lock record has little room.
  */
-const updateNotes = (context: CheckContext, ids: readonly HostAddress[]): SavedState => {
+const captureDockerUpdates = (context: CheckContext, ids: readonly HostAddress[]): SavedState => {
   const hosts = Map.groupBy(ids, (id) => {
     const { facts } = hostIn(context, id);
     return facts && describeDockerUpdate(facts);
@@ -227,7 +229,10 @@ export const versionNotes = (context: CheckContext, ids: readonly HostAddress[])
   const versions = ids
     .flatMap((id) => hostIn(context, id).facts ?? [])
     .flatMap((facts) => nextVersion(facts) ?? []);
-  return { ...updateNotes(context, ids), ...changeState.write({ nextVersions: [...new Set(versions)] }) };
+  return {
+    ...captureDockerUpdates(context, ids),
+    ...changeState.write({ nextVersions: [...new Set(versions)] }),
+  };
 };
 
 /**

@@ -34,7 +34,7 @@ import { issuesOf } from './start.ts';
 
 // Checks of the way in which a host starts weave.
 
-const readFacts = (context: CheckContext, ids: readonly HostAddress[]) =>
+const factsOfReadableHosts = (context: CheckContext, ids: readonly HostAddress[]) =>
   readable(context, ids).flatMap((id) => {
     const { facts } = hostIn(context, id);
     return facts ? { id, facts } : [];
@@ -48,7 +48,7 @@ export const listInFile = (ids: readonly HostAddress[], { isComplete = true } = 
   precedesLookAhead: true,
   reads: readsOn(ids),
   ...check('list-in-file', 'Weave gets all its peers from an environment file', (context) => {
-    const obstacles = readFacts(context, ids).map(
+    const obstacles = factsOfReadableHosts(context, ids).map(
       ({ id, facts }) => [id, manualFixObstacle(facts) ?? adoptionObstacle(facts)] as const,
     );
     const isShort =
@@ -66,7 +66,9 @@ export const setupUnderstood = (ids: readonly HostAddress[]): Check =>
   reading(
     ids,
     check('setup-understood', 'The way in which each host starts weave is understood', (context) =>
-      worst(issuesOf(readFacts(context, ids).map(({ id, facts }) => [id, manualFixObstacle(facts)]))),
+      worst(
+        issuesOf(factsOfReadableHosts(context, ids).map(({ id, facts }) => [id, manualFixObstacle(facts)])),
+      ),
     ),
   );
 
@@ -75,7 +77,7 @@ export const startsPlainly = (ids: readonly HostAddress[]): Check =>
   reading(
     ids,
     check('plain-start', 'A start by the unit keeps the data and the peers of weave', (context) => {
-      const sentences = readFacts(context, ids).flatMap(({ id, facts }) => {
+      const sentences = factsOfReadableHosts(context, ids).flatMap(({ id, facts }) => {
         const { resets, list } = analyzeStartup(facts);
         const reset = `${resets && formatLocation(resets)} runs weave reset on HOSTS. Weave forgets the addresses that it gave out there, and running containers lose the weave network for good.`;
         const unclear =
@@ -92,7 +94,7 @@ export const startsPlainly = (ids: readonly HostAddress[]): Check =>
   );
 
 /** Returns why the unit would not get the peers from the host's environment file, or null if nothing prevents that. */
-const whyNoList = (id: HostAddress, facts: HostFacts): Issue => {
+const whyPeerListNotRead = (id: HostAddress, facts: HostFacts): Issue => {
   const { list, files } = analyzeStartup(facts);
   const { setup, file } = facts;
   const missing = setup?.patterns.find(
@@ -124,11 +126,11 @@ export const unitReadsList = (id: HostAddress): Check =>
       if (unit.known && unit.value.load === 'not-found') return null;
       if (!setup?.directives && unitFile.content === null)
         return unknown(`The unit file on ${id} can't be read.`);
-      const why = whyNoList(id, facts);
+      const why = whyPeerListNotRead(id, facts);
       if (!unitFile.unread) return why;
       return typeof why === 'string'
         ? `${why} Then run systemctl daemon-reload.`
-        : whyNoList(id, withSecretsRevealed(facts));
+        : whyPeerListNotRead(id, withSecretsRevealed(facts));
     }),
   );
 
@@ -170,7 +172,7 @@ export const copyKeepsRange = (from: (context: CheckContext) => HostAddress | nu
   });
 
 /** Returns the settings that decide a peer's identity and whether it can link with the others. */
-const essentials = (
+const essentialSettings = (
   option: (name: string) => string | null | undefined,
   port: string | null | undefined,
   password = '',
@@ -191,12 +193,12 @@ export const startsAsItRuns = (id: HostAddress): Check =>
         const { password, list } = analyzeStartup(facts);
         if (running === null || password === null || list.kind !== 'file' || password.value.includes('$'))
           return null;
-        const next = essentials(
+        const next = essentialSettings(
           (name) => launchOption(facts, name),
           launchVariable(facts, 'WEAVE_PORT'),
           password.value,
         );
-        const now = essentials(
+        const now = essentialSettings(
           (name) => running.options.findLast(({ option }) => option === name)?.value,
           running.variables.WEAVE_PORT,
           running.environment.get('WEAVE_PASSWORD'),

@@ -21,7 +21,7 @@ import { reportsOf } from './reports.ts';
 // Each peer keeps a tombstone for every peer that rmpeer removed, so that none is removed twice or comes back unnoticed.
 
 /** Returns the tombstones that a host keeps, or null if they are unknown. */
-const marksOn = (context: CheckContext, on: HostAddress): readonly Tombstone[] | null => {
+const tombstonesOnHost = (context: CheckContext, on: HostAddress): readonly Tombstone[] | null => {
   const marks = hostIn(context, on).facts?.reclaimed;
   return marks?.known ? marks.value : null;
 };
@@ -32,11 +32,13 @@ export const markedNames = (
   on: HostAddress,
   address: HostAddress,
 ): readonly PeerName[] => [
-  ...new Set((marksOn(context, on) ?? []).flatMap((mark) => (mark.address === address ? mark.name : []))),
+  ...new Set(
+    (tombstonesOnHost(context, on) ?? []).flatMap((mark) => (mark.address === address ? mark.name : [])),
+  ),
 ];
 
 /** Runs `run` on the tombstones of a host. Returns an unknown result if they can't be read. */
-const byMarks = (
+const checkTombstones = (
   context: CheckContext,
   on: HostAddress,
   run: (marks: readonly Tombstone[]) => Issue,
@@ -50,7 +52,7 @@ export const unmarked = (on: HostAddress, address: HostAddress): Check =>
   reading(
     [on],
     check(`unmarked:${on}`, `${on} has no mark of ${address}`, (context) =>
-      byMarks(context, on, (marks) =>
+      checkTombstones(context, on, (marks) =>
         marks.some((mark) => mark.address === address) ? `${on} still marks ${address} as removed.` : null,
       ),
     ),
@@ -64,7 +66,7 @@ export const marked = (on: HostAddress, run: string): Check =>
       const { peerName: name, executor = null } = removalState.read(context.notes);
       if (name === undefined) return unknown('The peer name is not known.');
       if (name === null) return null;
-      return byMarks(context, on, (marks) => {
+      return checkTombstones(context, on, (marks) => {
         const mine = marks.find((mark) => mark.name === name && mark.run === run);
         if (mine === undefined) return `The peer is not marked as removed on ${on} yet.`;
         return mine.executor === executor
@@ -75,14 +77,14 @@ export const marked = (on: HostAddress, run: string): Check =>
   );
 
 /** Returns the dead peer's name, all tombstones by host, and the tombstones that other changes wrote for this peer. */
-const earlierMarks = (
+const findEarlierTombstones = (
   context: CheckContext,
   id: HostAddress,
   others: readonly HostAddress[],
   run: string,
 ) => {
   const name = nameToRemove(context, id, others);
-  const marks = new Map(others.map((on) => [on, marksOn(context, on) ?? []]));
+  const marks = new Map(others.map((on) => [on, tombstonesOnHost(context, on) ?? []]));
   const earlier = [...marks].flatMap(([on, all]) =>
     all
       .filter((mark) => mark.run !== run && (mark.name === name || mark.address === id))
@@ -99,14 +101,14 @@ export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[]
   reading(
     others,
     mandatoryCheck('not-before', `${id} was not removed before`, (context) => {
-      const { marks, earlier } = earlierMarks(context, id, others, run);
+      const { marks, earlier } = findEarlierTombstones(context, id, others, run);
       const begun = earlier.filter(({ mark }) => !hasRmpeerNeverStarted(marks, mark));
       const [first] = begun;
       if (first) {
         const same = begun.filter(({ mark }) => mark.run === first.mark.run);
         return `${listNames(same.map(({ on }) => on))} already marked ${id} as removed. rmpeer must never run twice: see weave-console history show ${first.mark.run}.`;
       }
-      const open = reportsOf(context, others).filter((one) => marksOn(context, one.id) === null);
+      const open = reportsOf(context, others).filter((one) => tombstonesOnHost(context, one.id) === null);
       const level = open.some((one) => context.readings.has(one.id)) ? unknown : unread;
       return open.length === 0
         ? null
@@ -122,10 +124,12 @@ export const earlierEnded = (id: HostAddress, others: readonly HostAddress[], ru
   reading(
     others,
     mandatoryCheck('earlier-ended', 'No earlier rmpeer can still run', (context) => {
-      const { name, earlier } = earlierMarks(context, id, others, run);
+      const { name, earlier } = findEarlierTombstones(context, id, others, run);
       const open = earlier
         .flatMap(({ mark }) => (mark.name === name ? (mark.executor ?? '') : []))
-        .filter((on) => !marksOn(context, on)?.some((mark) => mark.name === name && mark.run === run));
+        .filter(
+          (on) => !tombstonesOnHost(context, on)?.some((mark) => mark.name === name && mark.run === run),
+        );
       return open.length === 0
         ? null
         : `An earlier rmpeer may still run on ${listNames([...new Set(open)])}. Mark the peer there first.`;

@@ -74,10 +74,10 @@ export const lacking = (
   );
 
 /** Whether Docker reported its images and its architecture. */
-const isTold = (own?: UpgradeFacts): own is UpgradeFacts => Boolean(own?.images && own.architecture);
+const hasImageFacts = (own?: UpgradeFacts): own is UpgradeFacts => Boolean(own?.images && own.architecture);
 
 /** Creates a check that looks for an obstacle to the upgrade on each host. `running` is the version that it has now. */
-const onEach = (
+const upgradeObstacleCheck = (
   id: string,
   title: string,
   ids: readonly HostAddress[],
@@ -89,10 +89,10 @@ const onEach = (
       obstaclesOn(
         ids.map((one) => hostIn(context, one)),
         (facts, { report }) =>
-          isTold(facts.upgrade)
+          hasImageFacts(facts.upgrade)
             ? obstacle(facts.upgrade, facts, report?.version ?? facts.upgrade.scripts.installed?.version)
             : null,
-        ({ upgrade }, on) => (isTold(upgrade) ? null : `Docker on ${on} doesn't list its images.`),
+        ({ upgrade }, on) => (hasImageFacts(upgrade) ? null : `Docker on ${on} doesn't list its images.`),
       ),
     ),
   );
@@ -108,12 +108,14 @@ export const scriptThere = (ids: readonly HostAddress[], target: Target): Check 
         )
       : fatalObstacle((on) => `No weave.new with the checksum of the plan is on ${on}.`, '');
   const title = `The script of ${version} is there`;
-  return mandatory(onEach('next-script', title, ids, (own) => (placeOf(own, target) ? null : missing)));
+  return mandatory(
+    upgradeObstacleCheck('next-script', title, ids, (own) => (placeOf(own, target) ? null : missing)),
+  );
 };
 
 /** Checks that the host's installed weave script is that of the target release. */
 export const scriptInstalled = (id: HostAddress, target: Target): Check =>
-  onEach('script-installed', `${id} has the script of ${target.version}`, [id], (own) =>
+  upgradeObstacleCheck('script-installed', `${id} has the script of ${target.version}`, [id], (own) =>
     placeOf(own, target) === 'installed'
       ? null
       : fatalObstacle((on) => `${on} still has another weave script.`, ''),
@@ -135,7 +137,7 @@ export const containerGone = (id: HostAddress): Check =>
 /** Checks that every host has the Docker images of the target release, for its own architecture. */
 export const imagesThere = (ids: readonly HostAddress[], target: Target): Check =>
   mandatory(
-    onEach('next-images', `The images of ${target.version} are there`, ids, (own) => {
+    upgradeObstacleCheck('next-images', `The images of ${target.version} are there`, ids, (own) => {
       const missing = lacking(own, own, target);
       return missing.length === 0
         ? null
@@ -154,7 +156,7 @@ const ROOM_MIB = 512;
 
 /** Checks that every host that lacks images of the target release has the disk space to load them. */
 export const roomForImages = (ids: readonly HostAddress[], target: Target): Check =>
-  onEach('image-room', 'Docker has room for the images', ids, (own, { start: { disk } }) =>
+  upgradeObstacleCheck('image-room', 'Docker has room for the images', ids, (own, { start: { disk } }) =>
     disk === null || disk.freeKib >= ROOM_MIB * 1024 || lacking(own, own, target).length === 0
       ? null
       : fatalObstacle(
@@ -165,23 +167,31 @@ export const roomForImages = (ids: readonly HostAddress[], target: Target): Chec
 
 /** Checks that the target release works with each host's Docker, and that each unit will really launch that release. */
 export const targetStarts = (ids: readonly HostAddress[], { version }: Release): readonly Check[] => [
-  onEach('docker-fits', `Docker and weave ${version} fit together`, ids, (_, facts) =>
+  upgradeObstacleCheck('docker-fits', `Docker and weave ${version} fit together`, ids, (_, facts) =>
     dockerObstacle({ ...facts, scriptVersion: knownFact(version) }),
   ),
-  onEach('unit-follows', `The unit will start weave ${version}`, ids, ({ owner, otherScript }, facts) => {
-    const unset = 'Remove that setting first.';
-    const pinned = launchVariable(facts, 'WEAVE_VERSION') ?? version;
-    if (pinned !== version)
-      return fatalObstacle((on) => `WEAVE_VERSION keeps ${on} on ${pinned}, with any script.`, unset);
-    if (owner === 'weaveworks' && !isOlderVersion(version, FORK_SINCE))
-      return fatalObstacle((on) => `DOCKERHUB_USER on ${on} is weaveworks, which has no ${version}.`, unset);
-    return otherScript === null
-      ? null
-      : fatalObstacle(
-          (on) => `The unit on ${on} launches ${otherScript}.`,
-          'Set "weave" in the config to that path.',
+  upgradeObstacleCheck(
+    'unit-follows',
+    `The unit will start weave ${version}`,
+    ids,
+    ({ owner, otherScript }, facts) => {
+      const unset = 'Remove that setting first.';
+      const pinned = launchVariable(facts, 'WEAVE_VERSION') ?? version;
+      if (pinned !== version)
+        return fatalObstacle((on) => `WEAVE_VERSION keeps ${on} on ${pinned}, with any script.`, unset);
+      if (owner === 'weaveworks' && !isOlderVersion(version, FORK_SINCE))
+        return fatalObstacle(
+          (on) => `DOCKERHUB_USER on ${on} is weaveworks, which has no ${version}.`,
+          unset,
         );
-  }),
+      return otherScript === null
+        ? null
+        : fatalObstacle(
+            (on) => `The unit on ${on} launches ${otherScript}.`,
+            'Set "weave" in the config to that path.',
+          );
+    },
+  ),
 ];
 
 /**
@@ -190,22 +200,28 @@ export const targetStarts = (ids: readonly HostAddress[], { version }: Release):
  */
 export const targetFits = (ids: readonly HostAddress[], { version, place }: Target): readonly Check[] => [
   mandatory(
-    onEach('version-step', `Weave ${version} may follow what runs`, ids, (_, __, running = version) => {
-      const [from, to] = [Number.parseInt(running, 10), Number.parseInt(version, 10)];
-      if (Math.abs(to - from) > 1)
-        return fatalObstacle(
-          (on) => `Weave ${version} can't link with ${running} on ${on}: only neighboring major versions do.`,
-          `Bring all peers to ${from + Math.sign(to - from)}.x first.`,
-        );
-      return place === 'new' && isOlderVersion(version, running)
-        ? possibleObstacle(
-            (on) => `Weave ${version} is older than ${running} on ${on}.`,
-            'Accept only if you want a downgrade.',
-          )
-        : null;
-    }),
+    upgradeObstacleCheck(
+      'version-step',
+      `Weave ${version} may follow what runs`,
+      ids,
+      (_, __, running = version) => {
+        const [from, to] = [Number.parseInt(running, 10), Number.parseInt(version, 10)];
+        if (Math.abs(to - from) > 1)
+          return fatalObstacle(
+            (on) =>
+              `Weave ${version} can't link with ${running} on ${on}: only neighboring major versions do.`,
+            `Bring all peers to ${from + Math.sign(to - from)}.x first.`,
+          );
+        return place === 'new' && isOlderVersion(version, running)
+          ? possibleObstacle(
+              (on) => `Weave ${version} is older than ${running} on ${on}.`,
+              'Accept only if you want a downgrade.',
+            )
+          : null;
+      },
+    ),
   ),
-  onEach(...IPTABLES, ids, (_, facts) => iptablesObstacle(facts, version)),
+  upgradeObstacleCheck(...IPTABLES, ids, (_, facts) => iptablesObstacle(facts, version)),
   check('architectures', 'All hosts have the same architecture', (context) => {
     const kinds = [...Map.groupBy(ids, (id) => factsOf(context, id)?.architecture)].flatMap(
       ([kind, hosts]) => (kind ? `${kind} on ${listNames(hosts)}` : []),
