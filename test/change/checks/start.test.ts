@@ -98,16 +98,17 @@ it.each<[string, string, Given]>([
   expect(issues(restart, 'start', world({ h2 }))).toBe(expected);
 });
 
-it.each<[string, Given]>([
-  ['block range-free', { ...vpn, ...start({ isRangeGiven: true }) }],
+it.each<[string, string, Given]>([
+  ['block range-free', 'a route in a given range', { ...vpn, ...start({ isRangeGiven: true }) }],
   [
     'block range-free',
+    'a route in a range from PEERS',
     { routes: known(['10.2.3.0/24']), ...file({ settings: { PEERS: '--ipalloc-range 10.2.0.0/16' } }) },
   ],
-  ['warn file-read', flaw('byte-order-mark', 'WEAVE_MTU')],
-  ['warn docker-fits', start({ docker: null })],
-  ['warn images', { ...failed, ...start({ images: [] }) }],
-])('what weave may survive is decided once, in the plan: %s %#', (expected, h2) => {
+  ['warn file-read', 'a byte order mark', flaw('byte-order-mark', 'WEAVE_MTU')],
+  ['warn docker-fits', 'an unknown Docker version', start({ docker: null })],
+  ['warn images', 'missing images', { ...failed, ...start({ images: [] }) }],
+])('what weave may survive is decided once, in the plan: "%s" for %s', (expected, _, h2) => {
   expect(issues(restart, 'preflight', world({ h2 }))).toContain(expected);
   expect(issues(restart, 'start', world({ h2 }))).toBe('');
 });
