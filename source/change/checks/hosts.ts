@@ -33,11 +33,15 @@ import { onUnit } from './service.ts';
 import { type Template, willStartWithCopy } from './start.ts';
 import { unitsFit } from './unit-files.ts';
 
-const subject = (hosts: readonly HostAddress[]): string =>
+/** Returns the subject for the title of a check: the address of a single host, or else "Every host". */
+const titleSubject = (hosts: readonly HostAddress[]): string =>
   hosts.length === 1 ? `${hosts[0]}` : 'Every host';
 
-/** One check for several hosts, but for those that can't be read: `host-reached` names them. */
-const onEach = (
+/**
+ * Creates one check that runs on each host. Of several hosts it skips the unreadable ones, which `hostsReachable`
+ * reports.
+ */
+const checkEachHost = (
   hosts: readonly HostAddress[],
   id: string,
   title: string,
@@ -53,7 +57,8 @@ const onEach = (
     }),
   );
 
-const notReached = (context: CheckContext, id: HostAddress, level = block, more = ''): Issue => {
+/** Returns an issue of the given level if the host can't be read, with `more` appended to its sentence. */
+const unreachableIssue = (context: CheckContext, id: HostAddress, level = block, more = ''): Issue => {
   const host = hostIn(context, id);
   if (host.facts !== null) return null;
   return host.problem === null
@@ -61,26 +66,30 @@ const notReached = (context: CheckContext, id: HostAddress, level = block, more 
     : level(`${id} can't be reached: ${whyNotRead(host)}${more}`);
 };
 
+/** Checks that every host can be reached and read. */
 export const hostsReached = (hosts: readonly HostAddress[]): Check =>
   reading(
     hosts,
-    check('host-reached', `${subject(hosts)} can be reached`, (context) =>
-      worst(hosts.map((id) => notReached(context, id))),
+    check('host-reached', `${titleSubject(hosts)} can be reached`, (context) =>
+      worst(hosts.map((id) => unreachableIssue(context, id))),
     ),
   );
 
-/** For each host by itself, so that a person accepts each that can't be read. Weave need not run there. */
+/**
+ * Checks that one host can be reached, and only warns if not, so that a person accepts each unreachable host
+ * separately. Weave need not run there.
+ */
 export const reachedOrLeft = (id: HostAddress): Check =>
   reading(
     [id],
     check(`reached:${id}`, `${id} can be reached`, (context) =>
-      notReached(context, id, warn, ' Its files stay as they are.'),
+      unreachableIssue(context, id, warn, ' Its files stay as they are.'),
     ),
   );
 
-/** Also the tools by which files are replaced safely. */
-const rootThere = (hosts: readonly HostAddress[]): Check =>
-  onEach(hosts, 'root', `${subject(hosts)} runs commands as root`, (context, id) =>
+/** Checks that every host runs commands as root, and has flock and awk, which are needed to replace files safely. */
+const hasRootAndTools = (hosts: readonly HostAddress[]): Check =>
+  checkEachHost(hosts, 'root', `${titleSubject(hosts)} runs commands as root`, (context, id) =>
     onHost(context, id, ({ root, sudo, sudoSaid = 'nothing', user, tools }) => {
       if (!root && sudo !== true) {
         const why =
@@ -94,23 +103,24 @@ const rootThere = (hosts: readonly HostAddress[]): Check =>
     }),
   );
 
-/** Commands can be run as root there. */
+/** Checks that every host can be reached and runs commands as root. */
 export const asRoot = (...hosts: readonly HostAddress[]): readonly Check[] => [
   hostsReached(hosts),
-  // Polling asks for no password of sudo.
-  onlyInPlan(rootThere(hosts)),
+  // Polling never asks for the sudo password, so it can't tell whether root access works.
+  onlyInPlan(hasRootAndTools(hosts)),
 ];
 
+/** Checks that Docker answers on every host. */
 export const dockerRuns = (...hosts: readonly HostAddress[]): Check =>
-  onEach(hosts, 'docker', `${subject(hosts)} runs docker`, (context, id) =>
+  checkEachHost(hosts, 'docker', `${titleSubject(hosts)} runs docker`, (context, id) =>
     onHost(context, id, ({ leftovers }) =>
       leftovers.container === null ? `Docker doesn't answer on ${id}. Start it first.` : null,
     ),
   );
 
-/** The version that runs already; before the first start the same on all hosts. */
-const sameWeave = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
-  onEach(hosts, 'weave-version', 'The same version of weave is installed', (context, id) => {
+/** Checks that the new hosts have a weave version that the members run. In a new cluster, all must have the same one. */
+const sameVersionInstalled = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
+  checkEachHost(hosts, 'weave-version', 'The same version of weave is installed', (context, id) => {
     const running = reportsOf(context, members).map(({ report }) => report.version);
     if (members.length > 0 && running.length === 0) return unknown('No peer tells its version.');
     return onHost(context, id, ({ scriptVersion: own }) => {
@@ -126,13 +136,14 @@ const sameWeave = (hosts: readonly HostAddress[], members: readonly HostAddress[
     });
   });
 
-/** Never advises to reset a weave that runs. */
+/** Returns advice about old weave data on a host. It never advises to reset a weave that runs. */
 const resetAdvice = (context: CheckContext, id: HostAddress): string =>
   hostIn(context, id).report === null
     ? 'If nobody needs it: weave reset --force there.'
     : 'Weave runs there and uses it.';
 
-const leftovers = (context: CheckContext, id: HostAddress, advice: string): Issue =>
+/** Returns an issue that lists what is left of weave on a host, followed by `advice`. */
+const leftoversIssue = (context: CheckContext, id: HostAddress, advice: string): Issue =>
   onHost(context, id, ({ leftovers: parts, container }) => {
     const left = container.known ? { ...parts, container: container.value.status !== 'absent' } : parts;
     const there = leftoverNames(left, true);
@@ -141,19 +152,19 @@ const leftovers = (context: CheckContext, id: HostAddress, advice: string): Issu
     return open.length > 0 ? unknown(`Whether ${id} still has ${open.join(', ')} is not known.`) : null;
   });
 
-/** An earlier weave would bring its old name and addresses with it. */
+/** Checks that nothing of an earlier weave is on the hosts, because it would bring its old name and addresses with it. */
 const noLeftovers = (hosts: readonly HostAddress[]): Check =>
-  onEach(hosts, 'clean', `${subject(hosts)} has nothing of an earlier weave`, (context, id) =>
-    leftovers(context, id, ` ${resetAdvice(context, id)}`),
+  checkEachHost(hosts, 'clean', `${titleSubject(hosts)} has nothing of an earlier weave`, (context, id) =>
+    leftoversIssue(context, id, ` ${resetAdvice(context, id)}`),
   );
 
-/** After a reset. */
+/** Checks that a reset has left nothing of weave on the host, and that its unit is not active. */
 export const nothingLeft = (id: HostAddress): Check =>
   reading(
     [id],
     check('nothing-left', `Nothing of weave is left on ${id}`, (context) =>
       worst([
-        leftovers(context, id, ''),
+        leftoversIssue(context, id, ''),
         onUnit(context, id, ({ active }) =>
           active === 'active' ? `The unit of ${id} is still active.` : null,
         ),
@@ -161,36 +172,47 @@ export const nothingLeft = (id: HostAddress): Check =>
     ),
   );
 
-/** Weave makes the peer name from the machine id, unless it is given one. */
-const uniqueHost = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
-  onEach(hosts, 'unique-host', `${subject(hosts)} has a machine id and name of its own`, (context, id) => {
-    const others = readable(context, [...members, ...hosts.slice(0, hosts.indexOf(id))]);
-    return onHost(context, id, (facts) => {
-      const { machineId: own, hostname } = facts;
-      for (const other of others) {
-        const theirs = hostIn(context, other).lastFacts;
-        const same = hostSpecificSettings(facts).find(
-          (one) =>
-            theirs &&
-            hostSpecificSettings(theirs).some(({ name, value }) => name === one.name && value === one.value),
-        );
-        if (same) return `${id} has the same ${same.name} as ${other}. Change it on ${id} first.`;
-        if (configuredPeerName(facts) !== null) continue;
-        if (!own.known) return unknown(`The machine id of ${id} is not known: ${own.because}.`);
-        if (!theirs?.machineId.known) return unknown(`The machine id of ${other} is not known.`);
-        if (theirs.machineId.value === own.value)
-          return `${id} is a clone of ${other}: same machine id. Run on ${id} first: ${NEW_MACHINE_ID_COMMAND}`;
-      }
-      const namesakes = others.filter((other) => {
-        const { report, lastFacts } = hostIn(context, other);
-        return (report?.nickname ?? lastFacts?.hostname) === hostname;
+/**
+ * Checks that each new host has its own machine id, host-specific settings and host name. Weave derives the peer name
+ * from the machine id, unless it is given one.
+ */
+const hasUniqueIdentity = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
+  checkEachHost(
+    hosts,
+    'unique-host',
+    `${titleSubject(hosts)} has a machine id and name of its own`,
+    (context, id) => {
+      const others = readable(context, [...members, ...hosts.slice(0, hosts.indexOf(id))]);
+      return onHost(context, id, (facts) => {
+        const { machineId: own, hostname } = facts;
+        for (const other of others) {
+          const theirs = hostIn(context, other).lastFacts;
+          const same = hostSpecificSettings(facts).find(
+            (one) =>
+              theirs &&
+              hostSpecificSettings(theirs).some(
+                ({ name, value }) => name === one.name && value === one.value,
+              ),
+          );
+          if (same) return `${id} has the same ${same.name} as ${other}. Change it on ${id} first.`;
+          if (configuredPeerName(facts) !== null) continue;
+          if (!own.known) return unknown(`The machine id of ${id} is not known: ${own.because}.`);
+          if (!theirs?.machineId.known) return unknown(`The machine id of ${other} is not known.`);
+          if (theirs.machineId.value === own.value)
+            return `${id} is a clone of ${other}: same machine id. Run on ${id} first: ${NEW_MACHINE_ID_COMMAND}`;
+        }
+        const namesakes = others.filter((other) => {
+          const { report, lastFacts } = hostIn(context, other);
+          return (report?.nickname ?? lastFacts?.hostname) === hostname;
+        });
+        return namesakes.length > 0
+          ? warn(`${listNames([...namesakes, id])} have the same host name, ${hostname}.`)
+          : null;
       });
-      return namesakes.length > 0
-        ? warn(`${listNames([...namesakes, id])} have the same host name, ${hostname}.`)
-        : null;
-    });
-  });
+    },
+  );
 
+/** Checks that the clocks of the hosts agree. A difference is a warning, and blocks if weave would refuse links for it. */
 export const clocksNear = (ids: readonly HostAddress[]): Check =>
   reading(
     ids,
@@ -203,8 +225,9 @@ export const clocksNear = (ids: readonly HostAddress[]): Check =>
     }),
   );
 
+/** Checks that weave runs on none of the hosts yet. */
 export const nothingRuns = (ids: readonly HostAddress[]): Check =>
-  onEach(ids, 'nothing-runs', 'Weave runs on no host yet', (context, id) => {
+  checkEachHost(ids, 'nothing-runs', 'Weave runs on no host yet', (context, id) => {
     const { report } = hostIn(context, id);
     if (report !== null)
       return hasRing(report)
@@ -219,25 +242,34 @@ export const nothingRuns = (ids: readonly HostAddress[]): Check =>
     });
   });
 
-/** With old data weave would start as the peer that it was, and the others would take its addresses for theirs. */
+/**
+ * Checks that the hosts have no data of an earlier weave. With it, weave would start as the peer that it was before,
+ * and the other peers would adopt its address allocations.
+ */
 export const noRingData = (...hosts: readonly HostAddress[]): Check =>
-  onEach(hosts, 'no-ring-data', `${subject(hosts)} has no data of an earlier weave`, (context, id) => {
-    const { report } = hostIn(context, id);
-    // A running weave that owns nothing has no old data.
-    if (report !== null && !report.ipam?.entries.length) return null;
-    return onHost(context, id, ({ leftovers: { volume } }) => {
-      if (volume === null) return unknown(`Whether ${id} has old weave data (weavedb) is not known.`);
-      return volume ? `${id} has weave data (weavedb). ${resetAdvice(context, id)}` : null;
-    });
-  });
+  checkEachHost(
+    hosts,
+    'no-ring-data',
+    `${titleSubject(hosts)} has no data of an earlier weave`,
+    (context, id) => {
+      const { report } = hostIn(context, id);
+      // A running weave that owns nothing has no old data.
+      if (report !== null && !report.ipam?.entries.length) return null;
+      return onHost(context, id, ({ leftovers: { volume } }) => {
+        if (volume === null) return unknown(`Whether ${id} has old weave data (weavedb) is not known.`);
+        return volume ? `${id} has weave data (weavedb). ${resetAdvice(context, id)}` : null;
+      });
+    },
+  );
 
+/** Checks that each text is an address that weave accepts for a peer. */
 export const addressPlain = (texts: readonly string[]): Check =>
   mandatoryCheck('plain-address', 'Weave can take the address', () => {
     const strange = texts.find((text) => !isWeaveAddress(text));
     return strange === undefined ? null : `Weave can't take the address ${JSON.stringify(strange)}.`;
   });
 
-/** A host that is started alone makes a cluster of its own at once. */
+/** Checks that the config has more than one host, because a host that starts alone makes its own cluster at once. */
 export const notAloneByMistake = (ids: readonly HostAddress[]): Check =>
   check('alone', 'All peers are in the config', () =>
     ids.length === 1
@@ -245,7 +277,7 @@ export const notAloneByMistake = (ids: readonly HostAddress[]): Check =>
       : null,
   );
 
-/** All that new hosts need before weave starts there for the first time. `members` run it already. */
+/** Checks that new hosts have all that they need for the first start of weave. `members` run it already. */
 export const readyForWeave = (
   hosts: readonly HostAddress[],
   template: Template,
@@ -254,11 +286,11 @@ export const readyForWeave = (
 ): readonly Check[] => [
   // Nothing else can be checked without the new host. A new cluster can do without a minority of its hosts.
   members.length > 0 ? mandatory(hostsReached(hosts)) : hostsReached(hosts),
-  onlyInPlan(rootThere(hosts)),
+  onlyInPlan(hasRootAndTools(hosts)),
   dockerRuns(...hosts),
-  sameWeave(hosts, members),
+  sameVersionInstalled(hosts, members),
   noLeftovers(hosts),
-  uniqueHost(hosts, members),
+  hasUniqueIdentity(hosts, members),
   ...willStartWithCopy(hosts, template),
   listResolves(hosts, members, entries),
   clocksNear([...members, ...hosts]),

@@ -13,71 +13,79 @@ import { noPartition } from './links.ts';
 import { reportsOf } from './reports.ts';
 import { markedNames } from './tombstones.ts';
 
-/** The peer whose data is reset. `others`: the members that stay as they are. */
+/** The host whose stale weave data is to be reset. */
 export type Stale = {
   readonly id: HostAddress;
+  /** The members that stay as they are. */
   readonly others: readonly HostAddress[];
-  /** A member joins the others anew. A host that is none stays out. */
+  /** Whether the host is a member, which rejoins the others after the reset. Any other host stays out. */
   readonly member: boolean;
 };
 
-const count = (context: CheckContext, { others, member }: Stale) => {
+/** Counts the other peers that answer (`there`), and all peers of the cluster, including those that the config lacks. */
+const countResetPeers = (context: CheckContext, { others, member }: Stale) => {
   const notInConfig = context.view.missingInConfig.count;
   return { there: reportsOf(context, others).length, all: others.length + (member ? 1 : 0) + notInConfig };
 };
 
-/** The host may have joined another cluster while this change was paused. */
+/** Checks that the host is in no other cluster. It may have joined one while this change was paused. */
 export const inNoOtherCluster = ({ id }: Stale): Check =>
   mandatoryCheck('other-cluster', `${id} is in no other cluster`, ({ view }) =>
     view.elsewhere.has(id) ? `${id} is in another cluster. Take it out of this config.` : null,
   );
 
-/** The data of the larger side stays. */
+/** Checks that the other peers that answer are at least half of the cluster, because the larger side's data must be kept. */
 export const notLargerPart = (stale: Stale): Check =>
   mandatoryCheck('larger-part', `${stale.id} is not the larger side`, (context) => {
-    const { there, all } = count(context, stale);
+    const { there, all } = countResetPeers(context, stale);
     if (there === 0) return `No other peer answers: ${stale.id} may have the only data that is left.`;
     return 2 * there < all
       ? `Only ${there} of ${all} other peers answer. Bring back the missing ones first.`
       : null;
   });
 
-/** Of two peers neither is a majority: a person has to know whose data is right. */
+/**
+ * Checks that the other peers that answer are a majority. Of two peers neither is, so a person must know whose data is
+ * right, and override the check.
+ */
 export const othersMajority = (stale: Stale): Check =>
   check('majority', 'The others are a majority', (context) => {
-    const { there, all } = count(context, stale);
+    const { there, all } = countResetPeers(context, stale);
     return there >= majorityOf(all)
       ? null
       : `${there} of ${all} peers are no majority. Override only if you know that ${stale.id} has the wrong data.`;
   });
 
-const agreeing = (
+/** Groups the peers that answer by their view of who owns which addresses, with the largest group first. */
+const groupAgreeingPeers = (
   context: CheckContext,
   others: readonly HostAddress[],
 ): readonly (readonly HostAddress[])[] =>
   groupByOwnership(reportsOf(context, others)).sides.map((group) => group.map(({ id }) => id));
 
-/** Else it would be chance whose data the peer gets. */
+/** Checks that the other peers agree on who owns which addresses. Otherwise chance would decide whose data the host gets. */
 export const othersAgree = (stale: Stale): Check => {
   const { id, others } = stale;
   const same = sameRing(others, { byTokens: true });
   return mandatoryCheck('others-agree', same.title, (context) => {
     const result = same.run(context);
-    const [most = [], ...rest] = agreeing(context, others);
-    return result.level === 'block' && rest.length > 0 && most.length >= majorityOf(count(context, stale).all)
+    const [most = [], ...rest] = groupAgreeingPeers(context, others);
+    return result.level === 'block' &&
+      rest.length > 0 &&
+      most.length >= majorityOf(countResetPeers(context, stale).all)
       ? `${result.because} If ${listNames(rest.flat())} is stale, too: stop weave there, and reset it after ${id}.`
       : result;
   });
 };
 
-/** Those of the others that agree see each other. */
+/** Checks that the largest group of other peers that agree on the ring is not partitioned. */
 export const othersConnected = ({ others }: Stale): Check => ({
   ...noPartition(others),
-  run: (context) => noPartition(agreeing(context, others)[0] ?? others).run(context),
+  run: (context) => noPartition(groupAgreeingPeers(context, others)[0] ?? others).run(context),
 });
 
-/** Whether the data differs for good. Gossip alone may be some seconds behind. */
-const differsForGood = (
+/** Whether the host's data differs permanently from that of the others, and not only because gossip is seconds behind. */
+const differsPermanently = (
   context: CheckContext,
   { id, others }: Stale,
   own: HostReport,
@@ -99,12 +107,18 @@ const differsForGood = (
   );
 };
 
-const byOwnReport = (context: CheckContext, stale: Stale, own: HostReport, theirs: HostReport): Issue => {
+/** Returns why a running peer should not be reset, by comparing its report with another peer's. Null if it may be reset. */
+const issueFromOwnReport = (
+  context: CheckContext,
+  stale: Stale,
+  own: HostReport,
+  theirs: HostReport,
+): Issue => {
   const { id, member } = stale;
   if (ringEntries(own.report).length === 0)
     return member ? `${id} has no address data, so there is nothing to reset. See its links instead.` : null;
   if (groupByOwnership([own, theirs]).sides.length > 1)
-    return differsForGood(context, stale, own, theirs)
+    return differsPermanently(context, stale, own, theirs)
       ? null
       : `${disagreement(own, theirs)}. That may pass: check again in a minute.`;
   return member || countOwnedAddresses(theirs.report, own.report.name) > 0
@@ -112,15 +126,23 @@ const byOwnReport = (context: CheckContext, stale: Stale, own: HostReport, their
     : null;
 };
 
-/** What the others say it owns. Null if its name is unknown and it may be an owner that nobody knows. */
-const shareOf = (context: CheckContext, { id, others }: Stale, { report }: HostReport): number | null => {
+/**
+ * Returns how many addresses the others say the host owns. Null if its name is unknown and it may be an unidentified
+ * owner.
+ */
+const addressCountByOthers = (
+  context: CheckContext,
+  { id, others }: Stale,
+  { report }: HostReport,
+): number | null => {
   const name = nameOf(context, id) ?? others.flatMap((on) => markedNames(context, on, id))[0];
   if (name !== undefined) return countOwnedAddresses(report, name);
   const share = ownedThere(context, id, others);
   return share === 0 && unknownOwners(context, others, id).length > 0 ? null : share;
 };
 
-const mayOwn = (context: CheckContext, { id, others, member }: Stale): Issue => {
+/** Returns the issue that the host may be one of the unidentified owners of addresses. */
+const possibleOwnerIssue = (context: CheckContext, { id, others, member }: Stale): Issue => {
   const owners = unknownOwners(context, others, id).map(({ name, nickname }) => nickname || name);
   const words = `${id} may be ${owners.join(' or ')}, which owns addresses.`;
   return member
@@ -128,29 +150,32 @@ const mayOwn = (context: CheckContext, { id, others, member }: Stale): Issue => 
     : warn(`${words} Accept only if it is not.`);
 };
 
-/** The others count on nothing that a reset deletes. */
+/** Checks that the host's data is stale, so that a reset deletes nothing that the other peers rely on. */
 export const inMinority = (stale: Stale): Check =>
   mandatoryCheck('minority', `The data of ${stale.id} is stale`, (context) => {
     const { id, others } = stale;
     const [other] = reportsOf(context, others);
     if (other === undefined) return unknown('No other peer answers.');
     const { report } = hostIn(context, id);
-    if (report !== null) return byOwnReport(context, stale, { id, report }, other);
-    const share = shareOf(context, stale, other);
-    if (share === null) return mayOwn(context, stale);
+    if (report !== null) return issueFromOwnReport(context, stale, { id, report }, other);
+    const share = addressCountByOthers(context, stale, other);
+    if (share === null) return possibleOwnerIssue(context, stale);
     return share > 0
       ? `${id} is down and owns ${share} addresses. Start it (systemctl start), and check again.`
       : null;
   });
 
-/** A member gets its addresses back by its name. A host that stays out must own none. */
+/**
+ * Checks that the reset leaves no addresses without an owner. A member gets its addresses back by its peer name, but a
+ * host that stays out must own none.
+ */
 export const nothingOrphaned = (stale: Stale): Check =>
   mandatoryCheck('orphans', 'No addresses get lost', (context) => {
     const [other] = reportsOf(context, stale.others);
     if (other === undefined) return unknown('No other peer answers.');
-    const share = stale.member ? 0 : shareOf(context, stale, other);
+    const share = stale.member ? 0 : addressCountByOthers(context, stale, other);
     if (share === 0) return null;
     return share === null
-      ? mayOwn(context, stale)
+      ? possibleOwnerIssue(context, stale)
       : `${stale.id} still owns ${share} addresses. Stop weave there, then: weave-console remove-dead ${stale.id}.`;
   });

@@ -34,18 +34,21 @@ import { issuesOf } from './start.ts';
 
 // Checks of the way in which a host starts weave.
 
-const readFacts = (context: CheckContext, ids: readonly HostAddress[]) =>
+const factsOfReadableHosts = (context: CheckContext, ids: readonly HostAddress[]) =>
   readable(context, ids).flatMap((id) => {
     const { facts } = hostIn(context, id);
     return facts ? { id, facts } : [];
   });
 
-/** For changes that edit the list. Other checks name the hosts that can't be read. */
+/**
+ * Checks that each readable host takes its peers from an environment file, which changes that edit PEERS need. Unless
+ * `isComplete` is false, it also fails if no host lists all peers.
+ */
 export const listInFile = (ids: readonly HostAddress[], { isComplete = true } = {}): Check => ({
   precedesLookAhead: true,
   reads: readsOn(ids),
   ...check('list-in-file', 'Weave gets all its peers from an environment file', (context) => {
-    const obstacles = readFacts(context, ids).map(
+    const obstacles = factsOfReadableHosts(context, ids).map(
       ({ id, facts }) => [id, manualFixObstacle(facts) ?? adoptionObstacle(facts)] as const,
     );
     const isShort =
@@ -58,20 +61,23 @@ export const listInFile = (ids: readonly HostAddress[], { isComplete = true } = 
   }),
 });
 
+/** Checks that no readable host starts weave in a way that this program can't analyse, and a person must fix first. */
 export const setupUnderstood = (ids: readonly HostAddress[]): Check =>
   reading(
     ids,
     check('setup-understood', 'The way in which each host starts weave is understood', (context) =>
-      worst(issuesOf(readFacts(context, ids).map(({ id, facts }) => [id, manualFixObstacle(facts)]))),
+      worst(
+        issuesOf(factsOfReadableHosts(context, ids).map(({ id, facts }) => [id, manualFixObstacle(facts)])),
+      ),
     ),
   );
 
-/** For a restart: what the unit does besides, or what nobody can check. */
+/** Checks that a restart by the unit is harmless. It warns if a unit runs `weave reset`, or if its peers are unclear. */
 export const startsPlainly = (ids: readonly HostAddress[]): Check =>
   reading(
     ids,
     check('plain-start', 'A start by the unit keeps the data and the peers of weave', (context) => {
-      const sentences = readFacts(context, ids).flatMap(({ id, facts }) => {
+      const sentences = factsOfReadableHosts(context, ids).flatMap(({ id, facts }) => {
         const { resets, list } = analyzeStartup(facts);
         const reset = `${resets && formatLocation(resets)} runs weave reset on HOSTS. Weave forgets the addresses that it gave out there, and running containers lose the weave network for good.`;
         const unclear =
@@ -87,7 +93,8 @@ export const startsPlainly = (ids: readonly HostAddress[]): Check =>
     }),
   );
 
-const whyNoList = (id: HostAddress, facts: HostFacts): Issue => {
+/** Returns why the unit would not get the peers from the host's environment file, or null if nothing prevents that. */
+const whyPeerListNotRead = (id: HostAddress, facts: HostFacts): Issue => {
   const { list, files } = analyzeStartup(facts);
   const { setup, file } = facts;
   const missing = setup?.patterns.find(
@@ -108,7 +115,10 @@ const whyNoList = (id: HostAddress, facts: HostFacts): Issue => {
     : `The unit of ${id} doesn't read ${displayPath(file.name)}, so weave would start without ${list.variable}. Correct it first.`;
 };
 
-/** Else weave would start without its peers. After a reboot the files on disk count, whatever systemd has loaded. */
+/**
+ * Checks that the host's unit reads its environment file, without which weave would start with no peers. The files on
+ * disk are checked, too, because they count after a reboot, whatever systemd has loaded now.
+ */
 export const unitReadsList = (id: HostAddress): Check =>
   predictable(
     hostCheck(id, 'unit-reads-list', `The unit of ${id} reads its environment file`, (facts) => {
@@ -116,15 +126,18 @@ export const unitReadsList = (id: HostAddress): Check =>
       if (unit.known && unit.value.load === 'not-found') return null;
       if (!setup?.directives && unitFile.content === null)
         return unknown(`The unit file on ${id} can't be read.`);
-      const why = whyNoList(id, facts);
+      const why = whyPeerListNotRead(id, facts);
       if (!unitFile.unread) return why;
       return typeof why === 'string'
         ? `${why} Then run systemctl daemon-reload.`
-        : whyNoList(id, withSecretsRevealed(facts));
+        : whyPeerListNotRead(id, withSecretsRevealed(facts));
     }),
   );
 
-/** The programs, files and units that the unit of `from` uses. No change installs them. */
+/**
+ * Checks that the host has the programs, files and units that the unit of `from` uses, because no change installs
+ * them. `isReplaced` tells which paths the change writes itself.
+ */
 export const needsMet = (
   from: (context: CheckContext) => HostAddress | null,
   id: HostAddress,
@@ -141,7 +154,10 @@ export const needsMet = (
       : `The unit of ${source} needs ${lacks.join(' and ')}, which ${id} doesn't have. Install the same there first.`;
   });
 
-/** A new host with the files of `from` links only if they give it the range that the peers run with. */
+/**
+ * Checks that the files of `from` give a new host the IP range that the peers run with. Otherwise it can't link with
+ * them.
+ */
 export const copyKeepsRange = (from: (context: CheckContext) => HostAddress | null): Check =>
   check('copy-keeps-range', 'The new host gets the IP range that the peers run with', (context) => {
     const source = from(context);
@@ -155,8 +171,8 @@ export const copyKeepsRange = (from: (context: CheckContext) => HostAddress | nu
       : `The unit of ${source} starts weave with the IP range ${next}, but the peers run with ${running}. Give weave launch --ipalloc-range ${running} on all peers first.`;
   });
 
-/** The settings by which a peer is the same peer, and links with the others. */
-const essentials = (
+/** Returns the settings that decide a peer's identity and whether it can link with the others. */
+const essentialSettings = (
   option: (name: string) => string | null | undefined,
   port: string | null | undefined,
   password = '',
@@ -167,7 +183,7 @@ const essentials = (
   password,
 });
 
-/** The unit would start the weave that runs now. */
+/** Checks that the unit would start weave with the IP range, port, peer name and password that it runs with now. */
 export const startsAsItRuns = (id: HostAddress): Check =>
   withReads(
     readsOn([id], 'launch'),
@@ -177,12 +193,12 @@ export const startsAsItRuns = (id: HostAddress): Check =>
         const { password, list } = analyzeStartup(facts);
         if (running === null || password === null || list.kind !== 'file' || password.value.includes('$'))
           return null;
-        const next = essentials(
+        const next = essentialSettings(
           (name) => launchOption(facts, name),
           launchVariable(facts, 'WEAVE_PORT'),
           password.value,
         );
-        const now = essentials(
+        const now = essentialSettings(
           (name) => running.options.findLast(({ option }) => option === name)?.value,
           running.variables.WEAVE_PORT,
           running.environment.get('WEAVE_PASSWORD'),

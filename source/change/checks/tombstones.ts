@@ -18,24 +18,27 @@ import { nameToRemove } from './dead-name.ts';
 import { hostIn, onHost } from './host-lookup.ts';
 import { reportsOf } from './reports.ts';
 
-// Each peer keeps marks of the peers that rmpeer removed. So nobody removes one twice, and all notice if it comes back.
+// Each peer keeps a tombstone for every peer that rmpeer removed, so that none is removed twice or comes back unnoticed.
 
-/** Null if they are unknown. */
-const marksOn = (context: CheckContext, on: HostAddress): readonly Tombstone[] | null => {
+/** Returns the tombstones that a host keeps, or null if they are unknown. */
+const tombstonesOnHost = (context: CheckContext, on: HostAddress): readonly Tombstone[] | null => {
   const marks = hostIn(context, on).facts?.reclaimed;
   return marks?.known ? marks.value : null;
 };
 
-/** The names under which a host has this address marked. */
+/** Returns the peer names in the tombstones that the host `on` keeps for this address. */
 export const markedNames = (
   context: CheckContext,
   on: HostAddress,
   address: HostAddress,
 ): readonly PeerName[] => [
-  ...new Set((marksOn(context, on) ?? []).flatMap((mark) => (mark.address === address ? mark.name : []))),
+  ...new Set(
+    (tombstonesOnHost(context, on) ?? []).flatMap((mark) => (mark.address === address ? mark.name : [])),
+  ),
 ];
 
-const byMarks = (
+/** Runs `run` on the tombstones of a host. Returns an unknown result if they can't be read. */
+const checkTombstones = (
   context: CheckContext,
   on: HostAddress,
   run: (marks: readonly Tombstone[]) => Issue,
@@ -44,17 +47,18 @@ const byMarks = (
     reclaimed.known ? run(reclaimed.value) : unknown(`The marks on ${on} can't be read.`),
   );
 
+/** Checks that the host `on` keeps no tombstone for this address. */
 export const unmarked = (on: HostAddress, address: HostAddress): Check =>
   reading(
     [on],
     check(`unmarked:${on}`, `${on} has no mark of ${address}`, (context) =>
-      byMarks(context, on, (marks) =>
+      checkTombstones(context, on, (marks) =>
         marks.some((mark) => mark.address === address) ? `${on} still marks ${address} as removed.` : null,
       ),
     ),
   );
 
-/** By this change (`run`), and with the same executor. */
+/** Checks that the host `on` has the dead peer's tombstone from this change (`run`), naming the saved executor of rmpeer. */
 export const marked = (on: HostAddress, run: string): Check =>
   reading(
     [on],
@@ -62,7 +66,7 @@ export const marked = (on: HostAddress, run: string): Check =>
       const { peerName: name, executor = null } = removalState.read(context.notes);
       if (name === undefined) return unknown('The peer name is not known.');
       if (name === null) return null;
-      return byMarks(context, on, (marks) => {
+      return checkTombstones(context, on, (marks) => {
         const mine = marks.find((mark) => mark.name === name && mark.run === run);
         if (mine === undefined) return `The peer is not marked as removed on ${on} yet.`;
         return mine.executor === executor
@@ -72,15 +76,15 @@ export const marked = (on: HostAddress, run: string): Check =>
     }),
   );
 
-/** The marks that other changes made of this peer, by host. */
-const earlierMarks = (
+/** Returns the dead peer's name, all tombstones by host, and the tombstones that other changes wrote for this peer. */
+const findEarlierTombstones = (
   context: CheckContext,
   id: HostAddress,
   others: readonly HostAddress[],
   run: string,
 ) => {
   const name = nameToRemove(context, id, others);
-  const marks = new Map(others.map((on) => [on, marksOn(context, on) ?? []]));
+  const marks = new Map(others.map((on) => [on, tombstonesOnHost(context, on) ?? []]));
   const earlier = [...marks].flatMap(([on, all]) =>
     all
       .filter((mark) => mark.run !== run && (mark.name === name || mark.address === id))
@@ -89,19 +93,22 @@ const earlierMarks = (
   return { name, marks, earlier };
 };
 
-/** A second rmpeer gives the same addresses to two peers. A mark is fine if its rmpeer certainly never began. */
+/**
+ * Checks that no other change has removed this peer, because a second rmpeer gives the same addresses to two peers. An
+ * earlier tombstone is harmless if its rmpeer certainly never began.
+ */
 export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[], run: string): Check =>
   reading(
     others,
     mandatoryCheck('not-before', `${id} was not removed before`, (context) => {
-      const { marks, earlier } = earlierMarks(context, id, others, run);
+      const { marks, earlier } = findEarlierTombstones(context, id, others, run);
       const begun = earlier.filter(({ mark }) => !hasRmpeerNeverStarted(marks, mark));
       const [first] = begun;
       if (first) {
         const same = begun.filter(({ mark }) => mark.run === first.mark.run);
         return `${listNames(same.map(({ on }) => on))} already marked ${id} as removed. rmpeer must never run twice: see weave-console history show ${first.mark.run}.`;
       }
-      const open = reportsOf(context, others).filter((one) => marksOn(context, one.id) === null);
+      const open = reportsOf(context, others).filter((one) => tombstonesOnHost(context, one.id) === null);
       const level = open.some((one) => context.readings.has(one.id)) ? unknown : unread;
       return open.length === 0
         ? null
@@ -110,24 +117,29 @@ export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[]
   );
 
 /**
- * An earlier rmpeer may still be on its way to its executor. Our mark there proves that it is not: the command that adds
- * marks runs under our lock, and refuses if rmpeer began.
+ * Checks that no rmpeer of an earlier change can still be on its way to its executor. Our tombstone on that host
+ * proves it: the command that adds tombstones runs under our lock, and refuses if rmpeer began.
  */
 export const earlierEnded = (id: HostAddress, others: readonly HostAddress[], run: string): Check =>
   reading(
     others,
     mandatoryCheck('earlier-ended', 'No earlier rmpeer can still run', (context) => {
-      const { name, earlier } = earlierMarks(context, id, others, run);
+      const { name, earlier } = findEarlierTombstones(context, id, others, run);
       const open = earlier
         .flatMap(({ mark }) => (mark.name === name ? (mark.executor ?? '') : []))
-        .filter((on) => !marksOn(context, on)?.some((mark) => mark.name === name && mark.run === run));
+        .filter(
+          (on) => !tombstonesOnHost(context, on)?.some((mark) => mark.name === name && mark.run === run),
+        );
       return open.length === 0
         ? null
         : `An earlier rmpeer may still run on ${listNames([...new Set(open)])}. Mark the peer there first.`;
     }),
   );
 
-/** With its old data a removed peer would take back what belongs to others now. */
+/**
+ * Checks that the host was not removed as dead, or has been reset since. With its old data it would take back
+ * addresses that belong to other peers now.
+ */
 export const notRemoved = (id: HostAddress): Check =>
   reading(
     [id],
