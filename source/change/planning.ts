@@ -16,10 +16,11 @@ import type { StoredParams } from './params.ts';
 import type { Procedure } from './procedure.ts';
 import { type ChangeKind, procedures, targetsOldName } from './procedures/index.ts';
 
-type Cluster = { readonly inventory: Pick<Inventory, 'cluster' | 'hosts'>; readonly view: ClusterView };
+/** The configured hosts of a cluster, and its current state. */
+type KnownCluster = { readonly inventory: Pick<Inventory, 'cluster' | 'hosts'>; readonly view: ClusterView };
 
-/** Whether a host that is no peer has nothing of weave, and owns no addresses by any name. */
-const isClean = (id: HostAddress, { peers, outside, space }: ClusterView): boolean => {
+/** Whether a host outside the cluster has neither weave's container nor its volume, and only current peers own addresses. */
+const hasNoWeaveData = (id: HostAddress, { peers, outside, space }: ClusterView): boolean => {
   const host = outside.find(({ peer }) => peer.address === id);
   if (host?.reading?.kind !== 'facts') return false;
   const names = peers.map(({ name }) => name);
@@ -31,10 +32,11 @@ const isClean = (id: HostAddress, { peers, outside, space }: ClusterView): boole
   );
 };
 
-const whyNever = (
+/** Does the work of `impossibleReason`, without the cluster's options in the commands that it suggests. */
+const findImpossibleReason = (
   kind: ChangeKind,
   target: HostAddress | null,
-  { inventory: { cluster, hosts }, view }: Cluster,
+  { inventory: { cluster, hosts }, view }: KnownCluster,
 ): string | null => {
   const { scope, command, effect, worksOnAnyPlatform } = procedures[kind];
   const foreign = view.peers.flatMap(({ id, host }) => {
@@ -60,22 +62,28 @@ const whyNever = (
   if (scope === 'spare') return isMember ? `${name} is already a peer of ${cluster}.` : null;
   if (!isMember && scope === 'member')
     return `${name} is not a peer of ${cluster}. To add it: weave-console add ${target}`;
-  if (!isMember && effect !== undefined && isClean(target, view))
+  if (!isMember && effect !== undefined && hasNoWeaveData(target, view))
     return `${name} is not a peer of ${cluster} and has no weave data. There is nothing to ${effect === 'resets' ? 'reset' : 'remove'}.`;
   if (effect === 'removes' && isMember && view.peers.length === 1)
     return `${name} is the last peer: no other can take over its addresses. Stop and reset it by hand instead.`;
   return null;
 };
 
-/** Why this change isn't possible for this target; null if it is. */
-export const whyImpossible: typeof whyNever = (kind, target, cluster) => {
-  const why = whyNever(kind, target, cluster);
+/**
+ * Returns why this kind of change can't apply to this target, such as adding a host that is a peer already. Null if it
+ * can.
+ */
+export const whyImpossible: typeof findImpossibleReason = (kind, target, cluster) => {
+  const why = findImpossibleReason(kind, target, cluster);
   return why && addClusterOptions(why, cluster.view.naming);
 };
 
-/** A change for hosts as they were seen to be. `id`: of the run. */
+/**
+ * Builds the procedure of a change, with the setup (paths, unit) that was detected on each host. `id` is the id of the
+ * run.
+ */
 export const procedureIn = (
-  { inventory, view }: Cluster,
+  { inventory, view }: KnownCluster,
   {
     kind,
     target,
@@ -92,11 +100,11 @@ export const procedureIn = (
   });
 };
 
-/** The change as it would be now, or why it isn't possible. */
+/** Returns the procedure of a change as it would run now, or a sentence that says why the change is impossible. */
 export const planOf = (
   kind: ChangeKind,
   target: HostAddress | null,
-  cluster: Cluster,
+  cluster: KnownCluster,
   params?: StoredParams,
 ) => {
   const { inventory, view } = cluster;
@@ -111,6 +119,7 @@ export const planOf = (
   );
 };
 
+/** Returns a check context made only of what polling has read, without saved state. */
 const polledContext = memoize((view: ClusterView): CheckContext => {
   const readings = allHosts(view).flatMap((host) => {
     const reading = currentReading(host);
@@ -120,8 +129,8 @@ const polledContext = memoize((view: ClusterView): CheckContext => {
 });
 
 /**
- * What blocks the pre-check of a change, by what polling knows; null if nothing does. What is unknown is left to the plan,
- * unless the host was asked and nobody could override it. Without a target, a sync is from its best source.
+ * Returns why a change is impossible or its pre-check would block, judged only by polled data, or null. An unknown result
+ * counts only if the check is mandatory and its host was read. Without a target, the procedure's default target is used.
  */
 export const whyBlocked = (
   view: ClusterView,

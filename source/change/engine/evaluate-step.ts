@@ -22,13 +22,17 @@ import {
   withPhase,
 } from './run-steps.ts';
 
-/** Names an accepted or overridden check. */
+/** Returns the key `STEP/CHECK` under which a run stores an accepted warning or an overridden check. */
 export const key = (step: Step, check: string): string => `${step.id}/${check}`;
 
+/** Returns the command that the step would send now. Null if it has none, or too little is known to build it. */
 export const commandOf = (step: Step, context: CheckContext): Command<'changes'> | null =>
   step.action.kind === 'command' ? step.action.command(context) : null;
 
-/** The checks before a step. `sent`: its command may have run before in this change. */
+/**
+ * Runs the preconditions of a step, plus its `retryChecks` if its command may have been `sent` before. If the command
+ * can't be built, a mandatory unknown result is added.
+ */
 export const runPreconditions = (step: Step, context: CheckContext, sent = false): readonly CheckRecord[] => {
   const checks = runChecks(
     sent ? [...step.preconditions, ...(step.retryChecks ?? [])] : step.preconditions,
@@ -42,12 +46,16 @@ export const runPreconditions = (step: Step, context: CheckContext, sent = false
   ];
 };
 
+/** Whether the operator has accepted this warning: the same sentence in this step, or the same bytes on any host. */
 const isAccepted = (run: Run, step: Step, { check, because, about }: CheckRecord): boolean =>
   about === undefined
     ? run.acknowledged.get(key(step, check)) === because
     : run.accepted.some((one) => one.same(about));
 
-/** An override also holds for the same sentence in later steps. Not in those of checks alone, which nobody would see then. */
+/**
+ * Whether the operator has overridden this result. An override also covers the same sentence in later steps, except in
+ * check-only steps, where nobody would see it.
+ */
 const isOverridden = (run: Run, step: Step, { check, because }: CheckRecord): boolean =>
   [...run.overridden].some(
     ([name, override]) =>
@@ -55,7 +63,10 @@ const isOverridden = (run: Run, step: Step, { check, because }: CheckRecord): bo
       (step.action.kind === 'check-only' ? name === key(step, check) : name.endsWith(`/${check}`)),
   );
 
-/** The checks that still keep the step from being confirmed. */
+/**
+ * Returns the results that still keep the step from being confirmed: those that neither pass, nor are accepted or
+ * overridden.
+ */
 export const standing = (run: Run, step: Step, checks: readonly CheckRecord[]): readonly CheckRecord[] =>
   checks.filter((one) => {
     if (one.level === 'pass') return false;
@@ -63,20 +74,23 @@ export const standing = (run: Run, step: Step, checks: readonly CheckRecord[]): 
     return one.level !== 'warn' || !isAccepted(run, step, one);
   });
 
-/** Those of the current step. */
+/** Returns the unresolved checks of the current step if it is blocked, otherwise none. */
 export const openChecks = (run: Run): readonly CheckRecord[] => {
   const [step, phase] = [stepAt(run), run.phases[run.at]];
   return step !== undefined && phase?.phase === 'blocked' ? standing(run, step, phase.checks) : [];
 };
 
-const sameResults = (a: readonly CheckRecord[], b: readonly CheckRecord[]): boolean =>
+const areSameResults = (a: readonly CheckRecord[], b: readonly CheckRecord[]): boolean =>
   a.length === b.length &&
   a.every(
     (one, index) =>
       one.check === b[index]?.check && one.level === b[index]?.level && one.because === b[index]?.because,
   );
 
-/** Starts the current step with the command that was shown. Without `confirmed`, the answer for its group covers it. */
+/**
+ * Starts the current step: sends the command that was shown, or begins to verify manual work. `confirmed` is missing if
+ * the confirmation of its group covers the step.
+ */
 export const startStep = (
   run: Run,
   step: Step,
@@ -107,10 +121,10 @@ export const startStep = (
 };
 
 /**
- * What a person sees of this step, and of the rest of its group that can be confirmed with it: how the file changes, or the
- * command. With secrets, so that a change of them counts, too.
+ * Returns, by step id, what the operator sees of this step and of the rest of its group that can be confirmed with it: the
+ * file's diff, or the command. Secrets are included, so that a change to them counts, too.
  */
-const shownTogether = (run: Run, step: Step, context: CheckContext): ReadonlyMap<string, Secret> =>
+const shownForConfirmation = (run: Run, step: Step, context: CheckContext): ReadonlyMap<string, Secret> =>
   new Map(
     [step, ...restOfGroup(run, step).filter((one) => !isDone(one, context))].flatMap((one) => {
       const command = commandOf(one, context);
@@ -123,11 +137,11 @@ const shownTogether = (run: Run, step: Step, context: CheckContext): ReadonlyMap
     }),
   );
 
-const sameShown = (a: ReadonlyMap<string, Secret>, b: ReadonlyMap<string, Secret>): boolean =>
+const isSameShown = (a: ReadonlyMap<string, Secret>, b: ReadonlyMap<string, Secret>): boolean =>
   a.size === b.size && [...a].every(([id, shown]) => b.get(id)?.same(shown) === true);
 
 /** Whether the confirmation of its group covers this step: it shows exactly what was confirmed, and no check objects. */
-const isConfirmed = (
+const isCoveredByGroup = (
   run: Run,
   step: Step,
   checks: readonly CheckRecord[],
@@ -140,10 +154,14 @@ const isConfirmed = (
   // Accepted bytes are the same on the next host. Any other warning is about this host.
   checks.every((one) => one.level === 'pass' || (one.about !== undefined && isAccepted(run, step, one)));
 
+/** Marks the current step as skipped, logs the reason, and moves on. */
 export const skip = (run: Run, step: Step, context: CheckContext, reason: string): Next =>
   complete(run, step, context, { phase: 'skipped' }, { kind: 'skipped', step: step.id, check: '', reason });
 
-/** Checks a step that has not started: nothing to do, blocked, or ready. */
+/**
+ * Evaluates a step that has not started, once its hosts are read. The step is then skipped, done, blocked or ready, or it
+ * starts at once if the confirmation of its group covers it.
+ */
 export const evaluateStep = (
   run: Run,
   step: Step,
@@ -152,16 +170,16 @@ export const evaluateStep = (
   now: Millis,
 ): Next => {
   const { since } = phase;
-  const wanted = renewReadings(step, context, since, readEvery[phase.phase]);
-  if (!areRead(step, context, since) || unreadOfGroup(run, step).length > 0) return [run, wanted];
+  const readEffects = renewReadings(step, context, since, readEvery[phase.phase]);
+  if (!areRead(step, context, since) || unreadOfGroup(run, step).length > 0) return [run, readEffects];
   const checks = runPreconditions(step, context, run.sent.has(step.id));
   const blocked: Next = [
     withPhase({ ...run, confirmedGroup: null }, { phase: 'blocked', since, checks }),
-    wanted,
+    readEffects,
   ];
   if (run.lock.kind !== 'held' && run.lock.kind !== 'none') return blocked;
-  const needless = step.autoSkipReason?.(run.notes) ?? null;
-  if (needless !== null) return skip(run, step, context, needless);
+  const autoSkipReason = step.autoSkipReason?.(run.notes) ?? null;
+  if (autoSkipReason !== null) return skip(run, step, context, autoSkipReason);
   // If its own command ran before, the result is that of the change.
   if (isDone(step, context))
     return verified(run, step, context, !run.sent.has(step.id), runChecks(step.postconditions, context));
@@ -172,17 +190,17 @@ export const evaluateStep = (
   if (step.action.kind === 'check-only' && run.lock.kind === 'held')
     return verified(run, step, context, false, checks);
   const command = commandOf(step, context);
-  const shown = shownTogether(run, step, context);
+  const shown = shownForConfirmation(run, step, context);
   const sameAsBefore =
     phase.phase === 'ready' &&
-    sameResults(phase.checks, checks) &&
+    areSameResults(phase.checks, checks) &&
     isSameCommand(phase.command, command) &&
-    sameShown(phase.shown, shown);
-  if (sameAsBefore) return [run, wanted];
+    isSameShown(phase.shown, shown);
+  if (sameAsBefore) return [run, readEffects];
   const confirmationId = run.lastNumber + 1;
   const ready = { phase: 'ready', since, checks, confirmationId, command, shown } as const;
   const shownRun = withPhase({ ...run, lastNumber: confirmationId }, ready);
-  return isConfirmed(run, step, checks, shown.get(step.id)) && now - context.now <= freshness
+  return isCoveredByGroup(run, step, checks, shown.get(step.id)) && now - context.now <= freshness
     ? startStep(shownRun, step, now, ready)
-    : [{ ...shownRun, confirmedGroup: null }, wanted];
+    : [{ ...shownRun, confirmedGroup: null }, readEffects];
 };

@@ -7,6 +7,7 @@ import { changeState, withoutFields } from '../saved-state.ts';
 import type { Run, RunEffect, StepPhase } from './run.ts';
 import { arrive, becomeUncertain, log, type Next, next } from './run-steps.ts';
 
+/** Returns a run before its first step, with the lock held. */
 const newRun = (id: string, procedure: Run['procedure'], notes: Run['notes']): Run => ({
   id,
   procedure,
@@ -27,9 +28,10 @@ const newRun = (id: string, procedure: Run['procedure'], notes: Run['notes']): R
   ended: null,
 });
 
-/** What a person accepted in a plan. It counts for the change, too. */
+/** The warnings that the operator accepted and the checks that they overrode in a plan. They carry over to the change. */
 export type Decided = Pick<Run, 'acknowledged' | 'accepted' | 'overridden'>;
 
+/** Starts a run at its first step. It takes over the decisions that were made in the plan, and logs them. */
 export const openRun = (id: string, procedure: Run['procedure'], now: Millis, decided?: Decided): Next => {
   const fresh = newRun(id, procedure, procedure.initialState);
   // `decided` may be the whole run of the plan.
@@ -47,15 +49,17 @@ export const openRun = (id: string, procedure: Run['procedure'], now: Millis, de
   );
 };
 
-/** A plan is checked like a change, but can't send anything. */
+/** Starts a run that is only a plan: it is checked like a change, but holds no lock and can't send anything. */
 export const openPlan = (procedure: Run['procedure'], now: Millis): Next =>
   arrive({ ...newRun('plan', procedure, procedure.initialState), lock: { kind: 'none' } }, now);
 
-/** The notes that the first step would take now. They decide what the other steps do. */
+/** Returns the state that the first step would save now, which decides what the other steps do. State saved already wins. */
 export const plannedNotes = (procedure: Procedure, context: CheckContext | null): SavedState =>
   context === null ? {} : { ...procedure.steps(context.notes)[0]?.saveState?.(context), ...context.notes };
 
-/** Before the first check is done, the steps are those of the plan. */
+/**
+ * Returns the run with `plannedState` as its saved state while it is at its first step, so that later steps can be shown.
+ */
 export const withPlannedNotes = (run: Run): Run => {
   if (run.at > 0) return run;
   const notes = plannedNotes(run.procedure, run.context);
@@ -67,15 +71,15 @@ export const withPlannedNotes = (run: Run): Run => {
  * seen, and only a person repeats it. If the step is unknown, the change starts again.
  */
 export const resumeRun = (
-  { id, who, step: left }: Pick<LockRecord, 'id' | 'who' | 'step'>,
+  { id, who, step: lastStep }: Pick<LockRecord, 'id' | 'who' | 'step'>,
   procedure: Run['procedure'],
   now: Millis,
 ): Next => {
-  if (left === null) return openRun(id, procedure, now);
-  const { notes: recorded = {} } = left;
+  if (lastStep === null) return openRun(id, procedure, now);
+  const { notes: recorded = {} } = lastStep;
   const steps = procedure.steps(recorded);
-  const found = steps.findIndex((step) => step.id === left.id);
-  // A bad peer could have written from which host files are copied, so the first step chooses it again.
+  const found = steps.findIndex((step) => step.id === lastStep.id);
+  // A compromised peer could have forged the copy source in the lock record, so the first step chooses it again.
   const startsAgain = found < 0 || steps.slice(found).some(({ copies }) => copies);
   const withoutTemplate = withoutFields(recorded, changeState.write({ copySource: null }));
   const { skippedSteps, unchangedSteps } = changeState.read(recorded);
@@ -90,9 +94,9 @@ export const resumeRun = (
     steps.filter(
       ({ action }, index) => index < end && action.kind === 'command' && phases[index]?.phase !== 'skipped',
     );
-  const reached = commandsBefore(left.sent === 'this' ? found + 1 : found);
+  const reached = commandsBefore(lastStep.sent === 'this' ? found + 1 : found);
   // If the step is unknown, or the change started again before, nobody knows which commands were sent.
-  const isUnknown = startsAgain && reached.length === 0 && left.sent !== 'nothing';
+  const isUnknown = startsAgain && reached.length === 0 && lastStep.sent !== 'nothing';
   const sent = isUnknown ? commandsBefore(steps.length) : reached;
   const run = { ...newRun(id, procedure, notes), at, phases, sent: new Set(sent.map((one) => one.id)) };
   const step = steps[at];

@@ -7,16 +7,16 @@ import { hostsToRead } from '../steps/reads.ts';
 import { type Step, whyOptional } from '../steps/step.ts';
 import type { Run, RunEffect, RunNote, StepPhase } from './run.ts';
 
-/** The next state of a run, and what has to be done. */
+/** The result of a transition: the next state of the run, and the effects to perform. */
 export type Next = readonly [Run, readonly RunEffect[]];
 
-/** A step can't start if the context is older, in ms. */
+/** The maximum age of the check context with which a step may start, in ms. */
 export const freshness: Millis = 10_000;
 
-/** The same for the readings of its hosts. They are renewed well before that. */
+/** The maximum age of the host readings with which a step may be confirmed, in ms. They are renewed well before that. */
 export const readingFreshness: Millis = 60_000;
 
-/** How old readings get before they are renewed, in ms. */
+/** The age at which the host readings of a step are renewed, in ms, by the step's phase. */
 export const readEvery = {
   verifying: 5_000,
   uncertain: 5_000,
@@ -25,37 +25,52 @@ export const readEvery = {
   ready: 30_000,
 };
 
+/** Pairs the state of a run with the effects to perform. */
 export const next = (run: Run, ...effects: readonly RunEffect[]): Next => [run, effects];
+/** Returns the effect that reads the hosts that the step's checks need. */
 export const readHosts = (step: Step): RunEffect => ({ kind: 'inspect', hosts: hostsToRead(step) });
+/** Returns the effect that writes an entry to the journal. */
 export const log = (entry: RunNote): RunEffect => ({ kind: 'journal', entry });
 
+/** Returns the run with its current step in this phase. */
 export const withPhase = (run: Run, phase: StepPhase): Run => ({
   ...run,
   phases: run.phases.map((before, index) => (index === run.at ? phase : before)),
 });
 
+/** Returns all steps of the run, as its procedure builds them from the saved state. */
 export const stepsOf = ({ procedure, notes }: Run): readonly Step[] => procedure.steps(notes);
 
+/** Returns the current step of the run, or undefined after the last one. */
 export const stepAt = (run: Run): Step | undefined => stepsOf(run)[run.at];
 
-/** Whether all hosts of this step were read since then. A failed reading counts. */
+/** Whether all hosts of the step were read at or after `since`. A failed reading counts. */
 export const areRead = (step: Step, { readings }: CheckContext, since: Millis): boolean =>
   hostsToRead(step).every((host) => (readings.get(host)?.at ?? Number.NEGATIVE_INFINITY) >= since);
 
-/** The steps that can be confirmed together with this one: the rest of its group whose command was never sent. */
+/**
+ * Returns the steps that can be confirmed together with this one: the later steps of its group whose command was never
+ * sent.
+ */
 export const restOfGroup = (run: Run, step: Step): readonly Step[] =>
   stepsOf(run)
     .slice(run.at + 1)
     .filter((one) => one.group !== undefined && one.group.id === step.group?.id && !run.sent.has(one.id));
 
-/** What a skip leaves out: all hosts of the question, if each of them may be skipped; otherwise this step. */
+/**
+ * Returns the steps that a skip applies to: all that are offered for one confirmation if each is optional, otherwise only
+ * `step`.
+ */
 export const skippedTogether = (run: Run, step: Step): readonly Step[] => {
   const phase = run.phases[run.at];
   const asked = stepsOf(run).filter(({ id }) => phase?.phase === 'ready' && phase.shown.has(id));
   return asked.length > 0 && asked.every((one) => whyOptional(one, run.context) !== null) ? asked : [step];
 };
 
-/** After a resume the hosts of the group are unread, and one question needs them all. */
+/**
+ * Returns the hosts that only the rest of the step's group needs and that have no reading yet, as after a resume. One
+ * confirmation for the group needs them all.
+ */
 export const unreadOfGroup = (run: Run, step: Step): readonly HostAddress[] => [
   ...new Set(
     restOfGroup(run, step)
@@ -64,7 +79,10 @@ export const unreadOfGroup = (run: Run, step: Step): readonly HostAddress[] => [
   ),
 ];
 
-/** Asks for new readings of the hosts whose reading is older than `every`, counted from `since` at the earliest. */
+/**
+ * Returns the effect, if any, that reads the step's hosts whose reading is `every` ms old, counted from `since` at the
+ * earliest.
+ */
 export const renewReadings = (
   step: Step,
   { readings, now }: CheckContext,
@@ -77,12 +95,13 @@ export const renewReadings = (
   return hosts.length > 0 ? [{ kind: 'inspect', hosts, renews: true }] : [];
 };
 
+/** Ends the run as finished, paused or without its lock, with the effect that closes it. */
 export const end = (run: Run, now: Millis, how: NonNullable<Run['ended']>['how']): Next =>
   next({ ...run, ended: { at: now, how } }, { kind: 'close', how });
 
 /**
- * The notes for the journal and the lock record. With the steps that had nothing to do or were skipped, so that whoever resumes
- * sees the same steps.
+ * Returns the saved state for the journal and the lock record. It includes which steps had nothing to do or were skipped,
+ * so that whoever resumes sees the same steps.
  */
 export const notesToRecord = ({ procedure, phases, notes }: Run): SavedState => {
   const before = changeState.read(notes);
@@ -100,7 +119,7 @@ export const notesToRecord = ({ procedure, phases, notes }: Run): SavedState => 
   };
 };
 
-/** Starts the step at `run.at`, or ends the run after the last one. */
+/** Enters the step at `run.at`: records it in the lock record and reads its hosts. After the last step it ends the run. */
 export const arrive = (run: Run, now: Millis): Next => {
   const step = stepAt(run);
   if (step === undefined) return end(run, now, 'finished');
@@ -112,7 +131,10 @@ export const arrive = (run: Run, now: Millis): Next => {
   );
 };
 
-/** Ends the current step with this phase and takes its notes. Then goes on, or pauses if a person asked for that. */
+/**
+ * Ends the current step in this phase, saves its state and logs `entry`. Then enters the next step, or pauses if that was
+ * requested.
+ */
 export const complete = (
   run: Run,
   step: Step,
@@ -127,6 +149,7 @@ export const complete = (
   return next(paused, log(entry), ...effects.filter(({ kind }) => kind !== 'inspect'), ...last);
 };
 
+/** Completes the current step as done, and logs the checks that prove it. `already` means that nothing had to run. */
 export const verified = (
   run: Run,
   step: Step,
@@ -146,36 +169,38 @@ export const verified = (
   return complete(run, step, context, { phase: 'done', already, took }, entry);
 };
 
-type Trouble = { readonly why: string; readonly checks?: readonly CheckRecord[] };
+/** Why a step failed or is uncertain, with its last check results. */
+type StepProblem = { readonly why: string; readonly checks?: readonly CheckRecord[] };
 
-/** Also cancels the confirmation of the rest of its group. */
-const withTrouble = (run: Run, phase: StepPhase): Run =>
+/** Puts the current step into a failed or uncertain phase, and cancels its group's confirmation and a requested pause. */
+const withProblemPhase = (run: Run, phase: StepPhase): Run =>
   withPhase({ ...run, confirmedGroup: null, pausing: false }, phase);
 
+/** Marks the current step as failed, and logs why. `changed` says whether its host may have been changed. */
 export const failed = (
   run: Run,
   step: Step,
   now: Millis,
-  { why, checks = [], changed }: Trouble & { readonly changed: 'no' | 'maybe' },
+  { why, checks = [], changed }: StepProblem & { readonly changed: 'no' | 'maybe' },
 ): Next => {
   const because = checks.filter(({ level }) => level !== 'pass').map((one) => one.because);
   return next(
-    withTrouble(run, { phase: 'failed', since: now, why, checks, changed }),
+    withProblemPhase(run, { phase: 'failed', since: now, why, checks, changed }),
     log({ kind: 'not-verified', step: step.id, why, because }),
   );
 };
 
-/** Its hosts are read until somebody sees the result. */
-export const becomeUncertain = (run: Run, step: Step, now: Millis, { why, checks = [] }: Trouble): Next =>
+/** Marks the current step as uncertain: its command may have run. Its hosts are read until the result is seen. */
+export const becomeUncertain = (run: Run, step: Step, now: Millis, { why, checks = [] }: StepProblem): Next =>
   next(
-    withTrouble(run, { phase: 'uncertain', since: now, why, checks }),
+    withProblemPhase(run, { phase: 'uncertain', since: now, why, checks }),
     log({ kind: 'uncertain', step: step.id, why }),
     readHosts(step),
   );
 
 const notStarted: readonly StepPhase['phase'][] = ['waiting', 'checking', 'blocked', 'ready', 'skipped'];
 
-/** Whether no command was sent, and no manual step done, in this session or before. */
+/** Whether the run has sent no command and done no manual step, in this session or before. */
 export const changedNothing = (run: Run): boolean =>
   run.sent.size === 0 &&
   stepsOf(run).every(({ action }, index) => {
@@ -187,6 +212,7 @@ export const changedNothing = (run: Run): boolean =>
     );
   });
 
+/** Whether the run is at a step where nothing is half done, according to the step's `safeToAbandon`. */
 export const isAtRest = (run: Run): boolean => {
   const step = stepAt(run);
   return (
@@ -195,7 +221,10 @@ export const isAtRest = (run: Run): boolean => {
   );
 };
 
-/** Once its host has been touched, and while no command is on its way. */
+/**
+ * Whether the operator may give up the run for a rollback: the step allows it, the lock is held, no command is running,
+ * and its host has been touched.
+ */
 export const canRollBack = (run: Run): boolean => {
   const step = stepAt(run);
   if (!step?.rollsBack || run.lock.kind !== 'held' || run.phases[run.at]?.phase === 'running') return false;
@@ -206,6 +235,6 @@ export const canRollBack = (run: Run): boolean => {
 export const needsNoResume = (run: Run): boolean =>
   run.procedure.needsNoResume === true || run.isGivenUp === true || isAtRest(run) || changedNothing(run);
 
-/** Whether it only watches what goes on by itself. Another change may take its place. */
+/** Whether the run only waits for a result that comes by itself, as with a prime. Another change may then replace it. */
 export const isOnlyWatching = (run: Run): boolean =>
   run.ended === null && run.procedure.needsNoResume === true && run.phases[run.at]?.phase === 'verifying';

@@ -7,23 +7,25 @@ import type { CheckContext, CheckRecord } from '../checks/check.ts';
 import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 
-/** Since when a step is in its phase, and what its checks said last. */
-type Checked<Name> = {
+/** A phase with the time at which the step entered it, and the latest check results. */
+type CheckedPhase<Name> = {
   readonly phase: Name;
   readonly since: Millis;
   readonly checks: readonly CheckRecord[];
 };
 
+/** The state of one step. The usual order is waiting, checking, ready, running, verifying, done. */
 export type StepPhase =
   | { readonly phase: 'waiting' }
   /** Its hosts are being read. */
   | { readonly phase: 'checking'; readonly since: Millis }
   /** A check blocks, is unknown, or warns and was not accepted. */
-  | Checked<'blocked'>
-  | (Checked<'ready'> & {
-      /** Only this number confirms it. Whatever changes on the screen gets a new one. */
+  | CheckedPhase<'blocked'>
+  /** The step waits for the operator's confirmation. */
+  | (CheckedPhase<'ready'> & {
+      /** The number that a confirmation must carry. It changes whenever what is shown changes. */
       readonly confirmationId: number;
-      /** What was shown, and will be sent. Null if nothing is sent. */
+      /** The command that was shown, and will be sent. Null if nothing is sent. */
       readonly command: Command<'changes'> | null;
       /** What a person sees of this step and of the rest of its group, with secrets, by step id. */
       readonly shown: ReadonlyMap<string, Secret>;
@@ -35,61 +37,72 @@ export type StepPhase =
       readonly progress?: Progress;
     }
   /** The command may have run: the connection broke, or nobody could see the result. */
-  | (Checked<'uncertain'> & { readonly why: string })
-  | (Checked<'verifying'> & {
+  | (CheckedPhase<'uncertain'> & { readonly why: string })
+  /** The action is over, and the step waits for its postconditions. */
+  | (CheckedPhase<'verifying'> & {
+      /** How the command ended. Null for manual work, or if the outcome was never seen. */
       readonly outcome: Outcome | null;
       /** When its command was sent, if that was in this session. */
       readonly began?: Millis;
-      /** Since when the result is there. Null if it is not. */
+      /** Since when the postconditions pass without a break. Null if they don't pass. */
       readonly heldSince: Millis | null;
     })
-  | (Checked<'failed'> & { readonly why: string; readonly changed: 'no' | 'maybe' })
+  | (CheckedPhase<'failed'> & { readonly why: string; readonly changed: 'no' | 'maybe' })
   /** `already`: nothing had to run. `took`: from the command to its verified result. */
   | { readonly phase: 'done'; readonly already: boolean; readonly took?: Millis }
   | { readonly phase: 'skipped' };
 
+/** The variant of `StepPhase` with this name. */
 export type PhaseOf<Name extends StepPhase['phase']> = Extract<StepPhase, { phase: Name }>;
 
-/** The lock, as this run sees it. `none`: only a plan, so nothing can be sent. `lost` is final. */
+/**
+ * The state of the maintenance lock, as the run sees it. `none` is for a plan, which can't send anything. While the lock
+ * is `suspended` the run doesn't go on. `lost` is final.
+ */
 export type LockState =
   | { readonly kind: 'none' }
   | { readonly kind: 'held' }
   | { readonly kind: 'suspended'; readonly why: string }
   | { readonly kind: 'lost'; readonly why: string };
 
-/** A change in progress. Only `transition` makes the next one. */
+/** The state of a change in progress. It is immutable: `transition` returns the next state. */
 export type Run = {
   readonly id: string;
   readonly procedure: Procedure;
+  /** The saved state: what steps have stored for later steps, and for a resume. */
   readonly notes: SavedState;
   /** Index of the current step; the number of steps at the end. */
   readonly at: number;
+  /** The phase of each step, by index. */
   readonly phases: readonly StepPhase[];
-  /** Accepted warnings: `STEP/CHECK` and their sentence. With another sentence they must be accepted again. */
+  /** The sentences of accepted warnings, by `STEP/CHECK`. A warning whose sentence changes must be accepted again. */
   readonly acknowledged: ReadonlyMap<string, string>;
-  /** Accepted bytes, on whichever host they are written. */
+  /** The file contents whose warning was accepted. The acceptance covers every host that gets the same bytes. */
   readonly accepted: readonly Secret[];
-  /** Overridden checks, as `acknowledged`, and a person's reason. */
+  /** The overridden checks, by `STEP/CHECK`: the check's sentence (`because`) and the operator's `reason`. */
   readonly overridden: ReadonlyMap<string, { readonly because: string; readonly reason: string }>;
   readonly lock: LockState;
-  /** The highest confirmation or attempt so far. No number is used twice. */
+  /** The highest confirmation id or attempt number so far. No number is used twice. */
   readonly lastNumber: number;
-  /** Steps whose command may have run, by id. */
+  /** The ids of the steps whose command may have run. */
   readonly sent: ReadonlySet<string>;
   /** When a person confirmed each manual step in this session, by step id. */
   readonly doneByHand: ReadonlyMap<string, Millis>;
-  /** What was confirmed for a whole group. It covers only steps that still show exactly that. */
+  /** What was shown when a whole group was confirmed, by step id. It covers only steps that still show exactly that. */
   readonly confirmedGroup: ReadonlyMap<string, Secret> | null;
-  /** Why a person skips these steps, by their ids: they answered for a whole group. */
+  /** The operator's reason for each step of a group that they skipped as a whole, by step id. */
   readonly skipping: ReadonlyMap<string, string>;
-  /** Pauses when the running command is verified. */
+  /** Whether a pause was requested while a command ran. The run pauses once that step is complete. */
   readonly pausing: boolean;
-  /** It ends for a rollback, which needs the lock. */
+  /** Set if the operator gave the run up for a rollback, which needs the lock itself. */
   readonly isGivenUp?: true;
+  /** The latest check context, or null before the first one arrives. */
   readonly context: CheckContext | null;
+  /** When and how the run ended, or null while it goes on. */
   readonly ended: { readonly at: Millis; readonly how: 'finished' | 'paused' | 'lost-lock' } | null;
 };
 
+/** An input to `transition`: new readings, an action of the operator, news of a command, or a change of the lock. */
 export type RunEvent =
   | { readonly kind: 'context'; readonly context: CheckContext }
   | {
@@ -110,11 +123,12 @@ export type RunEvent =
   | { readonly kind: 'progress'; readonly attempt: number; readonly progress: Progress }
   | { readonly kind: 'lock'; readonly lock: LockState };
 
+/** The variant of `RunEvent` of this kind. */
 export type EventOf<Kind extends RunEvent['kind']> = Extract<RunEvent, { kind: Kind }>;
 
-/** What the performer has to do, in this order. */
+/** A side effect that a transition asks for. The effect runner performs them in order. */
 export type RunEffect =
-  /** Read these hosts. `renews`: a reading in progress is enough. */
+  /** Read these hosts. With `renews`, a read that is in progress already is enough. */
   | { readonly kind: 'inspect'; readonly hosts: readonly HostAddress[]; readonly renews?: true }
   /** Send the command: its intent is in the journal before, its outcome afterwards. */
   | {
@@ -126,12 +140,16 @@ export type RunEffect =
       readonly confirmed?: Confirmation;
     }
   | { readonly kind: 'journal'; readonly entry: RunNote }
-  /** Write the step and the notes into the lock record, so that anybody can resume. */
+  /** Write the step and the saved state into the lock record, so that anybody can resume. */
   | { readonly kind: 'record'; readonly step: string; readonly notes: SavedState }
   | { readonly kind: 'close'; readonly how: 'finished' | 'paused' | 'lost-lock' };
+/** A journal entry without its time and the id of its run. */
 type Unstamped<Entry> = Entry extends unknown ? Omit<Entry, 'at' | 'run'> : never;
 
-/** An entry of the journal, besides commands and their outcomes. */
+/**
+ * A journal entry that a transition can ask for. Those for opening, closing, entering a step and commands come from
+ * other effects or the session.
+ */
 export type RunNote = Unstamped<
   Exclude<JournalEntry, { kind: 'opened' | 'arrived' | 'intent' | 'outcome' | 'closed' }>
 >;

@@ -5,20 +5,25 @@ import { isDone, type Step } from '../steps/step.ts';
 import type { Run, StepPhase } from './run.ts';
 import { stepsOf } from './run-steps.ts';
 
-/** Steps that people see as one: the same work on several hosts, or a single step. */
+/**
+ * Steps that the operator sees as one: consecutive steps of a group, such as the same work on several hosts, or a single
+ * step.
+ */
 export type Stage = {
   readonly title: string;
   readonly steps: readonly Step[];
-  /** Index of its first step among all steps, and of its last. */
+  /** The index of its first step among all steps of the run. */
   readonly first: number;
+  /** The index of its last step. */
   readonly last: number;
+  /** The most urgent phase among its steps. */
   readonly phase: StepPhase['phase'];
-  /** `2/5` hosts, `6s` once it is done, `optional`, `automatic`, or empty. */
+  /** A short remark beside the title: progress such as `2/5`, `6s` once it is done, `optional`, `automatic`, or empty. */
   readonly note: string;
 };
 
-/** A stage has the first of these phases that any of its steps has. */
-const mostUrgent: readonly StepPhase['phase'][] = [
+/** The phases, most urgent first. A stage has the first of them that any of its steps has. */
+const phasesByUrgency: readonly StepPhase['phase'][] = [
   'failed',
   'uncertain',
   'blocked',
@@ -31,9 +36,13 @@ const mostUrgent: readonly StepPhase['phase'][] = [
   'done',
 ];
 
+/** Returns the number of different hosts that these steps run on. */
 export const hostCount = (steps: readonly Step[]): number => new Set(steps.map(({ on }) => on)).size;
 
-/** One title for several steps of a group. */
+/**
+ * Returns one title for steps of one group: the group's title, or the first step's own if it stands alone or for one of
+ * many hosts.
+ */
 export const titleOf = (run: Run, steps: readonly Step[]): string => {
   const [first] = steps;
   if (first?.group === undefined) return first?.title ?? '';
@@ -42,7 +51,8 @@ export const titleOf = (run: Run, steps: readonly Step[]): string => {
   return group.length === 1 || isOneOfMany ? first.title : first.group.title(hostCount(steps));
 };
 
-const noteOf = (steps: readonly Step[], phases: readonly StepPhase[]): string => {
+/** Returns the `note` of a stage with these steps and phases. */
+const stageNote = (steps: readonly Step[], phases: readonly StepPhase[]): string => {
   const over = phases.filter(({ phase }) => phase === 'done' || phase === 'skipped').length;
   const isWaiting = phases.every(({ phase }) => phase === 'waiting');
   if (steps[0]?.action.kind === 'check-only') return 'automatic';
@@ -53,10 +63,10 @@ const noteOf = (steps: readonly Step[], phases: readonly StepPhase[]): string =>
 };
 
 /**
- * The steps that had something to do, or will have. If an earlier step changes its host, nobody can tell yet, so
- * the step counts.
+ * Returns the steps that had something to do, or will have. A step counts if an earlier one changes its host, because its
+ * need can't be judged yet.
  */
-const withWork = ({ procedure, phases, notes, context }: Run): readonly Step[] => {
+const stepsWithWork = ({ procedure, phases, notes, context }: Run): readonly Step[] => {
   const changed = new Set<HostAddress>();
   return procedure.steps(notes).filter((step, index) => {
     const phase = phases[index] ?? { phase: 'waiting' };
@@ -72,11 +82,14 @@ const withWork = ({ procedure, phases, notes, context }: Run): readonly Step[] =
   });
 };
 
-/** The steps as people see them. The pre-check is left out, and so are steps that have nothing to do. */
+/**
+ * Groups the steps of a run into the stages that the operator sees, without the pre-check and steps that have nothing to
+ * do.
+ */
 export const stagesOf = (run: Run): readonly Stage[] => {
   const all = stepsOf(run);
   const groups: Step[][] = [];
-  for (const step of withWork(run)) {
+  for (const step of stepsWithWork(run)) {
     if (step === all[0] && step.action.kind === 'check-only') continue;
     const group = groups.at(-1);
     if (step.group !== undefined && group?.[0]?.group?.id === step.group.id) group.push(step);
@@ -90,25 +103,28 @@ export const stagesOf = (run: Run): readonly Stage[] => {
       steps,
       first: indexes[0] ?? 0,
       last: indexes.at(-1) ?? 0,
-      phase: mostUrgent.find((phase) => phases.some((one) => one.phase === phase)) ?? 'waiting',
-      note: noteOf(steps, phases),
+      phase: phasesByUrgency.find((phase) => phases.some((one) => one.phase === phase)) ?? 'waiting',
+      note: stageNote(steps, phases),
     };
   });
 };
 
-/** The stages that a person confirms: all but the final check. */
+/** Returns the stages that the operator confirms: all but those that only run checks. */
 export const confirmedStages = (stages: readonly Stage[]): readonly Stage[] =>
   stages.filter(({ steps }) => steps[0]?.action.kind !== 'check-only');
 
-/** Only what a person confirms has a number. */
+/** Returns the number of a stage among those that the operator confirms, from 1. A stage that only runs checks has none. */
 export const numberOf = (stages: readonly Stage[], stage: Stage): number | null =>
   confirmedStages(stages).indexOf(stage) + 1 || null;
 
-/** The stage of the current step. */
+/** Returns the stage that contains the current step, if there is one. */
 export const stageAt = (run: Run): Stage | undefined =>
   stagesOf(run).find(({ first, last }) => first <= run.at && run.at <= last);
 
-/** Where a change is, as people count it. */
+/**
+ * Returns the position of the step with index `at` as "stage `index` of `of`", counting the stages that the operator
+ * confirms. The index is 0 at the pre-check, and `of + 1` after the last of them.
+ */
 export const placeIn = (stages: readonly Stage[], at: number): StepPosition => {
   const own = confirmedStages(stages);
   // A step that has nothing to do belongs to the next stage.

@@ -21,6 +21,7 @@ import {
 } from './run-steps.ts';
 import { onOutcome, recheckUncertain, verify } from './verify.ts';
 
+/** Stores a new check context, unless it is older than the last one, and evaluates the current step with it. */
 const onContext = (before: Run, step: Step, given: CheckContext, now: Millis): Next => {
   if (before.context !== null && given.now < before.context.now) return next(before);
   const gap = before.context === null ? 0 : given.now - before.context.now;
@@ -41,6 +42,7 @@ const onContext = (before: Run, step: Step, given: CheckContext, now: Millis): N
   }
 };
 
+/** Starts a ready step if the confirmation matches what is shown, the lock is held, and the readings are fresh. */
 const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Millis): Next => {
   const phase = run.phases[run.at];
   if (phase?.phase !== 'ready' || phase.confirmationId !== event.confirmationId) return next(run);
@@ -53,12 +55,13 @@ const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Mil
   return startStep({ ...run, confirmedGroup }, step, now, phase, confirmed);
 };
 
-/** Writes to the journal what has changed, and checks the step again. */
-const recheck = (run: Run, step: Step, entry: RunNote, now: Millis): Next => {
+/** Writes `entry` to the journal, and evaluates the current step again. */
+const logAndRecheck = (run: Run, step: Step, entry: RunNote, now: Millis): Next => {
   const [after, effects] = run.context === null ? next(run) : onContext(run, step, run.context, now);
   return next(after, log(entry), ...effects);
 };
 
+/** Accepts a warning of the current step. */
 const onAcknowledged = (run: Run, step: Step, check: string, now: Millis): Next => {
   const phase = run.phases[run.at];
   const checks = phase?.phase === 'blocked' || phase?.phase === 'ready' ? phase.checks : [];
@@ -68,9 +71,10 @@ const onAcknowledged = (run: Run, step: Step, check: string, now: Millis): Next 
   const acknowledged = new Map(run.acknowledged).set(key(step, check), reason);
   const accepted = about === undefined ? run.accepted : [...run.accepted, about];
   const decided = { ...run, acknowledged, accepted };
-  return recheck(decided, step, { kind: 'acknowledged', step: step.id, check, reason }, now);
+  return logAndRecheck(decided, step, { kind: 'acknowledged', step: step.id, check, reason }, now);
 };
 
+/** Overrides a failed check that isn't mandatory. The operator must give a reason and type the cluster's name. */
 const onOverridden = (run: Run, step: Step, event: EventOf<'overridden'>, now: Millis): Next => {
   const phase = run.phases[run.at];
   if (phase?.phase !== 'blocked' || run.context === null) return next(run);
@@ -81,9 +85,10 @@ const onOverridden = (run: Run, step: Step, event: EventOf<'overridden'>, now: M
     return next(run);
   if (reason === '' || event.typed !== run.context.view.cluster) return next(run);
   const overridden = new Map(run.overridden).set(key(step, check), { because: found.because, reason });
-  return recheck({ ...run, overridden }, step, { kind: 'override', step: step.id, check, reason }, now);
+  return logAndRecheck({ ...run, overridden }, step, { kind: 'override', step: step.id, check, reason }, now);
 };
 
+/** Skips an optional step, with the rest of its group where possible. The operator must give a reason. */
 const onSkip = (run: Run, step: Step, given: string, now: Millis): Next => {
   const phase = run.phases[run.at]?.phase;
   const reason = given.trim();
@@ -95,6 +100,7 @@ const onSkip = (run: Run, step: Step, given: string, now: Millis): Next => {
   return skip({ ...run, confirmedGroup: null, skipping }, step, { ...run.context, now }, reason);
 };
 
+/** Enters a failed or uncertain step anew. Any other step that isn't running only has its hosts read again. */
 const onRetry = (run: Run, step: Step, now: Millis): Next => {
   const phase = run.phases[run.at]?.phase;
   if (phase === 'running') return next(run);
@@ -102,20 +108,21 @@ const onRetry = (run: Run, step: Step, now: Millis): Next => {
   return run.lock.kind === 'held' ? arrive({ ...run, confirmedGroup: null }, now) : next(run);
 };
 
+/** Applies a new state of the lock. A lost lock ends the run. */
 const onLock = (run: Run, step: Step, lock: LockState, now: Millis): Next => {
   if (lock.kind === run.lock.kind || run.lock.kind === 'lost') return next(run);
   const locked = { ...run, lock, confirmedGroup: lock.kind === 'held' ? run.confirmedGroup : null };
   const entry: RunNote = { kind: 'lock', state: lock.kind, why: 'why' in lock ? lock.why : '' };
   // A running command is not killed. The run ends with its outcome.
   if (lock.kind !== 'lost' || run.phases[run.at]?.phase === 'running')
-    return recheck(locked, step, entry, now);
+    return logAndRecheck(locked, step, entry, now);
   const [ended, effects] = end(locked, now, 'lost-lock');
   return next(ended, log(entry), ...effects);
 };
 
 /**
- * The next state of a run, and what has to be done. A step starts only from `ready`, by its own confirmation, with fresh
- * readings and the lock held. An event that doesn't fit changes nothing.
+ * Applies an event to a run, and returns its next state and the effects to perform. A step starts only from `ready`, after
+ * a confirmation, with fresh readings and the lock held. An event that doesn't fit changes nothing.
  */
 export const transition = (run: Run, event: RunEvent, now: Millis): Next => {
   const step = stepAt(run);

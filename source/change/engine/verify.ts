@@ -24,15 +24,19 @@ import {
   withPhase,
 } from './run-steps.ts';
 
-/** Weave 2.9.0 prints its errors on stdout. Docker ends its own with a hint at `--help`. */
-const errorOf = ({ stdout, stderr }: Extract<Outcome, { kind: 'exited' }>): string => {
+/**
+ * Returns the last line of a command's output, redacted. It includes stdout, where Weave 2.9.0 prints its errors, and
+ * skips the hint at `--help` that Docker appends.
+ */
+const lastErrorLine = ({ stdout, stderr }: Extract<Outcome, { kind: 'exited' }>): string => {
   const line = `${stdout}\n${stderr}`
     .split('\n')
     .findLast((one) => one.trim() !== '' && !one.includes('docker run --help'));
   return redactUnknownWords(clean(line ?? '', 300).trim());
 };
 
-const fenceWords = (outcome: Outcome, on: string): string =>
+/** Returns the sentence that says why the lock's fence on the host `on` refused a command. */
+const describeFenceRefusal = (outcome: Outcome, on: string): string =>
   ({
     record: `The lock on ${on} is not ours any more, so the command did not run there.`,
     lease: `The lock on ${on} had ended when the command came, so it did not run there.`,
@@ -41,28 +45,32 @@ const fenceWords = (outcome: Outcome, on: string): string =>
     other: `The lock on ${on} could not be confirmed (no reason given), so the command did not run there.`,
   })[fenceRefusal(outcome) ?? 'other'];
 
-/** Why the command certainly changed nothing. Null if it ran, or may have. */
-const whyNothingChanged = (outcome: Outcome, { action, on }: Step): string | null => {
+/** Returns why the command certainly changed nothing, or null if it ran or may have run. */
+const unchangedReason = (outcome: Outcome, { action, on }: Step): string | null => {
   if (outcome.kind === 'unsent') return `It was not sent: ${outcome.why.text}`;
   if (outcome.kind !== 'exited') return null;
-  if (outcome.code === EXIT_FENCED) return fenceWords(outcome, on ?? '');
+  if (outcome.code === EXIT_FENCED) return describeFenceRefusal(outcome, on ?? '');
   return action.kind === 'command' && action.unchanged?.includes(outcome.code)
-    ? errorOf(outcome) || `It refused with exit code ${outcome.code}.`
+    ? lastErrorLine(outcome) || `It refused with exit code ${outcome.code}.`
     : null;
 };
 
-/** Handles the outcome of the running attempt, and of no other. */
+/**
+ * Handles the outcome of the running command, and ends the run if the lock is lost. Outcomes of other attempts are
+ * ignored.
+ */
 export const onOutcome = (run: Run, step: Step, event: EventOf<'outcome'>, now: Millis): Next => {
   const phase = run.phases[run.at];
   if (phase?.phase !== 'running' || phase.attempt !== event.attempt) return next(run);
-  const [after, effects] = afterCommand(run, step, event.outcome, phase.since, now);
+  const [after, effects] = applyOutcome(run, step, event.outcome, phase.since, now);
   if (after.lock.kind !== 'lost') return [after, effects];
   const [ended, last] = end(after, now, 'lost-lock');
   return next(ended, ...effects.filter(({ kind }) => kind !== 'inspect'), ...last);
 };
 
-const afterCommand = (before: Run, step: Step, outcome: Outcome, began: Millis, now: Millis): Next => {
-  const why = whyNothingChanged(outcome, step);
+/** Moves the step on by its command's outcome: to failed, uncertain, skipped or verifying. */
+const applyOutcome = (before: Run, step: Step, outcome: Outcome, began: Millis, now: Millis): Next => {
+  const why = unchangedReason(outcome, step);
   if (why !== null) {
     const [run, effects] = failed(before, step, now, { why, changed: 'no' });
     if (fenceRefusal(outcome) !== 'record' || run.lock.kind === 'lost') return [run, effects];
@@ -77,7 +85,7 @@ const afterCommand = (before: Run, step: Step, outcome: Outcome, began: Millis, 
   const skipsAt =
     step.action.kind === 'command' && run.lock.kind === 'held' ? step.action.skipsAt : undefined;
   if (outcome.kind === 'exited' && outcome.code === skipsAt && run.context !== null)
-    return skip(run, step, { ...run.context, now }, errorOf(outcome) || 'it failed');
+    return skip(run, step, { ...run.context, now }, lastErrorLine(outcome) || 'it failed');
   const isClean = succeeded(outcome);
   const nothing =
     isClean && step.action.kind === 'command' ? step.action.didNothing?.(outcome.stdout) : undefined;
@@ -91,11 +99,11 @@ const afterCommand = (before: Run, step: Step, outcome: Outcome, began: Millis, 
   );
 };
 
-/** How a step ran, as the start of a sentence. */
-const howItRan = (outcome: Outcome | null, { action }: Step): string => {
+/** Describes how a step's action ended, as the start of a sentence. */
+const describeHowStepRan = (outcome: Outcome | null, { action }: Step): string => {
   switch (outcome?.kind) {
     case 'exited': {
-      const error = outcome.code === 0 ? '' : errorOf(outcome);
+      const error = outcome.code === 0 ? '' : lastErrorLine(outcome);
       return `It ended with exit code ${outcome.code}${error && ` (${error})`},`;
     }
     case 'killed':
@@ -105,13 +113,18 @@ const howItRan = (outcome: Outcome | null, { action }: Step): string => {
   }
 };
 
-/** After an error nothing is in progress, so an open-ended step is not watched longer, in ms. */
+/** How long a step without a timeout is verified after its command failed, in ms. Nothing is in progress then. */
 const errorTimeout = 20_000;
 
-const timeoutOf = ({ timeout }: Step, outcome: Outcome | null): Millis =>
+/** Returns how long to wait for the step's postconditions after this outcome. */
+const verifyTimeout = ({ timeout }: Step, outcome: Outcome | null): Millis =>
   outcome === null || succeeded(outcome) || timeout !== Number.POSITIVE_INFINITY ? timeout : errorTimeout;
 
-/** Waits for the result of a step. While the lock is suspended the run doesn't go on. */
+/**
+ * Evaluates the postconditions of a verifying step. The step is done once they have passed for `stableFor` and the lock is
+ * held. It fails on a `failFastReason`. After its timeout it fails, or becomes uncertain if the result couldn't be
+ * checked.
+ */
 export const verify = (
   run: Run,
   step: Step,
@@ -121,27 +134,27 @@ export const verify = (
   gap: Millis,
 ): Next => {
   const { now } = context;
-  const wanted = renewReadings(step, context, phase.since, readEvery.verifying);
-  const isLate = now - phase.since > timeoutOf(step, phase.outcome) + step.stableFor;
-  // If only a person's word shows the result, there is nothing to wait for.
+  const readEffects = renewReadings(step, context, phase.since, readEvery.verifying);
+  const isLate = now - phase.since > verifyTimeout(step, phase.outcome) + step.stableFor;
+  // If only the operator's confirmation shows the result, there is nothing to wait for.
   const isRead =
     (step.action.kind === 'human' && step.postconditions.length === 0) || areRead(step, context, phase.since);
-  if (!isRead && !isLate) return [run, wanted];
+  if (!isRead && !isLate) return [run, readEffects];
   const checks = runChecks(step.postconditions, context);
-  // Nobody knows whether it was true in a time without a look.
+  // After a long gap between contexts nobody knows whether the result held, so the stable time starts again.
   const before = gap > freshness ? null : phase.heldSince;
   const heldSince = isRead && allPass(checks) ? (before ?? now) : null;
   if (heldSince !== null) {
     return now - heldSince >= step.stableFor && run.lock.kind === 'held'
       ? verified(run, step, context, false, checks)
-      : [withPhase(run, { ...phase, checks, heldSince }), wanted];
+      : [withPhase(run, { ...phase, checks, heldSince }), readEffects];
   }
-  const hopeless = step.failFastReason?.(context, phase.since);
-  if (hopeless) return failed(run, step, now, { why: hopeless, checks, changed: 'maybe' });
-  if (!isLate) return [withPhase(run, { ...phase, checks, heldSince }), wanted];
+  const failFastReason = step.failFastReason?.(context, phase.since);
+  if (failFastReason) return failed(run, step, now, { why: failFastReason, checks, changed: 'maybe' });
+  if (!isLate) return [withPhase(run, { ...phase, checks, heldSince }), readEffects];
   // What was read before the command ran proves nothing.
   const missing = isRead ? checks.filter(({ level }) => level !== 'pass') : [];
-  const how = howItRan(phase.outcome, step);
+  const how = describeHowStepRan(phase.outcome, step);
   const what = missing.map(({ because }) => because).join(' ') || 'its hosts could not be read.';
   const isUnknown = missing.every(({ level }) => level === 'unknown');
   const why = `${how} and its result ${isUnknown ? 'could not be checked in time' : 'is still missing'}: ${what}`;
@@ -150,18 +163,21 @@ export const verify = (
     : failed(run, step, now, { why, checks, changed: 'maybe' });
 };
 
-/** An uncertain step is done if its result is seen. It is never repeated from here. */
+/**
+ * Evaluates the postconditions of an uncertain step, and moves it to verifying if they pass. Its command is never repeated
+ * here.
+ */
 export const recheckUncertain = (
   run: Run,
   step: Step,
   context: CheckContext,
   phase: PhaseOf<'uncertain'>,
 ): Next => {
-  const wanted = renewReadings(step, context, phase.since, readEvery.uncertain);
-  if (!areRead(step, context, phase.since)) return [run, wanted];
+  const readEffects = renewReadings(step, context, phase.since, readEvery.uncertain);
+  if (!areRead(step, context, phase.since)) return [run, readEffects];
   const checks = runChecks(step.postconditions, context);
   if (step.postconditions.length === 0 || !allPass(checks))
-    return [withPhase(run, { ...phase, checks }), wanted];
+    return [withPhase(run, { ...phase, checks }), readEffects];
   // The result must stay true here, too.
   const { now } = context;
   const phaseNow = { phase: 'verifying', since: now, outcome: null, checks, heldSince: now } as const;

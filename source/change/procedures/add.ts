@@ -38,8 +38,11 @@ import { starting } from '../steps/restart.ts';
 import { finalCheck, idsOf, preCheck, sends, step } from '../steps/step.ts';
 import { copiedUnitSteps, standardUnitStep } from '../steps/unit.ts';
 
-/** PEERS with the new peer, in the words of the files. */
-const newList = (
+/**
+ * Returns PEERS with the new peer `id` added as `entry`, and any member that is missing. Existing entries keep their
+ * spelling.
+ */
+const extendedPeerList = (
   context: CheckContext,
   members: readonly HostAddress[],
   id: HostAddress,
@@ -51,6 +54,10 @@ const newList = (
   return [...list, ...missing.map((one) => (one === id ? entry : listEntryFor(context.view, one)))];
 };
 
+/**
+ * Builds the steps of `add`: configure the new host like a peer, start weave there, then update and connect the other
+ * peers.
+ */
 const buildChecklist = (plan: TargetedInput): Checklist => {
   const { id: run, others: members } = plan;
   const model = members.find(({ layout }) => layout?.hasUnit);
@@ -58,12 +65,12 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   const id = target.address;
   const ids = idsOf(members);
   const all = [...ids, id];
-  const templateIn = (context: CheckContext) =>
+  const chooseCopySource = (context: CheckContext) =>
     ids.find((one) => {
       const { report, facts } = hostIn(context, one);
       return report !== null && facts?.file.state === 'there';
     }) ?? null;
-  const fromIn = (notes: SavedState) =>
+  const savedCopySource = (notes: SavedState) =>
     ids.find((one) => one === changeState.read(notes).copySource) ?? ids[0] ?? '';
   const isScript = (path: string) =>
     !target.detect?.includes('weave') && path === pathOnHost(model?.weave ?? '', model?.layout?.root);
@@ -97,12 +104,12 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           listInFile(ids),
           sameLists(ids),
           holds(passwordRule, ids),
-          copyEncrypts(templateIn, ids),
-          ...readyForWeave([id], templateIn, ids, entries),
+          copyEncrypts(chooseCopySource, ids),
+          ...readyForWeave([id], chooseCopySource, ids, entries),
           ...(target.siteUnit
             ? [unitsWork([target])]
-            : [needsMet(templateIn, id, isScript), copyKeepsRange(templateIn)]),
-          { ...onlyInPlan(ownValuesFit(templateIn, target, 'launch')), precedesLookAhead: true },
+            : [needsMet(chooseCopySource, id, isScript), copyKeepsRange(chooseCopySource)]),
+          { ...onlyInPlan(ownValuesFit(chooseCopySource, target, 'launch')), precedesLookAhead: true },
           newHostFile(null, id, target.environmentFile),
           filesEditable(ids),
         ],
@@ -110,31 +117,31 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           const entry = matchListStyle(context.view, ownEntry(context), memberFacts(context));
           return changeState.write({
             absentPeers: awayNow(context, ids),
-            peerList: newList(context, ids, id, entry),
+            peerList: extendedPeerList(context, ids, id, entry),
             newEntry: entry === id ? undefined : entry,
-            copySource: templateIn(context),
+            copySource: chooseCopySource(context),
           });
         },
       }),
       fileStep(run, target, {
-        from: fromIn(notes),
+        from: savedCopySource(notes),
         list: (context) =>
           (changeState.read(notes).peerList ?? all).filter(
             (entry) =>
               entry !== (changeState.read(notes).newEntry ?? id) ||
               ids.length === 1 ||
-              !omitsItself(context, fromIn(notes)),
+              !omitsItself(context, savedCopySource(notes)),
           ),
         id: 'write-file',
         why: 'All other settings are copied from the peers.',
         group: configure,
       }),
-      ...otherFileSteps(run, target, { from: fromIn(notes), group: configure }),
+      ...otherFileSteps(run, target, { from: savedCopySource(notes), group: configure }),
       ...(target.siteUnit
         ? [standardUnitStep(run, target, { id: 'unit', group: configure })]
         : copiedUnitSteps(run, target, {
             id: 'unit',
-            from: fromIn(notes),
+            from: savedCopySource(notes),
             part: 'launch',
             group: configure,
           })),
@@ -142,7 +149,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         ...starting(target),
         id: 'launch',
         action: sends((context) => {
-          const { facts } = hostIn(context, fromIn(notes));
+          const { facts } = hostIn(context, savedCopySource(notes));
           const copied = (name: string) =>
             facts?.setup?.unitFiles.some((file) => file.content && file.name.endsWith(`/${name}`));
           return unitEnableNow(target, facts && !target.siteUnit ? bootTargets(facts).filter(copied) : []);
@@ -158,7 +165,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           unitLoaded(id),
           canBeEnabled(id),
           unitReadsList(id),
-          launchesLike(fromIn(notes), id),
+          launchesLike(savedCopySource(notes), id),
           ...willStillStart(id),
         ],
         postconditions: [

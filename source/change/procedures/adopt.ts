@@ -43,14 +43,19 @@ import {
 } from '../steps/step.ts';
 import { unitEdit } from '../steps/unit.ts';
 
-/** A host of the change. */
-type Adopted = {
+/** One host to adopt, with the id of the run and the function that plans its new files. */
+type AdoptedHost = {
   readonly run: string;
   readonly host: HostConfig;
   readonly adoptionIn: ReturnType<typeof adoptionOn>;
 };
 
-const common = (name: string, { host: { address: id } }: Adopted, title: (who: string) => string) => ({
+/** Returns the fields that all steps on an adopted host share. A host that is away is skipped, or may be. */
+const adoptStepFields = (
+  name: string,
+  { host: { address: id } }: AdoptedHost,
+  title: (who: string) => string,
+) => ({
   ...onEachPeer(name, id, title),
   autoSkipReason: (notes: SavedState) =>
     changeState.read(notes).absentPeers?.includes(id) ? `${id} is away: adopt again when it is back` : null,
@@ -58,7 +63,8 @@ const common = (name: string, { host: { address: id } }: Adopted, title: (who: s
     hostIn(context, id).problem === null ? null : `${id} is away: adopt again when it is back`,
 });
 
-const listFileStep = (adopted: Adopted): Step => {
+/** Returns the step that writes the environment file with the complete peer list. */
+const listFileStep = (adopted: AdoptedHost): Step => {
   const { run, host, adoptionIn } = adopted;
   const { written, command, ...edit } = fileEdit(run, host.address, {
     text: (context) => planned(adoptionIn(context))?.environment ?? null,
@@ -68,7 +74,7 @@ const listFileStep = (adopted: Adopted): Step => {
     },
   });
   return step({
-    ...common('file', adopted, (who) => `Write the list of peers on ${who}`),
+    ...adoptStepFields('file', adopted, (who) => `Write the list of peers on ${who}`),
     why: 'Nothing restarts. Weave reads the file at its next start.',
     file: host.environmentFile,
     ...edit,
@@ -82,7 +88,8 @@ const listFileStep = (adopted: Adopted): Step => {
   });
 };
 
-const unitStep = (adopted: Adopted): Step => {
+/** Returns the step that makes the unit launch weave with the peer list from the environment file. */
+const writeUnitStep = (adopted: AdoptedHost): Step => {
   const { run, host, adoptionIn } = adopted;
   const id = host.address;
   const edit = unitEdit(run, host, (context) => {
@@ -95,7 +102,7 @@ const unitStep = (adopted: Adopted): Step => {
     );
   });
   return step({
-    ...common('unit', adopted, (who) => `Write the unit on ${who}`),
+    ...adoptStepFields('unit', adopted, (who) => `Write the unit on ${who}`),
     why: 'It launches weave with the list from that file. Nothing restarts.',
     file: host.layout?.listIn ?? `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`,
     ...edit,
@@ -110,19 +117,20 @@ const unitStep = (adopted: Adopted): Step => {
   });
 };
 
-const takeOverStep = (adopted: Adopted): Step => {
+/** Returns the step that makes systemd, instead of Docker, responsible for starting the running weave. */
+const takeOverStep = (adopted: AdoptedHost): Step => {
   const { host, adoptionIn } = adopted;
   const id = host.address;
-  const needIn = (context: CheckContext) => {
+  const takeOverNeeds = (context: CheckContext) => {
     const after = planned(adoptionIn(context))?.after;
     return after ? takeOverOf(context, id, after) : null;
   };
   return step({
-    ...common('take-over', adopted, (who) => `Hand weave over to the unit on ${who}`),
+    ...adoptStepFields('take-over', adopted, (who) => `Hand weave over to the unit on ${who}`),
     why: 'Weave keeps running. From now on systemd starts it at boot, not Docker.',
     preconditions: [...asRoot(id), unitLoaded(id), startsAsItRuns(id)],
     action: sends((context) => {
-      const need = needIn(context);
+      const need = takeOverNeeds(context);
       return need && unitTakeOver(host, need);
     }),
     postconditions: [unitInCharge(id, adoptionIn)],
@@ -130,7 +138,7 @@ const takeOverStep = (adopted: Adopted): Step => {
     undo: (context) => {
       const { unit, container } = hostIn(context, id);
       const commands = [
-        ...(needIn(context)?.endsDockerRestarts
+        ...(takeOverNeeds(context)?.endsDockerRestarts
           ? [`docker update --restart=${container?.restartPolicy} weave`]
           : []),
         ...(unit?.enabled === 'enabled' ? [] : [`systemctl disable ${unitName(host.unit)}`]),
@@ -140,7 +148,7 @@ const takeOverStep = (adopted: Adopted): Step => {
   });
 };
 
-/** The entries that the running weave doesn't connect to by itself. */
+/** Returns the entries of the saved peer list that the running weave on `id` doesn't have as connection targets. */
 const missingTargets = (context: CheckContext, id: HostAddress): readonly string[] =>
   reportsOf(context, [id]).flatMap(({ report }) => {
     const known = [id, ...hostsInList(context, report.targets)];
@@ -149,10 +157,11 @@ const missingTargets = (context: CheckContext, id: HostAddress): readonly string
     );
   });
 
-const connectStep = (adopted: Adopted): Step => {
+/** Returns the step that runs `weave connect` for the missing targets of a host. */
+const connectToAllStep = (adopted: AdoptedHost): Step => {
   const id = adopted.host.address;
   return step({
-    ...common('connect', adopted, (who) => `Connect ${who} to all peers`),
+    ...adoptStepFields('connect', adopted, (who) => `Connect ${who} to all peers`),
     why: 'The running weave gets the complete list, too. Its links stay.',
     optional: 'harmless, the next restart does the same',
     action: sends((context) => {
@@ -170,9 +179,10 @@ const connectStep = (adopted: Adopted): Step => {
   });
 };
 
+/** Builds the steps of `adopt`: write the files, write the units, hand weave over to systemd, and connect all peers. */
 const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
   const ids = idsOf(members);
-  const hosts = members.map((host): Adopted => ({ run, host, adoptionIn: adoptionOn(host) }));
+  const hosts = members.map((host): AdoptedHost => ({ run, host, adoptionIn: adoptionOn(host) }));
   const steps = [
     preCheck({
       why: 'All linked peers must be known, and the way in which each starts weave must be understood.',
@@ -199,7 +209,9 @@ const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
           peerList: completeList(context, ids),
         }),
     }),
-    ...[listFileStep, unitStep, takeOverStep, connectStep].flatMap((stepOn) => hosts.map(stepOn)),
+    ...[listFileStep, writeUnitStep, takeOverStep, connectToAllStep].flatMap((buildStep) =>
+      hosts.map(buildStep),
+    ),
     finalCheck({
       why: 'Nothing was restarted.',
       preconditions: [

@@ -37,15 +37,16 @@ import { starting } from '../steps/restart.ts';
 import { checkStep, finalCheck, idsOf, preCheck, type Step, step } from '../steps/step.ts';
 import { standardUnitStep } from '../steps/unit.ts';
 
+/** Builds the steps of `create`: write files and units, start weave everywhere, wait for all links, and prime one peer. */
 const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
   const ids = idsOf(members);
   const possible = new Map(members.map((host) => [host.address, possibleInitialEntries(host, members)]));
-  const entryIn = (context: CheckContext, id: HostAddress): string =>
+  const chooseEntry = (context: CheckContext, id: HostAddress): string =>
     possible
       .get(id)
       ?.find((entry) => ids.every((on) => hostIn(context, on).facts?.resolves.get(entry) !== false)) ?? id;
   const entries: PeerEntries = {
-    chosen: entryIn,
+    chosen: chooseEntry,
     candidates: (_, view) => {
       const port = portAfterCopy(view, ids, []);
       return new Map([...possible.values()].flat().map((entry) => [entry, port]));
@@ -56,7 +57,7 @@ const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
     steps: (notes) => {
       const { absentPeers: away = [], peerList: list = ids, copySource } = changeState.read(notes);
       const present = ids.filter((id) => !away.includes(id));
-      // Without a template no host had a file. A host that left the config since can't be read.
+      // A null source means that no host had a file. A host that left the config since can't be read.
       const from = copySource === null ? null : (ids.find((id) => id === copySource) ?? '');
       return [
         preCheck({
@@ -75,7 +76,7 @@ const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
           saveState: (context) =>
             changeState.write({
               absentPeers: ids.filter((id) => hostIn(context, id).problem !== null),
-              peerList: ids.map((id) => entryIn(context, id)),
+              peerList: ids.map((id) => chooseEntry(context, id)),
               copySource: fullestFile(context, ids),
             }),
         }),
@@ -85,22 +86,22 @@ const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
             list: () => list,
             why: 'Every host gets the same PEERS and settings.',
             group: { id: 'files', title: (hosts) => `Write PEERS on ${hosts} hosts` },
-            ...maySkip(host.address, ids, away),
+            ...skipIfUnreachable(host.address, ids, away),
           }),
         ),
         ...members.map((host) =>
           standardUnitStep(run, host, {
             group: { id: 'units', title: (hosts) => `Install the unit on ${hosts} hosts` },
-            ...maySkip(host.address, ids, away),
+            ...skipIfUnreachable(host.address, ids, away),
           }),
         ),
-        ...members.map((host) => startStep(host, ids, away)),
-        linkedStep(ids, present),
+        ...members.map((host) => firstStartStep(host, ids, away)),
+        waitForLinksStep(ids, present),
         ...members
           .filter(({ address }) => address === (present[0] ?? ids[0]))
           .map((host) =>
             primeStep(host, ids, {
-              // The check before may be hours old.
+              // The previous step's checks may be hours old.
               preconditions: [
                 answers(host.address),
                 noRing(ids),
@@ -122,8 +123,11 @@ const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
   };
 };
 
-/** A host that can't be reached may be skipped, as long as the rest is a majority. From then on it counts as away. */
-const maySkip = (
+/**
+ * Returns the step fields that let the operator skip an unreachable host, as long as the rest is a majority. From then on
+ * the host counts as away.
+ */
+const skipIfUnreachable = (
   id: HostAddress,
   ids: readonly HostAddress[],
   away: readonly HostAddress[],
@@ -139,14 +143,19 @@ const maySkip = (
   };
 };
 
-const startStep = (host: HostConfig, ids: readonly HostAddress[], away: readonly HostAddress[]): Step => {
+/** Returns the step that enables and starts weave on a host of the new cluster. */
+const firstStartStep = (
+  host: HostConfig,
+  ids: readonly HostAddress[],
+  away: readonly HostAddress[],
+): Step => {
   const id = host.address;
   return step({
     ...starting(host),
     id: `start:${id}`,
     why: 'It connects to the others. Nobody has addresses before the prime.',
     group: { id: 'starts', title: (hosts) => `Start weave on ${hosts} hosts` },
-    ...maySkip(id, ids, away),
+    ...skipIfUnreachable(id, ids, away),
     preconditions: [
       ...asRoot(id),
       // With a shorter PEERS weave has a smaller quorum, and makes a cluster of its own.
@@ -164,8 +173,10 @@ const startStep = (host: HostConfig, ids: readonly HostAddress[], away: readonly
   });
 };
 
-/** `present`: without the hosts that were skipped. */
-const linkedStep = (ids: readonly HostAddress[], present: readonly HostAddress[]): Step =>
+/**
+ * Returns the step that waits until all peers are linked and ready for the prime. `present` leaves out the skipped hosts.
+ */
+const waitForLinksStep = (ids: readonly HostAddress[], present: readonly HostAddress[]): Step =>
   checkStep({
     id: 'linked',
     title: 'Wait until all peers are linked',

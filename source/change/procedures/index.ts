@@ -15,7 +15,7 @@ import { syncConfig } from './sync.ts';
 import { rollBackUpgrade, upgradeWeave } from './upgrade.ts';
 
 /** Every procedure, in the order of the help. */
-const declared = [
+const declaredProcedures = [
   createCluster,
   primePeer,
   addPeer,
@@ -31,15 +31,15 @@ const declared = [
 ] as const;
 
 /** The stored name of a procedure. */
-export type ChangeKind = (typeof declared)[number]['kind'];
+export type ChangeKind = (typeof declaredProcedures)[number]['kind'];
 
 /** The declarations of all procedures, by their stored names. */
-export const procedures = Object.fromEntries(declared.map((spec) => [spec.kind, spec])) as Readonly<
+export const procedures = Object.fromEntries(declaredProcedures.map((spec) => [spec.kind, spec])) as Readonly<
   Record<ChangeKind, ProcedureSpec<ChangeKind>>
 >;
 
 /** The stored names of all procedures. */
-export const changeKinds: readonly ChangeKind[] = declared.map(({ kind }) => kind);
+export const changeKinds: readonly ChangeKind[] = declaredProcedures.map(({ kind }) => kind);
 
 /** Whether this release knows a procedure that a log or a lock record names. */
 export const isChangeKind = (word: string): word is ChangeKind => Object.hasOwn(procedures, word);
@@ -60,7 +60,7 @@ export const changeWords = (kind: ChangeKind, target: HostAddress | null): strin
   return phrase?.(target) ?? (scope === 'cluster' ? `run ${command}` : `${command} ${target ?? 'a peer'}`);
 };
 
-/** Describes a running change for the cluster view, which then doesn't report its effects as faults. */
+/** Returns the summary of a running change for the cluster view, which then doesn't report its effects as faults. */
 export const runningChange = (kind: string, target: HostAddress | null): RunningChange => ({
   kind,
   target,

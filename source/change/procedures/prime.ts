@@ -11,6 +11,7 @@ import { changeState } from '../saved-state.ts';
 import { primeStep, ringThere } from '../steps/prime.ts';
 import { finalCheck, idsOf, preCheck } from '../steps/step.ts';
 
+/** Builds the steps of `prime`: check that it can't form a second cluster, run it, and verify the addresses. */
 const buildChecklist = ({ members, target, others }: TargetedInput): Checklist => {
   const [id, ids] = [target.address, idsOf(members)];
   const ready = [answers(id), atMostOneRing(ids)];

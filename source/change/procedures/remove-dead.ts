@@ -15,6 +15,7 @@ import { evidenceStep, markStep, removalNotes, rmpeerStep } from '../steps/rmpee
 import { finalCheck, idsOf, preCheck } from '../steps/step.ts';
 import { disableStep } from '../steps/unit.ts';
 
+/** Builds the steps of `remove-dead`: confirm that the host is dead, write tombstones, run rmpeer, and forget the peer. */
 const buildChecklist = (plan: TargetedInput): Checklist => {
   const { target, others } = plan;
   const id = target.address;
@@ -75,7 +76,10 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   };
 };
 
-/** Takes back the addresses of a peer name that no host has any more. PEERS, links and units stay as they are. */
+/**
+ * Builds the steps that reclaim the addresses of a peer name that no host has any more. PEERS, links and units stay as
+ * they are.
+ */
 const buildForOldName = ({ id: run, members }: ProcedureInput, name: PeerName): Checklist => {
   const ids = idsOf(members);
   const removal = { run, id: name, others: members };

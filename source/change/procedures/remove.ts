@@ -20,7 +20,8 @@ import { forgetSteps, targetNotes } from '../steps/peer-lists.ts';
 import { cannotUndo, finalCheck, idsOf, preCheck, sends, step } from '../steps/step.ts';
 import { disableStep } from '../steps/unit.ts';
 
-const notesOf = (context: CheckContext, ids: readonly HostAddress[], id: HostAddress): SavedState => {
+/** Returns the saved state about the leaving peer `id`, which can't be read after its reset, and the new peer list. */
+const saveLeavingPeer = (context: CheckContext, ids: readonly HostAddress[], id: HostAddress): SavedState => {
   const { report, facts } = hostIn(context, id);
   return {
     ...changeState.write({
@@ -37,6 +38,7 @@ const notesOf = (context: CheckContext, ids: readonly HostAddress[], id: HostAdd
   };
 };
 
+/** Builds the steps of `remove`: disable and reset weave on the host, forget it on the other peers, and retire its file. */
 const buildChecklist = (plan: TargetedInput): Checklist => {
   const { target } = plan;
   const id = target.address;
@@ -61,7 +63,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           staysDown(id),
           containersTold(id),
         ],
-        saveState: (context) => notesOf(context, ids, id),
+        saveState: (context) => saveLeavingPeer(context, ids, id),
       }),
       disableStep(target, {
         why: 'Otherwise a reboot would bring it back as a cluster of its own. Weave keeps running for now.',

@@ -49,6 +49,10 @@ import {
 } from '../steps/step.ts';
 import { disableStep } from '../steps/unit.ts';
 
+/**
+ * Builds the steps of `reset`: stop weave, delete its data, start it again if the host is a member, and delete its
+ * tombstones.
+ */
 const buildChecklist = (plan: TargetedInput): Checklist => {
   const { members, target, others: rest } = plan;
   const id = target.address;
@@ -57,7 +61,9 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   const member = rest.length < members.length;
   const stale: Stale = { id, others, member };
   const restart = { peer: target, others };
-  const soundOthers = [inNoOtherCluster, notLargerPart, othersAgree, othersConnected].map((of) => of(stale));
+  const othersAreSound = [inNoOtherCluster, notLargerPart, othersAgree, othersConnected].map((of) =>
+    of(stale),
+  );
   const disable = disableStep(target, {
     why: 'Otherwise a reboot would bring it back once more.',
     preconditions: [inNoOtherCluster(stale), lockedThere(id)],
@@ -69,7 +75,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       preCheck({
         why: `The other peers must agree, and ${id} must differ from them.`,
         preconditions: [
-          ...soundOthers,
+          ...othersAreSound,
           othersMajority(stale),
           inMinority(stale),
           nothingOrphaned(stale),
@@ -100,7 +106,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       stopStep(restart, {
         why: 'It hands out no more addresses then. The other peers keep running.',
         preconditions: [
-          ...soundOthers,
+          ...othersAreSound,
           nothingOrphaned(stale),
           underUnit(id),
           ...(member ? willStillStart(id) : []),
@@ -114,7 +120,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         why: 'Its weave data is deleted, and no other peer is touched. Its containers lose the weave network.',
         on: id,
         preconditions: [
-          ...soundOthers,
+          ...othersAreSound,
           nothingOrphaned(stale),
           // A running weave would hand its wrong data to the others.
           mandatory(stoppedThere(id)),
@@ -129,7 +135,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       }),
       member
         ? startStep(restart, {
-            preconditions: [...soundOthers, nothingLeft(id), ...canJoin(restart)],
+            preconditions: [...othersAreSound, nothingLeft(id), ...canJoin(restart)],
             postconditions: [unitRuns(id), joined(id, others), sameOwners, namesUnique(all)],
             action: starting(target).action,
             undo: `systemctl disable --now ${unitName(target.unit)} on ${id}.`,
@@ -137,7 +143,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
             why: `${id} is still in PEERS, so it becomes a peer again, with new data. To keep it out, remove it afterwards.`,
           })
         : retireStep(plan),
-      ...rest.map((peer) => unmarkStep(peer, id)),
+      ...rest.map((peer) => removeTombstonesStep(peer, id)),
       finalCheck({
         preconditions: member
           ? [unitRuns(id), joined(id, others), ...settled(all, sameOwners), ownersReachable(all)]
@@ -155,7 +161,8 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   };
 };
 
-const unmarkStep = (peer: HostConfig, id: HostAddress): Step => {
+/** Returns the step that deletes the tombstones of the host `id` on `peer`. */
+const removeTombstonesStep = (peer: HostConfig, id: HostAddress): Step => {
   const on = peer.address;
   return step({
     ...onEachPeer('unmark', on, (who) => `Unmark ${id} as removed on ${who}`),

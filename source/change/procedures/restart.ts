@@ -24,6 +24,7 @@ import { canComeBack, restartSteps } from '../steps/restart.ts';
 import { restartWarnings } from '../steps/rolling-restart.ts';
 import { finalCheck, idsOf, nothingToUndo, preCheck } from '../steps/step.ts';
 
+/** Builds the steps of `restart`: stop weave on the peer, pause for work on its host, and start weave again. */
 const buildChecklist = (plan: TargetedInput): Checklist => {
   const { members, target } = plan;
   const id = target.address;

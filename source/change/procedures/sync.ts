@@ -24,6 +24,7 @@ import { fileStep, otherFileSteps } from '../steps/files.ts';
 import { finalCheck, idsOf, onEachPeer, preCheck, type Step, sends, step } from '../steps/step.ts';
 import { copiedUnitSteps } from '../steps/unit.ts';
 
+/** Builds the steps of `sync`: copy the target's environment files and unit to the other peers, and enable weave at boot. */
 const buildChecklist = (plan: TargetedInput): Checklist => {
   const { id: run, members } = plan;
   const from = plan.target.address;
@@ -63,7 +64,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         from,
         title: `Remove the byte order mark on ${from}`,
         why: 'It hides the first variable from systemd. Nothing restarts.',
-        optional: whySkip(plan.target, notes),
+        optional: skipNote(plan.target, notes),
       }),
       ...others.map((host) =>
         fileStep(run, host, {
@@ -72,11 +73,11 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           title: `Copy the config file to ${host.address}`,
           list: (context) => listInOwnForm(context, from, host.address),
           group: files,
-          optional: whySkip(host, notes),
+          optional: skipNote(host, notes),
         }),
       ),
       ...others.flatMap((host) =>
-        otherFileSteps(run, host, { from, group: files, optional: whySkip(host, notes) }),
+        otherFileSteps(run, host, { from, group: files, optional: skipNote(host, notes) }),
       ),
       ...others.flatMap((host) =>
         copiedUnitSteps(run, host, {
@@ -85,10 +86,10 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           title: `Copy the unit file to ${host.address}`,
           why: 'Nothing restarts.',
           group: { id: 'units', title: (hosts) => `Copy the unit file to ${hosts} hosts` },
-          optional: whySkip(host, notes),
+          optional: skipNote(host, notes),
         }),
       ),
-      ...members.map((host) => enableStep(host, notes)),
+      ...members.map((host) => enableUnitStep(host, notes)),
       finalCheck({
         why: 'Nothing was restarted: running peers keep their old settings until then.',
         preconditions: [
@@ -100,17 +101,19 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   };
 };
 
-const whySkip = ({ address: id }: HostConfig, notes: SavedState): string =>
+/** Returns the `optional` text of a host's steps, which says what skipping them means. */
+const skipNote = ({ address: id }: HostConfig, notes: SavedState): string =>
   changeState.read(notes).absentPeers?.includes(id)
     ? `${id} is away; sync it before weave starts there`
     : `${id} stays as it is`;
 
-const enableStep = (host: HostConfig, notes: SavedState): Step => {
+/** Returns the step that enables weave at boot on a host, without starting it. */
+const enableUnitStep = (host: HostConfig, notes: SavedState): Step => {
   const id = host.address;
   return step({
     ...onEachPeer('enable', id, (who) => `Enable weave at boot on ${who}`),
     why: 'Else weave stays down after a reboot. Nothing starts now.',
-    optional: whySkip(host, notes),
+    optional: skipNote(host, notes),
     preconditions: [...asRoot(id), canBeEnabled(id), unitReadsList(id)],
     action: sends(() => unitEnable(host)),
     predict: (facts) => withUnitState(facts, { enabled: 'enabled' }),

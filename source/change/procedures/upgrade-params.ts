@@ -17,19 +17,24 @@ import { previewDownload } from '../../remote/upgrade.ts';
 import type { Arguments, Lookups, ParamsSpec, StoredParams } from '../params.ts';
 import { defineState, listField, textField } from '../saved-state.ts';
 
-/** Where an upgrade leads. All but `text` is in the lock record. */
+/**
+ * The release that an upgrade or rollback installs, and where its script comes from. The lock record stores all but
+ * `text`.
+ */
 export type UpgradeTarget = {
   readonly release: Release;
   readonly source: 'file' | 'host' | 'download';
-  /** The name of the file, or the host. */
+  /** The path of the file, or the address of the host. Empty for a download. */
   readonly from: string;
-  /** Only the console that has read the file has it. Others copy the script from a peer. */
+  /** The text of the script. Only the console that read the file has it, and others copy the script from a peer. */
   readonly text?: Secret;
-  /** Peers that are out of service. They go first. */
+  /** The peers that are out of service. They get the release first. */
   readonly down: readonly HostAddress[];
+  /** The one peer to roll back, if not all. */
   readonly only?: HostAddress;
 };
 
+/** The fields of the saved state that hold an `UpgradeTarget`. */
 const targetState = defineState({
   release: listField('release'),
   source: listField('source'),
@@ -55,6 +60,7 @@ export const storeUpgradeTarget = ({
   secret: text,
 });
 
+/** Reads an upgrade's target from its stored form. Returns undefined if that is incomplete or invalid. */
 const restoreTarget = ({ saved, secret }: StoredParams): UpgradeTarget | undefined => {
   const { release: words = [], source: [kind = '', from = ''] = [], down, only } = targetState.read(saved);
   const release = parseRelease(words);
@@ -64,33 +70,44 @@ const restoreTarget = ({ saved, secret }: StoredParams): UpgradeTarget | undefin
     : undefined;
 };
 
+/** The releases of the weave scripts on one host: the installed one, `weave.new` and `weave.old`. */
 type Scripts = UpgradeFacts['scripts'];
 
-/** What hosts are on their way to. A majority must have it: one peer alone doesn't choose what root runs on all. */
+/**
+ * Returns the release that the hosts are being upgraded to, judged by each one's `weave.new` or else its installed script.
+ * A majority must have it, so that one peer can't choose what root runs on all. If it waits nowhere, no host may have a
+ * newer one.
+ */
 export const nextRelease = (hosts: readonly Scripts[]): Release | undefined => {
   const all = hosts.flatMap((one) => one.new ?? one.installed ?? []);
-  const next = usual(all);
+  const next = mostCommonRelease(all);
   if (!next || all.filter(({ digest }) => digest === next.digest).length < majorityOf(hosts.length))
     return undefined;
   const isWaiting = hosts.some((one) => one.new?.digest === next.digest);
   return isWaiting || !all.some(({ version }) => isOlderVersion(next.version, version)) ? next : undefined;
 };
 
-/** What they had before. While `weave.new` waits, a host has not had its turn, and its `weave.old` is of an earlier upgrade. */
+/**
+ * Returns the release that most hosts had before the upgrade. Hosts where `weave.new` still waits decide by their
+ * installed script, because their `weave.old` is from an earlier upgrade. If there are none, `weave.old` decides.
+ */
 export const formerRelease = (hosts: readonly Scripts[]): Release | undefined =>
-  usual(hosts.flatMap((one) => (one.new && one.installed) ?? [])) ??
-  usual(hosts.flatMap((one) => one.old ?? []));
+  mostCommonRelease(hosts.flatMap((one) => (one.new && one.installed) ?? [])) ??
+  mostCommonRelease(hosts.flatMap((one) => one.old ?? []));
 
-const usual = (releases: readonly Release[]): Release | undefined => {
+/** Returns the release whose digest occurs most often. */
+const mostCommonRelease = (releases: readonly Release[]): Release | undefined => {
   const digest = mostCommon(releases.map((one) => one.digest));
   return releases.find((one) => one.digest === digest);
 };
 
-type Source = Omit<UpgradeTarget, 'down'>;
+/** An upgrade's target before the peers that are down are added. */
+type ReleaseSource = Omit<UpgradeTarget, 'down'>;
 
 const textArgument = (value: Arguments[string]): string | undefined =>
   typeof value === 'string' ? value : undefined;
 
+/** Returns the version without a leading `v`. Throws a UsageProblem if the word is no version. */
 const parseVersion = (word: string): string => {
   const version = word.replace(/^v/, '');
   if (!isVersion(version)) throw new UsageProblem(`--download: "${word}" is no version, such as 2.9.0.`);
@@ -100,8 +117,14 @@ const parseVersion = (word: string): string => {
 const neitherFileNorHost = (word: string, error: unknown) =>
   new UsageProblem(`There is no file "${word}", and ${errorMessage(error)}`);
 
-/** Releases come without a checksum. So one peer downloads the script first, and all must then get the same bytes. */
-const fromDownload = async (version: string, { view, fetchScript, scripts }: Lookups): Promise<Source> => {
+/**
+ * Resolves `--download`. Releases have no checksum, so one peer downloads the script first, and all must get the same
+ * bytes.
+ */
+const fromDownload = async (
+  version: string,
+  { view, fetchScript, scripts }: Lookups,
+): Promise<ReleaseSource> => {
   const address = downloadUrl(version);
   const peer = view.peers.find(({ host }) => host.reading?.kind === 'facts') ?? view.peers[0];
   if (peer === undefined) throw new UsageProblem(`${view.cluster} has no peers.`);
@@ -121,7 +144,7 @@ const fromHosts = async (
   hosts: readonly HostConfig[],
   choose: typeof nextRelease,
   { readHost }: Lookups,
-): Promise<Source | undefined> => {
+): Promise<ReleaseSource | undefined> => {
   const scripts = await Promise.all(
     hosts.map(async (peer) => {
       const reading = await readHost(peer, { upgrade: true });
@@ -134,7 +157,8 @@ const fromHosts = async (
   return release && { release, source: 'host', from: holder?.address ?? '' };
 };
 
-const fromFileOrHost = async (word: string, lookups: Lookups): Promise<Source> => {
+/** Resolves `--from`: a script file on this machine if there is one, otherwise the script on the host of that name. */
+const fromFileOrHost = async (word: string, lookups: Lookups): Promise<ReleaseSource> => {
   const file = lookups.scripts.readFile(word);
   if (file && lookups.inventory.copy)
     throw new UsageProblem(
@@ -152,7 +176,8 @@ const fromFileOrHost = async (word: string, lookups: Lookups): Promise<Source> =
   return source;
 };
 
-const fromPausedUpgrade = async (lookups: Lookups): Promise<Source> => {
+/** Resolves `upgrade` without arguments: the release that a paused upgrade left on the peers. */
+const fromPausedUpgrade = async (lookups: Lookups): Promise<ReleaseSource> => {
   const { peers } = lookups.view;
   const source = await fromHosts(
     peers.map(({ host }) => host.peer),
@@ -166,7 +191,8 @@ const fromPausedUpgrade = async (lookups: Lookups): Promise<Source> => {
   return source;
 };
 
-const storeSource = (source: Source, { peers }: ClusterView): StoredParams => {
+/** Adds the peers that are down to the source, and returns the stored form of that target. */
+const storeSource = (source: ReleaseSource, { peers }: ClusterView): StoredParams => {
   // The peer that is rolled back may run, and still be of no use.
   const down = peers.filter(
     ({ id, state }) => state === 'stopped' || (id === source.only && state !== 'ready'),

@@ -49,30 +49,41 @@ import { rollbackParams, upgradeParams } from './upgrade-params.ts';
 /** `wasTried`: several peers ran the new version at the pre-check, so nobody is asked to judge a trial. */
 const upgradeState = defineState({ wasTried: flagField('tried') });
 
-/** `isDown`: it is out of service anyway, so nothing is lost by its stop. */
+/** The restart of one peer in an upgrade. With `isDown` the peer is out of service anyway, so its stop loses nothing. */
 type Turn = Restart & { readonly isDown: boolean };
 
-const arrived = (id: HostAddress, target: Target): readonly Check[] => [
+/** Returns the checks that the peer has the target's script installed and runs its version. */
+const onTargetChecks = (id: HostAddress, target: Target): readonly Check[] => [
   scriptInstalled(id, target),
   runsVersion(id, target),
 ];
-const hasArrived = (context: CheckContext, id: HostAddress, target: Target): boolean =>
-  allPass(runChecks(arrived(id, target), context));
+/** Whether the peer has the target's script installed and runs its version. */
+const isOnTarget = (context: CheckContext, id: HostAddress, target: Target): boolean =>
+  allPass(runChecks(onTargetChecks(id, target), context));
 
-/** A peer that has had its turn is left alone. So an upgrade can start anew at any time, and does only the rest. */
-const unlessArrived = (id: HostAddress, target: Target, one: Check): Check =>
+/**
+ * Wraps a check so that it passes for a peer that is on the target already. An upgrade can thus start anew at any time,
+ * and does only the rest.
+ */
+const unlessOnTarget = (id: HostAddress, target: Target, one: Check): Check =>
   withReads(
     [...(one.reads ?? []), ...readsOn([id], 'upgrade')],
-    check(one.id, one.title, (context) => (hasArrived(context, id, target) ? null : one.run(context))),
+    check(one.id, one.title, (context) => (isOnTarget(context, id, target) ? null : one.run(context))),
   );
 
-/** Whether the script that goes would start again doesn't matter. */
-const willStartWith = (ids: readonly HostAddress[], target: Target): readonly Check[] => [
+/**
+ * Returns the checks that the target release will start on these hosts. Whether the replaced one would start doesn't
+ * matter.
+ */
+const targetStartChecks = (ids: readonly HostAddress[], target: Target): readonly Check[] => [
   ...willStartAnyVersion(ids),
   ...targetStarts(ids, target),
 ];
 
-/** One confirmation covers all three, so that the peer doesn't wait for a person while it is down. */
+/**
+ * Returns the steps for one peer: stop, replace the script, start. One confirmation covers all three, so that the peer
+ * doesn't wait for the operator while it is down. The hosts in `supplied` must have script and images before the stop.
+ */
 const turnSteps = (turn: Turn, target: Target, supplied: readonly HostAddress[]): readonly Step[] => {
   const { peer, others, isDown } = turn;
   const id = peer.address;
@@ -86,7 +97,7 @@ const turnSteps = (turn: Turn, target: Target, supplied: readonly HostAddress[])
       ...canComeBack(turn),
       scriptThere(supplied, target),
       imagesThere(supplied, target),
-      ...willStartWith([id], target).map((one) => warningsAs('pass', one)),
+      ...targetStartChecks([id], target).map((one) => warningsAs('pass', one)),
       lockedThere(id),
     ],
   });
@@ -100,14 +111,14 @@ const turnSteps = (turn: Turn, target: Target, supplied: readonly HostAddress[])
       (context) => swapScript(peer, target.place, scriptOn(context, id, target).digest),
       [EXIT_HOST_UNCHANGED],
     ),
-    postconditions: [scriptInstalled(id, target), unlessArrived(id, target, containerGone(id))],
+    postconditions: [scriptInstalled(id, target), unlessOnTarget(id, target, containerGone(id))],
     undo: '',
   });
   const start = comeBackStep(turn);
   return [
-    { ...stop, postconditions: stop.postconditions.map((one) => unlessArrived(id, target, one)) },
+    { ...stop, postconditions: stop.postconditions.map((one) => unlessOnTarget(id, target, one)) },
     swap,
-    { ...start, postconditions: [...start.postconditions, ...arrived(id, target)] },
+    { ...start, postconditions: [...start.postconditions, ...onTargetChecks(id, target)] },
   ].map((one) => ({
     ...one,
     group: {
@@ -119,6 +130,7 @@ const turnSteps = (turn: Turn, target: Target, supplied: readonly HostAddress[])
   }));
 };
 
+/** Returns the manual step in which the operator judges the first upgraded peer before the others follow. */
 const trialStep = (id: HostAddress, { version }: Target): Step =>
   step({
     id: 'trial',
@@ -137,22 +149,25 @@ const trialStep = (id: HostAddress, { version }: Target): Step =>
     undo: nothingToUndo(),
   });
 
-/** Brings every peer to the script that waits at `place`, one after the other. */
-const checklistFor =
+/**
+ * Returns the function that builds the steps that bring each peer in turn to the script at `place`: `weave.new` or
+ * `weave.old`.
+ */
+const checklistBuilder =
   (place: Target['place']) =>
-  ({ members, knownHosts: known, params: goal }: ProcedureInput<UpgradeTarget>): Checklist => {
-    const target = { ...goal.release, place };
-    const isDown = (id: HostAddress) => goal.down.includes(id);
-    // Not in the order of the config: whoever resumes may have another.
+  ({ members, knownHosts: known, params: upgrade }: ProcedureInput<UpgradeTarget>): Checklist => {
+    const target = { ...upgrade.release, place };
+    const isDown = (id: HostAddress) => upgrade.down.includes(id);
+    // Peers that are down come first, then by address. The config's order won't do, since whoever resumes may have another.
     const peers = members
-      .filter(({ address }) => address === (goal.only ?? address))
+      .filter(({ address }) => address === (upgrade.only ?? address))
       .sort(
         ({ address: a }, { address: b }) => Number(isDown(b)) - Number(isDown(a)) || compareNumerically(a, b),
       );
     const [all, changed] = [idsOf(members), idsOf(peers)];
     const upAfter = (turns: number) =>
       all.filter((id) => !isDown(id) || changed.slice(0, turns).includes(id));
-    const turnOf = (peer: HostConfig, turnsBefore: number): Turn => {
+    const buildTurn = (peer: HostConfig, turnsBefore: number): Turn => {
       const up = upAfter(turnsBefore);
       const rest = all.filter((id) => id !== peer.address);
       return {
@@ -163,8 +178,8 @@ const checklistFor =
         isTurn: true,
       };
     };
-    const turns = peers.map(turnOf);
-    const source = known.filter(({ address }) => goal.source === 'host' && address === goal.from);
+    const turns = peers.map(buildTurn);
+    const source = known.filter(({ address }) => upgrade.source === 'host' && address === upgrade.from);
     const hosts = [...source, ...members.filter(({ address }) => !idsOf(source).includes(address))];
     const steps = [
       preCheck({
@@ -179,26 +194,26 @@ const checklistFor =
             'Every peer can be stopped, and comes back as it is',
             turns.flatMap((turn) => [
               ...(turn.isDown ? [] : canStop(turn)),
-              ...canComeBack(turnOf(turn.peer, 0)),
+              ...canComeBack(buildTurn(turn.peer, 0)),
             ]),
           ),
-          ...willStartWith(changed, target),
+          ...targetStartChecks(changed, target),
           startsPlainly(changed),
           roomForImages(changed, target),
           ...(place === 'old' ? [scriptThere(changed, target)] : []),
-          ...changed.map((id) => unlessArrived(id, target, containersTold(id, { until: true }))),
+          ...changed.map((id) => unlessOnTarget(id, target, containersTold(id, { until: true }))),
           ...turns.slice(0, 1).map(({ peer, others }) => majorityWithout(peer.address, others)),
         ],
         saveState: (context) =>
           Object.assign(
             {},
-            changed.filter((id) => hasArrived(context, id, target)).length > 1
+            changed.filter((id) => isOnTarget(context, id, target)).length > 1
               ? upgradeState.write({ wasTried: true })
               : {},
             ...turns.map(({ peer, others }) => restartNotes(context, peer.address, others)),
           ),
       }),
-      ...supplySteps(peers, { goal, target, donors: hosts }),
+      ...supplySteps(peers, { upgrade, target, donors: hosts }),
       ...turns.flatMap((turn, index) => [
         ...turnSteps(turn, target, index === 0 ? changed : [turn.peer.address]),
         ...(index === 0 && turns.length > 1 && place === 'new' ? [trialStep(turn.peer.address, target)] : []),
@@ -211,14 +226,14 @@ const checklistFor =
         ],
       }),
     ];
-    const origin = goal.source === 'download' ? downloadUrl(target.version) : goal.from;
+    const origin = upgrade.source === 'download' ? downloadUrl(target.version) : upgrade.from;
     return {
-      title: `${place === 'old' ? 'Roll back' : 'Upgrade'} ${goal.only ?? 'all peers'} to weave ${target.version}`,
+      title: `${place === 'old' ? 'Roll back' : 'Upgrade'} ${upgrade.only ?? 'all peers'} to weave ${target.version}`,
       about: [
         ...(place === 'old' ? [] : [`From: ${origin}`, `sha256: ${target.digest}`]),
         describeReleaseDefaults(target),
       ],
-      target: goal.only ?? null,
+      target: upgrade.only ?? null,
       hosts,
       steps: () => steps,
     };
@@ -235,7 +250,7 @@ export const upgradeWeave = defineProcedure({
   key: { name: 'U', isOffered: ({ peers }) => upgradeProgress(peers) !== null },
   effect: 'restarts-all',
   isIncremental: true,
-  build: checklistFor('new'),
+  build: checklistBuilder('new'),
 });
 
 /** Rolls an upgrade back, on all peers or on one: the same steps with the script `weave.old`. */
@@ -253,5 +268,5 @@ export const rollBackUpgrade = defineProcedure({
   params: rollbackParams,
   effect: 'restarts-all',
   isIncremental: true,
-  build: checklistFor('old'),
+  build: checklistBuilder('old'),
 });

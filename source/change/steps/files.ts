@@ -26,47 +26,58 @@ import { asRoot } from '../checks/hosts.ts';
 import type { TargetedInput } from '../procedure.ts';
 import { onEachPeer, type Step, sends, step } from './step.ts';
 
-const MARK: FilePart = { text: BYTE_ORDER_MARK, shown: '(byte order mark)', sets: null };
+/** A byte order mark as a part of a file, so that a diff shows its removal. */
+const BYTE_ORDER_MARK_PART: FilePart = { text: BYTE_ORDER_MARK, shown: '(byte order mark)', sets: null };
 
-type FileEdit = {
-  /** Default: the file with the list. */
+/** Which environment file to write, and with what text. */
+type FileEditOptions = {
+  /** The path of the file. The default is the file with the peer list. */
   readonly path?: string;
-  /** The new text; null if it is not known. */
+  /** Returns the new text of the file, or null if it is not known. */
   readonly text: (context: CheckContext) => string | null;
-  /** The host whose unit says which variables go to weave, and the file whose mode a new one gets. */
+  /** Returns the model of the new file: the facts whose unit says which variables go to weave, and the file whose mode to use. */
   readonly like?: (context: CheckContext) => { readonly facts: HostFacts; readonly file?: FileState } | null;
 };
 
-/** The new environment file of a host. What is shown, what is written and what is predicted come from the same bytes. */
-export const fileEdit = (run: string, id: HostAddress, { path, text: make, like }: FileEdit) => {
-  const fileIn = (context: CheckContext) => {
+/**
+ * Returns the parts of a step that writes an environment file on the host `id`: `command`, `diff`, `predict`, `undo`, and
+ * `written` (the new file). All come from the same bytes. `run` is the id of the run, which names the backup.
+ */
+export const fileEdit = (run: string, id: HostAddress, { path, text: buildText, like }: FileEditOptions) => {
+  const currentFile = (context: CheckContext) => {
     const { facts } = hostIn(context, id);
     return path === undefined ? facts?.file : findFile(facts, path);
   };
   const written = memoize((context: CheckContext): WrittenFile | null => {
-    const [own, facts] = [fileIn(context), like?.(context)?.facts ?? hostIn(context, id).facts];
-    const text = own === undefined || own.state === 'unreadable' ? null : make(context);
+    const [own, facts] = [currentFile(context), like?.(context)?.facts ?? hostIn(context, id).facts];
+    const text = own === undefined || own.state === 'unreadable' ? null : buildText(context);
     if (text === null || !own || !facts) return null;
     const passed = passedVariables(facts);
     const before = [
-      ...(hasByteOrderMark(own) ? [MARK] : []),
+      ...(hasByteOrderMark(own) ? [BYTE_ORDER_MARK_PART] : []),
       ...redactEnvironmentFile(own.content?.reveal() ?? '', passed),
     ];
     return { text: new Secret(text), diff: fileDiff(before, redactEnvironmentFile(text, passed)) };
   });
   const command = (context: CheckContext): Command<'changes'> | null => {
-    const [made, own] = [written(context), fileIn(context)];
-    if (made === null || own === undefined) return null;
+    const [newFile, own] = [written(context), currentFile(context)];
+    if (newFile === null || own === undefined) return null;
     const usual = like?.(context)?.file?.mode;
-    const mode = made.diff.hidden.length === 0 && (usual === '640' || usual === '644') ? usual : '600';
-    return writeEnvironmentFile({ environmentFile: own.name }, own.digest ?? 'missing', run, made.text, mode);
+    const mode = newFile.diff.hidden.length === 0 && (usual === '640' || usual === '644') ? usual : '600';
+    return writeEnvironmentFile(
+      { environmentFile: own.name },
+      own.digest ?? 'missing',
+      run,
+      newFile.text,
+      mode,
+    );
   };
   const predict: Step['predict'] = (facts, context) => {
-    const [made, own] = [written(context), fileIn(context)];
-    return made && own ? withEnvironmentFile(facts, own.name, made.text.reveal()) : null;
+    const [newFile, own] = [written(context), currentFile(context)];
+    return newFile && own ? withEnvironmentFile(facts, own.name, newFile.text.reveal()) : null;
   };
   const undo = (context: CheckContext): string => {
-    const own = fileIn(context);
+    const own = currentFile(context);
     const name = own?.path ?? path ?? 'the environment file';
     return own?.state === 'missing'
       ? `On ${id}, delete ${name}.`
@@ -75,32 +86,33 @@ export const fileEdit = (run: string, id: HostAddress, { path, text: make, like 
   return { written, command, predict, undo, diff: (context: CheckContext) => written(context)?.diff ?? null };
 };
 
-type FileStep = Partial<Step> & {
-  /** Null: nobody's, so the file gets the list alone. Empty: unknown, so nothing is written. */
+/** What to copy, and any fields of the step that replace the defaults. */
+type FileCopyOptions = Partial<Step> & {
+  /** The source host. With null the file gets only the peer list. An empty string means unknown, so nothing is written. */
   readonly from: HostAddress | null;
-  /** Default: the file with the list. */
+  /** The path of the file. The default is the file with the peer list. */
   readonly path?: string;
-  /** Replaces its peers. */
+  /** Returns the peer list that replaces the one in the copy. */
   readonly list?: (context: CheckContext) => readonly HostAddress[];
 };
 
-/** Gives a host an environment file of another one. */
+/** Returns the step that writes an environment file on `host` as a copy of the one on the host `from`. */
 export const fileStep = (
   run: string,
   host: HostConfig,
-  { from, path = host.environmentFile, list, preconditions: before = [], ...given }: FileStep,
+  { from, path = host.environmentFile, list, preconditions = [], ...given }: FileCopyOptions,
 ): Step => {
   const id = host.address;
-  const copyIn = memoize((context: CheckContext) => (from ? copyBetween(context, from, host) : null));
+  const currentCopy = memoize((context: CheckContext) => (from ? copyBetween(context, from, host) : null));
   const { written, command, diff, predict, undo } = fileEdit(run, id, {
     path,
     text: (context) => {
       if (from === null) return withPeerList('', list?.(context) ?? []);
-      const copy = copyIn(context);
+      const copy = currentCopy(context);
       return copy && environmentText(copy, path, list?.(context) ?? null);
     },
     like: (context) => {
-      const copy = copyIn(context);
+      const copy = currentCopy(context);
       return copy && { facts: copy.theirs, file: sourceFile(copy, path) };
     },
   });
@@ -117,10 +129,10 @@ export const fileStep = (
     preconditions: [
       ...asRoot(id),
       newHostFile(from, id, path),
-      ...before,
+      ...preconditions,
       ...sources.flatMap((source) => [
-        staysItself(copyIn, id, path, written),
-        secretStaysSecret(copyIn, id, path, written),
+        staysItself(currentCopy, id, path, written),
+        secretStaysSecret(currentCopy, id, path, written),
         nothingHidden(source, diff),
       ]),
     ],
@@ -131,8 +143,8 @@ export const fileStep = (
   });
 };
 
-/** The same for the other environment files that the unit reads. */
-export const otherFileSteps = (run: string, host: HostConfig, given: FileStep): readonly Step[] =>
+/** Returns a copy step for each environment file that the unit reads besides the one with the peer list. */
+export const otherFileSteps = (run: string, host: HostConfig, given: FileCopyOptions): readonly Step[] =>
   (host.layout?.environmentFiles ?? []).map((path, index) =>
     fileStep(run, host, {
       ...given,
@@ -142,10 +154,10 @@ export const otherFileSteps = (run: string, host: HostConfig, given: FileStep): 
     }),
   );
 
-/** Renames the environment file of a removed host. */
+/** Returns the step that renames the environment file of a removed host, so that a manual start can't rejoin the cluster. */
 export const retireStep = ({ target, id: run }: Pick<TargetedInput, 'target' | 'id'>): Step => {
   const id = target.address;
-  const fileIn = (context: CheckContext) => findFile(hostIn(context, id).facts, target.environmentFile);
+  const currentFile = (context: CheckContext) => findFile(hostIn(context, id).facts, target.environmentFile);
   return step({
     id: 'retire-file',
     title: `Rename the config file on ${id}`,
@@ -155,11 +167,11 @@ export const retireStep = ({ target, id: run }: Pick<TargetedInput, 'target' | '
     optional: 'only if the host will be deleted or reinstalled',
     preconditions: asRoot(id),
     action: sends((context) => {
-      const file = fileIn(context);
+      const file = currentFile(context);
       return file?.digest ? retireEnvironmentFile({ environmentFile: file.name }, file.digest, run) : null;
     }, fileUnchangedCodes),
     predict: (facts, context) => {
-      const file = fileIn(context);
+      const file = currentFile(context);
       return file?.digest ? withEnvironmentFile(facts, file.name, null) : null;
     },
     postconditions: [fileRetired(id, target.environmentFile)],

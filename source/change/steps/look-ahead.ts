@@ -14,9 +14,13 @@ import { away, hostIn } from '../checks/host-lookup.ts';
 import type { SavedState } from '../saved-state.ts';
 import { isDone, type Step } from './step.ts';
 
-// Tries a change on predicted facts before its first command, so that it doesn't stop half way at what could be known.
+// Tries a change on predicted facts before its first command, so that a foreseeable failure doesn't stop it halfway.
 
-const withFacts = (context: CheckContext, changed: ReadonlyMap<HostAddress, HostFacts>): CheckContext => {
+/** Returns the context with the facts of some hosts replaced by predicted ones. */
+const withPredictedFacts = (
+  context: CheckContext,
+  changed: ReadonlyMap<HostAddress, HostFacts>,
+): CheckContext => {
   if (changed.size === 0) return context;
   const readings = new Map(context.readings);
   for (const [id, facts] of changed) {
@@ -26,8 +30,11 @@ const withFacts = (context: CheckContext, changed: ReadonlyMap<HostAddress, Host
   return { ...context, readings };
 };
 
-/** Steps in a row on different hosts. They are tried on one context, or the time would grow with the square of the cluster. */
-const batchesOf = (steps: readonly Step[]): readonly (readonly Step[])[] => {
+/**
+ * Splits steps into batches: consecutive steps of one group, on different hosts. A batch is tried on one context, because
+ * otherwise the time would grow with the square of the cluster's size.
+ */
+const splitIntoBatches = (steps: readonly Step[]): readonly (readonly Step[])[] => {
   const batches: Step[][] = [];
   for (const step of steps) {
     const last = batches.at(-1);
@@ -42,14 +49,18 @@ const batchesOf = (steps: readonly Step[]): readonly (readonly Step[])[] => {
   return batches;
 };
 
-const refusals = (checks: readonly Check[], context: CheckContext): readonly CheckRecord[] =>
+/** Runs the checks that work on predicted facts, and returns the results that block or are unknown. */
+const runPredictableChecks = (checks: readonly Check[], context: CheckContext): readonly CheckRecord[] =>
   runChecks(
     checks.filter((one) => one.predictable),
     context,
   ).filter(({ level }) => level === 'block' || level === 'unknown');
 
-/** The first refusal on each host: all later ones may follow from it. A host that can't be read is left to other checks. */
-const refusalsIn = (steps: readonly Step[], start: CheckContext): readonly CheckRecord[] => {
+/**
+ * Tries the steps on predicted facts, and returns the failed checks of the first failing step on each host, since later
+ * failures may follow from it. A host that can't be read is left to other checks.
+ */
+const predictRefusals = (steps: readonly Step[], start: CheckContext): readonly CheckRecord[] => {
   const found: CheckRecord[] = [];
   const stuck = new Set<HostAddress | null>(away(start));
   const isOpen = ({ on }: Step) =>
@@ -60,12 +71,12 @@ const refusalsIn = (steps: readonly Step[], start: CheckContext): readonly Check
     return refused.length === 0;
   };
   let context = start;
-  for (const batch of batchesOf(steps)) {
+  for (const batch of splitIntoBatches(steps)) {
     const ready = batch.filter(
       (step) =>
         isOpen(step) &&
         !(step.predict && isDone(step, context)) &&
-        passes(step, refusals(step.preconditions, context)),
+        passes(step, runPredictableChecks(step.preconditions, context)),
     );
     const changed = new Map<HostAddress, HostFacts>();
     for (const step of ready) {
@@ -77,37 +88,48 @@ const refusalsIn = (steps: readonly Step[], start: CheckContext): readonly Check
       if (next) changed.set(on, next);
       else passes(step, [{ check: 'command', title, mandatory: true, level: 'unknown', because }]);
     }
-    context = withFacts(context, changed);
+    context = withPredictedFacts(context, changed);
     for (const step of ready)
-      if (step.on !== null && changed.has(step.on)) passes(step, refusals(step.postconditions, context));
+      if (step.on !== null && changed.has(step.on))
+        passes(step, runPredictableChecks(step.postconditions, context));
   }
   return found;
 };
 
-/** The steps after the pre-check, and the context, with the notes that the pre-check would take now. */
+/**
+ * A function that returns the steps after the pre-check, and the context with the state that the pre-check would save now.
+ */
 export type Planned = (context: CheckContext) => {
   readonly steps: readonly Step[];
   readonly context: CheckContext;
 };
 
-export const plannedBy = (first: Step, stepsOf: (notes: SavedState) => readonly Step[]): Planned =>
+/**
+ * Returns the memoized `StepPlanner` of a procedure, given its pre-check `first` and the function that builds all its
+ * steps.
+ */
+export const plannedBy = (first: Step, buildSteps: (notes: SavedState) => readonly Step[]): Planned =>
   memoize((context: CheckContext) => {
     const notes = { ...context.notes, ...first.saveState?.(context) };
-    return { steps: stepsOf(notes).slice(1), context: { ...context, notes } };
+    return { steps: buildSteps(notes).slice(1), context: { ...context, notes } };
   });
 
-/** `checks`: the rest of the pre-check. What they refuse is not told twice. */
+/**
+ * Returns the check that all steps after the pre-check would pass on predicted facts. `checks` are the other checks of the
+ * pre-check: a failure that they report is not reported twice.
+ */
 export const laterStepsPass = (planned: Planned, checks: readonly Check[]): Check =>
   onlyInPlan(
     check('later-steps', 'The later steps pass their checks on the files as planned', (now) => {
       const { steps, context } = planned(now);
-      const found = refusalsIn(steps, context);
+      const found = predictRefusals(steps, context);
       if (found.length === 0) return null;
-      const told = runChecks(checks, now).filter(({ level }) => level === 'block' || level === 'unknown');
-      if (told.some((one) => checks.find(({ id }) => id === one.check)?.precedesLookAhead)) return null;
+      const reported = runChecks(checks, now).filter(({ level }) => level === 'block' || level === 'unknown');
+      if (reported.some((one) => checks.find(({ id }) => id === one.check)?.precedesLookAhead)) return null;
       return worst(
         found.filter(
-          (one) => !told.some(({ check: id, because }) => id === one.check || because.includes(one.because)),
+          (one) =>
+            !reported.some(({ check: id, because }) => id === one.check || because.includes(one.because)),
         ),
       );
     }),

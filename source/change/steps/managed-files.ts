@@ -10,11 +10,12 @@ import type { SavedState } from '../saved-state.ts';
 import { defineState, listField } from '../saved-state.ts';
 import type { Planned } from './look-ahead.ts';
 
-// Files that Ansible, Puppet or the like write. Their next run undoes a change, unless they get it, too.
+// Handles files that a tool such as Ansible or Puppet writes. Its next run undoes a change, unless the tool gets it, too.
 
 /** The saved state: the tool's name, then one host, then the managed paths on that host. */
 const managedState = defineState({ managed: listField('managed') });
 
+/** Returns the planned edits of files that a configuration management tool writes, each with host, path and tool. */
 const managedEdits = (planned: Planned, now: CheckContext) => {
   const { steps, context } = planned(now);
   return steps.flatMap(({ on, file, diff }) => {
@@ -25,8 +26,9 @@ const managedEdits = (planned: Planned, now: CheckContext) => {
   });
 };
 
-const listed = (words: readonly string[]): string => [...new Set(words)].join(' and ');
+const joinDistinct = (words: readonly string[]): string => [...new Set(words)].join(' and ');
 
+/** Returns the check that warns if the change edits files that a configuration management tool writes. */
 export const managedFilesTold = (planned: Planned): Check =>
   onlyInPlan(
     check('managed-files', 'No configuration management writes the files that change', (context) => {
@@ -34,25 +36,32 @@ export const managedFilesTold = (planned: Planned): Check =>
       return edits.length === 0
         ? null
         : warn(
-            `${listed(edits.map(({ path }) => path))}: managed by ${listed(edits.map(({ tool }) => tool))}, whose next run will undo this change. The record will end with the lines to put there.`,
+            `${joinDistinct(edits.map(({ path }) => path))}: managed by ${joinDistinct(edits.map(({ tool }) => tool))}, whose next run will undo this change. The record will end with the lines to put there.`,
           );
     }),
   );
 
-/** The tool, a host, and the paths there. */
+/** Returns the saved state that names the tools, the last host with an edited managed file, and the managed paths there. */
 export const managedNotes = (planned: Planned, context: CheckContext): SavedState => {
   const edits = managedEdits(planned, context);
   const paths = edits.flatMap(({ on, path }) => (on === edits.at(-1)?.on ? path : []));
   return edits.length === 0
     ? {}
     : managedState.write({
-        managed: [listed(edits.map(({ tool }) => tool)), edits.at(-1)?.on ?? '', ...new Set(paths)],
+        managed: [joinDistinct(edits.map(({ tool }) => tool)), edits.at(-1)?.on ?? '', ...new Set(paths)],
       });
 };
 
-/** What to put into the tool: for each file its path, then the lines that decide how weave starts. Without secrets. */
+/**
+ * The lines to copy into a configuration management tool, taken from `host`: for each file its path, then the lines that
+ * decide how weave starts. Secrets are redacted.
+ */
 export type ManagedLines = { readonly tool: string; readonly host: HostAddress; readonly lines: string[] };
 
+/**
+ * Returns the `ManagedLines` of the files that the saved state names, or undefined if there are none or their host is
+ * unread. With `isListOnly`, an environment file contributes only its peer list.
+ */
 export const managedLines = (
   context: CheckContext,
   notes: SavedState,
@@ -61,7 +70,7 @@ export const managedLines = (
   const [tool, host, ...paths] = managedState.read(notes).managed ?? [];
   const facts = hostIn(context, host ?? '').lastFacts;
   if (!tool || !host || !facts) return undefined;
-  const linesOf = (path: string): readonly string[] => {
+  const relevantLines = (path: string): readonly string[] => {
     const file = analyzeStartup(facts).files.find(({ name }) => name.endsWith(path));
     if (file)
       return redactEnvironmentFile(file.content?.reveal() ?? '', passedVariables(facts))
@@ -75,6 +84,6 @@ export const managedLines = (
   return {
     tool,
     host,
-    lines: paths.flatMap((path) => [`# ${path}`, ...linesOf(path)]).map((line) => clean(line, 65_536)),
+    lines: paths.flatMap((path) => [`# ${path}`, ...relevantLines(path)]).map((line) => clean(line, 65_536)),
   };
 };

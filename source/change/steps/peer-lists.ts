@@ -21,8 +21,11 @@ import { changeState, hostState, removalState } from '../saved-state.ts';
 import { fileEdit } from './files.ts';
 import { onEachPeer, type Step, sends, step } from './step.ts';
 
-/** Adds the target to PEERS on one member, or removes it. An added peer also loses its mark as a removed one. */
-const listStep = (
+/**
+ * Returns the step that adds the target to PEERS on one peer, or removes it. Adding also deletes the target's tombstones
+ * there.
+ */
+const updatePeerListStep = (
   { id: run, target }: TargetedInput,
   peer: HostConfig,
   how: 'add' | 'remove',
@@ -30,8 +33,8 @@ const listStep = (
 ): Step => {
   const [on, id] = [peer.address, target.address];
   const { newEntry, peerList, absentPeers: away = [] } = changeState.read(notes);
-  /** The file may call the host by a name, or by several. */
-  const changeIn = (context: CheckContext, words: readonly string[]): ListChange => {
+  /** Returns the change to this list. The list may have the host under a name, or under several. */
+  const listChange = (context: CheckContext, words: readonly string[]): ListChange => {
     const own = words.filter((word) => hostsInList(context, [word])[0] === id);
     return how === 'add' ? { add: own[0] ?? newEntry ?? id } : { remove: own };
   };
@@ -42,18 +45,18 @@ const listStep = (
       if (!file || text === undefined) return null;
       return withListChange(
         text,
-        changeIn(context, parsePeers(listValue(text, file.variable))),
+        listChange(context, parsePeers(listValue(text, file.variable))),
         file.variable,
       );
     },
   });
   const wanted = (context: CheckContext): readonly string[] => {
     const list = listOf(context, on) ?? [];
-    return peerList ?? applyListChange(list, changeIn(context, list));
+    return peerList ?? applyListChange(list, listChange(context, list));
   };
-  const later = `${on} is away. Correct PEERS there before weave starts again.`;
-  // Who overrides the plan's refusal must be able to go on.
-  const byHand = (context: CheckContext) => {
+  const awayReason = `${on} is away. Correct PEERS there before weave starts again.`;
+  // An operator who overrode the pre-check, although the list is not in a file, must be able to skip this step.
+  const manualEditReason = (context: CheckContext) => {
     const { facts } = hostIn(context, on);
     return facts && analyzeStartup(facts).list.kind !== 'file'
       ? `Correct the list of peers on ${on} by hand.`
@@ -70,8 +73,8 @@ const listStep = (
     group: { id: 'lists', title: (hosts) => `Update PEERS on ${hosts} peers` },
     // A host that dies now must not block the change, and keep the lock, for ever.
     optional: away.includes(on)
-      ? later
-      : (context) => (hostIn(context, on).problem === null ? byHand(context) : later),
+      ? awayReason
+      : (context) => (hostIn(context, on).problem === null ? manualEditReason(context) : awayReason),
     saveState: (context): SavedState =>
       away.includes(on) || awayNow(context, [on]).length === 0
         ? {}
@@ -92,12 +95,13 @@ export const updatePeerLists = (
   input: TargetedInput,
   how: 'add' | 'remove',
   notes: SavedState,
-): readonly Step[] => input.others.map((peer) => listStep(input, peer, how, notes));
+): readonly Step[] => input.others.map((peer) => updatePeerListStep(input, peer, how, notes));
 
 /**
- * The `IP:PORT` that other peers connect to, by their outbound connections. Once the peer is gone, these no longer name it.
+ * Returns the `IP:PORT` endpoints of the peer `id`: its own IPv4 address with the default port, and those in the outbound
+ * connections of `others`. Once the peer is gone, these connections no longer name it.
  */
-const endpointsOf = (
+const peerEndpoints = (
   context: CheckContext,
   id: HostAddress,
   others: readonly HostAddress[],
@@ -109,34 +113,40 @@ const endpointsOf = (
   return [...new Set([...(isIpv4(id) ? [`${id}:6783`] : []), ...rows.map(({ address }) => address)])];
 };
 
-/** The targets of `on` that mean `id`. `weave forget` needs exactly these strings, and is silent about any other. */
+/**
+ * Returns the connection targets of weave on `on` that refer to the peer `id`. `weave forget` needs exactly these strings,
+ * and silently ignores any other.
+ */
 export const targetStrings = (
   context: CheckContext,
   on: HostAddress,
   id: HostAddress,
   others: readonly HostAddress[],
 ): readonly string[] => {
-  const endpoints = endpointsOf(context, id, others);
-  const isIt = (target: string): boolean => {
+  const endpoints = peerEndpoints(context, id, others);
+  const refersToPeer = (target: string): boolean => {
     const host = clusterOf(context).hostOf(target);
     return host === null
       ? hostPart(target) === hostIn(context, id).nickname || endpoints.includes(weaveEndpoint(target))
       : host === id;
   };
-  return reportsOf(context, [on]).flatMap(({ report }) => report.targets.filter(isIt));
+  return reportsOf(context, [on]).flatMap(({ report }) => report.targets.filter(refersToPeer));
 };
 
-/** How the other peers connect to this one. To be noted while it is there. */
+/**
+ * Returns the saved state that says how the other peers connect to `id`. It must be saved while they still know that peer.
+ */
 export const targetNotes = (
   context: CheckContext,
   id: HostAddress,
   others: readonly HostAddress[],
 ): SavedState =>
   Object.assign(
-    removalState.write({ endpoints: endpointsOf(context, id, others) }),
+    removalState.write({ endpoints: peerEndpoints(context, id, others) }),
     ...others.map((on) => hostState.write({ targetsToForget: targetStrings(context, on, id, others) }, on)),
   );
 
+/** Returns the step that runs `weave connect ADDRESS` on a peer. */
 export const connectStep = (peer: HostConfig, address: HostAddress): Step =>
   step({
     ...onEachPeer('connect', peer.address, (who) => `Connect ${who} to ${address}`),
@@ -148,11 +158,12 @@ export const connectStep = (peer: HostConfig, address: HostAddress): Step =>
     undo: `weave forget ${address} on ${peer.address}.`,
   });
 
+/** Returns the step that runs `weave forget` on a peer, with its saved connection targets for the host `id`. */
 const forgetStep = (peer: HostConfig, id: HostAddress, notes: SavedState): Step => {
   const on = peer.address;
-  const noted = hostState.read(notes, on).targetsToForget ?? [];
-  // For a peer that was away then: the address, as PEERS has it.
-  const strings = noted.length === 0 ? [id] : noted;
+  const savedTargets = hostState.read(notes, on).targetsToForget ?? [];
+  // Without saved targets, as for a peer that was away at the pre-check, use the address as PEERS has it.
+  const strings = savedTargets.length === 0 ? [id] : savedTargets;
   return step({
     ...onEachPeer('forget', on, (who) => `Disconnect ${who} from ${id}`),
     why: `Weave stops trying to connect to ${id}. Other links stay.`,
@@ -164,7 +175,10 @@ const forgetStep = (peer: HostConfig, id: HostAddress, notes: SavedState): Step 
   });
 };
 
-/** First the files, then the links: after a restart weave connects again to what PEERS names. */
+/**
+ * Returns the steps that remove the target from PEERS on all other peers, and then run `weave forget` there. The files
+ * come first, because after a restart weave connects again to every host in PEERS.
+ */
 export const forgetSteps = (plan: TargetedInput, notes: SavedState): readonly Step[] => [
   ...updatePeerLists(plan, 'remove', notes),
   ...plan.others.map((peer) => forgetStep(peer, plan.target.address, notes)),

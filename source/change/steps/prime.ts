@@ -12,7 +12,7 @@ import { answers } from '../checks/peers.ts';
 import { reportsOf } from '../checks/reports.ts';
 import { nothingToUndo, type Step, sends, step } from './step.ts';
 
-/** Checks that the addresses are allocated, and that all peers that answer agree on them. */
+/** Returns the check that the addresses are allocated, and that all peers that answer agree on them. */
 export const ringThere = (ids: readonly HostAddress[]): Check =>
   check('ring-there', 'Addresses are allocated, and all reachable peers agree', (context) => {
     const open = ids.filter((id) => {
@@ -26,13 +26,13 @@ export const ringThere = (ids: readonly HostAddress[]): Check =>
       : sameRing(ids).run(context);
   });
 
-/** A report shows the end of a prime only if it is this much newer than its start. */
-const startTime = 20_000;
+/** How long prime may take to show in a report, in ms. An earlier poll doesn't prove that it has ended. */
+const primeStartGrace = 20_000;
 
-/** Prime ends when weave on its host is stopped or restarted. */
-const whyEnded = (context: CheckContext, id: HostAddress, since: number): string | null => {
+/** Returns why the prime begun at `since` no longer waits: weave on its host was stopped or restarted. Otherwise null. */
+const primeEndedReason = (context: CheckContext, id: HostAddress, since: number): string | null => {
   const poll = hostIn(context, id).state?.poll;
-  if (!poll || poll.at < since + startTime) return null;
+  if (!poll || poll.at < since + primeStartGrace) return null;
   const name = displayName(context.view, id);
   if (poll.kind === 'report' && ipamPhase(poll.report) === 'idle')
     return `weave prime no longer waits on ${name}: weave was restarted there. Prime again.`;
@@ -41,7 +41,8 @@ const whyEnded = (context: CheckContext, id: HostAddress, since: number): string
     : null;
 };
 
-const helpFor =
+/** Returns the `needsHelp` of a prime on `id`: start stopped peers to reach the quorum, or fix the listed problems. */
+const neededPrimeHelp =
   (id: HostAddress): Step['needsHelp'] =>
   ({ view }) => {
     const election = readElection(view, id);
@@ -51,18 +52,18 @@ const helpFor =
     if (election.split || !election.answers || election.phase === 'absent') return repair;
     const isCutOff = Object.values(allocated).some((ids) => ids.some((one) => missing.includes(one)));
     if (allocated.agree.length > 0) return isCutOff && !election.done ? repair : null;
-    const lacking = (quorum ?? 0) - up;
-    if (lacking <= 0) return null;
+    const shortfall = (quorum ?? 0) - up;
+    if (shortfall <= 0) return null;
     const stopped = stoppedPeers(view);
     if (stopped.length === 0) return repair;
     const which =
-      lacking === 1
+      shortfall === 1
         ? stopped.join(' or ')
-        : `${lacking < stopped.length ? `${lacking} of ` : ''}${stopped.join(' ')}`;
+        : `${shortfall < stopped.length ? `${shortfall} of ` : ''}${stopped.join(' ')}`;
     return { text: `Start ${which}`, start: stopped[0] };
   };
 
-/** Runs `weave prime` on `target` and waits until all of `ids` that answer have the addresses. */
+/** Returns the step that runs `weave prime` on `target` and waits until all of `ids` that answer agree on the addresses. */
 export const primeStep = (
   target: HostConfig,
   ids: readonly HostAddress[],
@@ -83,8 +84,8 @@ export const primeStep = (
       const election = readElection(view, id);
       return election === null ? [] : describeElection(view, election).map(({ text }) => text);
     },
-    needsHelp: helpFor(id),
-    failFastReason: (context, since) => whyEnded(context, id, since),
+    needsHelp: neededPrimeHelp(id),
+    failFastReason: (context, since) => primeEndedReason(context, id, since),
     continues: ({ view }) =>
       mayStillBePriming(view, id) ? `weave prime keeps waiting on ${displayName(view, id)}.` : null,
     ...given,

@@ -5,10 +5,13 @@ import type { ProbeOptions } from '../../remote/read-host.ts';
 import type { Check, HostRead } from '../checks/check.ts';
 import type { Step } from './step.ts';
 
-const readsOf = (checks: readonly Check[]): readonly HostRead[] => checks.flatMap(({ reads = [] }) => reads);
+/** Returns the host reads that these checks declare. */
+const checkReads = (checks: readonly Check[]): readonly HostRead[] =>
+  checks.flatMap(({ reads = [] }) => reads);
 
+/** Returns the host reads that all checks of a step declare. */
 const stepReads = ({ preconditions, postconditions, retryChecks = [] }: Step): readonly HostRead[] =>
-  readsOf([...preconditions, ...postconditions, ...retryChecks]);
+  checkReads([...preconditions, ...postconditions, ...retryChecks]);
 
 /** Returns the hosts that must be read again before the checks of this step run. */
 export const hostsToRead = memoize((step: Step): readonly HostAddress[] => [
@@ -20,7 +23,7 @@ const readsByHost = memoize((steps: readonly Step[]) =>
   Map.groupBy(
     steps.flatMap((step, index) => {
       // Postconditions run early, to show which steps have nothing to do.
-      const early = new Set(readsOf(step.postconditions));
+      const early = new Set(checkReads(step.postconditions));
       return stepReads(step)
         .filter(({ extraFacts, entries }) => extraFacts !== undefined || entries !== undefined)
         .map((read) => ({ ...read, index, isUsedEarly: read.mayBeOld === true || early.has(read) }));

@@ -35,20 +35,25 @@ import type { SavedState } from '../saved-state.ts';
 import { changeState, hostState } from '../saved-state.ts';
 import { nothingToUndo, type Step, sends, step } from './step.ts';
 
-/** The peer that restarts, and the others. */
+/** The restart of one peer: its host, and the other peers that it must rejoin. */
 export type Restart = {
   readonly peer: HostConfig;
+  /** The other peers that are expected to run. */
   readonly others: readonly HostAddress[];
   /** Further peers, which are down: PEERS names them, and they can't be asked. */
   readonly absent?: readonly HostAddress[];
-  /** One of several restarts in a change: its steps are `stop:ADDRESS` instead of `stop`. */
+  /** Set if this is one of several restarts in a change. Its step ids are then `stop:ADDRESS` instead of `stop`. */
   readonly isTurn?: true;
 };
 
+/** Returns the id of a restart's step, with the peer's address if the change restarts several peers. */
 const stepId = (what: string, { peer, isTurn }: Restart): string =>
   isTurn ? `${what}:${peer.address}` : what;
 
-/** Between the turns of several peers nothing may be wrong, and nobody can accept a warning. */
+/**
+ * Returns the checks that these peers all answer, agree, and have unique names, plus `more`. Warnings block, because
+ * nothing may be wrong between the restarts of several peers.
+ */
 export const allWell = (ids: readonly HostAddress[], ...more: readonly Check[]): readonly Check[] => {
   const checks = [
     allAnswer(ids, { strictly: true }),
@@ -58,7 +63,7 @@ export const allWell = (ids: readonly HostAddress[], ...more: readonly Check[]):
   return ids.length === 0 ? [] : [...checks, namesUnique(ids)].map((one) => warningsAs('block', one));
 };
 
-/** Weave there will find the other peers, and not form a cluster of its own. */
+/** Returns the checks that weave on the peer will find the other peers when it starts, and not form a cluster of its own. */
 export const canJoin = ({ peer: { address: id }, others, absent = [] }: Restart): readonly Check[] => [
   unitLoaded(id),
   listsOthers(id, [...others, ...absent]),
@@ -66,7 +71,10 @@ export const canJoin = ({ peer: { address: id }, others, absent = [] }: Restart)
   unitReadsList(id),
 ];
 
-/** Checks that the peer will come back as the same peer, with its addresses. `password: false` leaves out the check of its password. */
+/**
+ * Returns the checks that the peer will come back as the same peer, with its addresses. `password: false` leaves out the
+ * check of its password.
+ */
 export const canComeBack = (
   { peer, peer: { address: id }, others, absent }: Restart,
   { password = true } = {},
@@ -78,17 +86,21 @@ export const canComeBack = (
   notRemoved(id),
 ];
 
+/** Returns the checks that the peer can be stopped: it isn't the only owner of addresses, and systemd manages its weave. */
 export const canStop = ({ peer, others }: Restart): readonly Check[] => [
   othersOwn(peer.address, others),
   underUnit(peer.address),
 ];
 
-/** Stop, a person's work on the host, start. `before`: what must be true of all peers. */
+/**
+ * Returns the steps that restart one peer: stop, manual work on the host (if `pauseForReboot`), start. The given
+ * `preconditions` and other fields go to the stop step.
+ */
 export const restartSteps = (
   restart: Restart,
   notes: SavedState,
   {
-    preconditions: before,
+    preconditions,
     pauseForReboot = true,
     ...given
   }: Pick<Step, 'preconditions'> & Partial<Step> & { readonly pauseForReboot?: boolean },
@@ -100,7 +112,7 @@ export const restartSteps = (
       ...given,
       saveState: (context) => bootNotes(context, id),
       preconditions: [
-        ...before,
+        ...preconditions,
         warningsAs('pass', majorityWithout(id, others)),
         ...canStop(restart),
         ...canComeBack(restart),
@@ -108,11 +120,12 @@ export const restartSteps = (
         lockedThere(id),
       ],
     }),
-    ...(pauseForReboot ? [workStep(restart, notes)] : []),
+    ...(pauseForReboot ? [manualWorkStep(restart, notes)] : []),
     comeBackStep(restart),
   ];
 };
 
+/** Returns the step that starts a stopped peer and verifies that it has its former name and addresses. */
 export const comeBackStep = (restart: Restart): Step => {
   const { peer, others } = restart;
   const id = peer.address;
@@ -121,7 +134,7 @@ export const comeBackStep = (restart: Restart): Step => {
     postconditions: [
       unitRuns(id, { atBoot: false }),
       sameName(id),
-      // Else its next prime would count it twice.
+      // A peer that doesn't recognise its own address would be counted twice by its next prime.
       selfRecognised([id]),
       sameRing([...others, id], { orNone: true }),
       shareBack(id),
@@ -129,6 +142,7 @@ export const comeBackStep = (restart: Restart): Step => {
   });
 };
 
+/** Returns the step that stops weave on the peer and waits until the other peers no longer see it. */
 export const stopStep = (restart: Restart, given: Pick<Step, 'preconditions'> & Partial<Step>): Step => {
   const { peer, others } = restart;
   const id = peer.address;
@@ -145,9 +159,10 @@ export const stopStep = (restart: Restart, given: Pick<Step, 'preconditions'> & 
   });
 };
 
-const workStep = (restart: Restart, noted: SavedState): Step => {
+/** Returns the optional manual step in which the operator patches or reboots the host while weave is stopped. */
+const manualWorkStep = (restart: Restart, saved: SavedState): Step => {
   const id = restart.peer.address;
-  const warning = notedUpdate(noted, id) ?? dockerUpgradeWarning(changeState.read(noted).nextVersions ?? []);
+  const warning = notedUpdate(saved, id) ?? dockerUpgradeWarning(changeState.read(saved).nextVersions ?? []);
   return step({
     id: stepId('work', restart),
     title: `Patch or reboot ${id}`,
@@ -168,7 +183,7 @@ const workStep = (restart: Restart, noted: SavedState): Step => {
   });
 };
 
-/** What all steps that start weave have in common. */
+/** Returns the fields that all steps that start weave share. The default command also enables the unit at boot. */
 export const starting = (peer: HostConfig, command = unitEnableNow) => ({
   title: `Start weave on ${peer.address}`,
   on: peer.address,
@@ -177,14 +192,13 @@ export const starting = (peer: HostConfig, command = unitEnableNow) => ({
   timeout: 90_000,
 });
 
-/** After a reboot systemd may have started weave already. */
+/**
+ * Returns the step that starts weave on the peer and waits until it has rejoined the others. After a reboot systemd may
+ * have started weave already, and then no command runs.
+ */
 export const startStep = (
   restart: Restart,
-  {
-    preconditions: before,
-    postconditions: after,
-    ...given
-  }: Pick<Step, 'preconditions' | 'postconditions'> & Partial<Step>,
+  { preconditions, postconditions, ...given }: Pick<Step, 'preconditions' | 'postconditions'> & Partial<Step>,
 ): Step => {
   const { peer, others } = restart;
   const id = peer.address;
@@ -192,12 +206,12 @@ export const startStep = (
     ...starting(peer, unitStart),
     id: stepId('start', restart),
     why: 'It connects to the other peers again.',
-    preconditions: [...before, ...willStillStart(id), lockedThere(id)],
+    preconditions: [...preconditions, ...willStillStart(id), lockedThere(id)],
     postconditions: [
       answers(id),
       whereOthers(others, joined(id, others)),
       ...sameSettings([...others, id], { version: false }),
-      ...after,
+      ...postconditions,
     ],
     timeout: 120_000,
     stableFor: 5_000,

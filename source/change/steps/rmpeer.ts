@@ -28,13 +28,20 @@ import type { SavedState } from '../saved-state.ts';
 import { changeState, removalState } from '../saved-state.ts';
 import { cannotUndo, checkStep, idsOf, onEachPeer, type Step, sends, step } from './step.ts';
 
-/** `id`: the dead host, or an old peer name that no host has. */
+/**
+ * The removal of a dead peer. `run` is the id of the run, `id` the dead host or an old peer name that no host has, and
+ * `others` the remaining peers.
+ */
 type Removal = {
   readonly run: string;
   readonly id: HostAddress;
   readonly others: readonly HostConfig[];
 };
 
+/**
+ * Returns the saved state for removing the dead peer `id`: its name and ranges, the peer among `ids` that runs rmpeer, the
+ * absent peers, and the word that confirms the removal.
+ */
 export const removalNotes = (
   context: CheckContext,
   ids: readonly HostAddress[],
@@ -60,7 +67,10 @@ export const removalNotes = (
 
 const evidence = { id: 'evidence' };
 
-/** Only a person can tell a dead host from one that is cut off. */
+/**
+ * Returns the manual step in which the operator confirms that the peer is dead. The console can't tell a dead host from
+ * one that is cut off.
+ */
 export const evidenceStep = (id: HostAddress, ids: readonly HostAddress[], notes: SavedState): Step => {
   const { absentPeers = [], confirmWord } = changeState.read(notes);
   const isName = isPeerName(id);
@@ -81,6 +91,7 @@ export const evidenceStep = (id: HostAddress, ids: readonly HostAddress[], notes
   });
 };
 
+/** Returns the step that writes a tombstone for the dead peer on `peer`, so that nobody runs rmpeer for it twice. */
 export const markStep = ({ run, id }: Removal, peer: HostConfig, notes: SavedState): Step => {
   const on = peer.address;
   const { absentPeers: away = [] } = changeState.read(notes);
@@ -113,6 +124,7 @@ export const markStep = ({ run, id }: Removal, peer: HostConfig, notes: SavedSta
   });
 };
 
+/** Returns the step that runs `weave rmpeer` on the one chosen peer, which takes over the addresses of the dead peer. */
 export const rmpeerStep = ({ run, id, others }: Removal, notes: SavedState): Step => {
   const deadHost = isPeerName(id) ? [] : [id];
   const ids = idsOf(others);

@@ -17,7 +17,10 @@ import { allWell, canComeBack, canStop, restartSteps } from './restart.ts';
 import type { Step } from './step.ts';
 import { idsOf } from './step.ts';
 
-/** The warnings of a restart's pre-check about one peer. `packages` is read to warn of a Docker update during its reboot. */
+/**
+ * Returns the checks that warn about the restart of one peer. `packages` is read to warn of a Docker update during its
+ * reboot.
+ */
 export const restartWarnings = (id: HostAddress): readonly Check[] => [
   startsWithHost(id),
   withReads(readsOn([id], 'packages'), versionStays(id)),
@@ -25,8 +28,8 @@ export const restartWarnings = (id: HostAddress): readonly Check[] => [
 ];
 
 /**
- * The parts of a procedure that restarts every peer, one after the other. No peer stops before the previous one is back and the
- * cluster is healthy. With `pauseForReboot`, a person may patch or reboot each host while weave is stopped there.
+ * Returns the parts of a procedure that restarts every peer in turn. No peer stops before the previous one is back and the
+ * cluster is healthy. With `pauseForReboot`, the operator may patch or reboot each host while weave is stopped there.
  */
 export const rollingRestart = (
   members: readonly HostConfig[],
@@ -61,6 +64,7 @@ export const rollingRestart = (
         versionNotes(context, all),
         ...turns.map(({ peer, others }) => restartNotes(context, peer.address, others)),
       ),
+    /** Returns the steps between the pre-check and the final check. */
     steps: (notes: SavedState): readonly Step[] =>
       turns.flatMap((turn) =>
         restartSteps(turn, notes, {

@@ -6,107 +6,144 @@ import type { Command } from '../../remote/command.ts';
 import { allPass, type Check, type CheckContext, runChecks } from '../checks/check.ts';
 import type { SavedState } from '../saved-state.ts';
 
-/** One command on one host, a person's work, or only checks. */
+/** What a step does: it runs one command on one host, asks the operator for manual work, or only runs checks. */
 type Action =
   | {
       readonly kind: 'command';
-      /** As it would be sent now. Null if too little is known to make it. */
+      /** Returns the command as it would be sent now, or null if too little is known to build it. */
       readonly command: (context: CheckContext) => Command<'changes'> | null;
       /** Exit codes that mean that nothing was changed. */
       readonly unchanged?: readonly number[];
-      /** After this exit code the step counts as skipped: a later one does its work in another way. */
+      /** The exit code at which the step counts as skipped, because a later one does its work in another way. */
       readonly skipsAt?: number;
-      /** A sentence if it did nothing by its output, although it ended with exit code 0. */
+      /** Returns a failure message if the output shows that the command did nothing despite exit code 0, or null. */
       readonly didNothing?: (stdout: string) => string | null;
     }
   | { readonly kind: 'check-only' }
-  /** `when`: what the person confirms, e.g. `the reboot has begun`. */
+  /** Manual work. `when` is the statement that the operator confirms, such as `the reboot has begun`. */
   | { readonly kind: 'human'; readonly instruction: string; readonly when: string };
 
-type Sending = Extract<Action, { kind: 'command' }>;
+/** An action that runs a command. */
+type CommandAction = Extract<Action, { kind: 'command' }>;
 
-export const sends = (command: Sending['command'], unchanged?: readonly number[]): Sending => ({
+/** Returns the action that runs `command`. `unchanged` lists the exit codes that mean that nothing was changed. */
+export const sends = (command: CommandAction['command'], unchanged?: readonly number[]): CommandAction => ({
   kind: 'command',
   command,
   unchanged,
 });
 
-/** What can't be undone, or what only a person can check, is confirmed by a typed word. */
-type Confirm = { readonly kind: 'key' } | { readonly kind: 'type'; readonly word: string };
+/** How a step is confirmed: by a key, or by a typed word if it can't be undone or only the operator can check it. */
+type ConfirmMethod = { readonly kind: 'key' } | { readonly kind: 'type'; readonly word: string };
 
-export type Step = {
+/** What a step is, what it does, and how it is checked and confirmed. */
+type StepBasics = {
+  /** The id of the step, unique in its procedure. Logs and lock records store it. */
   readonly id: string;
+  /** The heading of the step, such as `Stop weave on 10.0.0.1`. */
   readonly title: string;
-  /** One or two sentences: what it does, and why. */
+  /** One or two sentences for the operator: what the step does, and why. */
   readonly why: string;
-  /** The host that it changes, if any. */
+  /** The host that the step changes, or null if there is none. */
   readonly on: HostAddress | null;
-  /** The steps of a group are confirmed together. */
+  /** The group of steps that are shown and confirmed together. Its `title` gets the number of their hosts. */
   readonly group?: { readonly id: string; readonly title: (hosts: number) => string };
-  /** Path of the file that it changes. */
-  readonly file?: string;
-  /** How the file changes. Empty where it stays as it is. */
-  readonly diff?: (context: CheckContext) => FileDiff | null;
-  /** What its new file is called, if that says more than its lines: `the standard unit`. */
-  readonly knownAs?: (context: CheckContext) => string | null;
-  /** The facts of its host after it, for trying the later steps in the plan. Null if they can't be known. */
-  readonly predict?: (facts: HostFacts, context: CheckContext) => HostFacts | null;
-  /** It copies from another host, which the notes name. */
-  readonly copies?: boolean;
-  /** Why a person may skip it. Null, or missing, if they may not. */
-  readonly optional?: string | ((context: CheckContext) => string | null);
-  /** Why nobody is asked for this manual step, by the notes. Null if somebody is. */
-  readonly autoSkipReason?: (notes: SavedState) => string | null;
-  /** Nothing is half done here, or not `before` its command. A pause then frees the lock, and a new change does the rest. */
-  readonly safeToAbandon?: 'always' | 'before';
-  /** A person may give the change up here, to roll its host back. */
-  readonly rollsBack?: boolean;
-  /** The title of the whole change if this step has nothing to do, such as `Start h2` for a restart of a stopped peer. */
-  readonly changeTitleIfIdle?: string;
+  /** The checks that must pass, or be accepted or overridden, before the step can be confirmed. */
   readonly preconditions: readonly Check[];
-  /** More checks before the command is sent once more. */
+  /** Further preconditions that apply if the command may have been sent before. */
   readonly retryChecks?: readonly Check[];
+  /** How the operator confirms the step. */
+  readonly confirm: ConfirmMethod;
+  /** What the step does once it is confirmed. */
   readonly action: Action;
-  /** Its result, seen on other peers where possible. */
+  /** The checks that prove the result, on other peers where possible. If they pass beforehand, no command is sent. */
   readonly postconditions: readonly Check[];
-  /** How long the result may take, in ms. `Infinity`: as long as it takes. */
-  readonly timeout: Millis;
-  /** How long the result must stay true, in ms. */
-  readonly stableFor: Millis;
-  readonly confirm: Confirm;
-  /** How to undo it by hand. */
+  /** The text that tells the operator how to undo the step by hand. */
   readonly undo: string | ((context: CheckContext) => string);
-  /** What it waits for, in sentences. */
-  readonly waitsFor?: (context: CheckContext) => readonly string[];
-  /** What a person must do before its result can come, and the stopped peer whose start helps. Null if it comes by itself. */
-  readonly needsHelp?: (
-    context: CheckContext,
-  ) => { readonly text: string; readonly start?: HostAddress } | null;
-  /** Why its result can't come true any more. Null if it can. `since`: when the waiting began. */
-  readonly failFastReason?: (context: CheckContext, since: Millis) => string | null;
-  /** What continues on the hosts if this console ends now, as a sentence. */
-  readonly continues?: (context: CheckContext) => string | null;
+  /** Returns what to add to the saved state when the step is done or skipped. Later steps and a resume read it. */
   readonly saveState?: (context: CheckContext) => SavedState;
 };
 
-/** Whether its result is there already, so that nothing has to run. */
-export const isDone = ({ action, postconditions: after }: Step, context: CheckContext): boolean =>
-  action.kind === 'command' && after.length > 0 && allPass(runChecks(after, context));
+/** How a step changes its host's files, for showing and trying the change in advance. */
+type StepFileEffects = {
+  /** The path of the file that the step changes. */
+  readonly file?: string;
+  /** Returns the file's diff, which has no lines if the file stays as it is. Null if it can't be computed. */
+  readonly diff?: (context: CheckContext) => FileDiff | null;
+  /** Returns a name for the new file, such as `the standard unit`, if that says more than its lines. */
+  readonly knownAs?: (context: CheckContext) => string | null;
+  /** Returns the facts of the host after the step, on which the plan tries the later steps. Null if they can't be known. */
+  readonly predict?: (facts: HostFacts, context: CheckContext) => HostFacts | null;
+  /** Whether the step copies from another host. If such a step is still ahead, a resume starts at the pre-check again. */
+  readonly copies?: boolean;
+};
 
+/** When a step may be skipped, and what it means to pause or give up at it. */
+type StepSkipping = {
+  /** The reason or condition under which the operator may skip the step. If null or missing, the step is required. */
+  readonly optional?: string | ((context: CheckContext) => string | null);
+  /** Returns why the step is skipped without asking, judged by the saved state. Null if it is needed. */
+  readonly autoSkipReason?: (notes: SavedState) => string | null;
+  /** The title of the whole change if this step has nothing to do, such as `Start h2` for a restart of a stopped peer. */
+  readonly changeTitleIfIdle?: string;
+  /**
+   * When nothing is half done at this step: `always`, or only `before` its command is sent. A pause then frees the lock,
+   * and a new change does the rest.
+   */
+  readonly safeToAbandon?: 'always' | 'before';
+  /** Whether the operator may give up the change at this step, to roll its host back. */
+  readonly rollsBack?: boolean;
+};
+
+/** How a step waits for its postconditions after its action. */
+type StepWaiting = {
+  /** How long the postconditions may take to pass, in ms. `Infinity` means no limit. */
+  readonly timeout: Millis;
+  /** How long the postconditions must keep passing, in ms. */
+  readonly stableFor: Millis;
+  /** Returns sentences that say what the step is waiting for. */
+  readonly waitsFor?: (context: CheckContext) => readonly string[];
+  /**
+   * Returns what the operator must do before the result can come, and in `start` a stopped peer whose start would help.
+   * Null if the result comes by itself.
+   */
+  readonly needsHelp?: (
+    context: CheckContext,
+  ) => { readonly text: string; readonly start?: HostAddress } | null;
+  /**
+   * Returns why the result can't come any more, which fails the step at once, or null. `since` is when the waiting began.
+   */
+  readonly failFastReason?: (context: CheckContext, since: Millis) => string | null;
+  /** Returns a sentence about what keeps running on the hosts if this console exits now, or null. */
+  readonly continues?: (context: CheckContext) => string | null;
+};
+
+/**
+ * One step of a procedure, as data. The engine checks its preconditions, has the operator confirm it, performs its action,
+ * and waits for its postconditions.
+ */
+export type Step = StepBasics & StepFileEffects & StepSkipping & StepWaiting;
+
+/** Whether the step has a command and postconditions, and these all pass, so that the command need not run. */
+export const isDone = ({ action, postconditions }: Step, context: CheckContext): boolean =>
+  action.kind === 'command' && postconditions.length > 0 && allPass(runChecks(postconditions, context));
+
+/** Returns why the operator may skip the step, or null if it is required. A computed reason needs a context. */
 export const whyOptional = ({ optional }: Step, context: CheckContext | null): string | null =>
   typeof optional === 'function' ? context && optional(context) : (optional ?? null);
 
+/** Returns the SSH addresses of the hosts, which identify them. */
 export const idsOf = (hosts: readonly HostConfig[]): readonly HostAddress[] =>
   hosts.map(({ address }) => address);
 
-/** Throws RangeError for any other host. */
+/** Returns the host with this address. Throws a RangeError if it is not among `hosts`. */
 export const hostAmong = (hosts: readonly HostConfig[], id: HostAddress): HostConfig => {
   const host = hosts.find(({ address }) => address === id);
   if (host === undefined) throw new RangeError(`${id} is not a host of this change`);
   return host;
 };
 
-/** A step with the usual defaults. */
+/** Builds a step. By default it has no checks, is confirmed by a key, and waits up to 20 seconds for its result. */
 export const step = (
   given: Pick<Step, 'id' | 'title' | 'why' | 'on' | 'action' | 'undo'> & Partial<Step>,
 ): Step => ({
@@ -118,12 +155,15 @@ export const step = (
   ...given,
 });
 
-/** A step that only checks. */
+/** Builds a step that only runs checks and changes no host. */
 export const checkStep = (
   given: Pick<Step, 'id' | 'title' | 'why' | 'preconditions'> & Partial<Step>,
 ): Step => step({ on: null, action: { kind: 'check-only' }, undo: nothingToUndo(), ...given });
 
-/** One step of the same work on several peers. `title` gets the peer, or their number. */
+/**
+ * Returns the id, title, group and host of one peer's step in the group `name`, which does the same work on several peers.
+ * `title` gets the peer's address, or a count such as `3 peers`.
+ */
 export const onEachPeer = (name: string, on: HostAddress, title: (who: string) => string) => ({
   id: `${name}:${on}`,
   title: title(on),
@@ -131,27 +171,29 @@ export const onEachPeer = (name: string, on: HostAddress, title: (who: string) =
   on,
 });
 
+/** Builds the first step of a change, which checks that the change is safe before anything is changed. */
 export const preCheck = (given: Pick<Step, 'why' | 'preconditions'> & Partial<Step>): Step =>
   checkStep({ id: 'preflight', title: 'Pre-check', ...given });
 
 /** The id of a change's last step. A log names its steps only by their ids. */
 export const FINAL_CHECK_ID = 'summary';
 
+/** Builds the last step of a change, which checks the overall result. */
 export const finalCheck = (given: Pick<Step, 'preconditions'> & Partial<Step>): Step =>
   checkStep({ id: FINAL_CHECK_ID, title: 'Final check', why: 'Nothing is changed.', ...given });
 
-const NOTHING = 'Nothing to undo';
-const IMPOSSIBLE = 'Not possible';
+const NOTHING_TO_UNDO = 'Nothing to undo';
+const UNDO_IMPOSSIBLE = 'Not possible';
 
-/** The `undo` of a step that leaves nothing to undo. */
-export const nothingToUndo = (reason?: string): string => `${NOTHING}${reason ? `: ${reason}` : ''}.`;
+/** Returns the `undo` text of a step that leaves nothing to undo. */
+export const nothingToUndo = (reason?: string): string => `${NOTHING_TO_UNDO}${reason ? `: ${reason}` : ''}.`;
 
-/** The `undo` of a step that can't be undone. */
-export const cannotUndo = (advice?: string): string => `${IMPOSSIBLE}.${advice ? ` ${advice}` : ''}`;
+/** Returns the `undo` text of a step that can't be undone. */
+export const cannotUndo = (advice?: string): string => `${UNDO_IMPOSSIBLE}.${advice ? ` ${advice}` : ''}`;
 
 /** Classifies an `undo` text. Logs of all releases store only the text, so its first words are part of their format. */
 export const undoKind = (undo: string): 'none' | 'impossible' | 'manual' =>
-  undo.startsWith(IMPOSSIBLE) ? 'impossible' : undo.startsWith(NOTHING) ? 'none' : 'manual';
+  undo.startsWith(UNDO_IMPOSSIBLE) ? 'impossible' : undo.startsWith(NOTHING_TO_UNDO) ? 'none' : 'manual';
 
-/** Whether a step with this id, as a lock record has it, is one host's part of work on several. */
+/** Whether a step id, such as `stop:10.0.0.1` from a lock record, names this host's part of work on several peers. */
 export const isStepOn = (stepId: string, host: HostAddress): boolean => stepId.endsWith(`:${host}`);

@@ -17,32 +17,38 @@ import { unitDisabled, unitLoaded } from '../checks/service.ts';
 import { unitFitsThere, unitReplaceable, unitWorks, unitWritten } from '../checks/unit-files.ts';
 import { type Step, sends, step } from './step.ts';
 
-/** The new text of a unit, or of its drop-in or target `path`. `mode`: that of the file that it is made from. */
+/** The new text of a systemd unit, or of one of its drop-ins or targets. */
 export type UnitChange = {
+  /** The path of the drop-in or target, or null for the unit itself. */
   readonly path: string | null;
   readonly text: string;
+  /** The mode of the file that the text is made from. */
   readonly mode?: string | null;
 };
 
-const STANDARD = 'the standard unit';
+const STANDARD_UNIT_LABEL = 'the standard unit';
 
-const isStandard = (text: string | undefined, host: HostConfig): boolean =>
+/** Whether the text is that of the unit in Weave's guide. */
+const isStandardUnit = (text: string | undefined, host: HostConfig): boolean =>
   text === guideUnit({ ...host, weave: '/usr/local/bin/weave' });
 
-/** A file that others may not read stays so. */
-const modeFor = (mode: string | null | undefined): FileMode =>
+/** Returns the mode of a new unit file, given that of its source. A file that others may not read stays private. */
+const unitFileMode = (mode: string | null | undefined): FileMode =>
   mode === '600' || mode === '640' || mode === '400' ? '600' : '644';
 
-/** A unit of a package is never replaced: the new one goes into the administrator's folder, where it wins. */
+/**
+ * Returns the `action`, `predict`, `undo` and `diff` of a step that writes a unit, drop-in or target on `host`. A
+ * package's unit is never replaced: the new one goes into the administrator's folder, which takes precedence.
+ */
 export const unitEdit = (
   run: string,
   host: HostConfig,
-  changeIn: (context: CheckContext) => UnitChange | null,
+  unitChange: (context: CheckContext) => UnitChange | null,
 ) => {
   const id = host.address;
   const adminUnit = `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`;
   const edit = memoize((context: CheckContext) => {
-    const [change, { facts, unit }] = [changeIn(context), hostIn(context, id)];
+    const [change, { facts, unit }] = [unitChange(context), hostIn(context, id)];
     if (change === null || facts === null) return null;
     const part = change.path === null ? undefined : findFile(facts, change.path);
     if (change.path !== null && (!part || part.state === 'unreadable')) return null;
@@ -54,24 +60,24 @@ export const unitEdit = (
     return { ...change, part, diff, base: isNew ? 'missing' : old.digest };
   });
   const command = (context: CheckContext): Command<'changes'> | null => {
-    const made = edit(context);
-    if (!made?.base) return null;
-    const [text, mode] = [new Secret(made.text), modeFor(made.mode)];
-    return made.part
-      ? writeSystemdFile(made.part.name, made.base, run, text, mode)
-      : writeUnit(host, made.base, run, text, mode);
+    const planned = edit(context);
+    if (!planned?.base) return null;
+    const [text, mode] = [new Secret(planned.text), unitFileMode(planned.mode)];
+    return planned.part
+      ? writeSystemdFile(planned.part.name, planned.base, run, text, mode)
+      : writeUnit(host, planned.base, run, text, mode);
   };
   const predict: Step['predict'] = (facts, context) => {
-    const made = edit(context);
-    if (!made?.base) return null;
-    return made.part
-      ? withSystemdFile(facts, made.part.name, made.text)
-      : withUnitFile(facts, adminUnit, made.text);
+    const planned = edit(context);
+    if (!planned?.base) return null;
+    return planned.part
+      ? withSystemdFile(facts, planned.part.name, planned.text)
+      : withUnitFile(facts, adminUnit, planned.text);
   };
   const undo = (context: CheckContext): string => {
-    const made = edit(context);
-    const path = made?.part?.name ?? adminUnit;
-    const how = made?.base === 'missing' ? `delete ${path}` : `copy ${path}.weave-console-${run} back`;
+    const planned = edit(context);
+    const path = planned?.part?.name ?? adminUnit;
+    const how = planned?.base === 'missing' ? `delete ${path}` : `copy ${path}.weave-console-${run} back`;
     return `On ${id}, ${how}, then systemctl daemon-reload.`;
   };
   return {
@@ -82,7 +88,9 @@ export const unitEdit = (
   };
 };
 
-/** Gives a host without a unit the standard one, or the site's own. */
+/**
+ * Returns the step that installs a unit on a host that has none: the site's own if one is configured, or the standard one.
+ */
 export const standardUnitStep = (run: string, host: HostConfig, given: Partial<Step>): Step => {
   const id = host.address;
   return step({
@@ -96,29 +104,34 @@ export const standardUnitStep = (run: string, host: HostConfig, given: Partial<S
         ? { path: null, text: unitText(host) }
         : null,
     ),
-    knownAs: () => (host.siteUnit === null ? STANDARD : `the unit of ${host.siteUnit.path}`),
+    knownAs: () => (host.siteUnit === null ? STANDARD_UNIT_LABEL : `the unit of ${host.siteUnit.path}`),
     preconditions: [...asRoot(id), unitWorks(host)],
     postconditions: [unitLoaded(id)],
     ...given,
   });
 };
 
-type CopiedUnit = Partial<Step> & {
+/** The source of a unit copy, and any fields of the step that replace the defaults. */
+type UnitCopyOptions = Partial<Step> & {
   readonly from: HostAddress;
-  /** In what the host's own unit must be like that of `from` to stay. */
+  /** How much of the host's own unit must match that of `from` to be kept: all of it, or only how it launches weave. */
   readonly part: 'all' | 'launch';
 };
 
-const copyStep = (
+/**
+ * Returns the step that copies one systemd file to `host`: the drop-in or target `path`, or the unit itself if that is
+ * null.
+ */
+const copyUnitFileStep = (
   run: string,
   host: HostConfig,
   path: string | null,
-  { from, part, ...given }: CopiedUnit,
+  { from, part, ...given }: UnitCopyOptions,
 ): Step => {
   const id = host.address;
-  const copyIn = memoize((context: CheckContext) => copyBetween(context, from, host));
-  const changeIn = (context: CheckContext): UnitChange | null => {
-    const copy = copyIn(context);
+  const currentCopy = memoize((context: CheckContext) => copyBetween(context, from, host));
+  const unitChange = (context: CheckContext): UnitChange | null => {
+    const copy = currentCopy(context);
     if (copy === null) return null;
     const source = path === null ? copy.theirs.unitFile : sourceFile(copy, path);
     // A target that the source has from a package is not copied.
@@ -129,7 +142,7 @@ const copyStep = (
         : null);
     return text === null ? null : { path, text, mode: source?.mode };
   };
-  const edit = unitEdit(run, host, changeIn);
+  const edit = unitEdit(run, host, unitChange);
   return step({
     id: `unit:${id}`,
     title: `Install ${(path ?? unitName(host.unit)).replace(/.*\//, '')} on ${id}`,
@@ -137,12 +150,12 @@ const copyStep = (
     on: id,
     file: path ?? `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`,
     ...edit,
-    knownAs: (context) => (isStandard(changeIn(context)?.text, host) ? STANDARD : null),
+    knownAs: (context) => (isStandardUnit(unitChange(context)?.text, host) ? STANDARD_UNIT_LABEL : null),
     copies: true,
     preconditions: [
       ...asRoot(id),
-      ...(path === null ? [unitReplaceable(copyIn, host)] : []),
-      unitFitsThere(from, id, (context) => changeIn(context)?.text),
+      ...(path === null ? [unitReplaceable(currentCopy, host)] : []),
+      unitFitsThere(from, id, (context) => unitChange(context)?.text),
       nothingHidden(from, edit.diff),
     ],
     postconditions: [unitWritten(id, edit.diff)],
@@ -150,33 +163,35 @@ const copyStep = (
   });
 };
 
-/** Gives a host the unit of another one, with its drop-ins and targets. `given.id` is for the unit itself. */
+/**
+ * Returns the steps that copy the unit of the host `from` to `host`, with its drop-ins and targets. A given `id` or
+ * `title` applies only to the step for the unit itself.
+ */
 export const copiedUnitSteps = (
   run: string,
   host: HostConfig,
-  { title, ...given }: CopiedUnit,
+  { title, ...given }: UnitCopyOptions,
 ): readonly Step[] => [
-  copyStep(run, host, null, { ...given, ...(title && { title }) }),
+  copyUnitFileStep(run, host, null, { ...given, ...(title && { title }) }),
   ...(host.layout?.unitFiles ?? []).map((path, index) =>
-    copyStep(run, host, path, { ...given, id: `unit-${index + 2}:${host.address}` }),
+    copyUnitFileStep(run, host, path, { ...given, id: `unit-${index + 2}:${host.address}` }),
   ),
 ];
 
-/** `orAway`: done for a host that SSH can't reach, because a person vouched for it. */
+/**
+ * Returns the step that disables weave at boot on `target`. With `orAway` it counts as done if SSH can't reach the host,
+ * because the operator has confirmed that the host is dead.
+ */
 export const disableStep = (
   target: HostConfig,
-  {
-    preconditions: before = [],
-    orAway,
-    ...given
-  }: Pick<Step, 'why'> & Partial<Step> & { readonly orAway?: boolean },
+  { preconditions = [], orAway, ...given }: Pick<Step, 'why'> & Partial<Step> & { readonly orAway?: boolean },
 ): Step => {
   const id = target.address;
   return step({
     id: 'disable',
     title: `Disable weave at boot on ${id}`,
     on: id,
-    preconditions: [...asRoot(id), ...before],
+    preconditions: [...asRoot(id), ...preconditions],
     action: sends(() => unitDisable(target)),
     // `systemctl disable` leaves what was enabled with --runtime.
     predict: (facts, context) =>

@@ -26,15 +26,17 @@ import {
 import type { UpgradeTarget } from '../procedures/upgrade-params.ts';
 import { idsOf, nothingToUndo, onEachPeer, type Step, sends, step } from './step.ts';
 
-/** `donors`: hosts that may have the script or the images. */
+/**
+ * What an upgrade must bring to the peers, and from where. `donors` are the hosts that may have the script or the images.
+ */
 type Supply = {
-  readonly goal: UpgradeTarget;
+  readonly upgrade: UpgradeTarget;
   readonly target: Target;
   readonly donors: readonly HostConfig[];
 };
 
-/** A host may have gone away since it was read. */
-const liveFirst = (context: CheckContext, hosts: readonly HostConfig[]): readonly HostConfig[] => {
+/** Sorts the hosts that SSH no longer reaches to the end, because a host may have gone away since it was read. */
+const reachableFirst = (context: CheckContext, hosts: readonly HostConfig[]): readonly HostConfig[] => {
   const isAway = ({ address }: HostConfig) => {
     const poll = hostIn(context, address).state?.poll;
     return Number(poll?.kind === 'silent' && poll.why.layer === 'ssh');
@@ -42,18 +44,21 @@ const liveFirst = (context: CheckContext, hosts: readonly HostConfig[]): readonl
   return hosts.toSorted((a, b) => isAway(a) - isAway(b));
 };
 
-const common = (id: string, title: string, { address }: HostConfig) =>
+/** Returns the fields that all supply steps share. Nothing stops during them, so they are safe to abandon. */
+const supplyStepFields = (id: string, title: string, { address }: HostConfig) =>
   ({ ...onEachPeer(id, address, (who) => `${title} ${who}`), safeToAbandon: 'always' }) as const;
 
+/** Returns the reads of the donors' scripts and images. */
 const donorReads = (donors: readonly HostConfig[], age: Pick<HostRead, 'mayBeOld'>): readonly HostRead[] =>
   readsOn(idsOf(donors), 'upgrade').map((read) => ({ ...read, ...age }));
 
-const placeStep = (peer: HostConfig, { goal, target, donors }: Supply): Step => {
+/** Returns the step that puts the new script on a peer as `weave.new`: by download, from this console, or from a donor. */
+const placeScriptStep = (peer: HostConfig, { upgrade, target, donors }: Supply): Step => {
   const command = (context: CheckContext) => {
-    if (goal.source === 'download')
+    if (upgrade.source === 'download')
       return placeScript(peer, target.digest, { address: downloadUrl(target.version) });
-    if (goal.text) return placeScript(peer, target.digest, { input: goal.text });
-    for (const donor of liveFirst(context, donors)) {
+    if (upgrade.text) return placeScript(peer, target.digest, { input: upgrade.text });
+    for (const donor of reachableFirst(context, donors)) {
       const place = placeOf(factsOf(context, donor.address), target);
       if (place)
         return placeScript(peer, target.digest, {
@@ -63,7 +68,7 @@ const placeStep = (peer: HostConfig, { goal, target, donors }: Supply): Step => 
     return null;
   };
   return step({
-    ...common('place', 'Put the new script on', peer),
+    ...supplyStepFields('place', 'Put the new script on', peer),
     why: `It waits beside the old one. It is kept only with sha256 ${target.digest}.`,
     preconditions: [
       lockedThere(peer.address),
@@ -72,7 +77,7 @@ const placeStep = (peer: HostConfig, { goal, target, donors }: Supply): Step => 
         mandatoryCheck('script-source', 'The new script is at hand', (context) =>
           command(context)
             ? null
-            : `No host that answers has the script from ${goal.from}. Pause, then start anew with upgrade --from.`,
+            : `No host that answers has the script from ${upgrade.from}. Pause, then start anew with upgrade --from.`,
         ),
       ),
     ],
@@ -82,11 +87,12 @@ const placeStep = (peer: HostConfig, { goal, target, donors }: Supply): Step => 
   });
 };
 
-const unused = nothingToUndo('the images are not in use');
+const undoImages = nothingToUndo('the images are not in use');
 
-const pullStep = (peer: HostConfig, { target }: Supply): Step =>
+/** Returns the step that pulls the release's images on a peer. If the pull fails, the step counts as skipped. */
+const pullImagesStep = (peer: HostConfig, { target }: Supply): Step =>
   step({
-    ...common('pull', 'Pull the images on', peer),
+    ...supplyStepFields('pull', 'Pull the images on', peer),
     why: "Weave keeps running. A host that can't pull gets them through SSH in the next step.",
     optional: 'the images are copied through SSH instead',
     preconditions: [
@@ -101,16 +107,20 @@ const pullStep = (peer: HostConfig, { target }: Supply): Step =>
       skipsAt: EXIT_HOST_UNCHANGED,
     },
     postconditions: [imagesThere([peer.address], target)],
-    undo: unused,
+    undo: undoImages,
   });
 
-const copyStep = (peer: HostConfig, { target, donors }: Supply, index: number): Step => {
+/**
+ * Returns the step that copies missing images from a donor to a peer through SSH. `index` is the peer's place in the
+ * order.
+ */
+const copyImagesStep = (peer: HostConfig, { target, donors }: Supply, index: number): Step => {
   const id = peer.address;
   const command = (context: CheckContext) => {
     const own = factsOf(context, id);
     const from =
       own &&
-      liveFirst(context, donors).find(
+      reachableFirst(context, donors).find(
         ({ address }) => lacking(factsOf(context, address), own, target).length === 0,
       );
     return own && from
@@ -118,7 +128,7 @@ const copyStep = (peer: HostConfig, { target, donors }: Supply, index: number): 
       : null;
   };
   return step({
-    ...common('copy', 'Copy missing images to', peer),
+    ...supplyStepFields('copy', 'Copy missing images to', peer),
     why: 'They pass through this console, from a host that has them. Weave keeps running.',
     preconditions: [
       lockedThere(id),
@@ -136,12 +146,15 @@ const copyStep = (peer: HostConfig, { target, donors }: Supply, index: number): 
     ],
     action: sends(command, [EXIT_HOST_UNCHANGED]),
     postconditions: [imagesThere([id], target)],
-    undo: unused,
+    undo: undoImages,
   });
 };
 
-/** Brings script and images to the peers while nothing stops. Old images may have been pruned, so the way back needs it, too. */
+/**
+ * Returns the steps that bring a release's script and images to the peers while weave keeps running. A rollback needs the
+ * image steps, too, because the old images may have been pruned.
+ */
 export const supplySteps = (peers: readonly HostConfig[], supply: Supply): readonly Step[] =>
-  [...(supply.target.place === 'new' ? [placeStep] : []), pullStep, copyStep].flatMap((stepOn) =>
-    peers.map((peer, index) => stepOn(peer, supply, index)),
+  [...(supply.target.place === 'new' ? [placeScriptStep] : []), pullImagesStep, copyImagesStep].flatMap(
+    (buildStep) => peers.map((peer, index) => buildStep(peer, supply, index)),
   );
