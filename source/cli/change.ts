@@ -26,7 +26,7 @@ import { primeInScript } from './prime.ts';
 import { scriptReader } from './resolve-params.ts';
 import { detectTerminal, requireTerminal } from './terminal.ts';
 
-/** Adds a command for each procedure, and `resume`. */
+/** Adds a command for each kind of change, and `resume`, to the command line. */
 export const changeCommands = ({ program, start }: CommandLine): void => {
   for (const verb of commandKinds) {
     const { command: name, alias, description, scope, members } = procedures[verb];
@@ -63,6 +63,7 @@ type ChangeOptions = CommonOptions & {
   readonly reason: string;
 };
 
+/** Runs the command of a change: opens the console, usually at its plan. Only `prime` also runs without a terminal. */
 const change = async (options: ChangeOptions): Promise<number> => {
   const { verb, reason } = options;
   const { command, yieldsToCluster } = procedures[verb];
@@ -97,6 +98,7 @@ const change = async (options: ChangeOptions): Promise<number> => {
   return open({ screen: 'change', request: { kind, target, reason, args } });
 };
 
+/** Runs `resume`: opens the console at the lock screen, which offers to resume the unfinished change. */
 const resume = async (options: CommonOptions): Promise<number> => {
   const terminal = requireTerminal(
     options,

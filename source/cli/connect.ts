@@ -32,7 +32,7 @@ export const connect = async (inventory: Inventory, questions?: Questions): Prom
     questions,
     onSlow: questions ? undefined : ({ text }) => printWaitNotice(text),
   });
-  // The salt is made at the first reading: loading node:crypto would delay the first frame.
+  // The salt is made on first use, and is the same for all hosts.
   let made: string | undefined;
   const salt = () => (made ??= randomBytes(16).toString('hex'));
   return {

@@ -11,17 +11,17 @@ import { formatStepPosition } from '../lock/record.ts';
 import type { ActiveChange, ChangeState, MaintenanceService } from '../session/change/model.ts';
 import { exitCode } from './exit-code.ts';
 
-/** What a console leaves behind when it ends. */
+/** The state of the last change and of the lock when a console exits. */
 type LeftChange = {
-  /** Its last change. */
+  /** The console's last change; null if it started none, or broke a lock afterwards. */
   readonly model: ChangeState | null;
   /** Whether the lock was still being taken or released. */
   readonly isLocking: boolean;
-  /** As it was seen last, since that change began. */
+  /** The lock as it was last read since that change began. */
   readonly lock?: LockNow;
 };
 
-/** The same service, and what it leaves behind. */
+/** Wraps a change service to track its last change and the lock. `left` returns their state, for the summary at exit. */
 export const rememberingService = (
   service: MaintenanceService,
 ): { readonly service: MaintenanceService; readonly left: () => LeftChange } => {
@@ -69,6 +69,7 @@ export const rememberingService = (
   };
 };
 
+/** Says how far the current step got. `isUnknown`: its command may have taken effect, but that wasn't verified. */
 const stepState = (run: Run, step: Step): { readonly text: string; readonly isUnknown?: boolean } => {
   const phase = run.phases[run.at];
   const unknown = (text: string) => ({ text: `Result unknown: ${text}`, isUnknown: true });
@@ -84,7 +85,10 @@ const stepState = (run: Run, step: Step): { readonly text: string; readonly isUn
     : { text: 'It was started, and is not done yet.' };
 };
 
-/** What to print when the console ends, and its exit code. `resume`: the command that resumes the change. */
+/**
+ * Returns the lines to print when the console exits, and its exit code. `resume`: the command that resumes the change;
+ * null on a demo cluster.
+ */
 export const leftChange = (
   { model, isLocking, lock = null }: LeftChange,
   resume: string | null,

@@ -38,7 +38,7 @@ import { print } from './terminal.ts';
 
 const names = commandKinds.map((kind) => procedures[kind].command);
 
-/** The changes by their names and former names. */
+/** Maps the command name of each change, and its former name, to its kind. */
 export const planWords = new Map(
   commandKinds.flatMap((kind) => {
     const { command, alias = command } = procedures[kind];
@@ -48,6 +48,7 @@ export const planWords = new Map(
 
 type Options = CommonOptions & { readonly commands?: boolean; readonly since?: string };
 
+/** Adds the `plan` command, which prints what a change would do and changes nothing. */
 export const planCommand = ({ program, start }: CommandLine): void => {
   const change = new Argument('<CHANGE>', 'which change');
   // Only for completion: former names are accepted, too.
@@ -71,6 +72,7 @@ const refuseForeignOptions = (verb: ChangeKind, options: object): void => {
         throw new UsageProblem(`${syntax.split(' ')[0]} is only for ${procedures[kind].command}.`);
 };
 
+/** Runs `plan`: reads the hosts and the lock once, and prints the plan. Returns the exit code. */
 const plan = async (
   options: Options & { readonly word: string; readonly hosts: readonly string[] },
 ): Promise<number> => {
@@ -113,7 +115,7 @@ const plan = async (
   return withPoll(inventory, printPlan, host);
 };
 
-/** `align` needs no host: right is the peer that differs least from the others. */
+/** Returns the peer that differs least from the others, as a list. `plan align` copies from it if no host is given. */
 const mostUsual = ({ peers }: ClusterView): readonly HostAddress[] => {
   const distance = ({ host, drift }: PeerView) =>
     host.reading?.kind === 'facts' ? drift.length : Number.MAX_VALUE;
@@ -132,7 +134,10 @@ type PlanParts = {
   readonly clock: Clock;
 };
 
-/** Reads what the procedure needs to know, and changes nothing. Throws UsageProblem if the change isn't possible. */
+/**
+ * Builds the procedure of a change and reads its hosts once, for the context of its checks. Changes nothing. Throws
+ * UsageProblem if the change isn't possible.
+ */
 export const planFrom = async (
   inventory: Inventory,
   view: ClusterView,

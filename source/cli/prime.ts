@@ -23,7 +23,7 @@ import { createChangeService, createFirstReadCheck, withSession } from './sessio
 import { print, untilStopped } from './terminal.ts';
 import { runUnattended } from './unattended.ts';
 
-/** Null while prime waits, or nobody knows. */
+/** Returns the exit code for the state of a prime, or null while it is still waiting or its state is unknown. */
 const codeFor = (election: Election | null): number | null => {
   if (election === null || election.split) return exitCode.failed;
   if (election.done) return exitCode.done;
@@ -34,7 +34,10 @@ const codeFor = (election: Election | null): number | null => {
 
 type Options = CommonOptions & { readonly reason: string; readonly absent?: readonly string[] };
 
-/** Prints what prime waits for, with the time (UTC), but not the lines that were there the last time. */
+/**
+ * Creates a function that prints what prime waits for, with the time (UTC), and returns the election. It leaves out the
+ * lines that were there at the previous call.
+ */
 const createPrinter = (session: Session, peer: HostAddress): (() => Election | null) => {
   let last = new Set<string>();
   const withoutNextTry = (line: string) => line.replace(/, next try \S+$/, '');
@@ -52,6 +55,7 @@ const createPrinter = (session: Session, peer: HostAddress): (() => Election | n
   };
 };
 
+/** Prints the progress of a prime on `peer` until it has a result or `stop` resolves. Returns the exit code. */
 const watch = async (session: Session, peer: HostAddress, stop: Promise<number>): Promise<number> => {
   const printNews = createPrinter(session, peer);
   const code = await waitUntil(session, () => codeFor(printNews()), stop);
@@ -66,6 +70,7 @@ const watch = async (session: Session, peer: HostAddress, stop: Promise<number>)
   return code;
 };
 
+/** Takes the lock and runs weave prime on `target` unattended, printing its progress. Returns the exit code. */
 const run = async (
   session: Session,
   service: MaintenanceService,
@@ -98,8 +103,8 @@ const run = async (
 };
 
 /**
- * `prime` without a terminal prints what weave prime waits for, until addresses are allocated. With a host it runs weave prime
- * there first: the command line is the confirmation.
+ * Runs `prime` without a terminal: prints what weave prime waits for, until addresses are allocated. With a host, it runs
+ * weave prime there first: the command line is the confirmation. Returns the exit code.
  */
 export const primeInScript = async (options: Options, host: string | null): Promise<number> => {
   const cluster = await loadCluster(options);

@@ -13,17 +13,18 @@ import { rehearseCommand } from './rehearse.ts';
 import { snapshotCommands } from './snapshot.ts';
 import { statusCommand } from './status.ts';
 
-/** What a command line asks for. `command` and `input` are for tests. */
+/** A parsed command line. `run` executes it and returns the exit code; `command` and `input` are for tests. */
 export type Job = {
   readonly command: string;
   readonly input: object;
   readonly run: () => Promise<number> | number;
 };
 
+/** Returns the name of a command, preceded by its parent commands: `history show`. */
 const pathOf = (command: Command): string =>
   command.parent?.parent ? `${pathOf(command.parent)} ${command.name()}` : command.name();
 
-/** All commands and options. `write` gets help and errors. */
+/** Builds the Commander program with all commands and options. `write` receives help and error texts. */
 export const createProgram = (
   version: string,
   write: (text: string) => void,
@@ -62,7 +63,10 @@ export const createProgram = (
   return program;
 };
 
-/** Null unless there are only options for the console. Most starts are such, and need none of the commands. */
+/**
+ * Parses a command line that has only common options; returns null for any other. Most starts are of this kind, and need
+ * none of the commands to be set up.
+ */
 const consoleOptions = (argv: readonly string[]): CommonOptions | null => {
   const command = addCommonOptions(new Command()).helpOption(false).exitOverride();
   try {
@@ -75,7 +79,7 @@ const consoleOptions = (argv: readonly string[]): CommonOptions | null => {
   }
 };
 
-/** Reads the arguments. Prints and runs nothing. */
+/** Parses the command line into a command to run. Prints and runs nothing itself. */
 export const parseArgv = (argv: readonly string[], version: string): Job => {
   const options = consoleOptions(argv);
   if (options !== null) return { command: 'console', input: options, run: () => openCluster(options) };

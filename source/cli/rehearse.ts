@@ -33,6 +33,7 @@ import { askYesNo, print, requireTerminal, stopSignals, wrapForTerminal } from '
 
 type Options = CommonOptions & RehearsalOptions;
 
+/** Adds the `rehearse` command, which opens the console on a simulated copy of a cluster. */
 export const rehearseCommand = ({ program, start }: CommandLine): void => {
   addCommonOptions(program.command('rehearse'))
     .description('try changes on a simulated copy of your cluster')
@@ -42,9 +43,10 @@ export const rehearseCommand = ({ program, start }: CommandLine): void => {
     .action((from: string | undefined, options: Options) => start(rehearse, { ...options, from }));
 };
 
-/** A mistyped file name must not become a host to connect to. */
+/** Whether an argument is or looks like a file name. A mistyped file name must not become a host to connect to. */
 const isFileName = (word: string): boolean => existsSync(word) || /\/|\.(json|snapshot)$/.test(word);
 
+/** Throws UsageProblem if a host or spare has no valid address, or if no host of the snapshot could be read. */
 const refuseUnfit = ({ hosts }: Snapshot, spares: readonly string[]): void => {
   const wrong = [...hosts.map(({ address }) => address), ...spares].find((address) => !isAddress(address));
   if (wrong !== undefined)
@@ -54,13 +56,14 @@ const refuseUnfit = ({ hosts }: Snapshot, spares: readonly string[]): void => {
     throw new UsageProblem(`No host could be read, so there is nothing to copy. ${problems[0]}`);
 };
 
+/** Saves a snapshot in a new temporary folder, and returns its path. */
 const keep = (snapshot: Snapshot): string => {
   const file = join(mkdtempSync(join(tmpdir(), 'weave-snapshot-')), 'rehearsed.json');
   saveSnapshot(file, snapshot);
   return file;
 };
 
-/** The change of a log, as it is typed. */
+/** Returns the command-line words that ask for the change in a log; empty if its kind is unknown. */
 const wordsOf = (log: readonly JournalEntry[]): readonly string[] => {
   const { procedure: kind = '', target } = log.find((entry) => entry.kind === 'opened') ?? {};
   if (!isChangeKind(kind)) return [];
@@ -73,6 +76,10 @@ const wordsOf = (log: readonly JournalEntry[]): readonly string[] => {
   });
 };
 
+/**
+ * Returns the lines to print after a rehearsal: how each change went, and the `plan` commands that compare the real
+ * cluster with the snapshot in `file`.
+ */
 export const rehearsalSummary = (
   logs: readonly (readonly JournalEntry[])[],
   file: string,
@@ -90,6 +97,7 @@ export const rehearsalSummary = (
   ];
 };
 
+/** Runs `rehearse`: builds the copy from a snapshot, says how it differs from the original, and opens the console on it. */
 const rehearse = async ({
   from,
   ...options

@@ -16,27 +16,28 @@ import {
 } from './panel.ts';
 import { fullTitle, hostName, titleOfChange, withNames } from './titles.ts';
 
+/** Returns the names of the change's hosts whose addresses occur in `text`. */
 const hostsIn = (run: Run, text: string): readonly string[] =>
   run.procedure.hosts
     .filter(({ address }) => text.includes(address))
     .map(({ address }) => hostName(run, address));
 
-/** A warning without the hosts that it is about. */
+/** Returns the text of a warning with `*` for each host, so that the same warning about different hosts is equal. */
 const withoutHosts = (run: Run, { because }: CheckRecord): string =>
   hostsIn(run, because).reduce((rest, name) => rest.replaceAll(name, '*'), withNames(run, because));
 
-/** The warning to decide now. If it is the same for several hosts, they are accepted together. */
+/** Returns the first open warning and those that say the same about other hosts. They are accepted together. */
 export const firstWarning = (run: Run): readonly CheckRecord[] => {
   const warnings = openChecks(run).filter(({ level }) => level === 'warn');
   const [first] = warnings;
   return warnings.filter((one) => first && withoutHosts(run, one) === withoutHosts(run, first));
 };
 
-/** Warnings that say the same of several hosts count once. */
+/** Counts the warnings among `checks`. Warnings that say the same about several hosts count once. */
 export const countWarnings = (run: Run, checks: readonly CheckRecord[]): number =>
   new Set(checks.filter(({ level }) => level === 'warn').map((one) => withoutHosts(run, one))).size;
 
-/** `all`: with the warnings that were accepted before this one. */
+/** Builds the panel that asks to accept the next warning. `all` includes the checks that were already accepted. */
 const warning = (run: Run, open: readonly CheckRecord[], all: readonly CheckRecord[]): Panel => {
   const [first, ...same] = firstWarning(run);
   const count = countWarnings(run, all);
@@ -55,6 +56,7 @@ const warning = (run: Run, open: readonly CheckRecord[], all: readonly CheckReco
   );
 };
 
+/** Builds the panel of a step whose preconditions don't pass: what blocks it or, if nothing does, the next warning. */
 export const blockedPanel = (run: Run, step: Step, checks: readonly CheckRecord[]): Panel => {
   const open = openChecks(run);
   const isPlan = run.lock.kind === 'none';
@@ -66,7 +68,7 @@ export const blockedPanel = (run: Run, step: Step, checks: readonly CheckRecord[
     return problem?.waitsFor === 'person' && blocks.some(({ because }) => because.includes(problem.text));
   });
   if (asksPerson) return panel('busy', 'logging in', ['The checks go on after the login.'], [leave]);
-  // What is unknown mostly follows from what is wrong.
+  // Unknown results mostly follow from failed checks, so they are shown only if no check failed.
   const certain = blocks.filter(({ level }) => level === 'block');
   const sentences = new Set((certain.length > 0 ? certain : blocks).map(({ because }) => because));
   return panel(

@@ -15,9 +15,13 @@ import { withNames } from './titles.ts';
 /** A part of the page that shows what is sent. */
 type Section = { readonly title: string; readonly lines: readonly PanelLine[] };
 
+/** Splits a script into panel lines that are never wrapped. */
 const verbatim = (text: string): readonly PanelLine[] => text.split('\n').map((one) => exact(clean(one)));
 
-/** A script names its arguments in lines such as `file=$1 id=$2`. The others it takes as a list. */
+/**
+ * Returns the name of each argument of a command, taken from script lines such as `file=$1 id=$2`. It is undefined for the
+ * remaining arguments, which the script takes as a list.
+ */
 export const argumentNames = ({ script, args }: Command): readonly (string | undefined)[] => {
   const names = (script.match(/^\w+=\$\d.*/gm) ?? []).flatMap((text) =>
     [...text.matchAll(/(\w+)=\$(\d)(?![\w/])/g)]
@@ -32,7 +36,10 @@ const argumentLines = (command: Command): readonly PanelLine[] =>
     exact(clean(`  $${index + 1}  ${name}: ${command.args[index]}`)),
   );
 
-/** The command line of a step, with a word in place of each of its two scripts. */
+/**
+ * Returns the command line of a step, with the placeholders SCRIPT and LOCK_CHECK for its two scripts. The list is empty
+ * if the step has no known command.
+ */
 const callOf = (run: Run, step: Step) => {
   const command = run.context && commandOf(step, run.context);
   const host = run.procedure.hosts.find(({ address }) => address === step.on);
@@ -43,6 +50,7 @@ const callOf = (run: Run, step: Step) => {
   return [{ on: step.on, command, sent, lockCheck: fenced.script }];
 };
 
+/** Builds the sections with the command lines and scripts of `steps`. Identical ones are shown once. */
 const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] => {
   const calls = steps.flatMap((step) => callOf(run, step));
   return [
@@ -64,6 +72,7 @@ const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] =>
   ];
 };
 
+/** Describes a group of steps for people: its title, its purpose and its effects. */
 const summary = (run: Run, steps: readonly Step[]): readonly PanelLine[] => [
   line(withNames(run, `${titleOf(run, steps)}. ${steps[0]?.why ?? ''}`)),
   ...namedLines(run, effects(run, steps)).filter(({ text }) => text !== ''),
@@ -72,7 +81,10 @@ const summary = (run: Run, steps: readonly Step[]): readonly PanelLine[] => [
     .map((step) => inside(`The command for ${hostNames(run, [step])} is not known yet.`)),
 ];
 
-/** What the current step does, first for people and then as it is sent. For a plan: every step. */
+/**
+ * Builds the page that shows what the current stage does, first for people and then exactly as it is sent. Before the
+ * first step, the page covers all stages. `output`: what the change's commands have printed so far.
+ */
 export const commandSections = (given: Run, output: readonly string[] = []): readonly Section[] => {
   const run = withPlannedNotes(given);
   const all = stepsOf(run);

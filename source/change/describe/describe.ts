@@ -15,6 +15,7 @@ import { failedPanel, runningPanel, uncertainPanel, verifyingPanel } from './pro
 import { questionPanel } from './question.ts';
 import { withNames } from './titles.ts';
 
+/** Chooses the panel of a change that has not ended, by the state of its lock and the phase of its current step. */
 const panelOf = (before: Run, steps: readonly Step[], now: Millis, ticket: string | null): Panel => {
   const run = before.lock.kind === 'none' ? withPlannedNotes(before) : before;
   const step = steps[run.at];
@@ -60,21 +61,25 @@ const panelOf = (before: Run, steps: readonly Step[], now: Millis, ticket: strin
   }
 };
 
-/** `ticket` and `starting`: of a plan, its ticket (null while it is typed) and what is in progress to start it. */
+/** What a panel shows besides the state of the run. */
 type About = {
+  /** The ticket of a plan; null while it is being typed. */
   ticket?: string | null;
+  /** What is being done to start a plan, such as taking the lock. */
   starting?: string | null;
   log?: readonly JournalEntry[];
+  /** False for a copy of a cluster, as in a rehearsal, whose log is discarded. */
   keepsLog?: boolean;
   lock?: LockNow;
 };
 
+/** Builds the panel that shows the state of a change or plan: its question, its progress, what blocks it, or its result. */
 export const describeChange = (run: Run, steps: readonly Step[], now: Millis, about: About = {}): Panel => {
   const { ticket = '', starting = null, log = [], keepsLog = true, lock = null } = about;
   const record = run.ended && recordOf(log);
   if (record !== null) return endedPanel(recordNow(record, lock), keepsLog);
   const shown = panelOf(run, steps, now, ticket);
-  // It can't be confirmed twice.
+  // While a plan is being started, it offers no actions, so that it can't be confirmed twice.
   const { kind, title, lines, actions, below }: Panel =
     starting === null
       ? shown

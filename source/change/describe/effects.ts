@@ -12,27 +12,31 @@ import { undoKind } from '../steps/step.ts';
 import { inside, line, namedLines, type PanelLine } from './panel.ts';
 import { hostName } from './titles.ts';
 
+/** Builds an indented panel line for a command or a line of a file: it is never wrapped, and keeps its addresses. */
 export const exact = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine =>
   line(text, { tone, indent: 2, keep: true });
 const diffLine = (text: string): PanelLine =>
   exact(text, text.startsWith('+') ? 'good' : text.startsWith('-') ? 'warning' : 'plain');
 
-/** Without the folder in which a demo keeps its hosts. */
+/** Returns the path of a file under /etc without the folder in which the demo cluster keeps its hosts. */
 export const pathOf = (path: string): string => path.replace(/^.*(?=\/etc\/)/, '');
 
+/** Returns the names of the hosts that `steps` run on, separated by spaces. */
 export const hostNames = (run: Run, steps: readonly Pick<Step, 'on'>[]): string =>
   steps.flatMap(({ on }) => (on === null ? [] : [hostName(run, on)])).join(' ');
 
+/** Returns the diff of the file that a step writes; empty if there is none, or it isn't known yet. */
 const diffOf = (run: Run, step: Step): readonly string[] =>
   (run.context && step.diff?.(run.context)?.lines) ?? [];
 
-/** Whether a step writes a long new file that everybody knows. Its lines are shown on demand. */
+/** Whether a step writes a long, new, well-known file. Only its line count is shown; the command page has its lines. */
 const isOwnFile = (run: Run, step: Step, diff: readonly string[]): boolean =>
   knownAs(run, step) !== null && diff.length > 8 && diff.every((one) => one.startsWith('+'));
 
+/** Returns what the well-known file that a step writes is called, or null if it writes none. */
 const knownAs = ({ context }: Run, step: Step): string | null => (context && step.knownAs?.(context)) ?? null;
 
-/** What a step does: the changed lines of a file, or a command as people type it. */
+/** Describes what a step does: a manual instruction, the changed lines of a file, or a command as people type it. */
 const effectOf = (run: Run, step: Step): readonly PanelLine[] => {
   if (step.action.kind === 'human') return [inside(endSentence(step.action.instruction))];
   const diff = diffOf(run, step);
@@ -42,13 +46,14 @@ const effectOf = (run: Run, step: Step): readonly PanelLine[] => {
   return says === undefined ? [] : [exact(`$ ${says}`)];
 };
 
-/** Whether it is known what a step does. */
+/** Whether a step has an instruction, a diff or a command to show. */
 export const hasEffect = (run: Run, step: Step): boolean => effectOf(run, step).length > 0;
 
+/** Groups the steps that have the same effect on the same file. */
 const sameEffects = (run: Run, steps: readonly Step[]): readonly Group<Step>[] =>
   groupsBy(steps, (step) => JSON.stringify([pathOf(step.file ?? ''), effectOf(run, step)]));
 
-/** The same as `effects`, for the log. */
+/** Returns what `effectLines` shows for `steps`, in the form that the log stores with a confirmation. */
 export const shownEffects = (run: Run, steps: readonly Step[]): Confirmation['shown'] =>
   sameEffects(run, steps).map(([step, ...same]) => ({
     hosts: [step, ...same].flatMap(({ on }) => on ?? []),
@@ -57,7 +62,7 @@ export const shownEffects = (run: Run, steps: readonly Step[]): Confirmation['sh
     ...(isOwnFile(run, step, diffOf(run, step)) && { counted: diffOf(run, step) }),
   }));
 
-/** The effects of several steps. The same effect on several hosts is shown once. */
+/** Describes what `steps` do, as diffs and commands. The same effect on several hosts is shown once. */
 export const effects = (run: Run, steps: readonly Step[]): readonly PanelLine[] =>
   sameEffects(run, steps).flatMap((same) => {
     const [first] = same;
@@ -70,12 +75,12 @@ export const effects = (run: Run, steps: readonly Step[]): readonly PanelLine[] 
         : same.length > 1 || hostCount(steps) > 1
           ? [inside(`on ${hosts}:`)]
           : [];
-    // The question itself says which file is renamed. A host of which nothing is known yet is named all the same.
+    // The question itself says which file is renamed. A host whose command isn't known yet is still named.
     const isSaid = head.length === 0 || (run.context !== null && commandOf(first, run.context) !== null);
     return effect.length === 0 && isSaid ? [] : [...head, ...effect, line('')];
   });
 
-/** The files that the question only counts the lines of. */
+/** Returns the full content of the new files for which the question shows only a line count. */
 export const namedFiles = (run: Run, steps: readonly Step[]): readonly PanelLine[] =>
   steps.flatMap((step) => {
     const diff = diffOf(run, step);
@@ -84,18 +89,18 @@ export const namedFiles = (run: Run, steps: readonly Step[]): readonly PanelLine
       : [];
   });
 
-/** Without the folder in which a demo keeps its hosts. */
+/** Returns the sentence that says how to undo a step. Its paths lack the folder in which the demo cluster keeps its hosts. */
 export const undoOf = ({ undo }: Step, context: CheckContext | null): string =>
   (typeof undo === 'string' ? undo : context === null ? '' : undo(context)).replaceAll(
     /\/\S+\/hosts\/\w+(?=\/)/g,
     '',
   );
 
-/** How to undo these commands: the last one first, and the same on several hosts in one sentence. */
+/** Returns how to undo the commands in `done`: the last one first, and the same one on several hosts in one sentence. */
 export const undoSentences = (
   done: readonly { readonly on: HostAddress; readonly undo: string }[],
 ): readonly string[] => {
-  // To undo only the rest would leave the cluster half changed.
+  // If one command can't be undone, only that is said: undoing the others would leave the cluster half changed.
   const final = done.findLast(({ undo }) => undoKind(undo) === 'impossible');
   if (final !== undefined) return [final.undo];
   const work = done.filter(({ undo }) => undoKind(undo) !== 'none');

@@ -3,6 +3,7 @@ import { exact } from './effects.ts';
 import { act, inside, line, type Panel, panel } from './panel.ts';
 import { type Fact, factLine, recordFacts } from './record.ts';
 
+/** The panel's kind, title and advice for each way in which a change can end. */
 const ends: Readonly<
   Record<ChangeRecord['end'], readonly [kind: Panel['kind'], title: string, advice?: string]>
 > = {
@@ -24,6 +25,7 @@ const ends: Readonly<
   open: ['warning', 'not finished'],
 };
 
+/** Returns the rows for a finished change: what was changed, what was skipped, and how to undo it. */
 const doneFacts = ({ steps, undo }: ChangeRecord): readonly Fact[] => {
   const changed = steps.filter(({ hosts, confirmed, wasDone, wasSkipped }) =>
     wasDone ? hosts.length + confirmed.length > 0 : hosts.length > 0 && !wasSkipped,
@@ -38,7 +40,7 @@ const doneFacts = ({ steps, undo }: ChangeRecord): readonly Fact[] => {
   ];
 };
 
-/** The end of a change. After a pause it is the text for whoever takes over. */
+/** Builds the panel of a change that has ended. After a pause, it is the handover text for whoever resumes the change. */
 export const endedPanel = (record: ChangeRecord, keepsLog: boolean): Panel => {
   const [kind, title, advice] = ends[record.end];
   const isDone = record.end === 'finished';

@@ -2,7 +2,10 @@ import { lowerFirst } from '../../base/text/formatting.ts';
 import type { EventLine } from '../../host/inventory.ts';
 import type { ChangeRecord } from '../history/record.ts';
 
-/** Newest first. */
+/**
+ * Turns the record of a change into lines for the event list: its end, its steps, then its starts and pauses, each newest
+ * first.
+ */
 export const eventsOf = ({
   title,
   turns,

@@ -10,22 +10,26 @@ import {
 import { type Step, whyOptional } from '../steps/step.ts';
 import { hostName, withNames } from './titles.ts';
 
-/** One line of a panel. `keep`: a command or a line of a file. It is never wrapped. */
+/** One line of a panel. */
 export type PanelLine = StyledText & {
   readonly indent?: number;
+  /** Marks a command or a line of a file: it is never wrapped, and its addresses are not replaced with names. */
   readonly keep?: true;
+  /** Text at the right edge, such as the elapsed time. */
   readonly right?: string;
 };
 
+/** Builds a panel line, in the plain tone unless `given` has another. */
 export const line = (text: string, given: Partial<PanelLine> = {}): PanelLine => ({
   tone: 'plain',
   text,
   ...given,
 });
+/** Builds a panel line that is indented by two columns. */
 export const inside = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine =>
   line(text, { tone, indent: 2 });
 
-/** With names instead of addresses, but not in commands and files. */
+/** Replaces host addresses with names in panel lines, except in commands and lines of files. */
 export const namedLines = (run: Run, lines: readonly PanelLine[]): readonly PanelLine[] =>
   lines.map((one) => (one.keep ? one : { ...one, text: withNames(run, one.text) }));
 
@@ -46,24 +50,26 @@ export type ChangeAction =
   | 'copy'
   | 'close';
 
+/** An action that a panel offers, with its descriptions. */
 export type PanelAction = {
   readonly action: ChangeAction;
-  /** For the panel. Empty if the key bar is enough. */
+  /** The description in the panel. Empty if the key bar is enough. */
   readonly does: string;
-  /** For the key bar, in at most three words. */
+  /** The label in the key bar, in at most three words. */
   readonly label: string;
 };
 
-/** What matters about a change now: a question, a result, or what it waits for. */
+/** The box on the change screen that shows what matters now: a question, a result, or what the change waits for. */
 export type Panel = {
   readonly kind: 'plan' | 'decision' | 'busy' | 'warning' | 'unknown' | 'bad' | 'good';
   readonly title: string;
   readonly lines: readonly PanelLine[];
   readonly actions: readonly PanelAction[];
-  /** For the line under the panel. */
+  /** Text for the line under the panel. */
   readonly below: readonly string[];
 };
 
+/** Builds a panel. Strings among `lines` become plain lines. */
 export const panel = (
   kind: Panel['kind'],
   title: string,
@@ -78,11 +84,13 @@ export const panel = (
   below,
 });
 
+/** Builds an action for a panel. `does` is shown in the panel, `label` in the key bar. */
 export const act = (action: ChangeAction, does: string, label = does): PanelAction => ({
   action,
   does,
   label,
 });
+/** Returns the action that leaves a change now: it cancels a plan, and ends or pauses a started change. */
 export const leaving = (run: Run): PanelAction => {
   if (run.lock.kind === 'none') return cancel;
   if (changedNothing(run)) return act('pause', 'end this change: nothing was changed yet', 'end change');
@@ -90,11 +98,16 @@ export const leaving = (run: Run): PanelAction => {
   if (needsNoResume(run)) return act('pause', 'stop watching, and free the lock', 'stop watching');
   return act('pause', 'pause, so that anyone can resume', 'pause');
 };
+/** Returns the action that rolls back the upgrade of the step's host; empty if that isn't possible. */
 export const backAction = (run: Run, { on }: Step): readonly PanelAction[] =>
   canRollBack(run) ? [act('back', `end the upgrade, and plan the rollback of ${on}`, 'roll back')] : [];
+/** The action that discards a plan. */
 export const cancel = act('cancel', 'cancel');
 
-/** The action to skip a step, if that is possible: `skip h1` where the question is about more hosts than it can skip. */
+/**
+ * Returns the action that skips an optional step; empty for other steps. `many`: the question is about several hosts, so
+ * the action names its host (`skip h1`) if it skips only one.
+ */
 export const skipAction = (run: Run, step: Step, many = false): readonly PanelAction[] => {
   const why = whyOptional(step, run.context);
   const who = many && skippedTogether(run, step).length === 1 ? ` ${hostName(run, step.on ?? '')}` : '';
@@ -102,8 +115,8 @@ export const skipAction = (run: Run, step: Step, many = false): readonly PanelAc
 };
 
 /**
- * The way to another change that a check advises. The check itself must say the same as in the plan, or what was accepted
- * there is asked again.
+ * Returns a hint for when `advice` suggests another change, which this change's lock keeps out. The hint is no part of the
+ * check, whose text must stay as it was in the plan: otherwise a warning accepted there would be asked again.
  */
 export const wayToAdvised = (run: Run, advice: string, canGoOn = false): readonly string[] => {
   if (run.lock.kind === 'none' || !/weave-console (?!history)|sync (?:the )?config/i.test(advice)) return [];

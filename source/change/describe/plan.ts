@@ -13,7 +13,7 @@ import { effects, hasEffect, pathOf } from './effects.ts';
 import { act, cancel, line, type Panel, panel } from './panel.ts';
 import { fullTitle, withNames } from './titles.ts';
 
-/** The files or the command of a stage: the first path in full, the others by their file names. */
+/** Names the files or the command of a stage. The first file has its full path, the others only their names. */
 const workOf = (run: Run, { steps }: Stage): string => {
   const [file, ...more] = new Set(
     steps.flatMap((step) => (step.file === undefined ? [] : pathOf(step.file))),
@@ -26,10 +26,11 @@ const workOf = (run: Run, { steps }: Stage): string => {
   return (first && run.context && commandOf(first, run.context)?.says) ?? '';
 };
 
+/** Whether a stage runs the commands that upgrade one peer. */
 const isTurn = ({ steps: [first] }: Stage): boolean =>
   first?.rollsBack !== undefined && first.action.kind === 'command';
 
-/** The turns at the end of an upgrade share a row, so that its plan fits 24 lines. */
+/** Returns the rows of a plan, one per stage. The peers at the end of an upgrade share a row, so that it fits 24 lines. */
 const rowsOf = (run: Run, stages: readonly Stage[]) => {
   const from = stages.findLastIndex((stage) => !isTurn(stage)) + 1;
   const later = stages.slice(from + 1).map(({ steps }) => steps[0]?.on);
@@ -43,6 +44,7 @@ const rowsOf = (run: Run, stages: readonly Stage[]) => {
   });
 };
 
+/** Builds the panel that lists the steps of a plan and offers to start it. `ticket` is null while it is being typed. */
 export const planPanel = (run: Run, ticket: string | null): Panel => {
   const stages = confirmedStages(stagesOf(run));
   const rows = rowsOf(run, stages);
@@ -86,7 +88,7 @@ export const planPanel = (run: Run, ticket: string | null): Panel => {
   );
 };
 
-/** The exact command of a step, as its host would run it. */
+/** Returns the exact command of a step as its host would run it, or a line that says why there is none. */
 const commandLines = ({ hosts }: Procedure, step: Step, context: CheckContext): readonly string[] => {
   const { action } = step;
   if (action.kind === 'check-only') return ['Nothing runs: this step only checks.'];
@@ -100,6 +102,7 @@ const commandLines = ({ hosts }: Procedure, step: Step, context: CheckContext): 
   ];
 };
 
+/** Lists the checks that block, are unknown or warn, and counts those that passed. */
 const checkLines = (checks: readonly CheckRecord[]): readonly string[] => {
   const sentences = (level: CheckRecord['level'], sign: string): readonly string[] =>
     [...new Set(checks.filter((one) => one.level === level).map(({ because }) => because))].map(
@@ -114,14 +117,15 @@ const checkLines = (checks: readonly CheckRecord[]): readonly string[] => {
   ];
 };
 
-/** The first step is checked without its own notes: nobody has accepted them yet. */
+/** Runs the preconditions of the first step, without the state that this step saves: nobody has accepted that yet. */
 const firstChecks = (procedure: Procedure, context: CheckContext): readonly CheckRecord[] =>
   runChecks(procedure.steps(procedure.initialState)[0]?.preconditions ?? [], context);
 
+/** Builds the run of a plan, with the saved state that its steps are expected to have. */
 const plannedRun = (procedure: Procedure, context: CheckContext): Run =>
   withPlannedNotes({ ...openPlan(procedure, context.now)[0], context });
 
-/** A plan for people: what blocks it now, and what each step does. */
+/** Returns the lines that `plan` prints: what blocks the change now, and what each step does. */
 export const planPage = (procedure: Procedure, context: CheckContext): readonly string[] => {
   const run = plannedRun(procedure, context);
   const steps = procedure.steps(run.notes);
@@ -150,7 +154,7 @@ export const planPage = (procedure: Procedure, context: CheckContext): readonly 
   ];
 };
 
-/** The scripts of all steps, exactly as they would be sent now. */
+/** Returns the lines that `plan --commands` prints: the scripts of all steps, exactly as they would be sent now. */
 export const planScripts = (procedure: Procedure, context: CheckContext): readonly string[] => {
   const run = plannedRun(procedure, context);
   const { notes } = run;
@@ -166,6 +170,6 @@ export const planScripts = (procedure: Procedure, context: CheckContext): readon
   });
 };
 
-/** Whether a check keeps the first step from starting now. */
+/** Whether a failed or unknown check keeps the first step from starting now. */
 export const isBlocked = (procedure: Procedure, context: CheckContext): boolean =>
   firstChecks(procedure, context).some(({ level }) => level === 'block' || level === 'unknown');

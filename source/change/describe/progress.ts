@@ -24,6 +24,7 @@ import { hostName } from './titles.ts';
 
 const onHost = (run: Run, { on }: Step): string => (on === null ? '' : ` on ${hostName(run, on)}`);
 
+/** Returns one line per distinct check. `open`: the symbol in front of a check that doesn't pass yet. */
 const checkLines = (checks: readonly CheckRecord[], open: string): readonly PanelLine[] =>
   [...new Map(checks.map((one) => [one.level === 'pass' ? one.title : one.because, one])).values()].map(
     ({ level, title, because }) =>
@@ -34,6 +35,7 @@ const checkLines = (checks: readonly CheckRecord[], open: string): readonly Pane
 
 const BAR = 30;
 
+/** Shows the progress of a running command: its latest line, or a bar for a transfer. */
 const progressLines = (phase: StepPhase | undefined): readonly PanelLine[] => {
   const progress = phase?.phase === 'running' ? phase.progress : undefined;
   if (progress === undefined) return [];
@@ -43,6 +45,7 @@ const progressLines = (phase: StepPhase | undefined): readonly PanelLine[] => {
   return [inside(`[${bar}] ${(sent / 1e6).toFixed(1)} of ${(total / 1e6).toFixed(1)} MB`), line('')];
 };
 
+/** Builds the panel of a running command, with the state of each host of its stage. `elapsed` is null between two hosts. */
 export const runningPanel = (run: Run, step: Step, stage: Stage | undefined, since: Millis | null): Panel => {
   const group = stage !== undefined && hostCount(stage.steps) > 1 ? stage.steps : [];
   const indexes = group.map((one) => stepsOf(run).indexOf(one));
@@ -70,9 +73,10 @@ export const runningPanel = (run: Run, step: Step, stage: Stage | undefined, sin
   );
 };
 
-/** A result that is missing for longer may never come. */
+/** How long a result normally takes. A result that is missing for longer may never come. */
 const usualWait: Millis = 45_000;
 
+/** Says whether the person must act while a result is awaited, and when the wait ends. */
 const outlook = (step: Step, { outcome, heldSince, since }: PhaseOf<'verifying'>, now: Millis): string => {
   const most = step.timeout + step.stableFor;
   const then = most === Number.POSITIVE_INFINITY ? '' : `, or asks you after ${formatTimeout(most)}`;
@@ -83,6 +87,7 @@ const outlook = (step: Step, { outcome, heldSince, since }: PhaseOf<'verifying'>
   return `${hasFailed ? 'The command failed: x shows its output.' : 'This takes long: check what is missing above.'} It continues if the result comes${then}.`;
 };
 
+/** Builds the panel of a step that waits for its postconditions, after its command or during a manual action. */
 export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>, now: Millis): Panel => {
   const isManual = step.action.kind === 'human';
   const says =
@@ -120,6 +125,7 @@ export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>
   );
 };
 
+/** Builds the panel of a step whose result is unknown: its command may or may not have run. */
 export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>): Panel => {
   const checks = checkLines(phase.checks, '?');
   const what = step.on === null ? 'the result' : hostName(run, step.on);
@@ -143,12 +149,13 @@ export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>
   );
 };
 
-/** Only peers have a page with their log. */
-const logAction = ({ context }: Run, { on, failFastReason: hopeless }: Step): readonly PanelAction[] =>
-  hopeless && context?.view.peers.some(({ id }) => id === on)
+/** Returns the action that shows the unit's log, for a step that can fail fast. Only peers have a page with their log. */
+const logAction = ({ context }: Run, { on, failFastReason }: Step): readonly PanelAction[] =>
+  failFastReason && context?.view.peers.some(({ id }) => id === on)
     ? [act('log', "show the unit's log", 'log')]
     : [];
 
+/** Builds the panel of a failed step: why it failed, whether it changed anything, and the ways to continue. */
 export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): Panel => {
   const earlier = stepsOf(run).findLast(
     ({ id, on }, at) => at < run.at && on === step.on && run.sent.has(id),

@@ -10,10 +10,14 @@ import { hostName, shortTitle, withNames } from './titles.ts';
 
 type Ready = PhaseOf<'ready'>;
 
+/** Returns the steps that one question covers. A step that needs a typed word is always asked alone. */
 const askedSteps = (run: Run, step: Step, { shown }: Ready): readonly Step[] =>
   step.confirm.kind === 'type' ? [step] : stepsOf(run).filter(({ id }) => shown.has(id));
 
-/** What a person confirms by an answer to the question. `isForAll`: not only for its first step. */
+/**
+ * Builds the log's record of a confirmation: the question and the effects that were confirmed. `isForAll`: the answer
+ * covers all steps of the question, not only the first.
+ */
 export const confirmationFor = (run: Run, step: Step, phase: Ready, isForAll: boolean): Confirmation => {
   const asked = askedSteps(run, step, phase);
   return {
@@ -24,6 +28,7 @@ export const confirmationFor = (run: Run, step: Step, phase: Ready, isForAll: bo
   };
 };
 
+/** Builds the panel that asks to confirm a step or a group of steps, with their effects and how to undo them. */
 export const questionPanel = (run: Run, step: Step, phase: Ready): Panel => {
   const isTyped = step.confirm.kind === 'type';
   const group = askedSteps(run, step, phase);

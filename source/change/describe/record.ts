@@ -5,20 +5,23 @@ import type { Handover } from '../../journal/handover.ts';
 import { type ChangeRecord, recordOf } from '../history/record.ts';
 import type { RecordedStep } from '../history/steps.ts';
 
+/** A row in the summary of a change, such as `['Who', 'anna@desk']`. */
 export type Fact = readonly [name: string, value: string];
 
 const given = (facts: readonly Fact[]): readonly Fact[] => facts.filter(([, value]) => value !== '');
 
-/** `2026-11-23 03:02` */
+/** Formats an ISO time as `2026-11-23 03:02`. */
 export const minute = (iso: string): string => iso.slice(0, 16).replace('T', ' ');
 const dayOf = (iso: string): string => iso.slice(0, 10);
 
-/** With its day, if that is not the first one of the change. */
+/** Formats an ISO time as `03:02:41`, with its date if that isn't the day on which the change began. */
 const timeIn = ({ opened }: ChangeRecord, iso: string): string =>
   iso.slice(dayOf(iso) === dayOf(opened.at) ? 11 : 0, 19).replace('T', ' ');
 
+/** Formats a summary row as two aligned columns. */
 export const factLine = ([name, value]: Fact): string => `${name.padEnd(14)}${value}`;
 
+/** Returns the summary rows of a handover: which steps are done, skipped, not done, or may have run. */
 export const progressFacts = ({ done, skipped, mayHaveRun, notDone }: Handover): readonly Fact[] =>
   given([
     ['Done', done.join(', ') || 'nothing'],
@@ -27,10 +30,11 @@ export const progressFacts = ({ done, skipped, mayHaveRun, notDone }: Handover):
     ['Not done', notDone.join(', ')],
   ]);
 
+/** Returns a summary row for each accepted warning. */
 export const warningFacts = (accepted: readonly string[]): readonly Fact[] =>
   accepted.map((text, at) => [accepted.length === 1 ? 'Warnings' : `Warning ${at + 1}`, text]);
 
-/** What every view of a record begins with. */
+/** Returns the summary rows that every view of a change record begins with: who, when, why, warnings and progress. */
 export const recordFacts = (record: ChangeRecord): readonly Fact[] => {
   const { opened, endedAt, people, accepted, missing, handover } = record;
   const none = opened.how === 'new' ? 'none accepted' : 'none on record here';
@@ -53,15 +57,17 @@ export const recordFacts = (record: ChangeRecord): readonly Fact[] => {
 const heading = ({ title, result, opened }: ChangeRecord): string =>
   `${title} in ${opened.cluster}: ${result}`;
 
-/** The steps, with pauses and resumes between them. */
+/** Returns the steps of a change, with its pauses and resumes, in order of time. */
 const timeline = ({ steps, turns, opened }: ChangeRecord) =>
   [...steps, ...turns.slice(opened.how === 'new' ? 1 : 0)].sort((a, b) => a.at.localeCompare(b.at));
 
 type Confirmed = RecordedStep['confirmed'][number];
 
+/** Says who confirmed which question, and when. */
 const answerOf = (record: ChangeRecord, { at, who, question, typed, only }: Confirmed): string =>
   `${who} confirmed "${question}" at ${timeIn(record, at)}${only ? `, only for ${only}` : ''}${typed ? `, and typed ${typed}` : ''}`;
 
+/** Returns the diffs and commands that were shown with a confirmed question. */
 const shownLines = ({ shown }: Confirmed): readonly string[] =>
   shown.flatMap(({ hosts, file, lines }) => [
     ...(hosts.some(Boolean)
@@ -70,6 +76,7 @@ const shownLines = ({ shown }: Confirmed): readonly string[] =>
     ...lines,
   ]);
 
+/** Says where the commands of a step were sent, and which checks verified its result. */
 const proofOf = ({ hosts, confirmed, verified }: RecordedStep): readonly string[] => {
   const sent = hosts.length > 0 ? [`Sent to ${hosts.join(' ')}`] : [];
   if (verified.length === 0) return sent;
@@ -78,11 +85,11 @@ const proofOf = ({ hosts, confirmed, verified }: RecordedStep): readonly string[
   return [...sent, `Verified: ${verified.join('; ')}`];
 };
 
-/** What ends a record if another tool manages the changed files. */
+/** Returns the lines that say what to put into the tool that manages the changed files; empty if no tool does. */
 export const managedPage = ({ managed }: ChangeRecord): readonly string[] =>
   managed ? ['', `${managed.advice}:`, ...managed.lines.map((line) => `  ${line}`)] : [];
 
-/** A record for a terminal. */
+/** Formats the record of a change as lines for a terminal. */
 export const changePage = (record: ChangeRecord): readonly string[] =>
   [
     heading(record),
@@ -108,7 +115,7 @@ export const changePage = (record: ChangeRecord): readonly string[] =>
     ...managedPage(record),
   ].map((line) => clean(line));
 
-/** A code span that nothing in `text` can end. */
+/** Wraps `text` in a Markdown code span that no backtick in it can end. */
 const code = (text: string): string => {
   const line = clean(text);
   const fence = '`'.repeat(Math.max(1, ...[...line.matchAll(/`+/g)].map(([run]) => run.length + 1)));
@@ -116,29 +123,30 @@ const code = (text: string): string => {
   return `${fence}${space}${line}${space}${fence}`;
 };
 
-/** A URL, without the punctuation of the sentence around it. */
+/** Matches a URL, without the punctuation of the sentence around it. */
 const URL_IN_TEXT =
   /(\b(?:[a-z][a-z\d+]{1,31}:\/\/|www\.)[^\s<>]*(?:[^\s<>.,:)"']|(?<=:\/\/\S*\([^\s()]*)\)))/i;
-/** Markdown turns `&copy;` into ©, even in a link. */
+/** Matches the `&` that begins an HTML entity. Markdown turns `&copy;` into ©, even in a link. */
 const ENTITY = /&(?=#?\w+;)/g;
 
 const escaped = (text: string): string => text.replace(/[\\`*_{}[\]<>#~!$]/g, '\\$&').replace(ENTITY, '\\&');
 
-/** A URL byte for byte. A backslash before `_` or `#` would become a part of the link. */
+/** Formats a URL so that Markdown shows it byte for byte. It isn't escaped: a backslash would become part of the link. */
 const link = (url: string): string =>
   /^www\./i.test(url) || url.search(ENTITY) >= 0 ? code(url) : `<${url}>`;
 
-/** Text on one line, which Markdown shows as it is. */
+/** Formats `text` as one line that Markdown shows literally. */
 const plain = (text: string): string =>
   clean(text)
     .split(URL_IN_TEXT)
     .map((part, at) => (at % 2 === 1 ? link(part) : escaped(part)))
     .join('');
 
-/** A row of a table. Only here a `|` needs a backslash, also in code and links. */
+/** Formats a row of a Markdown table. Only in a table does `|` need a backslash, even in code and links. */
 const row = (...cells: readonly string[]): string =>
   `|${cells.map((cell) => (cell === '' ? ' ' : ` ${cell.replaceAll('|', '\\|')} `)).join('|')}|`;
 
+/** Formats a title and an indented code block. */
 const block = (title: string, lines: readonly string[]): readonly string[] => [
   `${plain(title)}:`,
   '',
@@ -146,7 +154,7 @@ const block = (title: string, lines: readonly string[]): readonly string[] => [
   '',
 ];
 
-/** A record for a ticket. */
+/** Formats the record of a change as lines of Markdown, for a ticket. */
 export const changeMarkdown = (record: ChangeRecord): readonly string[] => [
   `# ${plain(heading(record))}`,
   '',
@@ -172,7 +180,7 @@ export const changeMarkdown = (record: ChangeRecord): readonly string[] => [
   ...(record.managed ? ['', ...block(record.managed.advice, record.managed.lines).slice(0, -1)] : []),
 ];
 
-/** How a rehearsed change went, by its log. */
+/** Summarises a rehearsed change from its log: result, duration, confirmations, accepted warnings and failures. */
 export const rehearsalLines = (log: readonly JournalEntry[]): readonly string[] => {
   const record = recordOf(log);
   if (record === null) return [];

@@ -7,39 +7,39 @@ import { stepAt, stepsOf } from '../engine/run-steps.ts';
 import { stageAt, stagesOf } from '../engine/stages.ts';
 import { changeState } from '../saved-state.ts';
 
-/** How people call a host of this change. A spare goes by its host name. */
+/** Returns the name to show for a host of a change, or its address if none is known. A spare goes by its host name. */
 export const hostName = ({ context, procedure, notes }: Run, id: HostAddress): string => {
   if (context === null) return id;
   const known = displayName(context.view, id);
   if (known !== id) return known;
   const reading = context.readings.get(id);
   if (reading?.kind === 'facts' && reading.facts.hostname !== '') return reading.facts.hostname;
-  // Once a dead peer is removed, only the notes know its name.
+  // Once a dead peer is removed, only the saved state has its name.
   return (id === procedure.target && changeState.read(notes).confirmWord) || id;
 };
 
-/** A warning as it reads later: `Accept only if it is stopped` becomes `Accepted because it is stopped`. */
+/** Rewords an accepted warning for the record: `Accept only if it is stopped` becomes `Accepted because it is stopped`. */
 export const acceptedWords = (warning: string): string =>
   warning.replace(/\bAccept(?: only)? if /, 'Accepted because ');
 
-/** At most three words for the key bar: `start h6`, `update PEERS`, `remove mark`. */
+/** Shortens a step's title to a label for the key bar: `start h6`, `update PEERS`, `remove mark`. */
 export const shortTitle = (title: string): string =>
   lowerFirst(title)
     .replace(/ weave on /, ' ')
     .replace(/(?::| (?:on|of|to|from|as|at|that)) .*$/, '')
     .replace(' the ', ' ');
 
-/** Whether the address between these is part of a longer one, or belongs to a command that takes no names. */
+/** Whether the address between `left` and `right` is part of a longer one, or belongs to a command that takes no names. */
 const staysAddress = (left: string, right: string): boolean =>
   /^[.:]?\d/.test(right) || /\d\.?$|\bweave (?:connect|forget) (?:[\d.:]+ )*$/.test(left);
 
-/** The names of the hosts of a change, by their addresses. */
+/** Returns `[address, name]` for each host of a change that has a name. */
 export const namesOf = (run: Run): readonly (readonly [HostAddress, string])[] =>
   run.procedure.hosts
     .map(({ address }) => [address, hostName(run, address)] as const)
     .filter(([address, name]) => name !== address);
 
-/** A text with names instead of the addresses of hosts. */
+/** Replaces the host addresses in `text` with their `names`. */
 export const named = (names: ReturnType<typeof namesOf>, text: string): string =>
   names.reduce(
     (rest, [address, name]) =>
@@ -52,10 +52,11 @@ export const named = (names: ReturnType<typeof namesOf>, text: string): string =
     text,
   );
 
+/** Prepares a text for display: replaces host addresses with names, and adds the cluster's options to the commands in it. */
 export const withNames = (run: Run, text: string): string =>
   addClusterOptions(named(namesOf(run), text), run.context?.view.naming);
 
-/** `Restart 10.0.0.12`, or `Start 10.0.0.12` if weave was stopped there. */
+/** Returns the title of a change: `Restart 10.0.0.12`, or `Start 10.0.0.12` if weave was stopped there. */
 export const titleOfChange = (run: Run): string => {
   const { title } = run.procedure;
   const decisive = stepsOf(run).find((step) => step.changeTitleIfIdle !== undefined);
@@ -65,7 +66,7 @@ export const titleOfChange = (run: Run): string => {
     : (decisive.changeTitleIfIdle ?? title);
 };
 
-/** `Add h6 (10.0.0.16)` */
+/** Returns the title of a change with the name and the address of its target: `Add h6 (10.0.0.16)`. */
 export const fullTitle = (run: Run): string => {
   const { target } = run.procedure;
   const title = titleOfChange(run);
@@ -73,5 +74,5 @@ export const fullTitle = (run: Run): string => {
   return target === null || name === target ? title : title.replace(target, `${name} (${target})`);
 };
 
-/** The title of the current step, or of its group. */
+/** Returns the title of the current stage, or of the current step if it is in none, with host names. */
 export const shownTitle = (run: Run): string => withNames(run, (stageAt(run) ?? stepAt(run))?.title ?? '');

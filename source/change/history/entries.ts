@@ -11,9 +11,10 @@ import { managedLines } from '../steps/managed-files.ts';
 import { handoverOf } from './handover.ts';
 import { namesIn } from './record.ts';
 
-/** The log so far, the time as ISO, and the command that resumes the change. */
+/** What a new log entry needs: the log so far, the time as ISO, and the command that resumes the change. */
 type Moment = { readonly log: readonly JournalEntry[]; readonly at: string; readonly resume: string };
 
+/** Returns the fields of a `closed` entry that depend on how the change ended, such as the handover or how to undo it. */
 const endOf = (run: Run, { log, resume }: Moment) => {
   const { procedure, context, ended } = run;
   if (ended?.how === 'finished')
@@ -35,6 +36,7 @@ const endOf = (run: Run, { log, resume }: Moment) => {
     : { handover: handoverOf(run, log), resume, remember };
 };
 
+/** Completes an entry from the engine with details that the log needs from the run. */
 const withDetails = (note: RunNote, run: Run): RunNote => {
   const phase = run.phases[run.at];
   if (note.kind === 'not-verified' && phase?.phase === 'failed') return { ...note, changed: phase.changed };
@@ -45,7 +47,7 @@ const withDetails = (note: RunNote, run: Run): RunNote => {
     : note;
 };
 
-/** The line of the log for an effect. `run`: as it is after the transition that had this effect. */
+/** Builds the log entry for an effect. `run`: the run after the transition that produced the effect. */
 export const entryFor = (
   effect: Exclude<RunEffect, { kind: 'inspect' }>,
   run: Run,
@@ -83,7 +85,7 @@ export const entryFor = (
 const maxLines = 40;
 const maxColumns = 400;
 
-/** The output of a command for people: cleaned, cut, and with only the words that are known to be harmless. */
+/** Returns the output of a command as lines to show: cleaned, truncated, and with only words known to be harmless. */
 export const printed = (outcome: Outcome): readonly string[] => {
   if (outcome.kind === 'unsent') return [];
   const text = outcome.kind === 'lost' ? outcome.stdout : `${outcome.stdout}${outcome.stderr}`;
@@ -92,12 +94,13 @@ export const printed = (outcome: Outcome): readonly string[] => {
     : cleanLines(text, maxLines, maxColumns).map((line) => redactUnknownWords(line));
 };
 
+/** Says why a command has no exit code; empty if it has one. */
 const problemOf = (outcome: Outcome): string => {
   if (outcome.kind === 'exited') return '';
   return outcome.kind === 'killed' ? `signal ${clean(outcome.signal, 40)}` : clean(outcome.why.text, 1000);
 };
 
-/** What the log keeps of an outcome. */
+/** Returns the fields that the log keeps of a command's outcome. */
 export const loggedOutcome = (outcome: Outcome) => ({
   how: outcome.kind,
   code: outcome.kind === 'exited' ? outcome.code : null,

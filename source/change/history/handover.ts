@@ -11,6 +11,7 @@ import { acceptedIn, peopleIn } from './record.ts';
 
 type Progress = Pick<Handover, 'done' | 'skipped' | 'mayHaveRun' | 'notDone'>;
 
+/** Classifies a step as done, skipped, not done, or one that may have run. */
 const stateOf = (run: Run, step: Step, phase: StepPhase | undefined): keyof Progress => {
   if (phase?.phase === 'done' || phase?.phase === 'skipped') return phase.phase;
   return phase?.phase === 'running' || run.sent.has(step.id) || run.doneByHand.has(step.id)
@@ -18,7 +19,7 @@ const stateOf = (run: Run, step: Step, phase: StepPhase | undefined): keyof Prog
     : 'notDone';
 };
 
-/** The steps of a change by their state. Of a step for several hosts, each part names its hosts. */
+/** Lists the titles of a change's stages by their state. A stage whose steps differ in state is split, and names its hosts. */
 export const progressOf = (run: Run): Progress => {
   const all = stepsOf(run);
   const phases = new Map(all.map((step, index) => [step, run.phases[index]]));
@@ -44,17 +45,18 @@ export const progressOf = (run: Run): Progress => {
   };
 };
 
+/** Builds what whoever resumes a change must know: its progress, who worked on it, and the accepted warnings. */
 export const handoverOf = (run: Run, log: readonly JournalEntry[]): Handover => {
   const taken = log.findLast((entry) => entry.kind === 'opened')?.handover;
   return {
-    // Before the hosts are read, the last holder knew more.
+    // Until the hosts are read, the progress that the previous holder handed over is more accurate.
     ...(run.context === null && taken !== undefined ? taken : progressOf(run)),
     people: shortenForHandover(peopleIn(log)),
     accepted: shortenForHandover(acceptedIn(log)),
   };
 };
 
-/** What a lock says of its change. Earlier releases wrote only the number of the step. */
+/** Returns the handover in a lock record. Earlier releases wrote only the step number, from which one is then derived. */
 export const handoverIn = ({ who, step }: LockRecord): Handover => {
   if (step?.handover !== undefined) {
     const { people } = step.handover;

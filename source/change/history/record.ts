@@ -11,6 +11,7 @@ import { type RecordedStep, stepsIn } from './steps.ts';
 
 type Log = readonly JournalEntry[];
 
+/** The text for each way in which a change can end. */
 const results = {
   finished: 'done',
   paused: 'paused, not finished',
@@ -22,14 +23,17 @@ const results = {
   open: 'not finished',
 } as const;
 
-/** The story of a change, from its log alone. What a log doesn't say is empty here. */
+/** The history of one change, built from its log alone. What the log doesn't say is empty here. */
 export type ChangeRecord = {
   readonly title: string;
   readonly end: keyof typeof results;
+  /** How the change ended, as text for people. */
   readonly result: string;
+  /** The entry that begins the log. */
   readonly opened: OpenedEntry;
-  /** Of the lock, when this log held it last. */
+  /** The epoch of the lock when the last console in this log held it. */
   readonly epoch?: number;
+  /** The time of the last entry, as ISO. */
   readonly endedAt: string;
   /** Who started it, and who resumed it. */
   readonly people: readonly string[];
@@ -38,20 +42,24 @@ export type ChangeRecord = {
   /** Steps that were done before a resume, by a console with another log. */
   readonly doneElsewhere: readonly string[];
   readonly steps: readonly RecordedStep[];
-  /** The commands as they were sent, if the log has no words for people: format 1. */
+  /** The commands exactly as they were sent. Set only for a log of format 1, which has no titles for people. */
   readonly exact: readonly Extract<JournalEntry, { kind: 'intent' }>[];
   /** Accepted warnings and overridden checks, as sentences. */
   readonly accepted: readonly string[];
   /** Peers that did not answer when a person decided to go on without a majority. */
   readonly missing: readonly string[];
+  /** The sentences that say how to undo the change. */
   readonly undo: readonly string[];
   readonly handover?: Handover;
+  /** The command that resumes the change. */
   readonly resume?: string;
+  /** What a person must still do or know afterwards. */
   readonly remember?: string;
   /** A sentence, and the lines to put into the tool that manages the changed files. */
   readonly managed?: { readonly advice: string; readonly lines: readonly string[] };
 };
 
+/** Returns `[address, name]` for each host that a log names. */
 export const namesIn = (log: Log): readonly (readonly [HostAddress, string])[] =>
   log.flatMap((entry) => {
     if (entry.names !== undefined) return Object.entries(entry.names);
@@ -61,6 +69,7 @@ export const namesIn = (log: Log): readonly (readonly [HostAddress, string])[] =
     return name === undefined || address === undefined ? [] : [[address, name] as const];
   });
 
+/** Returns everyone who started or resumed a change, as `user@host`, including those known only from a handover. */
 export const peopleIn = (log: Log): readonly string[] => [
   ...new Set(
     log.flatMap((entry) =>
@@ -69,7 +78,7 @@ export const peopleIn = (log: Log): readonly string[] => [
   ),
 ];
 
-/** Hand-overs that tell of a time that this log doesn't have. */
+/** Returns the handovers that describe work which this log doesn't contain. */
 const fromElsewhere = (log: Log): readonly Handover[] =>
   log
     .filter((entry) => entry.kind === 'opened')
@@ -77,6 +86,7 @@ const fromElsewhere = (log: Log): readonly Handover[] =>
       all[index - 1]?.epoch === epoch - 1 ? [] : (handover ?? []),
     );
 
+/** Returns the accepted warnings and overridden checks of a change as sentences, including those from handovers. */
 export const acceptedIn = (log: Log): readonly string[] => {
   const names = namesIn(log);
   const own = log.flatMap((entry) => {
@@ -88,7 +98,7 @@ export const acceptedIn = (log: Log): readonly string[] => {
   return [...new Set([...fromElsewhere(log).flatMap(({ accepted }) => accepted), ...own])];
 };
 
-/** A command that certainly changed nothing needs no undoing. */
+/** Returns how to undo the commands in a log. A command that certainly changed nothing is left out. */
 const undoIn = (log: Log): readonly string[] => {
   const sent: { on: HostAddress; undo: string }[] = [];
   let last: (typeof sent)[number] | null = null;
@@ -103,6 +113,7 @@ const undoIn = (log: Log): readonly string[] => {
   return undoSentences(sent);
 };
 
+/** Returns when and by whom a change was started, paused and resumed. Its final end is left out. */
 const turnsIn = (log: Log): ChangeRecord['turns'] =>
   log
     .filter((entry) => entry.kind === 'opened' || entry.kind === 'closed')
@@ -120,7 +131,7 @@ const turnsIn = (log: Log): ChangeRecord['turns'] =>
       return { at: entry.at, text: `${did[entry.how]} by ${session.who}@${session.host}` };
     });
 
-/** Null if the log lacks its first line. */
+/** Builds the record of a change from its log. Returns null if the log has no `opened` entry. */
 export const recordOf = memoize((log: Log): ChangeRecord | null => {
   const sessions = log.filter((entry) => entry.kind === 'opened');
   const [opened] = sessions;
@@ -168,9 +179,13 @@ export const recordOf = memoize((log: Log): ChangeRecord | null => {
   };
 });
 
+/** The state of the cluster's lock as it was last read; null if it wasn't read. */
 export type LockNow = { readonly kind: string; readonly record?: LockRecord | null } | null;
 
-/** A log ends at its pause, or where its console was closed. Only the lock tells what became of the change since. */
+/**
+ * Marks a paused or interrupted change as `moved-on` if the lock shows that it was resumed, finished or unlocked since.
+ * Its log can't show that: it ends at the pause, or where its console was closed.
+ */
 export const recordNow = (record: ChangeRecord, lock: LockNow): ChangeRecord => {
   const holder = lock?.record;
   const isLeft = record.end === 'paused' || record.end === 'open';
@@ -184,7 +199,7 @@ export const recordNow = (record: ChangeRecord, lock: LockNow): ChangeRecord => 
   return { ...record, end: 'moved-on', result, handover: undefined, resume: undefined };
 };
 
-/** Adds the record of this log. It replaces what was known of the same change before a resume. */
+/** Returns `records` with the record of `log` at the end. It replaces an earlier record of the same change. */
 export const withRecord = (records: readonly ChangeRecord[], log: Log): readonly ChangeRecord[] => {
   const record = recordOf(log);
   return record === null

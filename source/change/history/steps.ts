@@ -1,33 +1,34 @@
 import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
 import { FINAL_CHECK_ID } from '../steps/step.ts';
 
-/** One step of a change on record. The same work on several hosts is one step. */
+/** One step in the record of a change. The same work on several hosts is one step. */
 export type RecordedStep = {
   readonly title: string;
   readonly result: string;
-  /** It succeeded, or was skipped on purpose. */
+  /** Whether the step succeeded, or was skipped on purpose. */
   readonly fine: boolean;
   /** Whether its result was verified, and whether it was skipped, on at least one host. */
   readonly wasDone: boolean;
   readonly wasSkipped: boolean;
-  /** When it got this result, ISO. */
+  /** When the step got this result, as ISO. */
   readonly at: string;
-  /** Where its commands were sent. */
+  /** The hosts that its commands were sent to. */
   readonly hosts: readonly string[];
+  /** Its confirmations, each with its time and who gave it. */
   readonly confirmed: readonly (Confirmation & { readonly at: string; readonly who: string })[];
-  /** As people type them. */
+  /** Its commands, as people would type them. */
   readonly commands: readonly string[];
   readonly output: readonly string[];
   /** The checks that showed its result. */
   readonly verified: readonly string[];
 };
 
-/** An entry, and who was at the console then. */
+/** A log entry, and who was at the console when it was written. */
 type Signed = JournalEntry & { readonly by: string };
 
 const unchanged = 'no change needed';
 
-/** Null if the entry says nothing of a result. */
+/** Returns the result that a log entry reports for its step, or null if it reports none. */
 const resultOf = (entry: JournalEntry): { readonly text: string; readonly fine: boolean } | null => {
   switch (entry.kind) {
     case 'verified':
@@ -47,6 +48,7 @@ const resultOf = (entry: JournalEntry): { readonly text: string; readonly fine: 
   }
 };
 
+/** Merges the log entries that belong to one title into a step. The latest result of each step id counts. */
 const stepOf = (title: string, entries: readonly Signed[], say: (text: string) => string): RecordedStep => {
   const results = entries.flatMap((entry) => {
     const result = resultOf(entry);
@@ -95,7 +97,7 @@ const stepOf = (title: string, entries: readonly Signed[], say: (text: string) =
   };
 };
 
-/** `say`: puts the names of hosts into a text. */
+/** Returns the steps in a log, except those that needed no change. `say` replaces host addresses in a text with names. */
 export const stepsIn = (
   log: readonly JournalEntry[],
   say: (text: string) => string,

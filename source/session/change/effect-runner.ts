@@ -35,17 +35,18 @@ type EffectRunnerParts = {
   readonly session: Pick<Session, 'snapshot' | 'subscribe' | 'pollNow'>;
   readonly clock: Clock;
   readonly reason: string;
-  /** Never rejects: a failure is a reading, too. */
+  /** Reads the facts of a host. It never rejects: a failure is a reading, too. */
   readonly readHost: (host: HostAddress, position: ReadPosition) => Promise<HostReading>;
-  /** Null for a plan. */
+  /** The lock, shells and log that are needed to change hosts. Null for a plan. */
   readonly changing: {
     readonly lock: HeldLock;
     readonly shellOf: (host: HostAddress) => ChangingShell;
     readonly read: (host: HostAddress) => RemoteShell;
-    /** What the log has so far. */
+    /** The entries that the log already has. */
     readonly entries: readonly JournalEntry[];
+    /** The command that resumes the change. */
     readonly resume: string;
-    /** The entry is on disk when this returns. Throws if that fails. */
+    /** Appends an entry to the log. It is on disk when this returns; throws if that fails. */
     readonly append: (entry: JournalEntry) => void;
     /** Called before the lock is released, so that a crash in between leaves a change that can be resumed. */
     readonly onFinished: () => void;
@@ -54,26 +55,28 @@ type EffectRunnerParts = {
   readonly onEnded: () => void;
 };
 
-/** How often a changed view is checked. */
+/** The shortest time between two checks of a changed cluster view, and between two progress events of a transfer. */
 const viewInterval: Millis = 500;
-/** Readings that come within this time are checked together. */
+/** Readings that arrive within this time are checked together. */
 const groupTime: Millis = 20;
 /** How often all peers are polled while readings are only renewed. */
 const renewalInterval: Millis = 5_000;
-/** Most steps send a command sooner than this, which announces the step anyway. */
+/** How long writing a new step to the lock records is put off. Most steps send a command sooner, which writes it anyway. */
 const announceDelay: Millis = 1_000;
 const maxOutput = 200;
 
+/** Builds the outcome of a command that was not sent, for the reason in `text`. */
 const unsent = (text: string): Outcome => ({ kind: 'unsent', why: { kind: 'closed', layer: 'ssh', text } });
 
+/** Says why the lock was lost. */
 const lostWords = ({ result }: LockReport): string =>
   result?.kind === 'lost' && result.to !== null
     ? `${result.to.who} has taken it`
     : 'it is gone from the peers';
 
 /**
- * Performs a change: its effects become readings, commands and log entries, and their results become events. The only place
- * that changes a peer.
+ * Starts the effect runner of a change or plan. It turns the engine's effects into host readings, commands and log
+ * entries, and feeds their results back as events. It is the only place that sends a step's command to a host.
  */
 export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerParts): ActiveChange => {
   const { session, clock, changing } = parts;
@@ -114,7 +117,7 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
   };
 
   const readings = new Map<HostAddress, HostReading>();
-  /** Hosts that are being read, and whether to read them once more. */
+  /** The hosts that are being read, and whether to read them once more afterwards. */
   const reading = new Map<HostAddress, { again: boolean }>();
   let cancelView: (() => void) | null = null;
   let cancelReadings: (() => void) | null = null;
@@ -131,7 +134,7 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
     dispatch({ kind: 'context', context });
   };
 
-  /** `renews`: the readings only become old, so one that is under way is enough. */
+  /** Reads hosts, then runs the checks. `renews`: the readings are merely aging, so one that is under way is enough. */
   const readHosts = (hosts: readonly HostAddress[], renews = false) => {
     for (const host of hosts) {
       const current = reading.get(host);
@@ -176,20 +179,21 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
     });
   };
 
-  /** The same after `announceDelay`, unless something else is announced before. The first step is announced at once. */
+  /** Announces a step after `announceDelay`, unless another announcement comes first. The first step doesn't wait. */
   const announceLater = (step: string, sent: LockStep['sent']) => {
     cancelDelayed?.();
     announceAgain = () => announce(step, sent);
     cancelDelayed = clock.after(run.at === 0 ? 0 : announceDelay, () => void announce(step, sent));
   };
 
+  /** Sends a step's command, but only after it was announced and logged, and the lock was confirmed by a majority. */
   const send = async (effect: Extract<RunEffect, { kind: 'run' }>): Promise<Outcome> => {
     const { step, on, command } = effect;
     const intent = entryOf(effect);
     if (changing === null) return unsent('this is only a plan.');
     const { lock, shellOf } = changing;
     const isAnnounced = await announce(step, 'this');
-    // Checked once more below, because all that follows may take long.
+    // The fence is checked once more below, because logging and proving the lock may take long.
     const before = lock.fenceOf(on);
     if (!before.ok) return unsent(`${before.why}.`);
     if (!isAnnounced) return unsent('the step was not written to a majority of the peers.');
@@ -209,7 +213,7 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
 
   let polledAt: Millis = Number.NEGATIVE_INFINITY;
 
-  /** Polling at once also logs in at once. Only a person may repeat a refused login that soon. */
+  /** Polls the hosts now, except those that refused the login: polling logs in again, and only a person may retry so soon. */
   const pollUnlessRefused = (): void => {
     const hosts = allHosts(session.snapshot().view);
     const open = hosts.filter(({ poll }) => poll?.kind !== 'silent' || !isRefusedLogin(poll.why));
@@ -243,7 +247,7 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
           print(printed(outcome));
           logOrPrint({ kind: 'outcome', ...stamp(), step, attempt, ...loggedOutcome(outcome) });
           dispatch({ kind: 'outcome', attempt, outcome });
-          // It certainly did not run, so whoever resumes need not doubt that.
+          // The command certainly did not run. The lock records say so, for whoever resumes.
           if (run.ended === null && !run.sent.has(step)) announceLater(step, 'earlier');
         });
         return;
@@ -272,6 +276,7 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
     else if (run.ended === null) dispatch({ kind: 'lock', lock: { kind: 'lost', why: lostWords(report) } });
   });
 
+  /** Ends the change: logs its end, then releases the lock or keeps it for whoever resumes. */
   const close = async (how: 'finished' | 'paused' | 'lost-lock') => {
     stopView();
     cancelView?.();

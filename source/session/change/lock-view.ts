@@ -13,9 +13,10 @@ import type { Session } from '../model.ts';
 /** Who holds a lock: this console, another console of the same user on this machine, or somebody else. */
 type LockOwner = 'this-console' | 'you' | 'other';
 
-/** The state of the lock, for people. */
+/** The state of the cluster's lock as it is shown to people. `evidence`: what each peer showed. */
 export type LockView = { readonly kind: 'free' } | (Unfree & { readonly evidence: readonly LockEvidence[] });
 
+/** Every state of the lock but `free`. */
 type Unfree =
   /** `record` is null while somebody is just taking the lock. */
   | { readonly kind: 'held'; readonly record: LockRecord | null; readonly whose: LockOwner }
@@ -24,19 +25,21 @@ type Unfree =
   /** `isNewer`: a later release wrote it, so it can't be unlocked here. */
   | { readonly kind: 'broken' | 'too-few' | 'unknown'; readonly why: string; readonly isNewer?: true };
 
+/** Whether the lock keeps new changes out: it is held, was left by an unfinished change, or is unreadable. */
 export const isLocked = (lock: LockView): boolean => ['held', 'left-behind', 'broken'].includes(lock.kind);
 
+/** Drops the address from the message of a refused login, so that it is the same for all hosts. */
 const withoutAddress = (what: string): string =>
   what.replace(/^(\S+)@\S+ did not let us log in/, 'login as $1 refused');
 
-/** `h1 h2: WHAT`: hosts of which the same is said share a line. */
+/** Formats messages about hosts as lines such as `h1 h2: MESSAGE`. Hosts with the same message share a line. */
 export const byHosts = (said: readonly (readonly [host: string, what: string])[]): readonly string[] =>
   [...Map.groupBy(said, ([, what]) => withoutAddress(what))].map(([common, same]) => {
     const [first, ...others] = new Set(same.map(([, what]) => what));
     return `${same.map(([host]) => host).join(' ')}: ${others.length === 0 ? first : common}`;
   });
 
-/** `who`: `user@host` of this console. `session`: its own lock session; null if it has none. */
+/** Turns the lock's status into what is shown. `me`: this console's `user@host`, and its lock session if it has one. */
 export const lockViewOf = (
   { decision, evidence }: LockStatus,
   me: { readonly who: string; readonly session: string | null },
@@ -73,7 +76,7 @@ export const lockViewOf = (
   }
 };
 
-/** Tells the session which change the lock shows, so that its effects are no findings. */
+/** Tells the session which change holds the lock, so that its effects are not reported as findings. Returns `view`. */
 export const followLock = (session: Pick<Session, 'setChange'>, view: LockView): LockView => {
   const record = view.kind === 'held' ? view.record : null;
   if (record !== null && isChangeKind(record.procedure))
@@ -83,7 +86,7 @@ export const followLock = (session: Pick<Session, 'setChange'>, view: LockView):
   return view;
 };
 
-/** The lock in `status --json`. */
+/** Builds the `lock` field of `status --json`. */
 export const lockDocument = (view: LockView): StatusDocument['lock'] => {
   const record = 'record' in view ? view.record : null;
   return {
@@ -97,10 +100,10 @@ export const lockDocument = (view: LockView): StatusDocument['lock'] => {
   };
 };
 
-/** The display name of a host. */
+/** A function that returns the display name of a host. */
 export type NameOf = (id: HostAddress) => string;
 
-/** `add h6: step 3 of 5 (CHG-77)` */
+/** Describes the change in a lock record: `add h6: step 3 of 5 (CHG-77)`. */
 export const workWords = ({ procedure, target, step, reason }: LockRecord, nameOf: NameOf): string => {
   const host = target === null ? null : nameOf(target);
   const work = isChangeKind(procedure) ? changeWords(procedure, host) : `${procedure} ${host ?? ''}`.trim();
@@ -108,24 +111,24 @@ export const workWords = ({ procedure, target, step, reason }: LockRecord, nameO
   return `${work}: ${place}${reason === '' ? '' : ` (${reason})`}`;
 };
 
-/** A lock that somebody has or left; its record is known. */
+/** A lock that somebody holds or left behind, and whose record is known. */
 type OwnedLock = Extract<LockView, { whose: LockOwner }> & { readonly record: LockRecord };
 
-/** `you`, or `anna@laptop`. */
+/** Names the owner of a lock: `you`, `you in another console`, or `anna@laptop`. */
 export const ownerWords = ({ kind, whose, record }: OwnedLock): string => {
   if (whose === 'other') return record.who;
   return whose === 'you' && kind === 'held' ? 'you in another console' : 'you';
 };
 
-/** `anna@laptop`, or `you (anna@laptop)`. */
+/** Names the owner of a lock, always with `user@host`: `anna@laptop`, or `you (anna@laptop)`. */
 export const holderWords = (lock: OwnedLock): string =>
   lock.whose === 'other' ? lock.record.who : `${ownerWords(lock)} (${lock.record.who})`;
 
-/** Whether it is known who has or left the lock. */
+/** Whether it is known who holds the lock or left it behind. */
 export const isOwned = (view: LockView | null): view is OwnedLock =>
   view !== null && 'whose' in view && view.record !== null;
 
-/** The lock in one line. */
+/** Describes the state of the lock in one line. */
 export const lockLine = (view: LockView, nameOf: NameOf): string => {
   const details = (lock: OwnedLock) => `by ${holderWords(lock)}: ${workWords(lock.record, nameOf)}`;
   switch (view.kind) {
@@ -143,8 +146,8 @@ export const lockLine = (view: LockView, nameOf: NameOf): string => {
 };
 
 /**
- * How to fix a finding. While a change runs or is unfinished, the advice is to wait for it: a repair by hand would undo half of
- * it. `how`: the key or command to see the lock, and the one to resume a change.
+ * Returns the advice for a finding. If a running or unfinished change affects the finding, the advice is to wait for it or
+ * resume it: a manual repair would undo half of it. `how`: the key or command to see the lock, and the one to resume.
  */
 export const remedyNow = (
   lock: LockView | null,

@@ -14,7 +14,7 @@ import type { LockPorts } from '../lock/lock-effects.ts';
 import type { Session } from '../model.ts';
 import type { LockView } from './lock-view.ts';
 
-/** What a person may do with a change. */
+/** The events that a person can send to a change. */
 export type HumanEvent = Extract<
   RunEvent,
   { kind: 'confirmed' | 'acknowledged' | 'overridden' | 'retry' | 'skip' | 'pause' | 'give-up' }
@@ -24,9 +24,9 @@ export type HumanEvent = Extract<
 export type ChangeState = {
   readonly run: Run;
   readonly steps: readonly Step[];
-  /** Its log on this machine; empty for a plan. */
+  /** The change's log on this machine; empty for a plan. */
   readonly log: readonly JournalEntry[];
-  /** Output of this change's commands, newest last. Cleaned. */
+  /** The cleaned output of this change's commands, newest last. */
   readonly output: readonly string[];
   /** Ticket or reason; may be empty. */
   readonly reason: string;
@@ -38,13 +38,14 @@ export interface ActiveChange {
   snapshot(): ChangeState;
   subscribe(listener: () => void): () => void;
   send(event: HumanEvent): void;
-  /** Resolves once it is over and its lock is released, or kept for whoever resumes the change. */
+  /** Resolves once the change has ended and its lock is released, or kept for whoever resumes it. */
   readonly ended: Promise<void>;
 }
 
+/** A change that a person asks for. */
 export type ChangeRequest = {
   readonly kind: ChangeKind;
-  /** Null for a change of the whole cluster. */
+  /** The host to change; null for a change of the whole cluster. */
   readonly target: HostAddress | null;
   /** Ticket or reason; may be empty. */
   readonly reason: string;
@@ -59,7 +60,7 @@ type TooFewPeers = { readonly seen: TooFewDecision; readonly whyNot: string | nu
 /** A person's consent to continue without a majority: what they saw, and the cluster's name as they typed it. */
 export type TypedConsent = { readonly seen: TooFewDecision; readonly typed: string };
 
-/** Why a change can't start. `lock` and `shortage` are set if the lock is the reason. */
+/** Why a change can't start. `lock` is set if the lock is the reason, and `shortage` if too few peers can be locked. */
 export type Refusal = {
   readonly ok: false;
   readonly why: string;
@@ -67,15 +68,17 @@ export type Refusal = {
   readonly shortage: TooFewPeers | null;
 };
 
+/** Builds a `Refusal`. */
 export const refuse = (
   why: string,
   lock: LockView | null = null,
   shortage: TooFewPeers | null = null,
 ): Refusal => ({ ok: false, why, lock, shortage });
 
+/** The result of planning, starting or resuming a change: the active change, or why it was refused. */
 export type Started = { readonly ok: true; readonly maintenance: ActiveChange } | Refusal;
 
-/** Starts changes. A read-only session has none. */
+/** Plans, starts and resumes changes, and reads and breaks the cluster's lock. A read-only session has none. */
 export interface MaintenanceService {
   /** Waits until it is known who is a peer. Also watches a target that isn't in the config. Rejects if that is no address. */
   prepare(target: HostAddress | null): Promise<void>;
@@ -85,12 +88,19 @@ export interface MaintenanceService {
   resolveParams(kind: ChangeKind, args?: Arguments): Promise<StoredParams | undefined>;
   /** Runs the checks of a change without starting it. Locks and changes nothing. */
   plan(request: ChangeRequest): Started;
+  /** Reads the state of the lock from the peers. */
   lock(): Promise<LockView>;
-  /** `survivors`: only after a refusal with `shortage`. `decided`: what a person accepted in the plan. */
+  /**
+   * Takes the lock and starts a change. `survivors`: consent to continue without a majority, after a refusal with
+   * `shortage`. `decided`: what a person accepted in the plan.
+   */
   begin(request: ChangeRequest, survivors?: TypedConsent, decided?: Decided): Promise<Started>;
   /** Continues an unfinished change, if it is still the one that was shown. */
   resume(shown: LockRecord, survivors?: TypedConsent): Promise<Started>;
-  /** Gives up an unfinished change, if it is still the one that was shown. `typed`: the first six characters of its lock id. */
+  /**
+   * Removes the lock of an unfinished change, if it is still the one that was shown. `typed`: the first six characters of
+   * its lock id.
+   */
   breakLock(
     shown: LockView,
     typed: string,
@@ -99,17 +109,20 @@ export interface MaintenanceService {
   ): Promise<{ readonly ok: true } | Refusal>;
 }
 
+/** The dependencies of a `ChangeService`. */
 export type ServiceParts = {
   readonly session: Session;
   readonly clock: Clock;
   readonly lockClient: (ports: LockPorts) => LockClient;
+  /** Returns the read-only shell of a host. */
   readonly read: (id: HostAddress) => RemoteShell;
+  /** Returns the shell that may change a host. */
   readonly change: (id: HostAddress) => ChangingShell;
   /** Finds out how to reach a host that isn't in the config. Rejects if that is no address. */
   readonly stranger: (address: string) => Promise<HostConfig>;
   readonly resolveParams: MaintenanceService['resolveParams'];
   readonly openJournal: (run: string) => Journal;
-  /** The user of this machine, and its name. */
+  /** The local user's name. `host` is the name of this machine. */
   readonly who: string;
   readonly host: string;
   readonly version: string;

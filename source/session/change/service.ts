@@ -17,7 +17,7 @@ import { type Minority, outdated, takeLock } from './take-lock.ts';
 /** How long a change waits for the files of slow hosts, in ms. */
 const patience = 20_000;
 
-/** Waits until the PEERS files were read: they say who is a member. */
+/** Waits until the PEERS files were read, since they say who is a member, but at most for `filesReadTimeout`. */
 const untilFilesRead = async (session: Session, clock: Clock): Promise<void> => {
   const { promise: tooLate, resolve } = Promise.withResolvers<boolean>();
   const cancel = clock.after(patience, () => resolve(false));
@@ -25,13 +25,13 @@ const untilFilesRead = async (session: Session, clock: Clock): Promise<void> => 
   cancel();
 };
 
-/** `instead`: what to do if a majority doesn't answer. */
+/** Says that a change needs a majority of the peers; null if it can run without. `instead`: what to do if there is none. */
 const majorityOnly = (kind: ChangeKind, instead: string): string | null =>
   procedures[kind].runsWithoutMajority
     ? null
     : `To ${changeWords(kind, null)}, a majority of the peers must answer. ${instead}`;
 
-/** The target of a change, unless it is an old peer name. */
+/** Returns the target of a change as a list of hosts: empty if there is none, or if it is an old peer name. */
 const targetHosts = (target: string | null): readonly HostAddress[] =>
   target === null || isPeerName(target) ? [] : [target];
 
@@ -39,6 +39,7 @@ const recordOf = (view: LockView) => ('record' in view ? view.record : null);
 
 type About = Pick<ChangeRequest, 'target' | 'reason'>;
 
+/** Creates the service that plans, starts and resumes the changes of a session's cluster. */
 export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
   const { session, clock, who, host, version } = parts;
   const me = `${who}@${host}`;

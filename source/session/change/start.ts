@@ -12,7 +12,7 @@ import { createHostReader } from '../read-host.ts';
 import { runEffects } from './effect-runner.ts';
 import { type ActiveChange, type ChangeState, refuse, type ServiceParts } from './model.ts';
 
-/** Runs the checks of a change that didn't start. It has no lock and no way to change anything. */
+/** Starts a plan, which keeps running the checks of a change. It has no lock and no way to change anything. */
 export const startPlan = ({ session, clock, read }: ServiceParts, procedure: Procedure): ActiveChange => {
   const endPolling = session.pollForChange(procedure.hosts.map(({ address }) => address));
   return runEffects(openPlan(procedure, clock.now()), {
@@ -25,13 +25,16 @@ export const startPlan = ({ session, clock, read }: ServiceParts, procedure: Pro
   });
 };
 
-/** Whether a person watches what the current step waits for. */
+/** Whether the current step is under way and shows what it waits for, which a person then watches. */
 const isWatched = ({ run, steps }: ChangeState): boolean =>
   run.ended === null &&
   steps[run.at]?.waitsFor !== undefined &&
   ['running', 'verifying', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');
 
-/** Starts a change whose lock is held. `left`: the lock of the change that it resumes. */
+/**
+ * Opens the log and starts a change whose lock is already held. Refuses if the log can't be written. `left`: the lock
+ * record of the unfinished change that it resumes.
+ */
 export const startChange = async (parts: ServiceParts, lock: HeldLock, first: Next, left?: LockRecord) => {
   const { session, clock, who, host, version } = parts;
   const { view } = session.snapshot();

@@ -7,7 +7,7 @@ import type { LockClient, LockRequest, LockStatus } from '../lock/lock-client.ts
 import type { LockView } from './lock-view.ts';
 import { type Refusal, refuse, type TypedConsent } from './model.ts';
 
-/** Whether a person may continue without a majority. */
+/** Whether the lock may be taken without a majority of the peers, and a person's consent to that. */
 export type Minority = {
   /** Why this work always needs a majority; null if it doesn't. */
   readonly forbidden: string | null;
@@ -16,6 +16,7 @@ export type Minority = {
 
 const sentence = (clause: string): string => endSentence(upperFirst(clause));
 
+/** The refusal for a lock that is no longer the one that was shown. */
 export const outdated = 'The lock has changed in the meantime: check it again.';
 
 const retryTime = 15_000;

@@ -20,7 +20,10 @@ import type { Session } from '../../session/model.ts';
 import type { Questions } from '../../ssh/login/questions.ts';
 import { useLatest } from './use-latest.ts';
 
-/** What needs the lock. `consent`: a person's word to go on without a majority. */
+/**
+ * An operation that takes the lock: to start or resume a change, or to force unlock. `consent`: to do so without a
+ * majority.
+ */
 export type LockWork = (
   service: MaintenanceService,
   consent?: TypedConsent,
@@ -28,44 +31,50 @@ export type LockWork = (
 
 /** What the screens know of the lock. */
 export type LockInfo = {
-  /** What is being done with it now, as a sentence without its full stop. */
+  /** What is being done with the lock now, as a sentence without its full stop. */
   readonly busy: string | null;
-  /** What could not be done with it last. `retry` does the same once more. */
+  /** The refusal of the last lock operation. `retry` runs that operation again. */
   readonly refused: (Refusal & { readonly busy: string; readonly retry: LockWork }) | null;
-  /** What the peers showed last. */
+  /** The lock as it was last read from the peers. */
   readonly view: LockView | null;
 };
 
+/** The `LockInfo` before the lock was read. */
 export const unknownLock: LockInfo = { busy: null, refused: null, view: null };
 
+/** What the screens know of the current change, the lock and earlier changes. */
 export type MaintenanceState = {
   /** The change in progress, a plan, or the change that ended last. */
   readonly change: ActiveChange | null;
-  /** What the plan is for; null once it was started. */
+  /** The request that the shown plan is for; null if no plan is shown. */
   readonly planned: ChangeRequest | null;
   readonly lock: LockInfo;
   /** Changes before `change`, oldest first. */
   readonly earlier: readonly ChangeRecord[];
 };
 
-/** What the screens can have done about changes and the lock. */
+/** The state of changes and the lock, and the operations on them that screens and keys can call. */
 export type MaintenanceControls = {
-  /** What is drawn now. */
+  /** The state of the current render. */
   readonly state: MaintenanceState;
-  /** What the newest answer left, also before React draws it. */
+  /** Returns the newest state, even before React has rendered it. */
   readonly current: () => MaintenanceState;
-  /** Checks a change and shows its plan. Resolves with a sentence where that can't be. */
+  /** Checks a change and makes it the current plan. Resolves with the reason if that isn't possible, otherwise with null. */
   readonly plan: (request: ChangeRequest) => Promise<string | null>;
-  /** Runs what reads the hosts once their login questions are answered. */
+  /** Runs `read` once the login questions of the hosts are answered. */
   readonly afterLogins: <T>(read: () => Promise<T>) => Promise<T>;
   readonly setTicket: (text: string) => void;
   readonly cancelPlan: () => void;
   /** Starts or resumes a change, or removes its lock. `busy`: what to show meanwhile. */
   readonly withLock: (busy: string, work: LockWork) => Promise<'started' | 'removed' | 'refused'>;
+  /** Reads the lock from the peers again, unless a lock operation is in progress. */
   readonly checkLock: () => Promise<void>;
 };
 
-/** How old the lock may get on the screen. Each check is a sudo on every peer. `hasNews`: the cluster changed since. */
+/**
+ * Returns how old the shown lock may get before it is read again, which costs a sudo on every peer. `hasNews`: the cluster
+ * has changed since the last reading.
+ */
 const maxLockAge = (view: LockView | null, peers: number, hasNews: boolean): Millis => {
   // Somebody is just taking or releasing it.
   if (view?.kind === 'held' && (view.record === null || view.whose === 'this-console')) return 1_000;
@@ -74,12 +83,13 @@ const maxLockAge = (view: LockView | null, peers: number, hasNews: boolean): Mil
   return Math.min(Math.max(5_000, peers * 1_000), view?.kind === 'free' ? 30_000 : 10_000);
 };
 
+/** The dependencies of `useChange`. */
 export type Sources = {
   readonly session: Session;
   /** Null for a read-only session: then no key changes anything. */
   readonly service: MaintenanceService | null;
   readonly readLock: () => Promise<LockView>;
-  /** What logins ask for; null where nobody is asked. */
+  /** The questions that logins ask, such as for passwords; null if nobody can be asked. */
   readonly questions: Questions | null;
   /** The last change of this cluster from this machine, before this console. */
   readonly lastRecord: ChangeRecord | null;
@@ -87,7 +97,10 @@ export type Sources = {
   readonly readLastRecord?: () => ChangeRecord | null;
 };
 
-/** Also checks the lock now and then, so that everybody sees who changes the cluster, and when it is free again. */
+/**
+ * Holds the current plan or change and the state of the lock, and returns the controls for them. It also reads the lock
+ * periodically, so that everybody sees who is changing the cluster, and when the lock is free again.
+ */
 export function useMaintenance(
   { service, session, readLock, lastRecord, readLastRecord, questions }: Sources,
   onLockScreen: boolean,
@@ -106,7 +119,7 @@ export function useMaintenance(
     };
     const updateLock = (next: Partial<LockInfo>): void => update({ lock: { ...current().lock, ...next } });
 
-    /** `next`: the target of the plan that takes its place. */
+    /** Discards the current plan. `next`: the target of the plan that replaces it, which stays watched. */
     const cancelPlan = (next: HostAddress | null = null): void => {
       const { planned, change } = current();
       if (planned === null) return;
@@ -199,7 +212,7 @@ export function useMaintenance(
       const hasNews = events.some(({ at }) => at > checked);
       const maxAge = maxLockAge(lock.view, view.peers.length, hasNews);
       if (now - checked < (onLockScreen ? Math.min(maxAge, 5_000) : maxAge)) return;
-      // Who only watches is not asked for a password of sudo before they ask for the lock.
+      // A read-only console doesn't ask for a sudo password until the lock screen is opened.
       const wouldAsk =
         service === null && view.peers.some(({ host }) => sudoModeFor(host.peer) === 'password');
       if (wouldAsk && !onLockScreen && (lock.view === null || lock.view.kind === 'unknown')) return;

@@ -20,15 +20,15 @@ import { startChange } from './start.ts';
 
 const changed = 'The screen changed. Read it again: nothing was done.';
 
-/** The confirmation that the step at hand waits for. */
+/** Returns the id of the confirmation that the current step waits for, or null if it waits for none. */
 export const confirmationOf = ({ run }: ChangeState): number | null => {
   const phase = run.phases[run.at];
   return phase?.phase === 'ready' ? phase.confirmationId : null;
 };
 
 /**
- * What a key can confirm or accept now: a step by its number, a warning by its sentence. With the run: a plan and the change
- * that starts from it count alike.
+ * Returns a string that identifies what a key would confirm or accept now, or null if nothing is asked. It includes the
+ * run's id, because a plan and the change that starts from it use the same confirmation ids.
  */
 export const answerableOf = (model: ChangeState): string | null => {
   const warnings = firstWarning(model.run).map(({ because }) => because);
@@ -36,7 +36,7 @@ export const answerableOf = (model: ChangeState): string | null => {
   return answerable === null ? null : `${model.run.id} ${answerable}`;
 };
 
-/** What a key of a change is about. */
+/** What the handler of a key on the change screen gets: the change, its state and its current step. */
 type Now = {
   readonly ui: Ui;
   readonly change: ActiveChange;
@@ -44,7 +44,7 @@ type Now = {
   readonly step: Step;
 };
 
-/** Decides only about what its person has read. */
+/** Wraps a handler so that it runs only if the current question was on the screen, in full and for long enough. */
 const ifRead = (decide: (now: Now) => void) => (now: Now) => {
   const { ui, model } = now;
   const answerable = answerableOf(model);
@@ -54,7 +54,7 @@ const ifRead = (decide: (now: Now) => void) => (now: Now) => {
   else decide(now);
 };
 
-/** Sends a decision about a step, unless the step is over or `holds` no longer does. */
+/** Sends a decision about a step, unless that step is over or `holds` is false for the newest state. */
 const sendAbout = ({ ui, change, step }: Now, event: HumanEvent, holds = (_: ChangeState) => true) => {
   const model = change.snapshot();
   if (model.run.ended !== null || model.steps[model.run.at]?.id !== step.id || !holds(model))
@@ -65,6 +65,7 @@ const sendAbout = ({ ui, change, step }: Now, event: HumanEvent, holds = (_: Cha
     ui.say('The hosts are checked once more. Press the key again in a moment.');
 };
 
+/** Confirms the current step, or with `group` all steps of its question. Asks for the typed word if the step needs one. */
 const confirm = (now: Now, group: boolean) => {
   const { ui, model, step } = now;
   const confirmationId = confirmationOf(model);
@@ -77,6 +78,7 @@ const confirm = (now: Now, group: boolean) => {
   ui.ask({ about: [], ...confirmWordField(step.confirm.word, 'confirm'), onAnswer });
 };
 
+/** Asks for a reason and the cluster's name, then overrides the first blocking check that may be overridden. */
 const override = (now: Now) => {
   const { ui, model } = now;
   const first = openChecks(model.run).find(({ level, mandatory }) => level !== 'warn' && !mandatory);
@@ -113,6 +115,7 @@ const toggleChecks: Update = (state) =>
     ? { ...state, at: { screen: 'change', open: state.at.open ? undefined : 'checks' } }
     : state;
 
+/** Closes the open details or, if there are none, discards the plan. */
 const cancelPlan = ({ state, maintenance, update }: Ui) => {
   const { at } = state();
   if (at.screen === 'change' && at.open !== undefined) return update(goBack);
@@ -120,7 +123,7 @@ const cancelPlan = ({ state, maintenance, update }: Ui) => {
   update(goHome);
 };
 
-/** A key that works while the box of the change offers its action. */
+/** Builds a key binding that works while the change's panel offers `action`. */
 const command = (action: ChangeAction, key: KeyName, help: string, run: (ui: Ui) => void): KeyBinding => ({
   keys: [key],
   on: ['change'],
@@ -131,6 +134,7 @@ const command = (action: ChangeAction, key: KeyName, help: string, run: (ui: Ui)
   decides: true,
 });
 
+/** Wraps a handler so that it gets the current change and step. It doesn't run if there are none. */
 const ofStep = (run: (now: Now) => void) => (ui: Ui) => {
   const { change } = ui.maintenance.current();
   const model = change?.snapshot();
@@ -138,7 +142,7 @@ const ofStep = (run: (now: Now) => void) => (ui: Ui) => {
   if (change !== null && model !== undefined && step !== undefined) run({ ui, change, model, step });
 };
 
-/** Whether the change that is shown has ended: then nothing more is checked or run. */
+/** Whether the change screen shows a change that has ended: then nothing more is checked or run. */
 export const isOver = ({ on, context }: KeyContext): boolean =>
   on === 'change' && context.change !== null && context.change.run.ended !== null;
 
@@ -147,6 +151,7 @@ const whileOpen =
   (where: KeyContext): Label =>
     isOver(where) ? null : label;
 
+/** Starts the plan that is shown, or confirms the question of a started change. */
 const yes = (now: Now) => {
   const { planned } = now.ui.maintenance.current();
   if (planned === null) return confirm(now, true);
@@ -169,11 +174,13 @@ const checkAgain = ({ change }: Now) => change.send({ kind: 'retry' });
 
 const pause = ({ change }: Now) => change.send({ kind: 'pause' });
 
+/** Opens the plan to start the stopped peer that the current step waits for. */
 const startMissing = ({ ui, step, model: { run, reason } }: Now) => {
   const stopped = run.context && step.needsHelp?.(run.context)?.start;
   if (stopped) void startChange(ui, restartPeer.kind, stopped, reason);
 };
 
+/** Ends the upgrade, then opens the plan to roll back the peer of the current step. */
 const rollBack = ({ ui, change, step: { on }, model: { reason } }: Now) => {
   change.send({ kind: 'give-up' });
   if (on === null || !change.snapshot().run.isGivenUp) return ui.say(changed);
@@ -183,6 +190,7 @@ const rollBack = ({ ui, change, step: { on }, model: { reason } }: Now) => {
 const enterTicket = ({ ask, maintenance }: Ui) =>
   ask({ about: [], prompt: 'Ticket or reason', purpose: 'ticket', onAnswer: maintenance.setTicket });
 
+/** The key bindings of the change screen. */
 export const changeKeys: readonly KeyBinding[] = [
   command('yes', 'y', 'do what the box asks', ofStep(ifRead(yes))),
   command('first', '1', 'only the first host, then ask again', ofStep(ifRead((now) => confirm(now, false)))),
@@ -214,7 +222,7 @@ export const changeKeys: readonly KeyBinding[] = [
   command('copy', 'c', 'copy the record of the change, for a ticket', copyShown),
 ];
 
-/** The key for what can be done about a change, as its box names it. */
+/** Returns the label of the key that triggers an action of the change's panel. */
 export const keyOf = (wanted: ChangeAction): string =>
   changeKeys
     .find(({ action }) => action === wanted)

@@ -31,7 +31,7 @@ import { showChange } from '../ui-state.ts';
 import { goTo, type KeyBinding, type KeyContext, type Label, type Ui } from './key-binding.ts';
 import type { KeyName } from './key-names.ts';
 
-/** Shows the plan of a change, as soon as the hosts say who is a peer. */
+/** Shows the plan of a change as soon as it is known who is a peer, or says why there is none. Changes nothing yet. */
 export const startChange = async (
   { maintenance, say, update }: Ui,
   kind: ChangeKind,
@@ -46,7 +46,7 @@ export const startChange = async (
   else say(why);
 };
 
-/** Adds a host that the config doesn't have. */
+/** Asks for the address of a host that the config doesn't have, then shows the plan to add it. */
 export const askAddress = (ui: Ui) =>
   ui.ask({
     about: ['Add which host? Its address, as it should be in PEERS.'],
@@ -58,12 +58,13 @@ export const askAddress = (ui: Ui) =>
     onAnswer: (address) => void startChange(ui, addPeer.kind, address),
   });
 
+/** Returns the message that says why this console can't change anything. */
 export const whyReadOnly = ({ inventory }: ScreenContext['model']): string =>
   inventory.copy
     ? 'A snapshot is read-only. To try a change on it: weave-console rehearse FILE'
     : 'This console is read-only.';
 
-/** Why no change can be started now; null where one can. */
+/** Returns why no change can be started now, or null if one can. */
 export const whyNotNow = ({ can, lock, change, model }: ScreenContext): string | null => {
   if (!can.change) return whyReadOnly(model);
   if (change?.run.ended === null)
@@ -76,7 +77,7 @@ export const whyNotNow = ({ can, lock, change, model }: ScreenContext): string |
   return null;
 };
 
-/** Why a change makes no sense while its peer has this status. */
+/** For each peer status that rules a change out, the message that says why. */
 type Refusals = Readonly<Partial<Record<PeerStatus, string>>>;
 
 const notChecked = 'This peer was not checked yet.';
@@ -101,7 +102,10 @@ const forRemoval: Refusals = {
   hung: hangs,
 };
 
-/** What a host that SSH reaches doesn't tell to polling is left to the plan. */
+/**
+ * Returns why a peer can't be removed as dead, as far as polling shows. If SSH works but polling can't tell, the plan
+ * decides.
+ */
 const aliveRefusal = ({ host, seenBy, state }: PeerView, status: PeerStatus): string | undefined => {
   const life = polledLiveness(host, seenBy).state;
   if (status in notReady) return notReady[status];
@@ -112,7 +116,7 @@ const aliveRefusal = ({ host, seenBy, state }: PeerView, status: PeerStatus): st
 
 const peerAt = ({ context, target }: KeyContext) => context.model.view.peers.find(({ id }) => id === target);
 
-/** `remove h1`: the change of the peer at hand, or why it makes no sense. */
+/** Builds the label function of a key that changes the selected peer: it gives `remove h1`, or why that is refused. */
 const ofPeer =
   (verb: string, refuse: Refusals | typeof aliveRefusal) =>
   ({ context, target }: KeyContext): Label => {
@@ -124,7 +128,7 @@ const ofPeer =
     return no === undefined ? `${verb} ${displayName(view, peer.id)}` : { no };
   };
 
-/** The same for a change of the whole cluster. */
+/** Builds the label function of a key that starts a change: it gives `label`, or why no change can start now. */
 export const ofCluster =
   (label: string) =>
   ({ context }: KeyContext): Label => {
@@ -137,6 +141,7 @@ const isNew = ({ context }: KeyContext): boolean => context.model.view.isFresh;
 
 const keysOf = (kind: ChangeKind): readonly KeyName[] => [procedures[kind].key?.name ?? []].flat();
 
+/** Returns the fields of a key binding that opens the plan of `kind` for the host under the cursor. */
 const starts = (kind: ChangeKind): Pick<KeyBinding, 'keys' | 'starts' | 'decides' | 'run'> => ({
   keys: keysOf(kind),
   starts: kind,
@@ -144,7 +149,7 @@ const starts = (kind: ChangeKind): Pick<KeyBinding, 'keys' | 'starts' | 'decides
   run: (ui) => void startChange(ui, kind, ui.drawing().cursor),
 });
 
-/** The host whose old data must be reset: the one at hand, if it is such a host. It may be no peer any more. */
+/** Returns a host whose stale data must be reset, preferring `target`. It may no longer be a peer. */
 const staleHost = (view: ClusterView, target: HostAddress | null): HostAddress | null => {
   const stale = collectFindings(view).flatMap(({ suggestedChange }) =>
     suggestedChange?.kind === resetPeer.kind ? (suggestedChange.target ?? []) : [],
@@ -152,7 +157,7 @@ const staleHost = (view: ClusterView, target: HostAddress | null): HostAddress |
   return stale.find((id) => id === target) ?? stale[0] ?? null;
 };
 
-/** The old peer name that a finding offers to remove. All peers are alive then, so the key can mean nothing else. */
+/** Returns the old peer name that a finding offers to remove. All peers are alive then, so the key can mean nothing else. */
 const offeredName = (view: ClusterView): string | null =>
   collectFindings(view).find(({ fix }) => fix && targetsOldName(fix.kind, fix.target))?.fix?.target ?? null;
 
@@ -191,7 +196,7 @@ const specialKeys: readonly KeyBinding[] = [
     label: (where) => {
       if (offeredName(where.context.model.view) !== null) return ofCluster('remove old name')(where);
       const label = ofPeer('remove dead', aliveRefusal)(where);
-      // To start a stopped peer is more likely right. The key works all the same.
+      // A stopped peer should more likely be started, so the bar doesn't offer this key. It still works.
       return typeof label === 'string' && peerAt(where)?.state === 'stopped' ? '' : label;
     },
     ...starts(removeDeadPeer.kind),
@@ -252,7 +257,7 @@ const specialKeys: readonly KeyBinding[] = [
   },
 ];
 
-/** The question for the arguments of a change, or undefined if it can start without any. */
+/** Returns the prompt for the arguments of a change, or undefined if it can start without any. */
 const argumentsPrompt = ({ params, description }: ProcedureSpec): ParamsSpec<unknown>['prompt'] => {
   const required = positionalSpecs(params?.args).filter(([, { syntax }]) => syntax.startsWith('<'));
   if (params?.prompt || required.length === 0) return params?.prompt;
@@ -272,7 +277,7 @@ const argumentsPrompt = ({ params, description }: ProcedureSpec): ParamsSpec<unk
   };
 };
 
-/** The key of a procedure, made from its declaration alone. */
+/** Builds the key binding of a procedure from its spec alone. */
 const declaredKey = (kind: ChangeKind): KeyBinding => {
   const spec = procedures[kind];
   const { key, command, scope, description } = spec;
