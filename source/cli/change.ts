@@ -49,12 +49,14 @@ export const changeCommands = ({ program, start }: CommandLine): void => {
         'without a terminal: peers that you know to be away, with commas',
         parseList,
       );
-    command.action(() => start(change, { ...command.opts<{ reason: string }>(), verb, hosts: command.args }));
+    command.action(() =>
+      start(runChangeCommand, { ...command.opts<{ reason: string }>(), verb, hosts: command.args }),
+    );
   }
   addCommonOptions(program.command('resume'))
     .description('resume an unfinished change')
     .argument('[ADDRESS]', 'not needed: the lock knows the host')
-    .action((_: string | undefined, options: CommonOptions) => start(resume, options));
+    .action((_: string | undefined, options: CommonOptions) => start(runResumeCommand, options));
 };
 
 type ChangeOptions = CommonOptions & {
@@ -64,7 +66,7 @@ type ChangeOptions = CommonOptions & {
 };
 
 /** Runs the command of a change: opens the console, usually at its plan. Only `prime` also runs without a terminal. */
-const change = async (options: ChangeOptions): Promise<number> => {
+const runChangeCommand = async (options: ChangeOptions): Promise<number> => {
   const { verb, reason } = options;
   const { command, yieldsToCluster } = procedures[verb];
   if (yieldsToCluster && reason === '' && isClusterName(command, options))
@@ -99,7 +101,7 @@ const change = async (options: ChangeOptions): Promise<number> => {
 };
 
 /** Runs `resume`: opens the console at the lock screen, which offers to resume the unfinished change. */
-const resume = async (options: CommonOptions): Promise<number> => {
+const runResumeCommand = async (options: CommonOptions): Promise<number> => {
   const terminal = requireTerminal(
     options,
     'resume',

@@ -12,7 +12,7 @@ import type { ActiveChange, ChangeState, MaintenanceService } from '../session/c
 import { exitCode } from './exit-code.ts';
 
 /** The state of the last change and of the lock when a console exits. */
-type LeftChange = {
+type ExitState = {
   /** The console's last change; null if it started none, or broke a lock afterwards. */
   readonly model: ChangeState | null;
   /** Whether the lock was still being taken or released. */
@@ -24,7 +24,7 @@ type LeftChange = {
 /** Wraps a change service to track its last change and the lock. `left` returns their state, for the summary at exit. */
 export const rememberingService = (
   service: MaintenanceService,
-): { readonly service: MaintenanceService; readonly left: () => LeftChange } => {
+): { readonly service: MaintenanceService; readonly left: () => ExitState } => {
   let last: ActiveChange | null = null;
   let lock: LockNow | undefined;
   let pending = 0;
@@ -70,7 +70,10 @@ export const rememberingService = (
 };
 
 /** Says how far the current step got. `isUnknown`: its command may have taken effect, but that wasn't verified. */
-const stepState = (run: Run, step: Step): { readonly text: string; readonly isUnknown?: boolean } => {
+const describeInterruptedStep = (
+  run: Run,
+  step: Step,
+): { readonly text: string; readonly isUnknown?: boolean } => {
   const phase = run.phases[run.at];
   const unknown = (text: string) => ({ text: `Result unknown: ${text}`, isUnknown: true });
   if (phase?.phase === 'running') return unknown(`its command may still run on ${step.on ?? 'the host'}.`);
@@ -90,7 +93,7 @@ const stepState = (run: Run, step: Step): { readonly text: string; readonly isUn
  * null on a demo cluster.
  */
 export const leftChange = (
-  { model, isLocking, lock = null }: LeftChange,
+  { model, isLocking, lock = null }: ExitState,
   resume: string | null,
 ): { readonly lines: readonly string[]; readonly code: number } => {
   const checkLock = `To see whether the lock is free: ${resume?.replace(' resume', ' lock') ?? 'weave-console lock'}`;
@@ -116,7 +119,7 @@ export const leftChange = (
   if (record?.end === 'moved-on')
     return { lines: [`${record.title}: ${record.result}.`, seeLog], code: exitCode.unfinished };
   const step = steps[run.at];
-  const state = step && stepState(run, step);
+  const state = step && describeInterruptedStep(run, step);
   const stages = stagesOf(run);
   const { done, notDone } = progressOf(run);
   const place = formatStepPosition(placeIn(stages, run.at));

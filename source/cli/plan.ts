@@ -36,7 +36,7 @@ import { addCommonOptions, type CommandLine, type CommonOptions, formatCommandLi
 import { resolveParams } from './resolve-params.ts';
 import { print } from './terminal.ts';
 
-const names = commandKinds.map((kind) => procedures[kind].command);
+const changeCommandNames = commandKinds.map((kind) => procedures[kind].command);
 
 /** Maps the command name of each change, and its former name, to its kind. */
 export const planWords = new Map(
@@ -52,7 +52,7 @@ type Options = CommonOptions & { readonly commands?: boolean; readonly since?: s
 export const planCommand = ({ program, start }: CommandLine): void => {
   const change = new Argument('<CHANGE>', 'which change');
   // Only for completion: former names are accepted, too.
-  change.argChoices = names;
+  change.argChoices = changeCommandNames;
   addDeclaredOptions(addCommonOptions(program.command('plan')), changeKinds)
     .description('print what a change would do; changes nothing')
     .addArgument(change)
@@ -60,7 +60,9 @@ export const planCommand = ({ program, start }: CommandLine): void => {
     .option('--commands', 'the scripts exactly as they are sent')
     .addOption(new Option('--since <FILE>', 'also what differs from this snapshot').conflicts('commands'))
     .addHelpText('after', '\nExit code 3: a check blocks the change now. 6: the cluster is locked.')
-    .action((word: string, hosts: string[], options: Options) => start(plan, { ...options, word, hosts }));
+    .action((word: string, hosts: string[], options: Options) =>
+      start(runPlanCommand, { ...options, word, hosts }),
+    );
 };
 
 /** Throws UsageProblem for an option of another change. Earlier releases ignored `--all` there, so that still works. */
@@ -73,20 +75,20 @@ const refuseForeignOptions = (verb: ChangeKind, options: object): void => {
 };
 
 /** Runs `plan`: reads the hosts and the lock once, and prints the plan. Returns the exit code. */
-const plan = async (
+const runPlanCommand = async (
   options: Options & { readonly word: string; readonly hosts: readonly string[] },
 ): Promise<number> => {
   const { word, commands } = options;
   const verb = planWords.get(word);
   if (verb === undefined)
-    throw new UsageProblem(`There is no change "${word}". There is: ${names.join(', ')}.`);
+    throw new UsageProblem(`There is no change "${word}". There is: ${changeCommandNames.join(', ')}.`);
   refuseForeignOptions(verb, options);
   const parsed = parseChange(verb, options.hosts, options);
   const since = options.since === undefined ? null : loadSnapshot(options.since);
   const known = await loadCluster(options);
   const hosts =
     word === syncConfig.alias && options.hosts.length === 0
-      ? await withPoll(known.inventory, mostUsual)
+      ? await withPoll(known.inventory, findMostTypicalPeer)
       : parsed.hosts;
   const typed = { ...parsed, hosts };
   const { kind, args } = typed;
@@ -116,7 +118,7 @@ const plan = async (
 };
 
 /** Returns the peer that differs least from the others, as a list. `plan align` copies from it if no host is given. */
-const mostUsual = ({ peers }: ClusterView): readonly HostAddress[] => {
+const findMostTypicalPeer = ({ peers }: ClusterView): readonly HostAddress[] => {
   const distance = ({ host, drift }: PeerView) =>
     host.reading?.kind === 'facts' ? drift.length : Number.MAX_VALUE;
   return peers

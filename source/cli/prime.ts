@@ -24,7 +24,7 @@ import { print, untilStopped } from './terminal.ts';
 import { runUnattended } from './unattended.ts';
 
 /** Returns the exit code for the state of a prime, or null while it is still waiting or its state is unknown. */
-const codeFor = (election: Election | null): number | null => {
+const primeExitCode = (election: Election | null): number | null => {
   if (election === null || election.split) return exitCode.failed;
   if (election.done) return exitCode.done;
   if (election.allocated.agree.length > 0) return null;
@@ -38,7 +38,7 @@ type Options = CommonOptions & { readonly reason: string; readonly absent?: read
  * Creates a function that prints what prime waits for, with the time (UTC), and returns the election. It leaves out the
  * lines that were there at the previous call.
  */
-const createPrinter = (session: Session, peer: HostAddress): (() => Election | null) => {
+const createElectionPrinter = (session: Session, peer: HostAddress): (() => Election | null) => {
   let last = new Set<string>();
   const withoutNextTry = (line: string) => line.replace(/, next try \S+$/, '');
   return () => {
@@ -56,9 +56,9 @@ const createPrinter = (session: Session, peer: HostAddress): (() => Election | n
 };
 
 /** Prints the progress of a prime on `peer` until it has a result or `stop` resolves. Returns the exit code. */
-const watch = async (session: Session, peer: HostAddress, stop: Promise<number>): Promise<number> => {
-  const printNews = createPrinter(session, peer);
-  const code = await waitUntil(session, () => codeFor(printNews()), stop);
+const watchPrime = async (session: Session, peer: HostAddress, stop: Promise<number>): Promise<number> => {
+  const printNews = createElectionPrinter(session, peer);
+  const code = await waitUntil(session, () => primeExitCode(printNews()), stop);
   const { view } = session.snapshot();
   if (code === exitCode.unfinished && mayStillBePriming(view, peer))
     print(
@@ -71,7 +71,7 @@ const watch = async (session: Session, peer: HostAddress, stop: Promise<number>)
 };
 
 /** Takes the lock and runs weave prime on `target` unattended, printing its progress. Returns the exit code. */
-const run = async (
+const runPrime = async (
   session: Session,
   service: MaintenanceService,
   target: HostAddress,
@@ -89,7 +89,7 @@ const run = async (
     return page === null ? exitCode.failed : exitCode.locked;
   }
   const change = begun.maintenance;
-  const printNews = createPrinter(session, target);
+  const printNews = createElectionPrinter(session, target);
   change.subscribe(() => {
     const { sent, ended } = change.snapshot().run;
     if (sent.size > 0 || ended?.how === 'finished') printNews();
@@ -123,7 +123,7 @@ export const primeInScript = async (options: Options, host: string | null): Prom
       return exitCode.noAnswer;
     }
     return target === null || inventory.readOnly || readElection(view, peer)?.done
-      ? watch(session, peer, stop)
-      : run(session, createChangeService(connections, session, cluster), target, options, stop);
+      ? watchPrime(session, peer, stop)
+      : runPrime(session, createChangeService(connections, session, cluster), target, options, stop);
   });
 };

@@ -21,8 +21,8 @@ export type Job = {
 };
 
 /** Returns the name of a command, preceded by its parent commands: `history show`. */
-const pathOf = (command: Command): string =>
-  command.parent?.parent ? `${pathOf(command.parent)} ${command.name()}` : command.name();
+const commandPath = (command: Command): string =>
+  command.parent?.parent ? `${commandPath(command.parent)} ${command.name()}` : command.name();
 
 /** Builds the Commander program with all commands and options. `write` receives help and error texts. */
 export const createProgram = (
@@ -67,7 +67,7 @@ export const createProgram = (
  * Parses a command line that has only common options; returns null for any other. Most starts are of this kind, and need
  * none of the commands to be set up.
  */
-const consoleOptions = (argv: readonly string[]): CommonOptions | null => {
+const parseConsoleOptions = (argv: readonly string[]): CommonOptions | null => {
   const command = addCommonOptions(new Command()).helpOption(false).exitOverride();
   try {
     return command
@@ -81,7 +81,7 @@ const consoleOptions = (argv: readonly string[]): CommonOptions | null => {
 
 /** Parses the command line into a command to run. Prints and runs nothing itself. */
 export const parseArgv = (argv: readonly string[], version: string): Job => {
-  const options = consoleOptions(argv);
+  const options = parseConsoleOptions(argv);
   if (options !== null) return { command: 'console', input: options, run: () => openCluster(options) };
   let job: Job | null = null;
   let path = 'console';
@@ -96,7 +96,7 @@ export const parseArgv = (argv: readonly string[], version: string): Job => {
     job = { command: path, input: all, run: () => run(all) };
   };
   const program: Command = createProgram(version, write, start).hook('preAction', (_, command) => {
-    path = pathOf(command);
+    path = commandPath(command);
   });
 
   try {

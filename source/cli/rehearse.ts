@@ -40,14 +40,14 @@ export const rehearseCommand = ({ program, start }: CommandLine): void => {
     .argument('[FROM]', 'a snapshot file, any peer, or a cluster of the config file')
     .option('--spare <LIST>', 'addresses of new hosts to add, with commas', parseList)
     .option('--speed <FACTOR>', 'how much faster than real weave', numberParser('FACTOR', 0.1, 100, false), 1)
-    .action((from: string | undefined, options: Options) => start(rehearse, { ...options, from }));
+    .action((from: string | undefined, options: Options) => start(runRehearseCommand, { ...options, from }));
 };
 
 /** Whether an argument is or looks like a file name. A mistyped file name must not become a host to connect to. */
 const isFileName = (word: string): boolean => existsSync(word) || /\/|\.(json|snapshot)$/.test(word);
 
 /** Throws UsageProblem if a host or spare has no valid address, or if no host of the snapshot could be read. */
-const refuseUnfit = ({ hosts }: Snapshot, spares: readonly string[]): void => {
+const refuseUnusableSnapshot = ({ hosts }: Snapshot, spares: readonly string[]): void => {
   const wrong = [...hosts.map(({ address }) => address), ...spares].find((address) => !isAddress(address));
   if (wrong !== undefined)
     throw new UsageProblem(`${JSON.stringify(wrong)} is not a host name or an IP address.`);
@@ -57,14 +57,14 @@ const refuseUnfit = ({ hosts }: Snapshot, spares: readonly string[]): void => {
 };
 
 /** Saves a snapshot in a new temporary folder, and returns its path. */
-const keep = (snapshot: Snapshot): string => {
+const saveTemporarySnapshot = (snapshot: Snapshot): string => {
   const file = join(mkdtempSync(join(tmpdir(), 'weave-snapshot-')), 'rehearsed.json');
   saveSnapshot(file, snapshot);
   return file;
 };
 
 /** Returns the command-line words that ask for the change in a log; empty if its kind is unknown. */
-const wordsOf = (log: readonly JournalEntry[]): readonly string[] => {
+const loggedCommandWords = (log: readonly JournalEntry[]): readonly string[] => {
   const { procedure: kind = '', target } = log.find((entry) => entry.kind === 'opened') ?? {};
   if (!isChangeKind(kind)) return [];
   const { scope, params } = procedures[kind];
@@ -86,7 +86,7 @@ export const rehearsalSummary = (
   cluster: Omit<CommonOptions, 'color'>,
 ): readonly string[] => {
   const plans = logs
-    .map(wordsOf)
+    .map(loggedCommandWords)
     .filter((words) => words.length > 0)
     .map((words) => `  ${formatCommandLine(['plan', ...words, '--since', file], cluster)}`);
   return [
@@ -98,7 +98,7 @@ export const rehearsalSummary = (
 };
 
 /** Runs `rehearse`: builds the copy from a snapshot, says how it differs from the original, and opens the console on it. */
-const rehearse = async ({
+const runRehearseCommand = async ({
   from,
   ...options
 }: Options & { readonly from: string | undefined }): Promise<number> => {
@@ -110,8 +110,8 @@ const rehearse = async ({
   );
   const named = given ? options : withNamedTarget(from, options);
   const snapshot = given?.snapshot ?? (await takeSnapshot(named));
-  refuseUnfit(snapshot, options.spare ?? []);
-  const file = given?.file ?? keep(snapshot);
+  refuseUnusableSnapshot(snapshot, options.spare ?? []);
+  const file = given?.file ?? saveTemporarySnapshot(snapshot);
   const stored = replaySnapshot(snapshot);
   const real = await withPoll(stored, (view) => view);
   const lock = await readLock(stored.parts.inventory, real, stored.read);
@@ -126,15 +126,15 @@ const rehearse = async ({
   for (const signal of stopSignals) process.on(signal, giveUp);
   const { demo, cluster } = await startRehearsal(real, options);
   try {
-    const unlike = [
+    const differences = [
       ...(await compareUntilSettled(
         () => withPoll(cluster.inventory, (copy) => describeDifferences(real, copy)),
         (delay) => setTimeout(delay),
       )),
       ...(isLocked(lock) ? ['  its lock is free'] : []),
     ];
-    if (unlike.length > 0) {
-      print('The copy differs from the real cluster:', ...wrapForTerminal(unlike));
+    if (differences.length > 0) {
+      print('The copy differs from the real cluster:', ...wrapForTerminal(differences));
       if (!(await askYesNo('Rehearse anyway?'))) return exitCode.unfinished;
     }
     // These logs name real hosts, so `history` must never find them.

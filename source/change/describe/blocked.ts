@@ -17,32 +17,35 @@ import {
 import { fullTitle, hostName, titleOfChange, withNames } from './titles.ts';
 
 /** Returns the names of the change's hosts whose addresses occur in `text`. */
-const hostsIn = (run: Run, text: string): readonly string[] =>
+const mentionedHostNames = (run: Run, text: string): readonly string[] =>
   run.procedure.hosts
     .filter(({ address }) => text.includes(address))
     .map(({ address }) => hostName(run, address));
 
 /** Returns the text of a warning with `*` for each host, so that the same warning about different hosts is equal. */
-const withoutHosts = (run: Run, { because }: CheckRecord): string =>
-  hostsIn(run, because).reduce((rest, name) => rest.replaceAll(name, '*'), withNames(run, because));
+const warningPattern = (run: Run, { because }: CheckRecord): string =>
+  mentionedHostNames(run, because).reduce(
+    (rest, name) => rest.replaceAll(name, '*'),
+    withNames(run, because),
+  );
 
 /** Returns the first open warning and those that say the same about other hosts. They are accepted together. */
 export const firstWarning = (run: Run): readonly CheckRecord[] => {
   const warnings = openChecks(run).filter(({ level }) => level === 'warn');
   const [first] = warnings;
-  return warnings.filter((one) => first && withoutHosts(run, one) === withoutHosts(run, first));
+  return warnings.filter((one) => first && warningPattern(run, one) === warningPattern(run, first));
 };
 
 /** Counts the warnings among `checks`. Warnings that say the same about several hosts count once. */
 export const countWarnings = (run: Run, checks: readonly CheckRecord[]): number =>
-  new Set(checks.filter(({ level }) => level === 'warn').map((one) => withoutHosts(run, one))).size;
+  new Set(checks.filter(({ level }) => level === 'warn').map((one) => warningPattern(run, one))).size;
 
 /** Builds the panel that asks to accept the next warning. `all` includes the checks that were already accepted. */
-const warning = (run: Run, open: readonly CheckRecord[], all: readonly CheckRecord[]): Panel => {
+const warningPanel = (run: Run, open: readonly CheckRecord[], all: readonly CheckRecord[]): Panel => {
   const [first, ...same] = firstWarning(run);
   const count = countWarnings(run, all);
   const number = count - countWarnings(run, open) + 1;
-  const others = new Set(same.flatMap(({ because }) => hostsIn(run, because)));
+  const others = new Set(same.flatMap(({ because }) => mentionedHostNames(run, because)));
   return panel(
     'warning',
     count === 1 ? '1 warning' : `warning ${number} of ${count}`,
@@ -62,7 +65,7 @@ export const blockedPanel = (run: Run, step: Step, checks: readonly CheckRecord[
   const isPlan = run.lock.kind === 'none';
   const leave = leaving(run);
   const blocks = open.filter(({ level }) => level !== 'warn');
-  if (blocks.length === 0) return warning(run, open, checks);
+  if (blocks.length === 0) return warningPanel(run, open, checks);
   const asksPerson = run.procedure.hosts.some(({ address }) => {
     const problem = run.context && hostIn(run.context, address).problem;
     return problem?.waitsFor === 'person' && blocks.some(({ because }) => because.includes(problem.text));

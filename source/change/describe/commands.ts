@@ -16,7 +16,7 @@ import { withNames } from './titles.ts';
 type Section = { readonly title: string; readonly lines: readonly PanelLine[] };
 
 /** Splits a script into panel lines that are never wrapped. */
-const verbatim = (text: string): readonly PanelLine[] => text.split('\n').map((one) => exact(clean(one)));
+const scriptLines = (text: string): readonly PanelLine[] => text.split('\n').map((one) => exact(clean(one)));
 
 /**
  * Returns the name of each argument of a command, taken from script lines such as `file=$1 id=$2`. It is undefined for the
@@ -40,7 +40,7 @@ const argumentLines = (command: Command): readonly PanelLine[] =>
  * Returns the command line of a step, with the placeholders SCRIPT and LOCK_CHECK for its two scripts. The list is empty
  * if the step has no known command.
  */
-const callOf = (run: Run, step: Step) => {
+const describeInvocation = (run: Run, step: Step) => {
   const command = run.context && commandOf(step, run.context);
   const host = run.procedure.hosts.find(({ address }) => address === step.on);
   if (command === null || host === undefined) return [];
@@ -52,7 +52,7 @@ const callOf = (run: Run, step: Step) => {
 
 /** Builds the sections with the command lines and scripts of `steps`. Identical ones are shown once. */
 const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] => {
-  const calls = steps.flatMap((step) => callOf(run, step));
+  const calls = steps.flatMap((step) => describeInvocation(run, step));
   return [
     ...groupsBy(calls, ({ command }) => command.script).flatMap((same) => [
       ...groupsBy(same, ({ sent }) => sent).map((sameLine) => {
@@ -63,21 +63,21 @@ const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] =>
           lines: [exact(clean(sent)), inside('Arguments of SCRIPT:'), ...argumentLines(command), ...input],
         };
       }),
-      { title: 'SCRIPT', lines: verbatim(same[0].command.script) },
+      { title: 'SCRIPT', lines: scriptLines(same[0].command.script) },
     ]),
     ...calls.slice(0, 1).map(({ lockCheck }) => ({
       title: 'LOCK_CHECK: runs SCRIPT only while you hold the lock',
-      lines: verbatim(lockCheck),
+      lines: scriptLines(lockCheck),
     })),
   ];
 };
 
 /** Describes a group of steps for people: its title, its purpose and its effects. */
-const summary = (run: Run, steps: readonly Step[]): readonly PanelLine[] => [
+const summaryLines = (run: Run, steps: readonly Step[]): readonly PanelLine[] => [
   line(withNames(run, `${titleOf(run, steps)}. ${steps[0]?.why ?? ''}`)),
   ...namedLines(run, effects(run, steps)).filter(({ text }) => text !== ''),
   ...steps
-    .filter((step) => step.action.kind === 'command' && callOf(run, step).length === 0)
+    .filter((step) => step.action.kind === 'command' && describeInvocation(run, step).length === 0)
     .map((step) => inside(`The command for ${hostNames(run, [step])} is not known yet.`)),
 ];
 
@@ -98,7 +98,7 @@ export const commandSections = (given: Run, output: readonly string[] = []): rea
           .map(({ steps }) => steps.filter((step) => all.indexOf(step) >= run.at));
   const printed = { title: 'OUTPUT SO FAR', lines: output.map((text) => exact(text)) };
   const hasRun = ['verifying', 'failed', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');
-  const summaries = groups.flatMap((steps) => summary(run, steps));
+  const summaries = groups.flatMap((steps) => summaryLines(run, steps));
   return [
     { title: '', lines: groups.length === 0 ? [line('Nothing more is sent.')] : summaries },
     ...(hasRun ? [printed] : []),

@@ -16,7 +16,7 @@ import { questionPanel } from './question.ts';
 import { withNames } from './titles.ts';
 
 /** Chooses the panel of a change that has not ended, by the state of its lock and the phase of its current step. */
-const panelOf = (before: Run, steps: readonly Step[], now: Millis, ticket: string | null): Panel => {
+const currentStepPanel = (before: Run, steps: readonly Step[], now: Millis, ticket: string | null): Panel => {
   const run = before.lock.kind === 'none' ? withPlannedNotes(before) : before;
   const step = steps[run.at];
   const phase = run.phases[run.at];
@@ -62,7 +62,7 @@ const panelOf = (before: Run, steps: readonly Step[], now: Millis, ticket: strin
 };
 
 /** What a panel shows besides the state of the run. */
-type About = {
+type PanelOptions = {
   /** The ticket of a plan; null while it is being typed. */
   ticket?: string | null;
   /** What is being done to start a plan, such as taking the lock. */
@@ -74,11 +74,16 @@ type About = {
 };
 
 /** Builds the panel that shows the state of a change or plan: its question, its progress, what blocks it, or its result. */
-export const describeChange = (run: Run, steps: readonly Step[], now: Millis, about: About = {}): Panel => {
+export const describeChange = (
+  run: Run,
+  steps: readonly Step[],
+  now: Millis,
+  about: PanelOptions = {},
+): Panel => {
   const { ticket = '', starting = null, log = [], keepsLog = true, lock = null } = about;
   const record = run.ended && recordOf(log);
   if (record !== null) return endedPanel(recordNow(record, lock), keepsLog);
-  const shown = panelOf(run, steps, now, ticket);
+  const shown = currentStepPanel(run, steps, now, ticket);
   // While a plan is being started, it offers no actions, so that it can't be confirmed twice.
   const { kind, title, lines, actions, below }: Panel =
     starting === null

@@ -26,47 +26,49 @@ export const hostNames = (run: Run, steps: readonly Pick<Step, 'on'>[]): string 
   steps.flatMap(({ on }) => (on === null ? [] : [hostName(run, on)])).join(' ');
 
 /** Returns the diff of the file that a step writes; empty if there is none, or it isn't known yet. */
-const diffOf = (run: Run, step: Step): readonly string[] =>
+const stepDiffLines = (run: Run, step: Step): readonly string[] =>
   (run.context && step.diff?.(run.context)?.lines) ?? [];
 
 /** Whether a step writes a long, new, well-known file. Only its line count is shown; the command page has its lines. */
-const isOwnFile = (run: Run, step: Step, diff: readonly string[]): boolean =>
-  knownAs(run, step) !== null && diff.length > 8 && diff.every((one) => one.startsWith('+'));
+const isCollapsedFile = (run: Run, step: Step, diff: readonly string[]): boolean =>
+  wellKnownFileName(run, step) !== null && diff.length > 8 && diff.every((one) => one.startsWith('+'));
 
 /** Returns what the well-known file that a step writes is called, or null if it writes none. */
-const knownAs = ({ context }: Run, step: Step): string | null => (context && step.knownAs?.(context)) ?? null;
+const wellKnownFileName = ({ context }: Run, step: Step): string | null =>
+  (context && step.knownAs?.(context)) ?? null;
 
 /** Describes what a step does: a manual instruction, the changed lines of a file, or a command as people type it. */
-const effectOf = (run: Run, step: Step): readonly PanelLine[] => {
+const stepEffectLines = (run: Run, step: Step): readonly PanelLine[] => {
   if (step.action.kind === 'human') return [inside(endSentence(step.action.instruction))];
-  const diff = diffOf(run, step);
-  if (isOwnFile(run, step, diff)) return [diffLine(`+ ${knownAs(run, step)}: ${diff.length} lines`)];
+  const diff = stepDiffLines(run, step);
+  if (isCollapsedFile(run, step, diff))
+    return [diffLine(`+ ${wellKnownFileName(run, step)}: ${diff.length} lines`)];
   if (diff.length > 0) return diff.map(diffLine);
   const says = run.context === null ? undefined : commandOf(step, run.context)?.says;
   return says === undefined ? [] : [exact(`$ ${says}`)];
 };
 
 /** Whether a step has an instruction, a diff or a command to show. */
-export const hasEffect = (run: Run, step: Step): boolean => effectOf(run, step).length > 0;
+export const hasEffect = (run: Run, step: Step): boolean => stepEffectLines(run, step).length > 0;
 
 /** Groups the steps that have the same effect on the same file. */
-const sameEffects = (run: Run, steps: readonly Step[]): readonly Group<Step>[] =>
-  groupsBy(steps, (step) => JSON.stringify([pathOf(step.file ?? ''), effectOf(run, step)]));
+const groupByEffect = (run: Run, steps: readonly Step[]): readonly Group<Step>[] =>
+  groupsBy(steps, (step) => JSON.stringify([pathOf(step.file ?? ''), stepEffectLines(run, step)]));
 
 /** Returns what `effectLines` shows for `steps`, in the form that the log stores with a confirmation. */
 export const shownEffects = (run: Run, steps: readonly Step[]): Confirmation['shown'] =>
-  sameEffects(run, steps).map(([step, ...same]) => ({
+  groupByEffect(run, steps).map(([step, ...same]) => ({
     hosts: [step, ...same].flatMap(({ on }) => on ?? []),
     ...(step.file !== undefined && { file: pathOf(step.file) }),
-    lines: namedLines(run, effectOf(run, step)).map(({ text }) => text),
-    ...(isOwnFile(run, step, diffOf(run, step)) && { counted: diffOf(run, step) }),
+    lines: namedLines(run, stepEffectLines(run, step)).map(({ text }) => text),
+    ...(isCollapsedFile(run, step, stepDiffLines(run, step)) && { counted: stepDiffLines(run, step) }),
   }));
 
 /** Describes what `steps` do, as diffs and commands. The same effect on several hosts is shown once. */
 export const effects = (run: Run, steps: readonly Step[]): readonly PanelLine[] =>
-  sameEffects(run, steps).flatMap((same) => {
+  groupByEffect(run, steps).flatMap((same) => {
     const [first] = same;
-    const effect = effectOf(run, first);
+    const effect = stepEffectLines(run, first);
     const hosts = hostNames(run, same);
     const each = same.length > 1 ? ', the same change on each' : '';
     const head =
@@ -83,8 +85,8 @@ export const effects = (run: Run, steps: readonly Step[]): readonly PanelLine[] 
 /** Returns the full content of the new files for which the question shows only a line count. */
 export const namedFiles = (run: Run, steps: readonly Step[]): readonly PanelLine[] =>
   steps.flatMap((step) => {
-    const diff = diffOf(run, step);
-    return isOwnFile(run, step, diff)
+    const diff = stepDiffLines(run, step);
+    return isCollapsedFile(run, step, diff)
       ? [line(`${pathOf(step.file ?? '')} on ${hostNames(run, [step])}:`), ...diff.map(diffLine)]
       : [];
   });

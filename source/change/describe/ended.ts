@@ -4,7 +4,7 @@ import { act, inside, line, type Panel, panel } from './panel.ts';
 import { type Fact, factLine, recordFacts } from './record.ts';
 
 /** The panel's kind, title and advice for each way in which a change can end. */
-const ends: Readonly<
+const endings: Readonly<
   Record<ChangeRecord['end'], readonly [kind: Panel['kind'], title: string, advice?: string]>
 > = {
   finished: ['good', 'done'],
@@ -42,7 +42,7 @@ const doneFacts = ({ steps, undo }: ChangeRecord): readonly Fact[] => {
 
 /** Builds the panel of a change that has ended. After a pause, it is the handover text for whoever resumes the change. */
 export const endedPanel = (record: ChangeRecord, keepsLog: boolean): Panel => {
-  const [kind, title, advice] = ends[record.end];
+  const [kind, title, advice] = endings[record.end];
   const isDone = record.end === 'finished';
   const said = `${record.title.replace(/ \([^)]*\)$/, '')}: ${record.result}.`;
   const facts: readonly Fact[] = [

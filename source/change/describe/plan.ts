@@ -14,7 +14,7 @@ import { act, cancel, line, type Panel, panel } from './panel.ts';
 import { fullTitle, withNames } from './titles.ts';
 
 /** Names the files or the command of a stage. The first file has its full path, the others only their names. */
-const workOf = (run: Run, { steps }: Stage): string => {
+const stageSummary = (run: Run, { steps }: Stage): string => {
   const [file, ...more] = new Set(
     steps.flatMap((step) => (step.file === undefined ? [] : pathOf(step.file))),
   );
@@ -27,19 +27,19 @@ const workOf = (run: Run, { steps }: Stage): string => {
 };
 
 /** Whether a stage runs the commands that upgrade one peer. */
-const isTurn = ({ steps: [first] }: Stage): boolean =>
+const isPeerUpgradeStage = ({ steps: [first] }: Stage): boolean =>
   first?.rollsBack !== undefined && first.action.kind === 'command';
 
 /** Returns the rows of a plan, one per stage. The peers at the end of an upgrade share a row, so that it fits 24 lines. */
-const rowsOf = (run: Run, stages: readonly Stage[]) => {
-  const from = stages.findLastIndex((stage) => !isTurn(stage)) + 1;
+const planRows = (run: Run, stages: readonly Stage[]) => {
+  const from = stages.findLastIndex((stage) => !isPeerUpgradeStage(stage)) + 1;
   const later = stages.slice(from + 1).map(({ steps }) => steps[0]?.on);
   return stages.slice(0, from + 1).map((stage, index) => {
     const isShared = index === from && later.length > 0;
     return {
       number: `${index + 1}${isShared ? `-${stages.length}` : ''}`,
       title: withNames(run, `${stage.title}${isShared ? `, then ${later.join(' ')}` : ''}`),
-      work: workOf(run, stage),
+      work: stageSummary(run, stage),
     };
   });
 };
@@ -47,7 +47,7 @@ const rowsOf = (run: Run, stages: readonly Stage[]) => {
 /** Builds the panel that lists the steps of a plan and offers to start it. `ticket` is null while it is being typed. */
 export const planPanel = (run: Run, ticket: string | null): Panel => {
   const stages = confirmedStages(stagesOf(run));
-  const rows = rowsOf(run, stages);
+  const rows = planRows(run, stages);
   const widest = Math.max(...rows.map(({ title }) => width(title)));
   // Two columns must fit a terminal of 80.
   const isBeside = widest + Math.max(...rows.map(({ work }) => width(work))) <= 64;
@@ -103,7 +103,7 @@ const commandLines = ({ hosts }: Procedure, step: Step, context: CheckContext): 
 };
 
 /** Lists the checks that block, are unknown or warn, and counts those that passed. */
-const checkLines = (checks: readonly CheckRecord[]): readonly string[] => {
+const checkSummaryLines = (checks: readonly CheckRecord[]): readonly string[] => {
   const sentences = (level: CheckRecord['level'], sign: string): readonly string[] =>
     [...new Set(checks.filter((one) => one.level === level).map(({ because }) => because))].map(
       (because) => `${sign} ${because}`,
@@ -118,7 +118,7 @@ const checkLines = (checks: readonly CheckRecord[]): readonly string[] => {
 };
 
 /** Runs the preconditions of the first step, without the state that this step saves: nobody has accepted that yet. */
-const firstChecks = (procedure: Procedure, context: CheckContext): readonly CheckRecord[] =>
+const runFirstPreconditions = (procedure: Procedure, context: CheckContext): readonly CheckRecord[] =>
   runChecks(procedure.steps(procedure.initialState)[0]?.preconditions ?? [], context);
 
 /** Builds the run of a plan, with the saved state that its steps are expected to have. */
@@ -136,7 +136,7 @@ export const planPage = (procedure: Procedure, context: CheckContext): readonly 
     `${fullTitle(run)}?`,
     ...(procedure.about ?? []).map((line) => `  ${withNames(run, line)}`),
     '',
-    ...checkLines(firstChecks(procedure, context)).map((line) => withNames(run, line)),
+    ...checkSummaryLines(runFirstPreconditions(procedure, context)).map((line) => withNames(run, line)),
     '',
     ...stages.flatMap((stage) => [
       `${numberOf(stages, stage) ?? ' '}  ${withNames(run, stage.title)}${stage.note && ` (${stage.note})`}`,
@@ -172,4 +172,4 @@ export const planScripts = (procedure: Procedure, context: CheckContext): readon
 
 /** Whether a failed or unknown check keeps the first step from starting now. */
 export const isBlocked = (procedure: Procedure, context: CheckContext): boolean =>
-  firstChecks(procedure, context).some(({ level }) => level === 'block' || level === 'unknown');
+  runFirstPreconditions(procedure, context).some(({ level }) => level === 'block' || level === 'unknown');

@@ -25,7 +25,7 @@ import { hostName } from './titles.ts';
 const onHost = (run: Run, { on }: Step): string => (on === null ? '' : ` on ${hostName(run, on)}`);
 
 /** Returns one line per distinct check. `open`: the symbol in front of a check that doesn't pass yet. */
-const checkLines = (checks: readonly CheckRecord[], open: string): readonly PanelLine[] =>
+const checkStatusLines = (checks: readonly CheckRecord[], open: string): readonly PanelLine[] =>
   [...new Map(checks.map((one) => [one.level === 'pass' ? one.title : one.because, one])).values()].map(
     ({ level, title, because }) =>
       level === 'pass'
@@ -33,7 +33,7 @@ const checkLines = (checks: readonly CheckRecord[], open: string): readonly Pane
         : inside(`${open} ${because}`, level === 'unknown' ? 'info' : 'plain'),
   );
 
-const BAR = 30;
+const BAR_WIDTH = 30;
 
 /** Shows the progress of a running command: its latest line, or a bar for a transfer. */
 const progressLines = (phase: StepPhase | undefined): readonly PanelLine[] => {
@@ -41,12 +41,17 @@ const progressLines = (phase: StepPhase | undefined): readonly PanelLine[] => {
   if (progress === undefined) return [];
   if ('line' in progress) return [inside(progress.line), line('')];
   const { sent, total } = progress;
-  const bar = '#'.repeat(Math.floor(BAR * Math.min(1, sent / total))).padEnd(BAR, '·');
+  const bar = '#'.repeat(Math.floor(BAR_WIDTH * Math.min(1, sent / total))).padEnd(BAR_WIDTH, '·');
   return [inside(`[${bar}] ${(sent / 1e6).toFixed(1)} of ${(total / 1e6).toFixed(1)} MB`), line('')];
 };
 
 /** Builds the panel of a running command, with the state of each host of its stage. `elapsed` is null between two hosts. */
-export const runningPanel = (run: Run, step: Step, stage: Stage | undefined, since: Millis | null): Panel => {
+export const runningPanel = (
+  run: Run,
+  step: Step,
+  stage: Stage | undefined,
+  elapsed: Millis | null,
+): Panel => {
   const group = stage !== undefined && hostCount(stage.steps) > 1 ? stage.steps : [];
   const indexes = group.map((one) => stepsOf(run).indexOf(one));
   const isSkipped = (at: number) => run.phases[at]?.phase === 'skipped';
@@ -58,7 +63,7 @@ export const runningPanel = (run: Run, step: Step, stage: Stage | undefined, sin
   const done = indexes.filter((index) => index < run.at && !isSkipped(index)).length;
   const title = group.length > 0 ? `${stage?.title}: ${done} of ${group.length} done` : step.title;
   const after = group.length > 0 && step.on !== null ? hostName(run, step.on) : 'this step';
-  const took = since === null ? '' : formatDuration(since);
+  const took = elapsed === null ? '' : formatDuration(elapsed);
   return panel(
     'busy',
     'running',
@@ -77,7 +82,11 @@ export const runningPanel = (run: Run, step: Step, stage: Stage | undefined, sin
 const usualWait: Millis = 45_000;
 
 /** Says whether the person must act while a result is awaited, and when the wait ends. */
-const outlook = (step: Step, { outcome, heldSince, since }: PhaseOf<'verifying'>, now: Millis): string => {
+const waitingAdvice = (
+  step: Step,
+  { outcome, heldSince, since }: PhaseOf<'verifying'>,
+  now: Millis,
+): string => {
   const most = step.timeout + step.stableFor;
   const then = most === Number.POSITIVE_INFINITY ? '' : `, or asks you after ${formatTimeout(most)}`;
   if (step.action.kind === 'human') return `When that is done, it continues by itself${then}.`;
@@ -94,7 +103,7 @@ export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>
     run.context === null || step.continues !== undefined ? undefined : commandOf(step, run.context)?.says;
   const held = phase.heldSince === null ? null : formatDuration(now - phase.heldSince);
   const facts = [
-    ...checkLines(phase.checks, '◐'),
+    ...checkStatusLines(phase.checks, '◐'),
     ...(held
       ? [inside(`◐ true for ${held}, must stay true for ${formatTimeout(step.stableFor)}`, 'info')]
       : []),
@@ -105,7 +114,7 @@ export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>
   const doing = isManual ? 'Waiting until this is done' : 'Checking the result';
   const head = says ? `${says} ended${onHost(run, step)}. ${doing}.` : `${doing}: ${lowerFirst(step.title)}.`;
   const how = start ? ' (R)' : help?.start ? ' by hand, with systemctl' : '';
-  const next = run.pausing ? 'Pauses when this is true.' : outlook(step, phase, now);
+  const next = run.pausing ? 'Pauses when this is true.' : waitingAdvice(step, phase, now);
   return panel(
     'busy',
     'verifying',
@@ -127,7 +136,7 @@ export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>
 
 /** Builds the panel of a step whose result is unknown: its command may or may not have run. */
 export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>): Panel => {
-  const checks = checkLines(phase.checks, '?');
+  const checks = checkStatusLines(phase.checks, '?');
   const what = step.on === null ? 'the result' : hostName(run, step.on);
   return panel(
     'unknown',

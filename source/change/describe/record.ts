@@ -8,22 +8,23 @@ import type { RecordedStep } from '../history/steps.ts';
 /** A row in the summary of a change, such as `['Who', 'anna@desk']`. */
 export type Fact = readonly [name: string, value: string];
 
-const given = (facts: readonly Fact[]): readonly Fact[] => facts.filter(([, value]) => value !== '');
+const withoutEmptyValues = (facts: readonly Fact[]): readonly Fact[] =>
+  facts.filter(([, value]) => value !== '');
 
 /** Formats an ISO time as `2026-11-23 03:02`. */
 export const minute = (iso: string): string => iso.slice(0, 16).replace('T', ' ');
-const dayOf = (iso: string): string => iso.slice(0, 10);
+const isoDay = (iso: string): string => iso.slice(0, 10);
 
 /** Formats an ISO time as `03:02:41`, with its date if that isn't the day on which the change began. */
-const timeIn = ({ opened }: ChangeRecord, iso: string): string =>
-  iso.slice(dayOf(iso) === dayOf(opened.at) ? 11 : 0, 19).replace('T', ' ');
+const formatRecordTime = ({ opened }: ChangeRecord, iso: string): string =>
+  iso.slice(isoDay(iso) === isoDay(opened.at) ? 11 : 0, 19).replace('T', ' ');
 
 /** Formats a summary row as two aligned columns. */
 export const factLine = ([name, value]: Fact): string => `${name.padEnd(14)}${value}`;
 
 /** Returns the summary rows of a handover: which steps are done, skipped, not done, or may have run. */
 export const progressFacts = ({ done, skipped, mayHaveRun, notDone }: Handover): readonly Fact[] =>
-  given([
+  withoutEmptyValues([
     ['Done', done.join(', ') || 'nothing'],
     ['Skipped', skipped.join(', ')],
     ['May have run', mayHaveRun.join(', ') || 'nothing'],
@@ -38,9 +39,12 @@ export const warningFacts = (accepted: readonly string[]): readonly Fact[] =>
 export const recordFacts = (record: ChangeRecord): readonly Fact[] => {
   const { opened, endedAt, people, accepted, missing, handover } = record;
   const none = opened.how === 'new' ? 'none accepted' : 'none on record here';
-  return given([
+  return withoutEmptyValues([
     ['Who', people.join(', resumed by ')],
-    ['When', `${dayOf(opened.at)}, ${timeIn(record, opened.at)} to ${timeIn(record, endedAt)} UTC`],
+    [
+      'When',
+      `${isoDay(opened.at)}, ${formatRecordTime(record, opened.at)} to ${formatRecordTime(record, endedAt)} UTC`,
+    ],
     ['Reason', opened.reason || 'none given'],
     ...warningFacts(accepted.length > 0 ? accepted : [none]),
     [
@@ -64,8 +68,8 @@ const timeline = ({ steps, turns, opened }: ChangeRecord) =>
 type Confirmed = RecordedStep['confirmed'][number];
 
 /** Says who confirmed which question, and when. */
-const answerOf = (record: ChangeRecord, { at, who, question, typed, only }: Confirmed): string =>
-  `${who} confirmed "${question}" at ${timeIn(record, at)}${only ? `, only for ${only}` : ''}${typed ? `, and typed ${typed}` : ''}`;
+const describeConfirmation = (record: ChangeRecord, { at, who, question, typed, only }: Confirmed): string =>
+  `${who} confirmed "${question}" at ${formatRecordTime(record, at)}${only ? `, only for ${only}` : ''}${typed ? `, and typed ${typed}` : ''}`;
 
 /** Returns the diffs and commands that were shown with a confirmed question. */
 const shownLines = ({ shown }: Confirmed): readonly string[] =>
@@ -77,7 +81,7 @@ const shownLines = ({ shown }: Confirmed): readonly string[] =>
   ]);
 
 /** Says where the commands of a step were sent, and which checks verified its result. */
-const proofOf = ({ hosts, confirmed, verified }: RecordedStep): readonly string[] => {
+const verificationLines = ({ hosts, confirmed, verified }: RecordedStep): readonly string[] => {
   const sent = hosts.length > 0 ? [`Sent to ${hosts.join(' ')}`] : [];
   if (verified.length === 0) return sent;
   // A step that only checks also lists what was accepted or overridden.
@@ -93,21 +97,21 @@ export const managedPage = ({ managed }: ChangeRecord): readonly string[] =>
 export const changePage = (record: ChangeRecord): readonly string[] =>
   [
     heading(record),
-    ...given([...recordFacts(record), ['Continue', record.resume ?? '']]).map(
+    ...withoutEmptyValues([...recordFacts(record), ['Continue', record.resume ?? '']]).map(
       (fact) => `  ${factLine(fact)}`,
     ),
     '',
     ...timeline(record).flatMap((step) => {
-      if ('text' in step) return `${timeIn(record, step.at)}  ${step.text}`;
-      const asked = step.confirmed.flatMap((one) => [answerOf(record, one), ...shownLines(one)]);
+      if ('text' in step) return `${formatRecordTime(record, step.at)}  ${step.text}`;
+      const asked = step.confirmed.flatMap((one) => [describeConfirmation(record, one), ...shownLines(one)]);
       const details = [
         ...asked,
         ...step.commands.map((command) => `$ ${command}`).filter((line) => !asked.includes(line)),
         ...(step.fine ? [] : step.output.flatMap((text) => text.split('\n'))),
-        ...proofOf(step),
+        ...verificationLines(step),
       ];
       return [
-        `${timeIn(record, step.at)}  ${step.title}: ${step.result}`,
+        `${formatRecordTime(record, step.at)}  ${step.title}: ${step.result}`,
         ...details.map((line) => `            ${line}`),
       ];
     }),
@@ -116,7 +120,7 @@ export const changePage = (record: ChangeRecord): readonly string[] =>
   ].map((line) => clean(line));
 
 /** Wraps `text` in a Markdown code span that no backtick in it can end. */
-const code = (text: string): string => {
+const codeSpan = (text: string): string => {
   const line = clean(text);
   const fence = '`'.repeat(Math.max(1, ...[...line.matchAll(/`+/g)].map(([run]) => run.length + 1)));
   const space = /^`|`$/.test(line) ? ' ' : '';
@@ -129,26 +133,27 @@ const URL_IN_TEXT =
 /** Matches the `&` that begins an HTML entity. Markdown turns `&copy;` into ©, even in a link. */
 const ENTITY = /&(?=#?\w+;)/g;
 
-const escaped = (text: string): string => text.replace(/[\\`*_{}[\]<>#~!$]/g, '\\$&').replace(ENTITY, '\\&');
+const escapeMarkdown = (text: string): string =>
+  text.replace(/[\\`*_{}[\]<>#~!$]/g, '\\$&').replace(ENTITY, '\\&');
 
 /** Formats a URL so that Markdown shows it byte for byte. It isn't escaped: a backslash would become part of the link. */
-const link = (url: string): string =>
-  /^www\./i.test(url) || url.search(ENTITY) >= 0 ? code(url) : `<${url}>`;
+const markdownLink = (url: string): string =>
+  /^www\./i.test(url) || url.search(ENTITY) >= 0 ? codeSpan(url) : `<${url}>`;
 
 /** Formats `text` as one line that Markdown shows literally. */
-const plain = (text: string): string =>
+const markdownText = (text: string): string =>
   clean(text)
     .split(URL_IN_TEXT)
-    .map((part, at) => (at % 2 === 1 ? link(part) : escaped(part)))
+    .map((part, at) => (at % 2 === 1 ? markdownLink(part) : escapeMarkdown(part)))
     .join('');
 
 /** Formats a row of a Markdown table. Only in a table does `|` need a backslash, even in code and links. */
-const row = (...cells: readonly string[]): string =>
+const markdownRow = (...cells: readonly string[]): string =>
   `|${cells.map((cell) => (cell === '' ? ' ' : ` ${cell.replaceAll('|', '\\|')} `)).join('|')}|`;
 
 /** Formats a title and an indented code block. */
-const block = (title: string, lines: readonly string[]): readonly string[] => [
-  `${plain(title)}:`,
+const markdownBlock = (title: string, lines: readonly string[]): readonly string[] => [
+  `${markdownText(title)}:`,
   '',
   ...lines.map((line) => `    ${clean(line)}`),
   '',
@@ -156,28 +161,32 @@ const block = (title: string, lines: readonly string[]): readonly string[] => [
 
 /** Formats the record of a change as lines of Markdown, for a ticket. */
 export const changeMarkdown = (record: ChangeRecord): readonly string[] => [
-  `# ${plain(heading(record))}`,
+  `# ${markdownText(heading(record))}`,
   '',
-  ...recordFacts(record).map(([name, value]) => `- **${name}:** ${plain(value)}`),
-  ...(record.resume === undefined ? [] : [`- **Continue:** ${code(record.resume)}`]),
-  ...(record.undo.length === 0 ? [] : [`- **Undo:** ${plain(record.undo.join(' '))}`]),
+  ...recordFacts(record).map(([name, value]) => `- **${name}:** ${markdownText(value)}`),
+  ...(record.resume === undefined ? [] : [`- **Continue:** ${codeSpan(record.resume)}`]),
+  ...(record.undo.length === 0 ? [] : [`- **Undo:** ${markdownText(record.undo.join(' '))}`]),
   '',
   '| time | step | result |',
   '|---|---|---|',
   ...timeline(record).map((step) => {
-    if ('text' in step) return row(timeIn(record, step.at), plain(step.text), '');
-    const did = [plain(step.title), ...step.commands.map(code)].join('<br>');
-    return row(timeIn(record, step.at), did, [step.result, ...proofOf(step)].map(plain).join('<br>'));
+    if ('text' in step) return markdownRow(formatRecordTime(record, step.at), markdownText(step.text), '');
+    const did = [markdownText(step.title), ...step.commands.map(codeSpan)].join('<br>');
+    return markdownRow(
+      formatRecordTime(record, step.at),
+      did,
+      [step.result, ...verificationLines(step)].map(markdownText).join('<br>'),
+    );
   }),
   '',
   ...record.steps.flatMap(({ confirmed }) =>
-    confirmed.flatMap((one) => block(answerOf(record, one), shownLines(one))),
+    confirmed.flatMap((one) => markdownBlock(describeConfirmation(record, one), shownLines(one))),
   ),
   ...record.exact.flatMap(({ at, on, command }) =>
-    block(`${timeIn(record, at)}, sent to ${on}`, cleanLines(command, 1000, 4000)),
+    markdownBlock(`${formatRecordTime(record, at)}, sent to ${on}`, cleanLines(command, 1000, 4000)),
   ),
-  `Log ${code(record.opened.run)} on ${plain(record.opened.host)}, weave-console ${plain(record.opened.version)}.`,
-  ...(record.managed ? ['', ...block(record.managed.advice, record.managed.lines).slice(0, -1)] : []),
+  `Log ${codeSpan(record.opened.run)} on ${markdownText(record.opened.host)}, weave-console ${markdownText(record.opened.version)}.`,
+  ...(record.managed ? ['', ...markdownBlock(record.managed.advice, record.managed.lines).slice(0, -1)] : []),
 ];
 
 /** Summarises a rehearsed change from its log: result, duration, confirmations, accepted warnings and failures. */

@@ -30,7 +30,7 @@ export const shortTitle = (title: string): string =>
     .replace(' the ', ' ');
 
 /** Whether the address between `left` and `right` is part of a longer one, or belongs to a command that takes no names. */
-const staysAddress = (left: string, right: string): boolean =>
+const mustKeepAddress = (left: string, right: string): boolean =>
   /^[.:]?\d/.test(right) || /\d\.?$|\bweave (?:connect|forget) (?:[\d.:]+ )*$/.test(left);
 
 /** Returns `[address, name]` for each host of a change that has a name. */
@@ -47,7 +47,7 @@ export const named = (names: ReturnType<typeof namesOf>, text: string): string =
         ? rest
             .replaceAll(`${name} (${address})`, () => name)
             .split(address)
-            .reduce((left, right) => left + (staysAddress(left, right) ? address : name) + right)
+            .reduce((left, right) => left + (mustKeepAddress(left, right) ? address : name) + right)
         : rest,
     text,
   );

@@ -12,10 +12,10 @@ import { handoverOf } from './handover.ts';
 import { namesIn } from './record.ts';
 
 /** What a new log entry needs: the log so far, the time as ISO, and the command that resumes the change. */
-type Moment = { readonly log: readonly JournalEntry[]; readonly at: string; readonly resume: string };
+type EntryContext = { readonly log: readonly JournalEntry[]; readonly at: string; readonly resume: string };
 
 /** Returns the fields of a `closed` entry that depend on how the change ended, such as the handover or how to undo it. */
-const endOf = (run: Run, { log, resume }: Moment) => {
+const closingDetails = (run: Run, { log, resume }: EntryContext) => {
   const { procedure, context, ended } = run;
   if (ended?.how === 'finished')
     return {
@@ -51,7 +51,7 @@ const withDetails = (note: RunNote, run: Run): RunNote => {
 export const entryFor = (
   effect: Exclude<RunEffect, { kind: 'inspect' }>,
   run: Run,
-  moment: Moment,
+  moment: EntryContext,
 ): JournalEntry => {
   const known = new Map(namesIn(moment.log));
   const names = namesOf(run).filter(([address]) => !known.has(address));
@@ -78,7 +78,13 @@ export const entryFor = (
       };
     }
     case 'close':
-      return { kind: 'closed', ...stamp, how: effect.how, title: fullTitle(run), ...endOf(run, moment) };
+      return {
+        kind: 'closed',
+        ...stamp,
+        how: effect.how,
+        title: fullTitle(run),
+        ...closingDetails(run, moment),
+      };
   }
 };
 
@@ -95,7 +101,7 @@ export const printed = (outcome: Outcome): readonly string[] => {
 };
 
 /** Says why a command has no exit code; empty if it has one. */
-const problemOf = (outcome: Outcome): string => {
+const abnormalEndReason = (outcome: Outcome): string => {
   if (outcome.kind === 'exited') return '';
   return outcome.kind === 'killed' ? `signal ${clean(outcome.signal, 40)}` : clean(outcome.why.text, 1000);
 };
@@ -105,5 +111,5 @@ export const loggedOutcome = (outcome: Outcome) => ({
   how: outcome.kind,
   code: outcome.kind === 'exited' ? outcome.code : null,
   output: printed(outcome).join('\n'),
-  why: problemOf(outcome),
+  why: abnormalEndReason(outcome),
 });

@@ -12,7 +12,7 @@ import { acceptedIn, peopleIn } from './record.ts';
 type Progress = Pick<Handover, 'done' | 'skipped' | 'mayHaveRun' | 'notDone'>;
 
 /** Classifies a step as done, skipped, not done, or one that may have run. */
-const stateOf = (run: Run, step: Step, phase: StepPhase | undefined): keyof Progress => {
+const stepProgress = (run: Run, step: Step, phase: StepPhase | undefined): keyof Progress => {
   if (phase?.phase === 'done' || phase?.phase === 'skipped') return phase.phase;
   return phase?.phase === 'running' || run.sent.has(step.id) || run.doneByHand.has(step.id)
     ? 'mayHaveRun'
@@ -29,7 +29,7 @@ export const progressOf = (run: Run): Progress => {
     shortenForHandover(
       stages
         .flatMap(({ title, steps }) => {
-          const part = steps.filter((step) => stateOf(run, step, phases.get(step)) === state);
+          const part = steps.filter((step) => stepProgress(run, step, phases.get(step)) === state);
           if (part.length === steps.length) return title;
           return hostCount(part) > 1
             ? `${titleOf(run, part)} (${hostNames(run, part)})`

@@ -12,7 +12,7 @@ import { type RecordedStep, stepsIn } from './steps.ts';
 type Log = readonly JournalEntry[];
 
 /** The text for each way in which a change can end. */
-const results = {
+const resultTexts = {
   finished: 'done',
   paused: 'paused, not finished',
   'moved-on': 'paused, then finished or unlocked',
@@ -26,7 +26,7 @@ const results = {
 /** The history of one change, built from its log alone. What the log doesn't say is empty here. */
 export type ChangeRecord = {
   readonly title: string;
-  readonly end: keyof typeof results;
+  readonly end: keyof typeof resultTexts;
   /** How the change ended, as text for people. */
   readonly result: string;
   /** The entry that begins the log. */
@@ -79,7 +79,7 @@ export const peopleIn = (log: Log): readonly string[] => [
 ];
 
 /** Returns the handovers that describe work which this log doesn't contain. */
-const fromElsewhere = (log: Log): readonly Handover[] =>
+const foreignHandovers = (log: Log): readonly Handover[] =>
   log
     .filter((entry) => entry.kind === 'opened')
     .flatMap(({ handover, epoch = 1 }, index, all) =>
@@ -95,11 +95,11 @@ export const acceptedIn = (log: Log): readonly string[] => {
     const said = entry.problem === undefined ? '' : ` (The check said: ${named(names, entry.problem)})`;
     return `Overridden: ${named(names, entry.check)}. Reason: ${entry.reason}${said}`;
   });
-  return [...new Set([...fromElsewhere(log).flatMap(({ accepted }) => accepted), ...own])];
+  return [...new Set([...foreignHandovers(log).flatMap(({ accepted }) => accepted), ...own])];
 };
 
 /** Returns how to undo the commands in a log. A command that certainly changed nothing is left out. */
-const undoIn = (log: Log): readonly string[] => {
+const loggedUndoSentences = (log: Log): readonly string[] => {
   const sent: { on: HostAddress; undo: string }[] = [];
   let last: (typeof sent)[number] | null = null;
   for (const entry of log) {
@@ -114,7 +114,7 @@ const undoIn = (log: Log): readonly string[] => {
 };
 
 /** Returns when and by whom a change was started, paused and resumed. Its final end is left out. */
-const turnsIn = (log: Log): ChangeRecord['turns'] =>
+const loggedTurns = (log: Log): ChangeRecord['turns'] =>
   log
     .filter((entry) => entry.kind === 'opened' || entry.kind === 'closed')
     .flatMap((entry, index, all) => {
@@ -142,31 +142,31 @@ export const recordOf = memoize((log: Log): ChangeRecord | null => {
   const isReleased =
     closed?.released ??
     (closed?.how === 'paused' && closed.resume === undefined && opened.how === 'new' && !isSent);
-  const isUntouched = undoIn(log).length === 0;
+  const isUntouched = loggedUndoSentences(log).length === 0;
   const left = findProcedure(opened.procedure)?.isIncremental ? 'resting' : 'unwatched';
   const end = isReleased ? (isUntouched ? 'untouched' : left) : (closed?.how ?? 'open');
   const names = namesIn(log);
   const say = (text: string) => named(names, text);
   const { procedure, target } = opened;
   const words = say(isChangeKind(procedure) ? changeWords(procedure, target) : procedure);
-  const doneElsewhere = fromElsewhere(log).at(-1)?.done ?? [];
+  const doneElsewhere = foreignHandovers(log).at(-1)?.done ?? [];
   const undo =
     doneElsewhere.length > 0 ? ['Read the log of the earlier steps first: they may not allow it.'] : [];
   return {
     title: log.findLast((entry) => entry.kind === 'closed')?.title ?? upperFirst(words),
     end,
-    result: results[end],
+    result: resultTexts[end],
     opened,
     epoch: sessions.at(-1)?.epoch,
     endedAt: (log.at(-1) ?? opened).at,
     people: peopleIn(log),
-    turns: turnsIn(log),
+    turns: loggedTurns(log),
     doneElsewhere,
     steps: stepsIn(log, say),
     exact: log.some((entry) => 'title' in entry) ? [] : log.filter((entry) => entry.kind === 'intent'),
     accepted: acceptedIn(log),
     missing: [...new Set(sessions.flatMap(({ missing = [] }) => missing))],
-    undo: closed?.undo === undefined ? [...undo, ...undoIn(log).map(say)] : [say(closed.undo)],
+    undo: closed?.undo === undefined ? [...undo, ...loggedUndoSentences(log).map(say)] : [say(closed.undo)],
     handover: closed?.handover,
     resume: closed?.resume,
     remember: closed?.remember && say(closed.remember),
@@ -195,7 +195,7 @@ export const recordNow = (record: ChangeRecord, lock: LockNow): ChangeRecord => 
   const how = record.end === 'paused' ? 'paused' : 'interrupted';
   const result = isSame
     ? `${how}, then resumed by ${holder.who}`
-    : results['moved-on'].replace('paused', how);
+    : resultTexts['moved-on'].replace('paused', how);
   return { ...record, end: 'moved-on', result, handover: undefined, resume: undefined };
 };
 

@@ -24,12 +24,12 @@ export type RecordedStep = {
 };
 
 /** A log entry, and who was at the console when it was written. */
-type Signed = JournalEntry & { readonly by: string };
+type AttributedEntry = JournalEntry & { readonly by: string };
 
 const unchanged = 'no change needed';
 
 /** Returns the result that a log entry reports for its step, or null if it reports none. */
-const resultOf = (entry: JournalEntry): { readonly text: string; readonly fine: boolean } | null => {
+const entryResult = (entry: JournalEntry): { readonly text: string; readonly fine: boolean } | null => {
   switch (entry.kind) {
     case 'verified':
       return { text: entry.already ? unchanged : 'done', fine: true };
@@ -49,9 +49,13 @@ const resultOf = (entry: JournalEntry): { readonly text: string; readonly fine: 
 };
 
 /** Merges the log entries that belong to one title into a step. The latest result of each step id counts. */
-const stepOf = (title: string, entries: readonly Signed[], say: (text: string) => string): RecordedStep => {
+const buildRecordedStep = (
+  title: string,
+  entries: readonly AttributedEntry[],
+  say: (text: string) => string,
+): RecordedStep => {
   const results = entries.flatMap((entry) => {
-    const result = resultOf(entry);
+    const result = entryResult(entry);
     return result === null || !('step' in entry)
       ? []
       : [{ ...result, entry, step: entry.step, at: entry.at }];
@@ -102,7 +106,7 @@ export const stepsIn = (
   log: readonly JournalEntry[],
   say: (text: string) => string,
 ): readonly RecordedStep[] => {
-  const steps: { readonly title: string; readonly entries: Signed[] }[] = [];
+  const steps: { readonly title: string; readonly entries: AttributedEntry[] }[] = [];
   let by = '';
   let current = '';
   for (const entry of log) {
@@ -116,6 +120,6 @@ export const stepsIn = (
   }
   // The plan leaves out what needs no change, too.
   return steps
-    .map(({ title, entries }) => stepOf(title, entries, say))
+    .map(({ title, entries }) => buildRecordedStep(title, entries, say))
     .filter(({ result, hosts }) => result !== unchanged || hosts.length > 0);
 };

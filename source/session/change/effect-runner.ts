@@ -63,13 +63,13 @@ const groupTime: Millis = 20;
 const renewalInterval: Millis = 5_000;
 /** How long writing a new step to the lock records is put off. Most steps send a command sooner, which writes it anyway. */
 const announceDelay: Millis = 1_000;
-const maxOutput = 200;
+const maxOutputLines = 200;
 
 /** Builds the outcome of a command that was not sent, for the reason in `text`. */
 const unsent = (text: string): Outcome => ({ kind: 'unsent', why: { kind: 'closed', layer: 'ssh', text } });
 
 /** Says why the lock was lost. */
-const lostWords = ({ result }: LockReport): string =>
+const describeLockLoss = ({ result }: LockReport): string =>
   result?.kind === 'lost' && result.to !== null
     ? `${result.to.who} has taken it`
     : 'it is gone from the peers';
@@ -84,20 +84,20 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
   let output: readonly string[] = [];
   let entries = changing?.entries ?? [];
   let model: ChangeState;
-  const news = createEmitter();
+  const emitter = createEmitter();
   const { promise: ended, resolve: finish } = Promise.withResolvers<void>();
 
   const stamp = () => ({ at: new Date(clock.wall()).toISOString(), run: run.id });
-  const entryOf = (effect: Exclude<RunEffect, { kind: 'inspect' }>) =>
+  const toLogEntry = (effect: Exclude<RunEffect, { kind: 'inspect' }>) =>
     entryFor(effect, run, { log: entries, at: stamp().at, resume: changing?.resume ?? '' });
 
   const publish = () => {
     model = { run, steps: stepsOf(run), log: entries, output, reason: parts.reason, now: clock.now() };
-    news.emit();
+    emitter.emit();
   };
 
   const print = (lines: readonly string[]) => {
-    output = [...output, ...lines].slice(-maxOutput);
+    output = [...output, ...lines].slice(-maxOutputLines);
   };
 
   /** Writes to the log. Returns why that failed, or null. */
@@ -189,7 +189,7 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
   /** Sends a step's command, but only after it was announced and logged, and the lock was confirmed by a majority. */
   const send = async (effect: Extract<RunEffect, { kind: 'run' }>): Promise<Outcome> => {
     const { step, on, command } = effect;
-    const intent = entryOf(effect);
+    const intent = toLogEntry(effect);
     if (changing === null) return unsent('this is only a plan.');
     const { lock, shellOf } = changing;
     const isAnnounced = await announce(step, 'this');
@@ -202,11 +202,11 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
     if (!(await lock.prove(on))) return unsent('the lock did not answer on a majority of the peers.');
     const fence = lock.fenceOf(on);
     if (!fence.ok) return unsent(`${fence.why}.`);
-    let toldAt = Number.NEGATIVE_INFINITY;
+    let reportedAt = Number.NEGATIVE_INFINITY;
     return changeWithProgress(shellOf(on), fence.wrap(command), changing.read, (progress) => {
-      if ('sent' in progress && progress.sent !== progress.total && clock.now() - toldAt < viewInterval)
+      if ('sent' in progress && progress.sent !== progress.total && clock.now() - reportedAt < viewInterval)
         return;
-      toldAt = clock.now();
+      reportedAt = clock.now();
       dispatch({ kind: 'progress', attempt: effect.attempt, progress });
     });
   };
@@ -231,13 +231,13 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
         return;
       case 'record': {
         const { step } = effect;
-        logOrPrint(entryOf(effect));
+        logOrPrint(toLogEntry(effect));
         const before = changedNothing(run) ? 'nothing' : 'earlier';
         announceLater(step, run.sent.has(step) ? 'this' : before);
         return;
       }
       case 'journal':
-        logOrPrint(entryOf(effect));
+        logOrPrint(toLogEntry(effect));
         // What a person did by hand counts as a command.
         if (effect.entry.kind === 'said') void announce(effect.entry.step, 'this');
         return;
@@ -273,7 +273,8 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
     if (report.kind === 'held') dispatch({ kind: 'lock', lock: { kind: 'held' } });
     else if (report.kind === 'suspended')
       dispatch({ kind: 'lock', lock: { kind: 'suspended', why: report.why ?? '' } });
-    else if (run.ended === null) dispatch({ kind: 'lock', lock: { kind: 'lost', why: lostWords(report) } });
+    else if (run.ended === null)
+      dispatch({ kind: 'lock', lock: { kind: 'lost', why: describeLockLoss(report) } });
   });
 
   /** Ends the change: logs its end, then releases the lock or keeps it for whoever resumes. */
@@ -290,7 +291,7 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
         );
       }
     }
-    logOrPrint(entryOf({ kind: 'close', how }));
+    logOrPrint(toLogEntry({ kind: 'close', how }));
     const isDone = how === 'finished' || (how === 'paused' && needsNoResume(run));
     if (isDone || how === 'lost-lock') cancelDelayed?.();
     // Whoever resumes reads the hand-over as it is now.
@@ -305,5 +306,5 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
   for (const effect of firstEffects) perform(effect);
   publish();
 
-  return { snapshot: () => model, subscribe: news.subscribe, send: dispatch, ended };
+  return { snapshot: () => model, subscribe: emitter.subscribe, send: dispatch, ended };
 };

@@ -14,10 +14,12 @@ import type { Session } from '../model.ts';
 type LockOwner = 'this-console' | 'you' | 'other';
 
 /** The state of the cluster's lock as it is shown to people. `evidence`: what each peer showed. */
-export type LockView = { readonly kind: 'free' } | (Unfree & { readonly evidence: readonly LockEvidence[] });
+export type LockView =
+  | { readonly kind: 'free' }
+  | (NotFreeLock & { readonly evidence: readonly LockEvidence[] });
 
 /** Every state of the lock but `free`. */
-type Unfree =
+type NotFreeLock =
   /** `record` is null while somebody is just taking the lock. */
   | { readonly kind: 'held'; readonly record: LockRecord | null; readonly whose: LockOwner }
   /** An unfinished change: its console is gone. */

@@ -15,18 +15,18 @@ import { startChange, startPlan } from './start.ts';
 import { type Minority, outdated, takeLock } from './take-lock.ts';
 
 /** How long a change waits for the files of slow hosts, in ms. */
-const patience = 20_000;
+const filesReadTimeout = 20_000;
 
 /** Waits until the PEERS files were read, since they say who is a member, but at most for `filesReadTimeout`. */
 const untilFilesRead = async (session: Session, clock: Clock): Promise<void> => {
   const { promise: tooLate, resolve } = Promise.withResolvers<boolean>();
-  const cancel = clock.after(patience, () => resolve(false));
+  const cancel = clock.after(filesReadTimeout, () => resolve(false));
   await waitUntil(session, () => session.filesRead() || null, tooLate);
   cancel();
 };
 
 /** Says that a change needs a majority of the peers; null if it can run without. `instead`: what to do if there is none. */
-const majorityOnly = (kind: ChangeKind, instead: string): string | null =>
+const majorityRequirement = (kind: ChangeKind, instead: string): string | null =>
   procedures[kind].runsWithoutMajority
     ? null
     : `To ${changeWords(kind, null)}, a majority of the peers must answer. ${instead}`;
@@ -35,24 +35,24 @@ const majorityOnly = (kind: ChangeKind, instead: string): string | null =>
 const targetHosts = (target: string | null): readonly HostAddress[] =>
   target === null || isPeerName(target) ? [] : [target];
 
-const recordOf = (view: LockView) => ('record' in view ? view.record : null);
+const shownLockRecord = (view: LockView) => ('record' in view ? view.record : null);
 
-type About = Pick<ChangeRequest, 'target' | 'reason'>;
+type TargetAndReason = Pick<ChangeRequest, 'target' | 'reason'>;
 
 /** Creates the service that plans, starts and resumes the changes of a session's cluster. */
 export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
   const { session, clock, who, host, version } = parts;
   const me = `${who}@${host}`;
-  const hostOf = (id: HostAddress | null): HostConfig | null =>
+  const findHostConfig = (id: HostAddress | null): HostConfig | null =>
     session.snapshot().inventory.hosts.find(({ address }) => address === id) ?? null;
   const lockClient = parts.lockClient({
     get: (id) => {
-      const peer = hostOf(id);
+      const peer = findHostConfig(id);
       return peer === null ? undefined : { read: parts.read(id), change: parts.change(id), folders: peer };
     },
   });
   const members = () => lockMembers(session.snapshot().view);
-  const hostsOf = (kind: ChangeKind): readonly HostConfig[] => {
+  const participatingHosts = (kind: ChangeKind): readonly HostConfig[] => {
     const { inventory, view } = session.snapshot();
     return hostsForChange(procedures[kind].members, inventory, view);
   };
@@ -60,30 +60,30 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
     procedureIn(session.snapshot(), change, id, hosts);
 
   let ownSession: string | null = null;
-  const viewOf = (status: LockStatus) => lockViewOf(status, { who: me, session: ownSession });
+  const toLockView = (status: LockStatus) => lockViewOf(status, { who: me, session: ownSession });
   const readLock = async (target: HostAddress | null = null) => {
     await untilFilesRead(session, clock);
     const status = await lockClient.status([...members(), ...targetHosts(target)], members());
-    return { status, view: viewOf(status) };
+    return { status, view: toLockView(status) };
   };
   const take = async (request: LockRequest, minority: Minority) => {
-    const taken = await takeLock(lockClient, clock, request, minority, viewOf);
+    const taken = await takeLock(lockClient, clock, request, minority, toLockView);
     if (taken.ok) {
       ownSession = taken.lock.report().record.session;
-      strangers.clear();
+      temporaryHosts.clear();
     }
     return taken;
   };
-  const requestOf = (
+  const buildLockRequest = (
     procedure: string,
     hosts: readonly HostConfig[],
-    { target, reason }: About,
+    { target, reason }: TargetAndReason,
   ): LockRequest => {
     const voters = [...new Set([...members(), ...hosts.map(({ address }) => address)])];
     return {
       cluster: session.snapshot().view.cluster,
       who: me,
-      user: (hostOf(target) ?? hosts[0])?.user ?? '',
+      user: (findHostConfig(target) ?? hosts[0])?.user ?? '',
       version,
       procedure,
       target,
@@ -94,13 +94,13 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
   };
 
   /** Targets that the config doesn't have, and whose change was not started. */
-  const strangers = new Set<HostAddress>();
+  const temporaryHosts = new Set<HostAddress>();
   const prepare = async (target: HostAddress | null): Promise<void> => {
-    if (target !== null && !isPeerName(target) && hostOf(target) === null) {
+    if (target !== null && !isPeerName(target) && findHostConfig(target) === null) {
       const host = await parts.stranger(target);
       const { inventory } = session.snapshot();
       session.setInventory({ ...inventory, hosts: [...inventory.hosts, host] });
-      strangers.add(target);
+      temporaryHosts.add(target);
     }
     await untilFilesRead(session, clock);
   };
@@ -111,7 +111,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
     forget: (target) => {
       const { inventory } = session.snapshot();
       const hosts = inventory.hosts.filter(({ address }) => address !== target);
-      if (strangers.delete(target)) session.setInventory({ ...inventory, hosts });
+      if (temporaryHosts.delete(target)) session.setInventory({ ...inventory, hosts });
     },
     plan: ({ kind, target, params }) => {
       const plan = planOf(kind, target, session.snapshot(), params);
@@ -123,9 +123,9 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       await untilFilesRead(session, clock);
       const wrong = whyImpossible(kind, target, session.snapshot());
       if (wrong !== null) return refuse(wrong);
-      const hosts = hostsOf(kind);
-      const forbidden = majorityOnly(kind, 'Remove the dead peers first.');
-      const taken = await take(requestOf(kind, hosts, change), { forbidden, consent });
+      const hosts = participatingHosts(kind);
+      const forbidden = majorityRequirement(kind, 'Remove the dead peers first.');
+      const taken = await take(buildLockRequest(kind, hosts, change), { forbidden, consent });
       if (!taken.ok) return taken;
       const { id } = taken.lock.report().record;
       const procedure = procedureFor(change, id, hosts);
@@ -138,9 +138,9 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       if (record === null || takeover === null || record.id !== shown.id || record.epoch !== shown.epoch)
         return refuse(outdated, view);
       const { id, procedure: kind, target, reason } = record;
-      const lone = minorityRecordWarning(record, status.evidence);
-      if (lone !== null)
-        return refuse(`${lone} So it can't be resumed. Force unlock, then start it anew.`, view);
+      const minorityWarning = minorityRecordWarning(record, status.evidence);
+      if (minorityWarning !== null)
+        return refuse(`${minorityWarning} So it can't be resumed. Force unlock, then start it anew.`, view);
       if (!isChangeKind(kind) || (target === null) !== (procedures[kind].scope === 'cluster'))
         return refuse(
           `${record.who} began this with another version, and this one can't resume it. Nothing was changed now. Force unlock, then start it anew.`,
@@ -155,7 +155,9 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       // Before weave runs, only the lock record says which hosts the new cluster has.
       const isCreation = procedures[kind].members === 'new';
       for (const peer of isCreation ? record.peers : [target]) await prepare(peer);
-      const hosts = isCreation ? record.peers.flatMap((peer) => hostOf(peer) ?? []) : hostsOf(kind);
+      const hosts = isCreation
+        ? record.peers.flatMap((peer) => findHostConfig(peer) ?? [])
+        : participatingHosts(kind);
       const added = hosts.map(({ address }) => address).filter((peer) => !record.peers.includes(peer));
       if (added.length > 0)
         return refuse(
@@ -163,10 +165,10 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
           view,
         );
       const request = {
-        ...requestOf(kind, hosts, record),
+        ...buildLockRequest(kind, hosts, record),
         takeover: { consent: takeover, step: record.step },
       };
-      const forbidden = majorityOnly(kind, 'Force unlock, then remove the dead peers.');
+      const forbidden = majorityRequirement(kind, 'Force unlock, then remove the dead peers.');
       const taken = await take(
         { ...request, peers: [...request.peers, ...record.peers] },
         { forbidden, consent },
@@ -181,12 +183,12 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       if (view.kind === 'held')
         return refuse('A console is still at this change. Nothing was unlocked.', view);
       if (takeover === null) return refuse('There is no unfinished change to unlock.', view);
-      const [before, now] = [recordOf(shown), recordOf(view)];
+      const [before, now] = [shownLockRecord(shown), shownLockRecord(view)];
       if (before?.id !== now?.id || before?.epoch !== now?.epoch) return refuse(outdated, view);
       const { cluster } = session.snapshot().view;
       const wrong = validateTakeover(takeover, { typed, reason, cluster });
       if (wrong !== null) return refuse(wrong, view);
-      const request = requestOf('break-lock', [], { target: null, reason });
+      const request = buildLockRequest('break-lock', [], { target: null, reason });
       const taken = await take(
         { ...request, takeover: { consent: takeover, step: null } },
         { forbidden: null, consent },

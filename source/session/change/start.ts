@@ -26,7 +26,7 @@ export const startPlan = ({ session, clock, read }: ServiceParts, procedure: Pro
 };
 
 /** Whether the current step is under way and shows what it waits for, which a person then watches. */
-const isWatched = ({ run, steps }: ChangeState): boolean =>
+const needsFastPolling = ({ run, steps }: ChangeState): boolean =>
   run.ended === null &&
   steps[run.at]?.waitsFor !== undefined &&
   ['running', 'verifying', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');
@@ -99,7 +99,7 @@ export const startChange = async (parts: ServiceParts, lock: HeldLock, first: Ne
     },
   });
   maintenance.subscribe(() => {
-    if (isWatched(maintenance.snapshot())) endFastPolling ??= session.pollFast();
+    if (needsFastPolling(maintenance.snapshot())) endFastPolling ??= session.pollFast();
     else {
       endFastPolling?.();
       endFastPolling = null;

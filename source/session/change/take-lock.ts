@@ -27,10 +27,10 @@ export const takeLock = async (
   clock: Clock,
   request: LockRequest,
   { forbidden, consent }: Minority,
-  viewOf: (status: LockStatus) => LockView,
+  toLockView: (status: LockStatus) => LockView,
 ): Promise<{ readonly ok: true; readonly lock: HeldLock } | Refusal> => {
   const refuseNow = async (why: string, seen?: TooFewDecision): Promise<Refusal> => {
-    const view = viewOf(await lockClient.status(request.peers, request.members));
+    const view = toLockView(await lockClient.status(request.peers, request.members));
     if (seen === undefined) return refuse(why, view);
     const whyNot = forbidden ?? whyMajorityRequired(seen);
     return refuse(why, view, { seen, whyNot: whyNot === null ? null : sentence(whyNot) });

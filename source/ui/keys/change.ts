@@ -18,7 +18,7 @@ import { withLock } from './lock.ts';
 import { copyShown } from './pages.ts';
 import { startChange } from './start.ts';
 
-const changed = 'The screen changed. Read it again: nothing was done.';
+const screenChangedNotice = 'The screen changed. Read it again: nothing was done.';
 
 /** Returns the id of the confirmation that the current step waits for, or null if it waits for none. */
 export const confirmationOf = ({ run }: ChangeState): number | null => {
@@ -37,7 +37,7 @@ export const answerableOf = (model: ChangeState): string | null => {
 };
 
 /** What the handler of a key on the change screen gets: the change, its state and its current step. */
-type Now = {
+type StepKeyContext = {
   readonly ui: Ui;
   readonly change: ActiveChange;
   readonly model: ChangeState;
@@ -45,20 +45,25 @@ type Now = {
 };
 
 /** Wraps a handler so that it runs only if the current question was on the screen, in full and for long enough. */
-const ifRead = (decide: (now: Now) => void) => (now: Now) => {
+const ifRead = (decide: (now: StepKeyContext) => void) => (now: StepKeyContext) => {
   const { ui, model } = now;
   const answerable = answerableOf(model);
   if (ui.shownFrame.tooSoon) ui.say(tooSoonNotice);
   else if (ui.drawing().cut) ui.say('Read to the end first: Space. Nothing was done.');
-  else if (answerable === null || answerable !== ui.shownFrame.shown.confirmationId) ui.say(changed);
+  else if (answerable === null || answerable !== ui.shownFrame.shown.confirmationId)
+    ui.say(screenChangedNotice);
   else decide(now);
 };
 
 /** Sends a decision about a step, unless that step is over or `holds` is false for the newest state. */
-const sendAbout = ({ ui, change, step }: Now, event: HumanEvent, holds = (_: ChangeState) => true) => {
+const sendIfStillCurrent = (
+  { ui, change, step }: StepKeyContext,
+  event: HumanEvent,
+  holds = (_: ChangeState) => true,
+) => {
   const model = change.snapshot();
   if (model.run.ended !== null || model.steps[model.run.at]?.id !== step.id || !holds(model))
-    return ui.say(changed);
+    return ui.say(screenChangedNotice);
   change.send(event);
   // Nothing is confirmed on old readings: the hosts are read once more.
   if (event.kind === 'confirmed' && confirmationOf(change.snapshot()) === event.confirmationId)
@@ -66,20 +71,20 @@ const sendAbout = ({ ui, change, step }: Now, event: HumanEvent, holds = (_: Cha
 };
 
 /** Confirms the current step, or with `group` all steps of its question. Asks for the typed word if the step needs one. */
-const confirm = (now: Now, group: boolean) => {
+const confirm = (now: StepKeyContext, group: boolean) => {
   const { ui, model, step } = now;
   const confirmationId = confirmationOf(model);
   if (confirmationId === null) return;
   if (step.confirm.kind !== 'type')
-    return sendAbout(now, { kind: 'confirmed', confirmationId, ...(group && { group }) });
+    return sendIfStillCurrent(now, { kind: 'confirmed', confirmationId, ...(group && { group }) });
   const isStillAsked = (newest: ChangeState) => confirmationOf(newest) === confirmationId;
   const onAnswer = (typed: string) =>
-    sendAbout(now, { kind: 'confirmed', confirmationId, typed }, isStillAsked);
+    sendIfStillCurrent(now, { kind: 'confirmed', confirmationId, typed }, isStillAsked);
   ui.ask({ about: [], ...confirmWordField(step.confirm.word, 'confirm'), onAnswer });
 };
 
 /** Asks for a reason and the cluster's name, then overrides the first blocking check that may be overridden. */
-const override = (now: Now) => {
+const override = (now: StepKeyContext) => {
   const { ui, model } = now;
   const first = openChecks(model.run).find(({ level, mandatory }) => level !== 'warn' && !mandatory);
   if (first === undefined) return;
@@ -92,12 +97,12 @@ const override = (now: Now) => {
     ui.ask({
       about: [question],
       ...confirmWordField(cluster, 'override it'),
-      onAnswer: (typed) => sendAbout(now, { kind: 'overridden', check, reason, typed }, isStillOpen),
+      onAnswer: (typed) => sendIfStillCurrent(now, { kind: 'overridden', check, reason, typed }, isStillOpen),
     });
   ui.ask({ about: [question, 'The log keeps your reason.'], ...reasonField, onAnswer: askName });
 };
 
-const skip = (now: Now) => {
+const skip = (now: StepKeyContext) => {
   const { run } = now.model;
   const skipped = skippedTogether(run, now.step);
   const why = withNames(run, whyOptional(now.step, run.context) ?? '');
@@ -106,7 +111,7 @@ const skip = (now: Now) => {
     prompt: 'skip it',
     yes: true,
     decides: true,
-    onAnswer: () => sendAbout(now, { kind: 'skip', reason: why }),
+    onAnswer: () => sendIfStillCurrent(now, { kind: 'skip', reason: why }),
   });
 };
 
@@ -124,7 +129,12 @@ const cancelPlan = ({ state, maintenance, update }: Ui) => {
 };
 
 /** Builds a key binding that works while the change's panel offers `action`. */
-const command = (action: ChangeAction, key: KeyName, help: string, run: (ui: Ui) => void): KeyBinding => ({
+const panelActionKey = (
+  action: ChangeAction,
+  key: KeyName,
+  help: string,
+  run: (ui: Ui) => void,
+): KeyBinding => ({
   keys: [key],
   on: ['change'],
   help,
@@ -135,7 +145,7 @@ const command = (action: ChangeAction, key: KeyName, help: string, run: (ui: Ui)
 });
 
 /** Wraps a handler so that it gets the current change and step. It doesn't run if there are none. */
-const ofStep = (run: (now: Now) => void) => (ui: Ui) => {
+const withCurrentStep = (run: (now: StepKeyContext) => void) => (ui: Ui) => {
   const { change } = ui.maintenance.current();
   const model = change?.snapshot();
   const step = model?.steps[model.run.at];
@@ -146,13 +156,13 @@ const ofStep = (run: (now: Now) => void) => (ui: Ui) => {
 export const isOver = ({ on, context }: KeyContext): boolean =>
   on === 'change' && context.change !== null && context.change.run.ended !== null;
 
-const whileOpen =
+const labelUntilEnded =
   (label: string) =>
   (where: KeyContext): Label =>
     isOver(where) ? null : label;
 
 /** Starts the plan that is shown, or confirms the question of a started change. */
-const yes = (now: Now) => {
+const confirmOrStart = (now: StepKeyContext) => {
   const { planned } = now.ui.maintenance.current();
   if (planned === null) return confirm(now, true);
   withLock(now.ui, 'Taking the lock on the peers', (service, consent) =>
@@ -160,30 +170,30 @@ const yes = (now: Now) => {
   );
 };
 
-const accept = ({ change, model }: Now) => {
+const accept = ({ change, model }: StepKeyContext) => {
   for (const { check } of firstWarning(model.run)) change.send({ kind: 'acknowledged', check });
 };
 
-const showLog = ({ ui, step: { on } }: Now) => {
+const showLog = ({ ui, step: { on } }: StepKeyContext) => {
   if (on === null) return;
   ui.session.readLog(on);
   ui.update(showScreen({ screen: 'peer', id: on, scroll: lastPage }));
 };
 
-const checkAgain = ({ change }: Now) => change.send({ kind: 'retry' });
+const checkAgain = ({ change }: StepKeyContext) => change.send({ kind: 'retry' });
 
-const pause = ({ change }: Now) => change.send({ kind: 'pause' });
+const pause = ({ change }: StepKeyContext) => change.send({ kind: 'pause' });
 
 /** Opens the plan to start the stopped peer that the current step waits for. */
-const startMissing = ({ ui, step, model: { run, reason } }: Now) => {
+const startMissing = ({ ui, step, model: { run, reason } }: StepKeyContext) => {
   const stopped = run.context && step.needsHelp?.(run.context)?.start;
   if (stopped) void startChange(ui, restartPeer.kind, stopped, reason);
 };
 
 /** Ends the upgrade, then opens the plan to roll back the peer of the current step. */
-const rollBack = ({ ui, change, step: { on }, model: { reason } }: Now) => {
+const rollBack = ({ ui, change, step: { on }, model: { reason } }: StepKeyContext) => {
   change.send({ kind: 'give-up' });
-  if (on === null || !change.snapshot().run.isGivenUp) return ui.say(changed);
+  if (on === null || !change.snapshot().run.isGivenUp) return ui.say(screenChangedNotice);
   void change.ended.then(() => startChange(ui, rollBackUpgrade.kind, null, reason, { peer: on }));
 };
 
@@ -192,34 +202,44 @@ const enterTicket = ({ ask, maintenance }: Ui) =>
 
 /** The key bindings of the change screen. */
 export const changeKeys: readonly KeyBinding[] = [
-  command('yes', 'y', 'do what the box asks', ofStep(ifRead(yes))),
-  command('first', '1', 'only the first host, then ask again', ofStep(ifRead((now) => confirm(now, false)))),
-  command('accept', 'a', 'accept the warning', ofStep(ifRead(accept))),
-  command('override', 'o', 'override the failed check', ofStep(override)),
-  command('log', 'o', 'after a failed start: the log', ofStep(showLog)),
-  command('start', 'R', 'start a peer that prime waits for', ofStep(startMissing)),
-  command('back', 'b', 'in an upgrade: roll this peer back', ofStep(rollBack)),
-  command('check', 'r', 'check again', ofStep(checkAgain)),
-  command('ticket', 'e', 'enter a ticket or reason', enterTicket),
-  command('skip', 's', 'skip an optional step', ofStep(skip)),
-  command('pause', 'p', 'pause and hand over; if nothing is half done, end the change', ofStep(pause)),
+  panelActionKey('yes', 'y', 'do what the box asks', withCurrentStep(ifRead(confirmOrStart))),
+  panelActionKey(
+    'first',
+    '1',
+    'only the first host, then ask again',
+    withCurrentStep(ifRead((now) => confirm(now, false))),
+  ),
+  panelActionKey('accept', 'a', 'accept the warning', withCurrentStep(ifRead(accept))),
+  panelActionKey('override', 'o', 'override the failed check', withCurrentStep(override)),
+  panelActionKey('log', 'o', 'after a failed start: the log', withCurrentStep(showLog)),
+  panelActionKey('start', 'R', 'start a peer that prime waits for', withCurrentStep(startMissing)),
+  panelActionKey('back', 'b', 'in an upgrade: roll this peer back', withCurrentStep(rollBack)),
+  panelActionKey('check', 'r', 'check again', withCurrentStep(checkAgain)),
+  panelActionKey('ticket', 'e', 'enter a ticket or reason', enterTicket),
+  panelActionKey('skip', 's', 'skip an optional step', withCurrentStep(skip)),
+  panelActionKey(
+    'pause',
+    'p',
+    'pause and hand over; if nothing is half done, end the change',
+    withCurrentStep(pause),
+  ),
   {
     keys: ['v'],
     on: ['change'],
     help: 'all checks',
-    label: whileOpen('checks'),
+    label: labelUntilEnded('checks'),
     run: runUpdate(toggleChecks),
   },
   {
     keys: ['x'],
     on: ['change'],
     help: 'what will happen, and the exact command',
-    label: whileOpen('command'),
+    label: labelUntilEnded('command'),
     run: goTo({ screen: 'command' }),
   },
-  command('cancel', 'esc', 'cancel a plan', cancelPlan),
-  command('close', 'enter', 'back to the grid, after the end', runUpdate(goHomeAfterChange)),
-  command('copy', 'c', 'copy the record of the change, for a ticket', copyShown),
+  panelActionKey('cancel', 'esc', 'cancel a plan', cancelPlan),
+  panelActionKey('close', 'enter', 'back to the grid, after the end', runUpdate(goHomeAfterChange)),
+  panelActionKey('copy', 'c', 'copy the record of the change, for a ticket', copyShown),
 ];
 
 /** Returns the label of the key that triggers an action of the change's panel. */

@@ -89,14 +89,14 @@ const notReady: Refusals = {
 };
 const noSsh = 'SSH to this peer fails, so nothing can be run there. Fix that first.';
 const unreachable: Refusals = { ...notReady, silent: noSsh, 'login-failed': noSsh, down: noSsh };
-const forRestart: Refusals = {
+const restartRefusals: Refusals = {
   ...unreachable,
   'stale-data': 'This peer has stale data. Reset it first: W.',
 };
 const notRunning = 'This peer is not running. To start it: R. If it is gone for good: D.';
 const hangs = "Weave runs there, but doesn't respond. Restart it first: R.";
-const forRemoval: Refusals = {
-  ...forRestart,
+const removalRefusals: Refusals = {
+  ...restartRefusals,
   down: 'This peer is down. If it is gone for good: D.',
   stopped: notRunning,
   hung: hangs,
@@ -114,10 +114,11 @@ const aliveRefusal = ({ host, seenBy, state }: PeerView, status: PeerStatus): st
   return state === 'hung' ? hangs : 'This peer is alive: remove it with d.';
 };
 
-const peerAt = ({ context, target }: KeyContext) => context.model.view.peers.find(({ id }) => id === target);
+const selectedPeer = ({ context, target }: KeyContext) =>
+  context.model.view.peers.find(({ id }) => id === target);
 
 /** Builds the label function of a key that changes the selected peer: it gives `remove h1`, or why that is refused. */
-const ofPeer =
+const peerChangeLabel =
   (verb: string, refuse: Refusals | typeof aliveRefusal) =>
   ({ context, target }: KeyContext): Label => {
     const { view } = context.model;
@@ -137,13 +138,13 @@ export const ofCluster =
   };
 
 /** Whether there is no cluster yet. */
-const isNew = ({ context }: KeyContext): boolean => context.model.view.isFresh;
+const hasNoClusterYet = ({ context }: KeyContext): boolean => context.model.view.isFresh;
 
-const keysOf = (kind: ChangeKind): readonly KeyName[] => [procedures[kind].key?.name ?? []].flat();
+const procedureKeys = (kind: ChangeKind): readonly KeyName[] => [procedures[kind].key?.name ?? []].flat();
 
 /** Returns the fields of a key binding that opens the plan of `kind` for the host under the cursor. */
-const starts = (kind: ChangeKind): Pick<KeyBinding, 'keys' | 'starts' | 'decides' | 'run'> => ({
-  keys: keysOf(kind),
+const planKeyFields = (kind: ChangeKind): Pick<KeyBinding, 'keys' | 'starts' | 'decides' | 'run'> => ({
+  keys: procedureKeys(kind),
   starts: kind,
   decides: true,
   run: (ui) => void startChange(ui, kind, ui.drawing().cursor),
@@ -158,7 +159,7 @@ const staleHost = (view: ClusterView, target: HostAddress | null): HostAddress |
 };
 
 /** Returns the old peer name that a finding offers to remove. All peers are alive then, so the key can mean nothing else. */
-const offeredName = (view: ClusterView): string | null =>
+const removableOldName = (view: ClusterView): string | null =>
   collectFindings(view).find(({ fix }) => fix && targetsOldName(fix.kind, fix.target))?.fix?.target ?? null;
 
 /** The keys whose label or target depends on the cluster's state. Starting a stopped peer is offered before removing it. */
@@ -173,57 +174,58 @@ const specialKeys: readonly KeyBinding[] = [
         ? null
         : ofCluster(`reset ${hostDisplayName(view, stale)}`)(where);
     },
-    ...starts(resetPeer.kind),
+    ...planKeyFields(resetPeer.kind),
     run: (ui) =>
       void startChange(ui, resetPeer.kind, staleHost(ui.session.snapshot().view, ui.drawing().cursor)),
   },
   {
-    keys: keysOf(addPeer.kind),
+    keys: procedureKeys(addPeer.kind),
     on: ['grid'],
     help: 'add a peer',
-    label: (where) => (isNew(where) ? null : ofCluster('add')(where)),
+    label: (where) => (hasNoClusterYet(where) ? null : ofCluster('add')(where)),
     run: goTo({ screen: 'add' }),
   },
   {
     on: ['grid', 'peer', 'findings', 'prime'],
     help: 'restart a peer, or start a stopped one',
-    label: (where) => ofPeer(peerAt(where)?.state === 'stopped' ? 'start' : 'restart', forRestart)(where),
-    ...starts(restartPeer.kind),
+    label: (where) =>
+      peerChangeLabel(selectedPeer(where)?.state === 'stopped' ? 'start' : 'restart', restartRefusals)(where),
+    ...planKeyFields(restartPeer.kind),
   },
   {
     on: ['grid', 'peer', 'findings'],
     help: 'remove a dead peer',
     label: (where) => {
-      if (offeredName(where.context.model.view) !== null) return ofCluster('remove old name')(where);
-      const label = ofPeer('remove dead', aliveRefusal)(where);
+      if (removableOldName(where.context.model.view) !== null) return ofCluster('remove old name')(where);
+      const label = peerChangeLabel('remove dead', aliveRefusal)(where);
       // A stopped peer should more likely be started, so the bar doesn't offer this key. It still works.
-      return typeof label === 'string' && peerAt(where)?.state === 'stopped' ? '' : label;
+      return typeof label === 'string' && selectedPeer(where)?.state === 'stopped' ? '' : label;
     },
-    ...starts(removeDeadPeer.kind),
+    ...planKeyFields(removeDeadPeer.kind),
     run: (ui) =>
       void startChange(
         ui,
         removeDeadPeer.kind,
-        offeredName(ui.session.snapshot().view) ?? ui.drawing().cursor,
+        removableOldName(ui.session.snapshot().view) ?? ui.drawing().cursor,
       ),
   },
   {
     on: ['grid', 'peer'],
     help: 'remove a peer',
     label: (where) => {
-      const label = ofPeer('remove', forRemoval)(where);
+      const label = peerChangeLabel('remove', removalRefusals)(where);
       // The finding of a split says to remove no peer, so the bar doesn't offer it. The plan tells why.
       return typeof label === 'string' && collectFindings(where.context.model.view).some(isPartition)
         ? ''
         : label;
     },
-    ...starts(removePeer.kind),
+    ...planKeyFields(removePeer.kind),
   },
   {
     on: ['grid'],
     help: 'create a cluster of new hosts',
-    label: (where) => (isNew(where) ? ofCluster('create cluster')(where) : null),
-    ...starts(createCluster.kind),
+    label: (where) => (hasNoClusterYet(where) ? ofCluster('create cluster')(where) : null),
+    ...planKeyFields(createCluster.kind),
   },
   {
     on: ['config'],
@@ -232,7 +234,7 @@ const specialKeys: readonly KeyBinding[] = [
       needsSync(where.context.model.view)
         ? ofCluster('sync config')(where)
         : { no: 'Nothing to sync: all peers have the same files and start at boot.' },
-    ...starts(syncConfig.kind),
+    ...planKeyFields(syncConfig.kind),
     run: goTo({ screen: 'sync' }),
   },
   {
@@ -244,7 +246,7 @@ const specialKeys: readonly KeyBinding[] = [
       )
         ? ofCluster('adopt')(where)
         : null,
-    ...starts(adoptCluster.kind),
+    ...planKeyFields(adoptCluster.kind),
   },
   {
     on: ['prime'],
@@ -252,8 +254,8 @@ const specialKeys: readonly KeyBinding[] = [
     label: (where) =>
       where.context.model.view.quorum.ipam.phase === 'awaiting-consensus'
         ? null
-        : ofPeer('prime', unreachable)(where),
-    ...starts(primePeer.kind),
+        : peerChangeLabel('prime', unreachable)(where),
+    ...planKeyFields(primePeer.kind),
   },
 ];
 
@@ -291,11 +293,11 @@ const declaredKey = (kind: ChangeKind): KeyBinding => {
     });
   };
   return {
-    ...starts(kind),
+    ...planKeyFields(kind),
     on: key ? ['grid', 'findings'] : ['grid'],
     help: description,
     label: (where) => {
-      if (scope !== 'cluster') return ofPeer(command, unreachable)(where);
+      if (scope !== 'cluster') return peerChangeLabel(command, unreachable)(where);
       return ofCluster(key?.isOffered?.(where.context.model.view) ? command : '')(where);
     },
     ...(prompt && { decides: undefined, run: (ui: Ui) => askThenStart(ui, prompt) }),
