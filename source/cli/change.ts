@@ -26,7 +26,7 @@ import { primeInScript } from './prime.ts';
 import { scriptReader } from './resolve-params.ts';
 import { detectTerminal, requireTerminal } from './terminal.ts';
 
-/** Adds a command for each procedure, and `resume`. */
+/** Adds a command for each kind of change, and `resume`, to the command line. */
 export const changeCommands = ({ program, start }: CommandLine): void => {
   for (const verb of commandKinds) {
     const { command: name, alias, description, scope, members } = procedures[verb];
@@ -49,12 +49,14 @@ export const changeCommands = ({ program, start }: CommandLine): void => {
         'without a terminal: peers that you know to be away, with commas',
         parseList,
       );
-    command.action(() => start(change, { ...command.opts<{ reason: string }>(), verb, hosts: command.args }));
+    command.action(() =>
+      start(runChangeCommand, { ...command.opts<{ reason: string }>(), verb, hosts: command.args }),
+    );
   }
   addCommonOptions(program.command('resume'))
     .description('resume an unfinished change')
     .argument('[ADDRESS]', 'not needed: the lock knows the host')
-    .action((_: string | undefined, options: CommonOptions) => start(resume, options));
+    .action((_: string | undefined, options: CommonOptions) => start(runResumeCommand, options));
 };
 
 type ChangeOptions = CommonOptions & {
@@ -63,7 +65,8 @@ type ChangeOptions = CommonOptions & {
   readonly reason: string;
 };
 
-const change = async (options: ChangeOptions): Promise<number> => {
+/** Runs the command of a change: opens the console, usually at its plan. Only `prime` also runs without a terminal. */
+const runChangeCommand = async (options: ChangeOptions): Promise<number> => {
   const { verb, reason } = options;
   const { command, yieldsToCluster } = procedures[verb];
   if (yieldsToCluster && reason === '' && isClusterName(command, options))
@@ -97,7 +100,8 @@ const change = async (options: ChangeOptions): Promise<number> => {
   return open({ screen: 'change', request: { kind, target, reason, args } });
 };
 
-const resume = async (options: CommonOptions): Promise<number> => {
+/** Runs `resume`: opens the console at the lock screen, which offers to resume the unfinished change. */
+const runResumeCommand = async (options: CommonOptions): Promise<number> => {
   const terminal = requireTerminal(
     options,
     'resume',

@@ -23,8 +23,8 @@ import { createChangeService, createFirstReadCheck, withSession } from './sessio
 import { print, untilStopped } from './terminal.ts';
 import { runUnattended } from './unattended.ts';
 
-/** Null while prime waits, or nobody knows. */
-const codeFor = (election: Election | null): number | null => {
+/** Returns the exit code for the state of a prime, or null while it is still waiting or its state is unknown. */
+const primeExitCode = (election: Election | null): number | null => {
   if (election === null || election.split) return exitCode.failed;
   if (election.done) return exitCode.done;
   if (election.allocated.agree.length > 0) return null;
@@ -34,8 +34,11 @@ const codeFor = (election: Election | null): number | null => {
 
 type Options = CommonOptions & { readonly reason: string; readonly absent?: readonly string[] };
 
-/** Prints what prime waits for, with the time (UTC), but not the lines that were there the last time. */
-const createPrinter = (session: Session, peer: HostAddress): (() => Election | null) => {
+/**
+ * Creates a function that prints what prime waits for, with the time (UTC), and returns the election. It leaves out the
+ * lines that were there at the previous call.
+ */
+const createElectionPrinter = (session: Session, peer: HostAddress): (() => Election | null) => {
   let last = new Set<string>();
   const withoutNextTry = (line: string) => line.replace(/, next try \S+$/, '');
   return () => {
@@ -52,9 +55,10 @@ const createPrinter = (session: Session, peer: HostAddress): (() => Election | n
   };
 };
 
-const watch = async (session: Session, peer: HostAddress, stop: Promise<number>): Promise<number> => {
-  const printNews = createPrinter(session, peer);
-  const code = await waitUntil(session, () => codeFor(printNews()), stop);
+/** Prints the progress of a prime on `peer` until it has a result or `stop` resolves. Returns the exit code. */
+const watchPrime = async (session: Session, peer: HostAddress, stop: Promise<number>): Promise<number> => {
+  const printNews = createElectionPrinter(session, peer);
+  const code = await waitUntil(session, () => primeExitCode(printNews()), stop);
   const { view } = session.snapshot();
   if (code === exitCode.unfinished && mayStillBePriming(view, peer))
     print(
@@ -66,7 +70,8 @@ const watch = async (session: Session, peer: HostAddress, stop: Promise<number>)
   return code;
 };
 
-const run = async (
+/** Takes the lock and runs weave prime on `target` unattended, printing its progress. Returns the exit code. */
+const runPrime = async (
   session: Session,
   service: MaintenanceService,
   target: HostAddress,
@@ -84,7 +89,7 @@ const run = async (
     return page === null ? exitCode.failed : exitCode.locked;
   }
   const change = begun.maintenance;
-  const printNews = createPrinter(session, target);
+  const printNews = createElectionPrinter(session, target);
   change.subscribe(() => {
     const { sent, ended } = change.snapshot().run;
     if (sent.size > 0 || ended?.how === 'finished') printNews();
@@ -98,8 +103,8 @@ const run = async (
 };
 
 /**
- * `prime` without a terminal prints what weave prime waits for, until addresses are allocated. With a host it runs weave prime
- * there first: the command line is the confirmation.
+ * Runs `prime` without a terminal: prints what weave prime waits for, until addresses are allocated. With a host, it runs
+ * weave prime there first: the command line is the confirmation. Returns the exit code.
  */
 export const primeInScript = async (options: Options, host: string | null): Promise<number> => {
   const cluster = await loadCluster(options);
@@ -118,7 +123,7 @@ export const primeInScript = async (options: Options, host: string | null): Prom
       return exitCode.noAnswer;
     }
     return target === null || inventory.readOnly || readElection(view, peer)?.done
-      ? watch(session, peer, stop)
-      : run(session, createChangeService(connections, session, cluster), target, options, stop);
+      ? watchPrime(session, peer, stop)
+      : runPrime(session, createChangeService(connections, session, cluster), target, options, stop);
   });
 };

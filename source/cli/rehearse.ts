@@ -33,19 +33,21 @@ import { askYesNo, print, requireTerminal, stopSignals, wrapForTerminal } from '
 
 type Options = CommonOptions & RehearsalOptions;
 
+/** Adds the `rehearse` command, which opens the console on a simulated copy of a cluster. */
 export const rehearseCommand = ({ program, start }: CommandLine): void => {
   addCommonOptions(program.command('rehearse'))
     .description('try changes on a simulated copy of your cluster')
     .argument('[FROM]', 'a snapshot file, any peer, or a cluster of the config file')
     .option('--spare <LIST>', 'addresses of new hosts to add, with commas', parseList)
     .option('--speed <FACTOR>', 'how much faster than real weave', numberParser('FACTOR', 0.1, 100, false), 1)
-    .action((from: string | undefined, options: Options) => start(rehearse, { ...options, from }));
+    .action((from: string | undefined, options: Options) => start(runRehearseCommand, { ...options, from }));
 };
 
-/** A mistyped file name must not become a host to connect to. */
+/** Whether an argument is or looks like a file name. A mistyped file name must not become a host to connect to. */
 const isFileName = (word: string): boolean => existsSync(word) || /\/|\.(json|snapshot)$/.test(word);
 
-const refuseUnfit = ({ hosts }: Snapshot, spares: readonly string[]): void => {
+/** Throws UsageProblem if a host or spare has no valid address, or if no host of the snapshot could be read. */
+const refuseUnusableSnapshot = ({ hosts }: Snapshot, spares: readonly string[]): void => {
   const wrong = [...hosts.map(({ address }) => address), ...spares].find((address) => !isAddress(address));
   if (wrong !== undefined)
     throw new UsageProblem(`${JSON.stringify(wrong)} is not a host name or an IP address.`);
@@ -54,14 +56,15 @@ const refuseUnfit = ({ hosts }: Snapshot, spares: readonly string[]): void => {
     throw new UsageProblem(`No host could be read, so there is nothing to copy. ${problems[0]}`);
 };
 
-const keep = (snapshot: Snapshot): string => {
+/** Saves a snapshot in a new temporary folder, and returns its path. */
+const saveTemporarySnapshot = (snapshot: Snapshot): string => {
   const file = join(mkdtempSync(join(tmpdir(), 'weave-snapshot-')), 'rehearsed.json');
   saveSnapshot(file, snapshot);
   return file;
 };
 
-/** The change of a log, as it is typed. */
-const wordsOf = (log: readonly JournalEntry[]): readonly string[] => {
+/** Returns the command-line words that ask for the change in a log; empty if its kind is unknown. */
+const loggedCommandWords = (log: readonly JournalEntry[]): readonly string[] => {
   const { procedure: kind = '', target } = log.find((entry) => entry.kind === 'opened') ?? {};
   if (!isChangeKind(kind)) return [];
   const { scope, params } = procedures[kind];
@@ -73,13 +76,17 @@ const wordsOf = (log: readonly JournalEntry[]): readonly string[] => {
   });
 };
 
+/**
+ * Returns the lines to print after a rehearsal: how each change went, and the `plan` commands that compare the real
+ * cluster with the snapshot in `file`.
+ */
 export const rehearsalSummary = (
   logs: readonly (readonly JournalEntry[])[],
   file: string,
   cluster: Omit<CommonOptions, 'color'>,
 ): readonly string[] => {
   const plans = logs
-    .map(wordsOf)
+    .map(loggedCommandWords)
     .filter((words) => words.length > 0)
     .map((words) => `  ${formatCommandLine(['plan', ...words, '--since', file], cluster)}`);
   return [
@@ -90,7 +97,8 @@ export const rehearsalSummary = (
   ];
 };
 
-const rehearse = async ({
+/** Runs `rehearse`: builds the copy from a snapshot, says how it differs from the original, and opens the console on it. */
+const runRehearseCommand = async ({
   from,
   ...options
 }: Options & { readonly from: string | undefined }): Promise<number> => {
@@ -102,8 +110,8 @@ const rehearse = async ({
   );
   const named = given ? options : withNamedTarget(from, options);
   const snapshot = given?.snapshot ?? (await takeSnapshot(named));
-  refuseUnfit(snapshot, options.spare ?? []);
-  const file = given?.file ?? keep(snapshot);
+  refuseUnusableSnapshot(snapshot, options.spare ?? []);
+  const file = given?.file ?? saveTemporarySnapshot(snapshot);
   const stored = replaySnapshot(snapshot);
   const real = await withPoll(stored, (view) => view);
   const lock = await readLock(stored.parts.inventory, real, stored.read);
@@ -118,15 +126,15 @@ const rehearse = async ({
   for (const signal of stopSignals) process.on(signal, giveUp);
   const { demo, cluster } = await startRehearsal(real, options);
   try {
-    const unlike = [
+    const differences = [
       ...(await compareUntilSettled(
         () => withPoll(cluster.inventory, (copy) => describeDifferences(real, copy)),
         (delay) => setTimeout(delay),
       )),
       ...(isLocked(lock) ? ['  its lock is free'] : []),
     ];
-    if (unlike.length > 0) {
-      print('The copy differs from the real cluster:', ...wrapForTerminal(unlike));
+    if (differences.length > 0) {
+      print('The copy differs from the real cluster:', ...wrapForTerminal(differences));
       if (!(await askYesNo('Rehearse anyway?'))) return exitCode.unfinished;
     }
     // These logs name real hosts, so `history` must never find them.

@@ -15,9 +15,13 @@ import { withNames } from './titles.ts';
 /** A part of the page that shows what is sent. */
 type Section = { readonly title: string; readonly lines: readonly PanelLine[] };
 
-const verbatim = (text: string): readonly PanelLine[] => text.split('\n').map((one) => exact(clean(one)));
+/** Splits a script into panel lines that are never wrapped. */
+const scriptLines = (text: string): readonly PanelLine[] => text.split('\n').map((one) => exact(clean(one)));
 
-/** A script names its arguments in lines such as `file=$1 id=$2`. The others it takes as a list. */
+/**
+ * Returns the name of each argument of a command, taken from script lines such as `file=$1 id=$2`. It is undefined for the
+ * remaining arguments, which the script takes as a list.
+ */
 export const argumentNames = ({ script, args }: Command): readonly (string | undefined)[] => {
   const names = (script.match(/^\w+=\$\d.*/gm) ?? []).flatMap((text) =>
     [...text.matchAll(/(\w+)=\$(\d)(?![\w/])/g)]
@@ -32,8 +36,11 @@ const argumentLines = (command: Command): readonly PanelLine[] =>
     exact(clean(`  $${index + 1}  ${name}: ${command.args[index]}`)),
   );
 
-/** The command line of a step, with a word in place of each of its two scripts. */
-const callOf = (run: Run, step: Step) => {
+/**
+ * Returns the command line of a step, with the placeholders SCRIPT and LOCK_CHECK for its two scripts. The list is empty
+ * if the step has no known command.
+ */
+const describeInvocation = (run: Run, step: Step) => {
   const command = run.context && commandOf(step, run.context);
   const host = run.procedure.hosts.find(({ address }) => address === step.on);
   if (command === null || host === undefined) return [];
@@ -43,8 +50,9 @@ const callOf = (run: Run, step: Step) => {
   return [{ on: step.on, command, sent, lockCheck: fenced.script }];
 };
 
+/** Builds the sections with the command lines and scripts of `steps`. Identical ones are shown once. */
 const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] => {
-  const calls = steps.flatMap((step) => callOf(run, step));
+  const calls = steps.flatMap((step) => describeInvocation(run, step));
   return [
     ...groupsBy(calls, ({ command }) => command.script).flatMap((same) => [
       ...groupsBy(same, ({ sent }) => sent).map((sameLine) => {
@@ -55,24 +63,28 @@ const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] =>
           lines: [exact(clean(sent)), inside('Arguments of SCRIPT:'), ...argumentLines(command), ...input],
         };
       }),
-      { title: 'SCRIPT', lines: verbatim(same[0].command.script) },
+      { title: 'SCRIPT', lines: scriptLines(same[0].command.script) },
     ]),
     ...calls.slice(0, 1).map(({ lockCheck }) => ({
       title: 'LOCK_CHECK: runs SCRIPT only while you hold the lock',
-      lines: verbatim(lockCheck),
+      lines: scriptLines(lockCheck),
     })),
   ];
 };
 
-const summary = (run: Run, steps: readonly Step[]): readonly PanelLine[] => [
+/** Describes a group of steps for people: its title, its purpose and its effects. */
+const summaryLines = (run: Run, steps: readonly Step[]): readonly PanelLine[] => [
   line(withNames(run, `${titleOf(run, steps)}. ${steps[0]?.why ?? ''}`)),
   ...namedLines(run, effects(run, steps)).filter(({ text }) => text !== ''),
   ...steps
-    .filter((step) => step.action.kind === 'command' && callOf(run, step).length === 0)
+    .filter((step) => step.action.kind === 'command' && describeInvocation(run, step).length === 0)
     .map((step) => inside(`The command for ${hostNames(run, [step])} is not known yet.`)),
 ];
 
-/** What the current step does, first for people and then as it is sent. For a plan: every step. */
+/**
+ * Builds the page that shows what the current stage does, first for people and then exactly as it is sent. Before the
+ * first step, the page covers all stages. `output`: what the change's commands have printed so far.
+ */
 export const commandSections = (given: Run, output: readonly string[] = []): readonly Section[] => {
   const run = withPlannedNotes(given);
   const all = stepsOf(run);
@@ -86,7 +98,7 @@ export const commandSections = (given: Run, output: readonly string[] = []): rea
           .map(({ steps }) => steps.filter((step) => all.indexOf(step) >= run.at));
   const printed = { title: 'OUTPUT SO FAR', lines: output.map((text) => exact(text)) };
   const hasRun = ['verifying', 'failed', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');
-  const summaries = groups.flatMap((steps) => summary(run, steps));
+  const summaries = groups.flatMap((steps) => summaryLines(run, steps));
   return [
     { title: '', lines: groups.length === 0 ? [line('Nothing more is sent.')] : summaries },
     ...(hasRun ? [printed] : []),

@@ -3,7 +3,8 @@ import { exact } from './effects.ts';
 import { act, inside, line, type Panel, panel } from './panel.ts';
 import { type Fact, factLine, recordFacts } from './record.ts';
 
-const ends: Readonly<
+/** The panel's kind, title and advice for each way in which a change can end. */
+const endings: Readonly<
   Record<ChangeRecord['end'], readonly [kind: Panel['kind'], title: string, advice?: string]>
 > = {
   finished: ['good', 'done'],
@@ -24,6 +25,7 @@ const ends: Readonly<
   open: ['warning', 'not finished'],
 };
 
+/** Returns the rows for a finished change: what was changed, what was skipped, and how to undo it. */
 const doneFacts = ({ steps, undo }: ChangeRecord): readonly Fact[] => {
   const changed = steps.filter(({ hosts, confirmed, wasDone, wasSkipped }) =>
     wasDone ? hosts.length + confirmed.length > 0 : hosts.length > 0 && !wasSkipped,
@@ -38,9 +40,9 @@ const doneFacts = ({ steps, undo }: ChangeRecord): readonly Fact[] => {
   ];
 };
 
-/** The end of a change. After a pause it is the text for whoever takes over. */
+/** Builds the panel of a change that has ended. After a pause, it is the handover text for whoever resumes the change. */
 export const endedPanel = (record: ChangeRecord, keepsLog: boolean): Panel => {
-  const [kind, title, advice] = ends[record.end];
+  const [kind, title, advice] = endings[record.end];
   const isDone = record.end === 'finished';
   const said = `${record.title.replace(/ \([^)]*\)$/, '')}: ${record.result}.`;
   const facts: readonly Fact[] = [

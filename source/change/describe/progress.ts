@@ -24,7 +24,8 @@ import { hostName } from './titles.ts';
 
 const onHost = (run: Run, { on }: Step): string => (on === null ? '' : ` on ${hostName(run, on)}`);
 
-const checkLines = (checks: readonly CheckRecord[], open: string): readonly PanelLine[] =>
+/** Returns one line per distinct check. `open`: the symbol in front of a check that doesn't pass yet. */
+const checkStatusLines = (checks: readonly CheckRecord[], open: string): readonly PanelLine[] =>
   [...new Map(checks.map((one) => [one.level === 'pass' ? one.title : one.because, one])).values()].map(
     ({ level, title, because }) =>
       level === 'pass'
@@ -32,18 +33,25 @@ const checkLines = (checks: readonly CheckRecord[], open: string): readonly Pane
         : inside(`${open} ${because}`, level === 'unknown' ? 'info' : 'plain'),
   );
 
-const BAR = 30;
+const BAR_WIDTH = 30;
 
+/** Shows the progress of a running command: its latest line, or a bar for a transfer. */
 const progressLines = (phase: StepPhase | undefined): readonly PanelLine[] => {
   const progress = phase?.phase === 'running' ? phase.progress : undefined;
   if (progress === undefined) return [];
   if ('line' in progress) return [inside(progress.line), line('')];
   const { sent, total } = progress;
-  const bar = '#'.repeat(Math.floor(BAR * Math.min(1, sent / total))).padEnd(BAR, '·');
+  const bar = '#'.repeat(Math.floor(BAR_WIDTH * Math.min(1, sent / total))).padEnd(BAR_WIDTH, '·');
   return [inside(`[${bar}] ${(sent / 1e6).toFixed(1)} of ${(total / 1e6).toFixed(1)} MB`), line('')];
 };
 
-export const runningPanel = (run: Run, step: Step, stage: Stage | undefined, since: Millis | null): Panel => {
+/** Builds the panel of a running command, with the state of each host of its stage. `elapsed` is null between two hosts. */
+export const runningPanel = (
+  run: Run,
+  step: Step,
+  stage: Stage | undefined,
+  elapsed: Millis | null,
+): Panel => {
   const group = stage !== undefined && hostCount(stage.steps) > 1 ? stage.steps : [];
   const indexes = group.map((one) => stepsOf(run).indexOf(one));
   const isSkipped = (at: number) => run.phases[at]?.phase === 'skipped';
@@ -55,7 +63,7 @@ export const runningPanel = (run: Run, step: Step, stage: Stage | undefined, sin
   const done = indexes.filter((index) => index < run.at && !isSkipped(index)).length;
   const title = group.length > 0 ? `${stage?.title}: ${done} of ${group.length} done` : step.title;
   const after = group.length > 0 && step.on !== null ? hostName(run, step.on) : 'this step';
-  const took = since === null ? '' : formatDuration(since);
+  const took = elapsed === null ? '' : formatDuration(elapsed);
   return panel(
     'busy',
     'running',
@@ -70,10 +78,15 @@ export const runningPanel = (run: Run, step: Step, stage: Stage | undefined, sin
   );
 };
 
-/** A result that is missing for longer may never come. */
+/** How long a result normally takes. A result that is missing for longer may never come. */
 const usualWait: Millis = 45_000;
 
-const outlook = (step: Step, { outcome, heldSince, since }: PhaseOf<'verifying'>, now: Millis): string => {
+/** Says whether the person must act while a result is awaited, and when the wait ends. */
+const waitingAdvice = (
+  step: Step,
+  { outcome, heldSince, since }: PhaseOf<'verifying'>,
+  now: Millis,
+): string => {
   const most = step.timeout + step.stableFor;
   const then = most === Number.POSITIVE_INFINITY ? '' : `, or asks you after ${formatTimeout(most)}`;
   if (step.action.kind === 'human') return `When that is done, it continues by itself${then}.`;
@@ -83,13 +96,14 @@ const outlook = (step: Step, { outcome, heldSince, since }: PhaseOf<'verifying'>
   return `${hasFailed ? 'The command failed: x shows its output.' : 'This takes long: check what is missing above.'} It continues if the result comes${then}.`;
 };
 
+/** Builds the panel of a step that waits for its postconditions, after its command or during a manual action. */
 export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>, now: Millis): Panel => {
   const isManual = step.action.kind === 'human';
   const says =
     run.context === null || step.continues !== undefined ? undefined : commandOf(step, run.context)?.says;
   const held = phase.heldSince === null ? null : formatDuration(now - phase.heldSince);
   const facts = [
-    ...checkLines(phase.checks, '◐'),
+    ...checkStatusLines(phase.checks, '◐'),
     ...(held
       ? [inside(`◐ true for ${held}, must stay true for ${formatTimeout(step.stableFor)}`, 'info')]
       : []),
@@ -100,7 +114,7 @@ export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>
   const doing = isManual ? 'Waiting until this is done' : 'Checking the result';
   const head = says ? `${says} ended${onHost(run, step)}. ${doing}.` : `${doing}: ${lowerFirst(step.title)}.`;
   const how = start ? ' (R)' : help?.start ? ' by hand, with systemctl' : '';
-  const next = run.pausing ? 'Pauses when this is true.' : outlook(step, phase, now);
+  const next = run.pausing ? 'Pauses when this is true.' : waitingAdvice(step, phase, now);
   return panel(
     'busy',
     'verifying',
@@ -120,8 +134,9 @@ export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>
   );
 };
 
+/** Builds the panel of a step whose result is unknown: its command may or may not have run. */
 export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>): Panel => {
-  const checks = checkLines(phase.checks, '?');
+  const checks = checkStatusLines(phase.checks, '?');
   const what = step.on === null ? 'the result' : hostName(run, step.on);
   return panel(
     'unknown',
@@ -143,12 +158,13 @@ export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>
   );
 };
 
-/** Only peers have a page with their log. */
-const logAction = ({ context }: Run, { on, failFastReason: hopeless }: Step): readonly PanelAction[] =>
-  hopeless && context?.view.peers.some(({ id }) => id === on)
+/** Returns the action that shows the unit's log, for a step that can fail fast. Only peers have a page with their log. */
+const logAction = ({ context }: Run, { on, failFastReason }: Step): readonly PanelAction[] =>
+  failFastReason && context?.view.peers.some(({ id }) => id === on)
     ? [act('log', "show the unit's log", 'log')]
     : [];
 
+/** Builds the panel of a failed step: why it failed, whether it changed anything, and the ways to continue. */
 export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): Panel => {
   const earlier = stepsOf(run).findLast(
     ({ id, on }, at) => at < run.at && on === step.on && run.sent.has(id),

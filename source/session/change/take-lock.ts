@@ -7,7 +7,7 @@ import type { LockClient, LockRequest, LockStatus } from '../lock/lock-client.ts
 import type { LockView } from './lock-view.ts';
 import { type Refusal, refuse, type TypedConsent } from './model.ts';
 
-/** Whether a person may continue without a majority. */
+/** Whether the lock may be taken without a majority of the peers, and a person's consent to that. */
 export type Minority = {
   /** Why this work always needs a majority; null if it doesn't. */
   readonly forbidden: string | null;
@@ -16,6 +16,7 @@ export type Minority = {
 
 const sentence = (clause: string): string => endSentence(upperFirst(clause));
 
+/** The refusal for a lock that is no longer the one that was shown. */
 export const outdated = 'The lock has changed in the meantime: check it again.';
 
 const retryTime = 15_000;
@@ -26,10 +27,10 @@ export const takeLock = async (
   clock: Clock,
   request: LockRequest,
   { forbidden, consent }: Minority,
-  viewOf: (status: LockStatus) => LockView,
+  toLockView: (status: LockStatus) => LockView,
 ): Promise<{ readonly ok: true; readonly lock: HeldLock } | Refusal> => {
   const refuseNow = async (why: string, seen?: TooFewDecision): Promise<Refusal> => {
-    const view = viewOf(await lockClient.status(request.peers, request.members));
+    const view = toLockView(await lockClient.status(request.peers, request.members));
     if (seen === undefined) return refuse(why, view);
     const whyNot = forbidden ?? whyMajorityRequired(seen);
     return refuse(why, view, { seen, whyNot: whyNot === null ? null : sentence(whyNot) });

@@ -31,7 +31,7 @@ import { showChange } from '../ui-state.ts';
 import { goTo, type KeyBinding, type KeyContext, type Label, type Ui } from './key-binding.ts';
 import type { KeyName } from './key-names.ts';
 
-/** Shows the plan of a change, as soon as the hosts say who is a peer. */
+/** Shows the plan of a change as soon as it is known who is a peer, or says why there is none. Changes nothing yet. */
 export const startChange = async (
   { maintenance, say, update }: Ui,
   kind: ChangeKind,
@@ -46,7 +46,7 @@ export const startChange = async (
   else say(why);
 };
 
-/** Adds a host that the config doesn't have. */
+/** Asks for the address of a host that the config doesn't have, then shows the plan to add it. */
 export const askAddress = (ui: Ui) =>
   ui.ask({
     about: ['Add which host? Its address, as it should be in PEERS.'],
@@ -58,12 +58,13 @@ export const askAddress = (ui: Ui) =>
     onAnswer: (address) => void startChange(ui, addPeer.kind, address),
   });
 
+/** Returns the message that says why this console can't change anything. */
 export const whyReadOnly = ({ inventory }: ScreenContext['model']): string =>
   inventory.copy
     ? 'A snapshot is read-only. To try a change on it: weave-console rehearse FILE'
     : 'This console is read-only.';
 
-/** Why no change can be started now; null where one can. */
+/** Returns why no change can be started now, or null if one can. */
 export const whyNotNow = ({ can, lock, change, model }: ScreenContext): string | null => {
   if (!can.change) return whyReadOnly(model);
   if (change?.run.ended === null)
@@ -76,7 +77,7 @@ export const whyNotNow = ({ can, lock, change, model }: ScreenContext): string |
   return null;
 };
 
-/** Why a change makes no sense while its peer has this status. */
+/** For each peer status that rules a change out, the message that says why. */
 type Refusals = Readonly<Partial<Record<PeerStatus, string>>>;
 
 const notChecked = 'This peer was not checked yet.';
@@ -88,20 +89,23 @@ const notReady: Refusals = {
 };
 const noSsh = 'SSH to this peer fails, so nothing can be run there. Fix that first.';
 const unreachable: Refusals = { ...notReady, silent: noSsh, 'login-failed': noSsh, down: noSsh };
-const forRestart: Refusals = {
+const restartRefusals: Refusals = {
   ...unreachable,
   'stale-data': 'This peer has stale data. Reset it first: W.',
 };
 const notRunning = 'This peer is not running. To start it: R. If it is gone for good: D.';
 const hangs = "Weave runs there, but doesn't respond. Restart it first: R.";
-const forRemoval: Refusals = {
-  ...forRestart,
+const removalRefusals: Refusals = {
+  ...restartRefusals,
   down: 'This peer is down. If it is gone for good: D.',
   stopped: notRunning,
   hung: hangs,
 };
 
-/** What a host that SSH reaches doesn't tell to polling is left to the plan. */
+/**
+ * Returns why a peer can't be removed as dead, as far as polling shows. If SSH works but polling can't tell, the plan
+ * decides.
+ */
 const aliveRefusal = ({ host, seenBy, state }: PeerView, status: PeerStatus): string | undefined => {
   const life = polledLiveness(host, seenBy).state;
   if (status in notReady) return notReady[status];
@@ -110,10 +114,11 @@ const aliveRefusal = ({ host, seenBy, state }: PeerView, status: PeerStatus): st
   return state === 'hung' ? hangs : 'This peer is alive: remove it with d.';
 };
 
-const peerAt = ({ context, target }: KeyContext) => context.model.view.peers.find(({ id }) => id === target);
+const selectedPeer = ({ context, target }: KeyContext) =>
+  context.model.view.peers.find(({ id }) => id === target);
 
-/** `remove h1`: the change of the peer at hand, or why it makes no sense. */
-const ofPeer =
+/** Builds the label function of a key that changes the selected peer: it gives `remove h1`, or why that is refused. */
+const peerChangeLabel =
   (verb: string, refuse: Refusals | typeof aliveRefusal) =>
   ({ context, target }: KeyContext): Label => {
     const { view } = context.model;
@@ -124,7 +129,7 @@ const ofPeer =
     return no === undefined ? `${verb} ${displayName(view, peer.id)}` : { no };
   };
 
-/** The same for a change of the whole cluster. */
+/** Builds the label function of a key that starts a change: it gives `label`, or why no change can start now. */
 export const ofCluster =
   (label: string) =>
   ({ context }: KeyContext): Label => {
@@ -133,18 +138,19 @@ export const ofCluster =
   };
 
 /** Whether there is no cluster yet. */
-const isNew = ({ context }: KeyContext): boolean => context.model.view.isFresh;
+const hasNoClusterYet = ({ context }: KeyContext): boolean => context.model.view.isFresh;
 
-const keysOf = (kind: ChangeKind): readonly KeyName[] => [procedures[kind].key?.name ?? []].flat();
+const procedureKeys = (kind: ChangeKind): readonly KeyName[] => [procedures[kind].key?.name ?? []].flat();
 
-const starts = (kind: ChangeKind): Pick<KeyBinding, 'keys' | 'starts' | 'decides' | 'run'> => ({
-  keys: keysOf(kind),
+/** Returns the fields of a key binding that opens the plan of `kind` for the host under the cursor. */
+const planKeyFields = (kind: ChangeKind): Pick<KeyBinding, 'keys' | 'starts' | 'decides' | 'run'> => ({
+  keys: procedureKeys(kind),
   starts: kind,
   decides: true,
   run: (ui) => void startChange(ui, kind, ui.drawing().cursor),
 });
 
-/** The host whose old data must be reset: the one at hand, if it is such a host. It may be no peer any more. */
+/** Returns a host whose stale data must be reset, preferring `target`. It may no longer be a peer. */
 const staleHost = (view: ClusterView, target: HostAddress | null): HostAddress | null => {
   const stale = collectFindings(view).flatMap(({ suggestedChange }) =>
     suggestedChange?.kind === resetPeer.kind ? (suggestedChange.target ?? []) : [],
@@ -152,8 +158,8 @@ const staleHost = (view: ClusterView, target: HostAddress | null): HostAddress |
   return stale.find((id) => id === target) ?? stale[0] ?? null;
 };
 
-/** The old peer name that a finding offers to remove. All peers are alive then, so the key can mean nothing else. */
-const offeredName = (view: ClusterView): string | null =>
+/** Returns the old peer name that a finding offers to remove. All peers are alive then, so the key can mean nothing else. */
+const removableOldName = (view: ClusterView): string | null =>
   collectFindings(view).find(({ fix }) => fix && targetsOldName(fix.kind, fix.target))?.fix?.target ?? null;
 
 /** The keys whose label or target depends on the cluster's state. Starting a stopped peer is offered before removing it. */
@@ -168,57 +174,58 @@ const specialKeys: readonly KeyBinding[] = [
         ? null
         : ofCluster(`reset ${hostDisplayName(view, stale)}`)(where);
     },
-    ...starts(resetPeer.kind),
+    ...planKeyFields(resetPeer.kind),
     run: (ui) =>
       void startChange(ui, resetPeer.kind, staleHost(ui.session.snapshot().view, ui.drawing().cursor)),
   },
   {
-    keys: keysOf(addPeer.kind),
+    keys: procedureKeys(addPeer.kind),
     on: ['grid'],
     help: 'add a peer',
-    label: (where) => (isNew(where) ? null : ofCluster('add')(where)),
+    label: (where) => (hasNoClusterYet(where) ? null : ofCluster('add')(where)),
     run: goTo({ screen: 'add' }),
   },
   {
     on: ['grid', 'peer', 'findings', 'prime'],
     help: 'restart a peer, or start a stopped one',
-    label: (where) => ofPeer(peerAt(where)?.state === 'stopped' ? 'start' : 'restart', forRestart)(where),
-    ...starts(restartPeer.kind),
+    label: (where) =>
+      peerChangeLabel(selectedPeer(where)?.state === 'stopped' ? 'start' : 'restart', restartRefusals)(where),
+    ...planKeyFields(restartPeer.kind),
   },
   {
     on: ['grid', 'peer', 'findings'],
     help: 'remove a dead peer',
     label: (where) => {
-      if (offeredName(where.context.model.view) !== null) return ofCluster('remove old name')(where);
-      const label = ofPeer('remove dead', aliveRefusal)(where);
-      // To start a stopped peer is more likely right. The key works all the same.
-      return typeof label === 'string' && peerAt(where)?.state === 'stopped' ? '' : label;
+      if (removableOldName(where.context.model.view) !== null) return ofCluster('remove old name')(where);
+      const label = peerChangeLabel('remove dead', aliveRefusal)(where);
+      // A stopped peer should more likely be started, so the bar doesn't offer this key. It still works.
+      return typeof label === 'string' && selectedPeer(where)?.state === 'stopped' ? '' : label;
     },
-    ...starts(removeDeadPeer.kind),
+    ...planKeyFields(removeDeadPeer.kind),
     run: (ui) =>
       void startChange(
         ui,
         removeDeadPeer.kind,
-        offeredName(ui.session.snapshot().view) ?? ui.drawing().cursor,
+        removableOldName(ui.session.snapshot().view) ?? ui.drawing().cursor,
       ),
   },
   {
     on: ['grid', 'peer'],
     help: 'remove a peer',
     label: (where) => {
-      const label = ofPeer('remove', forRemoval)(where);
+      const label = peerChangeLabel('remove', removalRefusals)(where);
       // The finding of a split says to remove no peer, so the bar doesn't offer it. The plan tells why.
       return typeof label === 'string' && collectFindings(where.context.model.view).some(isPartition)
         ? ''
         : label;
     },
-    ...starts(removePeer.kind),
+    ...planKeyFields(removePeer.kind),
   },
   {
     on: ['grid'],
     help: 'create a cluster of new hosts',
-    label: (where) => (isNew(where) ? ofCluster('create cluster')(where) : null),
-    ...starts(createCluster.kind),
+    label: (where) => (hasNoClusterYet(where) ? ofCluster('create cluster')(where) : null),
+    ...planKeyFields(createCluster.kind),
   },
   {
     on: ['config'],
@@ -227,7 +234,7 @@ const specialKeys: readonly KeyBinding[] = [
       needsSync(where.context.model.view)
         ? ofCluster('sync config')(where)
         : { no: 'Nothing to sync: all peers have the same files and start at boot.' },
-    ...starts(syncConfig.kind),
+    ...planKeyFields(syncConfig.kind),
     run: goTo({ screen: 'sync' }),
   },
   {
@@ -239,7 +246,7 @@ const specialKeys: readonly KeyBinding[] = [
       )
         ? ofCluster('adopt')(where)
         : null,
-    ...starts(adoptCluster.kind),
+    ...planKeyFields(adoptCluster.kind),
   },
   {
     on: ['prime'],
@@ -247,12 +254,12 @@ const specialKeys: readonly KeyBinding[] = [
     label: (where) =>
       where.context.model.view.quorum.ipam.phase === 'awaiting-consensus'
         ? null
-        : ofPeer('prime', unreachable)(where),
-    ...starts(primePeer.kind),
+        : peerChangeLabel('prime', unreachable)(where),
+    ...planKeyFields(primePeer.kind),
   },
 ];
 
-/** The question for the arguments of a change, or undefined if it can start without any. */
+/** Returns the prompt for the arguments of a change, or undefined if it can start without any. */
 const argumentsPrompt = ({ params, description }: ProcedureSpec): ParamsSpec<unknown>['prompt'] => {
   const required = positionalSpecs(params?.args).filter(([, { syntax }]) => syntax.startsWith('<'));
   if (params?.prompt || required.length === 0) return params?.prompt;
@@ -272,7 +279,7 @@ const argumentsPrompt = ({ params, description }: ProcedureSpec): ParamsSpec<unk
   };
 };
 
-/** The key of a procedure, made from its declaration alone. */
+/** Builds the key binding of a procedure from its spec alone. */
 const declaredKey = (kind: ChangeKind): KeyBinding => {
   const spec = procedures[kind];
   const { key, command, scope, description } = spec;
@@ -286,11 +293,11 @@ const declaredKey = (kind: ChangeKind): KeyBinding => {
     });
   };
   return {
-    ...starts(kind),
+    ...planKeyFields(kind),
     on: key ? ['grid', 'findings'] : ['grid'],
     help: description,
     label: (where) => {
-      if (scope !== 'cluster') return ofPeer(command, unreachable)(where);
+      if (scope !== 'cluster') return peerChangeLabel(command, unreachable)(where);
       return ofCluster(key?.isOffered?.(where.context.model.view) ? command : '')(where);
     },
     ...(prompt && { decides: undefined, run: (ui: Ui) => askThenStart(ui, prompt) }),
