@@ -3,30 +3,30 @@ import type { HostAddress, HostConfig } from '../host/inventory.ts';
 import { readHostCommand } from '../remote/read-host.ts';
 import { isPeerName } from '../remote/weave.ts';
 import type { PeerName } from '../weave/peer-report.ts';
-import { reading } from './checks/check.ts';
+import { readsHosts } from './checks/check.ts';
 import type { StoredParams } from './params.ts';
 import type { Checklist, Procedure, ProcedureSpec } from './procedure.ts';
-import { laterStepsPass, plannedBy } from './steps/look-ahead.ts';
-import { managedFilesTold, managedNotes } from './steps/managed-files.ts';
+import { createStepPlanner, laterStepsPass } from './steps/look-ahead.ts';
+import { saveManagedFiles, warnOfManagedFiles } from './steps/managed-files.ts';
 import { probeOptionsFor } from './steps/reads.ts';
-import { hostAmong, idsOf } from './steps/step.ts';
+import { hostAddresses, requireHost } from './steps/step.ts';
 
 /** If steps write files, the pre-check also tries these steps, and tells of files that another tool writes. */
 const withLookAhead =
   (stepsOf: Checklist['steps']): Checklist['steps'] =>
-  (notes) => {
-    const steps = stepsOf(notes);
+  (saved) => {
+    const steps = stepsOf(saved);
     const [first, ...rest] = steps;
     if (!first || !rest.some(({ diff }) => diff)) return steps;
-    const planned = plannedBy(first, stepsOf);
+    const planned = createStepPlanner(first, stepsOf);
     const preCheck: typeof first = {
       ...first,
       preconditions: [
         ...first.preconditions,
         laterStepsPass(planned, first.preconditions),
-        managedFilesTold(planned),
+        warnOfManagedFiles(planned),
       ],
-      saveState: (context) => ({ ...first.saveState?.(context), ...managedNotes(planned, context) }),
+      saveState: (context) => ({ ...first.saveState?.(context), ...saveManagedFiles(planned, context) }),
     };
     return [preCheck, ...rest];
   };
@@ -34,13 +34,13 @@ const withLookAhead =
 /** Makes the pre-check read every host of the change, because its saved state and later steps rely on these readings. */
 const readingAllFirst =
   (stepsOf: Checklist['steps'], hosts: readonly HostAddress[]): Checklist['steps'] =>
-  (notes) =>
-    stepsOf(notes).map((step, index) =>
+  (saved) =>
+    stepsOf(saved).map((step, index) =>
       index > 0
         ? step
         : {
             ...step,
-            preconditions: step.preconditions.map((one, at) => (at === 0 ? reading(hosts, one) : one)),
+            preconditions: step.preconditions.map((one, at) => (at === 0 ? readsHosts(hosts, one) : one)),
           },
     );
 
@@ -72,8 +72,8 @@ export const buildProcedure = (
   const { hosts = members, ...checklist } = build();
   const initialState = spec.params ? stored.saved : {};
   // There may be hundreds of steps, and every update of the run asks for them.
-  const steps = memoize(withLookAhead(readingAllFirst(checklist.steps, idsOf(hosts))));
+  const steps = memoize(withLookAhead(readingAllFirst(checklist.steps, hostAddresses(hosts))));
   const readHost: Procedure['readHost'] = (host, { at = 0, saved = initialState, view } = {}) =>
-    readHostCommand(hostAmong(hosts, host), id, probeOptionsFor(steps(saved), host, at, view));
+    readHostCommand(requireHost(hosts, host), id, probeOptionsFor(steps(saved), host, at, view));
   return { target: null, ...checklist, kind, hosts, initialState, steps, readHost };
 };

@@ -73,7 +73,7 @@ const findImpossibleReason = (
  * Returns why this kind of change can't apply to this target, such as adding a host that is a peer already. Null if it
  * can.
  */
-export const whyImpossible: typeof findImpossibleReason = (kind, target, cluster) => {
+export const impossibleReason: typeof findImpossibleReason = (kind, target, cluster) => {
   const why = findImpossibleReason(kind, target, cluster);
   return why && addClusterOptions(why, cluster.view.naming);
 };
@@ -82,7 +82,7 @@ export const whyImpossible: typeof findImpossibleReason = (kind, target, cluster
  * Builds the procedure of a change, with the setup (paths, unit) that was detected on each host. `id` is the id of the
  * run.
  */
-export const procedureIn = (
+export const buildProcedureForCluster = (
   { inventory, view }: KnownCluster,
   {
     kind,
@@ -101,7 +101,7 @@ export const procedureIn = (
 };
 
 /** Returns the procedure of a change as it would run now, or a sentence that says why the change is impossible. */
-export const planOf = (
+export const planChange = (
   kind: ChangeKind,
   target: HostAddress | null,
   cluster: KnownCluster,
@@ -109,8 +109,8 @@ export const planOf = (
 ) => {
   const { inventory, view } = cluster;
   return (
-    whyImpossible(kind, target, cluster) ??
-    procedureIn(
+    impossibleReason(kind, target, cluster) ??
+    buildProcedureForCluster(
       cluster,
       { kind, target, params },
       'plan',
@@ -125,14 +125,14 @@ const polledContext = memoize((view: ClusterView): CheckContext => {
     const reading = currentReading(host);
     return reading === null ? [] : [[host.peer.address, reading] as const];
   });
-  return { now: view.at, view, readings: new Map(readings), notes: {} };
+  return { now: view.at, view, readings: new Map(readings), saved: {} };
 });
 
 /**
  * Returns why a change is impossible or its pre-check would block, judged only by polled data, or null. An unknown result
  * counts only if the check is mandatory and its host was read. Without a target, the procedure's default target is used.
  */
-export const whyBlocked = (
+export const preCheckBlockReason = (
   view: ClusterView,
   kind: ChangeKind,
   target: HostAddress | null,
@@ -140,7 +140,7 @@ export const whyBlocked = (
   const hosts = allHosts(view).map(({ peer }) => peer);
   const spec = procedures[kind];
   const id = target ?? (spec.scope === 'cluster' ? null : spec.defaultTarget?.(view)) ?? null;
-  const plan = planOf(kind, id, { inventory: { cluster: view.cluster, hosts }, view });
+  const plan = planChange(kind, id, { inventory: { cluster: view.cluster, hosts }, view });
   if (typeof plan === 'string') return plan;
   const [first] = plan.steps(plan.initialState);
   const results = runChecks(first?.preconditions.filter((one) => !one.onlyInPlan) ?? [], polledContext(view));

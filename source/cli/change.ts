@@ -22,7 +22,7 @@ import {
   parseList,
   resumeCommand,
 } from './options.ts';
-import { primeInScript } from './prime.ts';
+import { primeWithoutTerminal } from './prime.ts';
 import { scriptReader } from './resolve-params.ts';
 import { detectTerminal, requireTerminal } from './terminal.ts';
 
@@ -74,7 +74,7 @@ const runChangeCommand = async (options: ChangeOptions): Promise<number> => {
   const typed = parseChange(verb, options.hosts, options);
   const { kind, hosts, args } = typed;
   if (kind === primePeer.kind && !detectTerminal(process, options).interactive)
-    return primeInScript(options, hosts[0] ?? null);
+    return primeWithoutTerminal(options, hosts[0] ?? null);
   const plan = formatCommandLine(['plan', ...typedWords(typed)], options);
   const terminal = requireTerminal(options, command, `To print the plan: ${plan}`);
   const cluster = await clusterForChange(kind, hosts, await loadCluster(options));

@@ -1,6 +1,6 @@
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { type ChangeKind, targetsOldName } from '../change/procedures/index.ts';
-import { idsOf } from '../change/steps/step.ts';
+import { hostAddresses } from '../change/steps/step.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
 import { createEntryResolver } from '../cluster/members/entry-resolver.ts';
 import { findOldNames } from '../cluster/members/old-names.ts';
@@ -53,12 +53,16 @@ export const resolveHost = (word: string, inventory: Inventory, view: ClusterVie
     );
   if (only === undefined && needsLogin(view))
     throw new UsageProblem(
-      `No host that let us log in has the name ${quoted}. Use its address: ${idsOf(hosts).join(', ')}.`,
+      `No host that let us log in has the name ${quoted}. Use its address: ${hostAddresses(hosts).join(', ')}.`,
     );
   if (only === undefined)
-    throw new UsageProblem(`${inventory.cluster} has no host ${quoted}. It has: ${idsOf(hosts).join(', ')}.`);
+    throw new UsageProblem(
+      `${inventory.cluster} has no host ${quoted}. It has: ${hostAddresses(hosts).join(', ')}.`,
+    );
   if (found.length > 1)
-    throw new UsageProblem(`${quoted} is more than one host: ${idsOf(found).join(', ')}. Use the address.`);
+    throw new UsageProblem(
+      `${quoted} is more than one host: ${hostAddresses(found).join(', ')}. Use the address.`,
+    );
   return only;
 };
 

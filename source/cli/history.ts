@@ -2,8 +2,8 @@ import { Option } from 'commander';
 import { clean } from '../base/text/clean.ts';
 import { listNames, plural } from '../base/text/formatting.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
-import { changeMarkdown, changePage, minute } from '../change/describe/record.ts';
-import { recordOf } from '../change/history/record.ts';
+import { changeMarkdown, changePage, formatIsoMinute } from '../change/describe/record.ts';
+import { buildChangeRecord } from '../change/history/record.ts';
 import { journalFolder, listJournals, loadJournal } from '../disk/journal.ts';
 import { exitCode } from './exit-code.ts';
 import type { CommandLine } from './options.ts';
@@ -34,13 +34,15 @@ const listChanges = (): number => {
     // The reader has seen enough, as in `history | head`.
     if (process.stdout.errored) break;
     const { entries = [], problems: [problem] = [] } = loadJournal(folder, run) ?? {};
-    const record = recordOf(entries);
+    const record = buildChangeRecord(entries);
     if (problem !== undefined) process.stderr.write(`weave-console: ${problem}.\n`);
     if (record === null) print(`${run}  can't be read`);
     else {
       const { opened, title, result } = record;
       const reason = opened.reason === '' ? '' : `  (${opened.reason})`;
-      print(clean(`${run}  ${minute(opened.at)}  ${opened.cluster}  ${title}: ${result}${reason}`, 500));
+      print(
+        clean(`${run}  ${formatIsoMinute(opened.at)}  ${opened.cluster}  ${title}: ${result}${reason}`, 500),
+      );
     }
   }
   return exitCode.done;
@@ -57,7 +59,7 @@ const printChange = ({ id, markdown, json }: Options & { readonly id: string }):
       `${plural(found.length, 'change')} begin with "${clean(id, 80)}": ${listNames(found)}. Type more of the id.`,
     );
   const { entries, problems } = loadJournal(folder, run) ?? { entries: [], problems: [] };
-  const record = recordOf(entries);
+  const record = buildChangeRecord(entries);
   if (json) print(...entries.map((entry) => JSON.stringify(entry)));
   else if (record !== null) print(...(markdown ? changeMarkdown(record) : changePage(record)));
   if (problems.length > 0)

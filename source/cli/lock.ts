@@ -1,6 +1,6 @@
 import { UsageProblem } from '../base/text/usage-problem.ts';
-import { factLine, progressFacts } from '../change/describe/record.ts';
-import { handoverIn } from '../change/history/handover.ts';
+import { formatLabeledValue, progressFacts } from '../change/describe/record.ts';
+import { handoverFromLock } from '../change/history/handover.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { hostDisplayName as hostNameOf } from '../cluster/describe/peer-status.ts';
 import { lockMembers } from '../cluster/members/members.ts';
@@ -10,7 +10,13 @@ import { wasRead } from '../host/peer-state.ts';
 import type { PeerLock } from '../lock/answers.ts';
 import { type LockEvidence, minorityRecordWarning } from '../lock/consent.ts';
 import { excludedPeers } from '../lock/record.ts';
-import { byHosts, type LockView, lockLine, lockViewOf, type NameOf } from '../session/change/lock-view.ts';
+import {
+  buildLockView,
+  groupMessagesByText,
+  type HostNameLookup,
+  type LockView,
+  lockLine,
+} from '../session/change/lock-view.ts';
 import { waitUntil } from '../session/emitter.ts';
 import { readLockStatus } from '../session/lock/lock-client.ts';
 import { notInConfig, readPeerLock } from '../session/lock/lock-effects.ts';
@@ -59,7 +65,7 @@ export const readLock = async (
   };
   const members = lockMembers(view);
   const { who, host } = localIdentity();
-  return lockViewOf(await readLockStatus(members, members, readPeer), {
+  return buildLockView(await readLockStatus(members, members, readPeer), {
     who: `${who}@${host}`,
     session: null,
   });
@@ -80,7 +86,11 @@ const describeEvidence = ({ lease, record, recordAge }: LockEvidence): string =>
 };
 
 /** Formats the output of `lock`: who has the lock, what each peer shows, and what to do next. */
-export const lockPage = (view: LockView, nameOf: NameOf, options: CommonOptions): readonly string[] => {
+export const lockPage = (
+  view: LockView,
+  nameOf: HostNameLookup,
+  options: CommonOptions,
+): readonly string[] => {
   if (view.kind === 'free') return [lockLine(view, nameOf)];
   const isUnfinished = view.kind === 'left-behind';
   const record = 'record' in view ? view.record : null;
@@ -103,11 +113,11 @@ export const lockPage = (view: LockView, nameOf: NameOf, options: CommonOptions)
     ...view.evidence.flatMap((one) =>
       one.problem === null ? `  ${nameOf(one.peer)}: ${describeEvidence(one)}` : [],
     ),
-    ...byHosts(problems).map((text) => `  ${text}`),
+    ...groupMessagesByText(problems).map((text) => `  ${text}`),
   );
   if (isUnfinished)
     lines.push(
-      ...progressFacts(handoverIn(view.record)).map(factLine),
+      ...progressFacts(handoverFromLock(view.record)).map(formatLabeledValue),
       'To resume it:',
       `  ${formatCommandLine(['resume'], options)}`,
       'To give it up, after you repaired the cluster by hand:',
@@ -146,7 +156,7 @@ const unlock = async (options: UnlockOptions): Promise<number> => {
       return exitCode.done;
     }
     print(answer.why);
-    const nameOf: NameOf = (peer) => hostNameOf(session.snapshot().view, peer);
+    const nameOf: HostNameLookup = (peer) => hostNameOf(session.snapshot().view, peer);
     if (answer.lock !== null) print(...lockPage(answer.lock, nameOf, options));
     if (answer.shortage?.whyNot === null)
       print('If the missing peers are dead: open weave-console, then l, x and o.');

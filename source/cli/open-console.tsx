@@ -1,4 +1,4 @@
-import { recordOf } from '../change/history/record.ts';
+import { buildChangeRecord } from '../change/history/record.ts';
 import { systemClock } from '../disk/clock.ts';
 import { journalFolder, lastJournal } from '../disk/journal.ts';
 import type { HostConfig } from '../host/inventory.ts';
@@ -11,8 +11,8 @@ import { createQuestions } from '../ssh/login/questions.ts';
 import type { Opening } from '../ui/ui-state.ts';
 import type { Cluster } from './cluster.ts';
 import { type Connections, connect } from './connect.ts';
+import { buildExitSummary, trackLastChange } from './exit-summary.ts';
 import { resolveTargetInConsole } from './find-host.ts';
-import { leftChange, rememberingService } from './left-change.ts';
 import { readLock } from './lock.ts';
 import { createChangeService } from './session.ts';
 import { openShell } from './shell.ts';
@@ -106,7 +106,7 @@ export const openConsole = async (
     });
   const work = inventory.readOnly
     ? null
-    : rememberingService(createChangeService(connections, session, cluster, resume ?? 'u on the grid'));
+    : trackLastChange(createChangeService(connections, session, cluster, resume ?? 'u on the grid'));
   const watchLock = async () => {
     const now = session.snapshot();
     return followLock(session, await readLock(now.inventory, now.view, connections.read));
@@ -132,8 +132,8 @@ export const openConsole = async (
       service: work?.service ?? null,
       readLock: work?.service.lock ?? watchLock,
       // The logs of a demo are about earlier demos.
-      lastRecord: resume === null ? null : recordOf(lastJournal(journalFolder(), inventory.cluster)),
-      readLastRecord: () => recordOf(lastJournal(journalFolder(), inventory.cluster)),
+      lastRecord: resume === null ? null : buildChangeRecord(lastJournal(journalFolder(), inventory.cluster)),
+      readLastRecord: () => buildChangeRecord(lastJournal(journalFolder(), inventory.cluster)),
       bell: terminal.bell && inventory.bell !== false,
       opening,
       findTarget: (kind, word) => resolveTargetInConsole(kind, word, session.snapshot()),
@@ -154,7 +154,7 @@ export const openConsole = async (
     });
   } finally {
     // The state of the change is printed even if a screen failed.
-    const left = work === null ? null : leftChange(work.left(), resume);
+    const left = work === null ? null : buildExitSummary(work.left(), resume);
     if (onLeave) await onLeave();
     else print(...wrapForTerminal(left?.lines ?? []));
     code = left?.code ?? 0;

@@ -2,9 +2,9 @@ import { Argument, Option } from 'commander';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import type { Clock } from '../base/time.ts';
 import type { CheckContext } from '../change/checks/check.ts';
-import { isBlocked, planPage, planScripts } from '../change/describe/plan.ts';
+import { isPlanBlocked, planPage, planScripts } from '../change/describe/plan.ts';
 import type { Arguments } from '../change/params.ts';
-import { planOf } from '../change/planning.ts';
+import { planChange } from '../change/planning.ts';
 import type { Procedure } from '../change/procedure.ts';
 import { type ChangeKind, changeKinds, procedures } from '../change/procedures/index.ts';
 import { restartAllPeers } from '../change/procedures/restart-all.ts';
@@ -39,7 +39,7 @@ import { print } from './terminal.ts';
 const changeCommandNames = commandKinds.map((kind) => procedures[kind].command);
 
 /** Maps the command name of each change, and its former name, to its kind. */
-export const planWords = new Map(
+export const changeKindsByCommand = new Map(
   commandKinds.flatMap((kind) => {
     const { command, alias = command } = procedures[kind];
     return [command, alias].map((word) => [word, kind] as const);
@@ -79,7 +79,7 @@ const runPlanCommand = async (
   options: Options & { readonly word: string; readonly hosts: readonly string[] },
 ): Promise<number> => {
   const { word, commands } = options;
-  const verb = planWords.get(word);
+  const verb = changeKindsByCommand.get(word);
   if (verb === undefined)
     throw new UsageProblem(`There is no change "${word}". There is: ${changeCommandNames.join(', ')}.`);
   refuseForeignOptions(verb, options);
@@ -98,8 +98,8 @@ const runPlanCommand = async (
     if (since) print(...(await differencesSince(since, view)), '');
     const lock = refuseNewerLock(await readLock(inventory, view, read));
     const parts = { kind, word: host, args, read, clock: systemClock };
-    const { procedure, context } = await planFrom(inventory, view, parts);
-    const blocked = isBlocked(procedure, context);
+    const { procedure, context } = await preparePlan(inventory, view, parts);
+    const blocked = isPlanBlocked(procedure, context);
     const advice = blocked
       ? "This can't start now: see above. Then:"
       : 'You confirm each step when you run it:';
@@ -140,14 +140,14 @@ type PlanParts = {
  * Builds the procedure of a change and reads its hosts once, for the context of its checks. Changes nothing. Throws
  * UsageProblem if the change isn't possible.
  */
-export const planFrom = async (
+export const preparePlan = async (
   inventory: Inventory,
   view: ClusterView,
   { kind, word, args, read, clock }: PlanParts,
 ): Promise<{ readonly procedure: Procedure; readonly context: CheckContext }> => {
   const target = word === null ? null : resolveTarget(kind, word, inventory, view);
   const params = await resolveParams(kind, args, { inventory, view, read });
-  const procedure = planOf(kind, target, { inventory, view }, params);
+  const procedure = planChange(kind, target, { inventory, view }, params);
   if (typeof procedure === 'string') throw new UsageProblem(procedure);
   const readOne = createHostReader(procedure, read, clock);
   const readings = new Map(
@@ -157,5 +157,5 @@ export const planFrom = async (
   );
   // Each host is polled once. The wait for a slow one must not make the reports of the others too old.
   const now = Math.min(clock.now(), ...allHosts(view).flatMap(({ poll }) => poll?.at ?? []));
-  return { procedure, context: { now, view, readings, notes: procedure.initialState } };
+  return { procedure, context: { now, view, readings, saved: procedure.initialState } };
 };

@@ -11,7 +11,7 @@ import {
 } from '../cluster/ipam/election.ts';
 import { systemClock } from '../disk/clock.ts';
 import type { HostAddress } from '../host/inventory.ts';
-import type { MaintenanceService } from '../session/change/model.ts';
+import type { ChangeService } from '../session/change/model.ts';
 import { waitUntil } from '../session/emitter.ts';
 import type { Session } from '../session/model.ts';
 import { loadCluster } from './choose-cluster.ts';
@@ -73,7 +73,7 @@ const watchPrime = async (session: Session, peer: HostAddress, stop: Promise<num
 /** Takes the lock and runs weave prime on `target` unattended, printing its progress. Returns the exit code. */
 const runPrime = async (
   session: Session,
-  service: MaintenanceService,
+  service: ChangeService,
   target: HostAddress,
   options: Options,
   stop: Promise<number>,
@@ -106,7 +106,7 @@ const runPrime = async (
  * Runs `prime` without a terminal: prints what weave prime waits for, until addresses are allocated. With a host, it runs
  * weave prime there first: the command line is the confirmation. Returns the exit code.
  */
-export const primeInScript = async (options: Options, host: string | null): Promise<number> => {
+export const primeWithoutTerminal = async (options: Options, host: string | null): Promise<number> => {
   const cluster = await loadCluster(options);
   return withSession(cluster.inventory, async (session, connections) => {
     session.pollFast();

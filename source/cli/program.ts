@@ -14,7 +14,7 @@ import { snapshotCommands } from './snapshot.ts';
 import { statusCommand } from './status.ts';
 
 /** A parsed command line. `run` executes it and returns the exit code; `command` and `input` are for tests. */
-export type Job = {
+export type ParsedCommand = {
   readonly command: string;
   readonly input: object;
   readonly run: () => Promise<number> | number;
@@ -80,10 +80,10 @@ const parseConsoleOptions = (argv: readonly string[]): CommonOptions | null => {
 };
 
 /** Parses the command line into a command to run. Prints and runs nothing itself. */
-export const parseArgv = (argv: readonly string[], version: string): Job => {
+export const parseArgv = (argv: readonly string[], version: string): ParsedCommand => {
   const options = parseConsoleOptions(argv);
   if (options !== null) return { command: 'console', input: options, run: () => openCluster(options) };
-  let job: Job | null = null;
+  let job: ParsedCommand | null = null;
   let path = 'console';
   let output = '';
   const write = (text: string): void => {

@@ -4,8 +4,8 @@ import { systemClock } from '../disk/clock.ts';
 import { journalFolder, openJournal } from '../disk/journal.ts';
 import type { Inventory } from '../host/inventory.ts';
 import { wasRead } from '../host/peer-state.ts';
-import type { MaintenanceService } from '../session/change/model.ts';
-import { openMaintenance } from '../session/change/service.ts';
+import type { ChangeService } from '../session/change/model.ts';
+import { openChangeService } from '../session/change/service.ts';
 import { createLockClient } from '../session/lock/lock-client.ts';
 import type { Session } from '../session/model.ts';
 import { openSession } from '../session/session.ts';
@@ -49,8 +49,8 @@ export const createChangeService = (
   session: Session,
   { hostAt, addHost }: Pick<Cluster, 'hostAt' | 'addHost'>,
   resume?: string,
-): MaintenanceService =>
-  openMaintenance({
+): ChangeService =>
+  openChangeService({
     session,
     clock: systemClock,
     lockClient: (ports) => createLockClient(ports, systemClock, newUniqueId),

@@ -4,8 +4,8 @@ import packageJson from '../../package.json' with { type: 'json' };
 import { MAX_LOCK_BYTES } from '../base/limits.ts';
 import { plural } from '../base/text/formatting.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
-import { eventsOf } from '../change/describe/events.ts';
-import { recordOf } from '../change/history/record.ts';
+import { changeEvents } from '../change/describe/events.ts';
+import { buildChangeRecord } from '../change/history/record.ts';
 import { journalFolder, lastJournal } from '../disk/journal.ts';
 import { loadSnapshot, saveSnapshot } from '../disk/snapshot-file.ts';
 import type { HostConfig } from '../host/inventory.ts';
@@ -73,7 +73,7 @@ const recordHost = async (peer: HostConfig, { parts, read }: Connections): Promi
 export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise<Snapshot> => {
   const { inventory } = await loadCluster(options);
   const connections = await connect(inventory);
-  const change = recordOf(lastJournal(journalFolder(), inventory.cluster));
+  const change = buildChangeRecord(lastJournal(journalFolder(), inventory.cluster));
   const session = seconds > 0 ? openSession(connections.parts) : null;
   if (session) printWaitNotice(`Collecting events for ${seconds} s.`);
   await sleep(seconds * 1000);
@@ -84,7 +84,7 @@ export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise
     version: packageJson.version,
     at: new Date(connections.parts.clock.wall()).toISOString(),
     cluster: inventory.cluster,
-    events: [...(session?.snapshot().events ?? []), ...(change ? eventsOf(change) : [])],
+    events: [...(session?.snapshot().events ?? []), ...(change ? changeEvents(change) : [])],
     hosts: await recorded.finally(session?.stop ?? connections.parts.close),
   });
 };

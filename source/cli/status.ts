@@ -11,7 +11,13 @@ import { loadSnapshot } from '../disk/snapshot-file.ts';
 import { type Finding, fixCommand, remedyLines } from '../findings/finding.ts';
 import { collectFindings, describeHealth } from '../findings/index.ts';
 import { statusDocument } from '../findings/status-document.ts';
-import { isLocked, type LockView, lockDocument, lockLine, remedyNow } from '../session/change/lock-view.ts';
+import {
+  adviceGivenLock,
+  isLocked,
+  type LockView,
+  lockDocument,
+  lockLine,
+} from '../session/change/lock-view.ts';
 import type { ClusterEvent, Session } from '../session/model.ts';
 import { loadCluster } from './choose-cluster.ts';
 import { type Connections, connect, withPoll } from './connect.ts';
@@ -68,7 +74,7 @@ const formatTable = (rows: readonly (readonly string[])[]): readonly string[] =>
 
 const findingLines = (finding: Finding, view: ClusterView, lock: LockView): readonly string[] => {
   const { severity, title, because, fix, blocked } = finding;
-  const remedy = remedyNow(lock, finding, (id) => hostDisplayName(view, id), {
+  const remedy = adviceGivenLock(lock, finding, (id) => hostDisplayName(view, id), {
     see: 'weave-console lock',
     resume: 'weave-console resume',
   });

@@ -1,11 +1,11 @@
 import type { CheckRecord } from '../change/checks/check.ts';
-import { withNames } from '../change/describe/titles.ts';
-import { openChecks } from '../change/engine/evaluate-step.ts';
+import { formatForDisplay } from '../change/describe/titles.ts';
+import { currentUnresolvedChecks } from '../change/engine/evaluate-step.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import type { ActiveChange, ChangeState, HumanEvent } from '../session/change/model.ts';
 import { waitUntil } from '../session/emitter.ts';
 import { exitCode } from './exit-code.ts';
-import { leftChange } from './left-change.ts';
+import { buildExitSummary } from './exit-summary.ts';
 import { print } from './terminal.ts';
 
 type UnattendedOptions = {
@@ -40,7 +40,7 @@ const nextMove = (
     case 'uncertain':
       return now - phase.since > graceTimes.uncertain ? { code: exitCode.resultUnknown } : null;
     case 'blocked': {
-      const checks = openChecks(run);
+      const checks = currentUnresolvedChecks(run);
       const named = checks.find((one) => absent.includes(absentPeer(one) ?? ''));
       if (named !== undefined) return { kind: 'acknowledged', check: named.check };
       const away = checks.flatMap((one) => absentPeer(one) ?? []);
@@ -52,7 +52,7 @@ const nextMove = (
         : ['A person has to decide that: run the same in a terminal.'];
       return {
         code: exitCode.failed,
-        lines: [...checks.map(({ because }) => withNames(run, because)), ...advice],
+        lines: [...checks.map(({ because }) => formatForDisplay(run, because)), ...advice],
       };
     }
     default:
@@ -85,6 +85,6 @@ export const runUnattended = async (
   await waitUntil(change, isSettled);
   change.send({ kind: 'pause' });
   await change.ended;
-  print(...leftChange({ model: change.snapshot(), isLocking: false }, null).lines, ...lines);
+  print(...buildExitSummary({ model: change.snapshot(), isLocking: false }, null).lines, ...lines);
   return code;
 };

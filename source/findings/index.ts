@@ -2,7 +2,7 @@ import { memoize } from '../base/memoize.ts';
 import { plural } from '../base/text/formatting.ts';
 import { addClusterOptions } from '../base/text/printed-commands.ts';
 import type { Millis } from '../base/time.ts';
-import { whyBlocked } from '../change/planning.ts';
+import { preCheckBlockReason } from '../change/planning.ts';
 import { createCluster } from '../change/procedures/create.ts';
 import { type ClusterView, changesMembers } from '../cluster/cluster-view.ts';
 import {
@@ -164,7 +164,7 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
   const findings = [...withSymptoms(context, foundBy(finders)), ...foundBy(latentFinders)];
   const named = (text: string): string => addClusterOptions(withHostNames(view, text), view.naming);
   const offer = (suggestedChange: Fix): Pick<Finding, 'fix' | 'blocked'> => {
-    const why = whyBlocked(view, suggestedChange.kind, suggestedChange.target);
+    const why = preCheckBlockReason(view, suggestedChange.kind, suggestedChange.target);
     return why === null ? { fix: suggestedChange } : { blocked: named(why) };
   };
   return findings

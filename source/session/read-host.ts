@@ -3,7 +3,7 @@ import { clean, cleanLines } from '../base/text/clean.ts';
 import { redactUnknownWords } from '../base/text/secret.ts';
 import type { Clock } from '../base/time.ts';
 import type { Procedure, ReadPosition } from '../change/procedure.ts';
-import { hostAmong } from '../change/steps/step.ts';
+import { requireHost } from '../change/steps/step.ts';
 import type { ConnectionProblem } from '../host/connection-problem.ts';
 import type { HostReading } from '../host/host-state.ts';
 import type { HostAddress, HostConfig } from '../host/inventory.ts';
@@ -65,7 +65,7 @@ export const readHostAsRoot: typeof readHost = async (shell, peer, command, cloc
 export const createHostReader =
   (procedure: Procedure, read: (host: HostAddress) => RemoteShell, clock: Clock) =>
   async (host: HostAddress, position?: ReadPosition): Promise<HostReading> => {
-    const peer = hostAmong(procedure.hosts, host);
+    const peer = requireHost(procedure.hosts, host);
     const at = clock.now();
     return { ...(await readHostAsRoot(read(host), peer, procedure.readHost(host, position), clock)), at };
   };

@@ -11,15 +11,15 @@ import { type Attention, neededAttention } from './attention.ts';
 import { createPainter } from './canvas/spans.ts';
 import { draw, screenReaderText } from './draw.ts';
 import { changeStateKey } from './drawing.ts';
-import { type MaintenanceState, type Sources, useMaintenance } from './hooks/use-change.ts';
+import { type ChangeSources, type ChangeUiState, useChange } from './hooks/use-change.ts';
 import { useFollowChange } from './hooks/use-follow-change.ts';
 import { type Frame, useFrame } from './hooks/use-frame.ts';
 import { useKeys } from './hooks/use-keys.ts';
 import { useLatest } from './hooks/use-latest.ts';
 import { useLoginQuestions } from './hooks/use-login-questions.ts';
-import { answerableOf, confirmationOf } from './keys/change.ts';
+import { pendingConfirmationId, pendingQuestionKey } from './keys/change.ts';
 import type { Ui } from './keys/key-binding.ts';
-import { startChange } from './keys/start.ts';
+import { openChangePlan } from './keys/start.ts';
 import { Menu } from './menu.tsx';
 import type { ScreenContext } from './screen-context.ts';
 import { linesAboveMenu, menuItems, refreshLabels } from './screens/menu.ts';
@@ -35,7 +35,7 @@ import {
 } from './ui-state.ts';
 
 /** The props of the console: its sources of data, and what it may ask of the terminal and the operating system. */
-export type AppProps = Sources & {
+export type AppProps = ChangeSources & {
   /** How to paint. Without `color`, bold and inverse stay. With `ascii`, only 7-bit characters are written. */
   readonly options: { readonly color: boolean; readonly ascii: boolean };
   /** The faults that can be injected into the demo cluster; null for a real cluster. */
@@ -73,7 +73,7 @@ const renderLines = (lines: readonly string[]) =>
 /** A memoized `draw`, because handling one key asks several times what is on the screen. */
 const drawOnce = memoize(draw);
 
-const changeSnapshot = ({ change }: MaintenanceState) => change?.snapshot() ?? null;
+const changeSnapshot = ({ change }: ChangeUiState) => change?.snapshot() ?? null;
 
 /** The root component of the console. It reads the models, draws the current screen and handles the keys. */
 export function App(props: AppProps) {
@@ -82,7 +82,7 @@ export function App(props: AppProps) {
   const { state, current, set } = useLatest(initialStateAt(props.opening));
   const { at } = state;
   const baseScreen = at.screen === 'dialog' ? state.back.at(-1)?.screen : at.screen;
-  const maintenance = useMaintenance(props, baseScreen === 'lock');
+  const maintenance = useChange(props, baseScreen === 'lock');
   const { suspendTerminal } = useApp();
   const hasScreenReader = useIsScreenReaderEnabled();
   const paint = useMemo(() => createPainter(options), [options]);
@@ -94,7 +94,7 @@ export function App(props: AppProps) {
       memoize(
         (
           model: Model,
-          { planned, lock, earlier }: MaintenanceState,
+          { planned, lock, earlier }: ChangeUiState,
           change: ScreenContext['change'],
           ui: UiState,
         ): ScreenContext => {
@@ -174,7 +174,7 @@ export function App(props: AppProps) {
         return {
           lines: hasScreenReader ? screenReaderText(context) : drawn.lines.map(paint),
           confirmationId:
-            baseScreen === 'change' && change !== null && !drawn.cut ? answerableOf(change) : null,
+            baseScreen === 'change' && change !== null && !drawn.cut ? pendingQuestionKey(change) : null,
           ask: at.screen === 'dialog' ? at.dialog : null,
           need: neededAttention(context),
           menu: items === null ? [] : refreshLabels(items, menuItems(at.screen, context, faults) ?? []),
@@ -187,7 +187,7 @@ export function App(props: AppProps) {
   useEffect(() => props.onNeed(frame.need), [props.onNeed, frame.need]);
 
   const change = changeSnapshot(maintenance.state);
-  useLoginQuestions(questions, at, change !== null && confirmationOf(change) !== null, {
+  useLoginQuestions(questions, at, change !== null && pendingConfirmationId(change) !== null, {
     ...ui,
     close: () => update(goBack),
   });
@@ -202,7 +202,7 @@ export function App(props: AppProps) {
         await service?.prepare(null);
         return target && (props.findTarget?.(kind, target) ?? target);
       });
-      await startChange(ui, kind, host, reason, args);
+      await openChangePlan(ui, kind, host, reason, args);
     };
     void open()
       .catch((error: unknown) => ui.say(errorMessage(error)))

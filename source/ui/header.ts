@@ -2,7 +2,7 @@ import { formatTimeAgo } from '../base/text/formatting.ts';
 import { width } from '../base/text/width.ts';
 import { describeQuorum } from '../cluster/describe/peer-status.ts';
 import { describeHealth } from '../findings/index.ts';
-import { isOwned, type LockView, ownerWords } from '../session/change/lock-view.ts';
+import { formatLockOwner, hasKnownOwner, type LockView } from '../session/change/lock-view.ts';
 import { severityGlyph } from './canvas/glyphs.ts';
 import { badgeTone, type Tone } from './canvas/palette.ts';
 import { cutLine, fitText, type Line, lineWidth, span } from './canvas/spans.ts';
@@ -34,7 +34,7 @@ function lockPart({ lock: { view }, can, change, model }: ScreenContext): Part {
 
 /** Returns the part for a lock that no open change of this console holds. */
 function holderPart(view: LockView | null): Part {
-  const who = isOwned(view) ? ownerWords(view) : '';
+  const who = hasKnownOwner(view) ? formatLockOwner(view) : '';
   const by = who === '' ? '' : ` by ${fitText(who, Math.min(width(who), 24))}`;
   switch (view?.kind) {
     case 'held':

@@ -1,6 +1,6 @@
 import type { Panel } from '../change/describe/panel.ts';
 import type { ChangeRecord } from '../change/history/record.ts';
-import { recordNow, withRecord } from '../change/history/record.ts';
+import { reconcileWithLock, withRecord } from '../change/history/record.ts';
 import type { ChangeState } from '../session/change/model.ts';
 import type { Model } from '../session/model.ts';
 import type { Dialog } from './dialogs.ts';
@@ -32,4 +32,4 @@ export const currentDialog = ({ state: { at } }: ScreenContext): Dialog | null =
 
 /** Returns the records of all changes that this console knows, oldest first. */
 export const changeRecords = ({ earlier, change, lock }: ScreenContext): readonly ChangeRecord[] =>
-  withRecord(earlier, change?.log ?? []).map((record) => recordNow(record, lock.view));
+  withRecord(earlier, change?.log ?? []).map((record) => reconcileWithLock(record, lock.view));

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { changeMarkdown, changePage } from '../../source/change/describe/record.ts';
-import { recordOf } from '../../source/change/history/record.ts';
+import { buildChangeRecord } from '../../source/change/history/record.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
 
 type Untimed<Entry> = Entry extends unknown ? Omit<Entry, 'at' | 'run'> : never;
@@ -48,7 +48,7 @@ const outcome = (step: string, output: string): Line => ({
 const verified = (step: string, already = false): Line => ({ kind: 'verified', step, already, because: [] });
 
 const pageOf = (entries: readonly JournalEntry[], write = changePage): string => {
-  const record = recordOf(entries);
+  const record = buildChangeRecord(entries);
   if (record === null) throw new Error('no record');
   return write(record).join('\n');
 };
@@ -91,7 +91,7 @@ it('prints who made a change, when and why, and each step with its result', () =
   expect(pageOf(done, changeMarkdown)).toContain(
     '| 03:02:11 | Connect 2 peers to h6<br>`weave connect 10.0.0.16` | done<br>Sent to 10.0.0.11 |\n',
   );
-  expect(recordOf(done.slice(1))).toBeNull();
+  expect(buildChangeRecord(done.slice(1))).toBeNull();
 });
 
 it('escapes remote text in Markdown', () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { hostIn } from '../../source/change/checks/host-lookup.ts';
-import { planFrom } from '../../source/cli/plan.ts';
+import { lookUpHost } from '../../source/change/checks/host-lookup.ts';
+import { preparePlan } from '../../source/cli/plan.ts';
 import { pollOnce } from '../../source/session/polling/poll-once.ts';
 import type { HostPoller } from '../../source/session/polling/polling.ts';
 import { fakeClock } from '../support/fake-clock.ts';
@@ -15,13 +15,13 @@ const [view, inventory] = [bench.view(), inventoryOf(...bench.config.values())];
 it('a printed plan keeps the reports that came before a slow host answered', async () => {
   const { clock } = fakeClock(bench.world.now + 60_000);
   const read = () => ({ read: async () => ({ kind: 'unsent', why: problem() }) as const });
-  const { context } = await planFrom(inventory, view, {
+  const { context } = await preparePlan(inventory, view, {
     kind: 'restart-all',
     word: null,
     read,
     clock,
   });
-  expect(hostIn(context, host('h1')).report?.nickname).toBe('h1');
+  expect(lookUpHost(context, host('h1')).report?.nickname).toBe('h1');
 });
 
 it.each([

@@ -33,7 +33,7 @@ describe('a host in another cluster', () => {
 
   it.each(['stop', 'disable', 'wipe'])('stops a reset that is resumed at the step %s', (step) => {
     const bench = clusterOf(3, 2).create(['h4', 'h5']);
-    const world = { now: bench.world.now, view: bench.view(), readings: new Map(), notes: {} };
+    const world = { now: bench.world.now, view: bench.view(), readings: new Map(), saved: {} };
     expect(issues(changeOf('wipe-peer', ids(3), 'h4'), step, world)).toContain('block other-cluster !');
   });
 

@@ -53,7 +53,7 @@ describe.each(readdirSync(released))('what release %s stored', (release) => {
         buildProcedure(procedures[record.procedure as ChangeKind], hosts, target, record.id),
         0,
       );
-      expect(run.procedure.steps(run.notes)[run.at]?.id).toBe(record.step?.id);
+      expect(run.procedure.steps(run.saved)[run.at]?.id).toBe(record.step?.id);
       expect(run.phases[run.at]?.phase).toBe('uncertain');
     },
   );

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { buildProcedure } from '../../source/change/build-procedure.ts';
 import { changeKinds, procedures } from '../../source/change/procedures/index.ts';
 import { exitCode } from '../../source/cli/exit-code.ts';
-import { planWords } from '../../source/cli/plan.ts';
+import { changeKindsByCommand } from '../../source/cli/plan.ts';
 import { createProgram } from '../../source/cli/program.ts';
 import { configSchema } from '../../source/disk/config-schema.ts';
 import { statusSchema } from '../../source/findings/status-schema.ts';
@@ -19,7 +19,7 @@ const ignore = () => {};
 
 const today = surfaceOf({
   program: createProgram('0', ignore, ignore),
-  planWords: [...planWords.keys()],
+  planWords: [...changeKindsByCommand.keys()],
   schemas: { config: configSchema, status: statusSchema, log: journalEntry },
   exitCodes: Object.values(exitCode),
   steps: changeKinds.flatMap((kind) =>

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { asRoot } from '../../source/change/checks/hosts.ts';
+import { canRunAsRoot } from '../../source/change/checks/hosts.ts';
 import type { HostFacts } from '../../source/host/host-facts.ts';
 import type { HostConfig } from '../../source/host/inventory.ts';
 import { readHostFacts } from '../../source/host/read-host-facts.ts';
@@ -205,7 +205,7 @@ it.each([
   const reading = inspectionOf('h1', {
     facts: read({ stubs: stubs({ id, sudo }), peer: { sudo: 'passwordless' } }),
   });
-  expect(asRoot(reading.host)[1]?.run(worldOf({ readings: [reading] })).because).toContain(advice);
+  expect(canRunAsRoot(reading.host)[1]?.run(worldOf({ readings: [reading] })).because).toContain(advice);
 });
 
 describe('secrets', () => {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Secret } from '../../source/base/text/secret.ts';
-import { printed } from '../../source/change/history/entries.ts';
+import { redactedOutput } from '../../source/change/history/entries.ts';
 import { seededRandom } from '../../source/demo/world/random.ts';
 import { fileDiff } from '../../source/host/files/file-diff.ts';
 import { type FilePart, redactEnvironmentFile, redactUnit } from '../../source/host/files/redaction.ts';
@@ -73,7 +73,7 @@ describe(`a secret at any position of a line (seed ${SECRET_SEED})`, { timeout: 
   it('is not kept of what a command prints', () => {
     const planted = [...plantIn(LINES.output, random), ...environment];
     const output = planted.flatMap(({ line }) =>
-      printed({ kind: 'exited', code: 1, stdout: '', stderr: line, took: 0 }),
+      redactedOutput({ kind: 'exited', code: 1, stdout: '', stderr: line, took: 0 }),
     );
     expect(leaksIn({ output }, planted)).toEqual([]);
   });

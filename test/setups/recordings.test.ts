@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { isBlocked, planPage } from '../../source/change/describe/plan.ts';
-import { planOf } from '../../source/change/planning.ts';
+import { isPlanBlocked, planPage } from '../../source/change/describe/plan.ts';
+import { planChange } from '../../source/change/planning.ts';
 import type { ChangeKind } from '../../source/change/procedures/index.ts';
 import { allHosts } from '../../source/cluster/cluster-view.ts';
 import { collectFindings } from '../../source/findings/index.ts';
@@ -11,10 +11,10 @@ const planIn = (name: string, kind: ChangeKind, target: number | null) => {
   const world = recordedWorld(name);
   const { view } = world;
   const inventory = { cluster: name, hosts: allHosts(view).map(({ peer }) => peer) };
-  const procedure = planOf(kind, view.peers[target ?? -1]?.id ?? null, { inventory, view });
+  const procedure = planChange(kind, view.peers[target ?? -1]?.id ?? null, { inventory, view });
   if (typeof procedure === 'string') throw new Error(procedure);
   const text = planPage(procedure, world).join(' ').replace(/\s+/g, ' ');
-  return { isBlocked: isBlocked(procedure, world), text };
+  return { isBlocked: isPlanBlocked(procedure, world), text };
 };
 
 const adopt = ['not-uniform'];

@@ -35,6 +35,6 @@ export const recordedWorld = (name: string) => {
     now: 1000,
     view: buildView(name, states, { now: 1000 }),
     readings: new Map(hosts.map(([address, { inspect }]) => [address, readingOf(inspect)])),
-    notes: {},
+    saved: {},
   };
 };

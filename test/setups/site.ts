@@ -2,9 +2,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { UsageProblem } from '../../source/base/text/usage-problem.ts';
-import { isBlocked, planPage } from '../../source/change/describe/plan.ts';
+import { isPlanBlocked, planPage } from '../../source/change/describe/plan.ts';
 import { connect } from '../../source/cli/connect.ts';
-import { planFrom } from '../../source/cli/plan.ts';
+import { preparePlan } from '../../source/cli/plan.ts';
 import { wantsLink } from '../../source/demo/machine/files.ts';
 import { parseWeaverOptions } from '../../source/demo/machine/launch.ts';
 import { allocate, prime } from '../../source/demo/world/ipam.ts';
@@ -65,14 +65,14 @@ export const siteWith = async (setup: Setup, change: Files = (files) => files) =
   /** What `weave-console plan` prints. */
   const plan = async ({ kind, target, args }: Change) => {
     try {
-      const { procedure, context } = await planFrom(inventory, await view(), {
+      const { procedure, context } = await preparePlan(inventory, await view(), {
         kind,
         word: target,
         args,
         read,
         clock: parts.clock,
       });
-      return { isRefused: isBlocked(procedure, context), text: planPage(procedure, context).join('\n') };
+      return { isRefused: isPlanBlocked(procedure, context), text: planPage(procedure, context).join('\n') };
     } catch (error) {
       if (error instanceof UsageProblem) return { isRefused: true, text: error.message };
       throw error;

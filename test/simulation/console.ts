@@ -1,6 +1,6 @@
 import type { Random } from '../../source/demo/world/random.ts';
 import type { World } from '../../source/demo/world/world.ts';
-import { openMaintenance } from '../../source/session/change/service.ts';
+import { openChangeService } from '../../source/session/change/service.ts';
 import { createLockClient } from '../../source/session/lock/lock-client.ts';
 import { createHostPoller } from '../../source/session/polling/host-poller.ts';
 import { openSession } from '../../source/session/session.ts';
@@ -44,7 +44,7 @@ export const openConsole = (
     lastName = random.hex(10);
     return lastName;
   };
-  const service = openMaintenance({
+  const service = openChangeService({
     session,
     clock,
     lockClient: (ports) => createLockClient(ports, clock, newName),

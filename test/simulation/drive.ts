@@ -1,5 +1,5 @@
 import { runChecks } from '../../source/change/checks/check.ts';
-import { whyOptional } from '../../source/change/steps/step.ts';
+import { optionalReason } from '../../source/change/steps/step.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
 import type { Turn } from './invariants/commands.ts';
 import type { History } from './invariants/history.ts';
@@ -92,7 +92,7 @@ export const drive = async (
     }
     const why = () => `${place}: ${open.map(({ because }) => because).join(' ')}`;
     const isUnderWay = ['checking', 'running', 'verifying'].includes(phase.phase) || run.lock.kind !== 'held';
-    if (!isUnderWay && waited > 3_000 && whyOptional(step, run.context) !== null) {
+    if (!isUnderWay && waited > 3_000 && optionalReason(step, run.context) !== null) {
       log.count('people', 'skipped');
       log.say(`${turn.who} skips ${why()}`);
       return skip();

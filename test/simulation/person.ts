@@ -1,6 +1,6 @@
 import type { ChangeKind } from '../../source/change/procedures/index.ts';
 import type { Random } from '../../source/demo/world/random.ts';
-import type { ActiveChange, Started } from '../../source/session/change/model.ts';
+import type { ActiveChange, StartResult } from '../../source/session/change/model.ts';
 import { type Console, openConsole } from './console.ts';
 import { drive } from './drive.ts';
 import { reboot } from './faults.ts';
@@ -55,7 +55,7 @@ export class Person {
     this.quit();
   }
 
-  async #drive(started: Started, { process, lockSession }: Console, how: string): Promise<string | null> {
+  async #drive(started: StartResult, { process, lockSession }: Console, how: string): Promise<string | null> {
     const { history, log, hosts } = this.#site;
     log.count('people', started.ok ? how : 'refused');
     if (!started.ok) return started.why;

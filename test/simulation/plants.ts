@@ -32,8 +32,9 @@ export const plants = {
   },
   'short-list': {
     file: 'source/change/procedures/add.ts',
-    right: 'newList(context, ids, id, entry)',
-    wrong: 'newList(context, ids, id, entry).filter((one) => !awayNow(context, ids).includes(one))',
+    right: 'extendedPeerList(context, ids, id, entry)',
+    wrong:
+      'extendedPeerList(context, ids, id, entry).filter((one) => !findSilentPeers(context, ids).includes(one))',
     unguard: {
       file: 'source/change/steps/look-ahead.ts',
       right: 'if (found.length === 0) return null;',

@@ -1,6 +1,6 @@
 import type { LockTiming } from '../../source/lock/state.ts';
 import type { ChangingShell } from '../../source/ports.ts';
-import type { ActiveChange, ChangeRequest, MaintenanceService } from '../../source/session/change/model.ts';
+import type { ActiveChange, ChangeRequest, ChangeService } from '../../source/session/change/model.ts';
 import { openConsole, withGoal } from './change-console.ts';
 import { type Driven, drive } from './change-driver.ts';
 
@@ -46,7 +46,7 @@ const end = (step: string, when: Moment | 'behind', by: 'SIGKILL' | 'SIGSTOP' = 
 };
 
 /** Takes up what the last console left. One that died before it sent anything left nothing, so the change begins anew. */
-const resume = async (service: MaintenanceService, change: ChangeRequest): Promise<ActiveChange> => {
+const resume = async (service: ChangeService, change: ChangeRequest): Promise<ActiveChange> => {
   const until = performance.now() + 120_000;
   for (;;) {
     const shown = await service.lock();

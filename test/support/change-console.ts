@@ -8,8 +8,8 @@ import { openJournal } from '../../source/disk/journal.ts';
 import type { HostAddress, Inventory } from '../../source/host/inventory.ts';
 import { LOCK_TIMING, type LockTiming } from '../../source/lock/state.ts';
 import type { ChangingShell } from '../../source/ports.ts';
-import type { ChangeRequest, MaintenanceService } from '../../source/session/change/model.ts';
-import { openMaintenance } from '../../source/session/change/service.ts';
+import type { ChangeRequest, ChangeService } from '../../source/session/change/model.ts';
+import { openChangeService } from '../../source/session/change/service.ts';
 import { createLockClient } from '../../source/session/lock/lock-client.ts';
 import type { Session } from '../../source/session/model.ts';
 import { createHostPoller } from '../../source/session/polling/host-poller.ts';
@@ -43,14 +43,11 @@ export type ConsoleParts = {
 /** A console without its screens: a session that watches, and what begins changes. */
 export type TestConsole = {
   readonly session: Session;
-  readonly service: MaintenanceService;
+  readonly service: ChangeService;
   readonly close: () => Promise<void>;
 };
 
-export const withGoal = async (
-  service: MaintenanceService,
-  request: ChangeRequest,
-): Promise<ChangeRequest> => {
+export const withGoal = async (service: ChangeService, request: ChangeRequest): Promise<ChangeRequest> => {
   if (procedures[request.kind].params === undefined) return request;
   await service.prepare(null);
   return { ...request, params: await service.resolveParams(request.kind, request.args) };
@@ -81,7 +78,7 @@ export const openConsole = (parts: ConsoleParts): TestConsole => {
     close: () => fleet.close(),
     readInterval: 15_000 * speed,
   });
-  const service = openMaintenance({
+  const service = openChangeService({
     session,
     clock,
     lockClient: (ports) => createLockClient(ports, systemClock, newUniqueId, pace),

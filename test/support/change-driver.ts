@@ -1,6 +1,6 @@
 import type { CheckRecord } from '../../source/change/checks/check.ts';
-import { standing } from '../../source/change/engine/evaluate-step.ts';
-import { whyOptional } from '../../source/change/steps/step.ts';
+import { unresolvedChecks } from '../../source/change/engine/evaluate-step.ts';
+import { optionalReason } from '../../source/change/steps/step.ts';
 import type { ActiveChange, ChangeState } from '../../source/session/change/model.ts';
 
 /** How the human in front of the checklist behaves. */
@@ -129,7 +129,7 @@ export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Dri
             if (stuck) fail('It was never confirmed.');
             return;
           }
-          if (whyOptional(step, run.context) !== null && human.skips?.test(step.id)) {
+          if (optionalReason(step, run.context) !== null && human.skips?.test(step.id)) {
             maintenance.send({ kind: 'skip', reason: 'not today' });
             return;
           }
@@ -141,13 +141,13 @@ export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Dri
           if (stuck) fail('It could not be confirmed.');
           return;
         case 'blocked': {
-          const all = standing(run, step, phase.checks);
+          const all = unresolvedChecks(run, step, phase.checks);
           const [first] = all;
           if (all.some(is(human.givesUpAt))) {
             fail('It is blocked.');
             return;
           }
-          if (whyOptional(step, run.context) !== null && human.skips?.test(step.id)) {
+          if (optionalReason(step, run.context) !== null && human.skips?.test(step.id)) {
             maintenance.send({ kind: 'skip', reason: 'not today' });
           } else if (first !== undefined && human.overrides?.some((one) => is(one)(first))) {
             const typed = run.context?.view.cluster ?? '';

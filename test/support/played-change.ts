@@ -1,12 +1,12 @@
 import { buildProcedure } from '../../source/change/build-procedure.ts';
 import type { CheckContext } from '../../source/change/checks/check.ts';
-import { standing } from '../../source/change/engine/evaluate-step.ts';
-import { type Decided, openPlan, openRun, resumeRun } from '../../source/change/engine/open-run.ts';
+import { unresolvedChecks } from '../../source/change/engine/evaluate-step.ts';
+import { type CheckDecisions, openPlan, openRun, resumeRun } from '../../source/change/engine/open-run.ts';
 import type { Run, RunEffect, RunEvent, StepPhase } from '../../source/change/engine/run.ts';
-import type { Next } from '../../source/change/engine/run-steps.ts';
+import type { RunUpdate } from '../../source/change/engine/run-steps.ts';
 import { transition } from '../../source/change/engine/transition.ts';
-import { entryFor, loggedOutcome } from '../../source/change/history/entries.ts';
-import { handoverIn } from '../../source/change/history/handover.ts';
+import { buildLogEntry, loggedOutcome } from '../../source/change/history/entries.ts';
+import { handoverFromLock } from '../../source/change/history/handover.ts';
 import type { Procedure } from '../../source/change/procedure.ts';
 import { procedures } from '../../source/change/procedures/index.ts';
 import type { HostAddress } from '../../source/host/inventory.ts';
@@ -16,9 +16,9 @@ import type { Outcome } from '../../source/remote/command.ts';
 import type {
   ActiveChange,
   ChangeRequest,
+  ChangeService,
   ChangeState,
   HumanEvent,
-  MaintenanceService,
 } from '../../source/session/change/model.ts';
 import { down } from './host-mesh.ts';
 import { modelOf } from './models.ts';
@@ -106,7 +106,7 @@ export function playChange(
     readonly stage?: Stage;
     readonly plan?: boolean;
     readonly reason?: string;
-    readonly decided?: Decided;
+    readonly decided?: CheckDecisions;
   } = {},
 ): PlayedChange {
   let now = resumes ? 700_000 : 100_000;
@@ -122,7 +122,7 @@ export function playChange(
   let run: Run;
   const stamp = () => ({ at: new Date(Date.UTC(2026, 10, 23, 3) + now).toISOString(), run: 'fae146' });
   const session = resumes
-    ? ({ how: 'resumed', who: 'ops2', epoch: 2, handover: handoverIn(resumes.lock) } as const)
+    ? ({ how: 'resumed', who: 'ops2', epoch: 2, handover: handoverFromLock(resumes.lock) } as const)
     : ({ how: 'new', who: 'ops1', epoch: 1 } as const);
   const { cluster, version, id: lock } = record;
   const about = { cluster, version, lock, reason, procedure: procedure.kind, target: procedure.target };
@@ -132,14 +132,14 @@ export function playChange(
         ...(resumes?.log ?? []),
         { kind: 'opened', ...stamp(), ...session, ...about, host: 'bastion', members: [] },
       ];
-  const take = ([next, effects]: Next): void => {
+  const take = ([next, effects]: RunUpdate): void => {
     run = next;
     model = null;
     for (const effect of effects) {
       if (!plan && effect.kind !== 'inspect')
         log = [
           ...log,
-          entryFor(effect, run, { log, at: stamp().at, resume: 'weave-console resume --cluster prod' }),
+          buildLogEntry(effect, run, { log, at: stamp().at, resume: 'weave-console resume --cluster prod' }),
         ];
       if (effect.kind !== 'run') continue;
       running = effect;
@@ -157,7 +157,7 @@ export function playChange(
     sent,
     ended,
     snapshot: () => {
-      const steps = procedure.steps(run.notes);
+      const steps = procedure.steps(run.saved);
       model ??= {
         run,
         steps,
@@ -203,15 +203,15 @@ export function playChange(
       for (let turn = 0; turn < 500 && run.ended === null; turn += 1) {
         change.pass();
         const at = run.phases[run.at];
-        const step = procedure.steps(run.notes)[run.at];
+        const step = procedure.steps(run.saved)[run.at];
         if (at?.phase === 'running') change.ends();
         else if (at?.phase === 'ready' || at?.phase === 'failed' || at?.phase === 'uncertain') return;
-        else if (at?.phase === 'blocked' && step && standing(run, step, at.checks).length > 0) return;
+        else if (at?.phase === 'blocked' && step && unresolvedChecks(run, step, at.checks).length > 0) return;
       }
     },
     until: (id, phase) => {
       for (let turn = 0; turn < 500; turn += 1) {
-        const step = procedure.steps(run.notes)[run.at];
+        const step = procedure.steps(run.saved)[run.at];
         const at = run.phases[run.at];
         if ((step?.id ?? 'end') === id && (at?.phase ?? 'done') === phase) return change;
         if (at?.phase === 'ready' && step !== undefined)
@@ -222,7 +222,7 @@ export function playChange(
           });
         else if (at?.phase === 'running') change.ends();
         else if (at?.phase === 'blocked' && step !== undefined)
-          for (const { check, level } of standing(run, step, at.checks))
+          for (const { check, level } of unresolvedChecks(run, step, at.checks))
             if (level === 'warn') tell({ kind: 'acknowledged', check });
         change.pass();
       }
@@ -232,7 +232,7 @@ export function playChange(
   return change;
 }
 
-export type PlayedMaintenance = MaintenanceService & {
+export type PlayedMaintenance = ChangeService & {
   readonly asked: string[];
   /** The plan or change that was opened last. */
   readonly change: () => PlayedChange;
@@ -242,12 +242,12 @@ const noDecisions = { acknowledged: new Map(), accepted: [], overridden: new Map
 
 /** Plans and begins changes on recorded hosts; `over` replaces what a test wants to go another way. */
 export function playMaintenance(
-  over: Partial<MaintenanceService> = {},
+  over: Partial<ChangeService> = {},
   stage?: (kind: string) => Stage,
 ): PlayedMaintenance {
   const asked: string[] = [];
   let last: PlayedChange | null = null;
-  const open = (request: ChangeRequest, more: { plan?: boolean; decided?: Decided }) => {
+  const open = (request: ChangeRequest, more: { plan?: boolean; decided?: CheckDecisions }) => {
     last = playChange(procedureFor(request.kind, request.target), {
       reason: request.reason,
       ...(stage && { stage: stage(request.kind) }),

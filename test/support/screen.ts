@@ -1,10 +1,10 @@
 import { PassThrough, Writable } from 'node:stream';
 import xterm from '@xterm/headless';
 import type { Faults } from '../../source/ports.ts';
-import type { MaintenanceService } from '../../source/session/change/model.ts';
+import type { ChangeService } from '../../source/session/change/model.ts';
 import type { Model } from '../../source/session/model.ts';
 import type { Questions } from '../../source/ssh/login/questions.ts';
-import type { Sources } from '../../source/ui/hooks/use-change.ts';
+import type { ChangeSources } from '../../source/ui/hooks/use-change.ts';
 import { runConsole } from '../../source/ui/run.tsx';
 import type { Opening } from '../../source/ui/ui-state.ts';
 import { sampleSession } from './models.ts';
@@ -82,9 +82,9 @@ export type OpenOptions = {
   readonly columns: number;
   readonly rows: number;
   readonly faults?: Faults | null;
-  readonly service?: MaintenanceService | null;
-  readonly readLock?: MaintenanceService['lock'];
-  readonly readLastRecord?: Sources['readLastRecord'];
+  readonly service?: ChangeService | null;
+  readonly readLock?: ChangeService['lock'];
+  readonly readLastRecord?: ChangeSources['readLastRecord'];
   readonly questions?: Questions | null;
   readonly screenReader?: boolean;
   readonly opening?: Opening;

@@ -73,17 +73,17 @@ export const issues = (
   procedure: Procedure,
   id: string,
   context: CheckContext,
-  notes: SavedState = context.notes,
+  saved: SavedState = context.saved,
   sent = false,
-): string => listed(runPreconditions(stepOf(procedure, id, notes), { ...context, notes }, sent));
+): string => listed(runPreconditions(stepOf(procedure, id, saved), { ...context, saved }, sent));
 
 /** What its result lacks. */
 export const missing = (
   procedure: Procedure,
   id: string,
   context: CheckContext,
-  notes: SavedState = context.notes,
-): string => listed(runChecks(stepOf(procedure, id, notes).postconditions, { ...context, notes }));
+  saved: SavedState = context.saved,
+): string => listed(runChecks(stepOf(procedure, id, saved).postconditions, { ...context, saved }));
 
 type Ipam = NonNullable<PeerReport['ipam']>;
 export const withIpam =

@@ -1,5 +1,5 @@
 import { planPage } from '../../source/change/describe/plan.ts';
-import { planOf } from '../../source/change/planning.ts';
+import { planChange } from '../../source/change/planning.ts';
 import type { ChangeKind } from '../../source/change/procedures/index.ts';
 import { resolveTarget } from '../../source/cli/find-host.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
@@ -94,14 +94,14 @@ export class WatchedBench extends Bench {
   plan(kind: ChangeKind, word?: string): string {
     const [view, inventory] = [this.view(), inventoryOf(...this.config.values())];
     const target = word === undefined ? null : resolveTarget(kind, word, inventory, view);
-    const procedure = planOf(kind, target, { inventory, view });
+    const procedure = planChange(kind, target, { inventory, view });
     if (typeof procedure === 'string') return procedure;
     const readings = [...this.config]
       .filter(([, peer]) => procedure.hosts.some(({ address }) => address === peer.address))
       .map(
         ([id, { address }]) => [address, this.#read(id, procedure.readHost(address, { view }).args)] as const,
       );
-    return planPage(procedure, { now: this.world.now, view, readings: new Map(readings), notes: {} }).join(
+    return planPage(procedure, { now: this.world.now, view, readings: new Map(readings), saved: {} }).join(
       '\n',
     );
   }

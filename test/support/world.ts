@@ -29,8 +29,8 @@ export const host = (name: string): HostAddress => `10.77.0.${10 + Number(name.s
 export const peer = (name: string): HostConfig => inventoryPeer({ address: host(name) });
 
 /** A step of a procedure by its id. */
-export const stepOf = (procedure: Procedure, id: string, notes: SavedState = {}): Step => {
-  const step = procedure.steps(notes).find((one) => one.id === id);
+export const stepOf = (procedure: Procedure, id: string, saved: SavedState = {}): Step => {
+  const step = procedure.steps(saved).find((one) => one.id === id);
   if (step === undefined) throw new Error(`no step ${id}`);
   return step;
 };
@@ -98,7 +98,7 @@ export const worldOf = (given: {
   readonly outside?: Readonly<Record<HostAddress, Look>>;
   readonly last?: Readonly<Record<HostAddress, PeerReport>>;
   readonly readings?: readonly Inspection[];
-  readonly notes?: SavedState;
+  readonly saved?: SavedState;
   readonly removed?: ClusterView['removed'];
   readonly now?: number;
   /** How old the looks are, in ms. */
@@ -130,7 +130,7 @@ export const worldOf = (given: {
     now,
     view,
     readings: new Map((given.readings ?? []).map((one) => [one.host, one])),
-    notes: given.notes ?? {},
+    saved: given.saved ?? {},
   };
 };
 

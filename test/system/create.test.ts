@@ -55,7 +55,7 @@ describe('creating a cluster', () => {
       expects: ['left-to-do'],
     });
     expect(created).toMatchObject({ how: 'finished', already: [] });
-    expect(created.last.run.notes.away).toEqual([h3]);
+    expect(created.last.run.saved.away).toEqual([h3]);
     expect(site.done).toEqual(commands([h1 ?? '', h2 ?? '']));
     for (const { direct, ring } of stage.world.weavers()) {
       expect(direct).toEqual(addresses(3));

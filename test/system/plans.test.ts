@@ -1,14 +1,14 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { UsageProblem } from '../../source/base/text/usage-problem.ts';
 import { allPass, type CheckContext, runChecks } from '../../source/change/checks/check.ts';
-import { isBlocked } from '../../source/change/describe/plan.ts';
-import { commandOf, runPreconditions } from '../../source/change/engine/evaluate-step.ts';
-import { plannedNotes } from '../../source/change/engine/open-run.ts';
+import { isPlanBlocked } from '../../source/change/describe/plan.ts';
+import { runPreconditions, stepCommand } from '../../source/change/engine/evaluate-step.ts';
+import { plannedState } from '../../source/change/engine/open-run.ts';
 import { type ChangeKind, changeKinds, procedures } from '../../source/change/procedures/index.ts';
 import type { Step } from '../../source/change/steps/step.ts';
 import { loadCluster } from '../../source/cli/choose-cluster.ts';
 import { connect } from '../../source/cli/connect.ts';
-import { planFrom } from '../../source/cli/plan.ts';
+import { preparePlan } from '../../source/cli/plan.ts';
 import { syncSources } from '../../source/cluster/describe/config-table.ts';
 import { type DemoCluster, startDemo } from '../../source/demo/cluster.ts';
 import { type ScenarioName, scenarioNames } from '../../source/demo/scenario-names.ts';
@@ -47,7 +47,7 @@ afterEach(async () => {
 
 const commandWords = (step: Step, context: CheckContext): string => {
   if (step.action.kind !== 'command') return step.action.kind;
-  const command = commandOf(step, context);
+  const command = stepCommand(step, context);
   return command === null ? 'no command yet' : [command.name, ...command.args].join(' ');
 };
 
@@ -121,11 +121,11 @@ describe('plans', () => {
             const five = { ...inventory, hosts: inventory.hosts.slice(0, 5) };
             const given = kind === 'bootstrap' ? five : inventory;
             const title = `${kind} ${target ?? ''}`.trimEnd();
-            const planned = await planFrom(given, view, how).catch((error: UsageProblem) => error);
+            const planned = await preparePlan(given, view, how).catch((error: UsageProblem) => error);
             if (planned instanceof UsageProblem) return `${title}\n  impossible\n`;
             const { procedure, context } = planned;
-            const noted = { ...context, notes: plannedNotes(procedure, context) };
-            const steps = procedure.steps(noted.notes).flatMap((step) => stepLines(step, noted));
+            const noted = { ...context, saved: plannedState(procedure, context) };
+            const steps = procedure.steps(noted.saved).flatMap((step) => stepLines(step, noted));
             return [title, ...steps, ''].join('\n');
           }),
       );
@@ -134,7 +134,7 @@ describe('plans', () => {
         if (suggestedChange === undefined) continue;
         const word =
           suggestedChange.kind === 'align' ? (syncSources(view)[0]?.id ?? null) : suggestedChange.target;
-        const { procedure, context } = await planFrom(inventory, view, {
+        const { procedure, context } = await preparePlan(inventory, view, {
           kind: suggestedChange.kind,
           word,
           read: shell,
@@ -142,7 +142,7 @@ describe('plans', () => {
         });
         expect
           .soft(fix, title)
-          .toEqual(isBlocked(procedure, { ...context, now: view.at }) ? undefined : suggestedChange);
+          .toEqual(isPlanBlocked(procedure, { ...context, now: view.at }) ? undefined : suggestedChange);
       }
       await parts.close();
       const root = demo.configFile.replace(/\/config\.json$/, '');

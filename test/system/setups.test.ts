@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { changePage } from '../../source/change/describe/record.ts';
-import { recordOf } from '../../source/change/history/record.ts';
+import { buildChangeRecord } from '../../source/change/history/record.ts';
 import { runningWeaver } from '../../source/demo/world/host.ts';
 import { guide, RANGE, type Setup } from '../setups/generate.ts';
 import { type Change, h1, h2, h3, h4, siteWith } from '../setups/site.ts';
@@ -106,7 +106,7 @@ it('warns once of a managed file, and ends the record with its line', async () =
   const { attempt } = await siteWith({ ...guide, header: 'Ansible', password: 'file' });
   const done = await attempt(remove);
   expect(flat(done).match(/managed by Ansible, whose next run will undo this change/g)).toHaveLength(1);
-  const record = recordOf(done.log);
+  const record = buildChangeRecord(done.log);
   expect(record && changePage(record).slice(-2)).toEqual([
     '  # /etc/sysconfig/weave',
     `  PEERS="${h1} ${h2}"`,

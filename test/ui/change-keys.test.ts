@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { changeMarkdown } from '../../source/change/describe/record.ts';
-import { recordOf } from '../../source/change/history/record.ts';
+import { buildChangeRecord } from '../../source/change/history/record.ts';
 import type { LockView } from '../../source/session/change/lock-view.ts';
-import type { MaintenanceService } from '../../source/session/change/model.ts';
+import type { ChangeService } from '../../source/session/change/model.ts';
 import type { Model } from '../../source/session/model.ts';
 import { createQuestions, type Questions } from '../../source/ssh/login/questions.ts';
 import { lockRecord, type PlayedMaintenance, playMaintenance } from '../support/played-change.ts';
@@ -28,7 +28,7 @@ type At = {
 const withConsole = async (
   body: (at: At) => Promise<void>,
   given: {
-    readonly over?: Partial<MaintenanceService>;
+    readonly over?: Partial<ChangeService>;
     readonly stage?: (kind: string) => Stage;
     readonly model?: Model;
     readonly rows?: number;
@@ -117,7 +117,7 @@ describe('a plan', () => {
       expect(at.screen.pressed()).toBe(7);
       await at.screen.press('c');
       await at.sees('copied');
-      const record = recordOf(at.service.change().snapshot().log);
+      const record = buildChangeRecord(at.service.change().snapshot().log);
       expect(at.screen.copied).toEqual([record && changeMarkdown(record).join('\n')]);
       // A plan that is cancelled doesn't take the place of the last change.
       await at.screen.press('\r');

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Dialog } from '../../source/ui/dialogs.ts';
 import type { Drawing } from '../../source/ui/drawing.ts';
 import { unknownLock } from '../../source/ui/hooks/use-change.ts';
-import { answerableOf } from '../../source/ui/keys/change.ts';
+import { pendingQuestionKey } from '../../source/ui/keys/change.ts';
 import { keyBindings } from '../../source/ui/keys/index.ts';
 import type { Ui } from '../../source/ui/keys/key-binding.ts';
 import { ShownFrame } from '../../source/ui/shown-frame.ts';
@@ -55,7 +55,7 @@ const withKeys = (change: PlayedChange, quiet = 0) => {
     },
     paint: (shown: PlayedChange = change) => {
       const ask = state.at.screen === 'dialog' ? state.at.dialog : null;
-      shownFrame.drawn({ confirmationId: answerableOf(shown.snapshot()), ask });
+      shownFrame.drawn({ confirmationId: pendingQuestionKey(shown.snapshot()), ask });
       shownFrame.written();
     },
     wait: (ms: number) => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { recordNow, recordOf } from '../../source/change/history/record.ts';
+import { buildChangeRecord, reconcileWithLock } from '../../source/change/history/record.ts';
 import type { LockView } from '../../source/session/change/lock-view.ts';
 import { lockRecord, playMaintenance } from '../support/played-change.ts';
 import { models } from '../support/samples.ts';
@@ -11,7 +11,7 @@ const recordUntil = async (isDone: boolean) => {
   const service = playMaintenance();
   await service.begin({ kind: 'add-peer', target: host('h6'), reason: '' });
   if (isDone) service.change().until('end', 'done');
-  const record = recordOf(service.change().snapshot().log);
+  const record = buildChangeRecord(service.change().snapshot().log);
   if (record === null) throw new Error('The change has no log.');
   return record;
 };
@@ -26,7 +26,7 @@ it.each([
   ],
   ['it is free', { kind: 'free' }, 'interrupted, then finished or unlocked'],
 ])('the lock tells what became of a change whose console was closed: %s', async (_, lock, result) => {
-  expect(recordNow(await recordUntil(false), lock).result).toBe(result);
+  expect(reconcileWithLock(await recordUntil(false), lock).result).toBe(result);
 });
 
 it('the grid shows a change that another console on this machine has finished', async () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { plainText } from '../../source/ui/canvas/spans.ts';
 import { draw } from '../../source/ui/draw.ts';
-import { answerableOf } from '../../source/ui/keys/change.ts';
+import { pendingQuestionKey } from '../../source/ui/keys/change.ts';
 import { bindingLabel, findBindings, keyBindings } from '../../source/ui/keys/index.ts';
 import { keyLabel } from '../../source/ui/keys/key-names.ts';
 import { currentDialog } from '../../source/ui/screen-context.ts';
@@ -35,7 +35,7 @@ const press = (shown: Shown, label: string): readonly string[] => {
   const now = { change, planned, lock: context.lock, earlier: context.earlier };
   const shownFrame = new ShownFrame(() => 0, 0);
   shownFrame.drawn({
-    confirmationId: context.change && answerableOf(context.change),
+    confirmationId: context.change && pendingQuestionKey(context.change),
     ask: currentDialog(context),
   });
   shownFrame.written();

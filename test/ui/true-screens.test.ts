@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { describeChange } from '../../source/change/describe/describe.ts';
 import { changePage } from '../../source/change/describe/record.ts';
-import { recordOf } from '../../source/change/history/record.ts';
+import { buildChangeRecord } from '../../source/change/history/record.ts';
 import { lockPage } from '../../source/cli/lock.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
 import { displayName } from '../../source/cluster/describe/peer-status.ts';
 import { parsePeerLock } from '../../source/lock/answers.ts';
-import { lockViewOf } from '../../source/session/change/lock-view.ts';
+import { buildLockView } from '../../source/session/change/lock-view.ts';
 import { readLockStatus } from '../../source/session/lock/lock-client.ts';
 import { ids } from '../demo/world/build.ts';
 import { playChange, procedureFor } from '../support/played-change.ts';
@@ -29,7 +29,7 @@ it('says once that sudo refuses on all peers', async () => {
     stderr: 'sudo: a password is required\n',
     took: 1,
   });
-  const view = lockViewOf(await readLockStatus(peers, peers, () => answer), { who: '', session: null });
+  const view = buildLockView(await readLockStatus(peers, peers, () => answer), { who: '', session: null });
   const model = models.healthy();
   const printed = lockPage(view, (id) => displayName(model.view, id), { color: false }).join('\n');
   for (const text of [printed, textOf({ model, at: { screen: 'lock' }, lock: { view } })])
@@ -88,7 +88,7 @@ it.each(['auth', 'timeout'] as const)('advises no removal if all peers fail by %
     const text = kind === 'auth' ? `ops@${id}:22 did not let us log in.` : 'No answer.';
     return parsePeerLock({ kind: 'unsent', why: { kind, layer: 'ssh', text } });
   });
-  expect(lockPage(lockViewOf(status, { who: '', session: null }), (id) => id, { color: false })).toEqual([
+  expect(lockPage(buildLockView(status, { who: '', session: null }), (id) => id, { color: false })).toEqual([
     'lock not known',
     expect.stringContaining(peers.join(' ')),
     'Too few peers can be locked, so no change can start. Fix that first.',
@@ -176,7 +176,7 @@ it('names no host in the record of a step that is on none', () => {
     question: 'Is it dead?',
     shown: [{ hosts: [''], lines: ['Make sure that it is dead.'] }],
   };
-  const record = recordOf(
+  const record = buildChangeRecord(
     change.snapshot().log.map((one) => (one.kind === 'intent' ? { ...one, confirmed } : one)),
   );
   const page = record && changePage(record).join('\n');

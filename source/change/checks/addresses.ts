@@ -9,20 +9,33 @@ import {
   block,
   type Check,
   type CheckContext,
+  type CheckIssue,
   check,
-  type Issue,
-  reading,
-  unknown,
+  inconclusive,
+  mergeIssues,
+  readsHosts,
   warn,
-  worst,
 } from './check.ts';
-import { away, hostCheck, hostIn, isDown, nameOf, removedName } from './host-lookup.ts';
+import {
+  acceptedAbsentPeers,
+  hostCheck,
+  isWeaveStopped,
+  lookUpHost,
+  removedPeerName,
+  weavePeerName,
+} from './host-lookup.ts';
 import { fullMesh, noPartition } from './links.ts';
-import { namesUnique, nothingPending, sameSettings } from './peers.ts';
-import { byOthers, byReports, notAnswering, reportsCheck, reportsOf } from './reports.ts';
+import { noPendingAllocations, peerNamesUnique, sameNetworkSettings } from './peers.ts';
+import {
+  answeringPeerReports,
+  checkAllReports,
+  checkAvailableReports,
+  noAnswerIssue,
+  reportsCheck,
+} from './reports.ts';
 
 /** Describes the first range on whose owner two peers disagree, as a sentence without a full stop. */
-export const disagreement = (a: HostReport, b: HostReport): string => {
+export const describeRingDisagreement = (a: HostReport, b: HostReport): string => {
   const owner = ({ report }: HostReport, token: string) => {
     const entry = ringEntries(report).find((one) => one.token === token);
     return entry === undefined ? 'nobody' : entry.nickname || entry.owner;
@@ -56,7 +69,7 @@ export const sameRing = (
     const [[one] = [], [other] = []] = sides;
     return one === undefined || other === undefined
       ? null
-      : `${disagreement(one, other)}. Wait a few seconds; if it stays, see the findings.`;
+      : `${describeRingDisagreement(one, other)}. Wait a few seconds; if it stays, see the findings.`;
   });
 
 /** Checks that every owner of addresses is reachable, except for the peers that were accepted as absent. */
@@ -65,11 +78,11 @@ export const ownersReachable = (ids: readonly HostAddress[]): Check =>
     const old = findOldNames(context.view)
       .filter(({ isSure }) => isSure)
       .map(({ name }) => name);
-    const absent = away(context).map((id) => nameOf(context, id));
+    const absent = acceptedAbsentPeers(context).map((id) => weavePeerName(context, id));
     const lost = findUnreachableOwners(reports).filter(
       ({ name, size }) => size > 0 && !absent.includes(name) && !old.includes(name),
     );
-    const members = ids.map((id) => nameOf(context, id));
+    const members = ids.map((id) => weavePeerName(context, id));
     const others = lost.filter(({ name }) => !members.includes(name));
     const called = (some: typeof lost) => some.map(({ name, nickname }) => nickname || name);
     const words = (some: typeof lost) =>
@@ -77,7 +90,7 @@ export const ownersReachable = (ids: readonly HostAddress[]): Check =>
     // A member that never answered has no name here: it may be any of them.
     if (others.length > members.filter((name) => name === null).length)
       return `${words(others)}, and is not in the config here. Bring it back, or add it to the config and use weave-console remove-dead.`;
-    return worst([
+    return mergeIssues([
       lost.length === 0 ? null : warn(`${words(lost)}.`),
       ...old.map((name) =>
         warn(`An old peer name still owns addresses. To get them back: weave-console remove-dead ${name}.`),
@@ -89,18 +102,19 @@ export const ownersReachable = (ids: readonly HostAddress[]): Check =>
  * Checks that another peer owns addresses, too. Otherwise no container could get an address while this peer is
  * stopped. If the peer doesn't answer, the reports of the others tell what it owns.
  */
-export const othersOwn = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  reading(
+export const notSoleAddressOwner = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  readsHosts(
     [id],
     check('others-own', `${id} is not the only owner of addresses`, (context) => {
-      if (others.length === 0 || isDown(context, id)) return null;
-      const name = nameOf(context, id);
-      return byReports(context, [id, ...others], (reports) => {
+      if (others.length === 0 || isWeaveStopped(context, id)) return null;
+      const name = weavePeerName(context, id);
+      return checkAvailableReports(context, [id, ...others], (reports) => {
         const rings = reports
           .map(({ report }) => ringEntries(report))
           .filter((entries) => entries.length > 0);
         if (rings.length === 0) return null;
-        if (name === null) return unknown(`The peer name of ${id} is not known, so neither is what it owns.`);
+        if (name === null)
+          return inconclusive(`The peer name of ${id} is not known, so neither is what it owns.`);
         return rings.every((entries) => entries.some(({ owner, size }) => owner !== name && size > 0))
           ? null
           : `${id} owns all addresses: no other peer could hand out any. Start a container on another peer first.`;
@@ -112,14 +126,14 @@ export const othersOwn = (id: HostAddress, others: readonly HostAddress[]): Chec
  * Returns the highest number of addresses that any peer says the host owns, or null if none answers. The others are
  * asked because a host that lost its data doesn't know it itself.
  */
-export const ownedThere = (
+export const maxReportedAddressCount = (
   context: CheckContext,
   id: HostAddress,
   others: readonly HostAddress[],
 ): number | null => {
-  const { report: own, facts } = hostIn(context, id);
-  const name = own?.name ?? nameOf(context, id);
-  const sums = reportsOf(context, [id, ...others]).map(({ report }) =>
+  const { report: own, facts } = lookUpHost(context, id);
+  const name = own?.name ?? weavePeerName(context, id);
+  const sums = answeringPeerReports(context, [id, ...others]).map(({ report }) =>
     ringEntries(report)
       .filter(({ owner, nickname }) =>
         name === null ? nickname !== '' && nickname === facts?.hostname : owner === name,
@@ -133,16 +147,16 @@ export const ownedThere = (
  * Returns, as saved state, what can't be read after a stop: the peer's name, its address count, and whether it was
  * stopped.
  */
-export const restartNotes = (
+export const captureBeforeRestart = (
   context: CheckContext,
   id: HostAddress,
   others: readonly HostAddress[],
 ): SavedState => {
-  const name = nameOf(context, id);
-  const owned = ownedThere(context, id, others) ?? 0;
+  const name = weavePeerName(context, id);
+  const owned = maxReportedAddressCount(context, id, others) ?? 0;
   return hostState.write(
     {
-      wasStopped: isDown(context, id) || undefined,
+      wasStopped: isWeaveStopped(context, id) || undefined,
       peerName: name ?? undefined,
       addressCount: owned || undefined,
     },
@@ -154,41 +168,41 @@ export const restartNotes = (
  * Checks that a host that owns addresses still has its weave data. Without it, it would hand out addresses that are in
  * use.
  */
-export const ringKept = (id: HostAddress, others: readonly HostAddress[]): Check =>
+export const hasWeaveData = (id: HostAddress, others: readonly HostAddress[]): Check =>
   hostCheck(id, 'ring-kept', `${id} keeps its weave data`, ({ leftovers: { volume } }, context) => {
     if (volume) return null;
-    if (volume === null) return unknown(`Whether ${id} has its weave data (weavedb) is not known.`);
-    const owned = ownedThere(context, id, others);
+    if (volume === null) return inconclusive(`Whether ${id} has its weave data (weavedb) is not known.`);
+    const owned = maxReportedAddressCount(context, id, others);
     if (owned === null)
-      return unknown(`${id} has no weave data (weavedb). Whether it owns addresses is not known.`);
+      return inconclusive(`${id} has no weave data (weavedb). Whether it owns addresses is not known.`);
     return owned === 0
       ? null
       : `${id} owns ${owned} addresses and has lost its data (weavedb): it would hand out used ones again.`;
   });
 
 /** Checks that the peer answers with its saved peer name. Under another name it would not own its addresses. */
-export const sameName = (id: HostAddress): Check =>
+export const peerNameUnchanged = (id: HostAddress): Check =>
   check('same-name', `${id} has its old peer name`, (context) => {
-    const { report } = hostIn(context, id);
-    const before = hostState.read(context.notes, id).peerName ?? undefined;
+    const { report } = lookUpHost(context, id);
+    const before = hostState.read(context.saved, id).peerName ?? undefined;
     return report === null || before === undefined || report.name === before
-      ? notAnswering(context, id)
+      ? noAnswerIssue(context, id)
       : `${id} came back as ${report.name}, and its addresses belong to ${before}. Start it with --name ${before}.`;
   });
 
 /** Checks that a restarted peer that owned addresses owns some again. With `exactly`, it warns if their number differs. */
-export const shareBack = (id: HostAddress, { exactly = false } = {}): Check =>
+export const addressesRestored = (id: HostAddress, { exactly = false } = {}): Check =>
   check(exactly ? `share:${id}` : 'share-back', `${id} has its addresses`, (context) => {
-    const { report } = hostIn(context, id);
-    if (report === null) return notAnswering(context, id, exactly ? unknown : block);
-    const before = hostState.read(context.notes, id).addressCount ?? 0;
+    const { report } = lookUpHost(context, id);
+    if (report === null) return noAnswerIssue(context, id, exactly ? inconclusive : block);
+    const before = hostState.read(context.saved, id).addressCount ?? 0;
     const now = countOwnedAddresses(report, report.name);
     if (before === 0 || before === now || (!exactly && now > 0)) return null;
     return (exactly ? warn : block)(`${id} owned ${before} addresses, and owns ${now} now.`);
   });
 
 /** Returns an issue if any report says that some addresses have no owner, or else null. */
-export const rangeWhole = (reports: readonly HostReport[]): Issue => {
+export const unownedAddressesIssue = (reports: readonly HostReport[]): CheckIssue => {
   const broken = reports.filter(
     ({ report }) => countOwnedAddresses(report) !== (report.ipam?.rangeSize ?? 0),
   );
@@ -198,40 +212,40 @@ export const rangeWhole = (reports: readonly HostReport[]): Issue => {
 };
 
 /** Returns an issue if any report says that the removed peer still owns addresses, or that some have no owner. */
-export const ownsNothing = (
+export const incompleteHandoverIssue = (
   reports: readonly HostReport[],
   id: HostAddress,
   name: PeerName | undefined,
   advice = '',
-): Issue => {
+): CheckIssue => {
   const holding = reports.filter(({ report }) => ringEntries(report).some(({ owner }) => owner === name));
   return holding.length > 0
     ? `${namesWithVerb(holding, 'says', 'say')} that ${id} still owns addresses.${advice}`
-    : rangeWhole(reports);
+    : unownedAddressesIssue(reports);
 };
 
 /**
  * Checks that the other peers own all addresses of the removed peer. `weave reset` exits with 0 even if it handed none
  * over.
  */
-export const handedOver = (id: HostAddress, others: readonly HostAddress[]): Check =>
+export const addressesHandedOver = (id: HostAddress, others: readonly HostAddress[]): Check =>
   check('handed-over', `The other peers own all addresses of ${id}`, (context) => {
-    const name = removedName(context, id);
-    if (name === null) return unknown(`The peer name of ${id} is not known.`);
+    const name = removedPeerName(context, id);
+    if (name === null) return inconclusive(`The peer name of ${id} is not known.`);
     const advice =
-      hostIn(context, id).report === null
+      lookUpHost(context, id).report === null
         ? ' Start weave there again (systemctl start): it gets them back. Then repeat this step.'
         : ' Weave there still answers: see its log, then try again.';
-    return byOthers(context, others, (reports) => ownsNothing(reports, id, name, advice));
+    return checkAllReports(context, others, (reports) => incompleteHandoverIssue(reports, id, name, advice));
   });
 
 /**
  * Checks that the peers agree on the ring, wait for no allocation, and are all linked. Changes need and restore this
  * state.
  */
-export const settled = (ids: readonly HostAddress[], ring = sameRing(ids)): readonly Check[] => [
+export const clusterSettled = (ids: readonly HostAddress[], ring = sameRing(ids)): readonly Check[] => [
   ring,
-  nothingPending(ids),
+  noPendingAllocations(ids),
   noPartition(ids),
   fullMesh(ids),
 ];
@@ -240,9 +254,9 @@ export const settled = (ids: readonly HostAddress[], ring = sameRing(ids)): read
  * Checks that the cluster is settled, with reachable owners, unique names and equal settings, as adding or removing
  * needs.
  */
-export const healthy = (ids: readonly HostAddress[], ring = sameRing(ids)): readonly Check[] => [
-  ...settled(ids, ring),
+export const clusterHealthy = (ids: readonly HostAddress[], ring = sameRing(ids)): readonly Check[] => [
+  ...clusterSettled(ids, ring),
   ownersReachable(ids),
-  namesUnique(ids),
-  ...sameSettings(ids),
+  peerNamesUnique(ids),
+  ...sameNetworkSettings(ids),
 ];

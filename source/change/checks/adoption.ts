@@ -21,16 +21,16 @@ import { settingsOfHost } from '../../host/startup/startup-settings.ts';
 import type { TakeOverOptions } from '../../remote/take-over.ts';
 import { guideUnit, hasPlainUnitPaths } from '../../remote/unit.ts';
 import { changeState } from '../saved-state.ts';
-import { type Check, type CheckContext, check, readsOn, withReads, worst } from './check.ts';
-import { hostCheck, hostIn, hostsInList, readable } from './host-lookup.ts';
-import { reportsOf } from './reports.ts';
+import { type Check, type CheckContext, check, mergeIssues, readsOn, withReads } from './check.ts';
+import { hostCheck, lookUpHost, readableHosts, resolvePeerList } from './host-lookup.ts';
+import { answeringPeerReports } from './reports.ts';
 
 // Plans the files that `adopt` writes on each host, and checks whether it can write them.
 
 /** Returns a PEERS entry by which the other peers can reach a host: its usual entry, or else the address of its links. */
 const reachableEntry = (context: CheckContext, id: HostAddress, ids: readonly HostAddress[]): string => {
-  const { name } = hostIn(context, id);
-  const linked = reportsOf(context, ids).flatMap(({ report }) =>
+  const { name } = lookUpHost(context, id);
+  const linked = answeringPeerReports(context, ids).flatMap(({ report }) =>
     report.connections.flatMap(({ peer, address, state }) =>
       peer?.name === name && state === 'established' ? hostPart(address) : [],
     ),
@@ -44,9 +44,9 @@ const reachableEntry = (context: CheckContext, id: HostAddress, ids: readonly Ho
  * Returns a sorted PEERS list that names every host once, spelled as in the existing lists. Entries of unknown hosts
  * are kept, and those of removed hosts are dropped.
  */
-export const completeList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] => {
-  const entries = [...new Set(ids.flatMap((id) => launchPeers(hostIn(context, id).lastFacts) ?? []))];
-  const hosts = hostsInList(context, entries);
+export const completePeerList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] => {
+  const entries = [...new Set(ids.flatMap((id) => launchPeers(lookUpHost(context, id).lastFacts) ?? []))];
+  const hosts = resolvePeerList(context, entries);
   const isRemoved = (host: string) =>
     !ids.includes(host) && context.view.removed.some(({ address }) => address === host);
   const listed = entries.filter(
@@ -59,13 +59,13 @@ export const completeList = (context: CheckContext, ids: readonly HostAddress[])
 };
 
 /** Returns the PEERS list that `adopt` gives a host: its own if that names each other peer once, or else the saved one. */
-export const listFor = (context: CheckContext, id: HostAddress): readonly string[] => {
+export const adoptedPeerList = (context: CheckContext, id: HostAddress): readonly string[] => {
   const [own, all] = [
-    launchPeers(hostIn(context, id).lastFacts) ?? [],
-    changeState.read(context.notes).peerList ?? [],
+    launchPeers(lookUpHost(context, id).lastFacts) ?? [],
+    changeState.read(context.saved).peerList ?? [],
   ];
-  const has = hostsInList(context, own);
-  const isComplete = hostsInList(context, all).every((host) => host === id || has.includes(host));
+  const has = resolvePeerList(context, own);
+  const isComplete = resolvePeerList(context, all).every((host) => host === id || has.includes(host));
   return isComplete && own.length > 0 && new Set(has).size === has.length ? own : all;
 };
 
@@ -99,12 +99,16 @@ const adoptedUnitFile = ({ unit }: Adoption, facts: HostFacts, host: HostConfig)
  * Returns a memoised function that plans the adoption of a host. That function returns the new files, or what must be
  * done by hand, or null if the host or its environment file was not read.
  */
-export const adoptionOn = (host: HostConfig) =>
+export const hostAdoptionPlanner = (host: HostConfig) =>
   memoize((context: CheckContext): HostAdoption | ByHand | null => {
-    const read = hostIn(context, host.address).facts;
+    const read = lookUpHost(context, host.address).facts;
     if (read === null || read.file.state === 'unreadable') return null;
     const facts = withSecretsRevealed(read);
-    const adoption = planAdoption(facts, listFor(context, host.address), mostCommonPeerVariable(context));
+    const adoption = planAdoption(
+      facts,
+      adoptedPeerList(context, host.address),
+      mostCommonPeerVariable(context),
+    );
     if ('byHand' in adoption) return adoption;
     if (adoption.unit === 'guide' && !hasPlainUnitPaths({ ...host, siteUnit: null }))
       return { byHand: "the path of the weave script can't stand in a unit. Write the unit by hand" };
@@ -118,10 +122,10 @@ export const adoptionOn = (host: HostConfig) =>
     return { environment: adoption.environment, unit, after };
   });
 
-type AdoptionPlanner = ReturnType<typeof adoptionOn>;
+type AdoptionPlanner = ReturnType<typeof hostAdoptionPlanner>;
 
 /** Returns the planned files of an adoption, or null if the host was not read or must be changed by hand. */
-export const planned = (adoption: ReturnType<AdoptionPlanner>): HostAdoption | null =>
+export const automaticAdoption = (adoption: ReturnType<AdoptionPlanner>): HostAdoption | null =>
   adoption && 'after' in adoption ? adoption : null;
 
 /** Returns the options and variables that weave is launched with, except for its peers and `--no-restart`. */
@@ -136,7 +140,7 @@ const launchSettings = (facts: HostFacts): ReadonlyMap<string, string> => {
 };
 
 const whyNotAdoptable = (context: CheckContext, id: HostAddress, planner: AdoptionPlanner): string | null => {
-  const [{ facts }, adoption] = [hostIn(context, id), planner(context)];
+  const [{ facts }, adoption] = [lookUpHost(context, id), planner(context)];
   if (facts === null || adoption === null || analyzeStartup(facts).list.kind === 'unclear') return null;
   if ('byHand' in adoption) return `On ${id}, ${adoption.byHand}.`;
   const [starter] = facts.setup?.otherStarters ?? [];
@@ -154,25 +158,25 @@ const whyNotAdoptable = (context: CheckContext, id: HostAddress, planner: Adopti
 };
 
 /** Checks that each readable host's list of peers can be moved to an environment file without changing other settings. */
-export const adoptable = (adoptions: ReadonlyMap<HostAddress, AdoptionPlanner>): Check =>
+export const hostsAdoptable = (adoptions: ReadonlyMap<HostAddress, AdoptionPlanner>): Check =>
   withReads(
     readsOn([...adoptions.keys()], 'launch'),
     check('adoptable', 'The list of peers can be moved to an environment file', (now) => {
       const ids = [...adoptions.keys()];
-      const context = { ...now, notes: changeState.write({ peerList: completeList(now, ids) }) };
-      return worst(
+      const context = { ...now, saved: changeState.write({ peerList: completePeerList(now, ids) }) };
+      return mergeIssues(
         [...adoptions].map(([id, planner]) =>
-          readable(now, ids).includes(id) ? whyNotAdoptable(context, id, planner) : null,
+          readableHosts(now, ids).includes(id) ? whyNotAdoptable(context, id, planner) : null,
         ),
       );
     }),
   );
 
 /** Checks that every linked peer is in the config. Any other peer would be missing from the complete PEERS list. */
-export const allPeersKnown = (ids: readonly HostAddress[]): Check =>
+export const allLinkedPeersInConfig = (ids: readonly HostAddress[]): Check =>
   check('peers-known', 'Every linked peer is in the config', (context) => {
-    const reports = reportsOf(context, ids).map(({ report }) => report);
-    const unknown = findUnknownPeers(reports, new Set(ids.map((id) => hostIn(context, id).name))).filter(
+    const reports = answeringPeerReports(context, ids).map(({ report }) => report);
+    const unknown = findUnknownPeers(reports, new Set(ids.map((id) => lookUpHost(context, id).name))).filter(
       ({ address }) => address !== null && !ids.includes(address),
     );
     return unknown.length === 0
@@ -184,12 +188,12 @@ export const allPeersKnown = (ids: readonly HostAddress[]): Check =>
  * Returns what must still be done for the unit to manage weave, or null if nothing. `after` are the facts of the host
  * with its new files.
  */
-export const takeOverOf = (
+export const pendingTakeOver = (
   context: CheckContext,
   id: HostAddress,
   after: HostFacts,
 ): TakeOverOptions | null => {
-  const { unit, container } = hostIn(context, id);
+  const { unit, container } = lookUpHost(context, id);
   const { mode } = analyzeStartup(after);
   const endsDockerRestarts =
     launchOption(after, 'no-restart') !== null && (container?.restartPolicy || 'no') !== 'no';
@@ -201,11 +205,11 @@ export const takeOverOf = (
 };
 
 /** Checks that after an adoption the unit runs weave on the host and starts it at boot. */
-export const unitInCharge = (id: HostAddress, planner: AdoptionPlanner): Check =>
+export const unitManagesWeave = (id: HostAddress, planner: AdoptionPlanner): Check =>
   withReads(
     readsOn([id], 'launch'),
     hostCheck(id, 'unit-in-charge', `The unit runs weave on ${id} and starts it at boot`, (facts, context) =>
-      takeOverOf(context, id, planned(planner(context))?.after ?? facts) === null
+      pendingTakeOver(context, id, automaticAdoption(planner(context))?.after ?? facts) === null
         ? null
         : `The unit is not in charge of weave on ${id} yet.`,
     ),

@@ -13,7 +13,7 @@ export type CheckContext = {
   /** The hosts of the change, as they were read for it. */
   readonly readings: ReadonlyMap<HostAddress, HostReading>;
   /** What earlier steps of the change have saved. */
-  readonly notes: SavedState;
+  readonly saved: SavedState;
   /** The hosts where our lock is not held now, and why. It is missing while a change is only planned. */
   readonly unlocked?: ReadonlyMap<HostAddress, string>;
   /** When a person confirmed each manual step in this session, by step id. It is missing while a change is only planned. */
@@ -21,10 +21,10 @@ export type CheckContext = {
 };
 
 /** The outcome of a check. A person must accept a `warn`. `unknown` means that it could not be checked, and blocks, too. */
-export type Level = 'pass' | 'warn' | 'block' | 'unknown';
+export type CheckLevel = 'pass' | 'warn' | 'block' | 'unknown';
 
 type CheckResult = {
-  readonly level: Level;
+  readonly level: CheckLevel;
   /** The explanation for the user, which names the hosts. */
   readonly because: string;
   /** The bytes that a warning is about. Accepting the warning accepts exactly these bytes, on every host. */
@@ -72,7 +72,7 @@ export type CheckRecord = CheckResult & {
 };
 
 /** What a check finds: null if all is well, a sentence that blocks, or a result with its own level. */
-export type Issue = CheckResult | string | null;
+export type CheckIssue = CheckResult | string | null;
 
 /** Returns a result that lets the step go on. */
 export const pass = (because: string): CheckResult => ({ level: 'pass', because });
@@ -81,15 +81,15 @@ export const warn = (because: string): CheckResult => ({ level: 'warn', because 
 /** Returns a result that stops the step. */
 export const block = (because: string): CheckResult => ({ level: 'block', because });
 /** Returns the result for a condition that could not be checked. It stops the step, too. */
-export const unknown = (because: string): CheckResult => ({ level: 'unknown', because });
+export const inconclusive = (because: string): CheckResult => ({ level: 'unknown', because });
 /** Returns an unknown result whose only cause is that the host has not been read yet. */
-export const unread = (because: string): CheckResult => ({ ...unknown(because), unread: true });
+export const unreadResult = (because: string): CheckResult => ({ ...inconclusive(because), unread: true });
 
-const asResult = (issue: Exclude<Issue, null>): CheckResult =>
+const asResult = (issue: Exclude<CheckIssue, null>): CheckResult =>
   typeof issue === 'string' ? block(issue) : issue;
 
 /** Creates a check. `title` is the statement that it checks, and `run` returns what is wrong, or null to pass. */
-export const check = (id: string, title: string, run: (context: CheckContext) => Issue): Check => ({
+export const check = (id: string, title: string, run: (context: CheckContext) => CheckIssue): Check => ({
   id,
   title,
   run: (context) => asResult(run(context) ?? pass(title)),
@@ -108,7 +108,8 @@ export const readsOn = (
 ): readonly HostRead[] => hosts.map((host) => (extraFacts.length === 0 ? { host } : { host, extraFacts }));
 
 /** Returns the check with the declaration that it reads the usual facts of these hosts. */
-export const reading = (hosts: readonly HostAddress[], one: Check): Check => withReads(readsOn(hosts), one);
+export const readsHosts = (hosts: readonly HostAddress[], one: Check): Check =>
+  withReads(readsOn(hosts), one);
 
 /** Returns the check as one that nobody can override. */
 export const mandatory = (one: Check): Check => ({ ...one, mandatory: true });
@@ -123,13 +124,18 @@ export const mandatoryCheck: typeof check = (...given) => mandatory(check(...giv
  * Returns a function that creates checks of one kind of fact, such as a host's unit. `read` passes the fact to the
  * check, or returns an issue if the fact is not known. `hostsOf` names the hosts to read.
  */
-export const checkBy =
+export const checkFactory =
   <Subject, Fact>(
-    read: (context: CheckContext, subject: Subject, run: (fact: Fact) => Issue) => Issue,
+    read: (context: CheckContext, subject: Subject, run: (fact: Fact) => CheckIssue) => CheckIssue,
     hostsOf: (subject: Subject) => readonly HostAddress[] = () => [],
   ) =>
-  (subject: Subject, id: string, title: string, run: (fact: Fact, context: CheckContext) => Issue): Check =>
-    reading(
+  (
+    subject: Subject,
+    id: string,
+    title: string,
+    run: (fact: Fact, context: CheckContext) => CheckIssue,
+  ): Check =>
+    readsHosts(
       hostsOf(subject),
       check(id, title, (context) => read(context, subject, (fact) => run(fact, context))),
     );
@@ -144,10 +150,10 @@ export const warningsAs = (level: 'pass' | 'block', one: Check): Check => ({
 });
 
 const mostSentences = 5;
-const worstFirst: readonly Level[] = ['block', 'unknown', 'warn'];
+const worstFirst: readonly CheckLevel[] = ['block', 'unknown', 'warn'];
 
 /** Merges issues into one result with the worst level and their sentences, the worst first. Returns null if all pass. */
-export const worst = (issues: readonly Issue[]): CheckResult | null => {
+export const mergeIssues = (issues: readonly CheckIssue[]): CheckResult | null => {
   const results = issues.flatMap((issue) => (issue === null ? [] : asResult(issue)));
   const wrong = worstFirst.flatMap((level) => results.filter((one) => one.level === level));
   const [first] = wrong;
@@ -164,7 +170,7 @@ export const worst = (issues: readonly Issue[]): CheckResult | null => {
  * Combines checks into one that has their worst result. If a function chooses them, declare their reads with
  * `readsHosts`.
  */
-export const together = (
+export const combineChecks = (
   id: string,
   title: string,
   checks: readonly Check[] | ((context: CheckContext) => readonly Check[]),
@@ -172,7 +178,7 @@ export const together = (
   withReads(
     typeof checks === 'function' ? [] : checks.flatMap(({ reads = [] }) => reads),
     check(id, title, (context) =>
-      worst((typeof checks === 'function' ? checks(context) : checks).map((one) => one.run(context))),
+      mergeIssues((typeof checks === 'function' ? checks(context) : checks).map((one) => one.run(context))),
     ),
   );
 

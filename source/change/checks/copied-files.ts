@@ -13,28 +13,37 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { launchPeers, passedVariables } from '../../host/startup/startup.ts';
 import { mentions } from '../../host/startup/startup-settings.ts';
 import { parseLaunchOptions } from '../../weave/launch-arguments.ts';
-import { type Check, type CheckContext, check, predictable, reading, unknown, warn, worst } from './check.ts';
-import { type Copy, membersBut, sourceFile } from './copies.ts';
-import { whyNotEditable } from './files.ts';
 import {
-  clusterOf,
+  type Check,
+  type CheckContext,
+  check,
+  inconclusive,
+  mergeIssues,
+  predictable,
+  readsHosts,
+  warn,
+} from './check.ts';
+import { type ConfigCopy, membersExcept, sourceFile } from './config-copy.ts';
+import {
+  addressAndHostname,
+  checkHostFacts,
   hostCheck,
-  hostIn,
-  hostsInList,
-  namesOf,
-  notRead,
-  onHost,
-  readable,
+  lookUpHost,
+  readableHosts,
+  resolvePeerList,
+  toRuleContext,
+  unreadableHostIssue,
 } from './host-lookup.ts';
+import { whyNotEditable } from './peer-lists.ts';
 
 /** Returns the settings in a host's environment file that should be the same on all hosts. */
-export const settingsOf = (context: CheckContext, id: HostAddress): ReadonlyMap<string, string> =>
-  sharedSettings(hostIn(context, id).facts?.file.content?.reveal() ?? '');
+export const sharedFileSettings = (context: CheckContext, id: HostAddress): ReadonlyMap<string, string> =>
+  sharedSettings(lookUpHost(context, id).facts?.file.content?.reveal() ?? '');
 
 /** Checks that the source host has an environment file and a unit that can be copied. */
-export const sourceReady = (from: HostAddress): Check =>
+export const sourceHasFiles = (from: HostAddress): Check =>
   hostCheck(from, 'reference', `${from} has the files to copy`, ({ file, unitFile }) => {
-    if (file.state === 'unreadable') return unknown(`${file.path} on ${from} can't be read.`);
+    if (file.state === 'unreadable') return inconclusive(`${file.path} on ${from} can't be read.`);
     if (file.state === 'missing') return `${from} has no ${file.path}. Choose another host.`;
     if (file.obstacle !== null) return `${file.path} on ${from} ${file.obstacle}. Correct it there first.`;
     return unitFile.content === null
@@ -46,9 +55,9 @@ export const sourceReady = (from: HostAddress): Check =>
  * Checks that PEERS on the source names all members and nobody else. All hosts get this list, so it must neither drop
  * a peer nor bring back a removed one.
  */
-export const listComplete = (from: HostAddress, members: readonly HostAddress[]): Check =>
+export const sourceListsAllPeers = (from: HostAddress, members: readonly HostAddress[]): Check =>
   hostCheck(from, 'strangers', `PEERS on ${from} names all peers, and nobody else`, ({ file }, context) => {
-    const listed = hostsInList(context, file.peers ?? []);
+    const listed = resolvePeerList(context, file.peers ?? []);
     const lacks = members.filter((id) => id !== from && !listed.includes(id));
     const extra = listed.filter((host) => !members.includes(host));
     const wrong = [
@@ -56,7 +65,7 @@ export const listComplete = (from: HostAddress, members: readonly HostAddress[])
       ...(extra.length === 0 ? [] : [`names ${listNames(extra)}, which is no peer`]),
     ];
     // `peersComeFromFile` reports that no host has a full list.
-    if (hasNoFullList(clusterOf(context), members)) return null;
+    if (hasNoFullList(toRuleContext(context), members)) return null;
     return wrong.length === 0
       ? null
       : `PEERS on ${from} ${wrong.join(' and ')}. Choose another host, or correct it there first.`;
@@ -66,21 +75,21 @@ export const listComplete = (from: HostAddress, members: readonly HostAddress[])
  * Checks that the file `path` can be written on the host, and that the environment file of `from` can be copied.
  * `from` is null if nothing is copied, and empty if the source is unknown.
  */
-export const newHostFile = (from: HostAddress | null, id: HostAddress, path: string): Check =>
-  reading(
+export const canWriteCopiedFile = (from: HostAddress | null, id: HostAddress, path: string): Check =>
+  readsHosts(
     from ? [id, from] : [id],
     predictable(
       check('new-file', `The file on ${id} can be written`, (context) => {
-        if (from === '') return unknown('Which host to copy from is not known.');
-        return onHost(context, id, (facts) => {
+        if (from === '') return inconclusive('Which host to copy from is not known.');
+        return checkHostFacts(context, id, (facts) => {
           const own = findFile(facts, path);
-          if (own === undefined) return unknown(`${path} on ${id} was not read. Open the plan again.`);
-          const source = from === null ? null : hostIn(context, from);
-          if (source !== null && source.facts === null) return notRead(source);
+          if (own === undefined) return inconclusive(`${path} on ${id} was not read. Open the plan again.`);
+          const source = from === null ? null : lookUpHost(context, from);
+          if (source !== null && source.facts === null) return unreadableHostIssue(source);
           const file = source?.facts?.file;
           if (file?.state === 'missing') return `${from} has no ${file.path} to copy.`;
           // The source is only read, and the target is replaced, whatever it holds.
-          return worst([
+          return mergeIssues([
             file ? whyNotEditable(from ?? '', { ...file, writable: true }) : null,
             whyNotEditable(id, { ...own, obstacle: null }),
           ]);
@@ -93,7 +102,10 @@ export const newHostFile = (from: HostAddress | null, id: HostAddress, path: str
  * Checks that the diff shows all that is copied, and that the copy runs no programs that weave doesn't need. Otherwise
  * a person must accept that content.
  */
-export const nothingHidden = (from: HostAddress, diff: (context: CheckContext) => FileDiff | null): Check =>
+export const warnOfHiddenContent = (
+  from: HostAddress,
+  diff: (context: CheckContext) => FileDiff | null,
+): Check =>
   check('hidden', `All that comes from ${from} is shown`, (context) => {
     const { hidden = [], runs = [], named } = diff(context) ?? {};
     if (hidden.length + runs.length === 0) return null;
@@ -111,14 +123,14 @@ const hostSpecificListeners = (text = ''): readonly string[] =>
     .filter(isHostSpecificListener)
     .map(({ name }) => name);
 
-type CopyLookup = (context: CheckContext) => Copy | null;
+type CopyLookup = (context: CheckContext) => ConfigCopy | null;
 type WrittenFileLookup = (context: CheckContext) => WrittenFile | null;
 
 /**
  * Checks that a copied environment file leaves the target its own name and address, and doesn't give it those of the
  * source. Two peers that start with the same name break the mesh.
  */
-export const staysItself = (
+export const keepsOwnIdentity = (
   getCopy: CopyLookup,
   id: HostAddress,
   path: string,
@@ -138,7 +150,7 @@ export const staysItself = (
       if (kept === null || (text !== undefined && kept !== text))
         return `${path} on ${id} can't keep its own name or address. Edit it by hand.`;
       const [before, after] = [sharedSettings(content, rules), sharedSettings(text ?? '', rules)];
-      const others = membersBut(context, from, id).map(({ facts }) =>
+      const others = membersExcept(context, from, id).map(({ facts }) =>
         sharedSettings(facts.file.content?.reveal() ?? '', rules),
       );
       const own = (
@@ -153,7 +165,8 @@ export const staysItself = (
           .filter(
             ([, value]) =>
               SETS_NAME.test(value) ||
-              (mentions(value, namesOf(context, host)) && !mentions(value, namesOf(context, other))),
+              (mentions(value, addressAndHostname(context, host)) &&
+                !mentions(value, addressAndHostname(context, other))),
           )
           .map(([name]) => clean(redactSettingName(name, passedVariables(copy.theirs), file), 80))
           .join(', ');
@@ -191,7 +204,7 @@ const exposedSecretsIssue = (id: HostAddress, file: FileState | undefined, hidde
 const FILE_MODE_CHECK = ['mode', 'No password becomes readable for others'] as const;
 
 /** Checks that a copy writes no secret into a file that every user on the target can read. */
-export const secretStaysSecret = (
+export const copiedSecretsStayPrivate = (
   getCopy: CopyLookup,
   id: HostAddress,
   path: string,
@@ -207,9 +220,9 @@ export const secretStaysSecret = (
   });
 
 /** Checks that the password of the running weave is not written into a file that every user on the host can read. */
-export const passwordStaysSecret = (id: HostAddress, written: WrittenFileLookup): Check =>
+export const passwordStaysPrivate = (id: HostAddress, written: WrittenFileLookup): Check =>
   check(...FILE_MODE_CHECK, (context) => {
-    const file = hostIn(context, id).facts?.file;
+    const file = lookUpHost(context, id).facts?.file;
     return exposedSecretsIssue(
       id,
       file,
@@ -222,18 +235,18 @@ export const fileWritten = (id: HostAddress, path: string, written: WrittenFileL
   predictable(
     hostCheck(id, 'same-settings', `The file on ${id} is as it was shown`, (_, context) => {
       const left = written(context)?.diff.lines.length;
-      if (left === undefined) return unknown(`What ${path} on ${id} should be is not known.`);
+      if (left === undefined) return inconclusive(`What ${path} on ${id} should be is not known.`);
       return left === 0 ? null : `${path} on ${id} is not what it should be.`;
     }),
   );
 
 /** Checks that all readable hosts have the same environment file, byte for byte, except for host-specific settings. */
-export const sameFiles = (ids: readonly HostAddress[]): Check =>
+export const sameEnvironmentFiles = (ids: readonly HostAddress[]): Check =>
   predictable(
     check('same-files', 'Every host has the same environment file', (context) => {
-      const read = readable(context, ids).filter((id) => hostIn(context, id).facts !== null);
+      const read = readableHosts(context, ids).filter((id) => lookUpHost(context, id).facts !== null);
       const texts = read.map((id) =>
-        copyEnvironmentFile(hostIn(context, id).facts?.file.content?.reveal() ?? '', ''),
+        copyEnvironmentFile(lookUpHost(context, id).facts?.file.content?.reveal() ?? '', ''),
       );
       const usual = mostCommon(texts);
       const odd = read.filter((_, at) => texts[at] !== usual);
@@ -244,22 +257,27 @@ export const sameFiles = (ids: readonly HostAddress[]): Check =>
   );
 
 /** Returns the host whose environment file has the most settings, which a new cluster gets. Null if no host has a file. */
-export const fullestFile = (context: CheckContext, ids: readonly HostAddress[]): HostAddress | null =>
-  readable(context, ids)
-    .filter((id) => hostIn(context, id).facts?.file.state === 'there')
-    .toSorted((a, b) => settingsOf(context, b).size - settingsOf(context, a).size)[0] ?? null;
+export const hostWithMostSettings = (
+  context: CheckContext,
+  ids: readonly HostAddress[],
+): HostAddress | null =>
+  readableHosts(context, ids)
+    .filter((id) => lookUpHost(context, id).facts?.file.state === 'there')
+    .toSorted((a, b) => sharedFileSettings(context, b).size - sharedFileSettings(context, a).size)[0] ?? null;
 
 /** Checks that every environment file can be replaced by the one with the most settings, without losing or changing any. */
-export const filesFit = (ids: readonly HostAddress[]): Check =>
-  reading(
+export const noSettingLost = (ids: readonly HostAddress[]): Check =>
+  readsHosts(
     ids,
     check('files-fit', 'No setting in the files gets lost', (context) => {
-      const from = fullestFile(context, ids);
-      const kept = from === null ? new Map() : settingsOf(context, from);
-      return worst(
-        readable(context, ids).map((id) =>
-          onHost(context, id, ({ file }) => {
-            const odd = [...settingsOf(context, id)].filter(([name, value]) => kept.get(name) !== value);
+      const from = hostWithMostSettings(context, ids);
+      const kept = from === null ? new Map() : sharedFileSettings(context, from);
+      return mergeIssues(
+        readableHosts(context, ids).map((id) =>
+          checkHostFacts(context, id, ({ file }) => {
+            const odd = [...sharedFileSettings(context, id)].filter(
+              ([name, value]) => kept.get(name) !== value,
+            );
             return odd.length === 0
               ? whyNotEditable(id, file)
               : `${file.path} on ${id} sets ${odd.map(([name]) => clean(redactSettingName(name, undefined, file.content?.reveal()), 80)).join(', ')} otherwise than ${from}. Make them the same by hand.`;
@@ -270,13 +288,13 @@ export const filesFit = (ids: readonly HostAddress[]): Check =>
   );
 
 /** Checks that PEERS on each host names only these hosts, because the new list drops any other entry. */
-export const nobodyDropped = (ids: readonly HostAddress[]): Check =>
-  reading(
+export const noPeerEntryDropped = (ids: readonly HostAddress[]): Check =>
+  readsHosts(
     ids,
     check('strangers', 'PEERS names nobody else', (context) =>
-      worst(
-        readable(context, ids).map((host) => {
-          const others = hostsInList(context, launchPeers(hostIn(context, host).facts) ?? []).filter(
+      mergeIssues(
+        readableHosts(context, ids).map((host) => {
+          const others = resolvePeerList(context, launchPeers(lookUpHost(context, host).facts) ?? []).filter(
             (entry) => !ids.includes(entry),
           );
           return others.length === 0

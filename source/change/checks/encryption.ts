@@ -2,13 +2,21 @@ import { mostCommon } from '../../base/majority.ts';
 import { namesWithVerb } from '../../base/text/formatting.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';
-import { type Check, type CheckContext, check, type Issue, reading, unknown, warn } from './check.ts';
-import { hostIn } from './host-lookup.ts';
-import { reportsOf } from './reports.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  inconclusive,
+  readsHosts,
+  warn,
+} from './check.ts';
+import { lookUpHost } from './host-lookup.ts';
+import { answeringPeerReports } from './reports.ts';
 
 /** Whether weave will encrypt after its next start; null if that is not known. */
 const willEncrypt = (context: CheckContext, id: HostAddress): boolean | null => {
-  const { facts } = hostIn(context, id);
+  const { facts } = lookUpHost(context, id);
   const password =
     facts?.file.state === 'missing' && !facts.setup ? null : facts && analyzeStartup(facts).password;
   return password && password.value !== '';
@@ -16,14 +24,14 @@ const willEncrypt = (context: CheckContext, id: HostAddress): boolean | null => 
 
 /** Whether most of these peers encrypt their traffic now. Null if that is not known. */
 const majorityEncrypts = (context: CheckContext, ids: readonly HostAddress[]): boolean | null =>
-  mostCommon(reportsOf(context, ids).map(({ report }) => report.encryption));
+  mostCommon(answeringPeerReports(context, ids).map(({ report }) => report.encryption));
 
 /**
  * Checks that the files of `from`, which all hosts get, turn encryption neither on nor off. Peers that encrypt refuse
  * those that don't.
  */
 export const encryptionKept = (from: HostAddress, members: readonly HostAddress[]): Check =>
-  reading(
+  readsHosts(
     [from],
     check('encryption-kept', 'The new settings fit the encryption of the running peers', (context) => {
       const [now, later] = [majorityEncrypts(context, members), willEncrypt(context, from)];
@@ -37,17 +45,21 @@ export const encryptionKept = (from: HostAddress, members: readonly HostAddress[
   );
 
 /** Returns the password mismatch that would keep a weave with the files of `id` from linking with the others, if any. */
-const passwordIssue = (context: CheckContext, id: HostAddress, others: readonly HostAddress[]): Issue => {
+const passwordIssue = (
+  context: CheckContext,
+  id: HostAddress,
+  others: readonly HostAddress[],
+): CheckIssue => {
   const [theirs, ours] = [majorityEncrypts(context, others), willEncrypt(context, id)];
   if (others.length === 0) return null;
-  if (theirs === null) return unknown('Whether the other peers encrypt is not known.');
+  if (theirs === null) return inconclusive('Whether the other peers encrypt is not known.');
   if (ours === null) return null;
   const advice = 'Correct the file first, or restart all peers together.';
   if (ours !== theirs)
     return `The file on ${id} sets ${ours ? 'a' : 'no'} password, the others run ${theirs ? 'with' : 'without'} one. ${advice}`;
   // Digests can only be compared if one salt made them: that of the session's polling.
   const polled = (one: HostAddress) => {
-    const reading = hostIn(context, one).state?.reading;
+    const reading = lookUpHost(context, one).state?.reading;
     return reading?.kind === 'facts' ? reading.facts : null;
   };
   const own = polled(id);
@@ -62,8 +74,8 @@ const passwordIssue = (context: CheckContext, id: HostAddress, others: readonly 
 };
 
 /** Checks that a peer that restarts alone comes back with the password that the other peers still run with. */
-export const encryptsAsOthers = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  reading(
+export const restartsWithSamePassword = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  readsHosts(
     [id],
     check(`encrypts:${id}`, `${id} comes back with the password of the others`, (context) =>
       passwordIssue(context, id, others),
@@ -71,7 +83,7 @@ export const encryptsAsOthers = (id: HostAddress, others: readonly HostAddress[]
   );
 
 /** Checks that a new host, which gets the files of `from`, gets the password that the members run with. */
-export const copyEncrypts = (
+export const copyHasClusterPassword = (
   from: (context: CheckContext) => HostAddress | null,
   members: readonly HostAddress[],
 ): Check =>

@@ -15,7 +15,7 @@ import { createHost, type Host, type HostState } from '../../host/host-state.ts'
 import type { HostAddress } from '../../host/inventory.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
 import { changeState, hostState, removalState } from '../saved-state.ts';
-import { type CheckContext, checkBy, type Issue, unknown, unread } from './check.ts';
+import { type CheckContext, type CheckIssue, checkFactory, inconclusive, unreadResult } from './check.ts';
 
 /** The age beyond which checks ignore a report. */
 const maxReportAge: Millis = 15_000;
@@ -88,17 +88,17 @@ const indexHosts = memoize((context: CheckContext) => {
 });
 
 /** Returns what is known about the host with this address. For an unknown host, its report and facts are null. */
-export const hostIn = (context: CheckContext, id: HostAddress): CheckedHost =>
+export const lookUpHost = (context: CheckContext, id: HostAddress): CheckedHost =>
   indexHosts(context).hosts.get(id) ?? checkedHost(context, id);
 
 /** Returns the input for the rules of `cluster/rules`. `changing` is a host that PEERS may list or omit. */
-export const clusterOf = (context: CheckContext, changing: HostAddress | null = null): RuleContext => ({
+export const toRuleContext = (context: CheckContext, changing: HostAddress | null = null): RuleContext => ({
   ...indexHosts(context),
   changing,
 });
 
 /** Returns the host address for each entry of a PEERS list. An unknown entry is kept, without weave's default port. */
-export const hostsInList = (context: CheckContext, list: readonly string[]): readonly string[] =>
+export const resolvePeerList = (context: CheckContext, list: readonly string[]): readonly string[] =>
   list.map((entry) => indexHosts(context).hostOf(entry) ?? withoutDefaultPort(entry));
 
 /** Returns why a host can't be read, as a sentence that stays the same while the problem does. */
@@ -106,21 +106,25 @@ export const whyNotRead = ({ problem }: CheckedHost): string =>
   problem === null ? 'not checked yet.' : endSentence(withoutRetry(problem.text));
 
 /** Returns the unknown result for a host that can't be read, or has not been read yet. */
-export const notRead = (host: CheckedHost): Issue =>
-  (host.problem === null ? unread : unknown)(`${host.id} can't be read: ${whyNotRead(host)}`);
+export const unreadableHostIssue = (host: CheckedHost): CheckIssue =>
+  (host.problem === null ? unreadResult : inconclusive)(`${host.id} can't be read: ${whyNotRead(host)}`);
 
 /** Runs `run` on the facts of a host. Returns an unknown result if the host was not read. */
-export const onHost = (context: CheckContext, id: HostAddress, run: (facts: HostFacts) => Issue): Issue => {
-  const host = hostIn(context, id);
-  return host.facts === null ? notRead(host) : run(host.facts);
+export const checkHostFacts = (
+  context: CheckContext,
+  id: HostAddress,
+  run: (facts: HostFacts) => CheckIssue,
+): CheckIssue => {
+  const host = lookUpHost(context, id);
+  return host.facts === null ? unreadableHostIssue(host) : run(host.facts);
 };
 
 /** Creates a check of one host's facts. Its result is unknown if the host was not read. */
-export const hostCheck = checkBy(onHost, (id) => [id]);
+export const hostCheck = checkFactory(checkHostFacts, (id) => [id]);
 
 /** Whether neither the unit nor the container of weave runs on the host, according to its facts. Null if that is unknown. */
-export const isDown = (context: CheckContext, id: HostAddress): boolean | null => {
-  const { unit, container } = hostIn(context, id);
+export const isWeaveStopped = (context: CheckContext, id: HostAddress): boolean | null => {
+  const { unit, container } = lookUpHost(context, id);
   if (unit === null || container === null) return null;
   return (
     ['inactive', 'failed', ''].includes(unit.active) &&
@@ -129,8 +133,8 @@ export const isDown = (context: CheckContext, id: HostAddress): boolean | null =
 };
 
 /** Returns the names that a host may use for itself in its settings: its address and, if known, its host name. */
-export const namesOf = (context: CheckContext, id: HostAddress): readonly string[] => {
-  const hostname = hostIn(context, id).lastFacts?.hostname;
+export const addressAndHostname = (context: CheckContext, id: HostAddress): readonly string[] => {
+  const hostname = lookUpHost(context, id).lastFacts?.hostname;
   return hostname ? [id, hostname] : [id];
 };
 
@@ -138,39 +142,41 @@ export const namesOf = (context: CheckContext, id: HostAddress): readonly string
  * Returns the name that a person types to confirm an action on a host: `own` or its host name. If that name is shared
  * with another peer or has unusual characters, returns the address.
  */
-export const typedName = (context: CheckContext, id: HostAddress, own?: string): string => {
-  const host = hostIn(context, id);
+export const confirmationName = (context: CheckContext, id: HostAddress, own?: string): string => {
+  const host = lookUpHost(context, id);
   const name = own ?? (host.nickname || (host.lastFacts?.hostname ?? ''));
   const isShared = context.view.peers.some(
     (peer) =>
       peer.id !== id &&
-      [peer.host.lastReport?.report.nickname, hostIn(context, peer.id).lastFacts?.hostname].includes(name),
+      [peer.host.lastReport?.report.nickname, lookUpHost(context, peer.id).lastFacts?.hostname].includes(
+        name,
+      ),
   );
   return /^[\w.-]+$/.test(name) && !isShared ? name : id;
 };
 
 /** Returns the peer name of a host from the saved state of the change, or else the last one that is known. */
-export const nameOf = (context: CheckContext, id: HostAddress): PeerName | null =>
-  hostState.read(context.notes, id).peerName ?? hostIn(context, id).name;
+export const weavePeerName = (context: CheckContext, id: HostAddress): PeerName | null =>
+  hostState.read(context.saved, id).peerName ?? lookUpHost(context, id).name;
 
 /** Returns the peer name of the host that is being removed. The name that the removal saved takes precedence. */
-export const removedName = (context: CheckContext, id: HostAddress): PeerName | null =>
-  removalState.read(context.notes).peerName ?? nameOf(context, id);
+export const removedPeerName = (context: CheckContext, id: HostAddress): PeerName | null =>
+  removalState.read(context.saved).peerName ?? weavePeerName(context, id);
 
 /** Returns the peers whose absence a person has accepted for this change. */
-export const away = (context: CheckContext): readonly HostAddress[] =>
-  changeState.read(context.notes).absentPeers ?? [];
+export const acceptedAbsentPeers = (context: CheckContext): readonly HostAddress[] =>
+  changeState.read(context.saved).absentPeers ?? [];
 
 /** Returns the hosts that were never accepted as absent. If all of them were, returns those that answer now. */
-export const present = (context: CheckContext, ids: readonly HostAddress[]): readonly HostAddress[] => {
-  const stayed = ids.filter((id) => !away(context).includes(id));
-  return stayed.length > 0 ? stayed : ids.filter((id) => hostIn(context, id).report !== null);
+export const presentPeers = (context: CheckContext, ids: readonly HostAddress[]): readonly HostAddress[] => {
+  const stayed = ids.filter((id) => !acceptedAbsentPeers(context).includes(id));
+  return stayed.length > 0 ? stayed : ids.filter((id) => lookUpHost(context, id).report !== null);
 };
 
 /** Returns the hosts that count as present (see `presentPeers`), except those whose reading failed. */
-export const readable = (context: CheckContext, ids: readonly HostAddress[]): readonly HostAddress[] =>
-  present(context, ids).filter((id) => hostIn(context, id).problem === null);
+export const readableHosts = (context: CheckContext, ids: readonly HostAddress[]): readonly HostAddress[] =>
+  presentPeers(context, ids).filter((id) => lookUpHost(context, id).problem === null);
 
 /** Returns the hosts whose weave doesn't answer now. The pre-check saves them as absent once a person accepts that. */
-export const awayNow = (context: CheckContext, ids: readonly HostAddress[]): readonly HostAddress[] =>
-  ids.filter((id) => hostIn(context, id).report === null);
+export const findSilentPeers = (context: CheckContext, ids: readonly HostAddress[]): readonly HostAddress[] =>
+  ids.filter((id) => lookUpHost(context, id).report === null);

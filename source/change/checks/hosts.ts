@@ -14,24 +14,24 @@ import {
   block,
   type Check,
   type CheckContext,
+  type CheckIssue,
   check,
-  type Issue,
+  inconclusive,
   mandatory,
   mandatoryCheck,
+  mergeIssues,
   onlyInPlan,
-  reading,
-  unknown,
-  unread,
+  readsHosts,
+  unreadResult,
   warn,
-  worst,
 } from './check.ts';
-import { hostIn, notRead, onHost, readable, whyNotRead } from './host-lookup.ts';
+import { checkHostFacts, lookUpHost, readableHosts, unreadableHostIssue, whyNotRead } from './host-lookup.ts';
 import type { PeerEntries } from './network.ts';
-import { listResolves, portsOpen } from './network.ts';
-import { holds, reportsOf } from './reports.ts';
-import { onUnit } from './service.ts';
-import { type Template, willStartWithCopy } from './start.ts';
-import { unitsFit } from './unit-files.ts';
+import { peerEntriesResolve, portsOpen } from './network.ts';
+import { answeringPeerReports, checkRule } from './reports.ts';
+import { checkUnitFacts } from './service.ts';
+import { type CopySourceLookup, willStartWithCopy } from './start.ts';
+import { existingUnitsUsable } from './unit-files.ts';
 
 /** Returns the subject for the title of a check: the address of a single host, or else "Every host". */
 const titleSubject = (hosts: readonly HostAddress[]): string =>
@@ -45,33 +45,33 @@ const checkEachHost = (
   hosts: readonly HostAddress[],
   id: string,
   title: string,
-  run: (context: CheckContext, host: HostAddress) => Issue,
+  run: (context: CheckContext, host: HostAddress) => CheckIssue,
 ): Check =>
-  reading(
+  readsHosts(
     hosts,
     check(id, title, (context) => {
-      const asked = hosts.length === 1 ? hosts : readable(context, hosts);
+      const asked = hosts.length === 1 ? hosts : readableHosts(context, hosts);
       return asked.length === 0
-        ? notRead(hostIn(context, hosts[0] ?? ''))
-        : worst(asked.map((host) => run(context, host)));
+        ? unreadableHostIssue(lookUpHost(context, hosts[0] ?? ''))
+        : mergeIssues(asked.map((host) => run(context, host)));
     }),
   );
 
 /** Returns an issue of the given level if the host can't be read, with `more` appended to its sentence. */
-const unreachableIssue = (context: CheckContext, id: HostAddress, level = block, more = ''): Issue => {
-  const host = hostIn(context, id);
+const unreachableIssue = (context: CheckContext, id: HostAddress, level = block, more = ''): CheckIssue => {
+  const host = lookUpHost(context, id);
   if (host.facts !== null) return null;
   return host.problem === null
-    ? unread(`${id} was not checked yet.`)
+    ? unreadResult(`${id} was not checked yet.`)
     : level(`${id} can't be reached: ${whyNotRead(host)}${more}`);
 };
 
 /** Checks that every host can be reached and read. */
-export const hostsReached = (hosts: readonly HostAddress[]): Check =>
-  reading(
+export const hostsReachable = (hosts: readonly HostAddress[]): Check =>
+  readsHosts(
     hosts,
     check('host-reached', `${titleSubject(hosts)} can be reached`, (context) =>
-      worst(hosts.map((id) => unreachableIssue(context, id))),
+      mergeIssues(hosts.map((id) => unreachableIssue(context, id))),
     ),
   );
 
@@ -79,8 +79,8 @@ export const hostsReached = (hosts: readonly HostAddress[]): Check =>
  * Checks that one host can be reached, and only warns if not, so that a person accepts each unreachable host
  * separately. Weave need not run there.
  */
-export const reachedOrLeft = (id: HostAddress): Check =>
-  reading(
+export const warnIfUnreachable = (id: HostAddress): Check =>
+  readsHosts(
     [id],
     check(`reached:${id}`, `${id} can be reached`, (context) =>
       unreachableIssue(context, id, warn, ' Its files stay as they are.'),
@@ -90,7 +90,7 @@ export const reachedOrLeft = (id: HostAddress): Check =>
 /** Checks that every host runs commands as root, and has flock and awk, which are needed to replace files safely. */
 const hasRootAndTools = (hosts: readonly HostAddress[]): Check =>
   checkEachHost(hosts, 'root', `${titleSubject(hosts)} runs commands as root`, (context, id) =>
-    onHost(context, id, ({ root, sudo, sudoSaid = 'nothing', user, tools }) => {
+    checkHostFacts(context, id, ({ root, sudo, sudoSaid = 'nothing', user, tools }) => {
       if (!root && sudo !== true) {
         const why =
           sudo === null
@@ -104,8 +104,8 @@ const hasRootAndTools = (hosts: readonly HostAddress[]): Check =>
   );
 
 /** Checks that every host can be reached and runs commands as root. */
-export const asRoot = (...hosts: readonly HostAddress[]): readonly Check[] => [
-  hostsReached(hosts),
+export const canRunAsRoot = (...hosts: readonly HostAddress[]): readonly Check[] => [
+  hostsReachable(hosts),
   // Polling never asks for the sudo password, so it can't tell whether root access works.
   onlyInPlan(hasRootAndTools(hosts)),
 ];
@@ -113,7 +113,7 @@ export const asRoot = (...hosts: readonly HostAddress[]): readonly Check[] => [
 /** Checks that Docker answers on every host. */
 export const dockerRuns = (...hosts: readonly HostAddress[]): Check =>
   checkEachHost(hosts, 'docker', `${titleSubject(hosts)} runs docker`, (context, id) =>
-    onHost(context, id, ({ leftovers }) =>
+    checkHostFacts(context, id, ({ leftovers }) =>
       leftovers.container === null ? `Docker doesn't answer on ${id}. Start it first.` : null,
     ),
   );
@@ -121,12 +121,12 @@ export const dockerRuns = (...hosts: readonly HostAddress[]): Check =>
 /** Checks that the new hosts have a weave version that the members run. In a new cluster, all must have the same one. */
 const sameVersionInstalled = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
   checkEachHost(hosts, 'weave-version', 'The same version of weave is installed', (context, id) => {
-    const running = reportsOf(context, members).map(({ report }) => report.version);
-    if (members.length > 0 && running.length === 0) return unknown('No peer tells its version.');
-    return onHost(context, id, ({ scriptVersion: own }) => {
+    const running = answeringPeerReports(context, members).map(({ report }) => report.version);
+    if (members.length > 0 && running.length === 0) return inconclusive('No peer tells its version.');
+    return checkHostFacts(context, id, ({ scriptVersion: own }) => {
       if (!own.known) return `Weave is not installed on ${id}: ${own.because}.`;
-      const installed = readable(context, hosts).flatMap((one) => {
-        const version = hostIn(context, one).lastFacts?.scriptVersion;
+      const installed = readableHosts(context, hosts).flatMap((one) => {
+        const version = lookUpHost(context, one).lastFacts?.scriptVersion;
         return version?.known ? version.value : [];
       });
       const wanted = running.length > 0 ? running : installed.slice(0, 1);
@@ -138,18 +138,18 @@ const sameVersionInstalled = (hosts: readonly HostAddress[], members: readonly H
 
 /** Returns advice about old weave data on a host. It never advises to reset a weave that runs. */
 const resetAdvice = (context: CheckContext, id: HostAddress): string =>
-  hostIn(context, id).report === null
+  lookUpHost(context, id).report === null
     ? 'If nobody needs it: weave reset --force there.'
     : 'Weave runs there and uses it.';
 
 /** Returns an issue that lists what is left of weave on a host, followed by `advice`. */
-const leftoversIssue = (context: CheckContext, id: HostAddress, advice: string): Issue =>
-  onHost(context, id, ({ leftovers: parts, container }) => {
+const leftoversIssue = (context: CheckContext, id: HostAddress, advice: string): CheckIssue =>
+  checkHostFacts(context, id, ({ leftovers: parts, container }) => {
     const left = container.known ? { ...parts, container: container.value.status !== 'absent' } : parts;
     const there = leftoverNames(left, true);
     if (there.length > 0) return `${id} still has ${there.join(', ')}.${advice}`;
     const open = leftoverNames(left, null);
-    return open.length > 0 ? unknown(`Whether ${id} still has ${open.join(', ')} is not known.`) : null;
+    return open.length > 0 ? inconclusive(`Whether ${id} still has ${open.join(', ')} is not known.`) : null;
   });
 
 /** Checks that nothing of an earlier weave is on the hosts, because it would bring its old name and addresses with it. */
@@ -159,13 +159,13 @@ const noLeftovers = (hosts: readonly HostAddress[]): Check =>
   );
 
 /** Checks that a reset has left nothing of weave on the host, and that its unit is not active. */
-export const nothingLeft = (id: HostAddress): Check =>
-  reading(
+export const weaveFullyRemoved = (id: HostAddress): Check =>
+  readsHosts(
     [id],
     check('nothing-left', `Nothing of weave is left on ${id}`, (context) =>
-      worst([
+      mergeIssues([
         leftoversIssue(context, id, ''),
-        onUnit(context, id, ({ active }) =>
+        checkUnitFacts(context, id, ({ active }) =>
           active === 'active' ? `The unit of ${id} is still active.` : null,
         ),
       ]),
@@ -182,11 +182,11 @@ const hasUniqueIdentity = (hosts: readonly HostAddress[], members: readonly Host
     'unique-host',
     `${titleSubject(hosts)} has a machine id and name of its own`,
     (context, id) => {
-      const others = readable(context, [...members, ...hosts.slice(0, hosts.indexOf(id))]);
-      return onHost(context, id, (facts) => {
+      const others = readableHosts(context, [...members, ...hosts.slice(0, hosts.indexOf(id))]);
+      return checkHostFacts(context, id, (facts) => {
         const { machineId: own, hostname } = facts;
         for (const other of others) {
-          const theirs = hostIn(context, other).lastFacts;
+          const theirs = lookUpHost(context, other).lastFacts;
           const same = hostSpecificSettings(facts).find(
             (one) =>
               theirs &&
@@ -196,13 +196,13 @@ const hasUniqueIdentity = (hosts: readonly HostAddress[], members: readonly Host
           );
           if (same) return `${id} has the same ${same.name} as ${other}. Change it on ${id} first.`;
           if (configuredPeerName(facts) !== null) continue;
-          if (!own.known) return unknown(`The machine id of ${id} is not known: ${own.because}.`);
-          if (!theirs?.machineId.known) return unknown(`The machine id of ${other} is not known.`);
+          if (!own.known) return inconclusive(`The machine id of ${id} is not known: ${own.because}.`);
+          if (!theirs?.machineId.known) return inconclusive(`The machine id of ${other} is not known.`);
           if (theirs.machineId.value === own.value)
             return `${id} is a clone of ${other}: same machine id. Run on ${id} first: ${NEW_MACHINE_ID_COMMAND}`;
         }
         const namesakes = others.filter((other) => {
-          const { report, lastFacts } = hostIn(context, other);
+          const { report, lastFacts } = lookUpHost(context, other);
           return (report?.nickname ?? lastFacts?.hostname) === hostname;
         });
         return namesakes.length > 0
@@ -213,28 +213,29 @@ const hasUniqueIdentity = (hosts: readonly HostAddress[], members: readonly Host
   );
 
 /** Checks that the clocks of the hosts agree. A difference is a warning, and blocks if weave would refuse links for it. */
-export const clocksNear = (ids: readonly HostAddress[]): Check =>
-  reading(
+export const clocksInSync = (ids: readonly HostAddress[]): Check =>
+  readsHosts(
     ids,
     check('clock', clockRule.title, (context) => {
-      const asked = readable(context, ids);
-      const result = holds(clockRule, asked, { level: warn }).run(context);
-      return clockSpread(asked.map((id) => hostIn(context, id))) >= CLOCK_LIMIT
+      const asked = readableHosts(context, ids);
+      const result = checkRule(clockRule, asked, { level: warn }).run(context);
+      return clockSpread(asked.map((id) => lookUpHost(context, id))) >= CLOCK_LIMIT
         ? `${result.because} Weave refuses links beyond 15 min.`
         : result;
     }),
   );
 
 /** Checks that weave runs on none of the hosts yet. */
-export const nothingRuns = (ids: readonly HostAddress[]): Check =>
+export const weaveRunsNowhere = (ids: readonly HostAddress[]): Check =>
   checkEachHost(ids, 'nothing-runs', 'Weave runs on no host yet', (context, id) => {
-    const { report } = hostIn(context, id);
+    const { report } = lookUpHost(context, id);
     if (report !== null)
       return hasRing(report)
         ? `Weave on ${id} belongs to a cluster already.`
         : `Weave runs on ${id} already. Stop and reset it first.`;
-    return onHost(context, id, ({ unit, container }) => {
-      if (!container.known) return unknown(`Whether weave runs on ${id} is not known: ${container.because}.`);
+    return checkHostFacts(context, id, ({ unit, container }) => {
+      if (!container.known)
+        return inconclusive(`Whether weave runs on ${id} is not known: ${container.because}.`);
       const isActive = unit.known && ['active', 'activating'].includes(unit.value.active);
       return container.value.status === 'running' || isActive
         ? `Weave runs on ${id} already. Stop it first.`
@@ -246,31 +247,31 @@ export const nothingRuns = (ids: readonly HostAddress[]): Check =>
  * Checks that the hosts have no data of an earlier weave. With it, weave would start as the peer that it was before,
  * and the other peers would adopt its address allocations.
  */
-export const noRingData = (...hosts: readonly HostAddress[]): Check =>
+export const hasNoOldWeaveData = (...hosts: readonly HostAddress[]): Check =>
   checkEachHost(
     hosts,
     'no-ring-data',
     `${titleSubject(hosts)} has no data of an earlier weave`,
     (context, id) => {
-      const { report } = hostIn(context, id);
+      const { report } = lookUpHost(context, id);
       // A running weave that owns nothing has no old data.
       if (report !== null && !report.ipam?.entries.length) return null;
-      return onHost(context, id, ({ leftovers: { volume } }) => {
-        if (volume === null) return unknown(`Whether ${id} has old weave data (weavedb) is not known.`);
+      return checkHostFacts(context, id, ({ leftovers: { volume } }) => {
+        if (volume === null) return inconclusive(`Whether ${id} has old weave data (weavedb) is not known.`);
         return volume ? `${id} has weave data (weavedb). ${resetAdvice(context, id)}` : null;
       });
     },
   );
 
 /** Checks that each text is an address that weave accepts for a peer. */
-export const addressPlain = (texts: readonly string[]): Check =>
+export const addressesValid = (texts: readonly string[]): Check =>
   mandatoryCheck('plain-address', 'Weave can take the address', () => {
     const strange = texts.find((text) => !isWeaveAddress(text));
     return strange === undefined ? null : `Weave can't take the address ${JSON.stringify(strange)}.`;
   });
 
 /** Checks that the config has more than one host, because a host that starts alone makes its own cluster at once. */
-export const notAloneByMistake = (ids: readonly HostAddress[]): Check =>
+export const warnIfSingleHost = (ids: readonly HostAddress[]): Check =>
   check('alone', 'All peers are in the config', () =>
     ids.length === 1
       ? warn(`${listNames(ids)} is the only host in the config. Add the others first, if there are any.`)
@@ -280,20 +281,20 @@ export const notAloneByMistake = (ids: readonly HostAddress[]): Check =>
 /** Checks that new hosts have all that they need for the first start of weave. `members` run it already. */
 export const readyForWeave = (
   hosts: readonly HostAddress[],
-  template: Template,
+  template: CopySourceLookup,
   members: readonly HostAddress[],
   entries: PeerEntries,
 ): readonly Check[] => [
   // Nothing else can be checked without the new host. A new cluster can do without a minority of its hosts.
-  members.length > 0 ? mandatory(hostsReached(hosts)) : hostsReached(hosts),
+  members.length > 0 ? mandatory(hostsReachable(hosts)) : hostsReachable(hosts),
   onlyInPlan(hasRootAndTools(hosts)),
   dockerRuns(...hosts),
   sameVersionInstalled(hosts, members),
   noLeftovers(hosts),
   hasUniqueIdentity(hosts, members),
   ...willStartWithCopy(hosts, template),
-  listResolves(hosts, members, entries),
-  clocksNear([...members, ...hosts]),
+  peerEntriesResolve(hosts, members, entries),
+  clocksInSync([...members, ...hosts]),
   portsOpen(hosts, members, entries),
-  unitsFit(hosts, members),
+  existingUnitsUsable(hosts, members),
 ];

@@ -4,10 +4,17 @@ import { detectPartition } from '../../cluster/link-states.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { areLinked, hasFault, isLinked } from '../../weave/peer-report.ts';
 import { removalState } from '../saved-state.ts';
-import { block, type Check, check, mandatoryCheck, reading, unknown, warn } from './check.ts';
-import { hostIn, present, removedName, whyNotRead } from './host-lookup.ts';
-import { whereOthers } from './peers.ts';
-import { byOthers, byReports, notAnswering, peerCheck, reportsCheck, reportsOf } from './reports.ts';
+import { block, type Check, check, inconclusive, mandatoryCheck, readsHosts, warn } from './check.ts';
+import { lookUpHost, presentPeers, removedPeerName, whyNotRead } from './host-lookup.ts';
+import { unlessOnlyPeer } from './peers.ts';
+import {
+  answeringPeerReports,
+  checkAllReports,
+  checkAvailableReports,
+  noAnswerIssue,
+  peerCheck,
+  reportsCheck,
+} from './reports.ts';
 
 /** Checks that the peers that answer all see each other, directly or through other peers. */
 export const noPartition = (ids: readonly HostAddress[]): Check =>
@@ -24,7 +31,7 @@ export const noPartition = (ids: readonly HostAddress[]): Check =>
 /** Checks that every pair of present peers that answer has a direct link. `level` makes the result for a missing link. */
 export const fullMesh = (ids: readonly HostAddress[], level = warn): Check =>
   check('full-mesh', 'Every pair of peers is linked', (context) =>
-    byReports(context, present(context, ids), (reports) => {
+    checkAvailableReports(context, presentPeers(context, ids), (reports) => {
       const missing = reports.flatMap((one) =>
         reports
           .filter((other) => other !== one && !isLinked(one.report, other.report.name))
@@ -37,10 +44,10 @@ export const fullMesh = (ids: readonly HostAddress[], level = warn): Check =>
   );
 
 /** Checks that no other peer sees the host any more. `as` is the id of the check. */
-export const gone = (id: HostAddress, others: readonly HostAddress[], as = 'gone'): Check =>
+export const goneFromMesh = (id: HostAddress, others: readonly HostAddress[], as = 'gone'): Check =>
   check(as, `No other peer sees ${id}`, (context) =>
-    byOthers(context, others, (reports) => {
-      const name = removedName(context, id);
+    checkAllReports(context, others, (reports) => {
+      const name = removedPeerName(context, id);
       const seeing =
         name !== null
           ? reportsSeeingPeer(reports, name)
@@ -54,13 +61,13 @@ export const gone = (id: HostAddress, others: readonly HostAddress[], as = 'gone
   );
 
 /** Checks that no other peer sees a stopped peer any more. It passes if no other peer is present. */
-export const outOfSight = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  whereOthers(others, gone(id, others, 'out-of-sight'));
+export const stoppedPeerGoneFromMesh = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  unlessOnlyPeer(others, goneFromMesh(id, others, 'out-of-sight'));
 
 /** Checks that the host is linked in both directions with every other peer that is present. */
-export const joined = (id: HostAddress, others: readonly HostAddress[]): Check =>
+export const linkedWithAllPeers = (id: HostAddress, others: readonly HostAddress[]): Check =>
   peerCheck(block)(id, 'joined', `${id} and the other peers are linked both ways`, (report, context) =>
-    byOthers(context, others, (reports) => {
+    checkAllReports(context, others, (reports) => {
       const open = reports.filter((other) => !areLinked(report, other.report));
       return open.length === 0 ? null : `${id} is not linked with ${listNames(open)} yet.`;
     }),
@@ -70,40 +77,40 @@ export const joined = (id: HostAddress, others: readonly HostAddress[]): Check =
  * Checks that weave runs and answers on a host that is to be removed, so that it can hand its addresses over. `weave
  * reset` refuses on a stopped peer, and loses the addresses of a dead one.
  */
-export const runsThere = (id: HostAddress): Check =>
-  reading(
+export const runsForHandover = (id: HostAddress): Check =>
+  readsHosts(
     [id],
     check('runs', `Weave runs on ${id}`, (context) => {
-      const { problem, lastFacts, name } = hostIn(context, id);
+      const { problem, lastFacts, name } = lookUpHost(context, id);
       if (problem !== null) {
         const members = context.view.peers.filter((peer) => peer.id !== id).map((peer) => peer.id);
-        const seeing = name === null ? [] : reportsSeeingPeer(reportsOf(context, members), name);
+        const seeing = name === null ? [] : reportsSeeingPeer(answeringPeerReports(context, members), name);
         const advice =
           seeing.length === 0
             ? `If the host is dead for good: weave-console remove-dead ${id}.`
             : `${namesWithVerb(seeing, 'still sees', 'still see')} it, so it lives: fix SSH first.`;
-        return `${id} can't be reached: ${whyNotRead(hostIn(context, id))} ${advice}`;
+        return `${id} can't be reached: ${whyNotRead(lookUpHost(context, id))} ${advice}`;
       }
       const container = lastFacts?.container;
       return container?.known && container.value.status !== 'running'
         ? `Weave is stopped on ${id}. Start it first (systemctl start), so that it can hand its addresses over.`
-        : notAnswering(context, id, block, ' Fix or restart it first (systemctl restart).');
+        : noAnswerIssue(context, id, block, ' Fix or restart it first (systemctl restart).');
     }),
   );
 
 /** Checks that the host is linked with a peer that can take over its addresses. Otherwise a reset would lose them. */
-export const hasHeir = (id: HostAddress, others: readonly HostAddress[]): Check =>
+export const canHandOverAddresses = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('heir', `Another peer can take over the addresses of ${id}`, (context) => {
-    const { report } = hostIn(context, id);
-    if (report === null) return unknown(`Weave on ${id} doesn't answer now.`);
-    return reportsOf(context, others).some((other) => areLinked(report, other.report))
+    const { report } = lookUpHost(context, id);
+    if (report === null) return inconclusive(`Weave on ${id} doesn't answer now.`);
+    return answeringPeerReports(context, others).some((other) => areLinked(report, other.report))
       ? null
       : `${id} is linked with no other peer: its addresses would be lost. Fix its links first.`;
   });
 
 /** Checks that the peer `on` has the address among its targets, which it connects to automatically. */
-export const inTargets = (on: HostAddress, address: string): Check =>
-  peerCheck(unknown)(on, `target:${on}`, `${on} connects to ${address}`, (report) =>
+export const hasConnectTarget = (on: HostAddress, address: string): Check =>
+  peerCheck(inconclusive)(on, `target:${on}`, `${on} connects to ${address}`, (report) =>
     report.targets.includes(address) ? null : `${on} doesn't connect to ${address} by itself yet.`,
   );
 
@@ -111,15 +118,15 @@ export const inTargets = (on: HostAddress, address: string): Check =>
  * Checks that the peer `on` has neither a target for the removed host nor a connection to it. `strings` are the
  * targets that may stand for that host.
  */
-export const forgotten = (on: HostAddress, id: HostAddress, strings: readonly string[]): Check =>
-  peerCheck(unknown)(on, `forgotten:${on}`, `${on} doesn't connect to ${id}`, (report, context) => {
+export const peerForgotten = (on: HostAddress, id: HostAddress, strings: readonly string[]): Check =>
+  peerCheck(inconclusive)(on, `forgotten:${on}`, `${on} doesn't connect to ${id}`, (report, context) => {
     const left = report.targets.filter((target) => strings.includes(target));
     if (left.length > 0) return `${on} still connects to ${listNames(left)}.`;
-    const name = removedName(context, id);
+    const name = removedPeerName(context, id);
     const row = report.connections.find(
       ({ outbound, address, peer }) =>
         peer?.name === name ||
-        (outbound && (removalState.read(context.notes).endpoints ?? []).includes(address)),
+        (outbound && (removalState.read(context.saved).endpoints ?? []).includes(address)),
     );
     return row === undefined ? null : `${on} still has a connection to ${id} (${row.state}).`;
   });

@@ -6,9 +6,17 @@ import { isIpv4, parseHostPort } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { nameObstacle } from '../../host/startup/start-obstacles.ts';
 import type { HostRead } from './check.ts';
-import { type Check, type CheckContext, check, type Issue, unknown, withReads, worst } from './check.ts';
-import { hostIn, readable } from './host-lookup.ts';
-import { issuesOf } from './start.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  inconclusive,
+  mergeIssues,
+  withReads,
+} from './check.ts';
+import { lookUpHost, readableHosts } from './host-lookup.ts';
+import { obstaclesToIssues } from './start.ts';
 
 /** The entries by which PEERS will name the hosts of a change. */
 export type PeerEntries = {
@@ -23,7 +31,7 @@ const entryReads = (hosts: readonly HostAddress[], { candidates }: PeerEntries):
   hosts.map((host) => ({ host, entries: (view) => candidates(host, view) }));
 
 /** Checks that the new hosts can resolve all entries of PEERS, and that the members can resolve the new entries. */
-export const listResolves = (
+export const peerEntriesResolve = (
   hosts: readonly HostAddress[],
   members: readonly HostAddress[],
   peerEntries: PeerEntries,
@@ -36,14 +44,15 @@ export const listResolves = (
         (hosts.includes(on) ? all : hosts)
           .map((host) => peerEntries.chosen(context, host))
           .filter(
-            (entry) => (hostIn(context, on).facts?.resolves.get(entry) ?? (isIpv4(entry) || null)) === answer,
+            (entry) =>
+              (lookUpHost(context, on).facts?.resolves.get(entry) ?? (isIpv4(entry) || null)) === answer,
           );
-      const asked = readable(context, all);
+      const asked = readableHosts(context, all);
       const open = Map.groupBy(asked, (on) => listNames(entries(on, null)));
-      return worst([
-        ...issuesOf(asked.map((on) => [on, nameObstacle(entries(on, false))])),
+      return mergeIssues([
+        ...obstaclesToIssues(asked.map((on) => [on, nameObstacle(entries(on, false))])),
         ...[...open].map(([words, on]) =>
-          words === '' ? null : unknown(`Whether ${listNames(on)} can resolve ${words} is not known.`),
+          words === '' ? null : inconclusive(`Whether ${listNames(on)} can resolve ${words} is not known.`),
         ),
       ]);
     }),
@@ -70,16 +79,16 @@ const groupProbesByFailure = (probes: readonly PortProbe[]): readonly (readonly 
   });
 
 /** Returns the issue for a group of probes that fail for the same reason. */
-const failedProbesIssue = (context: CheckContext, probes: readonly PortProbe[]): Issue => {
+const failedProbesIssue = (context: CheckContext, probes: readonly PortProbe[]): CheckIssue => {
   const [first] = probes;
   if (first === undefined) return null;
   const { port, reach } = first;
   const hostsAt = (end: 'on' | 'to') => listNames([...new Set(probes.map((probe) => probe[end]))]);
   if (reach === 'open')
-    return `Something listens on port ${port} of ${hostsAt('to')} already.${probes.every(({ to }) => hostIn(context, to).report === null) ? ' Stop it first.' : ''}`;
+    return `Something listens on port ${port} of ${hostsAt('to')} already.${probes.every(({ to }) => lookUpHost(context, to).report === null) ? ' Stop it first.' : ''}`;
   const where = `port ${port} of ${probes.some(({ to }) => to === first.on) ? 'each other' : hostsAt('to')}`;
   return reach === 'unknown'
-    ? unknown(`Whether ${hostsAt('on')} can reach ${where} is not known.`)
+    ? inconclusive(`Whether ${hostsAt('on')} can reach ${where} is not known.`)
     : `${hostsAt('on')} can't reach ${where} (${reach}).`;
 };
 
@@ -95,22 +104,27 @@ export const portsOpen = (
   withReads(
     entryReads([...members, ...hosts], peerEntries),
     check('ports', "Weave's port is open between all hosts", (context) => {
-      const [fresh, old] = [readable(context, hosts), readable(context, members)];
+      const [fresh, old] = [readableHosts(context, hosts), readableHosts(context, members)];
       const newPort = portAfterCopy(context.view, hosts, members);
       const wrong = [...old, ...fresh].flatMap((to): readonly PortProbe[] => {
         const [isNew, entry] = [fresh.includes(to), peerEntries.chosen(context, to)];
         const { port } = parseHostPort(entry, isNew ? newPort : findWeavePort(context.view, to));
         const fine = isNew
           ? ['refused']
-          : hostIn(context, to).report === null
+          : lookUpHost(context, to).report === null
             ? ['open', 'refused']
             : ['open'];
         return (isNew ? [...old, ...fresh] : fresh)
-          .map((on) => ({ on, to, port, reach: hostIn(context, on).facts?.reaches.get(entry) ?? 'unknown' }))
+          .map((on) => ({
+            on,
+            to,
+            port,
+            reach: lookUpHost(context, on).facts?.reaches.get(entry) ?? 'unknown',
+          }))
           .filter(({ on, reach }) => on !== to && !fine.includes(reach));
       });
       const closed = wrong.filter(({ reach }) => reach !== 'open' && reach !== 'unknown');
-      return worst([
+      return mergeIssues([
         ...groupProbesByFailure(wrong).map((probes) => failedProbesIssue(context, probes)),
         ...closed.map(({ port }) => `Open ${firewallPorts(port)}.`),
       ]);

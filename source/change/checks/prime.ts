@@ -5,19 +5,19 @@ import { describeUnknownPeer, findUnknownPeers } from '../../cluster/ipam/owners
 import { isSameList } from '../../host/files/environment-edit.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { hasFault, hasRing, ipamPhase } from '../../weave/peer-report.ts';
-import { rangeWhole, sameRing } from './addresses.ts';
-import { type Check, type CheckContext, check, mandatoryCheck, unknown, warn } from './check.ts';
-import { hostIn, hostsInList, nameOf } from './host-lookup.ts';
-import { byReports, notAnswering, reportsCheck, reportsOf } from './reports.ts';
+import { sameRing, unownedAddressesIssue } from './addresses.ts';
+import { type Check, type CheckContext, check, inconclusive, mandatoryCheck, warn } from './check.ts';
+import { lookUpHost, resolvePeerList, weavePeerName } from './host-lookup.ts';
+import { answeringPeerReports, checkAvailableReports, noAnswerIssue, reportsCheck } from './reports.ts';
 
 /**
  * Checks that every peer was started with the complete PEERS. Weave computes the quorum from the list that it was
  * started with, so a later edit of the file changes nothing.
  */
-export const startedWith = (ids: readonly HostAddress[]): Check =>
+export const startedWithAllPeers = (ids: readonly HostAddress[]): Check =>
   mandatoryCheck('started-with', 'Every peer was started with the complete PEERS', (context) =>
-    byReports(context, ids, (reports) => {
-      const odd = reports.filter(({ report }) => !isSameList(hostsInList(context, report.targets), ids));
+    checkAvailableReports(context, ids, (reports) => {
+      const odd = reports.filter(({ report }) => !isSameList(resolvePeerList(context, report.targets), ids));
       return odd.length === 0
         ? null
         : `${namesWithVerb(odd, 'was', 'were')} started with another PEERS. Correct it, and restart weave there.`;
@@ -25,12 +25,12 @@ export const startedWith = (ids: readonly HostAddress[]): Check =>
   );
 
 /** Checks that no peer has a ring of allocated addresses yet. Otherwise prime would make a second cluster beside it. */
-export const noRing = (ids: readonly HostAddress[]): Check =>
+export const noRingYet = (ids: readonly HostAddress[]): Check =>
   mandatoryCheck('no-ring', 'No addresses are allocated yet', (context) => {
-    const reports = reportsOf(context, ids);
+    const reports = answeringPeerReports(context, ids);
     const ringed = reports.filter(({ report }) => hasRing(report));
     if (ringed.length === 0) return null;
-    const known = ids.map((id) => nameOf(context, id));
+    const known = ids.map((id) => weavePeerName(context, id));
     const others = findUnknownPeers(
       reports.map(({ report }) => report),
       new Set(known),
@@ -41,7 +41,7 @@ export const noRing = (ids: readonly HostAddress[]): Check =>
   });
 
 /** Checks that address allocation is still idle on every peer, so none was primed yet. */
-export const allIdle = (ids: readonly HostAddress[]): Check =>
+export const noPeerPrimed = (ids: readonly HostAddress[]): Check =>
   reportsCheck(ids, 'all-idle', 'Nobody was primed yet', (reports) => {
     const busy = reports.filter(({ report }) => ipamPhase(report) !== 'idle');
     return busy.length === 0 ? null : `${namesWithVerb(busy, 'was', 'were')} primed already.`;
@@ -49,12 +49,12 @@ export const allIdle = (ids: readonly HostAddress[]): Check =>
 
 /** Returns the peer count that a host's `--ipalloc-init` option sets for the consensus, or null if it sets none. */
 const consensusSetting = (context: CheckContext, id: HostAddress): number | null =>
-  configuredConsensus(hostIn(context, id).lastFacts);
+  configuredConsensus(lookUpHost(context, id).lastFacts);
 
 /** Checks that enough peers answer for prime to reach its quorum. */
-export const enoughElectors = (ids: readonly HostAddress[]): Check =>
+export const enoughPeersForQuorum = (ids: readonly HostAddress[]): Check =>
   check('electors', 'Enough peers run for a quorum', (context) => {
-    const reports = reportsOf(context, ids);
+    const reports = answeringPeerReports(context, ids);
     const consensus = reports[0] && consensusSetting(context, reports[0].id);
     const [there, quorum] = [reports.length, majorityOf(consensus ?? ids.length)];
     return there >= quorum
@@ -63,12 +63,12 @@ export const enoughElectors = (ids: readonly HostAddress[]): Check =>
   });
 
 /** Returns a sentence on what an absent peer means for a prime on `id`: whether the prime will have to wait. */
-export const withoutAbsent = (
+export const describeAbsenceForPrime = (
   context: CheckContext,
   id: HostAddress,
   ids: readonly HostAddress[],
 ): string => {
-  const reports = reportsOf(context, ids);
+  const reports = answeringPeerReports(context, ids);
   const [up, needed] = [reports.length, majorityOf(consensusSetting(context, id) ?? ids.length)];
   return up >= needed || reports.some(({ report }) => hasRing(report))
     ? "Prime doesn't count it. It joins when it is up."
@@ -76,13 +76,13 @@ export const withoutAbsent = (
 };
 
 /** Checks that every address of the IP range has an owner, according to each peer that answers. */
-export const wholeRange = (ids: readonly HostAddress[]): Check =>
-  reportsCheck(ids, 'whole-range', 'Every address has an owner', rangeWhole);
+export const everyAddressOwned = (ids: readonly HostAddress[]): Check =>
+  reportsCheck(ids, 'whole-range', 'Every address has an owner', unownedAddressesIssue);
 
 /** Checks that the peers have at most one ring. Prime only joins a single ring, but with two it would hide the damage. */
 export const atMostOneRing = (ids: readonly HostAddress[]): Check =>
   mandatoryCheck('at-most-one-ring', 'There is one cluster', (context) =>
-    byReports(context, ids, (reports) => {
+    checkAvailableReports(context, ids, (reports) => {
       const apart = reports.some(({ report }) => hasFault(report, 'seeded-apart'));
       // A peer that knows no owners yet is no second cluster.
       const ringed = reports.filter(({ report }) => hasRing(report)).map(({ id }) => id);
@@ -94,15 +94,15 @@ export const atMostOneRing = (ids: readonly HostAddress[]): Check =>
  * Checks that each unprimed peer has recognised its own address in PEERS. Until then, it counts itself twice and asks
  * for too big a quorum.
  */
-export const selfRecognised = (asked: readonly HostAddress[]): Check =>
+export const peersKnowOwnAddress = (asked: readonly HostAddress[]): Check =>
   check('self-recognised', 'Every peer knows its own address', (context) => {
-    const reports = reportsOf(context, asked);
-    if (reports.length === 0) return notAnswering(context, asked[0] ?? '', unknown);
+    const reports = answeringPeerReports(context, asked);
+    if (reports.length === 0) return noAnswerIssue(context, asked[0] ?? '', inconclusive);
     const open = reports.filter(
       ({ id, report }) =>
         ipamPhase(report) === 'idle' &&
         !hasFault(report, 'ourself') &&
-        hostsInList(context, report.targets).includes(id),
+        resolvePeerList(context, report.targets).includes(id),
     );
     return open.length === 0
       ? null
@@ -113,11 +113,11 @@ export const selfRecognised = (asked: readonly HostAddress[]): Check =>
  * Checks that the quorum is a majority of the peers, on `id` and on each peer where a prime waits already. With a
  * smaller quorum the cluster can split.
  */
-export const quorumFits = (id: HostAddress, ids: readonly HostAddress[]): Check =>
+export const quorumIsMajority = (id: HostAddress, ids: readonly HostAddress[]): Check =>
   check('quorum-fits', 'Prime needs more than half of the peers', (context) => {
-    if (hostIn(context, id).report === null) return notAnswering(context, id, unknown);
+    if (lookUpHost(context, id).report === null) return noAnswerIssue(context, id, inconclusive);
     const count = Math.max(ids.length, context.view.quorum.mesh.configured);
-    const wrong = reportsOf(context, ids)
+    const wrong = answeringPeerReports(context, ids)
       .filter((one) => one.id === id || one.report.ipam?.paxos?.elector)
       .flatMap(
         (one) => findWrongQuorum(one.report, one.id, one.id, count, consensusSetting(context, one.id)) ?? [],

@@ -6,84 +6,95 @@ import {
   block,
   type Check,
   type CheckContext,
+  type CheckIssue,
   check,
-  checkBy,
-  type Issue,
-  reading,
-  unknown,
-  unread,
+  checkFactory,
+  inconclusive,
+  readsHosts,
+  unreadResult,
 } from './check.ts';
-import { clusterOf, hostIn, present, readable } from './host-lookup.ts';
+import { lookUpHost, presentPeers, readableHosts, toRuleContext } from './host-lookup.ts';
 
 /**
  * Returns an issue of the given level if weave doesn't answer on the host, with `more` appended to its sentence. The
  * result is null if weave answers, and unknown if it was not polled recently.
  */
-export const notAnswering = (context: CheckContext, id: HostAddress, level = block, more = ''): Issue => {
-  const { report, silence } = hostIn(context, id);
+export const noAnswerIssue = (
+  context: CheckContext,
+  id: HostAddress,
+  level = block,
+  more = '',
+): CheckIssue => {
+  const { report, silence } = lookUpHost(context, id);
   if (report !== null) return null;
   return silence === null
-    ? unread(`Weave on ${id} was not checked just now.`)
+    ? unreadResult(`Weave on ${id} was not checked just now.`)
     : level(`Weave on ${id} doesn't answer: ${silence}.${more}`);
 };
 
 /** Returns a function that creates checks of one peer's report. `level` makes the result if that peer doesn't answer. */
 export const peerCheck = (level: typeof block) =>
-  checkBy<HostAddress, HostReport['report']>((context, id, run) => {
-    const { report } = hostIn(context, id);
-    return report === null ? notAnswering(context, id, level) : run(report);
+  checkFactory<HostAddress, HostReport['report']>((context, id, run) => {
+    const { report } = lookUpHost(context, id);
+    return report === null ? noAnswerIssue(context, id, level) : run(report);
   });
 
 /** Returns the weave reports of those hosts that answer now. */
-export const reportsOf = (context: CheckContext, ids: readonly HostAddress[]): readonly HostReport[] =>
+export const answeringPeerReports = (
+  context: CheckContext,
+  ids: readonly HostAddress[],
+): readonly HostReport[] =>
   ids.flatMap((id) => {
-    const { report } = hostIn(context, id);
+    const { report } = lookUpHost(context, id);
     return report === null ? [] : [{ id, report }];
   });
 
 /** Runs `run` on the reports of the peers that answer. Returns an unknown result if none does. */
-export const byReports = (
+export const checkAvailableReports = (
   context: CheckContext,
   ids: readonly HostAddress[],
-  run: (reports: readonly HostReport[]) => Issue,
-): Issue => {
-  const reports = reportsOf(context, ids);
-  return reports.length === 0 ? unknown('No peer answers.') : run(reports);
+  run: (reports: readonly HostReport[]) => CheckIssue,
+): CheckIssue => {
+  const reports = answeringPeerReports(context, ids);
+  return reports.length === 0 ? inconclusive('No peer answers.') : run(reports);
 };
 
 /** Creates a check of the reports of the peers that answer. Its result is unknown if none does. */
-export const reportsCheck = checkBy(byReports);
+export const reportsCheck = checkFactory(checkAvailableReports);
 
 /** Runs `run` on the reports of all present peers. Returns an unknown result if any of them doesn't answer. */
-export const byOthers = (
+export const checkAllReports = (
   context: CheckContext,
   others: readonly HostAddress[],
-  run: (reports: readonly HostReport[]) => Issue,
-): Issue => {
-  const silent = present(context, others).filter((id) => hostIn(context, id).report === null);
+  run: (reports: readonly HostReport[]) => CheckIssue,
+): CheckIssue => {
+  const silent = presentPeers(context, others).filter((id) => lookUpHost(context, id).report === null);
   return silent.length > 0
-    ? unknown(`${namesWithVerb(silent, "doesn't", "don't")} answer now.`)
-    : byReports(context, present(context, others), run);
+    ? inconclusive(`${namesWithVerb(silent, "doesn't", "don't")} answer now.`)
+    : checkAvailableReports(context, presentPeers(context, others), run);
 };
 
 /**
  * Checks that a rule of `cluster/rules` holds on the hosts. It skips hosts that can't be asked, which other checks
  * report. `level` makes the result for a violation, and `doubt` the one for a value that is unknown.
  */
-export const holds = (
+export const checkRule = (
   rule: Rule,
   ids: readonly HostAddress[],
-  { level = block, doubt = unknown }: { readonly level?: typeof block; readonly doubt?: typeof block } = {},
+  {
+    level = block,
+    doubt = inconclusive,
+  }: { readonly level?: typeof block; readonly doubt?: typeof block } = {},
 ): Check =>
-  reading(
+  readsHosts(
     rule.from === 'host' ? ids : [],
     check(`same-${rule.id}`, rule.title, (context) => {
-      const answering = reportsOf(context, ids).map(({ id }) => id);
-      const could = rule.from === 'weave' ? answering : [...readable(context, ids), ...answering];
+      const answering = answeringPeerReports(context, ids).map(({ id }) => id);
+      const could = rule.from === 'weave' ? answering : [...readableHosts(context, ids), ...answering];
       const asked = ids.filter((id) => could.includes(id));
       if (asked.length === 0)
-        return unknown(rule.from === 'weave' ? 'No peer answers.' : 'No host can be read.');
-      const results = rule.check(clusterOf(context), asked);
+        return inconclusive(rule.from === 'weave' ? 'No peer answers.' : 'No host can be read.');
+      const results = rule.check(toRuleContext(context), asked);
       if (failedResults(results).length > 0)
         return level(`${describeProblems(rule, results).join(' ')} ${rule.action}`);
       const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);

@@ -5,16 +5,24 @@ import { hasStaleRing, isProvenConflict } from '../../cluster/ipam/ring-conflict
 import { hasStaleData } from '../../cluster/members/removed-peers.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { countOwnedAddresses, ringEntries } from '../../weave/peer-report.ts';
-import { disagreement, ownedThere, sameRing } from './addresses.ts';
-import { type Check, type CheckContext, check, type Issue, mandatoryCheck, unknown, warn } from './check.ts';
-import { unknownOwners } from './dead-name.ts';
-import { hostIn, nameOf } from './host-lookup.ts';
+import { describeRingDisagreement, maxReportedAddressCount, sameRing } from './addresses.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  inconclusive,
+  mandatoryCheck,
+  warn,
+} from './check.ts';
+import { findUnidentifiedOwners } from './dead-peer-name.ts';
+import { lookUpHost, weavePeerName } from './host-lookup.ts';
 import { noPartition } from './links.ts';
-import { reportsOf } from './reports.ts';
-import { markedNames } from './tombstones.ts';
+import { answeringPeerReports } from './reports.ts';
+import { tombstonedNames } from './tombstones.ts';
 
 /** The host whose stale weave data is to be reset. */
-export type Stale = {
+export type ResetTarget = {
   readonly id: HostAddress;
   /** The members that stay as they are. */
   readonly others: readonly HostAddress[];
@@ -23,19 +31,22 @@ export type Stale = {
 };
 
 /** Counts the other peers that answer (`there`), and all peers of the cluster, including those that the config lacks. */
-const countResetPeers = (context: CheckContext, { others, member }: Stale) => {
+const countResetPeers = (context: CheckContext, { others, member }: ResetTarget) => {
   const notInConfig = context.view.missingInConfig.count;
-  return { there: reportsOf(context, others).length, all: others.length + (member ? 1 : 0) + notInConfig };
+  return {
+    there: answeringPeerReports(context, others).length,
+    all: others.length + (member ? 1 : 0) + notInConfig,
+  };
 };
 
 /** Checks that the host is in no other cluster. It may have joined one while this change was paused. */
-export const inNoOtherCluster = ({ id }: Stale): Check =>
+export const inNoOtherCluster = ({ id }: ResetTarget): Check =>
   mandatoryCheck('other-cluster', `${id} is in no other cluster`, ({ view }) =>
     view.elsewhere.has(id) ? `${id} is in another cluster. Take it out of this config.` : null,
   );
 
 /** Checks that the other peers that answer are at least half of the cluster, because the larger side's data must be kept. */
-export const notLargerPart = (stale: Stale): Check =>
+export const notLargerSide = (stale: ResetTarget): Check =>
   mandatoryCheck('larger-part', `${stale.id} is not the larger side`, (context) => {
     const { there, all } = countResetPeers(context, stale);
     if (there === 0) return `No other peer answers: ${stale.id} may have the only data that is left.`;
@@ -48,7 +59,7 @@ export const notLargerPart = (stale: Stale): Check =>
  * Checks that the other peers that answer are a majority. Of two peers neither is, so a person must know whose data is
  * right, and override the check.
  */
-export const othersMajority = (stale: Stale): Check =>
+export const othersAreMajority = (stale: ResetTarget): Check =>
   check('majority', 'The others are a majority', (context) => {
     const { there, all } = countResetPeers(context, stale);
     return there >= majorityOf(all)
@@ -61,10 +72,10 @@ const groupAgreeingPeers = (
   context: CheckContext,
   others: readonly HostAddress[],
 ): readonly (readonly HostAddress[])[] =>
-  groupByOwnership(reportsOf(context, others)).sides.map((group) => group.map(({ id }) => id));
+  groupByOwnership(answeringPeerReports(context, others)).sides.map((group) => group.map(({ id }) => id));
 
 /** Checks that the other peers agree on who owns which addresses. Otherwise chance would decide whose data the host gets. */
-export const othersAgree = (stale: Stale): Check => {
+export const othersAgreeOnRing = (stale: ResetTarget): Check => {
   const { id, others } = stale;
   const same = sameRing(others, { byTokens: true });
   return mandatoryCheck('others-agree', same.title, (context) => {
@@ -79,7 +90,7 @@ export const othersAgree = (stale: Stale): Check => {
 };
 
 /** Checks that the largest group of other peers that agree on the ring is not partitioned. */
-export const othersConnected = ({ others }: Stale): Check => ({
+export const othersConnected = ({ others }: ResetTarget): Check => ({
   ...noPartition(others),
   run: (context) => noPartition(groupAgreeingPeers(context, others)[0] ?? others).run(context),
 });
@@ -87,7 +98,7 @@ export const othersConnected = ({ others }: Stale): Check => ({
 /** Whether the host's data differs permanently from that of the others, and not only because gossip is seconds behind. */
 const differsPermanently = (
   context: CheckContext,
-  { id, others }: Stale,
+  { id, others }: ResetTarget,
   own: HostReport,
   theirs: HostReport,
 ): boolean => {
@@ -99,8 +110,8 @@ const differsPermanently = (
     );
   return (
     hasStaleRing(own.report, theirs.report) ||
-    reportsOf(context, others).some((other) => refuses(own, other) || refuses(other, own)) ||
-    others.some((on) => markedNames(context, on, id).includes(own.report.name)) ||
+    answeringPeerReports(context, others).some((other) => refuses(own, other) || refuses(other, own)) ||
+    others.some((on) => tombstonedNames(context, on, id).includes(own.report.name)) ||
     hasStaleData(context.view, id) ||
     context.view.conflicts.some((conflict) => isProvenConflict(conflict) && conflict.peers.includes(id)) ||
     context.view.faults.some(({ fault, from }) => fault === 'ring-conflict' && from === id)
@@ -110,17 +121,17 @@ const differsPermanently = (
 /** Returns why a running peer should not be reset, by comparing its report with another peer's. Null if it may be reset. */
 const issueFromOwnReport = (
   context: CheckContext,
-  stale: Stale,
+  stale: ResetTarget,
   own: HostReport,
   theirs: HostReport,
-): Issue => {
+): CheckIssue => {
   const { id, member } = stale;
   if (ringEntries(own.report).length === 0)
     return member ? `${id} has no address data, so there is nothing to reset. See its links instead.` : null;
   if (groupByOwnership([own, theirs]).sides.length > 1)
     return differsPermanently(context, stale, own, theirs)
       ? null
-      : `${disagreement(own, theirs)}. That may pass: check again in a minute.`;
+      : `${describeRingDisagreement(own, theirs)}. That may pass: check again in a minute.`;
   return member || countOwnedAddresses(theirs.report, own.report.name) > 0
     ? `${id} agrees with the other peers, so its data is not stale. To remove it: weave-console remove ${id}.`
     : null;
@@ -132,31 +143,31 @@ const issueFromOwnReport = (
  */
 const addressCountByOthers = (
   context: CheckContext,
-  { id, others }: Stale,
+  { id, others }: ResetTarget,
   { report }: HostReport,
 ): number | null => {
-  const name = nameOf(context, id) ?? others.flatMap((on) => markedNames(context, on, id))[0];
+  const name = weavePeerName(context, id) ?? others.flatMap((on) => tombstonedNames(context, on, id))[0];
   if (name !== undefined) return countOwnedAddresses(report, name);
-  const share = ownedThere(context, id, others);
-  return share === 0 && unknownOwners(context, others, id).length > 0 ? null : share;
+  const share = maxReportedAddressCount(context, id, others);
+  return share === 0 && findUnidentifiedOwners(context, others, id).length > 0 ? null : share;
 };
 
 /** Returns the issue that the host may be one of the unidentified owners of addresses. */
-const possibleOwnerIssue = (context: CheckContext, { id, others, member }: Stale): Issue => {
-  const owners = unknownOwners(context, others, id).map(({ name, nickname }) => nickname || name);
+const possibleOwnerIssue = (context: CheckContext, { id, others, member }: ResetTarget): CheckIssue => {
+  const owners = findUnidentifiedOwners(context, others, id).map(({ name, nickname }) => nickname || name);
   const words = `${id} may be ${owners.join(' or ')}, which owns addresses.`;
   return member
-    ? unknown(`${words} Start weave there, and check again.`)
+    ? inconclusive(`${words} Start weave there, and check again.`)
     : warn(`${words} Accept only if it is not.`);
 };
 
 /** Checks that the host's data is stale, so that a reset deletes nothing that the other peers rely on. */
-export const inMinority = (stale: Stale): Check =>
+export const dataIsStale = (stale: ResetTarget): Check =>
   mandatoryCheck('minority', `The data of ${stale.id} is stale`, (context) => {
     const { id, others } = stale;
-    const [other] = reportsOf(context, others);
-    if (other === undefined) return unknown('No other peer answers.');
-    const { report } = hostIn(context, id);
+    const [other] = answeringPeerReports(context, others);
+    if (other === undefined) return inconclusive('No other peer answers.');
+    const { report } = lookUpHost(context, id);
     if (report !== null) return issueFromOwnReport(context, stale, { id, report }, other);
     const share = addressCountByOthers(context, stale, other);
     if (share === null) return possibleOwnerIssue(context, stale);
@@ -169,10 +180,10 @@ export const inMinority = (stale: Stale): Check =>
  * Checks that the reset leaves no addresses without an owner. A member gets its addresses back by its peer name, but a
  * host that stays out must own none.
  */
-export const nothingOrphaned = (stale: Stale): Check =>
+export const noAddressesOrphaned = (stale: ResetTarget): Check =>
   mandatoryCheck('orphans', 'No addresses get lost', (context) => {
-    const [other] = reportsOf(context, stale.others);
-    if (other === undefined) return unknown('No other peer answers.');
+    const [other] = answeringPeerReports(context, stale.others);
+    if (other === undefined) return inconclusive('No other peer answers.');
     const share = stale.member ? 0 : addressCountByOthers(context, stale, other);
     if (share === 0) return null;
     return share === null

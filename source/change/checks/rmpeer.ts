@@ -11,34 +11,34 @@ import {
   ringEntries,
 } from '../../weave/peer-report.ts';
 import { removalState } from '../saved-state.ts';
-import { disagreement, ownsNothing, sameRing } from './addresses.ts';
+import { describeRingDisagreement, incompleteHandoverIssue, sameRing } from './addresses.ts';
 import {
   type Check,
   type CheckContext,
   check,
+  inconclusive,
   mandatory,
   mandatoryCheck,
-  reading,
-  unknown,
+  readsHosts,
 } from './check.ts';
-import { noOtherOwnerMissing, noSignOfLife } from './dead.ts';
-import { nameKnown, nameToRemove } from './dead-name.ts';
-import { hostIn, nameOf } from './host-lookup.ts';
+import { noOtherOwnerMissing, noSignOfLife } from './dead-host.ts';
+import { deadPeerNameKnown, nameToRemove } from './dead-peer-name.ts';
+import { lookUpHost, weavePeerName } from './host-lookup.ts';
 import { noPartition } from './links.ts';
-import { nothingPending } from './peers.ts';
-import { byOthers, byReports, reportsOf } from './reports.ts';
+import { noPendingAllocations } from './peers.ts';
+import { answeringPeerReports, checkAllReports, checkAvailableReports } from './reports.ts';
 import { notRemovedBefore } from './tombstones.ts';
 
 /** Returns the ranges that a peer owns, sorted, in the form that is saved and compared: `10.38.0.0 131072 v2`. */
-export const tokensOf = (report: PeerReport, name: PeerName): readonly string[] =>
+export const formatOwnedRanges = (report: PeerReport, name: PeerName): readonly string[] =>
   ringEntries(report)
     .filter(({ owner }) => owner === name)
     .map(({ token, size, version }) => `${token} ${size} v${version}`)
     .sort();
 
 /** Returns how many addresses the dead peer owned, according to the saved state. */
-export const notedSize = ({ notes }: Pick<CheckContext, 'notes'>): number =>
-  (removalState.read(notes).ownedRanges ?? []).reduce(
+export const savedAddressCount = ({ saved }: Pick<CheckContext, 'saved'>): number =>
+  (removalState.read(saved).ownedRanges ?? []).reduce(
     (sum, token) => sum + Number(token.split(' ')[1] ?? 0),
     0,
   );
@@ -48,27 +48,27 @@ export const notedSize = ({ notes }: Pick<CheckContext, 'notes'>): number =>
  * the only one that answers. Null if there is none.
  */
 export const chosenExecutor = (context: CheckContext, others: readonly HostAddress[]): HostAddress | null => {
-  const reports = reportsOf(context, others);
+  const reports = answeringPeerReports(context, others);
   const fit = reports.find(
     (one) =>
       reports.length === 1 || reports.some((other) => other !== one && areLinked(one.report, other.report)),
   );
-  return removalState.read(context.notes).executor ?? fit?.id ?? null;
+  return removalState.read(context.saved).executor ?? fit?.id ?? null;
 };
 
 /** Checks that the chosen peer answers, is linked, and agrees with the others on the ring. No other peer may replace it. */
 const executorCanRunRmpeer = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('executor', 'One remaining peer can run rmpeer', (context) => {
     const on = chosenExecutor(context, others);
-    if (on === null) return unknown('No remaining peer answers and is linked with another one.');
-    const { report } = hostIn(context, on);
+    if (on === null) return inconclusive('No remaining peer answers and is linked with another one.');
+    const { report } = lookUpHost(context, on);
     if (report === null) return `${on} must run rmpeer, and no other peer. Wait until it answers.`;
     if (report.name === nameToRemove(context, id, others)) return `${on} has the same peer name as ${id}.`;
-    const reports = reportsOf(context, others);
+    const reports = answeringPeerReports(context, others);
     const [apart] =
       groupByOwnership(reports).sides.find((group) => !group.some((one) => one.id === on)) ?? [];
     if (apart)
-      return `${disagreement({ id: on, report }, apart)}. Wait a few seconds; if it stays, see the findings.`;
+      return `${describeRingDisagreement({ id: on, report }, apart)}. Wait a few seconds; if it stays, see the findings.`;
     return reports.length > 1 && !reports.some((other) => isLinked(report, other.report.name))
       ? `${on} must run rmpeer and is linked with no other peer. Fix its links first.`
       : null;
@@ -77,24 +77,26 @@ const executorCanRunRmpeer = (id: HostAddress, others: readonly HostAddress[]): 
 /** Checks that all peers agree on the dead peer's ranges, including their versions: a dead peer can't change any of them. */
 const agreeOnDeadPeerRanges = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('tokens', `All agree on the addresses of ${id}`, (context) =>
-    byReports(context, others, (reports) => {
+    checkAvailableReports(context, others, (reports) => {
       const name = nameToRemove(context, id, others);
       if (name === null) return null;
       const refusing = reports.some(({ report }) => hasFault(report, 'ring-conflict'));
       if (refusing || describeAddressConflict(context.view) !== null)
         return 'Two peers may own the same addresses. Fix that first: see the findings.';
-      return new Set(reports.map(({ report }) => tokensOf(report, name).join())).size === 1
+      return new Set(reports.map(({ report }) => formatOwnedRanges(report, name).join())).size === 1
         ? null
         : `The peers disagree on what ${id} owns. Wait a few seconds; if it stays, see the findings.`;
     }),
   );
 
 /** Checks that the dead peer owns addresses. For a name that owns none, rmpeer does nothing and still exits with 0. */
-export const inRing = (id: HostAddress, others: readonly HostAddress[]): Check =>
+export const deadPeerOwnsAddresses = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('in-ring', `${id} owns addresses`, (context) =>
-    byReports(context, others, (reports) => {
+    checkAvailableReports(context, others, (reports) => {
       const name = nameToRemove(context, id, others);
-      const without = reports.filter(({ report }) => name === null || tokensOf(report, name).length === 0);
+      const without = reports.filter(
+        ({ report }) => name === null || formatOwnedRanges(report, name).length === 0,
+      );
       return without.length === 0
         ? null
         : `By ${listNames(without)}, ${id} owns no addresses: there is nothing to take over.`;
@@ -102,14 +104,14 @@ export const inRing = (id: HostAddress, others: readonly HostAddress[]): Check =
   );
 
 /** Checks that the peer that ran rmpeer now owns the dead peer's ranges, or has passed them on since. */
-export const takenOver = (id: HostAddress, others: readonly HostAddress[]): Check =>
+export const addressesTakenOver = (id: HostAddress, others: readonly HostAddress[]): Check =>
   check('taken-over', `The other peers own all addresses of ${id}`, (context) => {
-    const { peerName: name, ownedRanges: owned = [], executor } = removalState.read(context.notes);
-    if (name === undefined) return unknown(`The peer name of ${id} is not known.`);
+    const { peerName: name, ownedRanges: owned = [], executor } = removalState.read(context.saved);
+    if (name === undefined) return inconclusive(`The peer name of ${id} is not known.`);
     const on = executor ?? '';
-    const heir = nameOf(context, on);
-    return byOthers(context, others, (reports) => {
-      const wrong = ownsNothing(reports, id, name ?? undefined);
+    const heir = weavePeerName(context, on);
+    return checkAllReports(context, others, (reports) => {
+      const wrong = incompleteHandoverIssue(reports, id, name ?? undefined);
       if (wrong !== null) return wrong;
       const elsewhere = reports.filter(({ report }) =>
         owned.some((noted) => {
@@ -127,18 +129,22 @@ export const takenOver = (id: HostAddress, others: readonly HostAddress[]): Chec
   });
 
 /** Checks that the rmpeer that was sent before has ended and changed nothing, so that a second attempt is safe. */
-export const didNothing = (others: readonly HostAddress[]): Check =>
-  reading(
+export const earlierRmpeerDidNothing = (others: readonly HostAddress[]): Check =>
+  readsHosts(
     others,
     mandatoryCheck('did-nothing', 'The rmpeer that was sent before did nothing', (context) => {
-      const { peerName: name = null, executor, ownedRanges = [] } = removalState.read(context.notes);
+      const { peerName: name = null, executor, ownedRanges = [] } = removalState.read(context.saved);
       const on = executor ?? '';
-      const { report, facts } = hostIn(context, on);
+      const { report, facts } = lookUpHost(context, on);
       if (name === null || report === null || facts === null || facts.running === null)
-        return unknown(`rmpeer may have run on ${on}, which can't be checked now. It is not sent again.`);
+        return inconclusive(
+          `rmpeer may have run on ${on}, which can't be checked now. It is not sent again.`,
+        );
       if (facts.running) return `The rmpeer that was sent before still runs on ${on}.`;
       const noted = [...ownedRanges].sort().join();
-      const changed = reportsOf(context, others).filter((one) => tokensOf(one.report, name).join() !== noted);
+      const changed = answeringPeerReports(context, others).filter(
+        (one) => formatOwnedRanges(one.report, name).join() !== noted,
+      );
       return changed.length === 0
         ? null
         : `rmpeer was sent before, and changed something by ${listNames(changed)}. It is not sent again.`;
@@ -146,12 +152,12 @@ export const didNothing = (others: readonly HostAddress[]): Check =>
   );
 
 /** Checks that rmpeer can be sent safely. `id` is a host or an old peer name, and `run` is the id of this change. */
-export const safeToRemove = (
+export const safeToRunRmpeer = (
   id: HostAddress,
   others: readonly HostAddress[],
   run: string,
 ): readonly Check[] => [
-  nameKnown(id, others),
+  deadPeerNameKnown(id, others),
   ...noSignOfLife(id, others),
   noOtherOwnerMissing(id, others),
   mandatory(noPartition(others)),
@@ -159,5 +165,5 @@ export const safeToRemove = (
   agreeOnDeadPeerRanges(id, others),
   executorCanRunRmpeer(id, others),
   notRemovedBefore(id, others, run),
-  nothingPending(others),
+  noPendingAllocations(others),
 ];

@@ -10,33 +10,37 @@ import {
   block,
   type Check,
   type CheckContext,
+  type CheckIssue,
   check,
-  checkBy,
-  type Issue,
+  checkFactory,
+  inconclusive,
   mandatoryCheck,
   predictable,
-  reading,
+  readsHosts,
   readsOn,
-  unknown,
   warn,
   withReads,
 } from './check.ts';
-import { hostIn, isDown, onHost } from './host-lookup.ts';
+import { checkHostFacts, isWeaveStopped, lookUpHost } from './host-lookup.ts';
 
 /** Runs `run` on what systemd reports about a host's weave unit. Returns an unknown result if that is not known. */
-export const onUnit = (context: CheckContext, id: HostAddress, run: (unit: UnitFacts) => Issue): Issue =>
-  onHost(context, id, ({ unit }) =>
-    unit.known ? run(unit.value) : unknown(`The unit of ${id} is not known: ${unit.because}.`),
+export const checkUnitFacts = (
+  context: CheckContext,
+  id: HostAddress,
+  run: (unit: UnitFacts) => CheckIssue,
+): CheckIssue =>
+  checkHostFacts(context, id, ({ unit }) =>
+    unit.known ? run(unit.value) : inconclusive(`The unit of ${id} is not known: ${unit.because}.`),
   );
 
 /** Creates a check of one host's weave unit. Its result is unknown if the state of the unit is. */
-export const unitCheck = checkBy(onUnit, (id) => [id]);
+export const unitCheck = checkFactory(checkUnitFacts, (id) => [id]);
 
 /** Creates a check of the states of a host's weave unit and weave container together. */
-const unitAndContainerCheck = checkBy<HostAddress, Record<'active' | 'container' | 'enabled', string>>(
+const unitAndContainerCheck = checkFactory<HostAddress, Record<'active' | 'container' | 'enabled', string>>(
   (context, id, run) =>
-    onHost(context, id, ({ unit, container }) => {
-      if (!unit.known || !container.known) return unknown(`Whether weave runs on ${id} is not known.`);
+    checkHostFacts(context, id, ({ unit, container }) => {
+      if (!unit.known || !container.known) return inconclusive(`Whether weave runs on ${id} is not known.`);
       const [active, enabled] = [unit.value.active || 'inactive', unit.value.enabled || 'not enabled'];
       return run({ active, enabled, container: container.value.status });
     }),
@@ -44,19 +48,19 @@ const unitAndContainerCheck = checkBy<HostAddress, Record<'active' | 'container'
 );
 
 /** Returns the message that a host's unit is masked and must be unmasked first. */
-export const unmaskFirst = (id: HostAddress): string =>
+export const maskedUnitMessage = (id: HostAddress): string =>
   `The unit of ${id} is masked. Run systemctl unmask there first.`;
 
 const whyNotLoaded = (id: HostAddress, { load }: UnitFacts): string | null => {
   if (load === 'loaded') return null;
-  return load === 'masked' ? unmaskFirst(id) : `${id} has no weave unit (${load}).`;
+  return load === 'masked' ? maskedUnitMessage(id) : `${id} has no weave unit (${load}).`;
 };
 
 /** Checks that the host has a weave unit that systemd has loaded. */
 export const unitLoaded = (id: HostAddress): Check =>
   predictable(
     unitCheck(id, 'unit-loaded', `${id} has a weave unit`, (unit, context) => {
-      const { facts } = hostIn(context, id);
+      const { facts } = lookUpHost(context, id);
       const why = whyNotLoaded(id, unit);
       return why && facts && analyzeStartup(facts).list.kind === 'no-unit'
         ? `${why} To give it one: ${ADOPT_COMMAND}.`
@@ -65,7 +69,7 @@ export const unitLoaded = (id: HostAddress): Check =>
   );
 
 /** Checks that the host's unit is loaded and has an [Install] section, which `systemctl enable` needs. */
-export const canBeEnabled = (id: HostAddress): Check =>
+export const unitCanBeEnabled = (id: HostAddress): Check =>
   predictable(
     unitCheck(id, 'can-be-enabled', `The unit of ${id} can be enabled`, (unit) =>
       unit.enabled === 'static'
@@ -76,19 +80,19 @@ export const canBeEnabled = (id: HostAddress): Check =>
 
 /** Whether the host's unit exits once it has launched weave, so that it is inactive while weave runs. */
 export const endsAfterLaunch = (context: CheckContext, id: HostAddress): boolean => {
-  const { facts } = hostIn(context, id);
+  const { facts } = lookUpHost(context, id);
   return facts !== null && analyzeStartup(facts).mode === 'ended';
 };
 
 /** Whether Docker brings weave back by itself, because the unit launches it without `--no-restart`. */
 const restartsByDocker = (context: CheckContext, id: HostAddress): boolean => {
-  const { facts, container } = hostIn(context, id);
+  const { facts, container } = lookUpHost(context, id);
   return (container?.restartPolicy || 'no') !== 'no' && launchOption(facts, 'no-restart') === null;
 };
 
 /** Whether weave keeps running on the host after its unit is stopped. */
 export const outlivesUnit = (context: CheckContext, id: HostAddress): boolean => {
-  const { facts, unit } = hostIn(context, id);
+  const { facts, unit } = lookUpHost(context, id);
   if (facts === null || !facts.setup) return false;
   return !analyzeStartup(facts).stops || endsAfterLaunch(context, id) || unit?.active !== 'active';
 };
@@ -109,34 +113,34 @@ export const unitRuns = (id: HostAddress, { atBoot = true } = {}): Check =>
   );
 
 /** Checks that neither the unit nor the container of weave runs on the host. */
-export const stoppedThere = (id: HostAddress): Check =>
+export const weaveStopped = (id: HostAddress): Check =>
   unitAndContainerCheck(id, 'stopped', `Weave is stopped on ${id}`, ({ active, container }, context) =>
-    isDown(context, id)
+    isWeaveStopped(context, id)
       ? null
       : `Weave on ${id} is not stopped: the unit is ${active}, the container ${container}.`,
   );
 
 /** Checks that a running weave was started by its unit, because `systemctl stop` would not stop one started by hand. */
-export const underUnit = (id: HostAddress): Check =>
+export const managedBySystemd = (id: HostAddress): Check =>
   unitAndContainerCheck(
     id,
     'under-unit',
     `The unit runs weave on ${id}`,
     ({ active, container }, context) => {
-      if (isDown(context, id) || active === 'active') return null;
+      if (isWeaveStopped(context, id) || active === 'active') return null;
       if (container !== 'running' || (active !== 'inactive' && active !== 'failed'))
         return `The unit of ${id} is ${active}, the container ${container}. Wait until that ends.`;
       // Without a unit, another check says what to do.
       const isFine =
         endsAfterLaunch(context, id) ||
         restartsByDocker(context, id) ||
-        hostIn(context, id).unit?.load === 'not-found';
+        lookUpHost(context, id).unit?.load === 'not-found';
       return isFine ? null : `Weave on ${id} was started by hand. Run weave stop there first.`;
     },
   );
 
 /** Checks that weave starts at boot on the host. It only warns, unless `enabling` says that a step has just enabled it. */
-export const startsWithHost = (id: HostAddress, { enabling = false } = {}): Check =>
+export const enabledAtBoot = (id: HostAddress, { enabling = false } = {}): Check =>
   unitCheck(id, enabling ? 'unit-enabled' : `enabled:${id}`, `Weave starts at boot on ${id}`, (unit) => {
     if (startsAtBoot(unit.enabled) || (!enabling && unit.load !== 'loaded')) return null;
     const level = enabling ? block : warn;
@@ -148,12 +152,12 @@ export const startsWithHost = (id: HostAddress, { enabling = false } = {}): Chec
  * because a person has vouched for that host.
  */
 export const unitDisabled = (id: HostAddress, { orAway = false } = {}): Check =>
-  reading(
+  readsHosts(
     [id],
     predictable(
       check('disabled', `Weave doesn't start at boot on ${id}`, (context) => {
-        if (orAway && hostIn(context, id).problem !== null) return null;
-        return onUnit(context, id, ({ enabled, load }) => {
+        if (orAway && lookUpHost(context, id).problem !== null) return null;
+        return checkUnitFacts(context, id, ({ enabled, load }) => {
           if (load === 'not-found' || !enabled.startsWith('enabled')) return null;
           const runtime = enabled === 'enabled-runtime' ? ' --runtime' : '';
           return `The unit of ${id} is ${enabled}: it could start weave again. Run systemctl disable${runtime} there.`;
@@ -163,7 +167,7 @@ export const unitDisabled = (id: HostAddress, { orAway = false } = {}): Check =>
   );
 
 /** Checks that the host has a weave unit. Without one, it is not known what might start weave again. */
-export const staysDown = (id: HostAddress): Check =>
+export const warnIfNoUnit = (id: HostAddress): Check =>
   unitCheck(id, 'restart-policy', `Nothing restarts weave on ${id}`, ({ load }) =>
     load === 'not-found'
       ? warn(`Weave on ${id} was started by hand. Make sure that nothing starts it again.`)
@@ -171,7 +175,7 @@ export const staysDown = (id: HostAddress): Check =>
   );
 
 /** Checks that our lock is held on the host, whose fence refuses commands otherwise. A reboot ends the lock there. */
-export const lockedThere = (id: HostAddress): Check =>
+export const lockHeldOn = (id: HostAddress): Check =>
   mandatoryCheck('locked', `The lock is held on ${id}`, ({ unlocked }) => {
     const why = unlocked?.get(id);
     return why === undefined ? null : `The lock is not held on ${id}: ${why}. It is taken again by itself.`;
@@ -184,12 +188,12 @@ const NAMED_CONTAINERS = 5;
  * Checks that no container on the host uses the weave network, and warns with the names of those that would lose it.
  * Set `until` if they lose it only until weave is back.
  */
-export const containersTold = (id: HostAddress, { until = false } = {}): Check =>
+export const warnOfAttachedContainers = (id: HostAddress, { until = false } = {}): Check =>
   withReads(
     readsOn([id], 'attached'),
     check(until ? `containers:${id}` : 'containers', `No container on ${id} loses its network`, (context) => {
-      if (until && isDown(context, id)) return null;
-      return onHost(context, id, ({ attached, attachedCount }) => {
+      if (until && isWeaveStopped(context, id)) return null;
+      return checkHostFacts(context, id, ({ attached, attachedCount }) => {
         if (!attached.known)
           return warn(`Which containers on ${id} use weave is not known: ${attached.because}.`);
         const total = attachedCount ?? attached.value.length;
@@ -208,8 +212,8 @@ export const containersTold = (id: HostAddress, { until = false } = {}): Check =
   );
 
 /** Returns the host's boot id as saved state, so that `hasRebooted` can compare it later. */
-export const bootNotes = (context: CheckContext, id: HostAddress): SavedState => {
-  const boot = hostIn(context, id).facts?.bootId;
+export const captureBootId = (context: CheckContext, id: HostAddress): SavedState => {
+  const boot = lookUpHost(context, id).facts?.bootId;
   return boot?.known ? hostState.write({ bootId: boot.value }, id) : {};
 };
 
@@ -217,17 +221,17 @@ export const bootNotes = (context: CheckContext, id: HostAddress): SavedState =>
  * Checks that the host's boot id differs from the saved one. It uses the newest reading, because polling may see the
  * reboot before the change reads the host again.
  */
-export const rebooted = (id: HostAddress): Check =>
-  reading(
+export const hasRebooted = (id: HostAddress): Check =>
+  readsHosts(
     [id],
     check('rebooted', `${id} has rebooted`, (context) => {
-      const [read, polled] = [context.readings.get(id), hostIn(context, id).state?.lastReading];
+      const [read, polled] = [context.readings.get(id), lookUpHost(context, id).state?.lastReading];
       const newest = read === undefined || (polled && polled.at > read.at) ? polled : read;
       const boot = newest?.kind === 'facts' ? newest.facts.bootId : undefined;
-      const before = hostState.read(context.notes, id).bootId ?? undefined;
+      const before = hostState.read(context.saved, id).bootId ?? undefined;
       if (boot === undefined) return `${id} doesn't answer yet.`;
       if (!boot.known || before === undefined)
-        return unknown(`${id} answers. Whether it has rebooted is not known.`);
+        return inconclusive(`${id} answers. Whether it has rebooted is not known.`);
       return boot.value === before ? `${id} answers, and has not rebooted yet.` : null;
     }),
   );
@@ -236,22 +240,24 @@ export const rebooted = (id: HostAddress): Check =>
  * Checks that weave is stopped before the host reboots, because a reboot would cut its links abruptly. It passes if
  * the host can't be read or has rebooted already.
  */
-export const downForWork = (id: HostAddress): Check =>
-  reading(
+export const stoppedBeforeReboot = (id: HostAddress): Check =>
+  readsHosts(
     [id],
     check('down', `Weave is stopped on ${id}`, (context) =>
-      hostIn(context, id).facts === null || isDown(context, id) || rebooted(id).run(context).level === 'pass'
+      lookUpHost(context, id).facts === null ||
+      isWeaveStopped(context, id) ||
+      hasRebooted(id).run(context).level === 'pass'
         ? null
         : warn(`Weave still runs on ${id}: a reboot would cut its links at once.`),
     ),
   );
 
 /** Checks that the installed weave script has the version that runs now, so that a restart doesn't upgrade by accident. */
-export const versionStays = (id: HostAddress): Check =>
-  reading(
+export const restartsWithSameVersion = (id: HostAddress): Check =>
+  readsHosts(
     [id],
     check(`version:${id}`, `${id} comes back with the same version`, (context) => {
-      const { report, facts } = hostIn(context, id);
+      const { report, facts } = lookUpHost(context, id);
       const installed = facts?.scriptVersion;
       if (!report || !facts || !installed?.known || report.version === installed.value) return null;
       const isRenamed =

@@ -27,25 +27,27 @@ import {
   block,
   type Check,
   type CheckContext,
+  type CheckIssue,
   check,
-  type Issue,
+  inconclusive,
   mandatory,
+  mergeIssues,
   predictable,
   readsOn,
-  unknown,
   warn,
   warningsAs,
   withReads,
-  worst,
 } from './check.ts';
-import { type CheckedHost, hostIn, notRead, readable } from './host-lookup.ts';
+import { type CheckedHost, lookUpHost, readableHosts, unreadableHostIssue } from './host-lookup.ts';
 import { endsAfterLaunch } from './service.ts';
 
 /** A function that returns the host whose environment file the others will get, or null if each keeps its own. */
-export type Template = (context: CheckContext) => HostAddress | null;
+export type CopySourceLookup = (context: CheckContext) => HostAddress | null;
 
 /** Turns the start obstacles of hosts into issues, one for hosts with the same obstacle. Fatal ones block, others warn. */
-export const issuesOf = (found: readonly (readonly [HostAddress, Obstacle | null])[]): readonly Issue[] =>
+export const obstaclesToIssues = (
+  found: readonly (readonly [HostAddress, Obstacle | null])[],
+): readonly CheckIssue[] =>
   groupObstacles(found).map(({ because, remedy, weight }) =>
     (weight === 'fatal' ? block : warn)(`${because} ${remedy}`.trim()),
   );
@@ -54,17 +56,17 @@ export const issuesOf = (found: readonly (readonly [HostAddress, Obstacle | null
 type DescribeMissingFact = (facts: HostFacts, id: HostAddress) => string | null;
 
 /** Looks for an obstacle on each host, and returns one merged issue. It also covers unread hosts and missing facts. */
-export const obstaclesOn = (
+export const checkObstacles = (
   hosts: readonly CheckedHost[],
   obstacle: (facts: HostFacts, host: CheckedHost) => Obstacle | null,
   describeMissing?: DescribeMissingFact,
-): Issue =>
-  worst([
-    ...issuesOf(hosts.map((host) => [host.id, host.facts && obstacle(host.facts, host)])),
+): CheckIssue =>
+  mergeIssues([
+    ...obstaclesToIssues(hosts.map((host) => [host.id, host.facts && obstacle(host.facts, host)])),
     ...hosts.map((host) => {
-      if (host.facts === null) return notRead(host);
+      if (host.facts === null) return unreadableHostIssue(host);
       const open = describeMissing?.(host.facts, host.id);
-      return open ? unknown(open) : null;
+      return open ? inconclusive(open) : null;
     }),
   ]);
 
@@ -79,13 +81,15 @@ const obstacleCheck =
     obstacle: (facts: HostFacts, context: CheckContext, source?: HostFacts) => Obstacle | null,
     describeMissing?: DescribeMissingFact,
   ) =>
-  (ids: readonly HostAddress[], template?: Template): Check =>
+  (ids: readonly HostAddress[], template?: CopySourceLookup): Check =>
     withReads(
       readsOn(ids, 'starts'),
       check(id, title, (context) => {
-        const hosts = (ids.length === 1 ? ids : readable(context, ids)).map((one) => hostIn(context, one));
-        const source = hostIn(context, template?.(context) ?? '').facts;
-        return obstaclesOn(
+        const hosts = (ids.length === 1 ? ids : readableHosts(context, ids)).map((one) =>
+          lookUpHost(context, one),
+        );
+        const source = lookUpHost(context, template?.(context) ?? '').facts;
+        return checkObstacles(
           hosts,
           (own) => obstacle(source ? withCopiedFiles(own, source) : own, context, source ?? undefined),
           describeMissing,
@@ -96,13 +100,13 @@ const obstacleCheck =
 const FILE_READ_CHECK = ['file-read', 'systemd reads all of the environment file'] as const;
 
 /** The id and title of the iptables check, which first starts and upgrades share. */
-export const IPTABLES = ['iptables', 'Weave will use the iptables of its host'] as const;
+export const IPTABLES_CHECK = ['iptables', 'Weave will use the iptables of its host'] as const;
 const DOCKER_FITS_CHECK = ['docker-fits', 'Docker and weave fit together'] as const;
 
 const dockerFitsWeave = obstacleCheck(...DOCKER_FITS_CHECK, (facts, _, source) =>
   dockerObstacle(facts, source),
 );
-const usesHostIptables = obstacleCheck(...IPTABLES, (facts) => iptablesObstacle(facts));
+const usesHostIptables = obstacleCheck(...IPTABLES_CHECK, (facts) => iptablesObstacle(facts));
 const scriptPresent = obstacleCheck('script', 'The weave script is there', scriptObstacle);
 const imagesPresent = obstacleCheck('images', 'The images of weave are there', imageObstacle);
 const hasDiskSpace = obstacleCheck('disk', 'Docker has free disk space', diskObstacle);
@@ -129,7 +133,10 @@ const ownPeerListResolves = obstacleCheck(
 );
 
 /** Checks that the host's Docker works with its weave version. `weave reset` needs that as much as a start does. */
-export const dockerFits = (id: HostAddress): Check => ({ ...dockerFitsWeave([id]), reads: readsOn([id]) });
+export const dockerCompatible = (id: HostAddress): Check => ({
+  ...dockerFitsWeave([id]),
+  reads: readsOn([id]),
+});
 
 /** Checks that nothing blocks a start of any weave version. `routeCheck` decides how much a doubtful route weighs. */
 const hostAllowsStart = (ids: readonly HostAddress[], routeCheck: Check): readonly Check[] => [
@@ -168,16 +175,16 @@ export const willStillStart = (id: HostAddress): readonly Check[] =>
  * Checks that systemd on each target will read all of the copied environment file. A flaw is reported for the source
  * host, where it must be corrected.
  */
-export const copyIsRead = (ids: readonly HostAddress[], template: Template): Check =>
+export const systemdReadsCopiedFile = (ids: readonly HostAddress[], template: CopySourceLookup): Check =>
   withReads(
     readsOn(ids, 'starts'),
     check(...FILE_READ_CHECK, (context) => {
-      const { id, facts: source } = hostIn(context, template(context) ?? '');
+      const { id, facts: source } = lookUpHost(context, template(context) ?? '');
       const obstacles = ids.flatMap((one) => {
-        const { facts } = hostIn(context, one);
+        const { facts } = lookUpHost(context, one);
         return (facts && source && fileObstacle(withCopiedFiles(facts, source))) ?? [];
       });
-      return worst(issuesOf([[id, obstacles[0] ?? null]]));
+      return mergeIssues(obstaclesToIssues([[id, obstacles[0] ?? null]]));
     }),
   );
 
@@ -186,24 +193,27 @@ export const copyFitsDocker = (ids: readonly HostAddress[], from: HostAddress): 
   withReads(
     readsOn(ids, 'starts'),
     check(...DOCKER_FITS_CHECK, (context) => {
-      const source = hostIn(context, from).facts;
+      const source = lookUpHost(context, from).facts;
       const found = ids.map((id) => {
-        const { facts } = hostIn(context, id);
+        const { facts } = lookUpHost(context, id);
         const obstacle = facts && source && copiedApiObstacle(facts, source);
         const because = (on: string) => `After the sync: ${obstacle?.because(on)}`;
         return [id, obstacle && { ...obstacle, because }] as const;
       });
-      return worst(issuesOf(found));
+      return mergeIssues(obstaclesToIssues(found));
     }),
   );
 
 /** Checks that weave will start on new hosts with the copied files. Images are not checked: a first start pulls them. */
-export const willStartWithCopy = (ids: readonly HostAddress[], template: Template): readonly Check[] => [
+export const willStartWithCopy = (
+  ids: readonly HostAddress[],
+  template: CopySourceLookup,
+): readonly Check[] => [
   dockerFitsWeave(ids, template),
   usesHostIptables(ids, template),
   hasDiskSpace(ids),
   warningsAs('block', noRouteOverlaps(ids, template)),
-  copyIsRead(ids, template),
+  systemdReadsCopiedFile(ids, template),
 ];
 
 /**
@@ -212,7 +222,7 @@ export const willStartWithCopy = (ids: readonly HostAddress[], template: Templat
  */
 const captureDockerUpdates = (context: CheckContext, ids: readonly HostAddress[]): SavedState => {
   const hosts = Map.groupBy(ids, (id) => {
-    const { facts } = hostIn(context, id);
+    const { facts } = lookUpHost(context, id);
     return facts && describeDockerUpdate(facts);
   });
   return Object.fromEntries(
@@ -221,13 +231,13 @@ const captureDockerUpdates = (context: CheckContext, ids: readonly HostAddress[]
 };
 
 /** Returns the notice about a Docker update that was saved for the host, if any. */
-export const notedUpdate = (notes: SavedState, id: HostAddress): string | undefined =>
-  Object.entries(notes).find(([name, values]) => name.startsWith('update:') && values.includes(id))?.[1][0];
+export const savedDockerUpdateNotice = (saved: SavedState, id: HostAddress): string | undefined =>
+  Object.entries(saved).find(([name, values]) => name.startsWith('update:') && values.includes(id))?.[1][0];
 
 /** Returns, as saved state, the weave versions that the hosts will start next, and their notices about Docker updates. */
-export const versionNotes = (context: CheckContext, ids: readonly HostAddress[]): SavedState => {
+export const captureVersions = (context: CheckContext, ids: readonly HostAddress[]): SavedState => {
   const versions = ids
-    .flatMap((id) => hostIn(context, id).facts ?? [])
+    .flatMap((id) => lookUpHost(context, id).facts ?? [])
     .flatMap((facts) => nextVersion(facts) ?? []);
   return {
     ...captureDockerUpdates(context, ids),
@@ -239,10 +249,10 @@ export const versionNotes = (context: CheckContext, ids: readonly HostAddress[])
  * Returns a function that says why weave failed to start, by a reading not older than `since`, or else returns null.
  * `systemctl start` waits as long as systemd does, so if the unit has failed after it, there is nothing to wait for.
  */
-export const startFailed =
+export const startFailureReason =
   (id: HostAddress) =>
   (context: CheckContext, since: Millis): string | null => {
-    const { unit, facts, container } = hostIn(context, id);
+    const { unit, facts, container } = lookUpHost(context, id);
     if (endsAfterLaunch(context, id) && container?.status === 'running') return null;
     if (unit === null || (context.readings.get(id)?.at ?? 0) < since) return null;
     return ['failed', 'inactive'].includes(unit.active) || unit.sub === 'auto-restart'

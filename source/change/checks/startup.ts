@@ -19,24 +19,24 @@ import {
 import {
   type Check,
   type CheckContext,
+  type CheckIssue,
   check,
-  type Issue,
+  inconclusive,
+  mergeIssues,
   predictable,
-  reading,
+  readsHosts,
   readsOn,
-  unknown,
   warn,
   withReads,
-  worst,
 } from './check.ts';
-import { clusterOf, hostCheck, hostIn, readable } from './host-lookup.ts';
-import { issuesOf } from './start.ts';
+import { hostCheck, lookUpHost, readableHosts, toRuleContext } from './host-lookup.ts';
+import { obstaclesToIssues } from './start.ts';
 
 // Checks of the way in which a host starts weave.
 
 const factsOfReadableHosts = (context: CheckContext, ids: readonly HostAddress[]) =>
-  readable(context, ids).flatMap((id) => {
-    const { facts } = hostIn(context, id);
+  readableHosts(context, ids).flatMap((id) => {
+    const { facts } = lookUpHost(context, id);
     return facts ? { id, facts } : [];
   });
 
@@ -44,7 +44,7 @@ const factsOfReadableHosts = (context: CheckContext, ids: readonly HostAddress[]
  * Checks that each readable host takes its peers from an environment file, which changes that edit PEERS need. Unless
  * `isComplete` is false, it also fails if no host lists all peers.
  */
-export const listInFile = (ids: readonly HostAddress[], { isComplete = true } = {}): Check => ({
+export const peersComeFromFile = (ids: readonly HostAddress[], { isComplete = true } = {}): Check => ({
   precedesLookAhead: true,
   reads: readsOn(ids),
   ...check('list-in-file', 'Weave gets all its peers from an environment file', (context) => {
@@ -54,27 +54,32 @@ export const listInFile = (ids: readonly HostAddress[], { isComplete = true } = 
     const isShort =
       isComplete &&
       hasNoFullList(
-        clusterOf(context),
+        toRuleContext(context),
         context.view.peers.map(({ id }) => id),
       );
-    return worst(issuesOf(obstacles)) ?? (isShort ? `${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}` : null);
+    return (
+      mergeIssues(obstaclesToIssues(obstacles)) ??
+      (isShort ? `${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}` : null)
+    );
   }),
 });
 
 /** Checks that no readable host starts weave in a way that this program can't analyse, and a person must fix first. */
 export const setupUnderstood = (ids: readonly HostAddress[]): Check =>
-  reading(
+  readsHosts(
     ids,
     check('setup-understood', 'The way in which each host starts weave is understood', (context) =>
-      worst(
-        issuesOf(factsOfReadableHosts(context, ids).map(({ id, facts }) => [id, manualFixObstacle(facts)])),
+      mergeIssues(
+        obstaclesToIssues(
+          factsOfReadableHosts(context, ids).map(({ id, facts }) => [id, manualFixObstacle(facts)]),
+        ),
       ),
     ),
   );
 
 /** Checks that a restart by the unit is harmless. It warns if a unit runs `weave reset`, or if its peers are unclear. */
-export const startsPlainly = (ids: readonly HostAddress[]): Check =>
-  reading(
+export const warnOfRiskyStart = (ids: readonly HostAddress[]): Check =>
+  readsHosts(
     ids,
     check('plain-start', 'A start by the unit keeps the data and the peers of weave', (context) => {
       const sentences = factsOfReadableHosts(context, ids).flatMap(({ id, facts }) => {
@@ -85,7 +90,7 @@ export const startsPlainly = (ids: readonly HostAddress[]): Check =>
           `${formatLocation(list.place)} on HOSTS ${list.why}, so the next start can't be checked.`;
         return [resets && reset, unclear].flatMap((text) => (text ? { id, text } : []));
       });
-      return worst(
+      return mergeIssues(
         [...Map.groupBy(sentences, ({ text }) => text)].map(([text, same]) =>
           warn(text.replace('HOSTS', () => listNames(same))),
         ),
@@ -94,7 +99,7 @@ export const startsPlainly = (ids: readonly HostAddress[]): Check =>
   );
 
 /** Returns why the unit would not get the peers from the host's environment file, or null if nothing prevents that. */
-const whyPeerListNotRead = (id: HostAddress, facts: HostFacts): Issue => {
+const whyPeerListNotRead = (id: HostAddress, facts: HostFacts): CheckIssue => {
   const { list, files } = analyzeStartup(facts);
   const { setup, file } = facts;
   const missing = setup?.patterns.find(
@@ -119,13 +124,13 @@ const whyPeerListNotRead = (id: HostAddress, facts: HostFacts): Issue => {
  * Checks that the host's unit reads its environment file, without which weave would start with no peers. The files on
  * disk are checked, too, because they count after a reboot, whatever systemd has loaded now.
  */
-export const unitReadsList = (id: HostAddress): Check =>
+export const unitReadsPeerList = (id: HostAddress): Check =>
   predictable(
     hostCheck(id, 'unit-reads-list', `The unit of ${id} reads its environment file`, (facts) => {
       const { unit, unitFile, setup } = facts;
       if (unit.known && unit.value.load === 'not-found') return null;
       if (!setup?.directives && unitFile.content === null)
-        return unknown(`The unit file on ${id} can't be read.`);
+        return inconclusive(`The unit file on ${id} can't be read.`);
       const why = whyPeerListNotRead(id, facts);
       if (!unitFile.unread) return why;
       return typeof why === 'string'
@@ -138,14 +143,14 @@ export const unitReadsList = (id: HostAddress): Check =>
  * Checks that the host has the programs, files and units that the unit of `from` uses, because no change installs
  * them. `isReplaced` tells which paths the change writes itself.
  */
-export const needsMet = (
+export const hasUnitDependencies = (
   from: (context: CheckContext) => HostAddress | null,
   id: HostAddress,
   isReplaced: (path: string) => boolean,
 ): Check =>
   hostCheck(id, 'unit-needs', `${id} has all that the unit runs`, ({ setup }, context) => {
     const source = from(context);
-    const theirs = hostIn(context, source ?? '').facts?.setup;
+    const theirs = lookUpHost(context, source ?? '').facts?.setup;
     const lacks = [...(theirs?.has ?? [])].flatMap(([name, isThere]) =>
       isThere && setup?.has.get(name) === false && !isReplaced(pathOnHost(name, theirs?.root)) ? name : [],
     );
@@ -158,10 +163,10 @@ export const needsMet = (
  * Checks that the files of `from` give a new host the IP range that the peers run with. Otherwise it can't link with
  * them.
  */
-export const copyKeepsRange = (from: (context: CheckContext) => HostAddress | null): Check =>
+export const copyHasClusterRange = (from: (context: CheckContext) => HostAddress | null): Check =>
   check('copy-keeps-range', 'The new host gets the IP range that the peers run with', (context) => {
     const source = from(context);
-    const { facts } = hostIn(context, source ?? '');
+    const { facts } = lookUpHost(context, source ?? '');
     const running = lastKnownRange(context.view);
     if (!facts?.setup?.directives || running === null || analyzeStartup(facts).list.kind !== 'file')
       return null;
@@ -184,7 +189,7 @@ const essentialSettings = (
 });
 
 /** Checks that the unit would start weave with the IP range, port, peer name and password that it runs with now. */
-export const startsAsItRuns = (id: HostAddress): Check =>
+export const unitMatchesRunningWeave = (id: HostAddress): Check =>
   withReads(
     readsOn([id], 'launch'),
     predictable(

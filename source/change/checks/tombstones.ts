@@ -7,27 +7,27 @@ import { removalState } from '../saved-state.ts';
 import {
   type Check,
   type CheckContext,
+  type CheckIssue,
   check,
-  type Issue,
+  inconclusive,
   mandatoryCheck,
-  reading,
-  unknown,
-  unread,
+  readsHosts,
+  unreadResult,
 } from './check.ts';
-import { nameToRemove } from './dead-name.ts';
-import { hostIn, onHost } from './host-lookup.ts';
-import { reportsOf } from './reports.ts';
+import { nameToRemove } from './dead-peer-name.ts';
+import { checkHostFacts, lookUpHost } from './host-lookup.ts';
+import { answeringPeerReports } from './reports.ts';
 
 // Each peer keeps a tombstone for every peer that rmpeer removed, so that none is removed twice or comes back unnoticed.
 
 /** Returns the tombstones that a host keeps, or null if they are unknown. */
 const tombstonesOnHost = (context: CheckContext, on: HostAddress): readonly Tombstone[] | null => {
-  const marks = hostIn(context, on).facts?.reclaimed;
+  const marks = lookUpHost(context, on).facts?.reclaimed;
   return marks?.known ? marks.value : null;
 };
 
 /** Returns the peer names in the tombstones that the host `on` keeps for this address. */
-export const markedNames = (
+export const tombstonedNames = (
   context: CheckContext,
   on: HostAddress,
   address: HostAddress,
@@ -41,15 +41,15 @@ export const markedNames = (
 const checkTombstones = (
   context: CheckContext,
   on: HostAddress,
-  run: (marks: readonly Tombstone[]) => Issue,
-): Issue =>
-  onHost(context, on, ({ reclaimed }) =>
-    reclaimed.known ? run(reclaimed.value) : unknown(`The marks on ${on} can't be read.`),
+  run: (marks: readonly Tombstone[]) => CheckIssue,
+): CheckIssue =>
+  checkHostFacts(context, on, ({ reclaimed }) =>
+    reclaimed.known ? run(reclaimed.value) : inconclusive(`The marks on ${on} can't be read.`),
   );
 
 /** Checks that the host `on` keeps no tombstone for this address. */
-export const unmarked = (on: HostAddress, address: HostAddress): Check =>
-  reading(
+export const hasNoTombstone = (on: HostAddress, address: HostAddress): Check =>
+  readsHosts(
     [on],
     check(`unmarked:${on}`, `${on} has no mark of ${address}`, (context) =>
       checkTombstones(context, on, (marks) =>
@@ -59,12 +59,12 @@ export const unmarked = (on: HostAddress, address: HostAddress): Check =>
   );
 
 /** Checks that the host `on` has the dead peer's tombstone from this change (`run`), naming the saved executor of rmpeer. */
-export const marked = (on: HostAddress, run: string): Check =>
-  reading(
+export const tombstoneWritten = (on: HostAddress, run: string): Check =>
+  readsHosts(
     [on],
     check(`marked:${on}`, `The peer is marked as removed on ${on}`, (context) => {
-      const { peerName: name, executor = null } = removalState.read(context.notes);
-      if (name === undefined) return unknown('The peer name is not known.');
+      const { peerName: name, executor = null } = removalState.read(context.saved);
+      if (name === undefined) return inconclusive('The peer name is not known.');
       if (name === null) return null;
       return checkTombstones(context, on, (marks) => {
         const mine = marks.find((mark) => mark.name === name && mark.run === run);
@@ -98,7 +98,7 @@ const findEarlierTombstones = (
  * earlier tombstone is harmless if its rmpeer certainly never began.
  */
 export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[], run: string): Check =>
-  reading(
+  readsHosts(
     others,
     mandatoryCheck('not-before', `${id} was not removed before`, (context) => {
       const { marks, earlier } = findEarlierTombstones(context, id, others, run);
@@ -108,8 +108,10 @@ export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[]
         const same = begun.filter(({ mark }) => mark.run === first.mark.run);
         return `${listNames(same.map(({ on }) => on))} already marked ${id} as removed. rmpeer must never run twice: see weave-console history show ${first.mark.run}.`;
       }
-      const open = reportsOf(context, others).filter((one) => tombstonesOnHost(context, one.id) === null);
-      const level = open.some((one) => context.readings.has(one.id)) ? unknown : unread;
+      const open = answeringPeerReports(context, others).filter(
+        (one) => tombstonesOnHost(context, one.id) === null,
+      );
+      const level = open.some((one) => context.readings.has(one.id)) ? inconclusive : unreadResult;
       return open.length === 0
         ? null
         : level(`Whether ${id} was removed before is not known on ${listNames(open)}.`);
@@ -120,8 +122,8 @@ export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[]
  * Checks that no rmpeer of an earlier change can still be on its way to its executor. Our tombstone on that host
  * proves it: the command that adds tombstones runs under our lock, and refuses if rmpeer began.
  */
-export const earlierEnded = (id: HostAddress, others: readonly HostAddress[], run: string): Check =>
-  reading(
+export const noEarlierRmpeerPending = (id: HostAddress, others: readonly HostAddress[], run: string): Check =>
+  readsHosts(
     others,
     mandatoryCheck('earlier-ended', 'No earlier rmpeer can still run', (context) => {
       const { name, earlier } = findEarlierTombstones(context, id, others, run);
@@ -140,12 +142,12 @@ export const earlierEnded = (id: HostAddress, others: readonly HostAddress[], ru
  * Checks that the host was not removed as dead, or has been reset since. With its old data it would take back
  * addresses that belong to other peers now.
  */
-export const notRemoved = (id: HostAddress): Check =>
-  reading(
+export const notRemovedAsDead = (id: HostAddress): Check =>
+  readsHosts(
     [id],
     check('not-reclaimed', `${id} was not removed`, (context) => {
       const mark = context.view.removed.find(({ address }) => address === id);
-      return mark === undefined || hostIn(context, id).facts?.leftovers.volume === false
+      return mark === undefined || lookUpHost(context, id).facts?.leftovers.volume === false
         ? null
         : `${id} was removed (${mark.run}), and its addresses belong to others now. Reset it first: weave-console reset ${id}.`;
     }),

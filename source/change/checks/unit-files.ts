@@ -15,44 +15,53 @@ import {
   type Check,
   type CheckContext,
   check,
+  combineChecks,
+  inconclusive,
+  mergeIssues,
   predictable,
-  reading,
-  together,
-  unknown,
+  readsHosts,
   warn,
-  worst,
 } from './check.ts';
-import { type Copy, membersBut, ownRuleIn } from './copies.ts';
-import { clusterOf, hostCheck, hostIn, namesOf, notRead, onHost, readable } from './host-lookup.ts';
-import { onUnit, unitCheck, unmaskFirst } from './service.ts';
-import { unitReadsList } from './startup.ts';
+import { type ConfigCopy, hostSpecificTestFor, membersExcept } from './config-copy.ts';
+import {
+  addressAndHostname,
+  checkHostFacts,
+  hostCheck,
+  lookUpHost,
+  readableHosts,
+  toRuleContext,
+  unreadableHostIssue,
+} from './host-lookup.ts';
+import { checkUnitFacts, maskedUnitMessage, unitCheck } from './service.ts';
+import { unitReadsPeerList } from './startup.ts';
 
 /**
  * Checks that the units that new hosts already have can be used: none is masked, and those that are kept match the
  * others. A unit is kept if it launches weave as the peers do, and is replaced otherwise.
  */
-export const unitsFit = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
-  reading(
+export const existingUnitsUsable = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
+  readsHosts(
     [...members, ...hosts],
     check('unit', 'The weave unit can be used as it is', (context) => {
-      const fresh = readable(context, hosts);
-      if (fresh.length === 0) return notRead(hostIn(context, hosts[0] ?? ''));
-      const hasUnit = (id: HostAddress) => (hostIn(context, id).unit?.load ?? 'not-found') !== 'not-found';
-      const there = [...readable(context, members), ...fresh].filter(hasUnit);
-      const results = unitRule.check(clusterOf(context), there);
+      const fresh = readableHosts(context, hosts);
+      if (fresh.length === 0) return unreadableHostIssue(lookUpHost(context, hosts[0] ?? ''));
+      const hasUnit = (id: HostAddress) =>
+        (lookUpHost(context, id).unit?.load ?? 'not-found') !== 'not-found';
+      const there = [...readableHosts(context, members), ...fresh].filter(hasUnit);
+      const results = unitRule.check(toRuleContext(context), there);
       const someGetStandard = fresh.some((id) => !there.includes(id));
-      const [peer] = members.length > 0 ? membersBut(context) : [];
-      return worst(
+      const [peer] = members.length > 0 ? membersExcept(context) : [];
+      return mergeIssues(
         fresh.map((id) =>
-          onUnit(context, id, ({ load, enabled }) => {
+          checkUnitFacts(context, id, ({ load, enabled }) => {
             if (load === 'not-found') return null;
-            if (load === 'masked' || enabled === 'masked') return unmaskFirst(id);
-            const { facts, state } = hostIn(context, id);
+            if (load === 'masked' || enabled === 'masked') return maskedUnitMessage(id);
+            const { facts, state } = lookUpHost(context, id);
             const isReplaced =
               peer &&
               facts &&
               !state?.peer.siteUnit &&
-              !haveSameUnit(peer.facts, withSecretsRevealed(facts), ownRuleIn(context), 'launch');
+              !haveSameUnit(peer.facts, withSecretsRevealed(facts), hostSpecificTestFor(context), 'launch');
             const isStandard =
               state !== null &&
               !facts?.setup?.dropIns.length &&
@@ -75,7 +84,7 @@ export const unitsFit = (hosts: readonly HostAddress[], members: readonly HostAd
  * a copy deletes none. A drop-in with only host-specific settings may stay.
  */
 export const unitReplaceable = (
-  getCopy: (context: CheckContext) => Copy | null,
+  getCopy: (context: CheckContext) => ConfigCopy | null,
   { address: id, layout }: HostConfig,
 ): Check =>
   predictable(
@@ -85,10 +94,10 @@ export const unitReplaceable = (
       `The unit file on ${id} can be replaced`,
       ({ load, enabled }, context) => {
         const copy = getCopy(context);
-        if (load === 'masked' || enabled.startsWith('masked')) return unmaskFirst(id);
+        if (load === 'masked' || enabled.startsWith('masked')) return maskedUnitMessage(id);
         if (load === 'not-found' || copy === null) return null;
         const { ours, rules, from } = copy;
-        if (ours.unitFile.content === null) return unknown(`The unit file on ${id} can't be read.`);
+        if (ours.unitFile.content === null) return inconclusive(`The unit file on ${id} can't be read.`);
         const extra = settingsInUnit(ours).find((one) => {
           const path = pathOnHost(one.directive.path, ours.setup?.root);
           return (
@@ -106,8 +115,8 @@ export const unitReplaceable = (
   );
 
 /** Checks that the unit to be written for a host without one has valid paths and reads the environment file. */
-export const unitWorks = (host: HostConfig): Check =>
-  reading(
+export const newUnitWorks = (host: HostConfig): Check =>
+  readsHosts(
     [host.address],
     check('plain-paths', `The unit works on ${host.address}`, (context) => {
       if (!hasPlainUnitPaths(host))
@@ -116,7 +125,7 @@ export const unitWorks = (host: HostConfig): Check =>
       const files = parseEnvironmentPaths(
         text,
         unitName(host.unit),
-        hostIn(context, host.address).facts?.hostname ?? '',
+        lookUpHost(context, host.address).facts?.hostname ?? '',
       );
       return text.includes(host.environmentFile) ||
         files.some(({ path }) => matchesFilePattern(path, host.environmentFile))
@@ -126,33 +135,37 @@ export const unitWorks = (host: HostConfig): Check =>
   );
 
 /** Checks that the unit that each new host has, or will get, reads the environment file. The pre-check uses it. */
-export const unitsWork = (hosts: readonly HostConfig[]): Check =>
-  reading(
+export const unitsReadEnvironmentFile = (hosts: readonly HostConfig[]): Check =>
+  readsHosts(
     hosts.map(({ address }) => address),
-    together('units-work', 'The weave unit reads the environment file', (context) =>
+    combineChecks('units-work', 'The weave unit reads the environment file', (context) =>
       hosts.flatMap((host) => {
-        const load = hostIn(context, host.address).unit?.load;
-        return load === 'loaded' ? unitReadsList(host.address) : load === 'not-found' ? unitWorks(host) : [];
+        const load = lookUpHost(context, host.address).unit?.load;
+        return load === 'loaded'
+          ? unitReadsPeerList(host.address)
+          : load === 'not-found'
+            ? newUnitWorks(host)
+            : [];
       }),
     ),
   );
 
 /** Checks that the unit copied to `id` doesn't name the source host, except in lines that other members have, too. */
-export const unitFitsThere = (
+export const copiedUnitIsPortable = (
   from: HostAddress,
   id: HostAddress,
   text: (context: CheckContext) => string | undefined,
 ): Check =>
   predictable(
     hostCheck(from, 'unit-fits', `The unit file works on ${id}`, (_, context) => {
-      const others = membersBut(context, from, id).map(({ facts }) => analyzeStartup(facts).directives);
+      const others = membersExcept(context, from, id).map(({ facts }) => analyzeStartup(facts).directives);
       const isShared = (line: string) =>
         others.some((all) => all.some(({ value }) => value !== '' && line.trim().endsWith(value)));
       const own = redactUnit(text(context) ?? '').find(
         ({ text: line, sets }) =>
           sets !== null &&
-          mentions(line, namesOf(context, from)) &&
-          !mentions(line, namesOf(context, id)) &&
+          mentions(line, addressAndHostname(context, from)) &&
+          !mentions(line, addressAndHostname(context, id)) &&
           !isShared(line),
       );
       return own === undefined
@@ -172,7 +185,7 @@ export const unitWritten = (id: HostAddress, diff: (context: CheckContext) => Fi
         if (!unit.known || unit.value.load !== 'loaded')
           return `${id} has no weave unit that systemd can load.`;
         const left = diff(context)?.lines.length;
-        if (left === undefined) return unknown(`The unit file on ${id} can't be compared.`);
+        if (left === undefined) return inconclusive(`The unit file on ${id} can't be compared.`);
         if (left > 0) return `The unit file on ${id} is not what it should be.`;
         return unitFile.unread === false ? null : `systemd on ${id} has not read the new unit file yet.`;
       },
@@ -180,10 +193,10 @@ export const unitWritten = (id: HostAddress, diff: (context: CheckContext) => Fi
   );
 
 /** Checks that the host gives weave the same options and variables as `from` does, except for host-specific ones. */
-export const launchesLike = (from: HostAddress, id: HostAddress): Check =>
+export const launchesLikeSource = (from: HostAddress, id: HostAddress): Check =>
   predictable(
     hostCheck(id, 'same-launch', `${id} launches weave as ${from} does`, (target, context) =>
-      onHost(context, from, (source) => {
+      checkHostFacts(context, from, (source) => {
         const [theirs, ours] = [
           settingsOfHost(withSecretsRevealed(source)),
           settingsOfHost(withSecretsRevealed(target)),
@@ -191,7 +204,7 @@ export const launchesLike = (from: HostAddress, id: HostAddress): Check =>
         const passed = [source, target].flatMap((facts) => [
           ...analyzeStartup(withSecretsRevealed(facts)).variables.keys(),
         ]);
-        const isOwn = ownRuleIn(context);
+        const isOwn = hostSpecificTestFor(context);
         const others = [...new Set([...theirs.keys(), ...ours.keys()])].filter(
           (name) =>
             (name.startsWith('--') || passed.includes(name)) &&

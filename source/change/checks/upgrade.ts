@@ -17,43 +17,50 @@ import {
   type Check,
   type CheckContext,
   check,
+  inconclusive,
   mandatory,
-  reading,
+  readsHosts,
   readsOn,
-  unknown,
   warn,
   withReads,
 } from './check.ts';
-import { hostIn } from './host-lookup.ts';
+import { lookUpHost } from './host-lookup.ts';
 import { peerCheck } from './reports.ts';
-import { IPTABLES, obstaclesOn } from './start.ts';
+import { checkObstacles, IPTABLES_CHECK } from './start.ts';
 
 /** The release to install, and which script holds it on each host: `weave.new`, or `weave.old` for a rollback. */
-export type Target = Release & { readonly place: 'new' | 'old' };
+export type TargetRelease = Release & { readonly place: 'new' | 'old' };
 
 /** Returns what a host reported about its weave scripts and images, if that was read. */
-export const factsOf = (context: CheckContext, id: HostAddress): UpgradeFacts | undefined =>
-  hostIn(context, id).facts?.upgrade;
+export const upgradeFactsOf = (context: CheckContext, id: HostAddress): UpgradeFacts | undefined =>
+  lookUpHost(context, id).facts?.upgrade;
 
 /**
  * Returns where a host has the target's script, installed or waiting. A rollback compares versions and not digests,
  * because each host gets its own old script back.
  */
-export const placeOf = (facts: UpgradeFacts | undefined, target: Target): ScriptPlace | undefined =>
+export const findTargetScriptPlace = (
+  facts: UpgradeFacts | undefined,
+  target: TargetRelease,
+): ScriptPlace | undefined =>
   scriptPlaces.find((place) => {
     const field = target.place === 'old' ? 'version' : 'digest';
     return ['installed', target.place].includes(place) && facts?.scripts[place]?.[field] === target[field];
   });
 
 /** Returns the host's own copy of the target's script, or the target itself if the host has none. */
-export const scriptOn = (context: CheckContext, id: HostAddress, target: Target): Release => {
-  const own = factsOf(context, id);
-  const place = placeOf(own, target);
+export const targetScriptOnHost = (
+  context: CheckContext,
+  id: HostAddress,
+  target: TargetRelease,
+): Release => {
+  const own = upgradeFactsOf(context, id);
+  const place = findTargetScriptPlace(own, target);
   return (place && own?.scripts[place]) ?? target;
 };
 
 /** Returns the names of the Docker images that a host needs to run a release. */
-export const imagesFor = (own: UpgradeFacts | undefined, release: Release): readonly string[] =>
+export const requiredImages = (own: UpgradeFacts | undefined, release: Release): readonly string[] =>
   [`weave:${release.version}`, `weaveexec:${release.version}`, 'weavedb:latest'].map((image) =>
     shortImageName(`${own?.owner ?? release.owner}/${image}`),
   );
@@ -62,12 +69,12 @@ export const imagesFor = (own: UpgradeFacts | undefined, release: Release): read
  * Returns the images that the host `user` needs and the host `holder` lacks for the architecture of `user`. Nothing
  * runs in weavedb, so its architecture doesn't matter.
  */
-export const lacking = (
+export const findMissingImages = (
   holder: UpgradeFacts | undefined,
   user: UpgradeFacts,
   release: Release,
 ): readonly string[] =>
-  imagesFor(user, release).filter((image) =>
+  requiredImages(user, release).filter((image) =>
     image.endsWith('/weavedb:latest')
       ? !holder?.images?.has(image)
       : holder?.images?.get(image) !== user.architecture,
@@ -86,8 +93,8 @@ const upgradeObstacleCheck = (
   withReads(
     readsOn(ids, 'starts', 'upgrade'),
     check(id, title, (context) =>
-      obstaclesOn(
-        ids.map((one) => hostIn(context, one)),
+      checkObstacles(
+        ids.map((one) => lookUpHost(context, one)),
         (facts, { report }) =>
           hasImageFacts(facts.upgrade)
             ? obstacle(facts.upgrade, facts, report?.version ?? facts.upgrade.scripts.installed?.version)
@@ -98,7 +105,7 @@ const upgradeObstacleCheck = (
   );
 
 /** Checks that every host has the script of the target release, installed or waiting. */
-export const scriptThere = (ids: readonly HostAddress[], target: Target): Check => {
+export const targetScriptPresent = (ids: readonly HostAddress[], target: TargetRelease): Check => {
   const { version, place } = target;
   const missing =
     place === 'old'
@@ -109,25 +116,28 @@ export const scriptThere = (ids: readonly HostAddress[], target: Target): Check 
       : fatalObstacle((on) => `No weave.new with the checksum of the plan is on ${on}.`, '');
   const title = `The script of ${version} is there`;
   return mandatory(
-    upgradeObstacleCheck('next-script', title, ids, (own) => (placeOf(own, target) ? null : missing)),
+    upgradeObstacleCheck('next-script', title, ids, (own) =>
+      findTargetScriptPlace(own, target) ? null : missing,
+    ),
   );
 };
 
 /** Checks that the host's installed weave script is that of the target release. */
-export const scriptInstalled = (id: HostAddress, target: Target): Check =>
+export const targetScriptInstalled = (id: HostAddress, target: TargetRelease): Check =>
   upgradeObstacleCheck('script-installed', `${id} has the script of ${target.version}`, [id], (own) =>
-    placeOf(own, target) === 'installed'
+    findTargetScriptPlace(own, target) === 'installed'
       ? null
       : fatalObstacle((on) => `${on} still has another weave script.`, ''),
   );
 
 /** Checks that the stopped weave container has been removed from the host. */
-export const containerGone = (id: HostAddress): Check =>
-  reading(
+export const weaveContainerRemoved = (id: HostAddress): Check =>
+  readsHosts(
     [id],
     check('container-gone', `The stopped container is gone on ${id}`, (context) => {
-      const { container } = hostIn(context, id);
-      if (container === null) return unknown(`Whether the container weave is still on ${id} is not known.`);
+      const { container } = lookUpHost(context, id);
+      if (container === null)
+        return inconclusive(`Whether the container weave is still on ${id} is not known.`);
       return container.status === 'absent'
         ? null
         : `The container weave is still on ${id}. Run docker rm weave there to see why.`;
@@ -135,10 +145,10 @@ export const containerGone = (id: HostAddress): Check =>
   );
 
 /** Checks that every host has the Docker images of the target release, for its own architecture. */
-export const imagesThere = (ids: readonly HostAddress[], target: Target): Check =>
+export const targetImagesPresent = (ids: readonly HostAddress[], target: TargetRelease): Check =>
   mandatory(
     upgradeObstacleCheck('next-images', `The images of ${target.version} are there`, ids, (own) => {
-      const missing = lacking(own, own, target);
+      const missing = findMissingImages(own, own, target);
       return missing.length === 0
         ? null
         : fatalObstacle((on) => `Docker on ${on} lacks ${missing.join(', ')} for ${own.architecture}.`, '');
@@ -155,9 +165,9 @@ export const runsVersion = (id: HostAddress, { version }: Release): Check =>
 const ROOM_MIB = 512;
 
 /** Checks that every host that lacks images of the target release has the disk space to load them. */
-export const roomForImages = (ids: readonly HostAddress[], target: Target): Check =>
+export const hasRoomForImages = (ids: readonly HostAddress[], target: TargetRelease): Check =>
   upgradeObstacleCheck('image-room', 'Docker has room for the images', ids, (own, { start: { disk } }) =>
-    disk === null || disk.freeKib >= ROOM_MIB * 1024 || lacking(own, own, target).length === 0
+    disk === null || disk.freeKib >= ROOM_MIB * 1024 || findMissingImages(own, own, target).length === 0
       ? null
       : fatalObstacle(
           (on) => `The disk of ${disk.folder} on ${on} is too full for the images.`,
@@ -166,7 +176,10 @@ export const roomForImages = (ids: readonly HostAddress[], target: Target): Chec
   );
 
 /** Checks that the target release works with each host's Docker, and that each unit will really launch that release. */
-export const targetStarts = (ids: readonly HostAddress[], { version }: Release): readonly Check[] => [
+export const targetReleaseWillStart = (
+  ids: readonly HostAddress[],
+  { version }: Release,
+): readonly Check[] => [
   upgradeObstacleCheck('docker-fits', `Docker and weave ${version} fit together`, ids, (_, facts) =>
     dockerObstacle({ ...facts, scriptVersion: knownFact(version) }),
   ),
@@ -198,7 +211,10 @@ export const targetStarts = (ids: readonly HostAddress[], { version }: Release):
  * Checks that the target release may follow the running version and fits each host's iptables. It warns of a downgrade
  * and of mixed architectures. Only the plan runs these checks.
  */
-export const targetFits = (ids: readonly HostAddress[], { version, place }: Target): readonly Check[] => [
+export const targetReleaseCompatible = (
+  ids: readonly HostAddress[],
+  { version, place }: TargetRelease,
+): readonly Check[] => [
   mandatory(
     upgradeObstacleCheck(
       'version-step',
@@ -221,9 +237,9 @@ export const targetFits = (ids: readonly HostAddress[], { version, place }: Targ
       },
     ),
   ),
-  upgradeObstacleCheck(...IPTABLES, ids, (_, facts) => iptablesObstacle(facts, version)),
+  upgradeObstacleCheck(...IPTABLES_CHECK, ids, (_, facts) => iptablesObstacle(facts, version)),
   check('architectures', 'All hosts have the same architecture', (context) => {
-    const kinds = [...Map.groupBy(ids, (id) => factsOf(context, id)?.architecture)].flatMap(
+    const kinds = [...Map.groupBy(ids, (id) => upgradeFactsOf(context, id)?.architecture)].flatMap(
       ([kind, hosts]) => (kind ? `${kind} on ${listNames(hosts)}` : []),
     );
     return kinds.length < 2

@@ -1,20 +1,20 @@
 import type { CheckRecord } from '../checks/check.ts';
-import { hostIn } from '../checks/host-lookup.ts';
-import { openChecks } from '../engine/evaluate-step.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
+import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
 import type { Step } from '../steps/step.ts';
 import {
-  act,
-  backAction,
-  inside,
-  leaving,
+  indentedLine,
+  leaveAction,
   line,
+  lockHintLines,
   type Panel,
   panel,
+  panelAction,
+  rollbackAction,
   skipAction,
-  wayToAdvised,
 } from './panel.ts';
-import { fullTitle, hostName, titleOfChange, withNames } from './titles.ts';
+import { formatForDisplay, fullTitle, hostName, titleOfChange } from './titles.ts';
 
 /** Returns the names of the change's hosts whose addresses occur in `text`. */
 const mentionedHostNames = (run: Run, text: string): readonly string[] =>
@@ -26,12 +26,12 @@ const mentionedHostNames = (run: Run, text: string): readonly string[] =>
 const warningPattern = (run: Run, { because }: CheckRecord): string =>
   mentionedHostNames(run, because).reduce(
     (rest, name) => rest.replaceAll(name, '*'),
-    withNames(run, because),
+    formatForDisplay(run, because),
   );
 
 /** Returns the first open warning and those that say the same about other hosts. They are accepted together. */
-export const firstWarning = (run: Run): readonly CheckRecord[] => {
-  const warnings = openChecks(run).filter(({ level }) => level === 'warn');
+export const nextWarningGroup = (run: Run): readonly CheckRecord[] => {
+  const warnings = currentUnresolvedChecks(run).filter(({ level }) => level === 'warn');
   const [first] = warnings;
   return warnings.filter((one) => first && warningPattern(run, one) === warningPattern(run, first));
 };
@@ -42,7 +42,7 @@ export const countWarnings = (run: Run, checks: readonly CheckRecord[]): number 
 
 /** Builds the panel that asks to accept the next warning. `all` includes the checks that were already accepted. */
 const warningPanel = (run: Run, open: readonly CheckRecord[], all: readonly CheckRecord[]): Panel => {
-  const [first, ...same] = firstWarning(run);
+  const [first, ...same] = nextWarningGroup(run);
   const count = countWarnings(run, all);
   const number = count - countWarnings(run, open) + 1;
   const others = new Set(same.flatMap(({ because }) => mentionedHostNames(run, because)));
@@ -52,22 +52,22 @@ const warningPanel = (run: Run, open: readonly CheckRecord[], all: readonly Chec
     [
       ...(run.lock.kind === 'none' ? [`${fullTitle(run)}?`, ''] : []),
       line(`▲ ${first?.because ?? ''}`, { tone: 'warning' }),
-      ...(others.size === 0 ? [] : ['', inside(`The same is true of ${[...others].join(' ')}.`)]),
-      ...wayToAdvised(run, first?.because ?? '', true),
+      ...(others.size === 0 ? [] : ['', indentedLine(`The same is true of ${[...others].join(' ')}.`)]),
+      ...lockHintLines(run, first?.because ?? '', true),
     ],
-    [act('accept', 'accept and continue', 'accept'), leaving(run)],
+    [panelAction('accept', 'accept and continue', 'accept'), leaveAction(run)],
   );
 };
 
 /** Builds the panel of a step whose preconditions don't pass: what blocks it or, if nothing does, the next warning. */
 export const blockedPanel = (run: Run, step: Step, checks: readonly CheckRecord[]): Panel => {
-  const open = openChecks(run);
+  const open = currentUnresolvedChecks(run);
   const isPlan = run.lock.kind === 'none';
-  const leave = leaving(run);
+  const leave = leaveAction(run);
   const blocks = open.filter(({ level }) => level !== 'warn');
   if (blocks.length === 0) return warningPanel(run, open, checks);
   const asksPerson = run.procedure.hosts.some(({ address }) => {
-    const problem = run.context && hostIn(run.context, address).problem;
+    const problem = run.context && lookUpHost(run.context, address).problem;
     return problem?.waitsFor === 'person' && blocks.some(({ because }) => because.includes(problem.text));
   });
   if (asksPerson) return panel('busy', 'logging in', ['The checks go on after the login.'], [leave]);
@@ -80,8 +80,8 @@ export const blockedPanel = (run: Run, step: Step, checks: readonly CheckRecord[
     [
       line(`✖ ${isPlan ? titleOfChange(run) : step.title}: not possible now`, { tone: 'critical' }),
       '',
-      ...[...sentences].slice(0, 4).map((text) => inside(text)),
-      ...wayToAdvised(run, [...sentences].join(' ')),
+      ...[...sentences].slice(0, 4).map((text) => indentedLine(text)),
+      ...lockHintLines(run, [...sentences].join(' ')),
       '',
       isPlan
         ? 'Checked every few seconds. Nothing runs before you start it.'
@@ -89,11 +89,11 @@ export const blockedPanel = (run: Run, step: Step, checks: readonly CheckRecord[
     ],
     [
       ...(blocks.some(({ mandatory }) => !mandatory)
-        ? [act('override', 'override (asks for a reason and the cluster name)', 'override')]
+        ? [panelAction('override', 'override (asks for a reason and the cluster name)', 'override')]
         : []),
       ...(isPlan ? [] : skipAction(run, step)),
-      ...backAction(run, step),
-      act('check', 'check now'),
+      ...rollbackAction(run, step),
+      panelAction('check', 'check now'),
       leave,
     ],
   );

@@ -2,21 +2,22 @@ import { groupsBy } from '../../base/majority.ts';
 import { clean } from '../../base/text/clean.ts';
 import { type Command, commandLine, describeInput, sudoModeFor } from '../../remote/command.ts';
 import { fence } from '../../remote/lock/fence.ts';
-import { commandOf } from '../engine/evaluate-step.ts';
-import { withPlannedNotes } from '../engine/open-run.ts';
+import { stepCommand } from '../engine/evaluate-step.ts';
+import { withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
-import { stepsOf } from '../engine/run-steps.ts';
-import { confirmedStages, stagesOf, titleOf } from '../engine/stages.ts';
+import { allSteps } from '../engine/run-steps.ts';
+import { buildStages, stagesToConfirm, stepsTitle } from '../engine/stages.ts';
 import type { Step } from '../steps/step.ts';
-import { effects, exact, hostNames, namedFiles } from './effects.ts';
-import { inside, line, namedLines, type PanelLine } from './panel.ts';
-import { withNames } from './titles.ts';
+import { collapsedFileLines, effectLines, formatStepHosts, verbatimLine } from './effects.ts';
+import { indentedLine, line, linesWithHostNames, type PanelLine } from './panel.ts';
+import { formatForDisplay } from './titles.ts';
 
 /** A part of the page that shows what is sent. */
 type Section = { readonly title: string; readonly lines: readonly PanelLine[] };
 
 /** Splits a script into panel lines that are never wrapped. */
-const scriptLines = (text: string): readonly PanelLine[] => text.split('\n').map((one) => exact(clean(one)));
+const scriptLines = (text: string): readonly PanelLine[] =>
+  text.split('\n').map((one) => verbatimLine(clean(one)));
 
 /**
  * Returns the name of each argument of a command, taken from script lines such as `file=$1 id=$2`. It is undefined for the
@@ -33,7 +34,7 @@ export const argumentNames = ({ script, args }: Command): readonly (string | und
 
 const argumentLines = (command: Command): readonly PanelLine[] =>
   argumentNames(command).map((name = 'in "$@"', index) =>
-    exact(clean(`  $${index + 1}  ${name}: ${command.args[index]}`)),
+    verbatimLine(clean(`  $${index + 1}  ${name}: ${command.args[index]}`)),
   );
 
 /**
@@ -41,7 +42,7 @@ const argumentLines = (command: Command): readonly PanelLine[] =>
  * if the step has no known command.
  */
 const describeInvocation = (run: Run, step: Step) => {
-  const command = run.context && commandOf(step, run.context);
+  const command = run.context && stepCommand(step, run.context);
   const host = run.procedure.hosts.find(({ address }) => address === step.on);
   if (command === null || host === undefined) return [];
   // The claim goes by standard input, so it is no part of the line.
@@ -57,10 +58,15 @@ const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] =>
     ...groupsBy(calls, ({ command }) => command.script).flatMap((same) => [
       ...groupsBy(same, ({ sent }) => sent).map((sameLine) => {
         const [{ command, sent }] = sameLine;
-        const input = describeInput(command).map((text) => inside(text));
+        const input = describeInput(command).map((text) => indentedLine(text));
         return {
-          title: `COMMAND LINE ON ${hostNames(run, sameLine)}`,
-          lines: [exact(clean(sent)), inside('Arguments of SCRIPT:'), ...argumentLines(command), ...input],
+          title: `COMMAND LINE ON ${formatStepHosts(run, sameLine)}`,
+          lines: [
+            verbatimLine(clean(sent)),
+            indentedLine('Arguments of SCRIPT:'),
+            ...argumentLines(command),
+            ...input,
+          ],
         };
       }),
       { title: 'SCRIPT', lines: scriptLines(same[0].command.script) },
@@ -74,11 +80,11 @@ const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] =>
 
 /** Describes a group of steps for people: its title, its purpose and its effects. */
 const summaryLines = (run: Run, steps: readonly Step[]): readonly PanelLine[] => [
-  line(withNames(run, `${titleOf(run, steps)}. ${steps[0]?.why ?? ''}`)),
-  ...namedLines(run, effects(run, steps)).filter(({ text }) => text !== ''),
+  line(formatForDisplay(run, `${stepsTitle(run, steps)}. ${steps[0]?.why ?? ''}`)),
+  ...linesWithHostNames(run, effectLines(run, steps)).filter(({ text }) => text !== ''),
   ...steps
     .filter((step) => step.action.kind === 'command' && describeInvocation(run, step).length === 0)
-    .map((step) => inside(`The command for ${hostNames(run, [step])} is not known yet.`)),
+    .map((step) => indentedLine(`The command for ${formatStepHosts(run, [step])} is not known yet.`)),
 ];
 
 /**
@@ -86,23 +92,23 @@ const summaryLines = (run: Run, steps: readonly Step[]): readonly PanelLine[] =>
  * first step, the page covers all stages. `output`: what the change's commands have printed so far.
  */
 export const commandSections = (given: Run, output: readonly string[] = []): readonly Section[] => {
-  const run = withPlannedNotes(given);
-  const all = stepsOf(run);
-  const stages = stagesOf(run);
+  const run = withPlannedState(given);
+  const all = allSteps(run);
+  const stages = buildStages(run);
   const groups =
     run.at === 0
-      ? confirmedStages(stages).map(({ steps }) => steps)
+      ? stagesToConfirm(stages).map(({ steps }) => steps)
       : stages
           .filter(({ last }) => last >= run.at)
           .slice(0, 1)
           .map(({ steps }) => steps.filter((step) => all.indexOf(step) >= run.at));
-  const printed = { title: 'OUTPUT SO FAR', lines: output.map((text) => exact(text)) };
+  const printed = { title: 'OUTPUT SO FAR', lines: output.map((text) => verbatimLine(text)) };
   const hasRun = ['verifying', 'failed', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');
   const summaries = groups.flatMap((steps) => summaryLines(run, steps));
   return [
     { title: '', lines: groups.length === 0 ? [line('Nothing more is sent.')] : summaries },
     ...(hasRun ? [printed] : []),
-    { title: 'NEW FILES', lines: namedFiles(run, groups.flat()) },
+    { title: 'NEW FILES', lines: collapsedFileLines(run, groups.flat()) },
     ...scriptSections(run, groups.flat()),
     ...(hasRun ? [] : [printed]),
   ].filter(({ lines }) => lines.length > 0);

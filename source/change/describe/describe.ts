@@ -1,27 +1,27 @@
 import { endSentence, lowerFirst } from '../../base/text/formatting.ts';
 import type { Millis } from '../../base/time.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
-import { openChecks } from '../engine/evaluate-step.ts';
-import { withPlannedNotes } from '../engine/open-run.ts';
+import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
+import { withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
-import { hostCount, stageAt } from '../engine/stages.ts';
-import { type LockNow, recordNow, recordOf } from '../history/record.ts';
+import { currentStage, hostCount } from '../engine/stages.ts';
+import { buildChangeRecord, type ObservedLock, reconcileWithLock } from '../history/record.ts';
 import type { Step } from '../steps/step.ts';
 import { blockedPanel } from './blocked.ts';
 import { endedPanel } from './ended.ts';
-import { leaving, line, namedLines, type Panel, panel } from './panel.ts';
+import { leaveAction, line, linesWithHostNames, type Panel, panel } from './panel.ts';
 import { planPanel } from './plan.ts';
 import { failedPanel, runningPanel, uncertainPanel, verifyingPanel } from './progress.ts';
 import { questionPanel } from './question.ts';
-import { withNames } from './titles.ts';
+import { formatForDisplay } from './titles.ts';
 
 /** Chooses the panel of a change that has not ended, by the state of its lock and the phase of its current step. */
 const currentStepPanel = (before: Run, steps: readonly Step[], now: Millis, ticket: string | null): Panel => {
-  const run = before.lock.kind === 'none' ? withPlannedNotes(before) : before;
+  const run = before.lock.kind === 'none' ? withPlannedState(before) : before;
   const step = steps[run.at];
   const phase = run.phases[run.at];
   const isPlan = run.lock.kind === 'none';
-  const leave = leaving(run);
+  const leave = leaveAction(run);
   if (step === undefined || phase === undefined) return panel('busy', 'checking', ['Finishing.'], [leave]);
   if (run.lock.kind === 'suspended') {
     const meanwhile =
@@ -29,7 +29,7 @@ const currentStepPanel = (before: Run, steps: readonly Step[], now: Millis, tick
     const text = `The lock is not confirmed: ${endSentence(run.lock.why)} ${meanwhile}`;
     return panel('warning', 'lock not confirmed', [text], [leave]);
   }
-  const stage = stageAt(run);
+  const stage = currentStage(run);
   const checking = (): Panel => {
     // While a group is confirmed, the picture stays the same from host to host.
     if (run.confirmedGroup !== null && stage && run.at > stage.first && hostCount(stage.steps) > 1)
@@ -45,7 +45,7 @@ const currentStepPanel = (before: Run, steps: readonly Step[], now: Millis, tick
     case 'ready':
       return isPlan ? planPanel(run, ticket) : questionPanel(run, step, phase);
     case 'blocked':
-      return openChecks(run).length === 0 ? checking() : blockedPanel(run, step, phase.checks);
+      return currentUnresolvedChecks(run).length === 0 ? checking() : blockedPanel(run, step, phase.checks);
     case 'running':
       return runningPanel(run, step, stage, now - phase.since);
     case 'verifying':
@@ -70,7 +70,7 @@ type PanelOptions = {
   log?: readonly JournalEntry[];
   /** False for a copy of a cluster, as in a rehearsal, whose log is discarded. */
   keepsLog?: boolean;
-  lock?: LockNow;
+  lock?: ObservedLock;
 };
 
 /** Builds the panel that shows the state of a change or plan: its question, its progress, what blocks it, or its result. */
@@ -81,19 +81,19 @@ export const describeChange = (
   about: PanelOptions = {},
 ): Panel => {
   const { ticket = '', starting = null, log = [], keepsLog = true, lock = null } = about;
-  const record = run.ended && recordOf(log);
-  if (record !== null) return endedPanel(recordNow(record, lock), keepsLog);
+  const record = run.ended && buildChangeRecord(log);
+  if (record !== null) return endedPanel(reconcileWithLock(record, lock), keepsLog);
   const shown = currentStepPanel(run, steps, now, ticket);
   // While a plan is being started, it offers no actions, so that it can't be confirmed twice.
   const { kind, title, lines, actions, below }: Panel =
     starting === null
       ? shown
       : { ...shown, kind: 'busy', lines: [...shown.lines.slice(0, -1), line(`${starting}…`)], actions: [] };
-  const say = (text: string): string => withNames(run, text);
+  const say = (text: string): string => formatForDisplay(run, text);
   return {
     kind,
     title: say(title),
-    lines: namedLines(run, lines),
+    lines: linesWithHostNames(run, lines),
     actions: actions.map((one) => ({ ...one, does: say(one.does), label: say(one.label) })),
     below: below.map(say),
   };

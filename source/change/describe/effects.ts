@@ -4,25 +4,25 @@ import type { StyledText } from '../../cluster/describe/peer-status.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { commandOf } from '../engine/evaluate-step.ts';
+import { stepCommand } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
 import { hostCount } from '../engine/stages.ts';
 import type { Step } from '../steps/step.ts';
 import { undoKind } from '../steps/step.ts';
-import { inside, line, namedLines, type PanelLine } from './panel.ts';
+import { indentedLine, line, linesWithHostNames, type PanelLine } from './panel.ts';
 import { hostName } from './titles.ts';
 
 /** Builds an indented panel line for a command or a line of a file: it is never wrapped, and keeps its addresses. */
-export const exact = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine =>
+export const verbatimLine = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine =>
   line(text, { tone, indent: 2, keep: true });
 const diffLine = (text: string): PanelLine =>
-  exact(text, text.startsWith('+') ? 'good' : text.startsWith('-') ? 'warning' : 'plain');
+  verbatimLine(text, text.startsWith('+') ? 'good' : text.startsWith('-') ? 'warning' : 'plain');
 
 /** Returns the path of a file under /etc without the folder in which the demo cluster keeps its hosts. */
-export const pathOf = (path: string): string => path.replace(/^.*(?=\/etc\/)/, '');
+export const stripDemoFolder = (path: string): string => path.replace(/^.*(?=\/etc\/)/, '');
 
 /** Returns the names of the hosts that `steps` run on, separated by spaces. */
-export const hostNames = (run: Run, steps: readonly Pick<Step, 'on'>[]): string =>
+export const formatStepHosts = (run: Run, steps: readonly Pick<Step, 'on'>[]): string =>
   steps.flatMap(({ on }) => (on === null ? [] : [hostName(run, on)])).join(' ');
 
 /** Returns the diff of the file that a step writes; empty if there is none, or it isn't known yet. */
@@ -39,60 +39,63 @@ const wellKnownFileName = ({ context }: Run, step: Step): string | null =>
 
 /** Describes what a step does: a manual instruction, the changed lines of a file, or a command as people type it. */
 const stepEffectLines = (run: Run, step: Step): readonly PanelLine[] => {
-  if (step.action.kind === 'human') return [inside(endSentence(step.action.instruction))];
+  if (step.action.kind === 'human') return [indentedLine(endSentence(step.action.instruction))];
   const diff = stepDiffLines(run, step);
   if (isCollapsedFile(run, step, diff))
     return [diffLine(`+ ${wellKnownFileName(run, step)}: ${diff.length} lines`)];
   if (diff.length > 0) return diff.map(diffLine);
-  const says = run.context === null ? undefined : commandOf(step, run.context)?.says;
-  return says === undefined ? [] : [exact(`$ ${says}`)];
+  const says = run.context === null ? undefined : stepCommand(step, run.context)?.says;
+  return says === undefined ? [] : [verbatimLine(`$ ${says}`)];
 };
 
 /** Whether a step has an instruction, a diff or a command to show. */
-export const hasEffect = (run: Run, step: Step): boolean => stepEffectLines(run, step).length > 0;
+export const hasKnownEffect = (run: Run, step: Step): boolean => stepEffectLines(run, step).length > 0;
 
 /** Groups the steps that have the same effect on the same file. */
 const groupByEffect = (run: Run, steps: readonly Step[]): readonly Group<Step>[] =>
-  groupsBy(steps, (step) => JSON.stringify([pathOf(step.file ?? ''), stepEffectLines(run, step)]));
+  groupsBy(steps, (step) => JSON.stringify([stripDemoFolder(step.file ?? ''), stepEffectLines(run, step)]));
 
 /** Returns what `effectLines` shows for `steps`, in the form that the log stores with a confirmation. */
-export const shownEffects = (run: Run, steps: readonly Step[]): Confirmation['shown'] =>
+export const effectsForLog = (run: Run, steps: readonly Step[]): Confirmation['shown'] =>
   groupByEffect(run, steps).map(([step, ...same]) => ({
     hosts: [step, ...same].flatMap(({ on }) => on ?? []),
-    ...(step.file !== undefined && { file: pathOf(step.file) }),
-    lines: namedLines(run, stepEffectLines(run, step)).map(({ text }) => text),
+    ...(step.file !== undefined && { file: stripDemoFolder(step.file) }),
+    lines: linesWithHostNames(run, stepEffectLines(run, step)).map(({ text }) => text),
     ...(isCollapsedFile(run, step, stepDiffLines(run, step)) && { counted: stepDiffLines(run, step) }),
   }));
 
 /** Describes what `steps` do, as diffs and commands. The same effect on several hosts is shown once. */
-export const effects = (run: Run, steps: readonly Step[]): readonly PanelLine[] =>
+export const effectLines = (run: Run, steps: readonly Step[]): readonly PanelLine[] =>
   groupByEffect(run, steps).flatMap((same) => {
     const [first] = same;
     const effect = stepEffectLines(run, first);
-    const hosts = hostNames(run, same);
+    const hosts = formatStepHosts(run, same);
     const each = same.length > 1 ? ', the same change on each' : '';
     const head =
       first.file !== undefined
-        ? [inside(`${pathOf(first.file)} on ${hosts}${each}:`), line('')]
+        ? [indentedLine(`${stripDemoFolder(first.file)} on ${hosts}${each}:`), line('')]
         : same.length > 1 || hostCount(steps) > 1
-          ? [inside(`on ${hosts}:`)]
+          ? [indentedLine(`on ${hosts}:`)]
           : [];
     // The question itself says which file is renamed. A host whose command isn't known yet is still named.
-    const isSaid = head.length === 0 || (run.context !== null && commandOf(first, run.context) !== null);
+    const isSaid = head.length === 0 || (run.context !== null && stepCommand(first, run.context) !== null);
     return effect.length === 0 && isSaid ? [] : [...head, ...effect, line('')];
   });
 
 /** Returns the full content of the new files for which the question shows only a line count. */
-export const namedFiles = (run: Run, steps: readonly Step[]): readonly PanelLine[] =>
+export const collapsedFileLines = (run: Run, steps: readonly Step[]): readonly PanelLine[] =>
   steps.flatMap((step) => {
     const diff = stepDiffLines(run, step);
     return isCollapsedFile(run, step, diff)
-      ? [line(`${pathOf(step.file ?? '')} on ${hostNames(run, [step])}:`), ...diff.map(diffLine)]
+      ? [
+          line(`${stripDemoFolder(step.file ?? '')} on ${formatStepHosts(run, [step])}:`),
+          ...diff.map(diffLine),
+        ]
       : [];
   });
 
 /** Returns the sentence that says how to undo a step. Its paths lack the folder in which the demo cluster keeps its hosts. */
-export const undoOf = ({ undo }: Step, context: CheckContext | null): string =>
+export const undoInstruction = ({ undo }: Step, context: CheckContext | null): string =>
   (typeof undo === 'string' ? undo : context === null ? '' : undo(context)).replaceAll(
     /\/\S+\/hosts\/\w+(?=\/)/g,
     '',

@@ -1,7 +1,7 @@
 import type { ChangeRecord } from '../history/record.ts';
-import { exact } from './effects.ts';
-import { act, inside, line, type Panel, panel } from './panel.ts';
-import { type Fact, factLine, recordFacts } from './record.ts';
+import { verbatimLine } from './effects.ts';
+import { indentedLine, line, type Panel, panel, panelAction } from './panel.ts';
+import { formatLabeledValue, type LabeledValue, recordFacts } from './record.ts';
 
 /** The panel's kind, title and advice for each way in which a change can end. */
 const endings: Readonly<
@@ -26,7 +26,7 @@ const endings: Readonly<
 };
 
 /** Returns the rows for a finished change: what was changed, what was skipped, and how to undo it. */
-const doneFacts = ({ steps, undo }: ChangeRecord): readonly Fact[] => {
+const doneFacts = ({ steps, undo }: ChangeRecord): readonly LabeledValue[] => {
   const changed = steps.filter(({ hosts, confirmed, wasDone, wasSkipped }) =>
     wasDone ? hosts.length + confirmed.length > 0 : hosts.length > 0 && !wasSkipped,
   );
@@ -45,7 +45,7 @@ export const endedPanel = (record: ChangeRecord, keepsLog: boolean): Panel => {
   const [kind, title, advice] = endings[record.end];
   const isDone = record.end === 'finished';
   const said = `${record.title.replace(/ \([^)]*\)$/, '')}: ${record.result}.`;
-  const facts: readonly Fact[] = [
+  const facts: readonly LabeledValue[] = [
     ...recordFacts(record),
     ...(isDone ? doneFacts(record) : []),
     ['Log', !keepsLog ? 'not kept after the rehearsal' : `weave-console history show ${record.opened.run}`],
@@ -56,16 +56,20 @@ export const endedPanel = (record: ChangeRecord, keepsLog: boolean): Panel => {
     [
       isDone ? line(`✔ ${said}`, { tone: 'good' }) : said,
       '',
-      ...facts.map((fact) => inside(factLine(fact))),
+      ...facts.map((fact) => indentedLine(formatLabeledValue(fact))),
       ...(advice === undefined ? [] : ['', advice]),
       ...(record.managed
-        ? ['', `${record.managed.advice}:`, ...record.managed.lines.map((text) => exact(text))]
+        ? ['', `${record.managed.advice}:`, ...record.managed.lines.map((text) => verbatimLine(text))]
         : []),
-      ...(record.resume === undefined ? [] : [exact(record.resume)]),
+      ...(record.resume === undefined ? [] : [verbatimLine(record.resume)]),
     ],
     [
-      act('copy', record.end === 'paused' ? 'copy this for a colleague' : 'copy this for the ticket', 'copy'),
-      act('close', 'back to the grid', 'grid'),
+      panelAction(
+        'copy',
+        record.end === 'paused' ? 'copy this for a colleague' : 'copy this for the ticket',
+        'copy',
+      ),
+      panelAction('close', 'back to the grid', 'grid'),
     ],
   );
 };

@@ -6,7 +6,7 @@ import type { ChangeRecord } from '../history/record.ts';
  * Turns the record of a change into lines for the event list: its end, its steps, then its starts and pauses, each newest
  * first.
  */
-export const eventsOf = ({
+export const changeEvents = ({
   title,
   turns,
   steps,

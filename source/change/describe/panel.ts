@@ -2,13 +2,13 @@ import type { StyledText } from '../../cluster/describe/peer-status.ts';
 import type { Run } from '../engine/run.ts';
 import {
   canRollBack,
-  changedNothing,
-  isAtRest,
+  hasChangedNothing,
+  isSafeToAbandon,
   needsNoResume,
-  skippedTogether,
+  stepsSkippedTogether,
 } from '../engine/run-steps.ts';
-import { type Step, whyOptional } from '../steps/step.ts';
-import { hostName, withNames } from './titles.ts';
+import { optionalReason, type Step } from '../steps/step.ts';
+import { formatForDisplay, hostName } from './titles.ts';
 
 /** One line of a panel. */
 export type PanelLine = StyledText & {
@@ -26,12 +26,12 @@ export const line = (text: string, given: Partial<PanelLine> = {}): PanelLine =>
   ...given,
 });
 /** Builds a panel line that is indented by two columns. */
-export const inside = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine =>
+export const indentedLine = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine =>
   line(text, { tone, indent: 2 });
 
 /** Replaces host addresses with names in panel lines, except in commands and lines of files. */
-export const namedLines = (run: Run, lines: readonly PanelLine[]): readonly PanelLine[] =>
-  lines.map((one) => (one.keep ? one : { ...one, text: withNames(run, one.text) }));
+export const linesWithHostNames = (run: Run, lines: readonly PanelLine[]): readonly PanelLine[] =>
+  lines.map((one) => (one.keep ? one : { ...one, text: formatForDisplay(run, one.text) }));
 
 /** What a person can do with a change. The screen maps it to keys. */
 export type ChangeAction =
@@ -85,40 +85,43 @@ export const panel = (
 });
 
 /** Builds an action for a panel. `does` is shown in the panel, `label` in the key bar. */
-export const act = (action: ChangeAction, does: string, label = does): PanelAction => ({
+export const panelAction = (action: ChangeAction, does: string, label = does): PanelAction => ({
   action,
   does,
   label,
 });
 /** Returns the action that leaves a change now: it cancels a plan, and ends or pauses a started change. */
-export const leaving = (run: Run): PanelAction => {
-  if (run.lock.kind === 'none') return cancel;
-  if (changedNothing(run)) return act('pause', 'end this change: nothing was changed yet', 'end change');
-  if (isAtRest(run)) return act('pause', 'pause, and free the lock', 'pause');
-  if (needsNoResume(run)) return act('pause', 'stop watching, and free the lock', 'stop watching');
-  return act('pause', 'pause, so that anyone can resume', 'pause');
+export const leaveAction = (run: Run): PanelAction => {
+  if (run.lock.kind === 'none') return cancelAction;
+  if (hasChangedNothing(run))
+    return panelAction('pause', 'end this change: nothing was changed yet', 'end change');
+  if (isSafeToAbandon(run)) return panelAction('pause', 'pause, and free the lock', 'pause');
+  if (needsNoResume(run)) return panelAction('pause', 'stop watching, and free the lock', 'stop watching');
+  return panelAction('pause', 'pause, so that anyone can resume', 'pause');
 };
 /** Returns the action that rolls back the upgrade of the step's host; empty if that isn't possible. */
-export const backAction = (run: Run, { on }: Step): readonly PanelAction[] =>
-  canRollBack(run) ? [act('back', `end the upgrade, and plan the rollback of ${on}`, 'roll back')] : [];
+export const rollbackAction = (run: Run, { on }: Step): readonly PanelAction[] =>
+  canRollBack(run)
+    ? [panelAction('back', `end the upgrade, and plan the rollback of ${on}`, 'roll back')]
+    : [];
 /** The action that discards a plan. */
-export const cancel = act('cancel', 'cancel');
+export const cancelAction = panelAction('cancel', 'cancel');
 
 /**
  * Returns the action that skips an optional step; empty for other steps. `many`: the question is about several hosts, so
  * the action names its host (`skip h1`) if it skips only one.
  */
 export const skipAction = (run: Run, step: Step, many = false): readonly PanelAction[] => {
-  const why = whyOptional(step, run.context);
-  const who = many && skippedTogether(run, step).length === 1 ? ` ${hostName(run, step.on ?? '')}` : '';
-  return why === null ? [] : [act('skip', `skip${who}: ${why}`, 'skip')];
+  const why = optionalReason(step, run.context);
+  const who = many && stepsSkippedTogether(run, step).length === 1 ? ` ${hostName(run, step.on ?? '')}` : '';
+  return why === null ? [] : [panelAction('skip', `skip${who}: ${why}`, 'skip')];
 };
 
 /**
  * Returns a hint for when `advice` suggests another change, which this change's lock keeps out. The hint is no part of the
  * check, whose text must stay as it was in the plan: otherwise a warning accepted there would be asked again.
  */
-export const wayToAdvised = (run: Run, advice: string, canGoOn = false): readonly string[] => {
+export const lockHintLines = (run: Run, advice: string, canGoOn = false): readonly string[] => {
   if (run.lock.kind === 'none' || !/weave-console (?!history)|sync (?:the )?config/i.test(advice)) return [];
   const leave = needsNoResume(run)
     ? 'Free it first: p.'

@@ -2,28 +2,28 @@ import { plural } from '../../base/text/formatting.ts';
 import { width } from '../../base/text/width.ts';
 import { commandLine, describeInput, sudoModeFor } from '../../remote/command.ts';
 import { type CheckContext, type CheckRecord, runChecks } from '../checks/check.ts';
-import { commandOf } from '../engine/evaluate-step.ts';
-import { openPlan, withPlannedNotes } from '../engine/open-run.ts';
+import { stepCommand } from '../engine/evaluate-step.ts';
+import { openPlan, withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
-import { confirmedStages, numberOf, type Stage, stagesOf } from '../engine/stages.ts';
+import { buildStages, type Stage, stageNumber, stagesToConfirm } from '../engine/stages.ts';
 import type { Procedure } from '../procedure.ts';
-import { type Step, whyOptional } from '../steps/step.ts';
+import { optionalReason, type Step } from '../steps/step.ts';
 import { countWarnings } from './blocked.ts';
-import { effects, hasEffect, pathOf } from './effects.ts';
-import { act, cancel, line, type Panel, panel } from './panel.ts';
-import { fullTitle, withNames } from './titles.ts';
+import { effectLines, hasKnownEffect, stripDemoFolder } from './effects.ts';
+import { cancelAction, line, type Panel, panel, panelAction } from './panel.ts';
+import { formatForDisplay, fullTitle } from './titles.ts';
 
 /** Names the files or the command of a stage. The first file has its full path, the others only their names. */
 const stageSummary = (run: Run, { steps }: Stage): string => {
   const [file, ...more] = new Set(
-    steps.flatMap((step) => (step.file === undefined ? [] : pathOf(step.file))),
+    steps.flatMap((step) => (step.file === undefined ? [] : stripDemoFolder(step.file))),
   );
   if (file !== undefined) return [file, ...more.map((path) => path.replace(/^.*\//, ''))].join(', ');
   const [first] = steps;
-  if (first?.action.kind === 'human') return whyOptional(first, run.context) === null ? '' : 'optional';
+  if (first?.action.kind === 'human') return optionalReason(first, run.context) === null ? '' : 'optional';
   // Several commands on one host are too long for a line.
   if (first?.rollsBack !== undefined) return '';
-  return (first && run.context && commandOf(first, run.context)?.says) ?? '';
+  return (first && run.context && stepCommand(first, run.context)?.says) ?? '';
 };
 
 /** Whether a stage runs the commands that upgrade one peer. */
@@ -38,7 +38,7 @@ const planRows = (run: Run, stages: readonly Stage[]) => {
     const isShared = index === from && later.length > 0;
     return {
       number: `${index + 1}${isShared ? `-${stages.length}` : ''}`,
-      title: withNames(run, `${stage.title}${isShared ? `, then ${later.join(' ')}` : ''}`),
+      title: formatForDisplay(run, `${stage.title}${isShared ? `, then ${later.join(' ')}` : ''}`),
       work: stageSummary(run, stage),
     };
   });
@@ -46,7 +46,7 @@ const planRows = (run: Run, stages: readonly Stage[]) => {
 
 /** Builds the panel that lists the steps of a plan and offers to start it. `ticket` is null while it is being typed. */
 export const planPanel = (run: Run, ticket: string | null): Panel => {
-  const stages = confirmedStages(stagesOf(run));
+  const stages = stagesToConfirm(buildStages(run));
   const rows = planRows(run, stages);
   const widest = Math.max(...rows.map(({ title }) => width(title)));
   // Two columns must fit a terminal of 80.
@@ -79,11 +79,11 @@ export const planPanel = (run: Run, ticket: string | null): Panel => {
       ...(ticket === null ? [] : [`Ticket or reason: ${ticket || 'none'}`]),
     ],
     stages.length === 0
-      ? [cancel]
+      ? [cancelAction]
       : [
-          act('yes', 'start (locks out other changes)', 'start'),
-          act('ticket', 'enter a ticket', 'ticket'),
-          cancel,
+          panelAction('yes', 'start (locks out other changes)', 'start'),
+          panelAction('ticket', 'enter a ticket', 'ticket'),
+          cancelAction,
         ],
   );
 };
@@ -123,29 +123,31 @@ const runFirstPreconditions = (procedure: Procedure, context: CheckContext): rea
 
 /** Builds the run of a plan, with the saved state that its steps are expected to have. */
 const plannedRun = (procedure: Procedure, context: CheckContext): Run =>
-  withPlannedNotes({ ...openPlan(procedure, context.now)[0], context });
+  withPlannedState({ ...openPlan(procedure, context.now)[0], context });
 
 /** Returns the lines that `plan` prints: what blocks the change now, and what each step does. */
 export const planPage = (procedure: Procedure, context: CheckContext): readonly string[] => {
   const run = plannedRun(procedure, context);
-  const steps = procedure.steps(run.notes);
-  const stages = stagesOf(run);
+  const steps = procedure.steps(run.saved);
+  const stages = buildStages(run);
   const shown = stages.flatMap((stage) => stage.steps);
   const skipped = steps.filter((step) => step.on !== null && !shown.includes(step)).length;
   return [
     `${fullTitle(run)}?`,
-    ...(procedure.about ?? []).map((line) => `  ${withNames(run, line)}`),
+    ...(procedure.about ?? []).map((line) => `  ${formatForDisplay(run, line)}`),
     '',
-    ...checkSummaryLines(runFirstPreconditions(procedure, context)).map((line) => withNames(run, line)),
+    ...checkSummaryLines(runFirstPreconditions(procedure, context)).map((line) =>
+      formatForDisplay(run, line),
+    ),
     '',
     ...stages.flatMap((stage) => [
-      `${numberOf(stages, stage) ?? ' '}  ${withNames(run, stage.title)}${stage.note && ` (${stage.note})`}`,
-      ...effects(
+      `${stageNumber(stages, stage) ?? ' '}  ${formatForDisplay(run, stage.title)}${stage.note && ` (${stage.note})`}`,
+      ...effectLines(
         run,
-        stage.steps.filter((step) => hasEffect(run, step)),
+        stage.steps.filter((step) => hasKnownEffect(run, step)),
       )
         .filter(({ text }) => text !== '')
-        .map(({ text, keep }) => `     ${keep ? `  ${text}` : withNames(run, text)}`.trimEnd()),
+        .map(({ text, keep }) => `     ${keep ? `  ${text}` : formatForDisplay(run, text)}`.trimEnd()),
       ...stage.steps.flatMap(({ confirm }) =>
         confirm.kind === 'type' ? [`     You type ${confirm.word} to confirm.`] : [],
       ),
@@ -157,19 +159,19 @@ export const planPage = (procedure: Procedure, context: CheckContext): readonly 
 /** Returns the lines that `plan --commands` prints: the scripts of all steps, exactly as they would be sent now. */
 export const planScripts = (procedure: Procedure, context: CheckContext): readonly string[] => {
   const run = plannedRun(procedure, context);
-  const { notes } = run;
-  const stages = confirmedStages(stagesOf(run));
-  return procedure.steps(notes).flatMap((step) => {
+  const { saved } = run;
+  const stages = stagesToConfirm(buildStages(run));
+  return procedure.steps(saved).flatMap((step) => {
     const number = stages.findIndex(({ steps }) => steps.includes(step)) + 1;
     const unnumbered = step.action.kind === 'check-only' ? '(automatic)' : '(no change needed)';
     return [
       `# ${number > 0 ? `${number}/${stages.length}` : unnumbered} ${step.title}${step.on === null ? '' : ` [on ${step.on}]`}`,
-      ...commandLines(procedure, step, { ...context, notes }),
+      ...commandLines(procedure, step, { ...context, saved }),
       '',
     ];
   });
 };
 
 /** Whether a failed or unknown check keeps the first step from starting now. */
-export const isBlocked = (procedure: Procedure, context: CheckContext): boolean =>
+export const isPlanBlocked = (procedure: Procedure, context: CheckContext): boolean =>
   runFirstPreconditions(procedure, context).some(({ level }) => level === 'block' || level === 'unknown');

@@ -2,23 +2,23 @@ import { endSentence, formatDuration, formatTimeout, lowerFirst } from '../../ba
 import type { Millis } from '../../base/time.ts';
 import { succeeded } from '../../remote/command.ts';
 import type { CheckRecord } from '../checks/check.ts';
-import { commandOf } from '../engine/evaluate-step.ts';
+import { stepCommand } from '../engine/evaluate-step.ts';
 import type { PhaseOf, Run, StepPhase } from '../engine/run.ts';
-import { isOnlyWatching, needsNoResume, stepsOf } from '../engine/run-steps.ts';
+import { allSteps, isOnlyWatching, needsNoResume } from '../engine/run-steps.ts';
 import { hostCount, type Stage } from '../engine/stages.ts';
 import type { Step } from '../steps/step.ts';
 import {
-  act,
-  backAction,
-  inside,
-  leaving,
+  indentedLine,
+  leaveAction,
   line,
+  lockHintLines,
   type Panel,
   type PanelAction,
   type PanelLine,
   panel,
+  panelAction,
+  rollbackAction,
   skipAction,
-  wayToAdvised,
 } from './panel.ts';
 import { hostName } from './titles.ts';
 
@@ -29,8 +29,8 @@ const checkStatusLines = (checks: readonly CheckRecord[], open: string): readonl
   [...new Map(checks.map((one) => [one.level === 'pass' ? one.title : one.because, one])).values()].map(
     ({ level, title, because }) =>
       level === 'pass'
-        ? inside(`✔ ${title}`, 'good')
-        : inside(`${open} ${because}`, level === 'unknown' ? 'info' : 'plain'),
+        ? indentedLine(`✔ ${title}`, 'good')
+        : indentedLine(`${open} ${because}`, level === 'unknown' ? 'info' : 'plain'),
   );
 
 const BAR_WIDTH = 30;
@@ -39,10 +39,10 @@ const BAR_WIDTH = 30;
 const progressLines = (phase: StepPhase | undefined): readonly PanelLine[] => {
   const progress = phase?.phase === 'running' ? phase.progress : undefined;
   if (progress === undefined) return [];
-  if ('line' in progress) return [inside(progress.line), line('')];
+  if ('line' in progress) return [indentedLine(progress.line), line('')];
   const { sent, total } = progress;
   const bar = '#'.repeat(Math.floor(BAR_WIDTH * Math.min(1, sent / total))).padEnd(BAR_WIDTH, '·');
-  return [inside(`[${bar}] ${(sent / 1e6).toFixed(1)} of ${(total / 1e6).toFixed(1)} MB`), line('')];
+  return [indentedLine(`[${bar}] ${(sent / 1e6).toFixed(1)} of ${(total / 1e6).toFixed(1)} MB`), line('')];
 };
 
 /** Builds the panel of a running command, with the state of each host of its stage. `elapsed` is null between two hosts. */
@@ -53,7 +53,7 @@ export const runningPanel = (
   elapsed: Millis | null,
 ): Panel => {
   const group = stage !== undefined && hostCount(stage.steps) > 1 ? stage.steps : [];
-  const indexes = group.map((one) => stepsOf(run).indexOf(one));
+  const indexes = group.map((one) => allSteps(run).indexOf(one));
   const isSkipped = (at: number) => run.phases[at]?.phase === 'skipped';
   const hosts = group.map(({ on }, index) => {
     const at = indexes[index] ?? 0;
@@ -70,11 +70,11 @@ export const runningPanel = (
     [
       line(title, { right: took === '0s' ? '' : took }),
       '',
-      ...(hosts.length > 0 ? [inside(hosts.join('   ')), ''] : []),
+      ...(hosts.length > 0 ? [indentedLine(hosts.join('   ')), ''] : []),
       ...progressLines(run.phases[run.at]),
       run.pausing ? `Pauses after ${after}.` : 'No action needed.',
     ],
-    run.pausing ? [] : [act('pause', `pause after ${after}`)],
+    run.pausing ? [] : [panelAction('pause', `pause after ${after}`)],
   );
 };
 
@@ -100,14 +100,14 @@ const waitingAdvice = (
 export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>, now: Millis): Panel => {
   const isManual = step.action.kind === 'human';
   const says =
-    run.context === null || step.continues !== undefined ? undefined : commandOf(step, run.context)?.says;
+    run.context === null || step.continues !== undefined ? undefined : stepCommand(step, run.context)?.says;
   const held = phase.heldSince === null ? null : formatDuration(now - phase.heldSince);
   const facts = [
     ...checkStatusLines(phase.checks, '◐'),
     ...(held
-      ? [inside(`◐ true for ${held}, must stay true for ${formatTimeout(step.stableFor)}`, 'info')]
+      ? [indentedLine(`◐ true for ${held}, must stay true for ${formatTimeout(step.stableFor)}`, 'info')]
       : []),
-    ...((run.context && step.waitsFor?.(run.context)) ?? []).map((text) => inside(text)),
+    ...((run.context && step.waitsFor?.(run.context)) ?? []).map((text) => indentedLine(text)),
   ];
   const help = (run.context && step.needsHelp?.(run.context)) ?? null;
   const start = isOnlyWatching(run) ? help?.start : undefined;
@@ -128,8 +128,10 @@ export const verifyingPanel = (run: Run, step: Step, phase: PhaseOf<'verifying'>
     [
       // Nothing was sent for a manual step, so it can still be skipped.
       ...(isManual ? skipAction(run, step) : []),
-      ...(start === undefined ? [] : [act('start', `stop watching, and start ${start}`, `start ${start}`)]),
-      { ...leaving(run), ...(help === null && { does: '' }) },
+      ...(start === undefined
+        ? []
+        : [panelAction('start', `stop watching, and start ${start}`, `start ${start}`)]),
+      { ...leaveAction(run), ...(help === null && { does: '' }) },
     ],
   );
 };
@@ -151,9 +153,9 @@ export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>
         : `Don't run it by hand. This continues as soon as ${what} can be checked.`,
     ],
     [
-      act('check', 'check now'),
-      ...backAction(run, step),
-      needsNoResume(run) ? leaving(run) : act('pause', 'pause and hand over', 'pause'),
+      panelAction('check', 'check now'),
+      ...rollbackAction(run, step),
+      needsNoResume(run) ? leaveAction(run) : panelAction('pause', 'pause and hand over', 'pause'),
     ],
   );
 };
@@ -161,12 +163,12 @@ export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>
 /** Returns the action that shows the unit's log, for a step that can fail fast. Only peers have a page with their log. */
 const logAction = ({ context }: Run, { on, failFastReason }: Step): readonly PanelAction[] =>
   failFastReason && context?.view.peers.some(({ id }) => id === on)
-    ? [act('log', "show the unit's log", 'log')]
+    ? [panelAction('log', "show the unit's log", 'log')]
     : [];
 
 /** Builds the panel of a failed step: why it failed, whether it changed anything, and the ways to continue. */
 export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): Panel => {
-  const earlier = stepsOf(run).findLast(
+  const earlier = allSteps(run).findLast(
     ({ id, on }, at) => at < run.at && on === step.on && run.sent.has(id),
   );
   const nothing = earlier ? 'this command changed nothing' : 'nothing was changed';
@@ -176,18 +178,18 @@ export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): Pan
     [
       line(`✖ ${step.title}`, { tone: 'critical' }),
       '',
-      inside(endSentence(phase.why)),
+      indentedLine(endSentence(phase.why)),
       ...(earlier && phase.changed === 'no'
-        ? [inside(`Before it: ${earlier.title}. That is not undone.`)]
+        ? [indentedLine(`Before it: ${earlier.title}. That is not undone.`)]
         : []),
-      ...wayToAdvised(run, phase.why),
+      ...lockHintLines(run, phase.why),
     ],
     [
-      act('check', 'check again, then ask', 'check again'),
-      ...backAction(run, step),
+      panelAction('check', 'check again, then ask', 'check again'),
+      ...rollbackAction(run, step),
       ...logAction(run, step),
       ...skipAction(run, step),
-      leaving(run),
+      leaveAction(run),
     ],
   );
 };

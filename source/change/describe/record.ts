@@ -2,17 +2,17 @@ import { clean, cleanLines } from '../../base/text/clean.ts';
 import { formatDuration, plural } from '../../base/text/formatting.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import type { Handover } from '../../journal/handover.ts';
-import { type ChangeRecord, recordOf } from '../history/record.ts';
+import { buildChangeRecord, type ChangeRecord } from '../history/record.ts';
 import type { RecordedStep } from '../history/steps.ts';
 
 /** A row in the summary of a change, such as `['Who', 'anna@desk']`. */
-export type Fact = readonly [name: string, value: string];
+export type LabeledValue = readonly [name: string, value: string];
 
-const withoutEmptyValues = (facts: readonly Fact[]): readonly Fact[] =>
+const withoutEmptyValues = (facts: readonly LabeledValue[]): readonly LabeledValue[] =>
   facts.filter(([, value]) => value !== '');
 
 /** Formats an ISO time as `2026-11-23 03:02`. */
-export const minute = (iso: string): string => iso.slice(0, 16).replace('T', ' ');
+export const formatIsoMinute = (iso: string): string => iso.slice(0, 16).replace('T', ' ');
 const isoDay = (iso: string): string => iso.slice(0, 10);
 
 /** Formats an ISO time as `03:02:41`, with its date if that isn't the day on which the change began. */
@@ -20,10 +20,10 @@ const formatRecordTime = ({ opened }: ChangeRecord, iso: string): string =>
   iso.slice(isoDay(iso) === isoDay(opened.at) ? 11 : 0, 19).replace('T', ' ');
 
 /** Formats a summary row as two aligned columns. */
-export const factLine = ([name, value]: Fact): string => `${name.padEnd(14)}${value}`;
+export const formatLabeledValue = ([name, value]: LabeledValue): string => `${name.padEnd(14)}${value}`;
 
 /** Returns the summary rows of a handover: which steps are done, skipped, not done, or may have run. */
-export const progressFacts = ({ done, skipped, mayHaveRun, notDone }: Handover): readonly Fact[] =>
+export const progressFacts = ({ done, skipped, mayHaveRun, notDone }: Handover): readonly LabeledValue[] =>
   withoutEmptyValues([
     ['Done', done.join(', ') || 'nothing'],
     ['Skipped', skipped.join(', ')],
@@ -32,11 +32,11 @@ export const progressFacts = ({ done, skipped, mayHaveRun, notDone }: Handover):
   ]);
 
 /** Returns a summary row for each accepted warning. */
-export const warningFacts = (accepted: readonly string[]): readonly Fact[] =>
+export const warningFacts = (accepted: readonly string[]): readonly LabeledValue[] =>
   accepted.map((text, at) => [accepted.length === 1 ? 'Warnings' : `Warning ${at + 1}`, text]);
 
 /** Returns the summary rows that every view of a change record begins with: who, when, why, warnings and progress. */
-export const recordFacts = (record: ChangeRecord): readonly Fact[] => {
+export const recordFacts = (record: ChangeRecord): readonly LabeledValue[] => {
   const { opened, endedAt, people, accepted, missing, handover } = record;
   const none = opened.how === 'new' ? 'none accepted' : 'none on record here';
   return withoutEmptyValues([
@@ -90,7 +90,7 @@ const verificationLines = ({ hosts, confirmed, verified }: RecordedStep): readon
 };
 
 /** Returns the lines that say what to put into the tool that manages the changed files; empty if no tool does. */
-export const managedPage = ({ managed }: ChangeRecord): readonly string[] =>
+export const managedFilesAdvice = ({ managed }: ChangeRecord): readonly string[] =>
   managed ? ['', `${managed.advice}:`, ...managed.lines.map((line) => `  ${line}`)] : [];
 
 /** Formats the record of a change as lines for a terminal. */
@@ -98,7 +98,7 @@ export const changePage = (record: ChangeRecord): readonly string[] =>
   [
     heading(record),
     ...withoutEmptyValues([...recordFacts(record), ['Continue', record.resume ?? '']]).map(
-      (fact) => `  ${factLine(fact)}`,
+      (fact) => `  ${formatLabeledValue(fact)}`,
     ),
     '',
     ...timeline(record).flatMap((step) => {
@@ -116,7 +116,7 @@ export const changePage = (record: ChangeRecord): readonly string[] =>
       ];
     }),
     ...(record.undo.length > 0 ? ['', 'Undo', ...record.undo.map((text) => `  ${text}`)] : []),
-    ...managedPage(record),
+    ...managedFilesAdvice(record),
   ].map((line) => clean(line));
 
 /** Wraps `text` in a Markdown code span that no backtick in it can end. */
@@ -191,7 +191,7 @@ export const changeMarkdown = (record: ChangeRecord): readonly string[] => [
 
 /** Summarises a rehearsed change from its log: result, duration, confirmations, accepted warnings and failures. */
 export const rehearsalLines = (log: readonly JournalEntry[]): readonly string[] => {
-  const record = recordOf(log);
+  const record = buildChangeRecord(log);
   if (record === null) return [];
   const { title, result, opened, endedAt, accepted } = record;
   const took = formatDuration(Date.parse(endedAt) - Date.parse(opened.at));

@@ -3,23 +3,23 @@ import { addClusterOptions } from '../../base/text/printed-commands.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Run } from '../engine/run.ts';
-import { stepAt, stepsOf } from '../engine/run-steps.ts';
-import { stageAt, stagesOf } from '../engine/stages.ts';
+import { allSteps, currentStep } from '../engine/run-steps.ts';
+import { buildStages, currentStage } from '../engine/stages.ts';
 import { changeState } from '../saved-state.ts';
 
 /** Returns the name to show for a host of a change, or its address if none is known. A spare goes by its host name. */
-export const hostName = ({ context, procedure, notes }: Run, id: HostAddress): string => {
+export const hostName = ({ context, procedure, saved }: Run, id: HostAddress): string => {
   if (context === null) return id;
   const known = displayName(context.view, id);
   if (known !== id) return known;
   const reading = context.readings.get(id);
   if (reading?.kind === 'facts' && reading.facts.hostname !== '') return reading.facts.hostname;
   // Once a dead peer is removed, only the saved state has its name.
-  return (id === procedure.target && changeState.read(notes).confirmWord) || id;
+  return (id === procedure.target && changeState.read(saved).confirmWord) || id;
 };
 
 /** Rewords an accepted warning for the record: `Accept only if it is stopped` becomes `Accepted because it is stopped`. */
-export const acceptedWords = (warning: string): string =>
+export const rewordAsAccepted = (warning: string): string =>
   warning.replace(/\bAccept(?: only)? if /, 'Accepted because ');
 
 /** Shortens a step's title to a label for the key bar: `start h6`, `update PEERS`, `remove mark`. */
@@ -34,13 +34,13 @@ const mustKeepAddress = (left: string, right: string): boolean =>
   /^[.:]?\d/.test(right) || /\d\.?$|\bweave (?:connect|forget) (?:[\d.:]+ )*$/.test(left);
 
 /** Returns `[address, name]` for each host of a change that has a name. */
-export const namesOf = (run: Run): readonly (readonly [HostAddress, string])[] =>
+export const hostNamePairs = (run: Run): readonly (readonly [HostAddress, string])[] =>
   run.procedure.hosts
     .map(({ address }) => [address, hostName(run, address)] as const)
     .filter(([address, name]) => name !== address);
 
 /** Replaces the host addresses in `text` with their `names`. */
-export const named = (names: ReturnType<typeof namesOf>, text: string): string =>
+export const replaceAddresses = (names: ReturnType<typeof hostNamePairs>, text: string): string =>
   names.reduce(
     (rest, [address, name]) =>
       rest.includes(address)
@@ -53,15 +53,15 @@ export const named = (names: ReturnType<typeof namesOf>, text: string): string =
   );
 
 /** Prepares a text for display: replaces host addresses with names, and adds the cluster's options to the commands in it. */
-export const withNames = (run: Run, text: string): string =>
-  addClusterOptions(named(namesOf(run), text), run.context?.view.naming);
+export const formatForDisplay = (run: Run, text: string): string =>
+  addClusterOptions(replaceAddresses(hostNamePairs(run), text), run.context?.view.naming);
 
 /** Returns the title of a change: `Restart 10.0.0.12`, or `Start 10.0.0.12` if weave was stopped there. */
 export const titleOfChange = (run: Run): string => {
   const { title } = run.procedure;
-  const decisive = stepsOf(run).find((step) => step.changeTitleIfIdle !== undefined);
+  const decisive = allSteps(run).find((step) => step.changeTitleIfIdle !== undefined);
   if (decisive === undefined || run.context === null) return title;
-  return stagesOf(run).some(({ steps }) => steps.includes(decisive))
+  return buildStages(run).some(({ steps }) => steps.includes(decisive))
     ? title
     : (decisive.changeTitleIfIdle ?? title);
 };
@@ -75,4 +75,5 @@ export const fullTitle = (run: Run): string => {
 };
 
 /** Returns the title of the current stage, or of the current step if it is in none, with host names. */
-export const shownTitle = (run: Run): string => withNames(run, (stageAt(run) ?? stepAt(run))?.title ?? '');
+export const currentStageTitle = (run: Run): string =>
+  formatForDisplay(run, (currentStage(run) ?? currentStep(run))?.title ?? '');

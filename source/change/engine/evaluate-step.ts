@@ -3,30 +3,30 @@ import type { Millis } from '../../base/time.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { type Command, isSameCommand } from '../../remote/command.ts';
 import { type CheckContext, type CheckRecord, runChecks } from '../checks/check.ts';
-import { isDone, type Step } from '../steps/step.ts';
+import { isAlreadyDone, type Step } from '../steps/step.ts';
 import type { PhaseOf, Run } from './run.ts';
 import {
-  areRead,
-  complete,
-  freshness,
-  log,
-  type Next,
-  next,
-  readEvery,
-  readHosts,
+  areHostsReadSince,
+  completeStep,
+  currentStep,
+  journalEffect,
+  markStepVerified,
+  maxContextAge,
+  type RunUpdate,
+  readHostsEffect,
+  readIntervals,
   renewReadings,
   restOfGroup,
-  stepAt,
-  unreadOfGroup,
-  verified,
+  unreadGroupHosts,
+  withEffects,
   withPhase,
 } from './run-steps.ts';
 
 /** Returns the key `STEP/CHECK` under which a run stores an accepted warning or an overridden check. */
-export const key = (step: Step, check: string): string => `${step.id}/${check}`;
+export const stepCheckKey = (step: Step, check: string): string => `${step.id}/${check}`;
 
 /** Returns the command that the step would send now. Null if it has none, or too little is known to build it. */
-export const commandOf = (step: Step, context: CheckContext): Command<'changes'> | null =>
+export const stepCommand = (step: Step, context: CheckContext): Command<'changes'> | null =>
   step.action.kind === 'command' ? step.action.command(context) : null;
 
 /**
@@ -38,7 +38,7 @@ export const runPreconditions = (step: Step, context: CheckContext, sent = false
     sent ? [...step.preconditions, ...(step.retryChecks ?? [])] : step.preconditions,
     context,
   );
-  if (step.action.kind !== 'command' || commandOf(step, context) !== null) return checks;
+  if (step.action.kind !== 'command' || stepCommand(step, context) !== null) return checks;
   const because = `What is known of ${step.on} is not enough to make the command for it.`;
   return [
     ...checks,
@@ -49,7 +49,7 @@ export const runPreconditions = (step: Step, context: CheckContext, sent = false
 /** Whether the operator has accepted this warning: the same sentence in this step, or the same bytes on any host. */
 const isAccepted = (run: Run, step: Step, { check, because, about }: CheckRecord): boolean =>
   about === undefined
-    ? run.acknowledged.get(key(step, check)) === because
+    ? run.acknowledged.get(stepCheckKey(step, check)) === because
     : run.accepted.some((one) => one.same(about));
 
 /**
@@ -60,14 +60,18 @@ const isOverridden = (run: Run, step: Step, { check, because }: CheckRecord): bo
   [...run.overridden].some(
     ([name, override]) =>
       override.because === because &&
-      (step.action.kind === 'check-only' ? name === key(step, check) : name.endsWith(`/${check}`)),
+      (step.action.kind === 'check-only' ? name === stepCheckKey(step, check) : name.endsWith(`/${check}`)),
   );
 
 /**
  * Returns the results that still keep the step from being confirmed: those that neither pass, nor are accepted or
  * overridden.
  */
-export const standing = (run: Run, step: Step, checks: readonly CheckRecord[]): readonly CheckRecord[] =>
+export const unresolvedChecks = (
+  run: Run,
+  step: Step,
+  checks: readonly CheckRecord[],
+): readonly CheckRecord[] =>
   checks.filter((one) => {
     if (one.level === 'pass') return false;
     if (!one.mandatory && isOverridden(run, step, one)) return false;
@@ -75,9 +79,9 @@ export const standing = (run: Run, step: Step, checks: readonly CheckRecord[]): 
   });
 
 /** Returns the unresolved checks of the current step if it is blocked, otherwise none. */
-export const openChecks = (run: Run): readonly CheckRecord[] => {
-  const [step, phase] = [stepAt(run), run.phases[run.at]];
-  return step !== undefined && phase?.phase === 'blocked' ? standing(run, step, phase.checks) : [];
+export const currentUnresolvedChecks = (run: Run): readonly CheckRecord[] => {
+  const [step, phase] = [currentStep(run), run.phases[run.at]];
+  return step !== undefined && phase?.phase === 'blocked' ? unresolvedChecks(run, step, phase.checks) : [];
 };
 
 const areSameResults = (a: readonly CheckRecord[], b: readonly CheckRecord[]): boolean =>
@@ -91,26 +95,26 @@ const areSameResults = (a: readonly CheckRecord[], b: readonly CheckRecord[]): b
  * Starts the current step: sends the command that was shown, or begins to verify manual work. `confirmed` is missing if
  * the confirmation of its group covers the step.
  */
-export const startStep = (
+export const executeStep = (
   run: Run,
   step: Step,
   now: Millis,
   { command }: PhaseOf<'ready'>,
   confirmed?: Confirmation,
-): Next => {
+): RunUpdate => {
   const { action } = step;
   if (action.kind === 'human')
-    return next(
+    return withEffects(
       withPhase(
         { ...run, doneByHand: new Map(run.doneByHand).set(step.id, now) },
         { phase: 'verifying', since: now, outcome: null, checks: [], heldSince: null },
       ),
-      log({ kind: 'said', step: step.id, words: action.when, confirmed }),
-      readHosts(step),
+      journalEffect({ kind: 'said', step: step.id, words: action.when, confirmed }),
+      readHostsEffect(step),
     );
-  if (command === null || step.on === null) return next(run);
+  if (command === null || step.on === null) return withEffects(run);
   const attempt = run.lastNumber + 1;
-  return next(withPhase({ ...run, lastNumber: attempt }, { phase: 'running', since: now, attempt }), {
+  return withEffects(withPhase({ ...run, lastNumber: attempt }, { phase: 'running', since: now, attempt }), {
     kind: 'run',
     step: step.id,
     on: step.on,
@@ -126,8 +130,8 @@ export const startStep = (
  */
 const shownForConfirmation = (run: Run, step: Step, context: CheckContext): ReadonlyMap<string, Secret> =>
   new Map(
-    [step, ...restOfGroup(run, step).filter((one) => !isDone(one, context))].flatMap((one) => {
-      const command = commandOf(one, context);
+    [step, ...restOfGroup(run, step).filter((one) => !isAlreadyDone(one, context))].flatMap((one) => {
+      const command = stepCommand(one, context);
       const diff = one.diff?.(context);
       const hasChange = one.diff === undefined || (diff?.lines.length ?? 0) > 0;
       if (one !== step && (command === null || one.confirm.kind === 'type' || !hasChange)) return [];
@@ -155,8 +159,14 @@ const isCoveredByGroup = (
   checks.every((one) => one.level === 'pass' || (one.about !== undefined && isAccepted(run, step, one)));
 
 /** Marks the current step as skipped, logs the reason, and moves on. */
-export const skip = (run: Run, step: Step, context: CheckContext, reason: string): Next =>
-  complete(run, step, context, { phase: 'skipped' }, { kind: 'skipped', step: step.id, check: '', reason });
+export const skipStep = (run: Run, step: Step, context: CheckContext, reason: string): RunUpdate =>
+  completeStep(
+    run,
+    step,
+    context,
+    { phase: 'skipped' },
+    { kind: 'skipped', step: step.id, check: '', reason },
+  );
 
 /**
  * Evaluates a step that has not started, once its hosts are read. The step is then skipped, done, blocked or ready, or it
@@ -168,28 +178,35 @@ export const evaluateStep = (
   context: CheckContext,
   phase: PhaseOf<'checking' | 'blocked' | 'ready'>,
   now: Millis,
-): Next => {
+): RunUpdate => {
   const { since } = phase;
-  const readEffects = renewReadings(step, context, since, readEvery[phase.phase]);
-  if (!areRead(step, context, since) || unreadOfGroup(run, step).length > 0) return [run, readEffects];
+  const readEffects = renewReadings(step, context, since, readIntervals[phase.phase]);
+  if (!areHostsReadSince(step, context, since) || unreadGroupHosts(run, step).length > 0)
+    return [run, readEffects];
   const checks = runPreconditions(step, context, run.sent.has(step.id));
-  const blocked: Next = [
+  const blocked: RunUpdate = [
     withPhase({ ...run, confirmedGroup: null }, { phase: 'blocked', since, checks }),
     readEffects,
   ];
   if (run.lock.kind !== 'held' && run.lock.kind !== 'none') return blocked;
-  const autoSkipReason = step.autoSkipReason?.(run.notes) ?? null;
-  if (autoSkipReason !== null) return skip(run, step, context, autoSkipReason);
+  const autoSkipReason = step.autoSkipReason?.(run.saved) ?? null;
+  if (autoSkipReason !== null) return skipStep(run, step, context, autoSkipReason);
   // If its own command ran before, the result is that of the change.
-  if (isDone(step, context))
-    return verified(run, step, context, !run.sent.has(step.id), runChecks(step.postconditions, context));
+  if (isAlreadyDone(step, context))
+    return markStepVerified(
+      run,
+      step,
+      context,
+      !run.sent.has(step.id),
+      runChecks(step.postconditions, context),
+    );
   const reason = run.skipping.get(step.id);
-  if (reason !== undefined) return skip(run, step, context, reason);
-  if (standing(run, step, checks).length > 0) return blocked;
+  if (reason !== undefined) return skipStep(run, step, context, reason);
+  if (unresolvedChecks(run, step, checks).length > 0) return blocked;
   // Nobody has to confirm checks alone.
   if (step.action.kind === 'check-only' && run.lock.kind === 'held')
-    return verified(run, step, context, false, checks);
-  const command = commandOf(step, context);
+    return markStepVerified(run, step, context, false, checks);
+  const command = stepCommand(step, context);
   const shown = shownForConfirmation(run, step, context);
   const sameAsBefore =
     phase.phase === 'ready' &&
@@ -200,7 +217,7 @@ export const evaluateStep = (
   const confirmationId = run.lastNumber + 1;
   const ready = { phase: 'ready', since, checks, confirmationId, command, shown } as const;
   const shownRun = withPhase({ ...run, lastNumber: confirmationId }, ready);
-  return isCoveredByGroup(run, step, checks, shown.get(step.id)) && now - context.now <= freshness
-    ? startStep(shownRun, step, now, ready)
+  return isCoveredByGroup(run, step, checks, shown.get(step.id)) && now - context.now <= maxContextAge
+    ? executeStep(shownRun, step, now, ready)
     : [{ ...shownRun, confirmedGroup: null }, readEffects];
 };

@@ -5,15 +5,15 @@ import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, withoutFields } from '../saved-state.ts';
 import type { Run, RunEffect, StepPhase } from './run.ts';
-import { arrive, becomeUncertain, log, type Next, next } from './run-steps.ts';
+import { enterStep, journalEffect, markStepUncertain, type RunUpdate, withEffects } from './run-steps.ts';
 
 /** Returns a run before its first step, with the lock held. */
-const newRun = (id: string, procedure: Run['procedure'], notes: Run['notes']): Run => ({
+const newRun = (id: string, procedure: Run['procedure'], saved: Run['saved']): Run => ({
   id,
   procedure,
-  notes,
+  saved,
   at: 0,
-  phases: procedure.steps(notes).map(() => ({ phase: 'waiting' })),
+  phases: procedure.steps(saved).map(() => ({ phase: 'waiting' })),
   acknowledged: new Map(),
   accepted: [],
   overridden: new Map(),
@@ -29,19 +29,24 @@ const newRun = (id: string, procedure: Run['procedure'], notes: Run['notes']): R
 });
 
 /** The warnings that the operator accepted and the checks that they overrode in a plan. They carry over to the change. */
-export type Decided = Pick<Run, 'acknowledged' | 'accepted' | 'overridden'>;
+export type CheckDecisions = Pick<Run, 'acknowledged' | 'accepted' | 'overridden'>;
 
 /** Starts a run at its first step. It takes over the decisions that were made in the plan, and logs them. */
-export const openRun = (id: string, procedure: Run['procedure'], now: Millis, decided?: Decided): Next => {
+export const openRun = (
+  id: string,
+  procedure: Run['procedure'],
+  now: Millis,
+  decided?: CheckDecisions,
+): RunUpdate => {
   const fresh = newRun(id, procedure, procedure.initialState);
   // `decided` may be the whole run of the plan.
   const { acknowledged, accepted, overridden } = decided ?? fresh;
-  const [run, effects] = arrive({ ...fresh, acknowledged, accepted, overridden }, now);
+  const [run, effects] = enterStep({ ...fresh, acknowledged, accepted, overridden }, now);
   const entry = (kind: 'acknowledged' | 'override', name: string, reason: string): RunEffect => {
     const [step = '', ...check] = name.split('/');
-    return log({ kind, step, check: check.join('/'), reason });
+    return journalEffect({ kind, step, check: check.join('/'), reason });
   };
-  return next(
+  return withEffects(
     run,
     ...[...run.acknowledged].map(([name, because]) => entry('acknowledged', name, because)),
     ...[...run.overridden].map(([name, { reason }]) => entry('override', name, reason)),
@@ -50,20 +55,20 @@ export const openRun = (id: string, procedure: Run['procedure'], now: Millis, de
 };
 
 /** Starts a run that is only a plan: it is checked like a change, but holds no lock and can't send anything. */
-export const openPlan = (procedure: Run['procedure'], now: Millis): Next =>
-  arrive({ ...newRun('plan', procedure, procedure.initialState), lock: { kind: 'none' } }, now);
+export const openPlan = (procedure: Run['procedure'], now: Millis): RunUpdate =>
+  enterStep({ ...newRun('plan', procedure, procedure.initialState), lock: { kind: 'none' } }, now);
 
 /** Returns the state that the first step would save now, which decides what the other steps do. State saved already wins. */
-export const plannedNotes = (procedure: Procedure, context: CheckContext | null): SavedState =>
-  context === null ? {} : { ...procedure.steps(context.notes)[0]?.saveState?.(context), ...context.notes };
+export const plannedState = (procedure: Procedure, context: CheckContext | null): SavedState =>
+  context === null ? {} : { ...procedure.steps(context.saved)[0]?.saveState?.(context), ...context.saved };
 
 /**
  * Returns the run with `plannedState` as its saved state while it is at its first step, so that later steps can be shown.
  */
-export const withPlannedNotes = (run: Run): Run => {
+export const withPlannedState = (run: Run): Run => {
   if (run.at > 0) return run;
-  const notes = plannedNotes(run.procedure, run.context);
-  return { ...run, notes, context: run.context && { ...run.context, notes } };
+  const saved = plannedState(run.procedure, run.context);
+  return { ...run, saved, context: run.context && { ...run.context, saved } };
 };
 
 /**
@@ -74,7 +79,7 @@ export const resumeRun = (
   { id, who, step: lastStep }: Pick<LockRecord, 'id' | 'who' | 'step'>,
   procedure: Run['procedure'],
   now: Millis,
-): Next => {
+): RunUpdate => {
   if (lastStep === null) return openRun(id, procedure, now);
   const { notes: recorded = {} } = lastStep;
   const steps = procedure.steps(recorded);
@@ -83,7 +88,7 @@ export const resumeRun = (
   const startsAgain = found < 0 || steps.slice(found).some(({ copies }) => copies);
   const withoutTemplate = withoutFields(recorded, changeState.write({ copySource: null }));
   const { skippedSteps, unchangedSteps } = changeState.read(recorded);
-  const [at, notes] = startsAgain ? [0, withoutTemplate] : [found, recorded];
+  const [at, saved] = startsAgain ? [0, withoutTemplate] : [found, recorded];
   const phases = steps.map((one, index): StepPhase => {
     if (index >= at) return { phase: 'waiting' };
     return skippedSteps?.includes(one.id)
@@ -98,14 +103,14 @@ export const resumeRun = (
   // If the step is unknown, or the change started again before, nobody knows which commands were sent.
   const isUnknown = startsAgain && reached.length === 0 && lastStep.sent !== 'nothing';
   const sent = isUnknown ? commandsBefore(steps.length) : reached;
-  const run = { ...newRun(id, procedure, notes), at, phases, sent: new Set(sent.map((one) => one.id)) };
+  const run = { ...newRun(id, procedure, saved), at, phases, sent: new Set(sent.map((one) => one.id)) };
   const step = steps[at];
   const why = `${who} may have sent the command of this step. Its result is not known here.`;
   const [resumed, effects] =
     !startsAgain && step !== undefined && sent.includes(step)
-      ? becomeUncertain(run, step, now, { why })
-      : arrive(run, now);
+      ? markStepUncertain(run, step, now, { why })
+      : enterStep(run, now);
   // The steps that have nothing to do are only known once all hosts are read.
   const hosts = procedure.hosts.map(({ address }) => address);
-  return next(resumed, ...effects, { kind: 'inspect', hosts, renews: true });
+  return withEffects(resumed, ...effects, { kind: 'inspect', hosts, renews: true });
 };

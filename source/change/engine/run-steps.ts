@@ -4,20 +4,20 @@ import type { CheckContext, CheckRecord } from '../checks/check.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
 import { hostsToRead } from '../steps/reads.ts';
-import { type Step, whyOptional } from '../steps/step.ts';
-import type { Run, RunEffect, RunNote, StepPhase } from './run.ts';
+import { optionalReason, type Step } from '../steps/step.ts';
+import type { Run, RunEffect, RunJournalEntry, StepPhase } from './run.ts';
 
 /** The result of a transition: the next state of the run, and the effects to perform. */
-export type Next = readonly [Run, readonly RunEffect[]];
+export type RunUpdate = readonly [Run, readonly RunEffect[]];
 
 /** The maximum age of the check context with which a step may start, in ms. */
-export const freshness: Millis = 10_000;
+export const maxContextAge: Millis = 10_000;
 
 /** The maximum age of the host readings with which a step may be confirmed, in ms. They are renewed well before that. */
-export const readingFreshness: Millis = 60_000;
+export const maxReadingAge: Millis = 60_000;
 
 /** The age at which the host readings of a step are renewed, in ms, by the step's phase. */
-export const readEvery = {
+export const readIntervals = {
   verifying: 5_000,
   uncertain: 5_000,
   checking: 10_000,
@@ -26,11 +26,11 @@ export const readEvery = {
 };
 
 /** Pairs the state of a run with the effects to perform. */
-export const next = (run: Run, ...effects: readonly RunEffect[]): Next => [run, effects];
+export const withEffects = (run: Run, ...effects: readonly RunEffect[]): RunUpdate => [run, effects];
 /** Returns the effect that reads the hosts that the step's checks need. */
-export const readHosts = (step: Step): RunEffect => ({ kind: 'inspect', hosts: hostsToRead(step) });
+export const readHostsEffect = (step: Step): RunEffect => ({ kind: 'inspect', hosts: hostsToRead(step) });
 /** Returns the effect that writes an entry to the journal. */
-export const log = (entry: RunNote): RunEffect => ({ kind: 'journal', entry });
+export const journalEffect = (entry: RunJournalEntry): RunEffect => ({ kind: 'journal', entry });
 
 /** Returns the run with its current step in this phase. */
 export const withPhase = (run: Run, phase: StepPhase): Run => ({
@@ -39,13 +39,13 @@ export const withPhase = (run: Run, phase: StepPhase): Run => ({
 });
 
 /** Returns all steps of the run, as its procedure builds them from the saved state. */
-export const stepsOf = ({ procedure, notes }: Run): readonly Step[] => procedure.steps(notes);
+export const allSteps = ({ procedure, saved }: Run): readonly Step[] => procedure.steps(saved);
 
 /** Returns the current step of the run, or undefined after the last one. */
-export const stepAt = (run: Run): Step | undefined => stepsOf(run)[run.at];
+export const currentStep = (run: Run): Step | undefined => allSteps(run)[run.at];
 
 /** Whether all hosts of the step were read at or after `since`. A failed reading counts. */
-export const areRead = (step: Step, { readings }: CheckContext, since: Millis): boolean =>
+export const areHostsReadSince = (step: Step, { readings }: CheckContext, since: Millis): boolean =>
   hostsToRead(step).every((host) => (readings.get(host)?.at ?? Number.NEGATIVE_INFINITY) >= since);
 
 /**
@@ -53,7 +53,7 @@ export const areRead = (step: Step, { readings }: CheckContext, since: Millis): 
  * sent.
  */
 export const restOfGroup = (run: Run, step: Step): readonly Step[] =>
-  stepsOf(run)
+  allSteps(run)
     .slice(run.at + 1)
     .filter((one) => one.group !== undefined && one.group.id === step.group?.id && !run.sent.has(one.id));
 
@@ -61,17 +61,17 @@ export const restOfGroup = (run: Run, step: Step): readonly Step[] =>
  * Returns the steps that a skip applies to: all that are offered for one confirmation if each is optional, otherwise only
  * `step`.
  */
-export const skippedTogether = (run: Run, step: Step): readonly Step[] => {
+export const stepsSkippedTogether = (run: Run, step: Step): readonly Step[] => {
   const phase = run.phases[run.at];
-  const asked = stepsOf(run).filter(({ id }) => phase?.phase === 'ready' && phase.shown.has(id));
-  return asked.length > 0 && asked.every((one) => whyOptional(one, run.context) !== null) ? asked : [step];
+  const asked = allSteps(run).filter(({ id }) => phase?.phase === 'ready' && phase.shown.has(id));
+  return asked.length > 0 && asked.every((one) => optionalReason(one, run.context) !== null) ? asked : [step];
 };
 
 /**
  * Returns the hosts that only the rest of the step's group needs and that have no reading yet, as after a resume. One
  * confirmation for the group needs them all.
  */
-export const unreadOfGroup = (run: Run, step: Step): readonly HostAddress[] => [
+export const unreadGroupHosts = (run: Run, step: Step): readonly HostAddress[] => [
   ...new Set(
     restOfGroup(run, step)
       .flatMap((one) => hostsToRead(one))
@@ -96,22 +96,22 @@ export const renewReadings = (
 };
 
 /** Ends the run as finished, paused or without its lock, with the effect that closes it. */
-export const end = (run: Run, now: Millis, how: NonNullable<Run['ended']>['how']): Next =>
-  next({ ...run, ended: { at: now, how } }, { kind: 'close', how });
+export const endRun = (run: Run, now: Millis, how: NonNullable<Run['ended']>['how']): RunUpdate =>
+  withEffects({ ...run, ended: { at: now, how } }, { kind: 'close', how });
 
 /**
  * Returns the saved state for the journal and the lock record. It includes which steps had nothing to do or were skipped,
  * so that whoever resumes sees the same steps.
  */
-export const notesToRecord = ({ procedure, phases, notes }: Run): SavedState => {
-  const before = changeState.read(notes);
+export const stateToRecord = ({ procedure, phases, saved }: Run): SavedState => {
+  const before = changeState.read(saved);
   const idsWhere = (is: (phase: StepPhase | undefined) => boolean, old: readonly string[] | undefined) => {
-    const ids = procedure.steps(notes).flatMap(({ id }, index) => (is(phases[index]) ? [id] : []));
+    const ids = procedure.steps(saved).flatMap(({ id }, index) => (is(phases[index]) ? [id] : []));
     // A change that started again may have saved old ids, which must be replaced.
     return ids.length === 0 && old === undefined ? undefined : ids;
   };
   return {
-    ...notes,
+    ...saved,
     ...changeState.write({
       unchangedSteps: idsWhere((phase) => phase?.phase === 'done' && phase.already, before.unchangedSteps),
       skippedSteps: idsWhere((phase) => phase?.phase === 'skipped', before.skippedSteps),
@@ -120,14 +120,14 @@ export const notesToRecord = ({ procedure, phases, notes }: Run): SavedState => 
 };
 
 /** Enters the step at `run.at`: records it in the lock record and reads its hosts. After the last step it ends the run. */
-export const arrive = (run: Run, now: Millis): Next => {
-  const step = stepAt(run);
-  if (step === undefined) return end(run, now, 'finished');
+export const enterStep = (run: Run, now: Millis): RunUpdate => {
+  const step = currentStep(run);
+  if (step === undefined) return endRun(run, now, 'finished');
   const confirmedGroup = run.confirmedGroup?.has(step.id) ? run.confirmedGroup : null;
-  return next(
+  return withEffects(
     { ...withPhase(run, { phase: 'checking', since: now }), confirmedGroup },
-    { kind: 'record', step: step.id, notes: notesToRecord(run) },
-    { kind: 'inspect', hosts: [...hostsToRead(step), ...unreadOfGroup(run, step)] },
+    { kind: 'record', step: step.id, saved: stateToRecord(run) },
+    { kind: 'inspect', hosts: [...hostsToRead(step), ...unreadGroupHosts(run, step)] },
   );
 };
 
@@ -135,38 +135,43 @@ export const arrive = (run: Run, now: Millis): Next => {
  * Ends the current step in this phase, saves its state and logs `entry`. Then enters the next step, or pauses if that was
  * requested.
  */
-export const complete = (
+export const completeStep = (
   run: Run,
   step: Step,
   context: CheckContext,
   phase: StepPhase,
-  entry: RunNote,
-): Next => {
-  const notes = step.saveState === undefined ? run.notes : { ...run.notes, ...step.saveState(context) };
-  const [later, effects] = arrive({ ...withPhase(run, phase), notes, at: run.at + 1 }, context.now);
-  if (!run.pausing || later.ended !== null) return next(later, log(entry), ...effects);
-  const [paused, last] = end(later, context.now, 'paused');
-  return next(paused, log(entry), ...effects.filter(({ kind }) => kind !== 'inspect'), ...last);
+  entry: RunJournalEntry,
+): RunUpdate => {
+  const saved = step.saveState === undefined ? run.saved : { ...run.saved, ...step.saveState(context) };
+  const [later, effects] = enterStep({ ...withPhase(run, phase), saved, at: run.at + 1 }, context.now);
+  if (!run.pausing || later.ended !== null) return withEffects(later, journalEffect(entry), ...effects);
+  const [paused, last] = endRun(later, context.now, 'paused');
+  return withEffects(
+    paused,
+    journalEffect(entry),
+    ...effects.filter(({ kind }) => kind !== 'inspect'),
+    ...last,
+  );
 };
 
 /** Completes the current step as done, and logs the checks that prove it. `already` means that nothing had to run. */
-export const verified = (
+export const markStepVerified = (
   run: Run,
   step: Step,
   context: CheckContext,
   already: boolean,
   checks: readonly CheckRecord[],
-): Next => {
+): RunUpdate => {
   const phase = run.phases[run.at];
   const took =
     phase?.phase === 'verifying' && phase.began !== undefined ? context.now - phase.began : undefined;
-  const entry: RunNote = {
+  const entry: RunJournalEntry = {
     kind: 'verified',
     step: step.id,
     already,
     because: checks.map((one) => one.because),
   };
-  return complete(run, step, context, { phase: 'done', already, took }, entry);
+  return completeStep(run, step, context, { phase: 'done', already, took }, entry);
 };
 
 /** Why a step failed or is uncertain, with its last check results. */
@@ -177,33 +182,38 @@ const withProblemPhase = (run: Run, phase: StepPhase): Run =>
   withPhase({ ...run, confirmedGroup: null, pausing: false }, phase);
 
 /** Marks the current step as failed, and logs why. `changed` says whether its host may have been changed. */
-export const failed = (
+export const markStepFailed = (
   run: Run,
   step: Step,
   now: Millis,
   { why, checks = [], changed }: StepProblem & { readonly changed: 'no' | 'maybe' },
-): Next => {
+): RunUpdate => {
   const because = checks.filter(({ level }) => level !== 'pass').map((one) => one.because);
-  return next(
+  return withEffects(
     withProblemPhase(run, { phase: 'failed', since: now, why, checks, changed }),
-    log({ kind: 'not-verified', step: step.id, why, because }),
+    journalEffect({ kind: 'not-verified', step: step.id, why, because }),
   );
 };
 
 /** Marks the current step as uncertain: its command may have run. Its hosts are read until the result is seen. */
-export const becomeUncertain = (run: Run, step: Step, now: Millis, { why, checks = [] }: StepProblem): Next =>
-  next(
+export const markStepUncertain = (
+  run: Run,
+  step: Step,
+  now: Millis,
+  { why, checks = [] }: StepProblem,
+): RunUpdate =>
+  withEffects(
     withProblemPhase(run, { phase: 'uncertain', since: now, why, checks }),
-    log({ kind: 'uncertain', step: step.id, why }),
-    readHosts(step),
+    journalEffect({ kind: 'uncertain', step: step.id, why }),
+    readHostsEffect(step),
   );
 
 const notStarted: readonly StepPhase['phase'][] = ['waiting', 'checking', 'blocked', 'ready', 'skipped'];
 
 /** Whether the run has sent no command and done no manual step, in this session or before. */
-export const changedNothing = (run: Run): boolean =>
+export const hasChangedNothing = (run: Run): boolean =>
   run.sent.size === 0 &&
-  stepsOf(run).every(({ action }, index) => {
+  allSteps(run).every(({ action }, index) => {
     const phase = run.phases[index] ?? { phase: 'waiting' };
     return (
       action.kind === 'check-only' ||
@@ -213,8 +223,8 @@ export const changedNothing = (run: Run): boolean =>
   });
 
 /** Whether the run is at a step where nothing is half done, according to the step's `safeToAbandon`. */
-export const isAtRest = (run: Run): boolean => {
-  const step = stepAt(run);
+export const isSafeToAbandon = (run: Run): boolean => {
+  const step = currentStep(run);
   return (
     step?.safeToAbandon === 'always' ||
     (step?.safeToAbandon === 'before' && !run.sent.has(step.id) && run.phases[run.at]?.phase !== 'running')
@@ -226,14 +236,17 @@ export const isAtRest = (run: Run): boolean => {
  * and its host has been touched.
  */
 export const canRollBack = (run: Run): boolean => {
-  const step = stepAt(run);
+  const step = currentStep(run);
   if (!step?.rollsBack || run.lock.kind !== 'held' || run.phases[run.at]?.phase === 'running') return false;
   return step.safeToAbandon !== 'before' || run.sent.has(step.id);
 };
 
 /** Whether a pause leaves nothing half done. Then the lock is released, and there is nothing to resume. */
 export const needsNoResume = (run: Run): boolean =>
-  run.procedure.needsNoResume === true || run.isGivenUp === true || isAtRest(run) || changedNothing(run);
+  run.procedure.needsNoResume === true ||
+  run.isGivenUp === true ||
+  isSafeToAbandon(run) ||
+  hasChangedNothing(run);
 
 /** Whether the run only waits for a result that comes by itself, as with a prime. Another change may then replace it. */
 export const isOnlyWatching = (run: Run): boolean =>

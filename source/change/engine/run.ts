@@ -70,7 +70,7 @@ export type Run = {
   readonly id: string;
   readonly procedure: Procedure;
   /** The saved state: what steps have stored for later steps, and for a resume. */
-  readonly notes: SavedState;
+  readonly saved: SavedState;
   /** Index of the current step; the number of steps at the end. */
   readonly at: number;
   /** The phase of each step, by index. */
@@ -139,9 +139,9 @@ export type RunEffect =
       readonly command: Command<'changes'>;
       readonly confirmed?: Confirmation;
     }
-  | { readonly kind: 'journal'; readonly entry: RunNote }
+  | { readonly kind: 'journal'; readonly entry: RunJournalEntry }
   /** Write the step and the saved state into the lock record, so that anybody can resume. */
-  | { readonly kind: 'record'; readonly step: string; readonly notes: SavedState }
+  | { readonly kind: 'record'; readonly step: string; readonly saved: SavedState }
   | { readonly kind: 'close'; readonly how: 'finished' | 'paused' | 'lost-lock' };
 /** A journal entry without its time and the id of its run. */
 type Unstamped<Entry> = Entry extends unknown ? Omit<Entry, 'at' | 'run'> : never;
@@ -150,6 +150,6 @@ type Unstamped<Entry> = Entry extends unknown ? Omit<Entry, 'at' | 'run'> : neve
  * A journal entry that a transition can ask for. Those for opening, closing, entering a step and commands come from
  * other effects or the session.
  */
-export type RunNote = Unstamped<
+export type RunJournalEntry = Unstamped<
   Exclude<JournalEntry, { kind: 'opened' | 'arrived' | 'intent' | 'outcome' | 'closed' }>
 >;

@@ -1,9 +1,9 @@
 import { formatDuration } from '../../base/text/formatting.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { StepPosition } from '../../lock/record.ts';
-import { isDone, type Step } from '../steps/step.ts';
+import { isAlreadyDone, type Step } from '../steps/step.ts';
 import type { Run, StepPhase } from './run.ts';
-import { stepsOf } from './run-steps.ts';
+import { allSteps } from './run-steps.ts';
 
 /**
  * Steps that the operator sees as one: consecutive steps of a group, such as the same work on several hosts, or a single
@@ -43,10 +43,10 @@ export const hostCount = (steps: readonly Step[]): number => new Set(steps.map((
  * Returns one title for steps of one group: the group's title, or the first step's own if it stands alone or for one of
  * many hosts.
  */
-export const titleOf = (run: Run, steps: readonly Step[]): string => {
+export const stepsTitle = (run: Run, steps: readonly Step[]): string => {
   const [first] = steps;
   if (first?.group === undefined) return first?.title ?? '';
-  const group = stepsOf(run).filter((one) => one.group?.id === first.group?.id);
+  const group = allSteps(run).filter((one) => one.group?.id === first.group?.id);
   const isOneOfMany = hostCount(steps) === 1 && hostCount(group) > 1;
   return group.length === 1 || isOneOfMany ? first.title : first.group.title(hostCount(steps));
 };
@@ -66,15 +66,19 @@ const stageNote = (steps: readonly Step[], phases: readonly StepPhase[]): string
  * Returns the steps that had something to do, or will have. A step counts if an earlier one changes its host, because its
  * need can't be judged yet.
  */
-const stepsWithWork = ({ procedure, phases, notes, context }: Run): readonly Step[] => {
+const stepsWithWork = ({ procedure, phases, saved, context }: Run): readonly Step[] => {
   const changed = new Set<HostAddress>();
-  return procedure.steps(notes).filter((step, index) => {
+  return procedure.steps(saved).filter((step, index) => {
     const phase = phases[index] ?? { phase: 'waiting' };
     const isOpen = phase.phase === 'waiting' || phase.phase === 'checking';
     const isIdle =
       (phase.phase === 'done' && phase.already) ||
-      ((isOpen || phase.phase === 'skipped') && step.autoSkipReason?.(notes) != null) ||
-      (isOpen && step.on !== null && !changed.has(step.on) && context !== null && isDone(step, context));
+      ((isOpen || phase.phase === 'skipped') && step.autoSkipReason?.(saved) != null) ||
+      (isOpen &&
+        step.on !== null &&
+        !changed.has(step.on) &&
+        context !== null &&
+        isAlreadyDone(step, context));
     if (isIdle) return false;
     // A new file or image changes nothing that runs.
     if (step.on !== null && step.file === undefined && step.safeToAbandon !== 'always') changed.add(step.on);
@@ -86,8 +90,8 @@ const stepsWithWork = ({ procedure, phases, notes, context }: Run): readonly Ste
  * Groups the steps of a run into the stages that the operator sees, without the pre-check and steps that have nothing to
  * do.
  */
-export const stagesOf = (run: Run): readonly Stage[] => {
-  const all = stepsOf(run);
+export const buildStages = (run: Run): readonly Stage[] => {
+  const all = allSteps(run);
   const groups: Step[][] = [];
   for (const step of stepsWithWork(run)) {
     if (step === all[0] && step.action.kind === 'check-only') continue;
@@ -99,7 +103,7 @@ export const stagesOf = (run: Run): readonly Stage[] => {
     const indexes = steps.map((step) => all.indexOf(step));
     const phases = indexes.flatMap((index) => run.phases[index] ?? []);
     return {
-      title: titleOf(run, steps),
+      title: stepsTitle(run, steps),
       steps,
       first: indexes[0] ?? 0,
       last: indexes.at(-1) ?? 0,
@@ -110,23 +114,23 @@ export const stagesOf = (run: Run): readonly Stage[] => {
 };
 
 /** Returns the stages that the operator confirms: all but those that only run checks. */
-export const confirmedStages = (stages: readonly Stage[]): readonly Stage[] =>
+export const stagesToConfirm = (stages: readonly Stage[]): readonly Stage[] =>
   stages.filter(({ steps }) => steps[0]?.action.kind !== 'check-only');
 
 /** Returns the number of a stage among those that the operator confirms, from 1. A stage that only runs checks has none. */
-export const numberOf = (stages: readonly Stage[], stage: Stage): number | null =>
-  confirmedStages(stages).indexOf(stage) + 1 || null;
+export const stageNumber = (stages: readonly Stage[], stage: Stage): number | null =>
+  stagesToConfirm(stages).indexOf(stage) + 1 || null;
 
 /** Returns the stage that contains the current step, if there is one. */
-export const stageAt = (run: Run): Stage | undefined =>
-  stagesOf(run).find(({ first, last }) => first <= run.at && run.at <= last);
+export const currentStage = (run: Run): Stage | undefined =>
+  buildStages(run).find(({ first, last }) => first <= run.at && run.at <= last);
 
 /**
  * Returns the position of the step with index `at` as "stage `index` of `of`", counting the stages that the operator
  * confirms. The index is 0 at the pre-check, and `of + 1` after the last of them.
  */
-export const placeIn = (stages: readonly Stage[], at: number): StepPosition => {
-  const own = confirmedStages(stages);
+export const stagePosition = (stages: readonly Stage[], at: number): StepPosition => {
+  const own = stagesToConfirm(stages);
   // A step that has nothing to do belongs to the next stage.
   const stage = own.findIndex(({ last }) => at <= last);
   const isBefore = at === 0 && own[0]?.first !== 0;

@@ -6,21 +6,21 @@ import { fenceRefusal } from '../../remote/lock/fence.ts';
 import { EXIT_FENCED } from '../../remote/lock/files.ts';
 import { allPass, type CheckContext, runChecks } from '../checks/check.ts';
 import type { Step } from '../steps/step.ts';
-import { skip } from './evaluate-step.ts';
+import { skipStep } from './evaluate-step.ts';
 import type { EventOf, PhaseOf, Run } from './run.ts';
 import {
-  areRead,
-  becomeUncertain,
-  end,
-  failed,
-  freshness,
-  log,
-  type Next,
-  next,
-  readEvery,
-  readHosts,
+  areHostsReadSince,
+  endRun,
+  journalEffect,
+  markStepFailed,
+  markStepUncertain,
+  markStepVerified,
+  maxContextAge,
+  type RunUpdate,
+  readHostsEffect,
+  readIntervals,
   renewReadings,
-  verified,
+  withEffects,
   withPhase,
 } from './run-steps.ts';
 
@@ -59,43 +59,43 @@ const unchangedReason = (outcome: Outcome, { action, on }: Step): string | null 
  * Handles the outcome of the running command, and ends the run if the lock is lost. Outcomes of other attempts are
  * ignored.
  */
-export const onOutcome = (run: Run, step: Step, event: EventOf<'outcome'>, now: Millis): Next => {
+export const onOutcome = (run: Run, step: Step, event: EventOf<'outcome'>, now: Millis): RunUpdate => {
   const phase = run.phases[run.at];
-  if (phase?.phase !== 'running' || phase.attempt !== event.attempt) return next(run);
+  if (phase?.phase !== 'running' || phase.attempt !== event.attempt) return withEffects(run);
   const [after, effects] = applyOutcome(run, step, event.outcome, phase.since, now);
   if (after.lock.kind !== 'lost') return [after, effects];
-  const [ended, last] = end(after, now, 'lost-lock');
-  return next(ended, ...effects.filter(({ kind }) => kind !== 'inspect'), ...last);
+  const [ended, last] = endRun(after, now, 'lost-lock');
+  return withEffects(ended, ...effects.filter(({ kind }) => kind !== 'inspect'), ...last);
 };
 
 /** Moves the step on by its command's outcome: to failed, uncertain, skipped or verifying. */
-const applyOutcome = (before: Run, step: Step, outcome: Outcome, began: Millis, now: Millis): Next => {
+const applyOutcome = (before: Run, step: Step, outcome: Outcome, began: Millis, now: Millis): RunUpdate => {
   const why = unchangedReason(outcome, step);
   if (why !== null) {
-    const [run, effects] = failed(before, step, now, { why, changed: 'no' });
+    const [run, effects] = markStepFailed(before, step, now, { why, changed: 'no' });
     if (fenceRefusal(outcome) !== 'record' || run.lock.kind === 'lost') return [run, effects];
-    return next(
+    return withEffects(
       { ...run, lock: { kind: 'lost', why } },
       ...effects,
-      log({ kind: 'lock', state: 'lost', why }),
+      journalEffect({ kind: 'lock', state: 'lost', why }),
     );
   }
   const run = { ...before, sent: new Set(before.sent).add(step.id) };
-  if (outcome.kind === 'lost') return becomeUncertain(run, step, now, { why: outcome.why.text });
+  if (outcome.kind === 'lost') return markStepUncertain(run, step, now, { why: outcome.why.text });
   const skipsAt =
     step.action.kind === 'command' && run.lock.kind === 'held' ? step.action.skipsAt : undefined;
   if (outcome.kind === 'exited' && outcome.code === skipsAt && run.context !== null)
-    return skip(run, step, { ...run.context, now }, lastErrorLine(outcome) || 'it failed');
+    return skipStep(run, step, { ...run.context, now }, lastErrorLine(outcome) || 'it failed');
   const isClean = succeeded(outcome);
   const nothing =
     isClean && step.action.kind === 'command' ? step.action.didNothing?.(outcome.stdout) : undefined;
-  if (nothing) return failed(run, step, now, { why: nothing, changed: 'maybe' });
-  return next(
+  if (nothing) return markStepFailed(run, step, now, { why: nothing, changed: 'maybe' });
+  return withEffects(
     withPhase(
       { ...run, confirmedGroup: isClean ? run.confirmedGroup : null },
       { phase: 'verifying', since: now, began, outcome, checks: [], heldSince: null },
     ),
-    readHosts(step),
+    readHostsEffect(step),
   );
 };
 
@@ -125,32 +125,34 @@ const verifyTimeout = ({ timeout }: Step, outcome: Outcome | null): Millis =>
  * held. It fails on a `failFastReason`. After its timeout it fails, or becomes uncertain if the result couldn't be
  * checked.
  */
-export const verify = (
+export const verifyStep = (
   run: Run,
   step: Step,
   context: CheckContext,
   phase: PhaseOf<'verifying'>,
   /** The time since the context before this one. */
   gap: Millis,
-): Next => {
+): RunUpdate => {
   const { now } = context;
-  const readEffects = renewReadings(step, context, phase.since, readEvery.verifying);
+  const readEffects = renewReadings(step, context, phase.since, readIntervals.verifying);
   const isLate = now - phase.since > verifyTimeout(step, phase.outcome) + step.stableFor;
   // If only the operator's confirmation shows the result, there is nothing to wait for.
   const isRead =
-    (step.action.kind === 'human' && step.postconditions.length === 0) || areRead(step, context, phase.since);
+    (step.action.kind === 'human' && step.postconditions.length === 0) ||
+    areHostsReadSince(step, context, phase.since);
   if (!isRead && !isLate) return [run, readEffects];
   const checks = runChecks(step.postconditions, context);
   // After a long gap between contexts nobody knows whether the result held, so the stable time starts again.
-  const before = gap > freshness ? null : phase.heldSince;
+  const before = gap > maxContextAge ? null : phase.heldSince;
   const heldSince = isRead && allPass(checks) ? (before ?? now) : null;
   if (heldSince !== null) {
     return now - heldSince >= step.stableFor && run.lock.kind === 'held'
-      ? verified(run, step, context, false, checks)
+      ? markStepVerified(run, step, context, false, checks)
       : [withPhase(run, { ...phase, checks, heldSince }), readEffects];
   }
   const failFastReason = step.failFastReason?.(context, phase.since);
-  if (failFastReason) return failed(run, step, now, { why: failFastReason, checks, changed: 'maybe' });
+  if (failFastReason)
+    return markStepFailed(run, step, now, { why: failFastReason, checks, changed: 'maybe' });
   if (!isLate) return [withPhase(run, { ...phase, checks, heldSince }), readEffects];
   // What was read before the command ran proves nothing.
   const missing = isRead ? checks.filter(({ level }) => level !== 'pass') : [];
@@ -159,8 +161,8 @@ export const verify = (
   const isUnknown = missing.every(({ level }) => level === 'unknown');
   const why = `${how} and its result ${isUnknown ? 'could not be checked in time' : 'is still missing'}: ${what}`;
   return isUnknown
-    ? becomeUncertain(run, step, now, { why, checks })
-    : failed(run, step, now, { why, checks, changed: 'maybe' });
+    ? markStepUncertain(run, step, now, { why, checks })
+    : markStepFailed(run, step, now, { why, checks, changed: 'maybe' });
 };
 
 /**
@@ -172,14 +174,14 @@ export const recheckUncertain = (
   step: Step,
   context: CheckContext,
   phase: PhaseOf<'uncertain'>,
-): Next => {
-  const readEffects = renewReadings(step, context, phase.since, readEvery.uncertain);
-  if (!areRead(step, context, phase.since)) return [run, readEffects];
+): RunUpdate => {
+  const readEffects = renewReadings(step, context, phase.since, readIntervals.uncertain);
+  if (!areHostsReadSince(step, context, phase.since)) return [run, readEffects];
   const checks = runChecks(step.postconditions, context);
   if (step.postconditions.length === 0 || !allPass(checks))
     return [withPhase(run, { ...phase, checks }), readEffects];
   // The result must stay true here, too.
   const { now } = context;
   const phaseNow = { phase: 'verifying', since: now, outcome: null, checks, heldSince: now } as const;
-  return next(withPhase(run, phaseNow), readHosts(step));
+  return withEffects(withPhase(run, phaseNow), readHostsEffect(step));
 };

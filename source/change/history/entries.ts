@@ -2,14 +2,14 @@ import { clean, cleanLines } from '../../base/text/clean.ts';
 import { redactUnknownWords } from '../../base/text/secret.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { commandLine, type Outcome, sudoModeFor } from '../../remote/command.ts';
-import { undoOf } from '../describe/effects.ts';
-import { fullTitle, namesOf, shownTitle } from '../describe/titles.ts';
-import type { Run, RunEffect, RunNote } from '../engine/run.ts';
-import { changedNothing, needsNoResume, stepAt } from '../engine/run-steps.ts';
+import { undoInstruction } from '../describe/effects.ts';
+import { currentStageTitle, fullTitle, hostNamePairs } from '../describe/titles.ts';
+import type { Run, RunEffect, RunJournalEntry } from '../engine/run.ts';
+import { currentStep, hasChangedNothing, needsNoResume } from '../engine/run-steps.ts';
 import { findProcedure } from '../procedures/index.ts';
 import { managedLines } from '../steps/managed-files.ts';
-import { handoverOf } from './handover.ts';
-import { namesIn } from './record.ts';
+import { buildHandover } from './handover.ts';
+import { loggedHostNames } from './record.ts';
 
 /** What a new log entry needs: the log so far, the time as ISO, and the command that resumes the change. */
 type EntryContext = { readonly log: readonly JournalEntry[]; readonly at: string; readonly resume: string };
@@ -24,47 +24,54 @@ const closingDetails = (run: Run, { log, resume }: EntryContext) => {
       managed: context
         ? managedLines(
             context,
-            run.notes,
+            run.saved,
             ['adds', 'removes'].includes(findProcedure(procedure.kind)?.effect ?? ''),
           )
         : undefined,
     };
-  if (ended?.how === 'lost-lock') return { handover: handoverOf(run, log) };
-  const remember = (context && !changedNothing(run) && stepAt(run)?.continues?.(context)) || undefined;
+  if (ended?.how === 'lost-lock') return { handover: buildHandover(run, log) };
+  const remember =
+    (context && !hasChangedNothing(run) && currentStep(run)?.continues?.(context)) || undefined;
   return needsNoResume(run)
     ? { released: true, remember }
-    : { handover: handoverOf(run, log), resume, remember };
+    : { handover: buildHandover(run, log), resume, remember };
 };
 
 /** Completes an entry from the engine with details that the log needs from the run. */
-const withDetails = (note: RunNote, run: Run): RunNote => {
+const withDetails = (note: RunJournalEntry, run: Run): RunJournalEntry => {
   const phase = run.phases[run.at];
   if (note.kind === 'not-verified' && phase?.phase === 'failed') return { ...note, changed: phase.changed };
   // A resumed change may begin with this line.
-  if (note.kind === 'uncertain') return { ...note, title: shownTitle(run) };
+  if (note.kind === 'uncertain') return { ...note, title: currentStageTitle(run) };
   return note.kind === 'override'
     ? { ...note, problem: run.overridden.get(`${note.step}/${note.check}`)?.because }
     : note;
 };
 
 /** Builds the log entry for an effect. `run`: the run after the transition that produced the effect. */
-export const entryFor = (
+export const buildLogEntry = (
   effect: Exclude<RunEffect, { kind: 'inspect' }>,
   run: Run,
   moment: EntryContext,
 ): JournalEntry => {
-  const known = new Map(namesIn(moment.log));
-  const names = namesOf(run).filter(([address]) => !known.has(address));
+  const known = new Map(loggedHostNames(moment.log));
+  const names = hostNamePairs(run).filter(([address]) => !known.has(address));
   const stamp = { at: moment.at, run: run.id, ...(names.length > 0 && { names: Object.fromEntries(names) }) };
   switch (effect.kind) {
     case 'record':
-      return { kind: 'arrived', ...stamp, step: effect.step, title: shownTitle(run), notes: effect.notes };
+      return {
+        kind: 'arrived',
+        ...stamp,
+        step: effect.step,
+        title: currentStageTitle(run),
+        notes: effect.saved,
+      };
     case 'journal':
       return { ...stamp, ...withDetails(effect.entry, run) };
     case 'run': {
       const { step, attempt, on, command, confirmed } = effect;
       const host = run.procedure.hosts.find(({ address }) => address === on);
-      const current = stepAt(run);
+      const current = currentStep(run);
       return {
         kind: 'intent',
         ...stamp,
@@ -74,7 +81,7 @@ export const entryFor = (
         says: command.says,
         command: commandLine(command, { sudo: host !== undefined && sudoModeFor(host) }),
         confirmed,
-        undo: current && undoOf(current, run.context),
+        undo: current && undoInstruction(current, run.context),
       };
     }
     case 'close':
@@ -92,7 +99,7 @@ const maxLines = 40;
 const maxColumns = 400;
 
 /** Returns the output of a command as lines to show: cleaned, truncated, and with only words known to be harmless. */
-export const printed = (outcome: Outcome): readonly string[] => {
+export const redactedOutput = (outcome: Outcome): readonly string[] => {
   if (outcome.kind === 'unsent') return [];
   const text = outcome.kind === 'lost' ? outcome.stdout : `${outcome.stdout}${outcome.stderr}`;
   return text.trim() === ''
@@ -110,6 +117,6 @@ const abnormalEndReason = (outcome: Outcome): string => {
 export const loggedOutcome = (outcome: Outcome) => ({
   how: outcome.kind,
   code: outcome.kind === 'exited' ? outcome.code : null,
-  output: printed(outcome).join('\n'),
+  output: redactedOutput(outcome).join('\n'),
   why: abnormalEndReason(outcome),
 });

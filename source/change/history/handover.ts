@@ -1,13 +1,13 @@
 import type { JournalEntry } from '../../journal/entry.ts';
 import { type Handover, shortenForHandover } from '../../journal/handover.ts';
 import { type LockRecord, mayHaveChanged, stepPosition } from '../../lock/record.ts';
-import { hostNames } from '../describe/effects.ts';
-import { named, namesOf } from '../describe/titles.ts';
+import { formatStepHosts } from '../describe/effects.ts';
+import { hostNamePairs, replaceAddresses } from '../describe/titles.ts';
 import type { Run, StepPhase } from '../engine/run.ts';
-import { stepsOf } from '../engine/run-steps.ts';
-import { hostCount, stagesOf, titleOf } from '../engine/stages.ts';
+import { allSteps } from '../engine/run-steps.ts';
+import { buildStages, hostCount, stepsTitle } from '../engine/stages.ts';
 import type { Step } from '../steps/step.ts';
-import { acceptedIn, peopleIn } from './record.ts';
+import { loggedAcceptances, loggedOperators } from './record.ts';
 
 type Progress = Pick<Handover, 'done' | 'skipped' | 'mayHaveRun' | 'notDone'>;
 
@@ -20,11 +20,11 @@ const stepProgress = (run: Run, step: Step, phase: StepPhase | undefined): keyof
 };
 
 /** Lists the titles of a change's stages by their state. A stage whose steps differ in state is split, and names its hosts. */
-export const progressOf = (run: Run): Progress => {
-  const all = stepsOf(run);
+export const summarizeProgress = (run: Run): Progress => {
+  const all = allSteps(run);
   const phases = new Map(all.map((step, index) => [step, run.phases[index]]));
-  const stages = stagesOf(run);
-  const names = namesOf(run);
+  const stages = buildStages(run);
+  const names = hostNamePairs(run);
   const titles = (state: keyof Progress) =>
     shortenForHandover(
       stages
@@ -32,10 +32,10 @@ export const progressOf = (run: Run): Progress => {
           const part = steps.filter((step) => stepProgress(run, step, phases.get(step)) === state);
           if (part.length === steps.length) return title;
           return hostCount(part) > 1
-            ? `${titleOf(run, part)} (${hostNames(run, part)})`
+            ? `${stepsTitle(run, part)} (${formatStepHosts(run, part)})`
             : part.map((step) => step.title);
         })
-        .map((title) => named(names, title)),
+        .map((title) => replaceAddresses(names, title)),
     );
   return {
     done: titles('done'),
@@ -46,18 +46,18 @@ export const progressOf = (run: Run): Progress => {
 };
 
 /** Builds what whoever resumes a change must know: its progress, who worked on it, and the accepted warnings. */
-export const handoverOf = (run: Run, log: readonly JournalEntry[]): Handover => {
+export const buildHandover = (run: Run, log: readonly JournalEntry[]): Handover => {
   const taken = log.findLast((entry) => entry.kind === 'opened')?.handover;
   return {
     // Until the hosts are read, the progress that the previous holder handed over is more accurate.
-    ...(run.context === null && taken !== undefined ? taken : progressOf(run)),
-    people: shortenForHandover(peopleIn(log)),
-    accepted: shortenForHandover(acceptedIn(log)),
+    ...(run.context === null && taken !== undefined ? taken : summarizeProgress(run)),
+    people: shortenForHandover(loggedOperators(log)),
+    accepted: shortenForHandover(loggedAcceptances(log)),
   };
 };
 
 /** Returns the handover in a lock record. Earlier releases wrote only the step number, from which one is then derived. */
-export const handoverIn = ({ who, step }: LockRecord): Handover => {
+export const handoverFromLock = ({ who, step }: LockRecord): Handover => {
   if (step?.handover !== undefined) {
     const { people } = step.handover;
     return {

@@ -5,9 +5,9 @@ import type { JournalEntry, OpenedEntry } from '../../journal/entry.ts';
 import type { Handover } from '../../journal/handover.ts';
 import type { LockRecord } from '../../lock/record.ts';
 import { undoSentences } from '../describe/effects.ts';
-import { acceptedWords, named } from '../describe/titles.ts';
-import { changeWords, findProcedure, isChangeKind } from '../procedures/index.ts';
-import { type RecordedStep, stepsIn } from './steps.ts';
+import { replaceAddresses, rewordAsAccepted } from '../describe/titles.ts';
+import { describeChangeKind, findProcedure, isChangeKind } from '../procedures/index.ts';
+import { loggedSteps, type RecordedStep } from './steps.ts';
 
 type Log = readonly JournalEntry[];
 
@@ -60,7 +60,7 @@ export type ChangeRecord = {
 };
 
 /** Returns `[address, name]` for each host that a log names. */
-export const namesIn = (log: Log): readonly (readonly [HostAddress, string])[] =>
+export const loggedHostNames = (log: Log): readonly (readonly [HostAddress, string])[] =>
   log.flatMap((entry) => {
     if (entry.names !== undefined) return Object.entries(entry.names);
     // Earlier releases name one host, at the end of the title: `h6 (10.0.0.16)`.
@@ -70,7 +70,7 @@ export const namesIn = (log: Log): readonly (readonly [HostAddress, string])[] =
   });
 
 /** Returns everyone who started or resumed a change, as `user@host`, including those known only from a handover. */
-export const peopleIn = (log: Log): readonly string[] => [
+export const loggedOperators = (log: Log): readonly string[] => [
   ...new Set(
     log.flatMap((entry) =>
       entry.kind === 'opened' ? [...(entry.handover?.people ?? []), `${entry.who}@${entry.host}`] : [],
@@ -87,13 +87,14 @@ const foreignHandovers = (log: Log): readonly Handover[] =>
     );
 
 /** Returns the accepted warnings and overridden checks of a change as sentences, including those from handovers. */
-export const acceptedIn = (log: Log): readonly string[] => {
-  const names = namesIn(log);
+export const loggedAcceptances = (log: Log): readonly string[] => {
+  const names = loggedHostNames(log);
   const own = log.flatMap((entry) => {
-    if (entry.kind === 'acknowledged') return named(names, acceptedWords(entry.reason));
+    if (entry.kind === 'acknowledged') return replaceAddresses(names, rewordAsAccepted(entry.reason));
     if (entry.kind !== 'override') return [];
-    const said = entry.problem === undefined ? '' : ` (The check said: ${named(names, entry.problem)})`;
-    return `Overridden: ${named(names, entry.check)}. Reason: ${entry.reason}${said}`;
+    const said =
+      entry.problem === undefined ? '' : ` (The check said: ${replaceAddresses(names, entry.problem)})`;
+    return `Overridden: ${replaceAddresses(names, entry.check)}. Reason: ${entry.reason}${said}`;
   });
   return [...new Set([...foreignHandovers(log).flatMap(({ accepted }) => accepted), ...own])];
 };
@@ -132,7 +133,7 @@ const loggedTurns = (log: Log): ChangeRecord['turns'] =>
     });
 
 /** Builds the record of a change from its log. Returns null if the log has no `opened` entry. */
-export const recordOf = memoize((log: Log): ChangeRecord | null => {
+export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
   const sessions = log.filter((entry) => entry.kind === 'opened');
   const [opened] = sessions;
   if (opened === undefined) return null;
@@ -145,10 +146,10 @@ export const recordOf = memoize((log: Log): ChangeRecord | null => {
   const isUntouched = loggedUndoSentences(log).length === 0;
   const left = findProcedure(opened.procedure)?.isIncremental ? 'resting' : 'unwatched';
   const end = isReleased ? (isUntouched ? 'untouched' : left) : (closed?.how ?? 'open');
-  const names = namesIn(log);
-  const say = (text: string) => named(names, text);
+  const names = loggedHostNames(log);
+  const say = (text: string) => replaceAddresses(names, text);
   const { procedure, target } = opened;
-  const words = say(isChangeKind(procedure) ? changeWords(procedure, target) : procedure);
+  const words = say(isChangeKind(procedure) ? describeChangeKind(procedure, target) : procedure);
   const doneElsewhere = foreignHandovers(log).at(-1)?.done ?? [];
   const undo =
     doneElsewhere.length > 0 ? ['Read the log of the earlier steps first: they may not allow it.'] : [];
@@ -159,12 +160,12 @@ export const recordOf = memoize((log: Log): ChangeRecord | null => {
     opened,
     epoch: sessions.at(-1)?.epoch,
     endedAt: (log.at(-1) ?? opened).at,
-    people: peopleIn(log),
+    people: loggedOperators(log),
     turns: loggedTurns(log),
     doneElsewhere,
-    steps: stepsIn(log, say),
+    steps: loggedSteps(log, say),
     exact: log.some((entry) => 'title' in entry) ? [] : log.filter((entry) => entry.kind === 'intent'),
-    accepted: acceptedIn(log),
+    accepted: loggedAcceptances(log),
     missing: [...new Set(sessions.flatMap(({ missing = [] }) => missing))],
     undo: closed?.undo === undefined ? [...undo, ...loggedUndoSentences(log).map(say)] : [say(closed.undo)],
     handover: closed?.handover,
@@ -180,13 +181,13 @@ export const recordOf = memoize((log: Log): ChangeRecord | null => {
 });
 
 /** The state of the cluster's lock as it was last read; null if it wasn't read. */
-export type LockNow = { readonly kind: string; readonly record?: LockRecord | null } | null;
+export type ObservedLock = { readonly kind: string; readonly record?: LockRecord | null } | null;
 
 /**
  * Marks a paused or interrupted change as `moved-on` if the lock shows that it was resumed, finished or unlocked since.
  * Its log can't show that: it ends at the pause, or where its console was closed.
  */
-export const recordNow = (record: ChangeRecord, lock: LockNow): ChangeRecord => {
+export const reconcileWithLock = (record: ChangeRecord, lock: ObservedLock): ChangeRecord => {
   const holder = lock?.record;
   const isLeft = record.end === 'paused' || record.end === 'open';
   if (!isLeft || (!holder && lock?.kind !== 'free')) return record;
@@ -201,7 +202,7 @@ export const recordNow = (record: ChangeRecord, lock: LockNow): ChangeRecord => 
 
 /** Returns `records` with the record of `log` at the end. It replaces an earlier record of the same change. */
 export const withRecord = (records: readonly ChangeRecord[], log: Log): readonly ChangeRecord[] => {
-  const record = recordOf(log);
+  const record = buildChangeRecord(log);
   return record === null
     ? records
     : [...records.filter(({ opened }) => opened.run !== record.opened.run), record];

@@ -102,7 +102,7 @@ const buildRecordedStep = (
 };
 
 /** Returns the steps in a log, except those that needed no change. `say` replaces host addresses in a text with names. */
-export const stepsIn = (
+export const loggedSteps = (
   log: readonly JournalEntry[],
   say: (text: string) => string,
 ): readonly RecordedStep[] => {

@@ -10,33 +10,49 @@ import { passwordRule } from '../../cluster/rules/consistency-rules.ts';
 import { findWeavePort, portAfterCopy } from '../../cluster/weave-port.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { unitEnableNow, unitName } from '../../remote/unit.ts';
-import { healthy, sameRing, settled } from '../checks/addresses.ts';
+import { clusterHealthy, clusterSettled, sameRing } from '../checks/addresses.ts';
 import { type CheckContext, mandatory, onlyInPlan } from '../checks/check.ts';
-import { newHostFile } from '../checks/copied-files.ts';
-import { omitsItself } from '../checks/copies.ts';
-import { copyEncrypts } from '../checks/encryption.ts';
-import { filesEditable, firstList, leftToDo, listsOthers, sameLists } from '../checks/files.ts';
-import { awayNow, hostIn, hostsInList } from '../checks/host-lookup.ts';
-import { addressPlain, hostsReached, readyForWeave } from '../checks/hosts.ts';
-import { joined, noPartition } from '../checks/links.ts';
+import { peerListOmitsSelf } from '../checks/config-copy.ts';
+import { canWriteCopiedFile } from '../checks/copied-files.ts';
+import { copyHasClusterPassword } from '../checks/encryption.ts';
+import { findSilentPeers, lookUpHost, resolvePeerList } from '../checks/host-lookup.ts';
+import { hasHostSpecificValues } from '../checks/host-specific-values.ts';
+import { addressesValid, hostsReachable, readyForWeave } from '../checks/hosts.ts';
+import { linkedWithAllPeers, noPartition } from '../checks/links.ts';
 import type { PeerEntries } from '../checks/network.ts';
-import { ownValuesFit } from '../checks/own-values.ts';
-import { everyoneAnswers, namesUnique, nothingPending, sameSettings } from '../checks/peers.ts';
-import { holds } from '../checks/reports.ts';
-import { canBeEnabled, unitLoaded, unitRuns } from '../checks/service.ts';
+import {
+  allPeerListsEditable,
+  firstPeerList,
+  listsOtherPeers,
+  peerListsComplete,
+  warnOfOutdatedPeerLists,
+} from '../checks/peer-lists.ts';
+import {
+  noPendingAllocations,
+  peerNamesUnique,
+  sameNetworkSettings,
+  warnOfAbsentPeers,
+} from '../checks/peers.ts';
+import { checkRule } from '../checks/reports.ts';
+import { unitCanBeEnabled, unitLoaded, unitRuns } from '../checks/service.ts';
 import { willStillStart } from '../checks/start.ts';
-import { copyKeepsRange, listInFile, needsMet, unitReadsList } from '../checks/startup.ts';
-import { launchesLike, unitsWork } from '../checks/unit-files.ts';
+import {
+  copyHasClusterRange,
+  hasUnitDependencies,
+  peersComeFromFile,
+  unitReadsPeerList,
+} from '../checks/startup.ts';
+import { launchesLikeSource, unitsReadEnvironmentFile } from '../checks/unit-files.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
-import { fileStep, otherFileSteps } from '../steps/files.ts';
+import { copyEnvironmentFileStep, copyExtraEnvironmentFileSteps } from '../steps/files.ts';
 import { connectStep, updatePeerLists } from '../steps/peer-lists.ts';
 import { primeStep } from '../steps/prime.ts';
-import { starting } from '../steps/restart.ts';
-import { finalCheck, idsOf, preCheck, sends, step } from '../steps/step.ts';
-import { copiedUnitSteps, standardUnitStep } from '../steps/unit.ts';
+import { startWeaveFields } from '../steps/restart.ts';
+import { commandAction, finalCheck, hostAddresses, preCheck, step } from '../steps/step.ts';
+import { copyUnitSteps, installUnitStep } from '../steps/unit.ts';
 
 /**
  * Returns PEERS with the new peer `id` added as `entry`, and any member that is missing. Existing entries keep their
@@ -48,8 +64,8 @@ const extendedPeerList = (
   id: HostAddress,
   entry: string,
 ): readonly string[] => {
-  const list = [...new Set(firstList(context, members))];
-  const hosts = hostsInList(context, list);
+  const list = [...new Set(firstPeerList(context, members))];
+  const hosts = resolvePeerList(context, list);
   const missing = [...members, id].filter((one) => !hosts.includes(one));
   return [...list, ...missing.map((one) => (one === id ? entry : listEntryFor(context.view, one)))];
 };
@@ -63,20 +79,20 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   const model = members.find(({ layout }) => layout?.hasUnit);
   const target = withLayoutOf(plan.target, model);
   const id = target.address;
-  const ids = idsOf(members);
+  const ids = hostAddresses(members);
   const all = [...ids, id];
   const chooseCopySource = (context: CheckContext) =>
     ids.find((one) => {
-      const { report, facts } = hostIn(context, one);
+      const { report, facts } = lookUpHost(context, one);
       return report !== null && facts?.file.state === 'there';
     }) ?? null;
-  const savedCopySource = (notes: SavedState) =>
-    ids.find((one) => one === changeState.read(notes).copySource) ?? ids[0] ?? '';
+  const savedCopySource = (saved: SavedState) =>
+    ids.find((one) => one === changeState.read(saved).copySource) ?? ids[0] ?? '';
   const isScript = (path: string) =>
     !target.detect?.includes('weave') && path === pathOnHost(model?.weave ?? '', model?.layout?.root);
-  const memberFacts = (context: CheckContext) => ids.flatMap((one) => hostIn(context, one).facts ?? []);
+  const memberFacts = (context: CheckContext) => ids.flatMap((one) => lookUpHost(context, one).facts ?? []);
   const ownEntry = memoize((context: CheckContext) =>
-    chooseNewEntry(context.view, target, hostIn(context, id).facts, memberFacts(context)),
+    chooseNewEntry(context.view, target, lookUpHost(context, id).facts, memberFacts(context)),
   );
   const entries: PeerEntries = {
     chosen: (context, host) => (host === id ? ownEntry(context) : listEntryFor(context.view, host)),
@@ -94,62 +110,65 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
     title: `Add ${id}`,
     hosts: [...members, target],
     undo: `Remove ${id} again: d in the console.`,
-    steps: (notes) => [
+    steps: (saved) => [
       preCheck({
         why: 'The cluster must be healthy, and the new host clean and reachable.',
         preconditions: [
-          addressPlain([id]),
-          ...everyoneAnswers(ids),
-          ...healthy(ids, mandatory(sameRing(ids))),
-          listInFile(ids),
-          sameLists(ids),
-          holds(passwordRule, ids),
-          copyEncrypts(chooseCopySource, ids),
+          addressesValid([id]),
+          ...warnOfAbsentPeers(ids),
+          ...clusterHealthy(ids, mandatory(sameRing(ids))),
+          peersComeFromFile(ids),
+          peerListsComplete(ids),
+          checkRule(passwordRule, ids),
+          copyHasClusterPassword(chooseCopySource, ids),
           ...readyForWeave([id], chooseCopySource, ids, entries),
           ...(target.siteUnit
-            ? [unitsWork([target])]
-            : [needsMet(chooseCopySource, id, isScript), copyKeepsRange(chooseCopySource)]),
-          { ...onlyInPlan(ownValuesFit(chooseCopySource, target, 'launch')), precedesLookAhead: true },
-          newHostFile(null, id, target.environmentFile),
-          filesEditable(ids),
+            ? [unitsReadEnvironmentFile([target])]
+            : [hasUnitDependencies(chooseCopySource, id, isScript), copyHasClusterRange(chooseCopySource)]),
+          {
+            ...onlyInPlan(hasHostSpecificValues(chooseCopySource, target, 'launch')),
+            precedesLookAhead: true,
+          },
+          canWriteCopiedFile(null, id, target.environmentFile),
+          allPeerListsEditable(ids),
         ],
         saveState: (context) => {
           const entry = matchListStyle(context.view, ownEntry(context), memberFacts(context));
           return changeState.write({
-            absentPeers: awayNow(context, ids),
+            absentPeers: findSilentPeers(context, ids),
             peerList: extendedPeerList(context, ids, id, entry),
             newEntry: entry === id ? undefined : entry,
             copySource: chooseCopySource(context),
           });
         },
       }),
-      fileStep(run, target, {
-        from: savedCopySource(notes),
+      copyEnvironmentFileStep(run, target, {
+        from: savedCopySource(saved),
         list: (context) =>
-          (changeState.read(notes).peerList ?? all).filter(
+          (changeState.read(saved).peerList ?? all).filter(
             (entry) =>
-              entry !== (changeState.read(notes).newEntry ?? id) ||
+              entry !== (changeState.read(saved).newEntry ?? id) ||
               ids.length === 1 ||
-              !omitsItself(context, savedCopySource(notes)),
+              !peerListOmitsSelf(context, savedCopySource(saved)),
           ),
         id: 'write-file',
         why: 'All other settings are copied from the peers.',
         group: configure,
       }),
-      ...otherFileSteps(run, target, { from: savedCopySource(notes), group: configure }),
+      ...copyExtraEnvironmentFileSteps(run, target, { from: savedCopySource(saved), group: configure }),
       ...(target.siteUnit
-        ? [standardUnitStep(run, target, { id: 'unit', group: configure })]
-        : copiedUnitSteps(run, target, {
+        ? [installUnitStep(run, target, { id: 'unit', group: configure })]
+        : copyUnitSteps(run, target, {
             id: 'unit',
-            from: savedCopySource(notes),
+            from: savedCopySource(saved),
             part: 'launch',
             group: configure,
           })),
       step({
-        ...starting(target),
+        ...startWeaveFields(target),
         id: 'launch',
-        action: sends((context) => {
-          const { facts } = hostIn(context, savedCopySource(notes));
+        action: commandAction((context) => {
+          const { facts } = lookUpHost(context, savedCopySource(saved));
           const copied = (name: string) =>
             facts?.setup?.unitFiles.some((file) => file.content && file.name.endsWith(`/${name}`));
           return unitEnableNow(target, facts && !target.siteUnit ? bootTargets(facts).filter(copied) : []);
@@ -157,23 +176,23 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         why: 'It joins the cluster. The other peers are not touched.',
         group: start,
         preconditions: [
-          hostsReached([id]),
+          hostsReachable([id]),
           mandatory(sameRing(ids)),
-          nothingPending(ids),
+          noPendingAllocations(ids),
           noPartition(ids),
-          listsOthers(id, ids),
+          listsOtherPeers(id, ids),
           unitLoaded(id),
-          canBeEnabled(id),
-          unitReadsList(id),
-          launchesLike(savedCopySource(notes), id),
+          unitCanBeEnabled(id),
+          unitReadsPeerList(id),
+          launchesLikeSource(savedCopySource(saved), id),
           ...willStillStart(id),
         ],
         postconditions: [
           unitRuns(id),
-          joined(id, ids),
-          ...sameSettings(all),
+          linkedWithAllPeers(id, ids),
+          ...sameNetworkSettings(all),
           sameRing(all),
-          namesUnique(all),
+          peerNamesUnique(all),
         ],
         stableFor: 5_000,
         undo: `On ${id}: systemctl disable ${unitName(target.unit)}, then weave reset.`,
@@ -181,16 +200,21 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       primeStep(target, all, {
         why: 'Not needed where the new peer knows the addresses already.',
         group: start,
-        preconditions: [unitRuns(id), joined(id, ids), mandatory(sameRing(ids))],
-        postconditions: [sameRing(all), joined(id, ids), unitRuns(id)],
+        preconditions: [unitRuns(id), linkedWithAllPeers(id, ids), mandatory(sameRing(ids))],
+        postconditions: [sameRing(all), linkedWithAllPeers(id, ids), unitRuns(id)],
         // Addresses are allocated, so it waits for nobody.
         timeout: 60_000,
       }),
-      ...updatePeerLists(plan, 'add', notes),
-      ...members.map((peer) => connectStep(peer, changeState.read(notes).newEntry ?? id)),
+      ...updatePeerLists(plan, 'add', saved),
+      ...members.map((peer) => connectStep(peer, changeState.read(saved).newEntry ?? id)),
       finalCheck({
         why: 'The new peer gets addresses when its first container asks for one.',
-        preconditions: [unitRuns(id), joined(id, ids), ...settled(all), leftToDo()],
+        preconditions: [
+          unitRuns(id),
+          linkedWithAllPeers(id, ids),
+          ...clusterSettled(all),
+          warnOfOutdatedPeerLists(),
+        ],
       }),
     ],
   };

@@ -6,48 +6,53 @@ import { unitName } from '../../remote/unit.ts';
 import { isWeaveAddress, weaveConnect } from '../../remote/weave.ts';
 import { sameRing } from '../checks/addresses.ts';
 import {
-  adoptable,
-  adoptionOn,
-  allPeersKnown,
-  completeList,
-  listFor,
-  planned,
-  takeOverOf,
-  unitInCharge,
+  adoptedPeerList,
+  allLinkedPeersInConfig,
+  automaticAdoption,
+  completePeerList,
+  hostAdoptionPlanner,
+  hostsAdoptable,
+  pendingTakeOver,
+  unitManagesWeave,
 } from '../checks/adoption.ts';
-import { type CheckContext, check, onlyInPlan, predictable, together } from '../checks/check.ts';
-import { fileWritten, newHostFile, passwordStaysSecret } from '../checks/copied-files.ts';
-import { fileLists, leftToDo } from '../checks/files.ts';
-import { hostIn, hostsInList, readable } from '../checks/host-lookup.ts';
-import { asRoot, reachedOrLeft } from '../checks/hosts.ts';
+import { type CheckContext, check, combineChecks, onlyInPlan, predictable } from '../checks/check.ts';
+import { canWriteCopiedFile, fileWritten, passwordStaysPrivate } from '../checks/copied-files.ts';
+import { lookUpHost, readableHosts, resolvePeerList } from '../checks/host-lookup.ts';
+import { canRunAsRoot, warnIfUnreachable } from '../checks/hosts.ts';
 import { noPartition } from '../checks/links.ts';
-import { namesUnique } from '../checks/peers.ts';
-import { reportsOf } from '../checks/reports.ts';
+import { fileListsPeers, warnOfOutdatedPeerLists } from '../checks/peer-lists.ts';
+import { peerNamesUnique } from '../checks/peers.ts';
+import { answeringPeerReports } from '../checks/reports.ts';
 import { unitLoaded } from '../checks/service.ts';
-import { listInFile, setupUnderstood, startsAsItRuns, unitReadsList } from '../checks/startup.ts';
+import {
+  peersComeFromFile,
+  setupUnderstood,
+  unitMatchesRunningWeave,
+  unitReadsPeerList,
+} from '../checks/startup.ts';
 import { unitWritten } from '../checks/unit-files.ts';
 import type { Checklist, ProcedureInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
-import { fileEdit } from '../steps/files.ts';
+import { environmentFileEdit } from '../steps/files.ts';
 import {
+  commandAction,
   finalCheck,
-  idsOf,
+  hostAddresses,
   nothingToUndo,
-  onEachPeer,
+  perPeerFields,
   preCheck,
   type Step,
-  sends,
   step,
 } from '../steps/step.ts';
-import { unitEdit } from '../steps/unit.ts';
+import { unitFileEdit } from '../steps/unit.ts';
 
 /** One host to adopt, with the id of the run and the function that plans its new files. */
 type AdoptedHost = {
   readonly run: string;
   readonly host: HostConfig;
-  readonly adoptionIn: ReturnType<typeof adoptionOn>;
+  readonly adoptionIn: ReturnType<typeof hostAdoptionPlanner>;
 };
 
 /** Returns the fields that all steps on an adopted host share. A host that is away is skipped, or may be. */
@@ -56,20 +61,20 @@ const adoptStepFields = (
   { host: { address: id } }: AdoptedHost,
   title: (who: string) => string,
 ) => ({
-  ...onEachPeer(name, id, title),
-  autoSkipReason: (notes: SavedState) =>
-    changeState.read(notes).absentPeers?.includes(id) ? `${id} is away: adopt again when it is back` : null,
+  ...perPeerFields(name, id, title),
+  autoSkipReason: (saved: SavedState) =>
+    changeState.read(saved).absentPeers?.includes(id) ? `${id} is away: adopt again when it is back` : null,
   optional: (context: CheckContext) =>
-    hostIn(context, id).problem === null ? null : `${id} is away: adopt again when it is back`,
+    lookUpHost(context, id).problem === null ? null : `${id} is away: adopt again when it is back`,
 });
 
 /** Returns the step that writes the environment file with the complete peer list. */
 const listFileStep = (adopted: AdoptedHost): Step => {
   const { run, host, adoptionIn } = adopted;
-  const { written, command, ...edit } = fileEdit(run, host.address, {
-    text: (context) => planned(adoptionIn(context))?.environment ?? null,
+  const { written, command, ...edit } = environmentFileEdit(run, host.address, {
+    text: (context) => automaticAdoption(adoptionIn(context))?.environment ?? null,
     like: (context) => {
-      const after = planned(adoptionIn(context))?.after;
+      const after = automaticAdoption(adoptionIn(context))?.after;
       return after ? { facts: after } : null;
     },
   });
@@ -79,11 +84,11 @@ const listFileStep = (adopted: AdoptedHost): Step => {
     file: host.environmentFile,
     ...edit,
     preconditions: [
-      ...asRoot(host.address),
-      newHostFile(null, host.address, host.environmentFile),
-      passwordStaysSecret(host.address, written),
+      ...canRunAsRoot(host.address),
+      canWriteCopiedFile(null, host.address, host.environmentFile),
+      passwordStaysPrivate(host.address, written),
     ],
-    action: sends(command, fileUnchangedCodes),
+    action: commandAction(command, fileUnchangedCodes),
     postconditions: [fileWritten(host.address, host.environmentFile, written)],
   });
 };
@@ -92,8 +97,8 @@ const listFileStep = (adopted: AdoptedHost): Step => {
 const writeUnitStep = (adopted: AdoptedHost): Step => {
   const { run, host, adoptionIn } = adopted;
   const id = host.address;
-  const edit = unitEdit(run, host, (context) => {
-    const [adoption, own] = [planned(adoptionIn(context)), hostIn(context, id).facts?.unitFile];
+  const edit = unitFileEdit(run, host, (context) => {
+    const [adoption, own] = [automaticAdoption(adoptionIn(context)), lookUpHost(context, id).facts?.unitFile];
     return (
       adoption && {
         mode: own?.mode,
@@ -106,13 +111,13 @@ const writeUnitStep = (adopted: AdoptedHost): Step => {
     why: 'It launches weave with the list from that file. Nothing restarts.',
     file: host.layout?.listIn ?? `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`,
     ...edit,
-    preconditions: asRoot(id),
+    preconditions: canRunAsRoot(id),
     postconditions: [
       unitWritten(id, edit.diff),
-      predictable(listInFile([id], { isComplete: false })),
-      unitReadsList(id),
-      fileLists(id, (context) => listFor(context, id)),
-      startsAsItRuns(id),
+      predictable(peersComeFromFile([id], { isComplete: false })),
+      unitReadsPeerList(id),
+      fileListsPeers(id, (context) => adoptedPeerList(context, id)),
+      unitMatchesRunningWeave(id),
     ],
   });
 };
@@ -122,21 +127,21 @@ const takeOverStep = (adopted: AdoptedHost): Step => {
   const { host, adoptionIn } = adopted;
   const id = host.address;
   const takeOverNeeds = (context: CheckContext) => {
-    const after = planned(adoptionIn(context))?.after;
-    return after ? takeOverOf(context, id, after) : null;
+    const after = automaticAdoption(adoptionIn(context))?.after;
+    return after ? pendingTakeOver(context, id, after) : null;
   };
   return step({
     ...adoptStepFields('take-over', adopted, (who) => `Hand weave over to the unit on ${who}`),
     why: 'Weave keeps running. From now on systemd starts it at boot, not Docker.',
-    preconditions: [...asRoot(id), unitLoaded(id), startsAsItRuns(id)],
-    action: sends((context) => {
+    preconditions: [...canRunAsRoot(id), unitLoaded(id), unitMatchesRunningWeave(id)],
+    action: commandAction((context) => {
       const need = takeOverNeeds(context);
       return need && unitTakeOver(host, need);
     }),
-    postconditions: [unitInCharge(id, adoptionIn)],
+    postconditions: [unitManagesWeave(id, adoptionIn)],
     stableFor: 2_000,
     undo: (context) => {
-      const { unit, container } = hostIn(context, id);
+      const { unit, container } = lookUpHost(context, id);
       const commands = [
         ...(takeOverNeeds(context)?.endsDockerRestarts
           ? [`docker update --restart=${container?.restartPolicy} weave`]
@@ -150,10 +155,10 @@ const takeOverStep = (adopted: AdoptedHost): Step => {
 
 /** Returns the entries of the saved peer list that the running weave on `id` doesn't have as connection targets. */
 const missingTargets = (context: CheckContext, id: HostAddress): readonly string[] =>
-  reportsOf(context, [id]).flatMap(({ report }) => {
-    const known = [id, ...hostsInList(context, report.targets)];
-    return (changeState.read(context.notes).peerList ?? []).filter(
-      (entry) => !known.includes(hostsInList(context, [entry])[0] ?? ''),
+  answeringPeerReports(context, [id]).flatMap(({ report }) => {
+    const known = [id, ...resolvePeerList(context, report.targets)];
+    return (changeState.read(context.saved).peerList ?? []).filter(
+      (entry) => !known.includes(resolvePeerList(context, [entry])[0] ?? ''),
     );
   });
 
@@ -164,7 +169,7 @@ const connectToAllStep = (adopted: AdoptedHost): Step => {
     ...adoptStepFields('connect', adopted, (who) => `Connect ${who} to all peers`),
     why: 'The running weave gets the complete list, too. Its links stay.',
     optional: 'harmless, the next restart does the same',
-    action: sends((context) => {
+    action: commandAction((context) => {
       const missing = missingTargets(context, id);
       return missing.length > 0 && missing.every(isWeaveAddress)
         ? weaveConnect(adopted.host, ...missing)
@@ -181,32 +186,34 @@ const connectToAllStep = (adopted: AdoptedHost): Step => {
 
 /** Builds the steps of `adopt`: write the files, write the units, hand weave over to systemd, and connect all peers. */
 const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
-  const ids = idsOf(members);
-  const hosts = members.map((host): AdoptedHost => ({ run, host, adoptionIn: adoptionOn(host) }));
+  const ids = hostAddresses(members);
+  const hosts = members.map((host): AdoptedHost => ({ run, host, adoptionIn: hostAdoptionPlanner(host) }));
   const steps = [
     preCheck({
       why: 'All linked peers must be known, and the way in which each starts weave must be understood.',
       preconditions: [
-        ...ids.map(reachedOrLeft),
+        ...ids.map(warnIfUnreachable),
         onlyInPlan(
-          together('root', 'Every host runs commands as root', (context) =>
-            readable(context, ids).flatMap((id) => asRoot(id)),
+          combineChecks('root', 'Every host runs commands as root', (context) =>
+            readableHosts(context, ids).flatMap((id) => canRunAsRoot(id)),
           ),
         ),
-        allPeersKnown(ids),
+        allLinkedPeersInConfig(ids),
         noPartition(ids),
         sameRing(ids, { orNone: true }),
-        namesUnique(ids),
+        peerNamesUnique(ids),
         { ...setupUnderstood(ids), precedesLookAhead: true },
         {
-          ...onlyInPlan(adoptable(new Map(hosts.map(({ host, adoptionIn }) => [host.address, adoptionIn])))),
+          ...onlyInPlan(
+            hostsAdoptable(new Map(hosts.map(({ host, adoptionIn }) => [host.address, adoptionIn]))),
+          ),
           precedesLookAhead: true,
         },
       ],
       saveState: (context) =>
         changeState.write({
-          absentPeers: ids.filter((id) => hostIn(context, id).facts === null),
-          peerList: completeList(context, ids),
+          absentPeers: ids.filter((id) => lookUpHost(context, id).facts === null),
+          peerList: completePeerList(context, ids),
         }),
     }),
     ...[listFileStep, writeUnitStep, takeOverStep, connectToAllStep].flatMap((buildStep) =>
@@ -215,10 +222,10 @@ const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
     finalCheck({
       why: 'Nothing was restarted.',
       preconditions: [
-        predictable(listInFile(ids)),
+        predictable(peersComeFromFile(ids)),
         noPartition(ids),
         sameRing(ids, { orNone: true }),
-        leftToDo(),
+        warnOfOutdatedPeerLists(),
       ],
     }),
   ];

@@ -4,47 +4,68 @@ import { unitRule } from '../../cluster/rules/consistency-rules.ts';
 import { portAfterCopy } from '../../cluster/weave-port.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitName } from '../../remote/unit.ts';
-import { settled } from '../checks/addresses.ts';
-import { block, type CheckContext, mandatory, onlyInPlan, readsOn, together, warn } from '../checks/check.ts';
-import { filesFit, fullestFile, nobodyDropped, sameFiles } from '../checks/copied-files.ts';
-import { fileLists, leftToDo } from '../checks/files.ts';
-import { hostIn, readable } from '../checks/host-lookup.ts';
+import { clusterSettled } from '../checks/addresses.ts';
 import {
-  addressPlain,
-  asRoot,
-  hostsReached,
-  noRingData,
-  notAloneByMistake,
-  nothingRuns,
+  block,
+  type CheckContext,
+  combineChecks,
+  mandatory,
+  onlyInPlan,
+  readsOn,
+  warn,
+} from '../checks/check.ts';
+import {
+  hostWithMostSettings,
+  noPeerEntryDropped,
+  noSettingLost,
+  sameEnvironmentFiles,
+} from '../checks/copied-files.ts';
+import { lookUpHost, readableHosts } from '../checks/host-lookup.ts';
+import {
+  addressesValid,
+  canRunAsRoot,
+  hasNoOldWeaveData,
+  hostsReachable,
   readyForWeave,
+  warnIfSingleHost,
+  weaveRunsNowhere,
 } from '../checks/hosts.ts';
 import { fullMesh } from '../checks/links.ts';
 import type { PeerEntries } from '../checks/network.ts';
-import { allAnswer, answers, namesUnique, sameSettings } from '../checks/peers.ts';
-import { allIdle, enoughElectors, noRing, selfRecognised, startedWith, wholeRange } from '../checks/prime.ts';
-import { holds } from '../checks/reports.ts';
-import { canBeEnabled, unitLoaded, unitRuns } from '../checks/service.ts';
+import { fileListsPeers, warnOfOutdatedPeerLists } from '../checks/peer-lists.ts';
+import { allPeersAnswer, peerNamesUnique, sameNetworkSettings, weaveAnswers } from '../checks/peers.ts';
+import {
+  enoughPeersForQuorum,
+  everyAddressOwned,
+  noPeerPrimed,
+  noRingYet,
+  peersKnowOwnAddress,
+  startedWithAllPeers,
+} from '../checks/prime.ts';
+import { checkRule } from '../checks/reports.ts';
+import { unitCanBeEnabled, unitLoaded, unitRuns } from '../checks/service.ts';
 import { willStillStart } from '../checks/start.ts';
-import { listInFile, unitReadsList } from '../checks/startup.ts';
-import { unitsWork } from '../checks/unit-files.ts';
+import { peersComeFromFile, unitReadsPeerList } from '../checks/startup.ts';
+import { unitsReadEnvironmentFile } from '../checks/unit-files.ts';
 import type { Checklist, ProcedureInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
-import { fileStep } from '../steps/files.ts';
+import { copyEnvironmentFileStep } from '../steps/files.ts';
 import { primeStep } from '../steps/prime.ts';
-import { starting } from '../steps/restart.ts';
-import { checkStep, finalCheck, idsOf, preCheck, type Step, step } from '../steps/step.ts';
-import { standardUnitStep } from '../steps/unit.ts';
+import { startWeaveFields } from '../steps/restart.ts';
+import { checkStep, finalCheck, hostAddresses, preCheck, type Step, step } from '../steps/step.ts';
+import { installUnitStep } from '../steps/unit.ts';
 
 /** Builds the steps of `create`: write files and units, start weave everywhere, wait for all links, and prime one peer. */
 const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
-  const ids = idsOf(members);
+  const ids = hostAddresses(members);
   const possible = new Map(members.map((host) => [host.address, possibleInitialEntries(host, members)]));
   const chooseEntry = (context: CheckContext, id: HostAddress): string =>
     possible
       .get(id)
-      ?.find((entry) => ids.every((on) => hostIn(context, on).facts?.resolves.get(entry) !== false)) ?? id;
+      ?.find((entry) => ids.every((on) => lookUpHost(context, on).facts?.resolves.get(entry) !== false)) ??
+    id;
   const entries: PeerEntries = {
     chosen: chooseEntry,
     candidates: (_, view) => {
@@ -54,8 +75,8 @@ const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
   };
   return {
     title: 'Create cluster',
-    steps: (notes) => {
-      const { absentPeers: away = [], peerList: list = ids, copySource } = changeState.read(notes);
+    steps: (saved) => {
+      const { absentPeers: away = [], peerList: list = ids, copySource } = changeState.read(saved);
       const present = ids.filter((id) => !away.includes(id));
       // A null source means that no host had a file. A host that left the config since can't be read.
       const from = copySource === null ? null : (ids.find((id) => id === copySource) ?? '');
@@ -63,25 +84,25 @@ const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
         preCheck({
           why: 'No host may have weave data yet, and all must reach each other.',
           preconditions: [
-            notAloneByMistake(ids),
-            addressPlain(ids),
-            nothingRuns(ids),
-            listInFile(ids),
-            mandatory(noRingData(...ids)),
-            ...readyForWeave(ids, (context) => fullestFile(context, ids), [], entries),
-            unitsWork(members),
-            onlyInPlan(filesFit(ids)),
-            nobodyDropped(ids),
+            warnIfSingleHost(ids),
+            addressesValid(ids),
+            weaveRunsNowhere(ids),
+            peersComeFromFile(ids),
+            mandatory(hasNoOldWeaveData(...ids)),
+            ...readyForWeave(ids, (context) => hostWithMostSettings(context, ids), [], entries),
+            unitsReadEnvironmentFile(members),
+            onlyInPlan(noSettingLost(ids)),
+            noPeerEntryDropped(ids),
           ],
           saveState: (context) =>
             changeState.write({
-              absentPeers: ids.filter((id) => hostIn(context, id).problem !== null),
+              absentPeers: ids.filter((id) => lookUpHost(context, id).problem !== null),
               peerList: ids.map((id) => chooseEntry(context, id)),
-              copySource: fullestFile(context, ids),
+              copySource: hostWithMostSettings(context, ids),
             }),
         }),
         ...members.map((host) =>
-          fileStep(run, host, {
+          copyEnvironmentFileStep(run, host, {
             from,
             list: () => list,
             why: 'Every host gets the same PEERS and settings.',
@@ -90,7 +111,7 @@ const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
           }),
         ),
         ...members.map((host) =>
-          standardUnitStep(run, host, {
+          installUnitStep(run, host, {
             group: { id: 'units', title: (hosts) => `Install the unit on ${hosts} hosts` },
             ...skipIfUnreachable(host.address, ids, away),
           }),
@@ -103,20 +124,25 @@ const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
             primeStep(host, ids, {
               // The previous step's checks may be hours old.
               preconditions: [
-                answers(host.address),
-                noRing(ids),
-                startedWith(ids),
-                allAnswer(ids),
+                weaveAnswers(host.address),
+                noRingYet(ids),
+                startedWithAllPeers(ids),
+                allPeersAnswer(ids),
                 fullMesh(ids, block),
-                selfRecognised(ids),
-                namesUnique(ids),
-                ...sameSettings(ids),
+                peersKnowOwnAddress(ids),
+                peerNamesUnique(ids),
+                ...sameNetworkSettings(ids),
               ],
             }),
           ),
         finalCheck({
           why: 'From now on no quorum is needed for anything.',
-          preconditions: [allAnswer(ids), ...settled(ids), wholeRange(ids), leftToDo()],
+          preconditions: [
+            allPeersAnswer(ids),
+            ...clusterSettled(ids),
+            everyAddressOwned(ids),
+            warnOfOutdatedPeerLists(),
+          ],
         }),
       ];
     },
@@ -134,7 +160,7 @@ const skipIfUnreachable = (
 ): Partial<Step> => {
   const why = `${id} can't be reached; give it the same files before weave starts there`;
   if (away.includes(id)) return { optional: why };
-  const isLost = (context: CheckContext) => hostIn(context, id).problem !== null;
+  const isLost = (context: CheckContext) => lookUpHost(context, id).problem !== null;
   const isMajority = ids.length - away.length - 1 >= majorityOf(ids.length);
   return {
     optional: (context) => (isLost(context) && isMajority ? why : null),
@@ -151,24 +177,24 @@ const firstStartStep = (
 ): Step => {
   const id = host.address;
   return step({
-    ...starting(host),
+    ...startWeaveFields(host),
     id: `start:${id}`,
     why: 'It connects to the others. Nobody has addresses before the prime.',
     group: { id: 'starts', title: (hosts) => `Start weave on ${hosts} hosts` },
     ...skipIfUnreachable(id, ids, away),
     preconditions: [
-      ...asRoot(id),
+      ...canRunAsRoot(id),
       // With a shorter PEERS weave has a smaller quorum, and makes a cluster of its own.
-      mandatory(fileLists(id, () => ids)),
-      sameFiles(ids),
+      mandatory(fileListsPeers(id, () => ids)),
+      sameEnvironmentFiles(ids),
       unitLoaded(id),
-      canBeEnabled(id),
-      unitReadsList(id),
+      unitCanBeEnabled(id),
+      unitReadsPeerList(id),
       ...willStillStart(id),
-      noRingData(id),
-      noRing(ids),
+      hasNoOldWeaveData(id),
+      noRingYet(ids),
     ],
-    postconditions: [unitRuns(id), answers(id)],
+    postconditions: [unitRuns(id), weaveAnswers(id)],
     undo: `On ${id}: systemctl disable --now ${unitName(host.unit)}, then weave reset --force.`,
   });
 };
@@ -182,26 +208,26 @@ const waitForLinksStep = (ids: readonly HostAddress[], present: readonly HostAdd
     title: 'Wait until all peers are linked',
     why: 'The quorum is fixed when prime runs, so all links must be up before.',
     preconditions: [
-      hostsReached(present),
-      together('all-run', 'Weave runs on every host and starts at boot', (context) =>
-        readable(context, ids).map((id) => unitRuns(id)),
+      hostsReachable(present),
+      combineChecks('all-run', 'Weave runs on every host and starts at boot', (context) =>
+        readableHosts(context, ids).map((id) => unitRuns(id)),
       ),
       // Another check names the hosts that can't be reached. If that is overridden, the rest goes on.
-      { ...allAnswer(ids), run: (context) => allAnswer(readable(context, ids)).run(context) },
-      startedWith(ids),
-      noRing(ids),
-      allIdle(ids),
+      { ...allPeersAnswer(ids), run: (context) => allPeersAnswer(readableHosts(context, ids)).run(context) },
+      startedWithAllPeers(ids),
+      noRingYet(ids),
+      noPeerPrimed(ids),
       fullMesh(ids, block),
-      selfRecognised(ids),
-      enoughElectors(ids),
-      namesUnique(ids),
-      ...sameSettings(ids),
-      sameFiles(ids),
-      { ...holds(unitRule, ids, { level: warn, doubt: warn }), reads: readsOn(present) },
+      peersKnowOwnAddress(ids),
+      enoughPeersForQuorum(ids),
+      peerNamesUnique(ids),
+      ...sameNetworkSettings(ids),
+      sameEnvironmentFiles(ids),
+      { ...checkRule(unitRule, ids, { level: warn, doubt: warn }), reads: readsOn(present) },
     ],
     saveState: (context) =>
       changeState.write({
-        absentPeers: ids.filter((id) => !present.includes(id) || hostIn(context, id).problem !== null),
+        absentPeers: ids.filter((id) => !present.includes(id) || lookUpHost(context, id).problem !== null),
       }),
   });
 

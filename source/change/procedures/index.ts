@@ -55,7 +55,7 @@ export const targetsOldName = (kind: string, target: string | null): boolean => 
 };
 
 /** Describes a change as a verb phrase, such as `add 10.0.0.16` or `restart all peers`. */
-export const changeWords = (kind: ChangeKind, target: HostAddress | null): string => {
+export const describeChangeKind = (kind: ChangeKind, target: HostAddress | null): string => {
   const { phrase, command, scope } = procedures[kind];
   return phrase?.(target) ?? (scope === 'cluster' ? `run ${command}` : `${command} ${target ?? 'a peer'}`);
 };

@@ -1,20 +1,25 @@
 import { passwordRule } from '../../cluster/rules/consistency-rules.ts';
 import { warningsAs } from '../checks/check.ts';
-import { sameLists } from '../checks/files.ts';
-import { awayNow } from '../checks/host-lookup.ts';
-import { answers, everyoneAnswers, namesUnique, sameSettings } from '../checks/peers.ts';
-import { atMostOneRing, quorumFits, selfRecognised, withoutAbsent } from '../checks/prime.ts';
-import { holds } from '../checks/reports.ts';
+import { findSilentPeers } from '../checks/host-lookup.ts';
+import { peerListsComplete } from '../checks/peer-lists.ts';
+import { peerNamesUnique, sameNetworkSettings, warnOfAbsentPeers, weaveAnswers } from '../checks/peers.ts';
+import {
+  atMostOneRing,
+  describeAbsenceForPrime,
+  peersKnowOwnAddress,
+  quorumIsMajority,
+} from '../checks/prime.ts';
+import { checkRule } from '../checks/reports.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { changeState } from '../saved-state.ts';
-import { primeStep, ringThere } from '../steps/prime.ts';
-import { finalCheck, idsOf, preCheck } from '../steps/step.ts';
+import { addressesAllocated, primeStep } from '../steps/prime.ts';
+import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 
 /** Builds the steps of `prime`: check that it can't form a second cluster, run it, and verify the addresses. */
 const buildChecklist = ({ members, target, others }: TargetedInput): Checklist => {
-  const [id, ids] = [target.address, idsOf(members)];
-  const ready = [answers(id), atMostOneRing(ids)];
+  const [id, ids] = [target.address, hostAddresses(members)];
+  const ready = [weaveAnswers(id), atMostOneRing(ids)];
   return {
     title: `Prime ${id}`,
     needsNoResume: true,
@@ -23,23 +28,23 @@ const buildChecklist = ({ members, target, others }: TargetedInput): Checklist =
         why: 'Changes nothing. Addresses are allocated once: peers with a wrong PEERS list would form a second cluster.',
         preconditions: [
           ...ready,
-          ...everyoneAnswers(idsOf(others), (context) => withoutAbsent(context, id, ids)),
-          sameLists(ids),
-          namesUnique(ids),
-          ...sameSettings(ids),
-          holds(passwordRule, ids),
-          selfRecognised([id]),
-          quorumFits(id, ids),
+          ...warnOfAbsentPeers(hostAddresses(others), (context) => describeAbsenceForPrime(context, id, ids)),
+          peerListsComplete(ids),
+          peerNamesUnique(ids),
+          ...sameNetworkSettings(ids),
+          checkRule(passwordRule, ids),
+          peersKnowOwnAddress([id]),
+          quorumIsMajority(id, ids),
         ],
-        saveState: (context) => changeState.write({ absentPeers: awayNow(context, ids) }),
+        saveState: (context) => changeState.write({ absentPeers: findSilentPeers(context, ids) }),
       }),
       // Weave may have been restarted since, with another list.
       primeStep(target, ids, {
-        preconditions: [...ready, selfRecognised([id]), warningsAs('pass', quorumFits(id, ids))],
+        preconditions: [...ready, peersKnowOwnAddress([id]), warningsAs('pass', quorumIsMajority(id, ids))],
       }),
       finalCheck({
         why: 'Changes nothing. A peer may own no addresses until its first container starts.',
-        preconditions: [answers(id), ringThere(ids), namesUnique(ids)],
+        preconditions: [weaveAnswers(id), addressesAllocated(ids), peerNamesUnique(ids)],
       }),
     ],
   };

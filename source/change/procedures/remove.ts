@@ -1,40 +1,45 @@
 import type { HostAddress } from '../../host/inventory.ts';
 import { EXIT_WOULD_RESTART, weaveReset } from '../../remote/weave.ts';
-import { handedOver, healthy, sameRing, settled } from '../checks/addresses.ts';
+import { addressesHandedOver, clusterHealthy, clusterSettled, sameRing } from '../checks/addresses.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { filesEditable, leftToDo, listWithout, sameLists } from '../checks/files.ts';
-import { awayNow, hostIn, typedName } from '../checks/host-lookup.ts';
-import { asRoot, nothingLeft } from '../checks/hosts.ts';
-import { gone, hasHeir, noPartition, runsThere } from '../checks/links.ts';
-import { everyoneAnswers, nothingPending, notLast } from '../checks/peers.ts';
-import { tokensOf } from '../checks/rmpeer.ts';
-import { containersTold, staysDown, unitDisabled } from '../checks/service.ts';
-import { dockerFits } from '../checks/start.ts';
-import { listInFile } from '../checks/startup.ts';
+import { confirmationName, findSilentPeers, lookUpHost } from '../checks/host-lookup.ts';
+import { canRunAsRoot, weaveFullyRemoved } from '../checks/hosts.ts';
+import { canHandOverAddresses, goneFromMesh, noPartition, runsForHandover } from '../checks/links.ts';
+import {
+  allPeerListsEditable,
+  peerListsComplete,
+  peerListWithout,
+  warnOfOutdatedPeerLists,
+} from '../checks/peer-lists.ts';
+import { noPendingAllocations, notLastPeer, warnOfAbsentPeers } from '../checks/peers.ts';
+import { formatOwnedRanges } from '../checks/rmpeer.ts';
+import { unitDisabled, warnIfNoUnit, warnOfAttachedContainers } from '../checks/service.ts';
+import { dockerCompatible } from '../checks/start.ts';
+import { peersComeFromFile } from '../checks/startup.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, removalState } from '../saved-state.ts';
-import { retireStep } from '../steps/files.ts';
-import { forgetSteps, targetNotes } from '../steps/peer-lists.ts';
-import { cannotUndo, finalCheck, idsOf, preCheck, sends, step } from '../steps/step.ts';
-import { disableStep } from '../steps/unit.ts';
+import { retireEnvironmentFileStep } from '../steps/files.ts';
+import { forgetSteps, saveConnectTargets } from '../steps/peer-lists.ts';
+import { cannotUndo, commandAction, finalCheck, hostAddresses, preCheck, step } from '../steps/step.ts';
+import { disableUnitStep } from '../steps/unit.ts';
 
 /** Returns the saved state about the leaving peer `id`, which can't be read after its reset, and the new peer list. */
 const saveLeavingPeer = (context: CheckContext, ids: readonly HostAddress[], id: HostAddress): SavedState => {
-  const { report, facts } = hostIn(context, id);
+  const { report, facts } = lookUpHost(context, id);
   return {
     ...changeState.write({
-      absentPeers: awayNow(context, ids),
-      peerList: listWithout(context, ids, id),
-      confirmWord: typedName(context, id),
+      absentPeers: findSilentPeers(context, ids),
+      peerList: peerListWithout(context, ids, id),
+      confirmWord: confirmationName(context, id),
     }),
     ...removalState.write({
       peerName: report?.name ?? null,
-      ownedRanges: report === null ? [] : tokensOf(report, report.name),
+      ownedRanges: report === null ? [] : formatOwnedRanges(report, report.name),
       containers: facts?.attached.known ? facts.attached.value : [],
     }),
-    ...targetNotes(context, id, ids),
+    ...saveConnectTargets(context, id, ids),
   };
 };
 
@@ -42,32 +47,32 @@ const saveLeavingPeer = (context: CheckContext, ids: readonly HostAddress[], id:
 const buildChecklist = (plan: TargetedInput): Checklist => {
   const { target } = plan;
   const id = target.address;
-  const ids = idsOf(plan.others);
+  const ids = hostAddresses(plan.others);
   const all = [...ids, id];
   return {
     title: `Remove ${id}`,
-    steps: (notes) => [
+    steps: (saved) => [
       preCheck({
         why: `The other peers must be able to take over the addresses of ${id}.`,
         preconditions: [
-          notLast(id, ids),
-          runsThere(id),
-          hasHeir(id, ids),
-          ...everyoneAnswers(ids),
-          ...healthy(all),
-          listInFile(ids),
-          sameLists(ids, { leaving: id }),
-          filesEditable(ids),
-          ...asRoot(id),
-          dockerFits(id),
-          staysDown(id),
-          containersTold(id),
+          notLastPeer(id, ids),
+          runsForHandover(id),
+          canHandOverAddresses(id, ids),
+          ...warnOfAbsentPeers(ids),
+          ...clusterHealthy(all),
+          peersComeFromFile(ids),
+          peerListsComplete(ids, { leaving: id }),
+          allPeerListsEditable(ids),
+          ...canRunAsRoot(id),
+          dockerCompatible(id),
+          warnIfNoUnit(id),
+          warnOfAttachedContainers(id),
         ],
         saveState: (context) => saveLeavingPeer(context, ids, id),
       }),
-      disableStep(target, {
+      disableUnitStep(target, {
         why: 'Otherwise a reboot would bring it back as a cluster of its own. Weave keeps running for now.',
-        preconditions: [staysDown(id)],
+        preconditions: [warnIfNoUnit(id)],
       }),
       step({
         id: 'reset',
@@ -75,25 +80,37 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         why: 'Its addresses go to another peer, its containers lose the weave network.',
         on: id,
         preconditions: [
-          notLast(id, ids),
-          runsThere(id),
-          hasHeir(id, ids),
+          notLastPeer(id, ids),
+          runsForHandover(id),
+          canHandOverAddresses(id, ids),
           noPartition(all),
           sameRing(all),
-          nothingPending(all),
+          noPendingAllocations(all),
           unitDisabled(id),
-          staysDown(id),
+          warnIfNoUnit(id),
         ],
-        action: sends(() => weaveReset(target), [EXIT_WOULD_RESTART]),
-        postconditions: [handedOver(id, ids), gone(id, ids), nothingLeft(id), unitDisabled(id)],
+        action: commandAction(() => weaveReset(target), [EXIT_WOULD_RESTART]),
+        postconditions: [
+          addressesHandedOver(id, ids),
+          goneFromMesh(id, ids),
+          weaveFullyRemoved(id),
+          unitDisabled(id),
+        ],
         timeout: 60_000,
         stableFor: 30_000,
-        confirm: { kind: 'type', word: changeState.read(notes).confirmWord ?? id },
+        confirm: { kind: 'type', word: changeState.read(saved).confirmWord ?? id },
         undo: cannotUndo('To have the peer back, add it again.'),
       }),
-      ...forgetSteps(plan, notes),
-      retireStep(plan),
-      finalCheck({ preconditions: [handedOver(id, ids), gone(id, ids), ...settled(ids), leftToDo()] }),
+      ...forgetSteps(plan, saved),
+      retireEnvironmentFileStep(plan),
+      finalCheck({
+        preconditions: [
+          addressesHandedOver(id, ids),
+          goneFromMesh(id, ids),
+          ...clusterSettled(ids),
+          warnOfOutdatedPeerLists(),
+        ],
+      }),
     ],
   };
 };

@@ -3,51 +3,56 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { removeTombstones, tombstonesUnchangedCodes } from '../../remote/tombstones.ts';
 import { unitName } from '../../remote/unit.ts';
 import { EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART, isPeerName, weaveWipe } from '../../remote/weave.ts';
-import { ownersReachable, restartNotes, sameRing, settled } from '../checks/addresses.ts';
+import { captureBeforeRestart, clusterSettled, ownersReachable, sameRing } from '../checks/addresses.ts';
 import { mandatory, onlyInPlan } from '../checks/check.ts';
-import { awayNow, typedName } from '../checks/host-lookup.ts';
-import { asRoot, dockerRuns, nothingLeft } from '../checks/hosts.ts';
-import { fullMesh, joined, noPartition, outOfSight } from '../checks/links.ts';
-import { everyoneAnswers, namesUnique, nothingPending, sameSettings } from '../checks/peers.ts';
-import { holds } from '../checks/reports.ts';
+import { confirmationName, findSilentPeers } from '../checks/host-lookup.ts';
+import { canRunAsRoot, dockerRuns, weaveFullyRemoved } from '../checks/hosts.ts';
+import { fullMesh, linkedWithAllPeers, noPartition, stoppedPeerGoneFromMesh } from '../checks/links.ts';
 import {
-  inMinority,
+  noPendingAllocations,
+  peerNamesUnique,
+  sameNetworkSettings,
+  warnOfAbsentPeers,
+} from '../checks/peers.ts';
+import { checkRule } from '../checks/reports.ts';
+import {
+  dataIsStale,
   inNoOtherCluster,
-  nothingOrphaned,
-  notLargerPart,
-  othersAgree,
+  noAddressesOrphaned,
+  notLargerSide,
+  othersAgreeOnRing,
+  othersAreMajority,
   othersConnected,
-  othersMajority,
-  type Stale,
+  type ResetTarget,
 } from '../checks/reset.ts';
 import {
-  containersTold,
-  lockedThere,
-  staysDown,
-  stoppedThere,
-  underUnit,
+  lockHeldOn,
+  managedBySystemd,
   unitDisabled,
   unitRuns,
+  warnIfNoUnit,
+  warnOfAttachedContainers,
+  weaveStopped,
 } from '../checks/service.ts';
-import { dockerFits, willStart, willStillStart } from '../checks/start.ts';
-import { markedNames, unmarked } from '../checks/tombstones.ts';
+import { dockerCompatible, willStart, willStillStart } from '../checks/start.ts';
+import { hasNoTombstone, tombstonedNames } from '../checks/tombstones.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { changeState, hostState } from '../saved-state.ts';
-import { retireStep } from '../steps/files.ts';
-import { canJoin, starting, startStep, stopStep } from '../steps/restart.ts';
+import { retireEnvironmentFileStep } from '../steps/files.ts';
+import { joinChecks, startAndRejoinStep, startWeaveFields, stopStep } from '../steps/restart.ts';
 import {
   cannotUndo,
+  commandAction,
   finalCheck,
-  idsOf,
+  hostAddresses,
   nothingToUndo,
-  onEachPeer,
+  perPeerFields,
   preCheck,
   type Step,
-  sends,
   step,
 } from '../steps/step.ts';
-import { disableStep } from '../steps/unit.ts';
+import { disableUnitStep } from '../steps/unit.ts';
 
 /**
  * Builds the steps of `reset`: stop weave, delete its data, start it again if the host is a member, and delete its
@@ -56,61 +61,61 @@ import { disableStep } from '../steps/unit.ts';
 const buildChecklist = (plan: TargetedInput): Checklist => {
   const { members, target, others: rest } = plan;
   const id = target.address;
-  const others = idsOf(rest);
+  const others = hostAddresses(rest);
   const all = [...others, id];
   const member = rest.length < members.length;
-  const stale: Stale = { id, others, member };
+  const stale: ResetTarget = { id, others, member };
   const restart = { peer: target, others };
-  const othersAreSound = [inNoOtherCluster, notLargerPart, othersAgree, othersConnected].map((of) =>
+  const othersAreSound = [inNoOtherCluster, notLargerSide, othersAgreeOnRing, othersConnected].map((of) =>
     of(stale),
   );
-  const disable = disableStep(target, {
+  const disable = disableUnitStep(target, {
     why: 'Otherwise a reboot would bring it back once more.',
-    preconditions: [inNoOtherCluster(stale), lockedThere(id)],
+    preconditions: [inNoOtherCluster(stale), lockHeldOn(id)],
   });
   const sameOwners = sameRing(all, { byTokens: true });
   return {
     title: `Reset stale peer ${id}`,
-    steps: (notes) => [
+    steps: (saved) => [
       preCheck({
         why: `The other peers must agree, and ${id} must differ from them.`,
         preconditions: [
           ...othersAreSound,
-          othersMajority(stale),
-          inMinority(stale),
-          nothingOrphaned(stale),
-          ...everyoneAnswers(others, () => 'This change leaves it alone.'),
-          ...asRoot(id),
+          othersAreMajority(stale),
+          dataIsStale(stale),
+          noAddressesOrphaned(stale),
+          ...warnOfAbsentPeers(others, () => 'This change leaves it alone.'),
+          ...canRunAsRoot(id),
           onlyInPlan(dockerRuns(id)),
-          underUnit(id),
-          lockedThere(id),
+          managedBySystemd(id),
+          lockHeldOn(id),
           ...(member
             ? [
-                ...canJoin(restart),
+                ...joinChecks(restart),
                 ...willStart([id]),
-                namesUnique(all),
-                ...sameSettings(all),
-                holds(passwordRule, all),
+                peerNamesUnique(all),
+                ...sameNetworkSettings(all),
+                checkRule(passwordRule, all),
               ]
-            : [staysDown(id), dockerFits(id)]),
-          containersTold(id),
+            : [warnIfNoUnit(id), dockerCompatible(id)]),
+          warnOfAttachedContainers(id),
         ],
         saveState: (context) => ({
           ...changeState.write({
-            absentPeers: awayNow(context, others),
-            confirmWord: typedName(context, id),
+            absentPeers: findSilentPeers(context, others),
+            confirmWord: confirmationName(context, id),
           }),
-          ...restartNotes(context, id, others),
+          ...captureBeforeRestart(context, id, others),
         }),
       }),
       stopStep(restart, {
         why: 'It hands out no more addresses then. The other peers keep running.',
         preconditions: [
           ...othersAreSound,
-          nothingOrphaned(stale),
-          underUnit(id),
+          noAddressesOrphaned(stale),
+          managedBySystemd(id),
           ...(member ? willStillStart(id) : []),
-          lockedThere(id),
+          lockHeldOn(id),
         ],
       }),
       ...(member ? [] : [disable]),
@@ -121,40 +126,45 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         on: id,
         preconditions: [
           ...othersAreSound,
-          nothingOrphaned(stale),
+          noAddressesOrphaned(stale),
           // A running weave would hand its wrong data to the others.
-          mandatory(stoppedThere(id)),
+          mandatory(weaveStopped(id)),
           ...(member ? [] : [unitDisabled(id)]),
-          lockedThere(id),
+          lockHeldOn(id),
         ],
-        action: sends(() => weaveWipe(target), [EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART]),
-        postconditions: [nothingLeft(id)],
+        action: commandAction(() => weaveWipe(target), [EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART]),
+        postconditions: [weaveFullyRemoved(id)],
         timeout: 60_000,
-        confirm: { kind: 'type', word: changeState.read(notes).confirmWord ?? id },
+        confirm: { kind: 'type', word: changeState.read(saved).confirmWord ?? id },
         undo: cannotUndo(),
       }),
       member
-        ? startStep(restart, {
-            preconditions: [...othersAreSound, nothingLeft(id), ...canJoin(restart)],
-            postconditions: [unitRuns(id), joined(id, others), sameOwners, namesUnique(all)],
-            action: starting(target).action,
+        ? startAndRejoinStep(restart, {
+            preconditions: [...othersAreSound, weaveFullyRemoved(id), ...joinChecks(restart)],
+            postconditions: [unitRuns(id), linkedWithAllPeers(id, others), sameOwners, peerNamesUnique(all)],
+            action: startWeaveFields(target).action,
             undo: `systemctl disable --now ${unitName(target.unit)} on ${id}.`,
             title: `Start weave on ${id}: it joins again`,
             why: `${id} is still in PEERS, so it becomes a peer again, with new data. To keep it out, remove it afterwards.`,
           })
-        : retireStep(plan),
+        : retireEnvironmentFileStep(plan),
       ...rest.map((peer) => removeTombstonesStep(peer, id)),
       finalCheck({
         preconditions: member
-          ? [unitRuns(id), joined(id, others), ...settled(all, sameOwners), ownersReachable(all)]
+          ? [
+              unitRuns(id),
+              linkedWithAllPeers(id, others),
+              ...clusterSettled(all, sameOwners),
+              ownersReachable(all),
+            ]
           : [
-              nothingLeft(id),
+              weaveFullyRemoved(id),
               unitDisabled(id),
-              outOfSight(id, others),
-              othersAgree(stale),
+              stoppedPeerGoneFromMesh(id, others),
+              othersAgreeOnRing(stale),
               noPartition(others),
               fullMesh(others),
-              nothingPending(others),
+              noPendingAllocations(others),
             ],
       }),
     ],
@@ -165,16 +175,16 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
 const removeTombstonesStep = (peer: HostConfig, id: HostAddress): Step => {
   const on = peer.address;
   return step({
-    ...onEachPeer('unmark', on, (who) => `Unmark ${id} as removed on ${who}`),
+    ...perPeerFields('unmark', on, (who) => `Unmark ${id} as removed on ${who}`),
     why: 'Its stale data is gone, so nobody needs a warning any more.',
     optional: `a peer with the mark keeps warning of ${id}`,
-    preconditions: [...asRoot(on), lockedThere(on)],
-    action: sends((context) => {
-      const noted = [hostState.read(context.notes, id).peerName ?? ''].filter(isPeerName);
-      const names = [...new Set([...markedNames(context, on, id), ...noted])];
+    preconditions: [...canRunAsRoot(on), lockHeldOn(on)],
+    action: commandAction((context) => {
+      const noted = [hostState.read(context.saved, id).peerName ?? ''].filter(isPeerName);
+      const names = [...new Set([...tombstonedNames(context, on, id), ...noted])];
       return names.length === 0 ? null : removeTombstones(peer, names);
     }, tombstonesUnchangedCodes),
-    postconditions: [unmarked(on, id)],
+    postconditions: [hasNoTombstone(on, id)],
     undo: nothingToUndo('the mark is only a warning'),
   });
 };

@@ -18,13 +18,13 @@ export const restartAllPeers = defineProcedure({
     return {
       title: 'Restart all peers',
       undo: nothingToUndo(),
-      steps: (notes) => [
+      steps: (saved) => [
         preCheck({
           why: 'All peers must be up and agree. No peer is stopped otherwise.',
           preconditions,
           saveState,
         }),
-        ...steps(notes),
+        ...steps(saved),
         finalCheck({ preconditions: finalChecks }),
       ],
     };

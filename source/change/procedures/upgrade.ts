@@ -7,42 +7,57 @@ import {
   upgradeProgress,
 } from '../../host/release.ts';
 import { EXIT_HOST_UNCHANGED, swapScript } from '../../remote/upgrade.ts';
-import { restartNotes, shareBack } from '../checks/addresses.ts';
+import { addressesRestored, captureBeforeRestart } from '../checks/addresses.ts';
 import {
   allPass,
   type Check,
   type CheckContext,
   check,
+  combineChecks,
   mandatory,
   readsOn,
   runChecks,
-  together,
   warningsAs,
   withReads,
 } from '../checks/check.ts';
-import { majorityWithout, sameSettings } from '../checks/peers.ts';
-import { holds } from '../checks/reports.ts';
-import { containersTold, lockedThere, stoppedThere } from '../checks/service.ts';
+import { majorityRemainsWithout, sameNetworkSettings } from '../checks/peers.ts';
+import { checkRule } from '../checks/reports.ts';
+import { lockHeldOn, warnOfAttachedContainers, weaveStopped } from '../checks/service.ts';
 import { willStartAnyVersion } from '../checks/start.ts';
-import { startsPlainly } from '../checks/startup.ts';
+import { warnOfRiskyStart } from '../checks/startup.ts';
 import {
-  containerGone,
-  imagesThere,
-  roomForImages,
+  hasRoomForImages,
   runsVersion,
-  scriptInstalled,
-  scriptOn,
-  scriptThere,
-  type Target,
-  targetFits,
-  targetStarts,
+  type TargetRelease,
+  targetImagesPresent,
+  targetReleaseCompatible,
+  targetReleaseWillStart,
+  targetScriptInstalled,
+  targetScriptOnHost,
+  targetScriptPresent,
+  weaveContainerRemoved,
 } from '../checks/upgrade.ts';
 import type { Checklist, ProcedureInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { defineState, flagField } from '../saved-state.ts';
-import { allWell, canComeBack, canStop, comeBackStep, type Restart, stopStep } from '../steps/restart.ts';
-import { finalCheck, idsOf, nothingToUndo, preCheck, type Step, sends, step } from '../steps/step.ts';
-import { supplySteps } from '../steps/upgrade-supply.ts';
+import {
+  comeBackChecks,
+  type Restart,
+  startAsSamePeerStep,
+  stopChecks,
+  stopStep,
+  strictHealthChecks,
+} from '../steps/restart.ts';
+import {
+  commandAction,
+  finalCheck,
+  hostAddresses,
+  nothingToUndo,
+  preCheck,
+  type Step,
+  step,
+} from '../steps/step.ts';
+import { distributeReleaseSteps } from '../steps/upgrade-supply.ts';
 import type { UpgradeTarget } from './upgrade-params.ts';
 import { rollbackParams, upgradeParams } from './upgrade-params.ts';
 
@@ -53,19 +68,19 @@ const upgradeState = defineState({ wasTried: flagField('tried') });
 type Turn = Restart & { readonly isDown: boolean };
 
 /** Returns the checks that the peer has the target's script installed and runs its version. */
-const onTargetChecks = (id: HostAddress, target: Target): readonly Check[] => [
-  scriptInstalled(id, target),
+const onTargetChecks = (id: HostAddress, target: TargetRelease): readonly Check[] => [
+  targetScriptInstalled(id, target),
   runsVersion(id, target),
 ];
 /** Whether the peer has the target's script installed and runs its version. */
-const isOnTarget = (context: CheckContext, id: HostAddress, target: Target): boolean =>
+const isOnTarget = (context: CheckContext, id: HostAddress, target: TargetRelease): boolean =>
   allPass(runChecks(onTargetChecks(id, target), context));
 
 /**
  * Wraps a check so that it passes for a peer that is on the target already. An upgrade can thus start anew at any time,
  * and does only the rest.
  */
-const unlessOnTarget = (id: HostAddress, target: Target, one: Check): Check =>
+const unlessOnTarget = (id: HostAddress, target: TargetRelease, one: Check): Check =>
   withReads(
     [...(one.reads ?? []), ...readsOn([id], 'upgrade')],
     check(one.id, one.title, (context) => (isOnTarget(context, id, target) ? null : one.run(context))),
@@ -75,16 +90,16 @@ const unlessOnTarget = (id: HostAddress, target: Target, one: Check): Check =>
  * Returns the checks that the target release will start on these hosts. Whether the replaced one would start doesn't
  * matter.
  */
-const targetStartChecks = (ids: readonly HostAddress[], target: Target): readonly Check[] => [
+const targetStartChecks = (ids: readonly HostAddress[], target: TargetRelease): readonly Check[] => [
   ...willStartAnyVersion(ids),
-  ...targetStarts(ids, target),
+  ...targetReleaseWillStart(ids, target),
 ];
 
 /**
  * Returns the steps for one peer: stop, replace the script, start. One confirmation covers all three, so that the peer
  * doesn't wait for the operator while it is down. The hosts in `supplied` must have script and images before the stop.
  */
-const turnSteps = (turn: Turn, target: Target, supplied: readonly HostAddress[]): readonly Step[] => {
+const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAddress[]): readonly Step[] => {
   const { peer, others, isDown } = turn;
   const id = peer.address;
   const isBack = target.place === 'old';
@@ -92,13 +107,17 @@ const turnSteps = (turn: Turn, target: Target, supplied: readonly HostAddress[])
     safeToAbandon: 'before',
     preconditions: [
       ...(isDown
-        ? allWell(others)
-        : [...allWell([id, ...others]), warningsAs('pass', majorityWithout(id, others)), ...canStop(turn)]),
-      ...canComeBack(turn),
-      scriptThere(supplied, target),
-      imagesThere(supplied, target),
+        ? strictHealthChecks(others)
+        : [
+            ...strictHealthChecks([id, ...others]),
+            warningsAs('pass', majorityRemainsWithout(id, others)),
+            ...stopChecks(turn),
+          ]),
+      ...comeBackChecks(turn),
+      targetScriptPresent(supplied, target),
+      targetImagesPresent(supplied, target),
       ...targetStartChecks([id], target).map((one) => warningsAs('pass', one)),
-      lockedThere(id),
+      lockHeldOn(id),
     ],
   });
   const swap = step({
@@ -106,15 +125,18 @@ const turnSteps = (turn: Turn, target: Target, supplied: readonly HostAddress[])
     title: `Replace the script on ${id}`,
     why: 'The other script stays beside it.',
     on: id,
-    preconditions: [mandatory(stoppedThere(id)), scriptThere([id], target), lockedThere(id)],
-    action: sends(
-      (context) => swapScript(peer, target.place, scriptOn(context, id, target).digest),
+    preconditions: [mandatory(weaveStopped(id)), targetScriptPresent([id], target), lockHeldOn(id)],
+    action: commandAction(
+      (context) => swapScript(peer, target.place, targetScriptOnHost(context, id, target).digest),
       [EXIT_HOST_UNCHANGED],
     ),
-    postconditions: [scriptInstalled(id, target), unlessOnTarget(id, target, containerGone(id))],
+    postconditions: [
+      targetScriptInstalled(id, target),
+      unlessOnTarget(id, target, weaveContainerRemoved(id)),
+    ],
     undo: '',
   });
-  const start = comeBackStep(turn);
+  const start = startAsSamePeerStep(turn);
   return [
     { ...stop, postconditions: stop.postconditions.map((one) => unlessOnTarget(id, target, one)) },
     swap,
@@ -131,7 +153,7 @@ const turnSteps = (turn: Turn, target: Target, supplied: readonly HostAddress[])
 };
 
 /** Returns the manual step in which the operator judges the first upgraded peer before the others follow. */
-const trialStep = (id: HostAddress, { version }: Target): Step =>
+const trialStep = (id: HostAddress, { version }: TargetRelease): Step =>
   step({
     id: 'trial',
     title: `Judge the trial on ${id}`,
@@ -139,8 +161,8 @@ const trialStep = (id: HostAddress, { version }: Target): Step =>
     on: id,
     safeToAbandon: 'always',
     rollsBack: true,
-    autoSkipReason: (notes) =>
-      upgradeState.read(notes).wasTried ? `several peers run ${version} already` : null,
+    autoSkipReason: (saved) =>
+      upgradeState.read(saved).wasTried ? `several peers run ${version} already` : null,
     action: {
       kind: 'human',
       instruction: `Check that your applications on ${id} work with weave ${version}.`,
@@ -154,7 +176,7 @@ const trialStep = (id: HostAddress, { version }: Target): Step =>
  * `weave.old`.
  */
 const checklistBuilder =
-  (place: Target['place']) =>
+  (place: TargetRelease['place']) =>
   ({ members, knownHosts: known, params: upgrade }: ProcedureInput<UpgradeTarget>): Checklist => {
     const target = { ...upgrade.release, place };
     const isDown = (id: HostAddress) => upgrade.down.includes(id);
@@ -164,7 +186,7 @@ const checklistBuilder =
       .sort(
         ({ address: a }, { address: b }) => Number(isDown(b)) - Number(isDown(a)) || compareNumerically(a, b),
       );
-    const [all, changed] = [idsOf(members), idsOf(peers)];
+    const [all, changed] = [hostAddresses(members), hostAddresses(peers)];
     const upAfter = (turns: number) =>
       all.filter((id) => !isDown(id) || changed.slice(0, turns).includes(id));
     const buildTurn = (peer: HostConfig, turnsBefore: number): Turn => {
@@ -180,29 +202,29 @@ const checklistBuilder =
     };
     const turns = peers.map(buildTurn);
     const source = known.filter(({ address }) => upgrade.source === 'host' && address === upgrade.from);
-    const hosts = [...source, ...members.filter(({ address }) => !idsOf(source).includes(address))];
+    const hosts = [...source, ...members.filter(({ address }) => !hostAddresses(source).includes(address))];
     const steps = [
       preCheck({
         why: `Weave ${target.version} must be able to start on every peer. No peer is stopped otherwise.`,
         preconditions: [
-          ...targetFits(changed, target),
-          ...allWell(upAfter(0)),
-          ...(upAfter(0).length === 0 ? [] : sameSettings(upAfter(0), { version: false })),
-          holds(passwordRule, all),
-          together(
+          ...targetReleaseCompatible(changed, target),
+          ...strictHealthChecks(upAfter(0)),
+          ...(upAfter(0).length === 0 ? [] : sameNetworkSettings(upAfter(0), { version: false })),
+          checkRule(passwordRule, all),
+          combineChecks(
             'come-back',
             'Every peer can be stopped, and comes back as it is',
             turns.flatMap((turn) => [
-              ...(turn.isDown ? [] : canStop(turn)),
-              ...canComeBack(buildTurn(turn.peer, 0)),
+              ...(turn.isDown ? [] : stopChecks(turn)),
+              ...comeBackChecks(buildTurn(turn.peer, 0)),
             ]),
           ),
           ...targetStartChecks(changed, target),
-          startsPlainly(changed),
-          roomForImages(changed, target),
-          ...(place === 'old' ? [scriptThere(changed, target)] : []),
-          ...changed.map((id) => unlessOnTarget(id, target, containersTold(id, { until: true }))),
-          ...turns.slice(0, 1).map(({ peer, others }) => majorityWithout(peer.address, others)),
+          warnOfRiskyStart(changed),
+          hasRoomForImages(changed, target),
+          ...(place === 'old' ? [targetScriptPresent(changed, target)] : []),
+          ...changed.map((id) => unlessOnTarget(id, target, warnOfAttachedContainers(id, { until: true }))),
+          ...turns.slice(0, 1).map(({ peer, others }) => majorityRemainsWithout(peer.address, others)),
         ],
         saveState: (context) =>
           Object.assign(
@@ -210,10 +232,10 @@ const checklistBuilder =
             changed.filter((id) => isOnTarget(context, id, target)).length > 1
               ? upgradeState.write({ wasTried: true })
               : {},
-            ...turns.map(({ peer, others }) => restartNotes(context, peer.address, others)),
+            ...turns.map(({ peer, others }) => captureBeforeRestart(context, peer.address, others)),
           ),
       }),
-      ...supplySteps(peers, { upgrade, target, donors: hosts }),
+      ...distributeReleaseSteps(peers, { upgrade, target, donors: hosts }),
       ...turns.flatMap((turn, index) => [
         ...turnSteps(turn, target, index === 0 ? changed : [turn.peer.address]),
         ...(index === 0 && turns.length > 1 && place === 'new' ? [trialStep(turn.peer.address, target)] : []),
@@ -221,8 +243,8 @@ const checklistBuilder =
       finalCheck({
         safeToAbandon: 'always',
         preconditions: [
-          ...allWell(upAfter(turns.length)),
-          ...changed.flatMap((id) => [runsVersion(id, target), shareBack(id, { exactly: true })]),
+          ...strictHealthChecks(upAfter(turns.length)),
+          ...changed.flatMap((id) => [runsVersion(id, target), addressesRestored(id, { exactly: true })]),
         ],
       }),
     ];

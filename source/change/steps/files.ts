@@ -12,19 +12,19 @@ import { passedVariables } from '../../host/startup/startup.ts';
 import type { Command } from '../../remote/command.ts';
 import { fileUnchangedCodes, retireEnvironmentFile, writeEnvironmentFile } from '../../remote/edit-file.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { copiedEnvironmentText, prepareConfigCopy, sourceFile } from '../checks/config-copy.ts';
 import {
+  canWriteCopiedFile,
+  copiedSecretsStayPrivate,
   fileWritten,
-  newHostFile,
-  nothingHidden,
-  secretStaysSecret,
-  staysItself,
+  keepsOwnIdentity,
+  warnOfHiddenContent,
 } from '../checks/copied-files.ts';
-import { copyBetween, environmentText, sourceFile } from '../checks/copies.ts';
-import { fileEditable, fileRetired } from '../checks/files.ts';
-import { hostIn } from '../checks/host-lookup.ts';
-import { asRoot } from '../checks/hosts.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
+import { canRunAsRoot } from '../checks/hosts.ts';
+import { fileRetired, peerListEditable } from '../checks/peer-lists.ts';
 import type { TargetedInput } from '../procedure.ts';
-import { onEachPeer, type Step, sends, step } from './step.ts';
+import { commandAction, perPeerFields, type Step, step } from './step.ts';
 
 /** A byte order mark as a part of a file, so that a diff shows its removal. */
 const BYTE_ORDER_MARK_PART: FilePart = { text: BYTE_ORDER_MARK, shown: '(byte order mark)', sets: null };
@@ -43,13 +43,17 @@ type FileEditOptions = {
  * Returns the parts of a step that writes an environment file on the host `id`: `command`, `diff`, `predict`, `undo`, and
  * `written` (the new file). All come from the same bytes. `run` is the id of the run, which names the backup.
  */
-export const fileEdit = (run: string, id: HostAddress, { path, text: buildText, like }: FileEditOptions) => {
+export const environmentFileEdit = (
+  run: string,
+  id: HostAddress,
+  { path, text: buildText, like }: FileEditOptions,
+) => {
   const currentFile = (context: CheckContext) => {
-    const { facts } = hostIn(context, id);
+    const { facts } = lookUpHost(context, id);
     return path === undefined ? facts?.file : findFile(facts, path);
   };
   const written = memoize((context: CheckContext): WrittenFile | null => {
-    const [own, facts] = [currentFile(context), like?.(context)?.facts ?? hostIn(context, id).facts];
+    const [own, facts] = [currentFile(context), like?.(context)?.facts ?? lookUpHost(context, id).facts];
     const text = own === undefined || own.state === 'unreadable' ? null : buildText(context);
     if (text === null || !own || !facts) return null;
     const passed = passedVariables(facts);
@@ -97,19 +101,21 @@ type FileCopyOptions = Partial<Step> & {
 };
 
 /** Returns the step that writes an environment file on `host` as a copy of the one on the host `from`. */
-export const fileStep = (
+export const copyEnvironmentFileStep = (
   run: string,
   host: HostConfig,
   { from, path = host.environmentFile, list, preconditions = [], ...given }: FileCopyOptions,
 ): Step => {
   const id = host.address;
-  const currentCopy = memoize((context: CheckContext) => (from ? copyBetween(context, from, host) : null));
-  const { written, command, diff, predict, undo } = fileEdit(run, id, {
+  const currentCopy = memoize((context: CheckContext) =>
+    from ? prepareConfigCopy(context, from, host) : null,
+  );
+  const { written, command, diff, predict, undo } = environmentFileEdit(run, id, {
     path,
     text: (context) => {
       if (from === null) return withPeerList('', list?.(context) ?? []);
       const copy = currentCopy(context);
-      return copy && environmentText(copy, path, list?.(context) ?? null);
+      return copy && copiedEnvironmentText(copy, path, list?.(context) ?? null);
     },
     like: (context) => {
       const copy = currentCopy(context);
@@ -127,16 +133,16 @@ export const fileStep = (
     predict,
     copies: true,
     preconditions: [
-      ...asRoot(id),
-      newHostFile(from, id, path),
+      ...canRunAsRoot(id),
+      canWriteCopiedFile(from, id, path),
       ...preconditions,
       ...sources.flatMap((source) => [
-        staysItself(currentCopy, id, path, written),
-        secretStaysSecret(currentCopy, id, path, written),
-        nothingHidden(source, diff),
+        keepsOwnIdentity(currentCopy, id, path, written),
+        copiedSecretsStayPrivate(currentCopy, id, path, written),
+        warnOfHiddenContent(source, diff),
       ]),
     ],
-    action: sends(command, fileUnchangedCodes),
+    action: commandAction(command, fileUnchangedCodes),
     postconditions: [fileWritten(id, path, written)],
     undo,
     ...given,
@@ -144,9 +150,13 @@ export const fileStep = (
 };
 
 /** Returns a copy step for each environment file that the unit reads besides the one with the peer list. */
-export const otherFileSteps = (run: string, host: HostConfig, given: FileCopyOptions): readonly Step[] =>
+export const copyExtraEnvironmentFileSteps = (
+  run: string,
+  host: HostConfig,
+  given: FileCopyOptions,
+): readonly Step[] =>
   (host.layout?.environmentFiles ?? []).map((path, index) =>
-    fileStep(run, host, {
+    copyEnvironmentFileStep(run, host, {
       ...given,
       path,
       id: `file-${index + 2}:${host.address}`,
@@ -155,9 +165,13 @@ export const otherFileSteps = (run: string, host: HostConfig, given: FileCopyOpt
   );
 
 /** Returns the step that renames the environment file of a removed host, so that a manual start can't rejoin the cluster. */
-export const retireStep = ({ target, id: run }: Pick<TargetedInput, 'target' | 'id'>): Step => {
+export const retireEnvironmentFileStep = ({
+  target,
+  id: run,
+}: Pick<TargetedInput, 'target' | 'id'>): Step => {
   const id = target.address;
-  const currentFile = (context: CheckContext) => findFile(hostIn(context, id).facts, target.environmentFile);
+  const currentFile = (context: CheckContext) =>
+    findFile(lookUpHost(context, id).facts, target.environmentFile);
   return step({
     id: 'retire-file',
     title: `Rename the config file on ${id}`,
@@ -165,8 +179,8 @@ export const retireStep = ({ target, id: run }: Pick<TargetedInput, 'target' | '
     on: id,
     file: target.environmentFile,
     optional: 'only if the host will be deleted or reinstalled',
-    preconditions: asRoot(id),
-    action: sends((context) => {
+    preconditions: canRunAsRoot(id),
+    action: commandAction((context) => {
       const file = currentFile(context);
       return file?.digest ? retireEnvironmentFile({ environmentFile: file.name }, file.digest, run) : null;
     }, fileUnchangedCodes),
@@ -197,19 +211,19 @@ export const editEnvironmentFile = (
   },
 ): Step => {
   const id = peer.address;
-  const { written, command, ...effects } = fileEdit(run, id, {
+  const { written, command, ...effects } = environmentFileEdit(run, id, {
     text: (context) => {
-      const text = hostIn(context, id).facts?.file.content?.reveal();
+      const text = lookUpHost(context, id).facts?.file.content?.reveal();
       return text === undefined ? null : edit(text);
     },
   });
   return step({
-    ...onEachPeer(name, id, title),
+    ...perPeerFields(name, id, title),
     why: 'Nothing restarts. Weave reads the file at its next start.',
     file: peer.environmentFile,
     ...effects,
-    preconditions: [...asRoot(id), fileEditable(id)],
-    action: sends(command, fileUnchangedCodes),
+    preconditions: [...canRunAsRoot(id), peerListEditable(id)],
+    action: commandAction(command, fileUnchangedCodes),
     postconditions: [fileWritten(id, peer.environmentFile, written)],
   });
 };

@@ -6,13 +6,13 @@ import {
   type CheckContext,
   type CheckRecord,
   check,
+  mergeIssues,
   onlyInPlan,
   runChecks,
-  worst,
 } from '../checks/check.ts';
-import { away, hostIn } from '../checks/host-lookup.ts';
+import { acceptedAbsentPeers, lookUpHost } from '../checks/host-lookup.ts';
 import type { SavedState } from '../saved-state.ts';
-import { isDone, type Step } from './step.ts';
+import { isAlreadyDone, type Step } from './step.ts';
 
 // Tries a change on predicted facts before its first command, so that a foreseeable failure doesn't stop it halfway.
 
@@ -62,9 +62,9 @@ const runPredictableChecks = (checks: readonly Check[], context: CheckContext): 
  */
 const predictRefusals = (steps: readonly Step[], start: CheckContext): readonly CheckRecord[] => {
   const found: CheckRecord[] = [];
-  const stuck = new Set<HostAddress | null>(away(start));
+  const stuck = new Set<HostAddress | null>(acceptedAbsentPeers(start));
   const isOpen = ({ on }: Step) =>
-    !stuck.has(on) && (on === null ? found.length === 0 : hostIn(start, on).facts !== null);
+    !stuck.has(on) && (on === null ? found.length === 0 : lookUpHost(start, on).facts !== null);
   const passes = ({ on }: Step, refused: readonly CheckRecord[]): boolean => {
     found.push(...refused);
     if (refused.length > 0) stuck.add(on);
@@ -75,13 +75,13 @@ const predictRefusals = (steps: readonly Step[], start: CheckContext): readonly 
     const ready = batch.filter(
       (step) =>
         isOpen(step) &&
-        !(step.predict && isDone(step, context)) &&
+        !(step.predict && isAlreadyDone(step, context)) &&
         passes(step, runPredictableChecks(step.preconditions, context)),
     );
     const changed = new Map<HostAddress, HostFacts>();
     for (const step of ready) {
       const { on, predict, title } = step;
-      const { facts } = hostIn(context, on ?? '');
+      const { facts } = lookUpHost(context, on ?? '');
       if (on === null || !predict || !facts) continue;
       const next = predict(facts, context);
       const because = `The step "${title}" can't be prepared from what ${on} says.`;
@@ -99,7 +99,7 @@ const predictRefusals = (steps: readonly Step[], start: CheckContext): readonly 
 /**
  * A function that returns the steps after the pre-check, and the context with the state that the pre-check would save now.
  */
-export type Planned = (context: CheckContext) => {
+export type StepPlanner = (context: CheckContext) => {
   readonly steps: readonly Step[];
   readonly context: CheckContext;
 };
@@ -108,17 +108,20 @@ export type Planned = (context: CheckContext) => {
  * Returns the memoized `StepPlanner` of a procedure, given its pre-check `first` and the function that builds all its
  * steps.
  */
-export const plannedBy = (first: Step, buildSteps: (notes: SavedState) => readonly Step[]): Planned =>
+export const createStepPlanner = (
+  first: Step,
+  buildSteps: (saved: SavedState) => readonly Step[],
+): StepPlanner =>
   memoize((context: CheckContext) => {
-    const notes = { ...context.notes, ...first.saveState?.(context) };
-    return { steps: buildSteps(notes).slice(1), context: { ...context, notes } };
+    const saved = { ...context.saved, ...first.saveState?.(context) };
+    return { steps: buildSteps(saved).slice(1), context: { ...context, saved } };
   });
 
 /**
  * Returns the check that all steps after the pre-check would pass on predicted facts. `checks` are the other checks of the
  * pre-check: a failure that they report is not reported twice.
  */
-export const laterStepsPass = (planned: Planned, checks: readonly Check[]): Check =>
+export const laterStepsPass = (planned: StepPlanner, checks: readonly Check[]): Check =>
   onlyInPlan(
     check('later-steps', 'The later steps pass their checks on the files as planned', (now) => {
       const { steps, context } = planned(now);
@@ -126,7 +129,7 @@ export const laterStepsPass = (planned: Planned, checks: readonly Check[]): Chec
       if (found.length === 0) return null;
       const reported = runChecks(checks, now).filter(({ level }) => level === 'block' || level === 'unknown');
       if (reported.some((one) => checks.find(({ id }) => id === one.check)?.precedesLookAhead)) return null;
-      return worst(
+      return mergeIssues(
         found.filter(
           (one) =>
             !reported.some(({ check: id, because }) => id === one.check || because.includes(one.because)),

@@ -5,10 +5,10 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { unitTexts } from '../../host/predicted-facts.ts';
 import { analyzeStartup, passedVariables } from '../../host/startup/startup.ts';
 import { type Check, type CheckContext, check, onlyInPlan, warn } from '../checks/check.ts';
-import { hostIn } from '../checks/host-lookup.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import type { SavedState } from '../saved-state.ts';
 import { defineState, listField } from '../saved-state.ts';
-import type { Planned } from './look-ahead.ts';
+import type { StepPlanner } from './look-ahead.ts';
 
 // Handles files that a tool such as Ansible or Puppet writes. Its next run undoes a change, unless the tool gets it, too.
 
@@ -16,7 +16,7 @@ import type { Planned } from './look-ahead.ts';
 const managedState = defineState({ managed: listField('managed') });
 
 /** Returns the planned edits of files that a configuration management tool writes, each with host, path and tool. */
-const managedEdits = (planned: Planned, now: CheckContext) => {
+const managedEdits = (planned: StepPlanner, now: CheckContext) => {
   const { steps, context } = planned(now);
   return steps.flatMap(({ on, file, diff }) => {
     const { lines = [], managedBy } = diff?.(context) ?? {};
@@ -29,7 +29,7 @@ const managedEdits = (planned: Planned, now: CheckContext) => {
 const joinDistinct = (words: readonly string[]): string => [...new Set(words)].join(' and ');
 
 /** Returns the check that warns if the change edits files that a configuration management tool writes. */
-export const managedFilesTold = (planned: Planned): Check =>
+export const warnOfManagedFiles = (planned: StepPlanner): Check =>
   onlyInPlan(
     check('managed-files', 'No configuration management writes the files that change', (context) => {
       const edits = managedEdits(planned, context);
@@ -42,7 +42,7 @@ export const managedFilesTold = (planned: Planned): Check =>
   );
 
 /** Returns the saved state that names the tools, the last host with an edited managed file, and the managed paths there. */
-export const managedNotes = (planned: Planned, context: CheckContext): SavedState => {
+export const saveManagedFiles = (planned: StepPlanner, context: CheckContext): SavedState => {
   const edits = managedEdits(planned, context);
   const paths = edits.flatMap(({ on, path }) => (on === edits.at(-1)?.on ? path : []));
   return edits.length === 0
@@ -64,11 +64,11 @@ export type ManagedLines = { readonly tool: string; readonly host: HostAddress; 
  */
 export const managedLines = (
   context: CheckContext,
-  notes: SavedState,
+  saved: SavedState,
   isListOnly: boolean,
 ): ManagedLines | undefined => {
-  const [tool, host, ...paths] = managedState.read(notes).managed ?? [];
-  const facts = hostIn(context, host ?? '').lastFacts;
+  const [tool, host, ...paths] = managedState.read(saved).managed ?? [];
+  const facts = lookUpHost(context, host ?? '').lastFacts;
   if (!tool || !host || !facts) return undefined;
   const relevantLines = (path: string): readonly string[] => {
     const file = analyzeStartup(facts).files.find(({ name }) => name.endsWith(path));

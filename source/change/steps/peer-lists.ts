@@ -8,18 +8,18 @@ import { thenRemoveTombstones } from '../../remote/tombstones.ts';
 import { isWeaveAddress, weaveConnect, weaveForget } from '../../remote/weave.ts';
 import { parsePeers } from '../../weave/launch-arguments.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { fileEditable, fileLists, listOf } from '../checks/files.ts';
-import { awayNow, clusterOf, hostIn, hostsInList } from '../checks/host-lookup.ts';
-import { addressPlain } from '../checks/hosts.ts';
-import { forgotten, inTargets } from '../checks/links.ts';
-import { answers } from '../checks/peers.ts';
-import { reportsOf } from '../checks/reports.ts';
-import { markedNames, unmarked } from '../checks/tombstones.ts';
+import { findSilentPeers, lookUpHost, resolvePeerList, toRuleContext } from '../checks/host-lookup.ts';
+import { addressesValid } from '../checks/hosts.ts';
+import { hasConnectTarget, peerForgotten } from '../checks/links.ts';
+import { fileListsPeers, hostPeerList, peerListEditable } from '../checks/peer-lists.ts';
+import { weaveAnswers } from '../checks/peers.ts';
+import { answeringPeerReports } from '../checks/reports.ts';
+import { hasNoTombstone, tombstonedNames } from '../checks/tombstones.ts';
 import type { TargetedInput } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, hostState, removalState } from '../saved-state.ts';
-import { fileEdit } from './files.ts';
-import { onEachPeer, type Step, sends, step } from './step.ts';
+import { environmentFileEdit } from './files.ts';
+import { commandAction, perPeerFields, type Step, step } from './step.ts';
 
 /**
  * Returns the step that adds the target to PEERS on one peer, or removes it. Adding also deletes the target's tombstones
@@ -29,18 +29,18 @@ const updatePeerListStep = (
   { id: run, target }: TargetedInput,
   peer: HostConfig,
   how: 'add' | 'remove',
-  notes: SavedState,
+  saved: SavedState,
 ): Step => {
   const [on, id] = [peer.address, target.address];
-  const { newEntry, peerList, absentPeers: away = [] } = changeState.read(notes);
+  const { newEntry, peerList, absentPeers: away = [] } = changeState.read(saved);
   /** Returns the change to this list. The list may have the host under a name, or under several. */
   const listChange = (context: CheckContext, words: readonly string[]): ListChange => {
-    const own = words.filter((word) => hostsInList(context, [word])[0] === id);
+    const own = words.filter((word) => resolvePeerList(context, [word])[0] === id);
     return how === 'add' ? { add: own[0] ?? newEntry ?? id } : { remove: own };
   };
-  const { command, diff, predict, undo } = fileEdit(run, on, {
+  const { command, diff, predict, undo } = environmentFileEdit(run, on, {
     text: (context) => {
-      const file = hostIn(context, on).facts?.file;
+      const file = lookUpHost(context, on).facts?.file;
       const text = file?.state === 'missing' ? '' : file?.content?.reveal();
       if (!file || text === undefined) return null;
       return withListChange(
@@ -51,13 +51,13 @@ const updatePeerListStep = (
     },
   });
   const wanted = (context: CheckContext): readonly string[] => {
-    const list = listOf(context, on) ?? [];
+    const list = hostPeerList(context, on) ?? [];
     return peerList ?? applyListChange(list, listChange(context, list));
   };
   const awayReason = `${on} is away. Correct PEERS there before weave starts again.`;
   // An operator who overrode the pre-check, although the list is not in a file, must be able to skip this step.
   const manualEditReason = (context: CheckContext) => {
-    const { facts } = hostIn(context, on);
+    const { facts } = lookUpHost(context, on);
     return facts && analyzeStartup(facts).list.kind !== 'file'
       ? `Correct the list of peers on ${on} by hand.`
       : null;
@@ -74,18 +74,18 @@ const updatePeerListStep = (
     // A host that dies now must not block the change, and keep the lock, for ever.
     optional: away.includes(on)
       ? awayReason
-      : (context) => (hostIn(context, on).problem === null ? manualEditReason(context) : awayReason),
+      : (context) => (lookUpHost(context, on).problem === null ? manualEditReason(context) : awayReason),
     saveState: (context): SavedState =>
-      away.includes(on) || awayNow(context, [on]).length === 0
+      away.includes(on) || findSilentPeers(context, [on]).length === 0
         ? {}
         : changeState.write({ absentPeers: [...away, on] }),
-    preconditions: [fileEditable(on)],
-    action: sends((context) => {
+    preconditions: [peerListEditable(on)],
+    action: commandAction((context) => {
       const write = command(context);
-      const marked = how === 'add' ? markedNames(context, on, id) : [];
+      const marked = how === 'add' ? tombstonedNames(context, on, id) : [];
       return write === null || marked.length === 0 ? write : thenRemoveTombstones(write, peer, marked);
     }, fileUnchangedCodes),
-    postconditions: [fileLists(on, wanted), ...(how === 'add' ? [unmarked(on, id)] : [])],
+    postconditions: [fileListsPeers(on, wanted), ...(how === 'add' ? [hasNoTombstone(on, id)] : [])],
     undo,
   });
 };
@@ -94,8 +94,8 @@ const updatePeerListStep = (
 export const updatePeerLists = (
   input: TargetedInput,
   how: 'add' | 'remove',
-  notes: SavedState,
-): readonly Step[] => input.others.map((peer) => updatePeerListStep(input, peer, how, notes));
+  saved: SavedState,
+): readonly Step[] => input.others.map((peer) => updatePeerListStep(input, peer, how, saved));
 
 /**
  * Returns the `IP:PORT` endpoints of the peer `id`: its own IPv4 address with the default port, and those in the outbound
@@ -106,8 +106,8 @@ const peerEndpoints = (
   id: HostAddress,
   others: readonly HostAddress[],
 ): readonly string[] => {
-  const { name } = hostIn(context, id);
-  const rows = reportsOf(context, others).flatMap(({ report }) =>
+  const { name } = lookUpHost(context, id);
+  const rows = answeringPeerReports(context, others).flatMap(({ report }) =>
     report.connections.filter(({ outbound, peer }) => outbound && peer !== null && peer.name === name),
   );
   return [...new Set([...(isIpv4(id) ? [`${id}:6783`] : []), ...rows.map(({ address }) => address)])];
@@ -117,7 +117,7 @@ const peerEndpoints = (
  * Returns the connection targets of weave on `on` that refer to the peer `id`. `weave forget` needs exactly these strings,
  * and silently ignores any other.
  */
-export const targetStrings = (
+export const connectTargetsForPeer = (
   context: CheckContext,
   on: HostAddress,
   id: HostAddress,
@@ -125,52 +125,54 @@ export const targetStrings = (
 ): readonly string[] => {
   const endpoints = peerEndpoints(context, id, others);
   const refersToPeer = (target: string): boolean => {
-    const host = clusterOf(context).hostOf(target);
+    const host = toRuleContext(context).hostOf(target);
     return host === null
-      ? hostPart(target) === hostIn(context, id).nickname || endpoints.includes(weaveEndpoint(target))
+      ? hostPart(target) === lookUpHost(context, id).nickname || endpoints.includes(weaveEndpoint(target))
       : host === id;
   };
-  return reportsOf(context, [on]).flatMap(({ report }) => report.targets.filter(refersToPeer));
+  return answeringPeerReports(context, [on]).flatMap(({ report }) => report.targets.filter(refersToPeer));
 };
 
 /**
  * Returns the saved state that says how the other peers connect to `id`. It must be saved while they still know that peer.
  */
-export const targetNotes = (
+export const saveConnectTargets = (
   context: CheckContext,
   id: HostAddress,
   others: readonly HostAddress[],
 ): SavedState =>
   Object.assign(
     removalState.write({ endpoints: peerEndpoints(context, id, others) }),
-    ...others.map((on) => hostState.write({ targetsToForget: targetStrings(context, on, id, others) }, on)),
+    ...others.map((on) =>
+      hostState.write({ targetsToForget: connectTargetsForPeer(context, on, id, others) }, on),
+    ),
   );
 
 /** Returns the step that runs `weave connect ADDRESS` on a peer. */
 export const connectStep = (peer: HostConfig, address: HostAddress): Step =>
   step({
-    ...onEachPeer('connect', peer.address, (who) => `Connect ${who} to ${address}`),
+    ...perPeerFields('connect', peer.address, (who) => `Connect ${who} to ${address}`),
     why: `${address} is linked already. With this, a broken link comes back faster.`,
     optional: 'harmless, the next restart does the same',
-    preconditions: [answers(peer.address)],
-    action: sends(() => (isWeaveAddress(address) ? weaveConnect(peer, address) : null)),
-    postconditions: [inTargets(peer.address, address)],
+    preconditions: [weaveAnswers(peer.address)],
+    action: commandAction(() => (isWeaveAddress(address) ? weaveConnect(peer, address) : null)),
+    postconditions: [hasConnectTarget(peer.address, address)],
     undo: `weave forget ${address} on ${peer.address}.`,
   });
 
 /** Returns the step that runs `weave forget` on a peer, with its saved connection targets for the host `id`. */
-const forgetStep = (peer: HostConfig, id: HostAddress, notes: SavedState): Step => {
+const forgetStep = (peer: HostConfig, id: HostAddress, saved: SavedState): Step => {
   const on = peer.address;
-  const savedTargets = hostState.read(notes, on).targetsToForget ?? [];
+  const savedTargets = hostState.read(saved, on).targetsToForget ?? [];
   // Without saved targets, as for a peer that was away at the pre-check, use the address as PEERS has it.
   const strings = savedTargets.length === 0 ? [id] : savedTargets;
   return step({
-    ...onEachPeer('forget', on, (who) => `Disconnect ${who} from ${id}`),
+    ...perPeerFields('forget', on, (who) => `Disconnect ${who} from ${id}`),
     why: `Weave stops trying to connect to ${id}. Other links stay.`,
     optional: `harmless, weave keeps looking for ${id} until its next restart`,
-    preconditions: [answers(on), addressPlain(strings)],
-    action: sends(() => (strings.every(isWeaveAddress) ? weaveForget(peer, strings) : null)),
-    postconditions: [forgotten(on, id, strings)],
+    preconditions: [weaveAnswers(on), addressesValid(strings)],
+    action: commandAction(() => (strings.every(isWeaveAddress) ? weaveForget(peer, strings) : null)),
+    postconditions: [peerForgotten(on, id, strings)],
     undo: `weave connect ${strings.join(' ')} on ${on}.`,
   });
 };
@@ -179,7 +181,7 @@ const forgetStep = (peer: HostConfig, id: HostAddress, notes: SavedState): Step 
  * Returns the steps that remove the target from PEERS on all other peers, and then run `weave forget` there. The files
  * come first, because after a restart weave connects again to every host in PEERS.
  */
-export const forgetSteps = (plan: TargetedInput, notes: SavedState): readonly Step[] => [
-  ...updatePeerLists(plan, 'remove', notes),
-  ...plan.others.map((peer) => forgetStep(peer, plan.target.address, notes)),
+export const forgetSteps = (plan: TargetedInput, saved: SavedState): readonly Step[] => [
+  ...updatePeerLists(plan, 'remove', saved),
+  ...plan.others.map((peer) => forgetStep(peer, plan.target.address, saved)),
 ];

@@ -6,21 +6,21 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { primeNotStartedCodes, weavePrime } from '../../remote/weave.ts';
 import { ipamPhase, ringEntries } from '../../weave/peer-report.ts';
 import { sameRing } from '../checks/addresses.ts';
-import { type Check, type CheckContext, check, unknown } from '../checks/check.ts';
-import { hostIn } from '../checks/host-lookup.ts';
-import { answers } from '../checks/peers.ts';
-import { reportsOf } from '../checks/reports.ts';
-import { nothingToUndo, type Step, sends, step } from './step.ts';
+import { type Check, type CheckContext, check, inconclusive } from '../checks/check.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
+import { weaveAnswers } from '../checks/peers.ts';
+import { answeringPeerReports } from '../checks/reports.ts';
+import { commandAction, nothingToUndo, type Step, step } from './step.ts';
 
 /** Returns the check that the addresses are allocated, and that all peers that answer agree on them. */
-export const ringThere = (ids: readonly HostAddress[]): Check =>
+export const addressesAllocated = (ids: readonly HostAddress[]): Check =>
   check('ring-there', 'Addresses are allocated, and all reachable peers agree', (context) => {
     const open = ids.filter((id) => {
-      const { report, silence } = hostIn(context, id);
+      const { report, silence } = lookUpHost(context, id);
       return report === null && silence === null;
     });
-    if (open.length > 0) return unknown(`Still checking ${listNames(open)}.`);
-    const reports = reportsOf(context, ids);
+    if (open.length > 0) return inconclusive(`Still checking ${listNames(open)}.`);
+    const reports = answeringPeerReports(context, ids);
     return reports.length > 0 && reports.every(({ report }) => ringEntries(report).length === 0)
       ? 'Addresses are not allocated yet.'
       : sameRing(ids).run(context);
@@ -31,7 +31,7 @@ const primeStartGrace = 20_000;
 
 /** Returns why the prime begun at `since` no longer waits: weave on its host was stopped or restarted. Otherwise null. */
 const primeEndedReason = (context: CheckContext, id: HostAddress, since: number): string | null => {
-  const poll = hostIn(context, id).state?.poll;
+  const poll = lookUpHost(context, id).state?.poll;
   if (!poll || poll.at < since + primeStartGrace) return null;
   const name = displayName(context.view, id);
   if (poll.kind === 'report' && ipamPhase(poll.report) === 'idle')
@@ -75,9 +75,9 @@ export const primeStep = (
     title: `Prime ${id}`,
     why: 'Allocates the addresses, once. It waits until more than half of the peers are up.',
     on: id,
-    preconditions: [answers(id)],
-    action: sends(() => weavePrime(target), primeNotStartedCodes),
-    postconditions: [answers(id), ringThere(ids)],
+    preconditions: [weaveAnswers(id)],
+    action: commandAction(() => weavePrime(target), primeNotStartedCodes),
+    postconditions: [weaveAnswers(id), addressesAllocated(ids)],
     timeout: Number.POSITIVE_INFINITY,
     undo: `${nothingToUndo()} Priming again does no harm.`,
     waitsFor: ({ view }) => {

@@ -2,38 +2,45 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { dockerUpgradeWarning } from '../../host/startup/start-obstacles.ts';
 import { unitEnableNow, unitName, unitStart, unitStop } from '../../remote/unit.ts';
 import { unitAndWeaveStop } from '../../remote/weave.ts';
-import { othersOwn, ringKept, sameName, sameRing, settled, shareBack } from '../checks/addresses.ts';
+import {
+  addressesRestored,
+  clusterSettled,
+  hasWeaveData,
+  notSoleAddressOwner,
+  peerNameUnchanged,
+  sameRing,
+} from '../checks/addresses.ts';
 import { type Check, onlyInPlan, warningsAs } from '../checks/check.ts';
-import { encryptsAsOthers } from '../checks/encryption.ts';
-import { listsOthers, sameLists } from '../checks/files.ts';
-import { asRoot } from '../checks/hosts.ts';
-import { joined, outOfSight } from '../checks/links.ts';
+import { restartsWithSamePassword } from '../checks/encryption.ts';
+import { canRunAsRoot } from '../checks/hosts.ts';
+import { linkedWithAllPeers, stoppedPeerGoneFromMesh } from '../checks/links.ts';
+import { listsOtherPeers, peerListsComplete } from '../checks/peer-lists.ts';
 import {
-  allAnswer,
-  answers,
-  majorityWithout,
-  namesUnique,
-  sameSettings,
-  whereOthers,
+  allPeersAnswer,
+  majorityRemainsWithout,
+  peerNamesUnique,
+  sameNetworkSettings,
+  unlessOnlyPeer,
+  weaveAnswers,
 } from '../checks/peers.ts';
-import { selfRecognised } from '../checks/prime.ts';
+import { peersKnowOwnAddress } from '../checks/prime.ts';
 import {
-  bootNotes,
-  downForWork,
-  lockedThere,
+  captureBootId,
+  hasRebooted,
+  lockHeldOn,
+  managedBySystemd,
   outlivesUnit,
-  rebooted,
-  stoppedThere,
-  underUnit,
+  stoppedBeforeReboot,
   unitLoaded,
   unitRuns,
+  weaveStopped,
 } from '../checks/service.ts';
-import { notedUpdate, startFailed, willStillStart } from '../checks/start.ts';
-import { unitReadsList } from '../checks/startup.ts';
-import { notRemoved } from '../checks/tombstones.ts';
+import { savedDockerUpdateNotice, startFailureReason, willStillStart } from '../checks/start.ts';
+import { unitReadsPeerList } from '../checks/startup.ts';
+import { notRemovedAsDead } from '../checks/tombstones.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, hostState } from '../saved-state.ts';
-import { nothingToUndo, type Step, sends, step } from './step.ts';
+import { commandAction, nothingToUndo, type Step, step } from './step.ts';
 
 /** The restart of one peer: its host, and the other peers that it must rejoin. */
 export type Restart = {
@@ -54,42 +61,45 @@ const stepId = (what: string, { peer, isTurn }: Restart): string =>
  * Returns the checks that these peers all answer, agree, and have unique names, plus `more`. Warnings block, because
  * nothing may be wrong between the restarts of several peers.
  */
-export const allWell = (ids: readonly HostAddress[], ...more: readonly Check[]): readonly Check[] => {
+export const strictHealthChecks = (
+  ids: readonly HostAddress[],
+  ...more: readonly Check[]
+): readonly Check[] => {
   const checks = [
-    allAnswer(ids, { strictly: true }),
-    ...settled(ids, sameRing(ids, { orNone: true })),
+    allPeersAnswer(ids, { strictly: true }),
+    ...clusterSettled(ids, sameRing(ids, { orNone: true })),
     ...more,
   ];
-  return ids.length === 0 ? [] : [...checks, namesUnique(ids)].map((one) => warningsAs('block', one));
+  return ids.length === 0 ? [] : [...checks, peerNamesUnique(ids)].map((one) => warningsAs('block', one));
 };
 
 /** Returns the checks that weave on the peer will find the other peers when it starts, and not form a cluster of its own. */
-export const canJoin = ({ peer: { address: id }, others, absent = [] }: Restart): readonly Check[] => [
+export const joinChecks = ({ peer: { address: id }, others, absent = [] }: Restart): readonly Check[] => [
   unitLoaded(id),
-  listsOthers(id, [...others, ...absent]),
-  sameLists([...others, ...absent, id], { only: id }),
-  unitReadsList(id),
+  listsOtherPeers(id, [...others, ...absent]),
+  peerListsComplete([...others, ...absent, id], { only: id }),
+  unitReadsPeerList(id),
 ];
 
 /**
  * Returns the checks that the peer will come back as the same peer, with its addresses. `password: false` leaves out the
  * check of its password.
  */
-export const canComeBack = (
+export const comeBackChecks = (
   { peer, peer: { address: id }, others, absent }: Restart,
   { password = true } = {},
 ): readonly Check[] => [
-  ...asRoot(id),
-  ...canJoin({ peer, others, absent }),
-  ...(password ? [whereOthers(others, onlyInPlan(encryptsAsOthers(id, others)))] : []),
-  ringKept(id, others),
-  notRemoved(id),
+  ...canRunAsRoot(id),
+  ...joinChecks({ peer, others, absent }),
+  ...(password ? [unlessOnlyPeer(others, onlyInPlan(restartsWithSamePassword(id, others)))] : []),
+  hasWeaveData(id, others),
+  notRemovedAsDead(id),
 ];
 
 /** Returns the checks that the peer can be stopped: it isn't the only owner of addresses, and systemd manages its weave. */
-export const canStop = ({ peer, others }: Restart): readonly Check[] => [
-  othersOwn(peer.address, others),
-  underUnit(peer.address),
+export const stopChecks = ({ peer, others }: Restart): readonly Check[] => [
+  notSoleAddressOwner(peer.address, others),
+  managedBySystemd(peer.address),
 ];
 
 /**
@@ -98,7 +108,7 @@ export const canStop = ({ peer, others }: Restart): readonly Check[] => [
  */
 export const restartSteps = (
   restart: Restart,
-  notes: SavedState,
+  saved: SavedState,
   {
     preconditions,
     pauseForReboot = true,
@@ -110,34 +120,34 @@ export const restartSteps = (
   return [
     stopStep(restart, {
       ...given,
-      saveState: (context) => bootNotes(context, id),
+      saveState: (context) => captureBootId(context, id),
       preconditions: [
         ...preconditions,
-        warningsAs('pass', majorityWithout(id, others)),
-        ...canStop(restart),
-        ...canComeBack(restart),
+        warningsAs('pass', majorityRemainsWithout(id, others)),
+        ...stopChecks(restart),
+        ...comeBackChecks(restart),
         ...willStillStart(id),
-        lockedThere(id),
+        lockHeldOn(id),
       ],
     }),
-    ...(pauseForReboot ? [manualWorkStep(restart, notes)] : []),
-    comeBackStep(restart),
+    ...(pauseForReboot ? [manualWorkStep(restart, saved)] : []),
+    startAsSamePeerStep(restart),
   ];
 };
 
 /** Returns the step that starts a stopped peer and verifies that it has its former name and addresses. */
-export const comeBackStep = (restart: Restart): Step => {
+export const startAsSamePeerStep = (restart: Restart): Step => {
   const { peer, others } = restart;
   const id = peer.address;
-  return startStep(restart, {
-    preconditions: [...canComeBack(restart), whereOthers(others, sameRing(others, { orNone: true }))],
+  return startAndRejoinStep(restart, {
+    preconditions: [...comeBackChecks(restart), unlessOnlyPeer(others, sameRing(others, { orNone: true }))],
     postconditions: [
       unitRuns(id, { atBoot: false }),
-      sameName(id),
+      peerNameUnchanged(id),
       // A peer that doesn't recognise its own address would be counted twice by its next prime.
-      selfRecognised([id]),
+      peersKnowOwnAddress([id]),
       sameRing([...others, id], { orNone: true }),
-      shareBack(id),
+      addressesRestored(id),
     ],
   });
 };
@@ -151,8 +161,8 @@ export const stopStep = (restart: Restart, given: Pick<Step, 'preconditions'> & 
     title: `Stop weave on ${id}`,
     why: 'It keeps its addresses and its data. Its containers lose the weave network until it is back.',
     on: id,
-    action: sends((context) => (outlivesUnit(context, id) ? unitAndWeaveStop(peer) : unitStop(peer))),
-    postconditions: [stoppedThere(id), outOfSight(id, others)],
+    action: commandAction((context) => (outlivesUnit(context, id) ? unitAndWeaveStop(peer) : unitStop(peer))),
+    postconditions: [weaveStopped(id), stoppedPeerGoneFromMesh(id, others)],
     timeout: 90_000,
     undo: `systemctl start ${unitName(peer.unit)} on ${id}.`,
     ...given,
@@ -162,33 +172,34 @@ export const stopStep = (restart: Restart, given: Pick<Step, 'preconditions'> & 
 /** Returns the optional manual step in which the operator patches or reboots the host while weave is stopped. */
 const manualWorkStep = (restart: Restart, saved: SavedState): Step => {
   const id = restart.peer.address;
-  const warning = notedUpdate(saved, id) ?? dockerUpgradeWarning(changeState.read(saved).nextVersions ?? []);
+  const warning =
+    savedDockerUpdateNotice(saved, id) ?? dockerUpgradeWarning(changeState.read(saved).nextVersions ?? []);
   return step({
     id: stepId('work', restart),
     title: `Patch or reboot ${id}`,
     why: 'Weave is stopped there. The other peers keep running.',
     on: id,
     optional: 'no reboot is needed',
-    autoSkipReason: (notes) =>
-      hostState.read(notes, id).wasStopped ? `weave was stopped on ${id}: it is only started` : null,
-    preconditions: [downForWork(id)],
+    autoSkipReason: (saved) =>
+      hostState.read(saved, id).wasStopped ? `weave was stopped on ${id}: it is only started` : null,
+    preconditions: [stoppedBeforeReboot(id)],
     action: {
       kind: 'human',
       instruction: `Reboot ${id} now, or do other work there. To restart only weave, skip this step.${warning === null ? '' : ` ${warning}`}`,
       when: 'the reboot has begun: wait for it',
     },
-    postconditions: [rebooted(id)],
+    postconditions: [hasRebooted(id)],
     timeout: 3_600_000,
     undo: nothingToUndo(),
   });
 };
 
 /** Returns the fields that all steps that start weave share. The default command also enables the unit at boot. */
-export const starting = (peer: HostConfig, command = unitEnableNow) => ({
+export const startWeaveFields = (peer: HostConfig, command = unitEnableNow) => ({
   title: `Start weave on ${peer.address}`,
   on: peer.address,
-  action: sends(() => command(peer)),
-  failFastReason: startFailed(peer.address),
+  action: commandAction(() => command(peer)),
+  failFastReason: startFailureReason(peer.address),
   timeout: 90_000,
 });
 
@@ -196,21 +207,21 @@ export const starting = (peer: HostConfig, command = unitEnableNow) => ({
  * Returns the step that starts weave on the peer and waits until it has rejoined the others. After a reboot systemd may
  * have started weave already, and then no command runs.
  */
-export const startStep = (
+export const startAndRejoinStep = (
   restart: Restart,
   { preconditions, postconditions, ...given }: Pick<Step, 'preconditions' | 'postconditions'> & Partial<Step>,
 ): Step => {
   const { peer, others } = restart;
   const id = peer.address;
   return step({
-    ...starting(peer, unitStart),
+    ...startWeaveFields(peer, unitStart),
     id: stepId('start', restart),
     why: 'It connects to the other peers again.',
-    preconditions: [...preconditions, ...willStillStart(id), lockedThere(id)],
+    preconditions: [...preconditions, ...willStillStart(id), lockHeldOn(id)],
     postconditions: [
-      answers(id),
-      whereOthers(others, joined(id, others)),
-      ...sameSettings([...others, id], { version: false }),
+      weaveAnswers(id),
+      unlessOnlyPeer(others, linkedWithAllPeers(id, others)),
+      ...sameNetworkSettings([...others, id], { version: false }),
       ...postconditions,
     ],
     timeout: 120_000,

@@ -27,7 +27,10 @@ type Action =
 type CommandAction = Extract<Action, { kind: 'command' }>;
 
 /** Returns the action that runs `command`. `unchanged` lists the exit codes that mean that nothing was changed. */
-export const sends = (command: CommandAction['command'], unchanged?: readonly number[]): CommandAction => ({
+export const commandAction = (
+  command: CommandAction['command'],
+  unchanged?: readonly number[],
+): CommandAction => ({
   kind: 'command',
   command,
   unchanged,
@@ -83,7 +86,7 @@ type StepSkipping = {
   /** The reason or condition under which the operator may skip the step. If null or missing, the step is required. */
   readonly optional?: string | ((context: CheckContext) => string | null);
   /** Returns why the step is skipped without asking, judged by the saved state. Null if it is needed. */
-  readonly autoSkipReason?: (notes: SavedState) => string | null;
+  readonly autoSkipReason?: (saved: SavedState) => string | null;
   /** The title of the whole change if this step has nothing to do, such as `Start h2` for a restart of a stopped peer. */
   readonly changeTitleIfIdle?: string;
   /**
@@ -125,19 +128,19 @@ type StepWaiting = {
 export type Step = StepBasics & StepFileEffects & StepSkipping & StepWaiting;
 
 /** Whether the step has a command and postconditions, and these all pass, so that the command need not run. */
-export const isDone = ({ action, postconditions }: Step, context: CheckContext): boolean =>
+export const isAlreadyDone = ({ action, postconditions }: Step, context: CheckContext): boolean =>
   action.kind === 'command' && postconditions.length > 0 && allPass(runChecks(postconditions, context));
 
 /** Returns why the operator may skip the step, or null if it is required. A computed reason needs a context. */
-export const whyOptional = ({ optional }: Step, context: CheckContext | null): string | null =>
+export const optionalReason = ({ optional }: Step, context: CheckContext | null): string | null =>
   typeof optional === 'function' ? context && optional(context) : (optional ?? null);
 
 /** Returns the SSH addresses of the hosts, which identify them. */
-export const idsOf = (hosts: readonly HostConfig[]): readonly HostAddress[] =>
+export const hostAddresses = (hosts: readonly HostConfig[]): readonly HostAddress[] =>
   hosts.map(({ address }) => address);
 
 /** Returns the host with this address. Throws a RangeError if it is not among `hosts`. */
-export const hostAmong = (hosts: readonly HostConfig[], id: HostAddress): HostConfig => {
+export const requireHost = (hosts: readonly HostConfig[], id: HostAddress): HostConfig => {
   const host = hosts.find(({ address }) => address === id);
   if (host === undefined) throw new RangeError(`${id} is not a host of this change`);
   return host;
@@ -164,7 +167,7 @@ export const checkStep = (
  * Returns the id, title, group and host of one peer's step in the group `name`, which does the same work on several peers.
  * `title` gets the peer's address, or a count such as `3 peers`.
  */
-export const onEachPeer = (name: string, on: HostAddress, title: (who: string) => string) => ({
+export const perPeerFields = (name: string, on: HostAddress, title: (who: string) => string) => ({
   id: `${name}:${on}`,
   title: title(on),
   group: { id: name, title: (hosts: number) => title(`${hosts} peers`) },
@@ -196,4 +199,4 @@ export const undoKind = (undo: string): 'none' | 'impossible' | 'manual' =>
   undo.startsWith(UNDO_IMPOSSIBLE) ? 'impossible' : undo.startsWith(NOTHING_TO_UNDO) ? 'none' : 'manual';
 
 /** Whether a step id, such as `stop:10.0.0.1` from a lock record, names this host's part of work on several peers. */
-export const isStepOn = (stepId: string, host: HostAddress): boolean => stepId.endsWith(`:${host}`);
+export const isPerPeerStepId = (stepId: string, host: HostAddress): boolean => stepId.endsWith(`:${host}`);

@@ -9,13 +9,13 @@ import type { Command } from '../../remote/command.ts';
 import { type FileMode, fileUnchangedCodes, writeSystemdFile, writeUnit } from '../../remote/edit-file.ts';
 import { guideUnit, hasPlainUnitPaths, unitDisable, unitName, unitText } from '../../remote/unit.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { nothingHidden } from '../checks/copied-files.ts';
-import { unitText as copiedText, copyBetween, sourceFile } from '../checks/copies.ts';
-import { hostIn } from '../checks/host-lookup.ts';
-import { asRoot } from '../checks/hosts.ts';
+import { copiedUnitFileText as copiedText, prepareConfigCopy, sourceFile } from '../checks/config-copy.ts';
+import { warnOfHiddenContent } from '../checks/copied-files.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
+import { canRunAsRoot } from '../checks/hosts.ts';
 import { unitDisabled, unitLoaded } from '../checks/service.ts';
-import { unitFitsThere, unitReplaceable, unitWorks, unitWritten } from '../checks/unit-files.ts';
-import { type Step, sends, step } from './step.ts';
+import { copiedUnitIsPortable, newUnitWorks, unitReplaceable, unitWritten } from '../checks/unit-files.ts';
+import { commandAction, type Step, step } from './step.ts';
 
 /** The new text of a systemd unit, or of one of its drop-ins or targets. */
 export type UnitChange = {
@@ -40,7 +40,7 @@ const unitFileMode = (mode: string | null | undefined): FileMode =>
  * Returns the `action`, `predict`, `undo` and `diff` of a step that writes a unit, drop-in or target on `host`. A
  * package's unit is never replaced: the new one goes into the administrator's folder, which takes precedence.
  */
-export const unitEdit = (
+export const unitFileEdit = (
   run: string,
   host: HostConfig,
   unitChange: (context: CheckContext) => UnitChange | null,
@@ -48,7 +48,7 @@ export const unitEdit = (
   const id = host.address;
   const adminUnit = `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`;
   const edit = memoize((context: CheckContext) => {
-    const [change, { facts, unit }] = [unitChange(context), hostIn(context, id)];
+    const [change, { facts, unit }] = [unitChange(context), lookUpHost(context, id)];
     if (change === null || facts === null) return null;
     const part = change.path === null ? undefined : findFile(facts, change.path);
     if (change.path !== null && (!part || part.state === 'unreadable')) return null;
@@ -81,7 +81,7 @@ export const unitEdit = (
     return `On ${id}, ${how}, then systemctl daemon-reload.`;
   };
   return {
-    action: sends(command, fileUnchangedCodes),
+    action: commandAction(command, fileUnchangedCodes),
     predict,
     undo,
     diff: (context: CheckContext) => edit(context)?.diff ?? null,
@@ -91,7 +91,7 @@ export const unitEdit = (
 /**
  * Returns the step that installs a unit on a host that has none: the site's own if one is configured, or the standard one.
  */
-export const standardUnitStep = (run: string, host: HostConfig, given: Partial<Step>): Step => {
+export const installUnitStep = (run: string, host: HostConfig, given: Partial<Step>): Step => {
   const id = host.address;
   return step({
     id: `unit:${id}`,
@@ -99,13 +99,13 @@ export const standardUnitStep = (run: string, host: HostConfig, given: Partial<S
     why: host.siteUnit === null ? 'The standard unit.' : `The unit of ${host.siteUnit.path}.`,
     on: id,
     file: `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`,
-    ...unitEdit(run, host, (context) =>
-      hostIn(context, id).unit?.load === 'not-found' && hasPlainUnitPaths(host)
+    ...unitFileEdit(run, host, (context) =>
+      lookUpHost(context, id).unit?.load === 'not-found' && hasPlainUnitPaths(host)
         ? { path: null, text: unitText(host) }
         : null,
     ),
     knownAs: () => (host.siteUnit === null ? STANDARD_UNIT_LABEL : `the unit of ${host.siteUnit.path}`),
-    preconditions: [...asRoot(id), unitWorks(host)],
+    preconditions: [...canRunAsRoot(id), newUnitWorks(host)],
     postconditions: [unitLoaded(id)],
     ...given,
   });
@@ -129,7 +129,7 @@ const copyUnitFileStep = (
   { from, part, ...given }: UnitCopyOptions,
 ): Step => {
   const id = host.address;
-  const currentCopy = memoize((context: CheckContext) => copyBetween(context, from, host));
+  const currentCopy = memoize((context: CheckContext) => prepareConfigCopy(context, from, host));
   const unitChange = (context: CheckContext): UnitChange | null => {
     const copy = currentCopy(context);
     if (copy === null) return null;
@@ -142,7 +142,7 @@ const copyUnitFileStep = (
         : null);
     return text === null ? null : { path, text, mode: source?.mode };
   };
-  const edit = unitEdit(run, host, unitChange);
+  const edit = unitFileEdit(run, host, unitChange);
   return step({
     id: `unit:${id}`,
     title: `Install ${(path ?? unitName(host.unit)).replace(/.*\//, '')} on ${id}`,
@@ -153,10 +153,10 @@ const copyUnitFileStep = (
     knownAs: (context) => (isStandardUnit(unitChange(context)?.text, host) ? STANDARD_UNIT_LABEL : null),
     copies: true,
     preconditions: [
-      ...asRoot(id),
+      ...canRunAsRoot(id),
       ...(path === null ? [unitReplaceable(currentCopy, host)] : []),
-      unitFitsThere(from, id, (context) => unitChange(context)?.text),
-      nothingHidden(from, edit.diff),
+      copiedUnitIsPortable(from, id, (context) => unitChange(context)?.text),
+      warnOfHiddenContent(from, edit.diff),
     ],
     postconditions: [unitWritten(id, edit.diff)],
     ...given,
@@ -167,7 +167,7 @@ const copyUnitFileStep = (
  * Returns the steps that copy the unit of the host `from` to `host`, with its drop-ins and targets. A given `id` or
  * `title` applies only to the step for the unit itself.
  */
-export const copiedUnitSteps = (
+export const copyUnitSteps = (
   run: string,
   host: HostConfig,
   { title, ...given }: UnitCopyOptions,
@@ -182,7 +182,7 @@ export const copiedUnitSteps = (
  * Returns the step that disables weave at boot on `target`. With `orAway` it counts as done if SSH can't reach the host,
  * because the operator has confirmed that the host is dead.
  */
-export const disableStep = (
+export const disableUnitStep = (
   target: HostConfig,
   { preconditions = [], orAway, ...given }: Pick<Step, 'why'> & Partial<Step> & { readonly orAway?: boolean },
 ): Step => {
@@ -191,11 +191,13 @@ export const disableStep = (
     id: 'disable',
     title: `Disable weave at boot on ${id}`,
     on: id,
-    preconditions: [...asRoot(id), ...preconditions],
-    action: sends(() => unitDisable(target)),
+    preconditions: [...canRunAsRoot(id), ...preconditions],
+    action: commandAction(() => unitDisable(target)),
     // `systemctl disable` leaves what was enabled with --runtime.
     predict: (facts, context) =>
-      hostIn(context, id).unit?.enabled === 'enabled' ? withUnitState(facts, { enabled: 'disabled' }) : facts,
+      lookUpHost(context, id).unit?.enabled === 'enabled'
+        ? withUnitState(facts, { enabled: 'disabled' })
+        : facts,
     postconditions: [unitDisabled(id, { orAway })],
     undo: `systemctl enable ${unitName(target.unit)} on ${id}.`,
     ...given,

@@ -10,35 +10,35 @@ import {
 } from '../../remote/upgrade.ts';
 import type { HostRead } from '../checks/check.ts';
 import { type CheckContext, mandatoryCheck, readsOn, withReads } from '../checks/check.ts';
-import { hostIn } from '../checks/host-lookup.ts';
-import { lockedThere } from '../checks/service.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
+import { lockHeldOn } from '../checks/service.ts';
 import {
-  factsOf,
-  imagesFor,
-  imagesThere,
-  lacking,
-  placeOf,
-  roomForImages,
-  scriptOn,
-  scriptThere,
-  type Target,
+  findMissingImages,
+  findTargetScriptPlace,
+  hasRoomForImages,
+  requiredImages,
+  type TargetRelease,
+  targetImagesPresent,
+  targetScriptOnHost,
+  targetScriptPresent,
+  upgradeFactsOf,
 } from '../checks/upgrade.ts';
 import type { UpgradeTarget } from '../procedures/upgrade-params.ts';
-import { idsOf, nothingToUndo, onEachPeer, type Step, sends, step } from './step.ts';
+import { commandAction, hostAddresses, nothingToUndo, perPeerFields, type Step, step } from './step.ts';
 
 /**
  * What an upgrade must bring to the peers, and from where. `donors` are the hosts that may have the script or the images.
  */
 type Supply = {
   readonly upgrade: UpgradeTarget;
-  readonly target: Target;
+  readonly target: TargetRelease;
   readonly donors: readonly HostConfig[];
 };
 
 /** Sorts the hosts that SSH no longer reaches to the end, because a host may have gone away since it was read. */
 const reachableFirst = (context: CheckContext, hosts: readonly HostConfig[]): readonly HostConfig[] => {
   const isAway = ({ address }: HostConfig) => {
-    const poll = hostIn(context, address).state?.poll;
+    const poll = lookUpHost(context, address).state?.poll;
     return Number(poll?.kind === 'silent' && poll.why.layer === 'ssh');
   };
   return hosts.toSorted((a, b) => isAway(a) - isAway(b));
@@ -46,11 +46,11 @@ const reachableFirst = (context: CheckContext, hosts: readonly HostConfig[]): re
 
 /** Returns the fields that all supply steps share. Nothing stops during them, so they are safe to abandon. */
 const supplyStepFields = (id: string, title: string, { address }: HostConfig) =>
-  ({ ...onEachPeer(id, address, (who) => `${title} ${who}`), safeToAbandon: 'always' }) as const;
+  ({ ...perPeerFields(id, address, (who) => `${title} ${who}`), safeToAbandon: 'always' }) as const;
 
 /** Returns the reads of the donors' scripts and images. */
 const donorReads = (donors: readonly HostConfig[], age: Pick<HostRead, 'mayBeOld'>): readonly HostRead[] =>
-  readsOn(idsOf(donors), 'upgrade').map((read) => ({ ...read, ...age }));
+  readsOn(hostAddresses(donors), 'upgrade').map((read) => ({ ...read, ...age }));
 
 /** Returns the step that puts the new script on a peer as `weave.new`: by download, from this console, or from a donor. */
 const placeScriptStep = (peer: HostConfig, { upgrade, target, donors }: Supply): Step => {
@@ -59,7 +59,7 @@ const placeScriptStep = (peer: HostConfig, { upgrade, target, donors }: Supply):
       return placeScript(peer, target.digest, { address: downloadUrl(target.version) });
     if (upgrade.text) return placeScript(peer, target.digest, { input: upgrade.text });
     for (const donor of reachableFirst(context, donors)) {
-      const place = placeOf(factsOf(context, donor.address), target);
+      const place = findTargetScriptPlace(upgradeFactsOf(context, donor.address), target);
       if (place)
         return placeScript(peer, target.digest, {
           feed: { from: donor.address, command: sendScript(donor, place) },
@@ -71,7 +71,7 @@ const placeScriptStep = (peer: HostConfig, { upgrade, target, donors }: Supply):
     ...supplyStepFields('place', 'Put the new script on', peer),
     why: `It waits beside the old one. It is kept only with sha256 ${target.digest}.`,
     preconditions: [
-      lockedThere(peer.address),
+      lockHeldOn(peer.address),
       withReads(
         donorReads(donors, { mayBeOld: true }),
         mandatoryCheck('script-source', 'The new script is at hand', (context) =>
@@ -81,8 +81,8 @@ const placeScriptStep = (peer: HostConfig, { upgrade, target, donors }: Supply):
         ),
       ),
     ],
-    action: sends(command, [EXIT_HOST_UNCHANGED]),
-    postconditions: [scriptThere([peer.address], target)],
+    action: commandAction(command, [EXIT_HOST_UNCHANGED]),
+    postconditions: [targetScriptPresent([peer.address], target)],
     undo: nothingToUndo('weave.new is not in use'),
   });
 };
@@ -96,17 +96,23 @@ const pullImagesStep = (peer: HostConfig, { target }: Supply): Step =>
     why: "Weave keeps running. A host that can't pull gets them through SSH in the next step.",
     optional: 'the images are copied through SSH instead',
     preconditions: [
-      lockedThere(peer.address),
-      scriptThere([peer.address], target),
-      roomForImages([peer.address], target),
+      lockHeldOn(peer.address),
+      targetScriptPresent([peer.address], target),
+      hasRoomForImages([peer.address], target),
     ],
     action: {
       kind: 'command',
       command: (context) =>
-        pullImages(peer, imagesFor(factsOf(context, peer.address), scriptOn(context, peer.address, target))),
+        pullImages(
+          peer,
+          requiredImages(
+            upgradeFactsOf(context, peer.address),
+            targetScriptOnHost(context, peer.address, target),
+          ),
+        ),
       skipsAt: EXIT_HOST_UNCHANGED,
     },
-    postconditions: [imagesThere([peer.address], target)],
+    postconditions: [targetImagesPresent([peer.address], target)],
     undo: undoImages,
   });
 
@@ -117,35 +123,35 @@ const pullImagesStep = (peer: HostConfig, { target }: Supply): Step =>
 const copyImagesStep = (peer: HostConfig, { target, donors }: Supply, index: number): Step => {
   const id = peer.address;
   const command = (context: CheckContext) => {
-    const own = factsOf(context, id);
+    const own = upgradeFactsOf(context, id);
     const from =
       own &&
       reachableFirst(context, donors).find(
-        ({ address }) => lacking(factsOf(context, address), own, target).length === 0,
+        ({ address }) => findMissingImages(upgradeFactsOf(context, address), own, target).length === 0,
       );
     return own && from
-      ? loadImages(peer, { from: from.address, command: sendImages(from, imagesFor(own, target)) })
+      ? loadImages(peer, { from: from.address, command: sendImages(from, requiredImages(own, target)) })
       : null;
   };
   return step({
     ...supplyStepFields('copy', 'Copy missing images to', peer),
     why: 'They pass through this console, from a host that has them. Weave keeps running.',
     preconditions: [
-      lockedThere(id),
-      roomForImages([id], target),
+      lockHeldOn(id),
+      hasRoomForImages([id], target),
       // Reading every donor for every peer would take time by the square of the cluster's size.
       withReads(
         donorReads(donors, index === 0 ? {} : { mayBeOld: true }),
         mandatoryCheck('image-source', 'A host has the images', (context) => {
-          const own = factsOf(context, id);
+          const own = upgradeFactsOf(context, id);
           return !own || command(context)
             ? null
-            : `No host has ${imagesFor(own, target).join(', ')} for ${own.architecture}. Bring them to ${id} with docker load.`;
+            : `No host has ${requiredImages(own, target).join(', ')} for ${own.architecture}. Bring them to ${id} with docker load.`;
         }),
       ),
     ],
-    action: sends(command, [EXIT_HOST_UNCHANGED]),
-    postconditions: [imagesThere([id], target)],
+    action: commandAction(command, [EXIT_HOST_UNCHANGED]),
+    postconditions: [targetImagesPresent([id], target)],
     undo: undoImages,
   });
 };
@@ -154,7 +160,7 @@ const copyImagesStep = (peer: HostConfig, { target, donors }: Supply, index: num
  * Returns the steps that bring a release's script and images to the peers while weave keeps running. A rollback needs the
  * image steps, too, because the old images may have been pruned.
  */
-export const supplySteps = (peers: readonly HostConfig[], supply: Supply): readonly Step[] =>
+export const distributeReleaseSteps = (peers: readonly HostConfig[], supply: Supply): readonly Step[] =>
   [...(supply.target.place === 'new' ? [placeScriptStep] : []), pullImagesStep, copyImagesStep].flatMap(
     (buildStep) => peers.map((peer, index) => buildStep(peer, supply, index)),
   );

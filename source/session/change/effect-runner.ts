@@ -5,16 +5,16 @@ import type { Clock, Millis } from '../../base/time.ts';
 import type { CheckContext } from '../../change/checks/check.ts';
 import type { RunEffect, RunEvent } from '../../change/engine/run.ts';
 import {
-  changedNothing,
-  type Next,
+  allSteps,
+  hasChangedNothing,
   needsNoResume,
-  notesToRecord,
-  stepsOf,
+  type RunUpdate,
+  stateToRecord,
 } from '../../change/engine/run-steps.ts';
-import { placeIn, stagesOf } from '../../change/engine/stages.ts';
+import { buildStages, stagePosition } from '../../change/engine/stages.ts';
 import { transition } from '../../change/engine/transition.ts';
-import { entryFor, loggedOutcome, printed } from '../../change/history/entries.ts';
-import { handoverOf } from '../../change/history/handover.ts';
+import { buildLogEntry, loggedOutcome, redactedOutput } from '../../change/history/entries.ts';
+import { buildHandover } from '../../change/history/handover.ts';
 import type { ReadPosition } from '../../change/procedure.ts';
 import { allHosts } from '../../cluster/cluster-view.ts';
 import { isRefusedLogin } from '../../host/connection-problem.ts';
@@ -78,7 +78,7 @@ const describeLockLoss = ({ result }: LockReport): string =>
  * Starts the effect runner of a change or plan. It turns the engine's effects into host readings, commands and log
  * entries, and feeds their results back as events. It is the only place that sends a step's command to a host.
  */
-export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerParts): ActiveChange => {
+export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRunnerParts): ActiveChange => {
   const { session, clock, changing } = parts;
   let run = firstRun;
   let output: readonly string[] = [];
@@ -89,10 +89,10 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
 
   const stamp = () => ({ at: new Date(clock.wall()).toISOString(), run: run.id });
   const toLogEntry = (effect: Exclude<RunEffect, { kind: 'inspect' }>) =>
-    entryFor(effect, run, { log: entries, at: stamp().at, resume: changing?.resume ?? '' });
+    buildLogEntry(effect, run, { log: entries, at: stamp().at, resume: changing?.resume ?? '' });
 
   const publish = () => {
-    model = { run, steps: stepsOf(run), log: entries, output, reason: parts.reason, now: clock.now() };
+    model = { run, steps: allSteps(run), log: entries, output, reason: parts.reason, now: clock.now() };
     emitter.emit();
   };
 
@@ -128,7 +128,7 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
       now: clock.now(),
       view: session.snapshot().view,
       readings: new Map(readings),
-      notes: run.notes,
+      saved: run.saved,
       unlocked: changing?.lock.report().unlocked,
     };
     dispatch({ kind: 'context', context });
@@ -145,7 +145,7 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
       const own = { again: false };
       reading.set(host, own);
       void parts
-        .readHost(host, { at: run.at, saved: run.notes, view: session.snapshot().view })
+        .readHost(host, { at: run.at, saved: run.saved, view: session.snapshot().view })
         .then((result) => {
           reading.delete(host);
           readings.set(host, result);
@@ -171,11 +171,11 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
     return changing.lock.announce({
       index: run.at + 1,
       of: run.phases.length,
-      place: placeIn(stagesOf(run), run.at),
+      place: stagePosition(buildStages(run), run.at),
       id: step,
       sent,
-      notes: boundedNotes(notesToRecord(run)),
-      handover: handoverOf(run, entries),
+      notes: boundedNotes(stateToRecord(run)),
+      handover: buildHandover(run, entries),
     });
   };
 
@@ -232,7 +232,7 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
       case 'record': {
         const { step } = effect;
         logOrPrint(toLogEntry(effect));
-        const before = changedNothing(run) ? 'nothing' : 'earlier';
+        const before = hasChangedNothing(run) ? 'nothing' : 'earlier';
         announceLater(step, run.sent.has(step) ? 'this' : before);
         return;
       }
@@ -244,7 +244,7 @@ export const runEffects = ([firstRun, firstEffects]: Next, parts: EffectRunnerPa
       case 'run':
         void send(effect).then((outcome) => {
           const { step, attempt } = effect;
-          print(printed(outcome));
+          print(redactedOutput(outcome));
           logOrPrint({ kind: 'outcome', ...stamp(), step, attempt, ...loggedOutcome(outcome) });
           dispatch({ kind: 'outcome', attempt, outcome });
           // The command certainly did not run. The lock records say so, for whoever resumes.

@@ -1,7 +1,7 @@
-import { changeWords, isChangeKind, runningChange } from '../../change/procedures/index.ts';
+import { describeChangeKind, isChangeKind, runningChange } from '../../change/procedures/index.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
-import { isStepOn } from '../../change/steps/step.ts';
+import { isPerPeerStepId } from '../../change/steps/step.ts';
 import type { Finding } from '../../findings/finding.ts';
 import type { StatusDocument } from '../../findings/status-schema.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -35,14 +35,16 @@ const withoutAddress = (what: string): string =>
   what.replace(/^(\S+)@\S+ did not let us log in/, 'login as $1 refused');
 
 /** Formats messages about hosts as lines such as `h1 h2: MESSAGE`. Hosts with the same message share a line. */
-export const byHosts = (said: readonly (readonly [host: string, what: string])[]): readonly string[] =>
+export const groupMessagesByText = (
+  said: readonly (readonly [host: string, what: string])[],
+): readonly string[] =>
   [...Map.groupBy(said, ([, what]) => withoutAddress(what))].map(([common, same]) => {
     const [first, ...others] = new Set(same.map(([, what]) => what));
     return `${same.map(([host]) => host).join(' ')}: ${others.length === 0 ? first : common}`;
   });
 
 /** Turns the lock's status into what is shown. `me`: this console's `user@host`, and its lock session if it has one. */
-export const lockViewOf = (
+export const buildLockView = (
   { decision, evidence }: LockStatus,
   me: { readonly who: string; readonly session: string | null },
 ): LockView => {
@@ -68,7 +70,7 @@ export const lockViewOf = (
       };
     }
     case 'too-few': {
-      const missing = byHosts([...decision.missing]).join('; ');
+      const missing = groupMessagesByText([...decision.missing]).join('; ');
       return {
         kind: decision.unknown.length > 0 ? 'unknown' : 'too-few',
         why: `${decision.have} of the ${decision.need} peers needed can be locked: ${missing}`,
@@ -103,12 +105,17 @@ export const lockDocument = (view: LockView): StatusDocument['lock'] => {
 };
 
 /** A function that returns the display name of a host. */
-export type NameOf = (id: HostAddress) => string;
+export type HostNameLookup = (id: HostAddress) => string;
 
 /** Describes the change in a lock record: `add h6: step 3 of 5 (CHG-77)`. */
-export const workWords = ({ procedure, target, step, reason }: LockRecord, nameOf: NameOf): string => {
+export const describeLockedChange = (
+  { procedure, target, step, reason }: LockRecord,
+  nameOf: HostNameLookup,
+): string => {
   const host = target === null ? null : nameOf(target);
-  const work = isChangeKind(procedure) ? changeWords(procedure, host) : `${procedure} ${host ?? ''}`.trim();
+  const work = isChangeKind(procedure)
+    ? describeChangeKind(procedure, host)
+    : `${procedure} ${host ?? ''}`.trim();
   const place = (step !== null && formatStepPosition(stepPosition(step))) || 'nothing was changed yet';
   return `${work}: ${place}${reason === '' ? '' : ` (${reason})`}`;
 };
@@ -117,27 +124,28 @@ export const workWords = ({ procedure, target, step, reason }: LockRecord, nameO
 type OwnedLock = Extract<LockView, { whose: LockOwner }> & { readonly record: LockRecord };
 
 /** Names the owner of a lock: `you`, `you in another console`, or `anna@laptop`. */
-export const ownerWords = ({ kind, whose, record }: OwnedLock): string => {
+export const formatLockOwner = ({ kind, whose, record }: OwnedLock): string => {
   if (whose === 'other') return record.who;
   return whose === 'you' && kind === 'held' ? 'you in another console' : 'you';
 };
 
 /** Names the owner of a lock, always with `user@host`: `anna@laptop`, or `you (anna@laptop)`. */
-export const holderWords = (lock: OwnedLock): string =>
-  lock.whose === 'other' ? lock.record.who : `${ownerWords(lock)} (${lock.record.who})`;
+export const formatLockOwnerInFull = (lock: OwnedLock): string =>
+  lock.whose === 'other' ? lock.record.who : `${formatLockOwner(lock)} (${lock.record.who})`;
 
 /** Whether it is known who holds the lock or left it behind. */
-export const isOwned = (view: LockView | null): view is OwnedLock =>
+export const hasKnownOwner = (view: LockView | null): view is OwnedLock =>
   view !== null && 'whose' in view && view.record !== null;
 
 /** Describes the state of the lock in one line. */
-export const lockLine = (view: LockView, nameOf: NameOf): string => {
-  const details = (lock: OwnedLock) => `by ${holderWords(lock)}: ${workWords(lock.record, nameOf)}`;
+export const lockLine = (view: LockView, nameOf: HostNameLookup): string => {
+  const details = (lock: OwnedLock) =>
+    `by ${formatLockOwnerInFull(lock)}: ${describeLockedChange(lock.record, nameOf)}`;
   switch (view.kind) {
     case 'free':
       return 'lock free';
     case 'held':
-      return isOwned(view) ? `locked ${details(view)}` : 'locked: somebody is starting a change';
+      return hasKnownOwner(view) ? `locked ${details(view)}` : 'locked: somebody is starting a change';
     case 'left-behind':
       return `UNFINISHED CHANGE ${details(view)}`;
     case 'broken':
@@ -151,10 +159,10 @@ export const lockLine = (view: LockView, nameOf: NameOf): string => {
  * Returns the advice for a finding. If a running or unfinished change affects the finding, the advice is to wait for it or
  * resume it: a manual repair would undo half of it. `how`: the key or command to see the lock, and the one to resume.
  */
-export const remedyNow = (
+export const adviceGivenLock = (
   lock: LockView | null,
   { id, peers, because, remedy, suggestedChange }: Finding,
-  nameOf: NameOf,
+  nameOf: HostNameLookup,
   how: { readonly see: string; readonly resume: string },
 ): string => {
   const record = lock?.kind === 'left-behind' || lock?.kind === 'held' ? lock.record : null;
@@ -163,7 +171,7 @@ export const remedyNow = (
   const isAboutItsHost =
     target === null
       ? suggestedChange?.kind === restartPeer.kind &&
-        peers.some((peer) => step !== null && isStepOn(step.id, peer))
+        peers.some((peer) => step !== null && isPerPeerStepId(step.id, peer))
       : (id === 'not-in-config' ? because.split(/[ (),]/) : peers).includes(target);
   // Most changes write PEERS on all peers.
   const isAffected = suggestedChange?.kind === syncConfig.kind || isAboutItsHost;

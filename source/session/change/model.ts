@@ -1,5 +1,5 @@
 import type { Clock, Millis } from '../../base/time.ts';
-import type { Decided } from '../../change/engine/open-run.ts';
+import type { CheckDecisions } from '../../change/engine/open-run.ts';
 import type { Run, RunEvent } from '../../change/engine/run.ts';
 import type { Arguments, StoredParams } from '../../change/params.ts';
 import type { ChangeKind } from '../../change/procedures/index.ts';
@@ -76,10 +76,10 @@ export const refuse = (
 ): Refusal => ({ ok: false, why, lock, shortage });
 
 /** The result of planning, starting or resuming a change: the active change, or why it was refused. */
-export type Started = { readonly ok: true; readonly maintenance: ActiveChange } | Refusal;
+export type StartResult = { readonly ok: true; readonly maintenance: ActiveChange } | Refusal;
 
 /** Plans, starts and resumes changes, and reads and breaks the cluster's lock. A read-only session has none. */
-export interface MaintenanceService {
+export interface ChangeService {
   /** Waits until it is known who is a peer. Also watches a target that isn't in the config. Rejects if that is no address. */
   prepare(target: HostAddress | null): Promise<void>;
   /** Stops watching a target that `prepare` added, if its change was not started. */
@@ -87,16 +87,16 @@ export interface MaintenanceService {
   /** Turns the arguments of a change into its parameters. Rejects if they are wrong. */
   resolveParams(kind: ChangeKind, args?: Arguments): Promise<StoredParams | undefined>;
   /** Runs the checks of a change without starting it. Locks and changes nothing. */
-  plan(request: ChangeRequest): Started;
+  plan(request: ChangeRequest): StartResult;
   /** Reads the state of the lock from the peers. */
   lock(): Promise<LockView>;
   /**
    * Takes the lock and starts a change. `survivors`: consent to continue without a majority, after a refusal with
    * `shortage`. `decided`: what a person accepted in the plan.
    */
-  begin(request: ChangeRequest, survivors?: TypedConsent, decided?: Decided): Promise<Started>;
+  begin(request: ChangeRequest, survivors?: TypedConsent, decided?: CheckDecisions): Promise<StartResult>;
   /** Continues an unfinished change, if it is still the one that was shown. */
-  resume(shown: LockRecord, survivors?: TypedConsent): Promise<Started>;
+  resume(shown: LockRecord, survivors?: TypedConsent): Promise<StartResult>;
   /**
    * Removes the lock of an unfinished change, if it is still the one that was shown. `typed`: the first six characters of
    * its lock id.
@@ -110,7 +110,7 @@ export interface MaintenanceService {
 }
 
 /** The dependencies of a `ChangeService`. */
-export type ServiceParts = {
+export type ChangeServiceParts = {
   readonly session: Session;
   readonly clock: Clock;
   readonly lockClient: (ports: LockPorts) => LockClient;
@@ -120,7 +120,7 @@ export type ServiceParts = {
   readonly change: (id: HostAddress) => ChangingShell;
   /** Finds out how to reach a host that isn't in the config. Rejects if that is no address. */
   readonly stranger: (address: string) => Promise<HostConfig>;
-  readonly resolveParams: MaintenanceService['resolveParams'];
+  readonly resolveParams: ChangeService['resolveParams'];
   readonly openJournal: (run: string) => Journal;
   /** The local user's name. `host` is the name of this machine. */
   readonly who: string;

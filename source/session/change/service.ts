@@ -1,7 +1,12 @@
 import type { Clock } from '../../base/time.ts';
 import { openRun, resumeRun } from '../../change/engine/open-run.ts';
-import { planOf, procedureIn, whyImpossible } from '../../change/planning.ts';
-import { type ChangeKind, changeWords, isChangeKind, procedures } from '../../change/procedures/index.ts';
+import { buildProcedureForCluster, impossibleReason, planChange } from '../../change/planning.ts';
+import {
+  type ChangeKind,
+  describeChangeKind,
+  isChangeKind,
+  procedures,
+} from '../../change/procedures/index.ts';
 import { hostsForChange, lockMembers } from '../../cluster/members/members.ts';
 import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
 import { minorityRecordWarning, validateTakeover } from '../../lock/consent.ts';
@@ -9,10 +14,10 @@ import { isPeerName } from '../../remote/weave.ts';
 import { waitUntil } from '../emitter.ts';
 import type { LockRequest, LockStatus } from '../lock/lock-client.ts';
 import type { Session } from '../model.ts';
-import { followLock, type LockView, lockViewOf } from './lock-view.ts';
-import { type ChangeRequest, type MaintenanceService, refuse, type ServiceParts } from './model.ts';
-import { startChange, startPlan } from './start.ts';
-import { type Minority, outdated, takeLock } from './take-lock.ts';
+import { buildLockView, followLock, type LockView } from './lock-view.ts';
+import { type ChangeRequest, type ChangeService, type ChangeServiceParts, refuse } from './model.ts';
+import { startLockedChange, startPlan } from './start.ts';
+import { lockChangedMessage, type MinorityPolicy, takeLock } from './take-lock.ts';
 
 /** How long a change waits for the files of slow hosts, in ms. */
 const filesReadTimeout = 20_000;
@@ -29,7 +34,7 @@ const untilFilesRead = async (session: Session, clock: Clock): Promise<void> => 
 const majorityRequirement = (kind: ChangeKind, instead: string): string | null =>
   procedures[kind].runsWithoutMajority
     ? null
-    : `To ${changeWords(kind, null)}, a majority of the peers must answer. ${instead}`;
+    : `To ${describeChangeKind(kind, null)}, a majority of the peers must answer. ${instead}`;
 
 /** Returns the target of a change as a list of hosts: empty if there is none, or if it is an old peer name. */
 const targetHosts = (target: string | null): readonly HostAddress[] =>
@@ -40,7 +45,7 @@ const shownLockRecord = (view: LockView) => ('record' in view ? view.record : nu
 type TargetAndReason = Pick<ChangeRequest, 'target' | 'reason'>;
 
 /** Creates the service that plans, starts and resumes the changes of a session's cluster. */
-export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
+export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
   const { session, clock, who, host, version } = parts;
   const me = `${who}@${host}`;
   const findHostConfig = (id: HostAddress | null): HostConfig | null =>
@@ -57,16 +62,16 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
     return hostsForChange(procedures[kind].members, inventory, view);
   };
   const procedureFor = (change: ChangeRequest, id: string, hosts: Inventory['hosts']) =>
-    procedureIn(session.snapshot(), change, id, hosts);
+    buildProcedureForCluster(session.snapshot(), change, id, hosts);
 
   let ownSession: string | null = null;
-  const toLockView = (status: LockStatus) => lockViewOf(status, { who: me, session: ownSession });
+  const toLockView = (status: LockStatus) => buildLockView(status, { who: me, session: ownSession });
   const readLock = async (target: HostAddress | null = null) => {
     await untilFilesRead(session, clock);
     const status = await lockClient.status([...members(), ...targetHosts(target)], members());
     return { status, view: toLockView(status) };
   };
-  const take = async (request: LockRequest, minority: Minority) => {
+  const take = async (request: LockRequest, minority: MinorityPolicy) => {
     const taken = await takeLock(lockClient, clock, request, minority, toLockView);
     if (taken.ok) {
       ownSession = taken.lock.report().record.session;
@@ -114,14 +119,14 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       if (temporaryHosts.delete(target)) session.setInventory({ ...inventory, hosts });
     },
     plan: ({ kind, target, params }) => {
-      const plan = planOf(kind, target, session.snapshot(), params);
+      const plan = planChange(kind, target, session.snapshot(), params);
       return typeof plan === 'string' ? refuse(plan) : { ok: true, maintenance: startPlan(parts, plan) };
     },
     lock: async () => followLock(session, (await readLock()).view),
     begin: async (change, consent, decided) => {
       const { kind, target } = change;
       await untilFilesRead(session, clock);
-      const wrong = whyImpossible(kind, target, session.snapshot());
+      const wrong = impossibleReason(kind, target, session.snapshot());
       if (wrong !== null) return refuse(wrong);
       const hosts = participatingHosts(kind);
       const forbidden = majorityRequirement(kind, 'Remove the dead peers first.');
@@ -129,14 +134,14 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       if (!taken.ok) return taken;
       const { id } = taken.lock.report().record;
       const procedure = procedureFor(change, id, hosts);
-      return startChange(parts, taken.lock, openRun(id, procedure, clock.now(), decided));
+      return startLockedChange(parts, taken.lock, openRun(id, procedure, clock.now(), decided));
     },
     resume: async (shown, consent) => {
       const { status, view } = await readLock(shown.target);
       const record = view.kind === 'left-behind' ? view.record : null;
       const { takeover } = status;
       if (record === null || takeover === null || record.id !== shown.id || record.epoch !== shown.epoch)
-        return refuse(outdated, view);
+        return refuse(lockChangedMessage, view);
       const { id, procedure: kind, target, reason } = record;
       const minorityWarning = minorityRecordWarning(record, status.evidence);
       if (minorityWarning !== null)
@@ -175,7 +180,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
       );
       if (!taken.ok) return taken;
       const procedure = procedureFor({ kind, target, reason, params }, id, hosts);
-      return startChange(parts, taken.lock, resumeRun(record, procedure, clock.now()), record);
+      return startLockedChange(parts, taken.lock, resumeRun(record, procedure, clock.now()), record);
     },
     breakLock: async (shown, typed, reason, consent) => {
       const { status, view } = await readLock();
@@ -184,7 +189,7 @@ export const openMaintenance = (parts: ServiceParts): MaintenanceService => {
         return refuse('A console is still at this change. Nothing was unlocked.', view);
       if (takeover === null) return refuse('There is no unfinished change to unlock.', view);
       const [before, now] = [shownLockRecord(shown), shownLockRecord(view)];
-      if (before?.id !== now?.id || before?.epoch !== now?.epoch) return refuse(outdated, view);
+      if (before?.id !== now?.id || before?.epoch !== now?.epoch) return refuse(lockChangedMessage, view);
       const { cluster } = session.snapshot().view;
       const wrong = validateTakeover(takeover, { typed, reason, cluster });
       if (wrong !== null) return refuse(wrong, view);

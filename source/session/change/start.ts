@@ -1,7 +1,7 @@
 import { errorMessage } from '../../base/text/formatting.ts';
 import { openPlan } from '../../change/engine/open-run.ts';
-import type { Next } from '../../change/engine/run-steps.ts';
-import { handoverIn } from '../../change/history/handover.ts';
+import type { RunUpdate } from '../../change/engine/run-steps.ts';
+import { handoverFromLock } from '../../change/history/handover.ts';
 import type { Procedure } from '../../change/procedure.ts';
 import { runningChange } from '../../change/procedures/index.ts';
 import type { OpenedEntry } from '../../journal/entry.ts';
@@ -10,10 +10,13 @@ import type { Journal } from '../../ports.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import { createHostReader } from '../read-host.ts';
 import { runEffects } from './effect-runner.ts';
-import { type ActiveChange, type ChangeState, refuse, type ServiceParts } from './model.ts';
+import { type ActiveChange, type ChangeServiceParts, type ChangeState, refuse } from './model.ts';
 
 /** Starts a plan, which keeps running the checks of a change. It has no lock and no way to change anything. */
-export const startPlan = ({ session, clock, read }: ServiceParts, procedure: Procedure): ActiveChange => {
+export const startPlan = (
+  { session, clock, read }: ChangeServiceParts,
+  procedure: Procedure,
+): ActiveChange => {
   const endPolling = session.pollForChange(procedure.hosts.map(({ address }) => address));
   return runEffects(openPlan(procedure, clock.now()), {
     session,
@@ -35,7 +38,12 @@ const needsFastPolling = ({ run, steps }: ChangeState): boolean =>
  * Opens the log and starts a change whose lock is already held. Refuses if the log can't be written. `left`: the lock
  * record of the unfinished change that it resumes.
  */
-export const startChange = async (parts: ServiceParts, lock: HeldLock, first: Next, left?: LockRecord) => {
+export const startLockedChange = async (
+  parts: ChangeServiceParts,
+  lock: HeldLock,
+  first: RunUpdate,
+  left?: LockRecord,
+) => {
   const { session, clock, who, host, version } = parts;
   const { view } = session.snapshot();
   const { record } = lock.report();
@@ -58,7 +66,7 @@ export const startChange = async (parts: ServiceParts, lock: HeldLock, first: Ne
     lock: record.id,
     epoch: record.epoch,
     ...(missing.length === 0 ? {} : { missing: [...missing] }),
-    handover: left && handoverIn(left),
+    handover: left && handoverFromLock(left),
   };
   let journal: Journal | undefined;
   try {

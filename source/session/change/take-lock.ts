@@ -8,7 +8,7 @@ import type { LockView } from './lock-view.ts';
 import { type Refusal, refuse, type TypedConsent } from './model.ts';
 
 /** Whether the lock may be taken without a majority of the peers, and a person's consent to that. */
-export type Minority = {
+export type MinorityPolicy = {
   /** Why this work always needs a majority; null if it doesn't. */
   readonly forbidden: string | null;
   readonly consent: TypedConsent | undefined;
@@ -17,7 +17,7 @@ export type Minority = {
 const sentence = (clause: string): string => endSentence(upperFirst(clause));
 
 /** The refusal for a lock that is no longer the one that was shown. */
-export const outdated = 'The lock has changed in the meantime: check it again.';
+export const lockChangedMessage = 'The lock has changed in the meantime: check it again.';
 
 const retryTime = 15_000;
 
@@ -26,7 +26,7 @@ export const takeLock = async (
   lockClient: LockClient,
   clock: Clock,
   request: LockRequest,
-  { forbidden, consent }: Minority,
+  { forbidden, consent }: MinorityPolicy,
   toLockView: (status: LockStatus) => LockView,
 ): Promise<{ readonly ok: true; readonly lock: HeldLock } | Refusal> => {
   const refuseNow = async (why: string, seen?: TooFewDecision): Promise<Refusal> => {
@@ -57,7 +57,7 @@ export const takeLock = async (
         return refuseNow(`${failed}: ${why.have} of ${count} can be locked, ${why.need} are needed.`, why);
       }
       const isOutdated = why?.kind === 'raced' && request.takeover !== undefined;
-      return refuseNow(isOutdated ? outdated : `${failed}.`);
+      return refuseNow(isOutdated ? lockChangedMessage : `${failed}.`);
     }
     const wait = why?.kind === 'too-soon' ? why.wait : 300 + 700 * clock.random();
     await new Promise<void>((resolve) => clock.after(Math.min(wait, 2000), resolve));

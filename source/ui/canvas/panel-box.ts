@@ -1,5 +1,5 @@
 import type { Panel, PanelLine } from '../../change/describe/panel.ts';
-import { keyOf } from '../keys/change.ts';
+import { keyLabelForAction } from '../keys/change.ts';
 import { alignLeftRight, type Box, boxTextWidth, wrapWithLabel } from './box.ts';
 import type { Tone } from './palette.ts';
 import { blank, exactWrap, type Line, line, lineWidth, span } from './spans.ts';
@@ -56,7 +56,7 @@ export function panelBox(panel: Panel, columns: number, field: readonly Line[] |
   });
   const keys: Line[] = [];
   for (const { action, does } of panel.actions.filter((one) => one.does !== '')) {
-    const parts = [span(keyOf(action), 'strong'), span(`  ${does}`)];
+    const parts = [span(keyLabelForAction(action), 'strong'), span(`  ${does}`)];
     const last = keys.at(-1);
     if (last !== undefined && lineWidth(last) + 6 + lineWidth(parts) <= room)
       keys[keys.length - 1] = [...last, span('      '), ...parts];

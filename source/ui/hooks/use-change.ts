@@ -6,11 +6,11 @@ import { type ChangeRecord, withRecord } from '../../change/history/record.ts';
 import { procedures } from '../../change/procedures/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { sudoModeFor } from '../../remote/command.ts';
-import { isOwned, type LockView } from '../../session/change/lock-view.ts';
+import { hasKnownOwner, type LockView } from '../../session/change/lock-view.ts';
 import {
   type ActiveChange,
   type ChangeRequest,
-  type MaintenanceService,
+  type ChangeService,
   type Refusal,
   refuse,
   type TypedConsent,
@@ -24,8 +24,8 @@ import { useLatest } from './use-latest.ts';
  * An operation that takes the lock: to start or resume a change, or to force unlock. `consent`: to do so without a
  * majority.
  */
-export type LockWork = (
-  service: MaintenanceService,
+export type LockOperation = (
+  service: ChangeService,
   consent?: TypedConsent,
 ) => Promise<{ readonly ok: true; readonly maintenance?: ActiveChange } | Refusal>;
 
@@ -34,7 +34,7 @@ export type LockInfo = {
   /** What is being done with the lock now, as a sentence without its full stop. */
   readonly busy: string | null;
   /** The refusal of the last lock operation. `retry` runs that operation again. */
-  readonly refused: (Refusal & { readonly busy: string; readonly retry: LockWork }) | null;
+  readonly refused: (Refusal & { readonly busy: string; readonly retry: LockOperation }) | null;
   /** The lock as it was last read from the peers. */
   readonly view: LockView | null;
 };
@@ -43,7 +43,7 @@ export type LockInfo = {
 export const unknownLock: LockInfo = { busy: null, refused: null, view: null };
 
 /** What the screens know of the current change, the lock and earlier changes. */
-export type MaintenanceState = {
+export type ChangeUiState = {
   /** The change in progress, a plan, or the change that ended last. */
   readonly change: ActiveChange | null;
   /** The request that the shown plan is for; null if no plan is shown. */
@@ -54,11 +54,11 @@ export type MaintenanceState = {
 };
 
 /** The state of changes and the lock, and the operations on them that screens and keys can call. */
-export type MaintenanceControls = {
+export type ChangeControls = {
   /** The state of the current render. */
-  readonly state: MaintenanceState;
+  readonly state: ChangeUiState;
   /** Returns the newest state, even before React has rendered it. */
-  readonly current: () => MaintenanceState;
+  readonly current: () => ChangeUiState;
   /** Checks a change and makes it the current plan. Resolves with the reason if that isn't possible, otherwise with null. */
   readonly plan: (request: ChangeRequest) => Promise<string | null>;
   /** Runs `read` once the login questions of the hosts are answered. */
@@ -66,7 +66,7 @@ export type MaintenanceControls = {
   readonly setTicket: (text: string) => void;
   readonly cancelPlan: () => void;
   /** Starts or resumes a change, or removes its lock. `busy`: what to show meanwhile. */
-  readonly withLock: (busy: string, work: LockWork) => Promise<'started' | 'removed' | 'refused'>;
+  readonly withLock: (busy: string, work: LockOperation) => Promise<'started' | 'removed' | 'refused'>;
   /** Reads the lock from the peers again, unless a lock operation is in progress. */
   readonly checkLock: () => Promise<void>;
 };
@@ -84,10 +84,10 @@ const maxLockAge = (view: LockView | null, peers: number, hasNews: boolean): Mil
 };
 
 /** The dependencies of `useChange`. */
-export type Sources = {
+export type ChangeSources = {
   readonly session: Session;
   /** Null for a read-only session: then no key changes anything. */
-  readonly service: MaintenanceService | null;
+  readonly service: ChangeService | null;
   readonly readLock: () => Promise<LockView>;
   /** The questions that logins ask, such as for passwords; null if nobody can be asked. */
   readonly questions: Questions | null;
@@ -101,18 +101,18 @@ export type Sources = {
  * Holds the current plan or change and the state of the lock, and returns the controls for them. It also reads the lock
  * periodically, so that everybody sees who is changing the cluster, and when the lock is free again.
  */
-export function useMaintenance(
-  { service, session, readLock, lastRecord, readLastRecord, questions }: Sources,
+export function useChange(
+  { service, session, readLock, lastRecord, readLastRecord, questions }: ChangeSources,
   onLockScreen: boolean,
-): MaintenanceControls {
-  const { state, current, set } = useLatest<MaintenanceState>({
+): ChangeControls {
+  const { state, current, set } = useLatest<ChangeUiState>({
     change: null,
     planned: null,
     lock: unknownLock,
     earlier: lastRecord === null ? [] : [lastRecord],
   });
   const controls = useMemo(() => {
-    const update = (next: Partial<MaintenanceState>): void => {
+    const update = (next: Partial<ChangeUiState>): void => {
       const { earlier, change } = current();
       const replaced = 'change' in next ? change?.snapshot().log : undefined;
       set({ ...current(), ...next, earlier: withRecord(earlier, replaced ?? []) });
@@ -164,7 +164,7 @@ export function useMaintenance(
         const { planned } = current();
         if (planned !== null) update({ planned: { ...planned, reason } });
       },
-      withLock: async (busy: string, work: LockWork) => {
+      withLock: async (busy: string, work: LockOperation) => {
         if (service === null) return 'refused';
         updateLock({ busy, refused: null });
         const answer = await work(service).catch((error: unknown) => refuse(errorMessage(error)));
@@ -187,7 +187,7 @@ export function useMaintenance(
         // Whatever happened to the lock meanwhile is newer.
         if (current().lock !== before) return;
         updateLock({ view });
-        if (!isOwned(before.view) || isOwned(view)) return;
+        if (!hasKnownOwner(before.view) || hasKnownOwner(view)) return;
         const newest = readLastRecord?.();
         if (newest?.opened.lock !== before.view.record.id) return;
         const { earlier, change, planned } = current();

@@ -3,7 +3,7 @@ import { useMemo } from 'react';
 import { bindingLabel, findBindings } from '../keys/index.ts';
 import { inputScreens, type KeyBinding, type Ui } from '../keys/key-binding.ts';
 import { keyLabel, maxTypedAtOnce, parseKeys, printable, SingleKey } from '../keys/key-names.ts';
-import { askAddress } from '../keys/start.ts';
+import { askAddressToAdd } from '../keys/start.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { MenuItem } from '../screens/menu.ts';
 import { editField, fieldLength, updateDialog } from '../ui-state.ts';
@@ -30,7 +30,7 @@ export function useKeys(ui: Ui, currentContext: () => ScreenContext, items: read
   };
   /** Puts text into the field, or says why not. In the list of hosts to add, text is an address. */
   const type = (text: string, pasted: boolean) => {
-    if (current().at.screen === 'add') askAddress(ui);
+    if (current().at.screen === 'add') askAddressToAdd(ui);
     const { at: now, filter } = current();
     const isPaste = pasted || [...text].length > maxTypedAtOnce;
     if (now.screen === 'dialog' && now.dialog.yes) return ui.say(onlyYes);

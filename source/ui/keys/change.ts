@@ -1,13 +1,13 @@
 import { upperFirst } from '../../base/text/formatting.ts';
-import { firstWarning } from '../../change/describe/blocked.ts';
+import { nextWarningGroup } from '../../change/describe/blocked.ts';
 import type { ChangeAction } from '../../change/describe/panel.ts';
-import { withNames } from '../../change/describe/titles.ts';
-import { openChecks } from '../../change/engine/evaluate-step.ts';
-import { skippedTogether } from '../../change/engine/run-steps.ts';
-import { titleOf } from '../../change/engine/stages.ts';
+import { formatForDisplay } from '../../change/describe/titles.ts';
+import { currentUnresolvedChecks } from '../../change/engine/evaluate-step.ts';
+import { stepsSkippedTogether } from '../../change/engine/run-steps.ts';
+import { stepsTitle } from '../../change/engine/stages.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { rollBackUpgrade } from '../../change/procedures/upgrade.ts';
-import { type Step, whyOptional } from '../../change/steps/step.ts';
+import { optionalReason, type Step } from '../../change/steps/step.ts';
 import type { ActiveChange, ChangeState, HumanEvent } from '../../session/change/model.ts';
 import { confirmWordField, reasonField } from '../dialogs.ts';
 import { tooSoonNotice } from '../shown-frame.ts';
@@ -16,12 +16,12 @@ import { goTo, type KeyBinding, type KeyContext, type Label, runUpdate, type Ui 
 import { type KeyName, keyLabel } from './key-names.ts';
 import { withLock } from './lock.ts';
 import { copyShown } from './pages.ts';
-import { startChange } from './start.ts';
+import { openChangePlan } from './start.ts';
 
 const screenChangedNotice = 'The screen changed. Read it again: nothing was done.';
 
 /** Returns the id of the confirmation that the current step waits for, or null if it waits for none. */
-export const confirmationOf = ({ run }: ChangeState): number | null => {
+export const pendingConfirmationId = ({ run }: ChangeState): number | null => {
   const phase = run.phases[run.at];
   return phase?.phase === 'ready' ? phase.confirmationId : null;
 };
@@ -30,9 +30,9 @@ export const confirmationOf = ({ run }: ChangeState): number | null => {
  * Returns a string that identifies what a key would confirm or accept now, or null if nothing is asked. It includes the
  * run's id, because a plan and the change that starts from it use the same confirmation ids.
  */
-export const answerableOf = (model: ChangeState): string | null => {
-  const warnings = firstWarning(model.run).map(({ because }) => because);
-  const answerable = warnings.length > 0 ? warnings.join('\n') : confirmationOf(model);
+export const pendingQuestionKey = (model: ChangeState): string | null => {
+  const warnings = nextWarningGroup(model.run).map(({ because }) => because);
+  const answerable = warnings.length > 0 ? warnings.join('\n') : pendingConfirmationId(model);
   return answerable === null ? null : `${model.run.id} ${answerable}`;
 };
 
@@ -47,7 +47,7 @@ type StepKeyContext = {
 /** Wraps a handler so that it runs only if the current question was on the screen, in full and for long enough. */
 const ifRead = (decide: (now: StepKeyContext) => void) => (now: StepKeyContext) => {
   const { ui, model } = now;
-  const answerable = answerableOf(model);
+  const answerable = pendingQuestionKey(model);
   if (ui.shownFrame.tooSoon) ui.say(tooSoonNotice);
   else if (ui.drawing().cut) ui.say('Read to the end first: Space. Nothing was done.');
   else if (answerable === null || answerable !== ui.shownFrame.shown.confirmationId)
@@ -66,18 +66,18 @@ const sendIfStillCurrent = (
     return ui.say(screenChangedNotice);
   change.send(event);
   // Nothing is confirmed on old readings: the hosts are read once more.
-  if (event.kind === 'confirmed' && confirmationOf(change.snapshot()) === event.confirmationId)
+  if (event.kind === 'confirmed' && pendingConfirmationId(change.snapshot()) === event.confirmationId)
     ui.say('The hosts are checked once more. Press the key again in a moment.');
 };
 
 /** Confirms the current step, or with `group` all steps of its question. Asks for the typed word if the step needs one. */
 const confirm = (now: StepKeyContext, group: boolean) => {
   const { ui, model, step } = now;
-  const confirmationId = confirmationOf(model);
+  const confirmationId = pendingConfirmationId(model);
   if (confirmationId === null) return;
   if (step.confirm.kind !== 'type')
     return sendIfStillCurrent(now, { kind: 'confirmed', confirmationId, ...(group && { group }) });
-  const isStillAsked = (newest: ChangeState) => confirmationOf(newest) === confirmationId;
+  const isStillAsked = (newest: ChangeState) => pendingConfirmationId(newest) === confirmationId;
   const onAnswer = (typed: string) =>
     sendIfStillCurrent(now, { kind: 'confirmed', confirmationId, typed }, isStillAsked);
   ui.ask({ about: [], ...confirmWordField(step.confirm.word, 'confirm'), onAnswer });
@@ -86,13 +86,15 @@ const confirm = (now: StepKeyContext, group: boolean) => {
 /** Asks for a reason and the cluster's name, then overrides the first blocking check that may be overridden. */
 const override = (now: StepKeyContext) => {
   const { ui, model } = now;
-  const first = openChecks(model.run).find(({ level, mandatory }) => level !== 'warn' && !mandatory);
+  const first = currentUnresolvedChecks(model.run).find(
+    ({ level, mandatory }) => level !== 'warn' && !mandatory,
+  );
   if (first === undefined) return;
   const { check, because } = first;
   const cluster = model.run.context?.view.cluster ?? '';
-  const question = `Override this check? ${withNames(model.run, because)}`;
+  const question = `Override this check? ${formatForDisplay(model.run, because)}`;
   const isStillOpen = (newest: ChangeState) =>
-    openChecks(newest.run).some((one) => one.check === check && one.because === because);
+    currentUnresolvedChecks(newest.run).some((one) => one.check === check && one.because === because);
   const askName = (reason: string) =>
     ui.ask({
       about: [question],
@@ -104,10 +106,10 @@ const override = (now: StepKeyContext) => {
 
 const skip = (now: StepKeyContext) => {
   const { run } = now.model;
-  const skipped = skippedTogether(run, now.step);
-  const why = withNames(run, whyOptional(now.step, run.context) ?? '');
+  const skipped = stepsSkippedTogether(run, now.step);
+  const why = formatForDisplay(run, optionalReason(now.step, run.context) ?? '');
   now.ui.ask({
-    about: [`Skip this step: ${withNames(run, titleOf(run, skipped))}?`, `${upperFirst(why)}.`],
+    about: [`Skip this step: ${formatForDisplay(run, stepsTitle(run, skipped))}?`, `${upperFirst(why)}.`],
     prompt: 'skip it',
     yes: true,
     decides: true,
@@ -153,13 +155,13 @@ const withCurrentStep = (run: (now: StepKeyContext) => void) => (ui: Ui) => {
 };
 
 /** Whether the change screen shows a change that has ended: then nothing more is checked or run. */
-export const isOver = ({ on, context }: KeyContext): boolean =>
+export const isShownChangeOver = ({ on, context }: KeyContext): boolean =>
   on === 'change' && context.change !== null && context.change.run.ended !== null;
 
 const labelUntilEnded =
   (label: string) =>
   (where: KeyContext): Label =>
-    isOver(where) ? null : label;
+    isShownChangeOver(where) ? null : label;
 
 /** Starts the plan that is shown, or confirms the question of a started change. */
 const confirmOrStart = (now: StepKeyContext) => {
@@ -171,7 +173,7 @@ const confirmOrStart = (now: StepKeyContext) => {
 };
 
 const accept = ({ change, model }: StepKeyContext) => {
-  for (const { check } of firstWarning(model.run)) change.send({ kind: 'acknowledged', check });
+  for (const { check } of nextWarningGroup(model.run)) change.send({ kind: 'acknowledged', check });
 };
 
 const showLog = ({ ui, step: { on } }: StepKeyContext) => {
@@ -187,14 +189,14 @@ const pause = ({ change }: StepKeyContext) => change.send({ kind: 'pause' });
 /** Opens the plan to start the stopped peer that the current step waits for. */
 const startMissing = ({ ui, step, model: { run, reason } }: StepKeyContext) => {
   const stopped = run.context && step.needsHelp?.(run.context)?.start;
-  if (stopped) void startChange(ui, restartPeer.kind, stopped, reason);
+  if (stopped) void openChangePlan(ui, restartPeer.kind, stopped, reason);
 };
 
 /** Ends the upgrade, then opens the plan to roll back the peer of the current step. */
 const rollBack = ({ ui, change, step: { on }, model: { reason } }: StepKeyContext) => {
   change.send({ kind: 'give-up' });
   if (on === null || !change.snapshot().run.isGivenUp) return ui.say(screenChangedNotice);
-  void change.ended.then(() => startChange(ui, rollBackUpgrade.kind, null, reason, { peer: on }));
+  void change.ended.then(() => openChangePlan(ui, rollBackUpgrade.kind, null, reason, { peer: on }));
 };
 
 const enterTicket = ({ ask, maintenance }: Ui) =>
@@ -243,7 +245,7 @@ export const changeKeys: readonly KeyBinding[] = [
 ];
 
 /** Returns the label of the key that triggers an action of the change's panel. */
-export const keyOf = (wanted: ChangeAction): string =>
+export const keyLabelForAction = (wanted: ChangeAction): string =>
   changeKeys
     .find(({ action }) => action === wanted)
     ?.keys.map(keyLabel)

@@ -18,7 +18,7 @@ import {
   type Update,
   updateDialog,
 } from '../ui-state.ts';
-import { isOver } from './change.ts';
+import { isShownChangeOver } from './change.ts';
 import {
   browseScreens,
   fixedLabel,
@@ -152,7 +152,7 @@ export const generalKeys: readonly KeyBinding[] = [
     label: (where) => {
       const { on, context } = where;
       if (inputScreens.includes(on)) return on === 'filter' ? 'undo' : 'cancel';
-      return on === 'grid' || isOver(where) ? '' : context.state.back.length > 1 ? 'back' : 'grid';
+      return on === 'grid' || isShownChangeOver(where) ? '' : context.state.back.length > 1 ? 'back' : 'grid';
     },
     run: ({ state, update }) => {
       const { at } = state();
@@ -179,7 +179,8 @@ export const generalKeys: readonly KeyBinding[] = [
     keys: ['q'],
     on: browseScreens,
     help: 'quit',
-    label: (where) => (where.on === 'grid' || (where.on === 'change' && !isOver(where)) ? 'quit' : ''),
+    label: (where) =>
+      where.on === 'grid' || (where.on === 'change' && !isShownChangeOver(where)) ? 'quit' : '',
     run: askToQuit,
   },
   { keys: ['ctrl-c'], on: [...browseScreens, ...inputScreens, ...menuScreens], help: 'quit', run: askToQuit },

@@ -12,7 +12,7 @@ import { type KeyName, keyLabel } from './key-names.ts';
 import { lockKeys } from './lock.ts';
 import { gridKeys, pageKeys } from './pages.ts';
 import { searchKeys } from './search.ts';
-import { startKeys, whyNotNow } from './start.ts';
+import { startKeys, whyChangeCannotStart } from './start.ts';
 
 /** All key bindings, in the order of the key bar. The bar, the help and the list of actions are made from these. */
 export const keyBindings: readonly KeyBinding[] = [
@@ -60,7 +60,7 @@ export function findFixKey(
   context: ScreenContext,
   { fix, peers }: Finding,
 ): { readonly key: string; readonly does: string; readonly target: HostAddress | null } | null {
-  if (fix === undefined || whyNotNow(context) !== null) return null;
+  if (fix === undefined || whyChangeCannotStart(context) !== null) return null;
   const target = fix.target ?? peers[0] ?? null;
   const command = keyBindings.find(({ starts }) => starts === fix.kind);
   const [key] = command?.keys ?? [];

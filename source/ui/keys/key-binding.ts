@@ -4,7 +4,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { Session } from '../../session/model.ts';
 import type { Dialog } from '../dialogs.ts';
 import type { Drawing } from '../drawing.ts';
-import type { MaintenanceControls } from '../hooks/use-change.ts';
+import type { ChangeControls } from '../hooks/use-change.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { ShownFrame } from '../shown-frame.ts';
 import { type Screen, type ScreenName, showScreen, type UiState, type Update } from '../ui-state.ts';
@@ -13,7 +13,7 @@ import type { KeyName } from './key-names.ts';
 /** The handle through which key bindings read and control the console. */
 export type Ui = {
   readonly session: Session;
-  readonly maintenance: MaintenanceControls;
+  readonly maintenance: ChangeControls;
   readonly shownFrame: ShownFrame;
   /** Returns the newest UI state, also before React has rendered it. */
   readonly state: () => UiState;

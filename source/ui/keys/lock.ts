@@ -1,7 +1,7 @@
 import { TYPED_ID_LENGTH } from '../../lock/consent.ts';
-import { isOwned, type LockView } from '../../session/change/lock-view.ts';
+import { hasKnownOwner, type LockView } from '../../session/change/lock-view.ts';
 import { confirmWordField, reasonField } from '../dialogs.ts';
-import type { LockWork } from '../hooks/use-change.ts';
+import type { LockOperation } from '../hooks/use-change.ts';
 import { goHome, showChange, showScreen } from '../ui-state.ts';
 import { fixedLabel, goTo, type KeyBinding, type Ui, watchScreens } from './key-binding.ts';
 import { whyReadOnly } from './start.ts';
@@ -10,7 +10,7 @@ import { whyReadOnly } from './start.ts';
  * Runs work that needs the lock, with `doing` as its progress text. Then shows the change that it started, the lock
  * screen if it was refused, or the grid after an unlock.
  */
-export const withLock = (ui: Ui, doing: string, work: LockWork) => {
+export const withLock = (ui: Ui, doing: string, work: LockOperation) => {
   const { busy } = ui.maintenance.current().lock;
   if (busy !== null) return ui.say(`${busy}: wait for it to end.`);
   ui.update((state) => ({ ...state, notice: null }));
@@ -26,7 +26,7 @@ export const withLock = (ui: Ui, doing: string, work: LockWork) => {
 
 /** Whether the lock keeps this console from starting a change: it is unreadable, or belongs to another session. */
 export const isLockedOut = (view: LockView | null): boolean =>
-  view?.kind === 'broken' || (isOwned(view) && view.whose !== 'this-console');
+  view?.kind === 'broken' || (hasKnownOwner(view) && view.whose !== 'this-console');
 
 /**
  * Closes the plan and shows the lock screen. The plan's checks would take another, half done change for faults, and
@@ -45,7 +45,9 @@ const canUnlock = (view: LockView | null): boolean =>
 const askToUnlock = (ui: Ui) => {
   const { view } = ui.maintenance.current().lock;
   if (view === null || !canUnlock(view)) return;
-  const word = isOwned(view) ? view.record.id.slice(0, TYPED_ID_LENGTH) : ui.session.snapshot().view.cluster;
+  const word = hasKnownOwner(view)
+    ? view.record.id.slice(0, TYPED_ID_LENGTH)
+    : ui.session.snapshot().view.cluster;
   const remove = (reason: string) =>
     withLock(ui, 'Removing the lock', (service, consent) => service.breakLock(view, word, reason, consent));
   const about = [

@@ -1,9 +1,9 @@
 import { changeMarkdown } from '../../change/describe/record.ts';
-import { recordNow, recordOf } from '../../change/history/record.ts';
+import { buildChangeRecord, reconcileWithLock } from '../../change/history/record.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import { collectFindings } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { isOwned, type LockView } from '../../session/change/lock-view.ts';
+import { hasKnownOwner, type LockView } from '../../session/change/lock-view.ts';
 import type { ChangeState } from '../../session/change/model.ts';
 import { goHome, showChange, showScreen, toEnd } from '../ui-state.ts';
 import { browseScreens, fixedLabel, goTo, type KeyBinding, type Ui, watchScreens } from './key-binding.ts';
@@ -21,11 +21,11 @@ const startFilter = ({ state, update }: Ui) => {
 /** Copies the content of the screen to the clipboard. On the change screen that is the change's record, as Markdown. */
 export const copyShown = ({ drawing, copy, say, state, maintenance }: Ui) => {
   const log = state().at.screen === 'change' ? maintenance.current().change?.snapshot().log : undefined;
-  const record = recordOf(log ?? []);
+  const record = buildChangeRecord(log ?? []);
   const subject = record
     ? {
         name: 'the change',
-        text: changeMarkdown(recordNow(record, maintenance.current().lock.view)).join('\n'),
+        text: changeMarkdown(reconcileWithLock(record, maintenance.current().lock.view)).join('\n'),
       }
     : drawing().subject;
   say(subject === null ? 'Nothing to copy here.' : `${subject.name}: ${copy(subject.text)}`);
@@ -33,7 +33,7 @@ export const copyShown = ({ drawing, copy, say, state, maintenance }: Ui) => {
 
 /** Whether the latest change belongs to another console. Only its lock is known here. */
 const isOtherConsolesChange = (change: ChangeState | null, lock: LockView | null): boolean =>
-  change?.run.ended !== null && isOwned(lock) && lock.whose !== 'this-console';
+  change?.run.ended !== null && hasKnownOwner(lock) && lock.whose !== 'this-console';
 
 const showLastChange = ({ maintenance, update }: Ui) => {
   const { change, lock } = maintenance.current();

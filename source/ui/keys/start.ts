@@ -32,7 +32,7 @@ import { goTo, type KeyBinding, type KeyContext, type Label, type Ui } from './k
 import type { KeyName } from './key-names.ts';
 
 /** Shows the plan of a change as soon as it is known who is a peer, or says why there is none. Changes nothing yet. */
-export const startChange = async (
+export const openChangePlan = async (
   { maintenance, say, update }: Ui,
   kind: ChangeKind,
   target: HostAddress | null,
@@ -47,7 +47,7 @@ export const startChange = async (
 };
 
 /** Asks for the address of a host that the config doesn't have, then shows the plan to add it. */
-export const askAddress = (ui: Ui) =>
+export const askAddressToAdd = (ui: Ui) =>
   ui.ask({
     about: ['Add which host? Its address, as it should be in PEERS.'],
     prompt: 'Address',
@@ -55,7 +55,7 @@ export const askAddress = (ui: Ui) =>
       if (text === '') return 'Type an address, or press Esc.';
       return isWeaveAddress(text) ? null : `"${text}" is not an address.`;
     },
-    onAnswer: (address) => void startChange(ui, addPeer.kind, address),
+    onAnswer: (address) => void openChangePlan(ui, addPeer.kind, address),
   });
 
 /** Returns the message that says why this console can't change anything. */
@@ -65,7 +65,7 @@ export const whyReadOnly = ({ inventory }: ScreenContext['model']): string =>
     : 'This console is read-only.';
 
 /** Returns why no change can be started now, or null if one can. */
-export const whyNotNow = ({ can, lock, change, model }: ScreenContext): string | null => {
+export const whyChangeCannotStart = ({ can, lock, change, model }: ScreenContext): string | null => {
   if (!can.change) return whyReadOnly(model);
   if (change?.run.ended === null)
     return isOnlyWatching(change.run) ? null : 'A change is in progress: w shows it.';
@@ -125,15 +125,16 @@ const peerChangeLabel =
     const peer = view.peers.find(({ id }) => id === target);
     if (peer === undefined) return null;
     const status = peerStatus(peer, view);
-    const no = whyNotNow(context) ?? (typeof refuse === 'function' ? refuse(peer, status) : refuse[status]);
+    const no =
+      whyChangeCannotStart(context) ?? (typeof refuse === 'function' ? refuse(peer, status) : refuse[status]);
     return no === undefined ? `${verb} ${displayName(view, peer.id)}` : { no };
   };
 
 /** Builds the label function of a key that starts a change: it gives `label`, or why no change can start now. */
-export const ofCluster =
+export const clusterChangeLabel =
   (label: string) =>
   ({ context }: KeyContext): Label => {
-    const no = whyNotNow(context);
+    const no = whyChangeCannotStart(context);
     return no === null ? label : { no };
   };
 
@@ -147,7 +148,7 @@ const planKeyFields = (kind: ChangeKind): Pick<KeyBinding, 'keys' | 'starts' | '
   keys: procedureKeys(kind),
   starts: kind,
   decides: true,
-  run: (ui) => void startChange(ui, kind, ui.drawing().cursor),
+  run: (ui) => void openChangePlan(ui, kind, ui.drawing().cursor),
 });
 
 /** Returns a host whose stale data must be reset, preferring `target`. It may no longer be a peer. */
@@ -172,17 +173,17 @@ const specialKeys: readonly KeyBinding[] = [
       const stale = staleHost(view, where.target);
       return stale === null || (where.on === 'peer' && stale !== where.target)
         ? null
-        : ofCluster(`reset ${hostDisplayName(view, stale)}`)(where);
+        : clusterChangeLabel(`reset ${hostDisplayName(view, stale)}`)(where);
     },
     ...planKeyFields(resetPeer.kind),
     run: (ui) =>
-      void startChange(ui, resetPeer.kind, staleHost(ui.session.snapshot().view, ui.drawing().cursor)),
+      void openChangePlan(ui, resetPeer.kind, staleHost(ui.session.snapshot().view, ui.drawing().cursor)),
   },
   {
     keys: procedureKeys(addPeer.kind),
     on: ['grid'],
     help: 'add a peer',
-    label: (where) => (hasNoClusterYet(where) ? null : ofCluster('add')(where)),
+    label: (where) => (hasNoClusterYet(where) ? null : clusterChangeLabel('add')(where)),
     run: goTo({ screen: 'add' }),
   },
   {
@@ -196,14 +197,15 @@ const specialKeys: readonly KeyBinding[] = [
     on: ['grid', 'peer', 'findings'],
     help: 'remove a dead peer',
     label: (where) => {
-      if (removableOldName(where.context.model.view) !== null) return ofCluster('remove old name')(where);
+      if (removableOldName(where.context.model.view) !== null)
+        return clusterChangeLabel('remove old name')(where);
       const label = peerChangeLabel('remove dead', aliveRefusal)(where);
       // A stopped peer should more likely be started, so the bar doesn't offer this key. It still works.
       return typeof label === 'string' && selectedPeer(where)?.state === 'stopped' ? '' : label;
     },
     ...planKeyFields(removeDeadPeer.kind),
     run: (ui) =>
-      void startChange(
+      void openChangePlan(
         ui,
         removeDeadPeer.kind,
         removableOldName(ui.session.snapshot().view) ?? ui.drawing().cursor,
@@ -224,7 +226,7 @@ const specialKeys: readonly KeyBinding[] = [
   {
     on: ['grid'],
     help: 'create a cluster of new hosts',
-    label: (where) => (hasNoClusterYet(where) ? ofCluster('create cluster')(where) : null),
+    label: (where) => (hasNoClusterYet(where) ? clusterChangeLabel('create cluster')(where) : null),
     ...planKeyFields(createCluster.kind),
   },
   {
@@ -232,7 +234,7 @@ const specialKeys: readonly KeyBinding[] = [
     help: 'copy the config files of one peer to all others',
     label: (where) =>
       needsSync(where.context.model.view)
-        ? ofCluster('sync config')(where)
+        ? clusterChangeLabel('sync config')(where)
         : { no: 'Nothing to sync: all peers have the same files and start at boot.' },
     ...planKeyFields(syncConfig.kind),
     run: goTo({ screen: 'sync' }),
@@ -244,7 +246,7 @@ const specialKeys: readonly KeyBinding[] = [
       collectFindings(where.context.model.view).some(
         ({ suggestedChange }) => suggestedChange?.kind === adoptCluster.kind,
       )
-        ? ofCluster('adopt')(where)
+        ? clusterChangeLabel('adopt')(where)
         : null,
     ...planKeyFields(adoptCluster.kind),
   },
@@ -289,7 +291,7 @@ const declaredKey = (kind: ChangeKind): KeyBinding => {
     ui.ask({
       about: about(ui.session.snapshot().view),
       prompt: label,
-      onAnswer: (answer) => void startChange(ui, kind, cursor, '', toArguments(answer)),
+      onAnswer: (answer) => void openChangePlan(ui, kind, cursor, '', toArguments(answer)),
     });
   };
   return {
@@ -298,7 +300,7 @@ const declaredKey = (kind: ChangeKind): KeyBinding => {
     help: description,
     label: (where) => {
       if (scope !== 'cluster') return peerChangeLabel(command, unreachable)(where);
-      return ofCluster(key?.isOffered?.(where.context.model.view) ? command : '')(where);
+      return clusterChangeLabel(key?.isOffered?.(where.context.model.view) ? command : '')(where);
     },
     ...(prompt && { decides: undefined, run: (ui: Ui) => askThenStart(ui, prompt) }),
   };

@@ -1,9 +1,15 @@
 import { plural } from '../../base/text/formatting.ts';
 import type { Panel } from '../../change/describe/panel.ts';
-import { fullTitle, withNames } from '../../change/describe/titles.ts';
-import { withPlannedNotes } from '../../change/engine/open-run.ts';
+import { formatForDisplay, fullTitle } from '../../change/describe/titles.ts';
+import { withPlannedState } from '../../change/engine/open-run.ts';
 import type { Run } from '../../change/engine/run.ts';
-import { confirmedStages, numberOf, placeIn, type Stage, stagesOf } from '../../change/engine/stages.ts';
+import {
+  buildStages,
+  type Stage,
+  stageNumber,
+  stagePosition,
+  stagesToConfirm,
+} from '../../change/engine/stages.ts';
 import { dangerDuringChange } from '../../findings/index.ts';
 import { formatStepPosition } from '../../lock/record.ts';
 import type { ChangeState } from '../../session/change/model.ts';
@@ -31,15 +37,18 @@ const phaseSigns: Readonly<Record<Stage['phase'], readonly [sign: string, tone: 
 
 /** Draws the checklist of a change as a column, with one line for each stage. */
 function stageColumn({ run: given, reason }: ChangeState): readonly Line[] {
-  const run = withPlannedNotes(given);
-  const stages = stagesOf(run);
+  const run = withPlannedState(given);
+  const stages = buildStages(run);
   return [
     alignLeftRight([span(fullTitle(run), 'strong')], reason, 42),
     ...stages.map((stage): Line => {
       const { phase, title, note } = stage;
       const [sign, tone] = phaseSigns[phase];
       return alignLeftRight(
-        [span(`${sign} `, tone), span(`${numberOf(stages, stage) ?? ' '} ${withNames(run, title)}`)],
+        [
+          span(`${sign} `, tone),
+          span(`${stageNumber(stages, stage) ?? ' '} ${formatForDisplay(run, title)}`),
+        ],
         note,
         42,
       );
@@ -49,13 +58,13 @@ function stageColumn({ run: given, reason }: ChangeState): readonly Line[] {
 
 /** Draws the progress of a change in one line, for a terminal without room for the column. */
 function stageLine(model: ChangeState): Line {
-  const run = withPlannedNotes(model.run);
-  const stages = stagesOf(run);
-  const where = run.ended?.how === 'finished' ? '' : formatStepPosition(placeIn(stages, run.at));
+  const run = withPlannedState(model.run);
+  const stages = buildStages(run);
+  const where = run.ended?.how === 'finished' ? '' : formatStepPosition(stagePosition(stages, run.at));
   return [
     span(` ${fullTitle(run)}`, 'strong'),
     span(`${where && '   '}${where}   `),
-    ...confirmedStages(stages).map(({ phase }) => span(`${phaseSigns[phase][0]} `, phaseSigns[phase][1])),
+    ...stagesToConfirm(stages).map(({ phase }) => span(`${phaseSigns[phase][0]} `, phaseSigns[phase][1])),
   ];
 }
 
@@ -69,7 +78,7 @@ function checkLines(model: ChangeState, columns: number): readonly Line[] {
   return [
     line(' CHECKS', 'strong'),
     ...[...open, ...checks.filter((one) => !open.includes(one))].flatMap(({ level, title, because }) => {
-      const text = withNames(model.run, level === 'pass' ? title : because);
+      const text = formatForDisplay(model.run, level === 'pass' ? title : because);
       return wrapWithLabel(span(marks[level], tones[level]), text, columns - 2);
     }),
     ...(checks.length === 0 ? [line('   none now')] : []),

@@ -1,5 +1,5 @@
 import { plural } from '../../base/text/formatting.ts';
-import { eventsOf } from '../../change/describe/events.ts';
+import { changeEvents } from '../../change/describe/events.ts';
 import { changeMarkdown, changePage } from '../../change/describe/record.ts';
 import type { EventLine } from '../../host/inventory.ts';
 import { wrapWithLabel } from '../canvas/box.ts';
@@ -23,7 +23,7 @@ export const eventLine = ({ wall, severity, text }: EventLine): Line => [
 export function eventsScreen(context: ScreenContext): Drawing {
   const { copy } = context.model.inventory;
   const stored = copy?.kind === 'snapshot' ? copy.events : null;
-  const earlier = stored ?? changeRecords(context).flatMap(eventsOf);
+  const earlier = stored ?? changeRecords(context).flatMap(changeEvents);
   const events = [...context.model.events, ...earlier].sort((a, b) => b.wall - a.wall);
   const days = Map.groupBy(events, ({ wall }) => new Date(wall).toDateString());
   return drawPage(context, 'events', {

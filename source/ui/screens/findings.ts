@@ -4,13 +4,13 @@ import { type Finding, remedyLines } from '../../findings/finding.ts';
 import { collectFindings } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isBeingChecked } from '../../host/peer-state.ts';
-import { remedyNow } from '../../session/change/lock-view.ts';
+import { adviceGivenLock } from '../../session/change/lock-view.ts';
 import { alignLeftRight, type Box, boxTextWidth, wrapWithLabel } from '../canvas/box.ts';
 import { severityGlyph } from '../canvas/glyphs.ts';
 import { blank, indented, type Line, line, paragraph, span, wrap } from '../canvas/spans.ts';
 import type { Drawing } from '../drawing.ts';
 import { findFixKey } from '../keys/index.ts';
-import { whyNotNow } from '../keys/start.ts';
+import { whyChangeCannotStart } from '../keys/start.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { drawPage } from './page.ts';
 
@@ -39,10 +39,15 @@ export function findingLines(
   const tone = finding.severity;
   const [title = '', ...rest] = wrap(finding.title, columns - 10);
   const fix = findFixKey(context, finding);
-  const remedy = remedyNow(context.lock.view, finding, (id) => hostDisplayName(context.model.view, id), {
-    see: 'l',
-    resume: context.can.change ? 'u' : 'weave-console resume',
-  });
+  const remedy = adviceGivenLock(
+    context.lock.view,
+    finding,
+    (id) => hostDisplayName(context.model.view, id),
+    {
+      see: 'l',
+      resume: context.can.change ? 'u' : 'weave-console resume',
+    },
+  );
   const elsewhere =
     fix === null || fix.target === null || fix.target === target
       ? ''
@@ -59,7 +64,7 @@ export function findingLines(
     ...wrapWithLabel('  ', finding.because, columns),
     ...between,
     ...remedyLines(finding, remedy).flatMap((text) => paragraph(text, columns)),
-    ...(finding.blocked && whyNotNow(context) === null
+    ...(finding.blocked && whyChangeCannotStart(context) === null
       ? paragraph(`Blocked now: ${finding.blocked}`, columns)
       : []),
     ...(fix === null ? [] : [[span(elsewhere), span(fix.key, 'strong'), span(`  ${fix.does}`)]]),
@@ -68,10 +73,10 @@ export function findingLines(
 
 /** Formats the title of the screen: `FINDINGS: 2, and 1 note`. */
 const findingsTitle = (findings: readonly Finding[]): string => {
-  const notes = findings.filter(({ severity }) => severity === 'info').length;
-  const problems = findings.length - notes;
-  if (notes === 0) return problems === 0 ? 'FINDINGS' : `FINDINGS: ${problems}`;
-  return `FINDINGS: ${problems}, and ${plural(notes, 'note')}`;
+  const saved = findings.filter(({ severity }) => severity === 'info').length;
+  const problems = findings.length - saved;
+  if (saved === 0) return problems === 0 ? 'FINDINGS' : `FINDINGS: ${problems}`;
+  return `FINDINGS: ${problems}, and ${plural(saved, 'note')}`;
 };
 
 /**

@@ -1,10 +1,10 @@
 import { plural } from '../../base/text/formatting.ts';
-import { minute } from '../../change/describe/record.ts';
+import { formatIsoMinute } from '../../change/describe/record.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { describeJoining, joiningHost } from '../../cluster/members/joining.ts';
 import { collectFindings } from '../../findings/index.ts';
-import { isOwned, lockLine } from '../../session/change/lock-view.ts';
+import { hasKnownOwner, lockLine } from '../../session/change/lock-view.ts';
 import { drawBox, sideBySide, wideColumns } from '../canvas/box.ts';
 import { severityGlyph } from '../canvas/glyphs.ts';
 import { blank, type Line, line, span } from '../canvas/spans.ts';
@@ -76,7 +76,7 @@ function recentEvents({ model: { events }, columns }: ScreenContext, room: numbe
 function changeLine(context: ScreenContext): Line {
   const { view } = context.lock;
   if (context.change?.run.ended === null) return blank;
-  if (isOwned(view))
+  if (hasKnownOwner(view))
     return line(` ▲ ${lockLine(view, (id) => hostDisplayName(context.model.view, id))}`, 'warning');
   const last = changeRecords(context)
     .toSorted((a, b) => a.endedAt.localeCompare(b.endedAt))
@@ -84,7 +84,7 @@ function changeLine(context: ScreenContext): Line {
   return last === undefined
     ? blank
     : line(
-        ` last change   ${last.title}: ${last.result}, ${minute(last.endedAt)} UTC, ${last.people.at(-1)}`,
+        ` last change   ${last.title}: ${last.result}, ${formatIsoMinute(last.endedAt)} UTC, ${last.people.at(-1)}`,
       );
 }
 

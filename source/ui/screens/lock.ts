@@ -1,11 +1,22 @@
 import { endSentence, formatTimeAgo, plural } from '../../base/text/formatting.ts';
-import { type Fact, factLine, progressFacts, warningFacts } from '../../change/describe/record.ts';
-import { handoverIn } from '../../change/history/handover.ts';
+import {
+  formatLabeledValue,
+  type LabeledValue,
+  progressFacts,
+  warningFacts,
+} from '../../change/describe/record.ts';
+import { handoverFromLock } from '../../change/history/handover.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { type LockEvidence, minorityRecordWarning } from '../../lock/consent.ts';
 import type { LockRecord } from '../../lock/record.ts';
-import { byHosts, holderWords, isOwned, type LockView, workWords } from '../../session/change/lock-view.ts';
+import {
+  describeLockedChange,
+  formatLockOwnerInFull,
+  groupMessagesByText,
+  hasKnownOwner,
+  type LockView,
+} from '../../session/change/lock-view.ts';
 import { type Box, besideOrBelow, boxTextWidth, drawBox, wideColumns, wrapWithLabel } from '../canvas/box.ts';
 import { blank, type Line, line, paragraph } from '../canvas/spans.ts';
 import { bodyHeight, clipboardText, type Drawing, fullScreen } from '../drawing.ts';
@@ -42,17 +53,19 @@ function lockBox(context: ScreenContext, view: LockView): Box {
   const room = boxTextWidth(context.columns);
   const head = (text: string): readonly Line[] => [...paragraph(text, room, 'strong'), blank];
   const inside = (text: string): readonly Line[] => wrapWithLabel('  ', text, room);
-  const facts = (all: readonly Fact[]): readonly Line[] =>
-    all.flatMap(([name, value]) => wrapWithLabel(`  ${factLine([name, ''])}`, value, room));
+  const facts = (all: readonly LabeledValue[]): readonly Line[] =>
+    all.flatMap(([name, value]) => wrapWithLabel(`  ${formatLabeledValue([name, ''])}`, value, room));
   const work = (record: LockRecord | null): readonly Line[] =>
-    record === null ? [] : inside(workWords(record, (id) => hostDisplayName(context.model.view, id)));
+    record === null
+      ? []
+      : inside(describeLockedChange(record, (id) => hostDisplayName(context.model.view, id)));
   switch (view.kind) {
     case 'free':
       return { title: 'lock free', tone: 'good', lines: [line('Nobody is changing the cluster.', 'strong')] };
     case 'held': {
       const isMine = view.whose === 'this-console';
       return {
-        title: `locked by ${isOwned(view) ? holderWords(view) : 'somebody else'}`,
+        title: `locked by ${hasKnownOwner(view) ? formatLockOwnerInFull(view) : 'somebody else'}`,
         tone: 'warning',
         lines: [
           ...head(
@@ -71,7 +84,7 @@ function lockBox(context: ScreenContext, view: LockView): Box {
     case 'left-behind': {
       const { record, evidence } = view;
       const lone = minorityRecordWarning(record, evidence);
-      const handover = handoverIn(record);
+      const handover = handoverFromLock(record);
       return {
         title: 'unfinished change',
         tone: 'critical',
@@ -125,7 +138,7 @@ function evidenceLines(
   const width = columns >= wideColumns ? columns - 98 : columns - 3;
   return [
     line('LOCK ON THE PEERS', 'strong'),
-    ...byHosts(shown).flatMap((words) => wrapWithLabel(' ', words, width + 1)),
+    ...groupMessagesByText(shown).flatMap((words) => wrapWithLabel(' ', words, width + 1)),
   ];
 }
 

@@ -11,7 +11,7 @@ import { keyBar } from '../key-bar.ts';
 import { actionMenuBindings } from '../keys/index.ts';
 import type { Ui } from '../keys/key-binding.ts';
 import { type KeyName, keyLabel } from '../keys/key-names.ts';
-import { askAddress, startChange } from '../keys/start.ts';
+import { askAddressToAdd, openChangePlan } from '../keys/start.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { goBack, type ScreenName } from '../ui-state.ts';
 
@@ -45,9 +45,9 @@ export function menuItems(
       return [
         ...view.outside.map(({ peer: { address } }) => ({
           label: [...new Set([hostDisplayName(view, address), address])].join('  '),
-          run: (ui: Ui) => void startChange(ui, addPeer.kind, address),
+          run: (ui: Ui) => void openChangePlan(ui, addPeer.kind, address),
         })),
-        { label: 'another host: type its address', run: askAddress },
+        { label: 'another host: type its address', run: askAddressToAdd },
       ];
     case 'sync':
       return syncSources(view).map(({ id, differences }) => ({
@@ -55,7 +55,7 @@ export function menuItems(
           '  ',
         ),
         host: id,
-        run: (ui) => void startChange(ui, syncConfig.kind, id),
+        run: (ui) => void openChangePlan(ui, syncConfig.kind, id),
       }));
     case 'actions':
       return actionMenuBindings(context).map(({ keys, help, run }) => ({

@@ -17,7 +17,7 @@ import { blank, type Line, line, span, wrap } from '../canvas/spans.ts';
 import { drawRows } from '../canvas/table.ts';
 import { clipboardText, type Drawing, fullScreen } from '../drawing.ts';
 import { keyBar } from '../key-bar.ts';
-import { whyNotNow } from '../keys/start.ts';
+import { whyChangeCannotStart } from '../keys/start.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import type { ScreenOf } from '../ui-state.ts';
 
@@ -52,7 +52,7 @@ export function primeScreen(context: ScreenContext, at: ScreenOf<'prime'>): Draw
   const stopped = stoppedPeers(view);
   const target = isWaiting ? (stopped[0] ?? null) : id;
   const start = `  start ${displayName(view, target ?? '')}${stopped.length > 1 ? ' (any of them helps)' : ''}`;
-  const canStart = whyNotNow(context) === null && isWaiting && target !== null;
+  const canStart = whyChangeCannotStart(context) === null && isWaiting && target !== null;
   const box: Box = {
     title: election.done ? 'prime: done' : `weave prime ${isWaiting ? 'is waiting ' : ''}on ${name}`,
     tone: first.tone,

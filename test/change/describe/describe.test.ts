@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { describeChange } from '../../../source/change/describe/describe.ts';
 import { questionPanel } from '../../../source/change/describe/question.ts';
-import { shortTitle, withNames } from '../../../source/change/describe/titles.ts';
+import { formatForDisplay, shortTitle } from '../../../source/change/describe/titles.ts';
 import { openPlan } from '../../../source/change/engine/open-run.ts';
-import { placeIn, stagesOf } from '../../../source/change/engine/stages.ts';
+import { buildStages, stagePosition } from '../../../source/change/engine/stages.ts';
 import { playChange, procedureFor } from '../../support/played-change.ts';
 import { addStage, five, member } from '../../support/recorded-changes.ts';
 import { changes } from '../../support/samples.ts';
@@ -45,8 +45,8 @@ it('shows each change of a group, not only that of the first host', () => {
 
 it('counts the steps that a person confirms, and no host by itself', () => {
   const { run, steps } = changes.group().snapshot();
-  const stages = stagesOf(run);
-  const places = steps.map((_, at) => placeIn(stages, at)).map(({ index, of }) => `${index}/${of}`);
+  const stages = buildStages(run);
+  const places = steps.map((_, at) => stagePosition(stages, at)).map(({ index, of }) => `${index}/${of}`);
   expect([...new Set(places)]).toEqual(['0/4', '1/4', '2/4', '3/4', '4/4', '5/4']);
 });
 
@@ -71,10 +71,12 @@ it('plans and counts only the steps that change something', () => {
 it('calls hosts by their names, but not in commands that know only addresses', () => {
   const { run } = changes.group().snapshot();
   const [one, two] = [host('h1'), host('h2')];
-  expect(withNames(run, `On ${one}: weave forget ${two}:6783 ${one}, then ${two}.`)).toBe(
+  expect(formatForDisplay(run, `On ${one}: weave forget ${two}:6783 ${one}, then ${two}.`)).toBe(
     `On h1: weave forget ${two}:6783 ${one}, then h2.`,
   );
-  expect(withNames(run, `weave connect ${one} ${two} on ${two}`)).toBe(`weave connect ${one} ${two} on h2`);
+  expect(formatForDisplay(run, `weave connect ${one} ${two} on ${two}`)).toBe(
+    `weave connect ${one} ${two} on h2`,
+  );
 });
 
 it.each([

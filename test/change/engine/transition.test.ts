@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Secret } from '../../../source/base/text/secret.ts';
-import type { Check, Level } from '../../../source/change/checks/check.ts';
-import { reading } from '../../../source/change/checks/check.ts';
+import type { Check, CheckLevel } from '../../../source/change/checks/check.ts';
+import { readsHosts } from '../../../source/change/checks/check.ts';
 import { openPlan, openRun, resumeRun } from '../../../source/change/engine/open-run.ts';
 import type { Run, RunEffect, RunEvent } from '../../../source/change/engine/run.ts';
-import { freshness, needsNoResume } from '../../../source/change/engine/run-steps.ts';
-import { stagesOf } from '../../../source/change/engine/stages.ts';
+import { maxContextAge, needsNoResume } from '../../../source/change/engine/run-steps.ts';
+import { buildStages } from '../../../source/change/engine/stages.ts';
 import { transition } from '../../../source/change/engine/transition.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
 import type { Step } from '../../../source/change/steps/step.ts';
@@ -24,7 +24,7 @@ const command = (name: string): Command<'changes'> => ({
 });
 
 /** What the checks say, by id. The others pass. */
-type Levels = Record<string, Level>;
+type Levels = Record<string, CheckLevel>;
 let levels: Levels = {};
 
 const check = (id: string, mandatory?: true): Check => ({
@@ -51,7 +51,7 @@ const stepOf = (id: string, given: Partial<Step> = {}): Step => ({
 const byHand = { on: null, action: { kind: 'human', instruction: 'reboot it', when: 'it boots' } } as const;
 const inGroup = (id: string, given: Partial<Step> = {}) =>
   stepOf(id, { group: { id: 'g', title: () => 'g' }, ...given });
-const readingHosts = (hosts: readonly string[]) => ({ retryChecks: [reading(hosts, check('reads'))] });
+const readingHosts = (hosts: readonly string[]) => ({ retryChecks: [readsHosts(hosts, check('reads'))] });
 const h1Read = (at: number) => [inspectionOf('h1', { at })];
 
 const procedureOf = (...steps: Step[]): Procedure => ({
@@ -126,9 +126,13 @@ const sent = (...steps: Step[]) => {
   d.confirm();
   return d;
 };
-const resume = (steps: readonly Step[], id: string, sent: LockStep['sent'] = 'earlier', notes = {}) =>
+const resume = (steps: readonly Step[], id: string, sent: LockStep['sent'] = 'earlier', saved = {}) =>
   drive(
-    resumeRun({ id: 'r', who: 'anna', step: { index: 1, of: 1, id, sent, notes } }, procedureOf(...steps), 0),
+    resumeRun(
+      { id: 'r', who: 'anna', step: { index: 1, of: 1, id, sent, notes: saved } },
+      procedureOf(...steps),
+      0,
+    ),
   );
 
 describe('a step starts', () => {
@@ -183,7 +187,7 @@ describe('a step starts', () => {
     d.see(todo, 1_000, h1Read(-1));
     expect(d.phase()).toBe('checking');
     d.see(todo, 100, h1Read(500));
-    d.confirm({}, freshness + 1);
+    d.confirm({}, maxContextAge + 1);
     expect(d.phase()).toBe('ready');
     d.see(todo, 60_000, h1Read(500));
     expect(d.confirm()).toEqual([{ kind: 'inspect', hosts: [host('h1')], renews: true }]);
@@ -325,7 +329,7 @@ describe('the result of a command', () => {
     d.see({}, 4_000);
     d.see(todo, 500);
     d.see({}, 500);
-    d.see({}, freshness + 1);
+    d.see({}, maxContextAge + 1);
     expect(d.phase()).toBe('verifying');
     d.see({}, 5_000);
     expect(d.run().phases[0]).toMatchObject({ phase: 'done', already: false });
@@ -521,7 +525,7 @@ describe('the confirmation of a group', () => {
       'a late world',
       (d) => {
         levels = todo;
-        d.tell({ kind: 'context', context: worldOf({ now: 500 }) }, freshness + 500);
+        d.tell({ kind: 'context', context: worldOf({ now: 500 }) }, maxContextAge + 500);
       },
     ],
   ])('ends with %s', (_, event) => {
@@ -595,13 +599,13 @@ describe('a resumed change', () => {
     const d = resume(steps, 'c', 'earlier', { unchanged: ['a'] });
     expect(d.run().phases.map(({ phase }) => phase)).toEqual(['done', 'done', 'checking']);
     d.see(todo);
-    const stages = stagesOf(d.run());
+    const stages = buildStages(d.run());
     expect(stages.map(({ title, phase }) => `${title} ${phase}`)).toEqual(['b done', 'c ready']);
     const here = start(...steps);
     for (let seen = 0; seen < 2; seen += 1) here.see({ 'b-after': 'block' });
     here.confirm();
     here.ends();
-    expect(here.see()).toContainEqual({ kind: 'record', step: 'c', notes: { unchanged: ['a'] } });
+    expect(here.see()).toContainEqual({ kind: 'record', step: 'c', saved: { unchanged: ['a'] } });
   });
 
   it('never repeats a command that may have run', () => {
@@ -620,10 +624,10 @@ describe('a resumed change', () => {
     ['the step is unknown', steps, 'z', 'this', {}, 0, ['a', 'b', 'c']],
     ['the record says from which host to copy', copying, 'a', 'this', { template: ['h2'] }, 0, ['a']],
     ['it started again before', copying, 'look', 'earlier', {}, 0, ['a', 'b']],
-  ] as const)('knows where to go on, and what may have run, if %s', (_, all, id, sent, notes, at, ran) => {
-    const d = resume(all, id, sent, notes);
+  ] as const)('knows where to go on, and what may have run, if %s', (_, all, id, sent, saved, at, ran) => {
+    const d = resume(all, id, sent, saved);
     expect([d.run().at, d.phase(), [...d.run().sent]]).toEqual([at, 'checking', ran]);
-    expect(d.run().notes).not.toHaveProperty('template');
+    expect(d.run().saved).not.toHaveProperty('template');
   });
 
   it('asks for the rest of a group at once: it reads all hosts first', () => {
@@ -767,7 +771,7 @@ describe('a command that must not run twice', () => {
 
 describe('whatever happens in whatever order', () => {
   const ids = ['a', 'b', 'c'].flatMap((id) => [`${id}-before`, `${id}-never`, `${id}-after`]);
-  const level = fc.constantFrom<Level>('pass', 'pass', 'warn', 'block', 'unknown');
+  const level = fc.constantFrom<CheckLevel>('pass', 'pass', 'warn', 'block', 'unknown');
   const checkId = fc.constantFrom(...ids);
   /** Makes an event of the run as it is. */
   type Make = (run: Run, now: number) => RunEvent;

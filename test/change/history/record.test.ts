@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { changeMarkdown } from '../../../source/change/describe/record.ts';
-import { notesToRecord } from '../../../source/change/engine/run-steps.ts';
-import { handoverIn, handoverOf } from '../../../source/change/history/handover.ts';
-import { type ChangeRecord, recordOf } from '../../../source/change/history/record.ts';
+import { stateToRecord } from '../../../source/change/engine/run-steps.ts';
+import { buildHandover, handoverFromLock } from '../../../source/change/history/handover.ts';
+import { buildChangeRecord, type ChangeRecord } from '../../../source/change/history/record.ts';
 import { formatJournalLine, parseJournal } from '../../../source/journal/entry.ts';
 import { shortenForHandover } from '../../../source/journal/handover.ts';
 import { parseLockRecord } from '../../../source/lock/record.ts';
@@ -20,7 +20,7 @@ const adding = (given: Parameters<typeof playChange>[1] = {}) =>
 /** From the text of the log, as `history` reads it. */
 const recordIn = (text: string): ChangeRecord => {
   const { entries, problems } = parseJournal(text);
-  const record = recordOf(entries);
+  const record = buildChangeRecord(entries);
   if (record === null || problems.length > 0) throw new Error(`no record: ${problems}`);
   return record;
 };
@@ -32,14 +32,14 @@ const shownOf = (change: PlayedChange) => screenOf({ change, at: { screen: 'chan
 /** The lock that a change leaves, as it is read from a peer. */
 const lockOf = (
   change: PlayedChange,
-  handover: unknown = handoverOf(change.snapshot().run, change.snapshot().log),
+  handover: unknown = buildHandover(change.snapshot().run, change.snapshot().log),
 ) => {
   const { run, steps } = change.snapshot();
   const step = {
     ...lockRecord.step,
     id: steps[run.at]?.id,
     sent: 'earlier',
-    notes: notesToRecord(run),
+    saved: stateToRecord(run),
     handover,
   };
   const read = parseLockRecord(JSON.stringify({ schema: 2, ...lockRecord, step }));
@@ -89,9 +89,9 @@ describe('an add with a warning, a pause, and a resume by somebody else', () => 
 
   it('has a readable lock, whatever a peer makes of the hand-over', () => {
     const change = paused();
-    expect(handoverIn(lockOf(change, { done: 7 })).mayHaveRun).toEqual(['step 3']);
+    expect(handoverFromLock(lockOf(change, { done: 7 })).mayHaveRun).toEqual(['step 3']);
     const hostile = { ...lockOf(change).step?.handover, done: ['\u001B[2Jall'] };
-    expect(handoverIn(lockOf(change, hostile)).done).toEqual(['all']);
+    expect(handoverFromLock(lockOf(change, hostile)).done).toEqual(['all']);
     expect(shortenForHandover(Array(300).fill('x'.repeat(900))).slice(3)).toEqual(['and 297 more']);
   });
 });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { buildProcedure } from '../../../source/change/build-procedure.ts';
 import { planPage } from '../../../source/change/describe/plan.ts';
-import { commandOf, runPreconditions } from '../../../source/change/engine/evaluate-step.ts';
+import { runPreconditions, stepCommand } from '../../../source/change/engine/evaluate-step.ts';
 import { procedures } from '../../../source/change/procedures/index.ts';
-import { whyOptional } from '../../../source/change/steps/step.ts';
+import { optionalReason } from '../../../source/change/steps/step.ts';
 import { revealInput } from '../../../source/remote/command.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
 import { playChange, procedureFor } from '../../support/played-change.ts';
@@ -51,7 +51,7 @@ const paxos = { elector: true, known: 1, quorum: 3 };
 const reaching = (name: string, to: string, how: 'open' | 'timeout' | 'unknown') => ({
   reaches: new Map([...factsOf(name).reaches, [host(to), how] as const]),
 });
-const notes = { list: six.map(host), template: [host('h1')], away: [] };
+const saved = { list: six.map(host), template: [host('h1')], away: [] };
 
 const weave = (reports: Changes['reports']): Changes => ({ reports });
 const files = (name: string, ...lines: string[]): Changes => ({ hosts: { [name]: { file: fileOf(lines) } } });
@@ -137,7 +137,7 @@ it('starts neither for an address that weave can not take, nor beside two cluste
   const odd = inventoryPeer({ address: '-h&6' });
   const procedure = buildProcedure(procedures['add-peer'], five.map(peer), odd, 'r1');
   expect(issues(procedure, 'preflight', adding())).toContain('block plain-address !');
-  expect(commandOf(stepOf(procedure, `connect:${host('h1')}`), adding())).toBeNull();
+  expect(stepCommand(stepOf(procedure, `connect:${host('h1')}`), adding())).toBeNull();
   const two = adding({ reports: { h2: withFault('seeded-apart') } });
   expect(issues(add, 'launch', two)).toContain('block same-ring !');
 });
@@ -177,32 +177,32 @@ it('reads from each host only what the step needs', () => {
 it('continues without a peer that is away, if a person accepts that', () => {
   const context = adding({ reports: { h5: 'timeout' }, hosts: { h5: notInspected('h5') } });
   const noted = stepOf(add, 'preflight').saveState?.(context) ?? {};
-  expect(noted).toEqual({ ...notes, away: [host('h5')] });
+  expect(noted).toEqual({ ...saved, away: [host('h5')] });
   expect(issues(add, `list:${host('h5')}`, context, noted)).toBe('block file:h5, unknown command !');
   const optional = (name: string, given: typeof context, away: string[]) =>
-    whyOptional(stepOf(add, `list:${host(name)}`, { ...notes, away: away.map(host) }), given) !== null;
+    optionalReason(stepOf(add, `list:${host(name)}`, { ...saved, away: away.map(host) }), given) !== null;
   expect([optional('h5', adding(), ['h5']), optional('h1', context, ['h5'])]).toEqual([true, false]);
   // It may also have died since.
   expect([optional('h5', context, []), optional('h5', adding(), [])]).toEqual([true, false]);
-  expect(stepOf(add, `list:${host('h5')}`, notes).saveState?.(context)).toEqual({ away: [host('h5')] });
+  expect(stepOf(add, `list:${host('h5')}`, saved).saveState?.(context)).toEqual({ away: [host('h5')] });
 });
 
 describe('the environment file of the new peer', () => {
   const id = 'write-file';
-  const step = stepOf(add, id, notes);
+  const step = stepOf(add, id, saved);
   const from = (lines: readonly string[], given: Parameters<typeof fileOf>[1] = {}, own: Given = {}) =>
     adding({ hosts: { h1: { file: fileOf(lines, given) }, h6: spareOf('h6', own) } });
   const own = (name: string) => `PEERS="--name=${name} ${host('h1')}"`;
 
   it('is made from that of a peer, and its secrets are written but never shown', () => {
-    const world = { ...from([peersLine(...five), 'WEAVE_PASSWORD="hunter2"'], { mode: '644' }), notes };
-    const command = commandOf(step, world);
+    const world = { ...from([peersLine(...five), 'WEAVE_PASSWORD="hunter2"'], { mode: '644' }), saved };
+    const command = stepCommand(step, world);
     const text = `${peersLine(...six)}\nWEAVE_PASSWORD="hunter2"\n`;
     expect(command?.input?.reveal()).toBe(`missing\n${text.length}\n${text}`);
     expect(command?.args).toEqual(['/etc/sysconfig/weave', 'r1', '600']);
     expect(step.diff?.(world)?.lines).toEqual([`+ ${peersLine(...six)}`, '+ WEAVE_PASSWORD="(removed)"']);
     expect(JSON.stringify([command, runPreconditions(step, world)])).not.toContain('hunter');
-    expect(commandOf(step, from([peersLine(...five), 'WEAVE_MTU=1400']))?.args.at(-1)).toBe('644');
+    expect(stepCommand(step, from([peersLine(...five), 'WEAVE_MTU=1400']))?.args.at(-1)).toBe('644');
   });
 
   it.each<[string, ReturnType<typeof adding>]>([
@@ -218,7 +218,7 @@ describe('the environment file of the new peer', () => {
     ['block stays-itself', from([peersLine('h1')], {}, { file: fileOf([own('$(x)')]) })],
     ['warn hidden', from([`SEEN="${host('h1')} ${host('h6')}"`, peersLine('h1')])],
   ])('%s %#', (expected, context) => {
-    expect(issues(add, id, context, notes)).toEqual(including(expected));
+    expect(issues(add, id, context, saved)).toEqual(including(expected));
   });
 
   it('must name other peers before weave starts', () => {
@@ -230,10 +230,10 @@ describe('the environment file of the new peer', () => {
 });
 
 describe('PEERS on a member', () => {
-  const step = stepOf(add, `list:${host('h2')}`, notes);
+  const step = stepOf(add, `list:${host('h2')}`, saved);
 
   it('gets the new peer by compare-and-swap', () => {
-    const command = commandOf(step, adding());
+    const command = stepCommand(step, adding());
     const text = `${peersLine(...six)}\nWEAVE_MTU=1400\n`;
     const { digest } = inspectionOf('h2').facts.file;
     expect(command && revealInput(command)).toBe(`${digest}\n${text.length}\n${text}`);
@@ -247,15 +247,15 @@ describe('PEERS on a member', () => {
       address: host(of),
     }));
     const marked = { facts: factsOf('h2', { reclaimed: { known: true, value } }) };
-    expect(commandOf(step, adding({ hosts: { h2: marked } }))?.args.slice(3)).toEqual([
+    expect(stepCommand(step, adding({ hosts: { h2: marked } }))?.args.slice(3)).toEqual([
       '/var/lib/weave-console',
       '02:00:00:00:00:00',
     ]);
     const file = fileOf([peersLine(...six)]);
-    expect(missing(add, step.id, adding({ hosts: { h2: { ...marked, file } } }), notes)).toBe(
+    expect(missing(add, step.id, adding({ hosts: { h2: { ...marked, file } } }), saved)).toBe(
       'block unmarked:h2',
     );
-    expect(missing(add, step.id, adding({ hosts: { h2: { file } } }), notes)).toBe('');
+    expect(missing(add, step.id, adding({ hosts: { h2: { file } } }), saved)).toBe('');
   });
 
   it('may call the peers by name', () => {
@@ -263,7 +263,7 @@ describe('PEERS on a member', () => {
     const context = adding({ hosts: Object.fromEntries(five.map((name) => [name, named])) });
     expect(issues(add, 'preflight', context)).toBe('');
     const noted = stepOf(add, 'preflight').saveState?.(context) ?? {};
-    const command = commandOf(stepOf(add, `list:${host('h2')}`, noted), context);
+    const command = stepCommand(stepOf(add, `list:${host('h2')}`, noted), context);
     const line = `PEERS="${five.join(' ')} ${host('h6')}"`;
     expect(command?.input?.reveal()).toContain(`\n${line}\n`);
     expect(missing(add, step.id, adding({ hosts: { h2: { file: fileOf([line]) } } }), noted)).toBe('');
@@ -279,7 +279,7 @@ describe('the new peer', () => {
     ['block joined', weave({ h6: 'timeout' })],
     ['block names-unique', weave({ h3: withFault('name-collision') })],
     ['unknown joined', weave({ h3: 'timeout' })],
-    ['', { reports: { h3: 'timeout' }, notes: { away: [host('h3')] } }],
+    ['', { reports: { h3: 'timeout' }, saved: { away: [host('h3')] } }],
   ])('has started when it is linked both ways: %s %#', (expected, given) => {
     expect(missing(add, 'launch', launched(given))).toBe(expected);
   });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { buildProcedure } from '../../../source/change/build-procedure.ts';
-import { commandOf, runPreconditions } from '../../../source/change/engine/evaluate-step.ts';
+import { runPreconditions, stepCommand } from '../../../source/change/engine/evaluate-step.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
 import { procedures } from '../../../source/change/procedures/index.ts';
 import type { SavedState } from '../../../source/change/saved-state.ts';
 import { hostsToRead } from '../../../source/change/steps/reads.ts';
-import { whyOptional } from '../../../source/change/steps/step.ts';
+import { optionalReason } from '../../../source/change/steps/step.ts';
 import { unitText } from '../../../source/remote/unit.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
 import {
@@ -39,7 +39,7 @@ import {
 
 const create = changeOf('bootstrap', five);
 const ids = five.map(host);
-const notes: SavedState = { away: [], list: ids, template: [] };
+const saved: SavedState = { away: [], list: ids, template: [] };
 const unknown = { known: false, because: 'nobody knows' } as const;
 const each = <T>(value: (name: string) => T, names = five) =>
   Object.fromEntries(names.map((name) => [name, value(name)]));
@@ -58,7 +58,7 @@ const idle = worldAt('01-launched-idle');
 type Changes = NonNullable<Parameters<typeof idle>[0]>;
 const fresh = ({ reports, hosts, ...given }: Changes = {}) =>
   idle({
-    notes,
+    saved,
     ...given,
     reports: { ...each(() => 'refused' as const), ...reports },
     hosts: { ...each((name) => bare(name)), ...hosts },
@@ -66,7 +66,7 @@ const fresh = ({ reports, hosts, ...given }: Changes = {}) =>
 const list = fileOf([peersLine(...five)]);
 /** All run, linked and idle. */
 const running = ({ hosts, ...given }: Changes = {}) =>
-  idle({ notes, ...given, hosts: { ...each(() => ({ file: list })), ...hosts } });
+  idle({ saved, ...given, hosts: { ...each(() => ({ file: list })), ...hosts } });
 const primed = each((name) => traced('03-primed-5of5/a-primed', name));
 const h2 = (facts: Parameters<typeof factsOf>[1], given: Given = {}): Changes => ({
   hosts: { h2: bare('h2', facts, given) },
@@ -157,22 +157,22 @@ describe('before a cluster is created', () => {
 
 describe('the files of a host', () => {
   const id = `file:${host('h2')}`;
-  const from = { ...notes, template: [host('h4')] };
+  const from = { ...saved, template: [host('h4')] };
 
   it('are the list of all, or what the fullest file sets, with its secret unseen', () => {
-    expect(commandOf(stepOf(create, id, notes), fresh())?.args).toEqual([
+    expect(stepCommand(stepOf(create, id, saved), fresh())?.args).toEqual([
       '/etc/sysconfig/weave',
       'r1',
       '600',
     ]);
-    expect(stepOf(create, id, notes).diff?.(fresh())?.lines).toEqual([`+ ${peersLine(...five)}`]);
+    expect(stepOf(create, id, saved).diff?.(fresh())?.lines).toEqual([`+ ${peersLine(...five)}`]);
     const full = file(['PEERS="--ipalloc-range=10.40.0.0/16"', 'WEAVE_PASSWORD="x"']);
     const context = fresh({
       hosts: { h2: bare('h2', {}, file([peersLine('h2')])), h4: bare('h4', {}, full) },
     });
     expect(stepOf(create, 'preflight').saveState?.(context)).toEqual(from);
     const text = `PEERS="--ipalloc-range=10.40.0.0/16 ${ids.join(' ')}"\nWEAVE_PASSWORD="x"\n`;
-    expect(commandOf(stepOf(create, id, from), context)?.input?.reveal()).toContain(`\n${text}`);
+    expect(stepCommand(stepOf(create, id, from), context)?.input?.reveal()).toContain(`\n${text}`);
   });
 
   it('make no password readable without a word, and need to know whose file is copied', () => {
@@ -181,7 +181,7 @@ describe('the files of a host', () => {
       hosts: { h4: secret, h2: bare('h2', {}, file([peersLine('h2')], { mode: '644' })) },
     });
     expect(issues(create, id, context, from)).toBe('warn mode, warn hidden');
-    for (const lost of [{ ...notes, template: ['10.9.9.9'] }, { away: [] }] as SavedState[]) {
+    for (const lost of [{ ...saved, template: ['10.9.9.9'] }, { away: [] }] as SavedState[]) {
       expect(issues(create, id, fresh(), lost)).toBe('unknown new-file, unknown command !');
       expect(missing(create, id, running(), lost)).not.toBe('');
     }
@@ -200,7 +200,7 @@ describe('the files of a host', () => {
       return buildProcedure(procedures.bootstrap, members, null, 'r1');
     };
     const unit = (of: Procedure) => [
-      commandOf(stepOf(of, `unit:${host('h1')}`), fresh())
+      stepCommand(stepOf(of, `unit:${host('h1')}`), fresh())
         ?.input?.reveal()
         .split('\n')
         .slice(2)
@@ -254,7 +254,7 @@ describe('weave starts', () => {
       missing(create, id, running({ reports: { h2: 'refused' } })),
     ]).toEqual(['', 'block answers:h2']);
     const joined = fresh({ ...ready(), reports: { h1: traced('10-remove/a-before', 'h1') } });
-    const check = stepOf(create, id, notes).preconditions.find((one) => one.id === 'no-ring');
+    const check = stepOf(create, id, saved).preconditions.find((one) => one.id === 'no-ring');
     expect(check?.run(joined).because).toContain('h6 (');
   });
 });
@@ -289,7 +289,7 @@ describe('prime', () => {
   });
 
   it('runs on the first host, and all addresses have an owner afterwards', () => {
-    expect(stepOf(create, 'prime', notes).on).toBe(host('h1'));
+    expect(stepOf(create, 'prime', saved).on).toBe(host('h1'));
     expect(issues(create, 'prime', running())).toBe('');
     expect(issues(create, 'prime', running({ reports: primed }))).toContain('block no-ring !');
     expect(missing(create, 'prime', running())).toBe('block ring-there');
@@ -311,21 +311,21 @@ describe('prime', () => {
 });
 
 describe('a host that can not be reached', () => {
-  const away = (...names: string[]) => ({ ...notes, away: names.map(host) });
+  const away = (...names: string[]) => ({ ...saved, away: names.map(host) });
   const lost = (...names: string[]) =>
     running({
       reports: each(() => 'timeout' as const, names),
       hosts: each((name) => notInspected(name), names),
     });
   const skippable = (what: string, noted: SavedState, context: ReturnType<typeof lost>) =>
-    whyOptional(stepOf(create, `${what}:${host('h4')}`, noted), context) !== null;
+    optionalReason(stepOf(create, `${what}:${host('h4')}`, noted), context) !== null;
 
   it.each(['file', 'unit', 'start'])('can be skipped at %s, as long as the rest is a majority', (what) => {
-    expect([skippable(what, away('h4'), running()), skippable(what, notes, running())]).toEqual([
+    expect([skippable(what, away('h4'), running()), skippable(what, saved, running())]).toEqual([
       true,
       false,
     ]);
-    expect([skippable(what, notes, lost('h4')), skippable(what, away('h1', 'h2'), lost('h4'))]).toEqual([
+    expect([skippable(what, saved, lost('h4')), skippable(what, away('h1', 'h2'), lost('h4'))]).toEqual([
       true,
       false,
     ]);
@@ -339,7 +339,7 @@ describe('a host that can not be reached', () => {
     expect(issues(create, 'prime', lost('h1'), away('h1'))).toBe('');
     expect(hostsToRead(stepOf(create, 'linked', away('h1')))).toEqual(ids.slice(1));
     expect(issues(create, 'linked', lost('h4'))).toBe('block host-reached');
-    expect(stepOf(create, 'linked', notes).saveState?.(lost('h4'))).toEqual({ away: [host('h4')] });
+    expect(stepOf(create, 'linked', saved).saveState?.(lost('h4'))).toEqual({ away: [host('h4')] });
     const rest = { ...lost('h1'), view: running({ reports: { ...primed, h1: 'timeout' } }).view };
     expect(issues(create, 'summary', rest, away('h1'))).toContain('warn left-to-do');
     expect(issues(create, 'linked', lost('h1', 'h2', 'h3'), away('h1', 'h2', 'h3'))).toContain(

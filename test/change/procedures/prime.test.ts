@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../../source/change/checks/check.ts';
-import { commandOf } from '../../../source/change/engine/evaluate-step.ts';
+import { stepCommand } from '../../../source/change/engine/evaluate-step.ts';
 import {
   changeOf,
   five,
@@ -58,10 +58,10 @@ describe('before a prime', () => {
 
 describe('the prime', () => {
   it('runs without the accepted peers, and never with a short list', () => {
-    const notes = stepOf(prime, 'preflight').saveState?.(twoUp('a-before-prime'));
-    expect(notes).toEqual({ away: ['h3', 'h4', 'h5'].map(host) });
-    expect(issues(prime, 'prime', twoUp('a-before-prime'), notes)).toBe('');
-    expect(commandOf(stepOf(prime, 'prime', notes), idle())?.name).toBe('weave-prime');
+    const saved = stepOf(prime, 'preflight').saveState?.(twoUp('a-before-prime'));
+    expect(saved).toEqual({ away: ['h3', 'h4', 'h5'].map(host) });
+    expect(issues(prime, 'prime', twoUp('a-before-prime'), saved)).toBe('');
+    expect(stepCommand(stepOf(prime, 'prime', saved), idle())?.name).toBe('weave-prime');
     expect(issues(prime, 'prime', idle(startedWith(host('h1'))), { away: [] })).toBe('block quorum-fits');
   });
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { buildProcedure } from '../../../source/change/build-procedure.ts';
 import type { CheckContext } from '../../../source/change/checks/check.ts';
-import { commandOf, runPreconditions } from '../../../source/change/engine/evaluate-step.ts';
+import { runPreconditions, stepCommand } from '../../../source/change/engine/evaluate-step.ts';
 import { procedures } from '../../../source/change/procedures/index.ts';
 import type { SavedState } from '../../../source/change/saved-state.ts';
-import { whyOptional } from '../../../source/change/steps/step.ts';
+import { optionalReason } from '../../../source/change/steps/step.ts';
 import type { Tombstone } from '../../../source/host/tombstone.ts';
 import { weaveRmpeer } from '../../../source/remote/tombstones.ts';
 import type { PeerReport } from '../../../source/weave/peer-report.ts';
@@ -75,7 +75,7 @@ const dead = ({ reports = {}, hosts, last, ...given }: Changes = {}): CheckConte
     view: { ...context.view, peers: [...context.view.peers, ...dark.view.peers], outside: [] },
   };
 };
-const notes = stepOf(remove, 'preflight').saveState?.(dead()) ?? {};
+const saved = stepOf(remove, 'preflight').saveState?.(dead()) ?? {};
 const marked = { h1: marking('h1', [markOf()]), h2: marking('h2', [markOf()]) };
 const returned = traced('11-rmpeer/c-removed-peer-returned', 'h5');
 const unreachable = (why: object) =>
@@ -87,7 +87,7 @@ const ownedByDead = (given: object) => withEntries(({ owner }) => (owner === NAM
 const missingH4 = withEntries(({ nickname }) => (nickname === 'h4' ? { known: false } : {}));
 
 it('notes what nobody can read later', () => {
-  expect(notes).toEqual({
+  expect(saved).toEqual({
     away: [],
     refused: [],
     list: [host('h1'), host('h2')],
@@ -185,7 +185,7 @@ describe('rmpeer', () => {
     // Whoever resumed this may know fewer peers.
     ['block same-lists', { hosts: { h1: { ...marked.h1, file: fileOf([peersLine(...members, 'h4')]) } } }],
   ])('%s %#', (expected, { hosts, ...given }) => {
-    const context = dead({ ...given, notes, hosts: { ...marked, ...hosts } });
+    const context = dead({ ...given, saved, hosts: { ...marked, ...hosts } });
     expect(issues(remove, 'rmpeer', context)).toEqual(including(expected));
   });
 
@@ -194,31 +194,31 @@ describe('rmpeer', () => {
     expect(issues(remove, 'preflight', context)).toContain('warn refused');
     const noted = stepOf(remove, 'preflight').saveState?.(context) ?? {};
     for (const id of ['evidence', 'rmpeer'])
-      expect(issues(remove, id, { ...context, notes: noted }, noted)).not.toMatch(/refused|turned-on/);
+      expect(issues(remove, id, { ...context, saved: noted }, noted)).not.toMatch(/refused|turned-on/);
   });
 
   it('is sent to the noted peer, by peer name, and confirmed by a word', () => {
-    const context = dead({ notes });
-    const step = stepOf(remove, 'rmpeer', notes);
+    const context = dead({ saved });
+    const step = stepOf(remove, 'rmpeer', saved);
     expect(step).toMatchObject({ on: host('h1'), confirm: { kind: 'type', word: 'h5' } });
-    expect(commandOf(step, context)).toEqual(weaveRmpeer(peer('h1'), { name: NAME, run: 'r1' }));
-    expect(stepOf(remove, 'rmpeer', { ...notes, executor: [host('h2')] }).on).toBe(host('h2'));
-    const mark = commandOf(stepOf(remove, `mark:${host('h2')}`, notes), context);
+    expect(stepCommand(step, context)).toEqual(weaveRmpeer(peer('h1'), { name: NAME, run: 'r1' }));
+    expect(stepOf(remove, 'rmpeer', { ...saved, executor: [host('h2')] }).on).toBe(host('h2'));
+    const mark = stepCommand(stepOf(remove, `mark:${host('h2')}`, saved), context);
     expect(mark?.args).toEqual(['/var/lib/weave-console', NAME, host('h5'), 'h5', 'r1', host('h1')]);
   });
 
   it('never gets a name that is none of a peer', () => {
-    const strange = { ...notes, name: ['$(reboot)'] };
-    const context = dead({ notes: strange, hosts: marked });
+    const strange = { ...saved, name: ['$(reboot)'] };
+    const context = dead({ saved: strange, hosts: marked });
     expect(issues(remove, 'rmpeer', context)).toContain('block name !');
-    expect(commandOf(stepOf(remove, 'rmpeer', strange), context)).toBeNull();
+    expect(stepCommand(stepOf(remove, 'rmpeer', strange), context)).toBeNull();
   });
 
   it('needs a recent word of a person, unless SSH shows that weave is stopped', () => {
     const now = 10_000_000;
     const said = (minutes: number | null, hosts: Changes['hosts'] = {}) =>
       issues(remove, 'rmpeer', {
-        ...dead({ now, notes, hosts: { ...marked, ...hosts } }),
+        ...dead({ now, saved, hosts: { ...marked, ...hosts } }),
         doneByHand: new Map(minutes === null ? [] : [['evidence', now - minutes * 60_000]]),
       });
     expect([said(1), said(31), said(null), said(null, { h5: there(off) })]).toEqual([
@@ -232,12 +232,12 @@ describe('rmpeer', () => {
   it('is not sent while an earlier one may be on its way', () => {
     const four = changeOf('reclaim-peer', [...members, 'h4'], 'h5');
     const given = earlier({ executor: host('h4') });
-    const noted = { ...notes, away: [host('h4')] };
+    const noted = { ...saved, away: [host('h4')] };
     const run = (...h4: Tombstone[]) =>
       issues(
         four,
         'rmpeer',
-        dead({ notes: noted, hosts: { h1: marking('h1', [given, markOf()]), h4: marking('h4', h4) } }),
+        dead({ saved: noted, hosts: { h1: marking('h1', [given, markOf()]), h4: marking('h4', h4) } }),
       );
     expect([run(given), run(given, markOf())].map((one) => one.includes('earlier-ended'))).toEqual([
       true,
@@ -246,9 +246,9 @@ describe('rmpeer', () => {
   });
 
   it.each<[string, string, SavedState]>([
-    ['failed', '0 IPs taken over from X\n', notes],
-    ['fine', '65536 IPs taken over from X\n', notes],
-    ['fine', '0 IPs taken over from X\n', { ...notes, owned: [] }],
+    ['failed', '0 IPs taken over from X\n', saved],
+    ['fine', '65536 IPs taken over from X\n', saved],
+    ['fine', '0 IPs taken over from X\n', { ...saved, owned: [] }],
   ])('is %s if it says %j', (expected, stdout, noted) => {
     const { action } = stepOf(remove, 'rmpeer', noted);
     const text = action.kind === 'command' ? action.didNothing?.(stdout) : undefined;
@@ -262,8 +262,8 @@ describe('rmpeer', () => {
     ['unknown did-nothing !', { reports: { h1: 'timeout' } }],
     ['block did-nothing !', { reports: { h2: ownedByDead({ owner: 'x', version: 103 }) } }],
   ])('is sent again only if the first one did nothing: %s %#', (expected, { hosts, ...given }) => {
-    const context = dead({ ...given, notes, hosts: { ...marked, ...hosts } });
-    expect(issues(remove, 'rmpeer', context, notes, true)).toEqual(including(expected));
+    const context = dead({ ...given, saved, hosts: { ...marked, ...hosts } });
+    expect(issues(remove, 'rmpeer', context, saved, true)).toEqual(including(expected));
   });
 });
 
@@ -271,14 +271,14 @@ describe('its result, by the reports of a real cluster', () => {
   const four = changeOf('reclaim-peer', ['h1', 'h2', 'h4', 'h5'], 'h5');
   const after = worldAt('11-rmpeer/b-after', ['h1', 'h2', 'h4']);
   it.each<[string, Changes, SavedState]>([
-    ['', {}, notes],
-    ['block taken-over', { reports: { h4: traced('11-rmpeer/b-after', 'h3') } }, notes],
-    ['block taken-over', {}, { ...notes, executor: [host('h2')] }],
-    ['unknown taken-over', { reports: { h2: 'timeout' } }, notes],
+    ['', {}, saved],
+    ['block taken-over', { reports: { h4: traced('11-rmpeer/b-after', 'h3') } }, saved],
+    ['block taken-over', {}, { ...saved, executor: [host('h2')] }],
+    ['unknown taken-over', { reports: { h2: 'timeout' } }, saved],
     [
       'block taken-over',
       { reports: { h1: withEntries(({ nickname }) => (nickname === 'h2' ? { size: 1 } : {})) } },
-      notes,
+      saved,
     ],
     ['unknown taken-over', {}, {}],
   ])('%s %#', (expected, given, noted) => {
@@ -288,8 +288,8 @@ describe('its result, by the reports of a real cluster', () => {
 
 it('does not end while weave runs on the host again, with its old addresses', () => {
   const back = { reports: { h5: returned }, hosts: { h5: there({}) } };
-  expect(issues(remove, 'summary', dead(back), notes)).toContain('block not-back');
-  expect(issues(remove, 'summary', dead({ hosts: { h5: there(off) } }), notes)).not.toContain('not-back');
+  expect(issues(remove, 'summary', dead(back), saved)).toContain('block not-back');
+  expect(issues(remove, 'summary', dead({ hosts: { h5: there(off) } }), saved)).not.toContain('not-back');
 });
 
 it.each<[string, CheckContext['unlocked'], Tombstone, RegExp]>([
@@ -297,8 +297,8 @@ it.each<[string, CheckContext['unlocked'], Tombstone, RegExp]>([
   ['before rmpeer', new Map(), markOf(), /lives\. To go on, .* --now weave\S* To keep it: .*force unlock/],
   ['once rmpeer has begun', new Map(), markOf({ begun: true }), /lives\. To go on, .* --now weave\S*$/],
 ])('advises what can be done about a peer that is back %s', (_, unlocked, mark, advice) => {
-  const context = dead({ notes, reports: { h5: returned }, hosts: { h1: marking('h1', [mark]) } });
-  const checks = runPreconditions(stepOf(remove, 'rmpeer', notes), { ...context, unlocked });
+  const context = dead({ saved, reports: { h5: returned }, hosts: { h1: marking('h1', [mark]) } });
+  const checks = runPreconditions(stepOf(remove, 'rmpeer', saved), { ...context, unlocked });
   expect(checks.find(({ check }) => check === 'dead')?.because).toMatch(advice);
 });
 
@@ -362,29 +362,32 @@ describe('other peers that are silent', () => {
     expect(told(world(notInspected('h6'), (report) => report))).toBe('block');
     expect(told(world(inspectionOf('h6')))).toBe('block');
     expect(told(world({ ...unreachable({}), host: host('h6') } as Inspection))).toBe('unknown');
-    const { action } = stepOf(four, 'evidence', { ...notes, away: [host('h6')] });
+    const { action } = stepOf(four, 'evidence', { ...saved, away: [host('h6')] });
     expect(action).toMatchObject({ instruction: expect.stringContaining('10.77.0.15 and 10.77.0.16') });
   });
 
   it('may also die before they are marked, but not the one that runs rmpeer', () => {
     const died = dead({
-      notes,
+      saved,
       reports: { h2: 'timeout' },
       hosts: { h1: notInspected('h1'), h2: notInspected('h2') },
     });
-    const mark = (name: string) => stepOf(remove, `mark:${host(name)}`, notes);
-    expect(whyOptional(mark('h2'), died)).toMatch(/^only if weave on 10\.77\.0\.12 is dead, too/);
-    expect([whyOptional(mark('h2'), dead({ notes })), whyOptional(mark('h1'), died)]).toEqual([null, null]);
+    const mark = (name: string) => stepOf(remove, `mark:${host(name)}`, saved);
+    expect(optionalReason(mark('h2'), died)).toMatch(/^only if weave on 10\.77\.0\.12 is dead, too/);
+    expect([optionalReason(mark('h2'), dead({ saved })), optionalReason(mark('h1'), died)]).toEqual([
+      null,
+      null,
+    ]);
     expect(mark('h2').saveState?.(died)).toEqual({ away: [host('h2')] });
   });
 });
 
 it('can still disable a host that comes back, once the lock is held there', () => {
   const back = dead({
-    notes,
+    saved,
     hosts: { ...marked, h5: there({ ...off, unit: unitOf({ active: 'failed' }) }) },
   });
-  expect([missing(remove, 'disable-again', dead({ notes })), missing(remove, 'disable-again', back)]).toEqual(
+  expect([missing(remove, 'disable-again', dead({ saved })), missing(remove, 'disable-again', back)]).toEqual(
     ['', 'block disabled'],
   );
   expect(issues(remove, 'disable-again', back)).toBe('');

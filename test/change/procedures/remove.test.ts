@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { type CheckRecord, runChecks } from '../../../source/change/checks/check.ts';
-import { commandOf, runPreconditions } from '../../../source/change/engine/evaluate-step.ts';
+import { runPreconditions, stepCommand } from '../../../source/change/engine/evaluate-step.ts';
 import type { SavedState } from '../../../source/change/saved-state.ts';
-import { targetStrings } from '../../../source/change/steps/peer-lists.ts';
+import { connectTargetsForPeer } from '../../../source/change/steps/peer-lists.ts';
 import { playChange, procedureFor } from '../../support/played-change.ts';
 import {
   blindTo,
@@ -91,7 +91,7 @@ describe('before a peer is removed', () => {
 });
 
 describe('after its reset', () => {
-  const notes = { name: ['3a:60:92:67:c7:4d'], addresses: ['10.77.0.13:6783'], away: [] };
+  const saved = { name: ['3a:60:92:67:c7:4d'], addresses: ['10.77.0.13:6783'], away: [] };
   const reset = worldAt('19-golden-remove/5-after-reset', rest);
   const old = tracedAll('19-golden-remove/1-before', ...six);
   const clean = spareOf('h3');
@@ -112,13 +112,13 @@ describe('after its reset', () => {
     ],
   ])('the others own its addresses, and nothing is left: %s %#', (expected, { hosts, ...given }) => {
     const context = reset({ ...given, hosts: { h3: clean, ...hosts } });
-    expect(missing(remove, 'reset', context, notes)).toBe(expected);
+    expect(missing(remove, 'reset', context, saved)).toBe(expected);
   });
 
   it('a new start is advised only if weave does not answer there', () => {
     const advice = [old[host('h3')] ?? null, null].map((own) => {
       const context = reset({
-        notes,
+        saved,
         reports: { h3: own, h4: old[host('h4')] ?? null },
         hosts: { h3: clean },
       });
@@ -131,7 +131,7 @@ describe('after its reset', () => {
 
   it('the others forget it, by the very strings that were noted', () => {
     const step = (noted: SavedState) => stepOf(remove, `forget:${host('h1')}`, noted);
-    const forget = (noted: SavedState) => commandOf(step(noted), removing())?.args.slice(4);
+    const forget = (noted: SavedState) => stepCommand(step(noted), removing())?.args.slice(4);
     expect(forget({ 'targets:10.77.0.11': ['host3', '10.77.0.13:6783'] })).toEqual([
       'forget',
       'host3',
@@ -143,10 +143,10 @@ describe('after its reset', () => {
       looks: tracedAll('10-remove/d-names-launched', 'h7', 'h8'),
       readings: [inspectionOf('h8', { facts: factsOf('host8.example') })],
     });
-    expect(targetStrings(named, host('h7'), host('h8'), [host('h7')])).toEqual(['host8.example']);
-    const forgotten = worldAt('19-golden-remove/9-after', rest)({ notes });
+    expect(connectTargetsForPeer(named, host('h7'), host('h8'), [host('h7')])).toEqual(['host8.example']);
+    const forgotten = worldAt('19-golden-remove/9-after', rest)({ saved });
     expect(missing(remove, step({}).id, forgotten)).toBe('');
-    expect(missing(remove, step({}).id, reset({ notes }))).toBe('block forgotten:h1');
+    expect(missing(remove, step({}).id, reset({ saved }))).toBe('block forgotten:h1');
   });
 
   it('its file is renamed', () => {
@@ -160,8 +160,8 @@ describe('after its reset', () => {
 it('removes the name by which PEERS calls the peer', () => {
   const named = { file: fileOf([`PEERS="${six.join(' ')}"`]) };
   const context = removing({ hosts: Object.fromEntries(six.map((name) => [name, named])) });
-  const notes = stepOf(remove, 'preflight').saveState?.(context) ?? {};
-  const command = commandOf(stepOf(remove, `list:${host('h2')}`, notes), context);
+  const saved = stepOf(remove, 'preflight').saveState?.(context) ?? {};
+  const command = stepCommand(stepOf(remove, `list:${host('h2')}`, saved), context);
   expect(command?.input?.reveal()).toContain('\nPEERS="h1 h2 h4 h5 h6"\n');
 });
 
@@ -170,11 +170,11 @@ describe('as a real cluster did', () => {
 
   it('verifies each step to the end', () => {
     const change = play().until('end', 'done');
-    const { phases, notes } = change.snapshot().run;
+    const { phases, saved } = change.snapshot().run;
     expect(phases.every(({ phase }) => phase === 'done')).toBe(true);
     const each = (what: string) => rest.map((name) => `${what}:${host(name)}`);
     expect(change.ran).toEqual(['disable', 'reset', ...each('list'), ...each('forget'), 'retire-file']);
-    expect(notes).toMatchObject({
+    expect(saved).toMatchObject({
       name: ['3a:60:92:67:c7:4d'],
       word: ['h3'],
       owned: ['10.38.0.0 131072 v2'],

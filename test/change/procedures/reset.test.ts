@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../../source/change/checks/check.ts';
-import { commandOf } from '../../../source/change/engine/evaluate-step.ts';
+import { stepCommand } from '../../../source/change/engine/evaluate-step.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
 import type { Tombstone } from '../../../source/host/tombstone.ts';
 import type { PeerReport } from '../../../source/weave/peer-report.ts';
@@ -157,30 +157,30 @@ describe('before stale data is reset', () => {
 });
 
 describe('while it is reset', () => {
-  const notes = { away: [], word: ['h5'], [`name:${id}`]: [name] };
+  const saved = { away: [], word: ['h5'], [`name:${id}`]: [name] };
   const blocks = (procedure: Procedure, step: string, context: CheckContext) =>
-    issues(procedure, step, context, notes);
+    issues(procedure, step, context, saved);
 
   it('weave is down: a running one would hand its wrong data to the others', () => {
     expect(blocks(member, 'wipe', back())).toBe('block stopped !');
     expect(blocks(member, 'wipe', stopped())).toBe('');
     expect(blocks(stranger, 'wipe', asSpare(stopped()))).toBe('block disabled');
-    expect(missing(member, 'wipe', stopped(), notes)).toBe('block nothing-left');
-    expect(missing(member, 'wipe', stopped({ hosts: { h5: clean } }), notes)).toBe('');
+    expect(missing(member, 'wipe', stopped(), saved)).toBe('block nothing-left');
+    expect(missing(member, 'wipe', stopped({ hosts: { h5: clean } }), saved)).toBe('');
   });
 
   it('it starts only clean, and is done when all agree', () => {
     expect(blocks(member, 'start', stopped())).toBe('block nothing-left');
     expect(blocks(member, 'start', stopped({ hosts: { h5: clean } }))).toBe('');
-    expect(missing(member, 'start', back(), notes)).toBe('block same-ring');
-    expect(missing(member, 'start', back({ reports: { h5: ringOf(survivor) } }), notes)).toBe('');
+    expect(missing(member, 'start', back(), saved)).toBe('block same-ring');
+    expect(missing(member, 'start', back({ reports: { h5: ringOf(survivor) } }), saved)).toBe('');
   });
 
   it('the others lose their marks of it', () => {
     const step = `unmark:${host('h2')}`;
     expect(missing(member, step, back())).toBe('');
     expect(missing(member, step, back({ hosts: marked }))).toBe('block unmarked:h2');
-    const command = commandOf(stepOf(member, step), back({ hosts: marked }));
+    const command = stepCommand(stepOf(member, step), back({ hosts: marked }));
     expect(command?.args).toEqual(['/var/lib/weave-console', name]);
   });
 });

@@ -198,8 +198,8 @@ describe('a stopped peer', () => {
     ['block rebooted', {}, boot],
     ['unknown rebooted', {}, {}],
     ['', booted('other'), boot],
-  ])('is awaited until its host has rebooted: %s %#', (expected, given, notes) => {
-    expect(missing(one, 'work', stopped(given), notes)).toBe(expected);
+  ])('is awaited until its host has rebooted: %s %#', (expected, given, saved) => {
+    expect(missing(one, 'work', stopped(given), saved)).toBe(expected);
   });
 
   it('has rebooted as soon as polling sees it', () => {
@@ -227,16 +227,16 @@ describe('a stopped peer', () => {
 });
 
 describe('a peer that is back', () => {
-  const notes = { [`name:${id}`]: [nameOf2], [`share:${id}`]: ['262144'] };
+  const saved = { [`name:${id}`]: [nameOf2], [`share:${id}`]: ['262144'] };
 
   it.each<[string, Changes, SavedState]>([
-    ['', {}, notes],
-    ['block answers:h2, block joined', { reports: { h2: 'refused' } }, notes],
-    ['block same-name', {}, { ...notes, [`name:${id}`]: ['other'] }],
+    ['', {}, saved],
+    ['block answers:h2, block joined', { reports: { h2: 'refused' } }, saved],
+    ['block same-name', {}, { ...saved, [`name:${id}`]: ['other'] }],
     // The others say otherwise than the peer itself.
-    ['block same-ring', { reports: { h4: withIpam({ entries: [] }) } }, notes],
-    ['block same-encryption', { reports: { h4: (report) => ({ ...report, encryption: true }) } }, notes],
-    ['block share-back', { reports: { h2: withEntries(() => ({ owner: 'other' })) } }, notes],
+    ['block same-ring', { reports: { h4: withIpam({ entries: [] }) } }, saved],
+    ['block same-encryption', { reports: { h4: (report) => ({ ...report, encryption: true }) } }, saved],
+    ['block share-back', { reports: { h2: withEntries(() => ({ owner: 'other' })) } }, saved],
   ])('has its name, its links and its addresses: %s %#', (expected, given, noted) => {
     expect(missing(one, 'start', healthy(given), noted)).toEqual(including(expected));
   });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../../source/change/checks/check.ts';
-import { commandOf, runPreconditions } from '../../../source/change/engine/evaluate-step.ts';
-import { plannedNotes } from '../../../source/change/engine/open-run.ts';
-import { isDone, whyOptional } from '../../../source/change/steps/step.ts';
+import { runPreconditions, stepCommand } from '../../../source/change/engine/evaluate-step.ts';
+import { plannedState } from '../../../source/change/engine/open-run.ts';
+import { isAlreadyDone, optionalReason } from '../../../source/change/steps/step.ts';
 import { commandLine } from '../../../source/remote/command.ts';
 import type { PeerReport } from '../../../source/weave/peer-report.ts';
 import { changeOf, five, including, issues, worldAt } from '../../support/steps.ts';
@@ -31,7 +31,7 @@ type Reports = NonNullable<Parameters<typeof healthy>[0]>['reports'];
 /** Five hosts with the same files, but for what is given. */
 const world = (hosts: Record<string, Given | Inspection> = {}, reports: Reports = {}): CheckContext => {
   const given = healthy({ hosts, reports });
-  return { ...given, notes: plannedNotes(sync, given) };
+  return { ...given, saved: plannedState(sync, given) };
 };
 const file = (...lines: string[]) => ({ file: fileOf(lines) });
 const sets = (...lines: string[]) => file(peersLine(...five), ...lines);
@@ -51,10 +51,10 @@ const missingUnit = { facts: factsOf('h4', { unit: noUnit }), unitFile: noUnitFi
 
 it('starts and stops nothing, and each host can be skipped', () => {
   const given = world({ h2: { ...sets(), ...unit('h2', { enabled: 'disabled' }) } });
-  for (const step of sync.steps(given.notes)) {
-    const command = commandOf(step, given);
+  for (const step of sync.steps(given.saved)) {
+    const command = stepCommand(step, given);
     if (command === null) continue;
-    expect(whyOptional(step, given)).not.toBeNull();
+    expect(optionalReason(step, given)).not.toBeNull();
     expect(commandLine(command, { sudo: false })).not.toMatch(/\b(start|stop|restart|launch|reset|--now)\b/);
   }
 });
@@ -86,7 +86,9 @@ it.each<[string, Record<string, Given>]>([
   ],
 ])('changes only what differs: %s %#', (expected, given) => {
   const now = world(given);
-  const busy = sync.steps(now.notes).filter((step) => step.action.kind === 'command' && !isDone(step, now));
+  const busy = sync
+    .steps(now.saved)
+    .filter((step) => step.action.kind === 'command' && !isAlreadyDone(step, now));
   expect(busy.map(({ id }) => id.replace(/10\.77\.0\.1(\d)/, 'h$1')).join(' ')).toBe(expected);
 });
 
@@ -122,7 +124,7 @@ describe('the file of a host', () => {
   it('becomes that of the source, byte by byte, and what is shown is what is written', () => {
     const own = fileOf([peersLine('h1', 'h2'), '# old hunter1', 'WEAVE_MTU=1300', 'WEAVE_PASSWORD=hunter1']);
     const given = world({ h1: right, h3: { file: own } });
-    const step = stepOf(sync, id, given.notes);
+    const step = stepOf(sync, id, given.saved);
     expect(step.diff?.(given)?.lines).toEqual([
       `- ${peersLine('h1', 'h2')}`,
       '- # (removed)',
@@ -134,9 +136,9 @@ describe('the file of a host', () => {
       '+ WEAVE_MTU=1400',
     ]);
     const text = right.file.content?.reveal() ?? '';
-    expect(commandOf(step, given)).toMatchObject({ args: ['/etc/sysconfig/weave', 'r1', '600'] });
-    expect(commandOf(step, given)?.input?.reveal()).toBe(`${own.digest}\n${text.length}\n${text}`);
-    expect(JSON.stringify([runPreconditions(step, given), given.notes])).not.toContain('hunter');
+    expect(stepCommand(step, given)).toMatchObject({ args: ['/etc/sysconfig/weave', 'r1', '600'] });
+    expect(stepCommand(step, given)?.input?.reveal()).toBe(`${own.digest}\n${text.length}\n${text}`);
+    expect(JSON.stringify([runPreconditions(step, given), given.saved])).not.toContain('hunter');
   });
 
   it.each<[string, Record<string, Given>]>([
@@ -155,7 +157,7 @@ describe('the unit of a host', () => {
   const other = unitWith('Restart=always');
 
   it('becomes that of the source, by compare-and-swap', () => {
-    const input = (h4: Given) => commandOf(stepOf(sync, id), world({ h4 }))?.input?.reveal();
+    const input = (h4: Given) => stepCommand(stepOf(sync, id), world({ h4 }))?.input?.reveal();
     expect(stepOf(sync, id).diff?.(world({ h4: other }))?.lines).toEqual(['- Restart=always']);
     expect(input(other)).toBe(`${other.unitFile.digest}\n${usual.length}\n${usual}`);
     expect(input(missingUnit)).toMatch(/^missing\n/);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { buildProcedure } from '../../../source/change/build-procedure.ts';
-import { plannedNotes } from '../../../source/change/engine/open-run.ts';
+import { plannedState } from '../../../source/change/engine/open-run.ts';
 import { procedures } from '../../../source/change/procedures/index.ts';
 import {
   formerRelease,
@@ -140,7 +140,7 @@ it.each([
 ])('the work on a host with weave %s tells of an update to Docker %s', (value, dockerUpdate, verdict) => {
   const restart = changeOf('restart-peer', five, 'h3');
   const context = cluster({ hosts: { h3: { dockerUpdate, scriptVersion: { known: true, value } } } });
-  expect(stepOf(restart, 'work', plannedNotes(restart, context)).action).toMatchObject({
+  expect(stepOf(restart, 'work', plannedState(restart, context)).action).toMatchObject({
     instruction: expect.stringContaining(
       `An update would bring Docker ${dockerUpdate}. Weave ${value} ${verdict}`,
     ),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { block, reading } from '../../../source/change/checks/check.ts';
+import { block, readsHosts } from '../../../source/change/checks/check.ts';
 import { openRun } from '../../../source/change/engine/open-run.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
 import { checkStep, type Step, step } from '../../../source/change/steps/step.ts';
@@ -53,7 +53,7 @@ const open = ({
     why: '',
     preconditions: [
       {
-        ...reading(names.map(host), fails),
+        ...readsHosts(names.map(host), fails),
         run: () => {
           checks += 1;
           return block('It failed.');

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { loggedOutcome, printed } from '../../../source/change/history/entries.ts';
+import { loggedOutcome, redactedOutput } from '../../../source/change/history/entries.ts';
 import type { Outcome } from '../../../source/remote/command.ts';
 
 const odd = 'x\u001b[31m\u202ey';
@@ -11,7 +11,7 @@ it.each<[Outcome, string[], string]>([
   [{ kind: 'lost', why, stdout: odd }, ['(removed)'], 'x\ufffdy'],
   [{ kind: 'unsent', why }, [], 'x\ufffdy'],
 ])('cleans what a command printed, for the screen and the log: %j', (outcome, lines, problem) => {
-  expect(printed(outcome)).toEqual(lines);
+  expect(redactedOutput(outcome)).toEqual(lines);
   const entry = loggedOutcome(outcome);
   expect(entry).toMatchObject({ output: lines.join('\n'), why: problem });
 });

@@ -1,6 +1,11 @@
 import { expect, it } from 'vitest';
 import type { LockDecision } from '../../../source/lock/votes.ts';
-import { lockDocument, lockLine, lockViewOf, remedyNow } from '../../../source/session/change/lock-view.ts';
+import {
+  adviceGivenLock,
+  buildLockView,
+  lockDocument,
+  lockLine,
+} from '../../../source/session/change/lock-view.ts';
 import { aRecord } from '../../support/lock-record.ts';
 
 const record = aRecord();
@@ -8,11 +13,11 @@ const { peers } = record;
 const held: LockDecision = { kind: 'held', by: record, peers };
 const left: LockDecision = { kind: 'left-behind', record, peers };
 const free: LockDecision = { kind: 'take', from: new Map(), need: 2 };
-type Me = Parameters<typeof lockViewOf>[1];
+type Me = Parameters<typeof buildLockView>[1];
 const me: Me = { who: record.who, session: record.session };
 const ben: Me = { who: 'ben@desk', session: null };
 const viewOf = (decision: LockDecision, who = me) =>
-  lockViewOf({ decision, evidence: [], takeover: null }, who);
+  buildLockView({ decision, evidence: [], takeover: null }, who);
 
 it.each([
   ['somebody else holds', held, ben, 'held', false, /^locked by anna@/],
@@ -29,7 +34,10 @@ it.each([
 it('advises to wait for a change, or to resume it, before its effects are repaired by hand', () => {
   const finding = { id: 'x', severity: 'warning', title: '', because: '', remedy: 'Fix it.' } as const;
   const advice = (more: object, decision: LockDecision = left) =>
-    remedyNow(viewOf(decision), { ...finding, peers: [], ...more }, (id) => id, { see: 'l', resume: 'u' });
+    adviceGivenLock(viewOf(decision), { ...finding, peers: [], ...more }, (id) => id, {
+      see: 'l',
+      resume: 'u',
+    });
   expect(advice({ suggestedChange: { kind: 'align', target: null } })).toMatch(/unfinished. Resume it first/);
   expect(advice({ peers: [record.target] })).toMatch(/unfinished. Resume it first/);
   expect(advice({ peers: [record.target] }, held)).toMatch(/^anna@laptop is changing/);

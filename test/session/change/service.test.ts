@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { whyImpossible } from '../../../source/change/planning.ts';
+import { impossibleReason } from '../../../source/change/planning.ts';
 import type { ChangeKind } from '../../../source/change/procedures/index.ts';
-import { planFrom } from '../../../source/cli/plan.ts';
+import { preparePlan } from '../../../source/cli/plan.ts';
 import type { RunningChange } from '../../../source/cluster/cluster-view.ts';
 import type { LockDecision } from '../../../source/lock/votes.ts';
-import type { ServiceParts } from '../../../source/session/change/model.ts';
-import { openMaintenance } from '../../../source/session/change/service.ts';
+import type { ChangeServiceParts } from '../../../source/session/change/model.ts';
+import { openChangeService } from '../../../source/session/change/service.ts';
 import { fakeClock } from '../../support/fake-clock.ts';
 import { all, bareHost, down, file, hosts } from '../../support/host-mesh.ts';
 import { inventoryPeer } from '../../support/inventory-peer.ts';
@@ -24,8 +24,8 @@ const model = modelOf([...hosts(2, { 0: listed, 1: listed }), watch(removed, sil
 const { clock } = fakeClock(model.now);
 const read = () => ({ read: async () => ({ kind: 'unsent', why: problem() }) as const });
 
-const open = (lock: () => LockDecision = never, more: Partial<ServiceParts> = {}) =>
-  openMaintenance({
+const open = (lock: () => LockDecision = never, more: Partial<ChangeServiceParts> = {}) =>
+  openChangeService({
     session: sampleSession(model),
     clock,
     lockClient: () => ({
@@ -47,7 +47,7 @@ const open = (lock: () => LockDecision = never, more: Partial<ServiceParts> = {}
 it('changes the peers in the PEERS files, whatever the config has', async () => {
   const plan = open().plan({ kind: 'restart-all', target: null, reason: '' });
   if (!plan.ok) throw new Error(plan.why);
-  const printed = await planFrom(model.inventory, model.view, {
+  const printed = await preparePlan(model.inventory, model.view, {
     kind: 'restart-all',
     word: null,
     read,
@@ -135,7 +135,7 @@ it.each<[ChangeKind, string | null, string | null]>([
   // It can't be read, so it may have data.
   ['remove-peer', removed, null],
 ])('%s of %s: %s', (kind, target, why) => {
-  expect(whyImpossible(kind, target, model)).toBe(why);
+  expect(impossibleReason(kind, target, model)).toBe(why);
 });
 
 it.each([
@@ -152,13 +152,13 @@ it.each([
     });
     const report = { ipam: { entries: ring(owners) } };
     const two = hosts(2, { 0: listed, 1: listed }, [], { 0: report, 1: report });
-    const found = whyImpossible('reclaim-peer', removed, modelOf([...two, spare]));
+    const found = impossibleReason('reclaim-peer', removed, modelOf([...two, spare]));
     expect(found).toBe(why && `new (${removed}) ${why}`);
   },
 );
 
 it('never removes the last peer', () => {
-  expect(whyImpossible('remove-peer', h1, modelOf(hosts(1)))).toContain('is the last peer');
+  expect(impossibleReason('remove-peer', h1, modelOf(hosts(1)))).toContain('is the last peer');
 });
 
 it.each([

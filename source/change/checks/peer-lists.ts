@@ -12,45 +12,45 @@ import { changeState } from '../saved-state.ts';
 import {
   type Check,
   type CheckContext,
+  type CheckIssue,
   check,
-  type Issue,
+  inconclusive,
   mandatoryCheck,
+  mergeIssues,
   predictable,
-  reading,
-  unknown,
+  readsHosts,
   warn,
-  worst,
 } from './check.ts';
 import {
-  away,
-  clusterOf,
+  acceptedAbsentPeers,
+  checkHostFacts,
   hostCheck,
-  hostIn,
-  hostsInList,
-  onHost,
-  present,
-  readable,
+  lookUpHost,
+  presentPeers,
+  readableHosts,
+  resolvePeerList,
+  toRuleContext,
   whyNotRead,
 } from './host-lookup.ts';
 
 /** Returns the list of peers that a host launches weave with. It is empty if there is none, and null if it is unknown. */
-export const listOf = (context: CheckContext, id: HostAddress): readonly string[] | null =>
-  launchPeers(hostIn(context, id).lastFacts);
+export const hostPeerList = (context: CheckContext, id: HostAddress): readonly string[] | null =>
+  launchPeers(lookUpHost(context, id).lastFacts);
 
 /** Returns the first non-empty PEERS list among the present hosts, or else the addresses of the hosts. */
-export const firstList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] =>
-  present(context, ids)
-    .map((id) => listOf(context, id))
+export const firstPeerList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] =>
+  presentPeers(context, ids)
+    .map((id) => hostPeerList(context, id))
     .find((list) => list?.length) ?? ids;
 
 /** Returns the PEERS list for the remaining hosts `ids`: the current list without `removed`, plus any host that it omits. */
-export const listWithout = (
+export const peerListWithout = (
   context: CheckContext,
   ids: readonly HostAddress[],
   removed: HostAddress,
 ): readonly string[] => {
-  const list = firstList(context, ids);
-  const hosts = hostsInList(context, list);
+  const list = firstPeerList(context, ids);
+  const hosts = resolvePeerList(context, list);
   // The list may omit the host that it was read from.
   const missing = ids.flatMap((id) => (hosts.includes(id) ? [] : listEntryFor(context.view, id)));
   return [...list.filter((_, at) => hosts[at] !== removed), ...missing];
@@ -60,38 +60,38 @@ export const listWithout = (
  * Checks that PEERS on every member names all peers, and no host that the config lacks. `only` limits the check to one
  * host. `leaving` is a host that is being removed, which PEERS may list or omit.
  */
-export const sameLists = (
+export const peerListsComplete = (
   members: readonly HostAddress[],
   {
     only = null,
     leaving = null,
   }: { readonly only?: HostAddress | null; readonly leaving?: HostAddress | null } = {},
 ): Check =>
-  reading(
+  readsHosts(
     only === null ? members : [only],
     check(
       only === null ? 'same-lists' : 'whole-list',
       `PEERS${only === null ? '' : ` on ${only}`} names all peers`,
       (context) => {
         if (members.length === 1 && only !== null) return null;
-        const cluster = clusterOf(context, leaving);
-        const asked = only === null ? readable(context, members) : [only];
+        const cluster = toRuleContext(context, leaving);
+        const asked = only === null ? readableHosts(context, members) : [only];
         const results = peerListRule.check(cluster, members).filter(({ host }) => asked.includes(host));
-        if (results.length === 0) return unknown('No other peer can tell PEERS.');
+        if (results.length === 0) return inconclusive('No other peer can tell PEERS.');
         // For changes of all lists, `peersComeFromFile` reports that no host has a full list.
-        if (hasNoFullList(clusterOf(context), leaving === null ? members : [...members, leaving]))
+        if (hasNoFullList(toRuleContext(context), leaving === null ? members : [...members, leaving]))
           return only === null ? null : `${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
         if (failedResults(results).length > 0)
           return `${describeProblems(peerListRule, results).join(' ')} ${peerListRule.action}`;
         const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
-        if (open.length > 0) return unknown(`PEERS on ${listNames(open)} is not known.`);
+        if (open.length > 0) return inconclusive(`PEERS on ${listNames(open)} is not known.`);
         const { hosts, by } = findUnconfiguredPeers(cluster, members);
         // A single peer needs no list.
         if (by === 'peers') return null;
         if (hosts.length > 0)
           return `PEERS names ${listNames(hosts)}, which the config here doesn't have. Add it there first.`;
         // The lists agree, but all may lack a peer that can't be read. An entry that matches no host may be that one.
-        const listed = (listOf(context, asked[0] ?? '') ?? []).map((entry) => cluster.hostOf(entry));
+        const listed = (hostPeerList(context, asked[0] ?? '') ?? []).map((entry) => cluster.hostOf(entry));
         const lacking = members.filter((id) => id !== leaving && !asked.includes(id) && !listed.includes(id));
         return lacking.length === 0 || listed.includes(null)
           ? null
@@ -101,20 +101,20 @@ export const sameLists = (
   );
 
 /** Checks that PEERS on the host names another peer. Otherwise weave has a quorum of 1 and makes its own cluster at once. */
-export const listsOthers = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  reading(
+export const listsOtherPeers = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  readsHosts(
     [id],
     predictable(
       mandatoryCheck('own-list', `PEERS on ${id} names other peers`, (context) => {
         if (others.length === 0) return null;
-        return onHost(context, id, (facts) => {
+        return checkHostFacts(context, id, (facts) => {
           const { file } = facts;
           const { peers, list } = analyzeStartup(facts);
           // The plan already warns of an unclear list.
           if (list.kind === 'unclear') return null;
-          if (peers === null) return unknown(`${file.path} on ${id} can't be read.`);
+          if (peers === null) return inconclusive(`${file.path} on ${id} can't be read.`);
           const isOther = (host: string) => host !== id && !/^(?:localhost|127\.0\.0\.1)$/.test(host);
-          return hostsInList(context, peers).some(isOther)
+          return resolvePeerList(context, peers).some(isOther)
             ? null
             : `PEERS on ${id} names no other peer: weave would make a cluster of its own. Correct it first.`;
         });
@@ -123,20 +123,23 @@ export const listsOthers = (id: HostAddress, others: readonly HostAddress[]): Ch
   );
 
 /** Returns why a file can't be edited, or null if it can. */
-export const whyNotEditable = (id: HostAddress, { path, state, obstacle, writable }: FileState): Issue => {
+export const whyNotEditable = (
+  id: HostAddress,
+  { path, state, obstacle, writable }: FileState,
+): CheckIssue => {
   if (state === 'unreadable')
-    return unknown(`${path} on ${id} can't be read: this account needs sudo, or it is no text file.`);
+    return inconclusive(`${path} on ${id} can't be read: this account needs sudo, or it is no text file.`);
   if (obstacle !== null) return `${path} on ${id} ${obstacle}. Edit it by hand.`;
   return writable ? null : `${path} on ${id} can't be written. Is its folder read-only?`;
 };
 
 /** Checks that the host's environment file can be edited, and that it sets PEERS unless the host is the only peer. */
-export const fileEditable = (id: HostAddress): Check =>
-  reading(
+export const peerListEditable = (id: HostAddress): Check =>
+  readsHosts(
     [id],
     predictable(
       check(`file:${id}`, `PEERS on ${id} can be edited`, (context) => {
-        const host = hostIn(context, id);
+        const host = lookUpHost(context, id);
         if (host.facts === null) return `${id} can't be read: ${whyNotRead(host)} If it stays away, skip it.`;
         const { file } = host.facts;
         const isAlone = context.view.peers.length === 1;
@@ -151,13 +154,13 @@ export const fileEditable = (id: HostAddress): Check =>
  * Checks that PEERS can be edited on all present hosts, for the pre-check. Other checks report the hosts that can't be
  * read or have no PEERS.
  */
-export const filesEditable = (ids: readonly HostAddress[]): Check =>
-  reading(
+export const allPeerListsEditable = (ids: readonly HostAddress[]): Check =>
+  readsHosts(
     ids,
     check('files-editable', 'PEERS can be edited on all peers', (context) =>
-      worst(
-        present(context, ids).map((id) => {
-          const file = hostIn(context, id).facts?.file;
+      mergeIssues(
+        presentPeers(context, ids).map((id) => {
+          const file = lookUpHost(context, id).facts?.file;
           return file?.peers ? whyNotEditable(id, file) : null;
         }),
       ),
@@ -170,10 +173,13 @@ const samePeers = (
   id: HostAddress,
   a: readonly string[],
   b: readonly string[],
-): boolean => isSameList([id, ...hostsInList(context, a)], [id, ...hostsInList(context, b)]);
+): boolean => isSameList([id, ...resolvePeerList(context, a)], [id, ...resolvePeerList(context, b)]);
 
 /** Checks that PEERS in the host's environment file names the `wanted` peers, with no entry twice. */
-export const fileLists = (id: HostAddress, wanted: (context: CheckContext) => readonly string[]): Check =>
+export const fileListsPeers = (
+  id: HostAddress,
+  wanted: (context: CheckContext) => readonly string[],
+): Check =>
   predictable(
     hostCheck(
       id,
@@ -194,16 +200,21 @@ export const fileRetired = (id: HostAddress, path: string): Check =>
     const state = findFile(facts, path)?.state ?? 'unreadable';
     if (state === 'missing') return null;
     return state === 'unreadable'
-      ? unknown(`${path} on ${id} can't be read.`)
+      ? inconclusive(`${path} on ${id} can't be read.`)
       : `${path} on ${id} is still there.`;
   });
 
 /** Checks that the peers accepted as absent have the new PEERS. If not, a person must correct their files by hand. */
-export const leftToDo = (): Check =>
+export const warnOfOutdatedPeerLists = (): Check =>
   check('left-to-do', 'Nothing is left to do by hand', (context) => {
-    const open = away(context).filter(
+    const open = acceptedAbsentPeers(context).filter(
       (id) =>
-        !samePeers(context, id, listOf(context, id) ?? [], changeState.read(context.notes).peerList ?? []),
+        !samePeers(
+          context,
+          id,
+          hostPeerList(context, id) ?? [],
+          changeState.read(context.saved).peerList ?? [],
+        ),
     );
     return open.length === 0
       ? null

@@ -1,14 +1,14 @@
 import { endSentence } from '../base/text/formatting.ts';
-import { managedPage } from '../change/describe/record.ts';
-import { fullTitle, withNames } from '../change/describe/titles.ts';
+import { managedFilesAdvice } from '../change/describe/record.ts';
+import { formatForDisplay, fullTitle } from '../change/describe/titles.ts';
 import type { Run } from '../change/engine/run.ts';
-import { changedNothing, needsNoResume } from '../change/engine/run-steps.ts';
-import { hostCount, placeIn, stageAt, stagesOf } from '../change/engine/stages.ts';
-import { progressOf } from '../change/history/handover.ts';
-import { type LockNow, recordNow, recordOf } from '../change/history/record.ts';
+import { hasChangedNothing, needsNoResume } from '../change/engine/run-steps.ts';
+import { buildStages, currentStage, hostCount, stagePosition } from '../change/engine/stages.ts';
+import { summarizeProgress } from '../change/history/handover.ts';
+import { buildChangeRecord, type ObservedLock, reconcileWithLock } from '../change/history/record.ts';
 import type { Step } from '../change/steps/step.ts';
 import { formatStepPosition } from '../lock/record.ts';
-import type { ActiveChange, ChangeState, MaintenanceService } from '../session/change/model.ts';
+import type { ActiveChange, ChangeService, ChangeState } from '../session/change/model.ts';
 import { exitCode } from './exit-code.ts';
 
 /** The state of the last change and of the lock when a console exits. */
@@ -18,15 +18,15 @@ type ExitState = {
   /** Whether the lock was still being taken or released. */
   readonly isLocking: boolean;
   /** The lock as it was last read since that change began. */
-  readonly lock?: LockNow;
+  readonly lock?: ObservedLock;
 };
 
 /** Wraps a change service to track its last change and the lock. `left` returns their state, for the summary at exit. */
-export const rememberingService = (
-  service: MaintenanceService,
-): { readonly service: MaintenanceService; readonly left: () => ExitState } => {
+export const trackLastChange = (
+  service: ChangeService,
+): { readonly service: ChangeService; readonly left: () => ExitState } => {
   let last: ActiveChange | null = null;
-  let lock: LockNow | undefined;
+  let lock: ObservedLock | undefined;
   let pending = 0;
   const track = async <T>(work: Promise<T>): Promise<T> => {
     pending += 1;
@@ -34,7 +34,7 @@ export const rememberingService = (
       pending -= 1;
     });
   };
-  const start = async (answer: ReturnType<MaintenanceService['begin']>) => {
+  const start = async (answer: ReturnType<ChangeService['begin']>) => {
     const started = await track(answer);
     if (started.ok) {
       last = started.maintenance;
@@ -92,7 +92,7 @@ const describeInterruptedStep = (
  * Returns the lines to print when the console exits, and its exit code. `resume`: the command that resumes the change;
  * null on a demo cluster.
  */
-export const leftChange = (
+export const buildExitSummary = (
   { model, isLocking, lock = null }: ExitState,
   resume: string | null,
 ): { readonly lines: readonly string[]; readonly code: number } => {
@@ -100,7 +100,7 @@ export const leftChange = (
   const asking = isLocking ? [`The peers were still being asked. ${checkLock}`] : [];
   if (model === null) return { lines: asking, code: isLocking ? exitCode.unfinished : exitCode.done };
   const { run, steps } = model;
-  const logged = recordOf(model.log);
+  const logged = buildChangeRecord(model.log);
   const seeLog = `The log: weave-console history show ${run.id}`;
   if (run.ended?.how === 'finished') {
     const remember = logged?.remember ? [`Remember: ${logged.remember}`] : [];
@@ -110,30 +110,30 @@ export const leftChange = (
         ...remember,
         seeLog,
         ...asking,
-        ...(logged ? managedPage(logged) : []),
+        ...(logged ? managedFilesAdvice(logged) : []),
       ],
       code: exitCode.done,
     };
   }
-  const record = logged && recordNow(logged, lock);
+  const record = logged && reconcileWithLock(logged, lock);
   if (record?.end === 'moved-on')
     return { lines: [`${record.title}: ${record.result}.`, seeLog], code: exitCode.unfinished };
   const step = steps[run.at];
   const state = step && describeInterruptedStep(run, step);
-  const stages = stagesOf(run);
-  const { done, notDone } = progressOf(run);
-  const place = formatStepPosition(placeIn(stages, run.at));
+  const stages = buildStages(run);
+  const { done, notDone } = summarizeProgress(run);
+  const place = formatStepPosition(stagePosition(stages, run.at));
   const stillRuns = (run.context && step?.continues?.(run.context)) ?? null;
 
   const lines = [`${fullTitle(run)}: not finished.`];
-  const add = (line: string) => lines.push(withNames(run, line));
+  const add = (line: string) => lines.push(formatForDisplay(run, line));
   if (done.length > 0) add(`  done: ${done.join(', ')}`);
-  const stage = stageAt(run);
+  const stage = currentStage(run);
   const title = stage && hostCount(stage.steps) === 1 ? stage.title : step?.title;
   if (state) add(`  ${place}${place && ', '}${title}: ${state.text}`);
   if (stillRuns !== null) add(`  ${stillRuns}`);
   if (!needsNoResume(run) && notDone.length > 0) add(`  not done: ${notDone.join(', ')}`);
-  add(changedNothing(run) ? 'Nothing was changed.' : seeLog);
+  add(hasChangedNothing(run) ? 'Nothing was changed.' : seeLog);
   const isLost = run.ended?.how === 'lost-lock';
   if (isLost) add('Somebody else has the lock and may be changing the cluster. Check it first.');
   else if (run.ended?.how === 'paused' && needsNoResume(run))

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { leftChange, rememberingService } from '../../source/cli/left-change.ts';
+import { buildExitSummary, trackLastChange } from '../../source/cli/exit-summary.ts';
 import type { Outcome } from '../../source/remote/command.ts';
 import { type PlayedChange, playChange, playMaintenance, procedureFor } from '../support/played-change.ts';
 import { host } from '../support/world.ts';
@@ -7,7 +7,7 @@ import { host } from '../support/world.ts';
 const list = `list:${host('h1')}`;
 const adding = () => playChange(procedureFor('add-peer', host('h6')));
 const textOf = (change: PlayedChange, isLocking = false, resume: string | null = 'weave-console resume') => {
-  const { lines, code } = leftChange({ model: change.snapshot(), isLocking }, resume);
+  const { lines, code } = buildExitSummary({ model: change.snapshot(), isLocking }, resume);
   return { code, text: lines.join('\n') };
 };
 const ended = (outcome: Outcome): PlayedChange => {
@@ -43,14 +43,14 @@ it('names the log of a finished change, and says nothing without one', () => {
     text: 'Add h6 (10.77.0.16): done.\nThe log: weave-console history show fae146',
   });
   expect(textOf(adding().until(list, 'ready'), false, null).text).toMatch(/nothing to resume\.$/);
-  expect(leftChange({ model: null, isLocking: false }, null)).toEqual({ lines: [], code: 0 });
-  expect(leftChange({ model: null, isLocking: true }, null)).toMatchObject({ code: 7 });
+  expect(buildExitSummary({ model: null, isLocking: false }, null)).toEqual({ lines: [], code: 0 });
+  expect(buildExitSummary({ model: null, isLocking: true }, null)).toMatchObject({ code: 7 });
 });
 
 it('remembers the last change until it is unlocked', async () => {
   const request = { kind: 'add-peer', target: host('h6'), reason: '' } as const;
   const played = playMaintenance({ breakLock: async () => ({ ok: true }) });
-  const { service, left } = rememberingService(played);
+  const { service, left } = trackLastChange(played);
   expect(left()).toEqual({ model: null, isLocking: false });
   const started = service.begin(request);
   expect(left().isLocking).toBe(true);
@@ -62,11 +62,11 @@ it('remembers the last change until it is unlocked', async () => {
 
 it('asks for no resume of a paused change that a colleague has finished', async () => {
   const played = playMaintenance();
-  const { service, left } = rememberingService(played);
+  const { service, left } = trackLastChange(played);
   await service.begin({ kind: 'add-peer', target: host('h6'), reason: '' });
   played.change().until(list, 'ready').send({ kind: 'pause' });
   await service.lock();
-  expect(leftChange(left(), 'weave-console resume')).toEqual({
+  expect(buildExitSummary(left(), 'weave-console resume')).toEqual({
     lines: [
       'Add h6 (10.77.0.16): paused, then finished or unlocked.',
       'The log: weave-console history show fae146',

@@ -18,29 +18,42 @@ import {
   hostSpecificSettings,
   settingsOfHost,
 } from '../../host/startup/startup-settings.ts';
-import { type Check, type CheckContext, check, type Issue, reading, warn, worst } from './check.ts';
-import { type Copy, copyBetween, environmentText, unitText } from './copies.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  mergeIssues,
+  readsHosts,
+  warn,
+} from './check.ts';
+import {
+  type ConfigCopy,
+  copiedEnvironmentText,
+  copiedUnitFileText,
+  prepareConfigCopy,
+} from './config-copy.ts';
 
 /** Returns the facts that the target will have once all of its new files are written. */
-const predictFactsAfterCopy = (copy: Copy, part: 'all' | 'launch'): HostFacts => {
+const predictFactsAfterCopy = (copy: ConfigCopy, part: 'all' | 'launch'): HostFacts => {
   const { to, ours } = copy;
   const { environmentFiles = [], unitFiles = [] } = to.layout ?? {};
   let facts = ours;
   for (const path of [to.environmentFile, ...environmentFiles]) {
-    const text = environmentText(copy, path, null);
+    const text = copiedEnvironmentText(copy, path, null);
     if (text !== null) facts = withEnvironmentFile(facts, findFile(ours, path)?.name ?? path, text);
   }
-  const unit = unitText(copy, null, part);
+  const unit = copiedUnitFileText(copy, null, part);
   if (unit !== null) facts = withUnitFile(facts, `${ADMIN_UNIT_DIR}/${to.unit}`, unit);
   for (const path of unitFiles) {
-    const text = unitText(copy, path, part);
+    const text = copiedUnitFileText(copy, path, part);
     if (text !== null) facts = withSystemdFile(facts, findFile(ours, path)?.name ?? path, text);
   }
   return facts;
 };
 
 /** Returns the issue for a host-specific setting that the source has and the target lacks. Null if that is harmless. */
-const missingSettingIssue = (copy: Copy, setting: Setting): Issue => {
+const missingSettingIssue = (copy: ConfigCopy, setting: Setting): CheckIssue => {
   const { from, to, theirs } = copy;
   const { variables, options } = analyzeStartup(theirs);
   const name = clean(
@@ -82,15 +95,15 @@ const missingSettingIssue = (copy: Copy, setting: Setting): Issue => {
  * Checks that a host that gets the files of `from` has its own value for each host-specific setting, and loses none.
  * `part` says how much of its unit must match the source's for the unit to be kept.
  */
-export const ownValuesFit = (
+export const hasHostSpecificValues = (
   from: (context: CheckContext) => HostAddress | null,
   to: HostConfig,
   part: 'all' | 'launch',
 ): Check =>
-  reading(
+  readsHosts(
     [to.address],
     check('own-values', `${to.address} has all values that differ from host to host`, (context) => {
-      const copy = copyBetween(context, from(context) ?? '', to);
+      const copy = prepareConfigCopy(context, from(context) ?? '', to);
       if (copy === null || (to.siteUnit !== null && part === 'launch')) return null;
       const { theirs, ours, rules } = copy;
       const facts = predictFactsAfterCopy(copy, part);
@@ -99,7 +112,7 @@ export const ownValuesFit = (
       // An option that takes its value from a variable is reported under the name of that variable.
       const comesFromVariable = ({ name }: Setting) =>
         analyzeStartup(theirs).options.some((one) => `--${one.option}` === name && one.valueFrom);
-      return worst([
+      return mergeIssues([
         ...hostSpecificSettings(theirs, rules.isOwn)
           .filter((one) => !after.get(one.name) && !comesFromVariable(one))
           .map((one) => missingSettingIssue(copy, one))

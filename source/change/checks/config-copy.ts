@@ -16,7 +16,7 @@ import { copyRules, copyUnitText, haveSameUnit, type NamedHost } from '../../hos
 import { environmentFiles, launchPeers } from '../../host/startup/startup.ts';
 import { inferHostSpecificTest } from '../../host/startup/startup-settings.ts';
 import type { CheckContext } from './check.ts';
-import { hostIn, hostsInList } from './host-lookup.ts';
+import { lookUpHost, resolvePeerList } from './host-lookup.ts';
 
 // Computes the files that a host gets as copies from another host. Steps write them, and checks verify them.
 
@@ -25,7 +25,7 @@ import { hostIn, hostsInList } from './host-lookup.ts';
  * read.
  */
 const namedHost = (context: CheckContext, id: HostAddress): NamedHost | null => {
-  const { facts, state } = hostIn(context, id);
+  const { facts, state } = lookUpHost(context, id);
   const address = [id, state?.peer.host, ...(facts?.file.resolved[id] ? [facts.file.resolved[id]] : [])].find(
     (one) => isIpv4(one ?? ''),
   );
@@ -48,17 +48,17 @@ const completeMembers = memoize((context: CheckContext): ReadonlyMap<HostAddress
 });
 
 /** Returns the test for whether a setting is host-specific in this cluster, inferred from the members' files. */
-export const ownRuleIn = memoize(
+export const hostSpecificTestFor = memoize(
   (context: CheckContext): HostSpecificTest =>
     inferHostSpecificTest([...completeMembers(context).values()].map(({ facts }) => facts)),
 );
 
 /** Returns the members whose files were read, except for `ids`. Their files show what all hosts have in common. */
-export const membersBut = (context: CheckContext, ...ids: readonly HostAddress[]): readonly NamedHost[] =>
+export const membersExcept = (context: CheckContext, ...ids: readonly HostAddress[]): readonly NamedHost[] =>
   [...completeMembers(context)].flatMap(([id, host]) => (ids.includes(id) ? [] : host));
 
 /** The source and target of a copy of weave's config files. Both hosts were read, and their facts have secrets revealed. */
-export type Copy = {
+export type ConfigCopy = {
   readonly from: HostConfig;
   readonly to: HostConfig;
   /** The facts of the source. */
@@ -70,25 +70,29 @@ export type Copy = {
 };
 
 /** Returns what is needed to copy the files of `from` to the host `to`, or null if either was not read. */
-export const copyBetween = (context: CheckContext, from: HostAddress, to: HostConfig): Copy | null => {
+export const prepareConfigCopy = (
+  context: CheckContext,
+  from: HostAddress,
+  to: HostConfig,
+): ConfigCopy | null => {
   const [source, target, peer] = [
     namedHost(context, from),
     namedHost(context, to.address),
-    hostIn(context, from).state?.peer,
+    lookUpHost(context, from).state?.peer,
   ];
   if (!source || !target || !peer) return null;
   return {
-    from: withDetectedSetup(peer, hostIn(context, from).facts ?? source.facts),
+    from: withDetectedSetup(peer, lookUpHost(context, from).facts ?? source.facts),
     to,
     theirs: source.facts,
     ours: target.facts,
-    rules: copyRules(source, target, membersBut(context, from, to.address), ownRuleIn(context)),
+    rules: copyRules(source, target, membersExcept(context, from, to.address), hostSpecificTestFor(context)),
   };
 };
 
 /** Whether a member's PEERS names only the other peers, as Weave's guide allows. Null if it omits another peer, too. */
-export const omitsItself = (context: CheckContext, id: HostAddress): boolean | null => {
-  const hosts = new Set(hostsInList(context, launchPeers(hostIn(context, id).lastFacts) ?? []));
+export const peerListOmitsSelf = (context: CheckContext, id: HostAddress): boolean | null => {
+  const hosts = new Set(resolvePeerList(context, launchPeers(lookUpHost(context, id).lastFacts) ?? []));
   if (hosts.has(id)) return false;
   return context.view.peers.every((peer) => peer.id === id || hosts.has(peer.id)) || null;
 };
@@ -97,21 +101,21 @@ export const omitsItself = (context: CheckContext, id: HostAddress): boolean | n
  * Returns the PEERS list of `from`, adapted for the member `id`. It includes `id` itself if that host's own list does.
  * If that is unclear, it follows the style of `from`.
  */
-export const listInOwnForm = (
+export const peerListForTarget = (
   context: CheckContext,
   from: HostAddress,
   id: HostAddress,
 ): readonly string[] => {
-  const list = launchPeers(hostIn(context, from).lastFacts) ?? [];
-  const all = omitsItself(context, from) ? [listEntryFor(context.view, from), ...list] : list;
-  if (!(omitsItself(context, id) ?? omitsItself(context, from))) return all;
-  const wanted = all.filter((entry) => hostsInList(context, [entry])[0] !== id);
-  const own = launchPeers(hostIn(context, id).lastFacts) ?? [];
+  const list = launchPeers(lookUpHost(context, from).lastFacts) ?? [];
+  const all = peerListOmitsSelf(context, from) ? [listEntryFor(context.view, from), ...list] : list;
+  if (!(peerListOmitsSelf(context, id) ?? peerListOmitsSelf(context, from))) return all;
+  const wanted = all.filter((entry) => resolvePeerList(context, [entry])[0] !== id);
+  const own = launchPeers(lookUpHost(context, id).lastFacts) ?? [];
   return own.length === wanted.length && isSameList(own, wanted) ? own : wanted;
 };
 
 /** Returns the file on the source that corresponds to `path` on the target. */
-export const sourceFile = ({ from, to, theirs }: Copy, path: string) =>
+export const sourceFile = ({ from, to, theirs }: ConfigCopy, path: string) =>
   path === to.environmentFile
     ? theirs.file
     : [...environmentFiles(theirs), ...(theirs.setup?.unitFiles ?? [])].find(
@@ -122,7 +126,11 @@ export const sourceFile = ({ from, to, theirs }: Copy, path: string) =>
  * Returns the new text of the target's environment file `path`, or null if it can't be copied. If given, `list`
  * replaces the peers in the file that has them.
  */
-export const environmentText = (copy: Copy, path: string, list: readonly string[] | null): string | null => {
+export const copiedEnvironmentText = (
+  copy: ConfigCopy,
+  path: string,
+  list: readonly string[] | null,
+): string | null => {
   const file = sourceFile(copy, path);
   const source = file?.content?.reveal();
   if (!file || source === undefined) return null;
@@ -132,7 +140,7 @@ export const environmentText = (copy: Copy, path: string, list: readonly string[
 };
 
 /** Replaces the source's paths of the weave script and environment file with those that the config sets for the target. */
-const withConfiguredPaths = (text: string, { from, to }: Copy): string =>
+const withConfiguredPaths = (text: string, { from, to }: ConfigCopy): string =>
   (['weave', 'environmentFile'] as const).reduce((rest, setting) => {
     const [theirs, ours] = [
       pathOnHost(from[setting], from.layout?.root),
@@ -145,7 +153,11 @@ const withConfiguredPaths = (text: string, { from, to }: Copy): string =>
  * Returns the new text of the target's unit, or of its drop-in or systemd target `path`. The text stays as it is if
  * the two units are the same in `part`. Returns null if the source has no such file.
  */
-export const unitText = (copy: Copy, path: string | null, part: 'all' | 'launch'): string | null => {
+export const copiedUnitFileText = (
+  copy: ConfigCopy,
+  path: string | null,
+  part: 'all' | 'launch',
+): string | null => {
   const { theirs, ours, rules } = copy;
   const file =
     path === null ? { name: theirs.unitFile.path, content: theirs.unitFile.content } : sourceFile(copy, path);

@@ -10,37 +10,43 @@ import { removalState } from '../saved-state.ts';
 import {
   type Check,
   type CheckContext,
+  type CheckIssue,
   check,
-  type Issue,
+  inconclusive,
   mandatoryCheck,
-  reading,
-  unknown,
-  unread,
+  readsHosts,
+  unreadResult,
   warn,
 } from './check.ts';
-import { deadName, nameToRemove, nobodyHas, refWords, unknownOwners } from './dead-name.ts';
-import { away, hostIn, nameOf } from './host-lookup.ts';
-import { byReports, notAnswering, reportsOf } from './reports.ts';
+import {
+  findDeadPeerName,
+  findUnidentifiedOwners,
+  formatPeerRef,
+  nameToRemove,
+  peerNameUnused,
+} from './dead-peer-name.ts';
+import { acceptedAbsentPeers, lookUpHost, weavePeerName } from './host-lookup.ts';
+import { answeringPeerReports, checkAvailableReports, noAnswerIssue } from './reports.ts';
 
 // `weave rmpeer` of a living peer gives its addresses to a second owner for good, and doesn't refuse it. So nearly all of
 // these checks are mandatory.
 
 /** Returns null if the host is dead, the sentence `ifAlive` if it lives, and an unknown result otherwise. */
-const livenessIssue = (id: HostAddress, life: Liveness, ifAlive: string): Issue => {
-  if (life.state === 'unknown') return unknown(life.why);
-  if (life.state === 'unread') return unread(`${id} was not checked yet.`);
+const livenessIssue = (id: HostAddress, life: Liveness, ifAlive: string): CheckIssue => {
+  if (life.state === 'unknown') return inconclusive(life.why);
+  if (life.state === 'unread') return unreadResult(`${id} was not checked yet.`);
   return life.state === 'alive' ? ifAlive : null;
 };
 
 /** Returns the command with which a person stops and disables weave on the host. */
 const disableUnitCommand = (context: CheckContext, id: HostAddress): string =>
-  `systemctl disable --now ${hostIn(context, id).lastFacts?.setup?.unit ?? hostIn(context, id).state?.peer.unit ?? 'weave'}`;
+  `systemctl disable --now ${lookUpHost(context, id).lastFacts?.setup?.unit ?? lookUpHost(context, id).state?.peer.unit ?? 'weave'}`;
 
 /** Whether rmpeer may have begun. Its executor records that in the tombstone first. */
 const mayHaveRunRmpeer = (context: CheckContext): boolean => {
-  const { peerName: name, executor: on = null } = removalState.read(context.notes);
+  const { peerName: name, executor: on = null } = removalState.read(context.saved);
   if (on === null) return false;
-  const marks = hostIn(context, on).facts?.reclaimed;
+  const marks = lookUpHost(context, on).facts?.reclaimed;
   return !marks?.known || marks.value.some((mark) => mark.name === name && mark.begun);
 };
 
@@ -55,29 +61,33 @@ const adviceIfAlive = (context: CheckContext, id: HostAddress): string => {
 
 /** Checks that neither weave's report nor the host's facts show that weave runs there. */
 const hostShowsNoLife = (id: HostAddress): Check =>
-  reading(
+  readsHosts(
     [id],
     mandatoryCheck('dead', `Nothing shows that weave runs on ${id}`, (context) => {
-      const { report, silence, state } = hostIn(context, id);
+      const { report, silence, state } = lookUpHost(context, id);
       const old = findOldNames(context.view).find(({ successor }) => successor === id);
       if (old) return `Weave on ${id} lives. To remove its old name: weave-console remove-dead ${old.name}.`;
       const advice = adviceIfAlive(context, id);
       if (report !== null || (silence !== null && state?.poll?.kind === 'garbled'))
         return `Weave on ${id} answers, so it lives. ${advice}`;
-      if (silence === null) return notAnswering(context, id);
-      return livenessIssue(id, assessLiveness(hostIn(context, id)), `Weave still runs on ${id}. ${advice}`);
+      if (silence === null) return noAnswerIssue(context, id);
+      return livenessIssue(
+        id,
+        assessLiveness(lookUpHost(context, id)),
+        `Weave still runs on ${id}. ${advice}`,
+      );
     }),
   );
 
 /** Whether the host refuses SSH connections. Unless a firewall does that, the host is on, and weave may run there. */
 export const refusesSsh = (context: CheckContext, id: HostAddress): boolean =>
-  hostIn(context, id).problem?.kind === 'refused';
+  lookUpHost(context, id).problem?.kind === 'refused';
 
 const onlyIfStopped = 'Accept only if you switched it off, or saw on its own screen that weave is stopped.';
 
 /** Checks that the supposedly dead host does not refuse SSH, which would suggest that it is switched on. */
-export const notRefused = (id: HostAddress): Check =>
-  reading(
+export const warnIfSshRefused = (id: HostAddress): Check =>
+  readsHosts(
     [id],
     check('refused', `${id} does not refuse SSH`, (context) =>
       refusesSsh(context, id)
@@ -87,29 +97,29 @@ export const notRefused = (id: HostAddress): Check =>
   );
 
 /** Checks that the dead host has not begun to refuse SSH since the pre-check, where a person accepted what was true then. */
-export const notTurnedOn = (id: HostAddress): Check =>
-  reading(
+export const warnIfTurnedOn = (id: HostAddress): Check =>
+  readsHosts(
     [id],
     check('turned-on', `${id} was not turned on since the first check`, (context) =>
-      refusesSsh(context, id) && !removalState.read(context.notes).refusedSsh?.includes(id)
+      refusesSsh(context, id) && !removalState.read(context.saved).refusedSsh?.includes(id)
         ? warn(`${id} refuses SSH now, so the host may have been turned on. ${onlyIfStopped}`)
         : null,
     ),
   );
 
 /** Checks that no other peer sees the supposedly dead host, or an unidentified peer that may be that host. */
-export const unseen = (id: HostAddress, others: readonly HostAddress[]): Check =>
+export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('unseen', `No other peer sees ${id}`, (context) =>
-    byReports(context, others, (reports) => {
-      const found = deadName(context, id, others);
+    checkAvailableReports(context, others, (reports) => {
+      const found = findDeadPeerName(context, id, others);
       // A peer without addresses is never a missing owner, so only an unidentified peer in the mesh shows that it lives.
       // Links identify a host only by its IP.
-      const members = others.map((one) => nameOf(context, one));
+      const members = others.map((one) => weavePeerName(context, one));
       const stranger = reports
         .flatMap(({ report }) => report.peers)
         .find(({ name }) => !members.includes(name));
       if (stranger && !(found.kind === 'known' && (found.sure || isIp(id))))
-        return `The others see ${refWords(stranger)}, which may be ${id}. If so, it lives: fix SSH first.`;
+        return `The others see ${formatPeerRef(stranger)}, which may be ${id}. If so, it lives: fix SSH first.`;
       if (found.kind !== 'known') return null;
       const { name } = found.ref;
       const twin = reports.find(({ report }) => report.name === name);
@@ -124,13 +134,13 @@ export const unseen = (id: HostAddress, others: readonly HostAddress[]): Check =
 /** Checks that each other peer answers, with one check for each. One that doesn't must be as dead as the removed host. */
 const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] =>
   others.map((one) =>
-    reading(
+    readsHosts(
       [one],
       mandatoryCheck(`told:${one}`, `${one} answers`, (context) => {
-        if (hostIn(context, one).silence === null) return notAnswering(context, one);
-        const reports = reportsOf(context, [id, ...others]);
-        const name = nameOf(context, one);
-        const known = [id, ...others].map((member) => nameOf(context, member));
+        if (lookUpHost(context, one).silence === null) return noAnswerIssue(context, one);
+        const reports = answeringPeerReports(context, [id, ...others]);
+        const name = weavePeerName(context, one);
+        const known = [id, ...others].map((member) => weavePeerName(context, member));
         // If its name is unknown, any peer that is not a member here may be it.
         const seeing =
           name !== null
@@ -138,10 +148,10 @@ const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]):
             : reports.filter(({ report }) => report.peers.some((peer) => !known.includes(peer.name)));
         const life = livenessIssue(
           one,
-          assessLiveness(hostIn(context, one), seeing.length > 0),
+          assessLiveness(lookUpHost(context, one), seeing.length > 0),
           `${one} lives and doesn't answer: it may still see ${id}. Fix it first.`,
         );
-        return life !== null || away(context).includes(one)
+        return life !== null || acceptedAbsentPeers(context).includes(one)
           ? life
           : warn(
               `${one} doesn't answer either. If it lives, cut off with ${id}, both hand out the same addresses. Accept only if it is stopped.`,
@@ -154,11 +164,11 @@ const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]):
 export const noOtherOwnerMissing = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('strangers', 'No other owner of addresses is missing', (context) => {
     const dead = nameToRemove(context, id, others);
-    const missing = unknownOwners(context, others, id).filter(({ name }) => name !== dead);
+    const missing = findUnidentifiedOwners(context, others, id).filter(({ name }) => name !== dead);
     return missing.length === 0
       ? null
       : warn(
-          `${namesWithVerb(missing.map(refWords), 'owns', 'own')} addresses and can't be reached either. Accept only if weave is stopped there.`,
+          `${namesWithVerb(missing.map(formatPeerRef), 'owns', 'own')} addresses and can't be reached either. Accept only if weave is stopped there.`,
         );
   });
 
@@ -166,21 +176,21 @@ export const noOtherOwnerMissing = (id: HostAddress, others: readonly HostAddres
 const maxConfirmationAge: Millis = 30 * 60_000;
 
 /** Checks that a person confirmed the host's death at `step`, recently and in this session, unless SSH can read the host. */
-export const confirmedLately = (step: { readonly id: string }, id: HostAddress): Check =>
+export const deathRecentlyConfirmed = (step: { readonly id: string }, id: HostAddress): Check =>
   mandatoryCheck('said', `Somebody confirmed that ${id} is dead`, (context) => {
     const at = context.doneByHand?.get(step.id);
-    if (context.doneByHand === undefined || hostIn(context, id).facts !== null) return null;
+    if (context.doneByHand === undefined || lookUpHost(context, id).facts !== null) return null;
     return at !== undefined && context.now - at <= maxConfirmationAge
       ? null
       : warn(`It is long ago that somebody confirmed that ${id} is dead. Check it once more.`);
   });
 
 /** Checks that weave does not run again on a host that was removed as dead. Two peers would use the same addresses. */
-export const notBack = (id: HostAddress): Check =>
-  reading(
+export const deadHostNotBack = (id: HostAddress): Check =>
+  readsHosts(
     [id],
     check('not-back', `Weave does not run on ${id}`, (context) => {
-      const { report, container } = hostIn(context, id);
+      const { report, container } = lookUpHost(context, id);
       return report !== null || container?.status === 'running'
         ? `${id} is back, and weave there still uses its old addresses. Stop it now: ${disableUnitCommand(context, id)}.`
         : null;
@@ -189,7 +199,7 @@ export const notBack = (id: HostAddress): Check =>
 
 /** Checks that neither the host itself nor any other peer shows that it lives. `id` is a host or an old peer name. */
 export const noSignOfLife = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] => [
-  isPeerName(id) ? nobodyHas(id, others) : hostShowsNoLife(id),
-  unseen(id, others),
+  isPeerName(id) ? peerNameUnused(id, others) : hostShowsNoLife(id),
+  noPeerSeesDeadHost(id, others),
   ...othersAnswerOrAreDead(id, others),
 ];
