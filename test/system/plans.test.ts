@@ -46,7 +46,7 @@ afterEach(async () => {
 });
 
 const commandWords = (step: Step, context: CheckContext): string => {
-  if (step.action.kind !== 'command') return step.action.kind;
+  if (step.action.kind !== 'command') return step.action.kind === 'human' ? 'human' : 'look';
   const command = stepCommand(step, context);
   return command === null ? 'no command yet' : [command.name, ...command.args].join(' ');
 };
