@@ -7,7 +7,7 @@ import type { ArgumentSpec, ParamsSpec } from './params.ts';
 import type { SavedState } from './saved-state.ts';
 import type { Step } from './steps/step.ts';
 
-/** What a procedure makes its steps from. */
+/** The hosts, parameters and run id from which a procedure builds its steps. */
 export type ProcedureInput<Params = unknown> = {
   /** The id of the run. It names the backups of replaced files. */
   readonly id: string;
@@ -108,10 +108,17 @@ type HostScope<Params> = {
 export type ProcedureSpec<Kind extends string = string, Params = unknown> = Declaration<Kind, Params> &
   (ClusterScope<Params> | HostScope<Params>);
 
-/** Declares a procedure, with the type of its parameters inferred. List the result in `procedures/index.ts`. */
+/**
+ * Declares a procedure for the whole cluster, with the type of its parameters inferred. List the result in
+ * `procedures/index.ts`.
+ */
 export function defineProcedure<Kind extends string, Params>(
   spec: Declaration<Kind, Params> & ClusterScope<Params>,
 ): ProcedureSpec<Kind>;
+/**
+ * Declares a procedure for one target host, with the type of its parameters inferred. List the result in
+ * `procedures/index.ts`.
+ */
 export function defineProcedure<Kind extends string, Params>(
   spec: Declaration<Kind, Params> & HostScope<Params>,
 ): ProcedureSpec<Kind>;

@@ -8,7 +8,10 @@ import { pollOnce } from '../session/polling/poll-once.ts';
 import type { SessionParts } from '../session/session.ts';
 import type { Questions } from '../ssh/login/questions.ts';
 
-/** The access to the hosts of a cluster. Shells that can change a host are apart from those that only read. */
+/**
+ * The connections to the hosts of a cluster: the parts for polling, and separate shells for reading and for
+ * changing a host.
+ */
 export type Connections = {
   /** All that `openSession` needs to poll the hosts. */
   readonly parts: SessionParts;

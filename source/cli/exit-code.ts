@@ -26,7 +26,10 @@ Exit codes:
      or a check blocks the plan
   4  no quorum, or prime is waiting`;
 
-/** Returns the exit code of `status`. A running change is no problem while all peers are ready. */
+/**
+ * Returns the exit code of `status` for this cluster view and lock state. The lock of a running change
+ * doesn't affect the code, but an abandoned or unreadable lock counts as degraded.
+ */
 export const statusExitCode = (view: ClusterView, lock: StatusDocument['lock']['state']): number => {
   const polls = view.peers.map(({ host }) => host.poll);
   const isAnswered = view.peers.some(

@@ -103,8 +103,9 @@ const runPrime = async (
 };
 
 /**
- * Runs `prime` without a terminal: prints what weave prime waits for, until addresses are allocated. With a host, it runs
- * weave prime there first: the command line is the confirmation. Returns the exit code.
+ * Runs `prime` without a terminal: prints what weave prime waits for, until addresses are allocated. With a
+ * host, it first runs weave prime there without a confirmation, unless the cluster is read-only or all peers
+ * already agree on the allocation. Returns the exit code.
  */
 export const primeWithoutTerminal = async (options: Options, host: string | null): Promise<number> => {
   const cluster = await loadCluster(options);

@@ -4,7 +4,10 @@ import { restoreLockOutcome, restorePoll, restoreReading } from '../snapshot/ans
 import { formatSnapshotTime, type Snapshot } from '../snapshot/format.ts';
 import type { Connections } from './connect.ts';
 
-/** Throws. It stands in for every function that would change a snapshot's cluster. */
+/**
+ * Throws a RangeError that says that a snapshot is read-only. It replaces every function that would change
+ * the cluster.
+ */
 export const refuseChange = (): never => {
   throw new RangeError('a snapshot is read-only');
 };

@@ -27,7 +27,10 @@ export type RunningChange = {
   readonly isPeer?: boolean;
 };
 
-/** Whether a change makes its target join or leave. The files of the peers then disagree about it for a while. */
+/**
+ * Whether a change adds, removes or resets its target. The PEERS files may then disagree about that host for
+ * a while.
+ */
 export const changesMembers = (change: RunningChange | null | undefined): boolean =>
   change?.effect !== undefined && change.effect !== 'restarts-all';
 

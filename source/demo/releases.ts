@@ -3,6 +3,7 @@ import { FORK_SINCE, isOlderVersion } from '../host/release.ts';
 /** The releases of weave that the demo simulates: the last one of Weaveworks, and that of the maintained fork. */
 export const releases = ['2.8.1', '2.9.0'] as const;
 
+/** The version of a weave release that the demo simulates. */
 export type Release = (typeof releases)[number];
 
 /** Whether a version of weave is one of the maintained fork. */

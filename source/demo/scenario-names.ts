@@ -17,4 +17,5 @@ export const scenarioNames = [
   'big',
 ] as const;
 
+/** The name of one of the demo's scenarios. */
 export type ScenarioName = (typeof scenarioNames)[number];

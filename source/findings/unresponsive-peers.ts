@@ -114,7 +114,10 @@ export const reportStoppedPeers = (context: FindingContext): readonly RawFinding
   ];
 };
 
-/** Reports peers that SSH doesn't reach, or whose answer can't be read. A peer is called down only if no other peer sees it. */
+/**
+ * Reports peers that SSH doesn't reach, whose answer can't be read, or whose login is still waiting. A peer
+ * is called down only if no other peer sees it.
+ */
 export const reportSilentPeers = (context: FindingContext): readonly RawFinding[] => {
   const { duplicates, brokenLinks, peers: all } = context;
   const waiting = membersWhere(context, ({ host }) => loginWaitsFor(host.poll) !== undefined);

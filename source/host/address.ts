@@ -16,6 +16,7 @@ export const hostPart = (entry: string): string =>
     .replace(/^\[|[\].]$/g, '')
     .toLowerCase();
 
+/** Whether a word has the form of an IPv4 address: four numbers with dots between them, of any size. */
 export const isIpv4 = (word: string): boolean => /^\d+(\.\d+){3}$/.test(word);
 
 /** Whether the host of an entry is an IPv4 or IPv6 address, and not a name. */

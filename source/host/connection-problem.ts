@@ -10,6 +10,7 @@ export const problemKinds = [
   'closed',
   'protocol',
 ] as const;
+/** The id of one way in which a connection can fail, such as `auth` or `timeout`. */
 export type ConnectionProblemKind = (typeof problemKinds)[number];
 
 /** Why a host or its weave gave no answer. */

@@ -11,6 +11,7 @@ export type EventLine = {
   readonly text: string;
 };
 
+/** A TCP endpoint: a host name or IP address, and a port. */
 export type HostPort = { readonly host: string; readonly port: number };
 
 /** Formats a host and port as `127.0.0.1:6784` or `[::1]:6784`. */
@@ -57,6 +58,7 @@ export type Jump = HostPort & {
 
 /** The settings of a host's config that can be detected on the host if the config leaves them open. */
 export const startSettings = ['unit', 'weave', 'environmentFile'] as const;
+/** The name of a setting that says how weave starts on a host: its unit, script or environment file. */
 export type StartSetting = (typeof startSettings)[number];
 
 /**

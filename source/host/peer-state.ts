@@ -25,6 +25,7 @@ export const peerStates = [
   'waiting',
   'ready',
 ] as const;
+/** The state of one peer, such as `stopped` or `ready`. `peerStates` lists them all. */
 export type PeerState = (typeof peerStates)[number];
 
 /** Whether the container of weave runs, as the host says. */

@@ -10,9 +10,10 @@ export type Known<T> =
   | { readonly known: true; readonly value: T }
   | { readonly known: false; readonly because: string };
 
-/** The first and last line of the probe's output. Without both, the output is cut off or doesn't come from the probe. */
+/** The first line of the probe's output. Without it, the output doesn't come from the probe. */
 export const HOST_BEGIN = 'weave-console-host 1';
 
+/** The last line of the probe's output. Without it, the output is cut off. */
 export const HOST_END = 'weave-console-host 1 end';
 
 /** The most lines of a file that are accepted. Longer files are too slow to compare. */

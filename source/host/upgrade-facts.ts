@@ -8,6 +8,7 @@ import { isImageName, parseRelease, type Release, shortImageName } from './relea
  */
 export const scriptPlaces = ['installed', 'new', 'old'] as const;
 
+/** The name of one copy of the weave script on a host: the installed one, `weave.new` or `weave.old`. */
 export type ScriptPlace = (typeof scriptPlaces)[number];
 
 /** What an upgrade needs to know of a host. Null means not known, or not set. */

@@ -164,7 +164,10 @@ const identityFields = ({ id, epoch, session }: Identity) => ({ schema: RECORD_S
 /** Serialises a record as one line of JSON without a newline. The text starts with `recordPrefix`. */
 export const serializeRecord = (of: LockRecord): string => JSON.stringify({ ...identityFields(of), ...of });
 
-/** Returns how the text of this record starts, by which a shell script recognizes our own record. */
+/**
+ * Returns the start of a serialised lock record: its schema, id, epoch and session. The lock scripts
+ * recognise this session's record by that prefix.
+ */
 export const recordPrefix = (of: Identity): string => `${JSON.stringify(identityFields(of)).slice(0, -1)},`;
 
 /** Returns the token that identifies a session's lease. It is the first line of the lease file on a peer. */

@@ -18,6 +18,7 @@ export const requireWeaveAddress = (text: string): string =>
 /** A peer name has six hex pairs. rmpeer takes nicknames, too, but several peers may have the same. */
 const PEER_NAME = /^[0-9a-f]{2}(?::[0-9a-f]{2}){5}$/;
 
+/** Whether a text is a weave peer name: six lower-case hex pairs with colons between them. */
 export const isPeerName = (text: string): boolean => PEER_NAME.test(text);
 
 /** Returns the text if it is a peer name. Otherwise throws RangeError. */

@@ -38,7 +38,10 @@ const maxFilesWait: Millis = 20_000;
 const maxEvents = 500;
 const logLines = 40;
 
-/** Opens a session and starts to poll. */
+/**
+ * Opens a session, which polls the hosts of the inventory until it is stopped and keeps the cluster view and
+ * the events up to date.
+ */
 export const openSession = (parts: SessionParts): Session => {
   const { clock } = parts;
   let { inventory } = parts;

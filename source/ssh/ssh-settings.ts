@@ -71,7 +71,11 @@ const parseSettings = (output: string): Readonly<Record<string, string>> => {
   return settings;
 };
 
-/** Reads the output of `ssh -G NAME`. If it differs from `defaults` in a way that isn't known here, `ssh` must log in. */
+/**
+ * Parses the output of `ssh -G NAME` into the settings of that host. `defaults` is the same output without
+ * any ssh_config. If an option that the built-in SSH can't follow differs from its default, `fallbackReason`
+ * is set, so that `ssh` logs in instead.
+ */
 export const readSshSettings = (name: string, output: string, defaults: string): SshHostSettings => {
   const [set, usual] = [parseSettings(output), parseSettings(defaults)];
   const foreign = Object.keys({ ...usual, ...set }).filter(

@@ -28,7 +28,10 @@ type Parts = {
   readonly questions?: Questions;
 };
 
-/** Creates the sudo state of one host. It tries sudo at the first use, and asks the user for a password if necessary. */
+/**
+ * Creates the object that finds out and remembers how commands become root on one host. It tries sudo at the
+ * first use. If sudo needs a password, it asks the user, provided that `questions` is given.
+ */
 export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo => {
   const problem = (text: string): ConnectionProblem =>
     createProblem('no-shell', `sudo on ${where} ${text} Nothing was run.`);

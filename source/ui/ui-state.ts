@@ -23,6 +23,7 @@ export type Screen = { readonly scroll?: number } & (
   | { readonly screen: 'dialog'; readonly dialog: Dialog; readonly text: string; readonly wrong?: string }
 );
 
+/** The name of a screen of the console, such as `grid` or `lock`. */
 export type ScreenName = Screen['screen'];
 /** The member of `Screen` with this name. */
 export type ScreenOf<Name extends ScreenName> = Extract<Screen, { screen: Name }>;

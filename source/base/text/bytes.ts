@@ -2,6 +2,7 @@
 const STRAY = 0xdc00;
 const STRAY_BYTE = /([\udc80-\udcff])/u;
 
+/** The Unicode byte order mark, which some editors write at the start of a text file. */
 export const BYTE_ORDER_MARK = '\ufeff';
 
 const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });

@@ -256,7 +256,10 @@ export const sameEnvironmentFiles = (ids: readonly HostAddress[]): Check =>
     }),
   );
 
-/** Returns the host whose environment file has the most settings, which a new cluster gets. Null if no host has a file. */
+/**
+ * Returns the host whose environment file has the most shared settings, or null if no host has a file. A new
+ * cluster copies that file to all hosts.
+ */
 export const hostWithMostSettings = (
   context: CheckContext,
   ids: readonly HostAddress[],

@@ -48,7 +48,10 @@ export const findTargetScriptPlace = (
     return ['installed', target.place].includes(place) && facts?.scripts[place]?.[field] === target[field];
   });
 
-/** Returns the host's own copy of the target's script, or the target itself if the host has none. */
+/**
+ * Returns the target release as the host's own copy of its weave script describes it, or `target` if the host
+ * has no such script.
+ */
 export const targetScriptOnHost = (
   context: CheckContext,
   id: HostAddress,

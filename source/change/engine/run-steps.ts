@@ -80,8 +80,8 @@ export const unreadGroupHosts = (run: Run, step: Step): readonly HostAddress[] =
 ];
 
 /**
- * Returns the effect, if any, that reads the step's hosts whose reading is `every` ms old, counted from `since` at the
- * earliest.
+ * Returns the effect that reads those hosts of the step again whose reading is at least `every` ms old, or no
+ * effect if there are none. A reading that is missing or older than `since` counts as taken at `since`.
  */
 export const renewReadings = (
   step: Step,

@@ -18,8 +18,9 @@ import type { Step } from './step.ts';
 import { hostAddresses } from './step.ts';
 
 /**
- * Returns the checks that warn about the restart of one peer. `packages` is read to warn of a Docker update during its
- * reboot.
+ * Returns the checks that warn before one peer restarts: if weave is not enabled at boot, may come back with
+ * another version, or has containers attached. They also read the host's packages, because a reboot may
+ * update Docker.
  */
 export const restartWarnings = (id: HostAddress): readonly Check[] => [
   enabledAtBoot(id),

@@ -68,7 +68,10 @@ export const chooseNewEntry = (
   return possible.find(works) ?? target.address;
 };
 
-/** Returns the IP address that all members resolve a new entry to, if PEERS has only addresses. Otherwise the entry stays. */
+/**
+ * Converts a new PEERS entry to its IPv4 address, if PEERS has only IP addresses and all members resolve the
+ * entry to the same one, which is not loopback. Otherwise returns the entry unchanged.
+ */
 export const matchListStyle = (view: ClusterView, entry: string, members: readonly HostFacts[]): string => {
   const [ip = '', ...others] = new Set(members.map(({ file }) => file.resolved[entry]));
   const hasOnlyAddresses = [...entriesByHost(view).values()].every(isIp);
@@ -77,7 +80,11 @@ export const matchListStyle = (view: ClusterView, entry: string, members: readon
     : entry;
 };
 
-/** Returns the entries by which PEERS of a new cluster could name a host: its address, then the target of its SSH alias. */
+/**
+ * Returns the entries by which PEERS of a new cluster could name a host: its address, then the host that SSH
+ * connects to. The second is left out if the address is an IP address, or if SSH connects to loopback or to a
+ * host that another entry of the config also uses.
+ */
 export const possibleInitialEntries = (
   { address, host }: HostConfig,
   all: readonly HostConfig[],

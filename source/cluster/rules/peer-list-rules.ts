@@ -63,7 +63,10 @@ const compareLists = (cluster: RuleContext, ids: readonly HostAddress[], listOf:
   return { expected, results };
 };
 
-/** Whether no host lists all running peers. Weave then finds the rest by discovery, and a sync has no list to copy. */
+/**
+ * Whether PEERS is known on a majority of the hosts, and none of these lists names all running peers. Weave
+ * then finds the rest by discovery, and a sync has no list to copy.
+ */
 export const hasNoFullList = (cluster: RuleContext, ids: readonly HostAddress[]): boolean => {
   const named = memoizeByList((list) => new Set(list.map((entry) => cluster.hostOf(entry))));
   const known = selectHosts(cluster, ids).filter((host) => fileList(host) !== null);

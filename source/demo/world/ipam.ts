@@ -59,7 +59,7 @@ const canTalk = (world: Network, end: LinkEnd): boolean =>
 
 /**
  * Starts a weaver's periodic gossip.
- * Every 30 s it sends its ring to 2 log2(peers) random neighbours, who don't pass it on (`randomNeighbours`).
+ * Every 30 s it sends its ring to 2 log2(peers) random neighbours, who don't pass it on (weave's `randomNeighbours`).
  * Allocations spread only in this way, so from 7 peers on they can take several rounds.
  */
 export const startGossip = (world: Network, weaver: Weaver): void => {

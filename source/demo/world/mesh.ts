@@ -22,7 +22,10 @@ const dialAddress = (world: Network, peer: string): string => {
   return `${world.resolve(peer)?.address ?? name}:${given ?? port}`;
 };
 
-/** Connects to all targets that are due, and sets a timer for the next ones (`checkStateAndAttemptConnections`). */
+/**
+ * Connects a simulated weave router to all its targets whose next attempt is due, and sets a timer for the
+ * others (weave's `checkStateAndAttemptConnections`).
+ */
 export const dialDueTargets = (world: Network, weaver: Weaver): void => {
   weaver.cancelCheck();
   if (!isResponsive(weaver)) return;

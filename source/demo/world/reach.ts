@@ -22,8 +22,9 @@ const connectedGroups = (weavers: readonly Weaver[]): Map<Weaver, number> => {
 };
 
 /**
- * Returns a function that tells which weavers one believes to reach, directly or through others, itself included.
- * That also counts connections that are already dead at the other end.
+ * Returns a function that lists the simulated weave routers that a given router believes it can reach,
+ * directly or through others, itself included. A connection counts even if it is already dead at the other
+ * end.
  */
 export const computeReachability = (weavers: readonly Weaver[]): ((from: Weaver) => ReadonlySet<Weaver>) => {
   const group = connectedGroups(weavers);

@@ -95,4 +95,5 @@ export const buildWeaveReport = (world: World, weaver: Weaver) => {
   };
 };
 
+/** The JSON report of a simulated weave router, as `buildWeaveReport` builds it. */
 export type WeaveReport = ReturnType<typeof buildWeaveReport>;

@@ -171,8 +171,8 @@ export const mergeListIntoSettings = (file: FileState): FileState => ({
 });
 
 /**
- * Makes the environment file with the list of peers the `file` of the host, unless the config names one, and moves the list
- * from its `settings` to its `peers`. No file in `facts` may have `peers` yet.
+ * Returns the facts with `file` set to the environment file that holds the peer list, unless the config names
+ * a file. The list moves from that file's `settings` to its `peers`. No file in `facts` may have `peers` yet.
  */
 export const selectListFile = (facts: HostFacts): HostFacts => {
   const { list } = analyzeStartup(facts);

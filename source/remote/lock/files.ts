@@ -43,10 +43,13 @@ export const leasePaths = (runtimeDir: string): LeasePlaces => {
 /** The proof that a session holds a peer's lock: the `token` in the lease, and the `prefix` with which the record begins. */
 export type Claim = { readonly token: string; readonly prefix: string };
 
-/** The words that begin the output of the lock scripts, so that a login banner is never taken for an answer. */
+/** The word that marks a line from the lease script, so that a login banner is never taken for an answer. */
 export const LEASE_WORD = 'weave-console-lease';
+/** The word that marks the first and last line from the script that reads the lock. */
 export const LOCK_WORD = 'weave-console-lock';
+/** The word that marks the result of a script that replaces or removes the lock record. */
 export const RECORD_WORD = 'weave-console-record';
+/** The word that marks the reason why the fence refused to run a command. */
 export const FENCE_WORD = 'weave-console-fence';
 
 /** Exit code of a fenced command that did not run. */

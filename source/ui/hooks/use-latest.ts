@@ -1,8 +1,8 @@
 import { useCallback, useRef, useState } from 'react';
 
 /**
- * Like `useState`, but `current` returns the newest value before React renders it: two keys may arrive between two
- * frames.
+ * Holds a state like `useState`, and adds `current`, which returns the newest value even before React renders
+ * it. Key handlers need that, because two keys may arrive between two frames.
  */
 export function useLatest<T>(first: T): {
   readonly state: T;
