@@ -7,7 +7,7 @@ import { readsHosts } from './checks/check.ts';
 import type { StoredParams } from './params.ts';
 import type { Checklist, Procedure, ProcedureSpec } from './procedure.ts';
 import { createStepPlanner, laterStepsPass } from './steps/look-ahead.ts';
-import { saveManagedFiles, warnOfManagedFiles } from './steps/managed-files.ts';
+import { captureManagedFiles, warnOfManagedFiles } from './steps/managed-files.ts';
 import { probeOptionsFor } from './steps/reads.ts';
 import { hostAddresses, requireHost } from './steps/step.ts';
 
@@ -26,7 +26,7 @@ const withLookAhead =
         laterStepsPass(planned, first.preconditions),
         warnOfManagedFiles(planned),
       ],
-      saveState: (context) => ({ ...first.saveState?.(context), ...saveManagedFiles(planned, context) }),
+      saveState: (context) => ({ ...first.saveState?.(context), ...captureManagedFiles(planned, context) }),
     };
     return [preCheck, ...rest];
   };

@@ -66,8 +66,8 @@ export type ParamsSpec<Params> = {
   readonly usage?: string;
   /** Valid arguments, with which tests build the procedure. */
   readonly example: Arguments;
-  /** Rejects what is wrong without asking a host. */
-  readonly validate?: (args: Arguments, scripts: ScriptReader) => void;
+  /** Rejects what is wrong without asking a host. Files are checked only if `scripts` is given. */
+  readonly validate?: (args: Arguments, scripts?: ScriptReader) => void;
   /** Rejects arguments that name an unknown host, before the console opens. */
   readonly checkHostNames?: (
     args: Arguments,

@@ -27,7 +27,8 @@ export const textField = (key: string): Field<string | null> => ({
   encode: (value) => (value === null ? [] : [value]),
 });
 
-const numberField = (key: string): Field<number> => ({
+/** A field that holds a number. */
+export const numberField = (key: string): Field<number> => ({
   key,
   decode: ([text = 0]) => Number(text),
   encode: (value) => [String(value)],

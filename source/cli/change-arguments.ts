@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander';
 import { listNames } from '../base/text/formatting.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import type { ArgumentSpec, Arguments } from '../change/params.ts';
-import { assignWords, formatArguments, optionSpecs } from '../change/params.ts';
+import { assignWords, formatArguments, optionSpecs, positionalSpecs } from '../change/params.ts';
 import type { ChangeKind } from '../change/procedures/index.ts';
 import { changeKinds, procedures } from '../change/procedures/index.ts';
 import type { Inventory } from '../host/inventory.ts';
@@ -53,6 +53,11 @@ export const parseChange = (verb: ChangeKind, words: readonly string[], options:
   if (rest.length > 0)
     throw new UsageProblem(
       `${params.usage ?? `${command} takes no further argument.`} Leave out ${rest.join(' ')}.`,
+    );
+  const forms = positionalSpecs(params.args).map(([, { syntax }]) => syntax);
+  if (words.length < (scope === 'cluster' ? 0 : 1) + forms.filter((form) => form.startsWith('<')).length)
+    throw new UsageProblem(
+      `An argument is missing. Usage: ${[command, ...(scope === 'cluster' ? [] : ['<PEER>']), ...forms].join(' ')}`,
     );
   const args = {
     ...positional,

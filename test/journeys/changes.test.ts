@@ -113,7 +113,8 @@ describe.concurrent('a person at the keyboard', () => {
 
   it('sees what prime waits for, and starts the peers that are missing', async (test) => {
     const { demo, screen } = await begin(test, { scenario: 'waiting-for-quorum' });
-    await screen.until(/prime is waiting: 2 of 3 needed peers up/);
+    // The first key fixes the cursor on the worst peer known so far, so all three must have answered.
+    await screen.until(/stopped on h3 h4 h5.*prime is waiting: 2 of 3 needed peers up/);
     screen.type('P');
     await screen.until(/weave prime is waiting on h1[\s\S]*stopped +h3 +h4 +h5[\s\S]*R {2}start h3/);
     expect(fits(screen)).toBe('fits');

@@ -1,4 +1,8 @@
 import { expect, it } from 'vitest';
+import { addPeer } from '../../source/change/procedures/add.ts';
+import { changeKinds, procedures } from '../../source/change/procedures/index.ts';
+import { primePeer } from '../../source/change/procedures/prime.ts';
+import { syncConfig } from '../../source/change/procedures/sync.ts';
 import { plainText } from '../../source/ui/canvas/spans.ts';
 import { draw } from '../../source/ui/draw.ts';
 import { pendingQuestionKey } from '../../source/ui/keys/change.ts';
@@ -102,3 +106,15 @@ it.each([
   const shown = screens[name]?.();
   expect(shown && press(shown, key)).toEqual([did]);
 });
+
+it.each(changeKinds.filter((kind) => procedures[kind].key))(
+  'the key of %s is not taken on the grid',
+  (kind) => {
+    const name = procedures[kind].key?.name ?? '';
+    const uses = keyBindings.filter(({ keys, on }) => keys.includes(name) && on.includes('grid'));
+    // P and A first open a screen, on which the same key starts the change.
+    const opensScreen = [primePeer.kind, syncConfig.kind].some((one) => one === kind);
+    expect(uses.length).toBe(1);
+    if (!opensScreen && kind !== addPeer.kind) expect(uses[0]?.starts).toBe(kind);
+  },
+);

@@ -119,7 +119,7 @@ export const checkHostFacts = (
   return host.facts === null ? unreadableHostIssue(host) : run(host.facts);
 };
 
-/** Creates a check of one host's facts. Its result is unknown if the host was not read. */
+/** Creates a check of one host's facts: `hostCheck(host, id, title, (facts) => issue)`. Its result is unknown if the host was not read. */
 export const hostCheck = checkFactory(checkHostFacts, (id) => [id]);
 
 /** Whether neither the unit nor the container of weave runs on the host, according to its facts. Null if that is unknown. */

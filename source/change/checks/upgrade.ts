@@ -52,7 +52,7 @@ export const findTargetScriptPlace = (
  * Returns the target release as the host's own copy of its weave script describes it, or `target` if the host
  * has no such script.
  */
-export const targetScriptOnHost = (
+export const targetReleaseOnHost = (
   context: CheckContext,
   id: HostAddress,
   target: TargetRelease,

@@ -15,7 +15,7 @@ import {
   type RunUpdate,
   readHostsEffect,
   readIntervals,
-  renewReadings,
+  renewReadingsEffects,
   restOfGroup,
   unreadGroupHosts,
   withEffects,
@@ -180,7 +180,7 @@ export const evaluateStep = (
   now: Millis,
 ): RunUpdate => {
   const { since } = phase;
-  const readEffects = renewReadings(step, context, since, readIntervals[phase.phase]);
+  const readEffects = renewReadingsEffects(step, context, since, readIntervals[phase.phase]);
   if (!areHostsReadSince(step, context, since) || unreadGroupHosts(run, step).length > 0)
     return [run, readEffects];
   const checks = runPreconditions(step, context, run.sent.has(step.id));

@@ -83,7 +83,7 @@ export const unreadGroupHosts = (run: Run, step: Step): readonly HostAddress[] =
  * Returns the effect that reads those hosts of the step again whose reading is at least `every` ms old, or no
  * effect if there are none. A reading that is missing or older than `since` counts as taken at `since`.
  */
-export const renewReadings = (
+export const renewReadingsEffects = (
   step: Step,
   { readings, now }: CheckContext,
   since: Millis,

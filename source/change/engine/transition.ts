@@ -14,7 +14,7 @@ import {
   maxReadingAge,
   type RunUpdate,
   readHostsEffect,
-  renewReadings,
+  renewReadingsEffects,
   stepsSkippedTogether,
   withEffects,
   withPhase,
@@ -49,7 +49,7 @@ const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Mil
   if (run.lock.kind !== 'held' || run.context === null || now - run.context.now > maxContextAge)
     return withEffects(run);
   if (step.confirm.kind === 'type' && event.typed !== step.confirm.word) return withEffects(run);
-  const old = renewReadings(step, { ...run.context, now }, phase.since, maxReadingAge);
+  const old = renewReadingsEffects(step, { ...run.context, now }, phase.since, maxReadingAge);
   if (old.length > 0) return [run, old];
   const confirmedGroup = event.group === true && step.confirm.kind === 'key' ? phase.shown : null;
   const confirmed = buildConfirmation(run, step, phase, confirmedGroup !== null);

@@ -19,7 +19,7 @@ import {
   type RunUpdate,
   readHostsEffect,
   readIntervals,
-  renewReadings,
+  renewReadingsEffects,
   withEffects,
   withPhase,
 } from './run-steps.ts';
@@ -134,7 +134,7 @@ export const verifyStep = (
   gap: Millis,
 ): RunUpdate => {
   const { now } = context;
-  const readEffects = renewReadings(step, context, phase.since, readIntervals.verifying);
+  const readEffects = renewReadingsEffects(step, context, phase.since, readIntervals.verifying);
   const isLate = now - phase.since > verifyTimeout(step, phase.outcome) + step.stableFor;
   // If only the operator's confirmation shows the result, there is nothing to wait for.
   const isRead =
@@ -175,7 +175,7 @@ export const recheckUncertain = (
   context: CheckContext,
   phase: PhaseOf<'uncertain'>,
 ): RunUpdate => {
-  const readEffects = renewReadings(step, context, phase.since, readIntervals.uncertain);
+  const readEffects = renewReadingsEffects(step, context, phase.since, readIntervals.uncertain);
   if (!areHostsReadSince(step, context, phase.since)) return [run, readEffects];
   const checks = runChecks(step.postconditions, context);
   if (step.postconditions.length === 0 || !allPass(checks))

@@ -10,8 +10,8 @@ import { peersComeFromFile } from '../checks/startup.ts';
 import type { Checklist, ProcedureInput, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { changeState, removalState } from '../saved-state.ts';
-import { forgetSteps, saveConnectTargets } from '../steps/peer-lists.ts';
-import { addTombstoneStep, confirmDeadStep, rmpeerStep, saveDeadPeer } from '../steps/rmpeer.ts';
+import { captureConnectTargets, forgetSteps } from '../steps/peer-lists.ts';
+import { addTombstoneStep, captureDeadPeer, confirmDeadStep, rmpeerStep } from '../steps/rmpeer.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import { disableUnitStep } from '../steps/unit.ts';
 
@@ -38,10 +38,10 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           peerListsComplete(ids, { leaving: id }),
         ],
         saveState: (context) => ({
-          ...saveDeadPeer(context, ids, id),
+          ...captureDeadPeer(context, ids, id),
           ...removalState.write({ refusedSsh: refusesSsh(context, id) ? [id] : [] }),
           ...changeState.write({ peerList: peerListWithout(context, ids, id) }),
-          ...saveConnectTargets(context, id, ids),
+          ...captureConnectTargets(context, id, ids),
         }),
       }),
       confirmDeadStep(id, ids, saved),
@@ -94,7 +94,7 @@ const buildForOldName = ({ id: run, members }: ProcedureInput, name: PeerName): 
           peerNamesUnique(ids),
           peerListsComplete(ids),
         ],
-        saveState: (context) => saveDeadPeer(context, ids, name),
+        saveState: (context) => captureDeadPeer(context, ids, name),
       }),
       confirmDeadStep(name, ids, saved),
       ...members.map((peer) => addTombstoneStep(removal, peer, saved)),

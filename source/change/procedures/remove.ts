@@ -21,7 +21,7 @@ import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, removalState } from '../saved-state.ts';
 import { retireEnvironmentFileStep } from '../steps/files.ts';
-import { forgetSteps, saveConnectTargets } from '../steps/peer-lists.ts';
+import { captureConnectTargets, forgetSteps } from '../steps/peer-lists.ts';
 import { cannotUndo, commandAction, finalCheck, hostAddresses, preCheck, step } from '../steps/step.ts';
 import { disableUnitStep } from '../steps/unit.ts';
 
@@ -39,7 +39,7 @@ const saveLeavingPeer = (context: CheckContext, ids: readonly HostAddress[], id:
       ownedRanges: report === null ? [] : formatOwnedRanges(report, report.name),
       containers: facts?.attached.known ? facts.attached.value : [],
     }),
-    ...saveConnectTargets(context, id, ids),
+    ...captureConnectTargets(context, id, ids),
   };
 };
 

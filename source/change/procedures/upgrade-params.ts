@@ -218,7 +218,7 @@ export const upgradeParams: ParamsSpec<UpgradeTarget> = {
   usage,
   example: { download: '2.9.0' },
   validate: ({ from, download }, scripts) => {
-    if (typeof from === 'string') scripts.readFile(from);
+    if (typeof from === 'string') scripts?.readFile(from);
     if (typeof download === 'string') parseVersion(download);
   },
   checkHostNames: async ({ from }, scripts, findHost) => {

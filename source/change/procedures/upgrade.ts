@@ -31,9 +31,9 @@ import {
   type TargetRelease,
   targetImagesPresent,
   targetReleaseCompatible,
+  targetReleaseOnHost,
   targetReleaseWillStart,
   targetScriptInstalled,
-  targetScriptOnHost,
   targetScriptPresent,
   weaveContainerRemoved,
 } from '../checks/upgrade.ts';
@@ -127,7 +127,7 @@ const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAdd
     on: id,
     preconditions: [mandatory(weaveStopped(id)), targetScriptPresent([id], target), lockHeldOn(id)],
     action: commandAction(
-      (context) => swapScript(peer, target.place, targetScriptOnHost(context, id, target).digest),
+      (context) => swapScript(peer, target.place, targetReleaseOnHost(context, id, target).digest),
       [EXIT_HOST_UNCHANGED],
     ),
     postconditions: [

@@ -42,7 +42,7 @@ export const warnOfManagedFiles = (planned: StepPlanner): Check =>
   );
 
 /** Returns the saved state that names the tools, the last host with an edited managed file, and the managed paths there. */
-export const saveManagedFiles = (planned: StepPlanner, context: CheckContext): SavedState => {
+export const captureManagedFiles = (planned: StepPlanner, context: CheckContext): SavedState => {
   const edits = managedEdits(planned, context);
   const paths = edits.flatMap(({ on, path }) => (on === edits.at(-1)?.on ? path : []));
   return edits.length === 0

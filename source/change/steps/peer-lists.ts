@@ -136,7 +136,7 @@ export const connectTargetsForPeer = (
 /**
  * Returns the saved state that says how the other peers connect to `id`. It must be saved while they still know that peer.
  */
-export const saveConnectTargets = (
+export const captureConnectTargets = (
   context: CheckContext,
   id: HostAddress,
   others: readonly HostAddress[],

@@ -50,7 +50,7 @@ type Removal = {
  * Returns the saved state for removing the dead peer `id`: its name and ranges, the peer among `ids` that runs rmpeer, the
  * absent peers, and the word that confirms the removal.
  */
-export const saveDeadPeer = (
+export const captureDeadPeer = (
   context: CheckContext,
   ids: readonly HostAddress[],
   id: HostAddress,

@@ -19,7 +19,7 @@ import {
   requiredImages,
   type TargetRelease,
   targetImagesPresent,
-  targetScriptOnHost,
+  targetReleaseOnHost,
   targetScriptPresent,
   upgradeFactsOf,
 } from '../checks/upgrade.ts';
@@ -107,7 +107,7 @@ const pullImagesStep = (peer: HostConfig, { target }: Supply): Step =>
           peer,
           requiredImages(
             upgradeFactsOf(context, peer.address),
-            targetScriptOnHost(context, peer.address, target),
+            targetReleaseOnHost(context, peer.address, target),
           ),
         ),
       skipsAt: EXIT_HOST_UNCHANGED,

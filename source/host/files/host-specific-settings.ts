@@ -17,7 +17,7 @@ const ANY_ADDRESS: readonly string[] = ['0.0.0.0', '::'];
 const DOCKER_BRIDGE = /^172\.\d+\.0\.1$/;
 
 /** Whether the setting with this name is an address on which weave listens. */
-export const isListener = (name: string): boolean => LISTENS.test(name);
+export const isListenAddressSetting = (name: string): boolean => LISTENS.test(name);
 
 /** Whether a setting makes weave listen on an address that only this host has. */
 export const isHostSpecificListener = ({ name, value }: Setting): boolean => {

@@ -3,7 +3,7 @@ import { parseArguments } from '../../weave/launch-arguments.ts';
 import {
   type HostSpecificTest,
   isHostSpecific,
-  isListener,
+  isListenAddressSetting,
   type Setting,
 } from '../files/host-specific-settings.ts';
 import {
@@ -146,7 +146,7 @@ export const inferHostSpecificTest = (hosts: readonly HostFacts[]): HostSpecific
   const isOwn: HostSpecificTest = ({ name, value }) => {
     if (ALWAYS_SHARED.test(name) || (name.startsWith('--') && /[$%]/.test(value))) return false;
     if (name.startsWith(EXPOSE) || isHostSpecific({ name, value })) return true;
-    if (isListener(name)) return false;
+    if (isListenAddressSetting(name)) return false;
     const user = hosts[0] && findVariableUse(hosts[0], name);
     if (user !== undefined && (user !== EXPOSE || !value.startsWith('net:')))
       return isOwn({ name: user, value });

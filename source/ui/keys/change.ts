@@ -14,7 +14,7 @@ import { tooSoonNotice } from '../shown-frame.ts';
 import { goBack, goHome, goHomeAfterChange, lastPage, showScreen, type Update } from '../ui-state.ts';
 import { goTo, type KeyBinding, type KeyContext, type Label, runUpdate, type Ui } from './key-binding.ts';
 import { type KeyName, keyLabel } from './key-names.ts';
-import { withLock } from './lock.ts';
+import { runLockOperation } from './lock.ts';
 import { copyShown } from './pages.ts';
 import { openChangePlan } from './start.ts';
 
@@ -167,7 +167,7 @@ const labelUntilEnded =
 const confirmOrStart = (now: StepKeyContext) => {
   const { planned } = now.ui.maintenance.current();
   if (planned === null) return confirm(now, true);
-  withLock(now.ui, 'Taking the lock on the peers', (service, consent) =>
+  runLockOperation(now.ui, 'Taking the lock on the peers', (service, consent) =>
     service.begin(planned, consent, now.change.snapshot().run),
   );
 };

@@ -10,7 +10,7 @@ import { whyReadOnly } from './start.ts';
  * Runs work that needs the lock, with `doing` as its progress text. Then shows the change that it started, the lock
  * screen if it was refused, or the grid after an unlock.
  */
-export const withLock = (ui: Ui, doing: string, work: LockOperation) => {
+export const runLockOperation = (ui: Ui, doing: string, work: LockOperation) => {
   const { busy } = ui.maintenance.current().lock;
   if (busy !== null) return ui.say(`${busy}: wait for it to end.`);
   ui.update((state) => ({ ...state, notice: null }));
@@ -49,7 +49,9 @@ const askToUnlock = (ui: Ui) => {
     ? view.record.id.slice(0, TYPED_ID_LENGTH)
     : ui.session.snapshot().view.cluster;
   const remove = (reason: string) =>
-    withLock(ui, 'Removing the lock', (service, consent) => service.breakLock(view, word, reason, consent));
+    runLockOperation(ui, 'Removing the lock', (service, consent) =>
+      service.breakLock(view, word, reason, consent),
+    );
   const about = [
     "Force unlock? The change stays half done. Resume it instead, unless you repaired the cluster or it can't finish.",
   ];
@@ -72,7 +74,8 @@ const askToGoOnWithoutMajority = (ui: Ui) => {
       'Only if they are dead. If one lives and is only cut off, a console there can change the cluster at the same time.',
     ],
     ...confirmWordField(cluster, 'go on'),
-    onAnswer: (typed) => withLock(ui, busy, (service, consent = { seen, typed }) => retry(service, consent)),
+    onAnswer: (typed) =>
+      runLockOperation(ui, busy, (service, consent = { seen, typed }) => retry(service, consent)),
   });
 };
 
@@ -103,7 +106,7 @@ export const lockKeys: readonly KeyBinding[] = [
       const { view } = ui.maintenance.current().lock;
       if (view?.kind !== 'left-behind') return;
       const { record } = view;
-      withLock(ui, 'Taking over the lock', (service, consent) => service.resume(record, consent));
+      runLockOperation(ui, 'Taking over the lock', (service, consent) => service.resume(record, consent));
     },
   },
   {

@@ -1,4 +1,4 @@
-import { upperFirst } from '../../base/text/formatting.ts';
+import { errorMessage, upperFirst } from '../../base/text/formatting.ts';
 import { isOnlyWatching } from '../../change/engine/run-steps.ts';
 import type { Arguments, ParamsSpec } from '../../change/params.ts';
 import { assignWords, positionalSpecs } from '../../change/params.ts';
@@ -288,9 +288,21 @@ const declaredKey = (kind: ChangeKind): KeyBinding => {
   const prompt = argumentsPrompt(spec);
   const askThenStart = (ui: Ui, { about, label, toArguments }: NonNullable<typeof prompt>) => {
     const { cursor } = ui.drawing();
+    const { view } = ui.session.snapshot();
     ui.ask({
-      about: about(ui.session.snapshot().view),
+      about: [
+        ...about(view),
+        ...(scope === 'cluster' || cursor === null ? [] : [`This is for ${displayName(view, cursor)}.`]),
+      ],
       prompt: label,
+      refuse: (answer) => {
+        try {
+          spec.params?.validate?.(toArguments(answer));
+          return null;
+        } catch (error) {
+          return errorMessage(error);
+        }
+      },
       onAnswer: (answer) => void openChangePlan(ui, kind, cursor, '', toArguments(answer)),
     });
   };
