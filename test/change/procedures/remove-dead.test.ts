@@ -111,19 +111,36 @@ describe('rmpeer', () => {
     hosts: { h1: marking('h1', [markOf(), ...h1]), h2: marking('h2', [markOf(), ...h2]) },
   });
 
-  it.each<[string, Changes]>([
-    ['', {}],
+  it.each<[string, string, Changes]>([
+    ['the host is dead and every peer has marked it', '', {}],
     // A peer that lives, or may live.
-    ['block dead !', { reports: { h5: returned } }],
-    ['block dead !', { hosts: { h5: there({}) } }],
-    ['block dead !', { hosts: { h5: there({ ...off, unit: unitOf({ active: 'activating' }) }) } }],
-    ['unknown dead !', { hosts: { h5: unreachable({}) } }],
-    ['unknown dead !', { hosts: { h5: unreachable({ kind: 'timeout', answered: true }) } }],
-    ['unknown dead !', { hosts: { h5: unreachable({ kind: 'dns' }) } }],
-    ['warn turned-on', { hosts: { h5: unreachable({ kind: 'refused' }) } }],
-    ['block disabled', { hosts: { h5: there({ ...off, unit: unitOf({ active: 'failed' }) }) } }],
-    ['', { hosts: { h5: there(off) } }],
+    ['the dead peer answers again', 'block dead !', { reports: { h5: returned } }],
+    ['weave still runs on the host', 'block dead !', { hosts: { h5: there({}) } }],
     [
+      'the unit is starting on the host',
+      'block dead !',
+      { hosts: { h5: there({ ...off, unit: unitOf({ active: 'activating' }) }) } },
+    ],
+    ['SSH authentication to the host fails', 'unknown dead !', { hosts: { h5: unreachable({}) } }],
+    [
+      'the host answers, then SSH times out',
+      'unknown dead !',
+      { hosts: { h5: unreachable({ kind: 'timeout', answered: true }) } },
+    ],
+    ['the host name does not resolve', 'unknown dead !', { hosts: { h5: unreachable({ kind: 'dns' }) } }],
+    [
+      'the host refuses SSH connections',
+      'warn turned-on',
+      { hosts: { h5: unreachable({ kind: 'refused' }) } },
+    ],
+    [
+      'weave is down but its unit is still enabled',
+      'block disabled',
+      { hosts: { h5: there({ ...off, unit: unitOf({ active: 'failed' }) }) } },
+    ],
+    ['weave is down and its unit is disabled', '', { hosts: { h5: there(off) } }],
+    [
+      'another peer still sees the dead host',
       'block unseen !',
       {
         reports: {
@@ -135,6 +152,7 @@ describe('rmpeer', () => {
       },
     ],
     [
+      'a connection to the dead peer is pending',
       'block unseen !',
       {
         reports: {
@@ -149,31 +167,66 @@ describe('rmpeer', () => {
         },
       },
     ],
-    ['block unseen !', { reports: { h2: (report) => ({ ...report, name: NAME }) } }],
-    // Others that are missing: they may be cut off together with it.
-    ['block told:h2 !', { reports: { h2: 'timeout' } }],
-    ['warn strangers !', named(missingH4)],
-    // It may have run before.
-    ['block not-before !', alsoOn([], [earlier({ begun: true, executor: null })])],
-    ['block not-before !', alsoOn([earlier({ begun: true })], [earlier()])],
-    ['block not-before !', alsoOn([], [earlier({ executor: host('h4') })])],
-    ['block not-before !', alsoOn([earlier()], [earlier({ executor: host('h2') })])],
     [
+      'a live peer has the name of the dead one',
+      'block unseen !',
+      { reports: { h2: (report) => ({ ...report, name: NAME }) } },
+    ],
+    // Others that are missing: they may be cut off together with it.
+    ['another peer times out', 'block told:h2 !', { reports: { h2: 'timeout' } }],
+    ['another address owner is missing too', 'warn strangers !', named(missingH4)],
+    // It may have run before.
+    [
+      'an earlier run began with no recorded executor',
+      'block not-before !',
+      alsoOn([], [earlier({ begun: true, executor: null })]),
+    ],
+    [
+      'an earlier run began on the same executor',
+      'block not-before !',
+      alsoOn([earlier({ begun: true })], [earlier()]),
+    ],
+    [
+      'an earlier run chose an executor outside the cluster',
+      'block not-before !',
+      alsoOn([], [earlier({ executor: host('h4') })]),
+    ],
+    [
+      'peers disagree on the executor of an earlier run',
+      'block not-before !',
+      alsoOn([earlier()], [earlier({ executor: host('h2') })]),
+    ],
+    [
+      'the tombstones of a peer cannot be read',
       'unknown not-before !',
       { hosts: { h2: { file, facts: factsOf('h2', { reclaimed: { known: false, because: '' } }) } } },
     ],
-    ['', alsoOn([earlier()], [earlier()])],
-    ['block marked:h1, block marked:h2', { hosts: { h1: { file }, h2: { file } } }],
-    ['block marked:h2', { hosts: { h2: marking('h2', [markOf({ executor: host('h2') })]) } }],
-    // The one that runs it, and its data.
-    ['block executor !', { reports: { h1: 'timeout' } }],
+    ['an earlier run marked the peers but never began', '', alsoOn([earlier()], [earlier()])],
     [
+      'no peer has the tombstone',
+      'block marked:h1, block marked:h2',
+      { hosts: { h1: { file }, h2: { file } } },
+    ],
+    [
+      'one tombstone names a different executor',
+      'block marked:h2',
+      { hosts: { h2: marking('h2', [markOf({ executor: host('h2') })]) } },
+    ],
+    // The one that runs it, and its data.
+    ['the executor times out', 'block executor !', { reports: { h1: 'timeout' } }],
+    [
+      'the executor disagrees on who owns a range',
       'block same-ring !, block executor !',
       { reports: { h1: withEntries(({ token }) => (token === '10.44.0.0' ? { owner: 'x' } : {})) } },
     ],
-    ['block tokens !', { reports: { h2: ownedByDead({ version: 4 }) } }],
-    ['block tokens !', { reports: { h2: withFault('ring-conflict') } }],
     [
+      'peers disagree on the version of the dead ranges',
+      'block tokens !',
+      { reports: { h2: ownedByDead({ version: 4 }) } },
+    ],
+    ['a peer reports a ring conflict', 'block tokens !', { reports: { h2: withFault('ring-conflict') } }],
+    [
+      'another peer cannot see the executor',
       'block no-partition !',
       {
         reports: {
@@ -181,10 +234,14 @@ describe('rmpeer', () => {
         },
       },
     ],
-    ['block in-ring !', { reports: { h2: withIpam({ entries: [] }) } }],
+    ['a peer has an empty ring', 'block in-ring !', { reports: { h2: withIpam({ entries: [] }) } }],
     // Whoever resumed this may know fewer peers.
-    ['block same-lists', { hosts: { h1: { ...marked.h1, file: fileOf([peersLine(...members, 'h4')]) } } }],
-  ])('%s %#', (expected, { hosts, ...given }) => {
+    [
+      'a peer list names an extra host',
+      'block same-lists',
+      { hosts: { h1: { ...marked.h1, file: fileOf([peersLine(...members, 'h4')]) } } },
+    ],
+  ])('%s', (_, expected, { hosts, ...given }) => {
     const context = dead({ ...given, saved, hosts: { ...marked, ...hosts } });
     expect(issues(remove, 'rmpeer', context)).toEqual(including(expected));
   });
@@ -255,13 +312,25 @@ describe('rmpeer', () => {
     expect(text === null ? 'fine' : 'failed').toBe(expected);
   });
 
-  it.each<[string, Changes]>([
-    ['', {}],
-    ['block did-nothing !', { hosts: { h1: { ...marked.h1, running: true } } }],
-    ['unknown did-nothing !', { hosts: { h1: { ...marked.h1, running: null } } }],
-    ['unknown did-nothing !', { reports: { h1: 'timeout' } }],
-    ['block did-nothing !', { reports: { h2: ownedByDead({ owner: 'x', version: 103 }) } }],
-  ])('is sent again only if the first one did nothing: %s %#', (expected, { hosts, ...given }) => {
+  it.each<[string, string, Changes]>([
+    ['the ring is unchanged', '', {}],
+    [
+      'the first rmpeer is still running',
+      'block did-nothing !',
+      { hosts: { h1: { ...marked.h1, running: true } } },
+    ],
+    [
+      'it is unknown whether the first rmpeer still runs',
+      'unknown did-nothing !',
+      { hosts: { h1: { ...marked.h1, running: null } } },
+    ],
+    ['the executor times out', 'unknown did-nothing !', { reports: { h1: 'timeout' } }],
+    [
+      'a peer sees a new owner of the dead ranges',
+      'block did-nothing !',
+      { reports: { h2: ownedByDead({ owner: 'x', version: 103 }) } },
+    ],
+  ])('is sent again only if the first one did nothing: %s', (_, expected, { hosts, ...given }) => {
     const context = dead({ ...given, saved, hosts: { ...marked, ...hosts } });
     expect(issues(remove, 'rmpeer', context, saved, true)).toEqual(including(expected));
   });
@@ -270,18 +339,29 @@ describe('rmpeer', () => {
 describe('its result, by the reports of a real cluster', () => {
   const four = changeOf('reclaim-peer', ['h1', 'h2', 'h4', 'h5'], 'h5');
   const after = worldAt('11-rmpeer/b-after', ['h1', 'h2', 'h4']);
-  it.each<[string, Changes, SavedState]>([
-    ['', {}, saved],
-    ['block taken-over', { reports: { h4: traced('11-rmpeer/b-after', 'h3') } }, saved],
-    ['block taken-over', {}, { ...saved, executor: [host('h2')] }],
-    ['unknown taken-over', { reports: { h2: 'timeout' } }, saved],
+  it.each<[string, string, Changes, SavedState]>([
+    ['every peer sees the takeover', '', {}, saved],
     [
+      'one peer reports a diverged ring',
+      'block taken-over',
+      { reports: { h4: traced('11-rmpeer/b-after', 'h3') } },
+      saved,
+    ],
+    [
+      'the ranges went to a peer other than the executor',
+      'block taken-over',
+      {},
+      { ...saved, executor: [host('h2')] },
+    ],
+    ['a peer times out', 'unknown taken-over', { reports: { h2: 'timeout' } }, saved],
+    [
+      'the range sizes do not add up on the executor',
       'block taken-over',
       { reports: { h1: withEntries(({ nickname }) => (nickname === 'h2' ? { size: 1 } : {})) } },
       saved,
     ],
-    ['unknown taken-over', {}, {}],
-  ])('%s %#', (expected, given, noted) => {
+    ['no state was saved', 'unknown taken-over', {}, {}],
+  ])('%s', (_, expected, given, noted) => {
     expect(missing(four, 'rmpeer', after(given), noted)).toBe(expected);
   });
 });

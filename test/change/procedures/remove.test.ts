@@ -49,20 +49,44 @@ const h3 = (given: Parameters<typeof factsOf>[1]): Changes => ({
 const isRemoveDead = ({ because }: CheckRecord) => because.includes('weave-console remove-dead');
 
 describe('before a peer is removed', () => {
-  it.each<[string, Changes]>([
-    ['', {}],
-    ['block no-partition', { reports: tracedNames('04-partition/b-85s-after') }],
-    ['block runs, unknown heir !', { ...h3({ container: noContainer }), reports: { h3: 'refused' } }],
-    ['block runs, unknown heir !', { reports: { h3: 'timeout' }, hosts: { h3: notInspected('h3') } }],
-    ['block runs', { reports: { h3: 'timeout' } }],
-    ['unknown runs', { reports: { h3: null } }],
-    ['block heir !', { reports: { h3: (report) => ({ ...report, connections: [] }) } }],
-    ['warn containers', { hosts: { h3: { ...sixLines.h3, attached: { known: true, value: ['web'] } } } }],
-    ['warn containers', { hosts: { h3: { ...sixLines.h3, attached: unknown } } }],
-    ['', h3({ unit: unitOf({ restart: 'always' }) })],
-    ['unknown restart-policy', h3({ unit: unknown })],
-    ['warn restart-policy', h3({ unit: noUnit })],
-  ])('%s %#', (expected, given) => {
+  it.each<[string, string, Changes]>([
+    ['the cluster is healthy', '', {}],
+    [
+      'the network is partitioned',
+      'block no-partition',
+      { reports: tracedNames('04-partition/b-85s-after') },
+    ],
+    [
+      'the peer has no weave container',
+      'block runs, unknown heir !',
+      { ...h3({ container: noContainer }), reports: { h3: 'refused' } },
+    ],
+    [
+      'the host is unreachable',
+      'block runs, unknown heir !',
+      { reports: { h3: 'timeout' }, hosts: { h3: notInspected('h3') } },
+    ],
+    ['weave times out but SSH works', 'block runs', { reports: { h3: 'timeout' } }],
+    ['the peer has not reported yet', 'unknown runs', { reports: { h3: null } }],
+    [
+      'the peer has no connections',
+      'block heir !',
+      { reports: { h3: (report) => ({ ...report, connections: [] }) } },
+    ],
+    [
+      'a container is still attached',
+      'warn containers',
+      { hosts: { h3: { ...sixLines.h3, attached: { known: true, value: ['web'] } } } },
+    ],
+    [
+      'the attached containers are unknown',
+      'warn containers',
+      { hosts: { h3: { ...sixLines.h3, attached: unknown } } },
+    ],
+    ['the unit has Restart=always', '', h3({ unit: unitOf({ restart: 'always' }) })],
+    ['the state of the unit is unknown', 'unknown restart-policy', h3({ unit: unknown })],
+    ['the host has no weave unit', 'warn restart-policy', h3({ unit: noUnit })],
+  ])('%s', (_, expected, given) => {
     expect(issues(remove, 'preflight', removing(given))).toEqual(including(expected));
   });
 
@@ -99,18 +123,31 @@ describe('after its reset', () => {
     hosts: { h3: spareOf('h3', { leftovers }) },
   });
 
-  it.each<[string, Changes]>([
-    ['', {}],
-    ['block handed-over, block gone', { reports: { h4: old[host('h4')] ?? null } }],
-    ['block handed-over', { reports: { h4: withIpam({ entries: [] }) } }],
-    ['unknown handed-over, unknown gone', { reports: { h4: 'timeout' } }],
-    ['block nothing-left', left({ container: false, volume: true, bridge: false })],
-    ['unknown nothing-left', left({ container: false, volume: false, bridge: null })],
+  it.each<[string, string, Changes]>([
+    ['the reset was clean', '', {}],
     [
+      'a peer still has its view from before the reset',
+      'block handed-over, block gone',
+      { reports: { h4: old[host('h4')] ?? null } },
+    ],
+    ['a peer has an empty ring', 'block handed-over', { reports: { h4: withIpam({ entries: [] }) } }],
+    ['a peer times out', 'unknown handed-over, unknown gone', { reports: { h4: 'timeout' } }],
+    [
+      'the data volume is left behind',
+      'block nothing-left',
+      left({ container: false, volume: true, bridge: false }),
+    ],
+    [
+      'it is unknown whether the bridge is gone',
+      'unknown nothing-left',
+      left({ container: false, volume: false, bridge: null }),
+    ],
+    [
+      'the container is gone but the host is not cleaned up',
       'block nothing-left, block disabled',
       { hosts: { h3: spareOf('h3', { facts: factsOf('h3', { container: noContainer }) }) } },
     ],
-  ])('the others own its addresses, and nothing is left: %s %#', (expected, { hosts, ...given }) => {
+  ])('the others own its addresses, and nothing is left: %s', (_, expected, { hosts, ...given }) => {
     const context = reset({ ...given, hosts: { h3: clean, ...hosts } });
     expect(missing(remove, 'reset', context, saved)).toBe(expected);
   });

@@ -83,9 +83,10 @@ const silent = (...names: string[]) => ({
 });
 
 describe('before stale data is reset', () => {
-  it.each<[string, CheckContext]>([
-    ['', back()],
+  it.each<[string, string, CheckContext]>([
+    ['the peer came back after its addresses were taken over', '', back()],
     [
+      'the peer has a ring that was seeded separately',
       '',
       back({
         reports: {
@@ -94,25 +95,54 @@ describe('before stale data is reset', () => {
         },
       }),
     ],
-    ['block minority !', healthy()],
-    ['block minority !', back({ reports: { h5: ringOf(null) } })],
-    ['block larger-part !', back(silent(...four))],
-    ['block larger-part !, block majority', back(silent('h2', 'h3', 'h4'))],
-    ['block others-agree !', back({ reports: { h4: ringOf(returned) } })],
+    ['the cluster is healthy', 'block minority !', healthy()],
+    ['the peer has no ring', 'block minority !', back({ reports: { h5: ringOf(null) } })],
+    ['all other peers time out', 'block larger-part !', back(silent(...four))],
     [
+      'three of the four other peers time out',
+      'block larger-part !, block majority',
+      back(silent('h2', 'h3', 'h4')),
+    ],
+    [
+      'another peer has the same stale ring',
+      'block others-agree !',
+      back({ reports: { h4: ringOf(returned) } }),
+    ],
+    [
+      'the other peers are partitioned',
       'block no-partition',
       back({ reports: { h1: (report) => blindTo('h2', 'h3')(ringOf(survivor)(report)) } }),
     ],
-    ['block host-reached, unknown root, unknown docker', back({ hosts: { h5: notInspected('h5') } })],
-    ['block own-list !, block whole-list', back({ hosts: { h5: { file: fileOf([peersLine('h5')]) } } })],
-    ['warn containers', back({ hosts: { h5: { attached: known(['web']) } } })],
+    [
+      'the host is unreachable over SSH',
+      'block host-reached, unknown root, unknown docker',
+      back({ hosts: { h5: notInspected('h5') } }),
+    ],
+    [
+      'the peer list names only the host itself',
+      'block own-list !, block whole-list',
+      back({ hosts: { h5: { file: fileOf([peersLine('h5')]) } } }),
+    ],
+    [
+      'a container is still attached',
+      'warn containers',
+      back({ hosts: { h5: { attached: known(['web']) } } }),
+    ],
     // A stopped one, of which the others count on nothing, or on something.
-    ['', stopped()],
-    ['block minority !', healthy({ reports: { h5: 'refused' }, hosts: { h5: { facts: down } } })],
+    ['the peer is stopped and its addresses were taken over', '', stopped()],
+    [
+      'the peer is stopped and still owns addresses',
+      'block minority !',
+      healthy({ reports: { h5: 'refused' }, hosts: { h5: { facts: down } } }),
+    ],
     // It may only be seconds behind, unless there is more evidence.
-    ['block minority !', back({ reports: { h5: lag } })],
-    ['', back({ reports: { h5: lag }, hosts: marked })],
-  ])('%s %#', (expected, context) => {
+    ['the ring of the peer may only be lagging', 'block minority !', back({ reports: { h5: lag } })],
+    [
+      'the ring lags and another peer has a tombstone for it',
+      '',
+      back({ reports: { h5: lag }, hosts: marked }),
+    ],
+  ])('%s', (_, expected, context) => {
     expect(issues(member, 'preflight', context)).toEqual(including(expected));
   });
 

@@ -60,18 +60,31 @@ const silent = { reports: { h5: 'timeout' }, hosts: { h5: notInspected('h5') } }
 const nameOf2 = 'e2:cf:aa:94:b7:62';
 
 describe('before a peer is stopped', () => {
-  it.each<[string, Changes]>([
-    ['', {}],
+  it.each<[string, string, Changes]>([
+    ['the cluster is healthy', '', {}],
     // It hangs, or was killed: a restart repairs that.
-    ['', { reports: { h2: 'timeout' } }],
-    ['', { ...facts({ unit: unitOf({ active: 'failed' }), container }), reports: { h2: 'refused' } }],
-    ['block host-reached, unknown root, unknown unit-loaded, unknown own-list !', h2(notInspected('h2'))],
-    ['block own-list !, block whole-list', h2({ file: noFile })],
-    ['block own-list !, block whole-list', file(peersLine('h2'))],
-    ['block own-list !, block whole-list, unknown resolves', file('PEERS="h2 localhost"')],
-    ['block whole-list', file(peersLine('h1', 'h2', 'h3', 'h4'))],
-    ['block whole-list', file(peersLine(...five, 'h6'))],
+    ['weave hangs', '', { reports: { h2: 'timeout' } }],
     [
+      'weave has exited and its unit has failed',
+      '',
+      { ...facts({ unit: unitOf({ active: 'failed' }), container }), reports: { h2: 'refused' } },
+    ],
+    [
+      'the host is unreachable over SSH',
+      'block host-reached, unknown root, unknown unit-loaded, unknown own-list !',
+      h2(notInspected('h2')),
+    ],
+    ['the peer list file is missing', 'block own-list !, block whole-list', h2({ file: noFile })],
+    ['the peer list names only the host itself', 'block own-list !, block whole-list', file(peersLine('h2'))],
+    [
+      'the peer list has only its own name and localhost',
+      'block own-list !, block whole-list, unknown resolves',
+      file('PEERS="h2 localhost"'),
+    ],
+    ['the peer list lacks a member', 'block whole-list', file(peersLine('h1', 'h2', 'h3', 'h4'))],
+    ['the peer list names an extra host', 'block whole-list', file(peersLine(...five, 'h6'))],
+    [
+      'the unit reads a different environment file',
       'block unit-reads-list',
       h2({
         unitFile: unitFileOf({
@@ -79,21 +92,49 @@ describe('before a peer is stopped', () => {
         }),
       }),
     ],
-    ['block unit-loaded', facts({ unit: unitOf({ load: 'not-found', active: '' }) })],
-    ['block under-unit', facts({ unit: unitOf({ active: 'inactive' }) })],
-    ['block under-unit', facts({ unit: unitOf({ active: 'activating' }) })],
-    ['warn enabled:h2', facts({ unit: unitOf({ enabled: 'enabled-runtime' }) })],
-    ['warn version:h2', facts({ scriptVersion: known('2.8.0') })],
-    ['warn containers:h2', h2({ attached: known(['web', 'db']) })],
-    ['block clock', h2({ skew: 1_000_000 })],
-    ['block ring-kept', h2({ leftovers: lostData })],
-    ['unknown ring-kept', h2({ leftovers: { ...lostData, volume: null } })],
+    [
+      'the unit is not installed',
+      'block unit-loaded',
+      facts({ unit: unitOf({ load: 'not-found', active: '' }) }),
+    ],
+    [
+      'weave runs while its unit is inactive',
+      'block under-unit',
+      facts({ unit: unitOf({ active: 'inactive' }) }),
+    ],
+    ['the unit is still starting', 'block under-unit', facts({ unit: unitOf({ active: 'activating' }) })],
+    [
+      'the unit is enabled only until reboot',
+      'warn enabled:h2',
+      facts({ unit: unitOf({ enabled: 'enabled-runtime' }) }),
+    ],
+    ['the weave script has a different version', 'warn version:h2', facts({ scriptVersion: known('2.8.0') })],
+    ['containers are attached', 'warn containers:h2', h2({ attached: known(['web', 'db']) })],
+    ['the host clock is skewed', 'block clock', h2({ skew: 1_000_000 })],
+    ['the data volume is gone', 'block ring-kept', h2({ leftovers: lostData })],
+    [
+      'it is unknown whether the data volume exists',
+      'unknown ring-kept',
+      h2({ leftovers: { ...lostData, volume: null } }),
+    ],
     // The other peers.
-    ['warn seen:h5', silent],
-    ['warn seen:h4, warn seen:h5, block majority', { reports: { h4: 'timeout', h5: 'timeout' } }],
-    ['unknown same-password', { hosts: { h4: notInspected('h4') } }],
-    ['block locked !', { unlocked: new Map([[id, 'another session has it']]) }],
-  ])('%s %#', (expected, given) => {
+    ['another host is unreachable', 'warn seen:h5', silent],
+    [
+      'two other peers time out',
+      'warn seen:h4, warn seen:h5, block majority',
+      { reports: { h4: 'timeout', h5: 'timeout' } },
+    ],
+    [
+      'another host answers on weave but not over SSH',
+      'unknown same-password',
+      { hosts: { h4: notInspected('h4') } },
+    ],
+    [
+      'another session holds the lock',
+      'block locked !',
+      { unlocked: new Map([[id, 'another session has it']]) },
+    ],
+  ])('%s', (_, expected, given) => {
     expect(issues(one, 'preflight', healthy(given))).toEqual(including(expected));
   });
 
@@ -193,12 +234,12 @@ describe('a stopped peer', () => {
     for (const step of ['preflight', 'stop', 'start']) expect(issues(one, step, stopped())).toBe('');
   });
 
-  it.each<[string, Changes, SavedState]>([
-    ['block rebooted', h2(notInspected('h2')), boot],
-    ['block rebooted', {}, boot],
-    ['unknown rebooted', {}, {}],
-    ['', booted('other'), boot],
-  ])('is awaited until its host has rebooted: %s %#', (expected, given, saved) => {
+  it.each<[string, string, Changes, SavedState]>([
+    ['the host is unreachable', 'block rebooted', h2(notInspected('h2')), boot],
+    ['the boot ID is unchanged', 'block rebooted', {}, boot],
+    ['no boot ID was saved', 'unknown rebooted', {}, {}],
+    ['the boot ID has changed', '', booted('other'), boot],
+  ])('is awaited until its host has rebooted: %s', (_, expected, given, saved) => {
     expect(missing(one, 'work', stopped(given), saved)).toBe(expected);
   });
 
@@ -229,15 +270,35 @@ describe('a stopped peer', () => {
 describe('a peer that is back', () => {
   const saved = { [`name:${id}`]: [nameOf2], [`share:${id}`]: ['262144'] };
 
-  it.each<[string, Changes, SavedState]>([
-    ['', {}, saved],
-    ['block answers:h2, block joined', { reports: { h2: 'refused' } }, saved],
-    ['block same-name', {}, { ...saved, [`name:${id}`]: ['other'] }],
+  it.each<[string, string, Changes, SavedState]>([
+    ['the peer rejoined unchanged', '', {}, saved],
+    ['the peer refuses connections', 'block answers:h2, block joined', { reports: { h2: 'refused' } }, saved],
+    [
+      'the peer came back under a different name',
+      'block same-name',
+      {},
+      { ...saved, [`name:${id}`]: ['other'] },
+    ],
     // The others say otherwise than the peer itself.
-    ['block same-ring', { reports: { h4: withIpam({ entries: [] }) } }, saved],
-    ['block same-encryption', { reports: { h4: (report) => ({ ...report, encryption: true }) } }, saved],
-    ['block share-back', { reports: { h2: withEntries(() => ({ owner: 'other' })) } }, saved],
-  ])('has its name, its links and its addresses: %s %#', (expected, given, noted) => {
+    [
+      'another peer has an empty ring',
+      'block same-ring',
+      { reports: { h4: withIpam({ entries: [] }) } },
+      saved,
+    ],
+    [
+      'only one other peer uses encryption',
+      'block same-encryption',
+      { reports: { h4: (report) => ({ ...report, encryption: true }) } },
+      saved,
+    ],
+    [
+      'the peer owns no addresses in its own ring',
+      'block share-back',
+      { reports: { h2: withEntries(() => ({ owner: 'other' })) } },
+      saved,
+    ],
+  ])('has its name, its links and its addresses: %s', (_, expected, given, noted) => {
     expect(missing(one, 'start', healthy(given), noted)).toEqual(including(expected));
   });
 
