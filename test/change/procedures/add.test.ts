@@ -57,78 +57,205 @@ const weave = (reports: Changes['reports']): Changes => ({ reports });
 const files = (name: string, ...lines: string[]): Changes => ({ hosts: { [name]: { file: fileOf(lines) } } });
 
 describe('before a host is added', () => {
-  it.each<[string, Changes]>([
-    ['', {}],
+  it.each<[string, string, Changes]>([
+    ['the peers are healthy and the new host is clean', '', {}],
     // The new host.
-    ['block host-reached !, unknown root', { hosts: { h6: notInspected('h6') } }],
-    ['block root', facts({ root: false, sudo: false })],
-    ['block root', facts({ tools: ['awk'] })],
-    ['block docker', spare({ leftovers: { container: null, volume: null, bridge: false } })],
-    ['block weave-version', facts({ scriptVersion: { known: true, value: '2.6.0' } })],
-    ['block weave-version', facts({ scriptVersion: unknown })],
-    ['block clean', spare({ leftovers: { container: false, volume: true, bridge: true } })],
-    ['unknown clean', spare({ leftovers: { container: false, volume: null, bridge: false } })],
-    ['block unique-host', facts({ machineId: factsOf('h2').machineId })],
-    ['unknown unique-host', facts({ machineId: unknown })],
-    ['warn unique-host', facts({ hostname: 'h2' })],
-    ['block range-free', spare({ routes: { known: true, value: ['10.40.0.0/16'] } })],
-    ['block docker-fits', spare({ start: startFacts({ docker: { version: '27.3.1', oldestApi: '1.24' } }) })],
-    ['', spare({ start: startFacts({ images: [] }) })],
     [
+      'the new host cannot be reached over SSH',
+      'block host-reached !, unknown root',
+      { hosts: { h6: notInspected('h6') } },
+    ],
+    ['the new host gives neither root nor sudo', 'block root', facts({ root: false, sudo: false })],
+    ['the new host lacks required tools', 'block root', facts({ tools: ['awk'] })],
+    [
+      'Docker does not answer on the new host',
+      'block docker',
+      spare({ leftovers: { container: null, volume: null, bridge: false } }),
+    ],
+    [
+      'the new host has an older weave script',
+      'block weave-version',
+      facts({ scriptVersion: { known: true, value: '2.6.0' } }),
+    ],
+    [
+      'the weave version of the new host is unknown',
+      'block weave-version',
+      facts({ scriptVersion: unknown }),
+    ],
+    [
+      'the new host has a leftover weave volume and bridge',
+      'block clean',
+      spare({ leftovers: { container: false, volume: true, bridge: true } }),
+    ],
+    [
+      'it is unknown whether the new host has a leftover volume',
+      'unknown clean',
+      spare({ leftovers: { container: false, volume: null, bridge: false } }),
+    ],
+    [
+      'the new host has the machine ID of a peer',
+      'block unique-host',
+      facts({ machineId: factsOf('h2').machineId }),
+    ],
+    ['the machine ID of the new host is unknown', 'unknown unique-host', facts({ machineId: unknown })],
+    ['the new host has the hostname of a peer', 'warn unique-host', facts({ hostname: 'h2' })],
+    [
+      'a route on the new host overlaps the weave range',
+      'block range-free',
+      spare({ routes: { known: true, value: ['10.40.0.0/16'] } }),
+    ],
+    [
+      'Docker on the new host is too new for this weave',
+      'block docker-fits',
+      spare({ start: startFacts({ docker: { version: '27.3.1', oldestApi: '1.24' } }) }),
+    ],
+    ['the new host has no weave images yet', '', spare({ start: startFacts({ images: [] }) })],
+    [
+      'the new host uses legacy iptables and its unit pins weave 2.9.0',
       'warn iptables',
       spare({ start: startFacts({ iptables: 'legacy', unitVariables: { WEAVE_VERSION: '2.9.0' } }) }),
     ],
-    ['block new-file', spare({ file: { ...noFile, writable: false } })],
-    ['block files-editable', { hosts: { h4: { file: { ...factsOf('h4').file, writable: false } } } }],
-    // It is replaced by that of the peers.
-    ['', spare({ unitFile: unitFileOf({ lines: ['[Service]'] }) })],
-    ['unknown range-free', spare({ routes: unknown })],
-    ['block resolves', spare({ resolves: new Map([[host('h2'), false]]) })],
-    ['warn clock', spare({ skew: 120_000 })],
-    ['block clock', spare({ skew: -3_600_000 })],
-    ['unknown clock', spare({ skew: null })],
-    ['block ports', spare(reaching('h6', 'h2', 'timeout'))],
-    ['block ports', { hosts: { h3: reaching('h3', 'h6', 'timeout') } }],
-    ['block ports', { hosts: { h3: reaching('h3', 'h6', 'open') } }],
-    ['unknown ports', { hosts: { h3: reaching('h3', 'h6', 'unknown') } }],
-    ['block unit', facts({ unit: unitOf({ load: 'masked' }) })],
-    ['warn unit', facts({ unit: unitOf({ digest: 'e'.repeat(64) }) })],
-    // The peers.
-    ['warn seen:h5', weave({ h5: 'timeout' })],
-    ['unknown seen:h5', weave({ h5: null })],
-    ['unknown seen:h1', { age: 15_001 }],
-    ['warn same-version', weave({ h2: (report) => ({ ...report, version: '2.6.0' }) })],
-    ['block same-range', weave({ h1: withIpam({ range: '10.2.0.0/16' }) })],
-    ['block same-encryption', weave({ h1: (report) => ({ ...report, encryption: true }) })],
-    ['block names-unique', weave({ h2: (report) => ({ ...report, name: '12:e0:96:5c:ff:26' }) })],
-    ['block names-unique', weave({ h3: withFault('name-collision') })],
-    ['warn names-unique', weave({ h2: (report) => ({ ...report, nickname: 'h1' }) })],
-    ['block nothing-pending', weave({ h1: withIpam({ entries: [], paxos }) })],
-    ['warn nothing-pending', weave({ h1: withIpam({ pendingAllocates: 1 }) })],
-    ['block no-partition, warn full-mesh', weave({ h2: blindTo('h4'), h4: blindTo('h2') })],
-    // Who owns the addresses. Versions may lag.
-    ['', weave({ h3: withEntries(({ version }) => ({ version: version + 1 })) })],
-    ['block same-ring !', weave({ h5: withIpam({ entries: [] }) })],
-    ['block same-ring !', weave({ h2: withFault('seeded-apart') })],
     [
+      'the environment file cannot be written on the new host',
+      'block new-file',
+      spare({ file: { ...noFile, writable: false } }),
+    ],
+    [
+      'the environment file of a peer is not writable',
+      'block files-editable',
+      { hosts: { h4: { file: { ...factsOf('h4').file, writable: false } } } },
+    ],
+    // It is replaced by that of the peers.
+    ['the new host has an empty unit file', '', spare({ unitFile: unitFileOf({ lines: ['[Service]'] }) })],
+    ['the routes of the new host are unknown', 'unknown range-free', spare({ routes: unknown })],
+    [
+      'the new host cannot resolve a peer',
+      'block resolves',
+      spare({ resolves: new Map([[host('h2'), false]]) }),
+    ],
+    ['the clock of the new host is two minutes off', 'warn clock', spare({ skew: 120_000 })],
+    ['the clock of the new host is an hour off', 'block clock', spare({ skew: -3_600_000 })],
+    ['the clock skew of the new host is unknown', 'unknown clock', spare({ skew: null })],
+    [
+      'connections from the new host to a peer time out',
+      'block ports',
+      spare(reaching('h6', 'h2', 'timeout')),
+    ],
+    [
+      'connections from a peer to the new host time out',
+      'block ports',
+      { hosts: { h3: reaching('h3', 'h6', 'timeout') } },
+    ],
+    [
+      'the weave port of the new host is already in use',
+      'block ports',
+      { hosts: { h3: reaching('h3', 'h6', 'open') } },
+    ],
+    [
+      'it is unknown whether a peer can reach the new host',
+      'unknown ports',
+      { hosts: { h3: reaching('h3', 'h6', 'unknown') } },
+    ],
+    ['the unit is masked on the new host', 'block unit', facts({ unit: unitOf({ load: 'masked' }) })],
+    [
+      'the unit of the new host differs from that of the peers',
+      'warn unit',
+      facts({ unit: unitOf({ digest: 'e'.repeat(64) }) }),
+    ],
+    // The peers.
+    ['a peer times out', 'warn seen:h5', weave({ h5: 'timeout' })],
+    ['a peer has not been polled yet', 'unknown seen:h5', weave({ h5: null })],
+    ['the reports of the peers are stale', 'unknown seen:h1', { age: 15_001 }],
+    [
+      'a peer runs an older weave',
+      'warn same-version',
+      weave({ h2: (report) => ({ ...report, version: '2.6.0' }) }),
+    ],
+    [
+      'a peer uses another address range',
+      'block same-range',
+      weave({ h1: withIpam({ range: '10.2.0.0/16' }) }),
+    ],
+    [
+      'only one peer encrypts',
+      'block same-encryption',
+      weave({ h1: (report) => ({ ...report, encryption: true }) }),
+    ],
+    [
+      'two peers have the same name',
+      'block names-unique',
+      weave({ h2: (report) => ({ ...report, name: '12:e0:96:5c:ff:26' }) }),
+    ],
+    ['a peer reports a name collision', 'block names-unique', weave({ h3: withFault('name-collision') })],
+    [
+      'two peers have the same nickname',
+      'warn names-unique',
+      weave({ h2: (report) => ({ ...report, nickname: 'h1' }) }),
+    ],
+    [
+      'a peer is waiting for IPAM consensus',
+      'block nothing-pending',
+      weave({ h1: withIpam({ entries: [], paxos }) }),
+    ],
+    [
+      'a peer has a pending allocation',
+      'warn nothing-pending',
+      weave({ h1: withIpam({ pendingAllocates: 1 }) }),
+    ],
+    [
+      'two peers do not see each other',
+      'block no-partition, warn full-mesh',
+      weave({ h2: blindTo('h4'), h4: blindTo('h2') }),
+    ],
+    // Who owns the addresses. Versions may lag.
+    [
+      'the ring entries of a peer differ only in version',
+      '',
+      weave({ h3: withEntries(({ version }) => ({ version: version + 1 })) }),
+    ],
+    ['a peer has an empty ring', 'block same-ring !', weave({ h5: withIpam({ entries: [] }) })],
+    ['a peer meets a peer of another cluster', 'block same-ring !', weave({ h2: withFault('seeded-apart') })],
+    [
+      'the peers disagree on the owner of a range',
       'block same-ring !',
       weave({ h4: withEntries(({ token }) => (token === '10.38.0.0' ? { owner: 'x' } : {})) }),
     ],
-    ['warn owners-in-sight', weave({ h1: withEntries(({ nickname }) => ({ known: nickname !== 'h5' })) })],
-    ['block owners-in-sight', weave({ h1: withEntries(() => ({ owner: 'stranger', known: false })) })],
+    [
+      'a peer does not see one owner of addresses',
+      'warn owners-in-sight',
+      weave({ h1: withEntries(({ nickname }) => ({ known: nickname !== 'h5' })) }),
+    ],
+    [
+      'a peer says an unknown stranger owns all addresses',
+      'block owners-in-sight',
+      weave({ h1: withEntries(() => ({ owner: 'stranger', known: false })) }),
+    ],
     // Two members that never answered here are cut off.
     [
+      'two peers that never answered are cut off',
       'warn owners-in-sight',
       { reports: { h1: 'timeout', h2: 'timeout', h3: blindTo('h1', 'h2') }, last: {} },
     ],
     // The files.
-    ['', files('h2', peersLine(...five.toReversed()))],
-    ['block same-lists', files('h2', peersLine('h1', 'h2', 'h3', 'h4', 'h7'))],
-    ['block same-lists', files('h2', peersLine(...five, 'h1'))],
-    ['block same-lists', { hosts: { h2: { file: noFile } } }],
-    ['unknown same-lists', { hosts: { h2: { file: { ...noFile, state: 'unreadable' } } } }],
-    ['block same-password', files('h4', peersLine(...five), 'WEAVE_PASSWORD=y')],
-  ])('%s %#', (expected, given) => {
+    ['a peer list is in another order', '', files('h2', peersLine(...five.toReversed()))],
+    [
+      'a peer list names a stranger in place of a member',
+      'block same-lists',
+      files('h2', peersLine('h1', 'h2', 'h3', 'h4', 'h7')),
+    ],
+    ['a peer list names a host twice', 'block same-lists', files('h2', peersLine(...five, 'h1'))],
+    ['a peer has no environment file', 'block same-lists', { hosts: { h2: { file: noFile } } }],
+    [
+      'the environment file of a peer is unreadable',
+      'unknown same-lists',
+      { hosts: { h2: { file: { ...noFile, state: 'unreadable' } } } },
+    ],
+    [
+      'only one environment file sets a password',
+      'block same-password',
+      files('h4', peersLine(...five), 'WEAVE_PASSWORD=y'),
+    ],
+  ])('%s', (_, expected, given) => {
     expect(issues(add, 'preflight', adding(given))).toEqual(including(expected));
   });
 });
@@ -205,19 +332,47 @@ describe('the environment file of the new peer', () => {
     expect(stepCommand(step, from([peersLine(...five), 'WEAVE_MTU=1400']))?.args.at(-1)).toBe('644');
   });
 
-  it.each<[string, ReturnType<typeof adding>]>([
-    ['', adding()],
-    ['block new-file', from([], { state: 'missing', content: null })],
-    ['block new-file', from([peersLine('h1'), peersLine('h2')])],
-    ['block new-file', from([], {}, { file: { ...noFile, writable: false } })],
-    ['unknown new-file', from([], {}, { file: { ...noFile, state: 'unreadable' } })],
+  it.each<[string, string, ReturnType<typeof adding>]>([
+    ['the source file is ordinary and the new host is clean', '', adding()],
+    ['the source file is missing', 'block new-file', from([], { state: 'missing', content: null })],
+    ['the source file sets PEERS twice', 'block new-file', from([peersLine('h1'), peersLine('h2')])],
+    [
+      'the file cannot be written on the new host',
+      'block new-file',
+      from([], {}, { file: { ...noFile, writable: false } }),
+    ],
+    [
+      'the file on the new host is unreadable',
+      'unknown new-file',
+      from([], {}, { file: { ...noFile, state: 'unreadable' } }),
+    ],
     // What makes a peer itself is never copied, nor lost.
-    ['block stays-itself', from(['OPTS="--nickname h1"', peersLine('h1')])],
-    ['block stays-itself', from([`DOCKER_HOST=tcp://${host('h1')}:2375`])],
-    ['warn stays-itself', from([`WEAVE_HTTP_ADDR=${host('h1')}:6784`])],
-    ['block stays-itself', from([peersLine('h1')], {}, { file: fileOf([own('$(x)')]) })],
-    ['warn hidden', from([`SEEN="${host('h1')} ${host('h6')}"`, peersLine('h1')])],
-  ])('%s %#', (expected, context) => {
+    [
+      'the source file sets a nickname',
+      'block stays-itself',
+      from(['OPTS="--nickname h1"', peersLine('h1')]),
+    ],
+    [
+      'the source file points DOCKER_HOST at the source host',
+      'block stays-itself',
+      from([`DOCKER_HOST=tcp://${host('h1')}:2375`]),
+    ],
+    [
+      'the source file binds the HTTP API to the source host',
+      'warn stays-itself',
+      from([`WEAVE_HTTP_ADDR=${host('h1')}:6784`]),
+    ],
+    [
+      'the new host has a command substitution as its peer name',
+      'block stays-itself',
+      from([peersLine('h1')], {}, { file: fileOf([own('$(x)')]) }),
+    ],
+    [
+      'an unknown variable names both the source and the new host',
+      'warn hidden',
+      from([`SEEN="${host('h1')} ${host('h6')}"`, peersLine('h1')]),
+    ],
+  ])('%s', (_, expected, context) => {
     expect(issues(add, id, context, saved)).toEqual(including(expected));
   });
 
@@ -272,15 +427,19 @@ describe('PEERS on a member', () => {
 
 describe('the new peer', () => {
   const launched = worldAt('18-golden-add/3-after-launch', six);
-  it.each<[string, Changes]>([
-    ['', {}],
-    ['block joined', weave({ h6: blindTo('h2') })],
-    ['block joined', weave({ h3: blindTo('h6') })],
-    ['block joined', weave({ h6: 'timeout' })],
-    ['block names-unique', weave({ h3: withFault('name-collision') })],
-    ['unknown joined', weave({ h3: 'timeout' })],
-    ['', { reports: { h3: 'timeout' }, saved: { away: [host('h3')] } }],
-  ])('has started when it is linked both ways: %s %#', (expected, given) => {
+  it.each<[string, string, Changes]>([
+    ['all links are up', '', {}],
+    ['the new peer does not see an old one', 'block joined', weave({ h6: blindTo('h2') })],
+    ['an old peer does not see the new one', 'block joined', weave({ h3: blindTo('h6') })],
+    ['the new peer times out', 'block joined', weave({ h6: 'timeout' })],
+    ['a peer reports a name collision', 'block names-unique', weave({ h3: withFault('name-collision') })],
+    ['an old peer times out', 'unknown joined', weave({ h3: 'timeout' })],
+    [
+      'a peer that was already away times out',
+      '',
+      { reports: { h3: 'timeout' }, saved: { away: [host('h3')] } },
+    ],
+  ])('has started when it is linked both ways: %s', (_, expected, given) => {
     expect(missing(add, 'launch', launched(given))).toBe(expected);
   });
 

@@ -77,41 +77,74 @@ const file = (lines: readonly string[], given: Parameters<typeof fileOf>[1] = {}
 });
 
 describe('before a cluster is created', () => {
-  it.each<[string, Changes]>([
-    ['', {}],
-    ['block nothing-runs', { reports: { h2: traced('01-launched-idle', 'h2') } }],
+  it.each<[string, string, Changes]>([
+    ['all hosts are clean', '', {}],
     [
+      'weave already runs on a host',
+      'block nothing-runs',
+      { reports: { h2: traced('01-launched-idle', 'h2') } },
+    ],
+    [
+      'one host runs a primed peer and another has a leftover volume',
       'block nothing-runs, block no-ring-data !, block clean',
       { reports: { h1: primed.h1 ?? null }, hosts: { h4: bare('h4', {}, { leftovers: old }) } },
     ],
-    ['block nothing-runs', h2({ unit: unitOf({ active: 'activating' }) })],
+    ['the unit is starting on a host', 'block nothing-runs', h2({ unit: unitOf({ active: 'activating' }) })],
     [
+      'a host has an exited weave container',
       'block clean',
       h2({ container: { known: true, value: { status: 'exited', exitCode: 0, restartPolicy: 'no' } } }),
     ],
     [
+      'Docker does not answer on a host',
       'unknown nothing-runs, unknown no-ring-data !, block docker, unknown clean',
       h2({ container: unknown }, { leftovers: { container: null, volume: null, bridge: false } }),
     ],
-    ['block host-reached', { hosts: { h5: notInspected('h5') } }],
-    ['block weave-version', h2({ scriptVersion: { known: true, value: '2.7.0' } })],
-    ['block unique-host', h2({ machineId: factsOf('h1').machineId })],
+    ['a host cannot be reached over SSH', 'block host-reached', { hosts: { h5: notInspected('h5') } }],
     [
+      'a host has an older weave script',
+      'block weave-version',
+      h2({ scriptVersion: { known: true, value: '2.7.0' } }),
+    ],
+    ['two hosts have the same machine ID', 'block unique-host', h2({ machineId: factsOf('h1').machineId })],
+    [
+      'connections from one host to another time out',
       'block ports',
       h2({}, { reaches: new Map([...ids.map((id) => [id, 'refused'] as const), [host('h3'), 'timeout']]) }),
     ],
     [
+      'a host already has an empty unit file',
       'warn unit',
       h2({ unit: unitOf({ active: 'inactive' }) }, { unitFile: unitFileOf({ lines: ['[Service]'] }) }),
     ],
     // Files that are there already.
-    ['warn strangers', h2({}, file([`PEERS="${host('h1')} 10.9.9.9"`]))],
-    ['block range-free', h2({}, file(['PEERS="--ipalloc-range 10.77.0.0/16"']))],
-    ['unknown files-fit', h2({}, { file: { ...noFile, state: 'unreadable' } })],
-    ['block files-fit', h2({}, file(['PEERS="a"', 'PEERS="b"']))],
-    ['block files-fit', h2({}, { file: { ...noFile, writable: false } })],
-    ['block files-fit', { hosts: { h2: bare('h2', {}, file(['A=1'])), h3: bare('h3', {}, file(['A=2'])) } }],
-  ])('%s %#', (expected, given) => {
+    [
+      'an existing peer list names a stranger',
+      'warn strangers',
+      h2({}, file([`PEERS="${host('h1')} 10.9.9.9"`])),
+    ],
+    [
+      'an existing file sets a range that overlaps the host network',
+      'block range-free',
+      h2({}, file(['PEERS="--ipalloc-range 10.77.0.0/16"'])),
+    ],
+    [
+      'an existing file is unreadable',
+      'unknown files-fit',
+      h2({}, { file: { ...noFile, state: 'unreadable' } }),
+    ],
+    ['an existing file sets PEERS twice', 'block files-fit', h2({}, file(['PEERS="a"', 'PEERS="b"']))],
+    [
+      'the file cannot be written on a host',
+      'block files-fit',
+      h2({}, { file: { ...noFile, writable: false } }),
+    ],
+    [
+      'the existing files of two hosts disagree',
+      'block files-fit',
+      { hosts: { h2: bare('h2', {}, file(['A=1'])), h3: bare('h3', {}, file(['A=2'])) } },
+    ],
+  ])('%s', (_, expected, given) => {
     expect(issues(create, 'preflight', fresh(given))).toEqual(including(expected));
   });
 
@@ -228,14 +261,23 @@ describe('weave starts', () => {
     },
   });
 
-  it.each<[string, Changes]>([
-    ['', ready()],
-    ['block listed:h2 !, block same-files', ready(file([peersLine('h2')]))],
-    ['block listed:h2 !, block same-files', ready({ file: noFile })],
-    ['block same-files', ready(file([peersLine(...five), 'WEAVE_MTU=1400']))],
-    ['block unit-loaded, block can-be-enabled', ready({}, { unit: noUnit })],
-    ['block no-ring-data', ready({ leftovers: old })],
+  it.each<[string, string, Changes]>([
+    ['the files and the unit are in place', '', ready()],
     [
+      'the peer list of the host names only itself',
+      'block listed:h2 !, block same-files',
+      ready(file([peersLine('h2')])),
+    ],
+    ['the host has no environment file', 'block listed:h2 !, block same-files', ready({ file: noFile })],
+    [
+      'the file of the host has an extra setting',
+      'block same-files',
+      ready(file([peersLine(...five), 'WEAVE_MTU=1400'])),
+    ],
+    ['the host has no unit', 'block unit-loaded, block can-be-enabled', ready({}, { unit: noUnit })],
+    ['the host has a leftover weave volume', 'block no-ring-data', ready({ leftovers: old })],
+    [
+      'the unit reads another environment file',
       'block unit-reads-list',
       ready({
         unitFile: unitFileOf({
@@ -243,8 +285,8 @@ describe('weave starts', () => {
         }),
       }),
     ],
-    ['block no-ring !', { ...ready(), reports: { h1: primed.h1 ?? null } }],
-  ])('%s %#', (expected, given) => {
+    ['another peer is already primed', 'block no-ring !', { ...ready(), reports: { h1: primed.h1 ?? null } }],
+  ])('%s', (_, expected, given) => {
     expect(issues(create, id, fresh(given))).toBe(expected);
   });
 
@@ -260,31 +302,47 @@ describe('weave starts', () => {
 });
 
 describe('prime', () => {
-  it.each<[string, Changes]>([
-    ['', {}],
+  it.each<[string, string, Changes]>([
+    ['all peers are linked and idle', '', {}],
     [
+      'a peer lacks one connection',
       'block full-mesh',
       { reports: { h3: (report) => ({ ...report, connections: report.connections.slice(1) }) } },
     ],
     [
+      'a peer has no connections and another has not recognised itself',
       'block full-mesh, block self-recognised',
       { reports: { h2: withFault(null), h3: (report) => ({ ...report, connections: [] }) } },
     ],
-    ['block started-with !', { reports: { h2: (report) => ({ ...report, targets: [host('h2')] }) } }],
-    ['block all-idle', { reports: { h2: withIpam({ paxos: { elector: true, quorum: 3, known: 2 } }) } }],
-    ['block all-report', { reports: { h5: 'refused' } }],
     [
+      'a peer was started with only itself as a target',
+      'block started-with !',
+      { reports: { h2: (report) => ({ ...report, targets: [host('h2')] }) } },
+    ],
+    [
+      'a peer is already waiting for IPAM consensus',
+      'block all-idle',
+      { reports: { h2: withIpam({ paxos: { elector: true, quorum: 3, known: 2 } }) } },
+    ],
+    ['a peer refuses the connection', 'block all-report', { reports: { h5: 'refused' } }],
+    [
+      'the unit is disabled on a host',
       'block all-run',
       { hosts: { h2: { file: list, facts: factsOf('h2', { unit: unitOf({ enabled: 'disabled' }) }) } } },
     ],
-    ['block same-files', { hosts: { h2: file([peersLine(...five), 'WEAVE_MTU=1400']) } }],
     [
+      'the file of a host has an extra setting',
+      'block same-files',
+      { hosts: { h2: file([peersLine(...five), 'WEAVE_MTU=1400']) } },
+    ],
+    [
+      'the unit of a host differs',
       'warn same-unit',
       { hosts: { h3: { file: list, facts: factsOf('h3', { unit: unitOf({ digest: 'e'.repeat(64) }) }) } } },
     ],
-    ['block host-reached', { hosts: { h4: notInspected('h4') } }],
-    ['block no-ring !', { reports: primed }],
-  ])('waits until all are linked: %s %#', (expected, given) => {
+    ['a host cannot be reached over SSH', 'block host-reached', { hosts: { h4: notInspected('h4') } }],
+    ['the peers are already primed', 'block no-ring !', { reports: primed }],
+  ])('waits until all are linked: %s', (_, expected, given) => {
     expect(issues(create, 'linked', running(given))).toEqual(including(expected));
   });
 

@@ -32,26 +32,63 @@ const startedWith = (...targets: string[]): Changes => ({
 });
 
 describe('before a prime', () => {
-  it.each<[string, CheckContext]>([
-    ['', idle()],
+  it.each<[string, string, CheckContext]>([
+    ['all peers are idle', '', idle()],
     // Joining a cluster that is there does no harm.
-    ['', idle({ reports: { ...primed, h1: traced('01-launched-idle', 'h1') } })],
-    [threeAway, twoUp('a-before-prime')],
-    [threeAway, twoUp('b-blocked')],
-    [threeAway, twoUp('b-blocked', { hosts: { h3: notInspected('h3'), h4: notInspected('h4') } })],
-    ['block answers:h1, unknown self-recognised, unknown quorum-fits', idle({ reports: { h1: 'refused' } })],
-    ['block at-most-one-ring !', idle({ reports: { h2: withFault('seeded-apart') } })],
     [
+      'the other peers are already primed',
+      '',
+      idle({ reports: { ...primed, h1: traced('01-launched-idle', 'h1') } }),
+    ],
+    ['three of five peers are down', threeAway, twoUp('a-before-prime')],
+    ['three peers are down and a prime is already waiting', threeAway, twoUp('b-blocked')],
+    [
+      'three peers are down, two also without SSH, and a prime is waiting',
+      threeAway,
+      twoUp('b-blocked', { hosts: { h3: notInspected('h3'), h4: notInspected('h4') } }),
+    ],
+    [
+      'the target refuses the connection',
+      'block answers:h1, unknown self-recognised, unknown quorum-fits',
+      idle({ reports: { h1: 'refused' } }),
+    ],
+    [
+      'a peer meets a peer of another cluster',
+      'block at-most-one-ring !',
+      idle({ reports: { h2: withFault('seeded-apart') } }),
+    ],
+    [
+      'two peers have rings of different clusters',
       'block at-most-one-ring !',
       idle({ reports: { h1: traced('07-stale/a', 'h1'), h2: traced('07-stale/a', 'h7') } }),
     ],
-    ['block self-recognised', idle({ reports: { h1: withFault(null) } })],
-    ['block quorum-fits', idle(startedWith(host('h1'), host('h2')))],
-    ['warn quorum-fits', idle(startedWith(...five.map(host), 'a', 'b'))],
-    ['block quorum-fits', idle({ reports: { h1: waits(2) } })],
-    ['block quorum-fits', idle({ reports: { h2: waits(2) } })],
-    ['block same-lists', idle({ hosts: { h1: { file: fileOf([peersLine('h1')]) } } })],
-  ])('%s %#', (expected, context) => {
+    [
+      'the target has not recognised its own address',
+      'block self-recognised',
+      idle({ reports: { h1: withFault(null) } }),
+    ],
+    [
+      'the target was started with only two of five peers',
+      'block quorum-fits',
+      idle(startedWith(host('h1'), host('h2'))),
+    ],
+    [
+      'the target was started with two extra peers',
+      'warn quorum-fits',
+      idle(startedWith(...five.map(host), 'a', 'b')),
+    ],
+    ['the target is waiting with a quorum of two', 'block quorum-fits', idle({ reports: { h1: waits(2) } })],
+    [
+      'another peer is waiting with a quorum of two',
+      'block quorum-fits',
+      idle({ reports: { h2: waits(2) } }),
+    ],
+    [
+      'the peer list of the target names only itself',
+      'block same-lists',
+      idle({ hosts: { h1: { file: fileOf([peersLine('h1')]) } } }),
+    ],
+  ])('%s', (_, expected, context) => {
     expect(issues(prime, 'preflight', context)).toEqual(including(expected));
   });
 });
@@ -66,14 +103,22 @@ describe('the prime', () => {
   });
 
   const later = (...names: string[]) => recorded('02-prime-2of5/g-after', ...names);
-  it.each<[string, Changes['reports']]>([
-    ['', primed],
-    ['', later('h1', 'h2', 'h3')],
-    ['block ring-there', recorded('02-prime-2of5/b-blocked', 'h1', 'h2')],
-    ['block ring-there', { ...later('h1', 'h2'), h3: traced('01-launched-idle', 'h3') }],
-    ['unknown ring-there', { ...later('h1', 'h2'), h3: null }],
-    ['block answers:h1', { ...later('h2', 'h3'), h1: 'timeout' }],
-  ])('is done when all that answer agree: %s %#', (expected, reports) => {
+  it.each<[string, string, Changes['reports']]>([
+    ['all five peers have the ring', '', primed],
+    ['three peers have the ring and two are down', '', later('h1', 'h2', 'h3')],
+    [
+      'two peers are still waiting for a quorum',
+      'block ring-there',
+      recorded('02-prime-2of5/b-blocked', 'h1', 'h2'),
+    ],
+    [
+      'a peer that answers has no ring yet',
+      'block ring-there',
+      { ...later('h1', 'h2'), h3: traced('01-launched-idle', 'h3') },
+    ],
+    ['a peer has not been polled yet', 'unknown ring-there', { ...later('h1', 'h2'), h3: null }],
+    ['the target times out', 'block answers:h1', { ...later('h2', 'h3'), h1: 'timeout' }],
+  ])('is done when all that answer agree: %s', (_, expected, reports) => {
     expect(missing(prime, 'prime', idle({ reports: { ...threeDown, ...reports } }))).toBe(expected);
   });
 

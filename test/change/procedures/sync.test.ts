@@ -70,21 +70,22 @@ it('warns of a host without SSH by the same words each time: an accepted warning
   expect(said[1]).toEqual(said[0]);
 });
 
-it.each<[string, Record<string, Given>]>([
-  ['', {}],
-  ['file:h3', { h3: file(peersLine('h1', 'h2'), 'WEAVE_MTU=1400') }],
-  ['file:h2', { h2: sets('WEAVE_MTU=1300') }],
-  ['file:h2', { h2: sets('WEAVE_MTU=1400', 'WEAVE_NO_FASTDP=1') }],
-  ['file:h2', { h2: { file: noFile } }],
-  ['', { h2: sets('WEAVE_MTU=1400\r') }],
-  ['unit:h4', { h4: unitWith('Restart=always') }],
-  ['unit:h4', { h4: { unitFile: unitFileOf({ unread: true }) } }],
-  ['unit:h4 enable:h4', { h4: missingUnit }],
+it.each<[string, string, Record<string, Given>]>([
+  ['all hosts are alike', '', {}],
+  ['a host has a shorter peer list', 'file:h3', { h3: file(peersLine('h1', 'h2'), 'WEAVE_MTU=1400') }],
+  ['a host has another MTU', 'file:h2', { h2: sets('WEAVE_MTU=1300') }],
+  ['a host has an extra setting', 'file:h2', { h2: sets('WEAVE_MTU=1400', 'WEAVE_NO_FASTDP=1') }],
+  ['a host has no environment file', 'file:h2', { h2: { file: noFile } }],
+  ['a file differs only by a carriage return', '', { h2: sets('WEAVE_MTU=1400\r') }],
+  ['a unit has an extra line', 'unit:h4', { h4: unitWith('Restart=always') }],
+  ['a unit file could not be read', 'unit:h4', { h4: { unitFile: unitFileOf({ unread: true }) } }],
+  ['a host has no unit', 'unit:h4 enable:h4', { h4: missingUnit }],
   [
+    'one unit is disabled and another is enabled only until reboot',
     'enable:h1 enable:h2',
     { h1: unit('h1', { enabled: 'disabled' }), h2: unit('h2', { enabled: 'enabled-runtime' }) },
   ],
-])('changes only what differs: %s %#', (expected, given) => {
+])('changes only what differs: %s', (_, expected, given) => {
   const now = world(given);
   const busy = sync
     .steps(now.saved)
@@ -96,23 +97,59 @@ describe('the host that is right', () => {
   const encrypts = (report: PeerReport) => ({ ...report, encryption: true });
   const encrypted = Object.fromEntries(five.map((name) => [name, encrypts]));
 
-  it.each<[string, CheckContext]>([
-    ['', world()],
-    ['', world({ h1: sets('WEAVE_MTU=1300') })],
-    ['', world({ h1: file('PEERS="h5 h4 h3 h2 h1:6783"') })],
-    ['block host-reached, unknown reference, unknown strangers', world({ h1: notInspected('h1') })],
-    ['block reference, block strangers', world({ h1: { file: noFile } })],
-    ['block reference, block strangers', world({ h1: sets(peersLine('h1')) })],
-    ['block reference', world({ h1: { unitFile: noUnitFile } })],
-    ['block list-in-file', world({ h1: { unitFile: unitFileOf({ lines: ['[Service]'] }) } })],
-    ['block strangers', world({ h1: file(peersLine('h1', 'h2', 'h3', 'h4')) })],
-    ['block strangers', world({ h1: file(peersLine(...five, 'h9')) })],
-    ['block encryption-kept', world({}, encrypted)],
-    ['', world({ h1: sets('WEAVE_PASSWORD=x') }, encrypted)],
-    ['', world({ h1: unitWith('Environment=WEAVE_PASSWORD=x') }, encrypted)],
-    ['warn encryption-kept', world({ h1: sets('WEAVE_PASSWORD=x') })],
-    ['warn reached:h5', world({ h5: notInspected('h5') })],
-  ])('%s %#', (expected, given) => {
+  it.each<[string, string, CheckContext]>([
+    ['all hosts are alike', '', world()],
+    ['the source has another MTU', '', world({ h1: sets('WEAVE_MTU=1300') })],
+    [
+      'the source lists the peers by hostname, one with a port',
+      '',
+      world({ h1: file('PEERS="h5 h4 h3 h2 h1:6783"') }),
+    ],
+    [
+      'the source cannot be reached over SSH',
+      'block host-reached, unknown reference, unknown strangers',
+      world({ h1: notInspected('h1') }),
+    ],
+    [
+      'the source has no environment file',
+      'block reference, block strangers',
+      world({ h1: { file: noFile } }),
+    ],
+    ['the source sets PEERS twice', 'block reference, block strangers', world({ h1: sets(peersLine('h1')) })],
+    ['the source has no unit file', 'block reference', world({ h1: { unitFile: noUnitFile } })],
+    [
+      'the unit of the source does not read the peer list',
+      'block list-in-file',
+      world({ h1: { unitFile: unitFileOf({ lines: ['[Service]'] }) } }),
+    ],
+    [
+      'the peer list of the source omits a member',
+      'block strangers',
+      world({ h1: file(peersLine('h1', 'h2', 'h3', 'h4')) }),
+    ],
+    [
+      'the peer list of the source names a stranger',
+      'block strangers',
+      world({ h1: file(peersLine(...five, 'h9')) }),
+    ],
+    ['the peers encrypt but the source has no password', 'block encryption-kept', world({}, encrypted)],
+    [
+      'the peers encrypt and the password is in the source file',
+      '',
+      world({ h1: sets('WEAVE_PASSWORD=x') }, encrypted),
+    ],
+    [
+      'the peers encrypt and the password is in the source unit',
+      '',
+      world({ h1: unitWith('Environment=WEAVE_PASSWORD=x') }, encrypted),
+    ],
+    [
+      'the source has a password but the peers do not encrypt',
+      'warn encryption-kept',
+      world({ h1: sets('WEAVE_PASSWORD=x') }),
+    ],
+    ['another host cannot be reached over SSH', 'warn reached:h5', world({ h5: notInspected('h5') })],
+  ])('%s', (_, expected, given) => {
     expect(issues(sync, 'preflight', given)).toBe(expected);
   });
 });
@@ -141,13 +178,17 @@ describe('the file of a host', () => {
     expect(JSON.stringify([runPreconditions(step, given), given.saved])).not.toContain('hunter');
   });
 
-  it.each<[string, Record<string, Given>]>([
-    ['warn hidden', { h1: right, h3: sets('WEAVE_PASSWORD=x') }],
-    ['warn hidden', { h1: sets('LD_PRELOAD=/x.so') }],
-    ['warn mode, warn hidden', { h1: right }],
-    ['', { h1: file(`PEERS="--name=aa ${ids.join(' ')}"`) }],
-    ['block stays-itself', { h3: sets('OPTS="--nickname web"') }],
-  ])('%s %#', (expected, given) => {
+  it.each<[string, string, Record<string, Given>]>([
+    ['the copy replaces an existing password', 'warn hidden', { h1: right, h3: sets('WEAVE_PASSWORD=x') }],
+    ['the source sets LD_PRELOAD', 'warn hidden', { h1: sets('LD_PRELOAD=/x.so') }],
+    ['the copy puts a password into a world-readable file', 'warn mode, warn hidden', { h1: right }],
+    ['the source sets its own peer name in PEERS', '', { h1: file(`PEERS="--name=aa ${ids.join(' ')}"`) }],
+    [
+      'the target sets its own nickname in another variable',
+      'block stays-itself',
+      { h3: sets('OPTS="--nickname web"') },
+    ],
+  ])('%s', (_, expected, given) => {
     expect(issues(sync, id, world(given))).toBe(expected);
   });
 });
@@ -167,14 +208,34 @@ describe('the unit of a host', () => {
     );
   });
 
-  it.each<[string, Record<string, Given>]>([
-    ['', { h1: unitWith('# made on h1') }],
-    ['block unit-fits', { h1: unitWith(`Environment=A=${host('h1')}:6782`) }],
-    ['block unit-fits', { h1: unitWith('ExecStartPre=/usr/bin/logger "h1 starts"') }],
-    ['warn hidden', { h1: unitWith('ExecStopPost=/bin/sh -c "evil"') }],
-    ['block unit-replaceable', { h4: { ...other, ...unit('h4', { load: 'masked', enabled: 'masked' }) } }],
-    ['unknown unit-replaceable', { h4: { unitFile: noUnitFile } }],
-  ])('%s %#', (expected, given) => {
+  it.each<[string, string, Record<string, Given>]>([
+    ['the source unit names its host only in a comment', '', { h1: unitWith('# made on h1') }],
+    [
+      'the source unit contains its own address',
+      'block unit-fits',
+      { h1: unitWith(`Environment=A=${host('h1')}:6782`) },
+    ],
+    [
+      'a command in the source unit names its own host',
+      'block unit-fits',
+      { h1: unitWith('ExecStartPre=/usr/bin/logger "h1 starts"') },
+    ],
+    [
+      'the source unit runs an extra shell command',
+      'warn hidden',
+      { h1: unitWith('ExecStopPost=/bin/sh -c "evil"') },
+    ],
+    [
+      'the unit is masked on the target',
+      'block unit-replaceable',
+      { h4: { ...other, ...unit('h4', { load: 'masked', enabled: 'masked' }) } },
+    ],
+    [
+      'the unit file of the target is not found',
+      'unknown unit-replaceable',
+      { h4: { unitFile: noUnitFile } },
+    ],
+  ])('%s', (_, expected, given) => {
     expect(issues(sync, id, world({ h4: other, ...given }))).toEqual(including(expected));
   });
 });
