@@ -1,6 +1,6 @@
 /**
- * Caches the result of `read` for each first argument, as long as the other arguments stay the same. Use it only for
- * objects that never change, such as views and reports.
+ * Wraps `read` so that its last result is cached for each first argument, while the other arguments stay the same.
+ * Arguments are compared by identity, so they must never be mutated. `read` must have no default or rest parameters.
  */
 export const memoize = <Value extends object, More extends readonly unknown[], Result>(
   read: (value: Value, ...more: More) => Result,

@@ -1,6 +1,6 @@
 import type { Clock } from './time.ts';
 
-/** Runs tasks in the order of their arrival. A task waits until a slot is free. */
+/** A function that runs a task once a slot is free, and resolves to the task's result. Tasks start in order of arrival. */
 export type Queue = <T>(task: () => T | Promise<T>) => Promise<T>;
 
 /**

@@ -27,7 +27,7 @@ export type Adoption = {
   readonly unit: { readonly name: string; readonly text: string } | 'guide' | null;
 };
 
-/** What the user must do by hand, as text that continues "on HOST, ". */
+/** The result if `adopt` can't edit a host's files: what the user must do by hand, as text that continues "on HOST, ". */
 export type ByHand = { readonly byHand: string };
 
 /** Returns the arguments and variables that weave's container runs with, secrets included; null if they were not read. */

@@ -16,7 +16,7 @@ import type { DriftKind } from './rules/consistency-rules.ts';
 import type { UnconfiguredPeers } from './rules/peer-list-rules.ts';
 import type { RuleResult } from './rules/rule.ts';
 
-/** A change that runs now, on this console or another one. */
+/** A maintenance procedure in progress, such as adding a peer, whether this console runs it or another one. */
 export type RunningChange = {
   /** The id of its procedure, such as `add-peer`. */
   readonly kind: string;

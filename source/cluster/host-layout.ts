@@ -127,7 +127,10 @@ export const withLayoutOf = (peer: HostConfig, template: HostConfig | undefined)
   };
 };
 
-/** Finds an environment file or a systemd file that was read on a host, by its path there. */
+/**
+ * Finds an environment file or a systemd file that was read on a host, by its path there. Facts without `setup`, as in
+ * older snapshots, give their one environment file for any path.
+ */
 export const findFile = (facts: HostFacts | null | undefined, path: string): FileState | undefined => {
   if (!facts?.setup) return facts?.file;
   const { root, unitFiles } = facts.setup;

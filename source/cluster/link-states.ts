@@ -41,7 +41,7 @@ export type ReportedLinks = {
   readonly faults: readonly LinkFault[];
 };
 
-/** Returns the state of a peer's link to another one, by the peer's own report. */
+/** Returns the state of a peer's link to `to`, by its own report: `none` without a link, `unknown` without a report. */
 export const linkState = (
   { reported }: { readonly reported: ReportedLinks | null },
   to: HostAddress,
@@ -190,7 +190,7 @@ function largestGroup<T>(left: readonly T[], linked: Linked<T>): Set<T> {
   return new Set(group);
 }
 
-/** The links that are `pending`, by their two ends, each with the times when it was first and last seen so. */
+/** The links that wait for UDP (`pending`), by reporting peer and other end, with when each was first and last seen so. */
 export type PendingLinks = ReadonlyMap<
   HostAddress,
   ReadonlyMap<HostAddress, { readonly since: Millis; readonly last: Millis }>
@@ -202,7 +202,10 @@ export type PendingLinks = ReadonlyMap<
  */
 const GAP: Millis = 10_000;
 
-/** Updates the times of pending links. A peer without a report keeps its times. */
+/**
+ * Returns when each link was first and last seen `pending`, from the latest reports and the previous result `before`. A
+ * peer without a report keeps its times.
+ */
 export const trackPendingLinks = (
   hosts: readonly HostState[],
   reported: ReadonlyMap<HostAddress, ReportedLinks>,
@@ -223,7 +226,10 @@ export const trackPendingLinks = (
     }),
   );
 
-/** Whether a peer reports a link that its other end doesn't. Mostly one of the two reports is just older. */
+/**
+ * Whether any peer reports a link as established while the report of the other end doesn't. Usually one of the two reports
+ * is just older.
+ */
 export const hasOneSidedLink = memoize((reported: ReadonlyMap<HostAddress, ReportedLinks>): boolean =>
   [...reported].some(([from, { established }]) =>
     established.some((to) => reported.has(to) && reported.get(to)?.states.get(from) !== 'established'),

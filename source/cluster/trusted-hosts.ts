@@ -6,8 +6,8 @@ import { analyzeStartup } from '../host/startup/startup.ts';
 import type { PeerReport } from '../weave/peer-report.ts';
 
 /**
- * Returns the hosts without the answers that may come from another program or another machine. `duplicates` are the groups
- * of hosts in the config that lead to the same machine.
+ * Returns the hosts without the answers that can't be trusted: a report from a host where weave is stopped, and all
+ * answers of config entries that lead to the same machine. `duplicates` are the groups of such entries.
  */
 export const dropUntrustedAnswers = (
   hosts: readonly HostState[],

@@ -5,7 +5,7 @@ import type { ClusterView } from './cluster-view.ts';
 
 type View = Pick<ClusterView, 'peers'> | undefined;
 
-/** Returns the port of weave by the files of these peers: the first that any of them sets, or else the default. */
+/** Returns the port that weave is launched with on the members `ids`: the first that any of them sets, or else 6783. */
 export const findWeavePort = (view: View, ...ids: readonly HostAddress[]): number =>
   (view?.peers ?? [])
     .flatMap(({ id, host }) => (ids.includes(id) && host.lastReading ? host.lastReading.facts : []))
@@ -13,8 +13,8 @@ export const findWeavePort = (view: View, ...ids: readonly HostAddress[]): numbe
     .find((port) => Number.isInteger(port) && port > 0 && port < 65_536) ?? DEFAULT_PORT;
 
 /**
- * Returns the port of weave that new `hosts` will use. They get the file of the first member, or without members one of
- * theirs.
+ * Returns the port that weave will use on new `hosts` once they have a copy of the first member's environment file.
+ * Without `members`, it returns the port of the `hosts` themselves, as `findWeavePort` finds it.
  */
 export const portAfterCopy = (
   view: View,

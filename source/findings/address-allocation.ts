@@ -101,7 +101,10 @@ const findSides = (context: FindingContext): readonly Side[] => {
   });
 };
 
-/** Reads the seeds of the other cluster from `IP allocation was seeded by different peers (received: [...], ours: [...])`. */
+/**
+ * Returns the peers that held the other cluster's first election: the `received` list in weave's error
+ * `IP allocation was seeded by different peers`. Returns null for any other text.
+ */
 export function readSeeds(info: string): readonly PeerRef[] | null {
   const list = /\(received: \[([^\]]*)\], ours: /.exec(info)?.[1];
   if (list === undefined) return null;
@@ -152,7 +155,10 @@ export const reportSeededApart = (context: FindingContext): RawFinding | [] => {
   };
 };
 
-/** Reports that the peers disagree on who owns addresses, so that two containers may get the same one. */
+/**
+ * Reports that the peers disagree on who owns addresses, so that two containers may get the same one. If gossip only fails
+ * to update some peers, the finding is a warning about old address data.
+ */
 export const reportAddressConflicts = (context: FindingContext): RawFinding | [] => {
   const { conflicts, faults } = context;
   const refusals = faults.filter(({ fault }) => fault === 'ring-conflict');

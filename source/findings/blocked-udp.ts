@@ -41,7 +41,10 @@ const hasDetour = ({ peers, missingLinks }: FindingContext, { ends }: MissingLin
     ),
   );
 
-/** Returns a sentence to append if weave routes around all of these links; otherwise an empty text. */
+/**
+ * Returns a sentence, with a leading space, that says that traffic takes a detour through other peers. Returns an empty
+ * text unless each of these links has such a detour.
+ */
 export const describeDetour = (context: FindingContext, links: readonly MissingLink[]): string =>
   links.every((link) => hasDetour(context, link)) ? ' Traffic takes a detour through other peers.' : '';
 

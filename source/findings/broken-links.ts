@@ -102,7 +102,10 @@ export const differInPassword = (context: FindingContext, a: HostAddress, b: Hos
   );
 };
 
-/** Whether weave itself refuses the links between two groups of peers. The network is fine then. */
+/**
+ * Whether weave itself refuses at least one link between two groups of peers, as for a different password or version. The
+ * network is not the cause then.
+ */
 export const isRefused = (
   context: FindingContext,
   ours: readonly HostAddress[],

@@ -152,7 +152,10 @@ const reportFailedRule = (context: FindingContext, alarm: Alarm): readonly RawFi
   });
 };
 
-/** Reports what should be the same on all peers, but isn't. Of several findings about the password, only the worst is kept. */
+/**
+ * Reports the settings that should be the same on all peers but differ, such as PEERS, the version or the password. Of
+ * several findings about the password, only the worst is kept.
+ */
 export const reportDrift = memoize((context: FindingContext): readonly RawFinding[] => {
   const found = alarms.flatMap((alarm) => reportFailedRule(context, alarm));
   const [worst] = found.filter(({ id }) => id === 'password-mismatch');

@@ -20,7 +20,9 @@ import type { Finding } from './finding.ts';
 import { collectFindings, describeHealth, isBeingFixed, SEVERITY_RANK } from './index.ts';
 import { SYMPTOM_IDS } from './symptoms.ts';
 
-/** One line in the list of events. */
+/**
+ * A difference between two views of the cluster, as a line for the list of events. `peer` is set if it is about one host.
+ */
 export type ViewChange = {
   readonly peer: HostAddress | null;
   readonly severity: Severity | 'good';
@@ -102,8 +104,7 @@ function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): r
     texts.push({ tone: 'warning', text: `peer name is ${name}, was ${old.name}` });
   if (old.version !== null && version !== null && old.version !== version)
     texts.push({ tone: 'plain', text: `weave is ${version}, was ${old.version}` });
-  // What a change does to its own peer is no alarm.
-  /** What a change does to its own target is no alarm. */
+  // What a change does to its own target is no alarm.
   const isMeant = id === next.change?.target;
   return texts.map(({ tone, text }) =>
     toViewChange(id, {

@@ -58,7 +58,10 @@ export type Finding = {
   readonly blocked?: string;
 };
 
-/** A finding as a finder returns it: before addresses are replaced by names, and before its suggested change is checked. */
+/**
+ * A finding as a `report…` function returns it: before addresses are replaced by names, and before its suggested change is
+ * checked.
+ */
 export type RawFinding = Omit<Finding, 'fix' | 'blocked'> & {
   /** The peers with the cause, if not all of `peers`. */
   readonly culprits?: readonly HostAddress[];
@@ -75,12 +78,12 @@ const hasOwnRing = ({ poll }: HostState, rings: readonly RingVersion[]): boolean
 
 /** A member of the cluster, with its current report and facts. */
 export type Member = PeerView & Host;
-/** A host of the config that is no member. */
+/** A host of the config that is not a member of the cluster, with its current report and facts. */
 export type Spare = Host & { readonly host: HostState };
 /** A link between two members that one of them can't make. */
 export type BrokenLink = LinkFault & { readonly to: HostAddress };
 
-/** The input of the finders: the view, without what a running change does to its target. */
+/** The input of the `report…` functions: the cluster view without the passing states of a running change's target. */
 export type FindingContext = Omit<ClusterView, 'peers'> & {
   readonly peers: readonly Member[];
   readonly spares: readonly Spare[];
@@ -96,7 +99,10 @@ const isAtRest = ({ state, host }: PeerView): boolean =>
   (host.reading?.at ?? 0) >= (host.since ?? 0) &&
   !['activating', 'deactivating'].includes(currentHost(host).unit?.active ?? '');
 
-/** Prepares a view for the finders. It leaves out the passing states that a running change causes on its target. */
+/**
+ * Prepares a view for the `report…` functions. It leaves out the passing states that a running change causes on its
+ * target.
+ */
 export const createFindingContext = (view: ClusterView): FindingContext => {
   const { change, outside, elsewhere, space, faults } = view;
   const changing = change?.target ?? null;
@@ -119,7 +125,7 @@ export const createFindingContext = (view: ClusterView): FindingContext => {
   };
 };
 
-/** The explanation of why there are two clusters. */
+/** The `because` text of the findings that say that a peer made a second cluster instead of joining. */
 export const STARTED_APART =
   'Weave was started with a wrong or empty PEERS. Both hand out the same addresses.';
 
@@ -178,7 +184,10 @@ export const likelyCause = ({ quorum, peers }: FindingContext, { from, to }: Bro
   return rank(from) > rank(to) ? from : to;
 };
 
-/** Returns a broken link with the ends that are at fault. They are the same that the table of peers shows as degraded. */
+/**
+ * Converts a link with an error to a `MissingLink`, which names the ends at fault. It takes the view's own entry if there
+ * is one, so that findings agree with the table of peers. Otherwise `likelyCause` picks the end.
+ */
 export const toMissingLink = (context: FindingContext, link: BrokenLink): MissingLink =>
   findMissingLink(context.missingLinks, link.from, link.to) ?? {
     ends: [link.from, link.to],
@@ -196,7 +205,10 @@ export const peersAtFault = (context: FindingContext, links: readonly BrokenLink
 export const suggestChange = (kind: Fix['kind'], target: HostAddress | null | undefined): Fix | undefined =>
   target === undefined ? undefined : { kind, target };
 
-/** Returns the advice of a finding as lines. `now` is the advice to show: its `remedy`, or what replaces it during a lock. */
+/**
+ * Returns the advice `now` as lines to show: the finding's `steps` if it has any and `now` is its `remedy`. Any other
+ * advice, such as that during a lock, is one line.
+ */
 export const remedyLines = ({ remedy, steps }: Finding, now: string): readonly string[] =>
   steps && now === remedy ? steps : [now];
 

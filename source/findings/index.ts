@@ -100,7 +100,10 @@ export const isBeingFixed = (
 /** The findings that are shown during a change, too: two hosts that use the same addresses do more harm the longer they run. */
 const DANGERS: readonly string[] = ['not-in-peers', 'removed-came-back', 'ring-divergence', 'seeded-apart'];
 
-/** Returns a critical finding about addresses that are used twice, unless the running change fixes it; undefined if none. */
+/**
+ * Returns the first critical finding that means that addresses may be used twice, and that the running change doesn't fix;
+ * undefined if there is none. Such a finding is shown even during a change.
+ */
 export const dangerDuringChange = (view: ClusterView): Finding | undefined =>
   collectFindings(view).find(
     (finding) =>
@@ -177,7 +180,7 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
     }));
 });
 
-/** Returns when each current finding was first seen, by its title. `before` is the result for the previous view. */
+/** Returns when each current finding was first seen, keyed by its title. `before` is the result for the previous view. */
 export const trackFindingTimes = (
   view: ClusterView,
   before?: ReadonlyMap<string, Millis>,

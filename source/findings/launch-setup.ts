@@ -43,7 +43,10 @@ export const reportUnsupportedPlatforms = ({ peers }: FindingContext): readonly 
       : [],
   );
 
-/** Whether the peers have found each other without a complete list. Their lists differ on purpose then. */
+/**
+ * Whether an existing cluster has no host whose PEERS names all running peers. Weave then finds the rest by discovery, so
+ * differences between the lists are no fault. It is false unless PEERS is known on most members.
+ */
 export const lacksFullList = memoize((context: FindingContext): boolean => {
   const { peers, directory, changing, isFresh } = context;
   const cluster = createRuleContext(
@@ -96,7 +99,7 @@ const restartsByDocker = ({ container }: Member): boolean => (container?.restart
 const allowsRestarts = ({ facts }: Member): boolean =>
   facts !== null && launchOption(facts, 'no-restart') === null;
 
-/** Reports peers where weave was started by hand, or where Docker or systemd restarts it automatically. */
+/** Reports peers where weave was started by hand, where Docker restarts it, or whose unit has `Restart=` unlike others. */
 export const reportLaunchOutsideUnit = (context: FindingContext): readonly RawFinding[] => {
   const byHand = membersWhere(context, (peer) => {
     const { unit, facts } = peer;

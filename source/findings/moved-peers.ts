@@ -62,7 +62,10 @@ const linkedPeers = ({ reports }: FindingContext) => {
   return [...found.values()];
 };
 
-/** Finds the peers whose IP address has changed: nothing answers at the one in PEERS, and they are linked from another. */
+/**
+ * Finds the peers whose IP address has changed: nothing answers at the one in PEERS, and they are linked from another. It
+ * finds none while a change with a target host runs.
+ */
 export const findMoves = memoize((context: FindingContext): readonly Move[] => {
   const { peers, spares, directory, reports, removed, change, faults } = context;
   const dead = change?.target ? [] : deadAddresses(reports).filter((address) => isListed(context, address));

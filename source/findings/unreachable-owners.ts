@@ -81,7 +81,7 @@ const reportPartition = (
   });
 };
 
-/** Whether this is the finding of a partition. */
+/** Whether a finding reports a network partition. Only its severity tells it from the finding for a peer that is down. */
 export const isPartition = ({ id, severity }: Pick<RawFinding, 'id' | 'severity'>): boolean =>
   id === 'owner-unreachable' && severity === 'critical';
 

@@ -6,10 +6,10 @@ export const DEFAULT_PORT = 6783;
 /** The loopback addresses, including the one that Debian's /etc/hosts gives for a host's own name. */
 export const LOOPBACK: readonly string[] = ['127.0.0.1', '127.0.1.1', '::1'];
 
-/** Returns the port of an entry with its colon, such as `:6790` for `h3:6790`; empty if it has no port. */
+/** Returns the port of a PEERS entry with its colon, such as `:6790` for `h3:6790`; empty if the entry has no port. */
 export const portSuffix = (entry: string): string => /^(?:[^:]+|\[.*\])(:\d+)$/.exec(entry)?.[1] ?? '';
 
-/** Returns the host of an entry, normalised for comparison: in lower case, without port, brackets and trailing dot. */
+/** Returns the host of a PEERS entry, normalised for comparison: in lower case, without port, brackets and trailing dot. */
 export const hostPart = (entry: string): string =>
   entry
     .slice(0, entry.length - portSuffix(entry).length)
@@ -19,10 +19,12 @@ export const hostPart = (entry: string): string =>
 /** Whether a word has the form of an IPv4 address: four numbers with dots between them, of any size. */
 export const isIpv4 = (word: string): boolean => /^\d+(\.\d+){3}$/.test(word);
 
-/** Whether the host of an entry is an IPv4 or IPv6 address, and not a name. */
+/** Whether a PEERS entry, with or without a port, is an IPv4 or IPv6 address and not a name. */
 export const isIp = (entry: string): boolean => isIpv4(hostPart(entry)) || hostPart(entry).includes(':');
 
-/** Whether the host of an entry is `localhost` or a loopback address. */
+/**
+ * Whether a PEERS entry, with or without a port, is `localhost` or in `LOOPBACK`. The rest of 127.0.0.0/8 doesn't count.
+ */
 export const isLoopback = (entry: string): boolean => ['localhost', ...LOOPBACK].includes(hostPart(entry));
 
 /** Returns a host name without its domain. An IP address stays as it is. */
@@ -31,7 +33,7 @@ export const shortName = (name: string): string => (isIp(name) ? name : name.rep
 /** Returns an entry of PEERS without `:6783`. Any other port stays. */
 export const withoutDefaultPort = (entry: string): string => entry.replace(/:6783$/, '');
 
-/** Splits `h2:6790`, `h2`, `[fd00::1]` or `fd00::1` into host and port. */
+/** Splits `h2:6790`, `h2`, `[fd00::1]` or `fd00::1` into host and port. `usual` is the port if the address has none. */
 export const parseHostPort = (address: string, usual = DEFAULT_PORT): HostPort => {
   const [, host = address, port = usual] =
     /^\[(.*)\](?::(\d+))?$/.exec(address) ?? /^([^:]+):(\d+)$/.exec(address) ?? [];
@@ -54,7 +56,7 @@ const ipv4Range = (text: string): readonly [first: number, last: number] | null 
   return [first, first + size - 1];
 };
 
-/** Whether two IPv4 ranges share an address. */
+/** Whether two IPv4 ranges, such as `10.32.0.0/12`, share an address; false if either can't be parsed. */
 export const rangesOverlap = (a: string, b: string): boolean => {
   const [one, other] = [ipv4Range(a), ipv4Range(b)];
   return one !== null && other !== null && one[0] <= other[1] && other[0] <= one[1];

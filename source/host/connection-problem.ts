@@ -30,7 +30,10 @@ export type ConnectionProblem = {
   readonly help?: string;
 };
 
-/** Returns why a host may be alive although SSH fails, as in `could not be asked`; null if it may be dead. */
+/**
+ * Returns why a host may be alive although SSH fails, as text that follows its name: `could not be asked`. Returns null if
+ * the failure is one that a dead host would cause, too.
+ */
 export const reasonMayBeAlive = ({ kind, answered, unasked }: ConnectionProblem): string | null => {
   if (unasked) return 'could not be asked';
   if (['host-key', 'auth', 'no-shell', 'protocol'].includes(kind)) return 'answers and lets nobody in';

@@ -231,7 +231,10 @@ const NOT_AT_BOOT = /^(?:disabled|enabled-runtime|(?:masked|linked)(?:-runtime)?
 export const startsAtBoot = (enabled: string): boolean | null =>
   enabled === 'enabled' ? true : NOT_AT_BOOT.test(enabled) ? false : null;
 
-/** Returns a description of each leftover whose state is `value`: true for present, null for not known. */
+/**
+ * Names the parts of an earlier weave on a host (container, data, bridge) whose state equals `value`. Pass true for those
+ * that are present, or null for those that are not known.
+ */
 export const leftoverNames = (
   { container, volume, bridge }: Leftovers,
   value: boolean | null,

@@ -108,7 +108,10 @@ export type HostEvent =
   | { readonly kind: 'polled'; readonly id: HostAddress; readonly result: PollResult }
   | { readonly kind: 'read'; readonly id: HostAddress; readonly reading: HostReading };
 
-/** Returns a key for the kind of a poll's result. A port that refuses and one that doesn't respond are different kinds. */
+/**
+ * Returns a key that is equal for polls with the same kind of result: a report, a garbled answer, or no answer. Without an
+ * answer, the key also tells whether SSH or weave failed, and whether the connection was refused.
+ */
 export const answerKind = (result: PollResult): string =>
   result.kind === 'silent' ? `${result.why.layer} ${result.why.kind === 'refused'}` : result.kind;
 

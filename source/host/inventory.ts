@@ -21,7 +21,7 @@ export const formatHostPort = (to: HostPort): string =>
 /** A unit file of the user's own, which the config names to be installed instead of the one from weave's guide. */
 export type SiteUnit = { readonly path: string; readonly text: string };
 
-/** The settings that ssh_config has for a host. */
+/** The SSH settings of a host beyond its address, user and key files. Most of them come from ssh_config. */
 export type SshOptions = {
   /** The host as given to `ssh`; may be an alias. */
   readonly name?: string;
@@ -123,7 +123,10 @@ export type HostConfig = {
   readonly controlAddress: HostPort;
 };
 
-/** Whether a host's config was unresolved `before` and has been replaced since. What was known of the host is void then. */
+/**
+ * Whether a host's config still waited for ssh_config (`unresolved`) in `before`, and `now` is another object. Earlier
+ * results for the host are then out of date, because they rest on guessed settings.
+ */
 export const isNewlyResolved = (before: HostConfig, now: HostConfig): boolean =>
   before.unresolved !== undefined && before !== now;
 

@@ -28,20 +28,23 @@ export const peerStates = [
 /** The state of one peer, such as `stopped` or `ready`. `peerStates` lists them all. */
 export type PeerState = (typeof peerStates)[number];
 
-/** Whether the container of weave runs, as the host says. */
+/** Whether Docker reports weave's container as running, paused or restarting; false if its state is not known. */
 export const isRunning = ({ container }: Pick<Host, 'container'>): boolean =>
   container !== null && ['running', 'paused', 'restarting'].includes(container.status);
 
-/** Returns a test of whether a peer's host was read since the given time. A host that SSH can't reach counts as read. */
+/**
+ * Returns a test of whether the probe was tried on a peer's host since the given time, with or without success. A host
+ * that SSH can't reach passes, too.
+ */
 export const wasReadSince =
   (since: Millis) =>
   ({ host: { poll, reading } }: { readonly host: HostState }): boolean =>
     (reading !== null && reading.at >= since) || (poll?.kind === 'silent' && poll.why.layer === 'ssh');
 
-/** Whether a peer's host was read at least once, or can't be reached by SSH. */
+/** Whether the probe was tried on a peer's host at least once, with or without success, or SSH can't reach the host. */
 export const wasRead = wasReadSince(Number.NEGATIVE_INFINITY);
 
-/** Whether the state of a peer is still open: it wasn't polled, or only its first reading can tell why weave is silent. */
+/** Whether a peer's state is not settled yet: it was never polled, or it seems stopped and its host was not probed yet. */
 export const isBeingChecked = ({
   state,
   host,

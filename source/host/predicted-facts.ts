@@ -15,7 +15,10 @@ const DIGEST = '0'.repeat(64);
 
 const isDropIn = ({ name }: FileState): boolean => name.endsWith('.conf');
 
-/** Returns the unredacted texts of the unit and its drop-ins, in the order in which systemd reads them. */
+/**
+ * Returns the unredacted texts of the unit and its drop-ins, in the order in which systemd reads them. Files whose content
+ * was not read are left out, so the facts must have been read for a change.
+ */
 export const unitTexts = ({
   unitFile,
   setup,
@@ -69,7 +72,10 @@ const withContent = (file: FileState, text: string | null): FileState => ({
   settings: {},
 });
 
-/** Returns the facts as they will be once an environment file has this text, or is deleted if `text` is null. */
+/**
+ * Returns the facts as they will be once the environment file `name` has this text, or is deleted if `text` is null. A
+ * file that is not in `facts` yet is not added. The result has secrets in plain text.
+ */
 export const withEnvironmentFile = (facts: HostFacts, name: string, text: string | null): HostFacts =>
   reparseFiles(
     facts,
@@ -98,7 +104,10 @@ export const withUnitFile = (facts: HostFacts, path: string, text: string): Host
     unitFile: { ...facts.unitFile, path, content: new Secret(text), digest: DIGEST, unread: false },
   });
 
-/** Returns the facts as they will be once a drop-in, or another file of systemd, has this text and is loaded. */
+/**
+ * Returns the facts as they will be once a drop-in, or another file of systemd, has this text and is loaded. A file that
+ * is not in `setup.unitFiles` yet is not added. The result has secrets in plain text.
+ */
 export const withSystemdFile = (facts: HostFacts, name: string, text: string): HostFacts => {
   const { setup } = facts;
   const unitFiles =

@@ -48,10 +48,7 @@ export const downloadUrl = (version: string): string =>
 export const describeReleaseDefaults = ({ version, owner }: Release): string =>
   `By default: Docker up to ${isOlderVersion(version, NEWER_API_SINCE) ? 24 : 28}, iptables ${iptablesBackend(version)}, images of ${owner}`;
 
-/**
- * Returns `3 of 5 peers on 2.9.0` if the peers run exactly two versions, which means an upgrade is under way; null
- * otherwise.
- */
+/** Returns the progress of an upgrade, such as `3 of 5 peers on 2.9.0`; null unless the peers run exactly two versions. */
 export const upgradeProgress = (peers: readonly { readonly version: string | null }[]): string | null => {
   const [, newer, ...more] = [...new Set(peers.flatMap(({ version }) => version || []))].sort(
     compareNumerically,

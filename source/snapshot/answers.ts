@@ -64,7 +64,10 @@ export const restoreLockOutcome = ({ lock }: SnapshotHost): Outcome => {
   return { kind: 'exited', code: 0, stdout, stderr: '', took: 0 };
 };
 
-/** Rewrites the text of each `= FIELD TEXT` and `! FIELD REASON` in the probe's output. A result of null drops the line. */
+/**
+ * Rewrites the text of each `= FIELD TEXT` and `! FIELD REASON` line in the probe's output. A line is dropped if `rewrite`
+ * returns null, or if it has neither form.
+ */
 export const rewriteFacts = (
   lines: readonly string[],
   rewrite: (field: string, text: string, isKnown: boolean) => string | null,

@@ -19,8 +19,8 @@ import {
 } from './blueprint-startup.ts';
 
 /**
- * The description from which one host is simulated. Scripts on this machine read its files, so they have only plain words
- * and serial numbers.
+ * The description from which one host is simulated in a rehearsal. Scripts on this machine read the files made from it, so
+ * those files have only shell-safe words, and serial numbers in place of other values.
  */
 export type HostBlueprint = {
   /** The address of the real host in the config. */

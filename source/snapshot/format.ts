@@ -78,7 +78,10 @@ const snapshot = z.lazy(() =>
   }),
 );
 
-/** What the hosts of a cluster answered at one moment. Answers are raw text: only their usual readers make them safe. */
+/**
+ * What the hosts of a cluster answered at one moment. The answers are raw text that is not safe to print: parse them with
+ * functions such as `restorePoll` and `restoreReading`.
+ */
 export type Snapshot = z.infer<typeof snapshot>;
 /** The stored answers of one host: weave's report, the output of the probe, and the lock. */
 export type SnapshotHost = z.infer<typeof host>;

@@ -26,8 +26,8 @@ const safeRecord = (raw: string | null): string | null => {
 };
 
 /**
- * Returns a snapshot that is safe to share. Hosts send digests in place of their secrets, and here each digest becomes a
- * serial number: hosts can still be compared, but no guess of a password can be tested.
+ * Returns a snapshot without secrets. Names and addresses stay: `anonymizeSnapshot` replaces those. Each digest of a
+ * secret becomes a serial number, so hosts can still be compared, but no guess of a password can be tested.
  */
 export const removeSecrets = (snapshot: Snapshot): Snapshot => {
   const numberOf = createNumbering();

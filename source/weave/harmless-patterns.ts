@@ -1,7 +1,9 @@
 // Patterns for the parts of a host's files that are known to hold no secret. Both awk on the host and `redaction.ts` use
 // them, so they keep to the syntax that mawk and JavaScript share.
 
-/** Matches the variables whose values are shown: weave's own without secrets, and those that decide which code runs. */
+/**
+ * Matches the names of variables whose values may be shown: weave's harmless ones, and those that decide which code runs.
+ */
 export const SHOWN_VARIABLE =
   '^(WEAVE_(MTU|NO_FASTDP|NO_BRIDGED_FASTDP|NO_PLUGIN|NO_MULTICAST_ROUTE|DEBUG|PORT|HTTP_ADDR|STATUS_ADDR|METRICS_ADDR|CONTAINER_NAME|VERSION|CIDR|PEERS|EXPOSE_IP|LOG_LEVEL)|CHECKPOINT_DISABLE|IPALLOC_(RANGE|INIT|DEFAULT_SUBNET)|HOSTNAME_(MATCH|REPLACEMENT)|CONN_LIMIT|EXPECT_NPC|NO_MASQ_LOCAL|LOG_LEVEL|DOCKER_(BRIDGE|HOST|API_VERSION)|LD_[A-Z_]+|PATH|ENV|BASH_ENV)$';
 /** Matches the options of `weave launch` that hold no secret. */

@@ -21,7 +21,10 @@ export const splitArguments = (
 ): readonly { readonly text: string; readonly written: string }[] =>
   (list.match(WORD) ?? []).map((written) => ({ text: unquoted(written), written }));
 
-/** Groups words into peers, and options with their values. */
+/**
+ * Groups the words after `weave launch` into arguments: a peer (`option` is null), or an option with its value. The old
+ * option `--iprange` is returned as `ipalloc-range`.
+ */
 export const parseArguments = <Word extends { readonly text: string }>(all: readonly Word[]) => {
   const words = all.values();
   return Array.from(words, (word): Omit<LaunchArgument, 'written'> & { readonly words: readonly Word[] } => {
@@ -80,6 +83,9 @@ const isUnknown = (word: string): boolean => word.startsWith('-') && !shownOptio
 /** Whether a list of arguments has `--password`, or any other option that is not known to be free of secrets. */
 export const mayHoldPassword = (list: string): boolean => list.split(/[ \t\r\n"'\\]+/).some(isUnknown);
 
-/** Whether a list of arguments has an unknown option. The word after such an option may be its value, or a peer. */
+/**
+ * Whether launch arguments have an option that is neither in `SHOWN_OPTION` nor `--password`. The word after such an
+ * option may be its value, or a peer.
+ */
 export const hasUnknownOption = (list: string): boolean =>
   parseLaunchOptions(list).some(({ option }) => option !== 'password' && isUnknown(`--${option}`));

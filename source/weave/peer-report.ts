@@ -174,7 +174,9 @@ export const countOwnedAddresses = (report: PeerReport, name?: PeerName): number
     .filter(({ owner }) => name === undefined || owner === name)
     .reduce((sum, { size }) => sum + size, 0);
 
-/** Whether the peer has address data, which it gets when the cluster is primed or when it joins. */
+/**
+ * Whether the reporting peer has a ring, weave's table of address ownership. A peer gets one by prime, or when it joins.
+ */
 export const hasRing = (report: PeerReport): boolean => ringEntries(report).length > 0;
 
 // These two are cached, because checks use them for every pair of peers.

@@ -78,7 +78,10 @@ export const sortReportRows = (bytes: string): string => {
   return [...parts, bytes.slice(done)].join('');
 };
 
-/** Returns the JSON text of a valid report without the fields that `readReport` ignores, such as the names of containers. */
+/**
+ * Returns the JSON text of a report without the fields that `readReport` ignores, such as the names of containers. Throws
+ * if the text is not a valid report.
+ */
 export const stripUnusedFields = (bytes: string): string =>
   JSON.stringify(reportSchema().parse(JSON.parse(bytes.replace(UID, '"UID":"$1"'))), (key, value) =>
     key.startsWith('Pending') ? value?.map(() => ({})) : value,

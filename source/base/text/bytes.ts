@@ -34,7 +34,7 @@ export const encodeLossless = (text: string): Uint8Array =>
       ),
   );
 
-/** Detects UTF-16 and its byte order by the byte order mark or the first character. Returns null for any other file. */
+/** Detects UTF-16 by its byte order mark, or by a zero in one of the first two bytes. Returns null for any other file. */
 export const detectUtf16 = ([first, second]: Uint8Array): 'utf-16le' | 'utf-16be' | null => {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? 'utf-16be' : null;

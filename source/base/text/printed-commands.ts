@@ -11,8 +11,8 @@ const COMMAND = new RegExp(
 );
 
 /**
- * Appends the options that select the cluster, such as `--cluster prod`, to each `weave-console` command in a text that has
- * none. The commands then work as printed.
+ * Appends `naming`, the options that select the cluster (`--cluster prod`), to each `weave-console` command in a text, so
+ * that it works as printed. Only changes, `status`, `lock` and `resume` get them, unless they have such options.
  */
 export const addClusterOptions = (text: string, naming: string | undefined): string =>
   naming ? text.replace(COMMAND, (command, isNamed) => (isNamed ? command : `${command} ${naming}`)) : text;

@@ -45,7 +45,10 @@ const ACCOUNT = /(:\/\/)\S*@|(^|[\s="'])[^\s="':/]+:(?!\/\/)\S*@/g;
 const LABELLED_SECRET =
   /((?:passw(?:or)?d|passphrase|secret|credential)[\w-]*["']?\s*[=:]\s*|--?(?:[\w-]*passw(?:or)?d|passphrase|[\w-]*secret|token)(?:\s+|=)).*$/i;
 
-/** Redacts the credentials in URLs, and all after a label such as `password=`. Enough only for text that this program wrote. */
+/**
+ * Redacts the credentials in URLs, and the rest of the line after a label such as `password=`. A secret without a label
+ * stays, so text from a host needs `redactUnknownWords`.
+ */
 export const redactLabelledSecrets = (line: string): string =>
   line.replace(ACCOUNT, `$1$2${REDACTED}@`).replace(LABELLED_SECRET, `$1${REDACTED}`);
 

@@ -32,7 +32,7 @@ type SyncSource = { readonly id: HostAddress; readonly differences: readonly str
 /** The rules whose differences a sync removes. */
 const synced = [peerListRule, passwordRule, settingsRule, unitRule, startAtBootRule];
 
-/** Whether a sync may have something to do. */
+/** Whether syncing the config may change something: on some peer, a setting that a sync copies differs or is not known. */
 export const needsSync = (view: Peers): boolean =>
   syncSources(view).some((one) => one.differences.length > 0);
 

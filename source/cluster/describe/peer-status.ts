@@ -11,7 +11,7 @@ import { driftRules } from '../rules/consistency-rules.ts';
 /** How serious a problem is. `info`: good to know. `warning`: fix it. `critical`: fix it before any change. */
 export type Severity = 'info' | 'warning' | 'critical';
 
-/** A text and its severity. Screens and `status` only lay these out. */
+/** A text for the user, with the tone that decides how screens and `status` show it. */
 export type StyledText = { readonly tone: Severity | 'good' | 'plain'; readonly text: string };
 
 /** A styled text, with a `short` form for narrow screens. */
@@ -45,9 +45,8 @@ export const hostDisplayName = (
   return spare && !peers.some((peer) => ownName(peer) === spare) ? spare : displayName({ peers }, id);
 };
 
-/** Replaces the addresses in a text with names. */
+/** Replaces the addresses of known hosts in a text by their display names. */
 export const withHostNames = (view: Pick<ClusterView, 'peers' | 'outside'>, text: string): string =>
-  /** Replaces the addresses of known hosts in a text by their display names. */
   text.replace(/[\w.:-]*\w/g, (word) => hostDisplayName(view, word));
 
 /** Returns the display name of a host with its address, as in `h5 (10.0.0.15)`. */

@@ -6,7 +6,10 @@ import { findPrimingPeer } from './election.ts';
 import type { AddressSpace } from './ring.ts';
 import { isProvenConflict } from './ring-conflicts.ts';
 
-/** Returns the cluster-wide state of the election. If several peers wait for a quorum, the one that lacks the fewest counts. */
+/**
+ * Returns the cluster-wide state of the election that `weave prime` holds to divide the addresses. If several peers wait
+ * for a quorum, the figures are those of the one that lacks the fewest peers.
+ */
 export function ipamConsensus(
   peers: readonly PeerView[],
   space: AddressSpace,

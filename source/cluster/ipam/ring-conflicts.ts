@@ -44,8 +44,8 @@ type Comparison = {
 };
 
 /**
- * Finds differences between the rings of a cluster that are more than the lag of gossip. Only the owner of a range may change
- * it, so its own report is the proof.
+ * Finds the address ranges on whose owner the peers of a cluster disagree for another reason than the lag of gossip.
+ * `differences` says when each disagreement was first seen: pass it as `before` in the next call.
  */
 export function findRingConflicts(
   clusters: readonly (readonly RingVersion[])[],
@@ -152,7 +152,10 @@ function findStuckRanges(
   });
 }
 
-/** Whether a peer that disagrees has old data and isn't just seconds behind: it was removed, or knows none of the owners. */
+/**
+ * Whether the ring in `own` is out of date compared with `other`, and not just seconds behind: a range of that peer was
+ * taken over, or the rings share no owner. It is also true if either report has no ring.
+ */
 export const hasStaleRing = (own: PeerReport, other: PeerReport): boolean => {
   const [ours, theirs] = [own.ipam?.entries ?? [], other.ipam?.entries ?? []];
   const owners = new Set(theirs.map(({ owner }) => owner));

@@ -114,7 +114,10 @@ const wereSeededApart = (
   );
 };
 
-/** Splits the rings into clusters that can never merge. Normally there is one. */
+/**
+ * Groups the versions of the ring by the election that they come from. Normally there is one group: several mean separate
+ * clusters, which can never merge.
+ */
 export function separateClusters(
   rings: readonly RingVersion[],
   groups: PeerGroups,

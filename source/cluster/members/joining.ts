@@ -4,7 +4,10 @@ import { isLinked } from '../../weave/peer-report.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { nameWithAddress } from '../describe/peer-status.ts';
 
-/** Returns the host that a running change adds, until it counts as a peer. `links` is how many peers report a link to it. */
+/**
+ * Returns the host that a running change adds, with the number of peers that report a link to it (`links`). Returns null
+ * if no host is being added, or once the host counts as a member.
+ */
 export const joiningHost = ({
   change,
   outside,

@@ -20,7 +20,7 @@ const everRan = (host: HostState): boolean => {
   );
 };
 
-/** Whether the cluster is still to be created: most hosts can be read, and weave never ran on any. */
+/** Whether the cluster is still to be created: most hosts were read, and none shows a weave report, container or volume. */
 export const isFresh = (hosts: readonly HostState[]): boolean =>
   hosts.filter(({ reading }) => reading?.kind === 'facts').length >= majorityOf(hosts.length) &&
   !hosts.some(everRan);
@@ -64,7 +64,7 @@ const isUniform = (hosts: readonly HostState[], hostOf: EntryResolver): boolean 
   );
 };
 
-/** Returns the members, plus the hosts that are in their mesh or own addresses in their ring. */
+/** Returns `members`, plus those of `hosts` that a member's report lists as a known peer or as an owner of addresses. */
 export const withMeshPeers = (
   hosts: readonly HostState[],
   members: ReadonlySet<HostAddress>,
@@ -138,7 +138,10 @@ export const findMembers = (
   return { members: known, known };
 };
 
-/** The hosts that a change works with instead of the peers: all hosts of a `new` cluster, or all that are `linked` to a peer. */
+/**
+ * Which hosts a change works with instead of only the members. `new`: all hosts of the config, to create a cluster.
+ * `linked`: the members, plus the hosts that their reports list as peers or as owners of addresses.
+ */
 export type MemberSelection = 'new' | 'linked';
 
 /** Returns the hosts that a change works with: the members, unless `selection` names others. */
@@ -160,7 +163,10 @@ export const hostsForChange = (
   return present.flatMap(({ peer }) => (ids.has(peer.address) ? peer : []));
 };
 
-/** Returns the peers that vote for the lock: the members, and all others that their files list. */
+/**
+ * Returns the hosts that count towards the majority for the maintenance lock: the members, and every other entry in their
+ * PEERS, even if the config lacks it.
+ */
 export const lockMembers = ({ peers, outside }: ClusterView): readonly HostAddress[] => {
   const hosts = peers.map(({ host }) => host);
   const hostOf = createEntryResolver([...hosts, ...outside]);
@@ -195,7 +201,10 @@ const unlistedLinks = (
   );
 };
 
-/** Reads the members from one host: from its list or else the targets of its weave, and from its links. Null if it has none. */
+/**
+ * Returns the members of a cluster according to one host: its PEERS, or else the addresses that its weave dials. Linked
+ * peers are added if weave knows more peers than that list has. Returns null if no member is found.
+ */
 export const listedMembers = (host: HostState): ListedMembers | null => {
   const id = host.peer.address;
   const { lastReport, lastReading } = host;

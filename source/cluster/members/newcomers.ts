@@ -11,8 +11,8 @@ export const findNewcomers = (reports: readonly HostReport[]): readonly HostAddr
 };
 
 /**
- * Corrects the results of a majority rule. If that majority consists only of newcomers, the results are reversed: the peers
- * that they want to join are right.
+ * Swaps `ok` and `problem` in the results of a rule that goes by majority, if only `newcomers` (peers without a ring) pass
+ * and none of them fails. The peers that they want to join are right, even as a minority.
  */
 export const overruleNewcomers = (
   results: readonly RuleResult[],

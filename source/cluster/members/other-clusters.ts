@@ -34,7 +34,10 @@ const mainCircle = (circles: readonly Circle[], ids: ReadonlySet<HostAddress>): 
   return new Set(groupsBy(circles, (circle) => circle).sort((a, b) => weight(b) - weight(a))[0]?.[0]);
 };
 
-/** Finds the hosts that are in another cluster: their PEERS names no peer of this one, and their weave knows none either. */
+/**
+ * Finds the hosts of the config that belong to another cluster: their PEERS names other hosts but no peer of this cluster,
+ * and their weave knows none either. This cluster is the one whose PEERS most hosts of the config share.
+ */
 export const findForeignHosts = (hosts: readonly HostState[], hostOf: EntryResolver): ForeignHosts => {
   const circleOf = createCircleReader(hostOf);
   const listing = hosts

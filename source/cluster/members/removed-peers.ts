@@ -9,8 +9,8 @@ import { currentReports, groupByOwnership, type HostReport } from '../ipam/owner
 import type { EntryResolver } from './entry-resolver.ts';
 
 /**
- * The placeholder address in the tombstone of an old peer name. With the real address, the host that has it now would count
- * as stale.
+ * The placeholder address in the tombstone of a peer name that no host has any more, as after a new installation. With the
+ * real address, the host that is there now would count as a removed peer with stale data.
  */
 export const NO_HOST = 'no-host.invalid';
 

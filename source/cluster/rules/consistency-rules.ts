@@ -65,8 +65,8 @@ const ownRuleFor = (hosts: readonly Host[]) =>
   inferHostSpecificTest(hosts.flatMap(({ facts }) => facts ?? []));
 
 /**
- * The rule that all hosts have the same password. It compares salted digests, or only whether one is set if a host has
- * none.
+ * The rule that all hosts have the same password in their files. It compares salted digests. If any host with a password
+ * lacks the digest, it compares only whether a password is set.
  */
 export const passwordRule: Rule = unlessFileMissing(
   majorityRule({

@@ -79,7 +79,7 @@ export const unknownResult = (host: HostAddress): RuleResult => ({
 export const failedResults = (results: readonly RuleResult[]): readonly RuleResult[] =>
   results.filter(({ state }) => state === 'problem');
 
-/** Returns the hosts with these addresses. An address that is not there gives a host of which nothing is known. */
+/** Returns the hosts with these addresses, in order. An address that the context lacks gives a host without any data. */
 export const selectHosts = ({ hosts }: RuleContext, ids: readonly HostAddress[]): readonly Host[] =>
   ids.map((id) => hosts.get(id) ?? createHost({ id, report: null, facts: null, skew: null }));
 

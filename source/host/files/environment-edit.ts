@@ -34,8 +34,8 @@ export const isSameList = (a: readonly string[], b: readonly string[]): boolean 
 const asPeer = (entry: string): LaunchArgument => ({ option: null, value: entry, written: entry });
 
 /**
- * Returns the text of an environment file with a variable set to `value`. Single quotes are kept, and so is every other
- * line.
+ * Returns the text of an environment file with a variable set to `value`. The last assignment is replaced, or else one is
+ * appended. The value is put in double quotes, unless it had single ones and can keep them. All other lines stay.
  */
 export const withVariable = (text: string, variable: string, value: string): string => {
   const { lines, entries } = parseEnvironmentFile(text);
@@ -157,7 +157,10 @@ export const copyEnvironmentFile = (source: string, own: string, rules = usualRu
   );
 };
 
-/** Returns all that an environment file sets, except the peers and host-specific settings. The values include secrets. */
+/**
+ * Returns the variables of an environment file by name, without peers and host-specific settings. Launch options have a
+ * key such as `options in PEERS`. The values include secrets.
+ */
 export const sharedSettings = (text: string, { holders, isOwn } = usualRules): ReadonlyMap<string, string> =>
   new Map(
     parseEnvironmentFile(text).entries.flatMap((entry) => {

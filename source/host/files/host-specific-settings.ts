@@ -34,6 +34,6 @@ export const isHostSpecific = (setting: Setting): boolean =>
 /** Converts a launch option to a setting. */
 export const asSetting = ({ option, value }: LaunchArgument): Setting => ({ name: `--${option}`, value });
 
-/** Returns the options in a variable such as PEERS that all hosts should have, as they are written there. */
+/** Returns the launch options in the value of a variable such as PEERS as written, without the host-specific ones. */
 export const sharedOptions = (list: string, isOwn: HostSpecificTest = isHostSpecific): string =>
   joinArguments(parseLaunchOptions(list).filter((one) => !isOwn(asSetting(one))));

@@ -81,8 +81,8 @@ const isAboutLaunch = ({ directive: { key }, span, name }: UnitSetting): boolean
   (span !== null && !name.endsWith(' launch')) || key === 'EnvironmentFile';
 
 /**
- * Whether two hosts have the same unit and drop-ins, apart from host-specific settings. With `launch` as `part`, only the
- * settings that reach weave are compared.
+ * Whether two hosts have the same unit and drop-ins, apart from the peers and host-specific settings; false if either unit
+ * file was not read. With `launch` as `part`, only the settings that reach weave are compared.
  */
 export const haveSameUnit = (
   a: HostFacts,

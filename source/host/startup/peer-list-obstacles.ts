@@ -18,7 +18,10 @@ const PLATFORMS: Readonly<Record<NonNullable<Setup['platform']>, string>> = {
 export const describeUnsupportedPlatform = (platform: keyof typeof PLATFORMS, hosts: string): string =>
   `${PLATFORMS[platform].replace('HOSTS', () => hosts)}, so weave-console can show this cluster but can't change it.`;
 
-/** Returns an obstacle if the list of peers is in the unit or only in the container. `adopt` fixes both. */
+/**
+ * Returns an obstacle if a host's list of peers is in its unit or only in its container, where `adopt` must move it from.
+ * Returns null otherwise, and on an unsupported platform such as Kubernetes.
+ */
 export const adoptionObstacle = (facts: HostFacts): Obstacle | null => {
   const { list, peers } = analyzeStartup(facts);
   if (facts.setup?.platform) return null;

@@ -40,9 +40,9 @@ export const groupObstacles = (
 
 type ObstacleFactory = (because: Obstacle['because'], remedy: string) => Obstacle;
 
-/** Creates an obstacle that is certain. */
+/** Creates an `Obstacle` of weight `fatal`: the problem is certain. */
 export const fatalObstacle: ObstacleFactory = (because, remedy) => ({ because, remedy, weight: 'fatal' });
-/** Creates an obstacle despite which weave may start. */
+/** Creates an `Obstacle` of weight `doubt`: weave may start all the same. */
 export const possibleObstacle: ObstacleFactory = (because, remedy) => ({ because, remedy, weight: 'doubt' });
 
 /** Returns the version of weave that the next start uses: WEAVE_VERSION, or else that of the script; null if not known. */
@@ -145,7 +145,10 @@ const OLDEST_APIS = [
   ['25', '1.24'],
 ] as const;
 
-/** Says which Docker a package update would install, and whether weave starts with it; null if no update is known. */
+/**
+ * Returns sentences that say which Docker a package update would install, and whether weave starts with that Docker.
+ * Returns null if no update is known, or if the version of weave is not known.
+ */
 export const describeDockerUpdate = (facts: HostFacts): string | null => {
   const [version, weave] = [facts.dockerUpdate, nextVersion(facts)];
   if (version === undefined || !isVersion(weave)) return null;
@@ -181,7 +184,10 @@ export const iptablesObstacle = (facts: HostFacts, weave = nextVersion(facts)): 
     : null;
 };
 
-/** Returns a warning of the Docker versions that break these versions of weave, for a user who is about to update packages. */
+/**
+ * Returns a warning that names the Docker versions that break these versions of weave, for a user who is about to update
+ * packages. Returns null if none of `versions` is a release number.
+ */
 export const dockerUpgradeWarning = (versions: readonly string[]): string | null => {
   const known = versions.filter(isVersion);
   const old = known.find((version) => isOlderVersion(version, NEWER_API_SINCE));
@@ -283,7 +289,10 @@ export const scriptObstacle = ({ start: { missingScript } }: HostFacts): Obstacl
     ? null
     : fatalObstacle((on) => `${missingScript} is not there on ${on}.`, 'Install weave first.');
 
-/** Returns an obstacle if Docker lacks, or may lack, the images that weave needs for its next start. */
+/**
+ * Returns an obstacle if Docker lacks, or may lack, the images for weave's next start. The obstacle is fatal only if an
+ * image is missing while weave runs. Returns null if the version of the next start is not known.
+ */
 export const imageObstacle = (facts: HostFacts): Obstacle | null => {
   const [{ images }, tag] = [facts.start, nextVersion(facts)];
   if (!isVersion(tag)) return null;

@@ -112,9 +112,8 @@ export const findVariableUse = (facts: HostFacts, name: string): string | undefi
   return isExposed ? EXPOSE : undefined;
 };
 
-/** Peers can't link unless these are the same, so a difference is always a fault. */
+/** Matches the settings that must be the same for peers to link, so that a difference is always a fault. */
 const ALWAYS_SHARED =
-  /** Matches the settings that must be the same for peers to link, so that a difference is always a fault. */
   /^(?:--(?:password|ipalloc-range|port|mtu)|WEAVE_(?:PASSWORD|MTU|PORT|VERSION)|PEERS)$| launch$/;
 const SUBNET = '--ipalloc-default-subnet';
 
@@ -125,7 +124,9 @@ const SUBNET = '--ipalloc-default-subnet';
 export const areAllDistinct = (values: readonly (string | null | undefined)[], least = 3): boolean =>
   values.length >= least && values.every(Boolean) && new Set(values).size === values.length;
 
-/** Whether a text has one of these names or addresses as a whole word. */
+/**
+ * Whether a text has one of these names or addresses as a whole word, or before a domain: `h1.example.com` mentions `h1`.
+ */
 export const mentions = (text: string, names: readonly string[]): boolean =>
   text.split(/[^\w.-]+/).some((word) => names.some((name) => word === name || word.startsWith(`${name}.`)));
 

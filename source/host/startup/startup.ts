@@ -74,10 +74,10 @@ export type Startup = {
   readonly password: { readonly value: string; readonly digest: string | null } | null;
 };
 
-/** The variable that has the list of peers in weave's guide. */
+/** The name of the environment variable that holds the list of peers in Weave's guide for systemd. */
 export const DEFAULT_VARIABLE = 'PEERS';
 
-/** Returns all environment files that were read on a host. */
+/** Returns all environment files that the probe looked for on a host, including missing and unreadable ones. */
 export const environmentFiles = ({ file, setup }: HostFacts): readonly FileState[] => [
   file,
   ...(setup?.otherFiles ?? []),
