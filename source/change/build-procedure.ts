@@ -47,7 +47,10 @@ const readingAllFirst =
 /** The parameters of a procedure, and the hosts of the config that they may name. */
 type Given = { readonly params?: StoredParams; readonly knownHosts?: readonly HostConfig[] };
 
-/** Builds a procedure for these hosts. `id` is that of the run. Throws RangeError if its target or parameters are missing. */
+/**
+ * Builds a procedure from its declaration, for these members and this target. `id` is the id of the run. Throws
+ * RangeError if the procedure needs a target or parameters that are missing or invalid.
+ */
 export const buildProcedure = (
   spec: ProcedureSpec,
   members: readonly HostConfig[],

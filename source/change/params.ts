@@ -35,7 +35,7 @@ type ValueOf<Syntax> = Syntax extends `--${string} <${string}>`
 /** The parameters of one change in their stored form. The `secret` is never stored, so a resumed change lacks it. */
 export type StoredParams = { readonly saved: SavedState; readonly secret?: Secret };
 
-/** The local files that arguments may name. Both functions throw UsageProblem for a file that is no weave script. */
+/** Reads and identifies the weave scripts that arguments name. Both functions throw UsageProblem for any other content. */
 export type ScriptReader = {
   /** Reads the script at this path. Returns null if the word is no path. */
   readonly readFile: (
@@ -119,8 +119,8 @@ export const formatArguments = (specs: ArgumentSpecs | undefined, args: Argument
 const MAX_LENGTH = 255;
 
 /**
- * Declares parameters that follow from the arguments alone. The arguments are saved in the log and the lock record, so none may be
- * a secret, and `parse` checks them again when a change is resumed.
+ * Declares parameters that follow from the arguments alone. The arguments are saved in the log and the lock record, so
+ * none may be a secret, and `parse` checks them again when a change is resumed.
  */
 export const defineParams = <const Specs extends ArgumentSpecs, Params>(declared: {
   readonly args: Specs;

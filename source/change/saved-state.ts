@@ -13,28 +13,28 @@ type Field<Value> = {
   readonly encode: (value: Value) => readonly string[];
 };
 
-/** A field that holds a list of texts. */
+/** Declares a field of the saved state, stored under `key`, that holds a list of texts. */
 export const listField = (key: string): Field<readonly string[]> => ({
   key,
   decode: (stored) => stored,
   encode: (value) => value,
 });
 
-/** A field that holds one text, or null for "there is none". */
+/** Declares a field of the saved state, stored under `key`, that holds one text, or null for "there is none". */
 export const textField = (key: string): Field<string | null> => ({
   key,
   decode: ([text = null]) => text,
   encode: (value) => (value === null ? [] : [value]),
 });
 
-/** A field that holds a number. */
+/** Declares a field of the saved state, stored under `key`, that holds a number. */
 export const numberField = (key: string): Field<number> => ({
   key,
   decode: ([text = 0]) => Number(text),
   encode: (value) => [String(value)],
 });
 
-/** A field that is either set or missing. */
+/** Declares a field of the saved state, stored under `key`, that is either true or missing. */
 export const flagField = (key: string): Field<true> => ({ key, decode: () => true, encode: () => ['yes'] });
 
 /** The values of some fields. A value is missing until a step saves it, and if the lock record had no room for it. */

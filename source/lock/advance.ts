@@ -41,7 +41,7 @@ const tooFew = (state: LockState, have: number, need: number): LockRefusal => {
   return { kind: 'too-few', have, need, missing, unknown };
 };
 
-/** Reads the lock of every voter that hasn't been asked yet. */
+/** Starts to read the lock of every voter that has not answered yet and is not being read already. */
 export const askRemainingPeers = (state: LockState): LockUpdate =>
   forEachPeer(state, voterAddresses(state), (after, peer, { peerLock, asking }) =>
     peerLock === null && !asking ? askPeer(after, peer) : [after, []],
@@ -51,9 +51,9 @@ const openLeases = (state: LockState, peers: readonly HostAddress[], now: Millis
   forEachPeer(state, peers, (after, peer) => openLease(after, peer, now));
 
 /**
- * Takes the next step of the `asking` phase. For a free lock it leases the first peer that answers before it asks the
- * others, so in a race all but one session stop there. A takeover asks all peers first, because our own lease would look
- * like a sign of life (`too-soon`).
+ * Takes the next step of the `asking` phase, in which the peers' locks are read. Normally it leases the first peer that
+ * answers before it reads the others, so that all but one of several racing sessions stop there. A takeover reads all
+ * peers first, because our own lease would look like a sign of life of the old holder (`too-soon`).
  */
 export const startAsking = (state: LockState, now: Millis): LockUpdate => {
   if (state.options.takeover !== null) return askRemainingPeers(state);

@@ -126,7 +126,10 @@ const voterAfterSwap = (
   }
 };
 
-/** Updates the voter that an event is about. `advance` then decides what to do. */
+/**
+ * Returns the lock state with a peer's answer recorded in its voter. Events without a known peer, or from an outdated
+ * lease channel, change nothing. `advance` then decides what to do.
+ */
 export const applyEvent = (state: LockState, event: LockEvent, now: Millis): LockState => {
   if (!('peer' in event)) return state;
   const voter = state.voters.get(event.peer);

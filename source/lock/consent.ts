@@ -40,8 +40,8 @@ export const collectEvidence = (peers: readonly HostAddress[], peerLocks: PeerLo
   });
 
 /**
- * Returns a warning if a majority of peers doesn't have this lock file, since a single bad peer may have made it up;
- * otherwise null.
+ * Returns a warning if a majority of the peers were read and don't have this lock record, because a single faulty or
+ * compromised peer may have made it up. Otherwise null.
  */
 export const minorityRecordWarning = (
   record: LockRecord,

@@ -138,10 +138,16 @@ export const parseLockRecord = (raw: string | null): ParsedRecord => {
   return broken(where === '' ? 'it does not fit its format' : `its field ${where} does not fit`);
 };
 
-/** Maximum length of the notes as JSON. A command line is limited to 128 KiB, and quoting makes it longer. */
+/**
+ * The maximum JSON length of the saved state (`notes`) in a lock record. A command line is limited to 128 KiB, and
+ * quoting makes the text longer.
+ */
 export const NOTES_LIMIT = 16_384;
 
-/** Cleans the notes and drops the longest beyond `NOTES_LIMIT`. Whoever resumes reads or enters the missing ones again. */
+/**
+ * Returns a change's saved state (`notes`) as a lock record can store it: cleaned, with at most 1000 values of 255
+ * characters per key, and without the longest entries if the total exceeds `NOTES_LIMIT`.
+ */
 export const boundedNotes = (given: NonNullable<LockStep['notes']>): NonNullable<LockStep['notes']> => {
   const cleaned = Object.entries(given)
     .map(

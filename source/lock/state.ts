@@ -221,7 +221,10 @@ const deadline = (voter: Voter, timing: LockTiming): Millis =>
 export const isVoterHeld = (voter: Voter, timing: LockTiming, now: Millis): boolean =>
   voter.writtenRevision !== null && now < deadline(voter, timing);
 
-/** Returns the record of another live session that holds this voter, or null. */
+/**
+ * Returns the lock record of another session that holds the lease on this voter, or null if none does or its record is
+ * not readable there.
+ */
 export const foreignHolder = (state: LockState, voter: Voter): LockRecord | null => {
   const seen = voter.peerLock;
   if (seen?.kind !== 'seen' || voter.lease.kind === 'live') return null;

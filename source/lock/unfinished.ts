@@ -16,9 +16,9 @@ const currentPeerLocks = ({ voters, record }: LockState): PeerLocks =>
   );
 
 /**
- * Returns the record of an unfinished change on this peer that nobody decided about, or null. Only needed without a
- * majority (`survivors`): the missing peers may have been the majority of that change, so nobody saw it. With a majority
- * of our own, a minority can't hide one.
+ * Returns the record of another session's unfinished change on this peer if nobody consented to take it over,
+ * `unreadable` for a broken record, or null. Always null unless we run without a majority (`survivors`): only then can
+ * the missing peers have hidden such a change when we took the lock.
  */
 export const findUnfinishedChange = (state: LockState, seen: PeerLock): LockRecord | 'unreadable' | null => {
   const { survivors, takeover, members } = state.options;
@@ -29,7 +29,10 @@ export const findUnfinishedChange = (state: LockState, seen: PeerLock): LockReco
   return isOwnRecord(state, record) || isObsolete(record, currentPeerLocks(state), members) ? null : record;
 };
 
-/** Describes the first unfinished change on a peer that we don't hold. */
+/**
+ * Describes the first unfinished change or unreadable lock file that `findUnfinishedChange` finds on a peer that we
+ * don't hold. Null if there is none.
+ */
 export const describeUnfinished = (state: LockState): string | null => {
   for (const [peer, { peerLock, lease, writtenRevision }] of state.voters) {
     if (peerLock === null || lease.kind === 'live' || writtenRevision !== null) continue;

@@ -70,10 +70,10 @@ const isDeniedByMajority = (
 };
 
 /**
- * Whether this record can be ignored: its change ended, or changed nothing. Before its first command a session writes
- * `sent` to a majority, and two majorities share a peer. So a majority without such a record is proof.
- * Counts current members, not the record's own `peers`, which a single bad peer could invent. A session without a majority
- * wrote only to its survivors, so it takes a majority of those.
+ * Whether a lock record can be ignored because its change ended or changed nothing. That is proven if a majority has no
+ * record of this change that says that a command was `sent`: a session writes that to a majority before its first
+ * command. The majority is of the current `members`, not of the record's `peers`, which one bad peer could invent. For a
+ * session that ran without a majority, it is of the record's `survivors`.
  */
 export const isObsolete = (
   record: LockRecord,

@@ -97,7 +97,10 @@ export const describeInput = ({ input, feed }: Command): readonly string[] =>
       ? ['Its standard input has any new content, and the checksum of a file that it edits.']
       : [];
 
-/** Whether two commands are the same to the last byte, including their input. */
+/**
+ * Whether two commands have the same name, script, arguments, input and feed. Other fields, such as the timeout, may
+ * differ.
+ */
 export const isSameCommand = (a: Command | null, b: Command | null): boolean => {
   const whole = (one: Command | null) => [one?.name, one?.script, one?.feed, one?.args, one?.input?.reveal()];
   return JSON.stringify(whole(a)) === JSON.stringify(whole(b));

@@ -13,7 +13,10 @@ export const quote = (text: string): string => {
 /** Adapts a quoted command line to csh, where newlines and exclamation marks are special even inside quotes. */
 export const escapeForCsh = (line: string): string => line.replace(/[\n!]/g, '\\$&');
 
-/** Returns the text if it matches `form`, otherwise throws RangeError. For arguments that a script interprets, and doesn't only pass on. */
+/**
+ * Returns the text if it matches `form`, and otherwise throws a RangeError that says it is not `what`. Use it for
+ * arguments that a script interprets, where quoting is not enough.
+ */
 export const requireMatch = (text: string, form: RegExp, what: string): string => {
   if (!form.test(text)) throw new RangeError(`not ${what}: ${JSON.stringify(text)}`);
   return text;

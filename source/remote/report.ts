@@ -36,7 +36,7 @@ const pathWithFormat = (template: string): string => `${FULL_PATH}?format=${enco
 /** The URL path of the small report, `PROJECTION`. */
 export const projectionPath = pathWithFormat(PROJECTION);
 
-/** The URL path of the report as a `SUMMARY_TEMPLATE`. */
+/** The URL path at which weave returns its report formatted by `SUMMARY_TEMPLATE`. */
 export const summaryPath = pathWithFormat(SUMMARY_TEMPLATE);
 
 /**

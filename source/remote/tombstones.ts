@@ -9,8 +9,8 @@ import { requireChangeId, requirePeerName, requireWeaveAddress, weaveSetupArgume
 export const EXIT_TOMBSTONES_UNWRITTEN = 74;
 
 /**
- * Exit code: the tombstones of this peer don't allow to go on, and are unchanged. Another change may have run rmpeer, or our own
- * tombstone is missing or names another host.
+ * Exit code: the command refused because of the host's tombstones, and left them unchanged. Either another change may
+ * have run rmpeer for the dead peer, or this change's tombstone is missing or names another host to run rmpeer.
  */
 export const EXIT_TOMBSTONE_CONFLICT = 78;
 
@@ -29,8 +29,8 @@ const checkedNames = (names: readonly string[]): readonly string[] => {
 };
 
 /**
- * Builds the command that writes a tombstone on `peer`: this change removes a dead peer. Repeating it changes nothing.
- * It fails if another change may have run rmpeer for the same peer.
+ * Builds the command that writes a tombstone on `peer`: the record that this change removes a dead peer. Repeating the
+ * command changes nothing. It fails if another change may have run rmpeer for the same dead peer.
  */
 export const addTombstone = (peer: HostConfig, given: NewTombstone): Command<'changes'> => {
   const { name, address, run, executor } = given;

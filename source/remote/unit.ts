@@ -57,7 +57,10 @@ export const unitText = (peer: HostConfig): string => peer.siteUnit?.text ?? gui
 
 const PLAIN_PATH = /^\/[\w@+,./-]+$/;
 
-/** Whether the documented unit can have the paths of this host. Blanks, % and $ would have a meaning for systemd. */
+/**
+ * Whether the host's unit name and paths are safe to write into a unit file, where blanks, % and $ have a meaning. If
+ * the config gives a unit of its own (`siteUnit`), only the name is checked.
+ */
 export const hasPlainUnitPaths = (peer: HostConfig): boolean =>
   /^[\w@.-]+$/.test(peer.unit) &&
   (peer.siteUnit !== null || (PLAIN_PATH.test(peer.environmentFile) && PLAIN_PATH.test(peer.weave)));

@@ -94,7 +94,10 @@ export const weaveConnect = (peer: HostConfig, ...addresses: readonly string[]):
     30_000,
   );
 
-/** Builds `weave forget`, which removes targets. Give exactly the strings of the report's `Targets`: weave ignores others, with exit 0. */
+/**
+ * Builds `weave forget`, which removes connection targets. Give exactly the strings of the report's `Targets`: weave
+ * ignores others, and still exits with 0. Throws RangeError if `targets` is empty or has an unsafe address.
+ */
 export const weaveForget = (peer: HostConfig, targets: readonly string[]): Command<'changes'> => {
   if (targets.length === 0) throw new RangeError('weave forget needs a target');
   return weaveCommand(

@@ -72,7 +72,10 @@ export const sameRing = (
       : `${describeRingDisagreement(one, other)}. Wait a few seconds; if it stays, see the findings.`;
   });
 
-/** Checks that every owner of addresses is reachable, except for the peers that were accepted as absent. */
+/**
+ * Checks that every peer that owns addresses is reachable, except those accepted as absent. An unreachable member or an
+ * old peer name only warns. An unreachable owner that is not in the config blocks.
+ */
 export const ownersReachable = (ids: readonly HostAddress[]): Check =>
   reportsCheck(ids, 'owners-in-sight', 'Every owner of addresses is reachable', (reports, context) => {
     const old = findOldNames(context.view)
@@ -99,8 +102,8 @@ export const ownersReachable = (ids: readonly HostAddress[]): Check =>
   });
 
 /**
- * Checks that another peer owns addresses, too. Otherwise no container could get an address while this peer is
- * stopped. If the peer doesn't answer, the reports of the others tell what it owns.
+ * Checks that a peer other than `id` owns addresses, so that containers can still get one while `id` is stopped. It
+ * passes if there are no other peers, weave is already stopped on `id`, or no addresses are allocated yet.
  */
 export const notSoleAddressOwner = (id: HostAddress, others: readonly HostAddress[]): Check =>
   readsHosts(
@@ -190,7 +193,10 @@ export const peerNameUnchanged = (id: HostAddress): Check =>
       : `${id} came back as ${report.name}, and its addresses belong to ${before}. Start it with --name ${before}.`;
   });
 
-/** Checks that a restarted peer that owned addresses owns some again. With `exactly`, it warns if their number differs. */
+/**
+ * Checks that a restarted peer that owned addresses owns some again. With `exactly`, any other number than before, even
+ * zero, gives a warning and does not block.
+ */
 export const addressesRestored = (id: HostAddress, { exactly = false } = {}): Check =>
   check(exactly ? `share:${id}` : 'share-back', `${id} has its addresses`, (context) => {
     const { report } = lookUpHost(context, id);

@@ -58,7 +58,10 @@ export const completePeerList = (context: CheckContext, ids: readonly HostAddres
   ].sort(compareNumerically);
 };
 
-/** Returns the PEERS list that `adopt` gives a host: its own if that names each other peer once, or else the saved one. */
+/**
+ * Returns the PEERS list that `adopt` gives a host: the host's own list if that names every other peer and none twice,
+ * or else the complete list that the pre-check saved.
+ */
 export const adoptedPeerList = (context: CheckContext, id: HostAddress): readonly string[] => {
   const [own, all] = [
     launchPeers(lookUpHost(context, id).lastFacts) ?? [],

@@ -167,8 +167,8 @@ export const mergeIssues = (issues: readonly CheckIssue[]): CheckResult | null =
 };
 
 /**
- * Combines checks into one that has their worst result. If a function chooses them, declare their reads with
- * `readsHosts`.
+ * Combines checks into one that has their worst result, and keeps none of their flags, such as `mandatory`. If `checks`
+ * is a function, the caller must declare the hosts to read with `readsHosts`.
  */
 export const combineChecks = (
   id: string,

@@ -90,7 +90,10 @@ export const prepareConfigCopy = (
   };
 };
 
-/** Whether a member's PEERS names only the other peers, as Weave's guide allows. Null if it omits another peer, too. */
+/**
+ * Whether a member's PEERS omits the member itself and names all other peers, as Weave's guide allows. False if the list
+ * names the member. Null if it omits both the member and another peer.
+ */
 export const peerListOmitsSelf = (context: CheckContext, id: HostAddress): boolean | null => {
   const hosts = new Set(resolvePeerList(context, launchPeers(lookUpHost(context, id).lastFacts) ?? []));
   if (hosts.has(id)) return false;
@@ -98,8 +101,8 @@ export const peerListOmitsSelf = (context: CheckContext, id: HostAddress): boole
 };
 
 /**
- * Returns the PEERS list of `from`, adapted for the member `id`. It includes `id` itself if that host's own list does.
- * If that is unclear, it follows the style of `from`.
+ * Returns the PEERS list of the host `from`, adapted for the member `id`. The result names `id` if the current list on
+ * `id` does. If that list is incomplete and so shows no style, the result names `id` unless `from` omits itself.
  */
 export const peerListForTarget = (
   context: CheckContext,

@@ -72,8 +72,8 @@ export const sourceListsAllPeers = (from: HostAddress, members: readonly HostAdd
   });
 
 /**
- * Checks that the file `path` can be written on the host, and that the environment file of `from` can be copied.
- * `from` is null if nothing is copied, and empty if the source is unknown.
+ * Checks that the file `path` can be written on the host `id`, and that the environment file of the host `from` can be
+ * copied. `from` is null if nothing is copied. An empty `from` means that the source is unknown, and so is the result.
  */
 export const canWriteCopiedFile = (from: HostAddress | null, id: HostAddress, path: string): Check =>
   readsHosts(
@@ -99,8 +99,8 @@ export const canWriteCopiedFile = (from: HostAddress | null, id: HostAddress, pa
   );
 
 /**
- * Checks that the diff shows all that is copied, and that the copy runs no programs that weave doesn't need. Otherwise
- * a person must accept that content.
+ * Returns a check that warns if a file copied from the host `from` has content that its diff hides, such as secrets, or
+ * runs other programs as root. A person must then accept that content.
  */
 export const warnOfHiddenContent = (
   from: HostAddress,
@@ -203,7 +203,10 @@ const exposedSecretsIssue = (id: HostAddress, file: FileState | undefined, hidde
 /** The id and title that the two checks of file permissions share. */
 const FILE_MODE_CHECK = ['mode', 'No password becomes readable for others'] as const;
 
-/** Checks that a copy writes no secret into a file that every user on the target can read. */
+/**
+ * Returns a check that warns if a copy would write a secret into a file that every user on the target can read. There is
+ * no warning for a setting that the target has already, if the source's file is just as readable.
+ */
 export const copiedSecretsStayPrivate = (
   getCopy: CopyLookup,
   id: HostAddress,
@@ -219,7 +222,10 @@ export const copiedSecretsStayPrivate = (
     return exposedSecretsIssue(id, ours, hidden);
   });
 
-/** Checks that the password of the running weave is not written into a file that every user on the host can read. */
+/**
+ * Returns a check that warns if a new secret, such as the password of the running weave, would be written into an
+ * environment file that every user on the host can read.
+ */
 export const passwordStaysPrivate = (id: HostAddress, written: WrittenFileLookup): Check =>
   check(...FILE_MODE_CHECK, (context) => {
     const file = lookUpHost(context, id).facts?.file;
@@ -290,7 +296,10 @@ export const noSettingLost = (ids: readonly HostAddress[]): Check =>
     }),
   );
 
-/** Checks that PEERS on each host names only these hosts, because the new list drops any other entry. */
+/**
+ * Returns a check that warns if PEERS on a readable host names a host outside `ids`, because the new list drops that
+ * entry.
+ */
 export const noPeerEntryDropped = (ids: readonly HostAddress[]): Check =>
   readsHosts(
     ids,

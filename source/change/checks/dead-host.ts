@@ -96,7 +96,10 @@ export const warnIfSshRefused = (id: HostAddress): Check =>
     ),
   );
 
-/** Checks that the dead host has not begun to refuse SSH since the pre-check, where a person accepted what was true then. */
+/**
+ * Returns a check that warns if the supposedly dead host refuses SSH now but did not at the pre-check, because somebody
+ * may have switched it on since.
+ */
 export const warnIfTurnedOn = (id: HostAddress): Check =>
   readsHosts(
     [id],
@@ -160,7 +163,10 @@ const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]):
     ),
   );
 
-/** Checks that no unidentified owner of addresses is missing, too. It may be alive, cut off together with the dead peer. */
+/**
+ * Returns a check that warns if an unidentified owner of addresses is unreachable besides the dead peer `id`. That owner
+ * may be alive, and cut off together with `id`.
+ */
 export const noOtherOwnerMissing = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('strangers', 'No other owner of addresses is missing', (context) => {
     const dead = nameToRemove(context, id, others);
@@ -175,7 +181,10 @@ export const noOtherOwnerMissing = (id: HostAddress, others: readonly HostAddres
 /** How long a person's confirmation that a host is dead stays valid. */
 const maxConfirmationAge: Millis = 30 * 60_000;
 
-/** Checks that a person confirmed the host's death at `step`, recently and in this session, unless SSH can read the host. */
+/**
+ * Returns a check that warns unless a person confirmed the host's death at `step`, in this session and in the last 30
+ * minutes. It passes if the host can be read over SSH, and while the change is only planned.
+ */
 export const deathRecentlyConfirmed = (step: { readonly id: string }, id: HostAddress): Check =>
   mandatoryCheck('said', `Somebody confirmed that ${id} is dead`, (context) => {
     const at = context.doneByHand?.get(step.id);
@@ -197,7 +206,10 @@ export const deadHostNotBack = (id: HostAddress): Check =>
     }),
   );
 
-/** Checks that neither the host itself nor any other peer shows that it lives. `id` is a host or an old peer name. */
+/**
+ * Returns the checks that neither the dead host nor any other peer shows that it lives, and that each other peer answers
+ * or seems dead, too. `id` is a host or an old peer name.
+ */
 export const noSignOfLife = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] => [
   isPeerName(id) ? peerNameUnused(id, others) : hostShowsNoLife(id),
   noPeerSeesDeadHost(id, others),

@@ -27,8 +27,8 @@ const majorityEncrypts = (context: CheckContext, ids: readonly HostAddress[]): b
   mostCommon(answeringPeerReports(context, ids).map(({ report }) => report.encryption));
 
 /**
- * Checks that the files of `from`, which all hosts get, turn encryption neither on nor off. Peers that encrypt refuse
- * those that don't.
+ * Checks that the files of `from`, which all hosts get, leave encryption as the running peers have it. Turning it off
+ * blocks, and turning it on warns. Peers that encrypt refuse those that don't.
  */
 export const encryptionKept = (from: HostAddress, members: readonly HostAddress[]): Check =>
   readsHosts(

@@ -119,7 +119,10 @@ export const checkHostFacts = (
   return host.facts === null ? unreadableHostIssue(host) : run(host.facts);
 };
 
-/** Creates a check of one host's facts: `hostCheck(host, id, title, (facts) => issue)`. Its result is unknown if the host was not read. */
+/**
+ * Creates a check of one host's facts: `hostCheck(host, id, title, (facts) => issue)`. Its result is unknown if the host
+ * was not read.
+ */
 export const hostCheck = checkFactory(checkHostFacts, (id) => [id]);
 
 /** Whether neither the unit nor the container of weave runs on the host, according to its facts. Null if that is unknown. */
@@ -167,7 +170,10 @@ export const removedPeerName = (context: CheckContext, id: HostAddress): PeerNam
 export const acceptedAbsentPeers = (context: CheckContext): readonly HostAddress[] =>
   changeState.read(context.saved).absentPeers ?? [];
 
-/** Returns the hosts that were never accepted as absent. If all of them were, returns those that answer now. */
+/**
+ * Returns the hosts among `ids` whose absence nobody accepted for this change, whether they answer or not. If all were
+ * accepted as absent, returns those whose weave answers now.
+ */
 export const presentPeers = (context: CheckContext, ids: readonly HostAddress[]): readonly HostAddress[] => {
   const stayed = ids.filter((id) => !acceptedAbsentPeers(context).includes(id));
   return stayed.length > 0 ? stayed : ids.filter((id) => lookUpHost(context, id).report !== null);

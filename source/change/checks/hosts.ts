@@ -103,7 +103,7 @@ const hasRootAndTools = (hosts: readonly HostAddress[]): Check =>
     }),
   );
 
-/** Checks that every host can be reached and runs commands as root. */
+/** Returns the checks that every host can be reached, can run commands as root, and has flock and awk. */
 export const canRunAsRoot = (...hosts: readonly HostAddress[]): readonly Check[] => [
   hostsReachable(hosts),
   // Polling never asks for the sudo password, so it can't tell whether root access works.
@@ -244,8 +244,8 @@ export const weaveRunsNowhere = (ids: readonly HostAddress[]): Check =>
   });
 
 /**
- * Checks that the hosts have no data of an earlier weave. With it, weave would start as the peer that it was before,
- * and the other peers would adopt its address allocations.
+ * Checks that the hosts have no data volume (weavedb) of an earlier weave. With it, weave would start as its former
+ * peer, and the others would adopt its address allocations. A running weave without allocated addresses passes.
  */
 export const hasNoOldWeaveData = (...hosts: readonly HostAddress[]): Check =>
   checkEachHost(
@@ -270,7 +270,10 @@ export const addressesValid = (texts: readonly string[]): Check =>
     return strange === undefined ? null : `Weave can't take the address ${JSON.stringify(strange)}.`;
   });
 
-/** Checks that the config has more than one host, because a host that starts alone makes its own cluster at once. */
+/**
+ * Returns a check that warns if the config has only one host, because a host that starts alone makes its own cluster at
+ * once.
+ */
 export const warnIfSingleHost = (ids: readonly HostAddress[]): Check =>
   check('alone', 'All peers are in the config', () =>
     ids.length === 1
@@ -278,7 +281,10 @@ export const warnIfSingleHost = (ids: readonly HostAddress[]): Check =>
       : null,
   );
 
-/** Checks that new hosts have all that they need for the first start of weave. `members` run it already. */
+/**
+ * Returns the checks that the new `hosts` are ready for their first start of weave. `members` already run weave,
+ * `template` returns the host whose files are copied, and `entries` says how PEERS will name each host.
+ */
 export const readyForWeave = (
   hosts: readonly HostAddress[],
   template: CopySourceLookup,

@@ -28,7 +28,10 @@ export const noPartition = (ids: readonly HostAddress[]): Check =>
     return `The cluster is partitioned: ${parts.map(listNames).join(' | ')}. ${advice}`;
   });
 
-/** Checks that every pair of present peers that answer has a direct link. `level` makes the result for a missing link. */
+/**
+ * Checks that every pair of answering peers has a direct link, except peers accepted as absent. A missing link is a
+ * warning, unless `level` is another result, such as `block`.
+ */
 export const fullMesh = (ids: readonly HostAddress[], level = warn): Check =>
   check('full-mesh', 'Every pair of peers is linked', (context) =>
     checkAvailableReports(context, presentPeers(context, ids), (reports) => {

@@ -37,7 +37,9 @@ import {
 export const hostPeerList = (context: CheckContext, id: HostAddress): readonly string[] | null =>
   launchPeers(lookUpHost(context, id).lastFacts);
 
-/** Returns the first non-empty PEERS list among the present hosts, or else the addresses of the hosts. */
+/**
+ * Returns the first non-empty PEERS list of the hosts `ids` that are not accepted as absent. Without one, returns `ids`.
+ */
 export const firstPeerList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] =>
   presentPeers(context, ids)
     .map((id) => hostPeerList(context, id))
@@ -204,7 +206,10 @@ export const fileRetired = (id: HostAddress, path: string): Check =>
       : `${path} on ${id} is still there.`;
   });
 
-/** Checks that the peers accepted as absent have the new PEERS. If not, a person must correct their files by hand. */
+/**
+ * Returns a check that warns if a peer accepted as absent is not known to have the new PEERS. A person must then correct
+ * its file by hand.
+ */
 export const warnOfOutdatedPeerLists = (): Check =>
   check('left-to-do', 'Nothing is left to do by hand', (context) => {
     const open = acceptedAbsentPeers(context).filter(

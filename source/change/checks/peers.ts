@@ -19,8 +19,8 @@ import { acceptedAbsentPeers, isWeaveStopped, lookUpHost, presentPeers } from '.
 import { answeringPeerReports, checkRule, noAnswerIssue, reportsCheck } from './reports.ts';
 
 /**
- * Checks that each peer answers, unless it was accepted as absent. There is one check for each peer, so that a person
- * accepts each absence separately. `consequence` returns the sentence that ends the warning.
+ * Returns one check per peer, which warns if weave there doesn't answer and its absence is not accepted yet. A person
+ * thus accepts each absence separately. `consequence` returns the sentence that ends the warning.
  */
 export const warnOfAbsentPeers = (
   ids: readonly HostAddress[],
@@ -44,7 +44,10 @@ export const allPeersAnswer = (ids: readonly HostAddress[], { strictly = false }
     mergeIssues((strictly ? ids : presentPeers(context, ids)).map((id) => noAnswerIssue(context, id))),
   );
 
-/** Checks that the peers agree on the IP range, on encryption and, unless `version` is false, on the weave version. */
+/**
+ * Returns the checks that the peers agree on the IP range, on encryption and, unless `version` is false, on the weave
+ * version. Different versions only warn.
+ */
 export const sameNetworkSettings = (
   ids: readonly HostAddress[],
   { version = true } = {},
@@ -91,8 +94,8 @@ export const noPendingAllocations = (ids: readonly HostAddress[]): Check =>
   });
 
 /**
- * Checks that restarting the host interrupts no prime that waits for a quorum. It passes if weave is stopped there,
- * because the prime may wait for just this peer. If no prime waits, it is the same as `noPendingAllocations`.
+ * Returns a check that warns if a prime waits for a quorum, because restarting `id` may end that prime. It passes if
+ * weave is stopped on `id`, which may be the missing peer. If no prime waits, it acts as `noPendingAllocations`.
  */
 export const interruptsNoPrime = (id: HostAddress, ids: readonly HostAddress[]): Check => {
   const strict = noPendingAllocations(ids);
@@ -109,8 +112,8 @@ export const interruptsNoPrime = (id: HostAddress, ids: readonly HostAddress[]):
 };
 
 /**
- * Checks that a majority of the peers still answers without this one. In a cluster of two, where that is impossible,
- * it only warns.
+ * Checks that the other peers that answer are a majority of the cluster without `id`. It passes if weave is already
+ * stopped on `id`. With one or two peers no majority can remain, so it only warns, provided that any other peer answers.
  */
 export const majorityRemainsWithout = (id: HostAddress, others: readonly HostAddress[]): Check =>
   readsHosts(

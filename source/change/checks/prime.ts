@@ -79,7 +79,10 @@ export const describeAbsenceForPrime = (
 export const everyAddressOwned = (ids: readonly HostAddress[]): Check =>
   reportsCheck(ids, 'whole-range', 'Every address has an owner', unownedAddressesIssue);
 
-/** Checks that the peers have at most one ring. Prime only joins a single ring, but with two it would hide the damage. */
+/**
+ * Checks that all peers that have a ring (weave's table of who owns which addresses) have the same one, and that none
+ * meets a peer of another cluster. A prime is harmless with one ring, but would hide the damage of two.
+ */
 export const atMostOneRing = (ids: readonly HostAddress[]): Check =>
   mandatoryCheck('at-most-one-ring', 'There is one cluster', (context) =>
     checkAvailableReports(context, ids, (reports) => {
@@ -110,8 +113,8 @@ export const peersKnowOwnAddress = (asked: readonly HostAddress[]): Check =>
   });
 
 /**
- * Checks that the quorum is a majority of the peers, on `id` and on each peer where a prime waits already. With a
- * smaller quorum the cluster can split.
+ * Checks that prime's quorum is a majority of the peers, on `id` and on each peer where a prime waits already. A smaller
+ * quorum blocks, because the cluster could split. A larger one warns, as does a smaller one set by `--ipalloc-init`.
  */
 export const quorumIsMajority = (id: HostAddress, ids: readonly HostAddress[]): Check =>
   check('quorum-fits', 'Prime needs more than half of the peers', (context) => {

@@ -62,7 +62,10 @@ export const checkAvailableReports = (
 /** Creates a check of the reports of the peers that answer. Its result is unknown if none does. */
 export const reportsCheck = checkFactory(checkAvailableReports);
 
-/** Runs `run` on the reports of all present peers. Returns an unknown result if any of them doesn't answer. */
+/**
+ * Runs `run` on the reports of the peers `others`, except those accepted as absent. Returns an unknown result if one of
+ * them doesn't answer, or if there are none.
+ */
 export const checkAllReports = (
   context: CheckContext,
   others: readonly HostAddress[],

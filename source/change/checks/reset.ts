@@ -56,8 +56,8 @@ export const notLargerSide = (stale: ResetTarget): Check =>
   });
 
 /**
- * Checks that the other peers that answer are a majority. Of two peers neither is, so a person must know whose data is
- * right, and override the check.
+ * Checks that the answering peers, without the host to reset, are a majority of the cluster. In a cluster of two this
+ * always fails: a person must know whose data is right, and override the check.
  */
 export const othersAreMajority = (stale: ResetTarget): Check =>
   check('majority', 'The others are a majority', (context) => {
@@ -161,7 +161,10 @@ const possibleOwnerIssue = (context: CheckContext, { id, others, member }: Reset
     : warn(`${words} Accept only if it is not.`);
 };
 
-/** Checks that the host's data is stale, so that a reset deletes nothing that the other peers rely on. */
+/**
+ * Checks that the host's weave data is stale, so that a reset deletes nothing that the other peers rely on. If weave
+ * there doesn't answer, the check passes only if the others say that the host owns no addresses.
+ */
 export const dataIsStale = (stale: ResetTarget): Check =>
   mandatoryCheck('minority', `The data of ${stale.id} is stale`, (context) => {
     const { id, others } = stale;

@@ -90,7 +90,10 @@ const restartsByDocker = (context: CheckContext, id: HostAddress): boolean => {
   return (container?.restartPolicy || 'no') !== 'no' && launchOption(facts, 'no-restart') === null;
 };
 
-/** Whether weave keeps running on the host after its unit is stopped. */
+/**
+ * Whether weave would keep running on the host after `systemctl stop` of its unit. False if the host's setup was not
+ * read.
+ */
 export const outlivesUnit = (context: CheckContext, id: HostAddress): boolean => {
   const { facts, unit } = lookUpHost(context, id);
   if (facts === null || !facts.setup) return false;
@@ -120,7 +123,10 @@ export const weaveStopped = (id: HostAddress): Check =>
       : `Weave on ${id} is not stopped: the unit is ${active}, the container ${container}.`,
   );
 
-/** Checks that a running weave was started by its unit, because `systemctl stop` would not stop one started by hand. */
+/**
+ * Checks that a running weave was not started by hand, because `systemctl stop` would not stop it then. It blocks, too,
+ * while the unit or container is changing state. A host without a unit passes, as does a weave that Docker restarts.
+ */
 export const managedBySystemd = (id: HostAddress): Check =>
   unitAndContainerCheck(
     id,
@@ -166,7 +172,7 @@ export const unitDisabled = (id: HostAddress, { orAway = false } = {}): Check =>
     ),
   );
 
-/** Checks that the host has a weave unit. Without one, it is not known what might start weave again. */
+/** Returns a check that warns if the host has no weave unit, because it is then unknown what might start weave again. */
 export const warnIfNoUnit = (id: HostAddress): Check =>
   unitCheck(id, 'restart-policy', `Nothing restarts weave on ${id}`, ({ load }) =>
     load === 'not-found'
@@ -174,7 +180,10 @@ export const warnIfNoUnit = (id: HostAddress): Check =>
       : null,
   );
 
-/** Checks that our lock is held on the host, whose fence refuses commands otherwise. A reboot ends the lock there. */
+/**
+ * Checks that this session holds the maintenance lock on the host, which otherwise refuses commands that change it. A
+ * reboot ends the lock there. The check always passes while the change is only planned.
+ */
 export const lockHeldOn = (id: HostAddress): Check =>
   mandatoryCheck('locked', `The lock is held on ${id}`, ({ unlocked }) => {
     const why = unlocked?.get(id);
@@ -237,8 +246,8 @@ export const hasRebooted = (id: HostAddress): Check =>
   );
 
 /**
- * Checks that weave is stopped before the host reboots, because a reboot would cut its links abruptly. It passes if
- * the host can't be read or has rebooted already.
+ * Returns a check that warns if weave still runs on a host that is to reboot, because the reboot would cut its links
+ * abruptly. It passes if the host can't be read or has rebooted already.
  */
 export const stoppedBeforeReboot = (id: HostAddress): Check =>
   readsHosts(
@@ -252,7 +261,10 @@ export const stoppedBeforeReboot = (id: HostAddress): Check =>
     ),
   );
 
-/** Checks that the installed weave script has the version that runs now, so that a restart doesn't upgrade by accident. */
+/**
+ * Returns a check that warns if the installed weave script has another version than the running weave, so that a restart
+ * doesn't upgrade by accident. It blocks if that script would abort at the old container, whose image has another owner.
+ */
 export const restartsWithSameVersion = (id: HostAddress): Check =>
   readsHosts(
     [id],

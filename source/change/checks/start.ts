@@ -55,7 +55,10 @@ export const obstaclesToIssues = (
 /** A function that returns a sentence about a fact that the host didn't report, or null if none is missing. */
 type DescribeMissingFact = (facts: HostFacts, id: HostAddress) => string | null;
 
-/** Looks for an obstacle on each host, and returns one merged issue. It also covers unread hosts and missing facts. */
+/**
+ * Runs `obstacle` on each host to find what would keep weave from starting, and returns one merged issue, or null. A
+ * host that was not read, or for which `describeMissing` returns a sentence, gives an unknown result.
+ */
 export const checkObstacles = (
   hosts: readonly CheckedHost[],
   obstacle: (facts: HostFacts, host: CheckedHost) => Obstacle | null,
@@ -246,8 +249,9 @@ export const captureVersions = (context: CheckContext, ids: readonly HostAddress
 };
 
 /**
- * Returns a function that says why weave failed to start, by a reading not older than `since`, or else returns null.
- * `systemctl start` waits as long as systemd does, so if the unit has failed after it, there is nothing to wait for.
+ * Returns a function that says why weave failed to start on the host `id`. That function returns null if the unit has
+ * not failed, or the host was not read since `since`. A unit that is down after `systemctl start` is not worth waiting
+ * for.
  */
 export const startFailureReason =
   (id: HostAddress) =>

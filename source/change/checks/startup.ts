@@ -140,8 +140,8 @@ export const unitReadsPeerList = (id: HostAddress): Check =>
   );
 
 /**
- * Checks that the host has the programs, files and units that the unit of `from` uses, because no change installs
- * them. `isReplaced` tells which paths the change writes itself.
+ * Checks that the host `id` has the programs, files and units that the unit of `from` uses, because no change installs
+ * them. The paths for which `isReplaced` returns true are not required.
  */
 export const hasUnitDependencies = (
   from: (context: CheckContext) => HostAddress | null,

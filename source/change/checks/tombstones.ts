@@ -119,8 +119,8 @@ export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[]
   );
 
 /**
- * Checks that no rmpeer of an earlier change can still be on its way to its executor. Our tombstone on that host
- * proves it: the command that adds tombstones runs under our lock, and refuses if rmpeer began.
+ * Checks that no `weave rmpeer` that an earlier change sent for this peer can still run. The proof is a tombstone of
+ * this change (`run`) on the host that was to run it: it is written under our lock, and only if that rmpeer never began.
  */
 export const noEarlierRmpeerPending = (id: HostAddress, others: readonly HostAddress[], run: string): Check =>
   readsHosts(

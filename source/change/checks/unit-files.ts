@@ -36,8 +36,9 @@ import { checkUnitFacts, maskedUnitMessage, unitCheck } from './service.ts';
 import { unitReadsPeerList } from './startup.ts';
 
 /**
- * Checks that the units that new hosts already have can be used: none is masked, and those that are kept match the
- * others. A unit is kept if it launches weave as the peers do, and is replaced otherwise.
+ * Checks the weave units that the new `hosts` already have. A masked unit blocks. A unit that will be kept warns if it
+ * differs from the others. A unit that launches weave differently from the `members` passes, because it will be
+ * replaced.
  */
 export const existingUnitsUsable = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
   readsHosts(

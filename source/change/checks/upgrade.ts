@@ -36,8 +36,9 @@ export const upgradeFactsOf = (context: CheckContext, id: HostAddress): UpgradeF
   lookUpHost(context, id).facts?.upgrade;
 
 /**
- * Returns where a host has the target's script, installed or waiting. A rollback compares versions and not digests,
- * because each host gets its own old script back.
+ * Returns which of a host's weave scripts is the target release: `installed`, or else `target.place` (`weave.new` or
+ * `weave.old`). Undefined if neither is. A rollback compares versions, not digests: each host gets its own old script
+ * back.
  */
 export const findTargetScriptPlace = (
   facts: UpgradeFacts | undefined,
@@ -107,7 +108,7 @@ const upgradeObstacleCheck = (
     ),
   );
 
-/** Checks that every host has the script of the target release, installed or waiting. */
+/** Checks that every host has the target release's script, either installed or beside it as `weave.new` or `weave.old`. */
 export const targetScriptPresent = (ids: readonly HostAddress[], target: TargetRelease): Check => {
   const { version, place } = target;
   const missing =

@@ -29,7 +29,10 @@ const warningPattern = (run: Run, { because }: CheckRecord): string =>
     formatForDisplay(run, because),
   );
 
-/** Returns the first open warning and those that say the same about other hosts. They are accepted together. */
+/**
+ * Returns the first warning of the blocked step that is not accepted yet, and those that say the same about other hosts.
+ * They are accepted together. Empty if there is no such warning.
+ */
 export const nextWarningGroup = (run: Run): readonly CheckRecord[] => {
   const warnings = currentUnresolvedChecks(run).filter(({ level }) => level === 'warn');
   const [first] = warnings;

@@ -20,8 +20,8 @@ const scriptLines = (text: string): readonly PanelLine[] =>
   text.split('\n').map((one) => verbatimLine(clean(one)));
 
 /**
- * Returns the name of each argument of a command, taken from script lines such as `file=$1 id=$2`. It is undefined for the
- * remaining arguments, which the script takes as a list.
+ * Returns the name of each argument of a command, taken from script lines such as `file=$1 id=$2`. The name is undefined
+ * for the remaining arguments, which the script takes as a list.
  */
 export const argumentNames = ({ script, args }: Command): readonly (string | undefined)[] => {
   const names = (script.match(/^\w+=\$\d.*/gm) ?? []).flatMap((text) =>

@@ -101,7 +101,10 @@ export const undoInstruction = ({ undo }: Step, context: CheckContext | null): s
     '',
   );
 
-/** Returns how to undo the commands in `done`: the last one first, and the same one on several hosts in one sentence. */
+/**
+ * Returns sentences on how to undo the commands in `done`, the last one first, with one sentence for the same command on
+ * several hosts. If a command can't be undone, returns only the sentence that says so.
+ */
 export const undoSentences = (
   done: readonly { readonly on: HostAddress; readonly undo: string }[],
 ): readonly string[] => {

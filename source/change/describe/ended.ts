@@ -40,7 +40,10 @@ const doneFacts = ({ steps, undo }: ChangeRecord): readonly LabeledValue[] => {
   ];
 };
 
-/** Builds the panel of a change that has ended. After a pause, it is the handover text for whoever resumes the change. */
+/**
+ * Builds the panel of a change that has ended. After a pause, it is the handover text for whoever resumes the change.
+ * `keepsLog` is false in a rehearsal, whose log is discarded.
+ */
 export const endedPanel = (record: ChangeRecord, keepsLog: boolean): Panel => {
   const [kind, title, advice] = endings[record.end];
   const isDone = record.end === 'finished';

@@ -108,8 +108,8 @@ export const rollbackAction = (run: Run, { on }: Step): readonly PanelAction[] =
 export const cancelAction = panelAction('cancel', 'cancel');
 
 /**
- * Returns the action that skips an optional step; empty for other steps. `many`: the question is about several hosts, so
- * the action names its host (`skip h1`) if it skips only one.
+ * Returns a list with the action that skips an optional step, or an empty list for a required step. Set `many` if the
+ * question covers several hosts: an action that skips only one of them then names it (`skip h1`).
  */
 export const skipAction = (run: Run, step: Step, many = false): readonly PanelAction[] => {
   const why = optionalReason(step, run.context);
@@ -118,8 +118,9 @@ export const skipAction = (run: Run, step: Step, many = false): readonly PanelAc
 };
 
 /**
- * Returns a hint for when `advice` suggests another change, which this change's lock keeps out. The hint is no part of the
- * check, whose text must stay as it was in the plan: otherwise a warning accepted there would be asked again.
+ * Returns lines that explain that this change's lock blocks the other change that `advice` suggests. Empty for a plan,
+ * or if `advice` suggests none. With `canGoOn` they advise to finish this change, and otherwise to leave it. The hint is
+ * kept out of the check's text, because a warning whose text changes must be accepted again.
  */
 export const lockHintLines = (run: Run, advice: string, canGoOn = false): readonly string[] => {
   if (run.lock.kind === 'none' || !/weave-console (?!history)|sync (?:the )?config/i.test(advice)) return [];

@@ -7,7 +7,10 @@ import { allSteps, currentStep } from '../engine/run-steps.ts';
 import { buildStages, currentStage } from '../engine/stages.ts';
 import { changeState } from '../saved-state.ts';
 
-/** Returns the name to show for a host of a change, or its address if none is known. A spare goes by its host name. */
+/**
+ * Returns the name to show for a host of a change, or its address if no name is known. A host that is not a peer yet
+ * goes by the host name that was read from it.
+ */
 export const hostName = ({ context, procedure, saved }: Run, id: HostAddress): string => {
   if (context === null) return id;
   const known = displayName(context.view, id);

@@ -58,7 +58,10 @@ export const openRun = (
 export const openPlan = (procedure: Run['procedure'], now: Millis): RunUpdate =>
   enterStep({ ...newRun('plan', procedure, procedure.initialState), lock: { kind: 'none' } }, now);
 
-/** Returns the state that the first step would save now, which decides what the other steps do. State saved already wins. */
+/**
+ * Returns the saved state that the change would have if its first step ended now, so that later steps can be shown in
+ * advance. Values that are saved already take precedence. Empty without a context.
+ */
 export const plannedState = (procedure: Procedure, context: CheckContext | null): SavedState =>
   context === null ? {} : { ...procedure.steps(context.saved)[0]?.saveState?.(context), ...context.saved };
 
@@ -72,8 +75,9 @@ export const withPlannedState = (run: Run): Run => {
 };
 
 /**
- * Resumes a change at the step of its lock record. If the command there may have run, the step is uncertain until its result is
- * seen, and only a person repeats it. If the step is unknown, the change starts again.
+ * Resumes a change at the step in its lock record. If that step's command may have run, the step is uncertain until its
+ * result is seen, and only a person repeats it. The change restarts at the pre-check if the step is unknown, or if it or
+ * a later step copies files from another host.
  */
 export const resumeRun = (
   { id, who, step: lastStep }: Pick<LockRecord, 'id' | 'who' | 'step'>,

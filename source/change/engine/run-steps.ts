@@ -222,7 +222,10 @@ export const hasChangedNothing = (run: Run): boolean =>
     );
   });
 
-/** Whether the run is at a step where nothing is half done, according to the step's `safeToAbandon`. */
+/**
+ * Whether the run can stop at its current step with nothing half done: the step's `safeToAbandon` is `always`, or is
+ * `before` and its command was not sent yet.
+ */
 export const isSafeToAbandon = (run: Run): boolean => {
   const step = currentStep(run);
   return (
@@ -232,8 +235,8 @@ export const isSafeToAbandon = (run: Run): boolean => {
 };
 
 /**
- * Whether the operator may give up the run for a rollback: the step allows it, the lock is held, no command is running,
- * and its host has been touched.
+ * Whether the operator may end the run in order to roll back an upgrade: the step has `rollsBack`, the lock is held, and
+ * no command is running. At a step that is `safeToAbandon: 'before'`, its command must have been sent.
  */
 export const canRollBack = (run: Run): boolean => {
   const step = currentStep(run);

@@ -40,8 +40,8 @@ const phasesByUrgency: readonly StepPhase['phase'][] = [
 export const hostCount = (steps: readonly Step[]): number => new Set(steps.map(({ on }) => on)).size;
 
 /**
- * Returns one title for steps of one group: the group's title, or the first step's own if it stands alone or for one of
- * many hosts.
+ * Returns one title for steps of the same group. This is the first step's own title if it has no group, is alone in its
+ * group, or if `steps` cover only one of the group's several hosts. Otherwise it is the group's title.
  */
 export const stepsTitle = (run: Run, steps: readonly Step[]): string => {
   const [first] = steps;

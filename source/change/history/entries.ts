@@ -98,7 +98,10 @@ export const buildLogEntry = (
 const maxLines = 40;
 const maxColumns = 400;
 
-/** Returns the output of a command as lines to show: cleaned, truncated, and with only words known to be harmless. */
+/**
+ * Returns the output of a command as lines to show: cleaned, truncated, and with every word redacted that is not known
+ * to be harmless, because it may be a secret.
+ */
 export const redactedOutput = (outcome: Outcome): readonly string[] => {
   if (outcome.kind === 'unsent') return [];
   const text = outcome.kind === 'lost' ? outcome.stdout : `${outcome.stdout}${outcome.stderr}`;

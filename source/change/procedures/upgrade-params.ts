@@ -74,9 +74,9 @@ const restoreTarget = ({ saved, secret }: StoredParams): UpgradeTarget | undefin
 type Scripts = UpgradeFacts['scripts'];
 
 /**
- * Returns the release that the hosts are being upgraded to, judged by each one's `weave.new` or else its installed script.
- * A majority must have it, so that one peer can't choose what root runs on all. If it waits nowhere, no host may have a
- * newer one.
+ * Returns the release that the hosts are being upgraded to, judged by each host's `weave.new` or else its installed
+ * script. Undefined unless a majority has that release, so that one peer can't choose what root runs on all. Also
+ * undefined if no host has it as `weave.new` and some host has a newer release.
  */
 export const nextRelease = (hosts: readonly Scripts[]): Release | undefined => {
   const all = hosts.flatMap((one) => one.new ?? one.installed ?? []);
@@ -88,8 +88,8 @@ export const nextRelease = (hosts: readonly Scripts[]): Release | undefined => {
 };
 
 /**
- * Returns the release that most hosts had before the upgrade. Hosts where `weave.new` still waits decide by their
- * installed script, because their `weave.old` is from an earlier upgrade. If there are none, `weave.old` decides.
+ * Returns the release that most hosts had before the upgrade, or undefined. If some hosts still have a `weave.new`,
+ * their installed scripts decide, because their `weave.old` is from an earlier upgrade. Otherwise `weave.old` decides.
  */
 export const formerRelease = (hosts: readonly Scripts[]): Release | undefined =>
   mostCommonRelease(hosts.flatMap((one) => (one.new && one.installed) ?? [])) ??

@@ -194,8 +194,9 @@ export const retireEnvironmentFileStep = ({
 };
 
 /**
- * Returns the step that edits the environment file of one peer. `edit` gets the file's text and returns the new text, and must leave
- * an edited file as it is. Steps with the same `name` are confirmed together, with the diff shown.
+ * Returns the step that edits the environment file of one peer. `edit` gets the file's text and returns the new text. It
+ * must return an already edited text unchanged, because that is how the result is verified. Steps with the same `name`
+ * are confirmed together.
  */
 export const editEnvironmentFile = (
   run: string,

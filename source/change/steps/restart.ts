@@ -58,8 +58,8 @@ const stepId = (what: string, { peer, isTurn }: Restart): string =>
   isTurn ? `${what}:${peer.address}` : what;
 
 /**
- * Returns the checks that these peers all answer, agree, and have unique names, plus `more`. Warnings block, because
- * nothing may be wrong between the restarts of several peers.
+ * Returns the checks that these peers all answer, are linked, agree on the ring and have unique names, plus `more`.
+ * Warnings block, because nothing may be wrong between the restarts of several peers. Empty if `ids` is empty.
  */
 export const strictHealthChecks = (
   ids: readonly HostAddress[],

@@ -24,9 +24,10 @@ const privateFolder = (runtimeDir: string): string =>
     .replace(/^(?:\/var)?\/(?:run|tmp)$|^\/dev\/shm$/, '$&/weave-console');
 
 /**
- * Returns where the leases are for this setting, so that consoles of all releases exclude each other.
- * Format 1 has its lease in `RUNTIMEDIR/weave-console.lock`, by default in /run/lock. Format 2 has it in `RUNTIMEDIR/lock`, by
- * default in /run/weave-console. A colleague's console may have our setting, or its own default.
+ * Returns the folder of our lease for this `runtimeDir`, and the `others`: lease files that other consoles may use, so
+ * that all releases exclude each other. Format 1 has its lease in `RUNTIMEDIR/weave-console.lock`, by default in
+ * /run/lock. Format 2 has it in `RUNTIMEDIR/lock`, by default in /run/weave-console. Another console may use our setting
+ * or its default.
  */
 export const leasePaths = (runtimeDir: string): LeasePlaces => {
   const given = runtimeDir.replace(/(?<=.)\/+$/, '');
@@ -55,7 +56,10 @@ export const FENCE_WORD = 'weave-console-fence';
 /** Exit code of a fenced command that did not run. */
 export const EXIT_FENCED = 73;
 
-/** Builds the input of a script, one value per line. Arguments would not do: every user of a host can see those in `ps`. */
+/**
+ * Builds the standard input of a script, one value per line. Arguments would not do: every user of a host can see those
+ * in `ps`. Throws RangeError if a value contains a newline.
+ */
 export const inputLines = (...lines: readonly string[]): Secret => {
   if (lines.some((line) => line.includes('\n'))) throw new RangeError('a line has no line end');
   return new Secret(lines.map((line) => `${line}\n`).join(''));

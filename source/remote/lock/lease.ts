@@ -4,9 +4,10 @@ import { scripts } from '../scripts.ts';
 import { inputLines, leasePaths } from './files.ts';
 
 /**
- * Builds the command that holds the lease of a peer while heartbeats (a number per line) arrive on its input. It echoes each one.
- * Long-running: use `open`, not `run`. It ends at end of input, after `leaseTimeout` without a heartbeat, or when the
- * lease file was replaced. First line: held | busy TOKEN | cannot | foreign-folder | foreign-file | no-flock | no-bash.
+ * Builds the command that holds the lease on a peer while heartbeats (a number per line) arrive on its input, and echoes
+ * each one. Start it with `ChangingShell.open`. It ends at end of input, after `leaseTimeout` without a heartbeat, or
+ * when the lease file is replaced. First line: held | busy TOKEN | cannot | foreign-folder | foreign-file | no-flock |
+ * no-bash.
  */
 export const leaseCommand = (
   runtimeDir: string,

@@ -17,8 +17,8 @@ type Removal = { readonly expected: ExpectedRecord; readonly note: string };
 type Swap = Removal & { readonly token: string; readonly record: string };
 
 /**
- * Builds the command that replaces the lock record, if it is the expected one and our lease is alive. `note` is a line for `lock.log`.
- * It prints `swapped`, or why nothing was changed: see `scripts/lib/lock-record.sh`.
+ * Builds the command that replaces the lock record, if it is the expected one and our lease is alive. `note` is a line
+ * for `lock.log`. The command prints `swapped`, or why nothing was changed: see `scripts/lib/lock-record.sh`.
  */
 export const swapRecord = ({ runtimeDir, stateDir }: LockFolders, swap: Swap): Command<'changes'> =>
   changes(
@@ -31,7 +31,10 @@ export const swapRecord = ({ runtimeDir, stateDir }: LockFolders, swap: Swap): C
     },
   );
 
-/** Builds the command that removes the lock record if it is the expected one. It answers as `swapRecord`; `differs` if there is none. */
+/**
+ * Builds the command that removes the lock record if it is the expected one. The command prints the same words as
+ * `swapRecord`, and `differs` if there is no record.
+ */
 export const removeRecord = ({ stateDir }: LockFolders, { expected, note }: Removal): Command<'changes'> =>
   changes('lock-release', scripts.lockRelease, [stateDir, expected.kind], 20_000, {
     input: inputLines(expectedValue(expected), note),
