@@ -19,7 +19,7 @@ export type TypedChange = {
 /** The procedures that have a command of their own. The others are selected by a flag of one of these. */
 export const commandKinds = changeKinds.filter((kind) => procedures[kind].variant === undefined);
 
-/** Returns the procedures that share the command of this one. */
+/** Returns all kinds of change that have the same CLI command as `kind`, including `kind` itself. */
 export const kindsOfCommand = (kind: ChangeKind): readonly ChangeKind[] =>
   changeKinds.filter((other) => procedures[other].command === procedures[kind].command);
 
@@ -42,7 +42,10 @@ export const addDeclaredOptions = (command: Command, kinds: readonly ChangeKind[
   return command;
 };
 
-/** Reads the words and options of a procedure's command. Throws UsageProblem for what is wrong without asking a host. */
+/**
+ * Parses the positional words and options of a change's command. A flag may select a variant of `verb` as the kind.
+ * Throws UsageProblem for the mistakes that can be found without connecting to a host.
+ */
 export const parseChange = (verb: ChangeKind, words: readonly string[], options: object): TypedChange => {
   const given = options as Arguments;
   const kind = kindsOfCommand(verb).find((one) => given[procedures[one].variant?.flag ?? '']) ?? verb;
@@ -67,7 +70,10 @@ export const parseChange = (verb: ChangeKind, words: readonly string[], options:
   return { kind, hosts, args };
 };
 
-/** Returns the word that names the target of a change. Throws UsageProblem if it is missing, or if there are too many. */
+/**
+ * Returns the word that names the target host of a change; null for a change of the whole cluster. Throws UsageProblem
+ * if a needed host is missing, or if too many hosts were typed.
+ */
 export const targetWord = (
   { kind, hosts }: TypedChange,
   { hosts: known }: Pick<Inventory, 'hosts'>,
@@ -91,7 +97,7 @@ export const targetWord = (
   return host;
 };
 
-/** Returns the words of the command line that starts a change. */
+/** Returns the command-line words that start this change, without `weave-console`: command, hosts and arguments. */
 export const typedWords = ({ kind, hosts, args }: TypedChange): readonly string[] => {
   const { command, variant, params } = procedures[kind];
   return [

@@ -31,7 +31,10 @@ export const isClusterName = (word: string, options: CommonOptions): boolean =>
   options.peers === undefined &&
   Object.hasOwn(loadConfig(options.config)?.config.clusters ?? {}, word);
 
-/** Adds a positional word to the options: as `cluster` if the config has that name, otherwise as a `[USER@]HOST`. */
+/**
+ * Returns the options with a positional word added: as `cluster` if the config has a cluster of that name and
+ * `--cluster` isn't given, otherwise as a `[USER@]HOST` in `peers`. Throws UsageProblem if `--peers` is given, too.
+ */
 export const withNamedTarget = (word: string | undefined, options: CommonOptions): CommonOptions => {
   if (word === undefined) return options;
   if (options.peers !== undefined) throw new UsageProblem(`Name either ${word} or --peers, not both.`);
@@ -41,7 +44,10 @@ export const withNamedTarget = (word: string | undefined, options: CommonOptions
   return { ...options, peers: [host], user };
 };
 
-/** Finds the cluster by `--peers`, `--config` and `--cluster`. Throws UsageProblem. */
+/**
+ * Finds the cluster by `--peers`, `--config` and `--cluster`. If the config has several clusters and none is named,
+ * returns their names to choose from. Throws UsageProblem if there is no such cluster.
+ */
 export const chooseCluster = async (options: CommonOptions): Promise<Choice> => {
   const over = configOverrides(options);
   if (options.peers !== undefined)
@@ -75,7 +81,10 @@ export const chooseCluster = async (options: CommonOptions): Promise<Choice> => 
   return { kind: 'one', cluster: { ...(await configuredCluster(path, name, cluster, named)), spares } };
 };
 
-/** Loads the one cluster that the options name. If they name a single host, asks it for its peers. Throws UsageProblem. */
+/**
+ * Loads the one cluster that the options name, and waits until ssh_config is read. If `--peers` names a single host,
+ * asks that host for its peers over SSH. Throws UsageProblem if the options name no cluster, or leave a choice.
+ */
 export const loadCluster = async (options: CommonOptions): Promise<Cluster> => {
   const choice = await chooseCluster(options);
   if (choice.kind === 'several')

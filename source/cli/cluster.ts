@@ -12,7 +12,7 @@ import { createSshConfig } from '../ssh/ssh-config.ts';
 import type { SshHostSettings } from '../ssh/ssh-settings.ts';
 import type { CommonOptions } from './options.ts';
 
-/** The cluster that a command is about. */
+/** The cluster that a command works on: its inventory of hosts, and functions to discover, add and save hosts. */
 export type Cluster = InventoryReading & {
   /** Hosts that a config of format 1 keeps out of a new cluster. */
   readonly spares?: readonly string[];

@@ -106,8 +106,9 @@ const temporaryCopy = (content: Uint8Array): string => {
 };
 
 /**
- * Lets a person edit a copy of the config with `editor`, a command line as in $EDITOR, and saves it if it is valid.
- * Returns the message to print. Throws UsageProblem.
+ * Lets a person edit a copy of the config file with `editor`, a command line as in $EDITOR, and saves the copy if it is
+ * valid. Returns the message to print. Throws UsageProblem if the editor fails, the text is invalid, or somebody else
+ * changed the file meanwhile.
  */
 export const editConfig = (file: string | undefined, editor: string): string => {
   const path = file === undefined ? configPath() : resolve(file);

@@ -24,7 +24,10 @@ export const printWaitNotice = (text: string): void => {
   if (process.stderr.isTTY) process.stderr.write(`${text}\n`);
 };
 
-/** Sets up the SSH connections to the hosts of an inventory. `questions` asks a person for passwords and host keys. */
+/**
+ * Creates the SSH connections to the hosts of an inventory. Each logs in when it is first used, and the caller must end
+ * them with `parts.close`. `questions` asks a person for passwords and host keys; without it nobody is asked.
+ */
 export const connect = async (inventory: Inventory, questions?: Questions): Promise<Connections> => {
   // Loaded late, because `--help` needs no ssh2.
   const { createFleet } = await import('../ssh/fleet.ts');

@@ -61,7 +61,10 @@ export const describeDifferences = (before: ClusterView, after: ClusterView): re
  */
 const SETTLE_DELAYS = [2_000, 3_000, 4_000];
 
-/** Repeats `compare` until it finds no differences or `SETTLE_DELAYS` are used up, and returns the last differences. */
+/**
+ * Calls `compare` until it finds no differences, at most four times and with 2 to 4 s between the calls. Returns the
+ * last differences. The peers of a new rehearsal cluster need that time to notice the copied faults.
+ */
 export const compareUntilSettled = async (
   compare: () => Promise<readonly string[]>,
   wait: (delay: number) => Promise<unknown>,

@@ -21,7 +21,10 @@ type ExitState = {
   readonly lock?: ObservedLock;
 };
 
-/** Wraps a change service to track its last change and the lock. `left` returns their state, for the summary at exit. */
+/**
+ * Wraps a change service to track its last change and the lock. Returns the wrapped `service`, and `left`, which
+ * returns the current state of both for `buildExitSummary`.
+ */
 export const trackLastChange = (
   service: ChangeService,
 ): { readonly service: ChangeService; readonly left: () => ExitState } => {

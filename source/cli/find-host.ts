@@ -34,8 +34,8 @@ const hostsNamed = (word: string, { hosts }: Inventory, view: ClusterView): read
 };
 
 /**
- * Whether the login to some host failed at authentication or at its host key. Its name may be unknown until a person
- * helps.
+ * Whether the SSH login to any host failed at authentication or at the host key check. The name of such a host may be
+ * unknown until a person answers the login's question.
  */
 export const needsLogin = (view: ClusterView): boolean =>
   allHosts(view).some(({ poll }) => poll?.kind === 'silent' && ['auth', 'host-key'].includes(poll.why.kind));
@@ -104,8 +104,8 @@ export const findTarget = async (kind: ChangeKind, word: string, inventory: Inve
     : withPoll(inventory, (view) => resolveTarget(kind, word, inventory, view), word);
 
 /**
- * Like `findTarget`, but returns `word` unresolved if a host needs a login. The console asks for that, and resolves it
- * then.
+ * Resolves the target of a change like `findTarget`, but returns `word` unresolved if the login to any host failed at
+ * authentication or at the host key. The console then asks the login questions and calls `resolveTargetInConsole`.
  */
 export const findTargetForConsole: typeof findTarget = async (kind, word, inventory) =>
   isConfiguredAddress(word, inventory)

@@ -46,7 +46,7 @@ export const lockCommands = ({ program, start }: CommandLine): void => {
       .action((options: UnlockOptions) => start(unlock, options));
 };
 
-/** Reads the lock without taking it. A host that was unreachable a moment ago isn't asked again. */
+/** Reads the cluster's lock from its peers without taking it. A host that `view` shows as unreadable isn't asked again. */
 export const readLock = async (
   inventory: Inventory,
   view: ClusterView,

@@ -78,7 +78,10 @@ const copyToClipboard = (text: string): string => {
   return 'sent to the clipboard of your terminal, if it allows that (OSC 52)';
 };
 
-/** Shows the screens until a person quits. Then prints how its change ended, and returns the exit code. */
+/**
+ * Shows the console until a person quits, then prints how the last change ended and returns the exit code. After
+ * SIGINT, SIGTERM or SIGHUP it doesn't return: the process ends by that signal.
+ */
 export const openConsole = async (
   cluster: Cluster,
   terminal: Terminal,

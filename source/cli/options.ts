@@ -28,7 +28,10 @@ export type CommandLine = {
   ) => void;
 };
 
-/** Returns a parser for an option that is a number from `low` to `high`. `what` names it in the error message. */
+/**
+ * Returns a parser for an option that is a number from `low` to `high`; with `whole`, an integer. For any other text
+ * the parser throws InvalidArgumentError, whose message calls the value `what`.
+ */
 export const numberParser =
   (what: string, low: number, high: number, whole: boolean) =>
   (text: string): number => {
@@ -40,7 +43,7 @@ export const numberParser =
     return value;
   };
 
-/** Parses a list with commas, such as `a,b,c`. It must not be empty. */
+/** Parses a comma-separated list such as `a,b,c`, and drops blank items. Throws InvalidArgumentError if none is left. */
 export const parseList = (text: string): string[] => {
   const items = text.split(',').flatMap((item) => item.trim() || []);
   if (items.length === 0) throw new InvalidArgumentError('Name at least one peer.');

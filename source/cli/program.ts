@@ -79,7 +79,10 @@ const parseConsoleOptions = (argv: readonly string[]): CommonOptions | null => {
   }
 };
 
-/** Parses the command line into a command to run. Prints and runs nothing itself. */
+/**
+ * Parses the command line into a command to run, and prints and runs nothing itself. For `--help` and for wrong
+ * arguments, the returned command prints the text and returns the exit code.
+ */
 export const parseArgv = (argv: readonly string[], version: string): ParsedCommand => {
   const options = parseConsoleOptions(argv);
   if (options !== null) return { command: 'console', input: options, run: () => openCluster(options) };

@@ -16,7 +16,10 @@ export type RehearsalOptions = {
   readonly interval?: number;
 };
 
-/** Starts a demo cluster that is a copy of `real`. SSH goes only to its servers on loopback, with a key made for them. */
+/**
+ * Starts a demo cluster that is a copy of `real`. Returns the `demo`, which the caller must stop, and the `cluster` to
+ * open the console on. SSH goes only to the demo's servers on loopback, with a key made for them.
+ */
 export const startRehearsal = async (
   real: ClusterView,
   { spare = [], speed, interval }: RehearsalOptions,

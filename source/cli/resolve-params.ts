@@ -26,7 +26,10 @@ type ReadableCluster = {
   readonly read: (host: HostAddress) => RemoteShell;
 };
 
-/** Turns the arguments of a change into its parameters, and changes nothing. Throws UsageProblem if they are wrong. */
+/**
+ * Turns the typed arguments of a change into its parameters; undefined if this kind of change has none. It may read
+ * from the hosts, but changes nothing. Throws UsageProblem if the arguments are wrong.
+ */
 export const resolveParams = async (
   kind: ChangeKind,
   args: Arguments | undefined,

@@ -18,8 +18,8 @@ import { resolveParams } from './resolve-params.ts';
 const hostTimeout = 5000;
 
 /**
- * Returns a predicate for whether the first view is complete: every peer was polled, and its host was read or takes too
- * long.
+ * Returns a predicate for whether the first view of the cluster is complete: every peer was polled, and either all
+ * their hosts were read or 5 s have passed since. The predicate keeps that time, so use one for each session.
  */
 export const createFirstReadCheck = (): ((view: ClusterView, now: number) => boolean) => {
   let polledAt: number | null = null;

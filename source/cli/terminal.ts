@@ -49,8 +49,8 @@ export const print = (...lines: readonly string[]): void => {
 };
 
 /**
- * Wraps lines between words, since a terminal would break inside a word. A command stays one line, so that it can be
- * copied.
+ * Wraps lines between words to fit `columns`; without a known width, returns them unchanged. A line that begins with
+ * `weave-console` is never wrapped, so that the command can be copied.
  */
 export const wrapForTerminal = (
   lines: readonly string[],
@@ -68,8 +68,9 @@ export const wrapForTerminal = (
 export const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
- * Resolves with the exit code at SIGINT, SIGTERM or SIGHUP, or if nobody reads the output any more. It goes on
- * listening: Ctrl-C often comes twice, from the terminal and from npm, and must not cut the cleanup short.
+ * Resolves with `exitCode.unfinished` at SIGINT, SIGTERM or SIGHUP, or when writing to stdout fails. The signal
+ * handlers are never removed: Ctrl-C often comes twice, from the terminal and from npm, and must not cut the cleanup
+ * short.
  */
 export const untilStopped = (): Promise<number> =>
   new Promise((resolve) => {

@@ -60,7 +60,11 @@ const nextMove = (
   }
 };
 
-/** Runs a change that the command line has confirmed as a whole, and returns the exit code. */
+/**
+ * Runs a started change without a person: confirms each step that is ready, and accepts only the warnings about the
+ * `absent` peers. Pauses the change if it fails, needs a person, or `stop` resolves. Prints a summary and returns the
+ * exit code.
+ */
 export const runUnattended = async (
   change: ActiveChange,
   given: UnattendedOptions,

@@ -18,7 +18,7 @@ export const releaseImages = (version: string): readonly string[] =>
     (name) => `${imageOwner(version)}/${name}`,
   );
 
-/** The packages of a host, with the texts in which their versions differ. */
+/** The versions of Docker and systemd on a simulated host, and the messages that differ between package versions. */
 export type System = {
   readonly docker: string;
   readonly oldestDockerApi: string;

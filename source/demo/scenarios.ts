@@ -137,7 +137,7 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
   },
 };
 
-/** Sets up a scenario on the hosts, and lets simulated time pass until `startTime`. */
+/** Brings the simulated hosts into the state of a scenario, and lets simulated time pass until `startTime`. */
 export const setUpScenario = async (name: ScenarioName, stage: Stage): Promise<void> => {
   await scenarios[name](stage);
   await stage.pass(startTime - stage.world.now);

@@ -14,7 +14,7 @@ export const loopbackAddress = (id: HostId): string => {
   return `127.77.${Math.floor(at / 250)}.${at % 250}`;
 };
 
-/** The hosts of a demo, and what scenarios need to set them up. */
+/** The simulated hosts of a demo and their network, with the helpers by which scenarios install weave and let time pass. */
 export class Stage {
   readonly world: World;
   readonly peers: Machine[] = [];

@@ -105,7 +105,7 @@ const parseStored = (raw: string, path: string): StoredConfig => {
 /** Parses and validates the text of a config file. Throws UsageProblem with the file name and each wrong field. */
 export const parseConfig = (text: string, path: string): ConfigFile => migrateConfig(parseStored(text, path));
 
-/** Returns the path of this user's config file. `conf` isn't asked, because it would create the folder at once. */
+/** Returns the path of this user's config file, and creates nothing. The `conf` package would create the folder at once. */
 export const configPath = (
   env: Readonly<Record<string, string | undefined>> = process.env,
   platform: string = process.platform,
@@ -154,7 +154,10 @@ export const checkUnitFiles = ({ clusters }: StoredConfig, path: string): void =
     throw new UsageProblem([`${path}: a unit can't be used:`, ...wrong, nextStep].join('\n'));
 };
 
-/** Loads `file`, or the user's own config; null if the user has none yet. Throws UsageProblem. */
+/**
+ * Loads and validates the config file `file`, by default the user's own. Returns null only if no `file` is given and
+ * the user has no config yet. Throws UsageProblem if `file` is missing, or if the config is unreadable or invalid.
+ */
 export const loadConfig = (file?: string): LoadedConfig | null => {
   const path = file === undefined ? configPath() : resolve(file);
   const bytes = readConfigFile(path, { pipes: true });

@@ -78,7 +78,10 @@ export const withOpenFile = <T>(path: string, read: (file: number) => T): T => {
 /** What came through pipes, by path. A pipe can be read only once. */
 const piped = new Map<string, Buffer>();
 
-/** Reads a regular file of at most `limit` bytes, or with `pipes` also a pipe. Throws an error for `describeFileError`. */
+/**
+ * Reads a regular file, or with `pipes` also a pipe, whose bytes are cached by path for later calls. Throws if the file
+ * is missing, of another type, or larger than `limit` bytes; `describeFileError` formats that error.
+ */
 export const readBytes = (path: string, limit: number, { pipes = false } = {}): Buffer => {
   const stats = statSync(path);
   if (stats.isFile()) {

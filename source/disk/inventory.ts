@@ -109,7 +109,11 @@ const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
   };
 };
 
-/** Builds the inventory of a configured cluster: with overrides, what `ssh` has read so far, defaults and unit files. */
+/**
+ * Builds the inventory of a configured cluster from the command line's overrides, the config, the ssh_config settings
+ * that `ssh` has cached, and the defaults, in that order of precedence. Throws RangeError if a `unitFile` can't be
+ * used.
+ */
 export const buildInventory = (
   name: string,
   cluster: ClusterConfig,
@@ -150,8 +154,9 @@ const unresolved = (peer: HostConfig, why: Pick<ConnectionProblem, 'text' | 'wai
 });
 
 /**
- * Builds the inventory and reads ssh_config for each host, but waits for that at most `patience`. Throws UsageProblem for
- * an error until then.
+ * Builds the inventory of a cluster and reads ssh_config for each host, but waits at most `patience` ms for that. Hosts
+ * that take longer are marked `unresolved`, and follow in `late`. Throws UsageProblem if ssh_config fails within that
+ * time.
  */
 export const readInventory = async (
   name: string,

@@ -35,7 +35,11 @@ const journalPath = (folder: string, run: string): string => join(folder, `${run
 /** Reads the text of a log; null if there is none. */
 const logText = (path: string): string | null => unlessMissing(() => decodeFile(readBytes(path, LOG_BYTES)));
 
-/** Opens the log of one change. `append` throws if a line can't be written: then no command may be sent. */
+/**
+ * Opens or creates the log file of the change with the id `run`; `earlier` has the entries that it already holds.
+ * Throws if the id is no safe file name, or the file can't be opened. `append` throws if its line can't be written to
+ * disk: then no command may be sent.
+ */
 export const openJournal = (folder: string, run: string) => {
   if (!isChangeId(run)) throw new Error(`not the id of a change: ${JSON.stringify(run)}`);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
@@ -113,7 +117,8 @@ const readHeadings = (folder: string): readonly Heading[] => {
 export const listJournals = (folder: string): readonly string[] => readHeadings(folder).map(({ run }) => run);
 
 /**
- * Reads the log of a change; null if there is none. Never throws: it returns problems, each of which begins with the path.
+ * Reads the log of the change with the id `run`; null if there is none. Never throws: an unreadable file or line is
+ * listed in `problems`, with the file's path in front.
  */
 export const loadJournal = (folder: string, run: string): ParsedJournal | null => {
   const path = journalPath(folder, run);

@@ -148,8 +148,9 @@ export const addHost = (path: string, name: string, host: HostEntry): void => {
 };
 
 /**
- * Adds a cluster to `file`, or to the user's own config file; creates the file if necessary. `anyName`: if the name is taken,
- * appends a number. Throws UsageProblem if nothing was written.
+ * Adds a cluster to `file`, or to the user's own config file, and creates the file if necessary. Returns the path and
+ * the name used. If the name is taken, `anyName` appends a number. Throws UsageProblem for a taken name without
+ * `anyName`, an invalid cluster, or a file that can't be written.
  */
 export const addCluster = (
   name: string,

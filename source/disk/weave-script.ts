@@ -45,8 +45,9 @@ const readSmallFile = (path: string): Uint8Array | null => {
 };
 
 /**
- * Reads a local weave script as the target of an upgrade. One that was saved on Windows gets its encoding and line ends
- * back, since no shell would run it. Throws UsageProblem.
+ * Reads a local weave script to upgrade to, and identifies its release. UTF-16, a byte order mark and CR LF line ends
+ * are converted, since no shell would run such a script. Throws UsageProblem if the file is unreadable or not a weave
+ * script.
  */
 export const readWeaveScript = (path: string): { release: Release; path: string; text: Secret } => {
   const bytes = readSmallFile(path);

@@ -19,8 +19,8 @@ const untilLoggedIn = async (session: Session): Promise<void> => {
 };
 
 /**
- * Runs `read` once no login waits for a person, and again if it raised new login questions, since its result then lacks
- * those hosts. `answered` is `Questions.answered`.
+ * Runs `read` once no SSH login waits for a person's answer, and returns its result. If new login questions came up
+ * meanwhile, runs `read` again, since its result lacks those hosts. `answered` is `Questions.answered`.
  */
 export const afterLogins = async <T>(
   session: Session,

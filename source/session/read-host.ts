@@ -50,7 +50,10 @@ export const readHost = async (
   return problem('no-shell', `this account can't run commands (${reason}), so the host can't be read.`);
 };
 
-/** Reads a host for a change. If sudo wants a password there, the whole script runs by sudo, so that the console asks for it. */
+/**
+ * Reads the facts of a host like `readHost`. Only if sudo wanted a password there, runs the whole script again by sudo,
+ * so that the console asks for the password. If that second run fails, returns the first reading.
+ */
 export const readHostAsRoot: typeof readHost = async (shell, peer, command, clock) => {
   const first = await readHost(shell, peer, command, clock);
   if (first.kind !== 'facts' || !wantsPassword(first.facts.sudoSaid ?? '')) return first;

@@ -19,8 +19,8 @@ const lastLine = (text: string): string =>
   redactUnknownWords(clean(text.trim().split('\n').at(-1) ?? '', 200));
 
 /**
- * Runs a command that sends a file or stream, and passes its bytes to `take` until that returns false. Resolves with why
- * the sender failed, or null.
+ * Runs a command that sends a file or stream, and passes the bytes after its header to `take` until that returns false.
+ * Resolves with why the command failed; with null if it succeeded or `take` stopped it.
  */
 export const receiveBytes = async (
   shell: RemoteShell,

@@ -33,7 +33,10 @@ const backoffByKind: Partial<
   'host-key': [15_000, 60_000, 2],
 };
 
-/** Returns the wait after the nth failure in a row. A random part is taken off, so that hosts don't come back in step. */
+/**
+ * Returns how long to wait before the next login after `failures` failed ones in a row, in ms. `random`, from 0 to 1,
+ * takes off up to half, so that the hosts aren't all retried at the same moment.
+ */
 export const backoff = (failures: number, kind: ConnectionProblemKind, random: number): Millis => {
   const [first, longest, factor] = backoffByKind[kind] ?? [500, 10_000, 2];
   return Math.round(Math.min(longest, first * factor ** (failures - 1)) * (1 - random / 2));

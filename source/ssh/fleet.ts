@@ -18,7 +18,10 @@ const loginsAtOnce = 8;
 const readsAtOnce = 4;
 const readsGap = 8;
 
-/** The dependencies of a fleet. */
+/**
+ * The dependencies of `createFleet`: the clock, the queue of login questions, a callback for slow logins, the SSH
+ * agent.
+ */
 export type FleetParts = Pick<ConnectionParts, 'clock' | 'questions' | 'onSlow'> & {
   /** The socket of an SSH agent. */
   readonly agent?: string;

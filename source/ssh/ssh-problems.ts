@@ -148,7 +148,10 @@ export const changedKeyAdvice = (name: string, files: readonly string[]): string
   return `Nothing was sent. Somebody may be in between, or the host was installed anew. Compare the fingerprint on the host: ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub. If it is the same: ${commands.join(' && ')}`;
 };
 
-/** Whether sshd has turned a connection away, by what it sent before it hung up: nothing, or one line instead of its version. */
+/**
+ * Whether sshd turned a connection away before the handshake, as for MaxStartups or PerSourcePenalties. `greeting` is
+ * what the server sent before it hung up: in that case nothing, or a refusal in place of its version.
+ */
 export const isTurnedAway = (greeting: string): boolean =>
   /^(?:$|Exceeded MaxStartups|Not allowed at this time)/.test(greeting);
 
@@ -177,7 +180,7 @@ export const timeoutProblem = (where: string, phase: Phase, seconds: number): Co
   return markAnsweredIn(phase, createProblem('timeout', texts[phase]));
 };
 
-/** Adds to the text of a problem when the next try is due. */
+/** Returns the problem with "Next try in N s." added to its text. */
 export const withNextTry = (why: ConnectionProblem, inMillis: number): ConnectionProblem => ({
   ...why,
   text: `${why.text} Next try in ${Math.max(1, Math.ceil(inMillis / 1000))} s.`,

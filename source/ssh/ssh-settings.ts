@@ -12,7 +12,8 @@ export type SshHostSettings = Jump & {
 };
 
 /**
- * The signature algorithms that the built-in SSH accepts for host keys. `ssh-rsa` is left out, since it signs with SHA-1.
+ * The signature algorithms that the console's ssh2 client accepts for host keys. `ssh-rsa` is left out, since it signs
+ * with SHA-1.
  */
 export const keyAlgorithms = [
   'ssh-ed25519',

@@ -65,9 +65,10 @@ type PlainTransport = {
 };
 
 /**
- * Makes a client skip handshake, login and encryption. Call it right after `client.connect`.
- * Gain: ssh2 can run commands and channels through a connection that the system's `ssh` holds. So every login that `ssh` can
- * do works, and the rest of the program knows only one kind of connection.
+ * Makes an ssh2 client skip handshake, login and encryption, and exchange plain SSH messages through the given
+ * functions. Call it right after `client.connect`.
+ * Gain: ssh2 can run commands and channels through a connection that the system's `ssh` holds. So every login that
+ * `ssh` can do works, and the rest of the program knows only one kind of connection.
  */
 export const replaceTransport = (client: Client, { start, receive, send }: PlainTransport) => {
   const { _protocol, _chanMgr } = internalsOf(client);

@@ -24,7 +24,7 @@ const channelAgent = (): Agent =>
       ),
   });
 
-/** Creates the tunnel that makes HTTP requests from the host itself, through its SSH connection. */
+/** Creates the tunnel that sends HTTP GET requests to a host's local ports, by port forwarding over its SSH connection. */
 export const createTunnel = (connection: Connection): Tunnel => {
   const { where } = connection;
   const agent = channelAgent();

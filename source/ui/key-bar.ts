@@ -8,7 +8,10 @@ import type { ScreenName } from './ui-state.ts';
 /** The keys that stay on the bar when others are dropped for lack of room. */
 const essentialKeys: readonly KeyName[] = ['y', 'enter', 'esc', '?', ':', 'l', 'P'];
 
-/** Draws the last line of a screen: the keys that work now, each with its label. `scrollKey` is added if there is room. */
+/**
+ * Draws the last line of a screen: the keys that work now and have a label. If the line is too wide, keys that aren't
+ * essential are dropped from its end, `scrollKey` first. `target` is the peer that the keys act on.
+ */
 export function keyBar(
   context: ScreenContext,
   on: ScreenName,

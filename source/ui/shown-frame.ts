@@ -2,7 +2,8 @@ import type { Millis } from '../base/time.ts';
 import type { Dialog } from './dialogs.ts';
 
 /**
- * What a key can answer on a frame. `confirmationId` identifies the ready step or its warning; `ask` is the open dialog.
+ * The question that a key press can answer on a rendered frame. `confirmationId` identifies the step or warning that
+ * waits for confirmation; `ask` is the open dialog. Each is null if there is none.
  */
 export type Answerable = { readonly confirmationId: number | string | null; readonly ask: Dialog | null };
 

@@ -159,7 +159,10 @@ export const goHome: Update = (state) => ({ ...state, at: initialUiState.at, bac
 /** Goes to the grid, with the cursor on the peer that has the worst problem now. */
 export const goHomeAfterChange: Update = (state, reach) => ({ ...goHome(state, reach), ...resetCursor });
 
-/** Shows the current change or plan in place of any other screen. Help that was opened from the change stays open. */
+/**
+ * Opens the screen of the current change or plan, with the grid as the only way back. Does nothing while help that was
+ * opened from the change screen is shown.
+ */
 export const showChange: Update = (state, reach) =>
   state.at.screen === 'help' && state.back.at(-1)?.screen === 'change'
     ? state

@@ -46,7 +46,7 @@ export const readUnit = (files: HostFiles, name: string, hostname: string): Unit
   };
 };
 
-/** Returns the name of the one service that a simulated host can run. */
+/** Returns the name of weave's unit on a simulated host: `weave.service`, unless only another service is installed. */
 export const weaveUnitName = (files: HostFiles): string =>
   files.has(`${UNIT_FOLDER}/weave.service`)
     ? 'weave.service'
@@ -74,7 +74,7 @@ const expandWords = (
     return isPassword ? filled : splitUnitWords(filled).map((word) => word.text);
   });
 
-/** Parses the arguments of `weave launch`. */
+/** Parses the arguments of `weave launch`. Without `--password`, the password is WEAVE_PASSWORD of `environment`. */
 export const parseWeaverOptions = (
   args: readonly string[],
   environment: ReadonlyMap<string, string> = new Map(),

@@ -33,13 +33,16 @@ const findOnPath = (name: string, path: string): string | undefined =>
     }
   });
 
-/** Returns, by name, the stand-ins that don't ask the demo: sudo, and flock if `path` has none. */
+/**
+ * Returns, by program name, the replacement scripts that need no answer from the simulation: sudo, and flock if the
+ * PATH in `path` has none.
+ */
 export const plainScripts = (path: string): ReadonlyMap<string, string> =>
   new Map([['sudo', sudoScript], ...(findOnPath('flock', path) ? [] : [['flock', flockScript] as const])]);
 
 /**
- * Returns, by name, stand-ins for nc and bash that connect nowhere. If curl gives no answer, the test of a port tries these two,
- * and the real ones would connect to the host that was copied.
+ * Returns, by program name, replacement scripts for nc and bash that open no network connection. The port test falls
+ * back to these two programs if curl gives no answer, and in a rehearsal the real ones would connect to a real host.
  */
 export const offlineScripts = (path: string): ReadonlyMap<string, string> => {
   const bash = quote(join(findOnPath('bash', path) ?? '/bin', 'bash'));

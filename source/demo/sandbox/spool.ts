@@ -13,8 +13,9 @@ const answerScript = ({ stdout, stderr, code }: Result): string =>
   `printf %s ${quote(stdout)}\nprintf %s ${quote(stderr)} >&2\nexit ${code}\n`;
 
 /**
- * Creates the named pipe `pipe`, and answers the calls that `stand-in.sh` announces on it, by `dispatch`.
- * `folderOf` returns the folder in which a host's programs leave their arguments.
+ * Starts to serve the simulated programs of the demo's hosts. Creates the named pipe `pipe`, on which `stand-in.sh`
+ * announces each call, and answers the call by `dispatch`. `folderOf` returns the folder in which a host's programs
+ * leave their arguments.
  */
 export const openSpool = (
   pipe: string,

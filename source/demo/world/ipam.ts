@@ -130,7 +130,10 @@ export const prime = (world: Network, weaver: Weaver, waiter: Waiter = () => {})
   tallyElection(world, weaver);
 };
 
-/** Counts the votes of a weaver's election, if it runs one, and makes the first ring once a quorum is reachable. */
+/**
+ * Counts the votes in a weave router's election of the first ring, if the router runs one. Once a quorum is reachable,
+ * schedules the creation of that ring.
+ */
 export const tallyElection = (world: Network, weaver: Weaver): void => {
   const { election } = weaver;
   if (election === null || !weaver.running) return;
@@ -208,7 +211,10 @@ export const takeOverAddresses = (world: Network, weaver: Weaver, id: string): n
   return count;
 };
 
-/** Simulates `weave reset`: gives all the weaver's addresses to the first connected owner, or any connected peer. False if there is none. */
+/**
+ * Simulates the hand-over of `weave reset`: gives all addresses of a weave router to the first connected owner, or else
+ * to any connected peer. Returns false if there is no such peer, or if packets don't reach it.
+ */
 export const handOverAddresses = (world: Network, weaver: Weaver): boolean => {
   const near = [...weaver.ends].filter(({ link }) => link.established).map(({ peer }) => peer);
   const { ring } = weaver;

@@ -1,7 +1,7 @@
 import { formatPeer, isResponsive, type LinkEnd, otherEnd, type Target, type Weaver } from './host.ts';
 import type { Network } from './network.ts';
 
-/** The first interval between attempts to connect, in ms. This and the next two are from weave's `connection_maker.go`. */
+/** The first interval between attempts to connect, in ms, as in weave's `connection_maker.go`. */
 export const initialInterval = 2000;
 const maxInterval = 6 * 60_000;
 const resetAfter = 60_000;

@@ -5,7 +5,10 @@ import { formatGoLogTime, Timeline } from './timeline.ts';
 
 const pair = (a: HostId, b: HostId) => (a < b ? `${a} ${b}` : `${b} ${a}`);
 
-/** Hosts and the wires between them, in simulated time, which passes only by `advance`. `World` says how weave reacts. */
+/**
+ * The simulated hosts and the network between them. Time passes only by `advance`. The subclass `World` adds how weave
+ * reacts.
+ */
 export abstract class Network {
   readonly random: Random;
   /** Random numbers for reports. They are separate from `random`, because reading a report must not change what happens later. */
@@ -41,7 +44,6 @@ export abstract class Network {
 
   /** Adds a line in weave's format to the journal of the weaver's host. */
   log(weaver: Weaver, text: string, level: 'INFO' | 'FATA' = 'INFO'): void {
-    /** Adds a line in weave's format to the journal of the weaver's host. */
     appendToJournal(weaver.host, this.now, `${level}: ${formatGoLogTime(this.epoch + this.now)} ${text}`);
   }
 

@@ -19,7 +19,7 @@ export const parseRange = (cidr: string): Range => {
 /** An entry of the ring: `owner` has the addresses from `start` up to the next token. The higher `version` wins in a merge. */
 export type Token = { readonly start: number; readonly owner: PeerName; readonly version: number };
 
-/** A peer that got a share in the first election. */
+/** The name and nickname of a peer, as a ring records them. A ring's `seeds` got a share in the first election. */
 export type Seed = { readonly name: PeerName; readonly nickname: string };
 
 /** The ring, which says who owns which addresses (weave's `ipam/ring`). It is immutable, and its tokens are sorted by `start`. */
@@ -33,7 +33,7 @@ export type Ring = {
 /** Returns the ring of a peer that isn't primed yet. */
 export const emptyRing = (range: Range): Ring => ({ range, seeds: [], tokens: [], nicknames: new Map() });
 
-/** Whether nobody owns addresses yet. */
+/** Whether a ring has no tokens, so that no peer owns addresses yet. */
 export const isEmpty = (ring: Ring): boolean => ring.tokens.length === 0;
 
 /** Makes the first ring: halves the range again and again among the seeds, sorted by name. */
@@ -122,7 +122,10 @@ const seedList = (seeds: readonly Seed[]) =>
 /** The merged ring, or the error with which weave drops the connection. */
 type Merge = { readonly ring: Ring } | { readonly conflict: string };
 
-/** Merges a ring received by gossip into our own (weave `ring.Merge`). */
+/**
+ * Merges a ring received by gossip into the ring of the peer `self`, as weave's `ring.Merge` does. Returns the merged
+ * ring, or weave's error text as `conflict` if the rings are incompatible.
+ */
 export const mergeRings = (mine: Ring, theirs: Ring, self: PeerName): Merge => {
   if (theirs === mine || isEmpty(theirs)) return { ring: mine };
   if (theirs.range.cidr !== mine.range.cidr)

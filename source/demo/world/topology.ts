@@ -9,7 +9,10 @@ const lingering = 2000;
 /** For each network, which of the two delayed refreshes are scheduled. */
 const pending = new WeakMap<Network, { soon: boolean; late: boolean }>();
 
-/** Schedules the spread of a connection that opened or closed. All peers hear of new peers soon, and forget lost ones after 2 s. */
+/**
+ * Schedules the update of which peers each simulated router knows. Call it when a connection opens or closes. Routers
+ * learn of new peers within about 250 ms, and forget lost ones after 2 s.
+ */
 export const topologyChanged = (world: Network): void => {
   const state = pending.get(world) ?? { soon: false, late: false };
   pending.set(world, state);

@@ -80,7 +80,10 @@ export const buildLockView = (
   }
 };
 
-/** Tells the session which change holds the lock, so that its effects are not reported as findings. Returns `view`. */
+/**
+ * Tells the session which change holds the lock, so that the effects of that change aren't reported as findings. A free
+ * or abandoned lock clears the session's change; an unknown state leaves it. Returns `view` unchanged.
+ */
 export const followLock = (session: Pick<Session, 'setChange'>, view: LockView): LockView => {
   const record = view.kind === 'held' ? view.record : null;
   if (record !== null && isChangeKind(record.procedure))

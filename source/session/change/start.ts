@@ -35,8 +35,9 @@ const needsFastPolling = ({ run, steps }: ChangeState): boolean =>
   ['running', 'verifying', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');
 
 /**
- * Opens the log and starts a change whose lock is already held. Refuses if the log can't be written. `left`: the lock
- * record of the unfinished change that it resumes.
+ * Opens the log and starts a change whose lock is already held. If the log can't be written, ends the lock session,
+ * leaves the lock record on the peers, and returns a `Refusal`. `left`: the lock record of the unfinished change to
+ * resume.
  */
 export const startLockedChange = async (
   parts: ChangeServiceParts,

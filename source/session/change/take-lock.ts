@@ -21,7 +21,10 @@ export const lockChangedMessage = 'The lock has changed in the meantime: check i
 
 const retryTime = 15_000;
 
-/** Takes the lock. Retries for `retryTime` if another session is just taking it, or if it is too soon for a takeover. */
+/**
+ * Takes the cluster's lock, or returns a `Refusal` with the lock's current state. Retries for 15 s if another session
+ * is just taking the lock, or if it is too soon for a takeover.
+ */
 export const takeLock = async (
   lockClient: LockClient,
   clock: Clock,

@@ -65,7 +65,10 @@ export const suspendAwareClock = (clock: Pick<Clock, 'now' | 'wall'>): (() => Mi
   };
 };
 
-/** Starts to take the lock: feeds the state machine with answers and ticks, and runs its effects. */
+/**
+ * Starts to take the cluster's lock and returns its handle at once; `taken` resolves with the result. The lock's state
+ * machine then runs, heartbeats included, until the lock is refused, lost or given up with `leave`.
+ */
 export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock): NewLock => {
   const now = suspendAwareClock(clock);
   const channels = new Map<number, LiveChannel>();

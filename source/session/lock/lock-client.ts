@@ -78,7 +78,10 @@ const buildLockOptions = (
   };
 };
 
-/** Reads the lock of each of these peers with `read`, and judges their answers. Changes nothing. */
+/**
+ * Reads the lock state of each of `peers` with `read`, and decides from the answers whether the cluster's lock could be
+ * taken. `members` are those of `peers` that belong to the cluster now. Changes nothing.
+ */
 export const readLockStatus = async (
   peers: readonly HostAddress[],
   members: readonly HostAddress[],

@@ -17,7 +17,7 @@ import { leaseCommand } from '../../remote/lock/lease.ts';
 import { readLockCommand } from '../../remote/lock/read.ts';
 import { removeRecord, swapRecord } from '../../remote/lock/swap.ts';
 
-/** What the lock needs of one peer: a shell to read, a shell to change, and the folders of its lock files. */
+/** The access to one peer that locking needs: a shell to read, a shell to change, and the folders of its lock files. */
 export type LockPeerPorts = {
   readonly read: RemoteShell;
   readonly change: ChangingShell;
@@ -27,7 +27,10 @@ export type LockPeerPorts = {
 /** Looks up the `LockPeerPorts` of a peer by its address. A peer that isn't in the config has none. */
 export type LockPorts = Pick<ReadonlyMap<HostAddress, LockPeerPorts>, 'get'>;
 
-/** The lock of a peer that is in somebody's PEERS but not in the config: it votes, but we can't reach it. */
+/**
+ * The lock state of a peer that is listed in PEERS but not in the config: unknown, since the console can't reach it.
+ * Such a peer still counts when the majority is computed.
+ */
 export const notInConfig = { kind: 'unknown', why: 'it is not in the config' } as const;
 
 /** Reads the lock of one peer. `token`: our own lease token, if we have one. */
@@ -44,7 +47,11 @@ const formatLogNote = (did: string, record: LockRecord): string => {
   return JSON.stringify(survivors === null ? note : { ...note, survivors });
 };
 
-/** Runs an effect of the state machine and dispatches the answer. `channels`: open leases by number. */
+/**
+ * Runs one effect of the lock's state machine on a peer, and passes the results to `dispatch` as events. `channels`
+ * holds the open lease channels by number, and is updated. Throws if `ports` lacks the peer, unless the effect only
+ * reads.
+ */
 export const runLockEffect = (
   effect: LockEffect,
   { options, record }: LockState,

@@ -4,7 +4,7 @@ import { answerKind, type HostEvent, type HostReading, type PollResult } from '.
 import { type HostAddress, type HostConfig, isNewlyResolved } from '../../host/inventory.ts';
 import type { LogLines } from '../model.ts';
 
-/** Asks one host. Never rejects: a failure is an answer, too. */
+/** Fetches weave's report, the facts and the log of one host. No method rejects: a failure is returned as a result. */
 export interface HostPoller {
   /** Asks weave for its report. `onlyWatching`: no check of a change reads it, so a summary may confirm the last one. */
   poll(onlyWatching?: boolean): Promise<PollResult>;

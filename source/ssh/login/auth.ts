@@ -64,10 +64,13 @@ class SingleKeyAgent extends ssh2.BaseAgent<ParsedKey> {
   }
 }
 
-/** The fallback reason of a host that offers Kerberos. */
+/** The reason for falling back to the system's `ssh` when a host offers Kerberos and ssh_config enables it. */
 export const wantsKerberos = 'it wants a Kerberos ticket';
 
-/** Creates the sequence of methods for one login: first the keys, then up to three rounds of questions or passwords. */
+/**
+ * Creates the sequence of SSH authentication methods for one login: first the keys, then up to three rounds of
+ * keyboard-interactive or password authentication.
+ */
 export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end, note }: Parts): Auth => {
   const username = peer.user;
   const cancel = () => end(questionCancelledProblem(where), ask === undefined);

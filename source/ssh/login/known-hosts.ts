@@ -68,7 +68,10 @@ const matches = (pattern: string, name: string): boolean => {
   return new RegExp(`^${escaped.replaceAll('*', '.*').replaceAll('?', '.')}$`).test(name);
 };
 
-/** Whether the names field of a known_hosts line matches a host. One negated pattern that matches is enough to say no. */
+/**
+ * Whether the names field of a known_hosts line, hashed or a list of patterns, matches `name`, which must come from
+ * `knownHostsEntryName`. A negated pattern (`!host`) that matches overrules all others.
+ */
 export const namesMatch = (names: string, name: string): boolean => {
   if (names.startsWith('|'))
     return names === hashedName(name, Buffer.from(names.split('|')[2] ?? '', 'base64'));

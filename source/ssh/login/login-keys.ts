@@ -21,7 +21,7 @@ type Parts = {
   readonly note: (text: string) => void;
 };
 
-/** The keys for a login, in the order to offer them. */
+/** The keys for one SSH login in the order to offer them, and whether a passphrase or the system's `ssh` could help. */
 export type LoginKeys = {
   readonly offers: AsyncIterable<LoginKey>;
   /** Whether a key file could be used if the user gave its passphrase. */

@@ -3,7 +3,7 @@ import type { Ask, Question, Reply } from './questions.ts';
 
 /** How often a password is asked for, as by NumberOfPasswordPrompts of ssh. */
 export const maxPasswordPrompts = 3;
-/** The note above a question that is asked again. */
+/** The note above a login or sudo question that is asked again because the last answer was refused. */
 export const notAccepted = 'That was not accepted.';
 
 /** What to ask if no password is known. */

@@ -35,8 +35,9 @@ const muxMessage = (...values: readonly number[]): Buffer => encodeSshString(num
 const probe = Buffer.concat([Buffer.of(channelOpen), encodeSshString(probeKind), numbers(probeId, 0, 0)]);
 
 /**
- * Opens an ssh2 client on the connection that `ssh` shares at the socket `path`. `ssh` passes on plain SSH packets, so
- * commands and channels work as on ssh2's own connections. `why` is shown to the user. Rejects if `ssh` doesn't share.
+ * Opens an ssh2 client on the connection that an `ssh` ControlMaster shares at the socket `path`. `ssh` passes on plain
+ * SSH packets, so commands and channels work as on ssh2's own connections. `why` tells the user why the system's `ssh`
+ * is used. Rejects if no `ssh` shares a connection there.
  */
 export const joinConnection = (path: string, why: string): Promise<LoginResult> =>
   new Promise((resolve, reject) => {

@@ -13,12 +13,12 @@ printf '%s\\0' "$1" >"$0.out"
 exec head -n 1
 `;
 
-/** Removes the folder of a login. */
+/** Removes a temporary folder that `makeLoginFolder` created, if it still exists. */
 export const removeLoginFolder = (folder: string): void => rmSync(folder, { recursive: true, force: true });
 
 /**
- * Creates a private folder for one login, with the askpass program and its named pipes. Programs may run there, and its
- * path is short and plain enough for a socket.
+ * Creates a private temporary folder for one login by the system's `ssh`, with the askpass program and its named pipes,
+ * and returns its path. Rejects if no usual place lets programs run and has a path short and plain enough for a socket.
  */
 export const makeLoginFolder = async (): Promise<string> => {
   const places = [tmpdir(), process.env.XDG_RUNTIME_DIR ?? '', '/tmp', '/var/tmp', homedir(), '/dev/shm'];
@@ -71,7 +71,10 @@ export const listenForQuestions = (folder: string, answer: (question: string) =>
   };
 };
 
-/** Returns a ProxyCommand that leads `ssh` through this channel of a jump host. */
+/**
+ * Connects the named pipes in the login folder `folder` to a channel of a jump host, and returns the ProxyCommand by
+ * which `ssh` uses that channel.
+ */
 export const proxyThrough = (folder: string, channel: Duplex): string => {
   const { from, to, stop } = openPipes(`${folder}/way`);
   pipeline(from, channel, to, stop);

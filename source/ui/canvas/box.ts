@@ -55,7 +55,7 @@ export const drawBox = ({ title, tone, lines, alarming }: Box, columns: number):
   ];
 };
 
-/** Puts two blocks of lines side by side. In a narrow terminal `right` is left out. */
+/** Puts two blocks of lines side by side. In a terminal narrower than `wideColumns`, returns only `left`. */
 export const sideBySide = (
   left: readonly Line[],
   right: readonly Line[],

@@ -13,7 +13,7 @@ export const severityGlyph: Readonly<Record<StyledText['tone'], string>> = {
 const signs = '●◐○✔✖▲·▸…─–’“”◌━┃┏┓┗┛█▉▊▋▌▍▎▏';
 const ascii = `#~o+x!.>~--'""c=|====##==--..`;
 
-/** Every character outside ASCII that the screens use, and its ASCII stand-in of the same width. */
+/** Maps each character outside ASCII that the screens use to an ASCII replacement of the same width. */
 export const asciiFor: ReadonlyMap<string, string> = new Map(
   [...signs].map((sign, at) => [sign, ascii.charAt(at)]),
 );

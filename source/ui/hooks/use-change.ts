@@ -29,7 +29,7 @@ export type LockOperation = (
   consent?: TypedConsent,
 ) => Promise<{ readonly ok: true; readonly maintenance?: ActiveChange } | Refusal>;
 
-/** What the screens know of the lock. */
+/** The cluster's lock as the screens know it: its last read state, the running lock operation, and the last refusal. */
 export type LockInfo = {
   /** What is being done with the lock now, as a sentence without its full stop. */
   readonly busy: string | null;

@@ -30,7 +30,10 @@ export const keyBindings: readonly KeyBinding[] = [
 export const bindingLabel = (command: KeyBinding, where: KeyContext): Label =>
   command.label === undefined ? '' : command.label(where);
 
-/** Returns the bindings to run for keys that came at once. Several keys count only if all of them move, or all are Esc. */
+/**
+ * Returns the key bindings to run for the keys of one input event. For several keys it returns none, unless all of them
+ * are movement keys or all are Esc.
+ */
 export function findBindings(keys: readonly KeyName[], where: KeyContext): readonly KeyBinding[] {
   const here = keyBindings.filter(({ on }) => on.includes(where.on));
   const found = keys.map((key) =>
@@ -55,7 +58,10 @@ export const actionMenuBindings = (context: ScreenContext): readonly KeyBinding[
   );
 };
 
-/** Returns the key that fixes a finding, what it does, and the peer to select for it; null if no change can be started. */
+/**
+ * Returns the key that starts the fix of a finding, what that key does, and the peer to select first. Returns null if
+ * the finding has no fix, no change can start now, or the key doesn't work for that peer.
+ */
 export function findFixKey(
   context: ScreenContext,
   { fix, peers }: Finding,

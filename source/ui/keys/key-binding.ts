@@ -75,7 +75,7 @@ export type KeyBinding = {
   readonly action?: ChangeAction;
 };
 
-/** The screens that only show the cluster. */
+/** The screens that only display information, such as the grid or the help: no dialog, menu, change or lock screen. */
 export const watchScreens: readonly ScreenName[] = [
   'grid',
   'peer',

@@ -7,8 +7,9 @@ import { fixedLabel, goTo, type KeyBinding, type Ui, watchScreens } from './key-
 import { whyReadOnly } from './start.ts';
 
 /**
- * Runs work that needs the lock, with `doing` as its progress text. Then shows the change that it started, the lock
- * screen if it was refused, or the grid after an unlock.
+ * Starts an operation that takes the lock, with `doing` as its progress text. Then shows the change that it started,
+ * the lock screen if it was refused, or the grid after an unlock. While another lock operation runs, only shows a
+ * notice.
  */
 export const runLockOperation = (ui: Ui, doing: string, work: LockOperation) => {
   const { busy } = ui.maintenance.current().lock;
@@ -29,8 +30,8 @@ export const isLockedOut = (view: LockView | null): boolean =>
   view?.kind === 'broken' || (hasKnownOwner(view) && view.whose !== 'this-console');
 
 /**
- * Closes the plan and shows the lock screen. The plan's checks would take another, half done change for faults, and
- * advise to repair them.
+ * Discards the open plan and shows the lock screen, for when somebody else has locked the cluster. The plan's checks
+ * would mistake that person's half-done change for faults, and advise repairing them.
  */
 export const closePlanForLock = ({ maintenance, update, say }: Ui) => {
   maintenance.cancelPlan();

@@ -31,7 +31,10 @@ import { showChange } from '../ui-state.ts';
 import { goTo, type KeyBinding, type KeyContext, type Label, type Ui } from './key-binding.ts';
 import type { KeyName } from './key-names.ts';
 
-/** Shows the plan of a change as soon as it is known who is a peer, or says why there is none. Changes nothing yet. */
+/**
+ * Opens the plan of a change once the hosts were read, or shows a notice that says why the change isn't possible.
+ * Nothing is locked or changed yet. `target` is ignored for a change of the whole cluster.
+ */
 export const openChangePlan = async (
   { maintenance, say, update }: Ui,
   kind: ChangeKind,

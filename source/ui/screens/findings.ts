@@ -80,7 +80,8 @@ const findingsTitle = (findings: readonly Finding[]): string => {
 };
 
 /**
- * Returns the box of the grid with the worst finding, in at most `room` lines; null if there is no finding above a note.
+ * Returns the box in which the grid shows the worst finding, in at most `room` lines. Returns null if there are no
+ * findings, or only those of severity `info`.
  */
 export function findingBox(context: ScreenContext, room: number, target: HostAddress | null): Box | null {
   const findings = collectFindings(context.model.view).filter(({ severity }) => severity !== 'info');
