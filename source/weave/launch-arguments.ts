@@ -84,8 +84,8 @@ const isUnknown = (word: string): boolean => word.startsWith('-') && !shownOptio
 export const mayHoldPassword = (list: string): boolean => list.split(/[ \t\r\n"'\\]+/).some(isUnknown);
 
 /**
- * Whether launch arguments have an option that is neither in `SHOWN_OPTION` nor `--password`. The word after such an
- * option may be its value, or a peer.
+ * Whether launch arguments have an option that this program doesn't know: neither `--password` nor one of those that
+ * hold no secret (`SHOWN_OPTION`). The word after such an option may be its value, or a peer.
  */
 export const hasUnknownOption = (list: string): boolean =>
   parseLaunchOptions(list).some(({ option }) => option !== 'password' && isUnknown(`--${option}`));

@@ -145,7 +145,10 @@ export const managedBySystemd = (id: HostAddress): Check =>
     },
   );
 
-/** Checks that weave starts at boot on the host. It only warns, unless `enabling` says that a step has just enabled it. */
+/**
+ * Checks that weave starts at boot on the host. It only warns, and passes a host without a loaded unit. With `enabling`,
+ * which says that a step has just enabled the unit, it blocks in both cases.
+ */
 export const enabledAtBoot = (id: HostAddress, { enabling = false } = {}): Check =>
   unitCheck(id, enabling ? 'unit-enabled' : `enabled:${id}`, `Weave starts at boot on ${id}`, (unit) => {
     if (startsAtBoot(unit.enabled) || (!enabling && unit.load !== 'loaded')) return null;

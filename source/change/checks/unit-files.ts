@@ -193,7 +193,10 @@ export const unitWritten = (id: HostAddress, diff: (context: CheckContext) => Fi
     ),
   );
 
-/** Checks that the host gives weave the same options and variables as `from` does, except for host-specific ones. */
+/**
+ * Checks that the host gives weave the same options and variables as `from` does, except for host-specific ones and
+ * `--no-restart`.
+ */
 export const launchesLikeSource = (from: HostAddress, id: HostAddress): Check =>
   predictable(
     hostCheck(id, 'same-launch', `${id} launches weave as ${from} does`, (target, context) =>

@@ -88,8 +88,9 @@ const summaryLines = (run: Run, steps: readonly Step[]): readonly PanelLine[] =>
 ];
 
 /**
- * Builds the page that shows what the current stage does, first for people and then exactly as it is sent. Before the
- * first step, the page covers all stages. `output`: what the change's commands have printed so far.
+ * Builds the page that shows what the rest of the current stage does, first for people and then exactly as it is sent.
+ * While the run is at its first step, the page covers all stages that the operator confirms. `output`: what the change's
+ * commands have printed so far.
  */
 export const commandSections = (given: Run, output: readonly string[] = []): readonly Section[] => {
   const run = withPlannedState(given);

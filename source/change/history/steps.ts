@@ -7,8 +7,9 @@ export type RecordedStep = {
   readonly result: string;
   /** Whether the step succeeded, or was skipped on purpose. */
   readonly fine: boolean;
-  /** Whether its result was verified, and whether it was skipped, on at least one host. */
+  /** Whether it was carried out and verified on at least one host, and every host that it reached has a result. */
   readonly wasDone: boolean;
+  /** Whether it was skipped on at least one host. */
   readonly wasSkipped: boolean;
   /** When the step got this result, as ISO. */
   readonly at: string;

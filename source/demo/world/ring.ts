@@ -7,7 +7,7 @@ export type Range = { readonly cidr: string; readonly start: number; readonly si
 export const formatIpv4 = (value: number): string =>
   [24, 16, 8, 0].map((shift) => Math.floor(value / 2 ** shift) % 256).join('.');
 
-/** Parses a CIDR block such as `10.32.0.0/12`. Throws for any other text. */
+/** Parses a CIDR block such as `10.32.0.0/12`. Throws for text of another form, but doesn't check the numbers. */
 export const parseRange = (cidr: string): Range => {
   const [, address = '', bits = ''] = /^(\d+\.\d+\.\d+\.\d+)\/(\d+)$/.exec(cidr) ?? [];
   if (address === '') throw new Error(`not a range: ${cidr}`);

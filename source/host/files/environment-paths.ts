@@ -33,8 +33,8 @@ export const parseEnvironmentPaths = (text: string, unit: string, hostname: stri
 };
 
 /**
- * Whether a path of `EnvironmentFile=`, which may have wildcards, matches a file. The file's path may have a
- * prefix, as the files of a simulated host do. A pattern with more than 3 `*` never matches.
+ * Whether a path of `EnvironmentFile=` matches a file. `*` and `?` are wildcards, but `[...]` is not. The file's path may
+ * have a prefix, as the files of a simulated host do. A pattern with more than 3 `*` never matches.
  */
 export const matchesFilePattern = (pattern: string, path: string): boolean => {
   // Many wildcards from a hostile host would take for ever to match.

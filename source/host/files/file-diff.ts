@@ -36,7 +36,7 @@ export type FileDiff = {
   readonly whole: Secret;
   /** The names of the added settings that `lines` doesn't show in full. */
   readonly hidden: readonly string[];
-  /** The names of the added settings that decide which programs run. */
+  /** The names of the added settings that can run other code than the usual commands of weave and docker. */
   readonly runs: readonly string[];
   /** The unredacted text of the settings in `hidden` and `runs`. */
   readonly named: Secret;

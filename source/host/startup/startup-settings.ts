@@ -36,8 +36,9 @@ const findValueSpan = (words: readonly Word[], value: string, text: string): Spa
 };
 
 /**
- * Splits a unit into settings: each option of `weave launch`, each variable of `Environment=`, and every other directive as
- * a whole. Peers are left out.
+ * Splits a unit into settings. A `weave launch` line gives its command, each option, each variable such as `$PEERS`, and
+ * any text after them; peers that it names literally are left out. `Environment=` gives each variable, and every other
+ * directive is one setting.
  */
 export const unitSettings = (directives: readonly Directive[]): readonly UnitSetting[] => {
   const counts = new Map<string, number>();

@@ -27,7 +27,10 @@ import {
 /** Why a host key is not accepted. */
 export type HostKeyProblem = {
   readonly why: ConnectionProblem;
-  /** Set if no key of this host is known: then a person may accept this one. */
+  /**
+   * The host's name and the key's fingerprint, for asking a person to accept the key. Set only if no key of this host is
+   * known, and ssh_config doesn't refuse new keys.
+   */
   readonly question: { readonly name: string; readonly print: string } | null;
   /** Why only the system's `ssh` can check the key. */
   readonly fallbackReason?: string;

@@ -11,8 +11,9 @@ import { editField, fieldLength, updateDialog } from '../ui-state.ts';
 const onlyYes = 'Only y and Esc answer this.';
 
 /**
- * Handles all keyboard input: runs key bindings, and puts typed or pasted text into the open field. `items` are those
- * of the open menu, or null. Returns the `SingleKey` and the refusal callback for the `Menu` component.
+ * Handles the console's keyboard input: runs key bindings, and puts typed or pasted text into the open field. `items` are
+ * those of the open menu, or null. Returns the `SingleKey` and the refusal callback for the `Menu` component, which
+ * handles its cursor keys and Enter itself.
  */
 export function useKeys(ui: Ui, currentContext: () => ScreenContext, items: readonly MenuItem[] | null) {
   const { state: current, drawing, update, shownFrame } = ui;
