@@ -105,7 +105,7 @@ export const resolvePeerList = (context: CheckContext, list: readonly string[]):
 export const whyNotRead = ({ problem }: CheckedHost): string =>
   problem === null ? 'not checked yet.' : endSentence(withoutRetry(problem.text));
 
-/** Returns the unknown result for a host that can't be read, or has not been read yet. */
+/** Returns the result of a check that can't decide, because the host can't be read or has not been read yet. */
 export const unreadableHostIssue = (host: CheckedHost): CheckIssue =>
   (host.problem === null ? unreadResult : inconclusive)(`${host.id} can't be read: ${whyNotRead(host)}`);
 
@@ -183,6 +183,9 @@ export const presentPeers = (context: CheckContext, ids: readonly HostAddress[])
 export const readableHosts = (context: CheckContext, ids: readonly HostAddress[]): readonly HostAddress[] =>
   presentPeers(context, ids).filter((id) => lookUpHost(context, id).problem === null);
 
-/** Returns the hosts whose weave doesn't answer now. The pre-check saves them as absent once a person accepts that. */
+/**
+ * Returns the hosts among `ids` without a recent report: their weave doesn't answer, or was not polled lately. The
+ * pre-check saves them as absent once a person accepts that.
+ */
 export const findSilentPeers = (context: CheckContext, ids: readonly HostAddress[]): readonly HostAddress[] =>
   ids.filter((id) => lookUpHost(context, id).report === null);
